@@ -20,7 +20,7 @@ import type { Outcome } from './trace/check.ts'
 import { runRealQuorum } from './trace/cluster.ts'
 import { electionGraph } from './election/graph.ts'
 import type { TextGraph } from './graph/graph.ts'
-import { leavePage, type CheckedTrace } from './trace/verdict.ts'
+import { writeReportPage, type CheckedTrace } from './trace/verdict.ts'
 import { tla2toolsJar } from '../spec/fetch-tla2tools.ts'
 import { readTrace, tracesIn } from '../src/cli/read-trace.ts'
 import type { TraceLine } from '../src/trace/line.ts'
@@ -33,17 +33,17 @@ interface Options {
   readonly hasGraph: boolean
   readonly keep: string | undefined
   readonly report: string | undefined
-  readonly folders: readonly string[]
+  readonly directories: readonly string[]
 }
 
-const KEPT = join(import.meta.dirname, '..', 'traces')
+const TRACES_DIRECTORY = join(import.meta.dirname, '..', 'traces')
 /** The number of statechart transitions that the new run and the traces in traces/ must cover together. */
 const ARROWS_MIN = { election: 15, paxos: 34 }
 
 /** Where the report of a trace that does not conform is written, unless `--report` names a file. */
 const FAILURE_PAGE = '.cache/conformance/report.html'
 
-const say = (text: string): void => {
+const print = (text: string): void => {
   process.stdout.write(`${text}\n`)
 }
 
@@ -78,7 +78,7 @@ const optionsOf = (args: string[]): Options => {
     hasGraph: !values['no-graph'],
     keep: values.keep,
     report: values.report,
-    folders: positionals,
+    directories: positionals,
   }
 }
 
@@ -90,7 +90,7 @@ const graphOf = async (): Promise<E.Either<string, TextGraph>> => {
   if (E.isLeft(jar)) return jar
   const graph = await electionGraph(GRAPH_BOUNDS)
   if (E.isLeft(graph)) return graph
-  say(
+  print(
     `the model checker's graph of the election: ${graph.right.size} states, ${((performance.now() - startedMs) / 1000).toFixed(1)} s`,
   )
   return graph
@@ -114,22 +114,24 @@ const load = async (title: string, files: ReadonlyMap<string, string>): Promise<
   return E.right({ title, names: [...files.keys()], perNode })
 }
 
-const realTraces = async ({ folders, keep }: Options): Promise<E.Either<string, readonly Trace[]>> => {
-  const kept = (await readdir(KEPT, { withFileTypes: true })).filter((entry) => entry.isDirectory())
+const realTraces = async ({ directories, keep }: Options): Promise<E.Either<string, readonly Trace[]>> => {
+  const storedRuns = (await readdir(TRACES_DIRECTORY, { withFileTypes: true })).filter((entry) =>
+    entry.isDirectory(),
+  )
   const traces: Trace[] = []
-  for (const folder of folders.length > 0
-    ? folders
-    : kept.map(({ name }) => relative('.', join(KEPT, name)))) {
-    const files = await tracesIn(folder)
+  for (const directory of directories.length > 0
+    ? directories
+    : storedRuns.map(({ name }) => relative('.', join(TRACES_DIRECTORY, name)))) {
+    const files = await tracesIn(directory)
     if (E.isLeft(files)) return files
-    const trace = await load(folder, files.right)
+    const trace = await load(directory, files.right)
     if (E.isLeft(trace)) return trace
     traces.push(trace.right)
   }
-  if (folders.length > 0) return E.right(traces)
+  if (directories.length > 0) return E.right(traces)
   const real = await runRealQuorum()
   if (E.isLeft(real)) return real
-  say(`a real quorum: ${real.right.story.join('; ')}`)
+  print(`a real quorum: ${real.right.story.join('; ')}`)
   if (keep !== undefined) {
     await mkdir(keep, { recursive: true })
     for (const path of real.right.files.values()) await copyFile(path, join(keep, basename(path)))
@@ -140,21 +142,25 @@ const realTraces = async ({ folders, keep }: Options): Promise<E.Either<string, 
 }
 
 /** The results, and the traces for which a report can be written. */
-interface Found {
+interface Results {
   readonly outcomes: readonly Outcome[]
   readonly checked: readonly CheckedTrace[]
 }
 
-const simulated = (options: Options, graph: TextGraph | null): Found => {
+const checkSimulated = (options: Options, graph: TextGraph | null): Results => {
   const check = new ElectionCheck(graph)
   const startedMs = performance.now()
   for (let seed = 1; seed <= options.seeds; seed++) check.simulated(seed, options.moves, options.copies)
   const outcome = check.outcome('election, simulated')
-  say(`${outcome.text}\n  ${((performance.now() - startedMs) / 1000).toFixed(1)} s`)
+  print(`${outcome.text}\n  ${((performance.now() - startedMs) / 1000).toFixed(1)} s`)
   return { outcomes: [outcome], checked: check.failure === undefined ? [] : [check.failure] }
 }
 
-const real = async (options: Options, graph: TextGraph | null, traces: readonly Trace[]): Promise<Found> => {
+const checkReal = async (
+  options: Options,
+  graph: TextGraph | null,
+  traces: readonly Trace[],
+): Promise<Results> => {
   const election = new ElectionCheck(graph)
   const paxos = new PaxosCheck(graph !== null)
   const checked: CheckedTrace[] = []
@@ -166,29 +172,29 @@ const real = async (options: Options, graph: TextGraph | null, traces: readonly 
     const second = await paxos.trace(title, perNode, names, copies, 1)
     checked.push({ ...trace, title: basename(title), checks: [first, second] })
   }
-  const min = options.folders.length === 0 ? ARROWS_MIN : undefined
+  const min = options.directories.length === 0 ? ARROWS_MIN : undefined
   const outcomes = [
     election.outcome('election, real processes', min?.election),
     paxos.outcome('paxos, real processes', min?.paxos),
   ]
-  for (const { text } of outcomes) say(text)
+  for (const { text } of outcomes) print(text)
   return { outcomes, checked }
 }
 
 /** Writes the HTML report of the first trace that does not conform, or of the last trace when `--report` is given. */
-const leaveReport = async ({ report }: Options, checked: readonly CheckedTrace[]): Promise<void> => {
+const writeReport = async ({ report }: Options, checked: readonly CheckedTrace[]): Promise<void> => {
   const failed = checked.find(({ checks }) => checks.some(({ verdict }) => verdict !== 'conforms'))
   const trace = failed ?? (report === undefined ? undefined : checked.at(-1))
   if (trace === undefined) return
   const page = report ?? FAILURE_PAGE
-  await leavePage(trace, page)
-  say(`the report of ${trace.title}: ${page}`)
+  await writeReportPage(trace, page)
+  print(`the report of ${trace.title}: ${page}`)
 }
 
 /**
  * Writes the counts to RESULTS_FILE for `make ci`. Each outcome is a test; without the model checker, its cross-check counts as skipped.
  */
-const leaveResults = async (outcomes: readonly Outcome[], hasGraph: boolean): Promise<void> => {
+const writeResults = async (outcomes: readonly Outcome[], hasGraph: boolean): Promise<void> => {
   const file = process.env['RESULTS_FILE']
   if (file === undefined) return
   const failures = outcomes
@@ -203,31 +209,31 @@ const leaveResults = async (outcomes: readonly Outcome[], hasGraph: boolean): Pr
 }
 
 const notChecked = (why: string): number => {
-  say(`${why}\nNOT CHECKED`)
+  print(`${why}\nNOT CHECKED`)
   return 1
 }
 
 const main = async (options: Options): Promise<number> => {
   const graph = options.hasGraph ? await graphOf() : E.right(null)
   if (E.isLeft(graph)) return notChecked(`${graph.left}\n--no-graph checks without the model checker`)
-  const seen = graph.right
-  const found =
-    options.folders.length > 0 || (options.seeds === 0 && !options.isSimulatedOnly)
+  const tlcGraph = graph.right
+  const results =
+    options.directories.length > 0 || (options.seeds === 0 && !options.isSimulatedOnly)
       ? []
-      : [simulated(options, seen)]
+      : [checkSimulated(options, tlcGraph)]
   if (!options.isSimulatedOnly) {
     const traces = await realTraces(options)
     if (E.isLeft(traces)) return notChecked(`no trace of real processes: ${traces.left}`)
-    found.push(await real(options, seen, traces.right))
+    results.push(await checkReal(options, tlcGraph, traces.right))
   }
-  await leaveReport(
+  await writeReport(
     options,
-    found.flatMap(({ checked }) => checked),
+    results.flatMap(({ checked }) => checked),
   )
-  const outcomes = found.flatMap((one) => one.outcomes)
-  await leaveResults(outcomes, options.hasGraph)
+  const outcomes = results.flatMap((one) => one.outcomes)
+  await writeResults(outcomes, options.hasGraph)
   const isGood = outcomes.every((outcome) => outcome.isGood)
-  say(isGood ? `conforms${options.hasGraph ? '' : ', without the model checker'}` : 'DOES NOT CONFORM')
+  print(isGood ? `conforms${options.hasGraph ? '' : ', without the model checker'}` : 'DOES NOT CONFORM')
   return isGood ? 0 : 1
 }
 

@@ -4,7 +4,7 @@
  */
 import { createReadStream } from 'node:fs'
 import { createInterface } from 'node:readline'
-import { invariant, known } from '../src/base/assert.ts'
+import { invariant, expectDefined } from '../src/base/assert.ts'
 import { parseState, type TlaState } from './tla-value.ts'
 
 /** A directed graph whose nodes are numbered from 0 in the order in which TLC found them. */
@@ -59,7 +59,7 @@ export const readStateGraph = async <Node>(
       const from = index(edge[1] ?? '')
       const to = index(edge[2] ?? '')
       const action = actionName(unescape(edge[3] ?? ''))
-      known(edges[from], 'edges of a node').set(`${action} ${to}`, { action, to })
+      expectDefined(edges[from], 'edges of a node').set(`${action} ${to}`, { action, to })
       continue
     }
     const node = NODE.exec(line)

@@ -12,8 +12,8 @@ import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
-import { cached, cacheDirectories } from '../src/node/cache-directory.ts'
-import { fetchJar, fetchUrl, keep, sha256Of } from '../src/node/download.ts'
+import { cachedPath, cacheDirectories } from '../src/node/cache-directory.ts'
+import { fetchJar, fetchUrl, saveInCache, sha256Of } from '../src/node/download.ts'
 
 const run = promisify(execFile)
 
@@ -49,7 +49,7 @@ const obtain = async (source: Source): Promise<E.Either<string, string>> => {
   if (E.isLeft(jar)) return jar
   const found = sha256Of(jar.right)
   return found === source.sha256
-    ? keep(FOLDERS, source.name, jar.right)
+    ? saveInCache(FOLDERS, source.name, jar.right)
     : E.left(`${source.name}: sha256 is ${found}, expected ${source.sha256}; not used`)
 }
 
@@ -81,7 +81,7 @@ export const tla2toolsJar = async (): Promise<E.Either<string, string>> => {
     return existsSync(named) ? E.right(named) : E.left(`TLA2TOOLS_JAR names ${named}, which does not exist.`)
   const problems: string[] = []
   for (const source of SOURCES) {
-    const kept = cached(FOLDERS, source.name)
+    const kept = cachedPath(FOLDERS, source.name)
     if (kept !== undefined && sha256Of(await readFile(kept)) === source.sha256) return E.right(kept)
   }
   for (const source of SOURCES) {

@@ -9,7 +9,7 @@
  *   record   = "[" name "|->" value { "," name "|->" value } "]"
  *   function = "(" value ":>" value { "@@" value ":>" value } ")"
  */
-import { invariant, known } from '../src/base/assert.ts'
+import { invariant, expectDefined } from '../src/base/assert.ts'
 
 export type TlaValue =
   | { readonly _tag: 'Int'; readonly value: number }
@@ -65,7 +65,7 @@ class Parser {
   }
 
   private name(): string {
-    return known(this.match(NAME), `a name at ${this.at} of a TLA+ value`)
+    return expectDefined(this.match(NAME), `a name at ${this.at} of a TLA+ value`)
   }
 
   private list(close: string): readonly TlaValue[] {
@@ -103,11 +103,11 @@ class Parser {
   private string(): TlaValue {
     let value = ''
     for (;;) {
-      const char = known(this.text[this.at], 'the end of a string in a TLA+ value')
+      const char = expectDefined(this.text[this.at], 'the end of a string in a TLA+ value')
       this.at++
       if (char === '"') return { _tag: 'String', value }
       if (char === '\\') {
-        const escaped = known(this.text[this.at], 'an escaped character')
+        const escaped = expectDefined(this.text[this.at], 'an escaped character')
         this.at++
         value += escaped === 'n' ? '\n' : escaped === 't' ? '\t' : escaped
       } else value += char
@@ -116,7 +116,7 @@ class Parser {
 
   private number(first: number): TlaValue {
     if (!this.found('..')) return { _tag: 'Int', value: first }
-    const last = Number(known(this.match(INT), 'the end of an interval'))
+    const last = Number(expectDefined(this.match(INT), 'the end of an interval'))
     const items = Array.from({ length: Math.max(0, last - first + 1) }, (_, i): TlaValue => ({
       _tag: 'Int',
       value: first + i,

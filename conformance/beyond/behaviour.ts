@@ -10,7 +10,7 @@ import type { Model } from '../../spec/manifest.ts'
 import { judge } from '../../spec/run.ts'
 import { parseState } from '../../spec/tla-value.ts'
 import { runTlc } from '../../spec/tlc.ts'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { ADAPTERS } from '../counterexample/adapter.ts'
 import { digest, SPEC } from '../counterexample/file.ts'
 
@@ -46,8 +46,11 @@ const modelOf = (subject: Subject): Model => ({
 /** Replays a behaviour that TLC has written, and returns its number of steps. Errors: throws where the code differs. */
 export const replayBehaviour = (subject: Subject, behaviour: string): number => {
   const model = modelOf(subject)
-  const adapter = known(ADAPTERS[model.module], `the adapter of ${model.module}`)
-  const { specText } = known('specText' in adapter ? adapter : undefined, 'an adapter that compares states')
+  const adapter = expectDefined(ADAPTERS[model.module], `the adapter of ${model.module}`)
+  const { specText } = expectDefined(
+    'specText' in adapter ? adapter : undefined,
+    'an adapter that compares states',
+  )
   const states = behaviour
     .replace(/^=+\s*$/m, '')
     .split(/^STATE_\d+ == $/m)

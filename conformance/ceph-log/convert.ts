@@ -12,19 +12,19 @@
  * Source: ceph src/mon/Monitor.cc ms_dispatch, wait_for_paxos_write, win_election, lose_election; Elector.cc; ElectionLogic.cc.
  */
 import { endpointsIn, isProcessStart, leaseEndIn, microsecondsOf, type Entry, type EntryOf } from './entry.ts'
-import { actionOpenedBy, noteBefore, notePaxos } from './paxos-line.ts'
+import { actionOpenedBy, recordStateBefore, recordPaxosLine } from './paxos-line.ts'
 import { LoggedStep, ranksIn } from './step.ts'
 import { monmapSizeIn, type LoggedQuorum, type Survey } from './survey.ts'
 
 type Machine = LoggedStep['machine']
 
-const RECEIVE: Readonly<Record<string, string>> = {
+const RECEIVE_ACTIONS: Readonly<Record<string, string>> = {
   propose: 'ReceivePropose',
   ack: 'ReceiveAck',
   victory: 'ReceiveVictory',
 }
-const STANDS = 'start -- '
-const RESULT =
+const ELECTION_START_PREFIX = 'start -- '
+const ELECTION_RESULT_PATTERN =
   /^(?:win_election epoch (\d+) quorum|lose_election, epoch (\d+) leader is mon(\d+) quorum is) ([\d,]+)/
 
 export class Converter {
@@ -35,13 +35,13 @@ export class Converter {
   private count = 0
   private last: Entry | undefined
   /** Whether the first line has been read from which the monitor's state can be tracked. */
-  private isFollowed = false
+  private isTracked = false
   /** The steps that `drain` has not returned yet, in the order of their first lines. */
   private steps: LoggedStep[] = []
   private readonly open = new Map<Machine, LoggedStep>()
   private received: EntryOf<'Received'> | undefined
   /** The last change of the epoch in the election's open step. */
-  private bump: { readonly epoch: number; readonly entry: Entry } | undefined
+  private epochBump: { readonly epoch: number; readonly entry: Entry } | undefined
   /** The version up to which the next proposal trims; it becomes the first committed version. */
   private trim: string | undefined
   private isWriting = false
@@ -58,8 +58,8 @@ export class Converter {
     const isInside = at >= (this.survey.begin ?? Infinity) && at <= this.survey.end()
     // A peon's first step needs the line before it.
     if (isInside && entry._tag === 'Received') this.receive(entry)
-    this.isFollowed ||= isInside && this.isBeginning(entry)
-    if (!isInside || !this.isFollowed) {
+    this.isTracked ||= isInside && this.isBeginning(entry)
+    if (!isInside || !this.isTracked) {
       if (entry._tag === 'Received' && entry.message !== undefined) this.leftOut.outside++
       return
     }
@@ -88,7 +88,7 @@ export class Converter {
     const begins =
       entry._tag === 'Paxos'
         ? isProcessStart(entry)
-        : entry._tag === 'Election' && entry.text.startsWith(STANDS)
+        : entry._tag === 'Election' && entry.text.startsWith(ELECTION_START_PREFIX)
     return begins && microsecondsOf(entry.time) >= loggedAt
   }
 
@@ -104,16 +104,17 @@ export class Converter {
     this.open.set(machine, step)
     const { received } = this
     if (/^(?:Handle|Receive)/.test(action) && received?.message?.machine === machine) {
-      step.say('args', { from: received.from, ...received.message.fields }, received.place)
+      step.record('args', { from: received.from, ...received.message.fields }, received.place)
       this.received = undefined
     }
     return step
   }
 
   private closeElection(): void {
-    const { bump } = this
-    if (bump !== undefined) this.open.get('election')?.say('after', { epoch: bump.epoch }, bump.entry.place)
-    this.bump = undefined
+    const { epochBump } = this
+    if (epochBump !== undefined)
+      this.open.get('election')?.record('after', { epoch: epochBump.epoch }, epochBump.entry.place)
+    this.epochBump = undefined
     this.open.delete('election')
   }
 
@@ -126,7 +127,7 @@ export class Converter {
     this.leftOut.cutOff += this.open.size
     this.discard('paxos')
     this.discard('election')
-    this.received = this.bump = this.trim = undefined
+    this.received = this.epochBump = this.trim = undefined
     this.isWriting = this.isWaiting = false
     return this.add('paxos', 'LogEnd', entry)
   }
@@ -136,7 +137,7 @@ export class Converter {
   }
 
   private receive(entry: EntryOf<'Received'>): void {
-    if (this.isFollowed && this.received?.message !== undefined) this.leftOut.unhandled++
+    if (this.isTracked && this.received?.message !== undefined) this.leftOut.unhandled++
     this.received = entry
     if (this.open.get('election')?.entry.thread === entry.thread) this.closeElection()
   }
@@ -159,10 +160,10 @@ export class Converter {
       if (action === 'Propose' && this.trim !== undefined) step.args['trim'] = this.trim
       if (action === 'Propose' || action === 'Restart') this.trim = undefined
       if (action === 'CommitWritten') this.isWriting = false
-      else if (!text.startsWith('init ')) noteBefore(step, entry)
+      else if (!text.startsWith('init ')) recordStateBefore(step, entry)
     }
     const step = this.open.get('paxos')
-    if (step !== undefined) notePaxos(step, entry)
+    if (step !== undefined) recordPaxosLine(step, entry)
     // These steps are one line, so the end of a log does not cut them off.
     if (action !== undefined && text.startsWith('init ')) this.open.delete('paxos')
     if (text.startsWith('commit_start ')) this.isWriting = true
@@ -187,7 +188,7 @@ export class Converter {
   }
 
   /** The election's open step, if it runs in the entry's thread and has not set the monitor's mode yet. */
-  private undecided({ thread }: Entry): LoggedStep | undefined {
+  private undecidedElectionStep({ thread }: Entry): LoggedStep | undefined {
     const step = this.open.get('election')
     return step?.entry.thread === thread && step.after['mode'] === undefined ? step : undefined
   }
@@ -195,14 +196,14 @@ export class Converter {
   private election(entry: EntryOf<'Election'>): void {
     const { text, place, epoch } = entry
     const [, kind = '', from] = /^handle_(propose|ack|victory) from mon\.(\d+)/.exec(text) ?? []
-    const action = RECEIVE[kind] ?? (text === 'election period ended' ? 'ElectionTimeout' : undefined)
+    const action = RECEIVE_ACTIONS[kind] ?? (text === 'election period ended' ? 'ElectionTimeout' : undefined)
     if (action !== undefined) {
       const step = this.begin('election', action, entry)
-      step.say('before', { epoch }, place)
-      if (from !== undefined) step.say('args', { kind, from: Number(from) }, place)
-      this.bump = { epoch, entry }
-    } else if (text.startsWith(STANDS))
-      (this.undecided(entry) ?? this.begin('election', 'StartElection', entry)).say(
+      step.record('before', { epoch }, place)
+      if (from !== undefined) step.record('args', { kind, from: Number(from) }, place)
+      this.epochBump = { epoch, entry }
+    } else if (text.startsWith(ELECTION_START_PREFIX))
+      (this.undecidedElectionStep(entry) ?? this.begin('election', 'StartElection', entry)).record(
         'after',
         { mode: 'candidate' },
         place,
@@ -221,33 +222,33 @@ export class Converter {
         text,
       ) ?? []
     if (what === undefined || step === undefined) return
-    if (what.startsWith('bump')) this.bump = { epoch: Number(value), entry }
+    if (what.startsWith('bump')) this.epochBump = { epoch: Number(value), entry }
     else if (what.startsWith('defer'))
-      step.say('after', { mode: 'deferring', leaderAcked: Number(value) }, place)
-    else if (what.startsWith('I win')) step.say('after', { mode: 'leader', quorum: ranksIn(value) }, place)
-    else if (what.includes('last seen')) step.say('during', { lastSeen: Number(value) }, place)
+      step.record('after', { mode: 'deferring', leaderAcked: Number(value) }, place)
+    else if (what.startsWith('I win')) step.record('after', { mode: 'leader', quorum: ranksIn(value) }, place)
+    else if (what.includes('last seen')) step.record('during', { lastSeen: Number(value) }, place)
     else {
-      step.say('during', { lastSeen: 0 }, place)
-      this.bump = { epoch: Number(value), entry }
+      step.record('during', { lastSeen: 0 }, place)
+      this.epochBump = { epoch: Number(value), entry }
     }
   }
 
   private monitor(entry: EntryOf<'Monitor'>): void {
     const { text, place } = entry
-    const [result, won, lost, leader = entry.rank, ranks = ''] = RESULT.exec(text) ?? []
+    const [result, won, lost, leader = entry.rank, ranks = ''] = ELECTION_RESULT_PATTERN.exec(text) ?? []
     if (result !== undefined) {
       const term = { epoch: Number(won ?? lost), leader: Number(leader), quorum: ranksIn(ranks) }
       const step = this.open.get('election') ?? this.begin('election', 'Unexplained', entry)
-      step.say('after', { mode: won === undefined ? 'peon' : 'leader', ...term }, place)
+      step.record('after', { mode: won === undefined ? 'peon' : 'leader', ...term }, place)
       this.closeElection()
-      this.begin('paxos', won === undefined ? 'PeonInit' : 'LeaderInit', entry).say('args', term, place)
+      this.begin('paxos', won === undefined ? 'PeonInit' : 'LeaderInit', entry).record('args', term, place)
     } else if (text === 'win_standalone_election') this.begin('election', 'StandaloneVictory', entry)
     else if (text.startsWith('wait_for_paxos_write '))
       this.isWaiting = text.includes(' flushing ') && this.open.get('election')?.entry.thread === entry.thread
     else if (text === 'bootstrap') {
       if (this.isWaiting && this.open.get('paxos')?.entry.thread === entry.thread) return
-      const step = this.undecided(entry)
-      if (step?.action === 'ElectionTimeout') step.say('after', { mode: 'probing' }, place)
+      const step = this.undecidedElectionStep(entry)
+      if (step?.action === 'ElectionTimeout') step.record('after', { mode: 'probing' }, place)
       else this.begin('election', 'Bootstrap', entry)
       this.closeElection()
     } else if (text.startsWith('monmap e') && (monmapSizeIn(entry) ?? this.quorum.size) !== this.quorum.size)

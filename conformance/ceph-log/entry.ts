@@ -8,12 +8,12 @@
 import * as E from 'fp-ts/lib/Either.js'
 
 /** The position of a line in a file. Line numbers start at 1. */
-export interface Place {
+export interface LinePosition {
   readonly file: string
   readonly line: number
 }
 
-export const placeText = ({ file, line }: Place): string => `${file}:${line}`
+export const positionText = ({ file, line }: LinePosition): string => `${file}:${line}`
 
 /** A message between monitors, with the field names that traces use. */
 interface LoggedMessage {
@@ -22,7 +22,7 @@ interface LoggedMessage {
 }
 
 /** The monitor that has written a line, as the line's prefix identifies it. */
-interface Speaker {
+interface MonitorPrefix {
   readonly name: string
   /** -1 until the monitor has found itself in the monmap. */
   readonly rank: number
@@ -46,7 +46,7 @@ type Body =
     }
   /** Any other line of the messenger. */
   | { readonly _tag: 'Messenger' }
-  | ({ readonly _tag: 'Monitor'; readonly text: string } & Speaker)
+  | ({ readonly _tag: 'Monitor'; readonly text: string } & MonitorPrefix)
   | { readonly _tag: 'Election'; readonly epoch: number; readonly text: string }
   | ({
       readonly _tag: 'Paxos'
@@ -54,10 +54,10 @@ type Body =
       readonly first: string
       readonly last: string
       readonly text: string
-    } & Speaker)
+    } & MonitorPrefix)
 
 export type Entry = Body & {
-  readonly place: Place
+  readonly place: LinePosition
   readonly time: string
   readonly thread: string
   readonly level: number
@@ -66,12 +66,12 @@ export type Entry = Body & {
 export type EntryOf<Tag extends Entry['_tag']> = Extract<Entry, { readonly _tag: Tag }>
 
 // In containers, each line has a prefix. After a crash, Ceph repeats recent lines, prefixed with a number and `>`; those do not match.
-const HEAD = /^[^>]{0,200}?(\d{4}-\d\d-\d\dT[\d:.]+[+-]\d{4}) +([\da-f]+) +(-?\d+) /
-const SPEAKER = /^mon\.([^@ ]+)@(-?\d+)\(([a-z?]+)\)/
+const LINE_PREFIX = /^[^>]{0,200}?(\d{4}-\d\d-\d\dT[\d:.]+[+-]\d{4}) +([\da-f]+) +(-?\d+) /
+const MONITOR_PREFIX = /^mon\.([^@ ]+)@(-?\d+)\(([a-z?]+)\)/
 const PAXOS = /^\.paxos\(paxos ([a-z-]+) c (\d+)\.\.(\d+)\) +/
 const ELECTOR = /^\.elector\((\d+)\) +/
 const MONITOR = /^ e\d+ +/
-const LOGIC = /^paxos\.-?\d+\)\.electionLogic\((\d+)\) +/
+const ELECTION_LOGIC = /^paxos\.-?\d+\)\.electionLogic\((\d+)\) +/
 const SENT = /^-- \S+ (send_to--> mon|-->) (\S+) -- /
 const RECEIVED = /^-- \S+ <== mon\.(\d+) (\S+) \d+ ==== /
 const PAXOS_MESSAGE = /^paxos\(([a-z_]+) lc (\d+) fc (\d+) pn (\d+) opn (\d+)/
@@ -103,39 +103,39 @@ const messengerBody = (text: string): Body => {
 }
 
 const monitorBody = (text: string): Body | undefined => {
-  const [head, name = '', rank, phase = ''] = SPEAKER.exec(text) ?? []
+  const [head, name = '', rank, phase = ''] = MONITOR_PREFIX.exec(text) ?? []
   if (head === undefined) return undefined
   const rest = text.slice(head.length)
-  const speaker = { name, rank: Number(rank), phase }
+  const prefix = { name, rank: Number(rank), phase }
   const [paxos, state = '', first = '', last = ''] = PAXOS.exec(rest) ?? []
   if (paxos !== undefined)
-    return { _tag: 'Paxos', ...speaker, state, first, last, text: rest.slice(paxos.length) }
+    return { _tag: 'Paxos', ...prefix, state, first, last, text: rest.slice(paxos.length) }
   const [elector, epoch] = ELECTOR.exec(rest) ?? []
   if (elector !== undefined)
     return { _tag: 'Election', epoch: Number(epoch), text: rest.slice(elector.length) }
   const [monitor] = MONITOR.exec(rest) ?? []
-  return monitor === undefined ? undefined : { _tag: 'Monitor', ...speaker, text: rest.slice(monitor.length) }
+  return monitor === undefined ? undefined : { _tag: 'Monitor', ...prefix, text: rest.slice(monitor.length) }
 }
 
 const bodyOf = (text: string): Body | undefined => {
   if (text.startsWith('-- ')) return messengerBody(text)
-  const [logic, epoch] = LOGIC.exec(text) ?? []
+  const [logic, epoch] = ELECTION_LOGIC.exec(text) ?? []
   return logic === undefined
     ? monitorBody(text)
     : { _tag: 'Election', epoch: Number(epoch), text: text.slice(logic.length) }
 }
 
 /** Parses one log line; undefined for a line from any other component of the monitor. */
-const parseEntry = (text: string, place: Place): Entry | undefined => {
-  const [head, time = '', thread = '', level] = HEAD.exec(text) ?? []
+const parseEntry = (text: string, place: LinePosition): Entry | undefined => {
+  const [head, time = '', thread = '', level] = LINE_PREFIX.exec(text) ?? []
   const body = head === undefined ? undefined : bodyOf(text.slice(head.length))
   return body && Object.assign(body, { place, time, thread, level: Number(level) })
 }
 
-const MEMBER = /(?:^| )\d+: \S+ mon\.\S+(?:$|;? crush_location)/
+const MONMAP_MEMBER = /(?:^| )\d+: \S+ mon\.\S+(?:$|;? crush_location)/
 
 /** The text in a line of Docker's json-file driver or of `journalctl -o json`; undefined if it has none. */
-const unwrapped = (line: string): string | undefined => {
+const textOfJsonLine = (line: string): string | undefined => {
   const quoted = /"(?:log|MESSAGE)" ?: ?("(?:[^"\\]|\\.)*")/.exec(line)?.[1] ?? ''
   const text = E.tryCatch((): unknown => JSON.parse(quoted), String)
   return E.isRight(text) ? String(text.right).trimEnd() : undefined
@@ -144,7 +144,7 @@ const unwrapped = (line: string): string | undefined => {
 /** Parses the lines of one file. Release 20 prints a monmap on many lines; they are converted to the one-line summary of other releases. */
 export class EntryReader {
   /** The number of the first line in a JSON log that contains no log text. */
-  unreadable: number | undefined
+  firstUnreadableLine: number | undefined
   private isJson: boolean | undefined
   private readonly file: string
   private line = 0
@@ -159,14 +159,14 @@ export class EntryReader {
     const entries: Entry[] = []
     for (const line of lines) {
       const isWrapped = (this.isJson ??= line.startsWith('{"'))
-      const text = isWrapped && line !== '' ? unwrapped(line) : line
+      const text = isWrapped && line !== '' ? textOfJsonLine(line) : line
       if (text === undefined) {
-        this.unreadable ??= ++this.line
+        this.firstUnreadableLine ??= ++this.line
         break
       }
       const entry = parseEntry(text, { file: this.file, line: ++this.line })
       const { monmap } = this
-      if (monmap !== undefined && MEMBER.test(text)) monmap.size++
+      if (monmap !== undefined && MONMAP_MEMBER.test(text)) monmap.size++
       if (entry === undefined) continue
       if (monmap !== undefined && monmap.size > 0)
         entries.push({ ...monmap.entry, text: `monmap e0: ${monmap.size} mons at ` })

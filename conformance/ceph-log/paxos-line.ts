@@ -10,7 +10,7 @@ import { leaseEndIn, messageIn, type EntryOf } from './entry.ts'
 import { ranksIn, type LoggedStep } from './step.ts'
 
 /** For each action, the prefix of the log line with which its step begins. */
-const OPENERS: readonly (readonly [start: string, action: string])[] = [
+const STEP_PREFIXES: readonly (readonly [start: string, action: string])[] = [
   ['handle_collect paxos(', 'HandleCollect'],
   ['handle_last paxos(', 'HandleLast'],
   ['handle_begin ', 'HandleBegin'],
@@ -30,13 +30,15 @@ const OPENERS: readonly (readonly [start: string, action: string])[] = [
 
 /** The action whose step begins with this log line, if the text alone determines it. */
 export const actionOpenedBy = (text: string): string | undefined =>
-  OPENERS.find(([start]) => text.startsWith(start))?.[1]
+  STEP_PREFIXES.find(([start]) => text.startsWith(start))?.[1]
 
-type Said = Partial<Record<Parameters<LoggedStep['say']>[0] | 'next', Readonly<Record<string, unknown>>>>
+type LineFields = Partial<
+  Record<Parameters<LoggedStep['record']>[0] | 'next', Readonly<Record<string, unknown>>>
+>
 
-const sizeOf = (version = '', bytes = ''): Said => ({ size: { [version]: Number(bytes) } })
+const sizeOf = (version = '', bytes = ''): LineFields => ({ size: { [version]: Number(bytes) } })
 
-const RULES: readonly (readonly [RegExp, (...parts: readonly string[]) => Said])[] = [
+const RULES: readonly (readonly [RegExp, (...parts: readonly string[]) => LineFields])[] = [
   [/^is_readable = 1 /, () => ({ after: { mayRead: true } })],
   [/^is_readable = .* lc (\d+)$/, (lastCommitted) => ({ during: { lastCommitted } })],
   [/^handle_(?:commit|lease) on (\d+)/, (lastCommitted) => ({ args: { lastCommitted } })],
@@ -77,23 +79,23 @@ const RULES: readonly (readonly [RegExp, (...parts: readonly string[]) => Said])
 ]
 
 /** Records the field values in a log line as facts of the step to which the line belongs. */
-export const notePaxos = (step: LoggedStep, entry: EntryOf<'Paxos'>): void => {
+export const recordPaxosLine = (step: LoggedStep, entry: EntryOf<'Paxos'>): void => {
   const { text, place, first, last } = entry
-  step.say('during', { firstCommitted: first, lastCommitted: last }, place)
+  step.record('during', { firstCommitted: first, lastCommitted: last }, place)
   const leaseEnd = leaseEndIn(entry)
   if (leaseEnd !== undefined) step.args['leaseEnd'] = leaseEnd
   const message = text.startsWith('handle_') ? messageIn(text.slice(text.indexOf(' ') + 1)) : undefined
-  if (message !== undefined) step.say('args', message.fields, place)
+  if (message !== undefined) step.record('args', message.fields, place)
   // A leader that has an accepted, uncommitted value logs it before this line. Without such a line it has none.
   if (text.startsWith('collect with pn') && step.after['valuePn'] === undefined)
     step.facts.push({ path: 'after.valuePn', value: undefined, place })
-  for (const [pattern, meaning] of RULES) {
+  for (const [pattern, fieldsOf] of RULES) {
     const found = pattern.exec(text)
     if (found === null) continue
-    const said = meaning(...found.slice(1))
+    const fields = fieldsOf(...found.slice(1))
     for (const part of ['args', 'before', 'after', 'during', 'size'] as const)
-      step.say(part, said[part] ?? {}, place)
-    step.announce(said.next ?? {}, place)
+      step.record(part, fields[part] ?? {}, place)
+    step.announce(fields.next ?? {}, place)
   }
 }
 
@@ -101,7 +103,10 @@ export const notePaxos = (step: LoggedStep, entry: EntryOf<'Paxos'>): void => {
 const LATE_STATE: ReadonlySet<string> = new Set(['HandleLease', 'RefreshDone', 'LeaseRenewTimeout'])
 
 /** Records the state before a step, which its first line shows. */
-export const noteBefore = (step: LoggedStep, { first, last, state, place }: EntryOf<'Paxos'>): void => {
-  step.say('before', { firstCommitted: first, lastCommitted: last }, place)
-  if (!LATE_STATE.has(step.action) && step.action !== 'Restart') step.say('before', { state }, place)
+export const recordStateBefore = (
+  step: LoggedStep,
+  { first, last, state, place }: EntryOf<'Paxos'>,
+): void => {
+  step.record('before', { firstCommitted: first, lastCommitted: last }, place)
+  if (!LATE_STATE.has(step.action) && step.action !== 'Restart') step.record('before', { state }, place)
 }

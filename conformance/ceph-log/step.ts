@@ -3,7 +3,7 @@
  * times, so the step keeps each logged value (a `Fact`) with its position in the log.
  */
 import type { TraceLine } from '../../src/trace/line.ts'
-import type { Entry, Place } from './entry.ts'
+import type { Entry, LinePosition } from './entry.ts'
 
 /**
  * The value of one field of a step, according to one log line.
@@ -14,7 +14,7 @@ import type { Entry, Place } from './entry.ts'
 interface Fact {
   readonly path: string
   readonly value: unknown
-  readonly place: Place
+  readonly place: LinePosition
 }
 
 type Fields = Record<string, unknown>
@@ -42,27 +42,31 @@ export class LoggedStep implements TraceLine {
   }
 
   /** Records the field values of one log line. A value that only repeats the field's last one is skipped. */
-  say(part: 'args' | 'before' | 'after' | 'during' | 'size', fields: Readonly<Fields>, place: Place): void {
+  record(
+    part: 'args' | 'before' | 'after' | 'during' | 'size',
+    fields: Readonly<Fields>,
+    place: LinePosition,
+  ): void {
     for (const [name, value] of Object.entries(fields)) {
       const path = `${part}.${name}`
-      if (part === 'size' || this.said(path) !== value) this.facts.push({ path, value, place })
+      if (part === 'size' || this.lastValueOf(path) !== value) this.facts.push({ path, value, place })
       if (part !== 'during' && part !== 'size') this[part][name] ??= value
     }
   }
 
   /** Records field values of the next message that the step sends. */
-  announce(fields: Readonly<Fields>, place: Place): void {
+  announce(fields: Readonly<Fields>, place: LinePosition): void {
     for (const [name, value] of Object.entries(fields))
       this.facts.push({ path: `out.${this.out.length}.${name}`, value, place })
   }
 
-  send(fields: Readonly<Fields>, place: Place): void {
+  send(fields: Readonly<Fields>, place: LinePosition): void {
     this.announce(fields, place)
     this.out.push(fields)
   }
 
   /** The last logged value of a field. */
-  said(path: string): unknown {
+  lastValueOf(path: string): unknown {
     return this.facts.findLast((fact) => fact.path === path)?.value
   }
 }

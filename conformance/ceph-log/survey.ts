@@ -5,9 +5,9 @@
 import { endpointsIn, isProcessStart, leaseEndIn, microsecondsOf, type Entry, type EntryOf } from './entry.ts'
 
 /** The minimum debug levels with which a log must have been written. */
-export const LEVELS = { debug_mon: 10, debug_paxos: 10, debug_ms: 1 } as const
+export const DEBUG_LEVELS = { debug_mon: 10, debug_paxos: 10, debug_ms: 1 } as const
 
-type Option = keyof typeof LEVELS
+type Option = keyof typeof DEBUG_LEVELS
 
 const OPTION_OF: Readonly<Record<Entry['_tag'], Option>> = {
   Sent: 'debug_ms',
@@ -17,7 +17,7 @@ const OPTION_OF: Readonly<Record<Entry['_tag'], Option>> = {
   Election: 'debug_mon',
   Paxos: 'debug_paxos',
 }
-const OPTION_COUNT = Object.keys(LEVELS).length
+const OPTION_COUNT = Object.keys(DEBUG_LEVELS).length
 
 /** A lease in a log. Units: microseconds since 1970. */
 interface LoggedLease {
@@ -57,7 +57,7 @@ export class Survey {
 
   take(entry: Entry): void {
     const option = OPTION_OF[entry._tag]
-    if (entry.level >= LEVELS[option]) this.lastOf.set(option, this.count)
+    if (entry.level >= DEBUG_LEVELS[option]) this.lastOf.set(option, this.count)
     if (entry._tag === 'Paxos') this.paxos(entry)
     if (this.begin === undefined && this.lastOf.size === OPTION_COUNT) {
       this.begin = this.start ?? this.count
@@ -66,12 +66,12 @@ export class Survey {
     }
     this.count++
     if ('name' in entry) this.name ??= entry.name
-    if (this.begin !== undefined) this.detail(entry)
+    if (this.begin !== undefined) this.takeDetailed(entry)
   }
 
   /** The debug options that never had the required level. */
-  lacking(): readonly string[] {
-    return Object.keys(LEVELS).filter((option) => !this.lastOf.has(option))
+  missingOptions(): readonly string[] {
+    return Object.keys(DEBUG_LEVELS).filter((option) => !this.lastOf.has(option))
   }
 
   /** The index of the last entry of the detailed part. */
@@ -87,9 +87,9 @@ export class Survey {
     if (end !== undefined) this.firstLease = { end, loggedAt: microsecondsOf(entry.time) }
   }
 
-  private detail(entry: Entry): void {
+  private takeDetailed(entry: Entry): void {
     if ('rank' in entry && entry.rank >= 0) this.rank ??= entry.rank
-    if (!this.hasMonmap) this.measure(entry)
+    if (!this.hasMonmap) this.updateSize(entry)
     if (entry._tag === 'Received' && entry.message !== undefined)
       for (const endpoint of endpointsIn(entry.address))
         this.ranks.set(endpoint, this.ranks.get(endpoint) ?? entry.from)
@@ -99,12 +99,16 @@ export class Survey {
   }
 
   // The first monmap in a log may be one from which a monitor was just removed.
-  private measure(entry: Entry): void {
-    const shown = entry._tag === 'Monitor' ? monmapSizeIn(entry) : undefined
+  private updateSize(entry: Entry): void {
+    const monmapSize = entry._tag === 'Monitor' ? monmapSizeIn(entry) : undefined
     if (entry._tag === 'Sent' && entry.message.fields['kind'] === 'propose') this.voters.add(entry.to)
-    const heard = entry._tag === 'Received' && entry.message !== undefined ? entry.from : 0
-    this.size = Math.max(this.size, shown ?? 0, 1 + Math.max(heard, this.rank ?? 0, this.voters.size))
-    this.hasMonmap = shown !== undefined
+    const senderRank = entry._tag === 'Received' && entry.message !== undefined ? entry.from : 0
+    this.size = Math.max(
+      this.size,
+      monmapSize ?? 0,
+      1 + Math.max(senderRank, this.rank ?? 0, this.voters.size),
+    )
+    this.hasMonmap = monmapSize !== undefined
   }
 }
 

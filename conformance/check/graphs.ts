@@ -34,7 +34,7 @@ const compare = async <Model, World>(
   return { states, summary: `equal, with ${edges.toLocaleString('en')} steps` }
 }
 
-const election = (title: string, ...models: readonly WorldBounds[]): Check => ({
+const electionCheck = (title: string, ...models: readonly WorldBounds[]): Check => ({
   group,
   title: `src/election: ${title}`,
   run: () =>
@@ -45,7 +45,7 @@ const election = (title: string, ...models: readonly WorldBounds[]): Check => ({
     })),
 })
 
-const paxos = (title: string, ...models: readonly PaxosModel[]): Check => ({
+const paxosCheck = (title: string, ...models: readonly PaxosModel[]): Check => ({
   group,
   title: `src/paxos: ${title}`,
   run: () =>
@@ -69,10 +69,10 @@ const { LONG, ...SMALL_ELECTIONS } = ELECTION_MODELS
 const { one, single, overtaken, interrupted } = PAXOS_MODELS
 
 export const GRAPH_CHECKS: readonly Check[] = [
-  election('three elections, one fault', LONG),
-  election('each election strategy', ...Object.values(SMALL_ELECTIONS)),
-  paxos('two changes of leader', paxosModel('rivals', 3, { maxProposals: 2 }), interrupted),
-  paxos('leases, timeouts, a lost message, a crash', one, single, overtaken),
+  electionCheck('three elections, one fault', LONG),
+  electionCheck('each election strategy', ...Object.values(SMALL_ELECTIONS)),
+  paxosCheck('two changes of leader', paxosModel('rivals', 3, { maxProposals: 2 }), interrupted),
+  paxosCheck('leases, timeouts, a lost message, a crash', one, single, overtaken),
 ]
 
 /** This check reads the graphs that GRAPH_CHECKS have cached. */

@@ -8,7 +8,7 @@ import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { tla2toolsJar } from '../../spec/fetch-tla2tools.ts'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { CHECKS, JOBS } from './checks.ts'
 import type { Check, CheckResult, Row } from './contract.ts'
 import { durationText, hasFailed, reportText, resultText } from './table.ts'
@@ -20,7 +20,7 @@ const PROGRESS_MS = 15_000
 
 const secondsSince = (startedMs: number): number => (performance.now() - startedMs) / 1000
 
-const say = (text: string): void => {
+const print = (text: string): void => {
   process.stdout.write(`${text}\n`)
 }
 
@@ -43,10 +43,10 @@ const resultFrom = (worker: ChildProcess, check: Check): Promise<CheckResult> =>
 const runChecks = async (): Promise<readonly Row[]> => {
   const rows = new Map<Check, Row>()
   const running = new Set<Check>()
-  const count = (): string =>
+  const progressPrefix = (): string =>
     `[${String(rows.size).padStart(2)}/${CHECKS.length}] ${durationText(secondsSince(0))}`
   const progress = setInterval(() => {
-    say(`${count()}  still running: ${[...running].map(({ title }) => title).join('; ')}`)
+    print(`${progressPrefix()}  still running: ${[...running].map(({ title }) => title).join('; ')}`)
   }, PROGRESS_MS)
   const jobs = JOBS.values()
   const work = async (): Promise<void> => {
@@ -59,14 +59,14 @@ const runChecks = async (): Promise<readonly Row[]> => {
         const row = { ...check, ...(await resultFrom(worker, check)), seconds: secondsSince(startedMs) }
         running.delete(check)
         rows.set(check, row)
-        say(`${count()}  ${check.title}: ${resultText(row)}`)
+        print(`${progressPrefix()}  ${check.title}: ${resultText(row)}`)
         progress.refresh()
       }
     if (worker?.connected === true) worker.disconnect()
   }
   await Promise.all(Array.from({ length: Math.min(availableParallelism(), WORKERS_MAX) }, work))
   clearInterval(progress)
-  return CHECKS.map((check) => known(rows.get(check), `the result of ${check.title}`))
+  return CHECKS.map((check) => expectDefined(rows.get(check), `the result of ${check.title}`))
 }
 
 /** Writes the counts to RESULTS_FILE for `make ci`, which counts each check as a test. */
@@ -81,12 +81,12 @@ const writeResults = async (rows: readonly Row[]): Promise<void> => {
 const main = async (): Promise<number> => {
   const jar = await tla2toolsJar()
   if (E.isLeft(jar)) {
-    say(`${jar.left}\nNOT CHECKED`)
+    print(`${jar.left}\nNOT CHECKED`)
     return 1
   }
-  say(`${CHECKS.length} checks with the model checker TLC; about five minutes on two cores.`)
+  print(`${CHECKS.length} checks with the model checker TLC; about five minutes on two cores.`)
   const rows = await runChecks()
-  say(reportText(rows, secondsSince(0)))
+  print(reportText(rows, secondsSince(0)))
   await writeResults(rows)
   return rows.some(hasFailed) ? 1 : 0
 }

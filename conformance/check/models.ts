@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { readManifest } from '../../spec/manifest.ts'
 import { judge, tlcOptionsOf } from '../../spec/run.ts'
 import { runTlc } from '../../spec/tlc.ts'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import type { Check, CheckResult } from './contract.ts'
 
 /** Names in spec/manifest.json, with their titles in the table. */
@@ -36,7 +36,7 @@ export const MUST_FAIL = {
 const checkModel = async (name: string): Promise<CheckResult> => {
   const manifest = await readManifest()
   if (E.isLeft(manifest)) throw new Error(manifest.left)
-  const model = known(
+  const model = expectDefined(
     manifest.right.find((candidate) => candidate.name === name),
     `the model ${name} in spec/manifest.json`,
   )

@@ -1,11 +1,11 @@
 /** The checks of `make check` with real monitors: their leader is killed, and TLC checks their trace and a corrupted copy of it. */
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { readTrace } from '../../src/cli/read-trace.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 import { electionAdapter, electionLines } from '../election/adapter.ts'
 import { paxosAdapter } from '../paxos/adapter.ts'
-import { paxosOpinion, type PaxosOpinion } from '../paxos/opinion.ts'
+import { checkTraceWithTlc, type TlcTraceResult } from '../paxos/tlc-check.ts'
 import { trimsOf } from '../paxos/trims.ts'
 import { runRealQuorum } from '../trace/cluster.ts'
 import { lineText, walk } from '../trace/walk.ts'
@@ -27,7 +27,7 @@ const orThrow = <A>(result: E.Either<string, A>): A => {
 }
 
 /** Runs the monitors and reads their traces. Left: why the traces do not conform. Errors: rejects when the cluster fails to run. */
-const record = async (): Promise<E.Either<string, Trace>> => {
+const recordTrace = async (): Promise<E.Either<string, Trace>> => {
   const { files, remove } = orThrow(await runRealQuorum('lostLeader'))
   const perNode = await Promise.all([...files.values()].map(async (path) => orThrow(await readTrace(path))))
   const rankOf = new Map([...files.keys()].map((name, rank) => [name, rank]))
@@ -42,28 +42,28 @@ const record = async (): Promise<E.Either<string, Trace>> => {
   return E.right({ lines: paxos.taken, rankOf })
 }
 
-let recorded: ReturnType<typeof record> | undefined
+let recordedTrace: ReturnType<typeof recordTrace> | undefined
 
 const withTrace = (check: (trace: Trace) => Promise<CheckResult>) => async (): Promise<CheckResult> => {
-  const trace = await (recorded ??= record())
+  const trace = await (recordedTrace ??= recordTrace())
   return E.isLeft(trace) ? { summary: 'the trace does not conform', failure: trace.left } : check(trace.right)
 }
 
-const askTlc = async ({ lines, rankOf }: Trace): Promise<PaxosOpinion> =>
-  orThrow(await paxosOpinion(lines, rankOf))
+const checkWithTlc = async ({ lines, rankOf }: Trace): Promise<TlcTraceResult> =>
+  orThrow(await checkTraceWithTlc(lines, rankOf))
 
 const checkTrace = async (trace: Trace): Promise<CheckResult> => {
-  const { takenCount, lineCount, beyond, refused, stateCount: states } = await askTlc(trace)
+  const { takenCount, lineCount, beyond, refused, stateCount: states } = await checkWithTlc(trace)
   if (beyond.length > 0) return { states, summary: 'not checked to its end', failure: beyond.join('\n') }
   if (takenCount === lineCount) return { states, summary: `accepted, all ${lineCount} steps` }
   const before = trace.lines.slice(0, trace.lines.map(lineText).indexOf(refused[0] ?? ''))
-  const shown = before.filter(({ machine }) => machine === 'paxos').slice(-STEPS_SHOWN_MAX)
+  const lastSteps = before.filter(({ machine }) => machine === 'paxos').slice(-STEPS_SHOWN_MAX)
   return {
     states,
     summary: `refused at step ${takenCount + 1}`,
     failure: [
       'The last steps that MonPaxos allows:',
-      ...shown.map((line) => `  ${lineText(line)}`),
+      ...lastSteps.map((line) => `  ${lineText(line)}`),
       'The step that it does not allow:',
       ...refused.map((line) => `  ${line}`),
     ].join('\n'),
@@ -73,11 +73,11 @@ const checkTrace = async (trace: Trace): Promise<CheckResult> => {
 /** Removes the last ACCEPT before the last commit, so that the leader appears to commit a value that is not on every disk. */
 const checkCorruptedCopy = async ({ lines, rankOf }: Trace): Promise<CheckResult> => {
   const commit = lines.findLastIndex(({ action }) => action === 'CommitWritten')
-  const removed = known(
+  const removed = expectDefined(
     lines.slice(0, commit).findLast(({ action }) => action === 'HandleAccept'),
     'an ACCEPT before the last commit',
   )
-  const { takenCount, lineCount, stateCount } = await askTlc({
+  const { takenCount, lineCount, stateCount } = await checkWithTlc({
     lines: lines.filter((line) => line !== removed),
     rankOf,
   })

@@ -1,11 +1,11 @@
 /** A child process of main.ts: it receives the index of a check in CHECKS, runs the check, and sends its result. */
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { CHECKS } from './checks.ts'
 import type { CheckResult } from './contract.ts'
 
 const resultOf = async (index: number): Promise<CheckResult> => {
   try {
-    return await known(CHECKS[index], `check ${index}`).run()
+    return await expectDefined(CHECKS[index], `check ${index}`).run()
   } catch (error) {
     return { summary: 'could not run', failure: error instanceof Error ? error.message : String(error) }
   }

@@ -4,12 +4,12 @@
  * The checker runs the production handlers and not TLC, so the build can include it.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { checkSteps, type LogVerdict, type Refused } from '../logged/check.ts'
+import { checkSteps, type LogVerdict, type RefusedStep } from '../logged/check.ts'
 import { Converter } from '../ceph-log/convert.ts'
-import { microsecondsOf, placeText } from '../ceph-log/entry.ts'
+import { microsecondsOf, positionText } from '../ceph-log/entry.ts'
 import { quorumOf, type LoggedQuorum } from '../ceph-log/survey.ts'
-import { EXIT, progress } from './check-result.ts'
-import { reading } from './read-lines.ts'
+import { EXIT, progressReporter } from './check-result.ts'
+import { catchReadError } from './read-lines.ts'
 import { stepsOf, surveyLogs, type MonitorLog, type Period } from './read-logs.ts'
 
 export interface CheckOptions {
@@ -58,8 +58,8 @@ const countsText = (
   ]
 }
 
-const refusedText = ({ step, place, reason }: Refused): string =>
-  `${placeText(place)}: mon.${step.node}, ${step.action} at ${step.entry.time}: ${reason}`
+const refusedText = ({ step, place, reason }: RefusedStep): string =>
+  `${positionText(place)}: mon.${step.node}, ${step.action} at ${step.entry.time}: ${reason}`
 
 const conclusion = (
   { verdict, refused, actions }: LogVerdict,
@@ -100,24 +100,27 @@ const conclusion = (
 export const checkLogs = async (
   paths: readonly string[],
   options: CheckOptions,
-  say: (text: string) => void,
+  print: (text: string) => void,
 ): Promise<E.Either<string, number>> => {
   const period = periodOf(options)
   if (E.isLeft(period)) return period
-  const logs = await surveyLogs(paths, period.right, say)
+  const logs = await surveyLogs(paths, period.right, print)
   if (E.isLeft(logs)) return logs
   const quorum = quorumOf(logs.right.map(({ survey }) => survey))
   const monitors = logs.right.map((log) => {
     const converter = new Converter(log.survey, quorum)
     return { ...log, converter, steps: stepsOf(log, period.right, converter) }
   })
-  const found = await reading(paths.join(', '), checkSteps(monitors, quorum, progress(say)).then(E.right))
-  if (E.isLeft(found)) return found
-  const [code, ...lines] = conclusion(found.right, quorum, logs.right)
+  const verdict = await catchReadError(
+    paths.join(', '),
+    checkSteps(monitors, quorum, progressReporter(print)).then(E.right),
+  )
+  if (E.isLeft(verdict)) return verdict
+  const [code, ...lines] = conclusion(verdict.right, quorum, logs.right)
   const counts = countsText(
-    found.right,
+    verdict.right,
     monitors.map(({ converter }) => converter),
   )
-  for (const line of [...counts, ...lines]) say(line)
+  for (const line of [...counts, ...lines]) print(line)
   return E.right(code)
 }

@@ -5,14 +5,14 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { electionAdapter, electionLines } from '../election/adapter.ts'
 import { longWalk, type LongReport } from '../trace/long-walk.ts'
-import { COMMITS, trimsOf, type Trims } from '../paxos/trims.ts'
+import { COMMIT_ACTIONS, trimsOf, type Trims } from '../paxos/trims.ts'
 import { paxosAdapter } from '../paxos/adapter.ts'
 import { TraceLine } from '../../src/trace/line.ts'
-import { EXIT, progress } from './check-result.ts'
-import { linesOf, reading } from './read-lines.ts'
+import { EXIT, progressReporter } from './check-result.ts'
+import { linesOf, catchReadError } from './read-lines.ts'
 import { tracesIn } from '../../src/cli/read-trace.ts'
 
-const parsed = (text: string): TraceLine | undefined => {
+const parseTraceLine = (text: string): TraceLine | undefined => {
   const json = E.tryCatch((): unknown => JSON.parse(text), String)
   return E.isRight(json) && TraceLine.is(json.right) ? json.right : undefined
 }
@@ -30,18 +30,18 @@ class TraceFile {
   }
 
   /** Yields all lines or, with a list of substrings, only the lines that contain one of them; the other lines are not parsed. */
-  async *lines(words?: readonly string[]): AsyncGenerator<readonly TraceLine[]> {
+  async *lines(substrings?: readonly string[]): AsyncGenerator<readonly TraceLine[]> {
     let [count, next] = [0, 0]
     for await (const texts of linesOf(this.path)) {
       const lines: TraceLine[] = []
       for (const text of texts) {
         count++
-        if (text === '' || words?.some((word) => text.includes(word)) === false) continue
-        const line = parsed(text)
+        if (text === '' || substrings?.some((substring) => text.includes(substring)) === false) continue
+        const line = parseTraceLine(text)
         if (line?.node !== this.name)
-          return void this.refuse(count, `not a line of a trace of mon.${this.name}`)
-        if (words === undefined && line.n !== 0 && line.n !== next)
-          return void this.refuse(count, `numbered ${line.n} after ${next - 1}`)
+          return void this.addProblem(count, `not a line of a trace of mon.${this.name}`)
+        if (substrings === undefined && line.n !== 0 && line.n !== next)
+          return void this.addProblem(count, `numbered ${line.n} after ${next - 1}`)
         next = line.n + 1
         lines.push(line)
       }
@@ -49,7 +49,7 @@ class TraceFile {
     }
   }
 
-  private refuse(line: number, problem: string): void {
+  private addProblem(line: number, problem: string): void {
     this.problems.push(`${this.path}:${line}: ${problem}`)
   }
 }
@@ -63,7 +63,7 @@ async function* electionOf(
 
 const trimsIn = async (files: readonly TraceFile[]): Promise<Trims> => {
   const trims: Trims[] = []
-  for (const file of files) for await (const lines of file.lines(COMMITS)) trims.push(trimsOf([lines]))
+  for (const file of files) for await (const lines of file.lines(COMMIT_ACTIONS)) trims.push(trimsOf([lines]))
   return new Map(trims.flatMap((some) => [...some]))
 }
 
@@ -73,7 +73,7 @@ const VERDICT = {
   outOfModel: [EXIT.notChecked, 'NOT CHECKED from there on: the specification does not cover it'],
 } as const
 
-const costText = (events: number): string => {
+const resourceUsageText = (events: number): string => {
   const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage()
   const seconds = (userCPUTime + systemCPUTime) / 1e6
   const rate = Math.round(events / seconds).toLocaleString('en')
@@ -82,7 +82,7 @@ const costText = (events: number): string => {
 
 const check = async (
   paths: ReadonlyMap<string, string>,
-  say: (text: string) => void,
+  print: (text: string) => void,
 ): Promise<E.Either<string, number>> => {
   const problems: string[] = []
   const files = [...paths].map(([name, path]) => new TraceFile(name, path, problems))
@@ -102,7 +102,7 @@ const check = async (
         longWalk(
           paxosAdapter(rankOf, await trimsIn(files)),
           files.map((file) => file.lines()),
-          progress(say),
+          progressReporter(print),
         ),
     ],
   ]
@@ -111,18 +111,18 @@ const check = async (
     const { verdict, rejected, lineCount, fieldCount } = await walk()
     if (problems[0] !== undefined) return E.left(problems[0])
     events += lineCount
-    say(
+    print(
       `${machine}: ${lineCount.toLocaleString('en')} events, ${fieldCount.toLocaleString('en')} fields compared`,
     )
     if (verdict === 'conforms') continue
     for (const { line, reason } of rejected())
-      say(`mon.${line.node}, event ${line.n} of its process, ${line.action}: ${reason}`)
-    say(VERDICT[verdict][1])
+      print(`mon.${line.node}, event ${line.n} of its process, ${line.action}: ${reason}`)
+    print(VERDICT[verdict][1])
     return E.right(VERDICT[verdict][0])
   }
   if (events === 0) return E.left(`${[...paths.values()].join(', ')}: no events`)
-  say(costText(events))
-  say(VERDICT.conforms[1])
+  print(resourceUsageText(events))
+  print(VERDICT.conforms[1])
   return E.right(VERDICT.conforms[0])
 }
 
@@ -132,11 +132,11 @@ const check = async (
  */
 export const checkTraces = async (
   directory: string,
-  say: (text: string) => void,
+  print: (text: string) => void,
 ): Promise<E.Either<string, number>> => {
   const paths = await tracesIn(directory)
   if (E.isLeft(paths)) return paths
   if (paths.right.size === 0)
     return E.left(`${directory}: no traces found; see monclave run --monclave-trace`)
-  return reading(directory, check(paths.right, say))
+  return catchReadError(directory, check(paths.right, print))
 }

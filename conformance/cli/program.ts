@@ -1,14 +1,14 @@
 /** The whole `monclave` program: the commands of src/cli, and those that check logs and traces against the specification. */
 import type { Command } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
-import { monclave, sayError, write } from '../../src/cli/monclave.ts'
+import { monclave, writeError, write } from '../../src/cli/monclave.ts'
 import type { CheckOptions } from './check-logs.ts'
 import { EXIT } from './check-result.ts'
 
 /** Returns the exit code of a check. If the check could not run, prints the error message. */
-const checked = (result: E.Either<string, number>): number => {
+const exitCodeOf = (result: E.Either<string, number>): number => {
   if (E.isRight(result)) return result.right
-  sayError(result.left)
+  writeError(result.left)
   return EXIT.notChecked
 }
 
@@ -29,7 +29,7 @@ export const wholeProgram = (finish: (code: number) => void): Command => {
     .action(async (logs: readonly string[], options: CheckOptions) => {
       // Loaded only here: other commands do not need the checker.
       const { checkLogs } = await import('./check-logs.ts')
-      finish(checked(await checkLogs(logs, options, write)))
+      finish(exitCodeOf(await checkLogs(logs, options, write)))
     })
   program
     .command('check-traces')
@@ -37,7 +37,7 @@ export const wholeProgram = (finish: (code: number) => void): Command => {
     .argument('<directory>', 'with one trace of each monitor, from its first start on')
     .action(async (directory: string) => {
       const { checkTraces } = await import('./check-traces.ts')
-      finish(checked(await checkTraces(directory, write)))
+      finish(exitCodeOf(await checkTraces(directory, write)))
     })
   return program
 }

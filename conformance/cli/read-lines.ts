@@ -11,8 +11,8 @@ import { describeSystemError } from '../../src/node/os/system-error.ts'
 const LINE_CHARS_MAX = 16 * 1024 * 1024
 
 /** The magic numbers of compressed files, in hexadecimal. */
-const GZIP = '1f8b'
-const UNPACKERS = { fd377a585a00: 'unxz', '28b52ffd': 'unzstd', '425a68': 'bunzip2', '504b0304': 'unzip' }
+const GZIP_MAGIC = '1f8b'
+const DECOMPRESSORS = { fd377a585a00: 'unxz', '28b52ffd': 'unzstd', '425a68': 'bunzip2', '504b0304': 'unzip' }
 const MAGIC_BYTES = 6
 
 const magicOf = async (path: string): Promise<string> => {
@@ -24,11 +24,12 @@ const magicOf = async (path: string): Promise<string> => {
 /** The contents of the file in chunks, decompressed if it is a gzip file. */
 const chunksOf = async (path: string): Promise<AsyncIterable<Buffer>> => {
   const magic = await magicOf(path)
-  const [, unpacker] = Object.entries(UNPACKERS).find(([first]) => magic.startsWith(first)) ?? []
-  if (unpacker !== undefined) return Promise.reject(new Error(`only gzip is unpacked; use ${unpacker} first`))
+  const [, decompressor] = Object.entries(DECOMPRESSORS).find(([first]) => magic.startsWith(first)) ?? []
+  if (decompressor !== undefined)
+    return Promise.reject(new Error(`only gzip is unpacked; use ${decompressor} first`))
   const file = createReadStream(path)
   // The last stream of a pipeline receives the errors of all streams, so the callback has nothing to do.
-  return magic.startsWith(GZIP) ? pipeline(file, createGunzip(), () => undefined) : file
+  return magic.startsWith(GZIP_MAGIC) ? pipeline(file, createGunzip(), () => undefined) : file
 }
 
 /** Windows shells write UTF-16. Without a byte order mark, it is recognized by the zero byte in the first character, which is ASCII. */
@@ -36,11 +37,11 @@ const decoderFor = ([first, second]: Buffer): ((chunk: Buffer) => string) => {
   const isLittle = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0)
   const isBig = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0)
   if (isLittle || isBig) {
-    const wide = new TextDecoder(isLittle ? 'utf-16le' : 'utf-16be')
-    return (chunk) => wide.decode(chunk, { stream: true })
+    const utf16 = new TextDecoder(isLittle ? 'utf-16le' : 'utf-16be')
+    return (chunk) => utf16.decode(chunk, { stream: true })
   }
-  const narrow = new StringDecoder()
-  return (chunk) => narrow.write(chunk)
+  const utf8 = new StringDecoder()
+  return (chunk) => utf8.write(chunk)
 }
 
 /**
@@ -69,7 +70,7 @@ const describeFailure = (error: unknown): string =>
     : describeSystemError(error)
 
 /** Converts a rejection of `result` to a Left with a message that begins with `what`, the name of the input. */
-export const reading = <A>(
+export const catchReadError = <A>(
   what: string,
   result: Promise<E.Either<string, A>>,
 ): Promise<E.Either<string, A>> =>

@@ -5,8 +5,8 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { Converter } from '../ceph-log/convert.ts'
 import { EntryReader, microsecondsOf, type Entry } from '../ceph-log/entry.ts'
 import type { LoggedStep } from '../ceph-log/step.ts'
-import { LEVELS, Survey } from '../ceph-log/survey.ts'
-import { linesOf, reading } from './read-lines.ts'
+import { DEBUG_LEVELS, Survey } from '../ceph-log/survey.ts'
+import { linesOf, catchReadError } from './read-lines.ts'
 
 /** The part of the logs that is read. Units: microseconds since 1970. */
 export interface Period {
@@ -22,7 +22,7 @@ export interface MonitorLog {
   readonly survey: Survey
 }
 
-const SETTINGS = Object.entries(LEVELS)
+const SETTINGS = Object.entries(DEBUG_LEVELS)
   .map(([option, level]) => `${option} = ${level}`)
   .join(', ')
 
@@ -37,10 +37,10 @@ async function* entriesOf(
     const reader = new EntryReader(file)
     for await (const lines of linesOf(file)) {
       const entries = reader.read(lines)
-      if (reader.unreadable !== undefined)
+      if (reader.firstUnreadableLine !== undefined)
         await Promise.reject(
           new Error(
-            `line ${reader.unreadable} is not JSON with a field "log" or "MESSAGE"; save the log as plain text`,
+            `line ${reader.firstUnreadableLine} is not JSON with a field "log" or "MESSAGE"; save the log as plain text`,
           ),
         )
       const times = isWhole ? [] : entries.map(({ time }) => microsecondsOf(time))
@@ -54,14 +54,14 @@ async function* entriesOf(
 }
 
 /** A file, its monitor, and the time of its first line. */
-interface Owned {
+interface LogFile {
   readonly file: string
   readonly name: string
   readonly time: number
 }
 
 /** Identifies the monitor that has written a file; undefined if the file has no line of a monitor. */
-const ownerOf = async (file: string): Promise<Owned | undefined> => {
+const identifyLogFile = async (file: string): Promise<LogFile | undefined> => {
   for await (const entries of entriesOf([file], { since: -Infinity, until: Infinity }))
     for (const entry of entries)
       if ('name' in entry) return { file, name: entry.name, time: microsecondsOf(entry.time) }
@@ -71,49 +71,49 @@ const ownerOf = async (file: string): Promise<Owned | undefined> => {
 /** Ceph names a monitor's log `ceph-mon.NAME.log`. The same directory has the logs of other daemons, which may be large. */
 const MONITOR_FILE = /\bmon\./
 
-const ownedInDirectory = async (
+const logFilesInDirectory = async (
   directory: string,
-  say: (text: string) => void,
-): Promise<E.Either<string, readonly Owned[]>> => {
+  print: (text: string) => void,
+): Promise<E.Either<string, readonly LogFile[]>> => {
   const names = (await readdir(directory, { withFileTypes: true }))
     .filter((entry) => entry.isFile() || entry.isSymbolicLink())
     .map(({ name }) => name)
     .sort()
-  const likely = names.filter((name) => MONITOR_FILE.test(name))
-  const owned: Owned[] = []
-  for (const file of (likely.length > 0 ? likely : names).map((name) => join(directory, name))) {
-    const read = stat(file).then((stats) => (stats.isFile() ? ownerOf(file) : undefined))
-    const owner = await reading(file, read.then(E.right))
-    if (E.isLeft(owner)) return owner
-    if (owner.right === undefined) say(`${file}: no lines of a ceph-mon, left out`)
-    else owned.push(owner.right)
+  const monitorFiles = names.filter((name) => MONITOR_FILE.test(name))
+  const logFiles: LogFile[] = []
+  for (const file of (monitorFiles.length > 0 ? monitorFiles : names).map((name) => join(directory, name))) {
+    const read = stat(file).then((stats) => (stats.isFile() ? identifyLogFile(file) : undefined))
+    const logFile = await catchReadError(file, read.then(E.right))
+    if (E.isLeft(logFile)) return logFile
+    if (logFile.right === undefined) print(`${file}: no lines of a ceph-mon, left out`)
+    else logFiles.push(logFile.right)
   }
-  return owned.length > 0
-    ? E.right(owned)
+  return logFiles.length > 0
+    ? E.right(logFiles)
     : E.left(
         `${directory}: has no log of a ceph-mon; name the files or their own directory, such as /var/log/ceph/FSID under cephadm`,
       )
 }
 
 /** The log files that a command-line argument refers to: one file, or those in a directory. */
-const ownedAt = async (
+const logFilesAt = async (
   path: string,
-  say: (text: string) => void,
-): Promise<E.Either<string, readonly Owned[]>> => {
+  print: (text: string) => void,
+): Promise<E.Either<string, readonly LogFile[]>> => {
   const stats = await stat(path)
-  if (stats.isDirectory()) return ownedInDirectory(path, say)
+  if (stats.isDirectory()) return logFilesInDirectory(path, print)
   if (!stats.isFile())
     return E.left(`${path}: not a file, and a log is read several times; save it to a file first`)
-  const owner = await ownerOf(path)
-  if (owner !== undefined) return E.right([owner])
+  const logFile = await identifyLogFile(path)
+  if (logFile !== undefined) return E.right([logFile])
   if (stats.size > 0)
     return E.left(`${path}: not the log of a ceph-mon; it must log to a file, with ${SETTINGS}`)
   // The newest file is empty right after a log rotation.
-  say(`${path}: empty, left out`)
+  print(`${path}: empty, left out`)
   return E.right([])
 }
 
-const surveyed = async (
+const surveyLog = async (
   name: string,
   files: readonly string[],
   period: Period,
@@ -127,7 +127,7 @@ const surveyed = async (
         )
       survey.take(entry)
     }
-  const [lacking, where] = [survey.lacking(), files.join(', ')]
+  const [lacking, where] = [survey.missingOptions(), files.join(', ')]
   if (survey.name === undefined)
     return E.left(`${where}: no lines between --since and --until; leave this log out`)
   if (lacking.length > 0)
@@ -143,34 +143,34 @@ const surveyed = async (
 export const surveyLogs = async (
   paths: readonly string[],
   period: Period,
-  say: (text: string) => void,
+  print: (text: string) => void,
 ): Promise<E.Either<string, readonly MonitorLog[]>> => {
-  const owned: Owned[] = []
+  const logFiles: LogFile[] = []
   for (const path of paths) {
-    const found = await reading(path, ownedAt(path, say))
+    const found = await catchReadError(path, logFilesAt(path, print))
     if (E.isLeft(found)) return found
     for (const one of found.right) {
-      const same = owned.find(({ name, time }) => name === one.name && time === one.time)
+      const same = logFiles.find(({ name, time }) => name === one.name && time === one.time)
       if (same !== undefined) return E.left(`${one.file}: the same log as ${same.file}; give it once`)
-      owned.push(one)
+      logFiles.push(one)
     }
   }
-  if (owned.length === 0)
+  if (logFiles.length === 0)
     return E.left(`${paths.join(', ')}: empty; the monitors must log to files, with ${SETTINGS}`)
   const logs: MonitorLog[] = []
-  for (const name of new Set(owned.map((one) => one.name))) {
-    const files = owned
+  for (const name of new Set(logFiles.map((one) => one.name))) {
+    const files = logFiles
       .filter((one) => one.name === name)
       .sort((a, b) => a.time - b.time)
       .map(({ file }) => file)
-    const log = await reading(files.join(', '), surveyed(name, files, period))
+    const log = await catchReadError(files.join(', '), surveyLog(name, files, period))
     if (E.isLeft(log)) return log
     const other = logs.find(({ rank }) => rank === log.right.rank)
     if (other !== undefined)
       return E.left(
         `mon.${other.name} and mon.${name} both have rank ${other.rank}; use logs of one cluster and, with --since or --until, of one monmap`,
       )
-    say(`mon.${name}, rank ${log.right.rank}: ${files.join(', ')}`)
+    print(`mon.${name}, rank ${log.right.rank}: ${files.join(', ')}`)
     logs.push(log.right)
   }
   return E.right(logs.sort((a, b) => a.rank - b.rank))

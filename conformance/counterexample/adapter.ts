@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Model } from '../../spec/manifest.ts'
 import { asBool, asInt, asItems, asString, parseValue, type TlaValue } from '../../spec/tla-value.ts'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { isConfirmed } from '../../src/monitor/lease/confirm.ts'
 import { isReadable } from '../../src/paxos/readable.ts'
 import type { PaxosState } from '../../src/paxos/state.ts'
@@ -14,15 +14,15 @@ import { stepPaxos } from '../../src/paxos/step.ts'
 import { specText, worldText } from '../election/text.ts'
 import { initialWorld, successors } from '../election/world.ts'
 import { enumerate } from '../graph/graph.ts'
-import { seenOf, turnOf } from '../lease/code.ts'
+import { specVariablesOf, turnOf } from '../lease/code.ts'
 import { leaseSpecText, leaseText, rankOf } from '../lease/text.ts'
 import {
-  at,
+  monitorAt,
   initialLeaseWorld,
   type LeaseBounds,
   type LeaseWorld,
   movesOf,
-  seenWorld,
+  specStateOf,
 } from '../lease/world.ts'
 import { paxosModel } from '../paxos/graph.ts'
 import { paxosSpecText, paxosWorldText } from '../paxos/text.ts'
@@ -48,9 +48,9 @@ import { SYNC } from './sync.ts'
 const ELECTIONS_MAX = 8
 
 const constant = ({ constants, config }: Model, name: string): TlaValue => {
-  const [, standard] =
+  const [, defaultValue] =
     new RegExp(`^ *${name} = (.*)$`, 'm').exec(readFileSync(join(SPEC, config), 'utf8')) ?? []
-  return parseValue(known(constants?.[name] ?? standard, `the constant ${name}`))
+  return parseValue(expectDefined(constants?.[name] ?? defaultValue, `the constant ${name}`))
 }
 
 const ints = (value: TlaValue): readonly number[] => asItems(value).map(asInt)
@@ -120,7 +120,7 @@ const PAXOS: Adapter = {
       leasesOutlast: asBool(constant(model, 'LeasesOutlast')),
     }
     // If the correct specification can take every step of the counterexample, the injected bug is in the condition for reads.
-    const isOfReads = counterexample.shared === counterexample.steps.length && !initial.leasesOutlast
+    const isReadBug = counterexample.shared === counterexample.steps.length && !initial.leasesOutlast
     const holds = (world: PaxosWorld): boolean =>
       world.mon.every((state) => !isReadable(state, 0) || state.stored.lastCommitted >= world.exposed)
     replayStates<PaxosWorld>(
@@ -128,7 +128,7 @@ const PAXOS: Adapter = {
         initial,
         moves: (world) => paxosSuccessors(world, bounds, stepPaxos),
         text: paxosWorldText,
-        ...(isOfReads && { holds }),
+        ...(isReadBug && { holds }),
       },
       counterexample,
     )
@@ -167,10 +167,10 @@ const leaseBounds = (model: Model): LeaseBounds => {
   }
 }
 
-let readable: readonly PaxosState[] | undefined
+let readableStates: readonly PaxosState[] | undefined
 
 /** The states of Paxos that have an uncommitted value, and would let a monitor with a strict lease read. */
-const findReadable = (): readonly PaxosState[] => {
+const findReadableStates = (): readonly PaxosState[] => {
   const found: PaxosState[] = []
   const step: StepPaxos = (...given) => {
     const [next, effects] = stepPaxos(...given)
@@ -194,11 +194,13 @@ const findReadable = (): readonly PaxosState[] => {
  * The part of the specification's CanRead that Paxos decides. The lease model has no Paxos state, so the monitor counts as able to read if
  * any Paxos state of the matching mode allows it.
  */
-const paxosReads = (world: LeaseWorld, rank: number): boolean => {
-  const { again, accepted, version, code } = at(world, rank)
-  readable ??= findReadable()
-  if (again) return readable.some(({ mode }) => mode.endsWith('-previous'))
-  return accepted === version || code.leader === rank || readable.some(({ mode }) => mode.startsWith('peon'))
+const paxosAllowsRead = (world: LeaseWorld, rank: number): boolean => {
+  const { again, accepted, version, code } = monitorAt(world, rank)
+  readableStates ??= findReadableStates()
+  if (again) return readableStates.some(({ mode }) => mode.endsWith('-previous'))
+  return (
+    accepted === version || code.leader === rank || readableStates.some(({ mode }) => mode.startsWith('peon'))
+  )
 }
 
 const LEASE: Adapter = {
@@ -209,11 +211,11 @@ const LEASE: Adapter = {
       {
         initial: initialLeaseWorld(bounds),
         moves: (world) => movesOf(world, bounds),
-        text: (world) => leaseText(seenWorld(world)),
+        text: (world) => leaseText(specStateOf(world)),
         holds: (world) =>
           world.mon.every(
             ({ code, version }, rank) =>
-              version === world.newest || !seenOf(code).reads || !paxosReads(world, rank),
+              version === world.newest || !specVariablesOf(code).reads || !paxosAllowsRead(world, rank),
           ),
       },
       counterexample,
@@ -236,8 +238,8 @@ const READ: Adapter = {
         text: readText,
         holds: ({ rest, read }) =>
           read.every(({ at: rank, knows, needs }) => {
-            const { code, version } = at(rest, rank)
-            return version >= knows || !isConfirmed(turnOf(code).state, needs) || !paxosReads(rest, rank)
+            const { code, version } = monitorAt(rest, rank)
+            return version >= knows || !isConfirmed(turnOf(code).state, needs) || !paxosAllowsRead(rest, rank)
           }),
       },
       counterexample,

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import { asInt, asItems, asRecord, byRank, formatValue, type TlaValue } from '../../spec/tla-value.ts'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { printAddr } from '../../src/codec/type/entity-addr.ts'
 import { monPeer } from '../../tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '../../tools/harness/simulated/simulated-quorum.ts'
@@ -50,7 +50,7 @@ const replayWith = (steps: readonly string[], how: 'command' | 'join'): void => 
         else if (how === 'command')
           quorum
             .client(leader)
-            .command({ prefix: 'mon add', name, addr: printAddr(known(addrs[0], 'an address')) })
+            .command({ prefix: 'mon add', name, addr: printAddr(expectDefined(addrs[0], 'an address')) })
         else
           quorum.client(leader, monPeer(index)).send({
             _tag: 'MMonJoin',

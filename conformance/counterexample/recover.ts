@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict'
 import { asInt, asItems, asRecord, asString, byRank, formatValue } from '../../spec/tla-value.ts'
 import { acceptedOps } from '../../src/backup/recover/recover.ts'
-import { type Fate, whyNot } from '../../src/backup/recover/verdict.ts'
+import { type PeerStatus, recoveryRefusal } from '../../src/backup/recover/verdict.ts'
 import { leftQuorum } from '../../src/monitor/quorum/lost-majority.ts'
 import type { SimulatedMon } from '../../tools/harness/simulated/simulated-mon.ts'
 import { SimulatedQuorum } from '../../tools/harness/simulated/simulated-quorum.ts'
@@ -17,7 +17,7 @@ const SETTLE_MS = 30_000
 const hasCommitted = ({ state }: SimulatedMon): boolean => state.store.has('mon_config_key', KEY)
 
 const refusalOf = ({ state }: SimulatedMon, is: 'silent' | 'not running', lost: readonly string[]) => {
-  const others = ['x', 'y'].map((name): Fate => ({ name, is }))
+  const others = ['x', 'y'].map((name): PeerStatus => ({ name, is }))
   const facts = {
     name: 'z',
     version: 1n,
@@ -26,7 +26,7 @@ const refusalOf = ({ state }: SimulatedMon, is: 'silent' | 'not running', lost: 
     left: leftQuorum(state.store),
     others,
   }
-  return whyNot(facts, { lost, acceptLoss: lost.length === 0 })
+  return recoveryRefusal(facts, { lost, acceptLoss: lost.length === 0 })
 }
 
 export const RECOVER: Adapter = {

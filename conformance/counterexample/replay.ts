@@ -32,7 +32,7 @@ export const actionOf = (step: string): string => step.split(' ')[0] ?? ''
  * Checks the property in every state that the remaining actions reach with any parameters. Each action may also be skipped, since the code
  * may refuse it.
  */
-const checkRest = <World>(
+const checkRemainingSteps = <World>(
   { moves, text, holds }: Code<World>,
   from: World,
   steps: readonly string[],
@@ -65,7 +65,7 @@ export const replayStates = <World>(
       `the code takes the faulty step ${faulty} from\n${code.text(world)}`,
     )
   for (const step of instead) take(world, step)
-  checkRest(code, world, steps.slice(shared))
+  checkRemainingSteps(code, world, steps.slice(shared))
 }
 
 /** For each step, calls the function in `actions` that has the name of the step's action. */

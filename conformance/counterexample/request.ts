@@ -46,8 +46,8 @@ export const REQUEST: Adapter = {
       const prepared = asBool(mons[rank]?.get('leads'))
         ? pending.slice(listOf(old, rank, 'pending').length)
         : []
-      const answered = listOf(old, rank, 'held').filter((name) => !held.includes(name))
-      return [...prepared, ...answered].flatMap((name) => ['rs'.indexOf(name), rank])
+      const replied = listOf(old, rank, 'held').filter((name) => !held.includes(name))
+      return [...prepared, ...replied].flatMap((name) => ['rs'.indexOf(name), rank])
     })
   },
   replay: ({ steps }) => {
@@ -65,9 +65,9 @@ export const REQUEST: Adapter = {
     }
     const settle = (): void => quorum.wait(SETTLE_MS)
     // Some actions do nothing here: a request is sent only when the leader prepares it, and Commit runs a whole Paxos round.
-    const later = (): void => undefined
+    const doNothing = (): void => undefined
     replayActions(steps, {
-      ...{ Send: later, Propose: later, Accept: later, Learn: later },
+      ...{ Send: doNothing, Propose: doNothing, Accept: doNothing, Learn: doNothing },
       Prepare: arrive,
       Answer: arrive,
       Commit: settle,
@@ -82,11 +82,11 @@ export const REQUEST: Adapter = {
       },
     })
     settle()
-    const { services, answers } = quorum.leader()?.state ?? assert.fail('no leader')
+    const { services, replies } = quorum.leader()?.state ?? assert.fail('no leader')
     assert.equal(services.osdmap.map.osds.length, copies.size, 'EffectOnce')
-    assert.equal(answers.byId.size, copies.size * COMMANDS.length, 'KeepsContract: a reply without a commit')
+    assert.equal(replies.byId.size, copies.size * COMMANDS.length, 'KeepsContract: a reply without a commit')
     const removals = [...copies.values()].filter((all) =>
-      all.some((one) => one.answers(2n)[0]?.text === 'updated'),
+      all.some((one) => one.replies(2n)[0]?.text === 'updated'),
     )
     assert.equal(removals.length, 1, 'KeepsContract: one request removes the entity')
   },

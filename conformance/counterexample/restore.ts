@@ -13,11 +13,11 @@ import { bootOf, peerOf } from '../../tools/harness/service/osds.ts'
 import { type Adapter, replayActions } from './replay.ts'
 
 const OSDS = [0, 1, 2]
-const [DOWN, ANSWERS, LISTENS] = [0, 1, 2]
+const [DOWN, REPLIES, LISTENS] = [0, 1, 2]
 const TICKS_MS = 16_000
 
 /** The store that is restored from the backup and the osdmaps from..to of the lost store. `osds` gives how each OSD responds. */
-const restored = (
+const restoredStore = (
   backup: StoreView,
   lost: StoreView,
   [from, to, ...osds]: readonly [number, number, ...number[]],
@@ -28,7 +28,7 @@ const restored = (
     epoch >= from && epoch <= to ? all.full(epoch) : undefined
   const maps = { ...all, starts: [from], neededFrom: 0, last: to, full, incremental: () => undefined }
   const history = joinHistories({ name: 'the backup', store: backup }, [maps], false)
-  const read = OSDS.filter((osd) => osds[osd] === ANSWERS).map((osd) => ({ ...maps, osd }))
+  const read = OSDS.filter((osd) => osds[osd] === REPLIES).map((osd) => ({ ...maps, osd }))
   const guards = guardsOf(backup, history, read, new Set(OSDS.filter((osd) => osds[osd] !== DOWN)))
   const order = { names: ['a'], further: [], later: [], isOfVault: false, nowMs, fsMap: undefined }
   const ops = renewal(backup, { ...order, history, ...guards })
@@ -38,8 +38,8 @@ const restored = (
 const replay: Adapter['replay'] = ({ steps }) => {
   const quorum = new SimulatedQuorum({ size: 1, seed: 1 })
   const store = (): StoreView => quorum.mon(0).state.store
-  const newest = (): number => quorum.mon(0).state.services.osdmap.map.epoch
-  const sends = (osd: number, message: Parameters<SimulatedClient['send']>[0]): SimulatedClient => {
+  const newestEpoch = (): number => quorum.mon(0).state.services.osdmap.map.epoch
+  const sendAsOsd = (osd: number, message: Parameters<SimulatedClient['send']>[0]): SimulatedClient => {
     const { type, num, identity, addrs } = peerOf(osd)
     const client = quorum.client(0, { type, num, identity, addrs })
     client.send(message)
@@ -50,20 +50,20 @@ const replay: Adapter['replay'] = ({ steps }) => {
   quorum.until(() => quorum.isQuorum(0))
   for (const osd of OSDS) {
     quorum.ask(0, { prefix: 'osd create' })
-    sends(osd, bootOf(osd))
+    sendAsOsd(osd, bootOf(osd))
   }
   const backup = store()
-  const offset = newest() - 1
+  const offset = newestEpoch() - 1
   const mapAt = (epoch: number): Buffer | undefined => store().get('osdmap', `full_${offset + epoch}`)
-  const learned: { osd: number; epoch: number; map: Buffer }[] = []
+  const receivedMaps: { osd: number; epoch: number; map: Buffer }[] = []
   const beforeRestore = steps.slice(
     0,
     steps.findIndex((step) => step.startsWith('Next')),
   )
   replayActions(steps, {
     NewMap: (epoch, timeline) => {
-      const has = (osd: number, its: number): boolean =>
-        its === 1 || beforeRestore.includes(`Learn ${osd} ${its}`)
+      const has = (osd: number, osdEpoch: number): boolean =>
+        osdEpoch === 1 || beforeRestore.includes(`Learn ${osd} ${osdEpoch}`)
       const ids = OSDS.filter((osd) => timeline === 1 && has(osd, epoch - 1) && !has(osd, epoch)).map(String)
       quorum.ask(
         0,
@@ -71,25 +71,26 @@ const replay: Adapter['replay'] = ({ steps }) => {
           ? { prefix: 'osd down', ids }
           : { prefix: 'osd setmaxosd', newmax: 10 * timeline + epoch },
       )
-      if (timeline === 1) assert.equal(newest(), offset + epoch)
+      if (timeline === 1) assert.equal(newestEpoch(), offset + epoch)
     },
     Learn: (osd, epoch) => {
       const what = new Map([['osdmap', { start: BigInt(offset + epoch), onetime: true }]])
-      const { received } = sends(osd, { _tag: 'MMonSubscribe', what, hostname: '' })
-      if (offset + epoch > newest() || !received.some(({ message }) => message._tag === 'MOSDMap')) return
-      learned.push({ osd, epoch, map: mapAt(epoch) ?? assert.fail('NothingSkipped') })
-      for (const old of learned)
+      const { received } = sendAsOsd(osd, { _tag: 'MMonSubscribe', what, hostname: '' })
+      if (offset + epoch > newestEpoch() || !received.some(({ message }) => message._tag === 'MOSDMap'))
+        return
+      receivedMaps.push({ osd, epoch, map: mapAt(epoch) ?? assert.fail('NothingSkipped') })
+      for (const old of receivedMaps)
         assert.ok(old.osd !== osd || old.map.equals(mapAt(old.epoch) ?? old.map), 'OneHistory')
     },
     Override: () => void quorum.ask(0, { prefix: 'config-key rm', key: UNCONFIRMED }),
     // TLC reports the action Restore under the name Next.
     Next: (from, to, ...osds) => {
-      const next = restored(backup, store(), [offset + from, offset + to, ...osds], quorum.now)
+      const next = restoredStore(backup, store(), [offset + from, offset + to, ...osds], quorum.now)
       quorum.crash(0)
       quorum.start(0, next)
       quorum.wait(TICKS_MS)
     },
-    Confirm: (osd, epoch) => void sends(osd, { ...bootOf(osd), version: BigInt(offset + epoch) }),
+    Confirm: (osd, epoch) => void sendAsOsd(osd, { ...bootOf(osd), version: BigInt(offset + epoch) }),
   })
 }
 
@@ -103,7 +104,7 @@ export const RESTORE: Adapter = {
     const isIn = (state: TlaState, osd: number, ...sets: readonly string[]): boolean =>
       sets.some((set) => asItems(state.get(set)).map(asInt).includes(osd))
     const responseOf = (epoch: number, osd: number): number =>
-      isIn(after, osd, 'awaited') ? LISTENS : epoch > last || isIn(after, osd, 'absent') ? DOWN : ANSWERS
+      isIn(after, osd, 'awaited') ? LISTENS : epoch > last || isIn(after, osd, 'absent') ? DOWN : REPLIES
     if (action === 'Next') return [asInt(after.get('first')), last, ...epochsOf(after).map(responseOf)]
     if (action === 'Override') return []
     return (

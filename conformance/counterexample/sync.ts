@@ -1,12 +1,12 @@
 /** Replays the actions of spec/MonSync.tla on the production provider and requester, and checks the invariants after each write. */
 import assert from 'node:assert/strict'
 import { asBool, asInt, asRecord, asString } from '../../spec/tla-value.ts'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { type MMonSync, SYNC_OP } from '../../src/message/mon-sync.ts'
 import type { MonitorState } from '../../src/monitor/state.ts'
 import { isHalfCopied } from '../../src/monitor/sync/drop.ts'
 import { handleGetChunk, handleGetCookie } from '../../src/monitor/sync/provider.ts'
-import { handleSyncAnswer, resetRequester, syncStart } from '../../src/monitor/sync/requester.ts'
+import { handleSyncReply, resetRequester, syncStart } from '../../src/monitor/sync/requester.ts'
 import { Turn } from '../../src/monitor/turn.ts'
 import { loadPaxos, PAXOS_PREFIX } from '../../src/paxos/state.ts'
 import { erase, type Op, put, putU64, transactionBytes, transactionOf } from '../../src/store/transaction.ts'
@@ -23,7 +23,7 @@ const OWN_PROMISE = 101n
 const CHUNKS_MAX = 100
 const STAMP = stampAt(Date.UTC(2027, 0))
 
-const started = (name: string, rank: number, promise: bigint): MonitorState => {
+const startedMonitor = (name: string, rank: number, promise: bigint): MonitorState => {
   const store = firstStore(['a', 'b']).apply(transactionOf([putU64(PAXOS_PREFIX, 'accepted_pn', promise)]))
   const state = monitorOf(name, rank, store, {
     options: { mon_sync_max_payload_keys: '1' },
@@ -32,17 +32,17 @@ const started = (name: string, rank: number, promise: bigint): MonitorState => {
   return { ...state, monConnections: new Map([[CONNECTION, { ...monPeer(1 - rank), resets: 0 }]]) }
 }
 
-const sentIn = ({ effects }: Turn): MMonSync | undefined =>
+const sentSyncMessage = ({ effects }: Turn): MMonSync | undefined =>
   effects.flatMap((effect) =>
     (effect._tag === 'Send' || effect._tag === 'SendToMon') && effect.message._tag === 'MMonSync'
       ? [effect.message]
       : [],
   )[0]
 
-class Copy {
+class StoreCopy {
   readonly log: (readonly Op[])[] = []
-  provider = started('a', 0, 200n)
-  requester = started('b', 1, OWN_PROMISE)
+  provider = startedMonitor('a', 0, 200n)
+  requester = startedMonitor('b', 1, OWN_PROMISE)
   private request: MMonSync | undefined
 
   provide(...ops: readonly Op[]): void {
@@ -57,7 +57,7 @@ class Copy {
     for (const effect of turn.effects)
       if (effect._tag === 'Write') this.check((store = store.apply(effect.transaction)))
     this.requester = isHalfCopied(store) ? turn.state : { ...turn.state, paxos: loadPaxos(store) }
-    this.request = sentIn(turn)
+    this.request = sentSyncMessage(turn)
   }
 
   /** Exchanges a request and its reply, and repeats that until `isDone` returns true or the copy is complete. */
@@ -68,8 +68,8 @@ class Copy {
       const handle = this.request.op === SYNC_OP.GET_CHUNK ? handleGetChunk : handleGetCookie
       handle(turn, CONNECTION, this.request)
       this.provider = turn.state
-      const reply = known(sentIn(turn), 'a reply of the provider')
-      this.atRequester((own) => handleSyncAnswer(own, CONNECTION, reply))
+      const reply = expectDefined(sentSyncMessage(turn), 'a reply of the provider')
+      this.atRequester((own) => handleSyncReply(own, CONNECTION, reply))
       if (isDone(reply)) return
     }
   }
@@ -78,8 +78,8 @@ class Copy {
     assert.equal(store.u64(PAXOS_PREFIX, 'accepted_pn'), OWN_PROMISE, 'PromiseStays')
     if (isHalfCopied(store)) return
     const last = Number(store.u64(PAXOS_PREFIX, 'last_committed'))
-    const due = StoreView.empty.apply(transactionOf(this.log.slice(0, last).flat()))
-    assert.deepEqual([...store.range(DATA)], [...due.range(DATA)], 'WholeOrMarked')
+    const expected = StoreView.empty.apply(transactionOf(this.log.slice(0, last).flat()))
+    assert.deepEqual([...store.range(DATA)], [...expected.range(DATA)], 'WholeOrMarked')
     assert.ok(last === 0 || store.has(PAXOS_PREFIX, `${last}`), 'WholeOrMarked')
     assert.ok(!store.has(PAXOS_PREFIX, `${last + 1}`), 'NothingAccepted')
   }
@@ -96,7 +96,7 @@ export const SYNC: Adapter = {
       : []
   },
   replay: ({ steps }) => {
-    const copy = new Copy()
+    const copy = new StoreCopy()
     let offered: readonly Op[] = []
     replayActions(steps, {
       Offer: (key, puts) => {

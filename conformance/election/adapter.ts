@@ -6,7 +6,7 @@
  * message last arrived on it.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { argsOf, outOf, projectElection } from '../../src/election/trace.ts'
 import { equalScores, type Scores } from '../../src/election/scores.ts'
 import type { ElectionState } from '../../src/election/state.ts'
@@ -24,7 +24,7 @@ import {
   type ElectionWorld,
 } from './world.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
-import type { Adapter, Answer } from '../trace/walk.ts'
+import type { Adapter, LineResult } from '../trace/walk.ts'
 
 /** A cluster state, and the connections on which messages may have been lost. */
 export interface TracedWorld {
@@ -70,17 +70,17 @@ const differences = (
 }
 
 /** A list as an object, to be compared item by item. */
-const numbered = (items: readonly unknown[]): Readonly<Record<string, unknown>> =>
+const indexedItems = (items: readonly unknown[]): Readonly<Record<string, unknown>> =>
   Object.fromEntries(items.map((item, index) => [String(index), item]))
 
 /** The possible worlds after `node` crashes: none, some or all of its pending writes are on disk. */
-const deaths = (world: ElectionWorld, node: number): readonly ElectionWorld[] => {
-  const writes = known(world.outbox[node], 'an outbox').filter(({ kind }) => kind === 'write').length
+const worldsAfterCrash = (world: ElectionWorld, node: number): readonly ElectionWorld[] => {
+  const writes = expectDefined(world.outbox[node], 'an outbox').filter(({ kind }) => kind === 'write').length
   return Array.from({ length: writes + 1 }, (_, done) => applyMove(world, { action: 'Shutdown', node, done }))
 }
 
 /** The world after the first `count` messages of a queue were lost. */
-const lose = (world: ElectionWorld, from: number, to: number, count: number): ElectionWorld => ({
+const withLostMessages = (world: ElectionWorld, from: number, to: number, count: number): ElectionWorld => ({
   ...world,
   net: world.net.map((queues, a) =>
     a === from ? queues.map((queue, b) => (b === to ? queue.slice(count) : queue)) : queues,
@@ -107,7 +107,7 @@ interface Start {
  * The starting worlds in which the received message is at the head of its queue. Earlier messages may be lost only when `hidden` is
  * set, or when the queue holds the same message twice: a repeated proposal equals the original, and either may have arrived.
  */
-const withHead = (
+const startsWithMessageAtHead = (
   { world, unsettled }: TracedWorld,
   line: TraceLine,
   node: number,
@@ -126,7 +126,7 @@ const withHead = (
   const mayLose = unsettled.has(`${from}>${node}`)
   return queue.flatMap((message, at): readonly Start[] => {
     if (!isReceived(message) || (at > 0 && !(mayLose && (hidden || first === 0)))) return []
-    return [{ world: lose(world, from, node, at), consumed: at + 1 }]
+    return [{ world: withLostMessages(world, from, node, at), consumed: at + 1 }]
   })
 }
 
@@ -146,8 +146,8 @@ const moveOf = (line: TraceLine, node: number, size: number): ElectionMove => {
 }
 
 /** Why the line's action is impossible in this world; null when it is possible. */
-const isPossible = (world: ElectionWorld, line: TraceLine, node: number): string | null => {
-  const mode = known(world.mon[node], 'a monitor').mode
+const whyImpossible = (world: ElectionWorld, line: TraceLine, node: number): string | null => {
+  const mode = expectDefined(world.mon[node], 'a monitor').mode
   const head = world.outbox[node]?.[0]
   if (line.action === 'Restart' && line.args['persistedEpoch'] !== world.disk[node])
     return `it reads epoch ${text(line.args['persistedEpoch'])}, its store holds ${world.disk[node] ?? 0}`
@@ -160,12 +160,12 @@ const isPossible = (world: ElectionWorld, line: TraceLine, node: number): string
 }
 
 /** Handles a message that the monitor refused before its election saw it: the model treats it as lost. */
-const refuse = (
+const replayRefusedMessage = (
   world: ElectionWorld,
   line: TraceLine,
   node: number,
   state: ElectionState,
-): Answer<ElectionWorld> => {
+): LineResult<ElectionWorld> => {
   const projection = projectElection(state)
   const compared = [
     differences('before', projection, line.before),
@@ -176,22 +176,22 @@ const refuse = (
     ? { _tag: 'Rejects', reason: problems.join('; ') }
     : {
         _tag: 'Fits',
-        worlds: [lose(world, Number(line.args['from']), node, 1)],
+        worlds: [withLostMessages(world, Number(line.args['from']), node, 1)],
         fieldCount: compared.reduce((sum, [, count]) => sum + count, 0),
       }
 }
 
 /** Runs the handlers on the line's event in this world, and compares the result with the line. */
-const follow = (
+const replayLine = (
   world: ElectionWorld,
   line: TraceLine,
   node: number,
   step: ElectionStep,
-): Answer<ElectionWorld> => {
-  const impossible = isPossible(world, line, node)
+): LineResult<ElectionWorld> => {
+  const impossible = whyImpossible(world, line, node)
   if (impossible !== null) return { _tag: 'Rejects', reason: impossible }
-  const state = known(world.mon[node], 'a monitor')
-  if (line.action === 'LoseMessage') return refuse(world, line, node, state)
+  const state = expectDefined(world.mon[node], 'a monitor')
+  if (line.action === 'LoseMessage') return replayRefusedMessage(world, line, node, state)
   const move = moveOf(line, node, world.mon.length)
   const stepped = E.tryCatch(() => {
     const event = eventOf(world, move)
@@ -206,20 +206,20 @@ const follow = (
     differences('args', argsOf(event), line.args),
     differences('before', projectElection(state), line.before),
     differences('after', projectElection(next), line.after),
-    differences('out', numbered(effects.flatMap(outOf)), numbered(line.out)),
+    differences('out', indexedItems(effects.flatMap(outOf)), indexedItems(line.out)),
   ]
   const problems = compared.flatMap(([differing]) => differing)
   return problems.length > 0
     ? { _tag: 'Rejects', reason: problems.join('; ') }
     : {
         _tag: 'Fits',
-        worlds: line.action === 'Shutdown' ? deaths(world, node) : [applyMove(world, move, step)],
+        worlds: line.action === 'Shutdown' ? worldsAfterCrash(world, node) : [applyMove(world, move, step)],
         fieldCount: compared.reduce((sum, [, count]) => sum + count, 0),
       }
 }
 
 /** The unsettled connections after a line that took `consumed` messages off its queue. */
-const settle = (
+const unsettledAfter = (
   { world, unsettled, started }: TracedWorld,
   line: TraceLine,
   node: number,
@@ -254,20 +254,22 @@ export const electionLines = (
     .filter(({ machine }) => machine === 'election')
     .map((line) => {
       const place = { rank: rankOf.get(line.node), size: rankOf.size }
-      const placed = (fields: TraceLine['before']): TraceLine['before'] =>
+      const withRankAndSize = (fields: TraceLine['before']): TraceLine['before'] =>
         fields['mode'] === 'probing' ? { ...fields, ...place } : fields
       return {
         ...line,
         args: line.action === 'Restart' ? { ...line.args, ...place } : line.args,
-        before: placed(line.before),
+        before: withRankAndSize(line.before),
         after:
-          line.action === 'Restart' || line.before['mode'] === 'probing' ? placed(line.after) : line.after,
+          line.action === 'Restart' || line.before['mode'] === 'probing'
+            ? withRankAndSize(line.after)
+            : line.after,
       }
     })
     .filter((line) => line.action !== 'Bootstrap' || text(line.before) !== text(line.after))
 
 /** Why a line is outside the model of `size` monitors; null when it is inside. */
-const beyond = (line: TraceLine, size: number): string | null => {
+const whyOutOfModel = (line: TraceLine, size: number): string | null => {
   if (!ELECTION_ACTIONS.includes(line.action)) return `no action is called ${line.action}`
   if (line.after['mode'] !== 'down' && line.after['size'] !== size)
     return `the monmap has ${text(line.after['size'])} monitors, the model ${size}`
@@ -281,8 +283,8 @@ const successors = (
   node: number,
   step: ElectionStep,
 ): readonly Successor[] => {
-  const state = known(world.mon[node], 'a monitor')
-  const made = movesOf(world, [scoresIn(line.args, world.mon.length)])
+  const state = expectDefined(world.mon[node], 'a monitor')
+  const steps = movesOf(world, [scoresIn(line.args, world.mon.length)])
     .filter((move) => move.node === node && move.action !== 'LoseConnection')
     .map((move): Successor => {
       const event = eventOf(world, move)
@@ -295,7 +297,7 @@ const successors = (
       }
     })
   // Remove duplicates: crashes that differ only in the writes on disk have the same description.
-  return [...new Map(made.map((one) => [text(one), one])).values()]
+  return [...new Map(steps.map((one) => [text(one), one])).values()]
 }
 
 /**
@@ -314,29 +316,29 @@ export const electionAdapter = (
     initial: { world: initialWorld(size), unsettled: new Map(), started: new Set() },
     textOf: ({ world, unsettled }) => `${worldText(world)}\nunsettled ${text([...unsettled].sort())}`,
     successors: ({ world }, line) =>
-      successors(world, line, known(rankOf.get(line.node), `the rank of mon.${line.node}`), step),
+      successors(world, line, expectDefined(rankOf.get(line.node), `the rank of mon.${line.node}`), step),
     accept: (traced, line, hidden) => {
-      const reason = beyond(line, size)
+      const reason = whyOutOfModel(line, size)
       if (reason !== null) return { _tag: 'OutOfModel', reason }
-      const node = known(rankOf.get(line.node), `the rank of mon.${line.node}`)
-      const isUp = known(traced.world.mon[node], 'a monitor').mode !== 'down'
-      const diedUnseen = line.action === 'Restart' && isUp
-      const starts = diedUnseen
-        ? deaths(traced.world, node).map((world): Start => ({ world, consumed: 0 }))
-        : withHead(traced, line, node, hidden)
+      const node = expectDefined(rankOf.get(line.node), `the rank of mon.${line.node}`)
+      const isUp = expectDefined(traced.world.mon[node], 'a monitor').mode !== 'down'
+      const hasUntracedCrash = line.action === 'Restart' && isUp
+      const starts = hasUntracedCrash
+        ? worldsAfterCrash(traced.world, node).map((world): Start => ({ world, consumed: 0 }))
+        : startsWithMessageAtHead(traced, line, node, hidden)
       if (starts.length === 0)
         return { _tag: 'Rejects', reason: 'no such message is under way, or others are before it' }
       const reasons: string[] = []
       const worlds: TracedWorld[] = []
       let fieldCount = 0
       for (const { world, consumed } of starts) {
-        const answer = follow(world, line, node, step)
-        if (answer._tag !== 'Fits') reasons.push(answer.reason)
+        const result = replayLine(world, line, node, step)
+        if (result._tag !== 'Fits') reasons.push(result.reason)
         else {
-          fieldCount = answer.fieldCount
-          const unsettled = settle(traced, line, node, consumed)
-          const met = new Set(traced.started).add(node)
-          worlds.push(...answer.worlds.map((next) => ({ world: next, unsettled, started: met })))
+          fieldCount = result.fieldCount
+          const unsettled = unsettledAfter(traced, line, node, consumed)
+          const startedNodes = new Set(traced.started).add(node)
+          worlds.push(...result.worlds.map((next) => ({ world: next, unsettled, started: startedNodes })))
         }
       }
       return worlds.length > 0

@@ -7,7 +7,7 @@ import { electionArrows } from '../../src/report/chart.ts'
 import type { Check } from '../../src/report/verdict.ts'
 import {
   checkCorruptions,
-  isNoticed,
+  isCorruptionDetected,
   NO_TOTALS,
   tooFewArrows,
   totalsText,
@@ -18,7 +18,7 @@ import {
 import { electionAdapter, ELECTION_ACTIONS, electionLines, type TracedWorld } from './adapter.ts'
 import type { ElectionWorld, WorldBounds } from './world.ts'
 import type { TextGraph } from '../graph/graph.ts'
-import { secondOpinion } from './second-opinion.ts'
+import { graphChecker } from './graph-check.ts'
 import { NAMES, simulate } from './simulate.ts'
 import { parseTraceLines, type TraceLine } from '../../src/trace/line.ts'
 import { checkOf, type CheckedTrace } from '../trace/verdict.ts'
@@ -50,14 +50,14 @@ export class ElectionCheck {
   private totals: Totals = NO_TOTALS
   private readonly problems: string[] = []
   private readonly arrows = new Set<string>()
-  private readonly opinion: ReturnType<typeof secondOpinion> | null
+  private readonly graphCheck: ReturnType<typeof graphChecker> | null
   private hiddenCount = 0
   /** The first simulated run that does not conform. */
   failure: CheckedTrace | undefined
 
   /** `graph` is TLC's state graph, or null when it is not available. */
   constructor(graph: TextGraph | null) {
-    this.opinion = graph === null ? null : secondOpinion(graph, GRAPH_BOUNDS)
+    this.graphCheck = graph === null ? null : graphChecker(graph, GRAPH_BOUNDS)
   }
 
   /** Checks the lines of one run, and `copies` corrupted copies of each kind. `names` are the monitors in rank order. */
@@ -69,9 +69,9 @@ export class ElectionCheck {
     seed: number,
   ): Check {
     const rankOf = new Map(names.map((name, at) => [name, at]))
-    const plain = electionAdapter(rankOf)
+    const baseAdapter = electionAdapter(rankOf)
     const adapter: Adapter<TracedWorld> = {
-      ...plain,
+      ...baseAdapter,
       onEdge: (before, line, after) => this.edge(before.world, line, after.world, rankOf.get(line.node) ?? 0),
     }
     const lines = perNode.map((own) => electionLines(own, rankOf))
@@ -82,7 +82,7 @@ export class ElectionCheck {
       return check
     }
     for (const arrow of arrowsOf(lines)) this.arrows.add(arrow)
-    this.totals = withTrace(this.totals, report, checkCorruptions(plain, lines, copies, seed))
+    this.totals = withTrace(this.totals, report, checkCorruptions(baseAdapter, lines, copies, seed))
     return check
   }
 
@@ -105,32 +105,35 @@ export class ElectionCheck {
 
   private edge(before: ElectionWorld, line: TraceLine, after: ElectionWorld, node: number): void {
     if (isHidden(before, line, after, node) || line.action === 'LoseMessage') this.hiddenCount++
-    else this.opinion?.step(before, line.action, after)
+    else this.graphCheck?.step(before, line.action, after)
   }
 
   /** Summarizes all checked runs. They pass only if they have taken at least `arrowsMin` transitions of the statechart. */
   outcome(title: string, arrowsMin = 1): Outcome {
-    const opinion = this.opinion?.opinion()
+    const graphResult = this.graphCheck?.result()
     const chart = [...electionArrows(electionMachine)]
     const unseen = chart.filter((arrow) => !this.arrows.has(arrow)).sort()
     const problems = [...this.problems, ...tooFewArrows(chart.length - unseen.length, arrowsMin)]
-    if (opinion?.agreedCount === 0) problems.push("no step was found in the model checker's graph")
+    if (graphResult?.matchedCount === 0) problems.push("no step was found in the model checker's graph")
     const text = [
       title,
       totalsText(this.totals, ELECTION_ACTIONS),
       `  arrows of the statechart seen: ${chart.length - unseen.length} of ${chart.length}`,
       ...unseen.map((arrow) => `    not seen: ${arrow}`),
-      ...(opinion === undefined
+      ...(graphResult === undefined
         ? ['  no cross-check: the model checker was not run']
         : [
-            `  cross-check: ${opinion.agreedCount} steps are edges of the model checker's graph (${opinion.edgeCount} different), ` +
-              `${opinion.denied.length} are not, ${opinion.beyondCount} lie beyond its bounds, ${this.hiddenCount} have unseen parts`,
-            ...opinion.denied.slice(0, 1),
+            `  cross-check: ${graphResult.matchedCount} steps are edges of the model checker's graph (${graphResult.edgeCount} different), ` +
+              `${graphResult.missingEdges.length} are not, ${graphResult.outOfBoundsCount} lie beyond its bounds, ${this.hiddenCount} have unseen parts`,
+            ...graphResult.missingEdges.slice(0, 1),
           ]),
       ...problems,
     ].join('\n')
     return {
-      isGood: problems.length === 0 && isNoticed(this.totals) && (opinion?.denied.length ?? 0) === 0,
+      isGood:
+        problems.length === 0 &&
+        isCorruptionDetected(this.totals) &&
+        (graphResult?.missingEdges.length ?? 0) === 0,
       text,
     }
   }

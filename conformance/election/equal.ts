@@ -13,9 +13,9 @@ import { edgeCountOf, enumerate, graphDifference } from '../graph/graph.ts'
 
 const NODES_MAX = 5_000_000
 
-const numberOf = (args: readonly string[], name: string, otherwise: number): number => {
+const numberOf = (args: readonly string[], name: string, defaultValue: number): number => {
   const at = args.indexOf(name)
-  return at < 0 ? otherwise : Number(args[at + 1])
+  return at < 0 ? defaultValue : Number(args[at + 1])
 }
 
 const main = async (args: readonly string[]): Promise<number> => {
@@ -26,20 +26,20 @@ const main = async (args: readonly string[]): Promise<number> => {
     maxQueue: numberOf(args, '--queue', 2),
     maxWrites: numberOf(args, '--writes', 1),
   }
-  const say = (text: string): boolean => process.stdout.write(`${text}\n`)
+  const print = (text: string): boolean => process.stdout.write(`${text}\n`)
   const spec = await electionGraph(bounds)
   if (E.isLeft(spec)) {
-    say(spec.left)
+    print(spec.left)
     return 1
   }
-  say(`the model checker: ${spec.right.size} states, ${edgeCountOf(spec.right)} edges`)
+  print(`the model checker: ${spec.right.size} states, ${edgeCountOf(spec.right)} edges`)
   const code = enumerate(initialWorld(3), worldText, (world) => successors(world, bounds), NODES_MAX)
-  say(`the code:          ${code.size} states, ${edgeCountOf(code)} edges`)
+  print(`the code:          ${code.size} states, ${edgeCountOf(code)} edges`)
   const { onlyInLeft, onlyInRight } = graphDifference(code, spec.right)
-  for (const text of onlyInLeft) say(`only in the code:\n${text}`)
-  for (const text of onlyInRight) say(`only in the specification:\n${text}`)
+  for (const text of onlyInLeft) print(`only in the code:\n${text}`)
+  for (const text of onlyInRight) print(`only in the specification:\n${text}`)
   const isEqual = onlyInLeft.length + onlyInRight.length === 0
-  say(isEqual ? 'the graphs are equal' : 'THE GRAPHS DIFFER')
+  print(isEqual ? 'the graphs are equal' : 'THE GRAPHS DIFFER')
   return isEqual ? 0 : 1
 }
 

@@ -39,13 +39,13 @@ export const constantsOf = (bounds: WorldBounds): Readonly<Record<string, string
 const isSmall = ({ size, maxTroubles }: WorldBounds): boolean => size < 3 || maxTroubles === 0
 
 /**
- * TLC's state graph under these bounds. `folder` is the directory of the TLA+ modules, by default spec/.
+ * TLC's state graph under these bounds. `directory` is the directory of the TLA+ modules, by default spec/.
  *
  * Errors: a message when the model checker cannot be run or finds an error.
  */
 export const electionGraph = async (
   bounds: WorldBounds,
-  folder?: string,
+  directory?: string,
 ): Promise<E.Either<string, TextGraph>> =>
   specGraph(
     {
@@ -55,5 +55,5 @@ export const electionGraph = async (
       textFiles: ['election/text.ts'],
       isSmall: isSmall(bounds),
     },
-    folder,
+    directory,
   )

@@ -17,13 +17,13 @@ const epochsOf = (world: ElectionWorld): readonly number[] => [
 ]
 
 /** The even number by which a world's epochs can be lowered so that the smallest becomes 1 or 2; 0 when a store is empty. */
-export const baseOf = (world: ElectionWorld): number => {
+export const epochBaseOf = (world: ElectionWorld): number => {
   const least = Math.min(...epochsOf(world))
   return least === 0 ? 0 : least % 2 === 1 ? least - 1 : least - 2
 }
 
 /** The world with every epoch lowered by `base`. */
-export const shift = (world: ElectionWorld, base: number): ElectionWorld => {
+export const lowerEpochs = (world: ElectionWorld, base: number): ElectionWorld => {
   const lower = <A extends { readonly epoch: number }>(item: A): A => ({ ...item, epoch: item.epoch - base })
   return {
     ...world,

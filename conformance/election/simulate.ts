@@ -3,7 +3,7 @@
  * event, one file per monitor, nothing about crashes and lost messages. The same seed gives the same lines on every
  * machine.
  */
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { electionStep } from '../../src/election/step.ts'
 import { electionTraceStep } from '../../src/election/trace.ts'
 import { traceLine } from '../../src/trace/record.ts'
@@ -70,7 +70,7 @@ export const simulate = (
     const moves = movesOf(world, views).filter((move) => isAllowed(world, move, started))
     const total = moves.reduce((sum, { action }) => sum + WEIGHT[action], 0)
     let ticket = random.below(total)
-    const move = known(
+    const move = expectDefined(
       moves.find(({ action }) => (ticket -= WEIGHT[action]) < 0),
       'a move to make',
     )
@@ -92,7 +92,7 @@ const record = (
   const { node } = move
   if (move.action === 'LoseConnection' || move.action === 'Shutdown') return
   if (move.action === 'Restart') counters[node] = 0
-  const before = known(world.mon[node], 'a monitor')
+  const before = expectDefined(world.mon[node], 'a monitor')
   const event = eventOf(world, move)
   const [after, effects] = handlers(before, event)
   const step = electionTraceStep(event, before, after, effects)

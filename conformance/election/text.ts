@@ -33,12 +33,12 @@ export interface MonitorText {
   readonly leaderScores: readonly number[]
 }
 
-const or = (rank: number | null): string => (rank === null ? '-' : String(rank))
-const ranks = (of: readonly number[]): string => `{${[...of].sort(byNumber).join(',')}}`
+const optionalRankText = (rank: number | null): string => (rank === null ? '-' : String(rank))
+const rankSetText = (of: readonly number[]): string => `{${[...of].sort(byNumber).join(',')}}`
 
 const scoresText = (scores: readonly number[]): readonly string[] => {
-  const told = scores.flatMap((score, at) => (score === 0 ? [] : [`${at}:${score}`]))
-  return told.length === 0 ? [] : [`(${told.join(',')})`]
+  const nonZero = scores.flatMap((score, at) => (score === 0 ? [] : [`${at}:${score}`]))
+  return nonZero.length === 0 ? [] : [`(${nonZero.join(',')})`]
 }
 
 const itemText = (item: Outgoing | ElectionMessage): string =>
@@ -46,17 +46,17 @@ const itemText = (item: Outgoing | ElectionMessage): string =>
     item.kind,
     ...('to' in item ? [`>${item.to}`] : []),
     item.epoch,
-    ...('quorum' in item && item.quorum.length > 0 ? [ranks(item.quorum)] : []),
+    ...('quorum' in item && item.quorum.length > 0 ? [rankSetText(item.quorum)] : []),
     ...('scores' in item ? scoresText(item.scores) : []),
   ].join(' ')
 
 const monitorText = (mon: MonitorText, disk: number, outbox: readonly Outgoing[]): string =>
   [
     `${mon.mode} ${mon.epoch}/${mon.stored}/${disk}`,
-    or(mon.leaderAcked),
-    ranks(mon.ackedMe),
-    or(mon.leader),
-    ranks(mon.quorum),
+    optionalRankText(mon.leaderAcked),
+    rankSetText(mon.ackedMe),
+    optionalRankText(mon.leader),
+    rankSetText(mon.quorum),
     ...scoresText(mon.scores),
     ...scoresText(mon.leaderScores),
     ...(outbox.length === 0 ? [] : [`| ${outbox.map(itemText).join(', ')}`]),
@@ -69,7 +69,7 @@ const queueTexts = (net: readonly (readonly (readonly ElectionMessage[])[])[]): 
     ),
   )
 
-const text = (
+const stateText = (
   mon: readonly MonitorText[],
   disk: readonly number[],
   outbox: readonly (readonly Outgoing[])[],
@@ -99,7 +99,7 @@ export const worldText = (world: ElectionWorld): string => {
       mode === 'down' || persistedEpoch === world.disk[at],
       `mon ${at} has persistedEpoch ${persistedEpoch}, but its disk has epoch ${world.disk[at] ?? 0}`,
     )
-  return text(world.mon.map(ourMonitor), world.disk, world.outbox, world.net, world.troubles)
+  return stateText(world.mon.map(ourMonitor), world.disk, world.outbox, world.net, world.troubles)
 }
 
 const NONE = -1
@@ -110,8 +110,8 @@ const optionalRank = (value: TlaValue | undefined): number | null => {
 
 /** Scores by rank; the spec omits those that are 0. */
 const scoresOf = (value: TlaValue | undefined): readonly number[] => {
-  const told = new Map([...asFunction(value)].map(([rank, score]) => [Number(rank), asInt(score)]))
-  return Array.from({ length: Math.max(-1, ...told.keys()) + 1 }, (_, rank) => told.get(rank) ?? 0)
+  const nonZero = new Map([...asFunction(value)].map(([rank, score]) => [Number(rank), asInt(score)]))
+  return Array.from({ length: Math.max(-1, ...nonZero.keys()) + 1 }, (_, rank) => nonZero.get(rank) ?? 0)
 }
 
 const monitorOf = (value: TlaValue | undefined): MonitorText => {
@@ -153,7 +153,7 @@ const outgoingOf = (value: TlaValue): Outgoing => {
 
 /** The text of a state that the model checker dumped. */
 export const specText = (state: TlaState): string =>
-  text(
+  stateText(
     byRank(state.get('mon')).map(monitorOf),
     byRank(state.get('disk')).map(asInt),
     byRank(state.get('outbox')).map((box) => asItems(box).map(outgoingOf)),

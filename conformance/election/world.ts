@@ -12,7 +12,7 @@ import type { ElectionEvent } from '../../src/election/event.ts'
 import { equalScores, MAY_NOT_LEAD, type Scores } from '../../src/election/scores.ts'
 import type { ElectionState, PeerInfo } from '../../src/election/state.ts'
 import { downElection, electionStep } from '../../src/election/step.ts'
-import { invariant, known, unreachable } from '../../src/base/assert.ts'
+import { invariant, expectDefined, unreachable } from '../../src/base/assert.ts'
 
 /** The part of a message that the spec models. */
 export interface ElectionMessage {
@@ -86,9 +86,9 @@ export type ElectionAction = ElectionMove['action']
 /** The handlers under test, or a mutant that the checks must detect. */
 export type ElectionStep = typeof electionStep
 
-const INFO: PeerInfo = { connectionFeatures: 1n, monFeatures: 1n, release: 16, metadata: new Map() }
+const PEER_INFO: PeerInfo = { connectionFeatures: 1n, monFeatures: 1n, release: 16, metadata: new Map() }
 
-const RECEIVE: Readonly<Record<ElectionMessage['kind'], ReceiveAction>> = {
+const RECEIVE_ACTION_OF: Readonly<Record<ElectionMessage['kind'], ReceiveAction>> = {
   propose: 'ReceivePropose',
   ack: 'ReceiveAck',
   victory: 'ReceiveVictory',
@@ -103,7 +103,7 @@ export const initialWorld = (size: number): ElectionWorld => ({
   troubles: 0,
 })
 
-const set = <A>(items: readonly A[], at: number, item: A): readonly A[] =>
+const withItem = <A>(items: readonly A[], at: number, item: A): readonly A[] =>
   items.map((old, index) => (index === at ? item : old))
 
 /** The part of an effect that the spec models. */
@@ -127,22 +127,24 @@ export const outgoing = (effect: ElectionEffect): readonly Outgoing[] => {
   }
 }
 
-/** The messages in `box` before its first write, and the rest. */
-const split = (box: readonly Outgoing[]): readonly [readonly Outgoing[], readonly Outgoing[]] => {
-  const at = box.findIndex(({ kind }) => kind === 'write')
-  return at < 0 ? [box, []] : [box.slice(0, at), box.slice(at)]
+/** The messages in `outbox` before its first write, and the rest. */
+const splitAtFirstWrite = (
+  outbox: readonly Outgoing[],
+): readonly [readonly Outgoing[], readonly Outgoing[]] => {
+  const at = outbox.findIndex(({ kind }) => kind === 'write')
+  return at < 0 ? [outbox, []] : [outbox.slice(0, at), outbox.slice(at)]
 }
 
-/** Sends the messages of `box` that wait for no write; the rest becomes the outbox of `node`. */
-const hand = (world: ElectionWorld, node: number, box: readonly Outgoing[]): ElectionWorld => {
-  const [ready, waiting] = split(box)
-  let queues = known(world.net[node], 'the queues of a monitor')
+/** Sends the messages of `outbox` that wait for no write; the rest becomes the outbox of `node`. */
+const releaseMessages = (world: ElectionWorld, node: number, outbox: readonly Outgoing[]): ElectionWorld => {
+  const [ready, waiting] = splitAtFirstWrite(outbox)
+  let queues = expectDefined(world.net[node], 'the queues of a monitor')
   for (const item of ready) {
     invariant(item.kind !== 'write', 'a write is ready to be sent')
     const { to, ...message } = item
-    queues = set(queues, to, [...known(queues[to], 'a queue'), message])
+    queues = withItem(queues, to, [...expectDefined(queues[to], 'a queue'), message])
   }
-  return { ...world, outbox: set(world.outbox, node, waiting), net: set(world.net, node, queues) }
+  return { ...world, outbox: withItem(world.outbox, node, waiting), net: withItem(world.net, node, queues) }
 }
 
 /** The event that the monitor handles in a move. */
@@ -155,7 +157,7 @@ export const eventOf = (world: ElectionWorld, move: ElectionMove): ElectionEvent
         persistedEpoch: epoch(world.disk[move.node] ?? 0),
         rank: rank(move.node),
         size,
-        self: INFO,
+        self: PEER_INFO,
       }
     case 'Bootstrap':
       return { _tag: 'Bootstrap', rank: rank(move.node), size }
@@ -171,7 +173,7 @@ export const eventOf = (world: ElectionWorld, move: ElectionMove): ElectionEvent
     case 'ReceivePropose':
     case 'ReceiveAck':
     case 'ReceiveVictory': {
-      const head = known(world.net[move.from]?.[move.node]?.[0], 'a message to receive')
+      const head = expectDefined(world.net[move.from]?.[move.node]?.[0], 'a message to receive')
       return messageEvent(move.from, head, move.scores)
     }
     case 'LoseConnection':
@@ -189,22 +191,22 @@ export const messageEvent = (from: number, message: ElectionMessage, scores: Sco
     case 'propose':
       return { _tag: 'ReceivePropose', ...head, scores, senderScores: message.scores }
     case 'ack':
-      return { _tag: 'ReceiveAck', ...head, ...INFO }
+      return { _tag: 'ReceiveAck', ...head, ...PEER_INFO }
     case 'victory':
       return {
         _tag: 'ReceiveVictory',
         ...head,
         quorum: message.quorum.map(rank),
-        quorumFeatures: INFO.connectionFeatures,
-        monFeatures: INFO.monFeatures,
-        release: INFO.release,
+        quorumFeatures: PEER_INFO.connectionFeatures,
+        monFeatures: PEER_INFO.monFeatures,
+        release: PEER_INFO.release,
         commandBytes: Buffer.alloc(0),
         scores,
       }
   }
 }
 
-const RECEIVING: ReadonlySet<string> = new Set(Object.values(RECEIVE))
+const RECEIVE_ACTIONS: ReadonlySet<string> = new Set(Object.values(RECEIVE_ACTION_OF))
 const TROUBLES: ReadonlySet<string> = new Set(['Shutdown', 'Bootstrap', 'ElectionTimeout'])
 
 const isDown = (world: ElectionWorld, node: number): boolean => world.mon[node]?.mode === 'down'
@@ -216,20 +218,21 @@ const isTrouble = (world: ElectionWorld, move: ElectionMove): boolean =>
     : TROUBLES.has(move.action)
 
 /** The world after the message at the head of a queue is taken off it. */
-const received = (world: ElectionWorld, from: number, to: number): ElectionWorld => {
-  const queues = known(world.net[from], 'the queues of a monitor')
+const withoutHeadMessage = (world: ElectionWorld, from: number, to: number): ElectionWorld => {
+  const queues = expectDefined(world.net[from], 'the queues of a monitor')
   return {
     ...world,
-    net: set(world.net, from, set(queues, to, known(queues[to], 'a queue').slice(1))),
+    net: withItem(world.net, from, withItem(queues, to, expectDefined(queues[to], 'a queue').slice(1))),
   }
 }
 
 const diskAfter = (world: ElectionWorld, move: ElectionMove): readonly number[] => {
-  const box = known(world.outbox[move.node], 'an outbox')
-  if (move.action === 'EpochPersisted') return set(world.disk, move.node, known(box[0], 'a write').epoch)
+  const outbox = expectDefined(world.outbox[move.node], 'an outbox')
+  if (move.action === 'EpochPersisted')
+    return withItem(world.disk, move.node, expectDefined(outbox[0], 'a write').epoch)
   if (move.action !== 'Shutdown' || move.done === 0) return world.disk
-  const writes = box.filter(({ kind }) => kind === 'write')
-  return set(world.disk, move.node, known(writes[move.done - 1], 'a finished write').epoch)
+  const writes = outbox.filter(({ kind }) => kind === 'write')
+  return withItem(world.disk, move.node, expectDefined(writes[move.done - 1], 'a finished write').epoch)
 }
 
 /** The world after `move`, which must be possible (see `movesOf`). */
@@ -240,34 +243,42 @@ export const applyMove = (
 ): ElectionWorld => {
   const troubles = world.troubles + (isTrouble(world, move) ? 1 : 0)
   if (move.action === 'LoseConnection') {
-    const queues = known(world.net[move.from], 'the queues of a monitor')
-    return { ...world, troubles, net: set(world.net, move.from, set(queues, move.node, [])) }
+    const queues = expectDefined(world.net[move.from], 'the queues of a monitor')
+    return { ...world, troubles, net: withItem(world.net, move.from, withItem(queues, move.node, [])) }
   }
-  const state = known(world.mon[move.node], 'a monitor')
+  const state = expectDefined(world.mon[move.node], 'a monitor')
   const [next, effects] = step(state, eventOf(world, move))
-  const before = RECEIVING.has(move.action) && 'from' in move ? received(world, move.from, move.node) : world
+  const before =
+    RECEIVE_ACTIONS.has(move.action) && 'from' in move
+      ? withoutHeadMessage(world, move.from, move.node)
+      : world
   const changed: ElectionWorld = {
     ...before,
-    mon: set(world.mon, move.node, next),
+    mon: withItem(world.mon, move.node, next),
     disk: diskAfter(world, move),
     troubles,
   }
-  if (move.action === 'Shutdown') return { ...changed, outbox: set(world.outbox, move.node, []) }
-  const box = known(world.outbox[move.node], 'an outbox')
-  const rest = move.action === 'EpochPersisted' ? box.slice(1) : box
-  return hand(changed, move.node, [...rest, ...effects.flatMap(outgoing)])
+  if (move.action === 'Shutdown') return { ...changed, outbox: withItem(world.outbox, move.node, []) }
+  const outbox = expectDefined(world.outbox[move.node], 'an outbox')
+  const rest = move.action === 'EpochPersisted' ? outbox.slice(1) : outbox
+  return releaseMessages(changed, move.node, [...rest, ...effects.flatMap(outgoing)])
 }
 
 /** Whether the spec's bounds allow this world as the result of a move of `node`. */
-export const within = (world: ElectionWorld, node: number, bounds: WorldBounds): boolean =>
-  Number(known(world.mon[node], 'a monitor').epoch) <= bounds.maxEpoch &&
-  known(world.outbox[node], 'an outbox').filter(({ kind }) => kind === 'write').length <= bounds.maxWrites &&
-  known(world.net[node], 'queues').every((queue) => queue.length <= bounds.maxQueue) &&
+export const isWithinBounds = (world: ElectionWorld, node: number, bounds: WorldBounds): boolean =>
+  Number(expectDefined(world.mon[node], 'a monitor').epoch) <= bounds.maxEpoch &&
+  expectDefined(world.outbox[node], 'an outbox').filter(({ kind }) => kind === 'write').length <=
+    bounds.maxWrites &&
+  expectDefined(world.net[node], 'queues').every((queue) => queue.length <= bounds.maxQueue) &&
   world.troubles <= bounds.maxTroubles
 
-const ownMoves = (world: ElectionWorld, node: number, views: readonly Scores[]): readonly ElectionMove[] => {
-  const { mode } = known(world.mon[node], 'a monitor')
-  const writes = known(world.outbox[node], 'an outbox').filter(({ kind }) => kind === 'write').length
+const localMoves = (
+  world: ElectionWorld,
+  node: number,
+  views: readonly Scores[],
+): readonly ElectionMove[] => {
+  const { mode } = expectDefined(world.mon[node], 'a monitor')
+  const writes = expectDefined(world.outbox[node], 'an outbox').filter(({ kind }) => kind === 'write').length
   if (mode === 'down') return [{ action: 'Restart', node }]
   const moves: ElectionMove[] = []
   for (let done = 0; done <= writes; done++) moves.push({ action: 'Shutdown', node, done })
@@ -295,7 +306,7 @@ const queueMoves = (
   return [
     ...(isDown(world, node)
       ? []
-      : views.map((scores) => ({ action: RECEIVE[head.kind], node, from, scores }))),
+      : views.map((scores) => ({ action: RECEIVE_ACTION_OF[head.kind], node, from, scores }))),
     { action: 'LoseConnection', node, from },
   ]
 }
@@ -305,7 +316,7 @@ export const movesOf = (world: ElectionWorld, views: readonly Scores[]): readonl
   const size = world.mon.length
   const ranks = Array.from({ length: size }, (_, at) => at)
   return [
-    ...ranks.flatMap((node) => ownMoves(world, node, views)),
+    ...ranks.flatMap((node) => localMoves(world, node, views)),
     ...ranks.flatMap((from) => ranks.flatMap((node) => queueMoves(world, from, node, views))),
   ]
 }
@@ -318,5 +329,5 @@ export const successors = (
 ): readonly (readonly [ElectionMove, ElectionWorld])[] =>
   movesOf(world, viewsOf(bounds)).flatMap((move) => {
     const next = applyMove(world, move, step)
-    return within(next, move.node, bounds) ? [[move, next] as const] : []
+    return isWithinBounds(next, move.node, bounds) ? [[move, next] as const] : []
   })

@@ -6,7 +6,7 @@ import { format, resolveConfig } from 'prettier'
 import { ELECTION_MODELS, electionGraph } from '../election/graph.ts'
 import type { TextGraph } from '../graph/graph.ts'
 import { PAXOS_MODELS, paxosGraph } from '../paxos/graph.ts'
-import { electionModeArrows, NO_EVENTS, paxosModeArrows } from '../graph/projection.ts'
+import { electionModeArrows, NON_EVENT_ACTIONS, paxosModeArrows } from '../graph/projection.ts'
 
 export const ROOT = join(import.meta.dirname, '..', '..')
 
@@ -60,7 +60,9 @@ const chartOf = (
   arrows: readonly Arrow[],
 ): Chart => {
   // The action Elect corresponds to several events, whose names are taken from its transitions.
-  const actions = actionsOf(`Mon${name}.tla`).filter((action) => !NO_EVENTS.has(action) && action !== 'Elect')
+  const actions = actionsOf(`Mon${name}.tla`).filter(
+    (action) => !NON_EVENT_ACTIONS.has(action) && action !== 'Elect',
+  )
   return { name, initial, undrawn, arrows, events: unique([...actions, ...arrows.map(({ event }) => event)]) }
 }
 

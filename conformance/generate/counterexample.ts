@@ -9,7 +9,7 @@ import { judge, tlcOptionsOf } from '../../spec/run.ts'
 import { formatState, parseState, type TlaState } from '../../spec/tla-value.ts'
 import type { TraceState } from '../../spec/tlc-output.ts'
 import { runTlc } from '../../spec/tlc.ts'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { type Counterexample, digest, sourceOf, SPEC } from '../counterexample/file.ts'
 import type { Adapter } from '../counterexample/replay.ts'
 
@@ -65,7 +65,7 @@ export const counterexampleOf = async (
   trace: readonly TraceState[],
 ): Promise<Counterexample> => {
   const source = await sourceOf(model)
-  const stateAt = (at: number): TlaState => parseState(known(trace[at], 'a state').state)
+  const stateAt = (at: number): TlaState => parseState(expectDefined(trace[at], 'a state').state)
   const moves = trace
     .slice(1)
     .map(({ action }, at) => ({ action, before: stateAt(at), after: stateAt(at + 1) }))
@@ -77,7 +77,7 @@ export const counterexampleOf = async (
       ),
     }
   const stepOf = (action: string, state: TlaState | undefined): string =>
-    `${action} ${digest(adapter.specText(known(state, 'a state')))}`
+    `${action} ${digest(adapter.specText(expectDefined(state, 'a state')))}`
   const { nodes, edges } = await correctGraph(model, trace)
   const texts = nodes.map(formatState)
   const indexOf = (state: TlaState): number => texts.indexOf(formatState(state))
@@ -86,7 +86,7 @@ export const counterexampleOf = async (
   )
   const shared = faulty === undefined ? moves.length : moves.indexOf(faulty)
   const last = stateAt(shared)
-  const instead = known(edges[indexOf(last)], 'the initial state')
+  const instead = expectDefined(edges[indexOf(last)], 'the initial state')
     .filter(({ action }) => faulty === undefined || action === faulty.action)
     .flatMap(({ action, to }) =>
       stepOf(action, nodes[to]) === stepOf(action, last) ? [] : [stepOf(action, nodes[to])],

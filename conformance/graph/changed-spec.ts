@@ -14,21 +14,21 @@ export const changedSpec = async (
   module: string,
   from: string,
   to: string,
-  graphOf: (folder: string) => Promise<E.Either<string, TextGraph>>,
+  graphOf: (directory: string) => Promise<E.Either<string, TextGraph>>,
 ): Promise<TextGraph> => {
-  const folder = await mkdtemp(join(tmpdir(), 'monclave-changed-spec-'))
+  const directory = await mkdtemp(join(tmpdir(), 'monclave-changed-spec-'))
   try {
-    await cp(SPEC, folder, {
+    await cp(SPEC, directory, {
       recursive: true,
       filter: (source) => source === SPEC || MODULE.test(source),
     })
-    const text = await readFile(join(folder, module), 'utf8')
+    const text = await readFile(join(directory, module), 'utf8')
     ok(text.split(from).length === 2, `${module} has ${text.split(from).length - 1} times ${from}`)
-    await writeFile(join(folder, module), text.replace(from, to))
-    const graph = await graphOf(folder)
+    await writeFile(join(directory, module), text.replace(from, to))
+    const graph = await graphOf(directory)
     ok(E.isRight(graph), E.isLeft(graph) ? graph.left : '')
     return graph.right
   } finally {
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   }
 }

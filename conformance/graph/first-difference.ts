@@ -1,6 +1,6 @@
 /** Explores the code along TLC's state graph, and describes a shortest behaviour after which the two differ. */
 import { changesText, stepText } from '../../spec/steps.ts'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { fieldsOf } from './fields.ts'
 import type { TextGraph } from './graph.ts'
 
@@ -63,7 +63,7 @@ export const firstDifference = <World>(code: Code<World>, spec: TextGraph): stri
       return report(text, () => [`Then the code fails: ${String(error)}`])
     }
     const ours = new Set(moves.map(([action, to]) => `${action}\t${to}`))
-    const theirs = known(spec.get(text), 'the end of an edge of the specification')
+    const theirs = expectDefined(spec.get(text), 'the end of an edge of the specification')
     if (ours.size !== theirs.size || [...ours].some((edge) => !theirs.has(edge)))
       return report(text, (number) => [
         ...onlyIn('the code', ours, theirs, text, number),

@@ -3,7 +3,7 @@
  *
  * Nodes are compared by their canonical text, edges by action and both ends. Nothing is sampled.
  */
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import type { StateGraph } from '../../spec/dot.ts'
 
 /** The text of each node → its outgoing edges. An edge is the action, a tab, and the text of the target node. */
@@ -26,7 +26,7 @@ export const enumerate = <World>(
   while (frontier.length > 0 && graph.size <= nodesMax) {
     const next: (readonly [string, World])[] = []
     for (const [text, world] of frontier) {
-      const out = known(graph.get(text), 'the node that is expanded')
+      const out = expectDefined(graph.get(text), 'the node that is expanded')
       for (const [move, successor] of successors(world)) {
         const successorText = textOf(successor)
         out.add(`${move.action}\t${successorText}`)

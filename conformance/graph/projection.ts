@@ -8,7 +8,7 @@ import type { TextGraph } from './graph.ts'
 const modeOf = (line: string): string => line.slice(0, line.indexOf(' '))
 
 /** The in-memory part of a monitor's line in a state's text: mode, epochs except the one on disk, votes, quorum. */
-const ownPart = (line: string): string =>
+const inMemoryPart = (line: string): string =>
   line.replace(/ \|.*$/, '').replace(/^(\w+ \d+\/\d+)\/\d+/, (_, own: string) => own)
 
 /** Calls `visit` for every edge of a graph, with the action and the text lines of the two states. */
@@ -36,7 +36,7 @@ export const electionModeArrows = (graph: TextGraph, size: number): ReadonlySet<
     for (let at = 0; at < size; at++) {
       const old = before[at] ?? ''
       const changed = after[at] ?? ''
-      if (old !== changed && ownPart(old) !== ownPart(changed))
+      if (old !== changed && inMemoryPart(old) !== inMemoryPart(changed))
         arrows.add(`${modeOf(old)} -${action}-> ${modeOf(changed)}`)
     }
   })
@@ -60,7 +60,7 @@ const receiverOf = (before: readonly string[], after: readonly string[]): number
 }
 
 /** Actions of the specifications that are not a single event of one monitor, or that leave the monitor's state unchanged. */
-export const NO_EVENTS: ReadonlySet<string> = new Set([
+export const NON_EVENT_ACTIONS: ReadonlySet<string> = new Set([
   'Crash',
   'Lose',
   'LoseConnection',
@@ -78,7 +78,7 @@ export const NO_EVENTS: ReadonlySet<string> = new Set([
 export const paxosModeArrows = (graph: TextGraph, size: number): ReadonlySet<string> => {
   const arrows = new Set<string>()
   eachEdge(graph, (before, action, after) => {
-    if (NO_EVENTS.has(action)) return
+    if (NON_EVENT_ACTIONS.has(action)) return
     const receiver = action.startsWith('Handle') ? receiverOf(before, after) : -1
     for (let at = 0; at < size; at++) {
       const [old = '', changed = ''] = [before[at], after[at]]

@@ -15,10 +15,10 @@ import { runTlc } from '../../spec/tlc.ts'
 import { textGraph, type TextGraph } from './graph.ts'
 
 /** The cache directory. Each file is named after the hash of its graph's inputs. */
-const KEPT = join(import.meta.dirname, '../../.cache/graph')
+const CACHE_DIRECTORY = join(import.meta.dirname, '../../.cache/graph')
 const SPEC = join(import.meta.dirname, '../../spec')
 
-interface Wanted {
+interface GraphRequest {
   /** The name of the module and of its .cfg file, such as `MCMonPaxos`. */
   readonly module: string
   readonly constants: Readonly<Record<string, string>>
@@ -28,58 +28,61 @@ interface Wanted {
   readonly isSmall: boolean
 }
 
-const fingerprintOf = ({ module, constants, textFiles }: Wanted, folder: string): Promise<string> =>
+const fingerprintOf = ({ module, constants, textFiles }: GraphRequest, directory: string): Promise<string> =>
   modelHash(
-    join(folder, `${module}.tla`),
+    join(directory, `${module}.tla`),
     constants,
     textFiles.map((name) => join(import.meta.dirname, '..', name)),
   )
 
-const keptGraph = async (file: string): Promise<StateGraph<string> | undefined> =>
-  // Only `keep` writes these files.
+const readCachedGraph = async (file: string): Promise<StateGraph<string> | undefined> =>
+  // Only `writeCachedGraph` writes these files.
   existsSync(file)
     ? (JSON.parse(gunzipSync(await readFile(file)).toString()) as StateGraph<string>)
     : undefined
 
-const keep = async (file: string, graph: StateGraph<string>): Promise<void> => {
-  await mkdir(KEPT, { recursive: true })
+const writeCachedGraph = async (file: string, graph: StateGraph<string>): Promise<void> => {
+  await mkdir(CACHE_DIRECTORY, { recursive: true })
   // Another process may write the same file, so it is written under a temporary name and renamed.
-  const own = `${file}.${process.pid}`
-  await writeFile(own, gzipSync(JSON.stringify(graph)))
-  await rename(own, file)
+  const temporaryFile = `${file}.${process.pid}`
+  await writeFile(temporaryFile, gzipSync(JSON.stringify(graph)))
+  await rename(temporaryFile, file)
 }
 
 /**
- * Runs the model checker and returns its graph. `folder` is the directory of the modules. Graphs are cached in
+ * Runs the model checker and returns its graph. `directory` is the directory of the modules. Graphs are cached in
  * .cache/graph, because several tests and `make conformance` need the same graphs, which can take minutes to compute.
  *
  * Errors: a message when the model checker cannot be run or finds an error.
  */
-export const specGraph = async (wanted: Wanted, folder = SPEC): Promise<E.Either<string, TextGraph>> => {
-  const file = join(KEPT, `${await fingerprintOf(wanted, folder)}.json.gz`)
-  const kept = await keptGraph(file)
-  if (kept !== undefined) return E.right(textGraph(kept))
+export const specGraph = async (
+  request: GraphRequest,
+  directory = SPEC,
+): Promise<E.Either<string, TextGraph>> => {
+  const file = join(CACHE_DIRECTORY, `${await fingerprintOf(request, directory)}.json.gz`)
+  const cached = await readCachedGraph(file)
+  if (cached !== undefined) return E.right(textGraph(cached))
   const temporary = await mkdtemp(join(tmpdir(), 'monclave-graph-'))
   try {
     const dump = join(temporary, 'graph.dot')
     const run = await runTlc({
-      module: join(folder, `${wanted.module}.tla`),
-      config: join(folder, `${wanted.module}.cfg`),
-      constants: wanted.constants,
+      module: join(directory, `${request.module}.tla`),
+      config: join(directory, `${request.module}.cfg`),
+      constants: request.constants,
       invariants: ['TypeOK'],
       dump,
-      isSmall: wanted.isSmall,
+      isSmall: request.isSmall,
     })
     if (E.isLeft(run)) return run
     const { verdict } = run.right
     if (verdict._tag === 'Violated')
-      return E.left(`${wanted.module} violates ${verdict.property}:\n${stepsText(verdict.trace)}`)
+      return E.left(`${request.module} violates ${verdict.property}:\n${stepsText(verdict.trace)}`)
     if (verdict._tag !== 'Ok')
       return E.left(
-        `TLC failed on ${wanted.module}: ${verdict._tag === 'Failed' ? verdict.message : 'stopped'}`,
+        `TLC failed on ${request.module}: ${verdict._tag === 'Failed' ? verdict.message : 'stopped'}`,
       )
-    const graph = await readStateGraph(dump, wanted.textOf)
-    await keep(file, graph)
+    const graph = await readStateGraph(dump, request.textOf)
+    await writeCachedGraph(file, graph)
     return E.right(textGraph(graph))
   } finally {
     await rm(temporary, { recursive: true, force: true })

@@ -5,7 +5,7 @@
  *         with Ceph's lease rule, a Tick is half of the time for which Ceph's timers stay in force, and outlasts every strict lease.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { type Epoch, epoch as toEpoch, rank as toRank, version } from '../../src/base/brand.ts'
 import { decodeFrom } from '../../src/codec/reader.ts'
 import { entityAddr } from '../../src/codec/type/entity-addr.ts'
@@ -24,10 +24,10 @@ import {
   paxosLeaseNote,
   readClockMs,
   startLeases,
-  takeLeaseNote,
+  handleLeaseNote,
   voteNote,
 } from '../../src/monitor/lease/lease.ts'
-import { isAble } from '../../src/monitor/lease/option.ts'
+import { supportsStrictRule } from '../../src/monitor/lease/option.ts'
 import { holdAccept, holdWritten } from '../../src/monitor/lease/reader.ts'
 import { grantedUntilMs, LEASE_MS_MAX } from '../../src/monitor/lease/rule.ts'
 import { type LeaseState, NO_LEASES } from '../../src/monitor/lease/state.ts'
@@ -39,14 +39,14 @@ import { handleBegin } from '../../src/paxos/begin.ts'
 import { paxosMessage } from '../../src/paxos/message.ts'
 import { putU64, transactionBytes, transactionOf } from '../../src/store/transaction.ts'
 import { StoreView } from '../../src/store/view.ts'
-import type { MonitorSeen } from './text.ts'
+import type { SpecMonitor } from './text.ts'
 
 /** With this unit, the longest possible lease, for which a restarted monitor waits, has length 2. */
 const UNIT_MS = LEASE_MS_MAX / 2
 const TICK_MS = { strict: UNIT_MS + 3, mixed: 7503 }
 /** The three clocks of a monitor are far apart, so that the check fails if the code reads the wrong clock. */
 const [NOW_MS, BOOT_MS, AWAKE_MS] = [1e12, 1e9, 1e6]
-const OUTSIDE = { cephLease: 0, epoch: toEpoch(0), leader: -1, quorum: [] }
+const OUTSIDE_QUORUM = { cephLease: 0, epoch: toEpoch(0), leader: -1, quorum: [] }
 const FSID = '00000000-0000-0000-0000-000000000001'
 
 export interface LeaseMonitor {
@@ -63,7 +63,7 @@ export interface LeaseMonitor {
   readonly quorum: readonly number[]
 }
 
-interface Sent {
+interface SentMessage {
   readonly to: number
   readonly message: MMonPaxos
   readonly number: number
@@ -74,8 +74,8 @@ interface Sent {
 
 /** Overrides one option and bypasses its range check: the models let one clock run twice as fast as another, unlike any real clock. */
 const withFloat = (options: Options, name: string, value: number): Options => {
-  const float: Options['float'] = (asked) => (asked === name ? value : options.float(asked))
-  const ms: Options['ms'] = (asked) => (asked === name ? value * 1000 : options.ms(asked))
+  const float: Options['float'] = (optionName) => (optionName === name ? value : options.float(optionName))
+  const ms: Options['ms'] = (optionName) => (optionName === name ? value * 1000 : options.ms(optionName))
   // The new object inherits everything else.
   return Object.create(options, { float: { value: float }, ms: { value: ms } }) as Options
 }
@@ -118,7 +118,13 @@ export const startMonitor = (
   }
   const store = withEpoch(StoreView.empty, 'strict_lease_epoch', 0)
   const rest = { ...initialMonitor(config, store, monmap), rank }
-  return { rest, lease: NO_LEASES, worldKind: old.length > 0 ? 'mixed' : 'strict', ticks: 0, ...OUTSIDE }
+  return {
+    rest,
+    lease: NO_LEASES,
+    worldKind: old.length > 0 ? 'mixed' : 'strict',
+    ticks: 0,
+    ...OUTSIDE_QUORUM,
+  }
 }
 
 export const turnOf = ({
@@ -145,16 +151,16 @@ export const turnOf = ({
 
 const noteOf = ({ latestValue }: MMonPaxos): LeaseNote => {
   const note = decodeFrom(decodeLeaseNote, latestValue)
-  return known(E.isRight(note) ? note.right : undefined, 'the note of a lease')
+  return expectDefined(E.isRight(note) ? note.right : undefined, 'the note of a lease')
 }
 
 const unitsUntil = ({ worldKind }: LeaseMonitor, untilMs: number, nowMs: number): number =>
   Math.max(0, Math.ceil((untilMs - nowMs) / TICK_MS[worldKind]))
 
-const after = (
+const runTurn = (
   monitor: LeaseMonitor,
   act: (turn: Turn<'lease' | 'liveness'>) => unknown,
-): readonly [LeaseMonitor, readonly Sent[]] => {
+): readonly [LeaseMonitor, readonly SentMessage[]] => {
   const turn = turnOf(monitor)
   act(turn)
   const sent = turn.effects.flatMap((effect) => {
@@ -175,45 +181,49 @@ const after = (
   return [{ ...monitor, rest, lease }, sent]
 }
 
-export const ask = (monitor: LeaseMonitor, length: number): readonly [LeaseMonitor, readonly Sent[]] => {
+export const requestLease = (
+  monitor: LeaseMonitor,
+  length: number,
+): readonly [LeaseMonitor, readonly SentMessage[]] => {
   const { rest } = monitor
   const options = withFloat(rest.config.options, 'monclave_lease', (length * UNIT_MS) / 1000)
-  const [{ lease }, sent] = after(
+  const [{ lease }, sent] = runTurn(
     { ...monitor, rest: { ...rest, config: { ...rest.config, options } } },
     askForLease,
   )
   return [{ ...monitor, lease }, sent]
 }
 
-export const granted = (monitor: LeaseMonitor, peon: number, number: number): readonly Sent[] =>
-  after(monitor, (turn) => grant(turn, peon, number))[1]
+export const grantMessages = (monitor: LeaseMonitor, peon: number, number: number): readonly SentMessage[] =>
+  runTurn(monitor, (turn) => grant(turn, peon, number))[1]
 
-export const takes = (
+export const receiveLeaseMessage = (
   monitor: LeaseMonitor,
   from: number,
   message: MMonPaxos,
-): readonly [LeaseMonitor, readonly Sent[]] => after(monitor, (turn) => takeLeaseNote(turn, from, message))
+): readonly [LeaseMonitor, readonly SentMessage[]] =>
+  runTurn(monitor, (turn) => handleLeaseNote(turn, from, message))
 
 /** Delivers a Paxos LEASE, in which the leader announces the quorum's lease rule. */
-export const learnsRule = (monitor: LeaseMonitor, leader: LeaseMonitor): LeaseMonitor => {
+export const learnRule = (monitor: LeaseMonitor, leader: LeaseMonitor): LeaseMonitor => {
   const latestValue = paxosLeaseNote(leader.lease.rule)
   const lease = paxosMessage(epochOf(leader.epoch), PAXOS_OP.LEASE, NOW_MS, { latestValue })
-  return takes(monitor, leader.rest.rank, lease)[0]
+  return receiveLeaseMessage(monitor, leader.rest.rank, lease)[0]
 }
 
-export const leaves = (monitor: LeaseMonitor): LeaseMonitor => ({
-  ...after(monitor, endLeases)[0],
-  ...OUTSIDE,
+export const leaveQuorum = (monitor: LeaseMonitor): LeaseMonitor => ({
+  ...runTurn(monitor, endLeases)[0],
+  ...OUTSIDE_QUORUM,
 })
 
 /** The candidate after it has received these votes, and whether it would shorten the election's timeout. */
-export const counts = (
+export const countVotes = (
   candidate: LeaseMonitor,
   voters: readonly LeaseMonitor[],
   count: number,
-): readonly [LeaseMonitor, isHasty: boolean] => {
+): readonly [LeaseMonitor, usesFastTimeouts: boolean] => {
   const epoch = toEpoch(epochOf(count) - 1)
-  const [next] = after(candidate, (turn) => {
+  const [next] = runTurn(candidate, (turn) => {
     for (const voter of voters) noteVoter(turn, voter.rest.rank, epoch, voteNote(turnOf(voter)))
   })
   const { election } = next.rest
@@ -227,7 +237,7 @@ export const counts = (
 }
 
 /** The monitor after it has joined a new quorum. Without old monitors the specification has no `caution`, so the epoch is not stored. */
-export const joins = (
+export const joinQuorum = (
   monitor: LeaseMonitor,
   count: number,
   leader: number,
@@ -243,7 +253,7 @@ export const joins = (
     monFeatures: 0n,
     release: 0,
   }
-  const [begun] = after(member, (turn) =>
+  const [begun] = runTurn(member, (turn) =>
     beginLeases(
       turn,
       leader === rest.rank
@@ -255,17 +265,17 @@ export const joins = (
   return { ...begun, lease: { ...begun.lease, sent: lease.sent, readers: lease.readers } }
 }
 
-const started = (monitor: LeaseMonitor): LeaseMonitor =>
-  after({ ...monitor, lease: NO_LEASES, ...OUTSIDE }, startLeases)[0]
+const afterStart = (monitor: LeaseMonitor): LeaseMonitor =>
+  runTurn({ ...monitor, lease: NO_LEASES, ...OUTSIDE_QUORUM }, startLeases)[0]
 
-export const restarts = (monitor: LeaseMonitor, drift: number, isOld: boolean): LeaseMonitor => {
+export const restartMonitor = (monitor: LeaseMonitor, drift: number, isOld: boolean): LeaseMonitor => {
   const { rest } = monitor
-  if (isOld !== isAble(rest.config.options)) return started(monitor)
+  if (isOld !== supportsStrictRule(rest.config.options)) return afterStart(monitor)
   const options = optionsOf(rest.config.name, drift, isOld)
-  return started({ ...monitor, rest: { ...rest, config: { ...rest.config, options } } })
+  return afterStart({ ...monitor, rest: { ...rest, config: { ...rest.config, options } } })
 }
 
-export const ticks = (monitor: LeaseMonitor, count: number): LeaseMonitor => ({
+export const advanceClocks = (monitor: LeaseMonitor, count: number): LeaseMonitor => ({
   ...monitor,
   ticks: monitor.ticks + count,
   cephLease: Math.max(0, monitor.cephLease - count),
@@ -285,7 +295,7 @@ export const mayAccept = (monitor: LeaseMonitor): boolean => {
 const ANY_VALUE = transactionBytes(transactionOf([putU64('any', 'key', 1n)]))
 
 /** Whether Paxos, with `own` as its last committed version, accepts a value from a leader whose last one is `ofLeader`. */
-export const takesBegin = (
+export const acceptsBegin = (
   { rest: { paxos }, epoch }: LeaseMonitor,
   own: number,
   ofLeader: number,
@@ -310,18 +320,18 @@ export const unitsOf = (monitor: LeaseMonitor, grant: MMonPaxos): number =>
     BOOT_MS + monitor.ticks * TICK_MS[monitor.worldKind],
   )
 
-type Seen = Omit<MonitorSeen, 'version' | 'accepted' | 'again' | 'acceptedBy' | 'heard'>
+type SpecVariables = Omit<SpecMonitor, 'version' | 'accepted' | 'again' | 'acceptedBy' | 'heard'>
 
-const seen = new WeakMap<LeaseMonitor, Seen>()
+const specVariablesCache = new WeakMap<LeaseMonitor, SpecVariables>()
 
 /** The values of the specification's variables for this monitor. */
-export const seenOf = (monitor: LeaseMonitor): Seen => {
-  const found = seen.get(monitor) ?? look(monitor)
-  seen.set(monitor, found)
+export const specVariablesOf = (monitor: LeaseMonitor): SpecVariables => {
+  const found = specVariablesCache.get(monitor) ?? computeSpecVariables(monitor)
+  specVariablesCache.set(monitor, found)
   return found
 }
 
-const look = (monitor: LeaseMonitor): Seen => {
+const computeSpecVariables = (monitor: LeaseMonitor): SpecVariables => {
   const { lease, cephLease, rest, epoch, leader, quorum } = monitor
   const turn = turnOf(monitor)
   const leads = leader === rest.rank
@@ -344,9 +354,9 @@ const look = (monitor: LeaseMonitor): Seen => {
     mayAccept: mayAccept(monitor),
     asked: last === undefined ? 0 : unitsUntil(monitor, last.atMs + last.lengthMs, turn.bootMs),
     ackedBy: last === undefined ? [] : [rest.rank, ...lease.ackedBy.keys()].sort(),
-    old: !isAble(rest.config.options),
+    old: !supportsStrictRule(rest.config.options),
     ceph: lease.rule === 'ceph',
-    unsure: monitor.worldKind === 'mixed' && started(monitor).lease.cautionUntilMs > 0,
+    unsure: monitor.worldKind === 'mixed' && afterStart(monitor).lease.cautionUntilMs > 0,
     caution: unitsUntil(monitor, lease.cautionUntilMs, turn.awakeMs),
   }
 }

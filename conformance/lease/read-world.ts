@@ -8,8 +8,8 @@ import {
   type TlaState,
   type TlaValue,
 } from '../../spec/tla-value.ts'
-import { known } from '../../src/base/assert.ts'
-import { type PeerNote, peerNoteIn } from '../../src/codec/type/peer-note.ts'
+import { expectDefined } from '../../src/base/assert.ts'
+import { type PeerNote, decodePeerNote } from '../../src/codec/type/peer-note.ts'
 import { rankOfAddrs } from '../../src/map/mon-map/rank.ts'
 import {
   askConfirmation,
@@ -19,16 +19,16 @@ import {
   takeConfirmed,
 } from '../../src/monitor/lease/confirm.ts'
 import type { Turn } from '../../src/monitor/turn.ts'
-import { epochOf, learnsRule, turnOf } from './code.ts'
+import { epochOf, learnRule, turnOf } from './code.ts'
 import { leaseSpecText, leaseText, rankOf } from './text.ts'
 import {
-  at,
-  changed,
+  monitorAt,
+  withMonitor,
   initialLeaseWorld,
   type LeaseBounds,
   type LeaseWorld,
   movesOf,
-  seenWorld,
+  specStateOf,
 } from './world.ts'
 
 export interface ReadBounds extends LeaseBounds {
@@ -53,23 +53,23 @@ export const initialReadWorld = (bounds: ReadBounds): ReadWorld => ({
   read: [],
 })
 
-const acts = (
+const runTurn = (
   world: ReadWorld,
   m: number,
   act: (turn: Turn<'lease'>) => void,
-  code = at(world.rest, m).code,
+  code = monitorAt(world.rest, m).code,
 ): ReadWorld => {
   const turn = turnOf(code)
   act(turn)
   const notes = new Map(world.notes)
   for (const effect of turn.effects) {
     if (effect._tag !== 'SendToMon' || effect.message._tag !== 'MMonPing') continue
-    const note = known(peerNoteIn(effect.message.padding), 'a note')
+    const note = expectDefined(decodePeerNote(effect.message.padding), 'a note')
     const to = rankOfAddrs(turn.state.monmap, effect.addrs)
     if ('number' in note)
       notes.set([note._tag, m, to, note.epoch, note.number].join(), { ...note, from: m, to })
   }
-  return { ...world, notes, rest: changed(world.rest, m, { code: { ...code, lease: turn.state.lease } }) }
+  return { ...world, notes, rest: withMonitor(world.rest, m, { code: { ...code, lease: turn.state.lease } }) }
 }
 
 const ACTIONS: Readonly<Record<string, string>> = { Elect: 'NewQuorum', Accept: 'Value', Learn: 'Value' }
@@ -80,7 +80,7 @@ export function* readMoves(world: ReadWorld, bounds: ReadBounds): Generator<Move
     const action = ACTIONS[move.action]
     if (action !== undefined) yield [{ action }, { ...world, rest: next }]
   }
-  const needs = nextConfirmation(turnOf(at(rest, bounds.reader).code).state)
+  const needs = nextConfirmation(turnOf(monitorAt(rest, bounds.reader).code).state)
   if (read.length === 0)
     yield [{ action: 'Arrive' }, { ...world, read: [{ at: bounds.reader, knows: rest.newest, needs }] }]
   for (const [m, { code }] of rest.mon.entries()) {
@@ -90,17 +90,17 @@ export function* readMoves(world: ReadWorld, bounds: ReadBounds): Generator<Move
     if (m !== bounds.reader && owed.size === 0) continue
     yield [
       { action: 'AskConfirmation' },
-      acts(world, m, askConfirmation, m === code.leader ? code : learnsRule(code, leader.code)),
+      runTurn(world, m, askConfirmation, m === code.leader ? code : learnRule(code, leader.code)),
     ]
   }
   for (const note of notes.values()) {
     const take = note._tag === 'Confirm' ? takeConfirm : takeConfirmed
-    yield [{ action: `Take${note._tag}` }, acts(world, note.to, (turn) => take(turn, note.from, note))]
+    yield [{ action: `Take${note._tag}` }, runTurn(world, note.to, (turn) => take(turn, note.from, note))]
   }
 }
 
 export const readText = ({ rest, notes, read }: ReadWorld): string =>
-  leaseText(seenWorld(rest)) +
+  leaseText(specStateOf(rest)) +
   JSON.stringify([
     rest.mon.map(({ code }) => {
       const { started, done, ackedBy, owed } = code.lease.confirmations
@@ -116,7 +116,7 @@ export const readText = ({ rest, notes, read }: ReadWorld): string =>
       m,
       knows,
       needs,
-      isConfirmed(turnOf(at(rest, m).code).state, needs),
+      isConfirmed(turnOf(monitorAt(rest, m).code).state, needs),
     ]),
   ])
 

@@ -17,7 +17,7 @@ import {
 } from '../../spec/tla-value.ts'
 
 /** One monitor's variables, with the field names of the specification. Monitors are identified by rank. */
-export interface MonitorSeen {
+export interface SpecMonitor {
   readonly version: number
   readonly accepted: number
   readonly epoch: number
@@ -39,7 +39,7 @@ export interface MonitorSeen {
   readonly caution: number
 }
 
-export interface MessageSeen {
+export interface SpecMessage {
   readonly op: string
   readonly from: number
   readonly to: number
@@ -49,9 +49,9 @@ export interface MessageSeen {
   readonly length: number
 }
 
-export interface LeaseSeen {
-  readonly mon: readonly MonitorSeen[]
-  readonly net: readonly MessageSeen[]
+export interface SpecLeaseState {
+  readonly mon: readonly SpecMonitor[]
+  readonly net: readonly SpecMessage[]
   readonly newest: number
   readonly epoch: number
   readonly restarts: number
@@ -59,16 +59,16 @@ export interface LeaseSeen {
 
 const flag = (name: string, holds: boolean): string => (holds ? ` ${name}` : '')
 
-const monitorText = (m: MonitorSeen, size: number): string =>
+const monitorText = (m: SpecMonitor, size: number): string =>
   `e${m.epoch} {${m.quorum.join()}} v${m.version}/${m.accepted} by {${m.acceptedBy.join()}} lease ${m.lease} hold ${m.hold.join()}` +
   ` asked ${m.asked} acked ${2 * m.ackedBy.length > size ? 'majority' : m.ackedBy.join()} heard ${m.heard.join()}` +
   ` caution ${m.caution}${flag('old', m.old)}${flag('ceph', m.ceph)}${flag('unsure', m.unsure)}` +
   `${flag('leads', m.leads)}${flag('again', m.again)}${flag('reads', m.reads)}${flag('waits', !m.mayAccept)}`
 
-const messageText = ({ op, from, to, epoch, isNewest, time, length }: MessageSeen): string =>
+const messageText = ({ op, from, to, epoch, isNewest, time, length }: SpecMessage): string =>
   `${from}>${to} ${op} e${epoch} time ${time} length ${length}${flag('newest', isNewest)}`
 
-export const leaseText = ({ mon, net, newest, epoch, restarts }: LeaseSeen): string =>
+export const leaseText = ({ mon, net, newest, epoch, restarts }: SpecLeaseState): string =>
   [
     ...mon.map((monitor) => monitorText(monitor, mon.length)),
     ...net.map(messageText).sort(),
@@ -79,7 +79,7 @@ export const rankOf = (value: TlaValue | undefined): number =>
   'abcde'.indexOf(value === undefined ? '?' : formatValue(value))
 const ranksOf = (value: TlaValue | undefined): readonly number[] => asItems(value).map(rankOf).sort()
 
-const monitorOf = (value: TlaValue): MonitorSeen => {
+const monitorOf = (value: TlaValue): SpecMonitor => {
   const field = asRecord(value)
   const int = (name: string): number => asInt(field.get(name))
   const [quorum, hold] = [ranksOf(field.get('quorum')), byRank(field.get('hold')).map(asInt)]
@@ -105,7 +105,7 @@ const monitorOf = (value: TlaValue): MonitorSeen => {
   }
 }
 
-const messageOf = (value: TlaValue): MessageSeen => {
+const messageOf = (value: TlaValue): SpecMessage => {
   const field = asRecord(value)
   return {
     op: asString(field.get('op')),

@@ -5,25 +5,25 @@
  * elections and commits as single steps, and the length of Ceph's leases. A world is one state of the whole cluster, and a move is a
  * step between worlds. As in the specification, `l` is the rank of a leader, `p` of a peon, and `m` of any monitor.
  */
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import {
-  ask,
-  counts,
-  granted,
-  joins,
-  learnsRule,
+  requestLease,
+  countVotes,
+  grantMessages,
+  joinQuorum,
+  learnRule,
   type LeaseMonitor,
-  leaves,
+  leaveQuorum,
   mayAccept,
-  restarts,
-  seenOf,
+  restartMonitor,
+  specVariablesOf,
   startMonitor,
-  takes,
-  takesBegin,
-  ticks,
+  receiveLeaseMessage,
+  acceptsBegin,
+  advanceClocks,
   unitsOf,
 } from './code.ts'
-import type { LeaseSeen, MessageSeen, MonitorSeen } from './text.ts'
+import type { SpecLeaseState, SpecMessage, SpecMonitor } from './text.ts'
 import type { MMonPaxos } from '../../src/message/mon-paxos.ts'
 
 /** The specification's CephLength; see the units of code.ts. */
@@ -43,15 +43,15 @@ export interface LeaseBounds {
   readonly maxRestarts: number
 }
 
-type Rest = Pick<MonitorSeen, 'version' | 'accepted' | 'again' | 'acceptedBy' | 'heard'>
+type ModelFields = Pick<SpecMonitor, 'version' | 'accepted' | 'again' | 'acceptedBy' | 'heard'>
 
-interface Monitor extends Rest {
+interface Monitor extends ModelFields {
   readonly code: LeaseMonitor
   /** For a leader: the lease number in the last acknowledgement from each peon. */
   readonly heardNumbers: readonly number[]
 }
 
-interface Message extends MessageSeen {
+interface Message extends SpecMessage {
   readonly op: 'LEASE' | 'LEASE_ACK' | 'GRANT'
   readonly message: MMonPaxos
   readonly number: number
@@ -67,42 +67,47 @@ export interface LeaseWorld {
 
 type Move = readonly [{ readonly action: string }, LeaseWorld]
 
-const fresh = (code: LeaseMonitor, version: number, accepted: number, size: number): Monitor => {
+const freshMonitor = (code: LeaseMonitor, version: number, accepted: number, size: number): Monitor => {
   const never = Array.from({ length: size }, () => 0)
   return { code, version, accepted, again: false, acceptedBy: [], heard: never, heardNumbers: never }
 }
 
 export const initialLeaseWorld = ({ size, drift, old }: LeaseBounds): LeaseWorld => ({
-  mon: Array.from({ length: size }, (_, rank) => fresh(startMonitor(rank, size, drift, old), 0, 0, size)),
+  mon: Array.from({ length: size }, (_, rank) =>
+    freshMonitor(startMonitor(rank, size, drift, old), 0, 0, size),
+  ),
   net: [],
   newest: 0,
   epoch: 0,
   restarts: 0,
 })
 
-export const at = (world: LeaseWorld, rank: number): Monitor => known(world.mon[rank], `monitor ${rank}`)
+export const monitorAt = (world: LeaseWorld, rank: number): Monitor =>
+  expectDefined(world.mon[rank], `monitor ${rank}`)
 
-export const changed = (world: LeaseWorld, rank: number, fields: Partial<Monitor>): LeaseWorld => ({
+export const withMonitor = (world: LeaseWorld, rank: number, fields: Partial<Monitor>): LeaseWorld => ({
   ...world,
-  mon: world.mon.with(rank, { ...at(world, rank), ...fields }),
+  mon: world.mon.with(rank, { ...monitorAt(world, rank), ...fields }),
 })
 
 /** The `time` of a message in the specification. For a GRANT, it is the lease time that the receiver's code would derive from it. */
 const timeOf = (world: LeaseWorld, msg: Message): number =>
-  msg.op === 'GRANT' ? unitsOf(at(world, msg.to).code, msg.message) : msg.time
+  msg.op === 'GRANT' ? unitsOf(monitorAt(world, msg.to).code, msg.message) : msg.time
 
-export const seenWorld = (world: LeaseWorld): LeaseSeen => ({
+export const specStateOf = (world: LeaseWorld): SpecLeaseState => ({
   ...world,
-  mon: world.mon.map((monitor) => ({ ...monitor, ...seenOf(monitor.code) })),
+  mon: world.mon.map((monitor) => ({ ...monitor, ...specVariablesOf(monitor.code) })),
   net: world.net.map((msg) => ({ ...msg, time: timeOf(world, msg) })),
 })
 
 /** Drops the messages that can no longer have an effect. Source: spec/MonLease.tla Useful. */
-const useful = (world: LeaseWorld, net = world.net): LeaseWorld => ({
+const withUsefulMessages = (world: LeaseWorld, net = world.net): LeaseWorld => ({
   ...world,
   net: net.filter((msg) => {
-    const { code } = at(world, msg.to)
-    return msg.epoch === code.epoch && (msg.op !== 'GRANT' || timeOf(world, msg) > seenOf(code).lease)
+    const { code } = monitorAt(world, msg.to)
+    return (
+      msg.epoch === code.epoch && (msg.op !== 'GRANT' || timeOf(world, msg) > specVariablesOf(code).lease)
+    )
   }),
 })
 
@@ -110,8 +115,8 @@ const isBusy = ({ net }: LeaseWorld, op: Message['op'], from: number, to: number
   net.some((msg) => msg.op === op && msg.from === from && msg.to === to)
 
 function* askLease(world: LeaseWorld, l: number, length: number): Generator<LeaseWorld> {
-  const { epoch } = at(world, l).code
-  const [code, sent] = ask(at(world, l).code, length)
+  const { epoch } = monitorAt(world, l).code
+  const [code, sent] = requestLease(monitorAt(world, l).code, length)
   if (sent.length === 0) return
   const before = world.net.map((msg) =>
     (msg.from === l || msg.to === l) && msg.epoch === epoch ? { ...msg, isNewest: false } : msg,
@@ -119,27 +124,27 @@ function* askLease(world: LeaseWorld, l: number, length: number): Generator<Leas
   const leases = sent
     .filter(({ to }) => !isBusy(world, 'LEASE', l, to))
     .map((one): Message => ({ ...one, op: 'LEASE', from: l, epoch, isNewest: true }))
-  yield useful(changed(world, l, { code }), [...before, ...leases])
+  yield withUsefulMessages(withMonitor(world, l, { code }), [...before, ...leases])
 }
 
 function* grant(world: LeaseWorld, l: number, p: number): Generator<LeaseWorld> {
-  const { code, again, heardNumbers } = at(world, l)
+  const { code, again, heardNumbers } = monitorAt(world, l)
   const number = heardNumbers[p] ?? 0
   if (again || number === 0 || isBusy(world, 'GRANT', l, p)) return
-  for (const one of granted(code, p, number))
-    yield useful(world, [
+  for (const one of grantMessages(code, p, number))
+    yield withUsefulMessages(world, [
       ...world.net,
       { ...one, op: 'GRANT', from: l, epoch: code.epoch, isNewest: false, time: 0 },
     ])
 }
 
-function* take(world: LeaseWorld, msg: Message): Generator<Move> {
+function* deliver(world: LeaseWorld, msg: Message): Generator<Move> {
   const { op, from, to } = msg
   if (op === 'LEASE' && isBusy(world, 'LEASE_ACK', to, from)) return
-  const receiver = at(world, to)
-  const [code, sent] = takes(receiver.code, from, msg.message)
+  const receiver = monitorAt(world, to)
+  const [code, sent] = receiveLeaseMessage(receiver.code, from, msg.message)
   const rest = world.net.filter((other) => other !== msg)
-  const answers = sent.map((one): Message => ({ ...msg, ...one, op: 'LEASE_ACK', from: to, time: 0 }))
+  const acks = sent.map((one): Message => ({ ...msg, ...one, op: 'LEASE_ACK', from: to, time: 0 }))
   const heard =
     op === 'LEASE_ACK'
       ? {
@@ -147,11 +152,11 @@ function* take(world: LeaseWorld, msg: Message): Generator<Move> {
           heardNumbers: receiver.heardNumbers.with(from, msg.number),
         }
       : {}
-  const next = changed(world, to, { code, ...heard })
+  const next = withMonitor(world, to, { code, ...heard })
   const action = { LEASE: 'TakeLease', LEASE_ACK: 'TakeAck', GRANT: 'TakeGrant' }[op]
   yield [
     { action },
-    op === 'LEASE' ? useful(next, [...rest, ...answers]) : { ...next, net: [...rest, ...answers] },
+    op === 'LEASE' ? withUsefulMessages(next, [...rest, ...acks]) : { ...next, net: [...rest, ...acks] },
   ]
 }
 
@@ -161,22 +166,22 @@ function* accept(
   m: number,
   { maxVersion }: LeaseBounds,
 ): Generator<LeaseWorld> {
-  const { version, acceptedBy, code } = at(world, l)
+  const { version, acceptedBy, code } = monitorAt(world, l)
   const isTurn = !acceptedBy.includes(m) && (m === l || acceptedBy.includes(l))
   if (
     version >= maxVersion ||
-    at(world, m).code.epoch !== code.epoch ||
+    monitorAt(world, m).code.epoch !== code.epoch ||
     !isTurn ||
-    !takesBegin(at(world, m).code, at(world, m).version, version) ||
-    !mayAccept(at(world, m).code)
+    !acceptsBegin(monitorAt(world, m).code, monitorAt(world, m).version, version) ||
+    !mayAccept(monitorAt(world, m).code)
   )
     return
-  const next = changed(world, m, { accepted: version + 1 })
+  const next = withMonitor(world, m, { accepted: version + 1 })
   if (acceptedBy.length + 1 < code.quorum.length)
-    yield changed(next, l, { acceptedBy: [...acceptedBy, m].sort() })
+    yield withMonitor(next, l, { acceptedBy: [...acceptedBy, m].sort() })
   else
     yield {
-      ...changed(next, l, { version: version + 1, again: false, acceptedBy: [] }),
+      ...withMonitor(next, l, { version: version + 1, again: false, acceptedBy: [] }),
       newest: Math.max(world.newest, version + 1),
     }
 }
@@ -187,35 +192,38 @@ function* elect(
   quorum: readonly number[],
   { size, lengths }: LeaseBounds,
 ): Generator<LeaseWorld> {
-  const last = Math.max(...quorum.map((m) => at(world, m).version))
-  const top = Math.max(...quorum.map((m) => at(world, m).accepted))
+  const last = Math.max(...quorum.map((m) => monitorAt(world, m).version))
+  const top = Math.max(...quorum.map((m) => monitorAt(world, m).accepted))
   const epoch = world.epoch + 1
-  const left = (m: number): LeaseMonitor => leaves(at(world, m).code)
-  const [candidate, isHasty] = counts(left(l), quorum.filter((m) => m !== l).map(left), epoch)
-  if (!isHasty && world.mon.some(({ code }, m) => !quorum.includes(m) && code.cephLease > 0)) return
+  const left = (m: number): LeaseMonitor => leaveQuorum(monitorAt(world, m).code)
+  const [candidate, usesFastTimeouts] = countVotes(left(l), quorum.filter((m) => m !== l).map(left), epoch)
+  if (!usesFastTimeouts && world.mon.some(({ code }, m) => !quorum.includes(m) && code.cephLease > 0)) return
   const mon = world.mon.map((monitor, m) => {
     if (!quorum.includes(m)) return monitor
-    const code = joins(m === l ? candidate : left(m), epoch, l, quorum)
-    const member = fresh(code, last, Math.max(monitor.accepted, last), size)
+    const code = joinQuorum(m === l ? candidate : left(m), epoch, l, quorum)
+    const member = freshMonitor(code, last, Math.max(monitor.accepted, last), size)
     const heard = member.heard.map((_, n) => (n !== l && quorum.includes(n) ? Math.max(...lengths) : 0))
     return m === l ? { ...member, again: top > last, heard } : member
   })
-  yield useful({ ...world, mon, epoch })
+  yield withUsefulMessages({ ...world, mon, epoch })
 }
 
 /**
  * The moves for the LEASE messages of Paxos. Under Ceph's rule they let a quorum read; under the strict rule they only announce the rule.
  */
 function* leasesOfPaxos(world: LeaseWorld, l: number): Generator<Move> {
-  const { code: leader, again } = at(world, l)
-  const peons = leader.quorum.filter((m) => m !== l && at(world, m).code.epoch === leader.epoch)
+  const { code: leader, again } = monitorAt(world, l)
+  const peons = leader.quorum.filter((m) => m !== l && monitorAt(world, m).code.epoch === leader.epoch)
   if (leader.lease.rule === 'strict')
     for (const p of leader.worldKind === 'mixed' ? peons : [])
-      yield [{ action: 'LearnRule' }, changed(world, p, { code: learnsRule(at(world, p).code, leader) })]
+      yield [
+        { action: 'LearnRule' },
+        withMonitor(world, p, { code: learnRule(monitorAt(world, p).code, leader) }),
+      ]
   else if (!again && peons.length + 1 === leader.quorum.length) {
     const withLease = (next: LeaseWorld, m: number): LeaseWorld =>
-      changed(next, m, {
-        code: { ...(m === l ? leader : learnsRule(at(world, m).code, leader)), cephLease: CEPH_LENGTH },
+      withMonitor(next, m, {
+        code: { ...(m === l ? leader : learnRule(monitorAt(world, m).code, leader)), cephLease: CEPH_LENGTH },
       })
     yield [{ action: 'CephLease' }, leader.quorum.reduce(withLease, world)]
   }
@@ -228,26 +236,26 @@ const tick = (world: LeaseWorld, rates: readonly number[], { lengths }: LeaseBou
     const isPeon = (n: number): boolean => code.leader === m && n !== m && code.quorum.includes(n)
     return {
       ...monitor,
-      code: ticks(code, rates[m] ?? 0),
+      code: advanceClocks(code, rates[m] ?? 0),
       heard: heard.map((age, n) => (isPeon(n) ? older(age, n) : 0)),
     }
   })
   const net = world.net.map((msg) =>
     msg.op === 'LEASE_ACK' ? { ...msg, time: older(msg.time, msg.from) } : msg,
   )
-  return useful({ ...world, mon }, net)
+  return withUsefulMessages({ ...world, mon }, net)
 }
 
 function* movesOfLeader(world: LeaseWorld, l: number, bounds: LeaseBounds): Generator<Move> {
-  const { code, version } = at(world, l)
+  const { code, version } = monitorAt(world, l)
   yield* leasesOfPaxos(world, l)
   for (const length of bounds.lengths)
     for (const next of askLease(world, l, length)) yield [{ action: 'AskLease' }, next]
   for (const m of code.quorum) {
     for (const next of accept(world, l, m, bounds)) yield [{ action: 'Accept' }, next]
     if (m !== l) for (const next of grant(world, l, m)) yield [{ action: 'Grant' }, next]
-    if (at(world, m).code.epoch === code.epoch && at(world, m).version < version)
-      yield [{ action: 'Learn' }, changed(world, m, { version })]
+    if (monitorAt(world, m).code.epoch === code.epoch && monitorAt(world, m).version < version)
+      yield [{ action: 'Learn' }, withMonitor(world, m, { version })]
   }
 }
 
@@ -257,15 +265,15 @@ export function* movesOf(world: LeaseWorld, bounds: LeaseBounds): Generator<Move
   for (const [m, { code, version, accepted }] of world.mon.entries()) {
     if (code.leader === m) yield* movesOfLeader(world, m, bounds)
     const outside = (next: LeaseMonitor): LeaseWorld =>
-      changed(world, m, fresh(next, version, accepted, bounds.size))
-    if (code.lease.rule === 'ceph') yield [{ action: 'Leave' }, outside(leaves(code))]
+      withMonitor(world, m, freshMonitor(next, version, accepted, bounds.size))
+    if (code.lease.rule === 'ceph') yield [{ action: 'Leave' }, outside(leaveQuorum(code))]
     if (world.restarts >= bounds.maxRestarts) continue
     for (const isOld of bounds.old.length > 0 ? [false, true] : [false]) {
-      const next = outside(restarts(code, bounds.drift, isOld))
-      yield [{ action: 'Restart' }, useful({ ...next, restarts: world.restarts + 1 })]
+      const next = outside(restartMonitor(code, bounds.drift, isOld))
+      yield [{ action: 'Restart' }, withUsefulMessages({ ...next, restarts: world.restarts + 1 })]
     }
   }
-  for (const msg of world.net) yield* take(world, msg)
+  for (const msg of world.net) yield* deliver(world, msg)
   for (const rates of bounds.rates) yield [{ action: 'Tick' }, tick(world, rates, bounds)]
 }
 

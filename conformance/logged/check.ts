@@ -5,14 +5,14 @@
  * `LoggedElection` and `LoggedPaxos` hold that state, and change it only when they accept a step.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { microsecondsOf } from '../ceph-log/entry.ts'
 import { LoggedStep } from '../ceph-log/step.ts'
 import type { LoggedQuorum } from '../ceph-log/survey.ts'
 import { longWalk, type LongReport, type Chunks } from '../trace/long-walk.ts'
-import type { Adapter, Answer } from '../trace/walk.ts'
+import type { Adapter, LineResult } from '../trace/walk.ts'
 import { LoggedElection } from './election.ts'
-import { refusal, type Assumed, type Refusal } from './finding.ts'
+import { refusal, type AssumptionCounts, type Refusal } from './finding.ts'
 import { LoggedPaxos } from './paxos.ts'
 
 export interface MonitorSteps {
@@ -21,7 +21,7 @@ export interface MonitorSteps {
   readonly steps: Chunks
 }
 
-export interface Refused extends Refusal {
+export interface RefusedStep extends Refusal {
   readonly step: LoggedStep
 }
 
@@ -31,12 +31,12 @@ export interface LogVerdict {
   readonly actions: Readonly<Record<LoggedStep['machine'], ReadonlyMap<string, number>>>
   /** The number of logged field values that were compared in those steps. */
   readonly factCount: number
-  readonly assumed: Assumed
+  readonly assumed: AssumptionCounts
   /** The next step of each monitor that is blocked, the most likely cause first. */
-  readonly refused: readonly Refused[]
+  readonly refused: readonly RefusedStep[]
 }
 
-const byCause = (a: Refused, b: Refused): number =>
+const byCause = (a: RefusedStep, b: RefusedStep): number =>
   Number(a.isWaiting) - Number(b.isWaiting) ||
   microsecondsOf(a.step.entry.time) - microsecondsOf(b.step.entry.time)
 
@@ -44,11 +44,14 @@ const byCause = (a: Refused, b: Refused): number =>
  * When every monitor is blocked, chooses the monitor that may continue by assuming a message that no log shows as sent. A message
  * whose sender's log has ended is preferred, because it cannot appear later. Among equals, the message that was received first is chosen.
  */
-const mayAssume = (refused: Iterable<Refused>, unfinished: ReadonlySet<unknown>): string | undefined => {
-  const doubt = ({ step: { args } }: Refused): number =>
+const monitorToUnblock = (
+  refused: Iterable<RefusedStep>,
+  unfinished: ReadonlySet<unknown>,
+): string | undefined => {
+  const mayAppearLater = ({ step: { args } }: RefusedStep): number =>
     Number(!('from' in args) || unfinished.has(args['from']))
   const assumable = [...refused].filter(({ isAssumable }) => isAssumable === true)
-  return assumable.sort((a, b) => doubt(a) - doubt(b) || byCause(a, b))[0]?.step.node
+  return assumable.sort((a, b) => mayAppearLater(a) - mayAppearLater(b) || byCause(a, b))[0]?.step.node
 }
 
 export const checkSteps = async (
@@ -56,15 +59,15 @@ export const checkSteps = async (
   { size, isClassic }: LoggedQuorum,
   onProgress?: (takenCount: number) => void,
 ): Promise<LogVerdict> => {
-  const assumed: Assumed = { messages: 0, states: 0, electionSteps: 0, values: 0 }
+  const assumed: AssumptionCounts = { messages: 0, states: 0, electionSteps: 0, values: 0 }
   const rankOf = new Map(monitors.map(({ name, rank }) => [name, rank]))
   const election = new LoggedElection(size, isClassic, assumed)
   const paxos = new LoggedPaxos(size, new Set(rankOf.values()), assumed)
   const actions = { election: new Map<string, number>(), paxos: new Map<string, number>() }
-  const refused = new Map<string, Refused>()
+  const refused = new Map<string, RefusedStep>()
   const unfinished = new Set(rankOf.values())
 
-  const take = (step: LoggedStep, node: number, hidden: boolean): Answer<null> => {
+  const take = (step: LoggedStep, node: number, hidden: boolean): LineResult<null> => {
     if (step.action === 'LogEnd') {
       if (step.args['isLast'] === true) unfinished.delete(node)
       election.endProcess(node)
@@ -78,7 +81,7 @@ export const checkSteps = async (
       return { _tag: 'OutOfModel', reason }
     }
     const machine = step.machine === 'paxos' ? paxos : election
-    const assumes = hidden && mayAssume(refused.values(), unfinished) === step.node
+    const assumes = hidden && monitorToUnblock(refused.values(), unfinished) === step.node
     const adopted = assumed.electionSteps
     const taken = E.tryCatch(() => machine.take(step, node, assumes), String)
     const problem = E.isLeft(taken) ? refusal(step, taken.left) : taken.right
@@ -99,8 +102,8 @@ export const checkSteps = async (
     successors: () => [],
     accept: (_, line, hidden) =>
       take(
-        known(line instanceof LoggedStep ? line : undefined, 'a step of a log'),
-        known(rankOf.get(line.node), 'a rank'),
+        expectDefined(line instanceof LoggedStep ? line : undefined, 'a step of a log'),
+        expectDefined(rankOf.get(line.node), 'a rank'),
         hidden,
       ),
   }

@@ -14,25 +14,25 @@ import type { ElectionState } from '../../src/election/state.ts'
 import { downElection, electionStep } from '../../src/election/step.ts'
 import { outOf, projectElection } from '../../src/election/trace.ts'
 import { messageEvent, type ElectionMessage } from '../election/world.ts'
-import { at } from '../paxos/traced.ts'
+import { itemAt } from '../paxos/traced.ts'
 import {
   contradiction,
-  Gaps,
+  LogGaps,
   refusal,
-  waiting,
-  type Assumed,
-  type Modelled,
+  waitingRefusal,
+  type AssumptionCounts,
+  type ModelStep,
   type Refusal,
 } from './finding.ts'
 
-interface Node {
+interface MonitorModel {
   /** Undefined until the log shows the monitor's state. */
   state: ElectionState | undefined
   /** The state before a bootstrap, as long as the timer of the interrupted election may still fire. */
   interrupted: ElectionState | undefined
   /** The messages in flight to this monitor, by the sender's rank. */
   readonly inbox: ElectionMessage[][]
-  readonly gaps: Gaps
+  readonly gaps: LogGaps
 }
 
 /** The limit of queued messages from one monitor to another; the receiver may never come back. */
@@ -42,22 +42,22 @@ const kindOf = (kind: unknown): ElectionMessage['kind'] =>
   kind === 'ack' || kind === 'victory' ? kind : 'propose'
 const ranksOf = (value: unknown): readonly number[] => (Array.isArray(value) ? value.map(Number) : [])
 
-const written = (state: ElectionState): ElectionState => {
+const withEpochPersisted = (state: ElectionState): ElectionState => {
   const stored = state.storedEpoch === 1 ? epoch(0) : state.storedEpoch
   return { ...state, storedEpoch: stored, persistedEpoch: stored }
 }
 
 export class LoggedElection {
-  private readonly nodes: readonly Node[]
+  private readonly nodes: readonly MonitorModel[]
   private readonly isClassic: boolean
-  private readonly assumed: Assumed
+  private readonly assumed: AssumptionCounts
 
-  constructor(size: number, isClassic: boolean, assumed: Assumed) {
+  constructor(size: number, isClassic: boolean, assumed: AssumptionCounts) {
     this.nodes = Array.from({ length: size }, () => ({
       state: undefined,
       interrupted: undefined,
       inbox: Array.from({ length: size }, () => []),
-      gaps: new Gaps(),
+      gaps: new LogGaps(),
     }))
     this.isClassic = isClassic
     this.assumed = assumed
@@ -65,18 +65,18 @@ export class LoggedElection {
 
   /** Records that the log of the monitor's current process has ended. */
   endProcess(node: number): void {
-    at(this.nodes, node).gaps.open()
+    itemAt(this.nodes, node).gaps.open()
   }
 
   startProcess(node: number): void {
-    const own = at(this.nodes, node)
+    const own = itemAt(this.nodes, node)
     own.state = { ...downElection, storedEpoch: own.state?.storedEpoch ?? epoch(0) }
     own.interrupted = undefined
   }
 
   /** Applies a step, or returns why it is refused and changes nothing. Throws when the step violates an assertion of the handlers. */
   take(step: LoggedStep, node: number, hidden: boolean): Refusal | undefined {
-    const own = at(this.nodes, node)
+    const own = itemAt(this.nodes, node)
     if (!this.isClassic || own.state === undefined) return void this.adopt(step, node)
     if (own.state.mode === 'down' && step.action === 'Bootstrap') return undefined
     const before = this.before(step, node, own.state)
@@ -86,8 +86,12 @@ export class LoggedElection {
     const index = inbox?.findIndex(
       (message) => message.kind === step.args['kind'] && message.epoch === step.args['epoch'],
     )
-    if (index === -1 && !(hidden && this.mayLack(step)))
-      return waiting(step, `rank ${String(step.args['from'])} has not sent this message`, this.mayLack(step))
+    if (index === -1 && !(hidden && this.mayBeUnlogged(step)))
+      return waitingRefusal(
+        step,
+        `rank ${String(step.args['from'])} has not sent this message`,
+        this.mayBeUnlogged(step),
+      )
     const event = this.eventOf(step, before, inbox?.[index ?? -1])
     if (event === undefined) return refusal(step, `the model has no such step in mode ${before.mode}`)
     const [after, effects] = electionStep(before, event)
@@ -103,19 +107,19 @@ export class LoggedElection {
     else inbox?.splice(0, (index ?? 0) + 1)
     if (step.action !== 'Bootstrap') own.interrupted = undefined
     else if (before.mode === 'candidate' || before.mode === 'deferring') own.interrupted = before
-    this.settle(node, written(after), out)
+    this.applyStep(node, withEpochPersisted(after), out)
     return undefined
   }
 
-  private mayLack({ args }: LoggedStep): boolean {
-    return at(this.nodes, Number(args['from'])).gaps.has(Number(args['epoch']))
+  private mayBeUnlogged({ args }: LoggedStep): boolean {
+    return itemAt(this.nodes, Number(args['from'])).gaps.has(Number(args['epoch']))
   }
 
   /** The state in which the step begins; undefined when a store has lost its epoch. */
   private before(step: LoggedStep, node: number, state: ElectionState): ElectionState | undefined {
     const place = { rank: rank(node), size: this.nodes.length }
     if (state.mode === 'down') {
-      const persistedEpoch = epoch(Number(step.said('during.lastSeen') ?? state.storedEpoch))
+      const persistedEpoch = epoch(Number(step.lastValueOf('during.lastSeen') ?? state.storedEpoch))
       if (persistedEpoch !== 0 && persistedEpoch < state.storedEpoch) return undefined
       const [started] = electionStep(downElection, {
         _tag: 'Restart',
@@ -126,7 +130,7 @@ export class LoggedElection {
       // Ceph reads the stored epoch only at this point, and the handlers round it up again when they start an election.
       return { ...started, storedEpoch: persistedEpoch }
     }
-    if (step.action === 'ElectionTimeout') return at(this.nodes, node).interrupted ?? state
+    if (step.action === 'ElectionTimeout') return itemAt(this.nodes, node).interrupted ?? state
     return step.action === 'StartElection' ? electionStep(state, { _tag: 'Bootstrap', ...place })[0] : state
   }
 
@@ -168,13 +172,13 @@ export class LoggedElection {
       leader: leader === undefined ? null : rank(Number(leader)),
       quorum: ranksOf(quorum).map(rank),
     }
-    this.settle(node, written(state), step.out)
+    this.applyStep(node, withEpochPersisted(state), step.out)
   }
 
-  private settle(node: number, state: ElectionState, out: Modelled['out']): void {
-    const own = at(this.nodes, node)
+  private applyStep(node: number, state: ElectionState, out: ModelStep['out']): void {
+    const own = itemAt(this.nodes, node)
     own.state = state
-    own.gaps.see(state.epoch)
+    own.gaps.recordEpoch(state.epoch)
     for (const { to, kind } of out) {
       const inbox = this.nodes[Number(to)]?.inbox[node]
       const message = { kind: kindOf(kind), epoch: state.epoch, quorum: state.quorum, scores: [] }

@@ -1,12 +1,12 @@
 /**
  * Compares the logged values of a step with the model's, and counts what was assumed because the logs do not show it.
  */
-import type { Place } from '../ceph-log/entry.ts'
+import type { LinePosition } from '../ceph-log/entry.ts'
 import type { LoggedStep } from '../ceph-log/step.ts'
 
 /** Why a step cannot be taken now. */
 export interface Refusal {
-  readonly place: Place
+  readonly place: LinePosition
   readonly reason: string
   /** The step needs a step of another monitor, so the fault may be in that monitor's log. */
   readonly isWaiting: boolean
@@ -21,7 +21,7 @@ export const refusal = (step: LoggedStep, reason: string): Refusal => ({
 })
 
 /** Refuses a step that waits for another monitor. It points at the step's first fact: the line of the received message, if there is one. */
-export const waiting = (step: LoggedStep, reason: string, isAssumable: boolean): Refusal => ({
+export const waitingRefusal = (step: LoggedStep, reason: string, isAssumable: boolean): Refusal => ({
   place: step.facts[0]?.place ?? step.entry.place,
   reason,
   isWaiting: true,
@@ -29,7 +29,7 @@ export const waiting = (step: LoggedStep, reason: string, isAssumable: boolean):
 })
 
 /** Counts of what was accepted from the logs without a check. */
-export interface Assumed {
+export interface AssumptionCounts {
   /** Messages that were received, from a monitor whose log does not cover the time. */
   messages: number
   /** States of Paxos at the start of a log or a process, or after a store copy. */
@@ -43,7 +43,7 @@ export interface Assumed {
 type Fields = Readonly<Record<string, unknown>>
 
 /** What the model does in a step; see `Fact`. Each field of `during` lists the values that it may have. */
-export interface Modelled {
+export interface ModelStep {
   readonly args: Fields
   readonly before: Fields
   readonly after: Fields
@@ -60,7 +60,7 @@ const text = (value: unknown): string =>
 const messageText = ({ kind, to }: Fields): string =>
   to === undefined ? text(kind) : `${text(kind)} to rank ${text(to)}`
 
-const WHEN = {
+const PART_TEXT = {
   args: 'of what is received',
   before: 'before the step',
   after: 'after the step',
@@ -68,7 +68,7 @@ const WHEN = {
 }
 
 /** How the model contradicts one logged value; undefined when they agree, and for `size.…`, which the caller compares. */
-const wrong = (path: string, value: unknown, model: Modelled): string | undefined => {
+const mismatch = (path: string, value: unknown, model: ModelStep): string | undefined => {
   const [part, name = '', field = ''] = path.split('.')
   const differs = (what: string, allowed: readonly unknown[]): string | undefined =>
     allowed.some((one) => same(one, value))
@@ -81,22 +81,22 @@ const wrong = (path: string, value: unknown, model: Modelled): string | undefine
       return same(sent[field], value) ? undefined : differs(`${field} of ${messageText(sent)}`, [sent[field]])
     }
     case 'during':
-      return differs(`${name} ${WHEN[part]}`, model.during[name] ?? [value])
+      return differs(`${name} ${PART_TEXT[part]}`, model.during[name] ?? [value])
     case 'args':
     case 'before':
     case 'after':
       return same(model[part][name], value)
         ? undefined
-        : differs(`${name} ${WHEN[part]}`, [model[part][name]])
+        : differs(`${name} ${PART_TEXT[part]}`, [model[part][name]])
     default:
       return undefined
   }
 }
 
 /** The first line of the step that the model contradicts. */
-export const contradiction = (step: LoggedStep, model: Modelled): Refusal | undefined => {
+export const contradiction = (step: LoggedStep, model: ModelStep): Refusal | undefined => {
   for (const { path, value, place } of step.facts) {
-    const reason = wrong(path, value, model)
+    const reason = mismatch(path, value, model)
     if (reason !== undefined) return { place, reason, isWaiting: false }
   }
   const missing = model.out[step.out.length]
@@ -104,13 +104,13 @@ export const contradiction = (step: LoggedStep, model: Modelled): Refusal | unde
 }
 
 /** The election epochs in which a monitor may have sent messages that its log does not show. */
-export class Gaps {
+export class LogGaps {
   private readonly closed: (readonly [from: number, to: number])[] = []
   private openFrom: number | undefined = 0
   private last = 0
 
   /** Records that the log shows the monitor in this epoch, which closes an open gap. */
-  see(epoch: number): void {
+  recordEpoch(epoch: number): void {
     if (this.openFrom !== undefined) this.closed.push([this.openFrom, epoch])
     this.openFrom = undefined
     this.last = epoch

@@ -8,14 +8,14 @@ import { loadPaxos, type PaxosState, type Stored } from '../../src/paxos/state.t
 import { StoreView } from '../../src/store/view.ts'
 
 /** The parts of a state that may be unknown. */
-export type Unknown = ReadonlySet<'firstCommitted' | 'lastPn' | 'acceptedPn' | 'accepted'>
+export type UnknownParts = ReadonlySet<'firstCommitted' | 'lastPn' | 'acceptedPn' | 'accepted'>
 
 /** A placeholder for the election epoch in which the logs begin. Paxos messages are logged without an epoch; real epochs are higher. */
 export const FIRST_EPOCH = 1
 
-const FRESH = loadPaxos(StoreView.empty)
+const INITIAL_STATE = loadPaxos(StoreView.empty)
 /** Proposal numbers of one monitor are this far apart. */
-const ROUND = 100n
+const PROPOSAL_NUMBER_STEP = 100n
 
 export const numberIn = (field: unknown): bigint => (typeof field === 'string' ? BigInt(field) : 0n)
 
@@ -28,11 +28,14 @@ const storedIn = (fields: LoggedStep['after']): Stored => ({
 })
 
 /** The state of a monitor that has read its store. */
-export const loadedIn = ({ after }: LoggedStep): PaxosState => ({ ...FRESH, stored: storedIn(after) })
+export const loadedStateIn = ({ after }: LoggedStep): PaxosState => ({
+  ...INITIAL_STATE,
+  stored: storedIn(after),
+})
 
 /** The state before the first step, for a log that begins while the process is running: at a lease or in an election. */
-export const firstState = (step: LoggedStep, node: number, size: number, of: number): PaxosState => {
-  const electing = { ...FRESH, stored: storedIn(step.before) }
+export const firstState = (step: LoggedStep, node: number, size: number, termEpoch: number): PaxosState => {
+  const electing = { ...INITIAL_STATE, stored: storedIn(step.before) }
   if (step.args['leaseEnd'] === undefined) return electing
   const leads = step.action !== 'HandleLease'
   // A peon's handlers do not read the quorum, so all ranks are assumed.
@@ -41,7 +44,7 @@ export const firstState = (step: LoggedStep, node: number, size: number, of: num
     : Array.from({ length: size }).keys()
   const quorum = [...members].sort((a, b) => a - b).map(rank)
   const leader = rank(leads ? node : Number(step.args['from']))
-  const term = { epoch: epoch(of), rank: rank(node), leader, quorum, monCount: size }
+  const term = { epoch: epoch(termEpoch), rank: rank(node), leader, quorum, monCount: size }
   return { ...electing, mode: leads ? 'leader.active' : 'peon.active', term }
 }
 
@@ -60,34 +63,35 @@ const acceptedIn = ({ action, args, after, out }: LoggedStep, last: Version): bi
 }
 
 /** Fills in the unknown parts of the state that the step shows. Returns the new state and the parts that are still unknown. */
-export const learned = (
+export const withLoggedParts = (
   state: PaxosState,
-  unknown: Unknown,
+  unknown: UnknownParts,
   step: LoggedStep,
   foreign: () => Buffer,
-): readonly [PaxosState, Unknown] => {
+): readonly [PaxosState, UnknownParts] => {
   if (unknown.size === 0) return [state, unknown]
-  const left = new Set(unknown)
+  const stillUnknown = new Set(unknown)
   let { stored } = state
   const first = step.before['firstCommitted']
-  if (first !== undefined && left.delete('firstCommitted'))
+  if (first !== undefined && stillUnknown.delete('firstCommitted'))
     stored = { ...stored, firstCommitted: version(numberIn(first)) }
   const promise = promiseIn(step)
-  if (promise !== undefined && left.delete('acceptedPn'))
+  if (promise !== undefined && stillUnknown.delete('acceptedPn'))
     stored = { ...stored, acceptedPn: proposalNumber(promise) }
-  if (step.action === 'Propose' && left.delete('lastPn')) stored = { ...stored, lastPn: stored.acceptedPn }
+  if (step.action === 'Propose' && stillUnknown.delete('lastPn'))
+    stored = { ...stored, lastPn: stored.acceptedPn }
   const created = numberIn(step.after['lastPn'])
-  if (created >= ROUND && left.delete('lastPn'))
-    stored = { ...stored, lastPn: proposalNumber(created - ROUND) }
+  if (created >= PROPOSAL_NUMBER_STEP && stillUnknown.delete('lastPn'))
+    stored = { ...stored, lastPn: proposalNumber(created - PROPOSAL_NUMBER_STEP) }
   const pn = acceptedIn(step, stored.lastCommitted)
   // A value that is known to be accepted is kept, so that the check fails if the monitor has lost it.
-  if (pn !== undefined && left.delete('accepted') && pn !== 0n && pn !== stored.accepted?.pn)
+  if (pn !== undefined && stillUnknown.delete('accepted') && pn !== 0n && pn !== stored.accepted?.pn)
     stored = { ...stored, accepted: { pn: proposalNumber(pn), value: foreign() } }
-  return [{ ...state, stored }, left]
+  return [{ ...state, stored }, stillUnknown]
 }
 
 /** A state with the field names of conformance/ceph-log/paxos-line.ts. */
-export const shownOf = (state: PaxosState): Readonly<Record<string, unknown>> => {
+export const loggedFieldsOf = (state: PaxosState): Readonly<Record<string, unknown>> => {
   const { mode, stored, term, collecting } = state
   return {
     state: mode.split('.')[1] ?? 'recovering',

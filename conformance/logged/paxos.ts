@@ -8,7 +8,7 @@
  * Source: ceph src/mon/Paxos.cc begin, collect, leader_init; Monitor.cc sync_start.
  */
 import { epoch, proposalNumber, rank, version, type Version } from '../../src/base/brand.ts'
-import { placeText, type Place } from '../ceph-log/entry.ts'
+import { positionText, type LinePosition } from '../ceph-log/entry.ts'
 import type { LoggedStep } from '../ceph-log/step.ts'
 import { utimeOfMs } from '../../src/codec/type/utime.ts'
 import { PAXOS_OP } from '../../src/message/mon-paxos.ts'
@@ -19,41 +19,56 @@ import { paxosMessage, type PaxosMessage } from '../../src/paxos/message.ts'
 import { PAXOS_OPTIONS, type PaxosState } from '../../src/paxos/state.ts'
 import { stepPaxos } from '../../src/paxos/step.ts'
 import { outOf } from '../../src/paxos/trace.ts'
-import { NOW_MS, ownEvent } from '../paxos/event.ts'
-import { at } from '../paxos/traced.ts'
-import { contradiction, Gaps, refusal, waiting, type Assumed, type Refusal } from './finding.ts'
-import { FIRST_EPOCH, firstState, learned, loadedIn, numberIn, shownOf, type Unknown } from './paxos-state.ts'
+import { NOW_MS, localEvent } from '../paxos/event.ts'
+import { itemAt } from '../paxos/traced.ts'
+import {
+  contradiction,
+  LogGaps,
+  refusal,
+  waitingRefusal,
+  type AssumptionCounts,
+  type Refusal,
+} from './finding.ts'
+import {
+  FIRST_EPOCH,
+  firstState,
+  withLoggedParts,
+  loadedStateIn,
+  numberIn,
+  loggedFieldsOf,
+  type UnknownParts,
+} from './paxos-state.ts'
 import { LoggedValues } from './values.ts'
 
-interface Sent {
+interface SentMessage {
   readonly message: PaxosMessage
-  readonly place: Place
+  readonly place: LinePosition
   readonly leaseEnd: unknown
 }
 
-interface Node {
+interface MonitorModel {
   /** Undefined until the log shows the monitor's state. */
   state: PaxosState | undefined
-  unknown: Unknown
+  unknown: UnknownParts
   /** The proposal number that the monitor has promised in its store. */
   promised: bigint
   /** The reason why the handlers have requested a bootstrap, until the bootstrap has happened. */
-  leaving: string | undefined
+  bootstrapReason: string | undefined
   /** The messages in flight to this monitor, by the sender's rank. */
-  readonly inbox: Sent[][]
+  readonly inbox: SentMessage[][]
   /** Whether the monitor's log has more steps. */
-  isListening: boolean
-  readonly gaps: Gaps
+  hasMoreSteps: boolean
+  readonly gaps: LogGaps
 }
 
 /** The message that a step receives, and how many messages it removes from the inbox; 0 if the message is assumed. */
 interface Arrival {
-  readonly sent: Sent
+  readonly sent: SentMessage
   readonly count: number
 }
 
 /** The limit of versions in one assumed message. A monitor that lacks more than a few versions copies a store instead. */
-const SHARED_MAX = 100_000n
+const SHARED_VERSIONS_MAX = 100_000n
 
 const distance = (a: bigint, b: bigint): bigint => (a > b ? a - b : b - a)
 
@@ -68,51 +83,51 @@ const fieldsOf = (message: PaxosMessage): Readonly<Record<string, unknown>> =>
   outOf({ _tag: 'Send', to: rank(0), message })[0] ?? {}
 
 export class LoggedPaxos {
-  private readonly nodes: readonly Node[]
+  private readonly nodes: readonly MonitorModel[]
   private readonly values = new LoggedValues()
-  private readonly assumed: Assumed
+  private readonly assumed: AssumptionCounts
 
   /** `logged`: the ranks of the monitors whose logs are available. */
-  constructor(size: number, logged: ReadonlySet<number>, assumed: Assumed) {
+  constructor(size: number, logged: ReadonlySet<number>, assumed: AssumptionCounts) {
     this.nodes = Array.from({ length: size }, (_, node) => ({
       state: undefined,
       unknown: new Set(['lastPn', 'acceptedPn', 'accepted'] as const),
       promised: 0n,
-      leaving: undefined,
+      bootstrapReason: undefined,
       inbox: Array.from({ length: size }, () => []),
-      isListening: logged.has(node),
-      gaps: new Gaps(),
+      hasMoreSteps: logged.has(node),
+      gaps: new LogGaps(),
     }))
     this.assumed = assumed
   }
 
   /** Records that the log of the monitor's current process has ended. `isLast`: the log has no later process. */
   endProcess(node: number, isLast: boolean): void {
-    const own = at(this.nodes, node)
+    const own = itemAt(this.nodes, node)
     own.gaps.open()
-    own.isListening = !isLast
+    own.hasMoreSteps = !isLast
   }
 
   /** Applies a step, or returns why it is refused and changes nothing. Throws when the step violates an assertion of the handlers. */
   take(step: LoggedStep, node: number, hidden: boolean): Refusal | undefined {
     if (step.action === 'ProcessStart' || step.action === 'StoreReplaced')
       return this.load(step, node, hidden)
-    const own = at(this.nodes, node)
-    if (own.leaving !== undefined && step.action !== 'Restart')
-      return refusal(step, `the model has left the quorum: ${own.leaving}`)
+    const own = itemAt(this.nodes, node)
+    if (own.bootstrapReason !== undefined && step.action !== 'Restart')
+      return refusal(step, `the model has left the quorum: ${own.bootstrapReason}`)
     const arrival = step.action.startsWith('Handle') ? this.arrival(step, own, hidden) : undefined
     if (arrival !== undefined && 'reason' in arrival) return arrival
     const known =
       own.state ?? firstState(step, node, this.nodes.length, arrival?.sent.message.epoch ?? FIRST_EPOCH)
-    const [before, unknown] = learned(known, own.unknown, step, () => this.values.foreign())
+    const [before, unknown] = withLoggedParts(known, own.unknown, step, () => this.values.foreign())
     const event = this.eventOf(step, node, before, arrival)
     if (event === undefined) return refusal(step, `the model has no such step in mode ${before.mode}`)
     const message = arrival?.sent.message
     const commits = (after: PaxosState): readonly (readonly [Version, Buffer])[] =>
       committedBy(before, after, message)
     let [after, effects] = this.run(before, event)
-    const isBlind = commits(after).some(([, value]) => this.values.isForeign(value))
-    if (isBlind) [after, effects] = this.runTrimmed(step, before, event)
+    const commitsForeignValue = commits(after).some(([, value]) => this.values.isForeign(value))
+    if (commitsForeignValue) [after, effects] = this.runTrimmed(step, before, event)
     const problem =
       this.compare(step, before, [after, effects], arrival) ??
       this.compareValues(step, after, effects, commits(after))
@@ -123,10 +138,10 @@ export class LoggedPaxos {
     if (arrival?.count === 0) this.assumed.messages++
     own.inbox[Number(step.args['from'])]?.splice(0, arrival?.count ?? 0)
     for (const [of, value] of commits(after)) this.values.commit(of, value)
-    const isOvertaken = after.stored.accepted !== before.stored.accepted || commits(after).length > 0
-    own.unknown = new Set([...unknown].filter((part) => part !== 'accepted' || !isOvertaken))
-    if (isBlind) own.unknown = new Set(own.unknown).add('firstCommitted')
-    this.settle(step, node, before, [after, effects])
+    const isAcceptedReplaced = after.stored.accepted !== before.stored.accepted || commits(after).length > 0
+    own.unknown = new Set([...unknown].filter((part) => part !== 'accepted' || !isAcceptedReplaced))
+    if (commitsForeignValue) own.unknown = new Set(own.unknown).add('firstCommitted')
+    this.applyStep(step, node, before, [after, effects])
     return undefined
   }
 
@@ -135,11 +150,11 @@ export class LoggedPaxos {
    * only versions that some monitor has committed.
    */
   private load(step: LoggedStep, node: number, hidden: boolean): Refusal | undefined {
-    const own = at(this.nodes, node)
-    const state = loadedIn(step)
+    const own = itemAt(this.nodes, node)
+    const state = loadedStateIn(step)
     const { lastCommitted, acceptedPn, lastPn } = state.stored
     const old = lastCommitted === 0n && acceptedPn === 0n ? undefined : own.state?.stored
-    const shown = shownOf(state)
+    const shown = loggedFieldsOf(state)
     const during = { firstCommitted: [shown['firstCommitted']], lastCommitted: [shown['lastCommitted']] }
     const problem = contradiction(step, { args: {}, before: {}, after: shown, during, out: [] })
     if (problem !== undefined) return problem
@@ -153,15 +168,15 @@ export class LoggedPaxos {
         step,
         `its store has lost numbers: it had promised ${own.promised} and created ${old.lastPn}`,
       )
-    const mayLack = this.nodes.some(({ gaps }, other) => other !== node && gaps.isOpen)
-    if (step.action === 'StoreReplaced' && lastCommitted > this.values.highest && !(hidden && mayLack))
-      return waiting(step, `no monitor has committed version ${lastCommitted}`, mayLack)
+    const mayBeUnlogged = this.nodes.some(({ gaps }, other) => other !== node && gaps.isOpen)
+    if (step.action === 'StoreReplaced' && lastCommitted > this.values.highest && !(hidden && mayBeUnlogged))
+      return waitingRefusal(step, `no monitor has committed version ${lastCommitted}`, mayBeUnlogged)
     const accepted = old?.lastCommitted === lastCommitted ? old.accepted : undefined
     own.state = { ...state, stored: { ...state.stored, accepted } }
     own.unknown = new Set(['accepted'])
     own.promised = acceptedPn
-    own.leaving = undefined
-    this.values.reach(lastCommitted)
+    own.bootstrapReason = undefined
+    this.values.raiseHighest(lastCommitted)
     this.assumed.states++
     return undefined
   }
@@ -169,7 +184,7 @@ export class LoggedPaxos {
   /**
    * Finds the received message: the oldest of the monitor's current epoch or, for a log's first step, the lease with which the log begins.
    */
-  private arrival(step: LoggedStep, { state, inbox }: Node, hidden: boolean): Arrival | Refusal {
+  private arrival(step: LoggedStep, { state, inbox }: MonitorModel, hidden: boolean): Arrival | Refusal {
     const { from, leaseEnd, kind } = step.args
     const [queue, sender] = [inbox[Number(from)], this.nodes[Number(from)]]
     if (queue === undefined || sender === undefined || kind === undefined)
@@ -182,11 +197,11 @@ export class LoggedPaxos {
     const of = state?.term.epoch ?? FIRST_EPOCH
     // A lease from before the first one in the logs may be acknowledged late.
     const isLate = of === FIRST_EPOCH && kind === 'LEASE_ACK'
-    const mayLack = state === undefined ? sender.gaps.isOpen : isLate || sender.gaps.has(of)
+    const mayBeUnlogged = state === undefined ? sender.gaps.isOpen : isLate || sender.gaps.has(of)
     const last = state?.stored.lastCommitted ?? numberIn(step.before['lastCommitted'])
-    const message = hidden && mayLack ? this.assumedMessage(step, of, last) : undefined
+    const message = hidden && mayBeUnlogged ? this.assumedMessage(step, of, last) : undefined
     return message === undefined
-      ? waiting(step, `rank ${String(from)} has not sent this message`, mayLack && !hidden)
+      ? waitingRefusal(step, `rank ${String(from)} has not sent this message`, mayBeUnlogged && !hidden)
       : { sent: { message, place: step.entry.place, leaseEnd }, count: 0 }
   }
 
@@ -195,7 +210,7 @@ export class LoggedPaxos {
     const op = Object.entries(PAXOS_OP).find(([name]) => name === args['kind'])?.[1]
     const lastCommitted = version(numberIn(args['lastCommitted']))
     const uncommittedPn = proposalNumber(numberIn(args['uncommittedPn']))
-    if (op === undefined || distance(last, lastCommitted) > SHARED_MAX) return undefined
+    if (op === undefined || distance(last, lastCommitted) > SHARED_VERSIONS_MAX) return undefined
     const values = new Map<Version, Buffer>()
     if (op === PAXOS_OP.COMMIT || op === PAXOS_OP.LAST)
       for (let v = last + 1n; v <= lastCommitted; v++) values.set(version(v), this.values.read(version(v)))
@@ -222,7 +237,7 @@ export class LoggedPaxos {
       return messageEvent(rank(Number(args['from'])), arrival.sent.message, Buffer.alloc(0), NOW_MS)
     if (action === 'Propose') {
       // A leader's first proposal in a log may contain a trim that was decided before the log began.
-      const isFirst = at(this.nodes, node).unknown.has('acceptedPn')
+      const isFirst = itemAt(this.nodes, node).unknown.has('acceptedPn')
       return {
         _tag: action,
         value: isFirst ? this.values.foreign() : this.values.proposed(args['trim']),
@@ -234,7 +249,7 @@ export class LoggedPaxos {
       epoch: state.term.epoch,
       version: action === 'RefreshDone' ? lastCommitted : lastCommitted + 1n,
     }
-    return ownEvent(action, { ...written, ...args }, state, node, this.nodes.length)
+    return localEvent(action, { ...written, ...args }, state, node, this.nodes.length)
   }
 
   /**
@@ -242,7 +257,7 @@ export class LoggedPaxos {
    * line shows.
    */
   private runTrimmed(step: LoggedStep, state: PaxosState, event: PaxosEvent): PaxosStep {
-    const first = step.said('during.firstCommitted')
+    const first = step.lastValueOf('during.firstCommitted')
     if (event._tag !== 'HandleLast')
       return this.run(
         { ...state, stored: { ...state.stored, firstCommitted: version(numberIn(first)) } },
@@ -273,7 +288,7 @@ export class LoggedPaxos {
     [after, effects]: PaxosStep,
     arrival?: Arrival,
   ): Refusal | undefined {
-    const [was, is] = [shownOf(before), shownOf(after)]
+    const [was, is] = [loggedFieldsOf(before), loggedFieldsOf(after)]
     const isOwn = step.action === 'CommitWritten' || step.action === 'RefreshDone'
     if (isOwn && after === before) return refusal(step, `the model has no such step in mode ${before.mode}`)
     const problem = contradiction(step, {
@@ -289,7 +304,10 @@ export class LoggedPaxos {
     })
     return problem === undefined || arrival === undefined || arrival.count === 0
       ? problem
-      : { ...problem, reason: `${problem.reason}; the message is that of ${placeText(arrival.sent.place)}` }
+      : {
+          ...problem,
+          reason: `${problem.reason}; the message is that of ${positionText(arrival.sent.place)}`,
+        }
   }
 
   /** Checks that each value has the same length in all log lines, and that no version is committed with two different values. */
@@ -299,9 +317,9 @@ export class LoggedPaxos {
     effects: readonly PaxosEffect[],
     commits: readonly (readonly [Version, Buffer])[],
   ): Refusal | undefined {
-    const [twice] = commits.find(([of, value]) => this.values.conflicts(of, value)) ?? []
-    if (twice !== undefined)
-      return refusal(step, `another monitor has committed another value as version ${twice}`)
+    const [conflictingVersion] = commits.find(([of, value]) => this.values.conflicts(of, value)) ?? []
+    if (conflictingVersion !== undefined)
+      return refusal(step, `another monitor has committed another value as version ${conflictingVersion}`)
     for (const { path, value: size, place } of step.facts) {
       if (!path.startsWith('size.')) continue
       const of = version(BigInt(path.slice('size.'.length)))
@@ -310,9 +328,9 @@ export class LoggedPaxos {
       )
       const value = sent[0] ?? (of === stored.lastCommitted + 1n ? stored.accepted?.value : undefined)
       // Version 1 is exempt: its value grows each time that it is proposed.
-      const known = value && (of === 1n ? size : this.values.sizeOf(value, Number(size)))
-      const has = typeof known === 'number' ? `has one of ${known}` : 'passes on none'
-      if (known !== size)
+      const modelSize = value && (of === 1n ? size : this.values.sizeOf(value, Number(size)))
+      const has = typeof modelSize === 'number' ? `has one of ${modelSize}` : 'passes on none'
+      if (modelSize !== size)
         return {
           place,
           reason: `version ${of} has ${String(size)} bytes, the model ${has}`,
@@ -322,18 +340,18 @@ export class LoggedPaxos {
     return undefined
   }
 
-  private settle(step: LoggedStep, node: number, before: PaxosState, [after, effects]: PaxosStep): void {
-    const own = at(this.nodes, node)
+  private applyStep(step: LoggedStep, node: number, before: PaxosState, [after, effects]: PaxosStep): void {
+    const own = itemAt(this.nodes, node)
     own.state = after
-    own.leaving = undefined
+    own.bootstrapReason = undefined
     if (step.action === 'HandleCollect' && after.stored.acceptedPn !== before.stored.acceptedPn)
       own.promised = after.stored.acceptedPn
-    if (after.mode !== 'electing') own.gaps.see(after.term.epoch)
-    this.values.reach(after.stored.lastCommitted)
+    if (after.mode !== 'electing') own.gaps.recordEpoch(after.term.epoch)
+    this.values.raiseHighest(after.stored.lastCommitted)
     for (const effect of effects)
-      if (effect._tag === 'CallBootstrap') own.leaving = effect.reason
-      else if (effect._tag === 'Send' && at(this.nodes, effect.to).isListening)
-        at(at(this.nodes, effect.to).inbox, node).push({
+      if (effect._tag === 'CallBootstrap') own.bootstrapReason = effect.reason
+      else if (effect._tag === 'Send' && itemAt(this.nodes, effect.to).hasMoreSteps)
+        itemAt(itemAt(this.nodes, effect.to).inbox, node).push({
           message: effect.message,
           place: step.entry.place,
           leaseEnd: step.args['leaseEnd'],

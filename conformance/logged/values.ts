@@ -13,7 +13,7 @@ export class LoggedValues {
   highest = 0n
   private readonly committed = new Map<bigint, Buffer>()
   private readonly sizes = new WeakMap<Buffer, number>()
-  private readonly foreigners = new WeakSet<Buffer>()
+  private readonly foreignValues = new WeakSet<Buffer>()
 
   /** Creates the placeholder for a proposed value. `trim`: the first version that is kept when the value is committed. */
   proposed(trim: unknown): Buffer {
@@ -23,12 +23,12 @@ export class LoggedValues {
 
   foreign(trim?: unknown): Buffer {
     const value = this.proposed(trim)
-    this.foreigners.add(value)
+    this.foreignValues.add(value)
     return value
   }
 
   isForeign(value: Buffer): boolean {
-    return this.foreigners.has(value)
+    return this.foreignValues.has(value)
   }
 
   read(of: Version): Buffer {
@@ -44,16 +44,16 @@ export class LoggedValues {
   commit(of: Version, value: Buffer): void {
     if (!this.committed.has(of) || !this.isForeign(value)) this.committed.set(of, value)
     this.committed.delete(of - VERSIONS_KEPT)
-    this.reach(of)
+    this.raiseHighest(of)
   }
 
-  reach(of: bigint): void {
+  raiseHighest(of: bigint): void {
     if (of > this.highest) this.highest = of
   }
 
   /** The length of the value: the first length that was passed to this method for it. */
-  sizeOf(value: Buffer, shown: number): number {
-    if (!this.sizes.has(value)) this.sizes.set(value, shown)
-    return this.sizes.get(value) ?? shown
+  sizeOf(value: Buffer, loggedSize: number): number {
+    if (!this.sizes.has(value)) this.sizes.set(value, loggedSize)
+    return this.sizes.get(value) ?? loggedSize
   }
 }

@@ -8,36 +8,36 @@
  * Which values trim is determined before the check, from the versions that were deleted when each value was committed (trims.ts).
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { rank } from '../../src/base/brand.ts'
 import type { PaxosStep } from '../../src/paxos/effect.ts'
 import { messageEvent, type PaxosEvent } from '../../src/paxos/event.ts'
 import { PAXOS_OPTIONS, paxosLog } from '../../src/paxos/state.ts'
 import { stepPaxos } from '../../src/paxos/step.ts'
 import { argsOf, outOf, projectPaxos, valueName } from '../../src/paxos/trace.ts'
-import { dropped, replaced } from './copy.ts'
-import { NOW_MS, ownEvent, TIMER_OF } from './event.ts'
+import { applyStoreDropped, applyStoreReplaced } from './copy.ts'
+import { NOW_MS, localEvent, TIMER_OF } from './event.ts'
 import { isTrim, NO_TRIMS, type Trims } from './trims.ts'
 import { paxosNext } from './next.ts'
 import { proposedValue } from './value.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 import {
-  at,
+  itemAt,
   awaitedCount,
-  initial,
+  initialTracedPaxos,
   logWith,
   nextValueNumber,
-  restarts,
-  set,
+  worldsAfterRestart,
+  withItem,
   withDurable,
   withValue,
   withWrite,
-  type Elected,
-  type Node,
+  type ElectionResult,
+  type TracedMonitor,
   type TracedPaxos,
 } from './traced.ts'
-import { matchNames, unify, type Unified } from './unify.ts'
-import type { Adapter, Answer } from '../trace/walk.ts'
+import { matchNames, unify, type Comparison } from './unify.ts'
+import type { Adapter, LineResult } from '../trace/walk.ts'
 
 /** Every action that a trace of Paxos can hold. */
 export const PAXOS_ACTIONS: readonly string[] = [
@@ -65,15 +65,18 @@ export const PAXOS_ACTIONS: readonly string[] = [
   'StoreDropped',
 ]
 
-const BEGINS: ReadonlySet<string> = new Set(['LeaderInit', 'PeonInit'])
-const ELECTION_RESULT: readonly unknown[] = ['leader', 'peon']
+const TERM_START_ACTIONS: ReadonlySet<string> = new Set(['LeaderInit', 'PeonInit'])
+const ELECTED_MODES: readonly unknown[] = ['leader', 'peon']
 
 /** Applies an election line, which marks a new process or gives the quorum with which Paxos may start. */
-const election = (world: TracedPaxos, line: TraceLine, node: number): Answer<TracedPaxos> => {
-  if (line.action === 'Restart') return { _tag: 'Fits', worlds: restarts(world, node), fieldCount: 0 }
+const applyElectionLine = (world: TracedPaxos, line: TraceLine, node: number): LineResult<TracedPaxos> => {
+  if (line.action === 'Restart')
+    return { _tag: 'Fits', worlds: worldsAfterRestart(world, node), fieldCount: 0 }
   const { mode, epoch: of, leader, quorum } = line.after
-  const elected: Elected | null = ELECTION_RESULT.includes(mode) ? { mode, epoch: of, leader, quorum } : null
-  const nodes = set(world.nodes, node, { ...at(world.nodes, node), elected })
+  const elected: ElectionResult | null = ELECTED_MODES.includes(mode)
+    ? { mode, epoch: of, leader, quorum }
+    : null
+  const nodes = withItem(world.nodes, node, { ...itemAt(world.nodes, node), elected })
   return { _tag: 'Fits', worlds: [{ ...world, nodes }], fieldCount: 0 }
 }
 
@@ -83,29 +86,29 @@ interface Start {
 }
 
 /** Takes the received message off its queue. Messages of other epochs before it were dropped before Paxos saw them. */
-const receives = (world: TracedPaxos, line: TraceLine, node: number): readonly Start[] => {
+const receiveStarts = (world: TracedPaxos, line: TraceLine, node: number): readonly Start[] => {
   const from = Number(line.args['from'])
   const queue = world.net[from]?.[node] ?? []
-  const own = at(world.nodes, node).state.term.epoch
+  const own = itemAt(world.nodes, node).state.term.epoch
   const index = queue.findIndex(({ message }) => message.epoch === own)
   const sent = queue[index]
   if (sent === undefined) return []
   const event = messageEvent(rank(from), sent.message, Buffer.alloc(0), NOW_MS)
   if (event._tag !== line.action) return []
-  const net = set(world.net, from, set(at(world.net, from), node, queue.slice(index + 1)))
-  const nodes = set(world.nodes, from, withDurable(at(world.nodes, from), sent.writeCount))
+  const net = withItem(world.net, from, withItem(itemAt(world.net, from), node, queue.slice(index + 1)))
+  const nodes = withItem(world.nodes, from, withDurable(itemAt(world.nodes, from), sent.writeCount))
   return [{ world: { ...world, net, nodes }, event }]
 }
 
 const same = (left: unknown, right: unknown): boolean => JSON.stringify(left) === JSON.stringify(right)
 
 /** Whether the term that the line begins equals the result of the monitor's last election. */
-const isElected = ({ elected }: Node, { action, args }: TraceLine): boolean => {
+const isElected = ({ elected }: TracedMonitor, { action, args }: TraceLine): boolean => {
   const { epoch, leader, quorum } = args
   return same(elected, { mode: action === 'LeaderInit' ? 'leader' : 'peon', epoch, leader, quorum })
 }
 
-const proposal = (world: TracedPaxos, line: TraceLine, trims: Trims): readonly Start[] => {
+const proposalStarts = (world: TracedPaxos, line: TraceLine, trims: Trims): readonly Start[] => {
   const name = String(line.args['value'])
   const old = world.values.get(world.names.modelOf.get(name) ?? '')
   const value = old ?? proposedValue(nextValueNumber(world), trims.get(name))
@@ -116,51 +119,58 @@ const proposal = (world: TracedPaxos, line: TraceLine, trims: Trims): readonly S
     : [{ world: { ...holding, names }, event: { _tag: 'Propose', value, now: NOW_MS } }]
 }
 
-const starts = (world: TracedPaxos, line: TraceLine, node: number, trims: Trims): readonly Start[] => {
+const possibleStarts = (
+  world: TracedPaxos,
+  line: TraceLine,
+  node: number,
+  trims: Trims,
+): readonly Start[] => {
   const { action, args } = line
-  if (action === 'Propose') return proposal(world, line, trims)
-  if (action.startsWith('Handle')) return receives(world, line, node)
-  const own = at(world.nodes, node)
-  if (BEGINS.has(action) && !isElected(own, line)) return []
-  const event = ownEvent(action, args, own.state, node, world.nodes.length)
+  if (action === 'Propose') return proposalStarts(world, line, trims)
+  if (action.startsWith('Handle')) return receiveStarts(world, line, node)
+  const own = itemAt(world.nodes, node)
+  if (TERM_START_ACTIONS.has(action) && !isElected(own, line)) return []
+  const event = localEvent(action, args, own.state, node, world.nodes.length)
   if (event === undefined) return []
   if (action !== 'BeginWritten') return [{ world, event }]
-  return [{ world: { ...world, nodes: set(world.nodes, node, withDurable(own, awaitedCount(own))) }, event }]
+  return [
+    { world: { ...world, nodes: withItem(world.nodes, node, withDurable(own, awaitedCount(own))) }, event },
+  ]
 }
 
 /** The cluster state after a step: the step's writes are queued, and its messages are in flight. */
-const after = (world: TracedPaxos, node: number, [state, effects]: PaxosStep): TracedPaxos => {
+const worldAfter = (world: TracedPaxos, node: number, [state, effects]: PaxosStep): TracedPaxos => {
   const hasTimedOut = effects.some((effect) => effect._tag === 'CallBootstrap' && effect.reason in TIMER_OF)
-  let own: Node = { ...at(world.nodes, node), state, hasTimedOut }
-  let queues = at(world.net, node)
+  let own: TracedMonitor = { ...itemAt(world.nodes, node), state, hasTimedOut }
+  let queues = itemAt(world.net, node)
   for (const effect of effects)
     if (effect._tag === 'Store') own = withWrite(own, effect.ops, effect.durable)
     else if (effect._tag === 'Send') {
       const sent = { message: effect.message, writeCount: awaitedCount(own) }
-      queues = set(queues, effect.to, [...at(queues, effect.to), sent])
+      queues = withItem(queues, effect.to, [...itemAt(queues, effect.to), sent])
     }
-  const nodes = set(world.nodes, node, own)
-  return { ...world, nodes, net: set(world.net, node, queues), log: logWith(world.log, own) }
+  const nodes = withItem(world.nodes, node, own)
+  return { ...world, nodes, net: withItem(world.net, node, queues), log: logWith(world.log, own) }
 }
 
-const replay = ({ world, event }: Start, line: TraceLine, node: number): Answer<TracedPaxos> => {
-  const own = at(world.nodes, node)
+const replay = ({ world, event }: Start, line: TraceLine, node: number): LineResult<TracedPaxos> => {
+  const own = itemAt(world.nodes, node)
   if (own.hasTimedOut === true && own.state.mode !== 'electing' && event._tag !== 'Restart')
     return { _tag: 'Rejects', reason: 'only Restart can follow a timeout' }
   const context = { log: paxosLog(own.view), options: PAXOS_OPTIONS }
   const stepped = E.tryCatch(() => stepPaxos(own.state, event, context), String)
   if (E.isLeft(stepped)) return { _tag: 'Rejects', reason: stepped.left }
   const done = stepped.right
-  const begun: Unified = { names: world.names, problems: [], fieldCount: 0 }
+  const initialComparison: Comparison = { names: world.names, problems: [], fieldCount: 0 }
   const { names, problems, fieldCount } = [
     ['args', argsOf(event), line.args] as const,
     ['before', projectPaxos(own.state), line.before] as const,
     ['out', done[1].flatMap(outOf), line.out] as const,
     ['after', projectPaxos(done[0]), line.after] as const,
-  ].reduce((so, [path, model, trace]) => unify(so, path, model, trace), begun)
+  ].reduce((comparison, [path, model, trace]) => unify(comparison, path, model, trace), initialComparison)
   return problems.length > 0
     ? { _tag: 'Rejects', reason: problems.join('; ') }
-    : { _tag: 'Fits', worlds: [{ ...after(world, node, done), names }], fieldCount }
+    : { _tag: 'Fits', worlds: [{ ...worldAfter(world, node, done), names }], fieldCount }
 }
 
 // The text omits the matched value names: all candidate states have taken the same proposals, so they have the same names.
@@ -181,10 +191,10 @@ const textOf = ({ nodes, net }: TracedPaxos): string =>
   ].join('\n')
 
 /** Why the line's event cannot occur in this cluster state. */
-const missing = (world: TracedPaxos, line: TraceLine, node: number): string => {
-  const { state, elected } = at(world.nodes, node)
+const whyImpossible = (world: TracedPaxos, line: TraceLine, node: number): string => {
+  const { state, elected } = itemAt(world.nodes, node)
   if (line.action in TIMER_OF) return `no such timer runs in ${state.mode}`
-  if (BEGINS.has(line.action)) return `its election has decided ${JSON.stringify(elected)}`
+  if (TERM_START_ACTIONS.has(line.action)) return `its election has decided ${JSON.stringify(elected)}`
   const from = Number(line.args['from'])
   const queue = world.net[from]?.[node] ?? []
   const [next] = queue.filter(({ message }) => message.epoch === state.term.epoch)
@@ -199,24 +209,25 @@ export const paxosAdapter = (
   trims: Trims = NO_TRIMS,
 ): Adapter<TracedPaxos> => ({
   machine: 'paxos',
-  initial: initial(rankOf.size),
+  initial: initialTracedPaxos(rankOf.size),
   textOf,
-  successors: (world, line) => paxosNext(world, known(rankOf.get(line.node), `the rank of mon.${line.node}`)),
+  successors: (world, line) =>
+    paxosNext(world, expectDefined(rankOf.get(line.node), `the rank of mon.${line.node}`)),
   accept: (world, line) => {
-    const node = known(rankOf.get(line.node), `the rank of mon.${line.node}`)
-    if (line.machine === 'election') return election(world, line, node)
+    const node = expectDefined(rankOf.get(line.node), `the rank of mon.${line.node}`)
+    if (line.machine === 'election') return applyElectionLine(world, line, node)
     if (!PAXOS_ACTIONS.includes(line.action))
       return { _tag: 'OutOfModel', reason: `no action is called ${line.action}` }
-    if (line.action === 'StoreReplaced') return replaced(world, line, node)
-    if (line.action === 'StoreDropped') return dropped(world, line, node)
+    if (line.action === 'StoreReplaced') return applyStoreReplaced(world, line, node)
+    if (line.action === 'StoreDropped') return applyStoreDropped(world, line, node)
     if (isTrim(line) && trims.size === 0)
       return { _tag: 'OutOfModel', reason: 'versions are trimmed, and no leader says by which values' }
-    const found = E.tryCatch(() => starts(world, line, node, trims), String)
+    const found = E.tryCatch(() => possibleStarts(world, line, node, trims), String)
     if (E.isLeft(found)) return { _tag: 'Rejects', reason: found.left }
-    const answers = found.right.map((start) => replay(start, line, node))
-    const fits = answers.flatMap((answer) => (answer._tag === 'Fits' ? answer.worlds : []))
-    const [first] = answers
-    if (first === undefined) return { _tag: 'Rejects', reason: missing(world, line, node) }
+    const results = found.right.map((start) => replay(start, line, node))
+    const fits = results.flatMap((result) => (result._tag === 'Fits' ? result.worlds : []))
+    const [first] = results
+    if (first === undefined) return { _tag: 'Rejects', reason: whyImpossible(world, line, node) }
     return fits.length === 0 || first._tag !== 'Fits' ? first : { ...first, worlds: fits }
   },
 })

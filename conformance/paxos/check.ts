@@ -7,7 +7,7 @@ import { paxosArrows } from '../../src/report/chart.ts'
 import type { Check } from '../../src/report/verdict.ts'
 import {
   checkCorruptions,
-  isNoticed,
+  isCorruptionDetected,
   NO_TOTALS,
   tooFewArrows,
   totalsText,
@@ -16,27 +16,27 @@ import {
   type Totals,
 } from '../trace/check.ts'
 import { PAXOS_ACTIONS, paxosAdapter } from './adapter.ts'
-import { paxosOpinion, type PaxosOpinion } from './opinion.ts'
+import { checkTraceWithTlc, type TlcTraceResult } from './tlc-check.ts'
 import { trimsOf } from './trims.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 import { checkOf } from '../trace/verdict.ts'
 import { walk } from '../trace/walk.ts'
 
-const opinionText = (title: string, opinion: PaxosOpinion): readonly string[] => [
-  `  cross-check: the model checker accepts ${opinion.takenCount} of ${opinion.lineCount} steps of ${title} (${opinion.stateCount} states, ${(opinion.elapsedMs / 1000).toFixed(1)} s)`,
-  ...opinion.beyond.map((what) => `    not checked: ${what}`),
-  ...opinion.refused.map((line) => `    refused: ${line}`),
+const tlcResultText = (title: string, tlcResult: TlcTraceResult): readonly string[] => [
+  `  cross-check: the model checker accepts ${tlcResult.takenCount} of ${tlcResult.lineCount} steps of ${title} (${tlcResult.stateCount} states, ${(tlcResult.elapsedMs / 1000).toFixed(1)} s)`,
+  ...tlcResult.beyond.map((what) => `    not checked: ${what}`),
+  ...tlcResult.refused.map((line) => `    refused: ${line}`),
 ]
 
 export class PaxosCheck {
   private totals: Totals = NO_TOTALS
   private readonly problems: string[] = []
-  private readonly opinions: string[] = []
+  private readonly tlcResultLines: string[] = []
   private readonly arrows = new Set<string>()
-  private readonly asksTlc: boolean
+  private readonly usesTlc: boolean
 
-  constructor(asksTlc: boolean) {
-    this.asksTlc = asksTlc
+  constructor(usesTlc: boolean) {
+    this.usesTlc = usesTlc
   }
 
   /** Checks the lines of one run, and `copies` corrupted copies of each kind. `names` are the monitors in rank order. */
@@ -59,20 +59,20 @@ export class PaxosCheck {
       if (machine === 'paxos')
         this.arrows.add(`${String(before['mode'])} -${action}-> ${String(after['mode'])}`)
     this.totals = withTrace(this.totals, report, checkCorruptions(adapter, perNode, copies, seed))
-    if (this.asksTlc) await this.ask(title, report.taken, rankOf)
+    if (this.usesTlc) await this.crossCheck(title, report.taken, rankOf)
     return check
   }
 
-  private async ask(
+  private async crossCheck(
     title: string,
     taken: readonly TraceLine[],
     rankOf: ReadonlyMap<string, number>,
   ): Promise<void> {
-    const opinion = await paxosOpinion(taken, rankOf)
-    if (E.isLeft(opinion)) this.problems.push(`${title}: no cross-check: ${opinion.left}`)
+    const tlcResult = await checkTraceWithTlc(taken, rankOf)
+    if (E.isLeft(tlcResult)) this.problems.push(`${title}: no cross-check: ${tlcResult.left}`)
     else {
-      const { takenCount, lineCount, beyond } = opinion.right
-      this.opinions.push(...opinionText(title, opinion.right))
+      const { takenCount, lineCount, beyond } = tlcResult.right
+      this.tlcResultLines.push(...tlcResultText(title, tlcResult.right))
       if (takenCount < lineCount) this.problems.push(`${title}: the model checker refuses a step`)
       if (beyond.length > 0) this.problems.push(`${title}: the model checker has not checked every step`)
     }
@@ -84,13 +84,13 @@ export class PaxosCheck {
     const unseen = chart.filter((arrow) => !this.arrows.has(arrow)).sort()
     const problems = [...this.problems, ...tooFewArrows(chart.length - unseen.length, arrowsMin)]
     return {
-      isGood: problems.length === 0 && isNoticed(this.totals),
+      isGood: problems.length === 0 && isCorruptionDetected(this.totals),
       text: [
         title,
         totalsText(this.totals, PAXOS_ACTIONS),
         `  arrows of the statechart seen: ${chart.length - unseen.length} of ${chart.length}`,
         ...unseen.map((arrow) => `    not seen: ${arrow}`),
-        ...(this.asksTlc ? this.opinions : ['  no cross-check: the model checker was not run']),
+        ...(this.usesTlc ? this.tlcResultLines : ['  no cross-check: the model checker was not run']),
         ...problems,
       ].join('\n'),
     }

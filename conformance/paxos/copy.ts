@@ -11,39 +11,46 @@ import { loadPaxos, PAXOS_PREFIX } from '../../src/paxos/state.ts'
 import { projectPaxos } from '../../src/paxos/trace.ts'
 import { put, putU64, type Op } from '../../src/store/transaction.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
-import { at, set, withWrite, type Node, type TracedPaxos } from './traced.ts'
-import { unify, type Names, type Unified } from './unify.ts'
-import type { Answer } from '../trace/walk.ts'
+import { itemAt, withItem, withWrite, type TracedMonitor, type TracedPaxos } from './traced.ts'
+import { unify, type Names, type Comparison } from './unify.ts'
+import type { LineResult } from '../trace/walk.ts'
 
-const compared = (
+const compareStates = (
   names: Names,
-  ...pairs: readonly (readonly [path: string, model: Node['state'], trace: unknown])[]
-): Unified =>
-  pairs.reduce<Unified>((so, [path, model, trace]) => unify(so, path, projectPaxos(model), trace), {
-    names,
-    problems: [],
-    fieldCount: 0,
-  })
+  ...pairs: readonly (readonly [path: string, model: TracedMonitor['state'], trace: unknown])[]
+): Comparison =>
+  pairs.reduce<Comparison>(
+    (comparison, [path, model, trace]) => unify(comparison, path, projectPaxos(model), trace),
+    {
+      names,
+      problems: [],
+      fieldCount: 0,
+    },
+  )
 
 /** The monitor with another store. The process uses it at once, and it is on disk before any later message is sent. */
-const withStore = (own: Node, ops: readonly Op[]): Node => {
+const withStore = (own: TracedMonitor, ops: readonly Op[]): TracedMonitor => {
   const written = withWrite(own, ops, true)
   return { ...written, state: loadPaxos(written.view) }
 }
 
-const answer = (
+const resultOf = (
   world: TracedPaxos,
   node: number,
-  copy: Node,
-  { names, problems, fieldCount }: Unified,
-): Answer<TracedPaxos> =>
+  copy: TracedMonitor,
+  { names, problems, fieldCount }: Comparison,
+): LineResult<TracedPaxos> =>
   problems.length > 0
     ? { _tag: 'Rejects', reason: problems.join('; ') }
-    : { _tag: 'Fits', worlds: [{ ...world, nodes: set(world.nodes, node, copy), names }], fieldCount }
+    : { _tag: 'Fits', worlds: [{ ...world, nodes: withItem(world.nodes, node, copy), names }], fieldCount }
 
 /** Applies a StoreReplaced line. Another monitor must have committed all versions of the copied store. */
-export const replaced = (world: TracedPaxos, line: TraceLine, node: number): Answer<TracedPaxos> => {
-  const own = at(world.nodes, node)
+export const applyStoreReplaced = (
+  world: TracedPaxos,
+  line: TraceLine,
+  node: number,
+): LineResult<TracedPaxos> => {
+  const own = itemAt(world.nodes, node)
   const last = Number(line.after['lastCommitted'])
   const hasProvider = world.nodes.some(
     ({ state }, other) => other !== node && state.stored.lastCommitted >= last,
@@ -58,18 +65,26 @@ export const replaced = (world: TracedPaxos, line: TraceLine, node: number): Ans
     putU64(PAXOS_PREFIX, 'first_committed', newest.first),
     putU64(PAXOS_PREFIX, 'last_committed', BigInt(last)),
   ])
-  const so = compared(world.names, ['before', own.state, line.before], ['after', copy.state, line.after])
-  return answer(world, node, copy, so)
+  const comparison = compareStates(
+    world.names,
+    ['before', own.state, line.before],
+    ['after', copy.state, line.after],
+  )
+  return resultOf(world, node, copy, comparison)
 }
 
 /**
  * Applies a StoreDropped line. The model's store is already empty when an earlier copy was interrupted; the line's
  * `before` then shows the incomplete copy, which the model does not track, and is not compared.
  */
-export const dropped = (world: TracedPaxos, line: TraceLine, node: number): Answer<TracedPaxos> => {
-  const own = at(world.nodes, node)
+export const applyStoreDropped = (
+  world: TracedPaxos,
+  line: TraceLine,
+  node: number,
+): LineResult<TracedPaxos> => {
+  const own = itemAt(world.nodes, node)
   const copy = withStore(own, dropOps(own.state.stored))
   const isEmpty = own.state.stored.lastCommitted === 0n && own.state.stored.accepted === undefined
   const before = isEmpty ? [] : [['before', own.state, line.before] as const]
-  return answer(world, node, copy, compared(world.names, ...before, ['after', copy.state, line.after]))
+  return resultOf(world, node, copy, compareStates(world.names, ...before, ['after', copy.state, line.after]))
 }

@@ -20,7 +20,7 @@ export const TIMER_OF: Readonly<Record<string, PaxosTimer>> = {
  * The event of monitor `node` in a cluster of `size`. Undefined for a timer that is not running, for a proposal and for a message.
  * Throws when `args` are not those of the action.
  */
-export const ownEvent = (
+export const localEvent = (
   action: string,
   args: TraceLine['args'],
   state: PaxosState,

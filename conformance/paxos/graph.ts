@@ -12,35 +12,43 @@ export interface PaxosModel extends PaxosBounds {
   readonly schedule: string
 }
 
-const elected = (leader: number, ...quorum: number[]): Election => ({ leader, quorum })
+const electionResult = (leader: number, ...quorum: number[]): Election => ({ leader, quorum })
 
 const PAIRS: readonly Election[] = [
-  elected(0, 0, 1),
-  elected(1, 0, 1),
-  elected(0, 0, 2),
-  elected(2, 0, 2),
-  elected(1, 1, 2),
-  elected(2, 1, 2),
+  electionResult(0, 0, 1),
+  electionResult(1, 0, 1),
+  electionResult(0, 0, 2),
+  electionResult(2, 0, 2),
+  electionResult(1, 1, 2),
+  electionResult(2, 1, 2),
 ]
-const ALL: readonly Election[] = [elected(0, 0, 1, 2), elected(1, 0, 1, 2), elected(2, 0, 1, 2)]
+const ALL: readonly Election[] = [
+  electionResult(0, 0, 1, 2),
+  electionResult(1, 0, 1, 2),
+  electionResult(2, 0, 1, 2),
+]
 
 /** The schedules of MCElections that are compared with the code. */
 export const SCHEDULES = {
-  one: [[elected(0, 0, 1, 2)]],
-  single: [[elected(0, 0)], [elected(0, 0)]],
-  two: [[elected(0, 0, 1, 2)], [...PAIRS, ...ALL]],
+  one: [[electionResult(0, 0, 1, 2)]],
+  single: [[electionResult(0, 0)], [electionResult(0, 0)]],
+  two: [[electionResult(0, 0, 1, 2)], [...PAIRS, ...ALL]],
   pairs: [PAIRS.slice(0, 2), PAIRS],
-  rivals: [[elected(0, 0, 1)], [elected(2, 1, 2)], [elected(1, 0, 1), elected(1, 0, 1, 2)]],
-  overtaken: [[elected(0, 0, 1)], [elected(0, 0, 1, 2), elected(0, 0, 2)]],
-  interrupted: [[elected(0, 0, 1)], [elected(1, 0, 1)], [elected(0, 0, 1)]],
-  laggard: [[elected(0, 0, 1)], [elected(0, 0, 2), elected(2, 1, 2)]],
+  rivals: [
+    [electionResult(0, 0, 1)],
+    [electionResult(2, 1, 2)],
+    [electionResult(1, 0, 1), electionResult(1, 0, 1, 2)],
+  ],
+  overtaken: [[electionResult(0, 0, 1)], [electionResult(0, 0, 1, 2), electionResult(0, 0, 2)]],
+  interrupted: [[electionResult(0, 0, 1)], [electionResult(1, 0, 1)], [electionResult(0, 0, 1)]],
+  laggard: [[electionResult(0, 0, 1)], [electionResult(0, 0, 2), electionResult(2, 1, 2)]],
 } satisfies Record<string, readonly (readonly Election[])[]>
 
 /** Bounds of a named schedule; by default one proposal, and 0 or FALSE for the other bounds. */
 export const paxosModel = (
   schedule: keyof typeof SCHEDULES,
   size: number,
-  more: Partial<PaxosBounds>,
+  overrides: Partial<PaxosBounds>,
 ): PaxosModel => ({
   schedule,
   size,
@@ -51,7 +59,7 @@ export const paxosModel = (
   maxRenewals: 0,
   trims: false,
   timeouts: false,
-  ...more,
+  ...overrides,
 })
 
 /** The models from which the statechart is generated. */
@@ -62,7 +70,7 @@ export const PAXOS_MODELS = {
   interrupted: paxosModel('interrupted', 3, { maxProposals: 1, timeouts: true }),
 }
 
-const truth = (value: boolean): string => (value ? 'TRUE' : 'FALSE')
+const tlaBoolean = (value: boolean): string => (value ? 'TRUE' : 'FALSE')
 
 /** The bounds as constants of the spec, in TLA+. */
 export const paxosConstants = (model: PaxosModel): Readonly<Record<string, string>> => ({
@@ -72,16 +80,19 @@ export const paxosConstants = (model: PaxosModel): Readonly<Record<string, strin
   MaxCrashes: String(model.maxCrashes),
   MaxLosses: String(model.maxLosses),
   MaxRenewals: String(model.maxRenewals),
-  Trims: truth(model.trims),
-  Timeouts: truth(model.timeouts),
+  Trims: tlaBoolean(model.trims),
+  Timeouts: tlaBoolean(model.timeouts),
 })
 
 /**
- * TLC's state graph of this model. `folder` is the directory of the TLA+ modules, by default spec/.
+ * TLC's state graph of this model. `directory` is the directory of the TLA+ modules, by default spec/.
  *
  * Errors: a message when the model checker cannot be run or finds an error.
  */
-export const paxosGraph = async (model: PaxosModel, folder?: string): Promise<E.Either<string, TextGraph>> =>
+export const paxosGraph = async (
+  model: PaxosModel,
+  directory?: string,
+): Promise<E.Either<string, TextGraph>> =>
   specGraph(
     {
       module: 'MCMonPaxos',
@@ -90,5 +101,5 @@ export const paxosGraph = async (model: PaxosModel, folder?: string): Promise<E.
       textFiles: ['paxos/text.ts', 'paxos/value.ts'],
       isSmall: true,
     },
-    folder,
+    directory,
   )

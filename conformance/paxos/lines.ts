@@ -6,7 +6,7 @@
  * PeonInit of that term. This is valid because no monitor's old term depends on a message of the new term. Second, numbers in traces
  * are unbounded, so epochs are renumbered 2, 4, 6, … in the order of the elections, and values in the order of their proposals.
  */
-import { invariant, known } from '../../src/base/assert.ts'
+import { invariant, expectDefined } from '../../src/base/assert.ts'
 import { TIMER_OF } from './event.ts'
 import { trimsOf, type Trims } from './trims.ts'
 import { valueNumber } from './value.ts'
@@ -43,7 +43,7 @@ const record = (fields: Readonly<Record<string, Tla | number | boolean>>): Tla =
     .join(', ')}]`
 const quoted = (text: unknown): Tla => JSON.stringify(text)
 
-const NOBODY = -1
+const NO_RANK = -1
 /** Values with larger numbers trim versions: see TrimValue in spec/MonPaxos.tla. */
 export const VALUES_MAX = 9_999
 
@@ -56,7 +56,7 @@ const OP_OF: Readonly<Record<string, string>> = {
   HandleLease: 'LEASE',
   HandleLeaseAck: 'LEASE_ACK',
 }
-const BY_NAME: ReadonlySet<string> = new Set([
+const SAME_NAME_ACTIONS: ReadonlySet<string> = new Set([
   'BeginWritten',
   'CommitWritten',
   'RefreshDone',
@@ -64,7 +64,7 @@ const BY_NAME: ReadonlySet<string> = new Set([
   'StoreReplaced',
   'StoreDropped',
 ])
-const BEGINS: ReadonlySet<string> = new Set(['LeaderInit', 'PeonInit'])
+const TERM_START_ACTIONS: ReadonlySet<string> = new Set(['LeaderInit', 'PeonInit'])
 
 /** Converts trace lines, in the order in which the trace checker accepted them, to lines of the specification. */
 class Converter {
@@ -75,7 +75,7 @@ class Converter {
   private readonly epochs = new Map<unknown, number>([[0, 0]])
   private readonly values = new Map<unknown, number>()
   private readonly trims: Trims
-  private readonly begins: readonly TraceLine[]
+  private readonly termStarts: readonly TraceLine[]
   private readonly started = new Set<number>()
   /** The term that each monitor has begun, according to the trace. */
   private readonly terms = new Map<number, unknown>()
@@ -85,22 +85,22 @@ class Converter {
   constructor(rankOf: ReadonlyMap<string, number>, taken: readonly TraceLine[]) {
     this.rankOf = rankOf
     this.trims = trimsOf([taken])
-    this.begins = taken.filter(({ action }) => BEGINS.has(action))
+    this.termStarts = taken.filter(({ action }) => TERM_START_ACTIONS.has(action))
   }
 
   private rank(line: TraceLine): number {
-    return known(this.rankOf.get(line.node), `the rank of mon.${line.node}`)
+    return expectDefined(this.rankOf.get(line.node), `the rank of mon.${line.node}`)
   }
 
   take(line: TraceLine): void {
     const node = this.rank(line)
     if (line.machine === 'election' && line.action !== 'Restart') return
-    if (BEGINS.has(line.action)) {
+    if (TERM_START_ACTIONS.has(line.action)) {
       const { epoch } = line.args
       this.terms.set(node, epoch)
       const held = [...(this.pending.get(epoch) ?? []), line]
       this.pending.set(epoch, held)
-      if (line === this.begins.findLast(({ args }) => args['epoch'] === epoch)) this.elect(epoch, held)
+      if (line === this.termStarts.findLast(({ args }) => args['epoch'] === epoch)) this.elect(epoch, held)
       return
     }
     const held = this.pending.get(this.terms.get(node))
@@ -115,33 +115,33 @@ class Converter {
   private elect(epoch: unknown, held: readonly TraceLine[]): void {
     this.pending.delete(epoch)
     this.epochs.set(epoch, 2 * (this.elections.length + 1))
-    const begins = held.filter(({ action }) => BEGINS.has(action))
-    const [{ args } = known(begins[0], 'a member that begins')] = begins
+    const termStarts = held.filter(({ action }) => TERM_START_ACTIONS.has(action))
+    const [{ args } = expectDefined(termStarts[0], 'a member that begins')] = termStarts
     const leader = Number(args['leader'])
     this.elections.push(tuple([String(leader), set(args['quorum'])]))
     const after = [...this.rankOf.values()].map((rank) => {
-      const own = begins.find((line) => this.rank(line) === rank)
+      const own = termStarts.find((line) => this.rank(line) === rank)
       return own === undefined ? '[mode |-> "elsewhere"]' : this.state(own.after)
     })
     const text = record({
       action: quoted('Elect'),
       node: leader,
       quorum: set(args['quorum']),
-      present: set(begins.map((line) => this.rank(line))),
+      present: set(termStarts.map((line) => this.rank(line))),
       after: tuple(after),
     })
-    this.lines.push({ text, of: begins })
-    for (const line of held) if (!BEGINS.has(line.action)) this.emit(line)
+    this.lines.push({ text, of: termStarts })
+    for (const line of held) if (!TERM_START_ACTIONS.has(line.action)) this.emit(line)
   }
 
   private emit(line: TraceLine): void {
     const node = this.rank(line)
-    const said = this.said(line, node)
-    if (said !== null) this.lines.push({ text: record({ node, ...said }), of: [line] })
+    const fields = this.specFields(line, node)
+    if (fields !== null) this.lines.push({ text: record({ node, ...fields }), of: [line] })
   }
 
   /** The fields of a line, or null when the specification has no such step. */
-  private said(line: TraceLine, node: number): Readonly<Record<string, Tla | number>> | null {
+  private specFields(line: TraceLine, node: number): Readonly<Record<string, Tla | number>> | null {
     const { action, args } = line
     if (line.machine === 'election') {
       const isFirst = !this.started.has(node)
@@ -154,7 +154,7 @@ class Converter {
     if (op !== undefined)
       return { action: quoted('Receive'), from: Number(args['from']), message: this.message(op, args), after }
     if (action === 'Restart' || action === 'Shutdown') return { action: quoted('Leave'), after }
-    if (BY_NAME.has(action)) return { action: quoted(action), after }
+    if (SAME_NAME_ACTIONS.has(action)) return { action: quoted(action), after }
     if (action in TIMER_OF) return { action: quoted('Timeout'), timer: quoted(TIMER_OF[action]), after }
     this.beyond.push(`${line.node}#${line.n} ${action}`)
     return null
@@ -168,7 +168,7 @@ class Converter {
   }
 
   private value(name: unknown): number {
-    return known(this.values.get(name), `the proposal of value ${String(name)}`)
+    return expectDefined(this.values.get(name), `the proposal of value ${String(name)}`)
   }
 
   private message(op: string, args: Fields): Tla {
@@ -176,8 +176,8 @@ class Converter {
     return record({
       kind: quoted('message'),
       op: quoted(op),
-      epoch: known(this.epochs.get(args['epoch']), 'the epoch of a message'),
-      to: NOBODY,
+      epoch: expectDefined(this.epochs.get(args['epoch']), 'the epoch of a message'),
+      to: NO_RANK,
       first: Number(args['firstCommitted']),
       last: Number(args['lastCommitted']),
       pn: Number(args['pn']),
@@ -190,24 +190,24 @@ class Converter {
   private state(after: Fields): Tla {
     const accepted = fieldsOf(after['accepted'])
     const uncommitted = fieldsOf(after['uncommitted'])
-    const named = (holder: Fields): number => ('value' in holder ? this.value(holder['value']) : 0)
+    const valueNumberOf = (holder: Fields): number => ('value' in holder ? this.value(holder['value']) : 0)
     const peers = new Map(items(after['peers']).map((peer) => [items(peer)[0], items(peer)[1]]))
     return record({
       mode: quoted(after['mode']),
-      epoch: known(this.epochs.get(after['epoch']), 'the epoch of a term'),
-      leader: after['leader'] === null ? NOBODY : Number(after['leader']),
+      epoch: expectDefined(this.epochs.get(after['epoch']), 'the epoch of a term'),
+      leader: after['leader'] === null ? NO_RANK : Number(after['leader']),
       quorum: set(after['quorum']),
       first: Number(after['firstCommitted']),
       last: Number(after['lastCommitted']),
       lastPn: Number(after['lastPn']),
       acceptedPn: Number(after['acceptedPn']),
-      accepted: record({ pn: Number(accepted['pn'] ?? 0), value: named(accepted) }),
+      accepted: record({ pn: Number(accepted['pn'] ?? 0), value: valueNumberOf(accepted) }),
       lasts: set(after['lasts']),
-      peers: tuple([...this.rankOf.values()].map((rank) => String(Number(peers.get(rank) ?? NOBODY)))),
+      peers: tuple([...this.rankOf.values()].map((rank) => String(Number(peers.get(rank) ?? NO_RANK)))),
       uncommitted: record({
         version: Number(uncommitted['version'] ?? 0),
         pn: Number(uncommitted['pn'] ?? 0),
-        value: named(uncommitted),
+        value: valueNumberOf(uncommitted),
       }),
       acceptedBy: set(after['acceptedBy']),
       leaseAckedBy: set(after['leaseAckedBy']),
@@ -224,7 +224,7 @@ class Converter {
 export const paxosLines = (taken: readonly TraceLine[], rankOf: ReadonlyMap<string, number>): PaxosLines => {
   const converter = new Converter(rankOf, taken)
   for (const line of taken) converter.take(line)
-  const made = converter.end()
-  invariant(made.lines.length <= taken.length, 'more lines than the trace has')
-  return made
+  const converted = converter.end()
+  invariant(converted.lines.length <= taken.length, 'more lines than the trace has')
+  return converted
 }

@@ -12,11 +12,11 @@ import { argsOf, outOf, projectPaxos } from '../../src/paxos/trace.ts'
 import type { Successor } from '../../src/report/page-data.ts'
 import { NOW_MS } from './event.ts'
 import { proposedValue } from './value.ts'
-import { at, nextValueNumber, type TracedPaxos } from './traced.ts'
+import { itemAt, nextValueNumber, type TracedPaxos } from './traced.ts'
 
 /** The oldest message from each peer in the monitor's term. */
 const deliveries = (world: TracedPaxos, node: number): readonly PaxosEvent[] => {
-  const { epoch } = at(world.nodes, node).state.term
+  const { epoch } = itemAt(world.nodes, node).state.term
   return world.net.flatMap((queues, from) => {
     const sent = queues[node]?.find(({ message }) => message.epoch === epoch)
     return sent === undefined ? [] : [messageEvent(rank(from), sent.message, Buffer.alloc(0), NOW_MS)]
@@ -24,8 +24,8 @@ const deliveries = (world: TracedPaxos, node: number): readonly PaxosEvent[] => 
 }
 
 /** The monitor's possible local events: a write completes, a timer fires, it proposes, or it leaves the quorum. */
-const ownEvents = (world: TracedPaxos, node: number): readonly PaxosEvent[] => {
-  const { state } = at(world.nodes, node)
+const localEvents = (world: TracedPaxos, node: number): readonly PaxosEvent[] => {
+  const { state } = itemAt(world.nodes, node)
   const { mode, stored, term } = state
   const next = { epoch: term.epoch, version: version(stored.lastCommitted + 1n), now: NOW_MS }
   const events: readonly PaxosEvent[] = [
@@ -42,7 +42,7 @@ const ownEvents = (world: TracedPaxos, node: number): readonly PaxosEvent[] => {
 }
 
 /** Replaces the names of placeholder values by the names of the real values in the trace. */
-const renamed = <Fields>(fields: Fields, { names }: TracedPaxos): Fields =>
+const withTraceNames = <Fields>(fields: Fields, { names }: TracedPaxos): Fields =>
   // The type stays the same: only strings change.
   JSON.parse(
     JSON.stringify(fields, (_, value: unknown) =>
@@ -55,14 +55,14 @@ const renamed = <Fields>(fields: Fields, { names }: TracedPaxos): Fields =>
  * election.
  */
 export const paxosNext = (world: TracedPaxos, node: number): readonly Successor[] => {
-  const { state, view } = at(world.nodes, node)
+  const { state, view } = itemAt(world.nodes, node)
   const context = { log: paxosLog(view), options: PAXOS_OPTIONS }
-  return [...deliveries(world, node), ...ownEvents(world, node)].flatMap((event) => {
+  return [...deliveries(world, node), ...localEvents(world, node)].flatMap((event) => {
     // An event that violates an assertion cannot happen here.
     const stepped = E.tryCatch(() => stepPaxos(state, event, context), String)
     if (E.isLeft(stepped)) return []
     const [next, effects] = stepped.right
-    const made = { args: argsOf(event), after: projectPaxos(next), out: effects.flatMap(outOf) }
-    return [{ action: event._tag, ...renamed(made, world) }]
+    const fields = { args: argsOf(event), after: projectPaxos(next), out: effects.flatMap(outOf) }
+    return [{ action: event._tag, ...withTraceNames(fields, world) }]
   })
 }

@@ -5,7 +5,7 @@
  *         disk | outbox`, then the queues that are not empty, then the counters and the history variables. Two states
  *         have equal texts exactly when they are equal.
  */
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { byNumber } from '../../src/base/ordered.ts'
 import { PAXOS_OP } from '../../src/message/mon-paxos.ts'
 import type { PaxosMessage } from '../../src/paxos/message.ts'
@@ -98,7 +98,7 @@ const worldLines = (
     counters.join(' '),
   ].join('\n')
 
-const NOBODY = -1
+const NO_RANK = -1
 
 const ourStore = (stored: Stored, view: StoreView): StoreText => ({
   ...logOf(stored, view),
@@ -116,12 +116,12 @@ const ourMonitor = (state: PaxosState, view: StoreView, size: number, lease: boo
   return {
     mode: state.mode,
     epoch: term.epoch,
-    leader: term.quorum.length === 0 ? NOBODY : term.leader,
+    leader: term.quorum.length === 0 ? NO_RANK : term.leader,
     quorum: term.quorum,
     store: ourStore(state.stored, view),
     lasts: collecting?.lasts ?? [],
     peers: Array.from({ length: size }, (_, peer) =>
-      Number(collecting?.peers.find(({ rank }) => rank === peer)?.lastCommitted ?? NOBODY),
+      Number(collecting?.peers.find(({ rank }) => rank === peer)?.lastCommitted ?? NO_RANK),
     ),
     uncommitted:
       uncommitted === undefined
@@ -140,7 +140,7 @@ const ourMonitor = (state: PaxosState, view: StoreView, size: number, lease: boo
 const ourMessage = (m: PaxosMessage): MessageText => {
   const versions = [...m.values.keys()]
   return {
-    op: known(
+    op: expectDefined(
       Object.entries(PAXOS_OP).find(([, op]) => op === m.op),
       'an operation',
     )[0],
@@ -161,7 +161,7 @@ const ourWrite = (ops: readonly Op[], epoch: number): string => {
   )
   const pendingPn = keys.get('pending_pn')
   if (pendingPn !== undefined) {
-    const value = known(keys.get(u64Of(keys.get('pending_v')).toString()), 'the accepted value')
+    const value = expectDefined(keys.get(u64Of(keys.get('pending_v')).toString()), 'the accepted value')
     return `accept ${u64Of(pendingPn)} ${nameIn(value)} ${epoch}`
   }
   if (keys.has('last_committed')) return `learn ${list(namesIn(ops))}`
@@ -185,15 +185,15 @@ export const ourTexts = {
 export const paxosWorldText = (world: PaxosWorld): string =>
   worldLines(
     world.mon.map((state, node) => {
-      const disk = known(world.disk[node], 'a disk')
-      const box = known(world.outbox[node], 'an outbox').map(ourItem)
+      const disk = expectDefined(world.disk[node], 'a disk')
+      const outbox = expectDefined(world.outbox[node], 'an outbox').map(ourItem)
       const own = ourTexts.monitor(
         state,
-        known(world.view[node], 'a view'),
+        expectDefined(world.view[node], 'a view'),
         world.mon.length,
         hasLease(world, node),
       )
-      return `${own} / ${ourTexts.store(loadPaxos(disk).stored, disk)} | ${box.join('; ')}`
+      return `${own} / ${ourTexts.store(loadPaxos(disk).stored, disk)} | ${outbox.join('; ')}`
     }),
     world.net.map((queues) => queues.map((queue) => queue.map(ourTexts.message))),
     [
@@ -283,11 +283,11 @@ export const specTexts = {
 /** The text of a state that the model checker dumped. */
 export const paxosSpecText = (state: TlaState): string => {
   const disks = byRank(state.get('disk'))
-  const boxes = byRank(state.get('outbox'))
+  const outboxes = byRank(state.get('outbox'))
   return worldLines(
     byRank(state.get('mon')).map((mon, node) => {
-      const box = asItems(boxes[node]).map(specItem)
-      return `${specTexts.monitor(mon)} / ${specTexts.store(disks[node])} | ${box.join('; ')}`
+      const outbox = asItems(outboxes[node]).map(specItem)
+      return `${specTexts.monitor(mon)} / ${specTexts.store(disks[node])} | ${outbox.join('; ')}`
     }),
     byRank(state.get('net')).map((queues) =>
       byRank(queues).map((queue) => asItems(queue).map((m) => messageText(specMessage(asRecord(m))))),

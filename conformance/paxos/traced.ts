@@ -5,7 +5,7 @@
  * After a crash, the store has every write that is known to be durable, and any number of the writes after those. A write
  * is known to be durable when a message that waited for it has arrived, or when the trace shows its completion.
  */
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { version, type Version } from '../../src/base/brand.ts'
 import { BTree } from '../../src/base/btree.ts'
 import type { PaxosMessage } from '../../src/paxos/message.ts'
@@ -28,14 +28,14 @@ interface Write {
 const REMEMBERED_MAX = 20_000
 
 /** The result of an election, from its trace line. */
-export interface Elected {
+export interface ElectionResult {
   readonly mode: unknown
   readonly epoch: unknown
   readonly leader: unknown
   readonly quorum: unknown
 }
 
-export interface Node {
+export interface TracedMonitor {
   readonly state: PaxosState
   readonly view: StoreView
   /** The store that is known to be on disk, and the writes after it. */
@@ -43,43 +43,44 @@ export interface Node {
   readonly writes: readonly Write[]
   /** The number of the monitor's writes, across restarts, that precede `writes`. */
   readonly durableCount: number
-  readonly elected: Elected | null
+  readonly elected: ElectionResult | null
   /** Whether the monitor's last step was a timeout that ends its term. */
   readonly hasTimedOut?: boolean
 }
 
 /** A message in flight, and the number of its sender's writes that precede it, up to the last durable write. */
-export interface Sent {
+export interface SentMessage {
   readonly message: PaxosMessage
   readonly writeCount: number
 }
 
 /** A committed value, and the first committed version of a store after this value is applied. */
-export interface Chosen {
+export interface ChosenValue {
   readonly value: Buffer
   readonly first: Version
 }
 
 export interface TracedPaxos {
-  readonly nodes: readonly Node[]
-  readonly net: readonly (readonly (readonly Sent[])[])[]
+  readonly nodes: readonly TracedMonitor[]
+  readonly net: readonly (readonly (readonly SentMessage[])[])[]
   readonly names: Names
   /** The placeholder values, by their names in the model. */
   readonly values: SharedMap<string, Buffer>
   /** The names of the placeholder values, by proposal order, starting at 1. */
   readonly proposals: SharedMap<number, string>
   /** The values that any monitor has committed, by version. */
-  readonly log: SharedMap<number, Chosen>
+  readonly log: SharedMap<number, ChosenValue>
 }
 
 /** The item at `index`, which must exist. */
-export const at = <A>(items: readonly A[], index: number): A => known(items[index], `item ${index}`)
+export const itemAt = <A>(items: readonly A[], index: number): A =>
+  expectDefined(items[index], `item ${index}`)
 
 /** A copy of the array with one item replaced. */
-export const set = <A>(items: readonly A[], index: number, item: A): readonly A[] =>
+export const withItem = <A>(items: readonly A[], index: number, item: A): readonly A[] =>
   items.map((old, i) => (i === index ? item : old))
 
-const freshNode = (view: StoreView, durableCount: number): Node => ({
+const freshNode = (view: StoreView, durableCount: number): TracedMonitor => ({
   state: loadPaxos(view),
   view,
   base: view,
@@ -89,7 +90,7 @@ const freshNode = (view: StoreView, durableCount: number): Node => ({
 })
 
 /** The world before any monitor has started. */
-export const initial = (size: number): TracedPaxos => ({
+export const initialTracedPaxos = (size: number): TracedPaxos => ({
   nodes: Array.from({ length: size }, () => freshNode(StoreView.empty, 0)),
   net: Array.from({ length: size }, () => Array.from({ length: size }, () => [])),
   names: NO_NAMES,
@@ -99,31 +100,36 @@ export const initial = (size: number): TracedPaxos => ({
 })
 
 /** The monitor after one more write. */
-export const withWrite = (own: Node, ops: readonly Op[], isDurable: boolean): Node => {
-  const view = own.view.apply(transactionOf(ops))
-  return { ...own, view, writes: [...own.writes, { view, isDurable }] }
+export const withWrite = (monitor: TracedMonitor, ops: readonly Op[], isDurable: boolean): TracedMonitor => {
+  const view = monitor.view.apply(transactionOf(ops))
+  return { ...monitor, view, writes: [...monitor.writes, { view, isDurable }] }
 }
 
 /** The number of writes that must be on disk before a message that is sent now may leave. */
-export const awaitedCount = ({ durableCount, writes }: Node): number =>
+export const awaitedCount = ({ durableCount, writes }: TracedMonitor): number =>
   durableCount + writes.findLastIndex(({ isDurable }) => isDurable) + 1
 
 /** The monitor when its first `count` writes are known to be on disk. */
-export const withDurable = (own: Node, count: number): Node => {
-  const done = count - own.durableCount
-  if (done <= 0) return own
-  return { ...own, base: at(own.writes, done - 1).view, writes: own.writes.slice(done), durableCount: count }
+export const withDurable = (monitor: TracedMonitor, count: number): TracedMonitor => {
+  const done = count - monitor.durableCount
+  if (done <= 0) return monitor
+  return {
+    ...monitor,
+    base: itemAt(monitor.writes, done - 1).view,
+    writes: monitor.writes.slice(done),
+    durableCount: count,
+  }
 }
 
 /**
  * The worlds after the process of `node` has died and another has started on its store. Messages to the dead process are
  * kept: the new process joins only later epochs, and drops them.
  */
-export const restarts = (world: TracedPaxos, node: number): readonly TracedPaxos[] => {
-  const { base, writes, durableCount } = at(world.nodes, node)
+export const worldsAfterRestart = (world: TracedPaxos, node: number): readonly TracedPaxos[] => {
+  const { base, writes, durableCount } = itemAt(world.nodes, node)
   return [base, ...writes.map(({ view }) => view)].map((disk) => ({
     ...world,
-    nodes: set(world.nodes, node, freshNode(disk, durableCount + writes.length)),
+    nodes: withItem(world.nodes, node, freshNode(disk, durableCount + writes.length)),
   }))
 }
 
@@ -143,12 +149,12 @@ export const withValue = (world: TracedPaxos, name: string, value: Buffer): Trac
 }
 
 /** The log, extended by the versions that only this monitor has committed. */
-export const logWith = (log: TracedPaxos['log'], { state, view }: Node): TracedPaxos['log'] => {
+export const logWith = (log: TracedPaxos['log'], { state, view }: TracedMonitor): TracedPaxos['log'] => {
   const [last, logged] = [Number(state.stored.lastCommitted), log.maxKey() ?? 0]
   if (last <= logged) return log
   const longer = log.clone()
   for (let v = logged + 1; v <= last; v++) {
-    const value = known(view.get(PAXOS_PREFIX, String(v)), `version ${v}, which was just committed`)
+    const value = expectDefined(view.get(PAXOS_PREFIX, String(v)), `version ${v}, which was just committed`)
     const before = longer.get(v - 1)?.first ?? version(1n)
     longer.set(v, { value, first: firstCommittedAfter(acceptedTransaction(value).ops, before) })
   }

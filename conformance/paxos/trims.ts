@@ -16,7 +16,7 @@ export const isTrim = ({ before, after }: TraceLine): boolean =>
   before['firstCommitted'] !== '0' && before['firstCommitted'] !== after['firstCommitted']
 
 /** Actions in which a leader commits its own value, or leaves the quorum during the commit. */
-export const COMMITS: readonly string[] = ['CommitWritten', 'Restart', 'Shutdown']
+export const COMMIT_ACTIONS: readonly string[] = ['CommitWritten', 'Restart', 'Shutdown']
 
 const acceptedName = ({ before }: TraceLine): string | undefined => {
   const accepted = before['accepted']
@@ -29,7 +29,7 @@ const acceptedName = ({ before }: TraceLine): string | undefined => {
 export const trimsOf = (perNode: readonly (readonly TraceLine[])[]): Trims =>
   new Map(
     perNode.flat().flatMap((line) => {
-      if (line.machine !== 'paxos' || !COMMITS.includes(line.action) || !isTrim(line)) return []
+      if (line.machine !== 'paxos' || !COMMIT_ACTIONS.includes(line.action) || !isTrim(line)) return []
       const name = acceptedName(line)
       const [firstCommitted, end] = [line.before, line.after].map((fields) =>
         version(BigInt(String(fields['firstCommitted']))),

@@ -37,7 +37,7 @@ export const withoutName = (names: Names, model: string): Names => ({
 })
 
 /** The result of a comparison so far: the matched names, the differences, and how many fields were compared. */
-export interface Unified {
+export interface Comparison {
   readonly names: Names
   readonly problems: readonly string[]
   readonly fieldCount: number
@@ -46,9 +46,17 @@ export interface Unified {
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null
 
-const differs = (so: Unified, path: string, model: unknown, trace: unknown): Unified => ({
-  ...so,
-  problems: [...so.problems, `${path} is ${JSON.stringify(trace)}, the model has ${JSON.stringify(model)}`],
+const withDifference = (
+  comparison: Comparison,
+  path: string,
+  model: unknown,
+  trace: unknown,
+): Comparison => ({
+  ...comparison,
+  problems: [
+    ...comparison.problems,
+    `${path} is ${JSON.stringify(trace)}, the model has ${JSON.stringify(model)}`,
+  ],
 })
 
 /** The number of fields if the two are equal under the names matched so far, else NaN. It builds no paths or messages. */
@@ -62,20 +70,20 @@ const equalFields = (names: Names, model: unknown, trace: unknown): number => {
   return count
 }
 
-/** Compares `trace` with `model`; `so` holds what earlier comparisons found. */
-export const unify = (so: Unified, path: string, model: unknown, trace: unknown): Unified => {
-  const equalCount = isObject(model) ? equalFields(so.names, model, trace) : NaN
-  if (equalCount >= 0) return { ...so, fieldCount: so.fieldCount + equalCount }
+/** Compares `trace` with `model`; `comparison` holds what earlier comparisons found. */
+export const unify = (comparison: Comparison, path: string, model: unknown, trace: unknown): Comparison => {
+  const equalCount = isObject(model) ? equalFields(comparison.names, model, trace) : NaN
+  if (equalCount >= 0) return { ...comparison, fieldCount: comparison.fieldCount + equalCount }
   if (isName(model) && isName(trace)) {
-    const names = matchNames(so.names, model, trace)
-    const counted = { ...so, fieldCount: so.fieldCount + 1 }
-    return names === null ? differs(counted, path, model, trace) : { ...counted, names }
+    const names = matchNames(comparison.names, model, trace)
+    const counted = { ...comparison, fieldCount: comparison.fieldCount + 1 }
+    return names === null ? withDifference(counted, path, model, trace) : { ...counted, names }
   }
   if (!isObject(model) || !isObject(trace)) {
-    const counted = { ...so, fieldCount: so.fieldCount + 1 }
-    return model === trace ? counted : differs(counted, path, model, trace)
+    const counted = { ...comparison, fieldCount: comparison.fieldCount + 1 }
+    return model === trace ? counted : withDifference(counted, path, model, trace)
   }
   const keys = [...new Set([...Object.keys(model), ...Object.keys(trace)])]
-  if (Array.isArray(model) !== Array.isArray(trace)) return differs(so, path, model, trace)
-  return keys.reduce((seen, key) => unify(seen, `${path}.${key}`, model[key], trace[key]), so)
+  if (Array.isArray(model) !== Array.isArray(trace)) return withDifference(comparison, path, model, trace)
+  return keys.reduce((seen, key) => unify(seen, `${path}.${key}`, model[key], trace[key]), comparison)
 }

@@ -1,7 +1,7 @@
 /**
  * Paxos values for the models, and the part of a store that the spec models. As in the spec, a value is identified by a number: its name.
  */
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { version, type Version } from '../../src/base/brand.ts'
 import { PAXOS_PREFIX, type Stored } from '../../src/paxos/state.ts'
 import { acceptedTransaction } from '../../src/paxos/value.ts'
@@ -26,7 +26,7 @@ const trimOps = ({ firstCommitted, end }: Trim): readonly Op[] => {
 const TRIM_UNIT = 10_000
 
 /** The spec's name of value `id`, as in TrimValue. It includes the first version that the value keeps, 0 for all. */
-export const valueNumber = (id: number, kept: number): number => kept * TRIM_UNIT + id
+export const valueNumber = (id: number, firstKept: number): number => firstKept * TRIM_UNIT + id
 
 /** The store operation that embeds a value's name in its transaction. */
 export const nameOp = (name: number): Op => put(PREFIX, 'name', storedU64(BigInt(name)))
@@ -49,7 +49,7 @@ export const trimOf = (name: number): number => Math.trunc(name / TRIM_UNIT)
 
 /** The name in an encoded value. */
 export const nameIn = (value: Buffer): number =>
-  known(namesIn(acceptedTransaction(value).ops)[0], 'the name of a value')
+  expectDefined(namesIn(acceptedTransaction(value).ops)[0], 'the name of a value')
 
 /** The committed values of a store, by name. */
 export interface Log {
@@ -62,8 +62,8 @@ export interface Log {
 /** Reads the committed values of a store. While a leader commits a trim, the versions vanish from `view` before `stored` changes. */
 export const logOf = (stored: Stored, view: StoreView): Log => {
   const values: number[] = []
-  const kept = version(view.u64(PAXOS_PREFIX, 'first_committed'))
-  for (let v = kept; v > 0n && v <= stored.lastCommitted; v = version(v + 1n))
-    values.push(nameIn(known(view.get(PAXOS_PREFIX, v.toString()), `version ${v.toString()}`)))
+  const firstKept = version(view.u64(PAXOS_PREFIX, 'first_committed'))
+  for (let v = firstKept; v > 0n && v <= stored.lastCommitted; v = version(v + 1n))
+    values.push(nameIn(expectDefined(view.get(PAXOS_PREFIX, v.toString()), `version ${v.toString()}`)))
   return { first: Number(stored.firstCommitted), last: Number(stored.lastCommitted), values }
 }

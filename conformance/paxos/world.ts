@@ -5,7 +5,7 @@
  * with `stepPaxos` in place of its handlers: moves have the names of the spec's actions, the bounds are the spec's constants, and a
  * world has the same canonical text (text.ts) as the spec's state. So the graph of worlds can be compared with TLC's state graph.
  */
-import { invariant, known } from '../../src/base/assert.ts'
+import { invariant, expectDefined } from '../../src/base/assert.ts'
 import { epoch, rank, version } from '../../src/base/brand.ts'
 import type { PaxosEffect, PaxosStep, StoreEffect } from '../../src/paxos/effect.ts'
 import {
@@ -95,51 +95,54 @@ export const initialPaxosWorld = (size: number): PaxosWorld => ({
   exposed: 0,
 })
 
-const set = <A>(items: readonly A[], at: number, item: A): readonly A[] =>
+const withItem = <A>(items: readonly A[], at: number, item: A): readonly A[] =>
   items.map((old, index) => (index === at ? item : old))
 
 export const newestEpoch = (world: PaxosWorld): number => 2 * world.elections
 
 /** Whether a monitor has a lease. Leases of earlier epochs do not count, as the spec assumes. */
 export const hasLease = (world: PaxosWorld, node: number): boolean => {
-  const { leaseExpireMs, term } = known(world.mon[node], 'a monitor')
+  const { leaseExpireMs, term } = expectDefined(world.mon[node], 'a monitor')
   return leaseExpireMs > NOW_MS && (world.leasesOutlast === true || term.epoch === newestEpoch(world))
 }
 
 const isDurable = (item: Outgoing): boolean => item._tag === 'Store' && item.durable
 
 /** Sends the messages before the first durable write; non-durable writes delay no message. */
-const hand = (world: PaxosWorld, node: number, box: readonly Outgoing[]): PaxosWorld => {
-  const gate = box.findIndex(isDurable)
-  const free = gate < 0 ? box : box.slice(0, gate)
-  let queues = known(world.net[node], 'the queues of a monitor')
-  for (const item of free)
+const releaseMessages = (world: PaxosWorld, node: number, outbox: readonly Outgoing[]): PaxosWorld => {
+  const firstDurable = outbox.findIndex(isDurable)
+  const unblocked = firstDurable < 0 ? outbox : outbox.slice(0, firstDurable)
+  let queues = expectDefined(world.net[node], 'the queues of a monitor')
+  for (const item of unblocked)
     if (item._tag === 'Send')
-      queues = set(queues, item.to, [...known(queues[item.to], 'a queue'), item.message])
-  const kept = [...free.filter(({ _tag }) => _tag === 'Store'), ...(gate < 0 ? [] : box.slice(gate))]
-  return { ...world, outbox: set(world.outbox, node, kept), net: set(world.net, node, queues) }
+      queues = withItem(queues, item.to, [...expectDefined(queues[item.to], 'a queue'), item.message])
+  const kept = [
+    ...unblocked.filter(({ _tag }) => _tag === 'Store'),
+    ...(firstDurable < 0 ? [] : outbox.slice(firstDurable)),
+  ]
+  return { ...world, outbox: withItem(world.outbox, node, kept), net: withItem(world.net, node, queues) }
 }
 
 // Runs an event, and the restart that it may request. The view includes each write at once.
 const run = (world: PaxosWorld, node: number, event: PaxosEvent, step: StepPaxos): PaxosWorld => {
-  const before = known(world.mon[node], 'a monitor')
-  const log = paxosLog(known(world.view[node], 'a view'))
+  const before = expectDefined(world.mon[node], 'a monitor')
+  const log = paxosLog(expectDefined(world.view[node], 'a view'))
   const [after, effects]: PaxosStep = step(before, event, { log, options: PAXOS_OPTIONS })
-  const asked = effects.filter((effect) => effect._tag === 'Store' || effect._tag === 'Send')
-  const view = asked.reduce(
-    (seen, effect) => (effect._tag === 'Store' ? seen.apply(transactionOf(effect.ops)) : seen),
-    known(world.view[node], 'a view'),
+  const writesAndSends = effects.filter((effect) => effect._tag === 'Store' || effect._tag === 'Send')
+  const view = writesAndSends.reduce(
+    (current, effect) => (effect._tag === 'Store' ? current.apply(transactionOf(effect.ops)) : current),
+    expectDefined(world.view[node], 'a view'),
   )
   const acked = effects.reduce(
     (most, effect) => (effect._tag === 'ProposalCommitted' ? Math.max(most, Number(effect.version)) : most),
     world.acked,
   )
   const next: PaxosWorld = {
-    ...hand({ ...world, mon: set(world.mon, node, after) }, node, [
-      ...known(world.outbox[node], 'an outbox'),
-      ...asked,
+    ...releaseMessages({ ...world, mon: withItem(world.mon, node, after) }, node, [
+      ...expectDefined(world.outbox[node], 'an outbox'),
+      ...writesAndSends,
     ]),
-    view: set(world.view, node, view),
+    view: withItem(world.view, node, view),
     acked,
   }
   return effects.some(({ _tag }) => _tag === 'CallBootstrap')
@@ -148,13 +151,13 @@ const run = (world: PaxosWorld, node: number, event: PaxosEvent, step: StepPaxos
 }
 
 // Removes the messages that their receivers will always ignore, and records committed and readable versions.
-const observed = (world: PaxosWorld): PaxosWorld => {
+const withHistory = (world: PaxosWorld): PaxosWorld => {
   const net = world.net.map((queues) =>
     queues.map((queue, to) =>
       queue.filter(({ epoch: e }) => world.keepsLate === true || e === world.mon[to]?.term.epoch),
     ),
   )
-  const logs = world.mon.map((state, node) => logOf(state.stored, known(world.view[node], 'a view')))
+  const logs = world.mon.map((state, node) => logOf(state.stored, expectDefined(world.view[node], 'a view')))
   const longest = logs.find(({ last }) => last > world.chosen.length)
   const chosen =
     longest === undefined
@@ -178,28 +181,28 @@ const ACTION_OF: Readonly<Record<number, string>> = {
   [PAXOS_OP.LEASE_ACK]: 'HandleLeaseAck',
 }
 
-const deliveries = (world: PaxosWorld, step: StepPaxos): readonly PaxosMove[] =>
+const deliveryMoves = (world: PaxosWorld, step: StepPaxos): readonly PaxosMove[] =>
   world.net.flatMap((queues, from) =>
     queues.flatMap((queue, to): readonly PaxosMove[] => {
       const [message] = queue
       if (message === undefined) return []
-      const state = known(world.mon[to], 'a monitor')
+      const state = expectDefined(world.mon[to], 'a monitor')
       const event = messageEvent(rank(from), message, Buffer.alloc(0), NOW_MS)
-      const heard = expects(state.mode, event._tag) && message.epoch === state.term.epoch
-      const taken = { ...world, net: set(world.net, from, set(queues, to, queue.slice(1))) }
+      const isHandled = expects(state.mode, event._tag) && message.epoch === state.term.epoch
+      const taken = { ...world, net: withItem(world.net, from, withItem(queues, to, queue.slice(1))) }
       const next = run(taken, to, event, step)
-      const action = heard ? known(ACTION_OF[message.op], 'an action') : 'Ignore'
+      const action = isHandled ? expectDefined(ACTION_OF[message.op], 'an action') : 'Ignore'
       return [[{ action, node: to }, next]]
     }),
   )
 
-const losses = (world: PaxosWorld, bounds: PaxosBounds): readonly PaxosMove[] =>
+const lossMoves = (world: PaxosWorld, bounds: PaxosBounds): readonly PaxosMove[] =>
   world.losses >= bounds.maxLosses
     ? []
     : world.net.flatMap((queues, from) =>
         queues.flatMap((queue, to): readonly PaxosMove[] => {
           if (queue.length === 0) return []
-          const net = set(world.net, from, set(queues, to, queue.slice(1)))
+          const net = withItem(world.net, from, withItem(queues, to, queue.slice(1)))
           return [
             [
               { action: 'Lose', node: to },
@@ -209,54 +212,61 @@ const losses = (world: PaxosWorld, bounds: PaxosBounds): readonly PaxosMove[] =>
         }),
       )
 
-const isOwn = (state: PaxosState, write: StoreEffect): boolean =>
+const completesBegin = (state: PaxosState, write: StoreEffect): boolean =>
   write.then?._tag === 'BeginWritten' &&
   write.then.epoch === state.term.epoch &&
   expects(state.mode, 'BeginWritten')
 
-const syncs = (world: PaxosWorld, node: number, step: StepPaxos): readonly PaxosMove[] => {
-  const box = known(world.outbox[node], 'an outbox')
-  const end = box.findIndex(isDurable)
-  const write = box[end]
+const syncMoves = (world: PaxosWorld, node: number, step: StepPaxos): readonly PaxosMove[] => {
+  const outbox = expectDefined(world.outbox[node], 'an outbox')
+  const end = outbox.findIndex(isDurable)
+  const write = outbox[end]
   if (write?._tag !== 'Store') return []
-  const disk = box
+  const disk = outbox
     .slice(0, end + 1)
     .reduce(
-      (seen, item) => (item._tag === 'Store' ? seen.apply(transactionOf(item.ops)) : seen),
-      known(world.disk[node], 'a disk'),
+      (current, item) => (item._tag === 'Store' ? current.apply(transactionOf(item.ops)) : current),
+      expectDefined(world.disk[node], 'a disk'),
     )
-  const written: PaxosWorld = { ...world, disk: set(world.disk, node, disk) }
-  const released = hand({ ...written, outbox: set(written.outbox, node, []) }, node, box.slice(end + 1))
-  const action = isOwn(known(world.mon[node], 'a monitor'), write) ? 'BeginWritten' : 'Sync'
+  const written: PaxosWorld = { ...world, disk: withItem(world.disk, node, disk) }
+  const released = releaseMessages(
+    { ...written, outbox: withItem(written.outbox, node, []) },
+    node,
+    outbox.slice(end + 1),
+  )
+  const action = completesBegin(expectDefined(world.mon[node], 'a monitor'), write) ? 'BeginWritten' : 'Sync'
   const next = write.then === undefined ? released : run(released, node, { ...write.then, now: NOW_MS }, step)
   return [[{ action, node }, next]]
 }
 
-const crashes = (world: PaxosWorld, node: number, bounds: PaxosBounds): readonly PaxosMove[] => {
-  const box = known(world.outbox[node], 'an outbox')
-  const idle = world.mon[node]?.mode === 'electing' && box.length === 0
+const crashMoves = (world: PaxosWorld, node: number, bounds: PaxosBounds): readonly PaxosMove[] => {
+  const outbox = expectDefined(world.outbox[node], 'an outbox')
+  const idle = world.mon[node]?.mode === 'electing' && outbox.length === 0
   if (world.crashes >= bounds.maxCrashes || idle) return []
-  const writes = box.filter((item) => item._tag === 'Store')
+  const writes = outbox.filter((item) => item._tag === 'Store')
   return Array.from({ length: writes.length + 1 }, (_, kept): PaxosMove => {
     const disk = writes
       .slice(0, kept)
-      .reduce((seen, { ops }) => seen.apply(transactionOf(ops)), known(world.disk[node], 'a disk'))
+      .reduce(
+        (current, { ops }) => current.apply(transactionOf(ops)),
+        expectDefined(world.disk[node], 'a disk'),
+      )
     return [
       { action: 'Crash', node },
       {
         ...world,
-        mon: set(world.mon, node, loadPaxos(disk)),
-        view: set(world.view, node, disk),
-        disk: set(world.disk, node, disk),
-        outbox: set(world.outbox, node, []),
-        net: world.net.map((queues) => set(queues, node, [])),
+        mon: withItem(world.mon, node, loadPaxos(disk)),
+        view: withItem(world.view, node, disk),
+        disk: withItem(world.disk, node, disk),
+        outbox: withItem(world.outbox, node, []),
+        net: world.net.map((queues) => withItem(queues, node, [])),
         crashes: world.crashes + 1,
       },
     ]
   })
 }
 
-const elections = (world: PaxosWorld, bounds: PaxosBounds, step: StepPaxos): readonly PaxosMove[] =>
+const electionMoves = (world: PaxosWorld, bounds: PaxosBounds, step: StepPaxos): readonly PaxosMove[] =>
   (bounds.elections[world.elections] ?? []).map(({ leader, quorum }): PaxosMove => {
     const term = (member: number): Term => ({
       epoch: epoch(newestEpoch(world) + 2),
@@ -265,8 +275,8 @@ const elections = (world: PaxosWorld, bounds: PaxosBounds, step: StepPaxos): rea
       quorum: quorum.map(rank),
       monCount: bounds.size,
     })
-    const next = quorum.reduce((seen, member): PaxosWorld => {
-      const left = run(seen, member, { _tag: 'Restart', now: NOW_MS }, step)
+    const next = quorum.reduce((current, member): PaxosWorld => {
+      const left = run(current, member, { _tag: 'Restart', now: NOW_MS }, step)
       const _tag = member === leader ? 'LeaderInit' : 'PeonInit'
       return run(left, member, { _tag, term: term(member), now: NOW_MS }, step)
     }, world)
@@ -276,13 +286,13 @@ const elections = (world: PaxosWorld, bounds: PaxosBounds, step: StepPaxos): rea
     ]
   })
 
-const proposals = (
+const proposalMoves = (
   world: PaxosWorld,
   node: number,
   bounds: PaxosBounds,
   step: StepPaxos,
 ): readonly PaxosMove[] => {
-  const state = known(world.mon[node], 'a monitor')
+  const state = expectDefined(world.mon[node], 'a monitor')
   if (state.mode !== 'leader.active' || world.proposals >= bounds.maxProposals) return []
   const { firstCommitted, lastCommitted } = state.stored
   const kinds = bounds.trims && lastCommitted > firstCommitted ? [false, true] : [false]
@@ -299,8 +309,8 @@ const proposals = (
   })
 }
 
-const completions = (world: PaxosWorld, node: number, step: StepPaxos): readonly PaxosMove[] => {
-  const { mode, stored, term } = known(world.mon[node], 'a monitor')
+const completionMoves = (world: PaxosWorld, node: number, step: StepPaxos): readonly PaxosMove[] => {
+  const { mode, stored, term } = expectDefined(world.mon[node], 'a monitor')
   const next = version(stored.lastCommitted + 1n)
   const moves: PaxosMove[] = []
   if (expects(mode, 'CommitWritten')) {
@@ -319,7 +329,7 @@ const completions = (world: PaxosWorld, node: number, step: StepPaxos): readonly
   return moves
 }
 
-const timers = (
+const timerMoves = (
   world: PaxosWorld,
   node: number,
   bounds: PaxosBounds,
@@ -327,7 +337,7 @@ const timers = (
 ): readonly PaxosMove[] => {
   const isAllowed = (timer: PaxosTimer): boolean =>
     timer === 'leaseRenew' ? world.renewals < bounds.maxRenewals : bounds.timeouts
-  return armedTimers(known(world.mon[node], 'a monitor'))
+  return armedTimers(expectDefined(world.mon[node], 'a monitor'))
     .filter(isAllowed)
     .map((timer): PaxosMove => {
       const event = timerEvent(timer, NOW_MS)
@@ -348,16 +358,16 @@ export const paxosSuccessors = (
 ): readonly PaxosMove[] => {
   invariant(world.mon.length === bounds.size, 'the world has another size than its bounds')
   const moves = [
-    ...elections(world, bounds, step),
-    ...deliveries(world, step),
-    ...losses(world, bounds),
+    ...electionMoves(world, bounds, step),
+    ...deliveryMoves(world, step),
+    ...lossMoves(world, bounds),
     ...world.mon.flatMap((_, node) => [
-      ...proposals(world, node, bounds, step),
-      ...syncs(world, node, step),
-      ...completions(world, node, step),
-      ...timers(world, node, bounds, step),
-      ...crashes(world, node, bounds),
+      ...proposalMoves(world, node, bounds, step),
+      ...syncMoves(world, node, step),
+      ...completionMoves(world, node, step),
+      ...timerMoves(world, node, bounds, step),
+      ...crashMoves(world, node, bounds),
     ]),
   ]
-  return moves.map(([move, next]): PaxosMove => [move, observed(next)])
+  return moves.map(([move, next]): PaxosMove => [move, withHistory(next)])
 }

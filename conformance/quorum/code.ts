@@ -5,7 +5,7 @@
  * Each value gets one more operation, which carries its number in the specification.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { invariant, known } from '../../src/base/assert.ts'
+import { invariant, expectDefined } from '../../src/base/assert.ts'
 import { rankOfAddrs } from '../../src/map/mon-map/rank.ts'
 import { encodeMessage, decodeMessage, type Message } from '../../src/message/message.ts'
 import type { RawMessage } from '../../src/message/raw.ts'
@@ -28,7 +28,7 @@ const CEPHS_RULE = { monclave_strict_lease: 'false' }
 const STAMP = stampAt(Date.UTC(2027, 0))
 /** Longer than any wait for a strict lease. */
 const READERS_MS = 1.1 * LEASE_MS_MAX
-const MODELLED: ReadonlySet<Message['_tag']> = new Set(['MMonProbe', 'MMonElection', 'MMonPaxos'])
+const MODELLED_MESSAGES: ReadonlySet<Message['_tag']> = new Set(['MMonProbe', 'MMonElection', 'MMonPaxos'])
 const TIMERS: ReadonlySet<TimerName> = new Set([
   'probe',
   'election',
@@ -41,7 +41,7 @@ const TIMERS: ReadonlySet<TimerName> = new Set([
   'readers',
 ] as const)
 
-export interface Sent {
+export interface SentMessage {
   readonly _tag: 'Sent'
   readonly to: number
   readonly raw: RawMessage
@@ -59,12 +59,12 @@ export interface Monitor {
   readonly state: MonitorState | undefined
   readonly disk: StoreView
   /** Pending writes, and messages that wait for a durable write. */
-  readonly outbox: readonly (Sent | Write)[]
+  readonly outbox: readonly (SentMessage | Write)[]
   readonly timers: ReadonlySet<TimerName>
 }
 
 /** A monitor after an event, and the messages that it has sent. */
-export type Outcome = readonly [Monitor, readonly Sent[]]
+export type Outcome = readonly [Monitor, readonly SentMessage[]]
 
 /** The store of a cluster that has its first maps, with the history of the specification: one value, no election. */
 export const createdStore = (size: number): StoreView => {
@@ -103,8 +103,8 @@ export const downMonitor = (
 
 const connectionTo = (rank: number): number => rank + 1
 
-const sentOf = (to: number, message: Message): readonly Sent[] => {
-  if (!MODELLED.has(message._tag)) return []
+const sentOf = (to: number, message: Message): readonly SentMessage[] => {
+  if (!MODELLED_MESSAGES.has(message._tag)) return []
   const raw = encodeMessage(message, { tid: 0n })
   const decoded = decodeMessage(raw)
   invariant(E.isRight(decoded), `${message._tag} cannot be decoded`)
@@ -116,7 +116,7 @@ const itemsOf = ({ monmap }: MonitorState, effect: MonitorEffect): Monitor['outb
   if (effect._tag === 'Send') return sentOf(effect.connection - connectionTo(0), effect.message)
   if (effect._tag === 'SendToMon') {
     invariant(
-      effect.overtakes !== true || !MODELLED.has(effect.message._tag),
+      effect.overtakes !== true || !MODELLED_MESSAGES.has(effect.message._tag),
       'a message overtakes the writes',
     )
     return sentOf(rankOfAddrs(monmap, effect.addrs), effect.message)
@@ -125,13 +125,13 @@ const itemsOf = ({ monmap }: MonitorState, effect: MonitorEffect): Monitor['outb
 }
 
 /** Adds the specification's value number to the value that a new leader is about to propose. */
-const named = (state: MonitorState): MonitorState =>
+const withValueNumber = (state: MonitorState): MonitorState =>
   state.extraOps.length === 0 || namesIn(state.extraOps).length > 0
     ? state
     : { ...state, extraOps: [...state.extraOps, nameOp(10 * state.quorum.epoch + state.rank)] }
 
-const after = (monitor: Monitor, unstamped: UnstampedEvent): Monitor => {
-  const [state, effects] = new Jobs().runToCompletion(known(monitor.state, 'a running monitor'), {
+const handleEvent = (monitor: Monitor, unstamped: UnstampedEvent): Monitor => {
+  const [state, effects] = new Jobs().runToCompletion(expectDefined(monitor.state, 'a running monitor'), {
     ...unstamped,
     ...STAMP,
     awakeMs: monitor.awakeMs,
@@ -142,33 +142,33 @@ const after = (monitor: Monitor, unstamped: UnstampedEvent): Monitor => {
     if (effect._tag === 'StopTimer') timers.delete(effect.timer)
     else if (effect._tag === 'StartTimer' && TIMERS.has(effect.timer)) timers.add(effect.timer)
   const outbox = [...monitor.outbox, ...effects.flatMap((effect) => itemsOf(state, effect))]
-  return { ...monitor, state: named(state), outbox, timers }
+  return { ...monitor, state: withValueNumber(state), outbox, timers }
 }
 
-export const isWrite = (item: Sent | Write): item is Write => item._tag === 'Write'
-const isDurable = (item: Sent | Write): boolean => isWrite(item) && item.durable
+export const isWrite = (item: SentMessage | Write): item is Write => item._tag === 'Write'
+const isDurable = (item: SentMessage | Write): boolean => isWrite(item) && item.durable
 
 /** Sends the messages that precede the first durable write in the outbox. */
-const released = (monitor: Monitor): Outcome => {
+const releaseMessages = (monitor: Monitor): Outcome => {
   const { outbox } = monitor
-  const gate = outbox.some(isDurable) ? outbox.findIndex(isDurable) : outbox.length
-  const ahead = outbox.slice(0, gate)
+  const firstDurable = outbox.some(isDurable) ? outbox.findIndex(isDurable) : outbox.length
+  const ahead = outbox.slice(0, firstDurable)
   const leaving = ahead.flatMap((item) => (isWrite(item) ? [] : [item]))
-  return [{ ...monitor, outbox: [...ahead.filter(isWrite), ...outbox.slice(gate)] }, leaving]
+  return [{ ...monitor, outbox: [...ahead.filter(isWrite), ...outbox.slice(firstDurable)] }, leaving]
 }
 
 const outcomes = new WeakMap<Monitor, Map<unknown, Outcome>>()
 
 /** Caches the outcome of an event: most cluster states share their monitors with other states, and `step` is a pure function. */
-const once = (monitor: Monitor, event: unknown, act: () => Monitor): Outcome => {
+const memoized = (monitor: Monitor, event: unknown, act: () => Monitor): Outcome => {
   const own = outcomes.get(monitor) ?? new Map<unknown, Outcome>()
-  const outcome = own.get(event) ?? released(act())
+  const outcome = own.get(event) ?? releaseMessages(act())
   outcomes.set(monitor, own.set(event, outcome))
   return outcome
 }
 
-export const starts = (monitor: Monitor): Outcome =>
-  once(monitor, 'start', () => {
+export const startMonitor = (monitor: Monitor): Outcome =>
+  memoized(monitor, 'start', () => {
     const { rank, size, disk } = monitor
     const state = monitorOf(String.fromCharCode(97 + rank), rank, disk, {
       options: monitor.isStrict ? {} : CEPHS_RULE,
@@ -177,14 +177,14 @@ export const starts = (monitor: Monitor): Outcome =>
     const peers = Array.from({ length: size }, (_, peer) => peer).filter((peer) => peer !== rank)
     return peers.reduce(
       (next, peer) =>
-        after(next, { _tag: 'ConnectionReady', connection: connectionTo(peer), peer: monPeer(peer) }),
-      after({ ...monitor, state }, { _tag: 'Started' }),
+        handleEvent(next, { _tag: 'ConnectionReady', connection: connectionTo(peer), peer: monPeer(peer) }),
+      handleEvent({ ...monitor, state }, { _tag: 'Started' }),
     )
   })
 
-export const receives = (monitor: Monitor, from: number, sent: Sent): Outcome =>
-  once(monitor, sent, () =>
-    after(monitor, {
+export const receiveMessage = (monitor: Monitor, from: number, sent: SentMessage): Outcome =>
+  memoized(monitor, sent, () =>
+    handleEvent(monitor, {
       _tag: 'MessageReceived',
       connection: connectionTo(from),
       raw: sent.raw,
@@ -192,45 +192,45 @@ export const receives = (monitor: Monitor, from: number, sent: Sent): Outcome =>
     }),
   )
 
-export const fires = (monitor: Monitor, timer: TimerName): Outcome =>
-  once(monitor, timer, () => {
+export const fireTimer = (monitor: Monitor, timer: TimerName): Outcome =>
+  memoized(monitor, timer, () => {
     const awakeMs = monitor.awakeMs + (timer === 'readers' ? READERS_MS : 0)
-    return after({ ...monitor, awakeMs }, { _tag: 'TimerFired', timer })
+    return handleEvent({ ...monitor, awakeMs }, { _tag: 'TimerFired', timer })
   })
 
 /** Makes the leader propose a value with this number, as if a service had a pending change. */
-export const proposes = (monitor: Monitor, name: number): Outcome =>
-  once(monitor, name, () => {
-    const state = { ...known(monitor.state, 'a leader'), extraOps: [nameOp(name)], mustPropose: true }
-    return after({ ...monitor, state }, { _tag: 'Resume', runnable: 'requests' })
+export const proposeValue = (monitor: Monitor, name: number): Outcome =>
+  memoized(monitor, name, () => {
+    const state = { ...expectDefined(monitor.state, 'a leader'), extraOps: [nameOp(name)], mustPropose: true }
+    return handleEvent({ ...monitor, state }, { _tag: 'Resume', runnable: 'requests' })
   })
 
-const written = (monitor: Monitor, count: number): Monitor =>
+const completeWrites = (monitor: Monitor, count: number): Monitor =>
   monitor.outbox
     .slice(0, count)
     .filter(isWrite)
     .reduce<Monitor>(
       (next, { write, transaction }) =>
-        after({ ...next, disk: next.disk.apply(transaction) }, { _tag: 'WriteDone', write }),
+        handleEvent({ ...next, disk: next.disk.apply(transaction) }, { _tag: 'WriteDone', write }),
       { ...monitor, outbox: monitor.outbox.slice(count) },
     )
 
 /** Completes the oldest durable write and all writes before it; undefined when no durable write is pending. */
-export const syncs = (monitor: Monitor): Outcome | undefined =>
+export const syncDisk = (monitor: Monitor): Outcome | undefined =>
   monitor.outbox.some(isDurable)
-    ? once(monitor, 'sync', () => written(monitor, monitor.outbox.findIndex(isDurable) + 1))
+    ? memoized(monitor, 'sync', () => completeWrites(monitor, monitor.outbox.findIndex(isDurable) + 1))
     : undefined
 
 /** Completes all pending writes. */
-export const flushes = (monitor: Monitor): Monitor => written(monitor, monitor.outbox.length)
+export const flushWrites = (monitor: Monitor): Monitor => completeWrites(monitor, monitor.outbox.length)
 
 /** The monitor after a power failure, for each number of its unfinished writes that have reached the disk. */
-export const crashes = (monitor: Monitor): readonly Outcome[] => {
+export const crashOutcomes = (monitor: Monitor): readonly Outcome[] => {
   const { disk, outbox } = monitor
   const writes = outbox.filter(isWrite)
   const diskWith = (kept: number): StoreView =>
     writes.slice(0, kept).reduce((view, { transaction }) => view.apply(transaction), disk)
   return Array.from({ length: writes.length + 1 }, (_, kept) =>
-    once(monitor, `crash ${kept}`, () => downMonitor(monitor, diskWith(kept))),
+    memoized(monitor, `crash ${kept}`, () => downMonitor(monitor, diskWith(kept))),
   )
 }

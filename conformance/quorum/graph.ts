@@ -8,7 +8,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { readManifest } from '../../spec/manifest.ts'
 import { asInt, asItems, asString, parseValue, type TlaValue } from '../../spec/tla-value.ts'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { edgeCountOf, enumerate, type GraphDifference, graphDifference } from '../graph/graph.ts'
 import { quorumSpecText, quorumText } from './text.ts'
 import { initialQuorumWorld, type QuorumBounds, quorumSuccessors } from './world.ts'
@@ -23,7 +23,7 @@ interface Comparison extends GraphDifference {
 }
 
 export const quorumBounds = (constants: Readonly<Record<string, string>>): QuorumBounds => {
-  const value = (name: string): TlaValue => parseValue(known(constants[name], `the constant ${name}`))
+  const value = (name: string): TlaValue => parseValue(expectDefined(constants[name], `the constant ${name}`))
   return {
     size: asInt(value('Size')),
     isStrict: constants['Strict'] === 'TRUE',
@@ -37,7 +37,7 @@ export const quorumBounds = (constants: Readonly<Record<string, string>>): Quoru
 /** Errors: a message when the manifest has no such model, or when the model checker fails. */
 export const compareQuorum = async (
   name: string,
-  say: (text: string) => void = () => undefined,
+  print: (text: string) => void = () => undefined,
 ): Promise<E.Either<string, Comparison>> => {
   const manifest = await readManifest()
   if (E.isLeft(manifest)) return manifest
@@ -48,25 +48,28 @@ export const compareQuorum = async (
   if (model === undefined)
     return E.left(`${name} cannot be compared; choose from ${models.map((one) => one.name).join(', ')}`)
   const { constants = {}, distinct = 0 } = model
-  say(`${name}: running the model checker`)
-  const ofSpec = await specGraph({
+  print(`${name}: running the model checker`)
+  const specResult = await specGraph({
     module: 'MCMonQuorum',
     constants,
     textOf: quorumSpecText,
     textFiles: ['quorum/text.ts', 'election/text.ts', 'paxos/text.ts'],
     isSmall: distinct <= SMALL_STATES_MAX,
   })
-  if (E.isLeft(ofSpec)) return ofSpec
-  say(`the model checker: ${ofSpec.right.size} states, ${edgeCountOf(ofSpec.right)} edges`)
+  if (E.isLeft(specResult)) return specResult
+  print(`the model checker: ${specResult.right.size} states, ${edgeCountOf(specResult.right)} edges`)
   const bounds = quorumBounds(constants)
-  const ofCode = enumerate(
+  const codeGraph = enumerate(
     initialQuorumWorld(bounds),
     quorumText,
     (world) => quorumSuccessors(world, bounds),
-    2 * ofSpec.right.size,
+    2 * specResult.right.size,
   )
-  say(`the code:          ${ofCode.size} states, ${edgeCountOf(ofCode)} edges`)
-  return E.right({ ...graphDifference(ofSpec.right, ofCode, 1), counts: [ofCode.size, edgeCountOf(ofCode)] })
+  print(`the code:          ${codeGraph.size} states, ${edgeCountOf(codeGraph)} edges`)
+  return E.right({
+    ...graphDifference(specResult.right, codeGraph, 1),
+    counts: [codeGraph.size, edgeCountOf(codeGraph)],
+  })
 }
 
 const isEqual = async (name: string): Promise<boolean> => {

@@ -5,7 +5,7 @@
  *         election/text.ts and paxos/text.ts; then the queues that are not empty, the fault count and the committed values.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { decodeFrom } from '../../src/codec/reader.ts'
 import { decodeLeaseNote, type LeaseNote } from '../../src/codec/type/lease-note.ts'
 import { PAXOS_OP } from '../../src/message/mon-paxos.ts'
@@ -28,7 +28,7 @@ import {
 } from '../../spec/tla-value.ts'
 import { ourElectionText, specElectionText } from '../election/text.ts'
 import { ourTexts, specTexts } from '../paxos/text.ts'
-import { isWrite, type Monitor, type Sent, type Write } from './code.ts'
+import { isWrite, type Monitor, type SentMessage, type Write } from './code.ts'
 import type { QuorumWorld } from './world.ts'
 
 const set = (items: Iterable<number | string>): string => `{${[...items].sort().join()}}`
@@ -81,7 +81,7 @@ const worldText = (
     `${troubles} ${chosen.join()}`,
   ].join('\n')
 
-const remembered = <Key extends object>(textOf: (key: Key) => string): ((key: Key) => string) => {
+const memoized = <Key extends object>(textOf: (key: Key) => string): ((key: Key) => string) => {
   const texts = new WeakMap<Key, string>()
   return (key) => {
     const text = texts.get(key) ?? textOf(key)
@@ -107,7 +107,7 @@ const ourPaxos = (m: PaxosMessage): string => {
   return `${ourTexts.message(m)}${isPacked ? ' packed' : ''}`
 }
 
-const ourSent = remembered(({ to, message: m }: Sent): string => {
+const ourSent = memoized(({ to, message: m }: SentMessage): string => {
   if (m._tag === 'MMonProbe')
     return m.op === PROBE_OP.PROBE ? `>${to} probe` : `>${to} reply ${set(m.quorum)}`
   if (m._tag === 'MMonElection')
@@ -135,8 +135,8 @@ const ourLease = ({ state, rank, disk, awakeMs }: Monitor): LeaseParts => {
     ackedBy: lease.ackedBy.keys(),
     held: lease.held.accepts.length,
     written: lease.held.written?.epoch ?? 0,
-    told: lease.toldFeatures !== undefined,
-    owed: lease.owedAck !== undefined,
+    told: lease.reportedFeatures !== undefined,
+    owed: lease.deferredAck !== undefined,
     readers:
       state?.monmap.ranks.flatMap((name, other) => (other !== rank && mayRead(name) ? [other] : [])) ?? [],
     caution: lease.cautionUntilMs > awakeMs,
@@ -144,14 +144,14 @@ const ourLease = ({ state, rank, disk, awakeMs }: Monitor): LeaseParts => {
   }
 }
 
-const ourMonitor = remembered((monitor: Monitor): string => {
+const ourMonitor = memoized((monitor: Monitor): string => {
   const { state, disk, size, timers, outbox } = monitor
   const onDisk = loadPaxos(disk)
   const paxos = state?.paxos ?? onDisk
   return monitorText({
     phase: state?.phase ?? 'down',
     outside: [...(state?.outsideQuorum ?? [])].map((name) =>
-      known(state, 'a state').monmap.ranks.indexOf(name),
+      expectDefined(state, 'a state').monmap.ranks.indexOf(name),
     ),
     owes: state !== undefined && state.extraOps.length > 0,
     // The specification has no `readers` timer; it corresponds to the action ReadersExpire.
@@ -210,7 +210,7 @@ const specLease = (state: TlaState, rank: number): LeaseParts => {
 }
 
 export const quorumSpecText = (state: TlaState): string => {
-  const [elections, terms, epochs, disks, boxes] = ['election', 'paxos', 'stored', 'disk', 'outbox'].map(
+  const [elections, terms, epochs, disks, outboxes] = ['election', 'paxos', 'stored', 'disk', 'outbox'].map(
     (name) => byRank(state.get(name)),
   )
   const monitors = byRank(state.get('node'))
@@ -225,7 +225,7 @@ export const quorumSpecText = (state: TlaState): string => {
         paxos: specTexts.monitor(terms?.[rank]),
         lease: specLease(state, rank),
         disk: specTexts.store(disks?.[rank]),
-        outbox: asItems(boxes?.[rank]).map(specItem),
+        outbox: asItems(outboxes?.[rank]).map(specItem),
       }),
     )
   const net = byRank(state.get('net')).map((queues) =>

@@ -3,22 +3,22 @@
  * network and the faults. A timer can fire only if the code has started it. A world is one state of the whole cluster, and a move is a
  * step between worlds.
  */
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { PROBE_OP } from '../../src/message/mon-probe.ts'
 import { logOf } from '../paxos/value.ts'
 import {
-  crashes,
+  crashOutcomes,
   createdStore,
   downMonitor,
-  fires,
-  flushes,
+  fireTimer,
+  flushWrites,
   type Monitor,
   type Outcome,
-  proposes,
-  receives,
-  type Sent,
-  starts,
-  syncs,
+  proposeValue,
+  receiveMessage,
+  type SentMessage,
+  startMonitor,
+  syncDisk,
 } from './code.ts'
 
 /** The constants of spec/MCMonQuorum.tla. */
@@ -34,7 +34,7 @@ export interface QuorumBounds {
 export interface QuorumWorld {
   readonly mon: readonly Monitor[]
   /** The messages in flight: net[from][to], oldest first. */
-  readonly net: readonly (readonly (readonly Sent[])[])[]
+  readonly net: readonly (readonly (readonly SentMessage[])[])[]
   readonly troubles: number
   readonly chosen: readonly number[]
 }
@@ -42,25 +42,30 @@ export interface QuorumWorld {
 type Move = readonly [{ readonly action: string }, QuorumWorld]
 
 /** Updates a monitor, and queues the messages that it has sent to running monitors. Source: spec/MonQuorum.tla Take. */
-const take = (world: QuorumWorld, [monitor, sent]: Outcome): QuorumWorld => {
+const withOutcome = (world: QuorumWorld, [monitor, sent]: Outcome): QuorumWorld => {
   const { rank, state } = monitor
   const mon = world.mon.with(rank, monitor)
-  const row = known(world.net[rank], 'the queues of a monitor').map((queue, to) =>
+  const row = expectDefined(world.net[rank], 'the queues of a monitor').map((queue, to) =>
     mon[to]?.state === undefined || sent.length === 0
       ? queue
       : [...queue, ...sent.filter((one) => one.to === to)],
   )
-  const isNews = state !== undefined && state.paxos.stored.lastCommitted > world.chosen.length
-  const chosen = isNews ? logOf(state.paxos.stored, state.store).values : world.chosen
+  const hasNewCommit = state !== undefined && state.paxos.stored.lastCommitted > world.chosen.length
+  const chosen = hasNewCommit ? logOf(state.paxos.stored, state.store).values : world.chosen
   return { mon, net: world.net.with(rank, row), troubles: world.troubles, chosen }
 }
 
-const withQueue = (world: QuorumWorld, from: number, to: number, queue: readonly Sent[]): QuorumWorld => ({
+const withQueue = (
+  world: QuorumWorld,
+  from: number,
+  to: number,
+  queue: readonly SentMessage[],
+): QuorumWorld => ({
   ...world,
-  net: world.net.with(from, known(world.net[from], 'the queues of a monitor').with(to, queue)),
+  net: world.net.with(from, expectDefined(world.net[from], 'the queues of a monitor').with(to, queue)),
 })
 
-const actionOf = ({ message }: Sent): string => {
+const actionOf = ({ message }: SentMessage): string => {
   if (message._tag === 'MMonProbe') return message.op === PROBE_OP.PROBE ? 'HandleProbe' : 'HandleProbeReply'
   return message._tag === 'MMonElection' ? 'HandleElection' : 'HandlePaxos'
 }
@@ -71,37 +76,44 @@ function* ordinaryMoves(world: QuorumWorld, isolated: readonly number[] = []): G
     for (const [from, queues] of world.net.entries()) {
       const [head, ...rest] = queues[monitor.rank] ?? []
       if (head === undefined || isolated.includes(monitor.rank)) continue
-      const next = take(withQueue(world, from, monitor.rank, rest), receives(monitor, from, head))
+      const next = withOutcome(
+        withQueue(world, from, monitor.rank, rest),
+        receiveMessage(monitor, from, head),
+      )
       yield [{ action: actionOf(head) }, next]
     }
   for (const monitor of world.mon) {
-    const outcome = syncs(monitor)
-    if (outcome !== undefined) yield [{ action: 'WriteDone' }, take(world, outcome)]
+    const outcome = syncDisk(monitor)
+    if (outcome !== undefined) yield [{ action: 'WriteDone' }, withOutcome(world, outcome)]
     if (monitor.timers.has('readers'))
-      yield [{ action: 'ReadersExpire' }, take(world, fires(monitor, 'readers'))]
+      yield [{ action: 'ReadersExpire' }, withOutcome(world, fireTimer(monitor, 'readers'))]
   }
 }
 
-function* troublesOf(before: QuorumWorld, monitor: Monitor, may: (kind: string) => boolean): Generator<Move> {
+function* faultMoves(
+  before: QuorumWorld,
+  monitor: Monitor,
+  isAllowed: (kind: string) => boolean,
+): Generator<Move> {
   const world = { ...before, troubles: before.troubles + 1 }
   const { rank, state, timers } = monitor
   if (state === undefined) {
-    if (may('Start')) yield [{ action: 'Start' }, take(world, starts(monitor))]
+    if (isAllowed('Start')) yield [{ action: 'Start' }, withOutcome(world, startMonitor(monitor))]
     return
   }
   for (const timer of timers)
-    if (timer !== 'readers' && may(timer))
-      yield [{ action: 'TimerFired' }, take(world, fires(monitor, timer))]
-  if (state.paxos.mode === 'leader.active' && may('Propose'))
-    yield [{ action: 'Propose' }, take(world, proposes(monitor, 1000 + before.troubles))]
-  for (const [from, queues] of may('Lose') ? world.net.entries() : []) {
+    if (timer !== 'readers' && isAllowed(timer))
+      yield [{ action: 'TimerFired' }, withOutcome(world, fireTimer(monitor, timer))]
+  if (state.paxos.mode === 'leader.active' && isAllowed('Propose'))
+    yield [{ action: 'Propose' }, withOutcome(world, proposeValue(monitor, 1000 + before.troubles))]
+  for (const [from, queues] of isAllowed('Lose') ? world.net.entries() : []) {
     const [head, ...rest] = queues[rank] ?? []
     if (head !== undefined) yield [{ action: 'Lose' }, withQueue(world, from, rank, rest)]
   }
-  for (const outcome of may('Crash') ? crashes(monitor) : [])
+  for (const outcome of isAllowed('Crash') ? crashOutcomes(monitor) : [])
     yield [
       { action: 'Crash' },
-      take({ ...world, net: world.net.map((queues) => queues.with(rank, [])) }, outcome),
+      withOutcome({ ...world, net: world.net.map((queues) => queues.with(rank, [])) }, outcome),
     ]
 }
 
@@ -110,9 +122,9 @@ export const quorumSuccessors = (world: QuorumWorld, bounds: QuorumBounds): read
   const number = world.troubles + 1
   const scripted = bounds.script.filter((line) => line.startsWith(`${number} `))
   for (const monitor of number <= bounds.maxTroubles ? world.mon : []) {
-    const may = (kind: string): boolean =>
+    const isAllowed = (kind: string): boolean =>
       scripted.length === 0 || scripted.includes(`${number} ${kind} ${monitor.rank}`)
-    moves.push(...troublesOf(world, monitor, may))
+    moves.push(...faultMoves(world, monitor, isAllowed))
   }
   return moves.filter(([, { mon }]) =>
     mon.every(({ state }) => (state?.election.epoch ?? 0) <= bounds.maxEpoch),
@@ -123,13 +135,18 @@ export const quorumSuccessors = (world: QuorumWorld, bounds: QuorumBounds): read
 export const initialQuorumWorld = ({ size, isStrict }: QuorumBounds): QuorumWorld => {
   const disk = createdStore(size)
   const started = Array.from({ length: size }, (_, rank) =>
-    starts(downMonitor({ rank, size, isStrict }, disk)),
+    startMonitor(downMonitor({ rank, size, isStrict }, disk)),
   )
   const mon = started.map(([monitor]) => monitor)
-  let world = started.reduce(take, { mon, net: mon.map(() => mon.map(() => [])), troubles: 0, chosen: [] })
+  let world = started.reduce(withOutcome, {
+    mon,
+    net: mon.map(() => mon.map(() => [])),
+    troubles: 0,
+    chosen: [],
+  })
   for (;;) {
     const [move] = ordinaryMoves(world)
-    if (move === undefined) return { ...world, mon: world.mon.map(flushes) }
+    if (move === undefined) return { ...world, mon: world.mon.map(flushWrites) }
     world = move[1]
   }
 }

@@ -2,19 +2,19 @@
  * Checks that corrupted copies of a trace are rejected, and sums up the results of many traces.
  */
 import { corrupt, CORRUPTION_KINDS, type CorruptionKind } from './corrupt.ts'
-import { known } from '../../src/base/assert.ts'
-import { legality } from './legal-damage.ts'
+import { expectDefined } from '../../src/base/assert.ts'
+import { whyStillValid } from './legal-damage.ts'
 import { Random } from '../../tools/harness/random.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 import { walk, type Adapter, type WalkReport } from './walk.ts'
 
 /** The result of checking corrupted copies. */
 export interface CorruptionReport {
-  readonly madeCount: ReadonlyMap<CorruptionKind, number>
+  readonly copyCount: ReadonlyMap<CorruptionKind, number>
   /** Descriptions of the copies that the checker accepted because they are still valid traces, with the reason. */
-  readonly legal: readonly string[]
+  readonly stillValid: readonly string[]
   /** Descriptions of the copies whose corruption the checker did not detect. */
-  readonly survivors: readonly string[]
+  readonly undetected: readonly string[]
 }
 
 /** Checks `copies` corrupted copies of each kind, and lists those that the checker accepts. */
@@ -24,21 +24,21 @@ export const checkCorruptions = <World>(
   copies: number,
   seed: number,
 ): CorruptionReport => {
-  const source = new Random(seed)
-  const madeCount = new Map<CorruptionKind, number>()
-  const survivors: string[] = []
-  const legal: string[] = []
+  const random = new Random(seed)
+  const copyCount = new Map<CorruptionKind, number>()
+  const undetected: string[] = []
+  const stillValid: string[] = []
   for (const kind of CORRUPTION_KINDS)
     for (let made = 0; made < copies; made++) {
-      const damaged = corrupt(perNode, kind, adapter.machine, source)
+      const damaged = corrupt(perNode, kind, adapter.machine, random)
       if (damaged === null) continue
-      madeCount.set(kind, (madeCount.get(kind) ?? 0) + 1)
+      copyCount.set(kind, (copyCount.get(kind) ?? 0) + 1)
       if (walk(adapter, damaged.perNode).verdict !== 'conforms') continue
-      const reason = legality(damaged, known(perNode[damaged.node], 'the lines of a monitor'))
-      if (reason === null) survivors.push(damaged.what)
-      else legal.push(`${damaged.what}: ${reason}`)
+      const reason = whyStillValid(damaged, expectDefined(perNode[damaged.node], 'the lines of a monitor'))
+      if (reason === null) undetected.push(damaged.what)
+      else stillValid.push(`${damaged.what}: ${reason}`)
     }
-  return { madeCount, legal, survivors }
+  return { copyCount, stillValid, undetected }
 }
 
 /** The sum of several reports, for a summary. */
@@ -50,8 +50,8 @@ export interface Totals {
   readonly candidatesMax: number
   readonly candidatesMedianMax: number
   readonly corruptionCount: ReadonlyMap<CorruptionKind, number>
-  readonly legal: readonly string[]
-  readonly survivors: readonly string[]
+  readonly stillValid: readonly string[]
+  readonly undetected: readonly string[]
   /** The time spent checking the traces, without the corrupted copies. */
   readonly walkMs: number
 }
@@ -64,12 +64,12 @@ export const NO_TOTALS: Totals = {
   candidatesMax: 0,
   candidatesMedianMax: 0,
   corruptionCount: new Map(),
-  legal: [],
-  survivors: [],
+  stillValid: [],
+  undetected: [],
   walkMs: 0,
 }
 
-const added = <Key>(
+const sumOfCounts = <Key>(
   left: ReadonlyMap<Key, number>,
   right: ReadonlyMap<Key, number>,
 ): ReadonlyMap<Key, number> => {
@@ -83,17 +83,17 @@ export const withTrace = (totals: Totals, report: WalkReport, corruptions: Corru
   traceCount: totals.traceCount + 1,
   lineCount: totals.lineCount + report.lineCount,
   fieldCount: totals.fieldCount + report.fieldCount,
-  actionCount: added(totals.actionCount, report.actionCount),
+  actionCount: sumOfCounts(totals.actionCount, report.actionCount),
   candidatesMax: Math.max(totals.candidatesMax, report.candidatesMax),
   candidatesMedianMax: Math.max(totals.candidatesMedianMax, report.candidatesMedian),
-  corruptionCount: added(totals.corruptionCount, corruptions.madeCount),
-  legal: [...totals.legal, ...corruptions.legal],
-  survivors: [...totals.survivors, ...corruptions.survivors],
+  corruptionCount: sumOfCounts(totals.corruptionCount, corruptions.copyCount),
+  stillValid: [...totals.stillValid, ...corruptions.stillValid],
+  undetected: [...totals.undetected, ...corruptions.undetected],
   walkMs: totals.walkMs + report.elapsedMs,
 })
 
 /** How many of 10,000 corrupted copies may be accepted without one of the reasons in legal-damage.ts. */
-const SURVIVORS_PER_10000_MAX = 100
+const UNDETECTED_PER_10000_MAX = 100
 
 /** The result of checking many traces. */
 export interface Outcome {
@@ -105,8 +105,8 @@ const corruptionsMade = (totals: Totals): number =>
   [...totals.corruptionCount.values()].reduce((sum, count) => sum + count, 0)
 
 /** Whether enough corrupted copies were rejected. */
-export const isNoticed = (totals: Totals): boolean =>
-  totals.survivors.length * 10_000 <= corruptionsMade(totals) * SURVIVORS_PER_10000_MAX
+export const isCorruptionDetected = (totals: Totals): boolean =>
+  totals.undetected.length * 10_000 <= corruptionsMade(totals) * UNDETECTED_PER_10000_MAX
 
 /** Reports a problem when the traces cover too few statechart transitions, because such traces prove little. */
 export const tooFewArrows = (count: number, min: number): readonly string[] =>
@@ -119,17 +119,17 @@ const table = (counts: ReadonlyMap<string, number>): readonly string[] =>
 
 /** The totals as text, one fact per line; `actions` are all actions of the model. */
 export const totalsText = (totals: Totals, actions: readonly string[]): string => {
-  const never = actions.filter((action) => !totals.actionCount.has(action))
+  const unseenActions = actions.filter((action) => !totals.actionCount.has(action))
   const corruptions = corruptionsMade(totals)
   return [
     `  ${totals.traceCount} traces, ${totals.lineCount} events, ${totals.fieldCount} fields compared, ${Math.round((totals.lineCount * 1000) / Math.max(1, totals.walkMs))} events/s`,
     `  candidate states: median ${totals.candidatesMedianMax}, at most ${totals.candidatesMax}`,
     `  events checked by action:`,
     ...table(totals.actionCount),
-    `  actions seen: ${actions.length - never.length} of ${actions.length}${never.length === 0 ? '' : `, never ${never.join(', ')}`}`,
-    `  damaged copies: ${corruptions - totals.survivors.length - totals.legal.length} of ${corruptions} rejected`,
+    `  actions seen: ${actions.length - unseenActions.length} of ${actions.length}${unseenActions.length === 0 ? '' : `, never ${unseenActions.join(', ')}`}`,
+    `  damaged copies: ${corruptions - totals.undetected.length - totals.stillValid.length} of ${corruptions} rejected`,
     ...table(totals.corruptionCount),
-    ...totals.legal.map((what) => `    still a trace: ${what}`),
-    ...totals.survivors.map((what) => `    not noticed: ${what}`),
+    ...totals.stillValid.map((what) => `    still a trace: ${what}`),
+    ...totals.undetected.map((what) => `    not noticed: ${what}`),
   ].join('\n')
 }

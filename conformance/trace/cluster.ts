@@ -16,7 +16,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import {
   createCluster,
   portsOf,
@@ -77,7 +77,7 @@ const freePort = async (): Promise<number | null> => {
   return null
 }
 
-type Client = (words: readonly string[], through?: LocalMonitor) => Promise<E.Either<string, void>>
+type Client = (args: readonly string[], through?: LocalMonitor) => Promise<E.Either<string, void>>
 
 const hasStockClient = async (): Promise<boolean> => {
   try {
@@ -97,7 +97,7 @@ class Quorum {
     this.cluster = cluster
   }
 
-  async make(): Promise<void> {
+  async mkfs(): Promise<void> {
     const { conf, monmap, keyring } = this.cluster
     for (const { name } of this.cluster.monitors)
       await run(monitorProgram(), [
@@ -126,7 +126,7 @@ class Quorum {
   startAgain(name: string): void {
     const { monitors } = this.cluster
     this.start(
-      known(
+      expectDefined(
         monitors.find((monitor) => monitor.name === name),
         `mon.${name}`,
       ),
@@ -136,7 +136,7 @@ class Quorum {
 
   /** Waits until all `monitors` report a quorum of that size, and returns the leader's name. Errors: a message with their states. */
   async awaitQuorum(monitors: readonly LocalMonitor[]): Promise<E.Either<string, string>> {
-    let said = ''
+    let states = ''
     for (let waitedMs = 0; waitedMs < QUORUM_MS_MAX; waitedMs += POLL_MS) {
       const statuses = await Promise.all(monitors.map(statusOf))
       if (statuses.every((status) => status?.quorum.length === monitors.length)) {
@@ -146,10 +146,10 @@ class Quorum {
           return E.right(leader.name)
         }
       }
-      said = monitors.map(({ name }, at) => `mon.${name} ${statuses[at]?.state ?? 'silent'}`).join(', ')
+      states = monitors.map(({ name }, at) => `mon.${name} ${statuses[at]?.state ?? 'silent'}`).join(', ')
       await sleep(POLL_MS)
     }
-    return E.left(`no quorum of ${monitors.length} within ${QUORUM_MS_MAX / 1000} s: ${said}`)
+    return E.left(`no quorum of ${monitors.length} within ${QUORUM_MS_MAX / 1000} s: ${states}`)
   }
 
   /** Writes `count` keys, to the monitor `through` if given. Errors: the client's message. */
@@ -163,10 +163,10 @@ class Quorum {
     return E.right(undefined)
   }
 
-  private readonly stockClient: Client = async (words, through) => {
+  private readonly stockClient: Client = async (args, through) => {
     const address = through === undefined ? [] : ['-m', `v2:127.0.0.1:${through.port}`]
     try {
-      await run('ceph', ['-c', this.cluster.conf, ...address, ...words], { timeout: CLIENT_MS_MAX })
+      await run('ceph', ['-c', this.cluster.conf, ...address, ...args], { timeout: CLIENT_MS_MAX })
       return E.right(undefined)
     } catch (error) {
       return E.left((error as Error).message)
@@ -174,17 +174,17 @@ class Quorum {
   }
 
   /** Monclave's own client, for machines without Ceph. It connects to any monitor. */
-  private readonly ownClient: Client = async (words) => {
-    const { directory: folder } = this.cluster
-    const { code, err } = await cephCommand({ folder, help: false, words }, {}, Buffer.alloc(0))
+  private readonly ownClient: Client = async (args) => {
+    const { directory } = this.cluster
+    const { code, err } = await cephCommand({ directory, help: false, words: args }, {}, Buffer.alloc(0))
     return code === 0 ? E.right(undefined) : E.left(err)
   }
 
   async kill(name: string): Promise<void> {
-    const child = known(this.children.get(name), `the process of mon.${name}`)
-    const ended = once(child, 'exit')
+    const child = expectDefined(this.children.get(name), `the process of mon.${name}`)
+    const exited = once(child, 'exit')
     child.kill('SIGKILL')
-    await ended
+    await exited
     this.story.push(`killed mon.${name}`)
   }
 
@@ -206,7 +206,7 @@ class Quorum {
 
   /** Suspends a peon while clients write, until the others form a quorum. Returns whether a quorum has recovered an uncommitted value. */
   async stall(peon: string, rest: readonly LocalMonitor[]): Promise<E.Either<string, boolean>> {
-    const child = known(this.children.get(peon), `the process of mon.${peon}`)
+    const child = expectDefined(this.children.get(peon), `the process of mon.${peon}`)
     child.kill('SIGSTOP')
     this.story.push(`stopped mon.${peon} during writes`)
     const writes = rest.map(({ name }) =>
@@ -226,7 +226,7 @@ class Quorum {
   }
 }
 
-const other = (monitors: readonly LocalMonitor[], name: string): readonly LocalMonitor[] =>
+const monitorsExcept = (monitors: readonly LocalMonitor[], name: string): readonly LocalMonitor[] =>
   monitors.filter((monitor) => monitor.name !== name)
 
 /** Kills the leader, lets the others continue, and restarts it. Returns the name of the last leader. */
@@ -236,7 +236,7 @@ const loseLeader = async (
   leader: string,
 ): Promise<E.Either<string, string>> => {
   await quorum.kill(leader)
-  const rest = other(monitors, leader)
+  const rest = monitorsExcept(monitors, leader)
   const second = await quorum.awaitQuorum(rest)
   if (E.isLeft(second)) return second
   const during = await quorum.write('during', KEYS)
@@ -257,7 +257,7 @@ const missWrites = async (
   count: number,
 ): Promise<E.Either<string, void>> => {
   await quorum.kill(peon.name)
-  const rest = await quorum.awaitQuorum(other(monitors, peon.name))
+  const rest = await quorum.awaitQuorum(monitorsExcept(monitors, peon.name))
   if (E.isLeft(rest)) return rest
   const missed = await quorum.write(what, count)
   if (E.isRight(missed)) quorum.startAgain(peon.name)
@@ -270,7 +270,7 @@ const losePeon = async (
   monitors: readonly LocalMonitor[],
   leader: string,
 ): Promise<E.Either<string, void>> => {
-  const peon = known(other(monitors, leader).at(-1), 'a peon')
+  const peon = expectDefined(monitorsExcept(monitors, leader).at(-1), 'a peon')
   const missed = await missWrites(quorum, monitors, peon, 'missed', KEYS_MISSED)
   if (E.isLeft(missed)) return missed
   const all = await quorum.awaitQuorum(monitors)
@@ -283,7 +283,7 @@ const losePeonCopying = async (
   monitors: readonly LocalMonitor[],
   leader: string,
 ): Promise<E.Either<string, void>> => {
-  const peon = known(other(monitors, leader).at(-1), 'a peon')
+  const peon = expectDefined(monitorsExcept(monitors, leader).at(-1), 'a peon')
   for (let tried = 0; tried < COPY_TRIES; tried++) {
     const missed = await missWrites(quorum, monitors, peon, `trimmed${tried}`, KEYS_TRIMMED)
     if (E.isLeft(missed)) return missed
@@ -303,9 +303,9 @@ const recoverValue = async (
   monitors: readonly LocalMonitor[],
   leader: string,
 ): Promise<E.Either<string, void>> => {
-  const { name } = known(other(monitors, leader).at(-1), 'a peon')
+  const { name } = expectDefined(monitorsExcept(monitors, leader).at(-1), 'a peon')
   for (let tried = 0; tried < RECOVERY_TRIES; tried++) {
-    const hasRecovered = await quorum.stall(name, other(monitors, name))
+    const hasRecovered = await quorum.stall(name, monitorsExcept(monitors, name))
     if (E.isLeft(hasRecovered)) return hasRecovered
     if (hasRecovered.right) return quorum.write('recovered', 1)
   }
@@ -313,54 +313,54 @@ const recoverValue = async (
 }
 
 /** The whole scenario, or only the part until the killed leader has rejoined. */
-export type Story = 'whole' | 'lostLeader'
+export type Scenario = 'whole' | 'lostLeader'
 
 /** Runs the steps of the scenario, and stops at the first that fails. */
-const play = async (
+const runScenario = async (
   quorum: Quorum,
   monitors: readonly LocalMonitor[],
-  story: Story,
+  scenario: Scenario,
 ): Promise<E.Either<string, void>> => {
   quorum.startAll()
   const first = await quorum.awaitQuorum(monitors)
   if (E.isLeft(first)) return first
   const before = await quorum.write('before', KEYS)
   if (E.isLeft(before)) return before
-  const peon = known(other(monitors, first.right)[0], 'a peon')
+  const peon = expectDefined(monitorsExcept(monitors, first.right)[0], 'a peon')
   const forwarded = await quorum.write('forwarded', 1, peon)
   if (E.isLeft(forwarded)) return forwarded
   const again = await loseLeader(quorum, monitors, first.right)
   if (E.isLeft(again)) return again
-  if (story === 'lostLeader') return E.right(undefined)
-  const level = await losePeon(quorum, monitors, again.right)
-  if (E.isLeft(level)) return level
+  if (scenario === 'lostLeader') return E.right(undefined)
+  const caughtUp = await losePeon(quorum, monitors, again.right)
+  if (E.isLeft(caughtUp)) return caughtUp
   const copied = await losePeonCopying(quorum, monitors, again.right)
   if (E.isLeft(copied)) return copied
   return recoverValue(quorum, monitors, again.right)
 }
 
 /** Creates a cluster and runs the scenario. Errors: a message with the reason and the cluster's directory, which is then kept. */
-export const runRealQuorum = async (story: Story = 'whole'): Promise<E.Either<string, RealRun>> => {
+export const runRealQuorum = async (scenario: Scenario = 'whole'): Promise<E.Either<string, RealRun>> => {
   const port = await freePort()
   if (port === null) return E.left(`no ${SIZE} free ports above ${PORT_FIRST}`)
-  const folder = join(await mkdtemp(join(tmpdir(), 'monclave-conformance-')), 'cluster')
-  const cluster = createCluster(folder, SIZE, port)
+  const directory = join(await mkdtemp(join(tmpdir(), 'monclave-conformance-')), 'cluster')
+  const cluster = createCluster(directory, SIZE, port)
   if (E.isLeft(cluster)) return cluster
   const { monitors } = cluster.right
   const quorum = new Quorum(cluster.right)
   try {
-    await quorum.make()
-    const played = await play(quorum, monitors, story)
-    if (E.isLeft(played)) return E.left(`${quorum.story.join('; ')}; then ${played.left} (${folder})`)
+    await quorum.mkfs()
+    const result = await runScenario(quorum, monitors, scenario)
+    if (E.isLeft(result)) return E.left(`${quorum.story.join('; ')}; then ${result.left} (${directory})`)
     await sleep(SETTLE_MS)
   } catch (error) {
-    return E.left(`${error instanceof Error ? error.message : String(error)} (${folder})`)
+    return E.left(`${error instanceof Error ? error.message : String(error)} (${directory})`)
   } finally {
     await quorum.stopAll()
   }
   return E.right({
     files: new Map(monitors.map((monitor) => [monitor.name, traceOf(cluster.right, monitor)])),
     story: quorum.story,
-    remove: () => rm(join(folder, '..'), { recursive: true, force: true }),
+    remove: () => rm(join(directory, '..'), { recursive: true, force: true }),
   })
 }

@@ -3,7 +3,7 @@
  *
  * Lines are renumbered after the corruption, so that only the model can detect it.
  */
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import type { Random } from '../../tools/harness/random.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 
@@ -20,7 +20,7 @@ export interface Corruption {
 
 type Lines = readonly TraceLine[]
 
-const LAST_LINES = 2
+const SPARED_LAST_LINES = 2
 
 const text = (value: unknown): string => JSON.stringify(value)
 
@@ -33,7 +33,7 @@ const renumber = (lines: Lines): Lines => {
 }
 
 /** A different value, of the same type where possible. */
-const altered = (value: unknown, random: Random): unknown => {
+const alteredValue = (value: unknown, random: Random): unknown => {
   if (typeof value === 'number')
     return random.below(2) === 0 ? value + 1 : Math.max(0, value - 1) || value + 2
   if (typeof value === 'boolean') return !value
@@ -50,18 +50,18 @@ const alterField = (line: TraceLine, random: Random): readonly [TraceLine, strin
   const part = parts[choice]
   if (part !== undefined) {
     const name = random.pick(Object.keys(line[part]))
-    const value = altered(line[part][name], random)
+    const value = alteredValue(line[part][name], random)
     return [{ ...line, [part]: { ...line[part], [name]: value } }, `${part}.${name} = ${text(value)}`]
   }
   const at = random.below(outs)
-  const item = known(line.out[at], 'an item that went out')
+  const item = expectDefined(line.out[at], 'an item that went out')
   const name = random.pick(Object.keys(item))
-  const value = altered(item[name], random)
+  const value = alteredValue(item[name], random)
   const out = line.out.map((old, index) => (index === at ? { ...old, [name]: value } : old))
   return [{ ...line, out }, `out[${at}].${name} = ${text(value)}`]
 }
 
-const forged = (line: TraceLine): TraceLine => ({
+const forgedAsLeader = (line: TraceLine): TraceLine => ({
   ...line,
   after: { ...line.after, mode: 'leader', leader: line.after['rank'], quorum: [line.after['rank']] },
 })
@@ -87,37 +87,45 @@ export const corrupt = (
 ): Corruption | null => {
   // The last lines of a file are not corrupted: a trace without them is still valid.
   const places = perNode.flatMap((lines, node) =>
-    lines.slice(0, -LAST_LINES).flatMap((line, at) => (line.machine === machine ? [{ node, at }] : [])),
+    lines
+      .slice(0, -SPARED_LAST_LINES)
+      .flatMap((line, at) => (line.machine === machine ? [{ node, at }] : [])),
   )
   if (places.length === 0) return null
   const { node, at } = random.pick(places)
-  const lines = known(perNode[node], 'the lines of a monitor')
-  const line = known(lines[at], 'a line')
-  const next = known(lines[at + 1], 'the line after it')
-  const made = (what: string, changed: Lines): Corruption => ({
+  const lines = expectDefined(perNode[node], 'the lines of a monitor')
+  const line = expectDefined(lines[at], 'a line')
+  const next = expectDefined(lines[at + 1], 'the line after it')
+  const corruption = (what: string, changed: Lines): Corruption => ({
     kind,
     node,
     at,
     what: `${kind} ${describe(line)} ${what}`,
     perNode: perNode.map((old, index) => (index === node ? renumber(changed) : old)),
   })
-  const around = (...middle: Lines): Lines => [...lines.slice(0, at), ...middle, ...lines.slice(at + 1)]
+  const withLineReplaced = (...middle: Lines): Lines => [
+    ...lines.slice(0, at),
+    ...middle,
+    ...lines.slice(at + 1),
+  ]
   switch (kind) {
     case 'drop':
-      return isIdle(line) ? null : made('', around())
+      return isIdle(line) ? null : corruption('', withLineReplaced())
     case 'duplicate':
       // A process may start twice in a row.
-      return line.action === 'Restart' ? null : made('', around(line, line))
+      return line.action === 'Restart' ? null : corruption('', withLineReplaced(line, line))
     case 'swap':
       return next.machine !== machine || (isIdle(line) && isIdle(next)) || isAlike(line, next)
         ? null
-        : made(`with ${describe(next)}`, [...lines.slice(0, at), next, line, ...lines.slice(at + 2)])
+        : corruption(`with ${describe(next)}`, [...lines.slice(0, at), next, line, ...lines.slice(at + 2)])
     case 'alter': {
       const [changed, what] = alterField(line, random)
-      return made(what, around(changed))
+      return corruption(what, withLineReplaced(changed))
     }
     case 'forge':
-      return line.after['mode'] === 'leader' ? null : made('as leader', around(forged(line)))
+      return line.after['mode'] === 'leader'
+        ? null
+        : corruption('as leader', withLineReplaced(forgedAsLeader(line)))
   }
 }
 

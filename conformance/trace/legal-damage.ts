@@ -18,13 +18,13 @@ const isNeutral = (line: TraceLine | undefined): boolean =>
  *
  * Shape:  `lines` are the original lines of the monitor whose trace was corrupted.
  */
-export const legality = ({ kind, at, what }: Corruption, lines: readonly TraceLine[]): string | null => {
+export const whyStillValid = ({ kind, at, what }: Corruption, lines: readonly TraceLine[]): string | null => {
   const [previous, line, next] = [lines[at - 1], lines[at], lines[at + 1]]
   if (line === undefined) return null
-  const own = lines.slice(at + 1).find(({ machine }) => machine === line.machine)
-  if (kind === 'drop' && (isStart(next) || isStart(own)))
+  const nextOfMachine = lines.slice(at + 1).find(({ machine }) => machine === line.machine)
+  if (kind === 'drop' && (isStart(next) || isStart(nextOfMachine)))
     return 'it is the last line of its process, which may have died before'
-  if (kind === 'drop' && line.action.endsWith('Timeout') && own?.action === 'Restart')
+  if (kind === 'drop' && line.action.endsWith('Timeout') && nextOfMachine?.action === 'Restart')
     return 'a monitor may leave its quorum without a timeout'
   if (kind === 'drop' && isStart(line) && text(previous?.after) === text(line.after))
     return 'the process before it was in the state in which this one starts'

@@ -5,7 +5,7 @@
  * and would assume lost messages in order to continue with the other monitors.
  */
 import type { TraceLine } from '../../src/trace/line.ts'
-import { walk, type Adapter, type Answer, type WalkReport } from './walk.ts'
+import { walk, type Adapter, type LineResult, type WalkReport } from './walk.ts'
 
 /** A monitor's lines, in chunks of any size. */
 export type Chunks = AsyncIterable<readonly TraceLine[]>
@@ -16,7 +16,7 @@ export type LongReport = Pick<WalkReport, 'verdict' | 'explanation' | 'rejected'
 /** The minimum number of lines in a monitor's window, unless its trace ends. */
 const WINDOW_LINES = 500
 
-const PAUSE: TraceLine = {
+const END_OF_WINDOW: TraceLine = {
   node: '',
   n: 0,
   machine: 'paxos',
@@ -28,7 +28,7 @@ const PAUSE: TraceLine = {
 }
 
 /** Wraps an adapter so that its world is a list of candidate worlds. The walk of a window can then begin with several candidates. */
-const resumed = <World>(
+const resumedAdapter = <World>(
   adapter: Adapter<World>,
   initial: readonly World[],
   onTaken: (candidates: readonly World[]) => void,
@@ -39,8 +39,8 @@ const resumed = <World>(
   textOf: (worlds) => worlds.slice(0, 1).map(adapter.textOf).join(),
   successors: (worlds, line) => worlds.slice(0, 1).flatMap((world) => adapter.successors(world, line)),
   onEdge: (_before, _line, after) => onTaken(after),
-  accept: (worlds, line, hidden): Answer<readonly World[]> => {
-    if (line === PAUSE) {
+  accept: (worlds, line, hidden): LineResult<readonly World[]> => {
+    if (line === END_OF_WINDOW) {
       onPause()
       return { _tag: 'OutOfModel', reason: 'the window ends' }
     }
@@ -48,12 +48,12 @@ const resumed = <World>(
     let fieldCount = 0
     let reason = 'no candidate'
     for (const world of worlds) {
-      const answer = adapter.accept(world, line, hidden)
-      if (answer._tag === 'OutOfModel') return answer
-      if (answer._tag === 'Rejects') reason = answer.reason
+      const result = adapter.accept(world, line, hidden)
+      if (result._tag === 'OutOfModel') return result
+      if (result._tag === 'Rejects') reason = result.reason
       else {
-        found.push(...answer.worlds)
-        fieldCount = answer.fieldCount
+        found.push(...result.worlds)
+        fieldCount = result.fieldCount
       }
     }
     if (found.length === 0) return { _tag: 'Rejects', reason }
@@ -86,13 +86,13 @@ export const longWalk = async <World>(
         }
       const seen = { isPaused: false }
       const report = walk(
-        resumed(
+        resumedAdapter(
           adapter,
           candidates,
           (after) => (candidates = after),
           () => (seen.isPaused = true),
         ),
-        windows.map(({ lines, isWhole }) => (isWhole ? lines : [...lines, PAUSE])),
+        windows.map(({ lines, isWhole: isExhausted }) => (isExhausted ? lines : [...lines, END_OF_WINDOW])),
       )
       lineCount += report.lineCount
       fieldCount += report.fieldCount

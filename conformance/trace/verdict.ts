@@ -39,27 +39,27 @@ export const checkOf = (
 })
 
 /** Creates a directory with the traces and their verdict. */
-const writeTraces = async (folder: string, { names, perNode, checks }: CheckedTrace): Promise<void> => {
-  await mkdir(folder, { recursive: true })
+const writeTraces = async (directory: string, { names, perNode, checks }: CheckedTrace): Promise<void> => {
+  await mkdir(directory, { recursive: true })
   for (const [at, name] of names.entries()) {
     const lines = (perNode[at] ?? []).map((line) => `${JSON.stringify(line)}\n`)
-    await writeFile(join(folder, `${name}${TRACE_SUFFIX}`), lines.join(''))
+    await writeFile(join(directory, `${name}${TRACE_SUFFIX}`), lines.join(''))
   }
   const lines = Object.fromEntries(names.map((name, at) => [name, perNode[at]?.length ?? 0]))
   const verdict: Verdict = { lines, checks }
-  await writeFile(join(folder, VERDICT_FILE), JSON.stringify(verdict))
+  await writeFile(join(directory, VERDICT_FILE), JSON.stringify(verdict))
 }
 
 /** Writes the HTML report of a trace with its verdict to the file `page`. Throws when `monclave report` fails. */
-export const leavePage = async (trace: CheckedTrace, page: string): Promise<void> => {
-  const folder = await mkdtemp(join(tmpdir(), 'monclave-report-'))
+export const writeReportPage = async (trace: CheckedTrace, page: string): Promise<void> => {
+  const directory = await mkdtemp(join(tmpdir(), 'monclave-report-'))
   try {
     // The report's title is the directory's name.
-    const named = join(folder, trace.title.replaceAll(/[^\w.-]+/g, ' ').trim())
-    await writeTraces(named, trace)
+    const traceDirectory = join(directory, trace.title.replaceAll(/[^\w.-]+/g, ' ').trim())
+    await writeTraces(traceDirectory, trace)
     await mkdir(dirname(resolve(page)), { recursive: true })
-    await promisify(execFile)(process.execPath, [MONCLAVE, 'report', named, '--out', page])
+    await promisify(execFile)(process.execPath, [MONCLAVE, 'report', traceDirectory, '--out', page])
   } finally {
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   }
 }

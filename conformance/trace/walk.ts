@@ -10,12 +10,12 @@
  * Verdicts: `conforms`; `violates`, with the shortest prefix and what each monitor could have done instead; `outOfModel`,
  * when the trace has a step that the model does not cover. `outOfModel` never counts as a pass.
  */
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import type { Successor } from '../../src/report/page-data.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 
 /** The result of applying a line to a world: the worlds to which the line leads, or why the line is impossible. */
-export type Answer<World> =
+export type LineResult<World> =
   | { readonly _tag: 'Fits'; readonly worlds: readonly World[]; readonly fieldCount: number }
   | { readonly _tag: 'Rejects'; readonly reason: string }
   | { readonly _tag: 'OutOfModel'; readonly reason: string }
@@ -28,7 +28,7 @@ export interface Adapter<World> {
   /** A canonical text: two worlds have equal texts exactly when they are equal. */
   readonly textOf: (world: World) => string
   /** Applies a line to a world. `hidden`: whether the model may assume that messages were lost before the line, which no trace shows. */
-  readonly accept: (world: World, line: TraceLine, hidden: boolean) => Answer<World>
+  readonly accept: (world: World, line: TraceLine, hidden: boolean) => LineResult<World>
   /** The steps that the line's monitor can take in this world instead. */
   readonly successors: (world: World, line: TraceLine) => readonly Successor[]
   /** Called for every edge taken, in order. */
@@ -107,12 +107,12 @@ const take = <World>(
   let reason = 'no candidate'
   let fieldCount = 0
   for (const world of candidates) {
-    const answer = adapter.accept(world, line, hidden)
-    if (answer._tag === 'OutOfModel') return { _tag: 'OutOfModel', reason: answer.reason }
-    if (answer._tag === 'Rejects') reason = answer.reason
+    const result = adapter.accept(world, line, hidden)
+    if (result._tag === 'OutOfModel') return { _tag: 'OutOfModel', reason: result.reason }
+    if (result._tag === 'Rejects') reason = result.reason
     else {
-      fieldCount = answer.fieldCount
-      for (const successor of answer.worlds) {
+      fieldCount = result.fieldCount
+      for (const successor of result.worlds) {
         adapter.onEdge?.(world, line, successor)
         next.push(successor)
       }
@@ -160,7 +160,7 @@ export const walk = <World>(
     elapsedMs: performance.now() - startedMs,
     taken,
   })
-  const trouble = (): readonly string[] => [
+  const explainFailure = (): readonly string[] => [
     `after ${taken.length} of ${total} lines, the last of which are`,
     ...taken.slice(-SHOWN_LINES).map((line) => `  ${lineText(line)}`),
     `the model is in ${candidates.length} state(s), such as`,
@@ -187,7 +187,7 @@ export const walk = <World>(
     }
     candidates = step.candidates
     fieldCount += step.fieldCount
-    at[node] = known(at[node], 'a position') + 1
+    at[node] = expectDefined(at[node], 'a position') + 1
     taken.push(line)
     if (line.machine === adapter.machine)
       actionCount.set(line.action, (actionCount.get(line.action) ?? 0) + 1)
@@ -201,12 +201,12 @@ export const walk = <World>(
     for (const hidden of [false, true]) {
       for (let node = 0; node < perNode.length && !moved; node++) {
         const outcome = advance(node, hidden)
-        if (outcome === 'outOfModel') return report('outOfModel', trouble())
+        if (outcome === 'outOfModel') return report('outOfModel', explainFailure())
         moved = outcome === 'taken'
       }
       if (moved) break
     }
-    if (!moved) return report('violates', trouble())
+    if (!moved) return report('violates', explainFailure())
   }
   reasons = new Map()
   return report('conforms', [])

@@ -40,8 +40,8 @@ const LEGACY_BYTES = 4
 const LEGACY_PREFIXES: readonly string[] = ['0', 'perfcounters_dump', 'perfcounters_schema']
 
 /** Extracts the request from the bytes received so far. Bytes after its terminator are ignored. */
-export const requestIn = (received: Buffer): RequestBytes => {
-  if (received[0] === 0) return legacyRequestIn(received)
+export const extractRequest = (received: Buffer): RequestBytes => {
+  if (received[0] === 0) return extractLegacyRequest(received)
   const end = received.findIndex((byte) => byte === 0 || byte === 0x0a)
   if (end >= REQUEST_BYTES_MAX || (end < 0 && received.length >= REQUEST_BYTES_MAX))
     return { _tag: 'TooLong' }
@@ -49,19 +49,19 @@ export const requestIn = (received: Buffer): RequestBytes => {
 }
 
 // Only the last of the four bytes is read. An unknown value becomes a prefix that no command has.
-const legacyRequestIn = (received: Buffer): RequestBytes => {
-  const number = received[LEGACY_BYTES - 1]
-  if (number === undefined) return { _tag: 'Incomplete' }
-  return { _tag: 'Complete', text: JSON.stringify({ prefix: LEGACY_PREFIXES[number] ?? 'foo' }) }
+const extractLegacyRequest = (received: Buffer): RequestBytes => {
+  const commandNumber = received[LEGACY_BYTES - 1]
+  if (commandNumber === undefined) return { _tag: 'Incomplete' }
+  return { _tag: 'Complete', text: JSON.stringify({ prefix: LEGACY_PREFIXES[commandNumber] ?? 'foo' }) }
 }
 
 /** Parses a request; for an invalid one, returns the error reply to send. */
 export const parseRequest = (text: string): AdminRequest | AdminReply => {
   const json = parseObject(text)
-  if (json === undefined) return refusal('invalid json')
+  if (json === undefined) return invalidRequestReply('invalid json')
   const { prefix = '', format = '', ...rest } = json
   if (typeof prefix !== 'string' || typeof format !== 'string')
-    return refusal('invalid json, missing format and/or prefix')
+    return invalidRequestReply('invalid json, missing format and/or prefix')
   return { prefix, format, args: new Map(Object.entries(rest)), text }
 }
 
@@ -75,19 +75,23 @@ const parseObject = (text: string): Record<string, unknown> | undefined => {
 }
 
 /** The reply to an invalid request: EINVAL with `text`. */
-const refusal = (text: string): AdminReply => ({ code: -ERRNO.EINVAL, text, data: Buffer.alloc(0) })
+const invalidRequestReply = (text: string): AdminReply => ({
+  code: -ERRNO.EINVAL,
+  text,
+  data: Buffer.alloc(0),
+})
 
 /** Encodes a reply. The protocol has no field for an error code, so an error is written as text before the output. */
-export const answerBytes = (reply: AdminReply): Buffer => {
-  const words =
+export const encodeAdminReply = (reply: AdminReply): Buffer => {
+  const errorText =
     reply.code < 0 ? wireBytes(`ERROR: ${printErrno(reply.code)}\n${reply.text}\n`) : Buffer.alloc(0)
   const length = Buffer.alloc(4)
-  length.writeUInt32BE(words.length + reply.data.length)
-  return Buffer.concat([length, words, reply.data])
+  length.writeUInt32BE(errorText.length + reply.data.length)
+  return Buffer.concat([length, errorText, reply.data])
 }
 
 /** The payload of a complete reply; undefined while bytes are missing. */
-export const answerIn = (received: Buffer): Buffer | undefined => {
+export const extractReplyPayload = (received: Buffer): Buffer | undefined => {
   if (received.length < 4) return undefined
   const end = 4 + received.readUInt32BE(0)
   return received.length < end ? undefined : received.subarray(4, end)

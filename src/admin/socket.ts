@@ -5,7 +5,13 @@
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { chmodSync, existsSync, unlinkSync } from 'node:fs'
 import { connect, createServer, type Server, type Socket } from 'node:net'
-import { answerBytes, parseRequest, requestIn, type AdminReply, type AdminRequest } from './protocol.ts'
+import {
+  encodeAdminReply,
+  parseRequest,
+  extractRequest,
+  type AdminReply,
+  type AdminRequest,
+} from './protocol.ts'
 
 export type AdminError =
   /** Another process is listening on this socket. */
@@ -36,16 +42,16 @@ export const listenAdminSocket = (options: {
   TE.tryCatch(
     async () => {
       await removeStale(options.path)
-      const open = new Set<Socket>()
+      const openSockets = new Set<Socket>()
       const server = createServer((socket) => {
-        open.add(socket)
-        socket.once('close', () => open.delete(socket))
+        openSockets.add(socket)
+        socket.once('close', () => openSockets.delete(socket))
         serve(socket, options.onRequest)
       })
       server.maxConnections = CONNECTIONS_MAX
-      await listening(server, options.path)
+      await listen(server, options.path)
       if (options.mode !== undefined) chmodSync(options.path, options.mode)
-      return { close: closing(server, open, options.path) }
+      return { close: closeServer(server, openSockets, options.path) }
     },
     (cause) => adminError(options.path, cause),
   )
@@ -58,10 +64,10 @@ const adminError = (path: string, cause: unknown): AdminError => {
 }
 
 const removeStale = async (path: string): Promise<void> => {
-  if (existsSync(path) && !(await answers(path))) unlinkSync(path)
+  if (existsSync(path) && !(await hasListener(path))) unlinkSync(path)
 }
 
-const answers = (path: string): Promise<boolean> =>
+const hasListener = (path: string): Promise<boolean> =>
   new Promise((resolve) => {
     const probe = connect(path)
     probe.once('connect', () => {
@@ -73,7 +79,7 @@ const answers = (path: string): Promise<boolean> =>
     })
   })
 
-const listening = (server: Server, path: string): Promise<void> =>
+const listen = (server: Server, path: string): Promise<void> =>
   new Promise((resolve, reject) => {
     server.once('error', reject)
     server.listen(path, () => {
@@ -82,11 +88,11 @@ const listening = (server: Server, path: string): Promise<void> =>
     })
   })
 
-const closing = (server: Server, open: ReadonlySet<Socket>, path: string): AdminSocket['close'] =>
+const closeServer = (server: Server, openSockets: ReadonlySet<Socket>, path: string): AdminSocket['close'] =>
   TE.tryCatch(
     () =>
       new Promise<void>((resolve) => {
-        for (const socket of open) socket.destroy()
+        for (const socket of openSockets) socket.destroy()
         server.close(() => {
           resolve()
         })
@@ -101,7 +107,7 @@ const serve = (socket: Socket, onRequest: (request: AdminRequest) => Promise<Adm
   socket.setTimeout(REQUEST_TIMEOUT_MS, () => socket.destroy())
   const onData = (chunk: Buffer): void => {
     received = Buffer.concat([received, chunk])
-    const request = requestIn(received)
+    const request = extractRequest(received)
     if (request._tag === 'Incomplete') return
     socket.off('data', onData)
     if (request._tag === 'TooLong') {
@@ -112,7 +118,7 @@ const serve = (socket: Socket, onRequest: (request: AdminRequest) => Promise<Adm
     const parsed = parseRequest(request.text)
     const reply = 'prefix' in parsed ? onRequest(parsed) : Promise.resolve(parsed)
     reply.then(
-      (answer) => socket.end(answerBytes(answer)),
+      (result) => socket.end(encodeAdminReply(result)),
       () => socket.destroy(),
     )
   }

@@ -50,11 +50,11 @@ export const encryptAes256k = (
   const cipher = createCipheriv('aes-256-cbc', derivedKey(secret, usage, ENCRYPTION), NO_IV)
   cipher.setAutoPadding(false)
   const blocks = Buffer.concat([cipher.update(padded), cipher.final()])
-  const encrypted = lastTwoSwapped(blocks).subarray(0, text.length)
+  const encrypted = swapLastTwoBlocks(blocks).subarray(0, text.length)
   return Buffer.concat([encrypted, macOf(secret, usage, encrypted)])
 }
 
-const lastTwoSwapped = (blocks: Buffer): Buffer => {
+const swapLastTwoBlocks = (blocks: Buffer): Buffer => {
   if (blocks.length === BLOCK_BYTES) return blocks
   const [before, last] = [blocks.length - 2 * BLOCK_BYTES, blocks.length - BLOCK_BYTES]
   return Buffer.concat([blocks.subarray(0, before), blocks.subarray(last), blocks.subarray(before, last)])
@@ -68,17 +68,17 @@ export const decryptAes256k = (secret: Buffer, usage: number, ciphertext: Buffer
   const key = derivedKey(secret, usage, ENCRYPTION)
   const decipher = createDecipheriv('aes-256-cbc', key, NO_IV)
   decipher.setAutoPadding(false)
-  const text = Buffer.concat([decipher.update(wholeBlocks(key, encrypted)), decipher.final()])
+  const text = Buffer.concat([decipher.update(restoreFullBlocks(key, encrypted)), decipher.final()])
   return text.subarray(CONFOUNDER_BYTES, encrypted.length)
 }
 
 // The last block was truncated. Decrypting the block before it gives the missing bytes: its plaintext was padded with zeros.
-const wholeBlocks = (key: Buffer, encrypted: Buffer): Buffer => {
+const restoreFullBlocks = (key: Buffer, encrypted: Buffer): Buffer => {
   const missing = -encrypted.length & (BLOCK_BYTES - 1)
-  if (missing === 0) return lastTwoSwapped(encrypted)
+  if (missing === 0) return swapLastTwoBlocks(encrypted)
   const cut = encrypted.length + missing - BLOCK_BYTES
   const decipher = createDecipheriv('aes-256-ecb', key, null)
   decipher.setAutoPadding(false)
   const before = decipher.update(encrypted.subarray(cut - BLOCK_BYTES, cut))
-  return lastTwoSwapped(Buffer.concat([encrypted, before.subarray(-missing)]))
+  return swapLastTwoBlocks(Buffer.concat([encrypted, before.subarray(-missing)]))
 }

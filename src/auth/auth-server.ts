@@ -13,7 +13,7 @@ import { decodeFrom, Reader } from '../codec/reader.ts'
 import { decodeEntityName, ENTITY_TYPE, type EntityName, entityTypeName } from '../codec/type/entity-name.ts'
 import { utimeOfMs } from '../codec/type/utime.ts'
 import { encoded } from '../codec/writer.ts'
-import { openAuthorizer, type SecretOf, writeAuthorizeReply } from './cephx/authorizer.ts'
+import { openAuthorizer, type SecretLookup, writeAuthorizeReply } from './cephx/authorizer.ts'
 import { AUTH_MODE, encodeServerChallenge, plusOne, SECRET_ID_SHARED } from './cephx/protocol.ts'
 import { authenticateClient, type CephxClaim } from './cephx/server.ts'
 import {
@@ -30,8 +30,14 @@ import { entropyBytes, entropyU64 } from './entropy.ts'
 import { assignGlobalId, type GlobalIds } from './global-id.ts'
 import { type KeyServer, monKeyOf } from './key-server.ts'
 import { ALLOW_ALL } from './cap/mon-cap.ts'
-import { advertisedFor, type AuthOptions, methodsForType, pickConMode, printConMode } from './options.ts'
-import { type Refusal, refusal, RESULT } from './refusal.ts'
+import {
+  advertisedMethodsAndModes,
+  type AuthOptions,
+  methodsForType,
+  pickConMode,
+  printConMode,
+} from './options.ts'
+import { type Refusal, refusal, AUTH_ERRNO } from './refusal.ts'
 
 /** Four AES blocks: room for two keys and two nonces. Source: ceph src/auth/Auth.h get_connection_secret_length. */
 const CONNECTION_SECRET_BYTES = 64
@@ -109,7 +115,7 @@ export const startAuth = (server: AuthServer, request: AuthRequest, event: AuthE
   const { peerType, method, payload } = request
   const mode = pickConMode(server.options, peerType, method, request.modes)
   if (mode === undefined) {
-    const { methods, modes } = advertisedFor(server.options, peerType)
+    const { methods, modes } = advertisedMethodsAndModes(server.options, peerType)
     const why = methods.includes(method) ? modeNotAllowed(request.modes, modes) : methodNotAllowed(method)
     return refuse({ server, peerType, method }, why)
   }
@@ -118,20 +124,20 @@ export const startAuth = (server: AuthServer, request: AuthRequest, event: AuthE
   if (authMode >= AUTH_MODE.authorizer && authMode <= AUTH_MODE.authorizerMax)
     return startAuthorizer(exchange, payload)
   if (authMode >= AUTH_MODE.mon && authMode <= AUTH_MODE.monMax) return startClient(exchange, payload)
-  return refuse(exchange, refusal('Malformed', RESULT.EACCES, `unknown authentication mode ${authMode}`))
+  return refuse(exchange, refusal('Malformed', AUTH_ERRNO.EACCES, `unknown authentication mode ${authMode}`))
 }
 
 const methodNotAllowed = (method: number): Refusal =>
-  refusal('MethodNotAllowed', RESULT.EOPNOTSUPP, `method ${method} is not allowed`)
+  refusal('MethodNotAllowed', AUTH_ERRNO.EOPNOTSUPP, `method ${method} is not allowed`)
 
-const modeNotAllowed = (wanted: readonly number[], allowed: readonly number[]): Refusal => {
-  const [offered, only] = [wanted, allowed].map((modes) =>
+const modeNotAllowed = (requested: readonly number[], allowed: readonly number[]): Refusal => {
+  const [offered, permitted] = [requested, allowed].map((modes) =>
     modes.slice(0, MODES_SHOWN_MAX).map(printConMode).join(),
   )
   return refusal(
     'ModeNotAllowed',
-    RESULT.EOPNOTSUPP,
-    `connection mode ${offered} is not allowed, only ${only}`,
+    AUTH_ERRNO.EOPNOTSUPP,
+    `connection mode ${offered} is not allowed, only ${permitted}`,
   )
 }
 
@@ -154,9 +160,9 @@ const refuse = (
   why: Refusal,
   entityName?: EntityName,
 ): AuthStep => {
-  const { methods, modes } = advertisedFor(server.options, peerType)
+  const { methods, modes } = advertisedMethodsAndModes(server.options, peerType)
   return {
-    ...over(server, {
+    ...finalStep(server, {
       _tag: 'AuthBadMethod',
       method,
       result: why.result,
@@ -167,14 +173,14 @@ const refuse = (
   }
 }
 
-const over = (server: AuthServer, reply: AuthReply): AuthStep => ({
+const finalStep = (server: AuthServer, reply: AuthReply): AuthStep => ({
   reply,
   refused: undefined,
   attempt: undefined,
   globalIds: server.globalIds,
 })
 
-const drop = (server: AuthServer, reason: string): AuthStep => over(server, { _tag: 'AuthDrop', reason })
+const drop = (server: AuthServer, reason: string): AuthStep => finalStep(server, { _tag: 'AuthDrop', reason })
 
 const connectionSecretBytes = (mode: number): number =>
   mode === CON_MODE.secure ? CONNECTION_SECRET_BYTES : 0
@@ -186,7 +192,7 @@ interface ClientHello {
   readonly globalId: bigint
 }
 
-const MALFORMED_HELLO = refusal('Malformed', RESULT.EACCES, 'truncated entity name or global_id')
+const MALFORMED_HELLO = refusal('Malformed', AUTH_ERRNO.EACCES, 'truncated entity name or global_id')
 
 const decodeClientHello = (r: Reader): ClientHello => {
   r.u8()
@@ -202,32 +208,38 @@ const startClient = (exchange: Exchange, payload: Buffer): AuthStep => {
   const { entityName } = hello.right
   // The mode was picked for the entity type that the peer claims. The entity type of its key may allow different modes, so check again.
   const peerType = provenType(exchange.peerType, entityName)
-  const { modes } = advertisedFor(server.options, peerType)
+  const { modes } = advertisedMethodsAndModes(server.options, peerType)
   if (!modes.includes(exchange.mode))
     return refuse({ server, peerType, method }, modeNotAllowed([exchange.mode], modes), entityName)
   return methodsForType(server.options, entityName.type).includes(method)
-    ? greetClient(exchange, hello.right)
+    ? replyToClientHello(exchange, hello.right)
     : refuse(exchange, methodNotAllowed(method), entityName)
 }
 
 /** Replies to a client or daemon that is allowed to use the requested method: with a challenge, or with AuthDone for method none. */
-export const greetClient = (exchange: Exchange, { entityName, globalId: claimed }: ClientHello): AuthStep => {
+export const replyToClientHello = (
+  exchange: Exchange,
+  { entityName, globalId: claimedGlobalId }: ClientHello,
+): AuthStep => {
   const { server, method } = exchange
   if (server.keys.data.version === 0n) return drop(server, 'no initial quorum yet')
   const assigned =
-    claimed === 0n
+    claimedGlobalId === 0n
       ? assignGlobalId(server.globalIds, server.monCount, server.rank)
-      : { id: claimed, ids: server.globalIds }
+      : { id: claimedGlobalId, ids: server.globalIds }
   if (assigned === undefined) return drop(server, 'no global id is available')
   const step =
     method === AUTH_METHOD.none
       ? clientWithoutKey(exchange, entityName, assigned.id)
-      : challengeClient(exchange, entityName, assigned.id, claimed === 0n)
+      : challengeClient(exchange, entityName, assigned.id, claimedGlobalId === 0n)
   return { ...step, globalIds: assigned.ids }
 }
 
 const clientWithoutKey = (exchange: Exchange, entityName: EntityName, globalId: bigint): AuthStep =>
-  over(exchange.server, doneWithoutKey({ entityName, globalId, globalIdStatus: 'NONE', caps: ALLOW_ALL }))
+  finalStep(
+    exchange.server,
+    doneWithoutKey({ entityName, globalId, globalIdStatus: 'NONE', caps: ALLOW_ALL }),
+  )
 
 const doneWithoutKey = (identity: AuthIdentity): AuthReply => ({
   _tag: 'AuthDone',
@@ -274,7 +286,7 @@ const finishClient = (exchange: Exchange, claim: CephxClaim, payload: Buffer): A
   if (E.isLeft(granted)) return refuse(exchange, granted.left, claim.entityName)
   const { sessionKey, connectionSecret, globalIdStatus, entity: proved, caps } = granted.right
   const { entityName, globalId } = claim
-  return over(server, {
+  return finalStep(server, {
     _tag: 'AuthDone',
     globalId,
     mode,
@@ -296,7 +308,7 @@ const startAuthorizer = (exchange: Exchange, payload: Buffer): AuthStep => {
   if (peerType !== ENTITY_TYPE.mon)
     return refuse(
       exchange,
-      refusal('NotAMonitor', RESULT.EACCES, 'it sent an authorizer, but is not a monitor'),
+      refusal('NotAMonitor', AUTH_ERRNO.EACCES, 'it sent an authorizer, but is not a monitor'),
     )
   if (method === AUTH_METHOD.none) return authorizerWithoutKey(exchange, payload)
   const opened = openAuthorizer(new Reader(payload), sharedSecretOf(server), event.entropy)
@@ -318,12 +330,12 @@ const startAuthorizer = (exchange: Exchange, payload: Buffer): AuthStep => {
 }
 
 const badAuthorizer = (what: string): Refusal =>
-  refusal('BadAuthorizer', RESULT.EACCES, `invalid authorizer: ${what}`)
+  refusal('BadAuthorizer', AUTH_ERRNO.EACCES, `invalid authorizer: ${what}`)
 
 // Monitors' tickets are sealed under the key that all monitors share, not under a rotating key: monitors must
 // authenticate before there is a quorum.
 const sharedSecretOf =
-  ({ keys, options }: AuthServer): SecretOf =>
+  ({ keys, options }: AuthServer): SecretLookup =>
   (serviceId, secretId) => {
     const service = entityTypeName(serviceId)
     if (secretId !== SECRET_ID_SHARED)
@@ -344,7 +356,7 @@ const finishAuthorizer = (exchange: Exchange, challenge: bigint, payload: Buffer
   invariant(isUsableKey(info.sessionKey), 'the session key of a valid authorizer is unusable')
   const connectionSecret = entropyBytes(event.entropy, 'connection secret', connectionSecretBytes(mode))
   const { name: entityName, globalId } = info.ticket
-  return over(server, {
+  return finalStep(server, {
     _tag: 'AuthDone',
     globalId,
     mode,
@@ -358,5 +370,8 @@ const finishAuthorizer = (exchange: Exchange, challenge: bigint, payload: Buffer
 const authorizerWithoutKey = (exchange: Exchange, payload: Buffer): AuthStep => {
   const hello = decodeFrom(decodeClientHello, payload)
   if (E.isLeft(hello)) return refuse(exchange, MALFORMED_HELLO)
-  return over(exchange.server, doneWithoutKey({ ...hello.right, globalIdStatus: 'NONE', caps: ALLOW_ALL }))
+  return finalStep(
+    exchange.server,
+    doneWithoutKey({ ...hello.right, globalIdStatus: 'NONE', caps: ALLOW_ALL }),
+  )
 }

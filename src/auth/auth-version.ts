@@ -7,7 +7,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { unshared } from '../base/unshared.ts'
-import { mapped, type Work } from '../base/work.ts'
+import { mapItems, type Work } from '../base/work.ts'
 import { decodeFrom, type Reader } from '../codec/reader.ts'
 import type { DecodeError } from '../codec/error.ts'
 import { Writer } from '../codec/writer.ts'
@@ -40,7 +40,7 @@ export const NO_AUTH_VERSION: AuthVersion = { keys: EMPTY_KEY_SERVER_DATA, maxGl
 export function* authIncrementalsWork(incrementals: readonly AuthIncremental[]): Work<Buffer> {
   const w = new Writer()
   w.u8(VALUE_VERSION)
-  yield* mapped(incrementals, (incremental) => encodeAuthIncremental(w, incremental))
+  yield* mapItems(incrementals, (incremental) => encodeAuthIncremental(w, incremental))
   return w.done()
 }
 

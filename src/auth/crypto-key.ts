@@ -8,7 +8,7 @@ import { decodeFrom, type Reader } from '../codec/reader.ts'
 import { CRYPTO_TYPE } from '../codec/type/crypto-type.ts'
 import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '../codec/type/utime.ts'
 import { encoded, type Writer } from '../codec/writer.ts'
-import { entropyBytes, tapped } from './entropy.ts'
+import { entropyBytes, recordedResult } from './entropy.ts'
 
 /** AES-128. */
 export const AES_KEY_BYTES = 16
@@ -63,7 +63,11 @@ export const generateKey = (
   created: Utime,
   type: number = CRYPTO_TYPE.aes,
 ): CryptoKey =>
-  tapped(entropy, label, () => ({ type, created, secret: entropyBytes(entropy, label, secretBytes(type)) }))
+  recordedResult(entropy, label, () => ({
+    type,
+    created,
+    secret: entropyBytes(entropy, label, secretBytes(type)),
+  }))
 
 /** The base64 text of keyrings and of `auth get-key`. */
 export const printCryptoKey = (key: CryptoKey): string =>

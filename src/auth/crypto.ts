@@ -13,7 +13,7 @@
  */
 import { createCipheriv, createDecipheriv, createHmac, timingSafeEqual } from 'node:crypto'
 import * as E from 'fp-ts/lib/Either.js'
-import { invariant, known } from '../base/assert.ts'
+import { invariant, expectDefined } from '../base/assert.ts'
 import { Reader } from '../codec/reader.ts'
 import { CRYPTO_TYPE } from '../codec/type/crypto-type.ts'
 import { encoded, type Writer } from '../codec/writer.ts'
@@ -111,7 +111,7 @@ const decryptAes = (secret: Buffer, ciphertext: Buffer): Buffer | undefined => {
   const decipher = createDecipheriv(AES_CIPHER, secret.subarray(0, AES_KEY_BYTES), CEPH_AES_IV)
   decipher.setAutoPadding(false)
   const plain = Buffer.concat([decipher.update(ciphertext), decipher.final()])
-  const padding = Math.min(known(plain.at(-1), 'a last plaintext byte'), AES_BLOCK_BYTES)
+  const padding = Math.min(expectDefined(plain.at(-1), 'a last plaintext byte'), AES_BLOCK_BYTES)
   return plain.subarray(0, plain.length - padding)
 }
 

@@ -28,7 +28,7 @@ export const pendingKeyOf = ({ pendingKey }: EntityAuth): CryptoKey | undefined 
   pendingKey === undefined || pendingKey.secret.length === 0 ? undefined : pendingKey
 
 /** `auth` with its pending key promoted to be the active key. */
-export const withPendingKeyUsed = (auth: EntityAuth): EntityAuth => ({
+export const withPendingKeyPromoted = (auth: EntityAuth): EntityAuth => ({
   ...auth,
   key: pendingKeyOf(auth) ?? auth.key,
   pendingKey: NO_KEY,
@@ -39,7 +39,7 @@ export const isKeyOf = (auth: EntityAuth, key: CryptoKey): boolean =>
   sameKey(auth.key, key) || (auth.pendingKey !== undefined && sameKey(auth.pendingKey, key))
 
 /** Converts `auth` so that it is encoded with or without the field for the pending key, which Ceph 17.2.6 added. */
-export const entityAuthIn = (auth: EntityAuth, hasPendingKey: boolean): EntityAuth => {
+export const convertEntityAuth = (auth: EntityAuth, hasPendingKey: boolean): EntityAuth => {
   if ((auth.pendingKey !== undefined) === hasPendingKey) return auth
   const { key, caps } = auth
   return hasPendingKey ? { key, caps, pendingKey: NO_KEY } : { key, caps }

@@ -7,22 +7,22 @@ const HASH_BYTES = 32
 const NO_SALT = Buffer.alloc(0)
 
 /** While recording, calls `compute` and records its result; during a replay, returns the recorded result instead. */
-export type Tap = <A>(label: string, compute: () => A) => A
+export type ResultRecorder = <A>(label: string, compute: () => A) => A
 
 /** The random bytes of one event. Only an event that is being recorded or replayed has `tap`. */
 export interface Entropy extends Buffer {
-  readonly tap?: Tap
+  readonly tap?: ResultRecorder
 }
 
 /**
  * Computes a result that depends on secrets or random bytes. A recording contains neither, so it stores the result for the replay.
  * The result must be plain data; keys in it are redacted. Within a step, results with the same label are distinguished by their order.
  */
-export const tapped = <A>({ tap }: Entropy, label: string, compute: () => A): A =>
+export const recordedResult = <A>({ tap }: Entropy, label: string, compute: () => A): A =>
   tap === undefined ? compute() : tap(label, compute)
 
 /** The extract step of HKDF. It is memoized because one event derives bytes up to ten times. */
-const keyFrom = memoize((entropy: Buffer) => createHmac(HASH, NO_SALT).update(entropy).digest())
+const extractKey = memoize((entropy: Buffer) => createHmac(HASH, NO_SALT).update(entropy).digest())
 
 /**
  * `count` bytes for the purpose that `label` names.
@@ -33,7 +33,7 @@ const keyFrom = memoize((entropy: Buffer) => createHmac(HASH, NO_SALT).update(en
  */
 export const entropyBytes = (entropy: Buffer, label: string, count: number): Buffer => {
   if (count === 0) return Buffer.alloc(0)
-  const key = keyFrom(entropy)
+  const key = extractKey(entropy)
   const blocks: Buffer[] = []
   let block: Buffer = Buffer.alloc(0)
   for (let i = 1; (i - 1) * HASH_BYTES < count; i++) {
@@ -45,10 +45,10 @@ export const entropyBytes = (entropy: Buffer, label: string, count: number): Buf
 
 /** Like `entropyBytes`, for bytes that are not secret, such as a challenge. Recordings store these bytes. */
 export const publicBytes = (entropy: Buffer, label: string, count: number): Buffer =>
-  tapped(entropy, label, () => entropyBytes(entropy, label, count))
+  recordedResult(entropy, label, () => entropyBytes(entropy, label, count))
 
 /** A public u64 drawn from `entropy`; never 0, which Ceph's protocols read as "none". */
 export const entropyU64 = (entropy: Buffer, label: string): bigint => {
-  const drawn = publicBytes(entropy, label, 8).readBigUInt64LE()
-  return drawn === 0n ? 1n : drawn
+  const value = publicBytes(entropy, label, 8).readBigUInt64LE()
+  return value === 0n ? 1n : value
 }

@@ -4,7 +4,7 @@
  *
  * Source: ceph src/mon/AuthMonitor.cc create_initial, _generate_bootstrap_keys, import_keyring.
  */
-import { known } from '../base/assert.ts'
+import { expectDefined } from '../base/assert.ts'
 import { CRYPTO_TYPE } from '../codec/type/crypto-type.ts'
 import { ENTITY_TYPE, type EntityName, entityNameKey } from '../codec/type/entity-name.ts'
 import type { Utime } from '../codec/type/utime.ts'
@@ -17,18 +17,20 @@ import { rotateServices } from './key-server.ts'
 import type { AuthOptions } from './options.ts'
 
 const ADMIN_CAPS = { mon: 'allow *', osd: 'allow *', mds: 'allow *', mgr: 'allow *' }
-const BOOTSTRAP: readonly string[] = ['osd', 'rgw', 'mds', 'mgr', 'rbd', 'rbd-mirror']
+const BOOTSTRAP_ROLES: readonly string[] = ['osd', 'rgw', 'mds', 'mgr', 'rbd', 'rbd-mirror']
 
-const STANDARD: readonly (readonly [id: string, caps: Readonly<Record<string, string>>])[] = [
+const STANDARD_CLIENTS: readonly (readonly [id: string, caps: Readonly<Record<string, string>>])[] = [
   ['admin', ADMIN_CAPS],
-  ...BOOTSTRAP.map((what) => [`bootstrap-${what}`, { mon: `allow profile bootstrap-${what}` }] as const),
+  ...BOOTSTRAP_ROLES.map(
+    (role) => [`bootstrap-${role}`, { mon: `allow profile bootstrap-${role}` }] as const,
+  ),
 ]
 
 const clientName = (id: string): EntityName => ({ type: ENTITY_TYPE.client, id })
 
 /** `client.admin` and the bootstrap clients, with fresh keys. */
 const standardEntries = (now: Utime, entropy: Buffer, keyType: number): readonly KeyEntry[] =>
-  STANDARD.map(([id, caps]) => ({
+  STANDARD_CLIENTS.map(([id, caps]) => ({
     name: clientName(id),
     auth: { key: generateKey(entropy, `key of client.${id}`, now, keyType), caps: capsMapOf(caps) },
   }))
@@ -48,7 +50,7 @@ export const initialChanges = (
   entropy: Buffer,
   keyType: number = CRYPTO_TYPE.aes,
 ): readonly AuthChange[] => {
-  const rotating = known(rotateServices(new Map(), options, now, entropy), 'new rotating keys')
+  const rotating = expectDefined(rotateServices(new Map(), options, now, entropy), 'new rotating keys')
   const standard = keyMapOf(standardEntries(now, entropy, keyType))
   const entries = keyring === undefined ? [] : entriesInOrder(new Map([...standard, ...keyring]))
   return [

@@ -8,7 +8,7 @@
  * Source:  ceph src/auth/cephx/CephxKeyServer.h.
  */
 import { byBytes, byNumber, sortedEntries, withChangedEntries } from '../base/ordered.ts'
-import { mapped, type Work } from '../base/work.ts'
+import { mapItems, type Work } from '../base/work.ts'
 import { Reader } from '../codec/reader.ts'
 import {
   decodeEntityName,
@@ -21,7 +21,7 @@ import { NO_KEY } from './crypto-key.ts'
 import {
   decodeEntityAuth,
   encodeEntityAuth,
-  entityAuthIn,
+  convertEntityAuth,
   type EntityAuth,
   type KeyEntry,
   type KeyMap,
@@ -90,14 +90,17 @@ export const applyKeyServerIncrementals = (
 }
 
 /** Converts `change` so that it is encoded with or without the field for the entity's pending key; see EntityAuth. */
-export const keyChangeIn = (change: KeyServerIncremental, hasPendingKey: boolean): KeyServerIncremental =>
-  change.op === 'setRotating' ? change : { ...change, auth: entityAuthIn(change.auth, hasPendingKey) }
+export const convertKeyChange = (
+  change: KeyServerIncremental,
+  hasPendingKey: boolean,
+): KeyServerIncremental =>
+  change.op === 'setRotating' ? change : { ...change, auth: convertEntityAuth(change.auth, hasPendingKey) }
 
 /** Converts all of `data` so that its entities are encoded with or without the field for the pending key. */
-export function* keyServerDataIn(data: KeyServerData, hasPendingKey: boolean): Work<KeyServerData> {
+export function* convertKeyServerData(data: KeyServerData, hasPendingKey: boolean): Work<KeyServerData> {
   const secrets = new Map<string, KeyEntry>()
   for (const [key, { name, auth }] of data.secrets) {
-    secrets.set(key, { name, auth: entityAuthIn(auth, hasPendingKey) })
+    secrets.set(key, { name, auth: convertEntityAuth(auth, hasPendingKey) })
     yield 1
   }
   return { ...data, secrets }
@@ -122,7 +125,7 @@ export function* writeKeyMap(w: Writer, map: KeyMap): Work<void> {
   const entries = entriesInOrder(map)
   yield entries.length
   w.u32(entries.length)
-  yield* mapped(entries, (entry) => encodeKeyEntry(w, entry))
+  yield* mapItems(entries, (entry) => encodeKeyEntry(w, entry))
 }
 
 /** Inverse of `writeKeyMap`. */

@@ -18,7 +18,7 @@ import {
 } from '../codec/type/entity-name.ts'
 import { sortedEntries, byBytes } from '../base/ordered.ts'
 import { fileText, indexOfUnescaped } from '../base/text.ts'
-import { finished, type Work } from '../base/work.ts'
+import { finishWork, type Work } from '../base/work.ts'
 import { type CryptoKey, NO_KEY, parseCryptoKey, printCryptoKey } from './crypto-key.ts'
 import {
   capsBytes,
@@ -36,7 +36,7 @@ interface KeyringError {
   readonly what: string
 }
 
-const bad = (what: string): E.Either<KeyringError, never> => E.left({ _tag: 'BadKeyring', what })
+const keyringError = (what: string): E.Either<KeyringError, never> => E.left({ _tag: 'BadKeyring', what })
 
 /** The entities of a keyring file: binary when it can be read as such, else text. */
 export function* keyringWork(bytes: Buffer): Work<E.Either<KeyringError, KeyMap>> {
@@ -44,7 +44,7 @@ export function* keyringWork(bytes: Buffer): Work<E.Either<KeyringError, KeyMap>
   return E.isRight(binary) ? binary : yield* parseText(fileText(bytes))
 }
 
-export const parseKeyring = (bytes: Buffer): E.Either<KeyringError, KeyMap> => finished(keyringWork(bytes))
+export const parseKeyring = (bytes: Buffer): E.Either<KeyringError, KeyMap> => finishWork(keyringWork(bytes))
 
 const decodeBinary = (r: Reader): KeyMap => {
   r.u8()
@@ -91,26 +91,26 @@ interface Section {
 const NEW_SECTION = { key: NO_KEY, pendingKey: undefined, isSet: false }
 
 // Lines before the first heading, and those of [global], belong to no entity.
-type Position = Section | 'nobody'
+type CurrentSection = Section | 'nobody'
 
 function* parseText(text: string): Work<E.Either<KeyringError, KeyMap>> {
   const lines = text.split(LINE_END)
   const sections = new Map<string, Section>()
-  let position: Position = 'nobody'
-  let nextNumber = 1
+  let current: CurrentSection = 'nobody'
+  let nextLineNumber = 1
   for (const [index, line] of lines.entries()) {
     yield 1
-    const number = nextNumber
-    nextNumber += line.split('\n').length
-    const whole = line.replace(CONTINUATION, '')
-    const comment = indexOfUnescaped(whole, '#;')
-    const content = (comment < 0 ? whole : whole.slice(0, comment)).trimEnd()
+    const lineNumber = nextLineNumber
+    nextLineNumber += line.split('\n').length
+    const joinedLine = line.replace(CONTINUATION, '')
+    const comment = indexOfUnescaped(joinedLine, '#;')
+    const content = (comment < 0 ? joinedLine : joinedLine.slice(0, comment)).trimEnd()
     if (content === '') continue
-    if (index === lines.length - 1) return bad('cannot parse buffer')
-    const next: E.Either<KeyringError, Position> = readLine(content, position, sections)
-    if (E.isLeft(next)) return bad(`${next.left.what} (line ${number})`)
-    position = next.right
-    if (position !== 'nobody') sections.set(entityNameKey(position.name), position)
+    if (index === lines.length - 1) return keyringError('cannot parse buffer')
+    const next: E.Either<KeyringError, CurrentSection> = readLine(content, current, sections)
+    if (E.isLeft(next)) return keyringError(`${next.left.what} (line ${lineNumber})`)
+    current = next.right
+    if (current !== 'nobody') sections.set(entityNameKey(current.name), current)
   }
   const keyring = new Map<string, KeyEntry>()
   for (const [key, section] of sections) {
@@ -127,40 +127,40 @@ const entryOfSection = ({ name, key, pendingKey, caps }: Section): KeyEntry => (
 
 const readLine = (
   content: string,
-  position: Position,
+  current: CurrentSection,
   sections: ReadonlyMap<string, Section>,
-): E.Either<KeyringError, Position> => {
+): E.Either<KeyringError, CurrentSection> => {
   const isHeading = content.startsWith('[') && content !== '[]'
   if (isHeading && indexOfUnescaped(content, ']') === content.length - 1)
     return readHeading(unescaped(content.slice(1, -1)), sections)
   const [, name, value] = ASSIGNMENT.exec(content) ?? []
-  if (name === undefined || value === undefined) return bad('cannot parse buffer')
-  return position === 'nobody' ? E.right(position) : readSetting(position, name.trim(), value.trim())
+  if (name === undefined || value === undefined) return keyringError('cannot parse buffer')
+  return current === 'nobody' ? E.right(current) : readSetting(current, name.trim(), value.trim())
 }
 
 const readHeading = (
   heading: string,
   sections: ReadonlyMap<string, Section>,
-): E.Either<KeyringError, Position> => {
+): E.Either<KeyringError, CurrentSection> => {
   if (heading === 'global') return E.right('nobody')
   const name = parseEntityName(heading)
-  if (name === undefined) return bad('bad entity name in keyring')
+  if (name === undefined) return keyringError('bad entity name in keyring')
   return E.right(sections.get(entityNameKey(name)) ?? { ...NEW_SECTION, name, caps: new Map() })
 }
 
 const readSetting = (section: Section, name: string, raw: string): E.Either<KeyringError, Section> => {
   const type = unescaped(name).replaceAll(/[\s_]+/g, ' ')
   const value = readValue(raw)
-  if (value === undefined) return bad('cannot parse buffer')
-  const refused = `error setting modifier for [${printEntityName(section.name)}]`
+  if (value === undefined) return keyringError('cannot parse buffer')
+  const errorPrefix = `error setting modifier for [${printEntityName(section.name)}]`
   if (type === 'auid') return E.right(section)
   if (type === 'key' || type === 'pending key') {
     const key = parseCryptoKey(value)
-    if (key === undefined) return bad(`${refused} type=${type}`)
+    if (key === undefined) return keyringError(`${errorPrefix} type=${type}`)
     return E.right({ ...section, [type === 'key' ? 'key' : 'pendingKey']: key, isSet: true })
   }
   const service = /^caps (.+)$/.exec(type)?.[1]
-  if (service === undefined) return bad(`${refused}: neither its key nor its capabilities`)
+  if (service === undefined) return keyringError(`${errorPrefix}: neither its key nor its capabilities`)
   section.caps.set(service, capsBytes(value))
   return E.right({ ...section, isSet: true })
 }

@@ -11,7 +11,7 @@ import { decodeFrom, type Reader } from '../codec/reader.ts'
 import { decodeEntityName, type EntityName } from '../codec/type/entity-name.ts'
 import {
   continueAuth,
-  greetClient,
+  replyToClientHello,
   type AuthAttempt,
   type AuthEvent,
   type AuthServer,
@@ -19,10 +19,10 @@ import {
 } from './auth-server.ts'
 import { AUTH_METHOD, NO_CON_MODE, type AuthIdentity } from './contract.ts'
 import { methodsForType } from './options.ts'
-import { refusal, type Refusal, RESULT } from './refusal.ts'
+import { refusal, type Refusal, AUTH_ERRNO } from './refusal.ts'
 
 /** The content of an MAuthReply. */
-interface LoginAnswer {
+interface LoginReply {
   /** Method of authentication; 0 when the two sides have no method in common. */
   readonly protocol: number
   readonly result: number
@@ -32,12 +32,12 @@ interface LoginAnswer {
 
 type LoginStep = Omit<AuthStep, 'reply'> &
   (
-    | { readonly _tag: 'Answer'; readonly answer: LoginAnswer; readonly identity: AuthIdentity | undefined }
+    | { readonly _tag: 'Reply'; readonly reply: LoginReply; readonly identity: AuthIdentity | undefined }
     /** Close the socket: the peer retries, perhaps with another monitor. */
     | { readonly _tag: 'Drop'; readonly reason: string }
   )
 
-const NOTHING = Buffer.alloc(0)
+const EMPTY_BUFFER = Buffer.alloc(0)
 
 interface Hello {
   readonly methods: readonly number[]
@@ -58,15 +58,15 @@ export const startLogin = (
 ): LoginStep => {
   const hello = decodeFrom(decodeHello, payload)
   if (E.isLeft(hello))
-    return refuse(server, refusal('Malformed', RESULT.EINVAL, 'truncated entity name or global_id'))
+    return refuse(server, refusal('Malformed', AUTH_ERRNO.EINVAL, 'truncated entity name or global_id'))
   const { methods, entityName } = hello.right
   const method = methodsForType(server.options, entityName.type).find((wanted) => methods.includes(wanted))
   if (method === undefined) {
     const why = `none of the methods ${methods.slice(0, METHODS_SHOWN_MAX).join()} is allowed`
-    return refuse(server, refusal('MethodNotAllowed', RESULT.EOPNOTSUPP, why), entityName)
+    return refuse(server, refusal('MethodNotAllowed', AUTH_ERRNO.EOPNOTSUPP, why), entityName)
   }
   const exchange = { server, peerType, method, mode: NO_CON_MODE, event }
-  return stepOf(greetClient(exchange, hello.right), method)
+  return toLoginStep(replyToClientHello(exchange, hello.right), method)
 }
 
 const METHODS_SHOWN_MAX = 4
@@ -79,33 +79,38 @@ export const continueLogin = (
   event: AuthEvent,
 ): LoginStep => {
   if (attempt?._tag !== 'Client')
-    return refuse(server, refusal('Malformed', RESULT.EINVAL, 'it sent a proof without a challenge'))
-  return stepOf(continueAuth(server, attempt, payload, event), AUTH_METHOD.cephx, attempt.claim.globalId)
+    return refuse(server, refusal('Malformed', AUTH_ERRNO.EINVAL, 'it sent a proof without a challenge'))
+  return toLoginStep(continueAuth(server, attempt, payload, event), AUTH_METHOD.cephx, attempt.claim.globalId)
 }
 
 const refuse = (server: AuthServer, why: Refusal, entityName?: EntityName): LoginStep => ({
-  _tag: 'Answer',
-  answer: { protocol: 0, result: why.result, globalId: 0n, payload: NOTHING },
+  _tag: 'Reply',
+  reply: { protocol: 0, result: why.result, globalId: 0n, payload: EMPTY_BUFFER },
   identity: undefined,
   refused: { ...why, entityName },
   attempt: undefined,
   globalIds: server.globalIds,
 })
 
-const stepOf = ({ reply, ...step }: AuthStep, protocol: number, claimed = 0n): LoginStep => {
-  const answer = (result: number, globalId: bigint, payload: Buffer, identity?: AuthIdentity): LoginStep => ({
+const toLoginStep = ({ reply, ...step }: AuthStep, protocol: number, claimedGlobalId = 0n): LoginStep => {
+  const replyStep = (
+    result: number,
+    globalId: bigint,
+    payload: Buffer,
+    identity?: AuthIdentity,
+  ): LoginStep => ({
     ...step,
-    _tag: 'Answer',
-    answer: { protocol, result, globalId, payload },
+    _tag: 'Reply',
+    reply: { protocol, result, globalId, payload },
     identity,
   })
   switch (reply._tag) {
     case 'AuthReplyMore':
-      return answer(0, step.attempt?._tag === 'Client' ? step.attempt.claim.globalId : 0n, reply.payload)
+      return replyStep(0, step.attempt?._tag === 'Client' ? step.attempt.claim.globalId : 0n, reply.payload)
     case 'AuthDone':
-      return answer(0, reply.globalId, reply.payload, reply.identity)
+      return replyStep(0, reply.globalId, reply.payload, reply.identity)
     case 'AuthBadMethod':
-      return answer(reply.result, claimed, NOTHING)
+      return replyStep(reply.result, claimedGlobalId, EMPTY_BUFFER)
     case 'AuthDrop':
       return { ...step, _tag: 'Drop', reason: reply.reason }
   }

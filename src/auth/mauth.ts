@@ -30,7 +30,7 @@ import { entryOf, isKeyOf } from './entity-auth.ts'
 import { type KeyServer, serviceSecretById } from './key-server.ts'
 import type { AuthOptions } from './options.ts'
 import { encodeRotatingSecrets } from './rotating-secrets.ts'
-import { type Refusal, refusal, RESULT } from './refusal.ts'
+import { type Refusal, refusal, AUTH_ERRNO } from './refusal.ts'
 import { writeTicketReply } from './cephx/service-ticket.ts'
 
 interface MAuthContext {
@@ -48,8 +48,9 @@ export interface MAuthOutcome {
   readonly refused?: Refusal
 }
 
-const EMPTY = Buffer.alloc(0)
-const failed = (...what: Parameters<typeof refusal>): MAuthOutcome => refusedWith(refusal(...what), EMPTY)
+const EMPTY_BUFFER = Buffer.alloc(0)
+const errorOutcome = (...what: Parameters<typeof refusal>): MAuthOutcome =>
+  refusedWith(refusal(...what), EMPTY_BUFFER)
 const refusedWith = (refused: Refusal, payload: Buffer): MAuthOutcome => ({
   result: refused.result,
   payload,
@@ -69,29 +70,35 @@ export const handleMAuth = (
   payload: Buffer,
   context: MAuthContext,
 ): MAuthOutcome => {
-  if (method === AUTH_METHOD.none) return { result: 0, payload: EMPTY }
+  if (method === AUTH_METHOD.none) return { result: 0, payload: EMPTY_BUFFER }
   const r = new Reader(payload)
   const requestType = decodeRequestHeader(r)
-  if (r.failed) return failed('Malformed', RESULT.EPERM, 'truncated request')
-  if (requestType === CEPHX_GET_AUTH_SESSION_KEY) return authSessionKey(identity, payload, context)
-  if (requestType === CEPHX_GET_PRINCIPAL_SESSION_KEY) return principalSessionKey(identity, r, context)
-  if (requestType === CEPHX_GET_ROTATING_KEY) return rotatingKey(identity, context)
-  return failed('Malformed', RESULT.EINVAL, `unknown request ${requestType}`)
+  if (r.failed) return errorOutcome('Malformed', AUTH_ERRNO.EPERM, 'truncated request')
+  if (requestType === CEPHX_GET_AUTH_SESSION_KEY) return renewAuthTicket(identity, payload, context)
+  if (requestType === CEPHX_GET_PRINCIPAL_SESSION_KEY) return issueServiceTickets(identity, r, context)
+  if (requestType === CEPHX_GET_ROTATING_KEY) return fetchRotatingKeys(identity, context)
+  return errorOutcome('Malformed', AUTH_ERRNO.EINVAL, `unknown request ${requestType}`)
 }
 
 // The session already has a global id. It must prove this id with its auth ticket, like a client that reconnects.
-const authSessionKey = (identity: AuthIdentity, payload: Buffer, context: MAuthContext): MAuthOutcome => {
+const renewAuthTicket = (identity: AuthIdentity, payload: Buffer, context: MAuthContext): MAuthOutcome => {
   const { entityName, globalId, serverChallenge } = identity
   if (serverChallenge === undefined)
-    return failed('WrongKey', RESULT.EACCES, 'it sent a proof on a session that began without a challenge')
+    return errorOutcome(
+      'WrongKey',
+      AUTH_ERRNO.EACCES,
+      'it sent a proof on a session that began without a challenge',
+    )
   const claim = { entityName, globalId, isNewGlobalId: false, serverChallenge }
   const granted = authenticateClient(claim, payload, { ...context, connectionSecretBytes: undefined })
-  return E.isLeft(granted) ? refusedWith(granted.left, EMPTY) : { result: 0, payload: granted.right.payload }
+  return E.isLeft(granted)
+    ? refusedWith(granted.left, EMPTY_BUFFER)
+    : { result: 0, payload: granted.right.payload }
 }
 
 // Service tickets are issued only in exchange for the session's own auth ticket. A ticket for another service is not accepted, because that
 // service also has the key that seals it.
-const principalSessionKey = (identity: AuthIdentity, r: Reader, context: MAuthContext): MAuthOutcome => {
+const issueServiceTickets = (identity: AuthIdentity, r: Reader, context: MAuthContext): MAuthOutcome => {
   const opened = openAuthorizer(
     r,
     (serviceId, secretId) =>
@@ -101,46 +108,47 @@ const principalSessionKey = (identity: AuthIdentity, r: Reader, context: MAuthCo
     context.entropy,
   )
   if (E.isLeft(opened))
-    return failed('BadAuthorizer', RESULT.EACCES, `invalid ticket request: ${opened.left.what}`)
+    return errorOutcome('BadAuthorizer', AUTH_ERRNO.EACCES, `invalid ticket request: ${opened.left.what}`)
   const { name, globalId } = opened.right.info.ticket
   if (entityNameKey(name) !== entityNameKey(identity.entityName) || globalId !== identity.globalId)
-    return failed(
+    return errorOutcome(
       'BadAuthorizer',
-      RESULT.EACCES,
+      AUTH_ERRNO.EACCES,
       `it requested tickets with the auth ticket of ${printEntityName(name)}, global_id ${globalId}`,
     )
-  const wanted = decodeServiceTicketRequest(r)
-  if (r.failed) return failed('Malformed', RESULT.EPERM, 'truncated ticket request')
-  const tickets = serviceTickets(wanted, opened.right.info, context)
-  const isRefused = tickets.length === 0 && (wanted & ~ENTITY_TYPE.auth) !== 0
-  const result = isRefused ? RESULT.EACCES : 0
+  const requestedServices = decodeServiceTicketRequest(r)
+  if (r.failed) return errorOutcome('Malformed', AUTH_ERRNO.EPERM, 'truncated ticket request')
+  const tickets = serviceTickets(requestedServices, opened.right.info, context)
+  const isRefused = tickets.length === 0 && (requestedServices & ~ENTITY_TYPE.auth) !== 0
+  const result = isRefused ? AUTH_ERRNO.EACCES : 0
   const payload = encoded((w) => {
     encodeResponseHeader(w, { requestType: CEPHX_GET_PRINCIPAL_SESSION_KEY, status: result })
     writeTicketReply(w, opened.right.info.sessionKey, tickets)
   })
   if (!isRefused) return { result, payload }
-  const why = `the services 0x${wanted.toString(16)} have no keys for tickets, or the entity no longer exists`
+  const why = `the services 0x${requestedServices.toString(16)} have no keys for tickets, or the entity no longer exists`
   return refusedWith(refusal('NoServiceKeys', result, why), payload)
 }
 
-const rotatingKey = ({ entityName, proved }: AuthIdentity, { keys }: MAuthContext): MAuthOutcome => {
+const fetchRotatingKeys = ({ entityName, proved }: AuthIdentity, { keys }: MAuthContext): MAuthOutcome => {
   const auth = entryOf(keys.data.secrets, entityName)
   // An entity that has just used its pending key no longer has its old key.
   const key = auth !== undefined && proved !== undefined && isKeyOf(auth, proved.key) ? proved.key : auth?.key
   const rotating = keys.data.rotating.get(entityName.type)
-  const found = key !== undefined && isUsableKey(key) && rotating !== undefined
+  const canSendKeys = key !== undefined && isUsableKey(key) && rotating !== undefined
   const payload = encoded((w) => {
     encodeResponseHeader(w, { requestType: CEPHX_GET_ROTATING_KEY, status: 0 })
-    if (found) writeSealedBlob(w, key, USAGE.rotatingSecrets, (body) => encodeRotatingSecrets(body, rotating))
+    if (canSendKeys)
+      writeSealedBlob(w, key, USAGE.rotatingSecrets, (body) => encodeRotatingSecrets(body, rotating))
   })
-  if (found) return { result: 0, payload }
+  if (canSendKeys) return { result: 0, payload }
   const why = refusalOfRotatingKey(key, rotating !== undefined)
   return refusedWith(why, payload)
 }
 
 const refusalOfRotatingKey = (key: CryptoKey | undefined, hasService: boolean): Refusal => {
-  if (!hasService) return refusal('NoServiceKeys', RESULT.EACCES, 'its entity type has no rotating keys')
+  if (!hasService) return refusal('NoServiceKeys', AUTH_ERRNO.EACCES, 'its entity type has no rotating keys')
   return key === undefined
-    ? refusal('UnknownEntity', RESULT.EACCES, 'no rotating keys: the entity no longer exists')
-    : refusal('WrongKey', RESULT.EACCES, 'no rotating keys: the stored key of this entity is unusable')
+    ? refusal('UnknownEntity', AUTH_ERRNO.EACCES, 'no rotating keys: the entity no longer exists')
+    : refusal('WrongKey', AUTH_ERRNO.EACCES, 'no rotating keys: the stored key of this entity is unusable')
 }

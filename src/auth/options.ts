@@ -49,20 +49,20 @@ export const DEFAULT_AUTH_OPTIONS: AuthOptions = {
 const METHODS: ReadonlyMap<string, number> = new Map(Object.entries(AUTH_METHOD))
 const MODES: ReadonlyMap<string, number> = new Map(Object.entries(CON_MODE))
 
-const words = (text: string): readonly string[] => text.split(/[;,= \t]+/).filter((word) => word !== '')
+const splitList = (text: string): readonly string[] => text.split(/[;,= \t]+/).filter((word) => word !== '')
 
-const known = (names: ReadonlyMap<string, number>, text: string): readonly number[] =>
-  words(text).flatMap((word) => names.get(word) ?? [])
+const parseNameList = (names: ReadonlyMap<string, number>, text: string): readonly number[] =>
+  splitList(text).flatMap((word) => names.get(word) ?? [])
 
 /** Parses a list such as `cephx, none` into method numbers; unknown names, and `gss`, which is not supported, are left out. */
-export const parseAuthMethods = (text: string): readonly number[] => known(METHODS, text)
+export const parseAuthMethods = (text: string): readonly number[] => parseNameList(METHODS, text)
 
 /** The name of a mode, such as `secure`; the number itself for an unknown mode. */
 export const printConMode = (mode: number): string =>
   Object.entries(CON_MODE).find(([, number]) => number === mode)?.[0] ?? String(mode)
 
 /** Parses a list such as `secure crc` into connection modes; unknown names are left out. */
-export const parseConModes = (text: string): readonly number[] => known(MODES, text)
+export const parseConModes = (text: string): readonly number[] => parseNameList(MODES, text)
 
 const CLUSTER_TYPES: readonly number[] = [ENTITY_TYPE.mon, ENTITY_TYPE.osd, ENTITY_TYPE.mds, ENTITY_TYPE.mgr]
 const MON_TYPES: readonly number[] = [ENTITY_TYPE.mon, ENTITY_TYPE.mgr]
@@ -72,7 +72,7 @@ export const methodsForType = (options: AuthOptions, type: number): readonly num
   CLUSTER_TYPES.includes(type) ? options.clusterMethods : options.serviceMethods
 
 /** What AUTH_BAD_METHOD lists for a peer of `peerType`: unlike in `methodsForType`, only mon and mgr are cluster peers. */
-export const advertisedFor = (
+export const advertisedMethodsAndModes = (
   options: AuthOptions,
   peerType: number,
 ): { readonly methods: readonly number[]; readonly modes: readonly number[] } =>
@@ -87,7 +87,7 @@ export const pickConMode = (
   method: number,
   preferred: readonly number[],
 ): number | undefined => {
-  const { modes } = advertisedFor(options, peerType)
+  const { modes } = advertisedMethodsAndModes(options, peerType)
   const allowed = method === AUTH_METHOD.none ? modes.filter((mode) => mode === CON_MODE.crc) : modes
   return preferred.find((mode) => allowed.includes(mode))
 }

@@ -26,7 +26,7 @@ export interface Refusal {
 export const refusal = (kind: RefusalKind, result: number, why: string): Refusal => ({ kind, result, why })
 
 /** The negative errno values that replies to authentication requests can carry. */
-export const RESULT = {
+export const AUTH_ERRNO = {
   EPERM: -1,
   EIO: -5,
   EACCES: -13,

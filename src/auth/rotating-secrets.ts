@@ -6,7 +6,7 @@
  *          RotatingSecrets   = u8 1, map u64 id → ExpiringCryptoKey, u64 max id
  * Source:  ceph src/auth/Auth.h; src/auth/cephx/CephxKeyServer.cc _rotate_secret, get_service_secret.
  */
-import { known } from '../base/assert.ts'
+import { expectDefined } from '../base/assert.ts'
 import { byBigint, sortedEntries } from '../base/ordered.ts'
 import type { Reader } from '../codec/reader.ts'
 import { addSeconds, compareUtime, decodeUtime, encodeUtime, type Utime } from '../codec/type/utime.ts'
@@ -113,7 +113,7 @@ export const currentSecret = (
   const keys = oldestFirst(rotating)
   const newest = keys.at(-1)
   if (newest === undefined) return undefined
-  const second = known(keys[Math.min(1, keys.length - 1)], 'the second oldest key')
+  const second = expectDefined(keys[Math.min(1, keys.length - 1)], 'the second oldest key')
   const [id, chosen] = compareUtime(second[1].expiration, now) < 0 ? (keys[2] ?? newest) : second
   return { id, key: chosen.key, ttlSeconds: Math.min(ttlSeconds, secondsBetween(now, newest[1].expiration)) }
 }

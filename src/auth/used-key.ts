@@ -6,7 +6,7 @@
  */
 import { type EntityName, entityNameKey } from '../codec/type/entity-name.ts'
 import { type CryptoKey, sameKey } from './crypto-key.ts'
-import { type EntityAuth, entryOf, type KeyMap, pendingKeyOf, withPendingKeyUsed } from './entity-auth.ts'
+import { type EntityAuth, entryOf, type KeyMap, pendingKeyOf, withPendingKeyPromoted } from './entity-auth.ts'
 import { addEntity, type KeyServerIncremental } from './key-server-data.ts'
 
 /** An entity, and the key that it has logged in with. */
@@ -19,7 +19,7 @@ interface UsedKey {
 export type UsedKeys = ReadonlyMap<string, UsedKey>
 
 export const usedKeysOf = (used: Iterable<UsedKey>): UsedKeys =>
-  new Map([...used].map((one) => [entityNameKey(one.name), one]))
+  new Map([...used].map((usedKey) => [entityNameKey(usedKey.name), usedKey]))
 
 const isPending = (auth: EntityAuth | undefined, key: CryptoKey): auth is EntityAuth => {
   const pending = auth === undefined ? undefined : pendingKeyOf(auth)
@@ -34,5 +34,5 @@ export const stillPending = (secrets: KeyMap, used: UsedKeys): readonly UsedKey[
 export const promotions = (secrets: KeyMap, used: UsedKeys): readonly KeyServerIncremental[] =>
   [...used.values()].flatMap(({ name, key }) => {
     const auth = entryOf(secrets, name)
-    return isPending(auth, key) ? [addEntity({ name, auth: withPendingKeyUsed(auth) })] : []
+    return isPending(auth, key) ? [addEntity({ name, auth: withPendingKeyPromoted(auth) })] : []
   })

@@ -4,10 +4,10 @@ import { ipOf, portOf, type EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { MonMap } from '../map/mon-map/mon-map.ts'
 
 /** An overloaded monitor accepts connections within this time, and a host that is powered off never does. */
-const ANSWER_MS_MAX = 3000
+const CONNECT_MS_MAX = 3000
 
 /** The names of the monitors in `monmap` that accept connections. */
-export const livingOf = async ({ ranks, mons }: MonMap): Promise<readonly string[]> => {
+export const reachableMonitors = async ({ ranks, mons }: MonMap): Promise<readonly string[]> => {
   const living = await Promise.all(ranks.map((name) => isListening(mons.get(name)?.publicAddrs ?? [])))
   return ranks.filter((_, rank) => living[rank])
 }
@@ -17,7 +17,7 @@ export const isListening = async (addrs: EntityAddrvec): Promise<boolean> =>
 
 const accepts = (host: string, port: number): Promise<boolean> =>
   new Promise((resolve) => {
-    const socket = connect({ host, port, timeout: ANSWER_MS_MAX })
+    const socket = connect({ host, port, timeout: CONNECT_MS_MAX })
     const end = (is: boolean) => (): void => {
       socket.destroy()
       resolve(is)

@@ -13,9 +13,9 @@ import { readFsMap } from '../service/mdsmap/read-fs-map.ts'
 import { updateFromPaxos as readOsdmap } from '../service/osdmap/refresh.ts'
 import { INITIAL_OSDMAP_STATE } from '../service/osdmap/state.ts'
 import type { StoreView } from '../store/view.ts'
-import { about, rightOf } from './errors.ts'
+import { rethrowWithPrefix, rightOf } from './errors.ts'
 
-export interface Contents {
+export interface StoreContents {
   readonly monmap: MonMap
   readonly osdmap: OsdMap
   readonly fsMap: FsMap | undefined
@@ -23,7 +23,7 @@ export interface Contents {
   readonly maxGlobalId: bigint
 }
 
-export const contentsOf = (store: StoreView): Contents => {
+export const contentsOf = (store: StoreView): StoreContents => {
   const monmap = rightOf(loadMonmap(store))
   const { keys, maxGlobalId } = readAuth({ store }, INITIAL_AUTH_STATE)
   const fsMap = store.get('mdsmap', store.u64('mdsmap', 'last_committed').toString())
@@ -37,16 +37,16 @@ export const contentsOf = (store: StoreView): Contents => {
 }
 
 /** Reads every byte of the store first: RocksDB verifies the checksum of each block that it reads. */
-export const checkedContents = (store: StoreView, name: string): Contents => {
+export const checkedContents = (store: StoreView, name: string): StoreContents => {
   try {
     const entries = store.after(undefined)
     while (entries.next().done !== true);
     if (!isHalfCopied(store) && store.u64(PAXOS_PREFIX, 'last_committed') > 0n) return contentsOf(store)
   } catch (error) {
-    return about(`${name} is damaged`)(error)
+    return rethrowWithPrefix(`${name} is damaged`)(error)
   }
   throw new Error(`${name} has no complete store: use another monitor or backup`)
 }
 
-export const contentsText = ({ monmap, osdmap, fsMap, keys }: Contents): string =>
+export const contentsText = ({ monmap, osdmap, fsMap, keys }: StoreContents): string =>
   `cluster ${monmap.fsid}: ${keys.secrets.size} keys, ${osdmap.pools.size} pools, ${fsMap?.filesystems.size ?? 0} file systems`

@@ -16,28 +16,28 @@ import type { Options } from '../config/options.ts'
 import type { Message } from '../message/message.ts'
 import type { RawMessage } from '../message/raw.ts'
 import { authOptions } from '../service/auth/auth-options.ts'
-import type { Contents } from './contents.ts'
+import type { StoreContents } from './contents.ts'
 
-const ANSWER_MS_MAX = 3000
+const REPLY_MS_MAX = 3000
 
 /** A ticket needs the capabilities of its holder, not its key. OSDs of 20.2.4 refuse a ticket without capabilities. */
-const HOLDER = keyMapOf([
+const TICKET_HOLDER = keyMapOf([
   { name: MON_ENTITY, auth: { key: NO_KEY, caps: capsMapOf({ osd: 'allow r', mds: 'allow *' }) } },
 ])
 
 /** Sends a message to a daemon, and returns the first reply that `pick` accepts; undefined if the daemon does not reply. */
-export type AskDaemon = <A>(
+export type QueryDaemon = <A>(
   peer: { readonly type: number; readonly addrs: EntityAddrvec },
   message: RawMessage,
-  pick: (answer: Message) => A | undefined,
+  pick: (reply: Message) => A | undefined,
 ) => Promise<A | undefined>
 
 /** An OSD remembers what it has sent on a connection, so each request uses a new connection. */
 export const daemonClient =
-  ({ monmap, keys }: Contents, options: Options): AskDaemon =>
+  ({ monmap, keys }: StoreContents, options: Options): QueryDaemon =>
   async (peer, message, pick) => {
     const auth = authOptions(options, monmap.ciphers)
-    const server = { data: { ...keys, secrets: HOLDER }, keyring: HOLDER }
+    const server = { data: { ...keys, secrets: TICKET_HOLDER }, keyring: TICKET_HOLDER }
     const caller: Caller = {
       type: ENTITY_TYPE.client,
       addrs: [withNonce(withType(BLANK_ADDR, 'any'), randomBytes(4).readUInt32LE())],
@@ -47,7 +47,7 @@ export const daemonClient =
           : serviceAuthorizerClient(server, auth, peer.type, event),
     }
     const link = new PeerLink(caller, peer)
-    const answer = await link.ask(message, ANSWER_MS_MAX, pick)
+    const reply = await link.ask(message, REPLY_MS_MAX, pick)
     await link.close()
-    return E.isRight(answer) ? answer.right : undefined
+    return E.isRight(reply) ? reply.right : undefined
   }

@@ -11,14 +11,14 @@ export const rightOf = <L, A>(result: E.Either<L, A>, describe: (why: L) => stri
 }
 
 /** For `catch`: puts `subject` before the message. */
-export const about =
+export const rethrowWithPrefix =
   (subject: string) =>
   (error: unknown): never => {
     throw new Error(`${subject}: ${messageOf(error)}`, { cause: error })
   }
 
 /** Prints the text that `work` returns and finishes with exit code 0, or prints its error and finishes with 1. */
-export const conclude = (
+export const finishCommand = (
   work: Promise<string>,
   finish: (code: number) => void,
   say: Say,

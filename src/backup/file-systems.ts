@@ -11,7 +11,7 @@ import { withoutFilesystem } from '../map/fs-map/fs-map-change.ts'
 import type { Filesystem, FsMap } from '../map/fs-map/fs-map.ts'
 import type { OsdMap } from '../map/osd-map/osd-map.ts'
 import { encodeMessage } from '../message/message.ts'
-import type { AskDaemon } from './daemon-link.ts'
+import type { QueryDaemon } from './daemon-link.ts'
 
 /** Source: ceph src/mds/MDSDaemon.cc MDSDaemon::dump_status. `whoami` is the rank, or -1. */
 const Status = t.intersection([t.type({ whoami: t.number }), t.partial({ fs_name: t.string })])
@@ -19,21 +19,25 @@ const Status = t.intersection([t.type({ whoami: t.number }), t.partial({ fs_name
 type RunningMds = t.TypeOf<typeof Status> & { readonly gid: bigint }
 
 /** The status of each MDS in the map that replies. */
-export const askMdss = async (map: FsMap, fsid: string, ask: AskDaemon): Promise<readonly RunningMds[]> => {
+export const queryMdsDaemons = async (
+  map: FsMap,
+  fsid: string,
+  ask: QueryDaemon,
+): Promise<readonly RunningMds[]> => {
   const daemons = [
     ...map.standbyDaemons,
     ...[...map.filesystems.values()].flatMap(({ mdsMap }) => [...mdsMap.mdsInfo]),
   ]
   const cmd = [JSON.stringify({ prefix: 'status', format: 'json' })]
   const message = encodeMessage({ _tag: 'MCommand', fsid, cmd, data: Buffer.alloc(0) }, { tid: 1n })
-  const answers = daemons.map(async ([gid, { addrs }]) => {
+  const replies = daemons.map(async ([gid, { addrs }]) => {
     const data = await ask({ type: ENTITY_TYPE.mds, addrs }, message, (m) =>
       m._tag === 'MCommandReply' ? m.data : undefined,
     )
     const json = E.tryCatch((): unknown => JSON.parse(data?.toString() ?? ''), E.toError)
     return E.isRight(json) && Status.is(json.right) ? [{ ...json.right, gid }] : []
   })
-  return (await Promise.all(answers)).flat()
+  return (await Promise.all(replies)).flat()
 }
 
 /** Source: ceph src/include/cephfs/types.h MAX_MDS. */
@@ -45,8 +49,8 @@ const parseRanks = (map: FsMap, given: readonly string[]): ReadonlyMap<string, n
     given.map((text) => {
       const [, name = '', digits] = /^([^=]+)=(\d+)$/.exec(text) ?? []
       const all = [...map.filesystems.values()].map(({ mdsMap }) => mdsMap)
-      const least = all.find(({ fsName }) => fsName === name)?.in.size
-      if (least !== undefined && Number(digits) >= least && Number(digits) <= RANKS_MAX)
+      const storedRankCount = all.find(({ fsName }) => fsName === name)?.in.size
+      if (storedRankCount !== undefined && Number(digits) >= storedRankCount && Number(digits) <= RANKS_MAX)
         return [name, Number(digits)]
       const now = all.map((one) => `${one.fsName}=${one.in.size}`).join(' ') || 'no file system'
       throw new Error(`--ranks ${text}: expected NAME=COUNT, from that of the store (${now}) to ${RANKS_MAX}`)
@@ -54,7 +58,7 @@ const parseRanks = (map: FsMap, given: readonly string[]): ReadonlyMap<string, n
   )
 
 /** A daemon that is not in the map restarts itself as a standby. Source: ceph src/mds/MDSDaemon.cc MDSDaemon::handle_mds_map. */
-const forget = (map: FsMap, gid: bigint): FsMap => ({
+const withoutDaemon = (map: FsMap, gid: bigint): FsMap => ({
   ...map,
   mdsRoles: withoutEntry(map.mdsRoles, gid),
   standbyDaemons: withoutEntry(map.standbyDaemons, gid),
@@ -78,7 +82,7 @@ const withRanks = (map: FsMap, fs: Filesystem, count: number): FsMap => {
     mdsInfo: new Map(),
   }
   return {
-    ...[...mdsInfo.keys()].reduce(forget, map),
+    ...[...mdsInfo.keys()].reduce(withoutDaemon, map),
     filesystems: withEntry(map.filesystems, fs.fscid, { ...fs, mdsMap }),
   }
 }
@@ -132,30 +136,33 @@ export const reconcile = (
 ): { readonly map: FsMap; readonly notes: readonly string[] } => {
   const given = parseRanks(old, givenRanks)
   const strays = strayPools(old, osdmap, 'metadata').length
-  const ranked = running.filter(({ whoami }) => whoami >= 0)
+  const daemonsWithRank = running.filter(({ whoami }) => whoami >= 0)
   const notes: string[] = []
   // A daemon with a rank cannot go back to being a standby.
-  let map = ranked
+  let map = daemonsWithRank
     .map(({ gid }) => gid)
     .filter((gid) => old.standbyDaemons.has(gid))
-    .reduce(forget, old)
+    .reduce(withoutDaemon, old)
   for (const { fscid, mdsMap, mirrorInfo } of old.filesystems.values()) {
     const { fsName, metadataPool, mdsInfo } = mdsMap
     const dataPools = mdsMap.dataPools.filter((pool) => osdmap.pools.has(pool))
     if (!osdmap.pools.has(metadataPool) || dataPools[0] !== mdsMap.dataPools[0]) {
-      map = withoutFilesystem([...mdsInfo.keys()].reduce(forget, map), fscid)
+      map = withoutFilesystem([...mdsInfo.keys()].reduce(withoutDaemon, map), fscid)
       notes.push(`${fsName} is dropped: its pools were removed`)
       continue
     }
     const fs = { fscid, mirrorInfo, mdsMap: { ...mdsMap, dataPools } }
-    const isOnly = old.filesystems.size + strays === 1
-    const seen = ranked
-      .filter(({ fs_name: name }) => isOnly || name === fsName)
+    const isOnlyFilesystem = old.filesystems.size + strays === 1
+    const runningRankCounts = daemonsWithRank
+      .filter(({ fs_name: name }) => isOnlyFilesystem || name === fsName)
       .map(({ whoami }) => whoami + 1)
-    const later = others
+    const laterRankCounts = others
       .flatMap(({ epoch, filesystems }) => (epoch > old.epoch ? [...filesystems.values()] : []))
       .flatMap((one) => (one.mdsMap.metadataPool === metadataPool ? [one.mdsMap.in.size] : []))
-    const count = Math.max(given.get(fsName) ?? Math.max(mdsMap.in.size, ...later), ...seen)
+    const count = Math.max(
+      given.get(fsName) ?? Math.max(mdsMap.in.size, ...laterRankCounts),
+      ...runningRankCounts,
+    )
     const hasMore = count > mdsMap.in.size
     map = hasMore ? withRanks(map, fs, count) : { ...map, filesystems: withEntry(map.filesystems, fscid, fs) }
     notes.push(

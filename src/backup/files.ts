@@ -18,7 +18,7 @@ const treeOf = (directory: string): readonly string[] =>
   [...readdirSync(directory, { recursive: true, encoding: 'utf8' }), ''].map((name) => join(directory, name))
 
 /** Only root can change owners; any other user already owns the files that it creates. */
-export const giveTo = ({ uid, gid }: Owner, directory: string): void => {
+export const chownTree = ({ uid, gid }: Owner, directory: string): void => {
   if (process.getuid?.() === 0) for (const path of treeOf(directory)) lchownSync(path, uid, gid)
 }
 
@@ -40,7 +40,7 @@ export const makeDirectory = async (directory: string, mode: number): Promise<vo
 }
 
 /** The path, with a timestamp, under which the previous contents of `path` are preserved. */
-export const asideName = (path: string): string =>
+export const preservedPath = (path: string): string =>
   `${path}.before-${new Date(now()).toISOString().replaceAll(':', '-')}`
 
 const F_TLOCK = 2

@@ -14,7 +14,7 @@ import { erase, type Op, put, putU64 } from '../store/transaction.ts'
 import type { StoreView } from '../store/view.ts'
 
 /** The osdmaps of one source: a store, a vault or an OSD. */
-export interface Maps {
+export interface OsdmapSource {
   readonly name: string
   /** Epochs with full maps from which a history may begin, ascending. */
   readonly starts: readonly number[]
@@ -26,7 +26,7 @@ export interface Maps {
 }
 
 /** The osdmaps under the keys of a monitor's store. */
-export const mapsIn = (store: StoreView, name: string): Maps => {
+export const mapsIn = (store: StoreView, name: string): OsdmapSource => {
   const keys = [...store.keys('osdmap')]
   const epochsOf = (pattern: RegExp): readonly number[] =>
     keys
@@ -45,7 +45,7 @@ export const mapsIn = (store: StoreView, name: string): Maps => {
   }
 }
 
-const checksumAt = (maps: Maps, epoch: number): number | undefined => {
+const checksumAt = (maps: OsdmapSource, epoch: number): number | undefined => {
   const incremental = maps.incremental(epoch)
   if (incremental !== undefined) return fullCrcOf(incremental)
   const full = maps.full(epoch)
@@ -53,7 +53,7 @@ const checksumAt = (maps: Maps, epoch: number): number | undefined => {
 }
 
 /** The newest epoch that both sources have, if their osdmaps of that epoch differ. */
-export const conflictOf = (a: Maps, b: Maps): number | undefined => {
+export const conflictOf = (a: OsdmapSource, b: OsdmapSource): number | undefined => {
   const epoch = Math.min(a.last, b.last)
   const [one, other] = [checksumAt(a, epoch), checksumAt(b, epoch)]
   return one === undefined || other === undefined || one === other ? undefined : epoch
@@ -65,7 +65,7 @@ interface Epoch {
   readonly incremental: Buffer | undefined
 }
 
-const applied = (map: OsdMap, bytes: Buffer): OsdMap | undefined => {
+const applyVerified = (map: OsdMap, bytes: Buffer): OsdMap | undefined => {
   const inc = incrementalOf(bytes)
   if (E.isLeft(inc) || inc.right.epoch !== map.epoch + 1) return undefined
   const next = applyIncremental(map, inc.right)
@@ -73,13 +73,13 @@ const applied = (map: OsdMap, bytes: Buffer): OsdMap | undefined => {
 }
 
 /** The consecutive epochs from `start` on, as long as each resulting map has the checksum that its incremental specifies. */
-function* walk(sources: readonly Maps[], start: number): Generator<Epoch> {
+function* walk(sources: readonly OsdmapSource[], start: number): Generator<Epoch> {
   let map: OsdMap | undefined
   for (let epoch = start; ; epoch++) {
     const find = (kind: 'full' | 'incremental'): Buffer | undefined =>
       sources.reduce<Buffer | undefined>((found, source) => found ?? source[kind](epoch), undefined)
     const incremental = find('incremental')
-    map = map && incremental && applied(map, incremental)
+    map = map && incremental && applyVerified(map, incremental)
     const full = map === undefined ? find('full') : undefined
     map ??= full && E.getOrElseW(() => undefined)(osdMapOf(full))
     if (map?.epoch !== epoch) return
@@ -88,10 +88,10 @@ function* walk(sources: readonly Maps[], start: number): Generator<Epoch> {
 }
 
 export interface History {
-  readonly sources: readonly Maps[]
+  readonly sources: readonly OsdmapSource[]
   readonly first: number
   /** The store has the epochs from `first` to this one already; undefined if none of the store's osdmaps is kept. */
-  readonly keptTo: number | undefined
+  readonly lastKeptEpoch: number | undefined
   readonly newest: OsdMap
   /** The history has every epoch that an OSD may need. */
   readonly isWhole: boolean
@@ -99,21 +99,24 @@ export interface History {
 
 /** The history that reaches furthest. `stored`: the epochs that the store already has; they are kept unless that leaves a gap. */
 export const historyOf = (
-  sources: readonly Maps[],
+  sources: readonly OsdmapSource[],
   stored?: { readonly first: number; readonly last: number },
 ): History => {
   const neededFrom = Math.max(1, ...sources.map((source) => source.neededFrom))
   const last = Math.max(...sources.map((source) => source.last))
   const candidates = [
-    ...(stored === undefined ? [] : [{ first: stored.first, keptTo: stored.last }]),
-    ...[...new Set(sources.flatMap(({ starts }) => starts))].map((first) => ({ first, keptTo: undefined })),
+    ...(stored === undefined ? [] : [{ first: stored.first, lastKeptEpoch: stored.last }]),
+    ...[...new Set(sources.flatMap(({ starts }) => starts))].map((first) => ({
+      first,
+      lastKeptEpoch: undefined,
+    })),
   ].sort((a, b) => Math.max(a.first, neededFrom) - Math.max(b.first, neededFrom))
   let best: History | undefined
-  for (const { first, keptTo } of candidates) {
+  for (const { first, lastKeptEpoch } of candidates) {
     // A history from this epoch would reach no further than the best one so far.
     if (best !== undefined && first <= best.newest.epoch) continue
-    for (const { map } of walk(sources, keptTo ?? first))
-      best = { sources, first, keptTo, newest: map, isWhole: first <= neededFrom }
+    for (const { map } of walk(sources, lastKeptEpoch ?? first))
+      best = { sources, first, lastKeptEpoch, newest: map, isWhole: first <= neededFrom }
     if (best?.newest.epoch === last) break
   }
   if (best === undefined) throw new Error('there is no osdmap that can be read')
@@ -121,10 +124,10 @@ export const historyOf = (
 }
 
 /** The operations that write the epochs that the store lacks, one epoch at a time: together they may take gigabytes. */
-export function* epochOps({ sources, first, keptTo }: History): Generator<readonly Op[]> {
-  for (const { map, full, incremental } of walk(sources, keptTo ?? first)) {
+export function* epochOps({ sources, first, lastKeptEpoch }: History): Generator<readonly Op[]> {
+  for (const { map, full, incremental } of walk(sources, lastKeptEpoch ?? first)) {
     const key = String(map.epoch)
-    if (map.epoch !== keptTo)
+    if (map.epoch !== lastKeptEpoch)
       yield [
         put('osdmap', `full_${key}`, full ?? osdMapBytes(map)),
         incremental === undefined ? erase('osdmap', key) : put('osdmap', key, incremental),
@@ -133,12 +136,12 @@ export function* epochOps({ sources, first, keptTo }: History): Generator<readon
 }
 
 /** Sets the store's first and last osdmap to the epochs that `epochOps` has written. */
-export const boundOps = (store: StoreView, { first, keptTo, newest }: History): readonly Op[] => [
+export const boundOps = (store: StoreView, { first, lastKeptEpoch, newest }: History): readonly Op[] => [
   ...[...store.keys('osdmap')].flatMap((key) => {
     const epoch = Number(key.replace('full_', ''))
     return epoch < first || epoch > newest.epoch ? [erase('osdmap', key)] : []
   }),
-  ...(keptTo === undefined ? [erase('osdmap', 'osdmap_manifest')] : []),
+  ...(lastKeptEpoch === undefined ? [erase('osdmap', 'osdmap_manifest')] : []),
   putU64('osdmap', 'first_committed', BigInt(first)),
   putU64('osdmap', 'last_committed', BigInt(newest.epoch)),
   putU64('osdmap', 'full_latest', BigInt(newest.epoch)),

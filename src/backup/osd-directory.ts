@@ -11,14 +11,14 @@ import { describeDecodeError } from '../codec/error.ts'
 import { osdMapOf } from '../map/osd-map/codec.ts'
 import { put, transactionOf } from '../store/transaction.ts'
 import { StoreView } from '../store/view.ts'
-import { about, messageOf, rightOf, type Say } from './errors.ts'
-import { type Maps, mapsIn } from './history.ts'
+import { rethrowWithPrefix, messageOf, rightOf, type Say } from './errors.ts'
+import { type OsdmapSource, mapsIn } from './history.ts'
 import type { Scope } from './scope.ts'
 
 const TOOL = 'ceph-objectstore-tool'
 const OUTPUT_BYTES_MAX = 64 << 20
 
-const run = (directory: string, ...op: readonly string[]): Promise<void> =>
+const runObjectstoreTool = (directory: string, ...op: readonly string[]): Promise<void> =>
   new Promise((resolve, reject) => {
     const args = ['--data-path', directory, '--no-mon-config', '--op', ...op]
     execFile(TOOL, args, { maxBuffer: OUTPUT_BYTES_MAX }, (error, _, stderr) => {
@@ -34,17 +34,17 @@ export const readOsd = async (
   directory: string,
   fsid: string,
   say: Say,
-): Promise<Maps & { readonly osd: number }> => {
+): Promise<OsdmapSource & { readonly osd: number }> => {
   say(`reading the osdmaps in ${directory}`)
   const scratch = scope.temporary(mkdtempSync(join(tmpdir(), 'osdmaps-')))
-  await run(directory, 'get-osdmap', '--file', join(scratch, 'osdmap')).catch(
-    about(`${directory} cannot be read as the data directory of a stopped OSD`),
+  await runObjectstoreTool(directory, 'get-osdmap', '--file', join(scratch, 'osdmap')).catch(
+    rethrowWithPrefix(`${directory} cannot be read as the data directory of a stopped OSD`),
   )
   const bytes = readFileSync(join(scratch, 'osdmap'))
   const map = rightOf(osdMapOf(bytes), (why) => `the osdmap in ${directory}: ${describeDecodeError(why)}`)
   if (map.fsid !== fsid)
     throw new Error(`the OSD in ${directory} is of cluster ${map.fsid}, and the monitor of ${fsid}`)
-  const all = await run(directory, 'update-mon-db', '--mon-store-path', scratch)
+  const all = await runObjectstoreTool(directory, 'update-mon-db', '--mon-store-path', scratch)
     .then(async () => StoreView.over((await scope.open(join(scratch, STORE))).disk))
     .catch((error: unknown) => {
       say(`only the newest osdmap in ${directory} can be read: ${messageOf(error)}`)

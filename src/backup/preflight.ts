@@ -23,15 +23,15 @@ import { KV_PREFIX } from '../service/kv/state.ts'
 import { ABSENT, UNCONFIRMED } from '../service/osdmap/restored.ts'
 import type { StoreView } from '../store/view.ts'
 import { isListening } from './alive.ts'
-import { type Contents, contentsOf } from './contents.ts'
+import { type StoreContents, contentsOf } from './contents.ts'
 import { daemonClient } from './daemon-link.ts'
 import { rightOf, type Say } from './errors.ts'
-import { askMdss, reconcile } from './file-systems.ts'
-import { conflictOf, type History, historyOf, type Maps, mapsIn } from './history.ts'
+import { queryMdsDaemons, reconcile } from './file-systems.ts'
+import { conflictOf, type History, historyOf, type OsdmapSource, mapsIn } from './history.ts'
 import { readOsd } from './osd-directory.ts'
-import { askOsds, listeningOsds, printSurvey, type Survey } from './running-osds.ts'
+import { queryOsds, listeningOsds, printSurvey, type Survey } from './running-osds.ts'
 import type { Scope } from './scope.ts'
-import { listed, osdNames, type Row } from './text.ts'
+import { shortList, osdNames, type Row } from './text.ts'
 
 /** The flags that both commands have. */
 export interface CommonOptions {
@@ -45,7 +45,7 @@ export interface CommonOptions {
   readonly yes: boolean
 }
 
-export interface Setting {
+export interface CommandContext {
   readonly request: CommonOptions
   readonly options: Options
   readonly conf: ConfFile
@@ -53,7 +53,7 @@ export interface Setting {
   readonly say: Say
 }
 
-export const settingOf = (request: CommonOptions, scope: Scope, say: Say): Setting => ({
+export const commandContextOf = (request: CommonOptions, scope: Scope, say: Say): CommandContext => ({
   ...rightOf(loadOptions({ ...request, settings: [], problems: [] }, process.env)),
   request,
   scope,
@@ -64,9 +64,9 @@ export const settingOf = (request: CommonOptions, scope: Scope, say: Say): Setti
 export interface Origin {
   readonly name: string
   readonly store: StoreView
-  readonly contents: Contents
+  readonly contents: StoreContents
   /** The osdmaps of a vault, whose store has only the newest. */
-  readonly osdmaps?: Maps
+  readonly osdmaps?: OsdmapSource
 }
 
 const endpointOf = (addr: EntityAddr): string => `${ipOf(addr)} port ${portOf(addr)}`
@@ -76,7 +76,7 @@ const endpointOf = (addr: EntityAddr): string => `${ipOf(addr)} port ${portOf(ad
  * They were added later, so this function throws if one of them is running.
  */
 export const checkCluster = async (
-  { request, options, conf, say }: Setting,
+  { request, options, conf, say }: CommandContext,
   { name, contents: { monmap } }: Origin,
   other?: MonMap,
 ): Promise<readonly MonInfo[]> => {
@@ -118,43 +118,43 @@ export interface Findings {
 
 /** Queries the OSDs and MDSs for changes that are newer than `origin`. `rows` describe the findings to the operator. */
 export const examine = async (
-  { request, options, scope, say }: Setting,
+  { request, options, scope, say }: CommandContext,
   origin: Origin,
   later: readonly StoreView[] = [],
 ): Promise<Findings & { readonly osdsEpoch: number; readonly rows: readonly Row[] }> => {
   const { osdmap, monmap, fsMap } = origin.contents
   const ask = daemonClient(origin.contents, options)
   const [survey, mdss] = await Promise.all([
-    askOsds(osdmap, ask),
-    fsMap === undefined ? [] : askMdss(fsMap, monmap.fsid, ask),
+    queryOsds(osdmap, ask),
+    fsMap === undefined ? [] : queryMdsDaemons(fsMap, monmap.fsid, ask),
   ])
-  const osds = [...survey.answers]
+  const osds = [...survey.replies]
   for (const directory of request.osd ?? []) osds.push(await readOsd(scope, directory, monmap.fsid, say))
   const history = joinHistories(origin, osds, request.acceptLoss)
   const ahead = osds.find(({ last }) => last > history.newest.epoch)
   if (ahead !== undefined && !request.acceptLoss)
     throw new Error(
-      `${ahead.name} has osdmap ${ahead.last}, and does not give those after ${history.newest.epoch}. ${BETTER}. To go on without them, add --accept-loss`,
+      `${ahead.name} has osdmap ${ahead.last}, and does not give those after ${history.newest.epoch}. ${USE_STOPPED_OSD}. To go on without them, add --accept-loss`,
     )
   const fsMaps = later.flatMap((store) => contentsOf(store).fsMap ?? [])
-  const mended = fsMap && reconcile(fsMap, history.newest, mdss, request.ranks ?? [], fsMaps)
-  const listening = hasHalf(survey) ? await listeningOsds(history.newest) : undefined
-  const findings = { history, ...guardsOf(origin.store, history, osds, listening), fsMap: mended?.map }
+  const repaired = fsMap && reconcile(fsMap, history.newest, mdss, request.ranks ?? [], fsMaps)
+  const listening = haveHalfReplied(survey) ? await listeningOsds(history.newest) : undefined
+  const findings = { history, ...guardsOf(origin.store, history, osds, listening), fsMap: repaired?.map }
   const rows: readonly Row[] = [
     ['OSDs', printSurvey(survey)],
     ['osdmap', osdmapText(osdmap, history)],
     ...osdRows(origin.contents, findings),
-    ...(mended?.notes ?? []).map((note): Row => ['CephFS', note]),
+    ...(repaired?.notes ?? []).map((note): Row => ['CephFS', note]),
   ]
   return { ...findings, osdsEpoch: Math.max(0, ...osds.map(({ last }) => last)), rows }
 }
 
 export const joinHistories = (
   { name, store, osdmaps }: Omit<Origin, 'contents'>,
-  osds: readonly Maps[],
+  osds: readonly OsdmapSource[],
   acceptLoss: boolean,
 ): History => {
-  const conflictWith = (a: Maps): string | undefined =>
+  const conflictWith = (a: OsdmapSource): string | undefined =>
     osds.flatMap((b) => {
       const epoch = conflictOf(a, b)
       return epoch === undefined ? [] : [`${a.name} and ${b.name} have different osdmaps of epoch ${epoch}`]
@@ -176,10 +176,11 @@ export const joinHistories = (
   return historyOf([own, ...osds], osdmaps === undefined ? stored : undefined)
 }
 
-const withData = (map: OsdMap): readonly number[] =>
+const osdsWithData = (map: OsdMap): readonly number[] =>
   osdIds(map).filter((osd) => osdExists(map, osd) && !osdIsDestroyed(map, osd))
 
-const hasHalf = ({ asked, answers }: Survey): boolean => answers.length > 0 && 2 * answers.length >= asked
+const haveHalfReplied = ({ asked, replies }: Survey): boolean =>
+  replies.length > 0 && 2 * replies.length >= asked
 
 /**
  * Decides which OSDs are awaited, absent or held back. The osdmaps of an OSD that was read prove nothing about other OSDs. `listening` is
@@ -189,16 +190,16 @@ const hasHalf = ({ asked, answers }: Survey): boolean => answers.length > 0 && 2
 export const guardsOf = (
   store: StoreView,
   history: History,
-  read: Survey['answers'],
+  read: Survey['replies'],
   listening: ReadonlySet<number> | undefined,
 ): Pick<Findings, 'awaited' | 'absent' | 'held'> => {
   const map = history.newest
-  const held = heldOf(history)
+  const held = heldBackOsds(history)
   // An OSD that is held back cannot report.
   const settled = new Set([...held, ...read.filter(({ last }) => last <= map.epoch).map(({ osd }) => osd)])
   const awaited: number[] = []
   const absent = new Map<number, number>()
-  for (const osd of withData(map).filter((one) => !settled.has(one))) {
+  for (const osd of osdsWithData(map).filter((one) => !settled.has(one))) {
     const earlier = store.get(KV_PREFIX, `${ABSENT}${osd}`)
     const isExpected = listening?.has(osd) ?? (osdIsUp(map, osd) || osdIsIn(map, osd))
     if (earlier !== undefined) absent.set(osd, Number(earlier.toString()))
@@ -208,8 +209,8 @@ export const guardsOf = (
   return { awaited, absent, held }
 }
 
-export const heldOf = ({ isWhole, first, newest }: History): readonly number[] =>
-  withData(newest).filter((osd) => {
+export const heldBackOsds = ({ isWhole, first, newest }: History): readonly number[] =>
+  osdsWithData(newest).filter((osd) => {
     const { upFrom, downAt } = osdOf(newest, osd).info
     return !isWhole && !osdIsUp(newest, osd) && upFrom > 0 && downAt < first
   })
@@ -219,20 +220,21 @@ const osdmapText = (own: OsdMap, { newest, first, sources }: History): string =>
   if (newest.epoch === own.epoch) return `epoch ${own.epoch}, ${kept}`
   const from = sources.find(({ last }) => last >= newest.epoch)?.name ?? ''
   const added = [...newest.poolNames].filter(([pool]) => !own.pools.has(pool)).map(([, name]) => name)
-  return `epoch ${newest.epoch} of ${from} instead of epoch ${own.epoch}, ${kept}${added.length === 0 ? '' : `, and so these newer pools: ${listed(added)}`}`
+  return `epoch ${newest.epoch} of ${from} instead of epoch ${own.epoch}, ${kept}${added.length === 0 ? '' : `, and so these newer pools: ${shortList(added)}`}`
 }
 
-const BETTER = 'Better stop an OSD that was up until the end, and add --osd /var/lib/ceph/osd/ceph-ID'
+const USE_STOPPED_OSD =
+  'Better stop an OSD that was up until the end, and add --osd /var/lib/ceph/osd/ceph-ID'
 
-const osdRows = ({ keys }: Contents, { history, awaited, absent, held }: Findings): readonly Row[] => {
+const osdRows = ({ keys }: StoreContents, { history, awaited, absent, held }: Findings): readonly Row[] => {
   const rowOf = (subject: string, osds: readonly number[], text: string): readonly Row[] =>
     osds.length === 0 ? [] : [[subject, `${osdNames(osds)}: ${text}`]]
-  const keyless = withData(history.newest).filter(
+  const keyless = osdsWithData(history.newest).filter(
     (osd) => !keys.secrets.has(entityNameKey({ type: ENTITY_TYPE.osd, id: String(osd) })),
   )
   const waiting = `no osdmap is made until they have reported that they have no newer one, or until ceph config-key rm ${UNCONFIRMED}`
   return [
-    ...rowOf('awaited', awaited, history.sources.length > 1 ? waiting : `${waiting}. ${BETTER}`),
+    ...rowOf('awaited', awaited, history.sources.length > 1 ? waiting : `${waiting}. ${USE_STOPPED_OSD}`),
     ...rowOf(
       'absent',
       [...absent.keys()],
@@ -241,7 +243,7 @@ const osdRows = ({ keys }: Contents, { history, awaited, absent, held }: Finding
     ...rowOf(
       'held back',
       held,
-      `they need osdmaps before ${history.first}, and would serve old data. ${BETTER}`,
+      `they need osdmaps before ${history.first}, and would serve old data. ${USE_STOPPED_OSD}`,
     ),
     ...rowOf(
       'no key',

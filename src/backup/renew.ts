@@ -9,7 +9,7 @@
  *             uncommitted value could undo all these changes, and is dropped.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { finished } from '../base/work.ts'
+import { finishWork } from '../base/work.ts'
 import { decodeFrom } from '../codec/reader.ts'
 import { msOfUtime, utimeOfMs } from '../codec/type/utime.ts'
 import { encoded } from '../codec/writer.ts'
@@ -44,7 +44,7 @@ import type { Findings } from './preflight.ts'
 import { FORK_KEY } from './timeline.ts'
 
 /** More versions than a cluster commits between two backups. */
-const AHEAD = BigInt(RESTORED_EPOCH_MIN)
+const VERSIONS_AHEAD = BigInt(RESTORED_EPOCH_MIN)
 /**
  * Statistics have a new version every two seconds, and a client's `statfs` waits for the last one that it has seen.
  * Source: ceph src/osdc/Objecter.cc Objecter::_fs_stats_submit.
@@ -88,7 +88,7 @@ export const renew = async (
 }
 
 /** The next version of a prefix. */
-type Ahead = (prefix: string, step?: bigint) => bigint
+type NextVersion = (prefix: string, step?: bigint) => bigint
 
 const highest = (numbers: readonly bigint[]): bigint => numbers.reduce((a, b) => (a > b ? a : b))
 
@@ -100,7 +100,7 @@ export const renewal = (store: StoreView, request: Renewal): readonly Op[] => {
   const { monmap, osdmap, maxGlobalId } = contentsOf(store)
   const { history, later, nowMs } = request
   const ageMs = BigInt(Math.floor(Math.min(Math.max(0, nowMs - msOfUtime(monmap.lastChanged)), AGE_MS_MAX)))
-  const ahead: Ahead = (prefix, step = AHEAD) =>
+  const ahead: NextVersion = (prefix, step = VERSIONS_AHEAD) =>
     step +
     highest([
       store.u64(prefix, 'last_committed') + ageMs / 1000n,
@@ -108,10 +108,10 @@ export const renewal = (store: StoreView, request: Renewal): readonly Op[] => {
     ])
   return [
     ...paxosAhead(ahead),
-    ...monmapAlone(monmap, request, ahead),
+    ...survivorsMonmapOps(monmap, request, ahead),
     ...boundOps(store, history),
-    ...(history.newest.epoch === osdmap.epoch ? [] : [allCreated(history.newest)]),
-    ...marks(store, request),
+    ...(history.newest.epoch === osdmap.epoch ? [] : [markPoolsCreated(history.newest)]),
+    ...restoreMarkerOps(store, request),
     ...mapsAhead(store, request.fsMap, ahead),
     ...countersAhead(store, ahead),
     ...globalIdsAhead(
@@ -121,7 +121,10 @@ export const renewal = (store: StoreView, request: Renewal): readonly Op[] => {
   ]
 }
 
-const marks = (store: StoreView, { history, awaited, absent, held, isOfVault }: Renewal): readonly Op[] => {
+const restoreMarkerOps = (
+  store: StoreView,
+  { history, awaited, absent, held, isOfVault }: Renewal,
+): readonly Op[] => {
   const mark = (key: string, value: number | bigint): Op => put(KV_PREFIX, key, Buffer.from(String(value)))
   const waiting = awaited.length === 0 ? [] : [UNCONFIRMED, ...awaited.map((osd) => `${AWAITED}${osd}`)]
   return [
@@ -136,22 +139,26 @@ const marks = (store: StoreView, { history, awaited, absent, held, isOfVault }: 
 }
 
 /** Versions have decimal numbers as their keys; all other keys begin with letters. */
-const noVersions = (prefix: string): Op => eraseRange(prefix, '0', ':')
+const eraseVersions = (prefix: string): Op => eraseRange(prefix, '0', ':')
 
 const onlyVersion = (prefix: string, version: bigint, bytes: Buffer): readonly Op[] => [
-  noVersions(prefix),
+  eraseVersions(prefix),
   put(prefix, version.toString(), bytes),
   putU64(prefix, 'first_committed', version),
   putU64(prefix, 'last_committed', version),
 ]
 
-const paxosAhead = (ahead: Ahead): readonly Op[] => [
+const paxosAhead = (ahead: NextVersion): readonly Op[] => [
   ...onlyVersion(PAXOS_PREFIX, ahead(PAXOS_PREFIX), transactionBytes(transactionOf([]))),
   erase(PAXOS_PREFIX, 'pending_v'),
   erase(PAXOS_PREFIX, 'pending_pn'),
 ]
 
-const monmapAlone = (monmap: MonMap, { names, further, nowMs }: Renewal, ahead: Ahead): readonly Op[] => {
+const survivorsMonmapOps = (
+  monmap: MonMap,
+  { names, further, nowMs }: Renewal,
+  ahead: NextVersion,
+): readonly Op[] => {
   const alone = { ...withOnlyMons(monmap, names), lastChanged: utimeOfMs(nowMs) }
   const lost = [...monmap.mons.values()].filter(({ name }) => !names.includes(name)).concat(further)
   return [
@@ -161,7 +168,7 @@ const monmapAlone = (monmap: MonMap, { names, further, nowMs }: Renewal, ahead: 
 }
 
 /** All pools count as created: an OSD that is instructed to create a PG whose data is elsewhere may create an empty PG. */
-const allCreated = (map: OsdMap): Op => {
+const markPoolsCreated = (map: OsdMap): Op => {
   const creating = { ...NO_CREATING_PGS, lastScanEpoch: map.epoch, createdPools: new Set(map.pools.keys()) }
   return put(
     'osd_pg_creating',
@@ -170,7 +177,7 @@ const allCreated = (map: OsdMap): Op => {
   )
 }
 
-const mapsAhead = (store: StoreView, fsMap: FsMap | undefined, ahead: Ahead): readonly Op[] => {
+const mapsAhead = (store: StoreView, fsMap: FsMap | undefined, ahead: NextVersion): readonly Op[] => {
   const [mds, mgr] = [ahead('mdsmap'), ahead('mgr')]
   const mgrMap = decodeFrom(
     decodeMgrMap,
@@ -194,7 +201,7 @@ const withEpoch = (map: FsMap, epoch: number): FsMap => ({
 })
 
 /** Managers and clients receive only changes that are newer than the version that they have. */
-const countersAhead = (store: StoreView, ahead: Ahead): readonly Op[] => {
+const countersAhead = (store: StoreView, ahead: NextVersion): readonly Op[] => {
   const config = store.u64('config', 'last_committed')
   const kv = store.u64('kv', 'last_committed')
   const stats = store.u64('mgrstat', 'last_committed')
@@ -212,7 +219,7 @@ const globalIdsAhead = (store: StoreView, maxGlobalId: bigint): readonly Op[] =>
   const version = store.u64('auth', 'last_committed') + 1n
   const ahead = { _tag: 'GlobalId', maxGlobalId: maxGlobalId + GLOBAL_IDS_AHEAD } as const
   return [
-    put('auth', version.toString(), finished(authIncrementalsWork([ahead]))),
+    put('auth', version.toString(), finishWork(authIncrementalsWork([ahead]))),
     putU64('auth', 'last_committed', version),
   ]
 }

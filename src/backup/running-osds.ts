@@ -12,25 +12,25 @@ import { osdIds, osdIsUp, type OsdMap, osdOf } from '../map/osd-map/osd-map.ts'
 import type { MOSDMap } from '../message/osd-map.ts'
 import { PRIORITY, type RawMessage } from '../message/raw.ts'
 import { isListening } from './alive.ts'
-import type { AskDaemon } from './daemon-link.ts'
-import type { Maps } from './history.ts'
+import type { QueryDaemon } from './daemon-link.ts'
+import type { OsdmapSource } from './history.ts'
 import { osdNames } from './text.ts'
 
 /**
  * OSDs pass new maps on to each other within seconds, so a sample is likely to have the newest. The other OSDs later report their epoch to
  * the monitor.
  */
-const ASKED_MAX = 32
+const QUERIED_OSDS_MAX = 32
 
 export interface Survey {
   readonly asked: number
-  readonly answers: readonly (Maps & { readonly osd: number })[]
+  readonly replies: readonly (OsdmapSource & { readonly osd: number })[]
   readonly unreachable: readonly number[]
   /** OSDs that accept connections, but send no maps. */
   readonly listening: readonly number[]
 }
 
-const mapsOf = (osd: number, replies: readonly MOSDMap[]): Survey['answers'][number] => {
+const mapsOf = (osd: number, replies: readonly MOSDMap[]): Survey['replies'][number] => {
   const fulls = new Map(replies.flatMap((reply) => [...reply.fulls]))
   const incrementals = new Map(replies.flatMap((reply) => [...reply.incrementals]))
   return {
@@ -44,9 +44,9 @@ const mapsOf = (osd: number, replies: readonly MOSDMap[]): Survey['answers'][num
   }
 }
 
-export const askOsds = async (osdmap: OsdMap, ask: AskDaemon): Promise<Survey> => {
+export const queryOsds = async (osdmap: OsdMap, ask: QueryDaemon): Promise<Survey> => {
   const up = osdIds(osdmap).filter((osd) => osdIsUp(osdmap, osd))
-  const asked = up.filter((_, i) => i % Math.ceil(up.length / ASKED_MAX) === 0)
+  const asked = up.filter((_, i) => i % Math.ceil(up.length / QUERIED_OSDS_MAX) === 0)
   const addrsOf = (osd: number) => unpackAddrs(osdOf(osdmap, osd).clientAddrs)
   const since = (osd: number, epoch: number): Promise<MOSDMap | undefined> =>
     ask({ type: ENTITY_TYPE.osd, addrs: addrsOf(osd) }, emptyRead(epoch), (m) =>
@@ -58,10 +58,10 @@ export const askOsds = async (osdmap: OsdMap, ask: AskDaemon): Promise<Survey> =
       return { osd, reply, isThere: reply !== undefined || (await isListening(addrsOf(osd))) }
     }),
   )
-  const answered = found.flatMap(({ osd, reply }) =>
+  const replied = found.flatMap(({ osd, reply }) =>
     reply === undefined ? [] : [{ osd, reply, replies: [reply] }],
   )
-  const [best] = answered.toSorted((a, b) => b.reply.newest - a.reply.newest)
+  const [best] = replied.toSorted((a, b) => b.reply.newest - a.reply.newest)
   if (best !== undefined && best.reply.newest > osdmap.epoch) {
     const endOf = ({ fulls, incrementals }: MOSDMap): number =>
       Math.max(0, ...fulls.keys(), ...incrementals.keys())
@@ -77,9 +77,11 @@ export const askOsds = async (osdmap: OsdMap, ask: AskDaemon): Promise<Survey> =
   }
   return {
     asked: asked.length,
-    answers: answered.map(({ osd, replies }) => mapsOf(osd, replies)),
-    unreachable: found.filter(({ isThere }) => !isThere).map(({ osd }) => osd),
-    listening: found.filter(({ reply, isThere }) => isThere && reply === undefined).map(({ osd }) => osd),
+    replies: replied.map(({ osd, replies }) => mapsOf(osd, replies)),
+    unreachable: found.filter(({ isThere: isReachable }) => !isReachable).map(({ osd }) => osd),
+    listening: found
+      .filter(({ reply, isThere: isReachable }) => isReachable && reply === undefined)
+      .map(({ osd }) => osd),
   }
 }
 
@@ -102,7 +104,7 @@ export const listeningOsds = async (osdmap: OsdMap): Promise<ReadonlySet<number>
 const OSD_OP = { type: 42, version: 8, compat: 3 }
 const FLAG_READ = 0x10
 const NO_SUCH_POOL = 0x7fff_ffffn
-const NOTHING = Buffer.alloc(0)
+const NO_BYTES = Buffer.alloc(0)
 
 /** An MOSDOp without operations, for a pool that does not exist. */
 const emptyRead = (epoch: number): RawMessage => {
@@ -122,15 +124,15 @@ const emptyRead = (epoch: number): RawMessage => {
     })
     zeros(4 + 2 + 8 + 8 + 4 + 4 + 8) // name, operations, snapshot, its context, attempt, features
   })
-  return { ...OSD_OP, seq: 0n, tid: 1n, priority: PRIORITY.default, front, middle: NOTHING, data: NOTHING }
+  return { ...OSD_OP, seq: 0n, tid: 1n, priority: PRIORITY.default, front, middle: NO_BYTES, data: NO_BYTES }
 }
 
 /** A summary of the OSDs' replies, for the user. */
-export const printSurvey = ({ asked, answers, unreachable, listening }: Survey): string =>
+export const printSurvey = ({ asked, replies, unreachable, listening }: Survey): string =>
   asked === 0
     ? 'none was up'
-    : `${answers.length} of ${asked} that were asked have answered` +
-      (answers.length === 0 ? '' : `, with osdmaps up to ${Math.max(...answers.map(({ last }) => last))}`) +
+    : `${replies.length} of ${asked} that were asked have answered` +
+      (replies.length === 0 ? '' : `, with osdmaps up to ${Math.max(...replies.map(({ last }) => last))}`) +
       (unreachable.length === 0 ? '' : `; not reachable: ${osdNames(unreachable)}`) +
       (listening.length === 0
         ? ''

@@ -22,12 +22,14 @@ export const stretchRows = (monmap: MonMap, osdmap: OsdMap, names: readonly stri
 const siteTexts = (monmap: MonMap, osdmap: OsdMap, names: readonly string[]): readonly string[] => {
   const divider = dividerOf(osdmap)
   const sites = dataSites(osdmap)
-  const bare = sites.filter((site) => !names.some((name) => siteOfMon(osdmap, monmap, name) === site))
-  if (bare.length === sites.length)
+  const sitesWithoutMonitor = sites.filter(
+    (site) => !names.some((name) => siteOfMon(osdmap, monmap, name) === site),
+  )
+  if (sitesWithoutMonitor.length === sites.length)
     return [
       `no ${divider} with OSDs keeps a monitor. Add one with --set-crush-location ${shellWord(`${divider}=NAME`)} where OSDs are left: only then can that site go on alone`,
     ]
-  return bare.map(
+  return sitesWithoutMonitor.map(
     (site) =>
       `${divider} ${site} keeps no monitor. If all its OSDs are down, the other site goes on alone. Add its monitors with --set-crush-location ${shellWord(`${divider}=${site}`)}`,
   )

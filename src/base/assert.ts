@@ -14,7 +14,7 @@ export function invariant(condition: boolean, message: string): asserts conditio
 }
 
 /** Asserts that `value` is not undefined, and returns it. `what` describes the value in the error message. */
-export const known = <A>(value: A | undefined, what: string): A => {
+export const expectDefined = <A>(value: A | undefined, what: string): A => {
   invariant(value !== undefined, `expected ${what}, found nothing`)
   return value
 }

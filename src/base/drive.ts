@@ -77,9 +77,9 @@ interface Drive<Machine extends AnyStateMachine> {
 
 type Scope = ActorScope<AnyMachineSnapshot, AnyEventObject>
 
-const OWN_ACTIONS_OF_XSTATE = 'xstate.'
+const XSTATE_ACTION_PREFIX = 'xstate.'
 // In xstate, the actor ignores events after a final state; there is no actor here.
-const isOver = (snapshot: { readonly status: string }): boolean => snapshot.status === 'done'
+const isFinal = (snapshot: { readonly status: string }): boolean => snapshot.status === 'done'
 
 const PASCAL_CASE = /^[A-Z]/
 
@@ -113,7 +113,7 @@ export const drive = <Machine extends AnyStateMachine>(machine: Machine): Drive<
     stopChild: () => invariant(false, `machine ${machine.id} stops a child: it must not have any`),
     emit: () => invariant(false, `machine ${machine.id} emits: effects are named actions`),
     actionExecutor: ({ type, params }) => {
-      if (type.startsWith(OWN_ACTIONS_OF_XSTATE)) {
+      if (type.startsWith(XSTATE_ACTION_PREFIX)) {
         invariant(type === 'xstate.raise', `machine ${machine.id} uses ${type}, which is not pure`)
         return
       }
@@ -135,7 +135,7 @@ export const drive = <Machine extends AnyStateMachine>(machine: Machine): Drive<
     initial: (input?: InputFrom<Machine>) =>
       collect(() => machine.getInitialSnapshot(scope, input) as SnapshotFrom<Machine>),
     next: (snapshot, event) =>
-      isOver(snapshot)
+      isFinal(snapshot)
         ? [snapshot, []]
         : collect(() => machine.transition(snapshot, event, scope) as SnapshotFrom<Machine>),
   }

@@ -14,34 +14,34 @@ export interface Fifo<A> {
 
 export const EMPTY_FIFO: Fifo<never> = { length: 0, front: undefined, back: undefined }
 
-export const pushed = <A>({ length, front, back }: Fifo<A>, item: A): Fifo<A> =>
+export const fifoPush = <A>({ length, front, back }: Fifo<A>, item: A): Fifo<A> =>
   front === undefined
     ? { length: 1, front: { head: item, tail: undefined }, back: undefined }
     : { length: length + 1, front, back: { head: item, tail: back } }
 
 /** The oldest item; undefined when there is none. */
-export const oldest = <A>({ front }: Fifo<A>): A | undefined => front?.head
+export const fifoPeek = <A>({ front }: Fifo<A>): A | undefined => front?.head
 
 /** The queue without its oldest item; an empty queue stays empty. */
-export const shifted = <A>({ length, front, back }: Fifo<A>): Fifo<A> => {
+export const fifoShift = <A>({ length, front, back }: Fifo<A>): Fifo<A> => {
   if (front === undefined) return EMPTY_FIFO
   if (front.tail !== undefined || back === undefined) return { length: length - 1, front: front.tail, back }
   return { length: length - 1, front: reversed(back), back: undefined }
 }
 
 /** Dequeues up to `max` items; returns them and the remaining queue. */
-export const taken = <A>(queue: Fifo<A>, max: number): readonly [readonly A[], Fifo<A>] => {
+export const fifoTake = <A>(queue: Fifo<A>, max: number): readonly [readonly A[], Fifo<A>] => {
   const items: A[] = []
   let rest = queue
   while (items.length < max && rest.front !== undefined) {
     items.push(rest.front.head)
-    rest = shifted(rest)
+    rest = fifoShift(rest)
   }
   return [items, rest]
 }
 
 /** All items, oldest first. */
-export const itemsOf = <A>({ front, back }: Fifo<A>): readonly A[] => [
+export const fifoItems = <A>({ front, back }: Fifo<A>): readonly A[] => [
   ...cellItems(front),
   ...cellItems(back).reverse(),
 ]

@@ -16,8 +16,8 @@ interface Column {
 
 const columnsOf = (value: Json, { root, nameItems }: XmlNames): Generator<Column> => {
   const counts = new Map<string, number>()
-  function* visit(name: string, of: Json, parent: string, outer: string): Generator<Column> {
-    const fields = fieldsOf(name, of, parent, nameItems)
+  function* visit(name: string, node: Json, parent: string, outer: string): Generator<Column> {
+    const fields = fieldsOf(name, node, parent, nameItems)
     if (fields !== undefined) {
       const inner = `${name}:${outer}`
       for (const [field, item] of fields) yield* visit(field, item, name, inner)
@@ -26,7 +26,7 @@ const columnsOf = (value: Json, { root, nameItems }: XmlNames): Generator<Column
     const path = `${outer}${name}`
     const count = counts.get(path) ?? 0
     counts.set(path, count + 1)
-    yield { name: `${path}[${count}]`, text: plainText(of) }
+    yield { name: `${path}[${count}]`, text: plainText(node) }
   }
   return visit(root, value, '', '')
 }
@@ -51,18 +51,18 @@ const TABLE_LINES: readonly (readonly [start: string, PrintCell])[] = [
  * Yields a table with a border in chunks; nothing for a value without fields. There may be millions of columns, so they are generated again
  * for each line instead of being stored.
  */
-export function* tablePieces(value: Json, names: XmlNames): Generator<string> {
+export function* tableChunks(value: Json, names: XmlNames): Generator<string> {
   for (const [start, print] of TABLE_LINES)
-    yield* rowPieces(columnsOf(value, names), start, (column) =>
+    yield* rowChunks(columnsOf(value, names), start, (column) =>
       print(column, Math.max(widthOf(column.name), widthOf(column.text)) + 2),
     )
 }
 
 /** The same columns as `key::name="value"`, in one line. */
-export const keyValuePieces = (value: Json, names: XmlNames): Generator<string> =>
-  rowPieces(columnsOf(value, names), '', ({ name, text }) => `key::${name}="${text}" `)
+export const keyValueChunks = (value: Json, names: XmlNames): Generator<string> =>
+  rowChunks(columnsOf(value, names), '', ({ name, text }) => `key::${name}="${text}" `)
 
-function* rowPieces(
+function* rowChunks(
   columns: Iterable<Column>,
   start: string,
   print: (column: Column) => string,

@@ -62,14 +62,14 @@ export const printGeneral = (value: number, digits = 6): string => {
   if (value === 0) return Object.is(value, -0) ? '-0' : '0'
   if (Number.isSafeInteger(value) && Math.abs(value) < 10 ** digits) return String(value)
   // To round a tie to even as C does, print one more digit and truncate it.
-  const cut = isTieAfterEven(value, digits) ? 1 : 0
-  const [mantissa = '', exponentText = ''] = value.toExponential(digits - 1 + cut).split('e')
+  const extraDigits = isTieAfterEven(value, digits) ? 1 : 0
+  const [mantissa = '', exponentText = ''] = value.toExponential(digits - 1 + extraDigits).split('e')
   const exponent = Number(exponentText)
   const trim = (long: string): string => {
-    const text = long.slice(0, long.length - cut)
+    const text = long.slice(0, long.length - extraDigits)
     return text.includes('.') ? text.replace(/(?<!0)0+$/, '').replace(/\.$/, '') : text
   }
-  if (exponent >= -4 && exponent < digits) return trim(value.toFixed(digits - 1 - exponent + cut))
+  if (exponent >= -4 && exponent < digits) return trim(value.toFixed(digits - 1 - exponent + extraDigits))
   const sign = exponent < 0 ? '-' : '+'
   return `${trim(mantissa)}e${sign}${String(Math.abs(exponent)).padStart(2, '0')}`
 }
@@ -94,15 +94,15 @@ export const formatJson = (value: Json, pretty = false): string =>
   pretty ? `${printValue(value, '\n')}\n` : printValue(value, undefined)
 
 /** Formats `value` once, so that many later calls of `formatJson` can embed its text. Suitable only for compact output. */
-export const printedJson = (value: Json): Json => new JsonNumber(formatJson(value))
+export const preformattedJson = (value: Json): Json => new JsonNumber(formatJson(value))
 
 /** Yields the text of `formatJson` in chunks; each item of a list is one chunk. */
-export function* jsonPieces(value: Json, pretty: boolean): Generator<string> {
-  yield* piecesOf(value, pretty ? '\n' : undefined)
+export function* jsonChunks(value: Json, pretty: boolean): Generator<string> {
+  yield* valueChunks(value, pretty ? '\n' : undefined)
   if (pretty) yield '\n'
 }
 
-function* piecesOf(value: Json, newline: string | undefined): Generator<string> {
+function* valueChunks(value: Json, newline: string | undefined): Generator<string> {
   if (
     typeof value !== 'object' ||
     value instanceof JsonNumber ||
@@ -114,14 +114,14 @@ function* piecesOf(value: Json, newline: string | undefined): Generator<string> 
   }
   const inner = newline === undefined ? undefined : `${newline}    `
   let count = 0
-  const lead = (): string => `${count++ === 0 ? '' : ','}${inner ?? ''}`
+  const itemPrefix = (): string => `${count++ === 0 ? '' : ','}${inner ?? ''}`
   yield isArray(value) ? '[' : '{'
-  if (isArray(value)) for (const item of value) yield lead() + printValue(item, inner)
+  if (isArray(value)) for (const item of value) yield itemPrefix() + printValue(item, inner)
   else
     for (const [name, field] of isMap(value) ? value : Object.entries(value)) {
       if (field === undefined) continue
-      yield `${lead()}"${name}":${newline === undefined ? '' : ' '}`
-      yield* piecesOf(field, inner)
+      yield `${itemPrefix()}"${name}":${newline === undefined ? '' : ' '}`
+      yield* valueChunks(field, inner)
     }
   yield `${count === 0 ? '' : (newline ?? '')}${isArray(value) ? ']' : '}'}`
 }

@@ -7,58 +7,59 @@
 import * as E from 'fp-ts/lib/Either.js'
 
 /** Where and why text is not JSON; line and column count from 1. */
-interface JsonFault {
+interface JsonSyntaxError {
   readonly line: number
   readonly column: number
   readonly what: string
 }
 
 /** Parses `text` as leniently as Ceph does. */
-export const readJson = (text: string): E.Either<JsonFault, unknown> => {
+export const readJson = (text: string): E.Either<JsonSyntaxError, unknown> => {
   const json = strictJson(text)
   return E.isLeft(json) ? json : E.right(JSON.parse(json.right) as unknown)
 }
 
 type Bracket = '{' | '['
-const END = { '{': '}', '[': ']' } as const
+const CLOSING_BRACKET = { '{': '}', '[': ']' } as const
 
 /** Rewrites `text` as standard JSON; valid numbers keep their spelling. */
-export const strictJson = (text: string): E.Either<JsonFault, string> =>
-  isStrict(text) ? E.right(text) : respelled(text)
+export const strictJson = (text: string): E.Either<JsonSyntaxError, string> =>
+  isStrict(text) ? E.right(text) : rewriteAsStrictJson(text)
 
-const respelled = (text: string): E.Either<JsonFault, string> => {
-  const fault = (at: number, what: string): E.Either<JsonFault, never> =>
+const rewriteAsStrictJson = (text: string): E.Either<JsonSyntaxError, string> => {
+  const syntaxError = (at: number, what: string): E.Either<JsonSyntaxError, never> =>
     E.left({ ...positionOf(text, at), what })
   const out: string[] = []
   const open: Bracket[] = []
   let at = afterBlanks(text, 0)
-  for (let awaits: 'value' | 'first' | 'comma' | 'next' = 'value'; ; at = afterBlanks(text, at)) {
+  for (let expecting: 'value' | 'first' | 'comma' | 'next' = 'value'; ; at = afterBlanks(text, at)) {
     const char = text.charAt(at)
     const inside = open.at(-1)
-    if (awaits === 'value') {
+    if (expecting === 'value') {
       const value = char === '{' || char === '[' ? char : scalarAt(text, at)
-      if (value === undefined) return fault(at, 'a value is expected')
+      if (value === undefined) return syntaxError(at, 'a value is expected')
       out.push(strictScalar(value))
       at += value.length
       if (value === '{' || value === '[') open.push(value)
-      awaits = value === '{' || value === '[' ? 'first' : 'comma'
-    } else if (inside !== undefined && char === END[inside]) {
+      expecting = value === '{' || value === '[' ? 'first' : 'comma'
+    } else if (inside !== undefined && char === CLOSING_BRACKET[inside]) {
       out.push(char)
       open.pop()
       at++
-      awaits = 'comma'
-    } else if (awaits !== 'first' && char === ',') {
+      expecting = 'comma'
+    } else if (expecting !== 'first' && char === ',') {
       at++
-      awaits = 'next'
+      expecting = 'next'
     } else {
-      if (awaits === 'comma') return fault(at, `',' or '${END[inside ?? '{']}' is expected`)
-      if (awaits === 'next') out.push(',')
-      awaits = 'value'
+      if (expecting === 'comma')
+        return syntaxError(at, `',' or '${CLOSING_BRACKET[inside ?? '{']}' is expected`)
+      if (expecting === 'next') out.push(',')
+      expecting = 'value'
       if (inside === '[') continue
       const name = tokenAt(STRING, text, at)
-      if (name === undefined) return fault(at, 'a name in double quotes is expected')
+      if (name === undefined) return syntaxError(at, 'a name in double quotes is expected')
       const colon = afterBlanks(text, at + name.length)
-      if (text.charAt(colon) !== ':') return fault(colon, "':' is expected")
+      if (text.charAt(colon) !== ':') return syntaxError(colon, "':' is expected")
       out.push(strictScalar(name), ':')
       at = colon + 1
     }
@@ -69,7 +70,7 @@ const respelled = (text: string): E.Either<JsonFault, string> => {
 const BLANKS = /[ \t\n\v\f\r]*/y
 const STRING = /"[^"\\]*(?:\\[^][^"\\]*)*"/y
 const NUMBER = /[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?/y
-const WORD = /true|false|null/y
+const KEYWORD = /true|false|null/y
 
 const tokenAt = (token: RegExp, text: string, at: number): string | undefined => {
   token.lastIndex = at
@@ -79,7 +80,7 @@ const tokenAt = (token: RegExp, text: string, at: number): string | undefined =>
 const afterBlanks = (text: string, at: number): number => at + (tokenAt(BLANKS, text, at) ?? '').length
 
 const scalarAt = (text: string, at: number): string | undefined =>
-  tokenAt(STRING, text, at) ?? tokenAt(NUMBER, text, at) ?? tokenAt(WORD, text, at)
+  tokenAt(STRING, text, at) ?? tokenAt(NUMBER, text, at) ?? tokenAt(KEYWORD, text, at)
 
 const strictScalar = (token: string): string => {
   if (token.startsWith('"')) return isStrict(token) ? token : JSON.stringify(unescaped(token.slice(1, -1)))

@@ -4,24 +4,24 @@
  */
 
 /** A hit in a memo of kind `inputs` skips a read of the store or a call of `tapped`, so a recording does not contain that input. */
-type Kind = 'values' | 'inputs'
+type MemoKind = 'values' | 'inputs'
 
 // eslint-disable-next-line no-restricted-syntax -- memos are the one permitted kind of mutable module state
-const all: Memo<object, unknown>[] = []
+const allMemos: Memo<object, unknown>[] = []
 
 /** A cache indexed by object identity; an entry lives as long as its key. Create memos only at module level: each is registered forever. */
 export class Memo<K extends object, V> {
-  private readonly kind: Kind
+  private readonly kind: MemoKind
   private map = new WeakMap<K, V>()
 
-  constructor(kind: Kind = 'values') {
+  constructor(kind: MemoKind = 'values') {
     this.kind = kind
-    all.push(this)
+    allMemos.push(this)
   }
 
   /** Empties all memos of `kind`, or all memos if no kind is given. */
-  static clear(kind?: Kind): void {
-    for (const memo of all) if (kind === undefined || memo.kind === kind) memo.map = new WeakMap()
+  static clear(kind?: MemoKind): void {
+    for (const memo of allMemos) if (kind === undefined || memo.kind === kind) memo.map = new WeakMap()
   }
 
   get(key: K): V | undefined {
@@ -38,13 +38,13 @@ export class Memo<K extends object, V> {
   }
 }
 
-export const memoize = <K extends object, V>(compute: (key: K) => V, kind?: Kind): ((key: K) => V) => {
+export const memoize = <K extends object, V>(compute: (key: K) => V, kind?: MemoKind): ((key: K) => V) => {
   const memo = new Memo<K, V>(kind)
   return (key) => memo.get(key) ?? memo.set(key, compute(key))
 }
 
 /** Memoizes a function over a small, fixed set of keys, such as the Ceph releases. Results are never evicted. */
-export const tabulate = <K, V>(compute: (key: K) => V): ((key: K) => V) => {
+export const memoizeByValue = <K, V>(compute: (key: K) => V): ((key: K) => V) => {
   const table = new Map<K, V>()
   return (key) => {
     let value = table.get(key)

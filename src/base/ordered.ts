@@ -17,17 +17,17 @@ export const byBytes: Compare<string> = (a, b) => {
   let at = 0
   while (at < end && a.charCodeAt(at) === b.charCodeAt(at)) at++
   if (at === end) return a.length - b.length
-  const [one, other] = [a.charCodeAt(at), b.charCodeAt(at)]
-  return one < SURROGATES && other < SURROGATES ? one - other : wireBytes(a).compare(wireBytes(b))
+  const [unitA, unitB] = [a.charCodeAt(at), b.charCodeAt(at)]
+  return unitA < SURROGATES && unitB < SURROGATES ? unitA - unitB : wireBytes(a).compare(wireBytes(b))
 }
 
 const NOT_ASCII = /[\x80-\uffff]/
 
 /** A sort key for `text`: comparing such keys with `<` gives the order of `byBytes`, but is much faster. */
-export const sortable = (text: string): string =>
+export const byteOrderKey = (text: string): string =>
   NOT_ASCII.test(text) ? wireBytes(text).toString('latin1') : text
 
-/** Compares with `<`; for the keys that `sortable` returns. */
+/** Compares with `<`; for the keys that `byteOrderKey` returns. */
 export const byCodeUnits: Compare<string> = (a, b) => (a < b ? -1 : a === b ? 0 : 1)
 
 /** The entries of a map, sorted by key. */

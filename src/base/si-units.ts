@@ -9,7 +9,7 @@ const SI_UNITS = ['', 'k', 'M', 'G', 'T', 'P', 'E']
 
 const TEXT_CHARS_MAX = 7
 
-const scaled = (value: bigint, base: number, units: readonly string[], separator: string): string => {
+const printScaled = (value: bigint, base: number, units: readonly string[], separator: string): string => {
   let index = 0
   let whole = value
   while (whole >= BigInt(base) && index < units.length - 1) {
@@ -29,7 +29,7 @@ const scaled = (value: bigint, base: number, units: readonly string[], separator
 }
 
 /** `1.5 MiB`. */
-export const printBytes = (bytes: bigint): string => scaled(bytes, 1024, BYTE_UNITS, ' ')
+export const printBytes = (bytes: bigint): string => printScaled(bytes, 1024, BYTE_UNITS, ' ')
 
 /** `1.5k`. */
-export const printCount = (count: bigint): string => scaled(count, 1000, SI_UNITS, '')
+export const printCount = (count: bigint): string => printScaled(count, 1000, SI_UNITS, '')

@@ -4,7 +4,7 @@
  *
  * Source: ceph src/common/TextTable.cc.
  */
-import { type AnyRead, finished, mapped, type Work } from './work.ts'
+import { type AnyRead, finishWork, mapItems, type Work } from './work.ts'
 
 type Align = 'left' | 'right'
 
@@ -29,10 +29,11 @@ const padded = (text: string, width: number, align: Align): string => {
 }
 
 /** The table's lines, each with a line end; a row has one cell per column. */
-export const printTable = (columns: readonly Column[], rows: Rows): string => finished(tableOf(columns, rows))
+export const printTable = (columns: readonly Column[], rows: Rows): string =>
+  finishWork(tableOf(columns, rows))
 
 /** Like `printTable`, but as interruptible `Work`, for thousands of rows. */
-export function* longTable<Read extends AnyRead = never>(
+export function* printTableWork<Read extends AnyRead = never>(
   columns: readonly Column[],
   rows: Work<Rows, Read>,
 ): Work<string, Read> {
@@ -48,6 +49,6 @@ function* tableOf(columns: readonly Column[], rows: Rows): Work<string> {
   const headings = columns.map(({ heading }) => heading)
   return [
     line(headings, ({ headingAlign, align }) => headingAlign ?? align),
-    ...(yield* mapped(rows, (row) => line(row, ({ align }) => align))),
+    ...(yield* mapItems(rows, (row) => line(row, ({ align }) => align))),
   ].join('')
 }

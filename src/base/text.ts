@@ -54,12 +54,12 @@ const BYTE_ORDER_MARK = '\ufeff'
  *          Ceph's monitor (16.2.15) terminates when a client sends it a keyring or ceph.conf with a byte order mark, and refuses UTF-16.
  */
 export const fileText = (bytes: Buffer): string => {
-  const [isLittle, isBig] = [UTF16_LE, UTF16_BE].map((mark) => bytes.subarray(0, 2).equals(mark))
-  const isWhole = bytes.length % 2 === 0
+  const [isLittleEndian, isBigEndian] = [UTF16_LE, UTF16_BE].map((mark) => bytes.subarray(0, 2).equals(mark))
+  const hasEvenLength = bytes.length % 2 === 0
   const text =
-    isWhole && isLittle === true
+    hasEvenLength && isLittleEndian === true
       ? bytes.toString('utf16le')
-      : isWhole && isBig === true
+      : hasEvenLength && isBigEndian === true
         ? Buffer.from(bytes).swap16().toString('utf16le')
         : textOf(bytes)
   const unmarked = text.startsWith(BYTE_ORDER_MARK) ? text.slice(1) : text
@@ -112,17 +112,17 @@ const CONTROL = /[\u0000-\u001f\u007f-\u009f\u2028\u2029]/g
  * control a terminal. A control character is escaped, such as `\x0a`.
  */
 export const oneLine = (text: string, charsMax: number): string => {
-  const shown =
+  const truncated =
     text.length <= charsMax ? text : `${copyOf(text.slice(0, charsMax))}… (${text.length} characters)`
-  return shown.replace(CONTROL, (char) => `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}`)
+  return truncated.replace(CONTROL, (char) => `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}`)
 }
 
-/** Index, from `start` on, of the first character of `wanted` that no backslash escapes; -1 if there is none. */
-export const indexOfUnescaped = (text: string, wanted: string, start = 0): number => {
+/** Index, from `start` on, of the first character of `chars` that no backslash escapes; -1 if there is none. */
+export const indexOfUnescaped = (text: string, chars: string, start = 0): number => {
   for (let at = start; at < text.length; at++) {
     const char = text.charAt(at)
     if (char === '\\') at++
-    else if (wanted.includes(char)) return at
+    else if (chars.includes(char)) return at
   }
   return -1
 }

@@ -16,7 +16,7 @@ export const STEP_ITEMS_MAX = 256
 export const itemsInBytes = (bytes: number): number => 1 + (bytes >>> 12)
 
 /** Runs `work` and returns its result. Returns undefined once more than `itemsMax` items were processed; `work` can then be resumed. */
-export const attempt = <A, Source>(
+export const runWithinBudget = <A, Source>(
   work: Work<A, ReadOf<Source>>,
   source: Source,
   itemsMax = STEP_ITEMS_MAX,
@@ -31,7 +31,7 @@ export const attempt = <A, Source>(
 }
 
 /** Runs `work` to completion, without interruption. */
-export const finished = <A>(work: Work<A>): A => {
+export const finishWork = <A>(work: Work<A>): A => {
   for (;;) {
     const next = work.next()
     if (next.done === true) return next.value
@@ -39,24 +39,24 @@ export const finished = <A>(work: Work<A>): A => {
 }
 
 /** Wraps `compute` as `Work` that cannot be interrupted and runs only if its result is needed. */
-export function* atOnce<A>(compute: () => A): Work<A> {
+export function* lazyWork<A>(compute: () => A): Work<A> {
   yield 0
   return compute()
 }
 
-export function* mapped<A, B>(items: Iterable<A>, change: (item: A) => B): Work<B[]> {
+export function* mapItems<A, B>(items: Iterable<A>, transform: (item: A) => B): Work<B[]> {
   const results: B[] = []
   for (const item of items) {
-    results.push(change(item))
+    results.push(transform(item))
     yield 1
   }
   return results
 }
 
-/** `work`, with `change` applied to its result. */
-export function* afterwards<A, B, Read extends AnyRead = never>(
+/** `work`, with `transform` applied to its result. */
+export function* mapWorkResult<A, B, Read extends AnyRead = never>(
   work: Work<A, Read>,
-  change: (result: A) => B,
+  transform: (result: A) => B,
 ): Work<B, Read> {
-  return change(yield* work)
+  return transform(yield* work)
 }

@@ -22,38 +22,38 @@ type PrintLeaf = (name: string, value: Json) => string
 const xmlLeaf: PrintLeaf = (name, value) => `<${elementName(name)}>${textOf(value)}</${elementName(name)}>`
 
 /** Source: ceph src/common/HTMLFormatter.cc HTMLFormatter::dump_template. */
-const htmlLeaf: PrintLeaf = (name, value) => `<li>${name}: ${shortened(textOf(value), value)}</li>`
+const htmlLeaf: PrintLeaf = (name, value) => `<li>${name}: ${withStreamPrecision(textOf(value), value)}</li>`
 
 // A C++ stream prints a float with six significant digits. A number with six decimals is kept: Ceph has already formatted it as text.
-const shortened = (text: string, value: Json): string =>
+const withStreamPrecision = (text: string, value: Json): string =>
   value instanceof JsonNumber && !/^-?\d+\.\d{6}$/.test(text) ? printGeneral(Number(text)) : text
 
 /** Yields the XML text in chunks. Compact XML has no line breaks; pretty indents by one blank, and ends in an empty line. */
-export const xmlPieces = (value: Json, names: XmlNames, isPretty = false): Generator<string> =>
-  elementPieces(value, names, isPretty, xmlLeaf)
+export const xmlChunks = (value: Json, names: XmlNames, isPretty = false): Generator<string> =>
+  elementChunks(value, names, isPretty, xmlLeaf)
 
 /** Sections as in XML, with plain values as items of an HTML list. */
-export const htmlPieces = (value: Json, names: XmlNames, isPretty = false): Generator<string> =>
-  elementPieces(value, names, isPretty, htmlLeaf)
+export const htmlChunks = (value: Json, names: XmlNames, isPretty = false): Generator<string> =>
+  elementChunks(value, names, isPretty, htmlLeaf)
 
-function* elementPieces(
+function* elementChunks(
   value: Json,
   { root, nameItems }: XmlNames,
   isPretty: boolean,
   printLeaf: PrintLeaf,
 ): Generator<string> {
   const lineEnd = isPretty ? '\n' : ''
-  function* piecesOf(name: string, of: Json, parent: string, indent: string): Generator<string> {
-    const inner = fieldsOf(name, of, parent, nameItems)
+  function* nodeChunks(name: string, node: Json, parent: string, indent: string): Generator<string> {
+    const inner = fieldsOf(name, node, parent, nameItems)
     if (inner === undefined) {
-      yield `${indent}${printLeaf(name, of)}${lineEnd}`
+      yield `${indent}${printLeaf(name, node)}${lineEnd}`
       return
     }
     yield `${indent}<${elementName(name)}>${lineEnd}`
-    for (const [field, item] of inner) yield* piecesOf(field, item, name, isPretty ? `${indent} ` : '')
+    for (const [field, item] of inner) yield* nodeChunks(field, item, name, isPretty ? `${indent} ` : '')
     yield `${indent}</${elementName(name)}>${lineEnd}`
   }
-  yield* piecesOf(root, value, '', '')
+  yield* nodeChunks(root, value, '', '')
   yield lineEnd
 }
 
@@ -69,8 +69,8 @@ export const fieldsOf = (
 ): Iterable<Field> | undefined => {
   if (typeof value !== 'object' || value instanceof JsonNumber) return undefined
   if (value instanceof JsonFields) return value.entries
-  if (value instanceof JsonSections) return named(value.items, () => value.name)
-  if (isList(value)) return named(value, (item) => nameItems(name, parent, item))
+  if (value instanceof JsonSections) return namedItems(value.items, () => value.name)
+  if (isList(value)) return namedItems(value, (item) => nameItems(name, parent, item))
   return isMap(value)
     ? value
     : Object.entries(value).filter((field): field is [string, Json] => field[1] !== undefined)
@@ -78,7 +78,7 @@ export const fieldsOf = (
 
 type Field = readonly [name: string, value: Json]
 
-function* named(items: readonly Json[], nameOf: (item: Json) => string): Generator<Field> {
+function* namedItems(items: readonly Json[], nameOf: (item: Json) => string): Generator<Field> {
   for (const item of items) yield [nameOf(item), item]
 }
 

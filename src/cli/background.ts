@@ -13,40 +13,40 @@ import { missingIn, runnerOf } from '../client/run-file.ts'
 import { screenOn, type Screen } from '../launch/screen.ts'
 
 /** The descriptor on which the process in the background writes its output until it is ready. */
-const VOICE = 3
+const OUTPUT_FD = 3
 
 /** Starts `monclave` with `args` in the background; resolves when the cluster can be used, or with its exit code. */
 export const runInBackground = async (
   args: readonly string[],
   directory: string,
-  { say }: Screen,
+  { print }: Screen,
 ): Promise<number> => {
   // The foreground process downloads the library, so that the user sees the progress.
   const library = await rocksdbLibrary()
   if (E.isLeft(library)) {
-    say(library.left.message)
+    print(library.left.message)
     return 1
   }
   const child = spawn(process.execPath, [process.argv[1] ?? '', ...args], {
     detached: true,
     stdio: ['ignore', 'ignore', 'ignore', 'pipe'],
   })
-  const ended = new Promise<number>((resolve) => {
+  const exited = new Promise<number>((resolve) => {
     child.once('exit', (code) => resolve(code ?? 1))
     child.once('error', ({ message }) => {
-      say(message)
+      print(message)
       resolve(1)
     })
   })
   // The reader of the output may have closed it.
   process.stdout.on('error', () => undefined)
-  for await (const chunk of child.stdio[VOICE] as Readable) process.stdout.write(chunk as Buffer)
+  for await (const chunk of child.stdio[OUTPUT_FD] as Readable) process.stdout.write(chunk as Buffer)
   // The process closes the descriptor when it is ready, or when it exits.
   if (missingIn(directory) === '' && runnerOf(directory) === child.pid) {
     child.unref()
     return 0
   }
-  return ended
+  return exited
 }
 
 /**
@@ -55,19 +55,19 @@ export const runInBackground = async (
 export const backgroundScreen = (
   directory: string,
 ): { readonly screen: Screen; readonly onReady: () => void } => {
-  let voice: Screen | undefined = screenOn(VOICE, () => undefined)
+  let foreground: Screen | undefined = screenOn(OUTPUT_FD, () => undefined)
   return {
     screen: {
-      say: (text) => {
-        voice?.say(text)
+      print: (text) => {
+        foreground?.print(text)
         // There is no directory yet when the command was refused.
         systemError(() => appendFileSync(join(directory, 'monclave.log'), `${text}\n`))
       },
-      show: () => undefined,
+      setStatus: () => undefined,
     },
     onReady: () => {
-      voice = undefined
-      closeSync(VOICE)
+      foreground = undefined
+      closeSync(OUTPUT_FD)
     },
   }
 }

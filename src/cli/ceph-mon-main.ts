@@ -1,9 +1,9 @@
 /** The entry point of `bin/ceph-mon`. It is built as a CommonJS script, which Node.js starts faster than an ES module. */
-import { reportEnd } from '../node/os/daemonize.ts'
-import { keepWhenQuiet } from '../node/compiled-script.ts'
+import { reportExit } from '../node/os/daemonize.ts'
+import { saveCodeWhenQuiet } from '../node/compiled-script.ts'
 import { nameProcess } from '../node/os/process-name.ts'
 import { showCommandLine } from '../node/os/command-line.ts'
-import { endAtOnce } from '../node/os/end-at-once.ts'
+import { exitAtOnce } from '../node/os/exit-at-once.ts'
 import { sizeThreadPool } from '../node/os/thread-pool.ts'
 import { loadProgram } from './load-program.ts'
 import { openLastPorts } from './open-last-ports.ts'
@@ -11,14 +11,14 @@ import { openLastPorts } from './open-last-ports.ts'
 const EXIT_MS = 500
 
 sizeThreadPool()
-process.once('exit', reportEnd)
+process.once('exit', reportExit)
 
 const main = async (argv: readonly string[]): Promise<number> => {
   const earlyPorts = await openLastPorts(argv, process.env)
   showCommandLine('ceph-mon', argv.length)
   return loadProgram().cephMon(argv, process.env, {
     earlyPorts,
-    onRunning: keepWhenQuiet,
+    onRunning: saveCodeWhenQuiet,
     onSignals: () => nameProcess('ceph-mon'),
   })
 }
@@ -27,7 +27,7 @@ void main(process.argv.slice(2)).then((code) => {
   process.exitCode = code
   // Fires only if something keeps the process alive, such as a write to a blocked log.
   setTimeout(() => {
-    reportEnd(code)
-    endAtOnce(code)
+    reportExit(code)
+    exitAtOnce(code)
   }, EXIT_MS).unref()
 })

@@ -10,12 +10,12 @@ import { optionNameOf, OPTIONS } from '../config/option.ts'
 import type { Options } from '../config/options.ts'
 import { RELEASE } from '../codec/type/release.ts'
 import { factsOfRelease, printVersion } from '../map/release.ts'
-import { giveBack, isBackground } from '../node/os/daemonize.ts'
+import { requestForeground, isBackground } from '../node/os/daemonize.ts'
 import { keepFilesPrivate } from '../node/os/file-mode.ts'
 import { loggerOf } from '../node/log/logger.ts'
 import { MONCLAVE_VERSION } from '../node/version.ts'
-import { orReadError } from '../store/unread.ts'
-import { failed, problem } from './check-directory.ts'
+import { orReadError } from '../store/read-error.ts'
+import { reportFailure, problem } from './check-directory.ts'
 import { argumentsOf, type Environment } from '../client/find-conf.ts'
 import { loadOptions, type LoadedOptions } from '../client/load-options.ts'
 import { parseMonArguments, type MonArguments } from '../client/mon-arguments.ts'
@@ -28,7 +28,7 @@ const STDOUT = 1
 const STDERR = 2
 
 /** Prints a line and ignores errors: the reader of a pipe may exit early, as `head` does. */
-const say = (text: string, fd = STDERR): void => {
+const printLine = (text: string, fd = STDERR): void => {
   E.tryCatch(() => writeSync(fd, `${text}\n`), String)
 }
 
@@ -43,36 +43,39 @@ export const cephMon = async (
   const args = parseMonArguments(all)
   if (E.isLeft(args)) return refuse(args.left)
   if (args.right.help || args.right.version) {
-    say(args.right.help ? CEPH_MON_USAGE.trimEnd() : printVersion(factsOfRelease(RELEASE.pacific)), STDOUT)
+    printLine(
+      args.right.help ? CEPH_MON_USAGE.trimEnd() : printVersion(factsOfRelease(RELEASE.pacific)),
+      STDOUT,
+    )
     // Differs (output): `ceph-mon --version` also names Monclave's version, on stderr, so that tools parse Ceph's line alone.
-    if (!args.right.help) say(`Monclave ${MONCLAVE_VERSION}`)
+    if (!args.right.help) printLine(`Monclave ${MONCLAVE_VERSION}`)
     return 0
   }
   const loaded = loadOptions(args.right, env)
   if (E.isLeft(loaded)) return refuse(loaded.left)
-  const isDaemon = !isErrand(args.right) && loaded.right.options.bool('daemonize')
+  const isDaemon = !isOneShotCommand(args.right) && loaded.right.options.bool('daemonize')
   if (isBackground(env) && !isDaemon) {
-    giveBack()
+    requestForeground()
     return 0
   }
-  for (const warning of loaded.right.warnings) say(warning)
-  const wrong = refusedArguments(args.right, loaded.right.options)
-  return wrong === undefined ? run(args.right, loaded.right, context) : refuse(wrong)
+  for (const warning of loaded.right.warnings) printLine(warning)
+  const errorMessage = checkArguments(args.right, loaded.right.options)
+  return errorMessage === undefined ? run(args.right, loaded.right, context) : refuse(errorMessage)
 }
 
 /** Whether the command exits by itself and must run in the foreground. */
-const isErrand = (args: MonArguments): boolean =>
+const isOneShotCommand = (args: MonArguments): boolean =>
   args.mkfs || args.showConfig || args.showConfigValue !== undefined || isTool(args)
 
 const isTool = ({ extractMonmap, injectMonmap }: MonArguments): boolean =>
   extractMonmap !== undefined || injectMonmap !== undefined
 
 const refuse = (text: string, code = 1): number => {
-  say(text)
+  printLine(text)
   return code
 }
 
-const refusedArguments = (args: MonArguments, options: Options): string | undefined => {
+const checkArguments = (args: MonArguments, options: Options): string | undefined => {
   if (args.rest.length > 0) return `too many arguments: [${args.rest.join(',')}]`
   if (args.forceSync && !args.yesIReallyMeanIt)
     return (
@@ -92,7 +95,7 @@ const run = async (args: MonArguments, loaded: LoadedOptions, context: ProcessCo
   keepFilesPrivate()
   const dropped = await becomeUser(options)
   if (E.isLeft(dropped)) return refuse(dropped.left)
-  for (const warning of dropped.right) say(warning)
+  for (const warning of dropped.right) printLine(warning)
   if (args.mkfs) return runMkfs(args, loaded)
   if (options.bool('monclave_mkfs') && !isTool(args) && !hasStore(options)) {
     const code = await runMkfs(args, loaded)
@@ -100,7 +103,7 @@ const run = async (args: MonArguments, loaded: LoadedOptions, context: ProcessCo
   }
   return orReadError(
     () => (isTool(args) ? runMonmapTool(args, loaded) : runMonitor(args, loaded, context)),
-    ({ message }) => failed(loggerOf(options), problem(message)),
+    ({ message }) => reportFailure(loggerOf(options), problem(message)),
   )
 }
 
@@ -113,22 +116,22 @@ const becomeUser = async (options: Options): Promise<E.Either<string, readonly s
 
 const runMkfs = async (args: MonArguments, { options, conf }: LoadedOptions): Promise<number> => {
   const logger = loggerOf(options)
-  const made = await mkfs(options, conf, args.osdmap, (text) => {
+  const result = await mkfs(options, conf, args.osdmap, (text) => {
     logger.error(`${text}\n`)
   })()
-  if (E.isLeft(made)) return failed(logger, made.left)
+  if (E.isLeft(result)) return reportFailure(logger, result.left)
   await logger.close()
   return 0
 }
 
 const showConfig = (options: Options): number => {
-  for (const [name, value] of options.show()) say(`${name} = ${value}`, STDOUT)
+  for (const [name, value] of options.show()) printLine(`${name} = ${value}`, STDOUT)
   return 0
 }
 
 const showConfigValue = (options: Options, given: string): number => {
   const name = optionNameOf(given)
   if (!OPTIONS.has(name)) return refuse(`failed to get config option '${given}': option not found`)
-  say(options.text(name), STDOUT)
+  printLine(options.text(name), STDOUT)
   return 0
 }

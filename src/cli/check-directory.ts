@@ -48,7 +48,7 @@ const checkSpace = (directory: string, percentCritical: number, enough: number):
 }
 
 /** Logs the problem and closes the log; returns the exit code. */
-export const failed = async (logger: Logger, { text, code }: StartProblem): Promise<number> => {
+export const reportFailure = async (logger: Logger, { text, code }: StartProblem): Promise<number> => {
   logger.error(`${text}\n`)
   await logger.close()
   return code

@@ -47,18 +47,20 @@ export const knownCluster = (
       monmap,
       hosts: [...removed, ...hosts].filter((host) => msgr2Addr(host) !== undefined),
     })),
-    TE.tap(() => (isNew && monmap.mons.size === 1 ? mayFound(monmap, addrs, options) : TE.right(undefined))),
+    TE.tap(() =>
+      isNew && monmap.mons.size === 1 ? checkMayCreateCluster(monmap, addrs, options) : TE.right(undefined),
+    ),
   )
 }
 
 const LOOKUP_MS = 1000
 
 // A host name that is not resolved in time is ignored: the monmap has the addresses that matter.
-const briefLookup: Lookup = (name) =>
+const lookupWithTimeout: Lookup = (name) =>
   Promise.race([systemLookup(name).catch(() => []), sleep(LOOKUP_MS, [], { ref: false })])
 
 const hostsOf = (options: Options, conf: ConfFile) => async (): Promise<readonly EntityAddrvec[]> => {
-  const built = await buildMonMap(options, conf, utimeOfMs(now()), briefLookup)()
+  const built = await buildMonMap(options, conf, utimeOfMs(now()), lookupWithTimeout)()
   return built._tag === 'Right' ? [...built.right.mons.values()].map(({ publicAddrs }) => publicAddrs) : []
 }
 
@@ -68,7 +70,7 @@ const hostsOf = (options: Options, conf: ConfFile) => async (): Promise<readonly
  * Differs (refuses): A monitor that is alone in its first monmap does not start if another monitor's data directory next to its own
  *          belongs to the same cluster. Ceph's monitor creates a second cluster with the same fsid.
  */
-const mayFound = (
+const checkMayCreateCluster = (
   monmap: MonMap,
   addrs: EntityAddrvec,
   options: Options,
@@ -85,15 +87,15 @@ const mayFound = (
     const found = await neighbours(options, monmap.fsid)()
     // A directory whose monmap also contains only this monitor is an earlier data directory of this same monitor.
     const isOwn = ({ mons }: MonMap): boolean => mons.size === 1 && mons.has(name)
-    const founded = found.find((other) => other.monmap.epoch > 0 && !isOwn(other.monmap))
-    return founded === undefined
+    const existing = found.find((other) => other.monmap.epoch > 0 && !isOwn(other.monmap))
+    return existing === undefined
       ? { _tag: 'Right', right: undefined }
       : {
           _tag: 'Left',
           left:
-            `cluster ${monmap.fsid} exists already: ${founded.directory} belongs to it, and mon.${name} would create another one\n` +
+            `cluster ${monmap.fsid} exists already: ${existing.directory} belongs to it, and mon.${name} would create another one\n` +
             `make mon.${name} again with the cluster's monmap ('ceph mon getmap -o FILE', then --mkfs --monmap FILE) and an ` +
-            `address of its own (--public-addr); if that cluster is gone for good, move ${founded.directory} elsewhere`,
+            `address of its own (--public-addr); if that cluster is gone for good, move ${existing.directory} elsewhere`,
         }
   }
 }

@@ -5,10 +5,10 @@
  * It is built as a CommonJS script, which Node.js starts faster than a module.
  */
 import { rmSync } from 'node:fs'
-import { endAtOnce } from '../node/os/end-at-once.ts'
+import { exitAtOnce } from '../node/os/exit-at-once.ts'
 import { redirectStderr } from '../node/os/redirect-stderr.ts'
 import { sizeThreadPool } from '../node/os/thread-pool.ts'
-import { wakeWhenLeft } from '../node/os/wake-when-left.ts'
+import { wakeOnParentExit } from '../node/os/wake-on-parent-exit.ts'
 import { IS_FREE, LOG_MODE, type StartRequest } from '../launch/monitor-request.ts'
 import { runRequest } from './run-request.ts'
 
@@ -23,7 +23,7 @@ sizeThreadPool()
 process.on('disconnect', () => {
   if (current?.isTemporary === true)
     rmSync(current.directory, { recursive: true, force: true, maxRetries: REMOVE_TRIES })
-  endAtOnce(1)
+  exitAtOnce(1)
 })
 process.on('message', (request: StartRequest) => void serve(request))
 
@@ -31,11 +31,11 @@ const serve = async (request: StartRequest): Promise<void> => {
   current = request
   if (request.log !== log) redirectStderr(request.log, LOG_MODE)
   log = request.log
-  // `wakeWhenLeft` must run after the store is open: the store configures koffi, which is impossible once koffi has loaded a
+  // `wakeOnParentExit` must run after the store is open: the store configures koffi, which is impossible once koffi has loaded a
   // library.
-  const code = await runRequest(request, wakeWhenLeft)
+  const code = await runRequest(request, wakeOnParentExit)
   // The process is not reused after a failure, whose cause might also make the next monitor fail.
-  if (code !== 0) endAtOnce(code)
+  if (code !== 0) exitAtOnce(code)
   current = undefined
   process.send?.(IS_FREE)
 }

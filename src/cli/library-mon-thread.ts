@@ -9,18 +9,18 @@ import { runRequest } from './run-request.ts'
 // Only MonitorThread starts this thread, and it passes the gate.
 const gate = workerData as Gate
 
-const AGAIN_MS = 10
+const RETRY_MS = 10
 
 /**
  * Emits SIGTERM in this thread, as worker threads receive no signals. Retries until the monitor has a handler: before that, its store may
  * be half open.
  */
-const end = (): void => {
-  if (!process.emit('SIGTERM', 'SIGTERM')) setTimeout(end, AGAIN_MS)
+const stopMonitor = (): void => {
+  if (!process.emit('SIGTERM', 'SIGTERM')) setTimeout(stopMonitor, RETRY_MS)
 }
 
 parentPort?.on('message', (request: ThreadRequest) => {
-  if (request === 'end') end()
+  if (request === 'end') stopMonitor()
   else if (request === 'wait') Atomics.wait(gate, 0, GATE.closed)
   else
     void runRequest(request).then((code) => {

@@ -4,7 +4,7 @@
  *   store.db     monitor/magic, monitor/feature_set, monitor/cluster_uuid, mkfs/monmap, mkfs/keyring, mkfs/osdmap
  *   keyring      the key that monitors share (`mon.`); all other keys go into the store and from there to the cluster
  *   kv_backend   "rocksdb"
- *   ceph_version_when_created, created_at   from release 18 on; see `madeByFiles`
+ *   ceph_version_when_created, created_at   from release 18 on; see `createdByFiles`
  *
  * The store is created under another name and renamed as the last step, so a directory with a store.db is complete. The next
  * --mkfs recreates what an interrupted one has left.
@@ -47,13 +47,13 @@ import { decodeMonMap, monMapBytes, type MonMap } from '../map/mon-map/mon-map.t
 import { decodeOsdMap } from '../map/osd-map/codec.ts'
 import { factsOfRelease, releaseOfCluster } from '../map/release.ts'
 import { now } from '../node/os/clock.ts'
-import { closeDirectory } from '../node/os/private-directory.ts'
+import { makeDirectoryPrivate } from '../node/os/private-directory.ts'
 import { ERRNO, printErrno } from '../service/errno.ts'
 import { erase, put, type Op } from '../store/transaction.ts'
 import { buildMonMap, monMapOf, withOwnName } from '../client/initial-monmap.ts'
 import { keyringPath } from '../client/keyring-path.ts'
 import { addrsTaken, neighbours } from './neighbour.ts'
-import { MADE_BY_FILES, madeByFiles } from './made-by.ts'
+import { CREATED_BY_FILES, createdByFiles } from './created-by.ts'
 import { withPublicAddr } from './public-network.ts'
 import { systemError } from '../node/os/system-error.ts'
 import { readKeyring } from '../client/keyring-file.ts'
@@ -68,12 +68,12 @@ const KEYRING = 'keyring'
 const KV_BACKEND = 'kv_backend'
 
 /** Why no data directory was created: exit code and message. */
-interface MkfsEnd {
+interface MkfsExit {
   readonly code: number
   readonly text: string
 }
 
-const end = (text: string, code = 1): E.Either<MkfsEnd, never> => E.left({ code, text })
+const exitWith = (text: string, code = 1): E.Either<MkfsExit, never> => E.left({ code, text })
 
 const EXIT_NO_FSID = 10
 const DIRECTORY_MODE = 0o700
@@ -92,7 +92,7 @@ export const mkfs = (
   conf: ConfFile,
   osdmapPath: string | undefined,
   warn: (text: string) => void,
-): TE.TaskEither<MkfsEnd, void> => {
+): TE.TaskEither<MkfsExit, void> => {
   const directory = options.string('mon_data')
   return pipe(
     TE.fromEither(usableDirectory(directory, warn)),
@@ -100,7 +100,7 @@ export const mkfs = (
     TE.bind('osdmap', () => TE.fromEither(seedOsdMap(osdmapPath))),
     TE.bind('keyring', () => TE.fromEither(seedKeyring(options))),
     TE.tap(({ monmap, osdmap, keyring }) =>
-      TE.mapLeft((text: string): MkfsEnd => ({ code: 1, text }))(
+      TE.mapLeft((text: string): MkfsExit => ({ code: 1, text }))(
         writeStore(join(directory, UNFINISHED_STORE), [
           ...identityOps(monmap.fsid),
           put('mkfs', 'monmap', monMapBytes(monmap)),
@@ -113,7 +113,7 @@ export const mkfs = (
       finishDirectory(
         directory,
         keyring,
-        madeByFiles(factsOfRelease(releaseOfCluster(monmap, options)), now()),
+        createdByFiles(factsOfRelease(releaseOfCluster(monmap, options)), now()),
       ),
     ),
   )
@@ -123,33 +123,35 @@ export const mkfs = (
 const seed = (key: string, value: Buffer | undefined): Op =>
   value === undefined ? erase('mkfs', key) : put('mkfs', key, value)
 
-const usableDirectory = (directory: string, warn: (text: string) => void): E.Either<MkfsEnd, object> => {
+const usableDirectory = (directory: string, warn: (text: string) => void): E.Either<MkfsExit, object> => {
   if (!existsSync(directory)) {
-    const made = systemError(() => mkdirSync(directory, { mode: DIRECTORY_MODE }))
-    return E.isLeft(made) ? end(`mkdir(${directory}) : ${made.left}`) : E.right({})
+    const created = systemError(() => mkdirSync(directory, { mode: DIRECTORY_MODE }))
+    return E.isLeft(created) ? exitWith(`mkdir(${directory}) : ${created.left}`) : E.right({})
   }
   const names = systemError(() => readdirSync(directory))
-  if (E.isLeft(names)) return end(`error opening '${directory}': ${names.left}`)
-  if (names.right.every((name) => name === KV_BACKEND)) return closedDirectory(directory, warn)
+  if (E.isLeft(names)) return exitWith(`error opening '${directory}': ${names.left}`)
+  if (names.right.every((name) => name === KV_BACKEND)) return restrictDirectory(directory, warn)
   if (existsSync(join(directory, STORE, CURRENT)))
-    return end(`'${directory}' already exists and is not empty: monitor may already exist`, 0)
+    return exitWith(`'${directory}' already exists and is not empty: monitor may already exist`, 0)
   if (!isUnfinished(names.right))
-    return end(`'${directory}' is not empty and does not contain a monitor: empty it and run 'mkfs' again`)
+    return exitWith(
+      `'${directory}' is not empty and does not contain a monitor: empty it and run 'mkfs' again`,
+    )
   warn(`an earlier 'mkfs' of '${directory}' was interrupted: starting it again`)
-  return closedDirectory(directory, warn)
+  return restrictDirectory(directory, warn)
 }
 
 // Other users may have access to a directory that existed before, and to the files that an earlier attempt left in it.
-const closedDirectory = (directory: string, warn: (text: string) => void): E.Either<MkfsEnd, object> => {
-  const { problem } = closeDirectory(directory)
+const restrictDirectory = (directory: string, warn: (text: string) => void): E.Either<MkfsExit, object> => {
+  const { problem } = makeDirectoryPrivate(directory)
   if (problem !== undefined) warn(`others may read the keys in '${directory}': ${problem}`)
   return E.right({})
 }
 
-const MADE: readonly string[] = [UNFINISHED_STORE, KEYRING, KV_BACKEND, ...MADE_BY_FILES]
+const MKFS_FILES: readonly string[] = [UNFINISHED_STORE, KEYRING, KV_BACKEND, ...CREATED_BY_FILES]
 
 const isUnfinished = (names: readonly string[]): boolean =>
-  names.includes(UNFINISHED_STORE) && names.every((name) => MADE.includes(name))
+  names.includes(UNFINISHED_STORE) && names.every((name) => MKFS_FILES.includes(name))
 
 const readInput = (path: string): E.Either<string, Buffer> =>
   E.mapLeft((why: string) => `can't open ${path}: ${why}`)(systemError(() => readFileSync(path)))
@@ -158,33 +160,33 @@ const seedMonMap = (
   options: Options,
   conf: ConfFile,
   warn: (text: string) => void,
-): TE.TaskEither<MkfsEnd, MonMap> => {
+): TE.TaskEither<MkfsExit, MonMap> => {
   const path = options.string('monmap')
   const map =
     path === ''
-      ? TE.flatMap((placed: Options) => TE.fromTask<MonMap, MkfsEnd>(generatedMonMap(placed, conf, warn)))(
+      ? TE.flatMap((placed: Options) => TE.fromTask<MonMap, MkfsExit>(generatedMonMap(placed, conf, warn)))(
           TE.fromEither(
-            E.mapLeft((text: string): MkfsEnd => ({ code: 1, text }))(
+            E.mapLeft((text: string): MkfsExit => ({ code: 1, text }))(
               withPublicAddr(options, networkInterfaces()),
             ),
           ),
         )
       : TE.fromEither(importedMonMap(path))
-  return TE.flatMapEither((seed: MonMap): E.Either<MkfsEnd, MonMap> => {
+  return TE.flatMapEither((seed: MonMap): E.Either<MkfsExit, MonMap> => {
     const fsid = options.string('fsid')
     const named = fsid === UUID_ZERO ? seed : { ...seed, fsid }
     if (named.fsid === UUID_ZERO)
-      return end("ceph-mon: generated monmap has no fsid; use '--fsid <uuid>'", EXIT_NO_FSID)
+      return exitWith("ceph-mon: generated monmap has no fsid; use '--fsid <uuid>'", EXIT_NO_FSID)
     return E.right(named)
   })(map)
 }
 
-const importedMonMap = (path: string): E.Either<MkfsEnd, MonMap> => {
+const importedMonMap = (path: string): E.Either<MkfsExit, MonMap> => {
   const bytes = readInput(path)
-  if (E.isLeft(bytes)) return end(`ceph-mon: error reading ${path}: ${bytes.left}`)
+  if (E.isLeft(bytes)) return exitWith(`ceph-mon: error reading ${path}: ${bytes.left}`)
   const map = decodeFrom(decodeMonMap, bytes.right)
   return E.isLeft(map)
-    ? end(`ceph-mon: error decoding monmap ${path}: ${describeDecodeError(map.left)}`)
+    ? exitWith(`ceph-mon: error decoding monmap ${path}: ${describeDecodeError(map.left)}`)
     : // The epoch is reset: this store has committed nothing yet, whatever the epoch in the file.
       E.right({ ...map.right, epoch: 0 })
 }
@@ -203,36 +205,38 @@ const generatedMonMap =
     return map
   }
 
-const seedOsdMap = (path: string | undefined): E.Either<MkfsEnd, Buffer | undefined> => {
+const seedOsdMap = (path: string | undefined): E.Either<MkfsExit, Buffer | undefined> => {
   if (path === undefined) return E.right(undefined)
   const bytes = readInput(path)
-  if (E.isLeft(bytes)) return end(`ceph-mon: error reading ${path}: ${bytes.left}`)
+  if (E.isLeft(bytes)) return exitWith(`ceph-mon: error reading ${path}: ${bytes.left}`)
   const map = decodeFrom(decodeOsdMap, bytes.right)
   return E.isLeft(map)
-    ? end(`error decoding provided osdmap: ${describeDecodeError(map.left)}`)
+    ? exitWith(`error decoding provided osdmap: ${describeDecodeError(map.left)}`)
     : E.right(bytes.right)
 }
 
-const seedKeyring = (options: Options): E.Either<MkfsEnd, KeyMap | undefined> => {
+const seedKeyring = (options: Options): E.Either<MkfsExit, KeyMap | undefined> => {
   if (!isKeyringRequired(options)) return E.right(undefined)
   const path = keyringPath(options)
   if (path === undefined) return keyringOfKey(options)
   const keyring = readKeyring(path)
-  return E.isLeft(keyring) ? endUnmade(`unable to load initial keyring ${keyring.left}`, ERRNO.EIO) : keyring
+  return E.isLeft(keyring)
+    ? exitWithCreateError(`unable to load initial keyring ${keyring.left}`, ERRNO.EIO)
+    : keyring
 }
 
-const keyringOfKey = (options: Options): E.Either<MkfsEnd, KeyMap> => {
+const keyringOfKey = (options: Options): E.Either<MkfsExit, KeyMap> => {
   const key = parseCryptoKey(options.string('key'))
   return key !== undefined && isUsableKey(key)
     ? E.right(keyMapOf([{ name: MON_NAME, auth: { key, caps: capsMapOf({ mon: 'allow *' }) } }]))
-    : endUnmade(
+    : exitWithCreateError(
         `unable to find a keyring on ${options.string('keyring')}: ${printErrno(ERRNO.ENOENT)}`,
         ERRNO.ENOENT,
       )
 }
 
-const endUnmade = (text: string, errno: number): E.Either<MkfsEnd, never> =>
-  end(`${text}\nceph-mon: error creating monfs: ${printErrno(errno)}`)
+const exitWithCreateError = (text: string, errno: number): E.Either<MkfsExit, never> =>
+  exitWith(`${text}\nceph-mon: error creating monfs: ${printErrno(errno)}`)
 
 const OWN_KEY = entityNameKey(MON_NAME)
 
@@ -244,18 +248,18 @@ const clusterKeys = (keyring: KeyMap): string =>
 const finishDirectory = (
   directory: string,
   keyring: KeyMap | undefined,
-  more: readonly (readonly [name: string, text: string])[],
-): E.Either<MkfsEnd, void> => {
+  extraFiles: readonly (readonly [name: string, text: string])[],
+): E.Either<MkfsExit, void> => {
   const own = keyring?.get(OWN_KEY)
   const done = systemError(() => {
     if (own === undefined) rmSync(join(directory, KEYRING), { force: true })
     else writeDurably(join(directory, KEYRING), printKeyring(new Map([[OWN_KEY, own]])))
-    for (const [name, text] of [[KV_BACKEND, 'rocksdb\n'] as const, ...more])
+    for (const [name, text] of [[KV_BACKEND, 'rocksdb\n'] as const, ...extraFiles])
       writeDurably(join(directory, name), text)
     renameSync(join(directory, UNFINISHED_STORE), join(directory, STORE))
     syncDirectory(directory)
   })
-  return E.isLeft(done) ? end(`ceph-mon: error creating monfs: ${done.left}`) : E.right(undefined)
+  return E.isLeft(done) ? exitWith(`ceph-mon: error creating monfs: ${done.left}`) : E.right(undefined)
 }
 
 const writeDurably = (path: string, text: string): void => {

@@ -4,7 +4,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync, writeFileSync, writeSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { parseCephArguments } from '../client/ceph-arguments.ts'
-import { askDaemon, cephCommand, DEFAULT_DIRECTORY, type Said } from '../client/ceph-command.ts'
+import { askDaemon, cephCommand, DEFAULT_DIRECTORY, type CommandOutput } from '../client/ceph-command.ts'
 import { rocksdbFrom } from '../node/rocksdb.ts'
 import { systemError } from '../node/os/system-error.ts'
 import { MONCLAVE_VERSION } from '../node/version.ts'
@@ -34,7 +34,7 @@ export const write = (text: string, fd = STDOUT): void => {
   E.tryCatch(() => writeSync(fd, `${text}\n`), String)
 }
 
-export const sayError = (text: string): void => {
+export const writeError = (text: string): void => {
   write(text, STDERR)
 }
 
@@ -52,7 +52,7 @@ export const monclave = (finish: (code: number) => void): Command => {
     .action(async ({ dir }: { dir: string }) => {
       finish(await status(resolve(dir)))
     })
-  addRunning(program, finish)
+  addWaitAndStop(program, finish)
   for (const command of [whatifCommand, replayCommand]) program.addCommand(command(finish))
   program
     .command('top')
@@ -106,7 +106,7 @@ const addLifecycle = (program: Command, finish: (code: number) => void): void =>
   program.addCommand(runCommand(finish))
   program.addCommand(newCommand(finish, write))
   for (const command of [simulateCommand, vaultCommand, recoverCommand, restoreCommand])
-    program.addCommand(command(finish, write, sayError))
+    program.addCommand(command(finish, write, writeError))
 }
 
 const addReport = (program: Command, finish: (code: number) => void): void => {
@@ -125,7 +125,7 @@ const addReport = (program: Command, finish: (code: number) => void): void => {
 }
 
 /** Adds the commands for a cluster that runs in the background. */
-const addRunning = (program: Command, finish: (code: number) => void): void => {
+const addWaitAndStop = (program: Command, finish: (code: number) => void): void => {
   program
     .command('wait')
     .description('wait until pools can be created in a cluster that `run` is starting')
@@ -134,14 +134,14 @@ const addRunning = (program: Command, finish: (code: number) => void): void => {
     .action(async ({ dir, timeout }: { dir: string; timeout: string }) => {
       const seconds = Number(timeout)
       if (!(seconds >= 0)) write(`--timeout ${timeout}: not a number of seconds`, STDERR)
-      finish(seconds >= 0 ? await awaitCluster(resolve(dir), seconds, sayError) : 1)
+      finish(seconds >= 0 ? await awaitCluster(resolve(dir), seconds, writeError) : 1)
     })
   program
     .command('stop')
     .description('stop a cluster that `run` has started, and keep its data')
     .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_DIRECTORY)
     .action(async ({ dir }: { dir: string }) => {
-      finish(await stopCluster(resolve(dir), sayError))
+      finish(await stopCluster(resolve(dir), writeError))
     })
 }
 
@@ -159,14 +159,14 @@ const status = async (directory: string): Promise<number> => {
   const { monitors } = cluster
   const statuses = await Promise.all(monitors.map(statusOf))
   for (const [i, { name, port }] of monitors.entries()) {
-    const one = statuses[i]
+    const monStatus = statuses[i]
     const state =
-      one === undefined
+      monStatus === undefined
         ? 'not running'
-        : `${one.state.padEnd(13)} ${one.quorum.length} of ${monitors.length} in quorum`
+        : `${monStatus.state.padEnd(13)} ${monStatus.quorum.length} of ${monitors.length} in quorum`
     write(`mon.${name}  127.0.0.1:${port}  ${state}`)
   }
-  return statuses.some((one) => (one?.quorum.length ?? 0) > monitors.length / 2) ? 0 : 1
+  return statuses.some((monStatus) => (monStatus?.quorum.length ?? 0) > monitors.length / 2) ? 0 : 1
 }
 
 const ceph = async (argv: readonly string[]): Promise<number> => {
@@ -183,16 +183,16 @@ const ceph = async (argv: readonly string[]): Promise<number> => {
     write(`Can't open input file ${inFile ?? ''}: ${input.left}`, STDERR)
     return 1
   }
-  const said = await cephCommand(args.right, process.env, input.right)
-  if (outFile === undefined || outFile === '-') return print(said)
-  const written = systemError(() => writeFileSync(outFile, said.out, { mode: OUTPUT_MODE }))
-  if (E.isRight(written)) return print({ ...said, out: Buffer.alloc(0) })
+  const output = await cephCommand(args.right, process.env, input.right)
+  if (outFile === undefined || outFile === '-') return print(output)
+  const written = systemError(() => writeFileSync(outFile, output.out, { mode: OUTPUT_MODE }))
+  if (E.isRight(written)) return print({ ...output, out: Buffer.alloc(0) })
   write(`Can't open output file ${outFile}: ${written.left}`, STDERR)
   return 1
 }
 
 /** Prints the error text to stderr and the output to stdout; returns the exit code. */
-const print = ({ code, out, err }: Said): number => {
+const print = ({ code, out, err }: CommandOutput): number => {
   if (err !== '') write(err, STDERR)
   if (out.length > 0) E.tryCatch(() => writeFileSync(STDOUT, out), String)
   return code

@@ -11,7 +11,7 @@ import { dirname, join } from 'node:path'
 import type { EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { Options } from '../config/options.ts'
 import type { MonMap } from '../map/mon-map/mon-map.ts'
-import { UNNAMED } from '../map/mon-map/seed.ts'
+import { UNNAMED_PREFIX } from '../map/mon-map/seed.ts'
 import { loadMonmap } from '../monitor/start.ts'
 import { openKv } from '../node/open-kv.ts'
 import { systemError } from '../node/os/system-error.ts'
@@ -41,7 +41,7 @@ export const neighbours =
 export const addrsTaken = (found: readonly Neighbour[], name: string): EntityAddrvec =>
   found.flatMap(({ monmap }) =>
     [...monmap.mons.values()]
-      .filter((mon) => mon.name !== name && !mon.name.startsWith(UNNAMED))
+      .filter((mon) => mon.name !== name && !mon.name.startsWith(UNNAMED_PREFIX))
       .flatMap(({ publicAddrs }) => publicAddrs),
   )
 

@@ -24,37 +24,37 @@ import { MONITORS_MAX, newKeyring } from '../launch/local-cluster.ts'
 const SECRET_MODE = 0o600
 const MONITOR = /^([A-Za-z0-9][\w.-]*)=(\S+)$/
 
-/** Builds the command, which passes its exit code to `finish` and its messages to `say`. */
-export const newCommand = (finish: (code: number) => void, say: (text: string) => void): Command =>
+/** Builds the command, which passes its exit code to `finish` and its messages to `print`. */
+export const newCommand = (finish: (code: number) => void, print: (text: string) => void): Command =>
   new Command('new')
     .description('create the files of a new cluster for several machines: ceph.conf, ceph.keyring, monmap')
     .option('-d, --dir <directory>', 'directory for the files', '.')
     .argument('<monitor...>', 'name and IP address of each: a=192.0.2.1 b=192.0.2.2 c=192.0.2.3')
     .action((monitors: readonly string[], { dir }: { dir: string }) => {
-      const made = writeNewCluster(resolve(dir), monitors)
-      say(E.isLeft(made) ? made.left : made.right)
-      finish(E.isLeft(made) ? 1 : 0)
+      const result = writeNewCluster(resolve(dir), monitors)
+      print(E.isLeft(result) ? result.left : result.right)
+      finish(E.isLeft(result) ? 1 : 0)
     })
 
 /** Writes the files and returns a message that lists them. Errors: a message for the user; an existing file is never overwritten. */
 const writeNewCluster = (directory: string, texts: readonly string[]): E.Either<string, string> => {
   const mons = texts.map(monitorOf)
-  const wrong = mons.find(E.isLeft)
-  if (wrong !== undefined) return wrong
+  const invalid = mons.find(E.isLeft)
+  if (invalid !== undefined) return invalid
   const infos = mons.flatMap((mon) => (E.isRight(mon) ? [mon.right] : []))
   if (infos.length > MONITORS_MAX) return E.left(`a cluster has at most ${MONITORS_MAX} monitors`)
-  const places = infos.map(({ publicAddrs }) => printAddrvec(publicAddrs))
-  if (new Set(infos.map(({ name }) => name)).size < infos.length || new Set(places).size < infos.length)
+  const addresses = infos.map(({ publicAddrs }) => printAddrvec(publicAddrs))
+  if (new Set(infos.map(({ name }) => name)).size < infos.length || new Set(addresses).size < infos.length)
     return E.left('each monitor needs a different name and address')
   const fsid = randomUUID()
   const files: readonly (readonly [name: string, content: string | Buffer, mode: number])[] = [
-    ['ceph.conf', `[global]\nfsid = ${fsid}\nmon host = ${places.join(' ')}\n`, 0o644],
+    ['ceph.conf', `[global]\nfsid = ${fsid}\nmon host = ${addresses.join(' ')}\n`, 0o644],
     ['ceph.keyring', newKeyring(CRYPTO_TYPE.aes), SECRET_MODE],
     ['monmap', monMapBytes(initialMonMap(fsid, infos, utimeOfMs(now()))), 0o644],
   ]
-  const found = files.map(([name]) => join(directory, name)).find((path) => existsSync(path))
-  if (found !== undefined)
-    return E.left(`${found} already exists and was not changed: choose another directory`)
+  const existing = files.map(([name]) => join(directory, name)).find((path) => existsSync(path))
+  if (existing !== undefined)
+    return E.left(`${existing} already exists and was not changed: choose another directory`)
   return E.bimap(
     (why: string) => `${directory}: ${why}`,
     () => `created ceph.conf, ceph.keyring and monmap of cluster ${fsid} in ${directory}`,

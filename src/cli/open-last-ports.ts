@@ -8,7 +8,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { hostname } from 'node:os'
-import { argumentWord } from '../config/argument-word.ts'
+import { splitArgument } from '../config/split-argument.ts'
 import { confValues } from '../config/conf-file.ts'
 import { expand } from '../config/expand.ts'
 import { EarlyPort } from '../net/early-port.ts'
@@ -22,7 +22,8 @@ import {
 } from '../client/find-conf.ts'
 
 /** Options of commands that exit by themselves and need no ports. */
-const ERRAND = /^(-[hv]|--(help|version|mkfs|show_config|show_config_value|inject_monmap|extract_monmap))$/
+const ONE_SHOT_OPTION =
+  /^(-[hv]|--(help|version|mkfs|show_config|show_config_value|inject_monmap|extract_monmap))$/
 
 /** Resolves with the ports that could be opened. */
 export const openLastPorts = async (
@@ -30,11 +31,11 @@ export const openLastPorts = async (
   env: Environment,
 ): Promise<readonly EarlyPort[]> => {
   const args = argumentsOf(env, argv)
-  const directory = args.some((arg) => ERRAND.test(argumentWord(arg).name))
+  const directory = args.some((arg) => ONE_SHOT_OPTION.test(splitArgument(arg).name))
     ? undefined
     : dataDirectoryOf(args, env)
-  const places = directory === undefined ? [] : readLastPorts(directory)
-  const ports = await Promise.all(places.map(({ host, port }) => EarlyPort.open(host, port)))
+  const endpoints = directory === undefined ? [] : readLastPorts(directory)
+  const ports = await Promise.all(endpoints.map(({ host, port }) => EarlyPort.open(host, port)))
   return ports.filter((port) => port !== undefined)
 }
 
@@ -44,7 +45,7 @@ export const dataDirectoryOf = (args: readonly string[], env: Environment): stri
   const cluster = valueOf(args, '--cluster')
   const given = valueOf(args, '--mon_data')
   const dataDirectory = given ?? defaultDataDirectory(cluster, id)
-  const found = findConf({ conf: valueOf(args, '-c', '--conf'), cluster, dataFolder: dataDirectory }, env)
+  const found = findConf({ conf: valueOf(args, '-c', '--conf'), cluster, dataDirectory }, env)
   if (id === undefined || E.isLeft(found)) return undefined
   const { conf, path } = found.right
   const values = confValues(conf, [`mon.${id}`, 'mon', 'global'])
@@ -66,7 +67,7 @@ export const dataDirectoryOf = (args: readonly string[], env: Environment): stri
 
 /** Value of the last argument with one of these names: `--name value` or `--name=value`. */
 const valueOf = (args: readonly string[], ...names: readonly string[]): string | undefined => {
-  const at = args.findLastIndex((arg) => names.includes(argumentWord(arg).name))
+  const at = args.findLastIndex((arg) => names.includes(splitArgument(arg).name))
   const arg = args[at]
-  return arg === undefined ? undefined : (argumentWord(arg).inline ?? args[at + 1])
+  return arg === undefined ? undefined : (splitArgument(arg).inline ?? args[at + 1])
 }

@@ -30,7 +30,7 @@ import type { Logger } from '../node/log/logger.ts'
 import { problem, type StartProblem } from './check-directory.ts'
 import { buildMonMap, ownAddrs, ownMonAddrs } from '../client/initial-monmap.ts'
 import { knownCluster } from './first-start.ts'
-import { readMadeBy } from './made-by.ts'
+import { readCreatedBy } from './created-by.ts'
 import { newAddrs } from './new-address.ts'
 import { withPublicAddr } from './public-network.ts'
 import { ownKeyring } from '../client/mon-keyring.ts'
@@ -58,13 +58,13 @@ export const openStore = (options: Options, logger: Logger): TE.TaskEither<Start
     TE.flatMap((kv) => {
       reportWalDamage(join(directory, STORE), logger)
       const store = StoreView.over(kv.disk)
-      const wrong = checkStore(store)
-      if (wrong === undefined) return TE.right({ kv, store })
+      const storeProblem = checkStore(store)
+      if (storeProblem === undefined) return TE.right({ kv, store })
       return pipe(
         kv.close,
         TE.match(
-          () => wrong,
-          () => wrong,
+          () => storeProblem,
+          () => storeProblem,
         ),
         TE.fromTask,
         TE.flatMap(TE.left),
@@ -142,7 +142,7 @@ export const setupOf = (
         movedFrom: moved === undefined ? undefined : listed,
         bindAddrs: bind === undefined ? addrs : ownMonAddrs(bind),
         keyring,
-        metadata: new Map([...hostMetadata(addrs), ...readMadeBy(options.string('mon_data'))]),
+        metadata: new Map([...hostMetadata(addrs), ...readCreatedBy(options.string('mon_data'))]),
       }
     }),
   )
@@ -185,11 +185,11 @@ const addrsOf = (
   if (E.isLeft(placed)) return TE.left(problem(placed.left))
   const own = ownAddrs(placed.right)
   if (own.length > 0) return TE.right(own)
-  const nowhere = `no public_addr or public_network specified, and mon.${name} not present in monmap or ceph.conf`
+  const noAddressMessage = `no public_addr or public_network specified, and mon.${name} not present in monmap or ceph.conf`
   return pipe(
     buildMonMap(options, conf, utimeOfMs(now())),
     TE.map((map) => map.mons.get(name)?.publicAddrs),
-    TE.flatMap((addrs) => (addrs === undefined ? TE.left(nowhere) : TE.right(addrs))),
+    TE.flatMap((addrs) => (addrs === undefined ? TE.left(noAddressMessage) : TE.right(addrs))),
     TE.mapLeft(problem),
   )
 }

@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { commandOf } from '../client/process-table.ts'
 
 const POLL_MS = 500
-const SHELL_WITH_TEXT = /^(?:\S*\/)?(?:sh|dash|bash|zsh|ksh|ash|busybox sh) (?:-\S+ )*-\w*c (?<text>.*)$/s
+const SHELL_WITH_COMMAND = /^(?:\S*\/)?(?:sh|dash|bash|zsh|ksh|ash|busybox sh) (?:-\S+ )*-\w*c (?<text>.*)$/s
 /** Matches an `&` that starts a background job, but not `&&`, `>&` or `&>`. */
 const IN_BACKGROUND = /(?<![&>])&(?![&>])/
 
@@ -18,12 +18,12 @@ const IN_BACKGROUND = /(?<![&>])&(?![&>])/
  * parent may exit while this process keeps running: a terminal's shell, or a script that starts something in the background.
  */
 export const isWaitingShell = (command: string): boolean => {
-  const text = SHELL_WITH_TEXT.exec(command)?.groups?.['text']
+  const text = SHELL_WITH_COMMAND.exec(command)?.groups?.['text']
   return text !== undefined && !IN_BACKGROUND.test(text)
 }
 
 /** Resolves when the shell that waits for this process has exited; never when there is no such shell. */
-export const waitingShellEnded = async (signal: AbortSignal): Promise<void> => {
+export const waitingShellExited = async (signal: AbortSignal): Promise<void> => {
   const { ppid } = process
   if (!isWaitingShell(commandOf(ppid) ?? '')) return new Promise(() => undefined)
   while (!signal.aborted && process.ppid === ppid) await sleep(POLL_MS, undefined, { ref: false })

@@ -9,20 +9,20 @@ import { rocksdbLibrary } from '../node/rocksdb.ts'
 import { systemError } from '../node/os/system-error.ts'
 import type { DaemonPlan } from '../launch/bring-up.ts'
 import { findPrograms } from '../launch/ceph-programs.ts'
-import { badPlace, takenPort } from '../launch/cluster-place.ts'
+import { checkClusterLocation, unavailablePort } from '../launch/cluster-location.ts'
 import {
   createCluster,
   creationOptions,
   findCluster,
   portsOf,
-  settleCluster,
+  relocateCluster,
   TEMPORARY_OPTIONS,
   type ClusterKind,
   type LocalCluster,
   type LocalMonitor,
 } from '../launch/local-cluster.ts'
 import { plannedDaemons, type DaemonCounts, type LocalDaemon } from '../launch/local-daemons.ts'
-import type { OsdStore } from '../launch/make-daemons.ts'
+import type { OsdStore } from '../launch/create-daemons.ts'
 import { freePorts, statusOf } from '../launch/monitor-process.ts'
 import { hasGateway } from '../launch/gateway.ts'
 import { saveSettings } from '../launch/settings.ts'
@@ -65,23 +65,23 @@ const ROOT_FILE = 'ceph-root'
 /** Runs until SIGINT, SIGTERM or SIGHUP, or until every monitor has exited; returns the exit code. */
 export const runCluster = async (options: RunOptions): Promise<number> => {
   const { traceDirectory, recorderDirectory, screen } = options
-  const began = awakeMs()
+  const startedMs = awakeMs()
   const cluster = await readyCluster(options)
   const daemons = E.isLeft(cluster) ? cluster : plannedDaemons(cluster.right, options.daemons)
   if (E.isLeft(cluster) || E.isLeft(daemons)) {
-    screen.say(E.isLeft(cluster) ? cluster.left : E.isLeft(daemons) ? daemons.left : '')
+    screen.print(E.isLeft(cluster) ? cluster.left : E.isLeft(daemons) ? daemons.left : '')
     return 1
   }
-  const traced = systemError(
+  const traceDirectoryCreated = systemError(
     () => traceDirectory === undefined || mkdirSync(traceDirectory, { recursive: true }),
   )
-  if (E.isLeft(traced)) {
-    screen.say(`${traceDirectory ?? ''}: ${traced.left}`)
+  if (E.isLeft(traceDirectoryCreated)) {
+    screen.print(`${traceDirectory ?? ''}: ${traceDirectoryCreated.left}`)
     return 1
   }
   const plan = await planOf(options, cluster.right, daemons.right)
   if (typeof plan === 'string' && options.needsAll) {
-    screen.say(plan)
+    screen.print(plan)
     return 1
   }
   const { monitors } = cluster.right
@@ -90,7 +90,7 @@ export const runCluster = async (options: RunOptions): Promise<number> => {
   return supervise({
     ...options,
     cluster: cluster.right,
-    began,
+    startedMs,
     plan,
     pages,
     optionsOf: ({ name }) => [
@@ -113,8 +113,8 @@ const planOf = async (
 ): Promise<DaemonPlan | string | undefined> => {
   if (daemons.length === 0) return undefined
   const rootFile = join(cluster.directory, ROOT_FILE)
-  const kept = systemError(() => cephRoot === undefined || writeFileSync(rootFile, cephRoot))
-  if (E.isLeft(kept)) return `${rootFile}: ${kept.left}`
+  const saved = systemError(() => cephRoot === undefined || writeFileSync(rootFile, cephRoot))
+  if (E.isLeft(saved)) return `${rootFile}: ${saved.left}`
   const root = existsSync(rootFile) ? readFileSync(rootFile, 'utf8') : undefined
   const kinds = [...new Set(daemons.map(({ kind }) => kind))]
   const rgw = counts.rgw === true || hasGateway(cluster)
@@ -138,13 +138,13 @@ const newCluster = async ({
   kind,
   screen,
 }: RunOptions): Promise<E.Either<string, LocalCluster>> => {
-  const wrong = badPlace(directory, count, port)
-  if (wrong !== undefined) return E.left(wrong)
-  const taken = await takenPort(portsOf(count, port).flat())
-  if (taken !== undefined) return E.left(`${taken}; ${OTHER_PORTS}`)
+  const locationError = checkClusterLocation(directory, count, port)
+  if (locationError !== undefined) return E.left(locationError)
+  const portError = await unavailablePort(portsOf(count, port).flat())
+  if (portError !== undefined) return E.left(`${portError}; ${OTHER_PORTS}`)
   const created = createCluster(directory, count, port, kind)
   if (E.isLeft(created)) return created
-  screen.say(`created a cluster of ${count} in ${directory}`)
+  screen.print(`created a cluster of ${count} in ${directory}`)
   return created
 }
 
@@ -166,12 +166,12 @@ const existingCluster = async (
           ? `If it does not run in a terminal, stop it with: kill $(cat ${shellWord(directory)}/mon.*.pid)`
           : `To stop it: monclave stop --dir ${shellWord(directory)}`),
     )
-  const taken = await takenPort(cluster.monitors.flatMap(({ addrs }) => addrs.map(portOf)))
-  if (taken !== undefined) return E.left(`${taken}; ${OTHER_PORTS}`)
-  const former = settleCluster(cluster)
-  if (E.isLeft(former)) return former
-  if (former.right !== undefined)
-    screen.say(`this cluster was moved from ${former.right}; its ceph.conf now uses ${directory}`)
+  const portError = await unavailablePort(cluster.monitors.flatMap(({ addrs }) => addrs.map(portOf)))
+  if (portError !== undefined) return E.left(`${portError}; ${OTHER_PORTS}`)
+  const formerDirectory = relocateCluster(cluster)
+  if (E.isLeft(formerDirectory)) return formerDirectory
+  if (formerDirectory.right !== undefined)
+    screen.print(`this cluster was moved from ${formerDirectory.right}; its ceph.conf now uses ${directory}`)
   return E.as(saveSettings(cluster.conf, kind.settings ?? []), cluster)
 }
 

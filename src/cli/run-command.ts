@@ -11,15 +11,15 @@ import { parseSize } from '../config/parse-number.ts'
 import { RELEASE_NAMES } from '../map/release.ts'
 import { backgroundScreen, runInBackground } from './background.ts'
 import { DEFAULT_DIRECTORY } from '../client/ceph-command.ts'
-import { freePort } from '../launch/cluster-place.ts'
+import { freePort } from '../launch/cluster-location.ts'
 import { MONITORS_MAX, type ClusterKind } from '../launch/local-cluster.ts'
-import type { OsdStore } from '../launch/make-daemons.ts'
+import type { OsdStore } from '../launch/create-daemons.ts'
 import { poolsProblem } from '../launch/pools.ts'
 import { parseSettings } from '../launch/settings.ts'
 import { simulatedKind } from '../launch/simulated-kind.ts'
 import { runCluster } from './run-cluster.ts'
 import { screenOn } from '../launch/screen.ts'
-import { deleteIfLeft } from '../launch/watchdog.ts'
+import { deleteOnExit } from '../launch/watchdog.ts'
 
 const STDOUT = 1
 const STDERR = 2
@@ -107,30 +107,34 @@ export const runCommand = (finish: (code: number) => void): Command =>
     )
     .option('--detach', 'run in the background; return when the cluster can be used (see monclave stop)')
     .addOption(new Option('--detached').hideHelp())
-    .action(async (words: readonly string[], args: RunArguments, command: Command) => {
-      if (words.length === 0) finish(await run(args))
+    .action(async (userCommand: readonly string[], args: RunArguments, command: Command) => {
+      if (userCommand.length === 0) finish(await run(args))
       else if (args.detach === true) command.error('error: --detach cannot be combined with a command')
-      else if (command.getOptionValueSource('dir') !== 'default') finish(await run(args, words))
-      else finish(await runTemporary(args, words))
+      else if (command.getOptionValueSource('dir') !== 'default') finish(await run(args, userCommand))
+      else finish(await runTemporary(args, userCommand))
     })
 
 /** Runs the user's command with a cluster that is deleted afterwards. */
-const runTemporary = async (args: RunArguments, words: readonly string[]): Promise<number> => {
+const runTemporary = async (args: RunArguments, userCommand: readonly string[]): Promise<number> => {
   const dir = mkdtempSync(resolve(tmpdir(), 'monclave-'))
-  const onDeleted = deleteIfLeft(dir)
+  const onDeleted = deleteOnExit(dir)
   try {
     const port = args.port ?? String(await freePort(numberOf(args.monitors) ?? MONITORS_MAX))
-    return await run({ ...args, dir, port }, words, true)
+    return await run({ ...args, dir, port }, userCommand, true)
   } finally {
     rmSync(dir, { recursive: true, force: true })
     onDeleted()
   }
 }
 
-const run = async (args: RunArguments, words?: readonly string[], isTemporary = false): Promise<number> => {
+const run = async (
+  args: RunArguments,
+  userCommand?: readonly string[],
+  isTemporary = false,
+): Promise<number> => {
   const directory = resolve(args.dir)
   // With a user command, our own messages go to stderr, so that stdout has only that command's output.
-  const terminal = screenOn(words === undefined ? STDOUT : STDERR, () => process.stdout.columns)
+  const terminal = screenOn(userCommand === undefined ? STDOUT : STDERR, () => process.stdout.columns)
   if (args.detach === true)
     return runInBackground(
       process.argv.slice(2).map((one) => (one === '--detach' ? '--detached' : one)),
@@ -140,7 +144,7 @@ const run = async (args: RunArguments, words?: readonly string[], isTemporary = 
   const { screen, onReady } =
     args.detached === true ? backgroundScreen(directory) : { screen: terminal, onReady: () => undefined }
   const refuse = (why: string): number => {
-    screen.say(why)
+    screen.print(why)
     return 1
   }
   const size = parseSize(args.osdSize)
@@ -159,17 +163,17 @@ const run = async (args: RunArguments, words?: readonly string[], isTemporary = 
     rgw: args.rgw === true,
   }
   const simulation = { simulate: numberOf(args.simulate), like: args.like }
-  const whole = simulatedKind(directory, { ...kind, settings: settings.right }, simulation, daemons)
-  if (E.isLeft(whole)) return refuse(whole.left)
+  const fullKind = simulatedKind(directory, { ...kind, settings: settings.right }, simulation, daemons)
+  if (E.isLeft(fullKind)) return refuse(fullKind.left)
   return runCluster({
     isTemporary,
     pools,
     directory,
-    command: words,
-    needsAll: words !== undefined || args.detached === true,
+    command: userCommand,
+    needsAll: userCommand !== undefined || args.detached === true,
     onReady,
     howToStop: args.detached === true ? `monclave stop --dir ${shellWord(directory)}` : 'Ctrl-C',
-    kind: whole.right,
+    kind: fullKind.right,
     monitors: numberOf(args.monitors),
     port: numberOf(args.port),
     daemons,

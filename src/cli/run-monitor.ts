@@ -7,7 +7,7 @@ import { listOf } from '../base/text.ts'
 import { ipOf, portOf, printAddrvec } from '../codec/type/entity-addr.ts'
 import { RELEASE, releaseName } from '../codec/type/release.ts'
 import { isKnownPlugin, successorOf } from '../service/osdmap/erasure/erasure-code.ts'
-import { IGNORED } from '../config/option.ts'
+import { IGNORED_OPTIONS } from '../config/option.ts'
 import type { Options } from '../config/options.ts'
 import { factsOfRelease, offeredRelease, printVersion } from '../map/release.ts'
 import { SHUTDOWN_REQUESTED } from '../monitor/start.ts'
@@ -20,15 +20,15 @@ import { loggerOf, type Logger } from '../node/log/logger.ts'
 import type { EarlyPort } from '../net/early-port.ts'
 import { startMonitor } from '../node/runtime.ts'
 import type { MonitorSetup } from '../node/setup.ts'
-import { closeDirectory, isOpenToOthers } from '../node/os/private-directory.ts'
+import { makeDirectoryPrivate, isOpenToOthers } from '../node/os/private-directory.ts'
 import { handleSignals } from '../node/os/signals.ts'
 import { systemError } from '../node/os/system-error.ts'
 import { MONCLAVE_VERSION } from '../node/version.ts'
 import { parseLocation } from '../service/monmap/location.ts'
 import { describeStoreError, type StoreError } from '../store/kv.ts'
 import { erase, putU64, transactionOf } from '../store/transaction.ts'
-import { ReadError } from '../store/unread.ts'
-import { checkDirectory, failed, problem, type StartProblem } from './check-directory.ts'
+import { ReadError } from '../store/read-error.ts'
+import { checkDirectory, reportFailure, problem, type StartProblem } from './check-directory.ts'
 import type { LoadedOptions } from '../client/load-options.ts'
 import type { MonArguments } from '../client/mon-arguments.ts'
 import { openStore, setupOf, type OpenStore } from './open-monitor.ts'
@@ -50,18 +50,18 @@ export const runMonitor = async (
   context: ProcessContext,
 ): Promise<number> => {
   const logger = loggerOf(loaded.options)
-  const wrong = checkDirectory(loaded.options)
-  if (wrong !== undefined) return failed(logger, wrong)
-  closeDataDirectory(loaded.options.string('mon_data'), logger)
-  return runUntilEnd(args, loaded, logger, context).catch((error: unknown) => {
-    if (error instanceof ReadError) return crashed(loaded, logger, error.message, error)
+  const directoryProblem = checkDirectory(loaded.options)
+  if (directoryProblem !== undefined) return reportFailure(logger, directoryProblem)
+  restrictDataDirectory(loaded.options.string('mon_data'), logger)
+  return runUntilExit(args, loaded, logger, context).catch((error: unknown) => {
+    if (error instanceof ReadError) return reportEarlyCrash(loaded, logger, error.message, error)
     logInternalError(logger, error)
-    return crashed(loaded, logger, `internal error: ${String(error)}`, error)
+    return reportEarlyCrash(loaded, logger, `internal error: ${String(error)}`, error)
   })
 }
 
 /** Reports a fatal error that occurs before the monitor runs, and so before its release is known. */
-const crashed = async (
+const reportEarlyCrash = async (
   { options }: LoadedOptions,
   logger: Logger,
   text: string,
@@ -73,33 +73,35 @@ const crashed = async (
   return 1
 }
 
-const runUntilEnd = async (
+const runUntilExit = async (
   args: MonArguments,
   loaded: LoadedOptions,
   logger: Logger,
   context: ProcessContext,
 ): Promise<number> => {
-  let [life, around] = [args, context]
+  let [currentArgs, currentContext] = [args, context]
   for (;;) {
     const open = await openStore(loaded.options, logger)()
     if (E.isLeft(open))
-      return open.left.isCrash === true ? crashed(loaded, logger, open.left.text) : failed(logger, open.left)
-    const code = await runDaemon(life, loaded, open.right, logger, around)
-    if (code !== AGAIN) {
+      return open.left.isCrash === true
+        ? reportEarlyCrash(loaded, logger, open.left.text)
+        : reportFailure(logger, open.left)
+    const code = await runDaemon(currentArgs, loaded, open.right, logger, currentContext)
+    if (code !== RESTART) {
       await logger.close()
       return code
     }
-    life = { ...args, forceSync: false, compact: false }
-    around = { ...context, earlyPorts: [] }
+    currentArgs = { ...args, forceSync: false, compact: false }
+    currentContext = { ...context, earlyPorts: [] }
   }
 }
 
 /** Returned instead of an exit code when the monitor must be started again. */
-const AGAIN = 'again'
+const RESTART = 'again'
 
 /** Restricts the permissions of the data directory: Ceph creates data directories that every user of the machine can read. */
-const closeDataDirectory = (directory: string, logger: Logger): void => {
-  const { mode, openCount, problem } = closeDirectory(directory)
+const restrictDataDirectory = (directory: string, logger: Logger): void => {
+  const { mode, openCount, problem } = makeDirectoryPrivate(directory)
   const before = `mon_data '${directory}' had mode 0${mode.toString(8)}`
   if (isOpenToOthers(mode) && openCount > 0)
     logger.error(
@@ -121,22 +123,25 @@ const runDaemon = async (
   open: OpenStore,
   logger: Logger,
   context: ProcessContext,
-): Promise<number | typeof AGAIN> => {
+): Promise<number | typeof RESTART> => {
   const setup = await pipe(
-    prepared(args, options, open, logger),
+    prepareStore(args, options, open, logger),
     TE.flatMap((ready) => setupOf(ready, options, conf)),
-    TE.tap(() => forgetNewerMonmap(open)),
+    TE.tap(() => eraseNewerMonmap(open)),
   )()
   if (E.isLeft(setup)) {
     await open.kv.close()
-    return failed(logger, setup.left)
+    return reportFailure(logger, setup.left)
   }
-  announce(setup.right, logger)
+  logStartup(setup.right, logger)
   const pidFile = options.string('pid_file')
   const written = systemError(() => writePidFile(pidFile))
   if (E.isLeft(written)) {
     await open.kv.close()
-    return failed(logger, { code: 1, text: `open: failed to open pid file '${pidFile}': ${written.left}` })
+    return reportFailure(logger, {
+      code: 1,
+      text: `open: failed to open pid file '${pidFile}': ${written.left}`,
+    })
   }
   const removePidFile = written.right
   const { earlyPorts = [], onRunning } = context
@@ -146,11 +151,11 @@ const runDaemon = async (
   const running = await startMonitor({ ...setup.right, ...location, logger, logPosition, earlyPorts })()
   if (E.isLeft(running)) {
     removePidFile()
-    return failed(logger, { code: 1, text: `${running.left}${addrsRemedy(setup.right)}` })
+    return reportFailure(logger, { code: 1, text: `${running.left}${addrsRemedy(setup.right)}` })
   }
   process.on('uncaughtException', running.right.crash)
-  if (isSeedObsolete) forgetSeedMonmap(open)
-  noteLastPorts(setup.right, logger)
+  if (isSeedObsolete) eraseSeedMonmap(open)
+  saveLastPorts(setup.right, logger)
   writeRelease({ options, logger }, releaseName(offeredRelease(setup.right.monmap, options)))
   onRunning()
   if (isBackground(process.env)) {
@@ -172,14 +177,14 @@ const runDaemon = async (
   // A fatal error is on stderr already. Any other unrequested exit must be reported there too.
   logger.log('mon', code === 0 && !again && reason !== SHUTDOWN_REQUESTED ? -1 : 0, `ended: ${reason}`)
   removePidFile()
-  return again ? AGAIN : code
+  return again ? RESTART : code
 }
 
 /**
  * Erases the newer monmap that caused this monitor to restart, so that it is used only once. If its addresses cannot be bound here, the
  * next start uses the old addresses again, and so learns whether the cluster has changed them since.
  */
-const forgetNewerMonmap = ({ kv, store }: OpenStore): TE.TaskEither<StartProblem, void> =>
+const eraseNewerMonmap = ({ kv, store }: OpenStore): TE.TaskEither<StartProblem, void> =>
   store.has('mon_sync', 'temp_newer_monmap')
     ? TE.mapLeft((error: StoreError) => problem(describeStoreError(error)))(
         kv.commit(transactionOf([erase('mon_sync', 'temp_newer_monmap')]), { sync: true }),
@@ -193,7 +198,7 @@ const forgetNewerMonmap = ({ kv, store }: OpenStore): TE.TaskEither<StartProblem
  * Differs (timing): The initial monmap that `--mkfs` stores is erased at the monitor's first start after a monmap has been committed; Ceph
  * erases it with that commit.
  */
-const forgetSeedMonmap = ({ kv }: OpenStore): void =>
+const eraseSeedMonmap = ({ kv }: OpenStore): void =>
   void kv.commit(transactionOf([erase('mkfs', 'monmap')]), { sync: false })()
 
 /** Parses a CRUSH location: `datacenter=east`, or several pairs separated by spaces. The map is empty when the text has no pair. */
@@ -212,14 +217,14 @@ const addrsRemedy = ({ options, monmap, addrs }: Omit<MonitorSetup, 'logger'>): 
 }
 
 /** Saves the ports for the next process of this monitor. */
-const noteLastPorts = ({ options, bindAddrs }: Omit<MonitorSetup, 'logger'>, logger: Logger): void => {
-  const places = bindAddrs.map((addr) => ({ host: ipOf(addr), port: portOf(addr) }))
-  const written = writeLastPorts(options.string('mon_data'), places)
+const saveLastPorts = ({ options, bindAddrs }: Omit<MonitorSetup, 'logger'>, logger: Logger): void => {
+  const endpoints = bindAddrs.map((addr) => ({ host: ipOf(addr), port: portOf(addr) }))
+  const written = writeLastPorts(options.string('mon_data'), endpoints)
   if (E.isLeft(written))
     logger.log('mon', 1, `the next start will listen later than possible: ${written.left}`)
 }
 
-const announce = (
+const logStartup = (
   { options, monmap, addrs, movedFrom, bindAddrs }: Omit<MonitorSetup, 'logger'>,
   logger: Logger,
 ): void => {
@@ -241,7 +246,7 @@ const announce = (
         `with Ceph's, run: ceph mon set-addrs ${shellWord(name)} '${printAddrvec(addrs)}'`,
     )
   for (const line of pluginLines(options.string('osd_erasure_code_plugins'))) logger.log('mon', 0, line)
-  const ignored = options.changed().filter((option) => IGNORED.has(option))
+  const ignored = options.changed().filter((option) => IGNORED_OPTIONS.has(option))
   if (ignored.length > 0) logger.log('mon', 0, `set, but without effect here: ${ignored.join(', ')}`)
 }
 
@@ -261,7 +266,7 @@ export const pluginLines = (option: string): readonly string[] => {
 }
 
 // Before the monitor uses the store: marks a requested sync, and runs a requested compaction.
-const prepared =
+const prepareStore =
   (
     args: MonArguments,
     options: Options,

@@ -1,7 +1,7 @@
 /** Extracts or replaces the monmap of a stopped monitor. */
 import * as E from 'fp-ts/lib/Either.js'
 import { loggerOf, type Logger } from '../node/log/logger.ts'
-import { checkDirectory, failed } from './check-directory.ts'
+import { checkDirectory, reportFailure } from './check-directory.ts'
 import type { LoadedOptions } from '../client/load-options.ts'
 import type { MonArguments } from '../client/mon-arguments.ts'
 import { extractMonMap, injectMonMap } from './monmap-file.ts'
@@ -10,10 +10,10 @@ import { openStore, type OpenStore } from './open-monitor.ts'
 /** Returns the exit code. */
 export const runMonmapTool = async (args: MonArguments, { options }: LoadedOptions): Promise<number> => {
   const logger = loggerOf(options)
-  const wrong = checkDirectory(options)
-  if (wrong !== undefined) return failed(logger, wrong)
+  const directoryProblem = checkDirectory(options)
+  if (directoryProblem !== undefined) return reportFailure(logger, directoryProblem)
   const open = await openStore(options, logger)()
-  return E.isLeft(open) ? failed(logger, open.left) : editMonMap(args, open.right, logger)
+  return E.isLeft(open) ? reportFailure(logger, open.left) : editMonMap(args, open.right, logger)
 }
 
 const editMonMap = async (args: MonArguments, open: OpenStore, logger: Logger): Promise<number> => {
@@ -22,7 +22,7 @@ const editMonMap = async (args: MonArguments, open: OpenStore, logger: Logger): 
       ? extractMonMap(open.store, args.extractMonmap ?? '')
       : await injectMonMap(open, args.injectMonmap)()
   await open.kv.close()
-  if (E.isLeft(result)) return failed(logger, { code: 1, text: result.left })
+  if (E.isLeft(result)) return reportFailure(logger, { code: 1, text: result.left })
   if (args.injectMonmap === undefined) logger.error(`wrote monmap to ${args.extractMonmap ?? ''}\n`)
   await logger.close()
   return 0

@@ -1,6 +1,6 @@
 /** Runs a monitor for a program that uses the npm library, in a separate process or in a thread. */
 import { join } from 'node:path'
-import { keepCompiled, keepWhenQuiet } from '../node/compiled-script.ts'
+import { saveCompiledCode, saveCodeWhenQuiet } from '../node/compiled-script.ts'
 import { loadProgram } from './load-program.ts'
 import type { StartRequest } from '../launch/monitor-request.ts'
 
@@ -11,13 +11,13 @@ export const runRequest = async (
   { name, directory, options }: StartRequest,
   onRunning: () => void = () => undefined,
 ): Promise<number> => {
-  const isRunning = (): void => {
+  const onListening = (): void => {
     onRunning()
-    keepWhenQuiet()
+    saveCodeWhenQuiet()
   }
   const args = ['-f', '-i', name, '-c', join(directory, 'ceph.conf'), ...options]
   // The environment is not passed on: its settings are for the cluster that the user works with.
-  const code = await cephMon(args, {}, { onRunning: isRunning })
-  keepCompiled()
+  const code = await cephMon(args, {}, { onRunning: onListening })
+  saveCompiledCode()
   return code
 }

@@ -8,27 +8,27 @@ const POLL_MS = 100
 /** How long `monclave stop` waits. launch/process-group.ts allows each kind of daemon ten seconds to stop. */
 const STOP_MS = 60_000
 
-type Say = (text: string) => void
+type Print = (text: string) => void
 
 /** Waits until pools can be created in the cluster, which need not exist yet; returns the exit code. */
-export const awaitCluster = async (directory: string, seconds: number, say: Say): Promise<number> => {
-  const end = awakeMs() + seconds * 1000
+export const awaitCluster = async (directory: string, seconds: number, print: Print): Promise<number> => {
+  const deadlineMs = awakeMs() + seconds * 1000
   let wasRunning = false
   for (;;) {
     const missing = missingIn(directory)
     if (missing === '') return 0
     if (missing !== undefined) {
-      say(`the cluster in ${directory} is not complete: ${missing}`)
+      print(`the cluster in ${directory} is not complete: ${missing}`)
       return 1
     }
     const isRunning = runnerOf(directory) !== undefined
     if (wasRunning && !isRunning) {
-      say(`the cluster in ${directory} has ended`)
+      print(`the cluster in ${directory} has ended`)
       return 1
     }
     wasRunning = isRunning
-    if (awakeMs() >= end) {
-      say(
+    if (awakeMs() >= deadlineMs) {
+      print(
         isRunning
           ? `the cluster in ${directory} is not ready after ${seconds} s; see the logs there`
           : `no cluster is running in ${directory} after ${seconds} s; start one with: monclave run --dir ${shellWord(directory)}`,
@@ -40,17 +40,17 @@ export const awaitCluster = async (directory: string, seconds: number, say: Say)
 }
 
 /** Stops the cluster and waits until its launcher has exited; returns the exit code. */
-export const stopCluster = async (directory: string, say: Say): Promise<number> => {
+export const stopCluster = async (directory: string, print: Print): Promise<number> => {
   const runner = runnerOf(directory)
   if (runner === undefined) {
-    say(`no cluster is running in ${directory}`)
+    print(`no cluster is running in ${directory}`)
     return 0
   }
   process.kill(runner, 'SIGTERM')
-  const end = awakeMs() + STOP_MS
+  const deadlineMs = awakeMs() + STOP_MS
   while (runnerOf(directory) === runner) {
-    if (awakeMs() >= end) {
-      say(`the cluster in ${directory} has not stopped after ${STOP_MS / 1000} s: process ${runner}`)
+    if (awakeMs() >= deadlineMs) {
+      print(`the cluster in ${directory} has not stopped after ${STOP_MS / 1000} s: process ${runner}`)
       return 1
     }
     await sleep(POLL_MS)

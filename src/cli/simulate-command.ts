@@ -7,9 +7,9 @@ import { DEFAULT_DIRECTORY } from '../client/ceph-command.ts'
 import { askSimulation } from '../launch/simulation.ts'
 import type { SimulationRequest, SimulationStatus } from '../simulation/contract.ts'
 
-type Say = (text: string) => void
+type Print = (text: string) => void
 
-interface Place {
+interface DirectoryOption {
   readonly dir: string
 }
 
@@ -20,7 +20,7 @@ const printStatus = ({ osds, running, up, pgs, movingPgs, bytesPerSecond }: Simu
   `backfill at ${printBytes(BigInt(bytesPerSecond))}/s per OSD`
 
 /** Builds the command, which passes its exit code to `finish`. */
-export const simulateCommand = (finish: (code: number) => void, say: Say, sayError: Say): Command => {
+export const simulateCommand = (finish: (code: number) => void, print: Print, printError: Print): Command => {
   const simulate = new Command('simulate').description(
     'change the simulated OSDs of a cluster from monclave run --simulate',
   )
@@ -29,14 +29,14 @@ export const simulateCommand = (finish: (code: number) => void, say: Say, sayErr
       .command(name)
       .description(description)
       .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_DIRECTORY)
-  const ask = async ({ dir }: Place, request: SimulationRequest): Promise<void> => {
+  const send = async ({ dir }: DirectoryOption, request: SimulationRequest): Promise<void> => {
     const status = await askSimulation(resolve(dir), request)
-    if (E.isLeft(status)) sayError(status.left)
-    else say(printStatus(status.right))
+    if (E.isLeft(status)) printError(status.left)
+    else print(printStatus(status.right))
     finish(E.isLeft(status) ? 1 : 0)
   }
-  command('status', 'show the numbers of OSDs and PGs').action((place: Place) =>
-    ask(place, { prefix: 'status' }),
+  command('status', 'show the numbers of OSDs and PGs').action((options: DirectoryOption) =>
+    send(options, { prefix: 'status' }),
   )
   for (const [prefix, result] of [
     ['stop', 'down'],
@@ -44,13 +44,15 @@ export const simulateCommand = (finish: (code: number) => void, say: Say, sayErr
   ] as const)
     command(prefix, `${prefix} OSDs, and wait until they are ${result}`)
       .argument('<names...>', NAMES)
-      .action((names: readonly string[], place: Place) => ask(place, { prefix, names }))
+      .action((names: readonly string[], options: DirectoryOption) => send(options, { prefix, names }))
   command('fill', 'set the amount of data in a pool')
     .argument('<pool>', 'name of the pool')
     .argument('<size>', 'what it stores, such as 20T; or its share of the raw capacity, such as 60%')
-    .action((pool: string, size: string, place: Place) => ask(place, { prefix: 'fill', pool, size }))
+    .action((pool: string, size: string, options: DirectoryOption) =>
+      send(options, { prefix: 'fill', pool, size }),
+    )
   command('rate', 'set the rate of backfill')
     .argument('<size>', 'what each OSD receives in a second, such as 100M or 50G; 0 stops backfill')
-    .action((size: string, place: Place) => ask(place, { prefix: 'rate', size }))
+    .action((size: string, options: DirectoryOption) => send(options, { prefix: 'rate', size }))
   return simulate
 }

@@ -8,7 +8,7 @@ import { listenAdminSocket } from '../admin/socket.ts'
 import type { CryptoKey } from '../auth/crypto-key.ts'
 import { capsMapOf, keyMapOf } from '../auth/entity-auth.ts'
 import { printKeyring } from '../auth/keyring.ts'
-import { known } from '../base/assert.ts'
+import { expectDefined } from '../base/assert.ts'
 import { cephCommand } from '../client/ceph-command.ts'
 import { loadOptions } from '../client/load-options.ts'
 import { targetsOf } from '../client/mon-target.ts'
@@ -36,11 +36,7 @@ const importKeys = async (keys: ReadonlyMap<number, CryptoKey>): Promise<E.Eithe
   }))
   if (entries.length === 0) return E.right(undefined)
   const keyring = Buffer.from(printKeyring(keyMapOf(entries)))
-  const { code, err } = await cephCommand(
-    { folder: directory, help: false, words: ['auth', 'import'] },
-    {},
-    keyring,
-  )
+  const { code, err } = await cephCommand({ directory, help: false, words: ['auth', 'import'] }, {}, keyring)
   return code === 0 ? E.right(undefined) : E.left(`ceph auth import: ${err}`)
 }
 
@@ -58,7 +54,7 @@ void pipe(
   TE.bindW('plan', () => TE.fromEither(readPlan(directory))),
   TE.flatMap(({ targets, plan }) => {
     const monitors = targets.map(({ addrs }) => addrs)
-    const admin = known(targets[0], 'a monitor')
+    const admin = expectDefined(targets[0], 'a monitor')
     const simulation = new Simulation({ directory, monitors, admin, importKeys, onFailure: fail }, plan)
     const listening = listenAdminSocket({
       path: join(directory, SIMULATION_SOCKET),

@@ -8,13 +8,13 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { shellWord } from '../base/shell-word.ts'
 import { awakeMs } from '../node/os/clock.ts'
 import { bringUpDaemons, type DaemonPlan } from '../launch/bring-up.ts'
-import { cephCommand, type Said } from '../client/ceph-command.ts'
+import { cephCommand, type CommandOutput } from '../client/ceph-command.ts'
 import { isInstalled } from '../launch/ceph-programs.ts'
 import { commandVariables, gatewayFile, hasGateway } from '../launch/gateway.ts'
-import { makePools } from '../launch/pools.ts'
+import { createPools } from '../launch/pools.ts'
 import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
 import { startMonitorProcess, statusOf, type MonitorStatus } from '../launch/monitor-process.ts'
-import { waitingShellEnded } from './parent.ts'
+import { waitingShellExited } from './parent.ts'
 import { ProcessGroup } from '../launch/process-group.ts'
 import { noteEnded, noteIncomplete, noteReady, noteRunning, noteStopping } from '../client/run-file.ts'
 import type { Screen } from '../launch/screen.ts'
@@ -40,7 +40,7 @@ export interface Supervision {
   readonly cluster: LocalCluster
   readonly screen: Screen
   /** Start time of the command, in milliseconds. */
-  readonly began: number
+  readonly startedMs: number
   /** The daemons to start. Undefined for monitors only; an error message when the daemons' programs are missing. */
   readonly plan: DaemonPlan | string | undefined
   /** The pools to create, as NAME[:APPLICATION]. */
@@ -65,18 +65,18 @@ export interface Supervision {
  */
 export const supervise = async (supervision: Supervision): Promise<number> => {
   const { cluster, screen, optionsOf, command } = supervision
-  const group = new ProcessGroup(screen.say)
+  const group = new ProcessGroup(screen.print)
   noteRunning(cluster.directory)
   const monitors = cluster.monitors.map((monitor) => {
     const name = `mon.${monitor.name}`
     const onLine = (line: string): void => {
-      if (!group.isStopping()) screen.say(`${name}: ${line}`)
+      if (!group.isStopping()) screen.print(`${name}: ${line}`)
     }
     const child = startMonitorProcess(cluster, monitor, onLine, optionsOf(monitor))
     group.add({ name, log: monitor.log, child })
     return child
   })
-  const allEnded = Promise.all(
+  const allExited = Promise.all(
     monitors.map((child) => new Promise<void>((resolve) => child.once('exit', () => resolve()))),
   )
   let userCommand: UserCommand | undefined
@@ -86,51 +86,56 @@ export const supervise = async (supervision: Supervision): Promise<number> => {
     group.killAll()
   })
   const watch = new AbortController()
-  const ends = [allEnded, signals.first, terminalClosed(watch.signal), waitingShellEnded(watch.signal)]
-  const stopped = Promise.race(ends).then((why) => (why === 'SIGINT' ? why : 'SIGTERM'))
+  const stopTriggers = [
+    allExited,
+    signals.first,
+    terminalClosed(watch.signal),
+    waitingShellExited(watch.signal),
+  ]
+  const stopped = Promise.race(stopTriggers).then((why) => (why === 'SIGINT' ? why : 'SIGTERM'))
   const missing = await Promise.race([stopped.then(() => STOPPED), bringUp(supervision, group)])
   if (missing === undefined) {
     noteReady(cluster.directory)
     supervision.onReady()
   } else if (missing !== STOPPED) {
     noteIncomplete(cluster.directory, missing)
-    if (supervision.needsAll) screen.say(missing)
+    if (supervision.needsAll) screen.print(missing)
   }
   let code: number | undefined
   if (missing !== undefined && supervision.needsAll) code = 1
   else if (command === undefined) await stopped
   else {
-    userCommand = startUserCommand(command, commandVariables(cluster), screen.say)
+    userCommand = startUserCommand(command, commandVariables(cluster), screen.print)
     void stopped.then(userCommand.stop)
     code = await userCommand.ended
   }
   watch.abort()
   noteStopping(cluster.directory)
   const isRunning = group.running('mon').length > 0
-  if (isRunning && command === undefined) screen.say('\nstopping')
+  if (isRunning && command === undefined) screen.print('\nstopping')
   await group.stop()
   signals.ignore()
   noteEnded(cluster.directory)
-  if (!isRunning) screen.say('every monitor has ended')
+  if (!isRunning) screen.print('every monitor has ended')
   return code ?? (isRunning ? 0 : 1)
 }
 
 /**
- * `first` resolves with the first signal; `again` is called for each further signal of STOP_SIGNALS. SIGHUP never counts as a
+ * `first` resolves with the first signal; `onRepeat` is called for each further signal of STOP_SIGNALS. SIGHUP never counts as a
  * repetition: a closing terminal sends it twice, once by its shell and once by the kernel.
  */
 const onSignals = (
-  again: () => void,
+  onRepeat: () => void,
 ): { readonly first: Promise<NodeJS.Signals>; readonly ignore: () => void } => {
-  let heard: (signal: NodeJS.Signals) => void = () => undefined
+  let resolveFirst: (signal: NodeJS.Signals) => void = () => undefined
   let firstMs: number | undefined
   const first = new Promise<NodeJS.Signals>((resolve) => {
-    heard = resolve
+    resolveFirst = resolve
   })
   const onSignal = (signal: NodeJS.Signals): void => {
     firstMs ??= awakeMs()
-    if (signal !== 'SIGHUP' && awakeMs() - firstMs > SAME_SIGNAL_MS) again()
-    heard(signal)
+    if (signal !== 'SIGHUP' && awakeMs() - firstMs > SAME_SIGNAL_MS) onRepeat()
+    resolveFirst(signal)
   }
   const signals = ['SIGHUP', ...STOP_SIGNALS] as const
   for (const signal of signals) process.on(signal, onSignal)
@@ -160,7 +165,7 @@ const bringUp = async (supervision: Supervision, group: ProcessGroup): Promise<s
   const hasDaemons = typeof plan === 'object'
   const bringUpRest = hasDaemons
     ? bringUpDaemons({ ...supervision, group }, { ...plan, pools })
-    : () => makePools(cluster, pools)
+    : () => createPools(cluster, pools)
   const hasQuorum = await awaitQuorum(supervision, group)
   if (group.running('mon').length === 0) return STOPPED
   if (!hasQuorum && needsAll) return 'the monitors have no quorum'
@@ -173,17 +178,17 @@ const bringUp = async (supervision: Supervision, group: ProcessGroup): Promise<s
   }
   if (group.isStopping()) return STOPPED
   if (needsAll && missing !== undefined) return missing
-  if (hasQuorum && supervision.command === undefined) explain(supervision, status)
-  if (missing !== undefined) screen.say(`${missing}\n`)
+  if (hasQuorum && supervision.command === undefined) printUsageHints(supervision, status)
+  if (missing !== undefined) screen.print(`${missing}\n`)
   const what = hasDaemons ? 'the cluster; its' : 'the monitors; their'
   if (supervision.command === undefined)
-    screen.say(`${supervision.howToStop} stops ${what} data stays in ${cluster.directory}.`)
+    screen.print(`${supervision.howToStop} stops ${what} data stays in ${cluster.directory}.`)
   return hasQuorum ? missing : 'the monitors have no quorum'
 }
 
 /** Shows the cluster's state, and how to use it. */
-const explain = ({ cluster, screen, pages }: Supervision, status: string): void => {
-  screen.say(`
+const printUsageHints = ({ cluster, screen, pages }: Supervision, status: string): void => {
+  screen.print(`
 ${status.trimEnd()}
 
 To use it from another terminal:
@@ -198,20 +203,20 @@ ${[...pages].map(([name, address]) => `  mon.${name}  http://${address}/\n`).joi
 
 /** Waits until all monitors are in the quorum, a monitor has exited, or the timeout has expired; returns whether there is a quorum. */
 const awaitQuorum = async (
-  { cluster: { monitors }, screen, began }: Supervision,
+  { cluster: { monitors }, screen, startedMs }: Supervision,
   group: ProcessGroup,
 ): Promise<boolean> => {
-  const end = awakeMs() + QUORUM_WAIT_MS
+  const deadlineMs = awakeMs() + QUORUM_WAIT_MS
   let statuses: readonly (MonitorStatus | undefined)[] = []
   const isComplete = (): boolean => statuses.every((status) => status?.quorum.length === monitors.length)
   do {
     await sleep(POLL_MS)
     statuses = await Promise.all(monitors.map(statusOf))
-  } while (!isComplete() && group.running('mon').length === monitors.length && awakeMs() < end)
+  } while (!isComplete() && group.running('mon').length === monitors.length && awakeMs() < deadlineMs)
   if (group.isStopping() || group.running('mon').length === 0) return false
-  const seconds = ((awakeMs() - began) / 1000).toFixed(1)
-  for (const [i, monitor] of monitors.entries()) screen.say(monitorLine(monitor, statuses[i]))
-  screen.say(
+  const seconds = ((awakeMs() - startedMs) / 1000).toFixed(1)
+  for (const [i, monitor] of monitors.entries()) screen.print(monitorLine(monitor, statuses[i]))
+  screen.print(
     isComplete()
       ? `quorum after ${seconds} s`
       : `not all monitors are in the quorum after ${seconds} s; see their logs`,
@@ -222,14 +227,14 @@ const awaitQuorum = async (
 // Retries, because a quorum that has just formed takes a moment to commit the keys of its clients.
 const statusText = async (cluster: LocalCluster): Promise<string> => {
   const until = awakeMs() + STATUS_WAIT_MS
-  const ask = (): Promise<Said> =>
-    cephCommand({ folder: cluster.directory, help: false, words: ['status'] }, {}, Buffer.alloc(0))
-  let said = await ask()
-  while (said.code !== 0 && awakeMs() < until) {
+  const queryStatus = (): Promise<CommandOutput> =>
+    cephCommand({ directory: cluster.directory, help: false, words: ['status'] }, {}, Buffer.alloc(0))
+  let output = await queryStatus()
+  while (output.code !== 0 && awakeMs() < until) {
     await sleep(POLL_MS)
-    said = await ask()
+    output = await queryStatus()
   }
-  return said.code === 0 ? said.out.toString() : said.err
+  return output.code === 0 ? output.out.toString() : output.err
 }
 
 const monitorLine = ({ name, port, log }: LocalMonitor, status: MonitorStatus | undefined): string =>

@@ -8,7 +8,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { writeSync } from 'node:fs'
 import { isatty } from 'node:tty'
-import { askAdminSocket } from '../admin/client.ts'
+import { queryAdminSocket } from '../admin/client.ts'
 import { awakeMs } from '../node/os/clock.ts'
 import { askQuorum } from '../client/ceph-command.ts'
 import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
@@ -42,9 +42,9 @@ export interface Sample {
 }
 
 const countersOf = async ({ adminSocket }: LocalMonitor): Promise<t.TypeOf<typeof Counters> | undefined> => {
-  const answer = await askAdminSocket(adminSocket, { prefix: 'perf dump', format: 'json' })()
-  if (E.isLeft(answer)) return undefined
-  const json = E.tryCatch((): unknown => JSON.parse(answer.right.toString()), String)
+  const reply = await queryAdminSocket(adminSocket, { prefix: 'perf dump', format: 'json' })()
+  if (E.isLeft(reply)) return undefined
+  const json = E.tryCatch((): unknown => JSON.parse(reply.right.toString()), String)
   const counters = E.flatMap(json, (value) => E.mapLeft(String)(Counters.decode(value)))
   return E.isRight(counters) ? counters.right : undefined
 }
@@ -98,13 +98,13 @@ export const topLines = (sample: Sample, before: Sample | undefined): readonly s
   return [...health.split('\n'), '', line(HEAD), ...rows.map(line)]
 }
 
-const OTHER_SCREEN = '\x1b[?1049h\x1b[?25l'
-const FIRST_SCREEN = '\x1b[?25h\x1b[?1049l'
+const ENTER_ALTERNATE_SCREEN = '\x1b[?1049h\x1b[?25l'
+const LEAVE_ALTERNATE_SCREEN = '\x1b[?25h\x1b[?1049l'
 const HOME = '\x1b[H'
-const REST_OF_LINE = '\x1b[K'
-const REST_OF_SCREEN = '\x1b[J'
+const CLEAR_TO_END_OF_LINE = '\x1b[K'
+const CLEAR_TO_END_OF_SCREEN = '\x1b[J'
 /** In raw mode the terminal passes Ctrl-C and Ctrl-D on as ordinary keys. */
-const END_KEYS = ['q', 'Q', '\x03', '\x04']
+const QUIT_KEYS = ['q', 'Q', '\x03', '\x04']
 
 // The reader of the output may have closed it.
 const write = (text: string): void => {
@@ -115,17 +115,17 @@ const write = (text: string): void => {
 export const top = async (cluster: LocalCluster): Promise<number> => {
   let sample = await sampleOf(cluster)
   if (isatty(STDOUT)) {
-    const asked = untilAsked()
-    write(OTHER_SCREEN)
+    const quit = listenForQuit()
+    write(ENTER_ALTERNATE_SCREEN)
     let before: Sample | undefined
     do {
       draw(topLines(sample, before), cluster.directory)
       before = sample
-      if (await asked.within(PERIOD_MS)) break
+      if (await quit.within(PERIOD_MS)) break
       sample = await sampleOf(cluster)
-    } while (!asked.isOver())
-    write(FIRST_SCREEN)
-    asked.end()
+    } while (!quit.isRequested())
+    write(LEAVE_ALTERNATE_SCREEN)
+    quit.end()
   } else write(`${topLines(sample, undefined).join('\n')}\n`)
   return sample.monitors.some(({ status }) => 2 * (status?.quorum.length ?? 0) > sample.monitors.length)
     ? 0
@@ -140,24 +140,24 @@ const draw = (lines: readonly string[], directory: string): void => {
   // The bottom row stays empty, because the last line break moves the cursor there.
   const text = all
     .slice(0, height - 1)
-    .map((line) => `${line.slice(0, width)}${REST_OF_LINE}\r\n`)
+    .map((line) => `${line.slice(0, width)}${CLEAR_TO_END_OF_LINE}\r\n`)
     .join('')
-  write(`${HOME}${text}${REST_OF_SCREEN}`)
+  write(`${HOME}${text}${CLEAR_TO_END_OF_SCREEN}`)
 }
 
-interface Asked {
+interface QuitListener {
   /** Resolves with true if the user quits within `ms`. */
   readonly within: (ms: number) => Promise<boolean>
-  readonly isOver: () => boolean
+  readonly isRequested: () => boolean
   readonly end: () => void
 }
 
 /** Waits for `q`, Ctrl-C, SIGTERM or a hangup of the terminal. */
-const untilAsked = (): Asked => {
+const listenForQuit = (): QuitListener => {
   const over = new AbortController()
   const stop = (): void => over.abort()
   const onKey = (key: Buffer): void => {
-    if (END_KEYS.some((end) => key.includes(end))) stop()
+    if (QUIT_KEYS.some((end) => key.includes(end))) stop()
   }
   const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
   for (const signal of signals) process.on(signal, stop)
@@ -178,7 +178,7 @@ const untilAsked = (): Asked => {
         over.signal.addEventListener('abort', done)
         if (over.signal.aborted) done()
       }),
-    isOver: () => over.signal.aborted,
+    isRequested: () => over.signal.aborted,
     end: () => {
       for (const signal of signals) process.off(signal, stop)
       if (!hasKeys) return

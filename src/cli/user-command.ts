@@ -3,9 +3,9 @@ import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { constants } from 'node:os'
 import { delimiter, join } from 'node:path'
-import { hasEnded } from '../launch/child-process.ts'
+import { hasExited } from '../launch/child-process.ts'
 import { sharesGroup, signalTrees } from '../launch/process-tree.ts'
-import { killIfLeft } from '../launch/watchdog.ts'
+import { killOnExit } from '../launch/watchdog.ts'
 import { describeSystemError } from '../node/os/system-error.ts'
 
 export interface UserCommand {
@@ -46,11 +46,11 @@ const watchOwnGroup = (): (() => Promise<boolean>) => {
 export const startUserCommand = (
   [program = '', ...args]: readonly string[],
   variables: Readonly<Record<string, string | undefined>>,
-  say: (text: string) => void,
+  print: (text: string) => void,
 ): UserCommand => {
   const endWatch = watchOwnGroup()
   const child = spawn(program, args, { stdio: 'inherit', env: { ...process.env, ...variables } })
-  killIfLeft(child)
+  killOnExit(child)
   const ended = new Promise<number>((resolve) => {
     child.once('error', (error: NodeJS.ErrnoException) => {
       // EACCES is also reported for a program that does not exist, when PATH contains a directory that this user may not read.
@@ -58,7 +58,7 @@ export const startUserCommand = (
       const why = isHidden
         ? 'No such file in the directories of PATH that can be read'
         : describeSystemError(error)
-      say(`${program} cannot be started: ${why}`)
+      print(`${program} cannot be started: ${why}`)
       resolve(error.code === 'ENOENT' || isHidden ? NOT_FOUND : NOT_STARTED)
     })
     child.once('exit', (code, signal) => {
@@ -66,7 +66,7 @@ export const startUserCommand = (
     })
   })
   const signalAll = (signal: NodeJS.Signals): void => {
-    if (child.pid !== undefined && !hasEnded(child)) signalTrees([child.pid], signal)
+    if (child.pid !== undefined && !hasExited(child)) signalTrees([child.pid], signal)
   }
   return {
     ended: ended.then((code) => endWatch().then(() => code)),

@@ -17,7 +17,7 @@ import type { TraceLine } from '../trace/line.ts'
 import { readTrace, tracesIn } from './read-trace.ts'
 
 /** The directory in which the build puts the page template and the specification. */
-const PARTS = join(import.meta.dirname, '..', 'report')
+const ASSET_DIRECTORY = join(import.meta.dirname, '..', 'report')
 const MODULES = ['MonElection', 'MonPaxos', 'TraceMonPaxos']
 /** The most events on a page: browsers limit the height of a page, and cannot scroll beyond it. */
 export const EVENTS_MAX = 500_000
@@ -47,7 +47,7 @@ const filesOf = async (paths: readonly string[]): Promise<E.Either<string, reado
 
 const readAll = async (
   files: readonly string[],
-  say: (text: string) => void,
+  print: (text: string) => void,
 ): Promise<E.Either<string, Traces>> => {
   const traces = new Map<string, readonly TraceLine[]>()
   let count = 0
@@ -60,31 +60,31 @@ const readAll = async (
     count += lines.right.length
     if (count > EVENTS_MAX) return E.left(`more than ${EVENTS_MAX} events: use fewer or shorter traces`)
     traces.set(first.node, lines.right)
-    say(`mon.${first.node}: ${lines.right.length} events`)
+    print(`mon.${first.node}: ${lines.right.length} events`)
   }
   return E.right({ monitors: [...traces.keys()], perNode: [...traces.values()] })
 }
 
 /** The verdict in the traces' directory; undefined when there is none about these traces. */
-const verdictOn = (file: string, traces: Traces, say: (text: string) => void): Verdict | undefined => {
+const verdictOn = (file: string, traces: Traces, print: (text: string) => void): Verdict | undefined => {
   const path = join(dirname(file), VERDICT_FILE)
   const text = systemError(() => readFileSync(path, 'utf8'))
   if (E.isLeft(text)) return undefined
   const verdict = parseVerdict(text.right)
-  if (E.isLeft(verdict)) say(`${path} is ignored: ${verdict.left}`)
+  if (E.isLeft(verdict)) print(`${path} is ignored: ${verdict.left}`)
   else if (verdictFits(verdict.right, traces)) return verdict.right
-  else say(`${path} is ignored: it belongs to other traces`)
+  else print(`${path} is ignored: it belongs to other traces`)
   return undefined
 }
 
 const specText = (): E.Either<string, SpecText> => {
   const modules = new Map<string, string>()
   for (const name of MODULES) {
-    const text = read(join(PARTS, `${name}.tla`))
+    const text = read(join(ASSET_DIRECTORY, `${name}.tla`))
     if (E.isLeft(text)) return text
     modules.set(name, text.right)
   }
-  return E.map((names: string): SpecText => ({ modules, names }))(read(join(PARTS, 'names.md')))
+  return E.map((names: string): SpecText => ({ modules, names }))(read(join(ASSET_DIRECTORY, 'names.md')))
 }
 
 /**
@@ -95,14 +95,14 @@ const specText = (): E.Either<string, SpecText> => {
 export const writeReport = async (
   paths: readonly string[],
   out: string,
-  say: (text: string) => void,
+  print: (text: string) => void,
 ): Promise<E.Either<string, string>> => {
   const files = await filesOf(paths)
   if (E.isLeft(files)) return files
-  const traces = await readAll(files.right, say)
+  const traces = await readAll(files.right, print)
   if (E.isLeft(traces)) return traces
   const [first = ''] = files.right
-  const about = { title: basename(dirname(resolve(first))), verdict: verdictOn(first, traces.right, say) }
+  const about = { title: basename(dirname(resolve(first))), verdict: verdictOn(first, traces.right, print) }
   const page = writePage(traces.right, about, out)
   return E.isLeft(page) ? page : E.right(page.right.summary)
 }
@@ -116,7 +116,7 @@ export const writePage = (
   about: { readonly title: string; readonly verdict: Verdict | undefined },
   out: string,
 ): E.Either<string, { readonly summary: string; readonly lines: readonly TraceLine[] }> => {
-  const template = read(join(PARTS, 'page.html'))
+  const template = read(join(ASSET_DIRECTORY, 'page.html'))
   if (E.isLeft(template)) return template
   const spec = specText()
   if (E.isLeft(spec)) return spec

@@ -5,12 +5,12 @@
  * Source: ceph src/ceph.in parse_cmdargs, and what librados takes from a command line.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { argumentWord } from '../config/argument-word.ts'
-import { settingIn } from '../config/argument.ts'
+import { splitArgument } from '../config/split-argument.ts'
+import { findSetting } from '../config/argument.ts'
 
 export interface CephArguments {
   /** The cluster directory of `monclave run`; its ceph.conf is used. */
-  readonly folder?: string
+  readonly directory?: string
   readonly conf?: string
   readonly cluster?: string
   /** Name without the type: `admin` for `client.admin`. */
@@ -34,8 +34,8 @@ type Field =
   Exclude<keyof CephArguments, 'help' | 'words' | 'settings' | 'connectTimeoutS'> | 'connectTimeout' | 'name'
 
 const FIELDS: ReadonlyMap<string, Field> = new Map([
-  ['-d', 'folder'],
-  ['--dir', 'folder'],
+  ['-d', 'directory'],
+  ['--dir', 'directory'],
   ['-c', 'conf'],
   ['--conf', 'conf'],
   ['--cluster', 'cluster'],
@@ -64,7 +64,7 @@ export const parseCephArguments = (argv: readonly string[]): E.Either<string, Ce
   let result: CephArguments = { help: false, words: [] }
   for (let at = 0; at < argv.length; at++) {
     const arg = argv[at] ?? ''
-    const { name, inline } = argumentWord(arg)
+    const { name, inline } = splitArgument(arg)
     const field = FIELDS.get(name)
     if (field !== undefined) {
       const value = inline ?? argv[++at]
@@ -75,13 +75,13 @@ export const parseCephArguments = (argv: readonly string[]): E.Either<string, Ce
     } else if (arg === '-h' || arg === '--help') result = { ...result, help: true }
     else if (arg === '-s' || arg === '--status') result = { ...result, words: [...result.words, 'status'] }
     else {
-      const found = result.words.length === 0 ? settingIn(arg, argv[at + 1]) : undefined
+      const found = result.words.length === 0 ? findSetting(arg, argv[at + 1]) : undefined
       if (found === undefined) result = { ...result, words: [...result.words, arg] }
       else {
         const { name: option, text } = found.setting
         if (text === undefined) return E.left(`${arg} needs a value`)
         result = { ...result, settings: [...(result.settings ?? []), [option, text]] }
-        at += found.taken - 1
+        at += found.argCount - 1
       }
     }
   }

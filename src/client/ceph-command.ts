@@ -9,7 +9,7 @@ import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { askAdminSocket } from '../admin/client.ts'
+import { queryAdminSocket } from '../admin/client.ts'
 import { shellWord } from '../base/shell-word.ts'
 import type { EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { MonCommand } from '../codec/type/mon-command.ts'
@@ -26,7 +26,7 @@ import { askMonitor, askMonMap, type MonTarget } from './mon-client.ts'
 import { targetsOf, v2Only } from './mon-target.ts'
 import { isStopped } from './run-file.ts'
 
-export interface Said {
+export interface CommandOutput {
   /** 0, or an errno. */
   readonly code: number
   readonly out: Buffer
@@ -43,10 +43,14 @@ const quorumCommands = (release: number): readonly MonCommand[] => [
 ]
 const SHARED_FORMATS: readonly string[] = ['json', 'json-pretty']
 
-const refused = (err: string, code = 1): Said => ({ code, out: Buffer.alloc(0), err })
+const refused = (err: string, code = 1): CommandOutput => ({ code, out: Buffer.alloc(0), err })
 
 /** Runs the command in `args`; `input` is the command's input data. */
-export const cephCommand = async (args: CephArguments, env: Environment, input: Buffer): Promise<Said> => {
+export const cephCommand = async (
+  args: CephArguments,
+  env: Environment,
+  input: Buffer,
+): Promise<CommandOutput> => {
   if (args.help || args.words.length === 0)
     return { code: 0, out: Buffer.from(commandUsage(quorumCommands(RELEASE.pacific), args.words)), err: '' }
   const [first = '', second = '', ...rest] = args.words
@@ -56,7 +60,7 @@ export const cephCommand = async (args: CephArguments, env: Environment, input: 
   if (first === 'daemon') return askDaemon(socketOf(second, args, env), rest)
   const isTell = first === 'tell'
   const format = args.format === undefined ? {} : { format: args.format }
-  const commandAt = (release: number): E.Either<Said, CommandJson> =>
+  const commandAt = (release: number): E.Either<CommandOutput, CommandJson> =>
     pipe(
       commandOfWords(
         (isTell ? tellCommands : quorumCommands)(release).map((entry) => entry.signature),
@@ -72,9 +76,9 @@ export const cephCommand = async (args: CephArguments, env: Environment, input: 
   if (E.isLeft(oldest) && E.isLeft(newest)) return oldest.left
   const targets = await targetsOf(loaded.right, timeoutMsOf(args))()
   if (E.isLeft(targets)) return unreachable(targets.left, args)
-  const said = await ask(targets.right, commandAt, input, isTell ? second : undefined)
-  if (typeof said === 'string') return unreachable(said, args)
-  return SHARED_FORMATS.includes(args.format ?? '') ? withBlankLine(said) : said
+  const output = await sendCommand(targets.right, commandAt, input, isTell ? second : undefined)
+  if (typeof output === 'string') return unreachable(output, args)
+  return SHARED_FORMATS.includes(args.format ?? '') ? withBlankLine(output) : output
 }
 
 /** The monitors that `args` and the configuration specify. Errors: a message for the user. */
@@ -90,12 +94,12 @@ const timeoutMsOf = ({ connectTimeoutS }: CephArguments): number =>
   connectTimeoutS === undefined ? REPLY_TIMEOUT_MS : connectTimeoutS * 1000
 
 // Scripts skip the first line of JSON output, because Ceph once printed something else there.
-const withBlankLine = (said: Said): Said =>
-  said.out.length === 0 ? said : { ...said, out: Buffer.concat([Buffer.from('\n'), said.out]) }
+const withBlankLine = (output: CommandOutput): CommandOutput =>
+  output.out.length === 0 ? output : { ...output, out: Buffer.concat([Buffer.from('\n'), output.out]) }
 
 const confArguments = (args: CephArguments): ConfArguments => {
-  const { folder, conf, cluster, id, keyring, monHost } = args
-  const path = conf ?? confIn(folder)
+  const { directory, conf, cluster, id, keyring, monHost } = args
+  const path = conf ?? confIn(directory)
   const settings = [...(args.settings ?? [])]
   if (keyring !== undefined) settings.push(['keyring', keyring])
   if (monHost !== undefined) settings.push(['mon_host', monHost])
@@ -109,22 +113,22 @@ const confArguments = (args: CephArguments): ConfArguments => {
 }
 
 // Without a directory option and without CEPH_CONF, the default is the cluster of `make run`, if it exists.
-const confIn = (folder: string | undefined): string | undefined => {
-  if (folder !== undefined) return join(resolve(folder), 'ceph.conf')
+const confIn = (directory: string | undefined): string | undefined => {
+  if (directory !== undefined) return join(resolve(directory), 'ceph.conf')
   const path = join(resolve(DEFAULT_DIRECTORY), 'ceph.conf')
   return process.env['CEPH_CONF'] === undefined && existsSync(path) ? path : undefined
 }
 
 /**
- * Sends the command, in the form for the monitor's release, to the monitor `told` (for `ceph tell`), else to the first monitor that
+ * Sends the command, in the form for the monitor's release, to the monitor `tellTarget` (for `ceph tell`), else to the first monitor that
  * replies. A peon forwards it to the leader if necessary. Returns an error message when no monitor replies.
  */
-const ask = async (
+const sendCommand = async (
   targets: readonly MonTarget[],
-  commandAt: (release: number) => E.Either<Said, CommandJson>,
+  commandAt: (release: number) => E.Either<CommandOutput, CommandJson>,
   input: Buffer,
-  told: string | undefined,
-): Promise<Said | string> => {
+  tellTarget: string | undefined,
+): Promise<CommandOutput | string> => {
   let why = 'no monitor'
   for (const target of targets) {
     const map = await askMonMap(target)()
@@ -132,25 +136,25 @@ const ask = async (
       why = map.left
       continue
     }
-    const addrs = told === undefined ? target.addrs : v2Only(addrsOfMon(map.right.mons, told))
+    const addrs = tellTarget === undefined ? target.addrs : v2Only(addrsOfMon(map.right.mons, tellTarget))
     if (addrs === undefined)
-      return refused(`error handling command target: no monitor ${told ?? ''}`, ERRNO.EINVAL)
+      return refused(`error handling command target: no monitor ${tellTarget ?? ''}`, ERRNO.EINVAL)
     const command = commandAt(map.right.minMonRelease)
     if (E.isLeft(command)) return command.left
     const reply = await askMonitor(
       { ...target, addrs },
-      { fsid: map.right.fsid, command: command.right, input, isTell: told !== undefined },
+      { fsid: map.right.fsid, command: command.right, input, isTell: tellTarget !== undefined },
     )()
-    if (E.isRight(reply)) return saidOf(reply.right)
+    if (E.isRight(reply)) return outputOf(reply.right)
     why = reply.left
   }
   return why
 }
 
-const unreachable = (why: string, { conf, folder }: CephArguments): Said => {
-  const place = dirname(resolve(conf ?? confIn(folder) ?? process.env['CEPH_CONF'] ?? ''))
-  const remedy = isStopped(place)
-    ? `\nthe cluster in ${place} is not running; to start it: monclave run --dir ${shellWord(place)}`
+const unreachable = (why: string, { conf, directory }: CephArguments): CommandOutput => {
+  const clusterDirectory = dirname(resolve(conf ?? confIn(directory) ?? process.env['CEPH_CONF'] ?? ''))
+  const remedy = isStopped(clusterDirectory)
+    ? `\nthe cluster in ${clusterDirectory} is not running; to start it: monclave run --dir ${shellWord(clusterDirectory)}`
     : ''
   return refused(`${why} (error connecting to the cluster)${remedy}`)
 }
@@ -160,7 +164,7 @@ const addrsOfMon = (
   target: string,
 ): EntityAddrvec => mons.get(target.replace(/^mon\./, ''))?.publicAddrs ?? []
 
-const saidOf = ({ code, text, data }: { code: number; text: string; data: Buffer }): Said => {
+const outputOf = ({ code, text, data }: { code: number; text: string; data: Buffer }): CommandOutput => {
   const errno = Math.abs(code)
   const err = code < 0 ? `Error ${errnoName(errno)}: ${text}` : text
   const isLineEnded = data.length === 0 || data.at(-1) === '\n'.charCodeAt(0)
@@ -178,21 +182,21 @@ const socketOf = (target: string, args: CephArguments, env: Environment): string
   return E.isLeft(loaded) ? target : loaded.right.options.string('admin_socket')
 }
 
-/** Sends a command to the quorum of the cluster in `folder`. Errors: the command's error message, or why no monitor replied. */
+/** Sends a command to the quorum of the cluster in `directory`. Errors: the command's error message, or why no monitor replied. */
 export const askQuorum = async (
-  folder: string,
+  directory: string,
   words: readonly string[],
   options: Pick<CephArguments, 'format' | 'connectTimeoutS'> = {},
 ): Promise<E.Either<string, string>> => {
-  const said = await cephCommand({ folder, help: false, words, ...options }, {}, Buffer.alloc(0))
-  return said.code === 0
-    ? E.right(said.out.toString())
-    : E.left(`ceph ${words.map(shellWord).join(' ')}: ${said.err.trim()}`)
+  const output = await cephCommand({ directory, help: false, words, ...options }, {}, Buffer.alloc(0))
+  return output.code === 0
+    ? E.right(output.out.toString())
+    : E.left(`ceph ${words.map(shellWord).join(' ')}: ${output.err.trim()}`)
 }
 
 /** Sends a command to one monitor's admin socket. */
-export const askDaemon = async (socket: string, words: readonly string[]): Promise<Said> => {
-  const reply = await askAdminSocket(socket, { prefix: words.join(' '), format: 'json-pretty' })()
+export const askDaemon = async (socket: string, words: readonly string[]): Promise<CommandOutput> => {
+  const reply = await queryAdminSocket(socket, { prefix: words.join(' '), format: 'json-pretty' })()
   if (E.isLeft(reply))
     return refused(
       `admin_socket: ${socket}: ${reply.left.cause.message}\nthe socket of a running monitor is needed, such as /run/ceph/ceph-mon.a.asok`,

@@ -5,7 +5,7 @@
  * Source: ceph src/pybind/ceph_argparse.py validate_command; only commands whose prefix matches are tried.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { argumentWord } from '../config/argument-word.ts'
+import { splitArgument } from '../config/split-argument.ts'
 import { parseSignature, type Parameter } from '../service/command-signature.ts'
 
 // Source: ceph src/pybind/ceph_argparse.py CephBool.valid.
@@ -23,9 +23,10 @@ export const commandOfWords = (
   words: readonly string[],
 ): E.Either<string, CommandJson> => {
   const signatures = commands.map(parseSignature)
-  const isBegunBy = (prefix: string): boolean => prefix.split(' ').every((word, i) => words[i] === word)
+  const startsWithPrefix = (prefix: string): boolean =>
+    prefix.split(' ').every((word, i) => words[i] === word)
   const candidates = signatures
-    .filter(({ prefix }) => isBegunBy(prefix))
+    .filter(({ prefix }) => startsWithPrefix(prefix))
     .sort((a, b) => b.prefix.split(' ').length - a.prefix.split(' ').length)
   if (candidates.length === 0) return E.left(`no command starts with: ${words.join(' ')}`)
   const attempts = candidates.map(({ prefix, parameters }) =>
@@ -67,7 +68,7 @@ const assign = (
     const named = takeNamed(parameter, rest)
     if (named !== undefined) args[name] = named
   }
-  let misfit: string | undefined
+  let firstError: string | undefined
   for (const parameter of parameters) {
     const name = parameter.get('name') ?? ''
     if (name in args || parameter.get('type') === 'CephBool' || parameter.get('positional') === 'false')
@@ -77,24 +78,24 @@ const assign = (
     const values = rest.slice(0, isList ? undefined : 1).map((word) => valueOf(parameter, word))
     if (values.length === 0 && isRequired) return E.left(`missing required parameter ${name}`)
     if (values.includes(undefined)) {
-      misfit ??= `invalid value for ${name}`
-      if (isRequired) return E.left(misfit)
+      firstError ??= `invalid value for ${name}`
+      if (isRequired) return E.left(firstError)
     }
     // An argument that is not valid for an optional parameter is left for the next parameter.
     if (values.includes(undefined) || values.length === 0) continue
     rest.splice(0, values.length)
     args[name] = isList ? values : values[0]
   }
-  return rest.length === 0 ? E.right(args) : E.left(misfit ?? `unused: ${rest.join(' ')}`)
+  return rest.length === 0 ? E.right(args) : E.left(firstError ?? `unused: ${rest.join(' ')}`)
 }
 
 // Parses `--name value`, `--name=value`, or `--name` alone for a boolean, and removes it from `rest`.
 const takeNamed = (parameter: Parameter, rest: string[]): unknown => {
   const option = `--${parameter.get('name') ?? ''}`
-  const at = rest.findIndex((word) => argumentWord(word).name === option)
+  const at = rest.findIndex((word) => splitArgument(word).name === option)
   const word = rest[at]
   if (word === undefined) return undefined
-  const { inline } = argumentWord(word)
+  const { inline } = splitArgument(word)
   if (parameter.get('type') === 'CephBool') {
     // An argument with a value that is not a boolean stays in `rest`, so that the command is rejected.
     if (inline !== undefined && !BOOLEAN.test(inline)) return undefined
@@ -112,7 +113,7 @@ const valueOf = (parameter: Parameter, word: string): unknown => {
     case 'CephInt':
       return /^[+-]?\d+$/.test(word) ? Number(word) : undefined
     case 'CephOsdName':
-      return word === '*' ? word : numberOfOsd(word)
+      return word === '*' ? word : osdIdOf(word)
     case 'CephFloat':
       return word.trim() !== '' && Number.isFinite(Number(word)) ? Number(word) : undefined
     case 'CephChoices':
@@ -122,7 +123,7 @@ const valueOf = (parameter: Parameter, word: string): unknown => {
   }
 }
 
-const numberOfOsd = (word: string): number | undefined => {
+const osdIdOf = (word: string): number | undefined => {
   const id = /^(?:osd\.)?(\d+)$/.exec(word)?.[1]
   return id === undefined ? undefined : Number(id)
 }

@@ -17,12 +17,12 @@ export const NO_FILE: FoundConf = { path: undefined, conf: EMPTY_CONF, warnings:
 
 const DEFAULT_CLUSTER = 'ceph'
 
-interface ConfPlace {
+interface ConfSearch {
   /** One file, or a comma-separated list. */
   readonly conf?: string | undefined
   readonly cluster?: string | undefined
   /** A monitor's data directory, if it is known before the file is read. */
-  readonly dataFolder?: string | undefined
+  readonly dataDirectory?: string | undefined
 }
 
 /**
@@ -32,14 +32,14 @@ interface ConfPlace {
  * Ceph's search list
  *          begins with this file, but none of its programs reads it there.
  */
-export const findConf = (args: ConfPlace, env: Environment): E.Either<string, FoundConf> => {
+export const findConf = (args: ConfSearch, env: Environment): E.Either<string, FoundConf> => {
   const named = args.conf ?? env['CEPH_CONF']
   const cluster = args.cluster ?? DEFAULT_CLUSTER
   const paths = named?.split(/[,;]/).filter((path) => path !== '') ?? [
     `/etc/ceph/${cluster}.conf`,
     `${env['HOME'] ?? ''}/.ceph/${cluster}.conf`,
     `${cluster}.conf`,
-    ...(args.dataFolder === undefined ? [] : [join(args.dataFolder, 'config')]),
+    ...(args.dataDirectory === undefined ? [] : [join(args.dataDirectory, 'config')]),
   ]
   for (const path of paths) {
     const text = readText(path)
@@ -84,19 +84,19 @@ export const defaultDataDirectory = (cluster = DEFAULT_CLUSTER, id = ''): string
 export const argumentsOf = (env: Environment, argv: readonly string[]): readonly string[] => {
   const words = (env['CEPH_ARGS'] ?? '').split(' ').filter((word) => word !== '')
   const [first, second] = [words, argv].map(splitAtDashes)
-  const behind = [...(first?.behind ?? []), ...(second?.behind ?? [])]
+  const afterDashes = [...(first?.afterDashes ?? []), ...(second?.afterDashes ?? [])]
   return [
     ...(first?.options ?? []),
     ...(second?.options ?? []),
-    ...(behind.length === 0 ? [] : ['--', ...behind]),
+    ...(afterDashes.length === 0 ? [] : ['--', ...afterDashes]),
   ]
 }
 
 const splitAtDashes = (
   words: readonly string[],
-): { readonly options: readonly string[]; readonly behind: readonly string[] } => {
+): { readonly options: readonly string[]; readonly afterDashes: readonly string[] } => {
   const at = words.indexOf('--')
   return at < 0
-    ? { options: words, behind: [] }
-    : { options: words.slice(0, at), behind: words.slice(at + 1) }
+    ? { options: words, afterDashes: [] }
+    : { options: words.slice(0, at), afterDashes: words.slice(at + 1) }
 }

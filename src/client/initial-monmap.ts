@@ -27,7 +27,7 @@ import type { Options } from '../config/options.ts'
 import { monInfo, renameMon, initialMonMap } from '../map/mon-map/edit.ts'
 import { type MonInfo, type MonMap, MON_PORT } from '../map/mon-map/mon-map.ts'
 import { monOfAddr, monOfAddrs } from '../map/mon-map/rank.ts'
-import { UNNAMED } from '../map/mon-map/seed.ts'
+import { UNNAMED_PREFIX } from '../map/mon-map/seed.ts'
 import { resolveHosts, type Lookup } from './resolve-hosts.ts'
 
 /**
@@ -68,7 +68,7 @@ export const withOwnName = (map: MonMap, options: Options, taken: EntityAddrvec 
   if (map.mons.has(name)) return map
   const own = ownAddrs(options)
   const mon = own.length > 0 ? monOfAddrs(map, own) : localMon(map, taken)
-  return mon === undefined || (own.length === 0 && !mon.name.startsWith(UNNAMED))
+  return mon === undefined || (own.length === 0 && !mon.name.startsWith(UNNAMED_PREFIX))
     ? map
     : renameMon(map, mon.name, name)
 }
@@ -124,7 +124,7 @@ const monsOfHosts = (parts: readonly string[], text: string): E.Either<string, r
     // A monitor may be named twice: by its name and its address, or with and without a port.
     if (addrs.some((addr) => mons.some((mon) => mon.publicAddrs.some((other) => sameAddr(addr, other)))))
       continue
-    mons.push(monInfo(`${UNNAMED}${String.fromCharCode('a'.charCodeAt(0) + i)}`, addrs))
+    mons.push(monInfo(`${UNNAMED_PREFIX}${String.fromCharCode('a'.charCodeAt(0) + i)}`, addrs))
   }
   return E.right(mons)
 }

@@ -10,8 +10,8 @@ export const readKeyring = (path: string): E.Either<string, KeyMap> => {
   if (E.isLeft(bytes)) return E.left(`${path}: ${bytes.left}`)
   const keyring = parseKeyring(bytes.right)
   if (E.isRight(keyring)) return keyring
-  const isUnended = E.isRight(parseKeyring(Buffer.concat([bytes.right, Buffer.from('\n')])))
+  const lacksFinalNewline = E.isRight(parseKeyring(Buffer.concat([bytes.right, Buffer.from('\n')])))
   return E.left(
-    `${path}: ${isUnended ? 'the last line has no line end; add one if the file is complete' : keyring.left.what}`,
+    `${path}: ${lacksFinalNewline ? 'the last line has no line end; add one if the file is complete' : keyring.left.what}`,
   )
 }

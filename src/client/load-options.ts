@@ -55,9 +55,9 @@ export const loadOptions = (
 ): E.Either<string, LoadedOptions> => {
   const given = (option: string): string | undefined =>
     args.settings.findLast(([name]) => name === option)?.[1]
-  const isUnwanted = given('no_config_file') === 'true'
-  const dataFolder = given('mon_data') ?? defaultDataDirectory(args.cluster, args.id)
-  const place = { conf: args.conf, cluster: args.cluster, ...(type === 'mon' ? { dataFolder } : {}) }
+  const isConfFileDisabled = given('no_config_file') === 'true'
+  const dataDirectory = given('mon_data') ?? defaultDataDirectory(args.cluster, args.id)
+  const search = { conf: args.conf, cluster: args.cluster, ...(type === 'mon' ? { dataDirectory } : {}) }
   return E.map((found: FoundConf): LoadedOptions => {
     const cluster = args.cluster ?? clusterOfConf(found.path)
     const identity = {
@@ -93,7 +93,7 @@ export const loadOptions = (
       conf: found.conf,
       warnings,
     }
-  })(isUnwanted ? E.right(NO_FILE) : findConf(place, env))
+  })(isConfFileDisabled ? E.right(NO_FILE) : findConf(search, env))
 }
 
 /** `--keyfile FILE` sets `key` to the file's content. Source: ceph src/common/config.cc md_config_t::parse_argv. */

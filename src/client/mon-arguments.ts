@@ -6,7 +6,7 @@
  * md_config_t::parse_option.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { argumentWord, type ArgumentWord } from '../config/argument-word.ts'
+import { splitArgument, type SplitArgument } from '../config/split-argument.ts'
 import { settingOf } from '../config/argument.ts'
 
 export interface MonArguments {
@@ -142,7 +142,7 @@ export const parseMonArguments = (argv: readonly string[]): E.Either<string, Mon
 }
 
 const parseOne = (result: MonArguments, arg: string, next: string | undefined): E.Either<string, Step> => {
-  const { name, inline } = argumentWord(arg)
+  const { name, inline } = splitArgument(arg)
   const flag = FLAGS.get(name)
   if (flag !== undefined && inline === undefined)
     return E.right({ result: { ...result, [flag]: true }, taken: 1 })
@@ -171,7 +171,7 @@ const idOfName = (name: string): E.Either<string, string> => {
 const parseSetting = (
   result: MonArguments,
   arg: string,
-  word: ArgumentWord,
+  word: SplitArgument,
   next: string | undefined,
 ): Step => {
   const { name, inline } = word
@@ -181,11 +181,11 @@ const parseSetting = (
     next,
   )
   if (found === undefined) return { result: { ...result, rest: [...result.rest, arg] }, taken: 1 }
-  const { setting, taken } = found
+  const { setting, argCount } = found
   if (setting.text === undefined) {
     const problem = `parse error setting '${setting.name}' to '' (Option ${arg} requires an argument.\n)\n`
-    return { result: { ...result, problems: [...result.problems, problem] }, taken }
+    return { result: { ...result, problems: [...result.problems, problem] }, taken: argCount }
   }
   const list = setting.isDefault ? 'defaults' : 'settings'
-  return { result: { ...result, [list]: [...result[list], [setting.name, setting.text]] }, taken }
+  return { result: { ...result, [list]: [...result[list], [setting.name, setting.text]] }, taken: argCount }
 }

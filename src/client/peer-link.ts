@@ -7,14 +7,14 @@ import type { CryptoKey } from '../auth/crypto-key.ts'
 import { MON_ENTITY } from '../auth/key-server.ts'
 import type { EntityAddrvec } from '../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
-import { factsOfRelease, NEWEST_TRIED } from '../map/release.ts'
+import { factsOfRelease, NEWEST_TESTED_RELEASE } from '../map/release.ts'
 import { decodeMessage, type Message } from '../message/message.ts'
 import type { RawMessage } from '../message/raw.ts'
 import { Messenger } from '../net/messenger.ts'
 import { awakeMs, now } from '../node/os/clock.ts'
 
 /** `refused`: the host is reachable, but nothing listens on the port. `silent`: a timeout, which proves nothing about the peer. */
-export type AskFailure = 'refused' | 'silent' | 'closed'
+export type RequestFailure = 'refused' | 'silent' | 'closed'
 
 /** The identity with which the tool connects. */
 export interface Caller {
@@ -40,7 +40,7 @@ export const asMonitor = (key: CryptoKey | undefined, addrs: EntityAddrvec): Cal
 export class PeerLink {
   private readonly messenger: Messenger
   private readonly connection: number
-  private listener: ((heard: Message | AskFailure) => void) | undefined
+  private listener: ((received: Message | RequestFailure) => void) | undefined
 
   constructor(caller: Caller, peer: { readonly type: number; readonly addrs: EntityAddrvec }) {
     this.messenger = new Messenger({
@@ -48,7 +48,7 @@ export class PeerLink {
       num: -1n,
       addrs: caller.addrs,
       // With fewer features, an OSD would leave the newer fields out of its maps.
-      featuresSupported: factsOfRelease(NEWEST_TRIED).connectionFeatures,
+      featuresSupported: factsOfRelease(NEWEST_TESTED_RELEASE).connectionFeatures,
       featuresRequired: () => 0n,
       limits: { optionalCrcs: { data: true } },
       clock: { awakeMs, now },
@@ -71,12 +71,12 @@ export class PeerLink {
     message: RawMessage,
     timeoutMs: number,
     pick: (reply: Message) => A | undefined,
-  ): Promise<E.Either<AskFailure, A>> {
+  ): Promise<E.Either<RequestFailure, A>> {
     return new Promise((resolve) => {
       const timer = setTimeout(() => this.listener?.('silent'), timeoutMs)
-      this.listener = (heard) => {
-        const reply = typeof heard === 'string' ? undefined : pick(heard)
-        if (typeof heard === 'string') resolve(E.left(heard))
+      this.listener = (received) => {
+        const reply = typeof received === 'string' ? undefined : pick(received)
+        if (typeof received === 'string') resolve(E.left(received))
         else if (reply === undefined) return
         else resolve(E.right(reply))
         clearTimeout(timer)

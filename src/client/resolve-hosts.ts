@@ -45,19 +45,19 @@ const resolvePart = (part: string, lookup: Lookup): TE.TaskEither<string, readon
         addresses.map((address) => (address.includes(':') ? `[${address}]${port}` : `${address}${port}`)),
       )
     } catch (problem) {
-      return E.left(`server name not found: ${name} (${whyNot(problem)})`)
+      return E.left(`server name not found: ${name} (${describeLookupError(problem)})`)
     }
   }
 }
 
 // The resolver's error codes, with the messages of gai_strerror.
-const RESOLVER: Readonly<Record<string, string>> = {
+const RESOLVER_MESSAGES: Readonly<Record<string, string>> = {
   ENOTFOUND: 'Name or service not known',
   EAI_AGAIN: 'Temporary failure in name resolution',
   ENODATA: 'No address associated with hostname',
 }
 
-const whyNot = (problem: unknown): string => {
+const describeLookupError = (problem: unknown): string => {
   const code = problem instanceof Error && 'code' in problem ? String(problem.code) : ''
-  return RESOLVER[code] ?? describeSystemError(problem)
+  return RESOLVER_MESSAGES[code] ?? describeSystemError(problem)
 }

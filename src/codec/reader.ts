@@ -10,7 +10,7 @@ import type { DecodeError } from './error.ts'
 import { int32At, readU64 } from './int64.ts'
 import { textOf } from '../base/text.ts'
 
-const EMPTY = Buffer.alloc(0)
+const EMPTY_BUFFER = Buffer.alloc(0)
 const SHORT_ARRAY_MAX = 16
 
 export class Reader {
@@ -101,7 +101,7 @@ export class Reader {
   /** `count` raw bytes: a view of the input, not a copy. */
   raw(count: number): Buffer {
     const at = this.take(count)
-    return at < 0 ? EMPTY : this.bytes.subarray(at, at + count)
+    return at < 0 ? EMPTY_BUFFER : this.bytes.subarray(at, at + count)
   }
 
   /** Calls `measure` for the length of the next value, and reads that many bytes as Latin-1 text; undefined if the length is 0. */
@@ -113,8 +113,8 @@ export class Reader {
   }
 
   /** A view of the remaining bytes in the current envelope, without consuming them. */
-  ahead(): Buffer {
-    return this.failure === undefined ? this.bytes.subarray(this.at, this.end) : EMPTY
+  peekRest(): Buffer {
+    return this.failure === undefined ? this.bytes.subarray(this.at, this.end) : EMPTY_BUFFER
   }
 
   skip(count: number): void {

@@ -41,20 +41,20 @@ export class Writer {
     return at
   }
 
-  readonly u8 = (n: number): void => void this.bytesAt(1).writeUInt8(n, this.at - 1)
-  readonly u16 = (n: number): void => void this.bytesAt(2).writeUInt16LE(n, this.at - 2)
-  readonly u32 = (n: number): void => void this.bytesAt(4).writeUInt32LE(n, this.at - 4)
-  readonly u64 = (n: bigint): void => writeU64(this.bytesAt(8), this.at - 8, n)
-  readonly i8 = (n: number): void => void this.bytesAt(1).writeInt8(n, this.at - 1)
-  readonly i16 = (n: number): void => void this.bytesAt(2).writeInt16LE(n, this.at - 2)
-  readonly i32 = (n: number): void => void this.bytesAt(4).writeInt32LE(n, this.at - 4)
-  readonly i64 = (n: bigint): void => void this.bytesAt(8).writeBigInt64LE(n, this.at - 8)
-  readonly f32 = (n: number): void => void this.bytesAt(4).writeFloatLE(n, this.at - 4)
-  readonly f64 = (n: number): void => void this.bytesAt(8).writeDoubleLE(n, this.at - 8)
+  readonly u8 = (n: number): void => void this.reserve(1).writeUInt8(n, this.at - 1)
+  readonly u16 = (n: number): void => void this.reserve(2).writeUInt16LE(n, this.at - 2)
+  readonly u32 = (n: number): void => void this.reserve(4).writeUInt32LE(n, this.at - 4)
+  readonly u64 = (n: bigint): void => writeU64(this.reserve(8), this.at - 8, n)
+  readonly i8 = (n: number): void => void this.reserve(1).writeInt8(n, this.at - 1)
+  readonly i16 = (n: number): void => void this.reserve(2).writeInt16LE(n, this.at - 2)
+  readonly i32 = (n: number): void => void this.reserve(4).writeInt32LE(n, this.at - 4)
+  readonly i64 = (n: bigint): void => void this.reserve(8).writeBigInt64LE(n, this.at - 8)
+  readonly f32 = (n: number): void => void this.reserve(4).writeFloatLE(n, this.at - 4)
+  readonly f64 = (n: number): void => void this.reserve(8).writeDoubleLE(n, this.at - 8)
   readonly bool = (b: boolean): void => this.u8(b ? 1 : 0)
 
   /** Reserves `need` bytes for the caller to fill in, and returns the underlying buffer, in which they end at offset `length`. */
-  bytesAt(need: number): Buffer {
+  reserve(need: number): Buffer {
     this.grow(need)
     return this.bytes
   }
@@ -83,7 +83,7 @@ export class Writer {
   }
 
   readonly string = (text: string): void => {
-    if (text.length <= SHORT_TEXT_MAX && this.wroteAscii(text)) return
+    if (text.length <= SHORT_TEXT_MAX && this.tryWriteAscii(text)) return
     if (!text.isWellFormed()) {
       this.blob(wireBytes(text))
       return
@@ -96,7 +96,7 @@ export class Writer {
   }
 
   /** The fast path for ASCII text. For any other text, it writes nothing and returns false. */
-  private wroteAscii(text: string): boolean {
+  private tryWriteAscii(text: string): boolean {
     const start = this.at
     this.u32(text.length)
     const at = this.grow(text.length)
@@ -165,7 +165,7 @@ export class Writer {
   /**
    * Returns a copy of the written bytes and resets the writer; undefined, without a reset, if its buffer is too large to keep for reuse.
    */
-  emptied(): Buffer | undefined {
+  copyAndReset(): Buffer | undefined {
     if (this.bytes.length > REUSED_BYTES_MAX) return undefined
     const copy = Buffer.allocUnsafe(this.at)
     this.bytes.copy(copy, 0, 0, this.at)
@@ -182,7 +182,7 @@ const spareWriters: Writer[] = []
 export const encoded = (write: (w: Writer) => void, capacity?: number): Buffer => {
   const w = (capacity === undefined ? spareWriters.pop() : undefined) ?? new Writer(capacity)
   write(w)
-  const copy = capacity === undefined ? w.emptied() : undefined
+  const copy = capacity === undefined ? w.copyAndReset() : undefined
   if (copy === undefined) return w.done()
   spareWriters.push(w)
   return copy
@@ -192,26 +192,26 @@ export const encoded = (write: (w: Writer) => void, capacity?: number): Buffer =
 export const encodedOnce = <A extends object>(
   encode: (w: Writer, value: A) => void,
 ): ((value: A) => Buffer) => {
-  const known = new WeakMap<A, Buffer>()
+  const cache = new WeakMap<A, Buffer>()
   return (value) => {
-    const bytes = known.get(value) ?? encoded((w) => encode(w, value))
-    known.set(value, bytes)
+    const bytes = cache.get(value) ?? encoded((w) => encode(w, value))
+    cache.set(value, bytes)
     return bytes
   }
 }
 
-/** Wraps a list of chunks in a versioned envelope, whose length also covers `more` bytes that the caller appends. */
-export const versionedPieces = (
+/** Wraps a list of chunks in a versioned envelope, whose length also covers `trailingBytes` bytes that the caller appends. */
+export const versionedChunks = (
   structV: number,
   compat: number,
-  pieces: readonly Buffer[],
-  more = 0,
+  chunks: readonly Buffer[],
+  trailingBytes = 0,
 ): readonly Buffer[] => {
-  const length = pieces.reduce((sum, piece) => sum + piece.length, more)
+  const length = chunks.reduce((sum, chunk) => sum + chunk.length, trailingBytes)
   const head = encoded((w) => {
     w.u8(structV)
     w.u8(compat)
     w.u32(length)
   })
-  return [head, ...pieces]
+  return [head, ...chunks]
 }

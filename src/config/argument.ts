@@ -7,7 +7,7 @@
  *
  * Source: ceph src/common/config.cc md_config_t::parse_option; src/common/ceph_argparse.cc va_ceph_argparse_binary_flag.
  */
-import { argumentWord } from './argument-word.ts'
+import { splitArgument } from './split-argument.ts'
 import { OPTIONS } from './option.ts'
 
 export interface Setting {
@@ -21,20 +21,20 @@ export interface Setting {
 interface FoundSetting {
   readonly setting: Setting
   /** How many arguments the setting consumed. */
-  readonly taken: number
+  readonly argCount: number
 }
 
 const BOOLEAN = /^(true|false|1|0)$/
-const DEFAULT = 'default_'
-const NEGATION = 'no_'
+const DEFAULT_PREFIX = 'default_'
+const NEGATION_PREFIX = 'no_'
 
 /** The option that `arg` sets; `next` is the following argument. Undefined when `arg` names no option. */
-export const settingIn = (arg: string, next: string | undefined): FoundSetting | undefined => {
-  const { name, inline } = argumentWord(arg)
+export const findSetting = (arg: string, next: string | undefined): FoundSetting | undefined => {
+  const { name, inline } = splitArgument(arg)
   return name.startsWith('--') ? settingOf(name.slice('--'.length), inline, next) : undefined
 }
 
-/** Like `settingIn`, for an argument that is already split into the option's name and its inline value. */
+/** Like `findSetting`, for an argument that is already split into the option's name and its inline value. */
 export const settingOf = (
   name: string,
   inline: string | undefined,
@@ -43,14 +43,14 @@ export const settingOf = (
   const option = OPTIONS.get(name)
   if (option?.type === 'bool' && inline === undefined) {
     const isValue = next !== undefined && BOOLEAN.test(next)
-    return { setting: { name, text: isValue ? next : 'true', isDefault: false }, taken: isValue ? 2 : 1 }
+    return { setting: { name, text: isValue ? next : 'true', isDefault: false }, argCount: isValue ? 2 : 1 }
   }
   if (option !== undefined) return withValue(name, inline, next, false)
-  const defaulted = nameAfter(DEFAULT, name)
+  const defaulted = nameAfter(DEFAULT_PREFIX, name)
   if (OPTIONS.has(defaulted)) return withValue(defaulted, inline, next, true)
-  const negated = nameAfter(NEGATION, name)
+  const negated = nameAfter(NEGATION_PREFIX, name)
   return OPTIONS.get(negated)?.type === 'bool' && inline === undefined
-    ? { setting: { name: negated, text: 'false', isDefault: false }, taken: 1 }
+    ? { setting: { name: negated, text: 'false', isDefault: false }, argCount: 1 }
     : undefined
 }
 
@@ -64,5 +64,5 @@ const withValue = (
   isDefault: boolean,
 ): FoundSetting => ({
   setting: { name, text: inline ?? next, isDefault },
-  taken: inline === undefined && next !== undefined ? 2 : 1,
+  argCount: inline === undefined && next !== undefined ? 2 : 1,
 })

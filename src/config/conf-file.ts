@@ -15,7 +15,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { byBytes } from '../base/ordered.ts'
 import { indexOfUnescaped } from '../base/text.ts'
-import { finished, type Work } from '../base/work.ts'
+import { finishWork, type Work } from '../base/work.ts'
 import { optionNameOf } from './option.ts'
 
 /** section → key → value, as written; nothing is expanded or checked. */
@@ -31,7 +31,7 @@ interface Line {
 }
 
 /** The sections of `text`; a Left is Ceph's error message. */
-export const parseConfFile = (text: string): E.Either<string, ConfFile> => finished(confFileWork(text))
+export const parseConfFile = (text: string): E.Either<string, ConfFile> => finishWork(confFileWork(text))
 
 export function* confFileWork(text: string): Work<E.Either<string, ConfFile>> {
   if (!text.isWellFormed()) return E.left(`parse error: invalid UTF-8 found at line ${malformedLine(text)}`)
@@ -50,7 +50,7 @@ export function* confFileWork(text: string): Work<E.Either<string, ConfFile>> {
     const entry = parseEntry(line)
     if (E.isLeft(entry)) return entry
     // A line outside all sections must be the only one in the file.
-    if (section === undefined && conf.size > 0) return E.left(expected('<eoi>', line.number, 1))
+    if (section === undefined && conf.size > 0) return E.left(parseError('<eoi>', line.number, 1))
     const keys = conf.get(section ?? 'global') ?? new Map<string, string>()
     conf.set(section ?? 'global', keys.set(...entry.right))
   }
@@ -74,7 +74,7 @@ export const oldSectionWarning = (conf: ConfFile): string | undefined => {
 export const confValues = (conf: ConfFile, sections: readonly string[]): ReadonlyMap<string, string> =>
   new Map([...sections].reverse().flatMap((name) => [...(conf.get(name) ?? [])]))
 
-const expected = (what: string, line: number, position: number): string =>
+const parseError = (what: string, line: number, position: number): string =>
   `parse error: expected '${what}' in line ${line} at position ${position}\n`
 
 const malformedLine = (text: string): number => text.split('\n').findIndex((line) => !line.isWellFormed()) + 1
@@ -84,30 +84,30 @@ const PART = /\\[^\n]|[^\\\n#;]+|[^]/g
 
 function* linesOf(text: string): Generator<Line> {
   let number = 1
-  let began = 1
+  let startLine = 1
   let current = ''
   let inComment = false
   // A part that is only a backslash comes before a line end: the line continues.
-  let goesOn = false
+  let isContinued = false
   for (const [part] of text.replace(/\r\n?/g, '\n').matchAll(PART)) {
     if (part === '\n') {
       number += 1
-      if (goesOn) {
-        goesOn = false
+      if (isContinued) {
+        isContinued = false
         continue
       }
-      yield { text: current, number: began }
+      yield { text: current, number: startLine }
       current = ''
       inComment = false
-      began = number
+      startLine = number
     } else if (!inComment) {
       inComment = part === '#' || part === ';'
-      goesOn = part === '\\'
-      if (!inComment && !goesOn) current += part
+      isContinued = part === '\\'
+      if (!inComment && !isContinued) current += part
     }
   }
-  if (goesOn) current += '\\'
-  if (current !== '') yield { text: current, number: began }
+  if (isContinued) current += '\\'
+  if (current !== '') yield { text: current, number: startLine }
 }
 
 const unescaped = (text: string): string => text.replace(/\\(.)/gs, '$1')
@@ -116,23 +116,23 @@ const parseHeading = (line: Line): E.Either<string, string | undefined> => {
   const start = line.text.trimStart()
   if (!start.startsWith('[')) return E.right(undefined)
   const end = indexOfUnescaped(start, ']')
-  if (end < 2) return E.left(expected('"]"', line.number, line.text.length + 1))
+  if (end < 2) return E.left(parseError('"]"', line.number, line.text.length + 1))
   const rest = start.slice(end + 1)
   return rest.trim() === ''
     ? E.right(unescaped(start.slice(1, end)))
-    : E.left(expected('<empty_line>', line.number, line.text.length - rest.length + 1))
+    : E.left(parseError('<empty_line>', line.number, line.text.length - rest.length + 1))
 }
 
 const parseEntry = (line: Line): E.Either<string, readonly [key: string, value: string]> => {
   const end = indexOfUnescaped(line.text, '=[')
   const name = optionNameOf(line.text.slice(0, Math.max(end, 0)))
-  if (name === '' || line.text.charAt(end) !== '=') return E.left(expected('<eoi>', line.number, 1))
+  if (name === '' || line.text.charAt(end) !== '=') return E.left(parseError('<eoi>', line.number, 1))
   const rest = line.text.slice(end + 1).trimStart()
   const quote = rest.charAt(0)
   if (quote !== '"' && quote !== "'") return E.right([name, unescaped(rest).trim()])
   const closing = indexOfUnescaped(rest, quote, 1)
-  if (closing < 0) return E.left(expected(`"${quote}"`, line.number, line.text.length + 1))
+  if (closing < 0) return E.left(parseError(`"${quote}"`, line.number, line.text.length + 1))
   if (rest.slice(closing + 1).trim() !== '')
-    return E.left(expected('<empty_line>', line.number, line.text.length - rest.length + closing + 2))
+    return E.left(parseError('<empty_line>', line.number, line.text.length - rest.length + closing + 2))
   return E.right([name, unescaped(rest.slice(1, closing)).trim()])
 }

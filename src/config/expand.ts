@@ -30,7 +30,7 @@ export const expand = (
   text: string,
   identity: Identity,
   lookup: (option: string) => string | undefined,
-  inside: readonly string[] = [],
+  optionStack: readonly string[] = [],
 ): string => {
   let out = ''
   let last = 0
@@ -40,7 +40,7 @@ export const expand = (
     const name = match[1] ?? match[2] ?? ''
     // Ceph assigns here where it appends elsewhere: everything before $home is lost.
     if (name === 'home') out = identity.home ?? ''
-    else out += valueOf(name, identity) ?? fromOption(name, match[0], identity, lookup, inside)
+    else out += valueOf(name, identity) ?? expandOption(name, match[0], identity, lookup, optionStack)
   }
   return out + text.slice(last)
 }
@@ -63,16 +63,16 @@ const valueOf = (name: string, identity: Identity): string | undefined => {
   }
 }
 
-const fromOption = (
+const expandOption = (
   name: string,
-  written: string,
+  variableText: string,
   identity: Identity,
   lookup: (option: string) => string | undefined,
-  inside: readonly string[],
+  optionStack: readonly string[],
 ): string => {
   const option = name === 'data_dir' ? `${identity.type}_data` : name
   const text = lookup(option)
-  if (text === undefined) return written
-  if (inside.includes(option) || inside.length >= DEPTH_MAX) return `$${option}`
-  return expand(text, identity, lookup, [...inside, option])
+  if (text === undefined) return variableText
+  if (optionStack.includes(option) || optionStack.length >= DEPTH_MAX) return `$${option}`
+  return expand(text, identity, lookup, [...optionStack, option])
 }

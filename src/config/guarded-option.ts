@@ -1,6 +1,6 @@
 /**
  * Security-sensitive options: write access to the cluster's configuration database is not enough to change them for other daemons.
- * Enforced by monitor/option/own-options.ts and monitor/tell/refuse-told.ts for paths, and by service/config/login-option.ts for
+ * Enforced by monitor/option/own-options.ts and monitor/tell/tell-refusal.ts for paths, and by service/config/login-option.ts for
  * authentication options.
  */
 
@@ -43,7 +43,7 @@ export const MONITOR_PATH_OPTIONS: ReadonlySet<string> = new Set([
 ])
 
 /** The explanation shown wherever the value of one of MONITOR_PATH_OPTIONS is ignored or refused. */
-export const OWN_PATH_REMEDY = "Monclave's monitors read it only from ceph.conf or the command line"
+export const PATH_OPTION_HINT = "Monclave's monitors read it only from ceph.conf or the command line"
 
 /** Options that decide who may log in, how long a login outlasts its key, and whether others can impersonate a client. */
 export const LOGIN_OPTIONS: ReadonlySet<string> = new Set([

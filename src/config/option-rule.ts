@@ -10,7 +10,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { parseSi } from './parse-number.ts'
 
-interface Ruled {
+interface ValidationResult {
   /** The normalized value; for an invalid text, only its valid part. */
   readonly text: string
   /** Ceph's message for an invalid text, which may be empty. */
@@ -25,35 +25,35 @@ const NUMBER = /^[+-]?\d+$/
  */
 const bitMask =
   (names: string, settable: bigint, blank: bigint) =>
-  (given: string): Ruled => {
-    const text = given.trim()
-    const ruled = (mask: bigint, isValid: boolean): Ruled => ({
+  (rawText: string): ValidationResult => {
+    const text = rawText.trim()
+    const result = (mask: bigint, isValid: boolean): ValidationResult => ({
       text: String(mask),
       ...(isValid ? {} : { error: '' }),
     })
-    if (text === '') return ruled(blank, true)
-    if (NUMBER.test(text)) return ruled(BigInt(text) & settable, (BigInt(text) & ~settable) === 0n)
+    if (text === '') return result(blank, true)
+    if (NUMBER.test(text)) return result(BigInt(text) & settable, (BigInt(text) & ~settable) === 0n)
     const bits = text.split(',').map((name) => names.split(' ').indexOf(name.trim()))
     const mask = bits.reduce((sum, bit) => (bit < 0 ? sum : sum | (1n << BigInt(bit))), 0n)
-    return ruled(mask, !bits.includes(-1))
+    return result(mask, !bits.includes(-1))
   }
 
 const poolName =
   (fallback: string) =>
-  (text: string): Ruled => ({ text: /^[^@/]+$/.test(text) ? text : fallback })
+  (text: string): ValidationResult => ({ text: /^[^@/]+$/.test(text) ? text : fallback })
 
-const powerOfTwo = (text: string): Ruled => {
+const powerOfTwo = (text: string): ValidationResult => {
   const number = parseSi(text, false)
   if (E.isLeft(number)) return { text, error: number.left }
   const isPower = number.right > 0n && (number.right & (number.right - 1n)) === 0n
   return isPower ? { text } : { text, error: 'value must be a power of two' }
 }
 
-const FEATURES =
+const RBD_FEATURE_NAMES =
   'layering striping exclusive-lock object-map fast-diff deep-flatten journaling data-pool operations migrating non-primary dirty-cache'
 
-export const OPTION_RULES: ReadonlyMap<string, (text: string) => Ruled> = new Map([
-  ['rbd_default_features', bitMask(FEATURES, 0xffn, 61n)],
+export const OPTION_RULES: ReadonlyMap<string, (text: string) => ValidationResult> = new Map([
+  ['rbd_default_features', bitMask(RBD_FEATURE_NAMES, 0xffn, 61n)],
   ['rbd_qos_exclude_ops', bitMask('read write discard write_same compare_and_write', 0x1fn, 0n)],
   ['rbd_default_pool', poolName('rbd')],
   ['rbd_default_data_pool', poolName('')],

@@ -27,9 +27,9 @@ const BLANK_UUID = '00000000-0000-0000-0000-000000000000'
 
 /** `text` as a value of `option`; a Left has Ceph's error message, which is empty for addresses and uuids. */
 export const parseOptionValue = (option: Option, text: string): E.Either<string, OptionValue> => {
-  const ruled = OPTION_RULES.get(option.name)?.(text) ?? { text }
-  if (ruled.error !== undefined) return E.left(ruled.error)
-  return E.flatMap(parseOfType(option, ruled.text), (value) => validated(option, value))
+  const normalized = OPTION_RULES.get(option.name)?.(text) ?? { text }
+  if (normalized.error !== undefined) return E.left(normalized.error)
+  return E.flatMap(parseOfType(option, normalized.text), (value) => validated(option, value))
 }
 
 const parseOfType = (option: Option, text: string): E.Either<string, OptionValue> => {
@@ -53,9 +53,9 @@ const parseOfType = (option: Option, text: string): E.Either<string, OptionValue
     case 'uuid':
       return parseUuid(text)
     case 'addr':
-      return parsedAddr(text)
+      return parseAddrValue(text)
     case 'addrvec':
-      return parsedAddrvec(text)
+      return parseAddrvecValue(text)
   }
 }
 
@@ -67,13 +67,13 @@ const parseUuid = (text: string): E.Either<string, OptionValue> => {
 }
 
 // An address without a type prefix is a msgr v2 address. Source: ceph src/msg/msg_types.h entity_addr_t::TYPE_DEFAULT.
-const parsedAddr = (text: string): E.Either<string, OptionValue> => {
+const parseAddrValue = (text: string): E.Either<string, OptionValue> => {
   if (text === '' || text === '-') return E.right('-')
   const addr = parseAddr(text)
   return addr === undefined ? E.left('') : E.right(printAddr(addr))
 }
 
-const parsedAddrvec = (text: string): E.Either<string, OptionValue> => {
+const parseAddrvecValue = (text: string): E.Either<string, OptionValue> => {
   if (text === '') return E.right('')
   const addrs = parseAddrvec(text)
   return addrs === undefined ? E.left('') : E.right(printAddrvec(addrs))
@@ -116,13 +116,13 @@ const limitOf = (option: Option, text: string): bigint | number =>
 /** The schema's default for a daemon. It is parsed, but not validated against the option's limits. */
 export const defaultValue = (option: Option): OptionValue => {
   const text = option.daemonDefault ?? option.default
-  if (text === undefined) return blankOf(option)
+  if (text === undefined) return zeroValueOf(option)
   const value = parseOfType(option, text)
   invariant(E.isRight(value), `the default of ${option.name} is not a ${option.type}: ${text}`)
   return value.right
 }
 
-const blankOf = (option: Option): OptionValue => {
+const zeroValueOf = (option: Option): OptionValue => {
   switch (option.type) {
     case 'bool':
       return false

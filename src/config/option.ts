@@ -3,8 +3,8 @@
  * newer-options.json the changes of later releases. Both are captured from running monitors; see tools/capture/option-table.ts and
  * newer-options.ts.
  */
-import { known } from '../base/assert.ts'
-import { tabulate } from '../base/memo.ts'
+import { expectDefined } from '../base/assert.ts'
+import { memoizeByValue } from '../base/memo.ts'
 import { RELEASE } from '../codec/type/release.ts'
 import changes from './newer-options.json' with { type: 'json' }
 import table from './options.json' with { type: 'json' }
@@ -42,24 +42,26 @@ export interface Option {
 }
 
 /** Changes in a release: options that are new or changed, and names that no longer exist. */
-interface Change {
+interface SchemaChange {
   readonly gone: readonly string[]
   readonly rows: readonly Option[]
 }
 
 /** Options that Ceph's monitor reads and this one does not; test/unit/config/inventory.test.ts checks the list. */
-export const IGNORED: ReadonlySet<string> = new Set(ignored)
+export const IGNORED_OPTIONS: ReadonlySet<string> = new Set(ignored)
 
-const described = (row: Option): Option =>
-  IGNORED.has(row.name) ? { ...row, desc: "Monclave's monitors ignore this option." } : row
+const withIgnoredNote = (row: Option): Option =>
+  IGNORED_OPTIONS.has(row.name) ? { ...row, desc: "Monclave's monitors ignore this option." } : row
 
 // test/unit/config/option.test.ts checks both files against these types: a check here would delay every start of a program.
-const ROWS = (table as readonly Option[]).map(described)
-const CHANGES = Object.entries(changes as Readonly<Record<string, Change>>).map(([release, change]) => ({
-  release: Number(release),
-  gone: change.gone,
-  rows: change.rows.map(described),
-}))
+const ROWS = (table as readonly Option[]).map(withIgnoredNote)
+const CHANGES = Object.entries(changes as Readonly<Record<string, SchemaChange>>).map(
+  ([release, change]) => ({
+    release: Number(release),
+    gone: change.gone,
+    rows: change.rows.map(withIgnoredNote),
+  }),
+)
 
 /** Options that Ceph has from release 21 on. Monclave has them whatever the cluster's release. */
 const BACKUP_OPTIONS: readonly Option[] = [
@@ -302,15 +304,15 @@ const OWN_OPTIONS: readonly Option[] = [
 const byName = (options: readonly Option[]): ReadonlyMap<string, Option> =>
   new Map(options.map((option) => [option.name, option]))
 
-const OF_PACIFIC = byName(ROWS)
+const PACIFIC_OPTIONS = byName(ROWS)
 
 /**
  * All options of all releases by name: those of release 16 in the order of Ceph's table, then those of later releases, then
  * Monclave's own. An option that release 16 has is defined as in that release.
  */
 export const OPTIONS: ReadonlyMap<string, Option> = new Map([
-  ...OF_PACIFIC,
-  ...[...byName(CHANGES.flatMap((change) => change.rows))].filter(([name]) => !OF_PACIFIC.has(name)),
+  ...PACIFIC_OPTIONS,
+  ...[...byName(CHANGES.flatMap((change) => change.rows))].filter(([name]) => !PACIFIC_OPTIONS.has(name)),
   ...byName(BACKUP_OPTIONS),
   ...byName(OWN_OPTIONS),
 ])
@@ -319,7 +321,7 @@ export const OPTIONS: ReadonlyMap<string, Option> = new Map([
  * Options of release 20 that were backported to release 19 in versions 19.2.1 to 19.2.6. Source: ceph doc/releases/squid.rst and the pull
  * requests that it names.
  */
-const SINCE_SQUID: ReadonlySet<string> = new Set([
+const BACKPORTED_TO_SQUID: ReadonlySet<string> = new Set([
   'mon_fsmap_prune_threshold',
   'mon_down_added_grace',
   'mon_stretch_max_bucket_weight_delta',
@@ -328,27 +330,30 @@ const SINCE_SQUID: ReadonlySet<string> = new Set([
 ])
 
 /** The changes up to `release`. Those of release 17 were not recorded: its options are nearly those of release 18. */
-const changesUntil = (release: number): readonly Change[] => {
+const changesUntil = (release: number): readonly SchemaChange[] => {
   const recorded = release === RELEASE.quincy ? RELEASE.reef : release
   return CHANGES.filter(({ release: since }) => since <= recorded)
 }
 
 /** The options that exist in a cluster of `release`, as defined in that release. */
-export const optionsIn = tabulate((release: number): ReadonlyMap<string, Option> => {
-  const table = new Map(OF_PACIFIC)
+export const optionsIn = memoizeByValue((release: number): ReadonlyMap<string, Option> => {
+  const table = new Map(PACIFIC_OPTIONS)
   for (const change of changesUntil(release)) {
     for (const name of change.gone) table.delete(name)
     for (const row of change.rows) table.set(row.name, row)
   }
   if (release === RELEASE.squid)
-    for (const row of CHANGES.flatMap((change) => change.rows).filter(({ name }) => SINCE_SQUID.has(name)))
+    for (const row of CHANGES.flatMap((change) => change.rows).filter(({ name }) =>
+      BACKPORTED_TO_SQUID.has(name),
+    ))
       table.set(row.name, row)
   for (const own of [...BACKUP_OPTIONS, ...OWN_OPTIONS]) table.set(own.name, own)
   return table
 })
 
 /** The option `name`; asserts that it exists. */
-export const optionNamed = (name: string): Option => known(OPTIONS.get(name), `an option named ${name}`)
+export const optionNamed = (name: string): Option =>
+  expectDefined(OPTIONS.get(name), `an option named ${name}`)
 
 /** The option's name as in the schema, with underscores for blanks. Source: ceph src/common/ConfUtils.cc normalize_key_name. */
 export const optionNameOf = (text: string): string => text.trim().replace(/\s+/g, '_')

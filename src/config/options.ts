@@ -9,9 +9,9 @@
  * Source: ceph src/common/config.h, config_values.h.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../base/assert.ts'
+import { expectDefined } from '../base/assert.ts'
 import type { Json } from '../base/json.ts'
-import { tabulate } from '../base/memo.ts'
+import { memoizeByValue } from '../base/memo.ts'
 import { byBytes, withEntry, withoutEntry } from '../base/ordered.ts'
 import { RELEASE } from '../codec/type/release.ts'
 import { expand, type Identity } from './expand.ts'
@@ -34,7 +34,7 @@ type LevelValues = ReadonlyMap<Level, OptionValue>
 const MS_PER_SECOND = 1000
 
 /** Defaults are parsed on first use, because a monitor needs few of them. */
-const builtInDefault = tabulate((name: string): OptionValue => defaultValue(optionNamed(name)))
+const builtInDefault = memoizeByValue((name: string): OptionValue => defaultValue(optionNamed(name)))
 
 export class Options implements OptionsView {
   readonly identity: Identity
@@ -76,10 +76,13 @@ export class Options implements OptionsView {
     const values = new Map(this.values)
     const errors: OptionError[] = []
     for (const [name, text] of entries) {
-      const one = this.with(level, name, text, schema)
-      if (E.isLeft(one)) errors.push(one.left)
+      const updated = this.with(level, name, text, schema)
+      if (E.isLeft(updated)) errors.push(updated.left)
       else {
-        const value = known(one.right.values.get(name)?.get(level), `the value of ${name} just set`)
+        const value = expectDefined(
+          updated.right.values.get(name)?.get(level),
+          `the value of ${name} just set`,
+        )
         values.set(name, withEntry(values.get(name) ?? new Map<Level, OptionValue>(), level, value))
       }
     }
@@ -102,7 +105,9 @@ export class Options implements OptionsView {
     schema = OPTIONS,
   ): E.Either<OptionError, Options> {
     return E.flatMap(this.with(level, name, text, schema), (next) =>
-      optionNamed(name).runtime !== true && !OBSERVED.has(name) && next.rawValue(name) !== this.rawValue(name)
+      optionNamed(name).runtime !== true &&
+      !OBSERVED_STARTUP_OPTIONS.has(name) &&
+      next.rawValue(name) !== this.rawValue(name)
         ? E.left<OptionError, Options>({ _tag: 'NotAtRuntime', name })
         : E.right(next),
     )
@@ -131,10 +136,10 @@ export class Options implements OptionsView {
       (options, name) => options.without('mon', name),
       this,
     )
-    const mayChange = [...entries].filter(
+    const allowedEntries = [...entries].filter(
       ([name]) => OPTIONS.get(name)?.flags?.includes('no_mon_update') !== true,
     )
-    return cleared.withAll('mon', mayChange)
+    return cleared.withAll('mon', allowedEntries)
   }
 
   /** The value in force, expanded. */
@@ -174,8 +179,8 @@ export class Options implements OptionsView {
   }
 
   /** Expands the variables in any text, as in an option's value. */
-  expanded(text: string, inside: readonly string[] = []): string {
-    return expand(text, this.identity, (name) => this.lookup(name), inside)
+  expanded(text: string, optionStack: readonly string[] = []): string {
+    return expand(text, this.identity, (name) => this.lookup(name), optionStack)
   }
 
   /** The level that the value in force comes from. */
@@ -249,4 +254,9 @@ export class Options implements OptionsView {
 
 // According to their flags, these options are read only at startup, but Ceph changes them at run time because they have an observer.
 // Other options, such as log_file, are `observed` too; this monitor would not apply a change to them, so it refuses the change.
-const OBSERVED: ReadonlySet<string> = new Set(['host', 'fsid', 'admin_socket_mode', 'clog_to_monitors'])
+const OBSERVED_STARTUP_OPTIONS: ReadonlySet<string> = new Set([
+  'host',
+  'fsid',
+  'admin_socket_mode',
+  'clog_to_monitors',
+])

@@ -59,12 +59,12 @@ const IEC_SHIFT: ReadonlyMap<string, bigint> = new Map([
  * Ceph accepted before that version.
  * Differs (output): the error message for a size with an invalid unit is that of Ceph 16, whatever the cluster's release.
  */
-export const parseSize = (text: string, signed = false, takesKiB = true): Parsed<bigint> => {
+export const parseSize = (text: string, signed = false, acceptsKiB = true): Parsed<bigint> => {
   if (text === '') return E.left('strict_iecstrtoll: value not specified')
   const digits = /^[0-9+-]*/.exec(text)?.[0] ?? ''
   const unit = text.slice(digits.length)
   if (unit.endsWith('i') && unit.startsWith('B')) return E.left('strict_iecstrtoll: illegal prefix "Bi"')
-  if (unit.length > 2 && !(takesKiB && /^[^B]iB$/.test(unit)))
+  if (unit.length > 2 && !(acceptsKiB && /^[^B]iB$/.test(unit)))
     return E.left('strict_iecstrtoll: illegal prefix (length > 2)')
   const shift = unit === '' ? 0n : IEC_SHIFT.get(unit.charAt(0))
   if (shift === undefined) return E.left('strict_iecstrtoll: unit prefix not recognized')
@@ -86,18 +86,19 @@ export const parseFloatValue = (text: string): Parsed<number> => {
   const match = hexadecimal ?? DECIMAL.exec(text)
   if (match === null) return E.left(`strict_strtod: expected double, got: '${text}'`)
   if (match[0].length < text.length) return E.left(`strict_strtod: garbage at end of string. got: '${text}'`)
-  const word = match[0].trim().toLowerCase()
-  const value = hexadecimal === null ? decimalOf(word) : hexadecimalOf(hexadecimal)
-  const isLost = !Number.isFinite(value) || (value === 0 && /^[^ep]*[1-9a-f]/.test(word.replace('0x', '')))
-  return isLost && /\d/.test(word)
+  const token = match[0].trim().toLowerCase()
+  const value = hexadecimal === null ? decimalOf(token) : hexadecimalOf(hexadecimal)
+  const isOutOfRange =
+    !Number.isFinite(value) || (value === 0 && /^[^ep]*[1-9a-f]/.test(token.replace('0x', '')))
+  return isOutOfRange && /\d/.test(token)
     ? E.left(`strict_strtod: floating point overflow or underflow parsing '${text}'`)
     : E.right(value)
 }
 
-const decimalOf = (word: string): number => {
-  if (word.includes('nan')) return NaN
-  if (word.includes('inf')) return word.startsWith('-') ? -Infinity : Infinity
-  return Number(word)
+const decimalOf = (token: string): number => {
+  if (token.includes('nan')) return NaN
+  if (token.includes('inf')) return token.startsWith('-') ? -Infinity : Infinity
+  return Number(token)
 }
 
 const hexadecimalOf = ([, sign, whole = '', fraction = '', exponent = '0']: readonly string[]): number => {
@@ -106,8 +107,8 @@ const hexadecimalOf = ([, sign, whole = '', fraction = '', exponent = '0']: read
 }
 
 export const parseBool = (text: string): Parsed<boolean> => {
-  const word = text.toLowerCase()
-  if (word === 'true' || word === 'false') return E.right(word === 'true')
+  const token = text.toLowerCase()
+  if (token === 'true' || token === 'false') return E.right(token === 'true')
   return E.flatMap(parseInteger(text), (n): Parsed<boolean> =>
     n > INT32_MAX || n < -INT32_MAX - 1n
       ? E.left(`The option value '${text}' seems to be invalid`)

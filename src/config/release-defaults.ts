@@ -1,21 +1,21 @@
 /** Options with the defaults of the cluster's release. `Options` itself has the defaults of release 16. */
-import { Memo, tabulate } from '../base/memo.ts'
+import { Memo, memoizeByValue } from '../base/memo.ts'
 import { RELEASE } from '../codec/type/release.ts'
 import { OPTIONS, optionsIn } from './option.ts'
 import type { Options } from './options.ts'
 
-const made = new Memo<Options, { readonly release: number; readonly options: Options }>()
+const releaseOptionsMemo = new Memo<Options, { readonly release: number; readonly options: Options }>()
 
 /** `options` with the defaults of `release`. */
 export const optionsOfRelease = (options: Options, release: number): Options => {
-  const known = made.get(options)
-  if (known?.release === release) return known.options
+  const cached = releaseOptionsMemo.get(options)
+  if (cached?.release === release) return cached.options
   // A default from the command line, as in `--default-log-to-file`, stays.
   const defaults = changedDefaults(release).filter(
     ([name]) => options.values.get(name)?.has('default') !== true,
   )
   const changed = withStartValues(options.withAll('default', defaults, optionsIn(release)).options, release)
-  made.set(options, { release, options: changed })
+  releaseOptionsMemo.set(options, { release, options: changed })
   return changed
 }
 
@@ -31,16 +31,18 @@ export const withStartValues = (options: Options, release: number): Options => {
 }
 
 /** Since release 18, mon_cluster_log_level alone determines which lines of the cluster log are written. */
-const ONE_LEVEL = [['mon_cluster_log_to_syslog_level', 'debug']] as const
+const SYSLOG_LEVEL_DEFAULT = [['mon_cluster_log_to_syslog_level', 'debug']] as const
 
-const changedDefaults = tabulate((release: number): readonly (readonly [name: string, text: string])[] => {
-  const changed = [...optionsIn(release).values()].flatMap((option) => {
-    const { name, type } = option
-    const text = option.daemonDefault ?? option.default ?? ''
-    const before = OPTIONS.get(name)
-    return before?.type === type && (before.daemonDefault ?? before.default ?? '') === text
-      ? []
-      : [[name, text] as const]
-  })
-  return release >= RELEASE.reef ? [...changed, ...ONE_LEVEL] : changed
-})
+const changedDefaults = memoizeByValue(
+  (release: number): readonly (readonly [name: string, text: string])[] => {
+    const changed = [...optionsIn(release).values()].flatMap((option) => {
+      const { name, type } = option
+      const text = option.daemonDefault ?? option.default ?? ''
+      const before = OPTIONS.get(name)
+      return before?.type === type && (before.daemonDefault ?? before.default ?? '') === text
+        ? []
+        : [[name, text] as const]
+    })
+    return release >= RELEASE.reef ? [...changed, ...SYSLOG_LEVEL_DEFAULT] : changed
+  },
+)

@@ -12,28 +12,28 @@ type Unmodelled =
   | `${'candidate' | 'deferring' | 'leader' | 'peon'} -ReceiveVictory-> candidate`
   | 'candidate -ReceiveVictory-> peon'
 
-type Targets<From, Way> = Way extends readonly (infer One)[]
-  ? Targets<From, One>
-  : Way extends string
-    ? Way
-    : Way extends { readonly target: infer To }
+type Targets<From, Transition> = Transition extends readonly (infer Item)[]
+  ? Targets<From, Item>
+  : Transition extends string
+    ? Transition
+    : Transition extends { readonly target: infer To }
       ? To
       : From
 
-type Arrows<Table> = {
+type TransitionNames<Table> = {
   [From in keyof Table & string]: {
     [Tag in keyof Table[From] & string]: `${From} -${Tag}-> ${Targets<From, Table[From][Tag]> & string}`
   }[keyof Table[From] & string]
 }[keyof Table & string]
 
 type Chart = Readonly<Record<keyof Generated, { readonly on: object }>>
-type Written<States extends Chart> = Arrows<{ [Mode in keyof Generated]: States[Mode]['on'] }>
+type Implemented<States extends Chart> = TransitionNames<{ [Mode in keyof Generated]: States[Mode]['on'] }>
 type TagOf<Arrow> = Arrow extends `${string} -${infer Tag}-> ${string}` ? Tag : never
 
 /** Requires a property for each difference from the specification, so `States` satisfies this type only if there is no difference. */
 export type AsSpecified<States extends Chart> = Chart &
   Record<
-    | `no handler for ${Exclude<Arrows<Generated>, Written<States>> | Exclude<ElectionAction, TagOf<Written<States>>>}`
-    | `not in the specification: ${Exclude<Written<States>, Arrows<Generated> | Unmodelled>}`,
+    | `no handler for ${Exclude<TransitionNames<Generated>, Implemented<States>> | Exclude<ElectionAction, TagOf<Implemented<States>>>}`
+    | `not in the specification: ${Exclude<Implemented<States>, TransitionNames<Generated> | Unmodelled>}`,
     never
   >

@@ -23,12 +23,12 @@ export const senderIsOutside = ({ quorum }: ElectionContext, { from }: ReceivePr
   !quorum.includes(from)
 
 /** The context in the epoch of the proposal: as it is, or after joining that epoch when it is new. */
-const heard = (context: ElectionContext, propose: ReceivePropose): ElectionContext =>
+const inProposalEpoch = (context: ElectionContext, propose: ReceivePropose): ElectionContext =>
   proposeIsNew(context, propose) ? joinEpoch(context, propose) : context
 
 /** This monitor may lead, and is a better leader than the sender. */
 export const outranksSender = (context: ElectionContext, propose: ReceivePropose): boolean => {
-  const { rank, scores } = heard(context, propose)
+  const { rank, scores } = inProposalEpoch(context, propose)
   return mayLead(scores, rank) && prefers(scores, propose.senderScores, rank, propose.from)
 }
 
@@ -37,7 +37,7 @@ export const outranksSender = (context: ElectionContext, propose: ReceivePropose
  * that candidate. The two candidates are compared by their own scores, so that the earlier candidate votes for the sender as well.
  */
 export const senderWins = (context: ElectionContext, propose: ReceivePropose): boolean => {
-  const { scores, leaderAcked, leaderScores } = heard(context, propose)
+  const { scores, leaderAcked, leaderScores } = inProposalEpoch(context, propose)
   const { from, senderScores } = propose
   if (outranksSender(context, propose) || !mayLead(scores, from)) return false
   return (
@@ -47,7 +47,7 @@ export const senderWins = (context: ElectionContext, propose: ReceivePropose): b
 
 /** The vote from an earlier epoch stays valid in the epoch of the proposal. */
 export const keepsVote = (context: ElectionContext, propose: ReceivePropose): boolean =>
-  proposeIsNew(context, propose) && heard(context, propose).leaderAcked !== null
+  proposeIsNew(context, propose) && inProposalEpoch(context, propose).leaderAcked !== null
 
 /**
  * This monitor is a candidate and has sent its proposals. The sender has not voted for it, although the sender is a worse candidate

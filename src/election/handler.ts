@@ -2,7 +2,7 @@
  * How an election changes its context; the statechart decides when. Each function is named after a step of Ceph's
  * ElectionLogic and returns the next context; the messages are effects of the statechart.
  */
-import { invariant, known } from '../base/assert.ts'
+import { invariant, expectDefined } from '../base/assert.ts'
 import { epoch, type Epoch, type Rank } from '../base/brand.ts'
 import { byNumber, withEntry } from '../base/ordered.ts'
 import type { LoseElection, WinElection } from './effect.ts'
@@ -18,13 +18,13 @@ import type {
 import { prefers, type Scores } from './scores.ts'
 import type { ElectionContext, PeerInfo } from './state.ts'
 
-const NONE: PeerInfo = { connectionFeatures: 0n, monFeatures: 0n, release: 0, metadata: new Map() }
+const EMPTY_PEER_INFO: PeerInfo = { connectionFeatures: 0n, monFeatures: 0n, release: 0, metadata: new Map() }
 
 /** A monitor that has not started. */
 export const DOWN: ElectionContext = {
   rank: 0 as Rank,
   size: 0,
-  self: NONE,
+  self: EMPTY_PEER_INFO,
   epoch: epoch(0),
   storedEpoch: epoch(0),
   persistedEpoch: epoch(0),
@@ -84,8 +84,10 @@ export const joinEpoch = (context: ElectionContext, propose: ReceivePropose): El
   const { rank, leaderAcked, leaderScores } = context
   const { from, scores, senderScores } = propose
   const joined = { ...bumpEpoch(context, propose.epoch), scores }
-  const told = from === leaderAcked ? senderScores : leaderScores
-  return leaderAcked !== null && prefers(scores, told, rank, leaderAcked) ? { ...joined, ...NO_VOTE } : joined
+  const candidateScores = from === leaderAcked ? senderScores : leaderScores
+  return leaderAcked !== null && prefers(scores, candidateScores, rank, leaderAcked)
+    ? { ...joined, ...NO_VOTE }
+    : joined
 }
 
 /** Waits in the current epoch: no monitor would vote for this one, and it does not vote for the proposer. */
@@ -130,7 +132,7 @@ export const countAck = (context: ElectionContext, ack: ReceiveAck): ElectionCon
 }
 
 const infoOf = (context: ElectionContext, member: Rank): PeerInfo =>
-  known(context.ackedMe.get(member), `the vote of rank ${member}`)
+  expectDefined(context.ackedMe.get(member), `the vote of rank ${member}`)
 
 /**
  * What this monitor announces when it wins; called before `lead`.
@@ -195,7 +197,7 @@ export const follow = (context: ElectionContext, victory: ReceiveVictory): Elect
 })
 
 /** The contents of `LoseElection`. */
-export const lossOf = ({ from, ...victory }: ReceiveVictory): Omit<LoseElection, '_tag'> => ({
+export const defeatOf = ({ from, ...victory }: ReceiveVictory): Omit<LoseElection, '_tag'> => ({
   epoch: victory.epoch,
   leader: from,
   quorum: [...victory.quorum].sort(byNumber),

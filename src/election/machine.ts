@@ -5,7 +5,7 @@
  * if one is missing or added. A name in PascalCase is an effect.
  */
 import { assign, enqueueActions, setup } from 'xstate'
-import { invariant, known } from '../base/assert.ts'
+import { invariant, expectDefined } from '../base/assert.ts'
 import type { Epoch, Rank } from '../base/brand.ts'
 import { drive, machineTypes } from '../base/drive.ts'
 import type { AsSpecified } from './as-specified.ts'
@@ -27,7 +27,7 @@ interface Scope {
 }
 
 /** The event in `Scope`; the chart guarantees that it has this tag. */
-const the = <T extends Tag>({ event }: Scope, tag: T): Of<T> => {
+const eventAs = <T extends Tag>({ event }: Scope, tag: T): Of<T> => {
   invariant(event.type === tag, `the statechart expects ${tag}, not ${event.type}`)
   return event.of as Of<T>
 }
@@ -43,46 +43,46 @@ const peers = ({ rank, size }: ElectionContext): readonly Rank[] =>
 
 const effect = <Params>(_scope: unknown, _params: Params): void => undefined
 
-const parts = setup({
+const machineSetup = setup({
   types: machineTypes<{ context: ElectionContext; events: Wrapped }>(),
   guards: {
-    proposeIsOld: (s) => when.proposeIsOld(s.context, the(s, 'ReceivePropose')),
-    proposeIsNew: (s) => when.proposeIsNew(s.context, the(s, 'ReceivePropose')),
+    proposeIsOld: (s) => when.proposeIsOld(s.context, eventAs(s, 'ReceivePropose')),
+    proposeIsNew: (s) => when.proposeIsNew(s.context, eventAs(s, 'ReceivePropose')),
     callsFromOutside: (s) =>
-      when.proposeIsOld(s.context, the(s, 'ReceivePropose')) &&
-      when.senderIsOutside(s.context, the(s, 'ReceivePropose')),
-    senderWins: (s) => when.senderWins(s.context, the(s, 'ReceivePropose')),
+      when.proposeIsOld(s.context, eventAs(s, 'ReceivePropose')) &&
+      when.senderIsOutside(s.context, eventAs(s, 'ReceivePropose')),
+    senderWins: (s) => when.senderWins(s.context, eventAs(s, 'ReceivePropose')),
     newSenderWins: (s) =>
-      when.proposeIsNew(s.context, the(s, 'ReceivePropose')) &&
-      when.senderWins(s.context, the(s, 'ReceivePropose')),
+      when.proposeIsNew(s.context, eventAs(s, 'ReceivePropose')) &&
+      when.senderWins(s.context, eventAs(s, 'ReceivePropose')),
     newSenderLoses: (s) =>
-      when.proposeIsNew(s.context, the(s, 'ReceivePropose')) &&
-      when.outranksSender(s.context, the(s, 'ReceivePropose')),
-    keepsVote: (s) => when.keepsVote(s.context, the(s, 'ReceivePropose')),
-    senderNeedsReminder: (s) => when.senderNeedsReminder(s.context, the(s, 'ReceivePropose')),
-    ackIsCurrent: (s) => when.ackIsCurrent(s.context, the(s, 'ReceiveAck')),
-    ackIsLast: (s) => when.ackIsLast(s.context, the(s, 'ReceiveAck')),
+      when.proposeIsNew(s.context, eventAs(s, 'ReceivePropose')) &&
+      when.outranksSender(s.context, eventAs(s, 'ReceivePropose')),
+    keepsVote: (s) => when.keepsVote(s.context, eventAs(s, 'ReceivePropose')),
+    senderNeedsReminder: (s) => when.senderNeedsReminder(s.context, eventAs(s, 'ReceivePropose')),
+    ackIsCurrent: (s) => when.ackIsCurrent(s.context, eventAs(s, 'ReceiveAck')),
+    ackIsLast: (s) => when.ackIsLast(s.context, eventAs(s, 'ReceiveAck')),
     hasMajority: (s) => when.hasMajority(s.context),
-    hasEverJoined: (s) => the(s, 'ElectionTimeout').hasEverJoined,
-    victoryEndsElection: (s) => when.victoryEndsElection(s.context, the(s, 'ReceiveVictory')),
-    victoryIsStrange: (s) => when.victoryIsStrange(s.context, the(s, 'ReceiveVictory')),
+    hasEverJoined: (s) => eventAs(s, 'ElectionTimeout').hasEverJoined,
+    victoryEndsElection: (s) => when.victoryEndsElection(s.context, eventAs(s, 'ReceiveVictory')),
+    victoryIsStrange: (s) => when.victoryIsStrange(s.context, eventAs(s, 'ReceiveVictory')),
   },
   actions: {
-    restart: assign((s) => then.restart(the(s, 'Restart'))),
+    restart: assign((s) => then.restart(eventAs(s, 'Restart'))),
     forget: assign(() => then.DOWN),
-    leave: assign((s) => then.leave(s.context, the(s, 'Bootstrap'))),
+    leave: assign((s) => then.leave(s.context, eventAs(s, 'Bootstrap'))),
     giveUp: assign((s) => then.leave(s.context, s.context)),
-    notePersisted: assign((s) => then.notePersisted(s.context, the(s, 'EpochPersisted'))),
+    notePersisted: assign((s) => then.notePersisted(s.context, eventAs(s, 'EpochPersisted'))),
     stand: assign((s) => then.stand(s.context, then.seenEpoch(s.context), scoresNow(s))),
-    standAfterPropose: assign((s) => then.stand(s.context, the(s, 'ReceivePropose').epoch, scoresNow(s))),
-    standAfterVictory: assign((s) => then.stand(s.context, the(s, 'ReceiveVictory').epoch, scoresNow(s))),
-    joinEpoch: assign((s) => then.joinEpoch(s.context, the(s, 'ReceivePropose'))),
-    defer: assign((s) => then.defer(s.context, the(s, 'ReceivePropose'))),
+    standAfterPropose: assign((s) => then.stand(s.context, eventAs(s, 'ReceivePropose').epoch, scoresNow(s))),
+    standAfterVictory: assign((s) => then.stand(s.context, eventAs(s, 'ReceiveVictory').epoch, scoresNow(s))),
+    joinEpoch: assign((s) => then.joinEpoch(s.context, eventAs(s, 'ReceivePropose'))),
+    defer: assign((s) => then.defer(s.context, eventAs(s, 'ReceivePropose'))),
     wait: assign((s) => then.wait(s.context)),
-    countAck: assign((s) => then.countAck(s.context, the(s, 'ReceiveAck'))),
+    countAck: assign((s) => then.countAck(s.context, eventAs(s, 'ReceiveAck'))),
     lead: assign((s) => then.lead(s.context)),
     leadAlone: assign((s) => then.leadAlone(s.context)),
-    follow: assign((s) => then.follow(s.context, the(s, 'ReceiveVictory'))),
+    follow: assign((s) => then.follow(s.context, eventAs(s, 'ReceiveVictory'))),
     persistInitialEpoch: enqueueActions(({ context, enqueue }) => {
       const { epoch, persistedEpoch } = context
       if (persistedEpoch !== 0 && persistedEpoch !== epoch)
@@ -127,7 +127,7 @@ const startTimer = { type: 'StartElectionTimer', params: { kind: 'normal' } } as
 const startDeferredTimer = { type: 'StartElectionTimer', params: { kind: 'deferred' } } as const
 /** Addresses a reply to the proposer, with the epoch that this monitor has after it has handled the proposal. */
 const toProposer = (s: Scope): { readonly to: Rank; readonly epoch: Epoch } => ({
-  to: the(s, 'ReceivePropose').from,
+  to: eventAs(s, 'ReceivePropose').from,
   epoch: s.context.epoch,
 })
 const sendAck = { type: 'SendAck', params: toProposer } as const
@@ -137,7 +137,7 @@ const remind = {
 } as const
 const loseElection = {
   type: 'LoseElection',
-  params: (s: Scope) => then.lossOf(the(s, 'ReceiveVictory')),
+  params: (s: Scope) => then.defeatOf(eventAs(s, 'ReceiveVictory')),
 } as const
 
 const CANDIDACY = ['JoinElection', persistEpoch, 'sendProposals', startTimer] as const
@@ -242,7 +242,7 @@ const STATES = {
 } as const
 
 /** The chart itself, for the tests and the drawings. */
-export const electionMachine = parts.createMachine({
+export const electionMachine = machineSetup.createMachine({
   id: 'election',
   context: then.DOWN,
   initial: 'down',
@@ -267,7 +267,7 @@ export const nextElection = (
   event: ElectionEvent,
 ): readonly [ElectionState, readonly ElectionEffect[]] => {
   const { mode, ...context } = state
-  const before = known(snapshotOf.get(mode), `the mode ${mode}`)
+  const before = expectDefined(snapshotOf.get(mode), `the mode ${mode}`)
   // `type` is the tag of `of`, which the compiler cannot follow through the union.
   const wrapped = { type: event._tag, of: event } as Wrapped
   const [after, effects] = driven.next({ ...before, context }, wrapped)

@@ -11,7 +11,7 @@ import type { ElectionState } from './state.ts'
 type Fields = TraceStep['before']
 
 /** Scores as a trace shows them; omitted when all are 0, as in the classic strategy. */
-const scored = (name: string, scores: Scores): Fields =>
+const scoresField = (name: string, scores: Scores): Fields =>
   scores.some((score) => score !== 0) ? { [name]: scores } : {}
 
 /** The state as a trace shows it. */
@@ -26,8 +26,8 @@ export const projectElection = (state: ElectionState): Fields => ({
   ackedMe: [...state.ackedMe.keys()].sort(byNumber),
   leader: state.leader,
   quorum: state.quorum,
-  ...scored('scores', state.scores),
-  ...scored('leaderScores', state.leaderScores),
+  ...scoresField('scores', state.scores),
+  ...scoresField('leaderScores', state.leaderScores),
 })
 
 /** The fields of an event that the specification models. */
@@ -41,8 +41,8 @@ export const argsOf = (event: ElectionEvent): Fields => {
       return {
         from: event.from,
         epoch: event.epoch,
-        ...scored('scores', event.scores),
-        ...scored('senderScores', event.senderScores),
+        ...scoresField('scores', event.scores),
+        ...scoresField('senderScores', event.senderScores),
       }
     case 'ReceiveAck':
       return { from: event.from, epoch: event.epoch }
@@ -51,12 +51,12 @@ export const argsOf = (event: ElectionEvent): Fields => {
         from: event.from,
         epoch: event.epoch,
         quorum: [...event.quorum].sort(byNumber),
-        ...scored('scores', event.scores),
+        ...scoresField('scores', event.scores),
       }
     case 'ElectionTimeout':
-      return { hasEverJoined: event.hasEverJoined, ...scored('scores', event.scores) }
+      return { hasEverJoined: event.hasEverJoined, ...scoresField('scores', event.scores) }
     case 'StartElection':
-      return scored('scores', event.scores)
+      return scoresField('scores', event.scores)
     case 'EpochPersisted':
       return { epoch: event.epoch }
     case 'Shutdown':
@@ -71,7 +71,9 @@ export const outOf = (effect: ElectionEffect): readonly Fields[] => {
     case 'PersistEpoch':
       return [{ kind: 'write', epoch: effect.epoch }]
     case 'SendPropose':
-      return [{ kind: 'propose', to: effect.to, epoch: effect.epoch, ...scored('scores', effect.scores) }]
+      return [
+        { kind: 'propose', to: effect.to, epoch: effect.epoch, ...scoresField('scores', effect.scores) },
+      ]
     case 'SendAck':
       return [{ kind: 'ack', to: effect.to, epoch: effect.epoch }]
     case 'SendVictory':

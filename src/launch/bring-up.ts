@@ -10,13 +10,13 @@ import { type ClusterFiles, disabledModules } from './local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
 import {
   isComplete,
-  lastingOptions,
-  makeStore,
+  runOptions,
+  createOsdStore,
   registerDaemon,
   setPoolSize,
   type OsdStore,
-} from './make-daemons.ts'
-import { makePools } from './pools.ts'
+} from './create-daemons.ts'
+import { createPools } from './pools.ts'
 import type { ProcessGroup } from './process-group.ts'
 import type { Screen } from './screen.ts'
 import { askSimulation, hasSimulation, startSimulation } from './simulation.ts'
@@ -38,7 +38,7 @@ interface BringUp {
   readonly group: ProcessGroup
   readonly screen: Screen
   /** Start time of the command, in milliseconds. */
-  readonly began: number
+  readonly startedMs: number
 }
 
 const POLL_MS = 150
@@ -51,7 +51,7 @@ const WARNING_WAIT_MS = 30_000
 const FILE_SYSTEM = 'cephfs'
 const PGS = '16'
 
-const secondsSince = (began: number): string => `${((awakeMs() - began) / 1000).toFixed(1)} s`
+const secondsSince = (startedMs: number): string => `${((awakeMs() - startedMs) / 1000).toFixed(1)} s`
 
 /**
  * Starts with the work that needs no monitors. The returned function does the rest, once there is a quorum.
@@ -61,41 +61,41 @@ export const bringUpDaemons = (up: BringUp, plan: DaemonPlan): (() => Promise<E.
   const { cluster, group, screen } = up
   const { programs, daemons, store, pools = [], rgw = false } = plan
   const osds = daemons.filter(({ kind }) => kind === 'osd')
-  const stores = new Map(osds.map((osd) => [osd, makeStore(programs, cluster, group, osd, store)]))
+  const stores = new Map(osds.map((osd) => [osd, createOsdStore(programs, cluster, group, osd, store)]))
   const start = async (daemon: LocalDaemon): Promise<E.Either<string, void>> => {
-    const made = await stores.get(daemon)
-    if (made !== undefined && E.isLeft(made)) return made
+    const created = await stores.get(daemon)
+    if (created !== undefined && E.isLeft(created)) return created
     const registered = await registerDaemon(cluster, daemon)
     if (E.isLeft(registered) || group.isStopping()) return registered
-    const child = startDaemon(programs, cluster, daemon, lastingOptions(daemon))
+    const child = startDaemon(programs, cluster, daemon, runOptions(daemon))
     group.add({ name: daemon.name, log: daemon.log, child })
     return registered
   }
   const serveS3 = async (): Promise<E.Either<string, void>> =>
-    E.map((url: string) => screen.say(`S3 at ${url} after ${secondsSince(up.began)}`))(
+    E.map((url: string) => screen.print(`S3 at ${url} after ${secondsSince(up.startedMs)}`))(
       await startGateway(programs, cluster, group),
     )
   return async () => {
     const modules = daemons.some(({ kind }) => kind === 'mgr') ? disabledModules(cluster) : ''
     if (modules !== '')
-      screen.say(`manager modules that are left out (--set mgr_disabled_modules= loads all): ${modules}`)
-    screen.show('making and starting the daemons')
+      screen.print(`manager modules that are left out (--set mgr_disabled_modules= loads all): ${modules}`)
+    screen.setStatus('making and starting the daemons')
     const isNew = osds.some((osd) => !isComplete(osd))
     const sized = isNew ? await setPoolSize(cluster, osds.length) : E.right(undefined)
     if (E.isLeft(sized)) return sized
     const simulated = await startSimulation(cluster.directory, group, !daemons.some(isComplete))
     if (E.isLeft(simulated)) return simulated
-    const started = await Promise.all([...daemons.map(start), makePools(cluster, pools)])
+    const started = await Promise.all([...daemons.map(start), createPools(cluster, pools)])
     const failure =
       started.find(E.isLeft) ??
-      (await Promise.all([makeFileSystem(cluster, daemons), ...(rgw ? [serveS3()] : [])])).find(E.isLeft)
+      (await Promise.all([createFileSystem(cluster, daemons), ...(rgw ? [serveS3()] : [])])).find(E.isLeft)
     if (group.isStopping()) return E.right(undefined)
     return failure ?? awaitHealth(up, daemons)
   }
 }
 
 /** Creates a file system for the metadata servers when the cluster has none. */
-const makeFileSystem = async (
+const createFileSystem = async (
   { directory }: ClusterFiles,
   daemons: readonly LocalDaemon[],
 ): Promise<E.Either<string, unknown>> => {
@@ -103,10 +103,10 @@ const makeFileSystem = async (
   const found = await askQuorum(directory, ['fs', 'ls'], { format: 'json' })
   if (E.isLeft(found) || found.right.trim() !== '[]') return found
   const pools = [`${FILE_SYSTEM}.meta`, `${FILE_SYSTEM}.data`]
-  const made = await Promise.all(
+  const created = await Promise.all(
     pools.map((pool) => askQuorum(directory, ['osd', 'pool', 'create', pool, PGS])),
   )
-  return made.find(E.isLeft) ?? askQuorum(directory, ['fs', 'new', FILE_SYSTEM, ...pools])
+  return created.find(E.isLeft) ?? askQuorum(directory, ['fs', 'new', FILE_SYSTEM, ...pools])
 }
 
 const simulationStatus = async ({ directory }: ClusterFiles): Promise<SimulationStatus | undefined> => {
@@ -115,36 +115,36 @@ const simulationStatus = async ({ directory }: ClusterFiles): Promise<Simulation
 }
 
 const awaitHealth = async (
-  { cluster, group, screen, began }: BringUp,
+  { cluster, group, screen, startedMs }: BringUp,
   daemons: readonly LocalDaemon[],
 ): Promise<E.Either<string, void>> => {
   const countOf = (wanted: DaemonKind): number => daemons.filter(({ kind }) => kind === wanted).length
   const counts = { mgr: countOf('mgr'), osd: countOf('osd'), mds: countOf('mds') }
   const isSimulated = hasSimulation(cluster.directory)
-  const said = new Set<string>()
-  const seconds = (): string => secondsSince(began)
-  let end = awakeMs() + WAIT_MS
+  const announced = new Set<string>()
+  const seconds = (): string => secondsSince(startedMs)
+  let deadlineMs = awakeMs() + WAIT_MS
   let doneCount = 0
   let completeSince: number | undefined
   let missing = 'an answer of the monitors'
-  while (!group.isStopping() && awakeMs() < end) {
+  while (!group.isStopping() && awakeMs() < deadlineMs) {
     const state = await stateOf(cluster.directory, daemons)
     if (state !== undefined) {
       const steps = isSimulated
         ? simulationSteps(state, counts.mgr, await simulationStatus(cluster))
         : stepsOf(state, counts)
       for (const step of steps)
-        if (isDone(step) && !said.has(step.what)) {
-          said.add(step.what)
-          screen.say(`${describeStep(step)} after ${seconds()}`)
+        if (isDone(step) && !announced.has(step.what)) {
+          announced.add(step.what)
+          screen.print(`${describeStep(step)} after ${seconds()}`)
         }
       // Thousands of simulated OSDs take minutes on a busy machine.
       const count = steps.reduce((sum, step) => sum + step.count, 0)
-      if (count > doneCount) [doneCount, end] = [count, awakeMs() + WAIT_MS]
+      if (count > doneCount) [doneCount, deadlineMs] = [count, awakeMs() + WAIT_MS]
       const rest = steps.filter((step) => !isDone(step))
       // Health counts only when all steps are done: until then the monitors' report may be outdated.
       if (rest.length === 0 && state.isSettled) {
-        screen.say(`${state.health} after ${seconds()}`)
+        screen.print(`${state.health} after ${seconds()}`)
         return E.right(undefined)
       }
       // Do not wait for health: a cluster without a manager has a permanent warning, and a simulation may have any warning.
@@ -153,13 +153,13 @@ const awaitHealth = async (
       completeSince = rest.length === 0 ? (completeSince ?? awakeMs()) : undefined
       if (awakeMs() - (completeSince ?? awakeMs()) > WARNING_WAIT_MS) break
     }
-    screen.show(`${seconds()}: ${missing}`)
+    screen.setStatus(`${seconds()}: ${missing}`)
     if (isSimulated && group.running('osd').length === 0) return E.left('the simulated OSDs have ended')
     await sleep(isSimulated ? SIMULATION_POLL_MS : POLL_MS)
   }
   if (group.isStopping()) return E.right(undefined)
-  const how = `after ${seconds()}: ${missing}`
-  if (completeSince === undefined) return E.left(how)
-  screen.say(how)
+  const message = `after ${seconds()}: ${missing}`
+  if (completeSince === undefined) return E.left(message)
+  screen.print(message)
   return E.right(undefined)
 }

@@ -27,26 +27,26 @@ export const findPrograms = async (
   kinds: readonly DaemonKind[],
   withGateway = false,
 ): Promise<E.Either<string, CephPrograms>> => {
-  const wanted = [...kinds.map((kind) => `ceph-${kind}`), ...(withGateway ? ['radosgw'] : [])]
-  const answers = await Promise.all(
-    wanted.map((program) => output(commandFrom(root, [program, '--version']))),
+  const required = [...kinds.map((kind) => `ceph-${kind}`), ...(withGateway ? ['radosgw'] : [])]
+  const versionOutputs = await Promise.all(
+    required.map((program) => output(commandFrom(root, [program, '--version']))),
   )
-  const programs = wanted.filter((_, i) => E.isLeft(answers[i] ?? E.left('')))
+  const programs = required.filter((_, i) => E.isLeft(versionOutputs[i] ?? E.left('')))
   if (programs.length === 0) {
-    const [first = E.right('')] = answers
+    const [first = E.right('')] = versionOutputs
     const version = E.isRight(first) ? /version (\S+)/.exec(first.right)?.[1] : undefined
     return E.right({ root, release: version ?? 'of an unknown release' })
   }
-  if (root === undefined) return E.left(`${listed(programs)} not installed: ${installHint(programs)}`)
-  const [why] = answers.filter(E.isLeft)
-  return E.left(`${listed(programs)} not usable from ${root}: ${why?.left ?? ''}`)
+  if (root === undefined) return E.left(`${subjectOf(programs)} not installed: ${installHint(programs)}`)
+  const [why] = versionOutputs.filter(E.isLeft)
+  return E.left(`${subjectOf(programs)} not usable from ${root}: ${why?.left ?? ''}`)
 }
 
 /** Whether a shell would find `program`. */
 export const isInstalled = (program: string): boolean =>
   (process.env['PATH'] ?? '').split(delimiter).some((directory) => existsSync(join(directory, program)))
 
-const listed = (programs: readonly string[]): string =>
+const subjectOf = (programs: readonly string[]): string =>
   `${programs.join(', ')} ${programs.length === 1 ? 'is' : 'are'}`
 
 const installHint = (programs: readonly string[]): string => {

@@ -1,12 +1,12 @@
 /** Processes that must not outlive this one: started in sessions of their own, and stopped by signals. */
 import { spawn, spawnSync, type ChildProcess, type StdioOptions } from 'node:child_process'
-import { killIfLeft } from './watchdog.ts'
+import { killOnExit } from './watchdog.ts'
 
 // Makes the kernel kill a child when this process exits. `setpriv` is part of util-linux. Other versions of the program lack the option,
 // and systems other than Linux lack the program.
-const TIE: readonly string[] = ['setpriv', '--pdeathsig', 'KILL']
+const PDEATHSIG_PREFIX: readonly string[] = ['setpriv', '--pdeathsig', 'KILL']
 
-let canTie: boolean | undefined
+let hasPdeathsig: boolean | undefined
 
 /** The interface for watching and stopping a process; a monitor in a thread implements it too. */
 export interface Child {
@@ -31,25 +31,29 @@ const environment = (): NodeJS.ProcessEnv => ({
 })
 
 /** Starts `command` in a session of its own, so that Ctrl-C at the terminal reaches only this process. */
-export const startApart = (command: readonly string[], stdio: StdioOptions, cwd?: string): ChildProcess => {
+export const startDetached = (
+  command: readonly string[],
+  stdio: StdioOptions,
+  cwd?: string,
+): ChildProcess => {
   const [program = '', ...args] = command
   return spawn(program, args, { stdio, cwd, detached: true, env: environment() })
 }
 
-/** Like `startApart`; `command` is also killed when this process exits without stopping it: by the kernel, or else by the watchdog. */
+/** Like `startDetached`; `command` is also killed when this process exits without stopping it: by the kernel, or else by the watchdog. */
 export const startProcess = (command: readonly string[], stdio: StdioOptions, cwd?: string): ChildProcess => {
-  canTie ??= spawnSync(TIE[0] ?? '', [...TIE.slice(1), 'true']).status === 0
-  const child = startApart(canTie ? [...TIE, ...command] : command, stdio, cwd)
-  if (!canTie) killIfLeft(child)
+  hasPdeathsig ??= spawnSync(PDEATHSIG_PREFIX[0] ?? '', [...PDEATHSIG_PREFIX.slice(1), 'true']).status === 0
+  const child = startDetached(hasPdeathsig ? [...PDEATHSIG_PREFIX, ...command] : command, stdio, cwd)
+  if (!hasPdeathsig) killOnExit(child)
   return child
 }
 
-export const hasEnded = (child: Child): boolean =>
+export const hasExited = (child: Child): boolean =>
   child.exitCode !== null || child.signalCode !== null || child.pid === undefined
 
 /** Stops a process and waits for it; a process that has not exited `timeoutMs` after SIGTERM is killed. */
 export const stopProcess = async (child: Child, timeoutMs = 10_000): Promise<void> => {
-  if (hasEnded(child)) return
+  if (hasExited(child)) return
   const ended = new Promise((resolve) => void child.once('exit', resolve))
   child.kill('SIGTERM')
   const killer = setTimeout(() => child.kill('SIGKILL'), timeoutMs)

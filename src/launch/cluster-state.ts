@@ -4,7 +4,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
-import { askAdminSocket } from '../admin/client.ts'
+import { queryAdminSocket } from '../admin/client.ts'
 import { askQuorum } from '../client/ceph-command.ts'
 import type { SimulationStatus } from '../simulation/contract.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
@@ -31,7 +31,7 @@ interface Step {
 }
 
 const CLEAN = 'active+clean'
-const MANAGER_ANSWER_S = 5
+const MANAGER_TIMEOUT_S = 5
 
 const Health = t.type({
   status: t.string,
@@ -62,11 +62,11 @@ export const stateOf = async (
   directory: string,
   daemons: readonly LocalDaemon[],
 ): Promise<ClusterState | undefined> => {
-  const [said, states] = await Promise.all([
+  const [output, states] = await Promise.all([
     askQuorum(directory, ['status'], { format: 'json' }),
     Promise.all(daemons.map(daemonState)),
   ])
-  const status = E.isRight(said) ? decoded(Status, said.right) : undefined
+  const status = E.isRight(output) ? decoded(Status, output.right) : undefined
   if (status === undefined) return undefined
   const inState = (kind: DaemonKind, isReady: (state: string) => boolean): number =>
     daemons.filter((daemon, i) => daemon.kind === kind && isReady(states[i] ?? '')).length
@@ -87,9 +87,9 @@ export const stateOf = async (
 
 // Queries the manager: the monitors' copy of the statistics may come from the previous manager.
 const pgsOf = async (directory: string): Promise<ClusterState['pgs']> => {
-  const options = { format: 'json', connectTimeoutS: MANAGER_ANSWER_S }
-  const said = await askQuorum(directory, ['pg', 'stat'], options)
-  const stat = E.isRight(said) ? decoded(PgStat, said.right) : undefined
+  const options = { format: 'json', connectTimeoutS: MANAGER_TIMEOUT_S }
+  const output = await askQuorum(directory, ['pg', 'stat'], options)
+  const stat = E.isRight(output) ? decoded(PgStat, output.right) : undefined
   if (stat?.pg_ready !== true) return undefined
   const { num_pgs: total, num_pg_by_state: states } = stat.pg_summary
   const countOf = (state: string): number => states.find(({ name }) => name === state)?.num ?? 0
@@ -104,9 +104,9 @@ const healthOf = ({ status, checks }: t.TypeOf<typeof Health>): string => {
 /** The state that a daemon reports. Only the active manager has the command `mgr_status`. */
 const daemonState = async ({ kind, adminSocket }: LocalDaemon): Promise<string | undefined> => {
   const prefix = kind === 'mgr' ? 'help' : 'status'
-  const answer = await askAdminSocket(adminSocket, { prefix, format: 'json' })()
-  if (E.isLeft(answer)) return undefined
-  const text = answer.right.toString()
+  const reply = await queryAdminSocket(adminSocket, { prefix, format: 'json' })()
+  if (E.isLeft(reply)) return undefined
+  const text = reply.right.toString()
   if (kind === 'mgr') return text.includes('mgr_status') ? 'active' : 'standby'
   return decoded(Daemon, text)?.state
 }

@@ -12,11 +12,11 @@ import { askQuorum } from '../client/ceph-command.ts'
 import { awakeMs } from '../node/os/clock.ts'
 import { systemError } from '../node/os/system-error.ts'
 import { type CephPrograms, startProgram } from './ceph-programs.ts'
-import { hasEnded } from './child-process.ts'
-import { freePort, takenPort } from './cluster-place.ts'
+import { hasExited } from './child-process.ts'
+import { freePort, unavailablePort } from './cluster-location.ts'
 import type { ClusterFiles } from './local-cluster.ts'
-import { makePools } from './pools.ts'
-import { lastWords, type ProcessGroup } from './process-group.ts'
+import { createPools } from './pools.ts'
+import { exitLogLines, type ProcessGroup } from './process-group.ts'
 
 const ENTITY = 'client.rgw'
 const CAPS = ['mon', 'allow rw', 'mgr', 'allow rw', 'osd', 'allow rwx']
@@ -72,7 +72,7 @@ export const clientVariables = (cluster: ClusterFiles, inherited = process.env):
 const chooseVariables = async (cluster: ClusterFiles) => {
   const former = gatewayVariables(cluster)
   const port = Number(former['AWS_ENDPOINT_URL']?.split(':').at(-1))
-  const isFree = port > 0 && (await takenPort([port])) === undefined
+  const isFree = port > 0 && (await unavailablePort([port])) === undefined
   const url = `http://127.0.0.1:${isFree ? port : await freePort(1)}`
   return {
     AWS_ACCESS_KEY_ID: former['AWS_ACCESS_KEY_ID'] ?? randomBytes(10).toString('hex'),
@@ -103,7 +103,7 @@ export const writeClientFiles = async (cluster: ClusterFiles) => {
   return E.isLeft(written) ? E.left(`${gatewayFile(cluster)}: ${written.left}`) : E.right(variables)
 }
 
-const serves = (url: string): Promise<boolean> =>
+const isServing = (url: string): Promise<boolean> =>
   new Promise((resolve) => {
     get(url, { agent: false, signal: AbortSignal.timeout(WAIT_MS) }, (reply) =>
       resolve(reply.resume().statusCode === 200),
@@ -120,7 +120,7 @@ export const startGateway = async (
   const mayHaveUser = hasGateway(cluster)
   const [key, pools] = await Promise.all([
     askQuorum(cluster.directory, ['auth', 'get-or-create', ENTITY, ...CAPS]),
-    makePools(
+    createPools(
       cluster,
       POOLS.map((pool) => `default.rgw.${pool}:rgw`),
       1,
@@ -145,9 +145,9 @@ export const startGateway = async (
     ),
   })
   const failure = () =>
-    E.left([`the S3 gateway has not started; from ${log}:`, ...lastWords(log)].join('\n  '))
+    E.left([`the S3 gateway has not started; from ${log}:`, ...exitLogLines(log)].join('\n  '))
   const { AWS_ENDPOINT_URL: url, AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret } = variables.right
-  const end = awakeMs() + WAIT_MS
+  const deadlineMs = awakeMs() + WAIT_MS
   const user = ['--uid=test', '--display-name=test', `--access-key=${id}`, `--secret-key=${secret}`]
   const admin = (verb: string): Promise<boolean> =>
     Promise.race([
@@ -166,8 +166,8 @@ export const startGateway = async (
     `beast endpoint=${new URL(url).host}`,
   )
   group.add(gateway)
-  while (!hasEnded(gateway.child) && awakeMs() < end) {
-    if (await serves(url)) return E.right(url)
+  while (!hasExited(gateway.child) && awakeMs() < deadlineMs) {
+    if (await isServing(url)) return E.right(url)
     await sleep(POLL_MS)
   }
   return failure()

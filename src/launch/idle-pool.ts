@@ -10,22 +10,22 @@ export class IdlePool<T> {
   }
 
   take(): T | undefined {
-    const [one] = this.idle.keys()
-    if (one !== undefined) this.forget(one)
-    return one
+    const [entry] = this.idle.keys()
+    if (entry !== undefined) this.remove(entry)
+    return entry
   }
 
-  keep(one: T, end: () => void): void {
+  keep(entry: T, terminate: () => void): void {
     const timer = setTimeout(() => {
-      this.forget(one)
-      end()
+      this.remove(entry)
+      terminate()
     }, IDLE_MS)
-    this.idle.set(one, timer.unref())
+    this.idle.set(entry, timer.unref())
   }
 
-  /** Removes `one` from the pool, also when it has exited by itself. */
-  forget(one: T): void {
-    clearTimeout(this.idle.get(one))
-    this.idle.delete(one)
+  /** Removes `entry` from the pool, also when it has exited by itself. */
+  remove(entry: T): void {
+    clearTimeout(this.idle.get(entry))
+    this.idle.delete(entry)
   }
 }

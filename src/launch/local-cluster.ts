@@ -13,7 +13,7 @@ import { dirname, join } from 'node:path'
 import { generateKey } from '../auth/crypto-key.ts'
 import { capsMapOf, keyMapOf } from '../auth/entity-auth.ts'
 import { printKeyring } from '../auth/keyring.ts'
-import { known } from '../base/assert.ts'
+import { expectDefined } from '../base/assert.ts'
 import { describeDecodeError } from '../codec/error.ts'
 import { decodeFrom } from '../codec/reader.ts'
 import { entityAddr, msgr2Addr, portOf, printAddrvec, type EntityAddrvec } from '../codec/type/entity-addr.ts'
@@ -113,7 +113,7 @@ const clusterIn = (directory: string, fsid: string, monitors: readonly LocalMoni
 
 const monitorIn = (directory: string, name: string, addrs: EntityAddrvec): LocalMonitor => ({
   name,
-  port: portOf(known(msgr2Addr(addrs), `a v2 address of mon.${name}`)),
+  port: portOf(expectDefined(msgr2Addr(addrs), `a v2 address of mon.${name}`)),
   addrs,
   directory: join(directory, `mon.${name}`),
   adminSocket: join(directory, `ceph-mon.${name}.asok`),
@@ -143,12 +143,12 @@ export const createCluster = (
 ): E.Either<string, LocalCluster> => {
   const ports = portsOf(count, port)
   const monitors = firstNames(count).map((name, i) => {
-    const [v2, v1] = known(ports[i], `ports of mon.${name}`)
+    const [v2, v1] = expectDefined(ports[i], `ports of mon.${name}`)
     return monitorIn(directory, name, [entityAddr('msgr2', HOST, v2), entityAddr('legacy', HOST, v1)])
   })
   const cluster = clusterIn(directory, randomUUID(), monitors)
-  const wrong = socketProblem(cluster)
-  if (wrong !== undefined) return E.left(wrong)
+  const socketError = socketProblem(cluster)
+  if (socketError !== undefined) return E.left(socketError)
   const written = systemError(() => writeCluster(cluster, kind))
   if (E.isRight(written)) return E.right(cluster)
   // Otherwise the next run would refuse the directory, as it is not empty.
@@ -179,7 +179,7 @@ const MON_DATA = /^mon data = "?(.+)\/mon\.\$id"?$/m
  * Updates the ceph.conf of a cluster that was moved or copied; otherwise its monitors would use the data in the former
  * directory. Returns the former directory, or undefined when the directory has not changed. Errors: a message for the user.
  */
-export const settleCluster = (cluster: LocalCluster): E.Either<string, string | undefined> => {
+export const relocateCluster = (cluster: LocalCluster): E.Either<string, string | undefined> => {
   const { conf, directory } = cluster
   const text = systemError(() => readFileSync(conf, 'utf8'))
   if (E.isLeft(text)) return E.left(`${conf}: ${text.left}`)
@@ -196,8 +196,8 @@ export const settleCluster = (cluster: LocalCluster): E.Either<string, string | 
           undefined,
         )
   }
-  const wrong = socketProblem(cluster)
-  if (wrong !== undefined) return E.left(wrong)
+  const socketError = socketProblem(cluster)
+  if (socketError !== undefined) return E.left(socketError)
   const lines = text.right.split('\n').map((line) => {
     const [, name = '', , value = ''] = /^(.*?) = ("?)(.*)\2$/.exec(line) ?? []
     const isInside = value === former || value.startsWith(`${former}/`)
@@ -277,7 +277,7 @@ export const newKeyring = (keyType: number): string => {
   const time = utimeOfMs(now())
   const entry = (text: string, caps: Readonly<Record<string, string>>): Parameters<typeof keyMapOf>[0] => [
     {
-      name: known(parseEntityName(text), `the name ${text}`),
+      name: expectDefined(parseEntityName(text), `the name ${text}`),
       auth: { key: generateKey(entropy, text, time, keyType), caps: capsMapOf(caps) },
     },
   ]

@@ -36,7 +36,7 @@ export interface DaemonCounts {
 }
 
 interface Kind {
-  readonly what: string
+  readonly pluralName: string
   /** The option of `monclave run` that sets the count, with the variable of `make run` in parentheses. */
   readonly option: string
   readonly ids: readonly string[]
@@ -45,10 +45,14 @@ interface Kind {
 const OSDS_MAX = 100
 
 const KINDS: Readonly<Record<DaemonKind, Kind>> = {
-  mgr: { what: 'managers', option: '--managers (MGR)', ids: ['x', 'y', 'z'] },
-  osd: { what: 'OSDs', option: '--osds (OSD)', ids: Array.from({ length: OSDS_MAX }, (_, i) => String(i)) },
+  mgr: { pluralName: 'managers', option: '--managers (MGR)', ids: ['x', 'y', 'z'] },
+  osd: {
+    pluralName: 'OSDs',
+    option: '--osds (OSD)',
+    ids: Array.from({ length: OSDS_MAX }, (_, i) => String(i)),
+  },
   mds: {
-    what: 'metadata servers',
+    pluralName: 'metadata servers',
     option: '--metadata-servers (MDS)',
     ids: ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i'],
   },
@@ -90,15 +94,15 @@ type DaemonIds = Readonly<Record<DaemonKind, readonly string[]>>
 export const plannedIds = (names: readonly string[], counts: DaemonCounts): E.Either<string, DaemonIds> => {
   const found = (kind: DaemonKind): readonly string[] =>
     KINDS[kind].ids.filter((id) => names.includes(`${kind}.${id}`))
-  const wrong = ORDER.map((kind) => countProblem(kind, found(kind).length, counts[kind])).find(
+  const countError = ORDER.map((kind) => countProblem(kind, found(kind).length, counts[kind])).find(
     (problem) => problem !== undefined,
   )
-  if (wrong !== undefined) return E.left(wrong)
+  if (countError !== undefined) return E.left(countError)
   const planned = (kind: DaemonKind, leastCount: number): readonly string[] => {
-    const there = found(kind)
-    const count = counts[kind] ?? Math.max(there.length, leastCount)
-    const free = KINDS[kind].ids.filter((id) => !there.includes(id))
-    return [...there, ...free.slice(0, count - there.length)]
+    const existing = found(kind)
+    const count = counts[kind] ?? Math.max(existing.length, leastCount)
+    const free = KINDS[kind].ids.filter((id) => !existing.includes(id))
+    return [...existing, ...free.slice(0, count - existing.length)]
   }
   const mds = planned('mds', 0)
   const osd = planned('osd', mds.length > 0 || counts.rgw === true ? 1 : 0)
@@ -109,11 +113,11 @@ export const plannedIds = (names: readonly string[], counts: DaemonCounts): E.Ei
 }
 
 const countProblem = (kind: DaemonKind, found: number, wanted = found): string | undefined => {
-  const { what, option, ids } = KINDS[kind]
+  const { pluralName, option, ids } = KINDS[kind]
   if (!Number.isInteger(wanted) || wanted < 0 || wanted > ids.length)
-    return `the number of ${what} must be from 0 to ${ids.length}, not ${wanted}`
+    return `the number of ${pluralName} must be from 0 to ${ids.length}, not ${wanted}`
   return wanted < found
-    ? `already has ${found} ${what}; start it without ${option}, or create another cluster in a different directory`
+    ? `already has ${found} ${pluralName}; start it without ${option}, or create another cluster in a different directory`
     : undefined
 }
 

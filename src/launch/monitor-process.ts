@@ -4,7 +4,7 @@ import type { ChildProcess } from 'node:child_process'
 import { createServer } from 'node:net'
 import { fileURLToPath } from 'node:url'
 import * as t from 'io-ts'
-import { askAdminSocket } from '../admin/client.ts'
+import { queryAdminSocket } from '../admin/client.ts'
 import { listenAt } from '../net/early-port.ts'
 import { startProcess } from './child-process.ts'
 import type { LocalCluster, LocalMonitor } from './local-cluster.ts'
@@ -66,9 +66,9 @@ export type MonitorStatus = t.TypeOf<typeof Status>
 
 /** The status that a monitor reports; undefined while it does not reply. */
 export const statusOf = async ({ adminSocket }: LocalMonitor): Promise<MonitorStatus | undefined> => {
-  const answer = await askAdminSocket(adminSocket, { prefix: 'mon_status', format: 'json' })()
-  if (E.isLeft(answer)) return undefined
-  const json = E.tryCatch((): unknown => JSON.parse(answer.right.toString()), String)
+  const reply = await queryAdminSocket(adminSocket, { prefix: 'mon_status', format: 'json' })()
+  if (E.isLeft(reply)) return undefined
+  const json = E.tryCatch((): unknown => JSON.parse(reply.right.toString()), String)
   const status = E.flatMap(json, (value) => E.mapLeft(String)(Status.decode(value)))
   return E.isRight(status) ? status.right : undefined
 }

@@ -28,7 +28,7 @@ const idle = new IdlePool<Thread>()
 
 /** Starts threads in advance, which load their code at once, until `count` threads are idle. */
 export const prepareThreads = (count: number): void => {
-  while (idle.size < count) rest(startThread())
+  while (idle.size < count) releaseThread(startThread())
 }
 
 export class MonitorThread extends EventEmitter implements Child {
@@ -37,7 +37,7 @@ export class MonitorThread extends EventEmitter implements Child {
   private readonly thread = takeThread()
   private readonly log: string
   private code: number | null = null
-  private last: NodeJS.Timeout | undefined
+  private terminateTimer: NodeJS.Timeout | undefined
 
   constructor(request: StartRequest) {
     super()
@@ -56,18 +56,18 @@ export class MonitorThread extends EventEmitter implements Child {
   readonly kill = (signal: NodeJS.Signals): boolean => {
     if (this.code !== null) return false
     const { gate } = this.thread
-    const waits = signal === 'SIGSTOP'
-    Atomics.store(gate, 0, waits ? GATE.closed : GATE.open)
+    const isPause = signal === 'SIGSTOP'
+    Atomics.store(gate, 0, isPause ? GATE.closed : GATE.open)
     Atomics.notify(gate, 0)
-    if (waits) this.send('wait')
+    if (isPause) this.send('wait')
     else if (signal !== 'SIGCONT') this.end()
     return true
   }
 
   private end(): void {
-    if (this.last !== undefined) return
+    if (this.terminateTimer !== undefined) return
     this.send('end')
-    this.last = setTimeout(() => void this.thread.worker.terminate(), STOP_TIMEOUT_MS)
+    this.terminateTimer = setTimeout(() => void this.thread.worker.terminate(), STOP_TIMEOUT_MS)
   }
 
   private send(request: ThreadRequest): void {
@@ -79,7 +79,7 @@ export class MonitorThread extends EventEmitter implements Child {
   }
 
   private readonly onExit = (code: number): void => {
-    clearTimeout(this.last)
+    clearTimeout(this.terminateTimer)
     this.code = code
     this.emit('exit', code, null)
   }
@@ -89,22 +89,22 @@ export class MonitorThread extends EventEmitter implements Child {
     const { worker } = this.thread
     worker.off('error', this.onError)
     worker.off('exit', this.onExit)
-    rest(this.thread)
+    releaseThread(this.thread)
     this.onExit(0)
   }
 }
 
-const rest = (thread: Thread): void => {
+const releaseThread = (thread: Thread): void => {
   const { worker } = thread
   worker.unref()
   idle.keep(thread, () => void worker.terminate())
 }
 
 const takeThread = (): Thread => {
-  const taken = idle.take()
-  if (taken !== undefined) {
-    taken.worker.ref()
-    return taken
+  const idleThread = idle.take()
+  if (idleThread !== undefined) {
+    idleThread.worker.ref()
+    return idleThread
   }
   return startThread()
 }
@@ -113,6 +113,6 @@ const startThread = (): Thread => {
   const gate = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
   // The program's own Node.js options, such as modules to load first, do not apply to the monitor.
   const thread = { worker: new Worker(PROGRAM, { workerData: gate, execArgv: [] }), gate }
-  thread.worker.once('exit', () => idle.forget(thread))
+  thread.worker.once('exit', () => idle.remove(thread))
   return thread
 }

@@ -5,7 +5,7 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import * as E from 'fp-ts/lib/Either.js'
 import { systemError } from '../node/os/system-error.ts'
-import { hasEnded, stopProcess, type Child } from './child-process.ts'
+import { hasExited, stopProcess, type Child } from './child-process.ts'
 
 interface Member {
   /** The entity name, such as `mon.a`. */
@@ -27,21 +27,21 @@ const STOP_ORDER = [
   ['mon', 10_000],
 ] as const
 /** Lines to show from the log of a process that has exited. */
-const WORDS_LINES = 5
+const EXIT_LOG_LINES = 5
 const TAIL_BYTES = 65_536
 /**
  * Log lines that mark a crash. After such a line, Ceph's daemons log thousands of lines about earlier events. The first pattern is the most
  * informative.
  */
-const CRASHES = [/FAILED ceph_assert/, /\*\*\* Caught signal/]
+const CRASH_PATTERNS = [/FAILED ceph_assert/, /\*\*\* Caught signal/]
 
 export class ProcessGroup {
-  private readonly say: (text: string) => void
+  private readonly print: (text: string) => void
   private readonly members: Member[] = []
   private stopping = false
 
-  constructor(say: (text: string) => void) {
-    this.say = say
+  constructor(print: (text: string) => void) {
+    this.print = print
   }
 
   isStopping(): boolean {
@@ -50,7 +50,7 @@ export class ProcessGroup {
 
   /** Adds a process that is expected to exit by itself; resolves with whether it succeeded. */
   run(member: Member): Promise<boolean> {
-    this.hold(member)
+    this.track(member)
     return new Promise((resolve) => {
       member.child.once('error', () => resolve(false))
       member.child.once('exit', (code) => resolve(code === 0))
@@ -60,17 +60,17 @@ export class ProcessGroup {
   /** Adds a process that is expected to keep running. */
   add(member: Member): void {
     const { name, log, child } = member
-    this.hold(member)
-    child.once('error', (error) => this.say(`${name} cannot be started: ${error.message}`))
+    this.track(member)
+    child.once('error', (error) => this.print(`${name} cannot be started: ${error.message}`))
     child.once('exit', (code, signal) => {
       if (this.stopping) return
-      this.say(`${name} has ended (${signal ?? `exit code ${code ?? ''}`}); from ${log}:`)
-      for (const line of lastWords(log)) this.say(`  ${line}`)
-      this.say(`The others continue. To restart ${name}: press Ctrl-C and run the same command again.`)
+      this.print(`${name} has ended (${signal ?? `exit code ${code ?? ''}`}); from ${log}:`)
+      for (const line of exitLogLines(log)) this.print(`  ${line}`)
+      this.print(`The others continue. To restart ${name}: press Ctrl-C and run the same command again.`)
     })
   }
 
-  private hold(member: Member): void {
+  private track(member: Member): void {
     this.members.push(member)
     // The process was being started when the group was stopped.
     if (this.stopping) member.child.kill('SIGKILL')
@@ -78,7 +78,7 @@ export class ProcessGroup {
 
   /** The running processes of a kind, such as `mon`. */
   running(kind: string): readonly Member[] {
-    return this.members.filter(({ name, child }) => kindOf(name) === kind && !hasEnded(child))
+    return this.members.filter(({ name, child }) => kindOf(name) === kind && !hasExited(child))
   }
 
   async stop(): Promise<void> {
@@ -96,7 +96,7 @@ export class ProcessGroup {
 const kindOf = (name: string): string => name.split('.', 1)[0] ?? ''
 
 /** The lines of a log that show why its process exited: those from the crash message on, else the last ones. */
-export const lastWords = (path: string): readonly string[] => {
+export const exitLogLines = (path: string): readonly string[] => {
   const text = systemError(() => {
     const fd = openSync(path, 'r')
     try {
@@ -110,8 +110,8 @@ export const lastWords = (path: string): readonly string[] => {
   })
   if (E.isLeft(text)) return [text.left]
   const lines = text.right.split('\n').filter((line) => line !== '')
-  const crash = CRASHES.map((pattern) => lines.findLastIndex((line) => pattern.test(line))).find(
+  const crash = CRASH_PATTERNS.map((pattern) => lines.findLastIndex((line) => pattern.test(line))).find(
     (at) => at >= 0,
   )
-  return crash === undefined ? lines.slice(-WORDS_LINES) : lines.slice(crash, crash + WORDS_LINES)
+  return crash === undefined ? lines.slice(-EXIT_LOG_LINES) : lines.slice(crash, crash + EXIT_LOG_LINES)
 }

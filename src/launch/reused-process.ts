@@ -6,7 +6,7 @@ import type { ChildProcess } from 'node:child_process'
 import { EventEmitter } from 'node:events'
 import { closeSync, openSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { startApart, type Child } from './child-process.ts'
+import { startDetached, type Child } from './child-process.ts'
 import { IdlePool } from './idle-pool.ts'
 import { LOG_MODE, type StartRequest } from './monitor-request.ts'
 
@@ -25,7 +25,7 @@ const idle = new IdlePool<ChildProcess>()
 
 /** Starts processes in advance, which load their code at once, until there is an idle one for each log. */
 export const prepareProcesses = (logs: readonly string[]): void => {
-  for (const log of logs.slice(idle.size)) rest(startHost(log))
+  for (const log of logs.slice(idle.size)) releaseProcess(startHost(log))
 }
 
 export class ReusedProcess extends EventEmitter implements Child {
@@ -65,37 +65,37 @@ export class ReusedProcess extends EventEmitter implements Child {
     const { host } = this
     host.off('error', this.onError)
     host.off('exit', this.onExit)
-    rest(host)
+    releaseProcess(host)
     this.onExit(0, null)
   }
 }
 
 /** Puts a process into the idle pool. An idle process does not keep this program running, and exits with it. */
-const rest = (host: ChildProcess): void => {
+const releaseProcess = (host: ChildProcess): void => {
   host.unref()
   host.channel?.unref()
   idle.keep(host, () => host.kill('SIGKILL'))
 }
 
 const takeProcess = (log: string): ChildProcess => {
-  const taken = idle.take()
-  if (taken !== undefined) {
-    taken.ref()
-    taken.channel?.ref()
-    return taken
+  const idleProcess = idle.take()
+  if (idleProcess !== undefined) {
+    idleProcess.ref()
+    idleProcess.channel?.ref()
+    return idleProcess
   }
   return startHost(log)
 }
 
 const startHost = (log: string): ChildProcess => {
   const fd = openSync(log, 'a', LOG_MODE)
-  const host = startApart(
+  const host = startDetached(
     [process.execPath, ...nodeOptions(Number.parseInt(process.versions.node, 10)), PROGRAM, log],
     ['ignore', 'ignore', fd, 'ipc'],
     '/',
   )
   closeSync(fd)
-  host.once('exit', () => idle.forget(host))
+  host.once('exit', () => idle.remove(host))
   // An error of an idle process affects no monitor.
   host.on('error', () => undefined)
   return host

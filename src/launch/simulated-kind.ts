@@ -5,10 +5,10 @@ import { join } from 'node:path'
 import { RELEASE, releaseName, releaseOfName } from '../codec/type/release.ts'
 import { readDumps } from '../client/dump-directory.ts'
 import { countOsds } from '../map/osd-map/osd-map.ts'
-import { NEWEST_TRIED } from '../map/release.ts'
+import { NEWEST_TESTED_RELEASE } from '../map/release.ts'
 import { layoutLike } from '../simulation/like.ts'
 import { snapshotOf } from '../whatif/dumps.ts'
-import { countProblem, generatedLayout, type Layout } from '../simulation/layout.ts'
+import { osdCountError, generatedLayout, type Layout } from '../simulation/layout.ts'
 import type { ClusterKind } from './local-cluster.ts'
 import { type DaemonCounts, needsOsds, NO_REAL_OSDS } from './local-daemons.ts'
 import type { Settings } from './settings.ts'
@@ -36,9 +36,9 @@ const dumpedLayout = (directory: string, release: number | undefined): E.Either<
   const dumps = readDumps(directory, '--like')
   if (E.isLeft(dumps)) return dumps
   const snapshot = dumps.right.osdmap === undefined ? E.left(NO_DUMPS) : snapshotOf(dumps.right)
-  const problem = E.isLeft(snapshot) ? snapshot.left : countProblem(countOsds(snapshot.right.map))
+  const problem = E.isLeft(snapshot) ? snapshot.left : osdCountError(countOsds(snapshot.right.map))
   if (E.isLeft(snapshot) || problem !== undefined) return E.left(`--like ${directory}: ${problem ?? ''}`)
-  const own = Math.min(Math.max(snapshot.right.map.requireOsdRelease, RELEASE.pacific), NEWEST_TRIED)
+  const own = Math.min(Math.max(snapshot.right.map.requireOsdRelease, RELEASE.pacific), NEWEST_TESTED_RELEASE)
   return E.right(layoutLike(snapshot.right, release ?? own))
 }
 
@@ -47,7 +47,7 @@ const layoutOf = (
   release: string | undefined,
 ): E.Either<string, Layout> => {
   if (like !== undefined) return dumpedLayout(like, releaseOfName(release ?? ''))
-  const problem = countProblem(simulate)
+  const problem = osdCountError(simulate)
   return problem === undefined
     ? E.right(generatedLayout(simulate, releaseOfName(release ?? '') ?? RELEASE.pacific))
     : E.left(problem)

@@ -5,7 +5,7 @@ import { randomBytes, randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { askAdminSocket } from '../admin/client.ts'
+import { queryAdminSocket } from '../admin/client.ts'
 import { askQuorum } from '../client/ceph-command.ts'
 import { osdMapBytes } from '../map/osd-map/codec.ts'
 import { osdExists } from '../map/osd-map/osd-map.ts'
@@ -65,7 +65,7 @@ export const askSimulation = async (
   directory: string,
   request: SimulationRequest,
 ): Promise<E.Either<string, SimulationStatus>> => {
-  const reply = await askAdminSocket(join(directory, SIMULATION_SOCKET), request)()
+  const reply = await queryAdminSocket(join(directory, SIMULATION_SOCKET), request)()
   if (E.isLeft(reply))
     return E.left(
       `no simulation runs in ${directory} (${reply.left.cause.message}); start one with: monclave run --simulate 100`,

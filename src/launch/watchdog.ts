@@ -52,9 +52,9 @@ const watch = (entry: number | string): (() => void) => {
 }
 
 /** Registers `child` and its descendants to be killed if this process exits first. */
-export const killIfLeft = (child: ChildProcess): void => {
+export const killOnExit = (child: ChildProcess): void => {
   if (child.pid !== undefined) child.once('exit', watch(child.pid))
 }
 
 /** Registers `directory`, an absolute path, to be deleted if this process exits before the returned function is called. */
-export const deleteIfLeft = (directory: string): (() => void) => watch(directory)
+export const deleteOnExit = (directory: string): (() => void) => watch(directory)

@@ -70,7 +70,7 @@ const TIMEOUT_MS = 30_000
 const NO_INPUT = Buffer.alloc(0)
 
 /** The result of `task` as a promise. It rejects on failure, as is usual for JavaScript libraries. */
-export const settled = async <A>(task: TE.TaskEither<string | Error, A>): Promise<A> => {
+export const unwrapTask = async <A>(task: TE.TaskEither<string | Error, A>): Promise<A> => {
   const result = await task()
   if (E.isRight(result)) return result.right
   return Promise.reject(result.left instanceof Error ? result.left : new Error(result.left))
@@ -79,7 +79,7 @@ export const settled = async <A>(task: TE.TaskEither<string | Error, A>): Promis
 /** Connects to the cluster that `conf` describes. Rejects when no monitor accepts the client in time. */
 export const connect = async ({ conf, id, timeoutMs = TIMEOUT_MS }: ConnectOptions): Promise<Client> => {
   const named = id === undefined ? {} : { id }
-  const targets = await settled(
+  const targets = await unwrapTask(
     pipe(
       TE.fromEither(loadOptions({ conf, ...named, settings: [], problems: [] }, {}, 'client')),
       TE.flatMap((loaded) => targetsOf(loaded, timeoutMs)),
@@ -107,7 +107,7 @@ class MonClient implements Client {
   constructor(targets: readonly MonTarget[], timeoutMs: number) {
     this.timeoutMs = timeoutMs
     this.session = new MonSession(targets, {
-      greeting: () => [...Object.values(this.feeds), this.logFeed].flatMap(subscriptionTo),
+      initialMessages: () => [...Object.values(this.feeds), this.logFeed].flatMap(subscriptionTo),
       onMessage: (message) => {
         for (const feed of [...Object.values(this.feeds), this.logFeed]) feed.receive(message)
       },
@@ -116,9 +116,9 @@ class MonClient implements Client {
 
   /** Fetches the cluster's fsid from a monitor. */
   async open(): Promise<E.Either<string, void>> {
-    const bytes = await this.session.ask({
+    const bytes = await this.session.request({
       message: () => ({ _tag: 'MMonGetMap' }),
-      answerOf: (message) => (message._tag === 'MMonMap' ? message.monmapBytes : undefined),
+      replyOf: (message) => (message._tag === 'MMonMap' ? message.monmapBytes : undefined),
       timeoutMs: this.timeoutMs,
     })()
     const map = E.flatMap(bytes, (found) =>
@@ -133,55 +133,55 @@ class MonClient implements Client {
     prefix: P,
     args: CommandArguments = {},
   ): Promise<ResultOf<P>> => {
-    const format = isKnown(prefix) ? { format: 'json' } : {}
-    const answer = await this.answerTo(prefix, { ...args, ...format }, NO_INPUT)
-    return settled(() => Promise.resolve(resultOf(prefix, answer)))
+    const format = hasTypedResult(prefix) ? { format: 'json' } : {}
+    const reply = await this.sendCommand(prefix, { ...args, ...format }, NO_INPUT)
+    return unwrapTask(() => Promise.resolve(resultOf(prefix, reply)))
   }
 
   readonly commandBytes: Client['commandBytes'] = async (prefix, args = {}, input = NO_INPUT) =>
-    (await this.answerTo(prefix, args, Buffer.from(input))).data
+    (await this.sendCommand(prefix, args, Buffer.from(input))).data
 
   /** Rejects when the command is refused. */
-  private async answerTo(prefix: string, args: CommandArguments, data: Buffer): Promise<MMonCommandAck> {
+  private async sendCommand(prefix: string, args: CommandArguments, data: Buffer): Promise<MMonCommandAck> {
     const cmd = [JSON.stringify({ prefix, ...args })]
     const bytes = Buffer.byteLength(cmd.join('')) + data.length
     if (bytes > REQUEST_BYTES_MAX) {
       const why = `command of ${bytes} bytes exceeds ${REQUEST_BYTES_MAX}: send less at once`
       return Promise.reject(new CommandError(prefix, -ERRNO.EFBIG, why))
     }
-    const answer = await settled(
-      this.session.ask({
+    const reply = await unwrapTask(
+      this.session.request({
         message: () => ({ _tag: 'MMonCommand', version: 0n, fsid: this.fsid, cmd, data }),
-        answerOf: (message, isOwn) => (message._tag === 'MMonCommandAck' && isOwn ? message : undefined),
+        replyOf: (message, isOwn) => (message._tag === 'MMonCommandAck' && isOwn ? message : undefined),
         timeoutMs: this.timeoutMs,
       }),
     )
-    const { result, text } = answer
-    return result < 0 ? Promise.reject(new CommandError(prefix, result, text)) : answer
+    const { result, text } = reply
+    return result < 0 ? Promise.reject(new CommandError(prefix, result, text)) : reply
   }
 
   readonly subscribe = <M extends keyof Maps>(map: M): AsyncIterableIterator<Maps[M]> => {
     const feed: MapFeed<M> = this.feeds[map]
     const isNew = feed.wanted === undefined
-    const channel = feed.follow()
-    if (isNew) for (const message of subscriptionTo(feed)) this.session.tell(message)
+    const channel = feed.subscribe()
+    if (isNew) for (const message of subscriptionTo(feed)) this.session.notify(message)
     return channel
   }
 
   readonly log = (level: LogLevel = 'info'): AsyncIterableIterator<LogLine> => {
     const before = this.logFeed.name
     const isNew = this.logFeed.wanted === undefined
-    const channel = this.logFeed.follow(level)
+    const channel = this.logFeed.subscribe(level)
     if (isNew || this.logFeed.name !== before)
-      for (const message of subscriptionTo(this.logFeed)) this.session.tell(message)
+      for (const message of subscriptionTo(this.logFeed)) this.session.notify(message)
     return channel
   }
 
   readonly getVersion: Client['getVersion'] = (what) =>
-    settled(
-      this.session.ask({
+    unwrapTask(
+      this.session.request({
         message: (handle) => ({ _tag: 'MMonGetVersion', handle, what }),
-        answerOf: (message, isOwn) =>
+        replyOf: (message, isOwn) =>
           message._tag === 'MMonGetVersionReply' && isOwn
             ? { newest: Number(message.version), oldest: Number(message.oldestVersion) }
             : undefined,
@@ -206,7 +206,7 @@ const subscriptionTo = ({ name, wanted }: Pick<LogFeed, 'name' | 'wanted'>): rea
   return [{ _tag: 'MMonSubscribe', what, hostname: '' }]
 }
 
-const isKnown = (prefix: string): prefix is keyof Results => Object.hasOwn(RESULTS, prefix)
+const hasTypedResult = (prefix: string): prefix is keyof Results => Object.hasOwn(RESULTS, prefix)
 
 const resultOf = <P extends string>(
   prefix: P,
@@ -214,15 +214,15 @@ const resultOf = <P extends string>(
 ): E.Either<Error, ResultOf<P>> => {
   const output = data.toString()
   // Commands without output report their result in the status text.
-  const said = output === '' ? text : output
-  const value = isKnown(prefix) ? decoded(prefix, said) : E.right(said)
+  const resultText = output === '' ? text : output
+  const value = hasTypedResult(prefix) ? decoded(prefix, resultText) : E.right(resultText)
   // The compiler does not see that the table and the type of the result are looked up by the same prefix.
   return value as E.Either<Error, ResultOf<P>>
 }
 
 const decoded = (prefix: keyof Results, text: string): E.Either<Error, unknown> => {
-  const known: t.Decoder<unknown, unknown> = RESULTS[prefix]
+  const decoder: t.Decoder<unknown, unknown> = RESULTS[prefix]
   const json = E.tryCatch((): unknown => JSON.parse(text), String)
-  const value = E.flatMap(json, (found) => E.mapLeft(() => 'it has unknown fields')(known.decode(found)))
+  const value = E.flatMap(json, (found) => E.mapLeft(() => 'it has unknown fields')(decoder.decode(found)))
   return E.mapLeft((why: string) => new Error(`the reply to ${prefix} cannot be decoded: ${why}`))(value)
 }

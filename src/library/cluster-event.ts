@@ -17,12 +17,12 @@ const MAPS = ['monmap', 'osdmap', 'mgrmap', 'fsmap'] as const
 /** The stream of events. It begins with the current state, and ends when the reader stops iterating or the client is closed. */
 export const eventsOf = (
   client: Client,
-  look: () => Promise<Quorum | undefined>,
+  readQuorum: () => Promise<Quorum | undefined>,
 ): AsyncIterableIterator<ClusterEvent> => {
   const maps = MAPS.map((name) => ({ name, epochs: client.subscribe(name) }))
-  let isOver = false
+  let isClosed = false
   const channel = new Channel<ClusterEvent>(() => {
-    isOver = true
+    isClosed = true
     for (const { epochs } of maps) void epochs.return?.()
   })
   const fail = (error: unknown): void =>
@@ -32,11 +32,11 @@ export const eventsOf = (
     channel.end()
   }
   const followQuorum = async (): Promise<void> => {
-    let seen = 0
-    while (!isOver) {
-      const quorum = await look()
-      if (quorum !== undefined && quorum.electionEpoch !== seen) {
-        seen = quorum.electionEpoch
+    let lastElectionEpoch = 0
+    while (!isClosed) {
+      const quorum = await readQuorum()
+      if (quorum !== undefined && quorum.electionEpoch !== lastElectionEpoch) {
+        lastElectionEpoch = quorum.electionEpoch
         channel.push({ type: 'quorum', ...quorum })
       }
       await sleep(POLL_MS)

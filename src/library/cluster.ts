@@ -2,23 +2,23 @@
 import { rm } from 'node:fs/promises'
 import * as E from 'fp-ts/lib/Either.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import { known } from '../base/assert.ts'
+import { expectDefined } from '../base/assert.ts'
 import { clientVariables } from '../launch/gateway.ts'
 import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
 import { statusOf } from '../launch/monitor-process.ts'
-import { lastWords, ProcessGroup } from '../launch/process-group.ts'
+import { exitLogLines, ProcessGroup } from '../launch/process-group.ts'
 import { printAddrvec } from '../codec/type/entity-addr.ts'
 import { describeSystemError } from '../node/os/system-error.ts'
-import { connect, settled, type Client } from './client.ts'
+import { connect, unwrapTask, type Client } from './client.ts'
 import { eventsOf, type ClusterEvent } from './cluster-event.ts'
 import { Member } from './member.ts'
-import { comesTrue, quorumOf, type Quorum } from './quorum.ts'
+import { pollUntil, quorumOf, type Quorum } from './quorum.ts'
 import { type SimulatedOsds, simulatedOsdsIn } from './simulation.ts'
 import type { SimulationOptions } from '../launch/simulated-kind.ts'
 import { spawn, type ChildProcess } from 'node:child_process'
 
 /** Which of Ceph's own daemons to start; their programs must be installed. */
-export interface DaemonWishes extends SimulationOptions {
+export interface DaemonOptions extends SimulationOptions {
   /** Number of OSDs. They keep their data in memory. One manager is started with them. */
   readonly osds?: number
   readonly managers?: number
@@ -32,7 +32,7 @@ export interface DaemonWishes extends SimulationOptions {
   readonly cephRoot?: string
 }
 
-export interface ClusterWishes extends DaemonWishes {
+export interface BaseClusterOptions extends DaemonOptions {
   /**
    * Whether monitors are threads of this program instead of separate processes. Threads start sooner; `kill` shuts them down
    * cleanly, and a monitor that runs out of memory crashes the program too.
@@ -75,7 +75,7 @@ export interface Cluster extends AsyncDisposable {
   readonly stop: () => Promise<void>
 }
 
-interface Parts {
+interface ClusterParts {
   readonly files: LocalCluster
   readonly group: ProcessGroup
   readonly members: readonly Member[]
@@ -88,64 +88,64 @@ const QUORUM_MS = 30_000
 const LOGIN_MS = 10_000
 const REMOVE_TRIES = 10
 
-/** Starts the monitors of `files` and the daemons in `wishes`. Errors: what went wrong; all processes have been stopped then. */
+/** Starts the monitors of `files` and the daemons in `options`. Errors: what went wrong; all processes have been stopped then. */
 export const runCluster = async (
   files: LocalCluster,
   isTemporary: boolean,
-  wishes: ClusterWishes,
+  options: BaseClusterOptions,
 ): Promise<E.Either<string, Cluster>> => {
-  const { inProcess = false } = wishes
+  const { inProcess = false } = options
   const group = new ProcessGroup(() => undefined)
   const setup = { cluster: files, group, isTemporary, inProcess }
   const members = files.monitors.map((monitor) => new Member(setup, monitor))
   // Monitors in processes of their own delete the directory themselves.
   if (inProcess && isTemporary)
-    void group.run({ name: 'directory', log: files.directory, child: removeWhenLeft(files.directory) })
+    void group.run({ name: 'directory', log: files.directory, child: removeOnExit(files.directory) })
   for (const member of members) member.start()
-  const ended = (): Member | undefined => members.find(({ isRunning }) => !isRunning)
+  const exitedMember = (): Member | undefined => members.find(({ isRunning }) => !isRunning)
   const [first] = files.monitors
   // The other monitors are queried only after the first one reports a full quorum: each query delays a monitor that is starting.
-  const isWhole = await comesTrue(
+  const hasFullQuorum = await pollUntil(
     async () =>
       first !== undefined &&
       (await statusOf(first))?.quorum.length === members.length &&
-      (await lookAt(members))?.members.length === members.length,
+      (await readQuorum(members))?.members.length === members.length,
     QUORUM_MS,
-    () => ended() !== undefined,
+    () => exitedMember() !== undefined,
   )
-  const client = isWhole
+  const client = hasFullQuorum
     ? await TE.tryCatch(() => connect({ conf: files.conf, timeoutMs: LOGIN_MS }), describeSystemError)()
-    : E.left(whyNoQuorum(ended()?.monitor ?? files.monitors[0]))
-  const served = E.isLeft(client) ? client : await startDaemons(files, group, isTemporary, wishes)
-  if (E.isRight(client) && E.isRight(served))
+    : E.left(describeNoQuorum(exitedMember()?.monitor ?? files.monitors[0]))
+  const daemonsStarted = E.isLeft(client) ? client : await startDaemons(files, group, isTemporary, options)
+  if (E.isRight(client) && E.isRight(daemonsStarted))
     return E.right(new RunningCluster({ files, group, members, client: client.right, isTemporary }))
   if (E.isRight(client)) await client.right.close()
   group.killAll()
   await group.stop()
-  return E.flatMap(served, () => E.left('not all parts of the cluster are running'))
+  return E.flatMap(daemonsStarted, () => E.left('not all parts of the cluster are running'))
 }
 
-const lookAt = (members: readonly Member[]): Promise<Quorum | undefined> =>
-  quorumOf(members.filter(({ canAnswer }) => canAnswer).map(({ monitor }) => monitor))
+const readQuorum = (members: readonly Member[]): Promise<Quorum | undefined> =>
+  quorumOf(members.filter(({ canReply }) => canReply).map(({ monitor }) => monitor))
 
-const whyNoQuorum = (monitor: LocalMonitor | undefined): string =>
+const describeNoQuorum = (monitor: LocalMonitor | undefined): string =>
   monitor === undefined
     ? 'a cluster without monitors'
-    : [`there is no quorum; log of mon.${monitor.name}:`, ...lastWords(monitor.log)].join('\n  ')
+    : [`there is no quorum; log of mon.${monitor.name}:`, ...exitLogLines(monitor.log)].join('\n  ')
 
 /** Loads the code for daemons only when needed. A permanent directory may have daemons from an earlier run. */
 const startDaemons = async (
   files: LocalCluster,
   group: ProcessGroup,
   isTemporary: boolean,
-  wishes: DaemonWishes,
+  options: DaemonOptions,
 ): Promise<E.Either<string, unknown>> => {
-  const { osds = 0, managers = 0, metadataServers = 0, pools = [], rgw = false } = wishes
-  const isSimulated = wishes.simulate !== undefined || wishes.like !== undefined
+  const { osds = 0, managers = 0, metadataServers = 0, pools = [], rgw = false } = options
+  const isSimulated = options.simulate !== undefined || options.like !== undefined
   if (isTemporary && !isSimulated && !rgw && osds + managers + metadataServers + pools.length === 0)
     return E.right(undefined)
-  const { bringUpWished } = await import('./daemons.ts')
-  return bringUpWished(files, group, wishes)
+  const { bringUpRequestedDaemons } = await import('./daemons.ts')
+  return bringUpRequestedDaemons(files, group, options)
 }
 
 class RunningCluster implements Cluster {
@@ -158,9 +158,9 @@ class RunningCluster implements Cluster {
   readonly client: Client
   readonly command: Client['command']
   readonly simulation: SimulatedOsds
-  private readonly parts: Parts
+  private readonly parts: ClusterParts
 
-  constructor(parts: Parts) {
+  constructor(parts: ClusterParts) {
     const { files, client } = parts
     this.parts = parts
     this.conf = files.conf
@@ -183,48 +183,49 @@ class RunningCluster implements Cluster {
     if (member.isRunning) return
     member.start()
     const { members } = this.parts
-    const isGone = (): boolean => !member.isRunning
-    const answers = await comesTrue(
+    const hasStopped = (): boolean => !member.isRunning
+    const isResponding = await pollUntil(
       async () => (await statusOf(member.monitor)) !== undefined,
       QUORUM_MS,
-      isGone,
+      hasStopped,
     )
-    if (answers) await settled(() => member.restore())
-    const isAble =
-      members.filter(({ canAnswer }) => canAnswer).length > members.length / 2 &&
+    if (isResponding) await unwrapTask(() => member.restoreCutOff())
+    const isQuorumPossible =
+      members.filter(({ canReply }) => canReply).length > members.length / 2 &&
       members.every(({ isCutOff }) => !isCutOff)
-    const isIn = async (): Promise<boolean> => (await lookAt(members))?.members.includes(monitor) === true
-    if (!answers || (isAble && !(await comesTrue(isIn, QUORUM_MS, isGone))))
-      await Promise.reject(new Error(whyNoQuorum(member.monitor)))
+    const isInQuorum = async (): Promise<boolean> =>
+      (await readQuorum(members))?.members.includes(monitor) === true
+    if (!isResponding || (isQuorumPossible && !(await pollUntil(isInQuorum, QUORUM_MS, hasStopped))))
+      await Promise.reject(new Error(describeNoQuorum(member.monitor)))
   }
 
   readonly pause = (monitor: string): void => {
     this.member(monitor).pause()
   }
 
-  readonly resume = (monitor: string): Promise<void> => settled(() => this.member(monitor).resume())
+  readonly resume = (monitor: string): Promise<void> => unwrapTask(() => this.member(monitor).resume())
 
   readonly partition = async (...sides: readonly (readonly string[])[]): Promise<void> => {
     for (const name of sides.flat()) this.member(name)
-    const told = await Promise.all(
+    const results = await Promise.all(
       this.parts.members.map((member) => {
         const own = sides.find((side) => side.includes(member.monitor.name))
         return member.cutOff(own === undefined ? [] : sides.filter((side) => side !== own).flat())
       }),
     )
-    await settled(() => Promise.resolve(told.find(E.isLeft) ?? E.right(undefined)))
+    await unwrapTask(() => Promise.resolve(results.find(E.isLeft) ?? E.right(undefined)))
   }
 
   readonly heal = (): Promise<void> => this.partition()
 
   readonly quorum = async (members: readonly string[] = this.monitors): Promise<Quorum> => {
     let found: Quorum | undefined
-    const isThere = await comesTrue(async () => {
-      found = await lookAt(this.parts.members)
+    const hasFormed = await pollUntil(async () => {
+      found = await readQuorum(this.parts.members)
       const names = found?.members ?? []
       return names.length === members.length && members.every((name) => names.includes(name))
     }, QUORUM_MS)
-    return isThere && found !== undefined
+    return hasFormed && found !== undefined
       ? found
       : Promise.reject(
           new Error(`no quorum of ${members.join()}; there is ${found?.members.join() ?? 'none'}`),
@@ -232,7 +233,7 @@ class RunningCluster implements Cluster {
   }
 
   readonly events = (): AsyncIterableIterator<ClusterEvent> =>
-    eventsOf(this.client, () => lookAt(this.parts.members))
+    eventsOf(this.client, () => readQuorum(this.parts.members))
 
   readonly stop = async (): Promise<void> => {
     const { client, group, members, files, isTemporary } = this.parts
@@ -251,13 +252,23 @@ class RunningCluster implements Cluster {
 
   private member(name: string): Member {
     const found = this.parts.members.find(({ monitor }) => monitor.name === name)
-    return known(found, `a monitor called ${name}, one of ${this.monitors.join()}`)
+    return expectDefined(found, `a monitor called ${name}, one of ${this.monitors.join()}`)
   }
 }
 
 // The script's input is closed when this process exits. Daemons exit at the same time and may still write to the directory.
-const SCRIPT = 'read -r _; rm -rf -- "$0" || { sleep 1; rm -rf -- "$0"; }'
+const REMOVE_SCRIPT = 'read -r _; rm -rf -- "$0" || { sleep 1; rm -rf -- "$0"; }'
 
 /** Starts a process that deletes `directory` when this process has exited, even by a crash. */
-const removeWhenLeft = (directory: string): ChildProcess =>
-  spawn('sh', ['-c', SCRIPT, directory], { stdio: ['pipe', 'ignore', 'ignore'], cwd: '/', detached: true })
+const removeOnExit = (directory: string): ChildProcess =>
+  spawn('sh', ['-c', REMOVE_SCRIPT, directory], {
+    stdio: ['pipe', 'ignore', 'ignore'],
+    cwd: '/',
+    detached: true,
+  })
+
+/** The former name of `BaseClusterOptions`. */
+export type ClusterWishes = BaseClusterOptions
+
+/** The former name of `DaemonOptions`. */
+export type DaemonWishes = DaemonOptions

@@ -3,19 +3,19 @@ import * as E from 'fp-ts/lib/Either.js'
 import { bringUpDaemons } from '../launch/bring-up.ts'
 import { findPrograms } from '../launch/ceph-programs.ts'
 import { hasGateway } from '../launch/gateway.ts'
-import { makePools } from '../launch/pools.ts'
+import { createPools } from '../launch/pools.ts'
 import type { LocalCluster } from '../launch/local-cluster.ts'
 import { plannedDaemons } from '../launch/local-daemons.ts'
 import type { ProcessGroup } from '../launch/process-group.ts'
 import { awakeMs } from '../node/os/clock.ts'
-import type { DaemonWishes } from './cluster.ts'
+import type { DaemonOptions } from './cluster.ts'
 
 /** OSDs keep their data in memory: directories for temporary files are often on file systems without direct I/O. */
 const STORE = { kind: 'memstore', bytes: 1n << 30n } as const
-const SILENT = { say: () => undefined, show: () => undefined }
+const SILENT = { print: () => undefined, setStatus: () => undefined }
 
 /** Starts the requested daemons and creates the pools; resolves when all are ready. Errors: what is missing. */
-export const bringUpWished = async (
+export const bringUpRequestedDaemons = async (
   cluster: LocalCluster,
   group: ProcessGroup,
   {
@@ -25,15 +25,15 @@ export const bringUpWished = async (
     cephRoot,
     pools = [],
     rgw: wantsGateway = false,
-  }: DaemonWishes,
+  }: DaemonOptions,
 ): Promise<E.Either<string, unknown>> => {
   const rgw = wantsGateway || hasGateway(cluster)
   const daemons = plannedDaemons(cluster, { osd, mgr, mds, rgw })
   if (E.isLeft(daemons)) return daemons
-  if (daemons.right.length === 0) return makePools(cluster, pools)
+  if (daemons.right.length === 0) return createPools(cluster, pools)
   const kinds = [...new Set(daemons.right.map(({ kind }) => kind))]
   const programs = await findPrograms(cephRoot, kinds, rgw)
   if (E.isLeft(programs)) return programs
-  const up = { cluster, group, screen: SILENT, began: awakeMs() }
+  const up = { cluster, group, screen: SILENT, startedMs: awakeMs() }
   return bringUpDaemons(up, { programs: programs.right, daemons: daemons.right, store: STORE, pools, rgw })()
 }

@@ -26,26 +26,26 @@ const lineOf = ({ stamp, name, prio, channel, msg }: LogEntry): LogLine => ({
 })
 
 export class LogFeed {
-  private readonly followers = new Map<Channel<LogLine>, number>()
+  private readonly subscribers = new Map<Channel<LogLine>, number>()
   /** Version of the log up to which lines were received. */
   private version = 0n
   private newest: readonly LogEntry[] = []
 
   /** The subscription that includes the lines for all subscribers. */
   get name(): string {
-    return `log-${LEVEL_NAMES.get(Math.min(...this.followers.values())) ?? 'info'}`
+    return `log-${LEVEL_NAMES.get(Math.min(...this.subscribers.values())) ?? 'info'}`
   }
 
   /** The next version to request, 0 for the newest; undefined while the log has no subscribers. */
   get wanted(): bigint | undefined {
-    if (this.followers.size === 0) return undefined
+    if (this.subscribers.size === 0) return undefined
     return this.version === 0n ? 0n : this.version + 1n
   }
 
   /** Adds a subscriber, which first gets the newest known lines. */
-  follow(level: LogLevel): Channel<LogLine> {
-    const channel: Channel<LogLine> = new Channel(() => void this.followers.delete(channel))
-    this.followers.set(channel, CLOG[level])
+  subscribe(level: LogLevel): Channel<LogLine> {
+    const channel: Channel<LogLine> = new Channel(() => void this.subscribers.delete(channel))
+    this.subscribers.set(channel, CLOG[level])
     for (const entry of this.newest) if (entry.prio >= CLOG[level]) channel.push(lineOf(entry))
     return channel
   }
@@ -55,10 +55,10 @@ export class LogFeed {
     this.version = message.version
     this.newest = message.entries
     for (const entry of message.entries)
-      for (const [channel, level] of this.followers) if (entry.prio >= level) channel.push(lineOf(entry))
+      for (const [channel, level] of this.subscribers) if (entry.prio >= level) channel.push(lineOf(entry))
   }
 
   end(): void {
-    for (const channel of [...this.followers.keys()]) channel.end()
+    for (const channel of [...this.subscribers.keys()]) channel.end()
   }
 }

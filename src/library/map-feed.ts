@@ -25,7 +25,7 @@ export interface Maps {
 /** The maps in a message, oldest first; undefined when it has none of this kind. `last` is the newest that is known. */
 type ReadMaps<A> = (message: Message, last: A | undefined) => E.Either<DecodeError, readonly A[]> | undefined
 
-const one = <A>(map: E.Either<DecodeError, A>): E.Either<DecodeError, readonly A[]> =>
+const asList = <A>(map: E.Either<DecodeError, A>): E.Either<DecodeError, readonly A[]> =>
   E.map((found: A): readonly A[] => [found])(map)
 
 const osdMapsOf = (
@@ -57,10 +57,10 @@ const osdMapsOf = (
 const READERS: { readonly [M in keyof Maps]: ReadMaps<Maps[M]> } = {
   osdmap: (message, last) => (message._tag === 'MOSDMap' ? osdMapsOf(message, last) : undefined),
   monmap: (message) =>
-    message._tag === 'MMonMap' ? one(decodeFrom(decodeMonMap, message.monmapBytes)) : undefined,
+    message._tag === 'MMonMap' ? asList(decodeFrom(decodeMonMap, message.monmapBytes)) : undefined,
   mgrmap: (message) => (message._tag === 'MMgrMap' ? E.right([message.map]) : undefined),
   fsmap: (message) =>
-    message._tag === 'MFSMap' ? one(decodeFrom(decodeFsMap, message.fsmapBytes)) : undefined,
+    message._tag === 'MFSMap' ? asList(decodeFrom(decodeFsMap, message.fsmapBytes)) : undefined,
 }
 
 export class MapFeed<M extends keyof Maps> {
@@ -78,7 +78,7 @@ export class MapFeed<M extends keyof Maps> {
   }
 
   /** Adds a subscriber, which first gets the newest known map. */
-  follow(): Channel<Maps[M]> {
+  subscribe(): Channel<Maps[M]> {
     const channel: Channel<Maps[M]> = new Channel(() => void this.channels.delete(channel))
     if (this.last !== undefined) channel.push(this.last)
     this.channels.add(channel)

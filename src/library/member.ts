@@ -3,8 +3,8 @@
  * partition from other monitors.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { askAdminSocket } from '../admin/client.ts'
-import { hasEnded, type Child } from '../launch/child-process.ts'
+import { queryAdminSocket } from '../admin/client.ts'
+import { hasExited, type Child } from '../launch/child-process.ts'
 import {
   creationOptions,
   TEMPORARY_OPTIONS,
@@ -30,10 +30,10 @@ export class Member {
   readonly monitor: LocalMonitor
   private readonly setup: MemberSetup
   private child: Child | undefined
-  private ended: Promise<boolean> = Promise.resolve(true)
+  private exited: Promise<boolean> = Promise.resolve(true)
   private isPaused = false
   /** Names of the monitors that this monitor is cut off from. */
-  private lost: readonly string[] = []
+  private cutOffPeers: readonly string[] = []
 
   constructor(setup: MemberSetup, monitor: LocalMonitor) {
     this.setup = setup
@@ -41,14 +41,14 @@ export class Member {
   }
 
   get isRunning(): boolean {
-    return this.child !== undefined && !hasEnded(this.child)
+    return this.child !== undefined && !hasExited(this.child)
   }
 
   get isCutOff(): boolean {
-    return this.lost.length > 0
+    return this.cutOffPeers.length > 0
   }
 
-  get canAnswer(): boolean {
+  get canReply(): boolean {
     return this.isRunning && !this.isPaused
   }
 
@@ -56,15 +56,15 @@ export class Member {
     const { cluster, group, isTemporary, inProcess } = this.setup
     const { name, log } = this.monitor
     const options = [...OPTIONS, ...creationOptions(cluster), ...(isTemporary ? TEMPORARY_OPTIONS : [])]
-    const order = { name, directory: cluster.directory, isTemporary, log, options }
-    this.child = inProcess ? new MonitorThread(order) : new ReusedProcess(order)
+    const request = { name, directory: cluster.directory, isTemporary, log, options }
+    this.child = inProcess ? new MonitorThread(request) : new ReusedProcess(request)
     this.isPaused = false
-    this.ended = group.run({ name: `mon.${name}`, log, child: this.child })
+    this.exited = group.run({ name: `mon.${name}`, log, child: this.child })
   }
 
   async kill(): Promise<void> {
     this.child?.kill('SIGKILL')
-    await this.ended
+    await this.exited
   }
 
   pause(): void {
@@ -80,23 +80,23 @@ export class Member {
   /** Resumes the monitor and sends it the cut-off that it may have missed. */
   resume(): Promise<E.Either<string, void>> {
     this.wake()
-    return this.cutOff(this.lost)
+    return this.cutOff(this.cutOffPeers)
   }
 
   /** Cuts the monitor off from `peers`. A paused or stopped monitor gets the command when it runs again. Errors: why the command failed. */
   async cutOff(peers: readonly string[]): Promise<E.Either<string, void>> {
-    this.lost = peers
-    if (!this.canAnswer) return E.right(undefined)
+    this.cutOffPeers = peers
+    if (!this.canReply) return E.right(undefined)
     const { adminSocket, name } = this.monitor
-    const answer = await askAdminSocket(adminSocket, { prefix: CUT_OFF, peers })()
-    if (E.isLeft(answer))
-      return E.left(`cannot reach the admin socket of mon.${name}: ${answer.left.cause.message}`)
-    const text = answer.right.toString()
+    const reply = await queryAdminSocket(adminSocket, { prefix: CUT_OFF, peers })()
+    if (E.isLeft(reply))
+      return E.left(`cannot reach the admin socket of mon.${name}: ${reply.left.cause.message}`)
+    const text = reply.right.toString()
     return text === '' ? E.right(undefined) : E.left(`mon.${name}: ${text}`)
   }
 
   /** After a start, cuts the monitor off from the same monitors as before. */
-  restore(): Promise<E.Either<string, void>> {
-    return this.lost.length === 0 ? Promise.resolve(E.right(undefined)) : this.cutOff(this.lost)
+  restoreCutOff(): Promise<E.Either<string, void>> {
+    return this.cutOffPeers.length === 0 ? Promise.resolve(E.right(undefined)) : this.cutOff(this.cutOffPeers)
   }
 }

@@ -7,7 +7,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type * as TE from 'fp-ts/lib/TaskEither.js'
-import { known } from '../base/assert.ts'
+import { expectDefined } from '../base/assert.ts'
 import { clientMessenger, type MonTarget } from '../client/mon-client.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { decodeMessage, encodeMessage, type Message } from '../message/message.ts'
@@ -21,7 +21,7 @@ import { awakeMs } from '../node/os/clock.ts'
 interface Request<A> {
   readonly message: (tid: bigint) => Message
   /** Extracts the reply from `message`; undefined when it has none. `isOwn`: whether `message` has the request's tid. */
-  readonly answerOf: (message: Message, isOwn: boolean) => A | undefined
+  readonly replyOf: (message: Message, isOwn: boolean) => A | undefined
   readonly timeoutMs: number
 }
 
@@ -34,7 +34,7 @@ interface Pending {
 
 interface MonSessionHost {
   /** The first messages to each monitor, such as the client's subscriptions. */
-  readonly greeting: () => readonly Message[]
+  readonly initialMessages: () => readonly Message[]
   /** Called with each message that is not the reply to a request. */
   readonly onMessage: (message: Message) => void
 }
@@ -54,7 +54,7 @@ const SILENCE_MS = 3000
  */
 const REDIAL_MS = 20
 const REDIAL_MS_MAX = 1000
-const REDIAL_PART = 0.1
+const REDIAL_FRACTION = 0.1
 
 export class MonSession {
   private readonly targets: readonly MonTarget[]
@@ -70,24 +70,24 @@ export class MonSession {
   private lostMs = awakeMs()
   private isReady = false
   private connection: ConnectionId = 0
-  private dialled = 0
+  private dialCount = 0
   private lastTid = 0n
-  private lastProblem = 'no monitor has answered'
+  private lastError = 'no monitor has answered'
   private isClosed = false
 
   /** `targets` must not be empty. */
   constructor(targets: readonly MonTarget[], host: MonSessionHost) {
     this.targets = targets
     this.host = host
-    const self = known(targets[0], 'a monitor to connect to')
+    const self = expectDefined(targets[0], 'a monitor to connect to')
     const limits = { readyTimeoutMs: READY_TIMEOUT_MS }
     this.messenger = clientMessenger(self, (event) => this.onEvent(event), limits)
-    this.heartbeat = setInterval(() => this.beat(), KEEPALIVE_MS).unref()
+    this.heartbeat = setInterval(() => this.checkLiveness(), KEEPALIVE_MS).unref()
     this.dial()
   }
 
   /** Sends a request and waits for its reply. Errors: why there was none. */
-  ask<A>({ message, answerOf, timeoutMs }: Request<A>): TE.TaskEither<string, A> {
+  request<A>({ message, replyOf, timeoutMs }: Request<A>): TE.TaskEither<string, A> {
     return () =>
       new Promise((resolve) => {
         if (this.isClosed || this.sent.size + this.unsent.size >= REQUESTS_MAX) {
@@ -98,20 +98,20 @@ export class MonSession {
         }
         const tid = ++this.lastTid
         const raw = encodeMessage(message(tid), { tid })
-        const finish = (answer: E.Either<string, A>): void => {
+        const finish = (reply: E.Either<string, A>): void => {
           clearTimeout(timer)
           if (this.sent.delete(tid)) this.sentBytes -= messageBytes(raw)
           else this.unsent.delete(tid)
-          resolve(answer)
+          resolve(reply)
           this.sendRequests()
         }
         const fail = (why: string): void => finish(E.left(why))
         const timer = setTimeout(
-          () => fail(`no answer within ${timeoutMs / 1000} s: ${this.lastProblem}`),
+          () => fail(`no answer within ${timeoutMs / 1000} s: ${this.lastError}`),
           timeoutMs,
         )
-        const take = (answer: Message, answerTid: bigint): boolean => {
-          const found = answerOf(answer, answerTid === tid)
+        const take = (reply: Message, replyTid: bigint): boolean => {
+          const found = replyOf(reply, replyTid === tid)
           if (found !== undefined) finish(E.right(found))
           return found !== undefined
         }
@@ -121,7 +121,7 @@ export class MonSession {
   }
 
   /** Sends a message that has no reply; it is lost if the connection is lost. */
-  tell(message: Message): void {
+  notify(message: Message): void {
     if (!this.isClosed) this.send(message)
   }
 
@@ -150,16 +150,16 @@ export class MonSession {
   }
 
   private dial(): void {
-    const { addrs } = known(this.targets[this.dialled++ % this.targets.length], 'a monitor')
+    const { addrs } = expectDefined(this.targets[this.dialCount++ % this.targets.length], 'a monitor')
     this.connection = this.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs })
-    for (const message of this.host.greeting()) this.send(message)
+    for (const message of this.host.initialMessages()) this.send(message)
     this.unsent = new Map([...this.sent, ...this.unsent])
     this.sent = new Map()
     this.sentBytes = 0
     this.sendRequests()
   }
 
-  private beat(): void {
+  private checkLiveness(): void {
     const heardMs = this.messenger.heardMs(this.connection)
     if (heardMs === undefined) return
     if (awakeMs() - heardMs > SILENCE_MS) this.messenger.close(this.connection, 'the monitor is silent')
@@ -169,14 +169,14 @@ export class MonSession {
   private onEvent(event: NetEvent): void {
     if (this.isClosed || !('connection' in event) || event.connection !== this.connection) return
     if (event._tag === 'ConnectionClosed') {
-      this.lastProblem = event.reason
+      this.lastError = event.reason
       if (this.isReady) this.lostMs = awakeMs()
       this.isReady = false
-      const ms = Math.min(Math.max((awakeMs() - this.lostMs) * REDIAL_PART, REDIAL_MS), REDIAL_MS_MAX)
+      const ms = Math.min(Math.max((awakeMs() - this.lostMs) * REDIAL_FRACTION, REDIAL_MS), REDIAL_MS_MAX)
       this.redial = setTimeout(() => this.dial(), ms)
     } else if (event._tag === 'ConnectionReady') {
       this.isReady = true
-      this.lastProblem = 'the monitor is connected, but has not replied'
+      this.lastError = 'the monitor is connected, but has not replied'
     } else if (event._tag === 'MessageReceived') this.receive(event)
   }
 

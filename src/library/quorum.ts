@@ -13,35 +13,35 @@ export interface Quorum {
 
 const POLL_MS = 10
 /** Timeout of a status query: a monitor that was paused during the query does not reply. */
-const ANSWER_MS = 1000
-const AT_WORK: readonly string[] = ['leader', 'peon']
+const STATUS_TIMEOUT_MS = 1000
+const QUORUM_STATES: readonly string[] = ['leader', 'peon']
 
 /** The quorum of the last election, once all its members report it; undefined when there is none. */
 export const quorumOf = async (monitors: readonly LocalMonitor[]): Promise<Quorum | undefined> => {
-  const answers = await Promise.all(monitors.map(answerOf))
-  const atWork = answers.filter(
-    (status): status is MonitorStatus => status !== undefined && AT_WORK.includes(status.state),
+  const replies = await Promise.all(monitors.map(statusWithTimeout))
+  const inQuorum = replies.filter(
+    (status): status is MonitorStatus => status !== undefined && QUORUM_STATES.includes(status.state),
   )
-  const electionEpoch = Math.max(...atWork.map((status) => status.election_epoch))
-  const agreed = atWork.filter((status) => status.election_epoch === electionEpoch)
+  const electionEpoch = Math.max(...inQuorum.map((status) => status.election_epoch))
+  const agreed = inQuorum.filter((status) => status.election_epoch === electionEpoch)
   const leader = agreed.find(({ state }) => state === 'leader')
   if (leader === undefined) return undefined
   const members = leader.quorum.flatMap((rank) => agreed.find((status) => status.rank === rank)?.name ?? [])
   return members.length === leader.quorum.length ? { leader: leader.name, members, electionEpoch } : undefined
 }
 
-const answerOf = (monitor: LocalMonitor): Promise<MonitorStatus | undefined> =>
-  Promise.race([statusOf(monitor), sleep(ANSWER_MS, undefined, { ref: false })])
+const statusWithTimeout = (monitor: LocalMonitor): Promise<MonitorStatus | undefined> =>
+  Promise.race([statusOf(monitor), sleep(STATUS_TIMEOUT_MS, undefined, { ref: false })])
 
-/** Polls `isSo` until it is true; returns false after `timeoutMs`, or as soon as `isHopeless` is true. */
-export const comesTrue = async (
-  isSo: () => Promise<boolean>,
+/** Polls `condition` until it is true; returns false after `timeoutMs`, or as soon as `shouldAbort` is true. */
+export const pollUntil = async (
+  condition: () => Promise<boolean>,
   timeoutMs: number,
-  isHopeless: () => boolean = () => false,
+  shouldAbort: () => boolean = () => false,
 ): Promise<boolean> => {
-  const end = awakeMs() + timeoutMs
-  while (!isHopeless() && awakeMs() < end) {
-    if (await isSo()) return true
+  const deadlineMs = awakeMs() + timeoutMs
+  while (!shouldAbort() && awakeMs() < deadlineMs) {
+    if (await condition()) return true
     await sleep(POLL_MS)
   }
   return false

@@ -85,7 +85,7 @@ export interface Results {
 
 export type ResultOf<P extends string> = P extends keyof Results ? Results[P] : string
 
-const HealthAnswer = t.type({
+const HealthReply = t.type({
   status: t.string,
   checks: t.record(t.string, t.type({ severity: t.string, summary: t.type({ message: t.string }) })),
 })
@@ -93,7 +93,7 @@ const HealthAnswer = t.type({
 export const RESULTS: { readonly [P in keyof Results]: t.Decoder<unknown, Results[P]> } = {
   status: t.type({
     fsid: t.string,
-    health: HealthAnswer,
+    health: HealthReply,
     quorum_names: t.readonlyArray(t.string),
     osdmap: t.type({
       epoch: t.number,
@@ -108,7 +108,7 @@ export const RESULTS: { readonly [P in keyof Results]: t.Decoder<unknown, Result
       pgs_by_state: t.readonlyArray(t.type({ state_name: t.string, count: t.number })),
     }),
   }),
-  health: HealthAnswer,
+  health: HealthReply,
   quorum_status: t.type({
     election_epoch: t.number,
     quorum_names: t.readonlyArray(t.string),

@@ -1,7 +1,7 @@
 /** What a program can do with the simulated OSDs of its cluster. */
 import { askSimulation } from '../launch/simulation.ts'
 import type { SimulationRequest, SimulationStatus } from '../simulation/contract.ts'
-import { settled } from './client.ts'
+import { unwrapTask } from './client.ts'
 
 /** Each function rejects in a cluster without simulated OSDs. A size is a number of bytes, or a text such as `20T`. */
 export interface SimulatedOsds {
@@ -18,7 +18,7 @@ export interface SimulatedOsds {
 
 export const simulatedOsdsIn = (directory: string): SimulatedOsds => {
   const ask = (request: SimulationRequest): Promise<SimulationStatus> =>
-    settled(() => askSimulation(directory, request))
+    unwrapTask(() => askSimulation(directory, request))
   return {
     status: () => ask({ prefix: 'status' }),
     stop: (...names) => ask({ prefix: 'stop', names }),

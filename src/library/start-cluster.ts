@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { badPlace, freePort, PORT_MIN, takenPort } from '../launch/cluster-place.ts'
+import { checkClusterLocation, freePort, PORT_MIN, unavailablePort } from '../launch/cluster-location.ts'
 import {
   createCluster,
   findCluster,
@@ -18,9 +18,9 @@ import { CRYPTO_TYPE } from '../codec/type/crypto-type.ts'
 import { poolsProblem } from '../launch/pools.ts'
 import { saveSettings, settingsProblem } from '../launch/settings.ts'
 import { hasRocksdb } from '../node/rocksdb-file.ts'
-import { runCluster, type Cluster, type ClusterWishes } from './cluster.ts'
+import { runCluster, type Cluster, type BaseClusterOptions } from './cluster.ts'
 
-export interface ClusterOptions extends ClusterWishes {
+export interface ClusterOptions extends BaseClusterOptions {
   /** Number of monitors, from 1 to 9; the default is 3. */
   readonly monitors?: number
   /** Further options for its ceph.conf, by the names of Ceph's options. */
@@ -44,17 +44,17 @@ const TRIES = 3
  */
 export const startCluster = async (options: ClusterOptions = {}): Promise<Cluster> => {
   const isTemporary = options.folder === undefined
-  let why = ''
+  let lastError = ''
   for (let tries = 0; tries < (isTemporary && options.portBase === undefined ? TRIES : 1); tries++) {
     const directory = isTemporary ? mkdtempSync(join(tmpdir(), 'monclave-')) : resolve(options.folder)
     const files = await filesIn(directory, options)
     const started = E.isLeft(files) ? files : await runCluster(files.right, isTemporary, options)
     if (E.isRight(started)) return started.right
     if (isTemporary) rmSync(directory, { recursive: true, force: true })
-    why = started.left
+    lastError = started.left
     if (E.isLeft(files)) break
   }
-  return Promise.reject(new Error(why))
+  return Promise.reject(new Error(lastError))
 }
 
 /** Starts processes or threads that load the monitors' code while the files are created. */
@@ -70,9 +70,9 @@ const prepare = (
 /** The cluster's files, which are created if they do not exist. */
 const filesIn = async (
   directory: string,
-  wishes: ClusterOptions,
+  clusterOptions: ClusterOptions,
 ): Promise<E.Either<string, LocalCluster>> => {
-  const { monitors = MONITORS_DEFAULT, options = {}, portBase } = wishes
+  const { monitors = MONITORS_DEFAULT, options = {}, portBase } = clusterOptions
   if (!hasRocksdb()) {
     // Fetched once for all monitors. The module is loaded only when needed: the program may have its own use of koffi.
     const { rocksdbLibrary } = await import('../node/rocksdb.ts')
@@ -80,19 +80,23 @@ const filesIn = async (
     if (E.isLeft(library)) return E.left(library.left.message)
   }
   const settings = Object.entries(options).map(([name, value]) => [name, String(value)] as const)
-  const problem = settingsProblem(settings) ?? poolsProblem(wishes.pools ?? [])
+  const problem = settingsProblem(settings) ?? poolsProblem(clusterOptions.pools ?? [])
   if (problem !== undefined) return E.left(problem)
-  const kind = await kindOf(directory, { release: undefined, keyType: CRYPTO_TYPE.aes, settings }, wishes)
+  const kind = await kindOf(
+    directory,
+    { release: undefined, keyType: CRYPTO_TYPE.aes, settings },
+    clusterOptions,
+  )
   if (E.isLeft(kind)) return kind
   const found = findCluster(directory)
   if (E.isLeft(found)) return found
   if (found.right !== undefined) return E.as(saveSettings(found.right.conf, settings), found.right)
-  const wrong = badPlace(directory, monitors, portBase ?? PORT_MIN)
-  if (wrong !== undefined) return E.left(wrong)
-  if (wishes.folder === undefined) prepare(directory, wishes)
+  const locationError = checkClusterLocation(directory, monitors, portBase ?? PORT_MIN)
+  if (locationError !== undefined) return E.left(locationError)
+  if (clusterOptions.folder === undefined) prepare(directory, clusterOptions)
   const port = portBase ?? (await freePort(monitors))
-  const taken = portBase === undefined ? undefined : await takenPort(portsOf(monitors, port).flat())
-  if (taken !== undefined) return E.left(taken)
+  const portError = portBase === undefined ? undefined : await unavailablePort(portsOf(monitors, port).flat())
+  if (portError !== undefined) return E.left(portError)
   return createCluster(directory, monitors, port, kind.right)
 }
 

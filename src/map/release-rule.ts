@@ -34,7 +34,7 @@ export const SINCE = {
   /** Write access to a namespace or prefix of all pools allows unmanaged snapshots. */
   namespaceSnaps: RELEASE.reef,
   /** MDS capabilities may combine all restrictions, and `fs authorize` takes the flag `*`. */
-  freerMdsCaps: RELEASE.reef,
+  combinedMdsCaps: RELEASE.reef,
   /** `fs set down false` does not change a file system that is already up. */
   upKeepsMaxMds: RELEASE.reef,
   /** `osd dump` shows read balance scores, upmap primaries and `allow_crimson`. */
@@ -114,7 +114,7 @@ export const SINCE = {
   /** An erasure code profile has at most 127 chunks, and with the plugin isa at most 32 coding chunks. */
   shardLimits: RELEASE.tentacle,
   /** In a clay profile, `d` must be greater than `k`, so the profile needs at least two coding chunks. */
-  clayRepairsFromMore: RELEASE.tentacle,
+  clayDAboveK: RELEASE.tentacle,
   /** `allow_ec_overwrites false` succeeds while the flag is off. */
   overwritesStayOff: RELEASE.tentacle,
   /** The pg_temp of `pg repeer` has the pool's size. */
@@ -134,7 +134,7 @@ export const SINCE = {
   /** Erasure code profiles store their numbers of failure domains, and jerasure has a default technique. */
   newerProfileDefaults: RELEASE.tentacle,
   /** `fs rm` warns of snapshot schedules. */
-  snapScheduleRemark: RELEASE.tentacle,
+  snapScheduleWarning: RELEASE.tentacle,
   /** There is a map of NVMe-oF gateways. */
   nvmeofMap: RELEASE.tentacle,
   /** `auth caps` and `fs authorize` print the capabilities. */

@@ -5,7 +5,7 @@
  * Source: ceph src/mon/mon_types.h, src/mon/Monitor.cc apply_quorum_to_compatset_features; recorded from 16.2.15, 18.2.7
  * and 20.2.4. The entries for 17, 19 and 21 come from Ceph's source, and were not tested with programs of these releases.
  */
-import { known } from '../base/assert.ts'
+import { expectDefined } from '../base/assert.ts'
 import {
   FEATURES_16,
   FEATURES_17,
@@ -83,21 +83,21 @@ const RELEASES: readonly ReleaseFacts[] = [
 ]
 
 /** The newest release that Monclave can act as, in a cluster that other monitors have upgraded to it. */
-export const NEWEST = known(RELEASES.at(-1), 'a release')
+export const NEWEST_RELEASE = expectDefined(RELEASES.at(-1), 'a release')
 
 /** The newest release that a cluster can be created with or upgraded to: the newest that was tested with Ceph's own programs. */
-export const NEWEST_TRIED: number = RELEASE.tentacle
+export const NEWEST_TESTED_RELEASE: number = RELEASE.tentacle
 
 /**
  * The release that a monitor acts as in a cluster of `release`: the same one, or the oldest that Monclave supports if the
  * cluster's is older still. If `release` is newer than all of them, the monitor acts as the newest, and the quorum refuses it.
  */
 export const factsOfRelease = (release: number): ReleaseFacts =>
-  RELEASES.find((facts) => facts.release >= release) ?? NEWEST
+  RELEASES.find((facts) => facts.release >= release) ?? NEWEST_RELEASE
 
 /** Names of the releases that a new cluster can have. */
 export const RELEASE_NAMES: readonly string[] = RELEASES.flatMap(({ release }) =>
-  release <= NEWEST_TRIED ? [releaseName(release)] : [],
+  release <= NEWEST_TESTED_RELEASE ? [releaseName(release)] : [],
 )
 
 /** `ceph version 16.2.15 (618f…) pacific (stable)`. */
@@ -110,7 +110,7 @@ interface ReleaseOptions {
 }
 
 /** The release that the option monclave_release names. */
-const namedRelease = (options: ReleaseOptions): number | undefined =>
+const configuredRelease = (options: ReleaseOptions): number | undefined =>
   releaseOfName(options.string('monclave_release'))
 
 /**
@@ -121,17 +121,17 @@ export const releaseOfCluster = (monmap: MonMap, options: ReleaseOptions): numbe
   // Called for every request, so the option is read only when it matters.
   monmap.epoch > 0 && monmap.minMonRelease !== RELEASE.unknown
     ? monmap.minMonRelease
-    : Math.max(monmap.minMonRelease, namedRelease(options) ?? RELEASE.pacific)
+    : Math.max(monmap.minMonRelease, configuredRelease(options) ?? RELEASE.pacific)
 
 /** The release that a monitor offers to act as: the cluster's, or a newer one that the options name. */
 export const offeredRelease = (monmap: MonMap, options: ReleaseOptions): number =>
-  Math.max(releaseOfCluster(monmap, options), namedRelease(options) ?? RELEASE.unknown)
+  Math.max(releaseOfCluster(monmap, options), configuredRelease(options) ?? RELEASE.unknown)
 
 /**
  * Features that came with a later version of a release, 19.2.6 and 20.2.4, so that not every monitor of the release has them.
  * Source: ceph doc/releases/squid.rst, tentacle.rst.
  */
-const OF_LATER_VERSIONS = MON_FEATURE.cephxAes256k | MON_FEATURE.nvmeofBeaconDiff
+const POINT_RELEASE_FEATURES = MON_FEATURE.cephxAes256k | MON_FEATURE.nvmeofBeaconDiff
 
 /**
  * The monitor features that a new cluster of `release` has. Its monmap may have a cipher policy, which 19.2.6 brought to
@@ -139,7 +139,7 @@ const OF_LATER_VERSIONS = MON_FEATURE.cephxAes256k | MON_FEATURE.nvmeofBeaconDif
  */
 export const newMonFeatures = ({ ciphers, persistentFeatures }: MonMap, release: number): bigint =>
   factsOfRelease(release).monFeatures |
-  (persistentFeatures & NEWEST.monFeatures) |
+  (persistentFeatures & NEWEST_RELEASE.monFeatures) |
   (ciphers === undefined ? 0n : MON_FEATURE.cephxAes256k)
 
 /**
@@ -150,6 +150,6 @@ export const newMonFeatures = ({ ciphers, persistentFeatures }: MonMap, release:
 export const offeredMonFeatures = (monmap: MonMap, options: ReleaseOptions): bigint => {
   const release = offeredRelease(monmap, options)
   const all = newMonFeatures(monmap, release)
-  const isAsked = monmap.epoch === 0 || (namedRelease(options) ?? RELEASE.unknown) >= release
-  return isAsked ? all : (all & ~OF_LATER_VERSIONS) | (all & monmap.persistentFeatures)
+  const isConfigured = monmap.epoch === 0 || (configuredRelease(options) ?? RELEASE.unknown) >= release
+  return isConfigured ? all : (all & ~POINT_RELEASE_FEATURES) | (all & monmap.persistentFeatures)
 }

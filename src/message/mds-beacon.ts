@@ -48,7 +48,7 @@ export const MMDSBeacon = messageCodec<MMDSBeacon>({
   oldest: 7,
   decode: (r, { version }) => {
     const paxosVersion = decodePaxosPrefix(r)
-    const who = {
+    const identity = {
       fsid: decodeUuid(r),
       globalId: r.u64(),
       state: r.i32(),
@@ -57,16 +57,16 @@ export const MMDSBeacon = messageCodec<MMDSBeacon>({
     }
     r.i32()
     r.string()
-    const what = {
+    const status = {
       compat: decodeCompatSet(r),
       health: decodeMdsHealth(r),
-      sysInfo: who.state === STATE_BOOT ? decodeStringMap(r) : NO_SYS_INFO,
+      sysInfo: identity.state === STATE_BOOT ? decodeStringMap(r) : NO_SYS_INFO,
       mdsFeatures: r.u64(),
     }
     r.i32()
     r.bool()
     const fs = version >= 8 ? r.string() : ''
-    return { _tag: 'MMDSBeacon', version: paxosVersion, ...who, ...what, fs }
+    return { _tag: 'MMDSBeacon', version: paxosVersion, ...identity, ...status, fs }
   },
   encode: (w, m) => {
     encodePaxosPrefix(w, m.version)

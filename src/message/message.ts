@@ -1,6 +1,6 @@
 /** Converts the messenger's raw messages to typed messages and back. */
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../base/assert.ts'
+import { expectDefined } from '../base/assert.ts'
 import type { DecodeError } from '../codec/error.ts'
 import { Reader } from '../codec/reader.ts'
 import { encoded } from '../codec/writer.ts'
@@ -26,7 +26,7 @@ const CODECS = MESSAGE_TABLE as unknown as readonly AnyCodec[]
 const BY_TYPE: ReadonlyMap<number, AnyCodec> = new Map(CODECS.map((codec) => [codec.type, codec]))
 const BY_NAME: ReadonlyMap<string, AnyCodec> = new Map(CODECS.map((codec) => [codec.name, codec]))
 
-const MIDDLE = Buffer.alloc(0)
+const EMPTY_MIDDLE = Buffer.alloc(0)
 const VERSION_FIRST = 1
 
 /**
@@ -52,7 +52,7 @@ export const decodeMessage = (raw: RawMessage): E.Either<DecodeError, Message> =
 /** `message` as the messenger sends it; `tid` is the request's transaction id in a reply, and 0 otherwise. */
 export const encodeMessage = (message: Message, { tid }: { readonly tid: bigint }): RawMessage => {
   if (message._tag === 'UnknownMessage') return { ...message.raw, seq: 0n, tid }
-  const codec = known(BY_NAME.get(message._tag), `a codec of ${message._tag}`)
+  const codec = expectDefined(BY_NAME.get(message._tag), `a codec of ${message._tag}`)
   return {
     seq: 0n,
     tid,
@@ -61,7 +61,7 @@ export const encodeMessage = (message: Message, { tid }: { readonly tid: bigint 
     version: codec.version,
     compat: codec.compat,
     front: encoded((w) => codec.encode(w, message)),
-    middle: MIDDLE,
+    middle: EMPTY_MIDDLE,
     data: codec.data(message),
   }
 }

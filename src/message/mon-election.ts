@@ -39,7 +39,7 @@ export interface MMonElection {
 }
 
 // Two obsolete Paxos versions, from before all services shared one Paxos.
-const DEFUNCT = 0n
+const OBSOLETE_PAXOS_VERSION = 0n
 
 export const MMonElection = messageCodec<MMonElection>({
   name: 'MMonElection',
@@ -72,8 +72,8 @@ export const MMonElection = messageCodec<MMonElection>({
     w.blob(m.monmapBytes)
     w.set(m.quorum, byNumber, (item, rank) => item.i32(rank))
     w.u64(m.quorumFeatures)
-    w.u64(DEFUNCT)
-    w.u64(DEFUNCT)
+    w.u64(OBSOLETE_PAXOS_VERSION)
+    w.u64(OBSOLETE_PAXOS_VERSION)
     w.blob(m.sharing)
     encodeMonFeature(w, m.monFeatures)
     encodeStringMap(w, m.metadata)

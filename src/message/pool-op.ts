@@ -45,9 +45,9 @@ export const MPoolOp = messageCodec<MPoolOp>({
     const version = decodePaxosPrefix(r)
     const head = { fsid: decodeUuid(r), pool: r.u32(), op: r.u32() }
     r.u64()
-    const named = { snapId: r.u64(), name: r.string() }
+    const snapshot = { snapId: r.u64(), name: r.string() }
     r.u8()
-    return { _tag: 'MPoolOp', version, ...head, ...named, crushRule: r.i16() }
+    return { _tag: 'MPoolOp', version, ...head, ...snapshot, crushRule: r.i16() }
   },
   encode: (w, m) => {
     encodePaxosPrefix(w, m.version)

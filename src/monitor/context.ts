@@ -8,7 +8,7 @@ import { isOverloaded } from './liveness/overload.ts'
 import type { MonitorState } from './state.ts'
 import { osdsAheadOf } from './osds-ahead.ts'
 import type { Turn } from './turn.ts'
-import { believedMoves } from './quorum/move.ts'
+import { acceptedMoves } from './quorum/move.ts'
 import { allowedSkew } from './quorum/skew.ts'
 
 /**
@@ -81,7 +81,7 @@ export const contextOf = (turn: Turn): Context => {
     clocks: new Clocks(state),
     otherQuorum: state.otherQuorum,
     slowDisks: state.diskLatency.slow,
-    moves: believedMoves(state),
+    moves: acceptedMoves(state),
     osdsAhead: osdsAheadOf(state),
     load: state.waiters.size > WAITING_MAX ? 'behind' : isOverloaded(turn) ? 'overload' : 'usual',
   }

@@ -14,7 +14,7 @@ import type { Runnable } from './run-queue.ts'
 import type { MonitorState } from './state.ts'
 import { step } from './step.ts'
 
-export type Stepped = ReturnType<typeof step>
+export type StepResult = ReturnType<typeof step>
 
 interface Job {
   readonly work: StoreWork<unknown>
@@ -47,7 +47,7 @@ export class Jobs {
     return true
   }
 
-  readonly step = (state: MonitorState, event: MonitorEvent): Stepped => {
+  readonly step = (state: MonitorState, event: MonitorEvent): StepResult => {
     if (event._tag !== 'Resume' || typeof event.runnable !== 'number') return this.run(state, event)
     const { runnable } = event
     this.advance(runnable, () => false)
@@ -60,10 +60,10 @@ export class Jobs {
   }
 
   /** Runs a step and then all queues and jobs that it schedules, for a monitor without a scheduler. */
-  readonly runToCompletion = (first: MonitorState, event: MonitorEvent): Stepped => {
+  readonly runToCompletion = (first: MonitorState, event: MonitorEvent): StepResult => {
     const runnables = new Set<Runnable>()
     const all: MonitorEffect[] = []
-    const collect = ([state, effects]: Stepped): MonitorState => {
+    const collect = ([state, effects]: StepResult): MonitorState => {
       for (const effect of effects)
         if (effect._tag === 'Yield') runnables.add(effect.runnable)
         else all.push(effect)
@@ -79,7 +79,7 @@ export class Jobs {
   }
 
   /** A job ends, or is cancelled, when the state no longer names it. */
-  private run(before: MonitorState, event: MonitorEvent): Stepped {
+  private run(before: MonitorState, event: MonitorEvent): StepResult {
     const stepped = this.pureStep(before, event)
     const [{ jobs, encodingJob }, effects] = stepped
     if (jobs === before.jobs && encodingJob === before.encodingJob) return stepped

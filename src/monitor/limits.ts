@@ -2,7 +2,7 @@
 import {
   BATCH_BYTES_MAX,
   CHUNK_BYTES_MAX,
-  NEWS_BYTES_MAX,
+  RECENT_VALUES_BYTES_MAX,
   SHARE_BYTES_MAX,
   VALUE_BYTES_MAX,
 } from './commit/limit.ts'
@@ -27,7 +27,7 @@ export const MONITOR_LIMITS: MonitorLimits = {
   batchBytesMax: BATCH_BYTES_MAX,
   valueBytesMax: VALUE_BYTES_MAX,
   shareBytesMax: SHARE_BYTES_MAX,
-  newsBytesMax: NEWS_BYTES_MAX,
+  newsBytesMax: RECENT_VALUES_BYTES_MAX,
   chunkBytesMax: CHUNK_BYTES_MAX,
   forwardWindow: 1024,
   requestsMax: 60_000,

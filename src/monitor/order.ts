@@ -5,7 +5,7 @@
 import type { LoseElection, WinElection } from '../election/effect.ts'
 import type { ServiceName } from '../service/contract.ts'
 import { scheduleBackups } from './backup/backup.ts'
-import { sendOwedAck } from './commit/packing.ts'
+import { sendDeferredAck } from './commit/packing.ts'
 import { beginTerm, runPaxos } from './commit/paxos.ts'
 import { endProposals } from './commit/proposal.ts'
 import { forgetSilentDisks } from './disk/peer.ts'
@@ -21,25 +21,25 @@ import { followCiphers } from './option/insecure-key.ts'
 import { adoptOwnConfig } from './option/own-options.ts'
 import { noteJoined, noteLocation } from './quorum/joined.ts'
 import { probeLost } from './quorum/lost-majority.ts'
-import { answerAtFormerAddrs } from './quorum/move.ts'
+import { serveFormerAddrs } from './quorum/move.ts'
 import { tickPeon } from './quorum/peon-tick.ts'
 import { noteStoreFeatures } from './quorum/store-features.ts'
 import { checkOwnClock, startTimecheck } from './quorum/timecheck.ts'
 import { enqueueReplies } from './request/reply-queue.ts'
 import { repeatBarrier, resendRouted } from './request/forward.ts'
-import { endedReports } from './request/held-report.ts'
-import { expireAnswers } from './request/once.ts'
+import { takeEndedReports } from './request/held-report.ts'
+import { expireReplies } from './request/once.ts'
 import { dropRequests, restartWaiters } from './request/waiter.ts'
 import { forgetScrub, scheduleScrub } from './scrub/scrub.ts'
 import { noteMaxGlobalId } from './session/handshake.ts'
 import { sendChangedHealth } from './session/mgr-digest.ts'
 import { shareOsdmap } from './session/osdmap-push.ts'
 import { forgetUsedKeys } from './session/used-key.ts'
-import { expireSessions, sendAwayOsds } from './session/expiry.ts'
+import { expireSessions, disconnectOtherSiteOsds } from './session/expiry.ts'
 import { pushSubscriptions } from './session/subscription.ts'
 import type { Owner } from './state.ts'
 import { endBackPressure } from './sync/back-pressure.ts'
-import { endNeedlessCopy } from './sync/drop.ts'
+import { endUnnecessaryCopy } from './sync/drop.ts'
 import { trimProviders } from './sync/provider.ts'
 import type { Refreshed } from './task.ts'
 import type { Turn } from './turn.ts'
@@ -79,10 +79,10 @@ const REFRESHED: readonly (readonly [changed: ServiceName | 'any' | 'none', Reac
   ['any', (turn, { changed }) => pushSubscriptions(turn, changed)],
   ['any', (turn, { changes }) => sendChangedHealth(turn, changes)],
   ['osdmap', shareOsdmap],
-  ['osdmap', sendAwayOsds],
+  ['osdmap', disconnectOtherSiteOsds],
   ['none', noteJoined],
   ['monmap', noteLocation],
-  ['none', endNeedlessCopy],
+  ['none', endUnnecessaryCopy],
 ]
 
 const SESSION_CLOSED: readonly Reaction<number>[] = [dropRequests, dropCommands]
@@ -94,18 +94,18 @@ const TICK: readonly Reaction[] = [
   (turn) =>
     enqueueReplies(
       turn,
-      endedReports(turn).map((request) => ({ _tag: 'NoReply', request })),
+      takeEndedReports(turn).map((request) => ({ _tag: 'NoReply', request })),
     ),
   tickPeon,
   repeatBarrier,
   probeLost,
-  answerAtFormerAddrs,
-  sendOwedAck,
+  serveFormerAddrs,
+  sendDeferredAck,
   sendConfirm,
   forgetSilentDisks,
   expireSessions,
   expireCommands,
-  expireAnswers,
+  expireReplies,
   trimProviders,
   scheduleBackups,
   tickRefusals,

@@ -13,7 +13,7 @@
  */
 import { osdExists } from '../map/osd-map/osd-map.ts'
 import type { Request, ServicePendings } from '../service/contract.ts'
-import { olderOsdmap, type OsdsAhead } from '../service/health/older-osdmap.ts'
+import { olderOsdmapSummary, type OsdsAhead } from '../service/health/older-osdmap.ts'
 import { withChanges } from '../service/kv/state.ts'
 import {
   acceptedOsds,
@@ -62,12 +62,13 @@ export const osdsAheadOf = ({ osdsAhead, services, config }: MonitorState): Osds
   if (osdsAhead.size === 0) return osdsAhead
   const accepted = acceptedOsds(config.options)
   const { epoch } = services.osdmap.map
-  return new Map([...osdsAhead].filter(([osd, its]) => its > epoch && !accepted.has(osd)))
+  return new Map([...osdsAhead].filter(([osd, osdEpoch]) => osdEpoch > epoch && !accepted.has(osd)))
 }
 
 /** Why no new osdmap may be committed now; undefined when nothing prevents it. */
 export const whyNoOsdmap = (state: MonitorState): string | undefined => {
   const ahead = osdsAheadOf(state)
-  if (ahead.size > 0) return `${olderOsdmap(ahead, state.services.osdmap.map.epoch)}: see ceph health detail`
+  if (ahead.size > 0)
+    return `${olderOsdmapSummary(ahead, state.services.osdmap.map.epoch)}: see ceph health detail`
   return isMarked(state, UNCONFIRMED) ? `${NOT_CONFIRMED}: see ceph health detail` : undefined
 }

@@ -8,7 +8,7 @@ import { releaseName } from '../codec/type/release.ts'
 import type { PeerInfo } from '../election/state.ts'
 import {
   factsOfRelease,
-  NEWEST_TRIED,
+  NEWEST_TESTED_RELEASE,
   offeredMonFeatures,
   offeredRelease,
   printVersion,
@@ -29,13 +29,13 @@ export const ownMetadata = (state: Pick<MonitorState, 'monmap' | 'config'>): Rea
     ['ceph_version', printVersion(facts)],
     ['ceph_version_short', state.config.metadata.get('ceph_version_short') ?? facts.version],
     // Not in Ceph; `mon set-min-release` checks it.
-    [NEWEST_RELEASE_FIELD, releaseName(NEWEST_TRIED)],
+    [NEWEST_RELEASE_FIELD, releaseName(NEWEST_TESTED_RELEASE)],
   ] as const
   return new Map(sortedEntries(new Map([...state.config.metadata, ...versions]), byBytes))
 }
 
 /** Whether the monitor `name` was a ceph-mon, not Monclave, when it last voted. */
-export const isCephs = ({ monmap, services }: MonitorState, name: string): boolean =>
+export const isCephMon = ({ monmap, services }: MonitorState, name: string): boolean =>
   services.monmap.metadata.get(monmap.ranks.indexOf(name))?.has(NEWEST_RELEASE_FIELD) === false
 
 /** The features, release and metadata that this monitor sends with each vote. */

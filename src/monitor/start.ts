@@ -38,7 +38,7 @@ import { enterPhase } from './quorum/phase.ts'
 import { NO_QUORUM } from './quorum/quorum.ts'
 import { SELF_SESSION } from './log/cluster-log.ts'
 import { NO_LOCKS } from './commit/conflict.ts'
-import { storedAnswers } from './commit/reply-memory.ts'
+import { storedReplies } from './commit/reply-memory.ts'
 import { NO_OP_HISTORY } from './request/op-history.ts'
 import type { RequestState } from './request/state.ts'
 import { RequestTable } from './request/request-table.ts'
@@ -94,7 +94,7 @@ const storedTracker = (config: MonitorConfig, store: StoreView, monmap: MonMap):
 const NO_REQUESTS: RequestState = {
   waiters: WaiterTable.empty,
   backlog: undefined,
-  answersDue: EMPTY_FIFO,
+  repliesDue: EMPTY_FIFO,
   jobs: new Map(),
   routed: RequestTable.empty(),
   nextRoutedTid: 1n,
@@ -147,7 +147,7 @@ export const initialMonitor = (config: MonitorConfig, store: StoreView, monmap: 
   return {
     config,
     phase: 'probing',
-    soughtWhy: '',
+    bootstrapReason: '',
     rank: -1,
     monmap,
     hasEverJoined: store.u64('monitor', 'joined') !== 0n,
@@ -158,12 +158,12 @@ export const initialMonitor = (config: MonitorConfig, store: StoreView, monmap: 
     outsideQuorum: new Set(),
     participation: 'full',
     extraProbePeers: new Map(),
-    lostAskedMs: new Map(),
+    lostProbedMs: new Map(),
     otherQuorum: new Map(),
     moves: ownMove(config),
     hasFormerAddrs: false,
-    isUnanswered: false,
-    hasTakenMonmap: false,
+    hasProbeTimedOut: false,
+    hasAdoptedMonmap: false,
     newLocation: config.location,
     store,
     writes: [],
@@ -182,7 +182,7 @@ export const initialMonitor = (config: MonitorConfig, store: StoreView, monmap: 
     lastCommitMs: 0,
     areServicesActive: false,
     ...NO_REQUESTS,
-    answers: storedAnswers(store),
+    replies: storedReplies(store),
     sessions: Table.empty(),
     subscribers: {},
     unsent: NOTHING_UNSENT,

@@ -11,7 +11,7 @@
  *   3. deliver WriteDone for every Write, in order, and Resume for every Yield;
  *   4. deliver events one at a time, stamped with the time and with randomness that is used once.
  */
-import { invariant, known } from '../base/assert.ts'
+import { invariant, expectDefined } from '../base/assert.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { rankOfAddrs } from '../map/mon-map/rank.ts'
 import { timerEvent } from '../paxos/event.ts'
@@ -47,12 +47,12 @@ import {
 import { lateTick, quorumEnded, quorumFormed, refreshed, sessionClosed, tick } from './order.ts'
 import { bootstrap, probeTimeout } from './quorum/bootstrap.ts'
 import { electionTimeout, runElection } from './quorum/election.ts'
-import { reachedMap } from './quorum/move.ts'
+import { effectiveMonmap } from './quorum/move.ts'
 import { sendToRank } from './quorum/peer.ts'
 import { pingTimer } from './quorum/ping.ts'
 import { timecheckRound } from './quorum/timecheck.ts'
 import { requestJobDone, sendReplies } from './request/reply-queue.ts'
-import { contained } from './request/contain.ts'
+import { runContained } from './request/contain.ts'
 import { dispatch } from './request/dispatch.ts'
 import { restartJobs } from './request/job.ts'
 import { runServiceEffects } from './request/service-effect.ts'
@@ -75,7 +75,7 @@ import { withAmounts, withCounted } from './tell/tally.ts'
 import { Turn } from './turn.ts'
 
 /** A turn that may change all parts of the state. */
-type Whole = Turn<Owner>
+type FullTurn = Turn<Owner>
 
 /** More tasks than this in one turn mean an endless loop. */
 const TASKS_PER_TURN_MAX = 1_000_000
@@ -84,7 +84,7 @@ export const step = (
   state: MonitorState,
   event: MonitorEvent,
 ): readonly [MonitorState, readonly MonitorEffect[]] => {
-  const turn: Whole = new Turn(state, event)
+  const turn: FullTurn = new Turn(state, event)
   handleEvent(turn, event)
   settle(turn)
   watchDisk(turn)
@@ -94,7 +94,7 @@ export const step = (
   return [turn.state, packed(turn.state, turn.effects)]
 }
 
-const settle = (turn: Whole): void => {
+const settle = (turn: FullTurn): void => {
   let count = 0
   do {
     for (let task = turn.nextTask(); task !== undefined; task = turn.nextTask()) {
@@ -107,7 +107,7 @@ const settle = (turn: Whole): void => {
   } while (turn.hasTasks())
 }
 
-const QUEUES: Readonly<Record<Queue, (turn: Whole) => void>> = {
+const QUEUES: Readonly<Record<Queue, (turn: FullTurn) => void>> = {
   requests: wakeWaiter,
   replies: sendReplies,
   subscribers: pushUnsent,
@@ -119,10 +119,11 @@ const QUEUES: Readonly<Record<Queue, (turn: Whole) => void>> = {
   versions: readVersions,
 }
 
-const resume = (turn: Whole, { runnable, outcome }: Extract<MonitorEvent, { _tag: 'Resume' }>): void => {
+const resume = (turn: FullTurn, { runnable, outcome }: Extract<MonitorEvent, { _tag: 'Resume' }>): void => {
   if (typeof runnable !== 'number') QUEUES[runnable](turn)
-  else if (runnable === turn.state.encodingJob) encodingDone(turn, known(outcome, 'the outcome of a job'))
-  else requestJobDone(turn, runnable, known(outcome, 'the outcome of a job'))
+  else if (runnable === turn.state.encodingJob)
+    encodingDone(turn, expectDefined(outcome, 'the outcome of a job'))
+  else requestJobDone(turn, runnable, expectDefined(outcome, 'the outcome of a job'))
 }
 
 /** Tasks without arguments. */
@@ -137,7 +138,7 @@ const PLAIN_TASKS = {
   LogOverallHealth: logOverallHealth,
 }
 
-const runTask = (turn: Whole, task: Task): void => {
+const runTask = (turn: FullTurn, task: Task): void => {
   switch (task._tag) {
     case 'Election':
       runElection(turn, task.event)
@@ -178,7 +179,7 @@ const runTask = (turn: Whole, task: Task): void => {
       sessionClosed(turn, task.connection)
       return
     case 'Dispatch':
-      take(turn, task.request)
+      dispatchContained(turn, task.request)
       return
     case 'SendOsdmaps':
       sendOsdmaps(turn, task.connection, task.since)
@@ -197,9 +198,10 @@ const runTask = (turn: Whole, task: Task): void => {
   }
 }
 
-const take = (turn: Whole, request: Request): void => contained(turn, request, () => dispatch(turn, request))
+const dispatchContained = (turn: FullTurn, request: Request): void =>
+  runContained(turn, request, () => dispatch(turn, request))
 
-const handleEvent = (turn: Whole, event: MonitorEvent): void => {
+const handleEvent = (turn: FullTurn, event: MonitorEvent): void => {
   if (turn.state.phase === 'shutdown') return
   switch (event._tag) {
     case 'Started':
@@ -270,7 +272,7 @@ const handleEvent = (turn: Whole, event: MonitorEvent): void => {
 }
 
 const handleMessage = (
-  turn: Whole,
+  turn: FullTurn,
   { connection, message, raw }: Extract<MonitorEvent, { _tag: 'MessageReceived' }>,
 ): void => {
   if (isMgrConnection(turn, connection)) {
@@ -281,7 +283,7 @@ const handleMessage = (
   const session = turn.state.sessions.get(connection)
   const confirmation = nextConfirmation(turn.state)
   if (session !== undefined)
-    take(turn, {
+    dispatchContained(turn, {
       session,
       message,
       tid: raw.tid,
@@ -292,14 +294,14 @@ const handleMessage = (
     })
 }
 
-const handleReady = (turn: Whole, connection: number, peer: Peer): void => {
-  if (peer.type === ENTITY_TYPE.mon) peerHeard(turn, rankOfAddrs(reachedMap(turn.state), peer.addrs))
+const handleReady = (turn: FullTurn, connection: number, peer: Peer): void => {
+  if (peer.type === ENTITY_TYPE.mon) peerHeard(turn, rankOfAddrs(effectiveMonmap(turn.state), peer.addrs))
   // A session is for a peer that sends requests. On a connection that this monitor opened to a manager, the monitor sends
   // them.
   if (peer.incoming || peer.type !== ENTITY_TYPE.mgr) openSession(turn, connection, peer)
 }
 
-const handleClosed = (turn: Whole, connection: number): void => {
+const handleClosed = (turn: FullTurn, connection: number): void => {
   if (isMgrConnection(turn, connection)) connectToMgr(turn)
   else {
     providerReset(turn, connection)
@@ -307,7 +309,7 @@ const handleClosed = (turn: Whole, connection: number): void => {
   }
 }
 
-const handleWriteDone = (turn: Whole, write: number): void => {
+const handleWriteDone = (turn: FullTurn, write: number): void => {
   const [done, ...rest] = turn.state.writes
   invariant(done?.write === write, `write ${write} is done, but ${done?.write ?? 'none'} was next`)
   turn.update({ writes: rest, store: turn.state.store.flushed() })
@@ -320,32 +322,32 @@ const handleWriteDone = (turn: Whole, write: number): void => {
     turn.defer({ _tag: 'Paxos', event: { ...done.then.event, now: turn.now } })
 }
 
-const isHeld = (turn: Whole, event: WrittenEvent): boolean =>
+const isHeld = (turn: FullTurn, event: WrittenEvent): boolean =>
   event._tag === 'BeginWritten' && holdWritten(turn, event)
 
-const release = (turn: Whole): void => {
+const releaseAccepts = (turn: FullTurn): void => {
   const { accepts, written } = releaseHeld(turn)
   for (const { to, message } of accepts) sendToRank(turn, to, message)
   if (written !== undefined) turn.defer({ _tag: 'Paxos', event: { ...written, now: turn.now } })
 }
 
-const ofPaxos =
+const paxosTimer =
   (timer: Parameters<typeof timerEvent>[0]) =>
-  (turn: Whole): void =>
+  (turn: FullTurn): void =>
     turn.defer({ _tag: 'Paxos', event: timerEvent(timer, turn.now) })
 
-const TIMERS: Readonly<Record<TimerName, (turn: Whole) => void>> = {
+const TIMERS: Readonly<Record<TimerName, (turn: FullTurn) => void>> = {
   tick,
   probe: probeTimeout,
   election: electionTimeout,
   propose: proposeTimeout,
-  collect: ofPaxos('collect'),
-  accept: ofPaxos('accept'),
-  leaseRenew: ofPaxos('leaseRenew'),
-  leaseAck: ofPaxos('leaseAck'),
-  lease: ofPaxos('lease'),
+  collect: paxosTimer('collect'),
+  accept: paxosTimer('accept'),
+  leaseRenew: paxosTimer('leaseRenew'),
+  leaseAck: paxosTimer('leaseAck'),
+  lease: paxosTimer('lease'),
   strictLease: leaseRound,
-  readers: release,
+  readers: releaseAccepts,
   disk: diskRound,
   ping: pingTimer,
   timecheck: timecheckRound,

@@ -6,7 +6,7 @@
  * needs a change in another owner's part leaves a task; see task.ts and order.ts.
  */
 import type { StoreWork } from '../store/long-range.ts'
-import { missOf } from '../store/unread.ts'
+import { catchMiss } from '../store/read-error.ts'
 import type { Runnable } from './run-queue.ts'
 import { instantOf } from './steady-clock.ts'
 import { append } from '../base/append.ts'
@@ -119,7 +119,7 @@ export class Turn<O extends Owner = never> {
   /** Calls `run`, but undoes it and returns false if it needs the disk: a commit or a lease must not wait for a client's data. */
   tryFromMemory(run: () => void): boolean {
     const before = this.mark()
-    if (missOf(run) === undefined) return true
+    if (catchMiss(run) === undefined) return true
     this.rollback(before)
     return false
   }

@@ -33,7 +33,7 @@ export interface AcceptorHost {
   /** Whether a test has cut the link to this peer monitor. */
   readonly isCutOff: (addrs: EntityAddrvec) => boolean
   /** Whether a monitor had this address before it moved. */
-  readonly isFormer: (addr: EntityAddr) => boolean
+  readonly isFormerAddr: (addr: EntityAddr) => boolean
   readonly losslessAt: (addrs: EntityAddrvec) => LosslessConnection | undefined
   readonly addLossless: (id: ConnectionId, peerType: number, addrs: EntityAddrvec) => LosslessConnection
   readonly addLossy: (id: ConnectionId, peerType: number) => LossyConnection
@@ -125,10 +125,10 @@ export class Acceptor {
 
   private validateClientIdent(attempt: Attempt, ident: ClientIdent, peerType: number): HandshakeEvent {
     // A client disconnects if SERVER_IDENT lacks the address that the client connected to. Source: ceph ProtocolV2::handle_server_ident.
-    const isFormer = !this.host.isLossless(peerType) && this.host.isFormer(ident.target)
-    const own = isFormer ? { ...this.net.own(peerType), addrs: [ident.target] } : this.net.own(peerType)
+    const isFormerAddr = !this.host.isLossless(peerType) && this.host.isFormerAddr(ident.target)
+    const own = isFormerAddr ? { ...this.net.own(peerType), addrs: [ident.target] } : this.net.own(peerType)
     const problem = identProblem(ident, own)
-    if (problem !== undefined) return this.take(problem, undefined)
+    if (problem !== undefined) return this.applyVerdict(problem, undefined)
     const features = ident.supported & own.featuresSupported
     const peer: Peer = {
       type: peerType,
@@ -157,18 +157,18 @@ export class Acceptor {
         this.adoptInto(connection, attempt, verdict, identified)
       }
     }
-    return this.take(verdict, existing)
+    return this.applyVerdict(verdict, existing)
   }
 
-  private validateReconnect(attempt: Attempt, ask: SessionReconnect, peerType: number): HandshakeEvent {
-    const existing = this.host.isLossless(peerType) ? this.host.losslessAt(ask.addrs) : undefined
-    const verdict = validateReconnect(existing?.session, ask, this.net.own(peerType))
+  private validateReconnect(attempt: Attempt, reconnect: SessionReconnect, peerType: number): HandshakeEvent {
+    const existing = this.host.isLossless(peerType) ? this.host.losslessAt(reconnect.addrs) : undefined
+    const verdict = validateReconnect(existing?.session, reconnect, this.net.own(peerType))
     if (verdict._tag === 'Accept' && existing !== undefined)
       attempt.adoption = () => this.adoptInto(existing, attempt, verdict, undefined)
-    return this.take(verdict, existing)
+    return this.applyVerdict(verdict, existing)
   }
 
-  private take(verdict: Verdict, existing: LosslessConnection | undefined): HandshakeEvent {
+  private applyVerdict(verdict: Verdict, existing: LosslessConnection | undefined): HandshakeEvent {
     switch (verdict._tag) {
       case 'Refuse':
         return { type: 'SessionRefused', reason: verdict.reason }

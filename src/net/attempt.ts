@@ -10,7 +10,7 @@ import {
   type AuthReply,
   CON_MODE,
 } from '../auth/contract.ts'
-import { known } from '../base/assert.ts'
+import { expectDefined } from '../base/assert.ts'
 import type { EntityAddr } from '../codec/type/entity-addr.ts'
 import type { ConnectionId } from './contract.ts'
 import type { Link, LinkHandler } from './link.ts'
@@ -49,7 +49,7 @@ export class Attempt implements LinkHandler {
   /** Accepting: the peer's authenticated identity, after AUTH_DONE. */
   identity: AuthIdentity | undefined
   /** Accepting: the node was asked to authenticate the peer, and must be notified when the attempt ends. */
-  asked = false
+  isAuthRequested = false
   /** Accepting: hands the socket to its connection, once the session is accepted. */
   adoption: (() => void) | undefined
   private readonly host: AttemptHost
@@ -59,7 +59,7 @@ export class Attempt implements LinkHandler {
   private readonly events: HandshakeEvent[] = []
   private running = false
   private readonly cancelTimeout: Cancel
-  private over = false
+  private isFinished = false
 
   constructor(options: {
     readonly id: ConnectionId
@@ -116,7 +116,7 @@ export class Attempt implements LinkHandler {
     this.events.push(event)
     if (this.running) return
     this.running = true
-    for (let next = this.events.shift(); next !== undefined && !this.over; next = this.events.shift()) {
+    for (let next = this.events.shift(); next !== undefined && !this.isFinished; next = this.events.shift()) {
       const [snapshot, effects] = handshake.next(this.snapshot, next)
       this.snapshot = snapshot
       this.runAll(effects)
@@ -142,7 +142,7 @@ export class Attempt implements LinkHandler {
       case 'LearnAddr':
         return void host.learnAddr(effect.params.addr)
       case 'AskAuth':
-        this.asked = true
+        this.isAuthRequested = true
         return void host.askAuth(this, effect.params)
       case 'AskAuthMore':
         return void host.askAuthMore(this, effect.params.payload)
@@ -168,26 +168,26 @@ export class Attempt implements LinkHandler {
   }
 
   private continueAuth(payload: Buffer): HandshakeEvent {
-    const answer = known(this.authClient, 'an authenticating client').more(payload)
-    if (E.isLeft(answer)) return { type: 'AuthFailed', reason: describeAuthFailure(answer.left) }
-    this.authClient = answer.right.next
-    return { type: 'AuthContinued', payload: answer.right.payload }
+    const reply = expectDefined(this.authClient, 'an authenticating client').more(payload)
+    if (E.isLeft(reply)) return { type: 'AuthFailed', reason: describeAuthFailure(reply.left) }
+    this.authClient = reply.right.next
+    return { type: 'AuthContinued', payload: reply.right.payload }
   }
 
   private finishAuth(done: EffectOfType<'FinishAuth'>['params']): HandshakeEvent {
-    const answer = known(this.authClient, 'an authenticating client').done(done)
-    return E.isLeft(answer)
-      ? { type: 'AuthFailed', reason: describeAuthFailure(answer.left) }
-      : { type: 'AuthFinished', mode: done.mode, secrets: answer.right }
+    const reply = expectDefined(this.authClient, 'an authenticating client').done(done)
+    return E.isLeft(reply)
+      ? { type: 'AuthFailed', reason: describeAuthFailure(reply.left) }
+      : { type: 'AuthFinished', mode: done.mode, secrets: reply.right }
   }
 
   private end(): void {
-    this.over = true
+    this.isFinished = true
     this.cancelTimeout()
   }
 
   private fail(reason: string): void {
-    if (this.over) return
+    if (this.isFinished) return
     this.end()
     // Closing still flushes the frames already written, which carry the reason to the peer: AUTH_BAD_METHOD, WAIT.
     this.link.close()

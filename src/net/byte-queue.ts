@@ -3,7 +3,7 @@
  * allocated ahead of arrival.
  */
 import { append } from '../base/append.ts'
-import { invariant, known } from '../base/assert.ts'
+import { invariant, expectDefined } from '../base/assert.ts'
 
 /** How many fully read chunks may accumulate before they are dropped. */
 const READ_CHUNKS_MAX = 32
@@ -50,7 +50,7 @@ export class ByteQueue {
     }
     this.gathered += chunk.copy(gatherer, this.gathered)
     this.chunks[this.chunks.length - 1] = gatherer.subarray(
-      this.gathered - (known(this.chunks.at(-1), 'a chunk').length + chunk.length),
+      this.gathered - (expectDefined(this.chunks.at(-1), 'a chunk').length + chunk.length),
       this.gathered,
     )
   }
@@ -71,7 +71,7 @@ export class ByteQueue {
     this.bytes -= count
     for (const part of parts) {
       this.at += part.length
-      if (this.at < known(this.chunks[this.first], 'a chunk').length) continue
+      if (this.at < expectDefined(this.chunks[this.first], 'a chunk').length) continue
       this.first++
       this.at = 0
     }
@@ -119,7 +119,7 @@ export class ByteQueue {
     let left = count
     let { at } = this
     for (let i = this.first; left > 0; i++) {
-      const part = known(this.chunks[i], 'a chunk').subarray(at, at + left)
+      const part = expectDefined(this.chunks[i], 'a chunk').subarray(at, at + left)
       parts.push(part)
       left -= part.length
       at = 0

@@ -24,7 +24,7 @@ export const dialler =
       scheduler: socketOptions.pool.pump.scheduler,
       timeoutMs: socketOptions.pool.limits.readyTimeoutMs,
       makeLink: (handler) =>
-        new Link(connectInTime(network, socketOptions.pool, target), {
+        new Link(connectWithTimeout(network, socketOptions.pool, target), {
           ...socketOptions,
           handler,
           peerAddr: target,
@@ -32,7 +32,7 @@ export const dialler =
     })
 
 /** Opens a socket that fails if the peer's host does not accept the connection within `connectTimeoutMs`. */
-const connectInTime = (network: Network, { pump, limits }: SocketPool, target: EntityAddr): Socket => {
+const connectWithTimeout = (network: Network, { pump, limits }: SocketPool, target: EntityAddr): Socket => {
   const ms = limits.connectTimeoutMs
   const socket = network.connect(ipOf(target), portOf(target))
   const cancel = pump.scheduler.after(ms, () =>

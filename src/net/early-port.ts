@@ -11,7 +11,7 @@ const BACKLOG = 512
 
 /** `net.BoundSocket`, a socket that is bound at once. It exists only in releases of Node.js newer than the type declarations used here. */
 interface NewerNet {
-  readonly BoundSocket?: new (place: { readonly host: string; readonly port: number }) => object
+  readonly BoundSocket?: new (endpoint: { readonly host: string; readonly port: number }) => object
 }
 
 const { BoundSocket }: typeof net & NewerNet = net
@@ -20,7 +20,7 @@ const { BoundSocket }: typeof net & NewerNet = net
  * The first argument for `Server.listen`. Given a host, newer releases of Node.js compile a long regular expression at the first call,
  * which takes 11 ms; a BoundSocket avoids that.
  */
-const placeOf = (host: string, port: number): object =>
+const listenTarget = (host: string, port: number): object =>
   BoundSocket === undefined ? { host, port } : new BoundSocket({ host, port })
 
 /** `host` is an IP address. Errors: system errors. */
@@ -31,12 +31,12 @@ export const listenAt = (
 ): Promise<E.Either<NodeJS.ErrnoException, Server>> =>
   new Promise((resolve) => {
     const refuse = (error: Error): void => resolve(E.left(error))
-    const place = E.tryCatch(() => placeOf(host, port), E.toError)
-    if (E.isLeft(place)) {
-      refuse(place.left)
+    const endpoint = E.tryCatch(() => listenTarget(host, port), E.toError)
+    if (E.isLeft(endpoint)) {
+      refuse(endpoint.left)
       return
     }
-    server.once('error', refuse).listen(place.right, BACKLOG, () => {
+    server.once('error', refuse).listen(endpoint.right, BACKLOG, () => {
       server.off('error', refuse)
       resolve(E.right(server))
     })

@@ -29,13 +29,13 @@ interface Handshake {
   readonly id: ConnectionId
   readonly link: { readonly peerAddr: EntityAddr }
   /** The node was asked to authenticate the peer, and must be notified when the handshake ends. */
-  readonly asked: boolean
+  readonly isAuthRequested: boolean
   /** Ends the handshake without calling `failed`. */
   readonly abandon: () => void
 }
 
 const SILENT_MS = 1000
-const UNHEARD_MS = 100
+const BANNER_WAIT_MS = 100
 
 export class Handshakes {
   private readonly net: Pick<NetContext, 'limits' | 'log' | 'emit'>
@@ -46,9 +46,9 @@ export class Handshakes {
   private polledMs = -Infinity
   private readonly open = new Map<ConnectionId, Handshake>()
   /** Handshakes whose peer has not sent a valid banner, with their start time; oldest first. */
-  private readonly unheard = new Map<Handshake, number>()
+  private readonly awaitingBanner = new Map<Handshake, number>()
   /** The other handshakes, with the time of their last frame; longest silent first. */
-  private readonly heard = new Map<Handshake, number>()
+  private readonly inProgress = new Map<Handshake, number>()
 
   constructor(net: Handshakes['net'], pump: Pump) {
     this.pump = pump
@@ -86,7 +86,8 @@ export class Handshakes {
   }
 
   private dropSilent(): boolean {
-    const dropped = this.silentFor(UNHEARD_MS, this.unheard) ?? this.silentFor(SILENT_MS, this.heard)
+    const dropped =
+      this.silentFor(BANNER_WAIT_MS, this.awaitingBanner) ?? this.silentFor(SILENT_MS, this.inProgress)
     if (dropped === undefined) return false
     dropped.abandon()
     this.failed(dropped, 'too many handshakes: the most silent one is dropped')
@@ -100,15 +101,15 @@ export class Handshakes {
 
   add(handshake: Handshake): void {
     this.open.set(handshake.id, handshake)
-    this.unheard.set(handshake, this.pump.awakeMs())
+    this.awaitingBanner.set(handshake, this.pump.awakeMs())
   }
 
   /** The peer has sent a valid banner or frame. */
   progressed(handshake: Handshake): void {
     if (!this.open.has(handshake.id)) return
-    this.unheard.delete(handshake)
-    this.heard.delete(handshake)
-    this.heard.set(handshake, this.pump.awakeMs())
+    this.awaitingBanner.delete(handshake)
+    this.inProgress.delete(handshake)
+    this.inProgress.set(handshake, this.pump.awakeMs())
   }
 
   /** The handshake has become a connection. */
@@ -134,12 +135,12 @@ export class Handshakes {
 
   private ended(handshake: Handshake): void {
     this.remove(handshake)
-    if (handshake.asked) this.net.emit({ _tag: 'AuthAttemptClosed', attempt: handshake.id })
+    if (handshake.isAuthRequested) this.net.emit({ _tag: 'AuthAttemptClosed', attempt: handshake.id })
   }
 
   private remove(handshake: Handshake): void {
     this.open.delete(handshake.id)
-    this.unheard.delete(handshake)
-    this.heard.delete(handshake)
+    this.awaitingBanner.delete(handshake)
+    this.inProgress.delete(handshake)
   }
 }

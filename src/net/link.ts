@@ -24,7 +24,7 @@ export class Link extends SocketLink<LinkHandler> {
   private readonly writer = new FrameWriter()
   private revision: Revision = 1
   private bannerSeen = false
-  private isSealed = false
+  private isSecure = false
   private readonly gcm: Gcm
   /** We have dialled a v1 port; see msgr1/upgrade.ts. */
   private readonly isUpgrade: boolean
@@ -75,11 +75,11 @@ export class Link extends SocketLink<LinkHandler> {
 
   /** The negotiated mode and revision, for the log. */
   get negotiated(): { readonly mode: 'crc' | 'secure'; readonly revision: Revision } {
-    return { mode: this.isSealed ? 'secure' : 'crc', revision: this.revision }
+    return { mode: this.isSecure ? 'secure' : 'crc', revision: this.revision }
   }
 
   useSecret(secret: Buffer, side: Side): void {
-    this.isSealed = true
+    this.isSecure = true
     const { rx, tx } = streamKeys(secret, side)
     this.reader.useKey(rx, this.revision, this.gcm)
     this.writer.useKey(tx, this.revision, this.gcm)

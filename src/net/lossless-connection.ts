@@ -10,11 +10,11 @@ import type { Attempt, AttemptHost } from './attempt.ts'
 import type { ConnectionId, Peer } from './contract.ts'
 import { peerMonitorAddr } from './msgr1/upgrade.ts'
 import type { Link, LinkHandler } from './link.ts'
-import { itemsOf } from '../base/fifo.ts'
+import { fifoItems } from '../base/fifo.ts'
 import type { Frame } from './msgr2/frame.ts'
 import type { HandshakeEvent, SessionFrame } from './msgr2/handshake-event.ts'
 import { ACK_DELAY_MS, ACK_MESSAGES_MAX, KEEPALIVES_MAX } from './limit.ts'
-import { ask, applyReply, type Outcome, type Opening } from './msgr2/session-opening.ts'
+import { requestSession, applyReply, type Outcome, type Opening } from './msgr2/session-opening.ts'
 import {
   acknowledged,
   connecting,
@@ -32,13 +32,13 @@ import { isReadyFrame, messageFrame } from './ready-frame.ts'
 import type { Cancel } from './system.ts'
 
 /** The peer's id and features, from its IDENT frame. */
-interface Identified {
+interface PeerIdent {
   readonly num: bigint
   readonly features: bigint
 }
 
 /** Ignores everything that arrives on a socket. */
-const DEAF: LinkHandler = {
+const DISCARDING_HANDLER: LinkHandler = {
   bannerReceived: () => undefined,
   frameReceived: () => undefined,
   linkLost: () => undefined,
@@ -54,18 +54,18 @@ export class LosslessConnection implements Connection, LinkHandler {
   private cancelRedial: Cancel | undefined
   /** Cancels the timer that sends an ACK frame, unless a message has carried the acknowledgement by then. */
   private cancelAck: Cancel | undefined
-  private identified: Identified = { num: -1n, features: 0n }
+  private identified: PeerIdent = { num: -1n, features: 0n }
   /** Messages received and not yet acknowledged. */
   private unacknowledged = 0
   private unacknowledgedBytes = 0
   /** The value of `heardMs` at the last `checkSilence`. */
   private checkedMs: number | undefined
   /** Keepalives sent since the peer's last bytes arrived. */
-  private unanswered = 0
+  private unackedKeepalives = 0
   private ended = false
   private isCut = false
   /** The socket to a peer that is cut off: neither read nor written, but left open, as when a network fails. */
-  private deafLink: Link | undefined
+  private cutLink: Link | undefined
 
   constructor(net: NetContext, id: ConnectionId, peerType: number, peerAddrs: EntityAddrvec) {
     this.net = net
@@ -85,7 +85,7 @@ export class LosslessConnection implements Connection, LinkHandler {
   send(message: RawMessage, canWait = false): void {
     const queued = enqueue(this.session, message, this.net.limits)
     if (E.isLeft(queued)) {
-      this.giveUp(queued.left)
+      this.resetSession(queued.left)
       return
     }
     this.session = queued.right
@@ -106,8 +106,8 @@ export class LosslessConnection implements Connection, LinkHandler {
     const { heardMs } = this
     const isSilent = heardMs !== undefined && heardMs === this.checkedMs
     this.checkedMs = heardMs
-    this.unanswered = isSilent ? this.unanswered + 1 : 0
-    if (this.unanswered > KEEPALIVES_MAX) this.breakSocket('the peer does not answer')
+    this.unackedKeepalives = isSilent ? this.unackedKeepalives + 1 : 0
+    if (this.unackedKeepalives > KEEPALIVES_MAX) this.breakSocket('the peer does not answer')
     else if (isSilent) this.sendKeepalive()
   }
 
@@ -117,7 +117,7 @@ export class LosslessConnection implements Connection, LinkHandler {
     this.link = undefined
     this.attempt?.abandon()
     this.attempt = undefined
-    this.lost(reason)
+    this.onSocketLost(reason)
   }
 
   /** Cuts the link to the peer, or restores it. A cut emits no event: both sides only stop receiving. */
@@ -127,13 +127,13 @@ export class LosslessConnection implements Connection, LinkHandler {
     const { link } = this
     this.link = undefined
     this.dropSockets()
-    if (!isCut) this.lost('the link to the peer was cut')
+    if (!isCut) this.onSocketLost('the link to the peer was cut')
     else if (link !== undefined) this.ignore(link)
   }
 
   private ignore(link: Link): void {
-    link.handOver(DEAF, this.net.limits.monFrameBytesMax)
-    this.deafLink = link
+    link.handOver(DISCARDING_HANDLER, this.net.limits.monFrameBytesMax)
+    this.cutLink = link
   }
 
   end(): void {
@@ -161,7 +161,7 @@ export class LosslessConnection implements Connection, LinkHandler {
     const authClient = this.net.authClientFor({ type: this.peerType, addrs: peerAddrs })
     this.session = connecting(this.session, this.net.nextGlobalSeq())
     if (target === undefined || authClient === undefined) {
-      this.lost(target === undefined ? 'peer has no address' : 'no key to authenticate with')
+      this.onSocketLost(target === undefined ? 'peer has no address' : 'no key to authenticate with')
       return
     }
     const peer = { id: this.id, type: this.peerType, target }
@@ -172,7 +172,7 @@ export class LosslessConnection implements Connection, LinkHandler {
   adoptIncoming(
     link: Link,
     session: Session,
-    peer: { readonly identified: Identified | undefined; readonly identity: AuthIdentity | undefined },
+    peer: { readonly identified: PeerIdent | undefined; readonly identity: AuthIdentity | undefined },
     remoteReset: boolean,
   ): void {
     this.dropSockets()
@@ -214,12 +214,12 @@ export class LosslessConnection implements Connection, LinkHandler {
 
   linkLost(reason: string, isTooLarge = false): void {
     this.link = undefined
-    if (isTooLarge) this.giveUp(reason)
-    else this.lost(reason)
+    if (isTooLarge) this.resetSession(reason)
+    else this.onSocketLost(reason)
   }
 
   /** Closes the session, which cannot skip a message. When the peer reconnects, SESSION_RESET makes it drop its queue. */
-  private giveUp(reason: string): void {
+  private resetSession(reason: string): void {
     const peer = printAddrvec(this.session.peerAddrs)
     this.net.log.warn('the session with a monitor is reset', { connection: this.id, peer, reason })
     this.end()
@@ -278,7 +278,7 @@ export class LosslessConnection implements Connection, LinkHandler {
     })
     this.net.emit({ _tag: 'ConnectionReady', connection: id, peer }, true)
     if (!how.incoming) this.sendKeepalive()
-    this.sendNumbered(itemsOf(session.sent))
+    this.sendNumbered(fifoItems(session.sent))
     this.sendWaiting()
   }
 
@@ -289,10 +289,10 @@ export class LosslessConnection implements Connection, LinkHandler {
       askAuth: () => undefined,
       askAuthMore: () => undefined,
       learnAddr: this.net.learnAddr,
-      openSession: () => this.take(ask(this.session, opening())),
+      openSession: () => this.applyOutcome(requestSession(this.session, opening())),
       validateSession: (_, frame) => {
         this.identify(frame)
-        return this.take(applyReply(this.session, frame, opening()))
+        return this.applyOutcome(applyReply(this.session, frame, opening()))
       },
       adopt: ({ link }) => {
         this.attempt = undefined
@@ -300,7 +300,7 @@ export class LosslessConnection implements Connection, LinkHandler {
       },
       failed: (_, reason) => {
         this.attempt = undefined
-        this.lost(reason)
+        this.onSocketLost(reason)
       },
     }
   }
@@ -311,13 +311,13 @@ export class LosslessConnection implements Connection, LinkHandler {
     this.identified = { num: frame.gid, features }
   }
 
-  private take({ session, event, remoteReset }: Outcome): HandshakeEvent {
+  private applyOutcome({ session, event, remoteReset }: Outcome): HandshakeEvent {
     this.session = session
     if (remoteReset) this.net.emit({ _tag: 'RemoteReset', connection: this.id }, true)
     return event
   }
 
-  private lost(reason: string): void {
+  private onSocketLost(reason: string): void {
     if (this.ended) return
     this.unacknowledged = this.unacknowledgedBytes = 0
     if (this.session.lossy && this.session.phase === 'READY') {
@@ -349,8 +349,8 @@ export class LosslessConnection implements Connection, LinkHandler {
     this.attempt = undefined
     this.link?.abandon()
     this.link = undefined
-    this.deafLink?.abandon()
-    this.deafLink = undefined
+    this.cutLink?.abandon()
+    this.cutLink = undefined
     this.unacknowledged = this.unacknowledgedBytes = 0
   }
 }

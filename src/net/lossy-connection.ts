@@ -16,7 +16,7 @@ import { FLAG_LOSSY, type Frame } from './msgr2/frame.ts'
 import type { HandshakeEvent, SessionFrame } from './msgr2/handshake-event.ts'
 import type { MessageFrame } from './msgr2/message-frame.ts'
 import { messageBytes, connecting, newSession } from './msgr2/session.ts'
-import { ask, applyReply, type Opening } from './msgr2/session-opening.ts'
+import { requestSession, applyReply, type Opening } from './msgr2/session-opening.ts'
 import { openingOf, type Connection, type NetContext } from './net-context.ts'
 import { isReadyFrame, messageFrame } from './ready-frame.ts'
 
@@ -192,10 +192,10 @@ export class LossyConnection implements Connection, LinkHandler {
       askAuth: () => undefined,
       askAuthMore: () => undefined,
       learnAddr: this.net.learnAddr,
-      openSession: () => ask(session, opening()).event,
+      openSession: () => requestSession(session, opening()).event,
       validateSession: ({ link }, frame: SessionFrame): HandshakeEvent => {
-        const answer = applyReply(session, frame, opening())
-        session = { ...answer.session, lossy: true }
+        const reply = applyReply(session, frame, opening())
+        session = { ...reply.session, lossy: true }
         if (frame._tag === 'SERVER_IDENT') {
           peer = {
             type: this.peerType,
@@ -208,7 +208,7 @@ export class LossyConnection implements Connection, LinkHandler {
             identity: undefined,
           }
         }
-        return answer.event
+        return reply.event
       },
       adopt: ({ link }) => {
         this.attempt = undefined

@@ -99,7 +99,7 @@ export class Messenger {
       newId: () => this.newId(),
       lossyCount: () => this.connections.size - this.losslessCount(),
       isCutOff: (addrs) => this.isCutOff(addrs),
-      isFormer: (addr) => this.ports.isFormer(addr),
+      isFormerAddr: (addr) => this.ports.isFormer(addr),
       losslessAt: (addrs) => this.lossless.get(peerKey(addrs)),
       addLossless: (id, peerType, addrs) => this.addLossless(id, peerType, addrs),
       addLossy: (id, peerType) => this.addLossy(id, peerType),
@@ -251,10 +251,10 @@ export class Messenger {
   }
 
   private accept(socket: Socket, addr: EntityAddr): void {
-    const known = this.ports.isFormer(addr) ? addr : legacyAddrFor(this.ownAddrs, addr)
+    const dialledAddr = this.ports.isFormer(addr) ? addr : legacyAddrFor(this.ownAddrs, addr)
     const begin = (): void =>
       addr.type === ADDR_TYPE.legacy
-        ? this.legacyAcceptor.accept(socket, known)
+        ? this.legacyAcceptor.accept(socket, dialledAddr)
         : this.acceptor.accept(socket)
     this.staggered.arrive(socket, () => this.handshakes.accept(socket, begin))
   }

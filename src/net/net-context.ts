@@ -24,7 +24,7 @@ import {
   STALL_TIMEOUT_MS,
   UNSENT_BYTES_MAX,
 } from './limit.ts'
-import type { Own, QueueLimits } from './msgr2/session.ts'
+import type { OwnIdent, QueueLimits } from './msgr2/session.ts'
 import type { Opening } from './msgr2/session-opening.ts'
 import type { Gcm } from './msgr2/gcm.ts'
 import type { NetCounts } from './net-counts.ts'
@@ -126,7 +126,7 @@ export interface NetContext {
     readonly optionalCrcs: OptionalCrcs
   }
   /** Our identity and features, as sent to a peer of this type. */
-  readonly own: (peerType: number) => Own
+  readonly own: (peerType: number) => OwnIdent
   /** Queues an event for the node. `isUrgent`: the event concerns a peer monitor; see pump.ts. */
   readonly emit: (event: NetEvent, isUrgent?: boolean) => void
   readonly throttle: Throttle | undefined

@@ -12,7 +12,7 @@ const COALESCE_BYTES_MAX = 16 * 1024
 const TASK_CHUNKS = 4
 
 /** A large part, and the small ones that follow it. */
-interface Waiting {
+interface QueuedBulk {
   readonly bulk: Bulk
   readonly after: Buffer[]
 }
@@ -22,7 +22,7 @@ export class Outbox {
   isUrgent = false
   private readonly socket: Socket
   private readonly bulkQueue: BulkQueue
-  private waiting: Waiting[] = []
+  private waiting: QueuedBulk[] = []
   private waitingBytes = 0
   /** The part of `waitingBytes` that is in small parts. */
   private smallBytes = 0
@@ -113,7 +113,7 @@ export class Outbox {
   }
 
   /** False when the socket is full; sending continues when it has drained. */
-  private writeChunk({ bulk, after }: Waiting): boolean {
+  private writeChunk({ bulk, after }: QueuedBulk): boolean {
     if (bulk.length === 0) {
       const bytes = this.write(after)
       this.waitingBytes -= bytes

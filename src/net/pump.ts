@@ -12,7 +12,7 @@ type Task = () => void
 export type Queue = 'peerEvent' | 'event' | 'read' | 'pausedRead' | 'handshake' | 'bulk'
 
 /** These queues are served round robin. Paused sockets have their own queue, so that keepalives and beacons do not wait behind them. */
-const AFTER = { read: 'pausedRead', pausedRead: 'handshake', handshake: 'bulk', bulk: 'read' } as const
+const NEXT_QUEUE = { read: 'pausedRead', pausedRead: 'handshake', handshake: 'bulk', bulk: 'read' } as const
 const RETRY_MS = 20
 
 /** First in, first out, without duplicates. */
@@ -39,7 +39,7 @@ export class Pump {
     bulk: new TaskQueue(),
   }
   private readonly blocked = new Map<Task, Queue>()
-  private served: keyof typeof AFTER = 'bulk'
+  private served: keyof typeof NEXT_QUEUE = 'bulk'
   private deadlineMs: number | undefined
   private isScheduled = false
 
@@ -60,7 +60,7 @@ export class Pump {
   retry(queue: Queue, task: Task): void {
     if (this.blocked.size === 0)
       this.scheduler.afterUnref(RETRY_MS, () => {
-        for (const [each, its] of this.blocked) this.add(its, each)
+        for (const [blockedTask, taskQueue] of this.blocked) this.add(taskQueue, blockedTask)
         this.blocked.clear()
       })
     this.blocked.set(task, queue)
@@ -85,7 +85,7 @@ export class Pump {
     if (event.size + read.size + pausedRead.size + handshake.size + bulk.size === 0 || !this.hasTime())
       return undefined
     if (event.size > 0) return event.take()
-    do this.served = AFTER[this.served]
+    do this.served = NEXT_QUEUE[this.served]
     while (this.queues[this.served].size === 0)
     return this.queues[this.served].take()
   }

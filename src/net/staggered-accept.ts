@@ -61,7 +61,7 @@ export class StaggeredAccept {
   private surplus = 0
   private arrivedMs = 0
   /** How many sockets have closed while they waited. */
-  private leftCount = 0
+  private closedCount = 0
   private backoffMs = -Infinity
 
   constructor(clock: Clock, membership: () => Membership, scheduler = NODE_SCHEDULER) {
@@ -73,8 +73,8 @@ export class StaggeredAccept {
   /** Calls `begin` now or after WAIT_MS, unless the socket is closed before; in the second case the socket is paused. */
   arrive(socket: Duplex & { readonly remoteAddress?: string | undefined }, begin: () => void): void {
     const awakeMs = this.clock.awakeMs()
-    const paid = (awakeMs - this.arrivedMs) / ARRIVAL_MS
-    this.surplus = Math.min(Math.max(0, this.surplus - paid) + 1, 2 * STORM_MIN)
+    const drained = (awakeMs - this.arrivedMs) / ARRIVAL_MS
+    this.surplus = Math.min(Math.max(0, this.surplus - drained) + 1, 2 * STORM_MIN)
     this.arrivedMs = awakeMs
     const mayWait =
       this.surplus > STORM_MIN && awakeMs - this.backoffMs >= BACKOFF_MS && this.waiting.size < ARRIVALS_MAX
@@ -92,15 +92,15 @@ export class StaggeredAccept {
   }
 
   private hold(socket: Duplex, begin: () => void): void {
-    const { leftCount } = this
+    const { closedCount } = this
     const unpark = park(socket, () => {
       cancel()
       this.waiting.delete(socket)
-      this.leftCount++
+      this.closedCount++
     })
     const cancel = this.scheduler.after(WAIT_MS, () => {
       if (socket.destroyed) return
-      if (this.leftCount === leftCount) this.backoffMs = this.clock.awakeMs()
+      if (this.closedCount === closedCount) this.backoffMs = this.clock.awakeMs()
       this.waiting.delete(socket)
       unpark()
       begin()

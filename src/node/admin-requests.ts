@@ -8,7 +8,7 @@ import { ERRNO, printErrno } from '../service/errno.ts'
 import { CUT_OFF } from './cut-off.ts'
 import type { UnstampedEvent } from './event-queue.ts'
 import { sharedMode } from './os/file-mode.ts'
-import { answerIntoFile } from './output-file.ts'
+import { replyIntoFile } from './output-file.ts'
 import type { MonitorSetup } from './setup.ts'
 import { describeSystemError } from './os/system-error.ts'
 
@@ -44,11 +44,11 @@ export class AdminRequests {
             post({ _tag: 'AdminRequest', id, command: adminCommand(prefix, format, args) })
           })
         // After `log flush`, `log dump` or `log reopen` the client expects the file to be complete.
-        const ask = prefix.startsWith('log ') ? () => run().finally(logger.flush) : run
-        const wanted = args.get('output-file')
-        return typeof wanted === 'string' && wanted !== ''
-          ? answerIntoFile(options, { wanted, format }, ask)
-          : ask()
+        const execute = prefix.startsWith('log ') ? () => run().finally(logger.flush) : run
+        const requestedPath = args.get('output-file')
+        return typeof requestedPath === 'string' && requestedPath !== ''
+          ? replyIntoFile(options, { requestedPath, format }, execute)
+          : execute()
       },
     })()
     if (E.isRight(listening)) this.socket = listening.right
@@ -58,7 +58,7 @@ export class AdminRequests {
       )
   }
 
-  answer(id: number, reply: AdminReply): void {
+  reply(id: number, reply: AdminReply): void {
     this.waiting.get(id)?.(reply)
     this.waiting.delete(id)
   }

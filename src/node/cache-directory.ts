@@ -9,8 +9,8 @@ import { dirname, isAbsolute, join } from 'node:path'
 import { whyUntrusted } from './trusted-path.ts'
 
 /** Where root saves files, for all users. */
-const OF_MACHINE = '/var/cache/monclave'
-const OF_PACKAGE = join(import.meta.dirname, '..', '..', '.cache')
+const MACHINE_CACHE = '/var/cache/monclave'
+const PACKAGE_CACHE = join(import.meta.dirname, '..', '..', '.cache')
 const ROOT = 0
 
 interface CacheUser {
@@ -42,17 +42,22 @@ export const cacheDirectories = (
 ): readonly string[] => {
   const named = isAbsolute(xdgCacheHome) ? [join(xdgCacheHome, 'monclave')] : []
   const own = isAbsolute(home) ? [join(home, '.cache', 'monclave')] : []
-  return [...named, ...(isRoot ? [OF_MACHINE, ...own] : [...own, OF_MACHINE]), join(OF_PACKAGE, name)]
+  return [
+    ...named,
+    ...(isRoot ? [MACHINE_CACHE, ...own] : [...own, MACHINE_CACHE]),
+    join(PACKAGE_CACHE, name),
+  ]
 }
 
 /** Whoever can change the package's own cache can also change its programs. */
-const isOfPackage = (path: string): boolean => path.startsWith(`${OF_PACKAGE}/`)
+const isInPackageCache = (path: string): boolean => path.startsWith(`${PACKAGE_CACHE}/`)
 
-const whyNotUsed = (path: string): string | undefined => (isOfPackage(path) ? undefined : whyUntrusted(path))
+const whyNotUsed = (path: string): string | undefined =>
+  isInPackageCache(path) ? undefined : whyUntrusted(path)
 
 /** Why no file may be saved in `directory`, which need not exist yet; undefined when one may. */
 export const whyNotSavedIn = (directory: string): string | undefined => {
-  if (isOfPackage(directory)) return undefined
+  if (isInPackageCache(directory)) return undefined
   const parent = dirname(directory)
   return parent === directory || existsSync(directory) ? whyUntrusted(directory) : whyNotSavedIn(parent)
 }
@@ -61,10 +66,10 @@ const copiesOf = (directories: readonly string[], file: string): readonly string
   directories.map((directory) => join(directory, file)).filter((path) => existsSync(path))
 
 /** The path of a file in the cache; undefined when it is not there, or only where another user can change it. */
-export const cached = (directories: readonly string[], file: string): string | undefined =>
+export const cachedPath = (directories: readonly string[], file: string): string | undefined =>
   copiesOf(directories, file).find((path) => whyNotUsed(path) === undefined)
 
-/** A warning for each copy of a file that `cached` ignores. */
+/** A warning for each copy of a file that `cachedPath` ignores. */
 export const ignoredCopies = (directories: readonly string[], file: string): readonly string[] =>
   copiesOf(directories, file).flatMap((path) => {
     const why = whyNotUsed(path)

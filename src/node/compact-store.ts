@@ -12,8 +12,8 @@ export const compactStore = async (
   const startedMs = awakeMs()
   const compacted = await kv.compact()
   disk.storeChanged()
-  const end = E.isRight(compacted)
+  const message = E.isRight(compacted)
     ? `finished manual compaction in ${Math.round(awakeMs() - startedMs) / 1000} seconds`
     : `manual compaction failed: ${describeStoreError(compacted.left)}`
-  logger.log('mon', 1, end)
+  logger.log('mon', 1, message)
 }

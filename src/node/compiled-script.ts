@@ -31,7 +31,7 @@ import { basename, dirname, join } from 'node:path'
 import { cachedDataVersionTag } from 'node:v8'
 import { Script } from 'node:vm'
 import { CRC_SEED, crc32c } from '../codec/crc32c.ts'
-import { cached, cacheDirectories, whyNotSavedIn } from './cache-directory.ts'
+import { cachedPath, cacheDirectories, whyNotSavedIn } from './cache-directory.ts'
 import { isTrustedUser } from './trusted-path.ts'
 
 const HEADER_BYTES = 8
@@ -48,7 +48,7 @@ const ROOT = 0
 const codePathOf = (path: string): string => `${path}.${cachedDataVersionTag()}`
 
 /** The name in a user's cache, which serves all installations. An upgrade in the same place replaces the file. */
-const ownNameOf = (path: string): string =>
+const userCacheNameOf = (path: string): string =>
   `${crc32c(CRC_SEED, Buffer.from(path)).toString(16)}-${basename(codePathOf(path))}`
 
 const isWritable = (directory: string): boolean =>
@@ -57,26 +57,26 @@ const isWritable = (directory: string): boolean =>
 let pendingSave: (() => void) | undefined
 
 /** Saves the code that this process has compiled, unless that is already done. */
-export const keepCompiled = (): void => {
+export const saveCompiledCode = (): void => {
   pendingSave?.()
   pendingSave = undefined
 }
 
 /**
- * Calls `keepCompiled` as soon as the process has little to do, at the latest when it exits. Call this when the process has
+ * Calls `saveCompiledCode` as soon as the process has little to do, at the latest when it exits. Call this when the process has
  * begun the work that later processes should start faster.
  */
-export const keepWhenQuiet = (): void => {
+export const saveCodeWhenQuiet = (): void => {
   if (pendingSave === undefined) return
-  whenQuiet(keepCompiled)
-  process.once('exit', keepCompiled)
+  whenQuiet(saveCompiledCode)
+  process.once('exit', saveCompiledCode)
 }
 
 /** Runs the script at `path`; returns its exports. */
 export const runScript = (path: string): unknown => {
   const bytes = readFileSync(path)
   const isBeside = isWritable(dirname(path))
-  const found = (isBeside ? undefined : ownCode(path, bytes)) ?? codeBeside(path, bytes)
+  const found = (isBeside ? undefined : codeInUserCache(path, bytes)) ?? codeBeside(path, bytes)
   // Only comments have characters that are not ASCII, and a string with one byte per character takes half the memory.
   const source = `(function (exports, require, module, __filename, __dirname) {${bytes.toString('latin1')}\n})`
   const script = new Script(source, {
@@ -121,8 +121,8 @@ const cachedCode = (codePath: string, script: Buffer): CachedCode | undefined =>
   }
 }
 
-const ownCode = (path: string, script: Buffer): CachedCode | undefined => {
-  const codePath = cached(cacheDirectories('code'), ownNameOf(path))
+const codeInUserCache = (path: string, script: Buffer): CachedCode | undefined => {
+  const codePath = cachedPath(cacheDirectories('code'), userCacheNameOf(path))
   return codePath === undefined ? undefined : cachedCode(codePath, script)
 }
 
@@ -132,11 +132,11 @@ const ownCode = (path: string, script: Buffer): CachedCode | undefined => {
  */
 const codeBeside = (path: string, script: Buffer): CachedCode | undefined => {
   const codePath = codePathOf(path)
-  const [ofCode, ofScript] = [E.tryCatch(() => statSync(codePath), String), statSync(path)]
-  if (E.isLeft(ofCode)) return undefined
-  const { uid, mode } = ofCode.right
+  const [codeStat, scriptStat] = [E.tryCatch(() => statSync(codePath), String), statSync(path)]
+  if (E.isLeft(codeStat)) return undefined
+  const { uid, mode } = codeStat.right
   const isTrusted =
-    (uid === ofScript.uid || isTrustedUser(uid)) && (mode & ~ofScript.mode & WRITABLE_BY_OTHERS) === 0
+    (uid === scriptStat.uid || isTrustedUser(uid)) && (mode & ~scriptStat.mode & WRITABLE_BY_OTHERS) === 0
   return isTrusted ? cachedCode(codePath, script) : undefined
 }
 
@@ -172,7 +172,7 @@ const writeCode = (codePath: string, mode: number, bytes: Buffer, script: Script
 }
 
 /** The first directory of the user's cache that exists or can be created, and that only this user can write. */
-const ownDirectory = (): string | undefined =>
+const userCacheDirectory = (): string | undefined =>
   cacheDirectories('code').find((directory) => {
     if (whyNotSavedIn(directory) !== undefined) return false
     E.tryCatch(() => mkdirSync(directory, { recursive: true, mode: DIRECTORY_MODE }), String)
@@ -182,9 +182,9 @@ const ownDirectory = (): string | undefined =>
 /** Errors are ignored: the next start then merely takes as long as this one. */
 const saveCode = (path: string, isBeside: boolean, bytes: Buffer, script: Script, runs: number): void => {
   E.tryCatch(() => {
-    const directory = isBeside ? undefined : ownDirectory()
+    const directory = isBeside ? undefined : userCacheDirectory()
     if (isBeside) writeCode(codePathOf(path), statSync(path).mode, bytes, script, runs)
     else if (directory !== undefined)
-      writeCode(join(directory, ownNameOf(path)), OWN_MODE, bytes, script, runs)
+      writeCode(join(directory, userCacheNameOf(path)), OWN_MODE, bytes, script, runs)
   }, String)
 }

@@ -38,21 +38,21 @@ const FRAME = /^\s+at (?:(.+) \((.*)\)|(.*))$/
 
 interface Frame {
   readonly name: string
-  readonly place: string
+  readonly location: string
 }
 
 const framesOf = (stack: string): readonly Frame[] =>
   stack.split('\n').flatMap((line) => {
-    const [, name = 'anonymous', inner, lone] = FRAME.exec(line) ?? []
-    const place = inner ?? lone
-    return place === undefined ? [] : [{ name, place: place.replaceAll(' ', '_') }]
+    const [, name = 'anonymous', inner, bareLocation] = FRAME.exec(line) ?? []
+    const location = inner ?? bareLocation
+    return location === undefined ? [] : [{ name, location: location.replaceAll(' ', '_') }]
   })
 
 const metaOf = ({ error, entityName, cephVersion, timeMs }: Crash, id: string, timestamp: string): object => {
   const { message, stack = '' } = error instanceof Error ? error : new Error(String(error))
   const os = osRelease()
   const frames = framesOf(stack)
-  const where = frames[0]?.place ?? ''
+  const where = frames[0]?.location ?? ''
   return {
     crash_id: id,
     timestamp,
@@ -71,7 +71,7 @@ const metaOf = ({ error, entityName, cephVersion, timeMs }: Crash, id: string, t
     os_version: os.get('VERSION'),
     assert_condition: message,
     assert_msg: `${where} thread ${process.pid} time ${new Date(timeMs).toISOString()}\n: ${message}\n`,
-    backtrace: frames.map(({ name, place }) => `(${name}) [${place}]`),
+    backtrace: frames.map(({ name, location }) => `(${name}) [${location}]`),
   }
 }
 

@@ -27,7 +27,7 @@ export interface Artifact {
 }
 
 /** A byte range of a file, from `offset` on. */
-export interface Part {
+export interface ByteRange {
   readonly offset: number
   readonly length: number
 }
@@ -60,7 +60,7 @@ export const jarUrl = (artifact: Artifact, repository = MAVEN_CENTRAL): string =
  */
 export const fetchJar = async (
   artifact: Artifact,
-  part?: Part,
+  part?: ByteRange,
   onProgress?: Progress,
 ): Promise<E.Either<string, Buffer>> => {
   const repository = process.env['MVNW_REPOURL']
@@ -88,7 +88,7 @@ const withLogin = (repository: string): string => {
   return url.href
 }
 
-const partOf = (file: Buffer, part: Part | undefined): Buffer =>
+const partOf = (file: Buffer, part: ByteRange | undefined): Buffer =>
   part === undefined ? file : file.subarray(part.offset, part.offset + part.length)
 
 /** Fetches the jar with `mvn`; undefined when Maven is not installed. */
@@ -106,7 +106,9 @@ const copyWithMaven = async (artifact: Artifact): Promise<E.Either<string, Buffe
     await run('mvn', args, { cwd: directory, timeout: FETCH_MS_MAX })
     return E.right(await readFile(join(directory, nameOf(artifact))))
   } catch (problem) {
-    return isMissing(problem) ? undefined : E.left(`mvn dependency:copy ${coordinates}: ${reason(problem)}`)
+    return isMissing(problem)
+      ? undefined
+      : E.left(`mvn dependency:copy ${coordinates}: ${describeError(problem)}`)
   } finally {
     await rm(directory, { recursive: true, force: true })
   }
@@ -118,39 +120,40 @@ const isMissing = (problem: unknown): boolean =>
 /** The content of `url`, or a part of it. Errors: the URL, without a password, and why it could not be read. */
 export const fetchUrl = async (
   url: string,
-  part?: Part,
+  part?: ByteRange,
   onProgress?: Progress,
 ): Promise<E.Either<string, Buffer>> => {
   if (!URL.canParse(url)) return E.left(`${withoutLogin(url)}: not a URL`)
-  const place = new URL(url)
+  const parsedUrl = new URL(url)
   try {
-    if (place.protocol === 'file:') return E.right(partOf(await readFile(fileURLToPath(place)), part))
-    if (!/^https?:$/.test(place.protocol)) return E.left(`${withoutLogin(url)}: not a URL of HTTP or a file`)
+    if (parsedUrl.protocol === 'file:') return E.right(partOf(await readFile(fileURLToPath(parsedUrl)), part))
+    if (!/^https?:$/.test(parsedUrl.protocol))
+      return E.left(`${withoutLogin(url)}: not a URL of HTTP or a file`)
     const range = part === undefined ? {} : { range: `bytes=${part.offset}-${part.offset + part.length - 1}` }
     const signal = AbortSignal.timeout(FETCH_MS_MAX)
-    const answer = await httpGet(place, { 'accept-encoding': 'identity', ...range }, signal)
-    const { statusCode = 0 } = answer
+    const response = await httpGet(parsedUrl, { 'accept-encoding': 'identity', ...range }, signal)
+    const { statusCode = 0 } = response
     if (statusCode !== OK && statusCode !== PARTIAL_CONTENT) {
-      answer.destroy()
+      response.destroy()
       return E.left(`${withoutLogin(url)}: HTTP ${statusCode}`)
     }
-    const content = await contentOf(answer, onProgress)
+    const content = await contentOf(response, onProgress)
     // Not every server supports ranges.
     return E.right(partOf(content, statusCode === PARTIAL_CONTENT ? undefined : part))
   } catch (problem) {
     // With an @ in the path, what was parsed as the host is a part of the credentials, and must not be shown.
-    const why = place.pathname.includes('@')
-      ? reason(problem).replaceAll(place.hostname, '…')
-      : reason(problem)
+    const why = parsedUrl.pathname.includes('@')
+      ? describeError(problem).replaceAll(parsedUrl.hostname, '…')
+      : describeError(problem)
     return E.left(`${withoutLogin(url)}: ${why}`)
   }
 }
 
-const contentOf = async (answer: IncomingMessage, onProgress?: Progress): Promise<Buffer> => {
-  const bytes = Number(answer.headers['content-length'] ?? 0)
+const contentOf = async (response: IncomingMessage, onProgress?: Progress): Promise<Buffer> => {
+  const bytes = Number(response.headers['content-length'] ?? 0)
   const chunks: Buffer[] = []
   let bytesDone = 0
-  for await (const chunk of answer as AsyncIterable<Buffer>) {
+  for await (const chunk of response as AsyncIterable<Buffer>) {
     chunks.push(chunk)
     bytesDone += chunk.length
     onProgress?.(bytesDone, bytes)
@@ -162,7 +165,7 @@ const contentOf = async (answer: IncomingMessage, onProgress?: Progress): Promis
 const withoutLogin = (url: string): string => url.replace(/^([a-z]+:\/\/).*@/i, '$1')
 
 /** The error of a program or a connection that did not work, in one line. */
-const reason = (problem: unknown): string => {
+const describeError = (problem: unknown): string => {
   if (!(problem instanceof Error)) return String(problem)
   // A server with several addresses has an error for each, and the message is empty.
   const { message } = problem instanceof AggregateError ? (problem.errors[0] as Error) : problem
@@ -175,7 +178,7 @@ export const sha256Of = (bytes: Buffer): string => createHash('sha256').update(b
  * Saves a file in the first directory that this user can write and no other can change; returns its path. Every user can read it,
  * whatever the umask: root may download it for a monitor with a user of its own. Errors: why no directory can be used.
  */
-export const keep = async (
+export const saveInCache = async (
   directories: readonly string[],
   file: string,
   bytes: Buffer,
@@ -186,7 +189,7 @@ export const keep = async (
     // Other processes may download the file at the same time, or already use it.
     const unfinished = `${path}.${randomUUID()}`
     try {
-      if (whyNotSavedIn(directory) === undefined) await makeDirectory(directory)
+      if (whyNotSavedIn(directory) === undefined) await createDirectory(directory)
       // Another user may have created the directory meanwhile.
       const why = whyNotSavedIn(directory)
       if (why !== undefined) {
@@ -205,14 +208,14 @@ export const keep = async (
       return E.right(path)
     } catch (problem) {
       await rm(unfinished, { force: true }).catch(() => undefined)
-      problems.push(reason(problem))
+      problems.push(describeError(problem))
     }
   }
   return E.left(problems.join('\n'))
 }
 
 /** Creates a directory, and its missing parent directories, that every user can read. */
-const makeDirectory = async (path: string): Promise<void> => {
+const createDirectory = async (path: string): Promise<void> => {
   const first = await mkdir(path, { recursive: true })
   if (first === undefined) return
   for (

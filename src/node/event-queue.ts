@@ -17,7 +17,7 @@
 import type { MonitorEvent, Stamp, TimerName } from '../monitor/event.ts'
 import type { Runnable } from '../monitor/run-queue.ts'
 import { messageBytes } from '../net/msgr2/session.ts'
-import { missOf, type StoreMiss } from '../store/unread.ts'
+import { catchMiss, type StoreMiss } from '../store/read-error.ts'
 
 export const SLICE_MS = 10
 export const MISSES_MAX = 64
@@ -59,7 +59,7 @@ type Unstamped<A> = A extends unknown ? Omit<A, keyof Stamp> : never
 export type UnstampedEvent = Unstamped<MonitorEvent>
 
 /** The cache misses and loads of one event so far. */
-interface Tried {
+interface LoadHistory {
   readonly misses: number
   /** The key of each load of a value; the first miss of each value is not among `misses`. */
   readonly values: readonly string[]
@@ -69,8 +69,8 @@ interface Tried {
   readonly aheadBytes: number
 }
 
-const UNTRIED: Tried = { misses: 0, values: [], rangeBytes: 0, aheadBytes: AHEAD_BYTES_MIN }
-const WAITS: Tried = { ...UNTRIED, misses: Infinity }
+const NO_LOADS: LoadHistory = { misses: 0, values: [], rangeBytes: 0, aheadBytes: AHEAD_BYTES_MIN }
+const BLOCKING_READS: LoadHistory = { ...NO_LOADS, misses: Infinity }
 
 export interface EventQueueOptions {
   /** Handles an event completely, or throws without any effect. */
@@ -83,7 +83,7 @@ export interface EventQueueOptions {
   /** Called with each error that `handle` throws, except misses. */
   readonly onInternalError: (error: unknown) => void
   /** Sets whether reads of the store wait for the disk from now on. */
-  readonly readsWait: (wait: boolean) => void
+  readonly setBlockingReads: (wait: boolean) => void
   /** Loads the data that a read has missed; in a range, `aheadBytes` of it. `event` waits for it. */
   readonly load: (
     miss: StoreMiss,
@@ -131,15 +131,15 @@ export class EventQueue {
       const sinceMs = clockMs()
       defer(() => {
         if (runnable === 'requests') this.sliceEndMs = clockMs() + backlogSliceMs(clockMs() - sinceMs)
-        this.run(go)
+        this.run(runStep)
       })
     }
-    const go = (): void => {
+    const runStep = (): void => {
       if (typeof runnable === 'number' && !advance(runnable, this.isSliceOver)) later()
       else this.handleNext({ _tag: 'Resume', runnable })
     }
     if (this.isSliceOver()) later()
-    else this.run(go)
+    else this.run(runStep)
   }
 
   private readonly isSliceOver = (): boolean => {
@@ -152,18 +152,18 @@ export class EventQueue {
       const lane = laneOf(event)
       const waiting = this.lanes.get(lane)
       if (waiting === undefined) {
-        const first = event._tag === 'Started' ? WAITS : UNTRIED
-        if (!this.isHandled(lane, event, first)) this.lanes.set(lane, [event])
+        const first = event._tag === 'Started' ? BLOCKING_READS : NO_LOADS
+        if (!this.tryHandle(lane, event, first)) this.lanes.set(lane, [event])
         return
       }
       waiting.push(event)
       if (waiting.length > this.limits.laneEventsMax || bytesBehind(waiting) > this.limits.laneBytesMax)
-        this.resume(lane, WAITS)
+        this.resume(lane, BLOCKING_READS)
     })
   }
 
   /** Called when the timer is stopped or restarted: if it has fired and its event still waits, the event is dropped. */
-  forgetTimer(timer: TimerName): void {
+  dropTimerEvent(timer: TimerName): void {
     this.lanes.delete(timerLane(timer))
   }
 
@@ -182,43 +182,43 @@ export class EventQueue {
   }
 
   /** False when the event lacks data, which is then being loaded. */
-  private isHandled(lane: string, event: UnstampedEvent, tried: Tried): boolean {
-    const { handle, readsWait, load } = this.options
-    const { misses, values, rangeBytes, aheadBytes } = tried
+  private tryHandle(lane: string, event: UnstampedEvent, history: LoadHistory): boolean {
+    const { handle, setBlockingReads, load } = this.options
+    const { misses, values, rangeBytes, aheadBytes } = history
     const { missesMax, valuesMax, rangeBytesMax } = this.limits
-    readsWait(misses >= missesMax || values.length >= valuesMax || rangeBytes >= rangeBytesMax)
+    setBlockingReads(misses >= missesMax || values.length >= valuesMax || rangeBytes >= rangeBytesMax)
     if (event._tag === 'Resume') this.scheduled.delete(event.runnable)
-    const miss = missOf(() => handle(event))
+    const miss = catchMiss(() => handle(event))
     if (miss === undefined) return true
     if (event._tag === 'Resume') this.scheduled.add(event.runnable)
     const done = (isLoaded: boolean): void => {
       // After a failed load the event reads from the disk directly, and that read reports the error.
-      this.run(() => this.resume(lane, isLoaded ? afterLoad(tried, miss, rangeBytesMax) : WAITS))
+      this.run(() => this.resume(lane, isLoaded ? afterLoad(history, miss, rangeBytesMax) : BLOCKING_READS))
     }
     load(miss, aheadBytes, done, event)
     return false
   }
 
-  private resume(lane: string, first: Tried): void {
+  private resume(lane: string, first: LoadHistory): void {
     const waiting = this.lanes.get(lane) ?? []
-    let tried = first
+    let history = first
     for (let next = waiting[0]; next !== undefined; next = waiting[0]) {
-      if (!this.isHandled(lane, next, tried)) return
+      if (!this.tryHandle(lane, next, history)) return
       waiting.shift()
-      tried = UNTRIED
+      history = NO_LOADS
     }
     this.lanes.delete(lane)
   }
 }
 
-const afterLoad = (tried: Tried, { of, key }: StoreMiss, rangeBytesMax: number): Tried => {
-  const { misses, values, rangeBytes, aheadBytes } = tried
+const afterLoad = (history: LoadHistory, { of, key }: StoreMiss, rangeBytesMax: number): LoadHistory => {
+  const { misses, values, rangeBytes, aheadBytes } = history
   if (of === 'value') {
     const loads = values.filter((loaded) => loaded === key).length
-    if (loads >= LOADS_PER_VALUE_MAX) return WAITS
-    return { ...tried, values: [...values, key], misses: loads === 0 ? misses : misses + 1 }
+    if (loads >= LOADS_PER_VALUE_MAX) return BLOCKING_READS
+    return { ...history, values: [...values, key], misses: loads === 0 ? misses : misses + 1 }
   }
-  if (of !== 'range') return { ...tried, misses: misses + 1 }
+  if (of !== 'range') return { ...history, misses: misses + 1 }
   const read = rangeBytes + aheadBytes
   const ahead = Math.min(2 * aheadBytes, rangeBytesMax - read)
   return { misses: misses + 1, values, rangeBytes: read, aheadBytes: ahead }

@@ -6,17 +6,24 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { inflateRawSync } from 'node:zlib'
 import { cacheDirectories, ignoredCopies } from './cache-directory.ts'
-import { fetchJar, jarUrl, keep, sha256Of, type Artifact, type Progress } from './download.ts'
-import { BY_NAME, JAR, keptNameOf, platformName, VERSION, type JarFile } from './rocksdb-file.ts'
+import { fetchJar, jarUrl, saveInCache, sha256Of, type Artifact, type Progress } from './download.ts'
+import {
+  LIBRARY_VARIABLE_HINT,
+  JAR,
+  cacheNameOf,
+  platformName,
+  VERSION,
+  type JarFile,
+} from './rocksdb-file.ts'
 
 /** Downloads the library into the cache and returns its path. Errors: what was tried, and what the user can do. */
 export const fetchRocksdb = async (file: JarFile): Promise<E.Either<Error, string>> => {
-  for (const line of ignoredCopies(cacheDirectories('rocksdb'), keptNameOf(file)))
+  for (const line of ignoredCopies(cacheDirectories('rocksdb'), cacheNameOf(file)))
     process.stderr.write(`${line}\n`)
   process.stderr.write(`downloading RocksDB ${VERSION} for ${platformName()} (only once)\n`)
   const bytes = await fetchJarFile(JAR, file, progressOn(process.stderr))
   if (E.isLeft(bytes)) return E.left(new Error(withRemedy(bytes.left, file)))
-  const path = await keep(cacheDirectories('rocksdb'), keptNameOf(file), bytes.right)
+  const path = await saveInCache(cacheDirectories('rocksdb'), cacheNameOf(file), bytes.right)
   return E.mapLeft(
     (why: string) =>
       new Error(`cannot save the RocksDB library:\n${why}\nrun 'monclave fetch' once as root, for all users`),
@@ -29,9 +36,9 @@ ${why.replace(/^/gm, '  ')}
 Do one of these:
   - behind a proxy: set HTTPS_PROXY=http://PROXY:PORT
   - name a mirror of Maven Central: MVNW_REPOURL=URL, with MVNW_USERNAME and MVNW_PASSWORD if it needs them
-  - run 'monclave fetch' on another machine of this kind, and copy ${keptNameOf(file)}
+  - run 'monclave fetch' on another machine of this kind, and copy ${cacheNameOf(file)}
     from its ~/.cache/monclave (for root: /var/cache/monclave) to the same directory here
-  - take ${file.name} out of ${jarUrl(JAR)}, and name it: ${BY_NAME}`
+  - take ${file.name} out of ${jarUrl(JAR)}, and name it: ${LIBRARY_VARIABLE_HINT}`
 
 const MEGABYTE = 1e6
 /** Without a terminal, progress is printed in this many lines. */

@@ -20,14 +20,14 @@ export const httpGet = async (url: URL, headers: Headers, signal: AbortSignal): 
   let target = url
   let login = basicOf(url)
   for (let redirects = 0; ; redirects++) {
-    const answer = await getOnce(
+    const response = await getOnce(
       target,
       login === undefined ? headers : { ...headers, authorization: login },
       signal,
     )
-    const { location } = answer.headers
-    if (!REDIRECTS.includes(answer.statusCode) || location === undefined) return answer
-    answer.destroy()
+    const { location } = response.headers
+    if (!REDIRECTS.includes(response.statusCode) || location === undefined) return response
+    response.destroy()
     if (redirects === REDIRECTS_MAX) return Promise.reject(new Error('too many redirects'))
     const next = new URL(location, target)
     // Credentials are sent only to the origin that they were given for.
@@ -53,13 +53,15 @@ const getOnce = (url: URL, headers: Headers, signal: AbortSignal): Promise<Incom
     const limits = { signal, timeout: SILENCE_MS_MAX }
     const agent = proxy === undefined ? false : new Agent(proxy, limits)
     // Until a tunnel is open, errors are those of the proxy. Plain HTTP has no tunnel, and so no status here.
-    let culprit = proxy === undefined ? '' : `the proxy ${proxy.host}`
+    let errorSource = proxy === undefined ? '' : `the proxy ${proxy.host}`
     // Maven Central has refused requests without a User-Agent (github.com/clearlydefined/crawler/pull/453).
     const request = get(url, { ...limits, agent, headers: { 'user-agent': 'monclave', ...headers } }, resolve)
       .once('proxyConnect', ({ statusCode = 200 }: { statusCode?: number }) => {
-        if (statusCode === 200) culprit = ''
-        else reject(new Error(`${culprit} answers HTTP ${statusCode}`))
+        if (statusCode === 200) errorSource = ''
+        else reject(new Error(`${errorSource} answers HTTP ${statusCode}`))
       })
       .once('timeout', () => request.destroy(new Error(`no answer for ${SILENCE_MS_MAX / 1000} s`)))
-      .on('error', (error) => reject(culprit === '' ? error : new Error(`${culprit}: ${error.message}`)))
+      .on('error', (error) =>
+        reject(errorSource === '' ? error : new Error(`${errorSource}: ${error.message}`)),
+      )
   })

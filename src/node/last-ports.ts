@@ -7,7 +7,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { systemError } from './os/system-error.ts'
 
-interface Place {
+interface Endpoint {
   readonly host: string
   readonly port: number
 }
@@ -17,7 +17,7 @@ const FILE_MODE = 0o600
 const pathIn = (directory: string): string => join(directory, 'last_ports')
 
 /** Empty when the file cannot be read. */
-export const readLastPorts = (directory: string): readonly Place[] =>
+export const readLastPorts = (directory: string): readonly Endpoint[] =>
   E.match(
     () => [],
     (text: string) =>
@@ -25,8 +25,8 @@ export const readLastPorts = (directory: string): readonly Place[] =>
   )(systemError(() => readFileSync(pathIn(directory), 'latin1')))
 
 /** Writes the file if it has changed. Errors: why that failed; the only effect is that the next start listens later. */
-export const writeLastPorts = (directory: string, places: readonly Place[]): E.Either<string, void> => {
-  const text = places.map(({ host, port }) => `${host} ${port}\n`).join('')
+export const writeLastPorts = (directory: string, endpoints: readonly Endpoint[]): E.Either<string, void> => {
+  const text = endpoints.map(({ host, port }) => `${host} ${port}\n`).join('')
   const isSame = E.getOrElse(() => '')(systemError(() => readFileSync(pathIn(directory), 'latin1'))) === text
   return isSame
     ? E.right(undefined)

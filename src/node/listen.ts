@@ -41,11 +41,11 @@ export const listenOn = (
     return TE.left(`no v2 or v1 address among ${printAddrvec(addrs)} to listen on`)
   return async () => {
     if (v2 === undefined && monmap.ranks.length > 1) logger.error(V1_ONLY)
-    const places = addrs.filter(({ type }) => type === v2?.type || type === v1?.type)
-    for (const early of earlyPorts) if (!places.some(isAt(early))) await early.close()
+    const listenAddrs = addrs.filter(({ type }) => type === v2?.type || type === v1?.type)
+    for (const early of earlyPorts) if (!listenAddrs.some(isAt(early))) await early.close()
     // At a boot, the address may appear after the monitor has started. Source: ceph src/msg/async/AsyncMessenger.cc Processor::bind.
     const [attemptsMax, seconds] = [options.int('ms_bind_retry_count'), options.int('ms_bind_retry_delay')]
-    for (const addr of places) {
+    for (const addr of listenAddrs) {
       const bind = messenger.bind(
         addr,
         earlyPorts.find((one) => isAt(one)(addr)),

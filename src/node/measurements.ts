@@ -3,7 +3,7 @@ import { performance } from 'node:perf_hooks'
 import type { Average } from '../monitor/tell/counter-type.ts'
 import type { Tally } from '../monitor/tell/tally.ts'
 import type { Messenger } from '../net/messenger.ts'
-import { type StoreMeasures, Times } from '../store/store-measures.ts'
+import { type StoreMeasures, LatencyCounter } from '../store/store-measures.ts'
 import type { Step } from '../watch/history.ts'
 import type { UnstampedEvent } from './event-queue.ts'
 
@@ -13,12 +13,12 @@ export const showsCounters = (unstamped: UnstampedEvent): boolean =>
   (unstamped._tag === 'TimerFired' && unstamped.timer === 'mgrReport') ||
   (unstamped._tag === 'MessageReceived' && unstamped.message._tag === 'MCommand')
 
-const average = ({ count, ms }: Times): Average => ({ count, sum: ms })
+const average = ({ count, ms }: LatencyCounter): Average => ({ count, sum: ms })
 
 export class Measurements {
   private readonly messenger: Messenger
   private readonly store: StoreMeasures
-  private readonly refresh = new Times()
+  private readonly refresh = new LatencyCounter()
 
   constructor(messenger: Messenger, store: StoreMeasures) {
     this.messenger = messenger

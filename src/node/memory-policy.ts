@@ -18,8 +18,8 @@ const CACHE_CHECKS = 300
 const IDLE_GROWTH = 1.25
 const NEAR_GROWTH = 1.1
 /** Shares of the limit at which a shortage begins and ends. */
-const NEAR = 0.8
-const RELIEVED = 0.7
+const SHORTAGE_BEGIN_SHARE = 0.8
+const SHORTAGE_END_SHARE = 0.7
 /**
  * A monitor exits when this many releases in a row leave it above monclave_memory_limit. It throttles its clients after the first, and
  * the other monitors theirs a tick later.
@@ -72,11 +72,11 @@ export class MemoryPolicy {
     const share = nearest.bytes / nearest.limitBytes
     this.idleChecks = load <= IDLE_LOAD_MAX ? this.idleChecks + 1 : 0
     this.leastBytes = Math.min(this.leastBytes, bytes)
-    if (share < RELIEVED) this.shortage = undefined
+    if (share < SHORTAGE_END_SHARE) this.shortage = undefined
     if (bytes <= optionBytes) this.releasesAbove = 0
     if (++this.checksSinceRelease === RELEASE.length) {
       this.leastBytes = bytes
-      if (share >= NEAR || this.shortage !== undefined) this.shortage = nearest
+      if (share >= SHORTAGE_BEGIN_SHARE || this.shortage !== undefined) this.shortage = nearest
       if (bytes > optionBytes && ++this.releasesAbove >= RELEASES_ABOVE_MAX) return ['Exit']
     }
     if (this.checksSinceRelease >= RELEASE.length && this.isReleaseDue(sample, share))
@@ -96,7 +96,7 @@ export class MemoryPolicy {
     const hasPaused = this.checksSinceRelease >= PAUSE_CHECKS
     if (this.shortage !== undefined)
       return hasPaused || bytes > Math.min(NEAR_GROWTH * this.leastBytes, optionBytes)
-    if (share >= NEAR) return true
+    if (share >= SHORTAGE_BEGIN_SHARE) return true
     return hasPaused && this.idleChecks >= IDLE_CHECKS && bytes > IDLE_GROWTH * this.leastBytes
   }
 }

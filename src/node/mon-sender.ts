@@ -9,7 +9,7 @@ import type { Message } from '../message/message.ts'
 import { PAXOS_OP } from '../message/mon-paxos.ts'
 
 /** Hands an encoded message to the messenger. */
-export type Departure = () => void
+export type Send = () => void
 
 /**
  * Whether a message may be delayed: the leader waits for this acknowledgement for seconds, and an ACCEPT usually follows at
@@ -32,7 +32,7 @@ export class MonSender {
   /** Unfinished writes, ascending; messages wait for those with `holds`. */
   private pending: { readonly write: number; readonly bytes: number; readonly holds: boolean }[] = []
   /** Messages that wait, each for a write and all before it. */
-  private held: { readonly after: number; readonly depart: Departure }[] = []
+  private held: { readonly after: number; readonly send: Send }[] = []
 
   constructor(unwrittenBytesMax = UNWRITTEN_BYTES_MAX) {
     this.unwrittenBytesMax = unwrittenBytesMax
@@ -45,10 +45,10 @@ export class MonSender {
   }
 
   /** Sends now, or when the writes ordered so far that hold messages are done. */
-  post(depart: Departure): void {
+  post(send: Send): void {
     const after = this.pending.findLast(({ holds }) => holds)?.write
-    if (after === undefined) depart()
-    else this.held.push({ after, depart })
+    if (after === undefined) send()
+    else this.held.push({ after, send })
   }
 
   /** Called when a write, durable or not, and all writes before it have completed. */
@@ -57,6 +57,6 @@ export class MonSender {
     const ready = this.held.filter(({ after }) => after <= write)
     if (ready.length === 0) return
     this.held = this.held.filter(({ after }) => after > write)
-    for (const { depart } of ready) depart()
+    for (const { send } of ready) send()
   }
 }

@@ -5,14 +5,14 @@ import type { Kv, StoreError } from '../store/kv.ts'
 import type { OpenOptions } from '../store/rocks-db.ts'
 import { openRocksKv } from '../store/rocks-kv.ts'
 import { rocksdbLibrary } from './rocksdb.ts'
-import { BY_NAME } from './rocksdb-file.ts'
+import { LIBRARY_VARIABLE_HINT } from './rocksdb-file.ts'
 
 const withRemedy = (error: StoreError): StoreError =>
   error._tag === 'StoreFailed' && error.cause.message.includes('unsupported format_version')
     ? {
         ...error,
         cause: new Error(
-          `${error.cause.message} If a newer RocksDB wrote it, name such a library: ${BY_NAME}`,
+          `${error.cause.message} If a newer RocksDB wrote it, name such a library: ${LIBRARY_VARIABLE_HINT}`,
         ),
       }
     : error

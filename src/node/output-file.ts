@@ -17,17 +17,17 @@ import { describeSystemError } from './os/system-error.ts'
 const FILE_MODE = 0o600
 
 /** Runs the command only when the file could be opened. */
-export const answerIntoFile = async (
+export const replyIntoFile = async (
   options: OptionsView,
-  { wanted, format }: { readonly wanted: string; readonly format: string },
+  { requestedPath, format }: { readonly requestedPath: string; readonly format: string },
   run: () => Promise<AdminReply>,
 ): Promise<AdminReply> => {
   if (format !== 'json' && format !== 'json-pretty')
     return failed(ERRNO.EINVAL, 'unsupported format for --output-file')
-  const isNew = wanted === ':tmp:'
+  const isNew = requestedPath === ':tmp:'
   const path = isNew
     ? options.string('tmp_file_template').replace(/X{6}$/, randomBytes(3).toString('hex'))
-    : wanted
+    : requestedPath
   try {
     const file = await open(path, isNew ? 'wx' : 'w', FILE_MODE)
     const { code, text, data } = await run()

@@ -14,7 +14,7 @@ const BACKLOG_BYTES_MAX = 64 << 20
 const FILE_MODE = 0o600
 const DIRECTORY_MODE = 0o700
 
-interface Written {
+interface RecordingFile {
   readonly number: number
   bytes: number
 }
@@ -27,7 +27,7 @@ export class RecorderFiles {
   private readonly bytesMax: number
   private readonly onProblem: (why: string) => void
   /** Oldest first. */
-  private files: Written[] = []
+  private files: RecordingFile[] = []
   /** Undefined after a problem, until the next file. */
   private handle: FileHandle | undefined
   private backlogBytes = 0
@@ -43,7 +43,7 @@ export class RecorderFiles {
   /** Begins the next file. */
   begin(): void {
     this.currentBytes = 0
-    this.later(async () => {
+    this.enqueue(async () => {
       await this.closeFile()
       await mkdir(this.directory, { recursive: true, mode: DIRECTORY_MODE })
       this.files = await this.list()
@@ -65,7 +65,7 @@ export class RecorderFiles {
       this.onProblem('the disk does not keep up: use a faster one')
     else {
       this.backlogBytes += length
-      this.later(async () => {
+      this.enqueue(async () => {
         await this.write(parts, length).finally(() => (this.backlogBytes -= length))
         onWritten?.()
       })
@@ -74,11 +74,11 @@ export class RecorderFiles {
 
   /** Resolves when all that was appended is written. */
   close(): Promise<void> {
-    this.later(() => this.closeFile())
+    this.enqueue(() => this.closeFile())
     return this.done
   }
 
-  private later(work: () => Promise<void>): void {
+  private enqueue(work: () => Promise<void>): void {
     this.done = this.done.then(work).catch(async (error: unknown) => {
       this.onProblem(
         `${describeSystemError(error)}: check the directory, or set monclave_recorder to another`,
@@ -107,8 +107,8 @@ export class RecorderFiles {
     await handle?.close()
   }
 
-  private async list(): Promise<Written[]> {
-    const files: Written[] = []
+  private async list(): Promise<RecordingFile[]> {
+    const files: RecordingFile[] = []
     for (const file of (await readdir(this.directory)).sort()) {
       const { name, number = 0 } = parseFileName(file) ?? {}
       if (name === this.name) files.push({ number, bytes: (await stat(this.pathOf(number))).size })

@@ -10,7 +10,7 @@ import { Writer } from '../codec/writer.ts'
 import type { MonMap } from '../map/mon-map/mon-map.ts'
 import type { RawMessage } from '../message/raw.ts'
 import type { MonitorEvent } from '../monitor/event.ts'
-import { Jobs, type Stepped } from '../monitor/jobs.ts'
+import { Jobs, type StepResult } from '../monitor/jobs.ts'
 import type { MonitorConfig, MonitorState } from '../monitor/state.ts'
 import { FRAME, frameBytes, headBytes, writeFrame } from '../replay/file.ts'
 import { isBetweenJobs } from '../replay/snapshot.ts'
@@ -25,7 +25,7 @@ const FLUSH_MS = 500
 const BLOCK_BYTES_MAX = 96 << 10
 /** Blocks are buffered up to this total size, or for FLUSH_MS: the overhead of a write exceeds the cost of one block's bytes. */
 const UNSENT_BYTES_MAX = 1 << 20
-const PIECES_PER_BLOCK = 4
+const CHUNKS_PER_BLOCK = 4
 const PAUSE_MS = 60_000
 /**
  * The first delay before retrying a snapshot that was too large; it doubles with each failure. The state is large for a moment while a
@@ -33,7 +33,7 @@ const PAUSE_MS = 60_000
  */
 const RETRY_MS_FIRST = 1000
 /** Space reserved for the headers of files whose snapshots are abandoned. */
-const HEADS_BYTES = 16 << 10
+const HEADERS_BYTES = 16 << 10
 /**
  * The snapshot of a file may take this share of the recording's size, and at most PART_BYTES_MAX, because a replay reads a file at
  * once. With its steps it may take twice as much, so that the file before it stays until the snapshot is complete.
@@ -66,7 +66,7 @@ export class Recorder {
   private spare: Writer | undefined
   /** The state with which the current file begins, until it is written. */
   private snapshot:
-    { readonly pieces: Iterator<Buffer, void>; readonly frames: Buffer[]; bytes: number } | undefined
+    { readonly chunks: Iterator<Buffer, void>; readonly frames: Buffer[]; bytes: number } | undefined
   private pausedUntilMs: number | undefined
   private timer: NodeJS.Timeout | undefined
   /** The rate limiter of compression: the time, by `awakeMs`, up to which the budget is used by the bytes recorded so far. */
@@ -92,14 +92,14 @@ export class Recorder {
   }
 
   /** Like the core's `step`, and records the step. */
-  readonly step = (state: MonitorState, event: MonitorEvent): Stepped => {
+  readonly step = (state: MonitorState, event: MonitorEvent): StepResult => {
     if (this.tape.length >= BLOCK_BYTES_MAX) {
       this.endBlock()
       if (this.unsent.length >= Math.min(UNSENT_BYTES_MAX, this.partBytes / 2)) this.flush()
       // However busy the monitor is, its steps do not outgrow the snapshot.
-      for (let i = 0; i < PIECES_PER_BLOCK; i++) this.addPiece()
+      for (let i = 0; i < CHUNKS_PER_BLOCK; i++) this.addSnapshotChunk()
     }
-    if (this.isCutDue(event) && this.snapshot === undefined && isBetweenJobs(state)) this.cut(state)
+    if (this.isRotationDue(event) && this.snapshot === undefined && isBetweenJobs(state)) this.rotate(state)
     this.timer ??= setTimeout(() => this.flush(), FLUSH_MS)
     return this.tape.step(state, event)
   }
@@ -110,12 +110,12 @@ export class Recorder {
   }
 
   close(): Promise<void> {
-    while (this.snapshot !== undefined) this.addPiece()
+    while (this.snapshot !== undefined) this.addSnapshotChunk()
     this.flush()
     return this.files.close()
   }
 
-  private isCutDue(event: MonitorEvent): boolean {
+  private isRotationDue(event: MonitorEvent): boolean {
     if (this.pausedUntilMs !== undefined) return event.awakeMs >= this.pausedUntilMs
     return (
       this.fileBytes >= 2 * this.partBytes ||
@@ -132,28 +132,28 @@ export class Recorder {
     ])
   }
 
-  private cut(state: MonitorState): void {
+  private rotate(state: MonitorState): void {
     this.flush()
     this.pausedUntilMs = undefined
     this.retryAtMs = undefined
     this.neededBytes += this.files.currentBytes
-    this.snapshot = { pieces: this.tape.cut(state), frames: [], bytes: 0 }
+    this.snapshot = { chunks: this.tape.cut(state), frames: [], bytes: 0 }
     this.beginFile()
     this.continueSnapshot()
   }
 
   /** Adds one chunk in each turn of the event loop: a snapshot of a large cluster takes seconds. */
   private continueSnapshot(): void {
-    this.addPiece()
+    this.addSnapshotChunk()
     if (this.snapshot !== undefined) setImmediate(() => this.continueSnapshot())
   }
 
   /** The chunks are written only when all exist: an abandoned snapshot must not cause earlier files to be deleted. */
-  private addPiece(): void {
+  private addSnapshotChunk(): void {
     const { snapshot } = this
     if (snapshot === undefined) return
-    const next = systemError(() => snapshot.pieces.next())
-    if (E.isLeft(next)) this.giveUpSnapshot(next.left)
+    const next = systemError(() => snapshot.chunks.next())
+    if (E.isLeft(next)) this.abandonSnapshot(next.left)
     else if (next.right.done === true) {
       this.snapshot = undefined
       this.neededBytes = 0
@@ -165,13 +165,13 @@ export class Recorder {
       snapshot.frames.push(frame)
       snapshot.bytes += frame.length
       if (snapshot.bytes > this.partBytes)
-        this.giveUpSnapshot(
+        this.abandonSnapshot(
           `the monitor's state takes more than ${this.partBytes} bytes: raise monclave_recorder_size`,
         )
     }
   }
 
-  private giveUpSnapshot(why: string): void {
+  private abandonSnapshot(why: string): void {
     this.snapshot = undefined
     this.retryAtMs = awakeMs() + this.retryMs
     this.retryMs *= 2
@@ -193,7 +193,10 @@ export class Recorder {
     this.endBlock()
     const { unsent, neededBytes, files } = this
     if (unsent.length === 0) return
-    if (neededBytes === 0 || neededBytes + files.currentBytes + unsent.length <= this.bytesMax - HEADS_BYTES)
+    if (
+      neededBytes === 0 ||
+      neededBytes + files.currentBytes + unsent.length <= this.bytesMax - HEADERS_BYTES
+    )
       this.send()
     else if (this.snapshot === undefined)
       this.pause(

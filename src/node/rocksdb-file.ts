@@ -1,7 +1,7 @@
 /** The RocksDB file for this machine: its position in the jar with the files of all platforms, and its name in the cache. */
 import { readFileSync } from 'node:fs'
-import { cached, cacheDirectories } from './cache-directory.ts'
-import type { Artifact, Part } from './download.ts'
+import { cachedPath, cacheDirectories } from './cache-directory.ts'
+import type { Artifact, ByteRange } from './download.ts'
 
 /** Tables of format_version 6, the default of RocksDB 9, need at least 8.6. Source: rocksdb HISTORY.md, 9.0.0. */
 export const VERSION = '8.11.4'
@@ -10,13 +10,13 @@ const FORMER_VERSION = '7.10.2'
 export const JAR: Artifact = { group: 'org.rocksdb', name: 'rocksdbjni', version: VERSION }
 
 /** A file that is stored deflated in a jar; the hash is that of the inflated file. */
-export interface JarFile extends Part {
+export interface JarFile extends ByteRange {
   readonly name: string
   readonly sha256: string
 }
 
 /** How users specify their own library, for error messages. */
-export const BY_NAME = 'MONCLAVE_ROCKSDB=FILE'
+export const LIBRARY_VARIABLE_HINT = 'MONCLAVE_ROCKSDB=FILE'
 
 export const FILES: Readonly<Record<string, JarFile>> = {
   'linux-x64': {
@@ -68,16 +68,17 @@ export const hasRocksdb = (): boolean => {
   const file = FILES[platformName()]
   const isNamed = (process.env['MONCLAVE_ROCKSDB'] ?? '') !== ''
   return (
-    isNamed || (file !== undefined && cached(cacheDirectories('rocksdb'), keptNameOf(file)) !== undefined)
+    isNamed ||
+    (file !== undefined && cachedPath(cacheDirectories('rocksdb'), cacheNameOf(file)) !== undefined)
   )
 }
 
 /** The path of the former library, if it is in the cache. */
 export const formerLibrary = ({ name }: JarFile): string | undefined =>
-  cached(cacheDirectories('rocksdb'), `${FORMER_VERSION}-${name}`)
+  cachedPath(cacheDirectories('rocksdb'), `${FORMER_VERSION}-${name}`)
 
 /** The file's name in the cache. */
-export const keptNameOf = ({ name }: JarFile): string => `${VERSION}-${name}`
+export const cacheNameOf = ({ name }: JarFile): string => `${VERSION}-${name}`
 
 /** This platform's key in FILES. Linux has two C libraries; the files that this process has loaded show which one it uses. */
 export const platformName = (): string => {

@@ -13,8 +13,15 @@
 import * as E from 'fp-ts/lib/Either.js'
 import type * as TE from 'fp-ts/lib/TaskEither.js'
 import { loadRocksdb, type RocksdbLibrary } from '../store/rocksdb-library.ts'
-import { cached, cacheDirectories } from './cache-directory.ts'
-import { BY_NAME, FILES, formerLibrary, type JarFile, keptNameOf, platformName } from './rocksdb-file.ts'
+import { cachedPath, cacheDirectories } from './cache-directory.ts'
+import {
+  LIBRARY_VARIABLE_HINT,
+  FILES,
+  formerLibrary,
+  type JarFile,
+  cacheNameOf,
+  platformName,
+} from './rocksdb-file.ts'
 
 type Fetch = (file: JarFile) => Promise<E.Either<Error, string>>
 
@@ -33,9 +40,11 @@ export const rocksdbFrom =
     const platform = platformName()
     const file = FILES[platform]
     if (file === undefined)
-      return E.left(new Error(`there is no RocksDB library for ${platform}: build one and set ${BY_NAME}`))
-    const kept = cached(cacheDirectories('rocksdb'), keptNameOf(file))
-    const library = kept === undefined ? undefined : loadRocksdb(kept)
+      return E.left(
+        new Error(`there is no RocksDB library for ${platform}: build one and set ${LIBRARY_VARIABLE_HINT}`),
+      )
+    const cachedLibrary = cachedPath(cacheDirectories('rocksdb'), cacheNameOf(file))
+    const library = cachedLibrary === undefined ? undefined : loadRocksdb(cachedLibrary)
     if (library !== undefined && E.isRight(library)) return library
     return E.flatMap(loadRocksdb)(await fetch(file))
   }
@@ -46,6 +55,6 @@ export const rocksdbLibrary = rocksdbFrom(async (file) => {
   const former = formerLibrary(file)
   if (former !== undefined && E.isRight(loadRocksdb(former))) return E.right(former)
   // Loaded only when needed: otherwise every start would wait for it.
-  const { fetchElsewhere } = await import('./fetch-elsewhere.ts')
-  return fetchElsewhere(file)
+  const { fetchInChild } = await import('./fetch-in-child.ts')
+  return fetchInChild(file)
 })

@@ -23,7 +23,7 @@ import type { NetEvent } from '../net/contract.ts'
 import type { Messenger } from '../net/messenger.ts'
 import { combinedKey } from '../store/key.ts'
 import { describeStoreError } from '../store/kv.ts'
-import { ReadError } from '../store/unread.ts'
+import { ReadError } from '../store/read-error.ts'
 import { PeerPoller } from '../watch/peer-poller.ts'
 import type { Watch } from '../watch/watch.ts'
 import { AdminRequests } from './admin-requests.ts'
@@ -43,7 +43,7 @@ import { canWait, MonSender } from './mon-sender.ts'
 import { openWatch } from './open-watch.ts'
 import { Recorder } from './recorder.ts'
 import type { ServiceManager } from './service-manager.ts'
-import type { Ending, MonitorSetup, RunningMonitor, StartMonitor } from './setup.ts'
+import type { MonitorExit, MonitorSetup, RunningMonitor, StartMonitor } from './setup.ts'
 import { NODE_SYSTEM, type System } from './system.ts'
 import { isDoneWithin, timers, type Timers } from './timer.ts'
 import { openTrace, type TraceFile } from './trace-file.ts'
@@ -79,14 +79,14 @@ class Runtime {
     state: () => this.state,
     awakeMs: () => this.system.clock.awakeMs(),
     send: (effect) => {
-      if (!this.isEnding) this.run(effect)
+      if (!this.isStopping) this.run(effect)
     },
   })
   private watch: Watch | undefined
   private manager: ServiceManager | undefined
-  private end: (ending: Ending) => void = () => undefined
-  private readonly ended: Promise<Ending>
-  private isEnding = false
+  private end: (ending: MonitorExit) => void = () => undefined
+  private readonly ended: Promise<MonitorExit>
+  private isStopping = false
 
   constructor(system: System, setup: MonitorSetup) {
     const { options, monmap, store, kv, logger } = setup
@@ -114,13 +114,13 @@ class Runtime {
         handle: (unstamped) =>
           this.watch === undefined ? handle(unstamped) : this.watch.longSteps.measure(unstamped, handle),
         advance: (runnable, isOver) => {
-          const advance = (): boolean => this.isEnding || this.jobs.advance(runnable, isOver)
+          const advance = (): boolean => this.isStopping || this.jobs.advance(runnable, isOver)
           return this.watch?.longSteps.measure({ _tag: 'Resume', runnable }, advance) ?? advance()
         },
         clockMs: clock.awakeMs,
         defer: scheduler.defer,
         onInternalError: (error) => this.crash(error),
-        readsWait: kv.readsWait,
+        setBlockingReads: kv.setBlockingReads,
         load: storeLoader({ load: kv.load, state: () => this.state, clockMs: clock.awakeMs, log }),
       },
       limits.events,
@@ -153,7 +153,7 @@ class Runtime {
       this.post({ _tag: 'Started' })
       const exit = (reason: string): void => void this.stop(1, reason)
       void this.ended.then(this.system.watchMemory(this.setup, (unstamped) => this.post(unstamped), exit))
-      this.manager = this.system.tellReady(this.state, (why) =>
+      this.manager = this.system.notifyReady(this.state, (why) =>
         this.setup.logger.log('mon', 0, `cannot notify the service manager: ${why}`),
       )
       return E.right({
@@ -180,7 +180,7 @@ class Runtime {
       this.watch?.count('received', message.right._tag, raw)
       this.recorder?.expect(raw)
       if (event._tag === 'MessageReceived') {
-        if (!this.poller.takes(connection, message.right, raw.tid))
+        if (!this.poller.handleMessage(connection, message.right, raw.tid))
           this.post({ _tag: 'MessageReceived', connection, raw, message: message.right })
       } else this.post({ ...event, message: message.right, tid: raw.tid })
       return
@@ -197,7 +197,7 @@ class Runtime {
   }
 
   private handle(unstamped: UnstampedEvent): void {
-    if (this.isEnding) return
+    if (this.isStopping) return
     const [entropy, logLevelMax] = [this.entropy.next(), this.setup.logger.levelMax()]
     const { now, bootMs, awakeMs } = this.system.clock
     const stamp: Stamp = { now: now(), bootMs: bootMs(), awakeMs: awakeMs(), entropy, logLevelMax }
@@ -249,10 +249,10 @@ class Runtime {
       case 'SetRank':
       case 'SetFormerAddrs':
       case 'SetRelease':
-        this.presentAs(effect)
+        this.updateIdentity(effect)
         return
       case 'AdminReply':
-        this.admin.answer(effect.id, effect)
+        this.admin.reply(effect.id, effect)
         return
       case 'Log':
         this.log(effect)
@@ -287,12 +287,12 @@ class Runtime {
   }
 
   private setTimer(effect: Extract<MonitorEffect, { _tag: `${string}Timer` }>): void {
-    this.events.forgetTimer(effect.timer)
+    this.events.dropTimerEvent(effect.timer)
     if (effect._tag === 'StartTimer') this.timers.start(effect.timer, effect.ms)
     else this.timers.stop(effect.timer)
   }
 
-  private presentAs(effect: Extract<MonitorEffect, { _tag: `Set${string}` }>): void {
+  private updateIdentity(effect: Extract<MonitorEffect, { _tag: `Set${string}` }>): void {
     if (effect._tag === 'SetRank') this.messenger.setNum(BigInt(effect.rank))
     else if (effect._tag === 'SetFormerAddrs') this.messenger.ports.setFormer(effect.addrs)
     else {
@@ -327,13 +327,13 @@ class Runtime {
   private sendToMon(effect: Extract<MonitorEffect, { _tag: 'SendToMon' }>): void {
     const { addrs } = effect
     const raw = this.encode(effect)
-    const depart = (): void => {
+    const transmit = (): void => {
       const connection = this.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs })
       this.system.observer?.sent(effect.message)
       this.messenger.send(connection, raw, effect.overtakes === undefined && canWait(effect.message))
     }
-    if (effect.overtakes === true) depart()
-    else this.sender.post(depart)
+    if (effect.overtakes === true) transmit()
+    else this.sender.post(transmit)
   }
 
   private send(effect: Extract<MonitorEffect, { _tag: 'Send' }>): void {
@@ -353,7 +353,7 @@ class Runtime {
     this.tasks.storeChanged()
     const done = this.setup.kv.commit(transaction, { sync: durable })()
     void done.then((result) => {
-      if (this.isEnding) return // Messages held for this write can no longer be sent.
+      if (this.isStopping) return // Messages held for this write can no longer be sent.
       if (E.isLeft(result)) {
         // The store's content is now unknown, so no message that depends on it may be sent.
         void this.stop(1, describeStoreError(result.left))
@@ -368,14 +368,14 @@ class Runtime {
     const isInternal = !(error instanceof ReadError)
     const reason = isInternal ? `internal error: ${String(error)}` : error.message
     if (isInternal) logInternalError(this.setup.logger, error)
-    if (this.isEnding) this.end({ code: 1, reason, again: false })
+    if (this.isStopping) this.end({ code: 1, reason, again: false })
     else void this.stop(1, reason, false, error)
   }
 
   /** Closes everything, the store last. */
   private async stop(code: number, reason: string, again = false, error: unknown = reason): Promise<void> {
-    if (this.isEnding) return
-    this.isEnding = true
+    if (this.isStopping) return
+    this.isStopping = true
     if (code !== 0) this.setup.logger.error(`fatal: ${reason}`)
     this.timers.stopAll()
     const recorded = this.recorder?.close()

@@ -21,18 +21,18 @@ const INFINITY_USEC = 2 ** 64
 type Environment = Readonly<Record<string, string | undefined>>
 
 /** The part of a monitor's state that is reported to systemd. */
-type Work = Pick<MonitorState, 'phase' | 'quorum' | 'monmap'>
+type ReportedState = Pick<MonitorState, 'phase' | 'quorum' | 'monmap'>
 
 export interface ServiceManager {
   /** Reports the monitor's status, if that has changed. */
-  readonly stepped: (before: Work, after: Work) => void
+  readonly stepped: (before: ReportedState, after: ReportedState) => void
   readonly stopping: () => void
   /** Sends the last report. */
   readonly ended: (reason: string) => void
 }
 
 /** How often process `pid` reports that it is alive, in milliseconds; undefined when systemd does not expect that. */
-export const aliveMs = (env: Environment, pid: number): number | undefined => {
+export const watchdogIntervalMs = (env: Environment, pid: number): number | undefined => {
   const microseconds = Number(env['WATCHDOG_USEC'])
   const isOther = Number(env['WATCHDOG_PID'] ?? pid) !== pid
   const isDue = microseconds > 0 && microseconds < INFINITY_USEC && !isOther
@@ -41,44 +41,44 @@ export const aliveMs = (env: Environment, pid: number): number | undefined => {
 }
 
 /** The status line, such as `leader, quorum a,b of a,b,c`. */
-export const describeWork = (work: Work): string => {
-  const { phase, monmap } = work
-  const members = quorumNames(work)
+export const describeStatus = (state: ReportedState): string => {
+  const { phase, monmap } = state
+  const members = quorumNames(state)
   return members.length === 0
     ? `${phase}, no quorum of ${monmap.ranks.join()}`
     : `${phase}, quorum ${members.join()} of ${monmap.ranks.join()}`
 }
 
 /**
- * Notifies the service manager that started this process, if there is one, that the monitor is ready. `complain` is called with the
+ * Notifies the service manager that started this process, if there is one, that the monitor is ready. `reportError` is called with the
  * first of consecutive failures to reach the service manager.
  */
-export const tellReady = (
+export const notifyReady = (
   env: Environment,
-  state: Work,
-  complain: (why: string) => void,
+  state: ReportedState,
+  reportError: (why: string) => void,
 ): ServiceManager | undefined => {
   const path = env['NOTIFY_SOCKET'] ?? ''
   if (path === '') return undefined
-  let isHeard = true
-  const tell = (...lines: readonly string[]): void => {
+  let isReachable = true
+  const notify = (...lines: readonly string[]): void => {
     const sent = sendDatagram(path, lines.join('\n'))
-    if (E.isLeft(sent) && isHeard) complain(sent.left)
-    isHeard = E.isRight(sent)
+    if (E.isLeft(sent) && isReachable) reportError(sent.left)
+    isReachable = E.isRight(sent)
   }
-  tell('READY=1', `STATUS=${describeWork(state)}`)
-  const everyMs = aliveMs(env, process.pid)
-  const beat = everyMs === undefined ? undefined : setInterval(() => tell('WATCHDOG=1'), everyMs)
-  beat?.unref()
+  notify('READY=1', `STATUS=${describeStatus(state)}`)
+  const everyMs = watchdogIntervalMs(env, process.pid)
+  const watchdogTimer = everyMs === undefined ? undefined : setInterval(() => notify('WATCHDOG=1'), everyMs)
+  watchdogTimer?.unref()
   return {
     stepped: (before, after) => {
       if (before.phase !== after.phase || before.quorum !== after.quorum)
-        tell(`STATUS=${describeWork(after)}`)
+        notify(`STATUS=${describeStatus(after)}`)
     },
-    stopping: () => tell('STOPPING=1'),
+    stopping: () => notify('STOPPING=1'),
     ended: (reason) => {
-      clearInterval(beat)
-      tell(`STATUS=ended: ${oneLine(reason, STATUS_CHARS_MAX)}`)
+      clearInterval(watchdogTimer)
+      notify(`STATUS=ended: ${oneLine(reason, STATUS_CHARS_MAX)}`)
     },
   }
 }

@@ -37,7 +37,7 @@ export interface MonitorSetup {
   readonly earlyPorts?: readonly EarlyPort[]
 }
 
-export interface Ending {
+export interface MonitorExit {
   readonly code: number
   readonly reason: string
   readonly again: boolean
@@ -48,7 +48,7 @@ export interface RunningMonitor {
   readonly shutdown: () => void
   /** Stops the monitor after an uncaught exception. */
   readonly crash: (error: unknown) => void
-  readonly ended: Promise<Ending>
+  readonly ended: Promise<MonitorExit>
 }
 
 /** The task resolves when the monitor listens. Errors: a message for the operator. */

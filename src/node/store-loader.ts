@@ -26,7 +26,7 @@ const nameOf = (event: UnstampedEvent): string => {
   return event._tag === 'MessageReceived' ? `a peer's ${event.message._tag}` : event._tag
 }
 
-interface Surroundings {
+interface StoreLoaderOptions {
   readonly load: Kv['load']
   readonly state: () => State
   readonly clockMs: () => number
@@ -35,7 +35,7 @@ interface Surroundings {
 }
 
 export const storeLoader =
-  ({ load, state, clockMs, log }: Surroundings): EventQueueOptions['load'] =>
+  ({ load, state, clockMs, log }: StoreLoaderOptions): EventQueueOptions['load'] =>
   (miss, aheadBytes, done, event) => {
     const urgent = delaysQuorum(event, state())
     const beganMs = clockMs()

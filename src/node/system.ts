@@ -16,7 +16,7 @@ import type { UnstampedEvent } from './event-queue.ts'
 import { LIMITS, type Limits } from './limits.ts'
 import { awakeMs, bootMs, now, startOfClocks } from './os/clock.ts'
 import { writeRelease } from './release-file.ts'
-import { type ServiceManager, tellReady } from './service-manager.ts'
+import { type ServiceManager, notifyReady } from './service-manager.ts'
 import type { MonitorSetup } from './setup.ts'
 import { watchMemory } from './watch-memory.ts'
 
@@ -44,7 +44,7 @@ export interface System {
   readonly watchMemory: typeof watchMemory
   readonly writeRelease: typeof writeRelease
   readonly reportCrash: typeof reportCrash
-  readonly tellReady: (state: MonitorState, warn: (why: string) => void) => ServiceManager | undefined
+  readonly notifyReady: (state: MonitorState, warn: (why: string) => void) => ServiceManager | undefined
   readonly observer?: Observer
 }
 
@@ -59,5 +59,5 @@ export const NODE_SYSTEM: System = {
   watchMemory,
   writeRelease,
   reportCrash,
-  tellReady: (state, warn) => tellReady(process.env, state, warn),
+  notifyReady: (state, warn) => notifyReady(process.env, state, warn),
 }

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { printErrno } from '../service/errno.ts'
 import { LineWriter, type Written } from './log/line-writer.ts'
 import { awakeMs } from './os/clock.ts'
-import { closeToOthers } from './os/private-directory.ts'
+import { makePrivate } from './os/private-directory.ts'
 import { systemError } from './os/system-error.ts'
 import { traceLine, type TraceStep } from '../trace/record.ts'
 
@@ -49,7 +49,7 @@ export const openTrace = (path: string, node: string, report: (text: string) => 
   if (path === '') return NO_TRACE
   const file = openSync(path, 'a', MODE)
   // Fails when the file belongs to another user and this one may only write to it.
-  systemError(() => closeToOthers(file))
+  systemError(() => makePrivate(file))
   const result = new Int32Array(new SharedArrayBuffer(4))
   const thread = new Worker(THREAD, { eval: true, execArgv: [], workerData: { file, result } })
   thread.unref()

@@ -88,11 +88,11 @@ export const handleCollect = (
 ): PaxosStep => {
   const { stored } = state
   const mode = nextMode(state.mode, 'HandleCollect')
-  const heard = startTimer('lease', context.options)
+  const restartLeaseTimer = startTimer('lease', context.options)
   if (message.firstCommitted > stored.lastCommitted + 1n)
     return [
       { ...state, mode },
-      [heard, callBootstrap(`mon.${from} has trimmed past ${stored.lastCommitted.toString()}`)],
+      [restartLeaseTimer, callBootstrap(`mon.${from} has trimmed past ${stored.lastCommitted.toString()}`)],
     ]
   const promises = message.pn > stored.acceptedPn
   const acceptedPn = promises ? message.pn : stored.acceptedPn
@@ -111,7 +111,7 @@ export const handleCollect = (
   return [
     { ...state, mode, stored: { ...stored, acceptedPn }, acceptedPnFrom },
     [
-      heard,
+      restartLeaseTimer,
       ...promise,
       send(state, from, PAXOS_OP.LAST, now, {
         firstCommitted,

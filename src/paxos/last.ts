@@ -15,7 +15,7 @@ import { shareState, storeState } from './share.ts'
 import type { Collecting, Peer, PaxosContext, PaxosLog, PaxosState } from './state.ts'
 import { transactionIn } from './value.ts'
 
-type Handled = Extract<PaxosEvent, { _tag: 'HandleLast' }>
+type LastEvent = Extract<PaxosEvent, { _tag: 'HandleLast' }>
 
 const withPeer = (peers: readonly Peer[], peer: Peer): readonly Peer[] =>
   [...peers.filter(({ rank }) => rank !== peer.rank), peer].sort((a, b) => byNumber(a.rank, b.rank))
@@ -46,7 +46,7 @@ const catchUp = (state: PaxosState, now: number, log: PaxosLog): E.Either<string
 
 // The value reported in `message`, if an earlier quorum may have committed it: it is for the next version, and no value
 // known here was accepted under a higher number.
-const adopted = (state: PaxosState, message: PaxosMessage): Collecting['uncommitted'] => {
+const adoptedValue = (state: PaxosState, message: PaxosMessage): Collecting['uncommitted'] => {
   const { uncommitted } = collectingOf(state)
   const next = version(message.lastCommitted + 1n)
   const value = message.values.get(next)
@@ -61,14 +61,14 @@ const isEveryone = (state: PaxosState, lasts: readonly Rank[]): boolean =>
   peersOf(state).every((peer) => lasts.includes(peer))
 
 // Counts a reply under the current proposal number, and ends the collection when the whole quorum has replied.
-const counted = (
+const countReply = (
   state: PaxosState,
-  { from, message, now }: Handled,
+  { from, message, now }: LastEvent,
   refresh: readonly PaxosEffect[],
   context: PaxosContext,
 ): PaxosStep => {
   const collecting = collectingOf(state)
-  const uncommitted = adopted(state, message)
+  const uncommitted = adoptedValue(state, message)
   const lasts = withRank(collecting.lasts, from)
   if (!isEveryone(state, lasts))
     return [
@@ -93,7 +93,7 @@ const counted = (
 }
 
 // Checks a peer's reply before it is used; returns what is wrong with it.
-const flaw = (state: PaxosState, { from, message }: Handled): string | undefined => {
+const whyInvalid = (state: PaxosState, { from, message }: LastEvent): string | undefined => {
   if (message.firstCommitted > state.stored.lastCommitted + 1n)
     return `mon.${from} has trimmed past ${state.stored.lastCommitted.toString()}`
   const value = message.values.get(version(message.lastCommitted + 1n))
@@ -112,33 +112,33 @@ const flaw = (state: PaxosState, { from, message }: Handled): string | undefined
  *
  * Source: ceph src/mon/Paxos.cc Paxos::handle_last; spec HandleLast.
  */
-export const handleLast = (state: PaxosState, event: Handled, context: PaxosContext): PaxosStep => {
+export const handleLast = (state: PaxosState, event: LastEvent, context: PaxosContext): PaxosStep => {
   const { from, message, now } = event
   const stay = nextMode(state.mode, 'HandleLast')
-  const reason = flaw(state, event)
+  const reason = whyInvalid(state, event)
   if (reason !== undefined) return [{ ...state, mode: stay }, [callBootstrap(reason)]]
   const learned = storeState(state, from, message, context.log)
   if (E.isLeft(learned)) return [{ ...state, mode: stay }, [callBootstrap(learned.left)]]
   const { effects: writes } = learned.right
   const collecting = collectingOf(learned.right.state)
-  const levelled: PaxosState = {
+  const caughtUp: PaxosState = {
     ...learned.right.state,
     collecting: {
       ...collecting,
       peers: withPeer(collecting.peers, { rank: from, lastCommitted: message.lastCommitted }),
     },
   }
-  const commits = catchUp(levelled, now, learned.right.log)
-  if (E.isLeft(commits)) return [{ ...levelled, mode: stay }, [...writes, callBootstrap(commits.left)]]
+  const commits = catchUp(caughtUp, now, learned.right.log)
+  if (E.isLeft(commits)) return [{ ...caughtUp, mode: stay }, [...writes, callBootstrap(commits.left)]]
   const refresh: readonly PaxosEffect[] = writes.length > 0 ? [{ _tag: 'Refresh', then: undefined }] : []
   const before = [...writes, ...commits.right]
 
-  const { acceptedPn } = levelled.stored
+  const { acceptedPn } = caughtUp.stored
   if (message.pn > acceptedPn) {
-    const [next, effects] = collect({ ...levelled, mode: stay }, now, message.pn, context)
+    const [next, effects] = collect({ ...caughtUp, mode: stay }, now, message.pn, context)
     return [next, [...before, ...refresh, ...effects]]
   }
-  if (message.pn < acceptedPn) return [{ ...levelled, mode: stay }, [...before, ...refresh]]
-  const [next, effects] = counted(levelled, event, refresh, context)
+  if (message.pn < acceptedPn) return [{ ...caughtUp, mode: stay }, [...before, ...refresh]]
+  const [next, effects] = countReply(caughtUp, event, refresh, context)
   return [next, [...before, ...effects]]
 }

@@ -4,7 +4,7 @@
  */
 import { createMachine } from 'xstate'
 import { drive, machineTypes } from '../base/drive.ts'
-import { invariant, known } from '../base/assert.ts'
+import { invariant, expectDefined } from '../base/assert.ts'
 import type { PaxosEventTag } from './event.ts'
 import type { PaxosMode } from './state.ts'
 import { PAXOS_TRANSITIONS } from './transitions.ts'
@@ -75,7 +75,7 @@ const transition = (mode: PaxosMode, event: ModeEvent): PaxosMode => {
     `paxos mode ${mode} does not expect ${event.type}${event.to === undefined ? '' : ` to ${event.to}`}`,
   )
   const [after] = driven.next(before, event)
-  return known(
+  return expectDefined(
     MODES.find((next) => after.matches(next)),
     'the next paxos mode',
   )

@@ -82,7 +82,7 @@ const handle = (state: PaxosState, event: PaxosEvent, context: PaxosContext): Pa
 }
 
 // Only messages of the current epoch and from the quorum are handled; a peon handles only its leader's.
-const isHeard = (state: PaxosState, event: PaxosEvent): boolean => {
+const isFromCurrentTerm = (state: PaxosState, event: PaxosEvent): boolean => {
   if (!('message' in event)) return true
   const { term, mode } = state
   return (
@@ -103,7 +103,7 @@ const isArmed = (state: PaxosState, event: PaxosEvent): boolean =>
   !(event._tag in TIMER_OF) || armedTimers(state).includes(TIMER_OF[event._tag as keyof typeof TIMER_OF])
 
 // Events that this monitor issues itself. If such an event arrives at the wrong time, that is an internal error, not a late event.
-const isOrder = ({ _tag }: PaxosEvent): boolean =>
+const isOwnCommand = ({ _tag }: PaxosEvent): boolean =>
   _tag === 'LeaderInit' || _tag === 'PeonInit' || _tag === 'Propose'
 
 /**
@@ -120,8 +120,8 @@ export const stepPaxos = (
   context: PaxosContext,
   check = checkPaxosState,
 ): PaxosStep => {
-  const late = !expects(state.mode, event._tag) && !isOrder(event)
-  if (late || !isHeard(state, event) || !isArmed(state, event)) return [state, []]
+  const late = !expects(state.mode, event._tag) && !isOwnCommand(event)
+  if (late || !isFromCurrentTerm(state, event) || !isArmed(state, event)) return [state, []]
   const [next, effects] = handle(state, event, context)
   check(next)
   return [next, [...stoppedTimers(state, next), ...effects]]

@@ -79,7 +79,7 @@ export const peonInit = (
 // Decides the value in flight when the quorum ends. A commit that is in the store counts, even if `CommitWritten` has not
 // arrived: Ceph flushes the store at this point and lets the commit finish. A value that was only proposed is left to the
 // next quorum.
-const settled = (state: PaxosState, now: number): PaxosStep => {
+const settleProposal = (state: PaxosState, now: number): PaxosStep => {
   const next = version(state.stored.lastCommitted + 1n)
   switch (state.mode) {
     case 'leader.writing':
@@ -107,7 +107,7 @@ const settled = (state: PaxosState, now: number): PaxosStep => {
 }
 
 const leave = (state: PaxosState, tag: 'Restart' | 'Shutdown', now: number): PaxosStep => {
-  const [next, effects]: readonly [PaxosState, readonly PaxosEffect[]] = settled(state, now)
+  const [next, effects]: readonly [PaxosState, readonly PaxosEffect[]] = settleProposal(state, now)
   return [
     {
       ...next,

@@ -48,7 +48,7 @@ export const foldFacts: Fold = (state, first, add) =>
   foldCounts(state, foldPaxos(state, foldRole(state, first, add), add), add)
 
 /** One round of FNV-1a on a word, with a shift that lets high bits reach low ones. */
-export const mixed = (hash: number, word: number): number => {
+export const mixWord = (hash: number, word: number): number => {
   const product = Math.imul(hash ^ word, 0x0100_0193)
   return product ^ (product >>> 15)
 }
@@ -57,7 +57,7 @@ export const mixed = (hash: number, word: number): number => {
 const scratch = new DataView(new ArrayBuffer(8))
 
 const withScratch = (hash: number): number =>
-  mixed(mixed(hash, scratch.getInt32(0, true)), scratch.getInt32(4, true))
+  mixWord(mixWord(hash, scratch.getInt32(0, true)), scratch.getInt32(4, true))
 
 const withBigint = (hash: number, n: bigint): number => {
   scratch.setBigUint64(0, n, true)
@@ -66,7 +66,7 @@ const withBigint = (hash: number, n: bigint): number => {
 
 const withNumber = (hash: number, n: number): number => {
   // NaN has several encodings.
-  if ((n | 0) === n || Number.isNaN(n)) return mixed(hash, n | 0)
+  if ((n | 0) === n || Number.isNaN(n)) return mixWord(hash, n | 0)
   scratch.setFloat64(0, n, true)
   return withScratch(hash)
 }
@@ -74,7 +74,7 @@ const withNumber = (hash: number, n: number): number => {
 const withText = (hash: number, text: string): number => {
   let next = hash
   for (let i = 0; i < text.length; i++) next = (Math.imul(next, 31) + text.charCodeAt(i)) | 0
-  return mixed(next, text.length)
+  return mixWord(next, text.length)
 }
 
 /** Hashes of names in the code, of which there are a few hundred. */
@@ -83,7 +83,7 @@ const names = new Map<string, number>()
 const withName = (hash: number, name: string): number => {
   let own = names.get(name)
   if (own === undefined) names.set(name, (own = withText(0, name)))
-  return mixed(hash, own)
+  return mixWord(hash, own)
 }
 
 const withFact = (hash: number, fact: Fact): number =>
@@ -101,11 +101,11 @@ const withFields = (hash: number, fields: object, depth: number): number => {
     const value = (fields as Readonly<Record<string, unknown>>)[name]
     if (typeof value === 'number') next = withNumber(next, value)
     else if (typeof value === 'bigint') next = withBigint(next, value)
-    else if (typeof value === 'string') next = mixed(next, value.length)
-    else if (typeof value !== 'object' || value === null) next = mixed(next, value === true ? 1 : 0)
-    else if (value instanceof Uint8Array) next = mixed(next, value.length)
-    else if (Array.isArray(value)) next = mixed(next, value.length)
-    else if (isMap(value) || value instanceof Set) next = mixed(next, value.size)
+    else if (typeof value === 'string') next = mixWord(next, value.length)
+    else if (typeof value !== 'object' || value === null) next = mixWord(next, value === true ? 1 : 0)
+    else if (value instanceof Uint8Array) next = mixWord(next, value.length)
+    else if (Array.isArray(value)) next = mixWord(next, value.length)
+    else if (isMap(value) || value instanceof Set) next = mixWord(next, value.size)
     else if (depth > 0) next = withFields(next, value, depth - 1)
   }
   return next
@@ -128,8 +128,8 @@ const withOp = (hash: number, op: Op): number => {
   const next = withText(withText(hash, op.prefix), op.key)
   if (op.type !== 'put') return withText(next, op.type === 'erase' ? '' : op.endKey)
   const { prefix, value } = op
-  if (prefix === 'paxos' && value.length === 8) return mixed(next, value.readInt32LE())
-  return mixed(next, PUBLIC_PREFIXES.has(prefix) ? crc32c(0, value) : value.length)
+  if (prefix === 'paxos' && value.length === 8) return mixWord(next, value.readInt32LE())
+  return mixWord(next, PUBLIC_PREFIXES.has(prefix) ? crc32c(0, value) : value.length)
 }
 
 const withAddr = (hash: number, { sockaddr }: EntityAddr): number => {
@@ -141,9 +141,9 @@ const withAddr = (hash: number, { sockaddr }: EntityAddr): number => {
 type Sending = Extract<MonitorEffect, { readonly message: unknown }>
 
 const withMessage = (hash: number, to: number, { message, tid }: Sending): number => {
-  const next = withName(withBigint(mixed(hash, to), tid), message._tag)
+  const next = withName(withBigint(mixWord(hash, to), tid), message._tag)
   return message._tag === 'MMonCommandAck' && isDump(message)
-    ? mixed(next, message.result)
+    ? mixWord(next, message.result)
     : withFields(next, message, 1)
 }
 
@@ -194,7 +194,7 @@ export const digestOf = (state: number, effects: readonly MonitorEffect[]): Dige
     if (tag === 'Send') messages = withMessage(messages, effect.connection, effect)
     else if (tag === 'SendToMon') messages = withMessage(messages, effect.addrs.reduce(withAddr, 0), effect)
     else if (tag === 'Write')
-      writes = effect.transaction.ops.reduce(withOp, mixed(writes, effect.durable ? 2 : 1))
+      writes = effect.transaction.ops.reduce(withOp, mixWord(writes, effect.durable ? 2 : 1))
     else if (tag === 'StartTimer') timers = withNumber(withName(timers, effect.timer), effect.ms)
     else if (tag === 'StopTimer') timers = withName(timers, effect.timer)
     else if (tag === 'AuthReplyReady')

@@ -6,17 +6,17 @@
  *          a chunk of lines   = LogEntry*; see codec/type/log-entry.ts
  */
 import { invariant } from '../base/assert.ts'
-import { EMPTY_FIFO, type Fifo, itemsOf, pushed } from '../base/fifo.ts'
+import { EMPTY_FIFO, type Fifo, fifoItems, fifoPush } from '../base/fifo.ts'
 import { Table } from '../base/table.ts'
 import { Reader } from '../codec/reader.ts'
 import { decodeRememberedReply, encodeRememberedReply } from '../codec/type/remembered-reply.ts'
 import { decodeLogEntry, encodeLogEntry, type LogEntry } from '../codec/type/log-entry.ts'
 import { Writer } from '../codec/writer.ts'
-import type { ReplyMemory, Remembered } from '../monitor/commit/reply-memory.ts'
+import type { ReplyMemory, CommittedReply } from '../monitor/commit/reply-memory.ts'
 
 export type Chunks = readonly Buffer[]
 
-export interface PackedAnswers extends Pick<ReplyMemory, 'bytes' | 'storedFrom'> {
+export interface PackedReplies extends Pick<ReplyMemory, 'bytes' | 'storedFrom'> {
   readonly chunks: Chunks
   /** Older recordings lack this field. */
   readonly ticks?: readonly bigint[]
@@ -49,39 +49,39 @@ function* itemsIn<A>(chunks: Chunks, decode: (r: Reader) => A): Generator<A> {
     }
 }
 
-export function* packAnswers({
+export function* packReplies({
   byId,
   bytes,
   storedFrom,
   ticks,
-}: ReplyMemory): Generator<Buffer, PackedAnswers> {
-  const chunks = yield* chunksOf(byId.values(), (w, answer) => {
-    w.u64(answer.version)
-    encodeRememberedReply(w, answer)
+}: ReplyMemory): Generator<Buffer, PackedReplies> {
+  const chunks = yield* chunksOf(byId.values(), (w, reply) => {
+    w.u64(reply.version)
+    encodeRememberedReply(w, reply)
   })
-  return { bytes, storedFrom, chunks, ticks: itemsOf(ticks) }
+  return { bytes, storedFrom, chunks, ticks: fifoItems(ticks) }
 }
 
-export const unpackAnswers = ({ bytes, storedFrom, chunks, ticks = [] }: PackedAnswers): ReplyMemory => {
-  const byId: (readonly [bigint, Remembered])[] = []
+export const unpackReplies = ({ bytes, storedFrom, chunks, ticks = [] }: PackedReplies): ReplyMemory => {
+  const byId: (readonly [bigint, CommittedReply])[] = []
   const versions = new Map<bigint, bigint[]>()
-  for (const [version, answer] of itemsIn(chunks, (r) => [r.u64(), decodeRememberedReply(r)] as const)) {
-    byId.push([answer.id, { ...answer, version }])
+  for (const [version, reply] of itemsIn(chunks, (r) => [r.u64(), decodeRememberedReply(r)] as const)) {
+    byId.push([reply.id, { ...reply, version }])
     const ids = versions.get(version) ?? []
     versions.set(version, ids)
-    ids.push(answer.id)
+    ids.push(reply.id)
   }
   return {
     byId: Table.of(byId),
     versions: Table.of(versions),
     bytes,
     storedFrom,
-    ticks: ticks.reduce<Fifo<bigint>>(pushed, EMPTY_FIFO),
+    ticks: ticks.reduce<Fifo<bigint>>(fifoPush, EMPTY_FIFO),
   }
 }
 
 export const packLog = (queue: Fifo<LogEntry>): Generator<Buffer, Chunks> =>
-  chunksOf(itemsOf(queue), encodeLogEntry)
+  chunksOf(fifoItems(queue), encodeLogEntry)
 
 export const unpackLog = (chunks: Chunks): Fifo<LogEntry> =>
-  [...itemsIn(chunks, decodeLogEntry)].reduce<Fifo<LogEntry>>(pushed, EMPTY_FIFO)
+  [...itemsIn(chunks, decodeLogEntry)].reduce<Fifo<LogEntry>>(fifoPush, EMPTY_FIFO)

@@ -1,10 +1,10 @@
 /** The disk of a replay: it has the values that the recording has read so far, and what the replay has written. */
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../base/assert.ts'
+import { expectDefined } from '../base/assert.ts'
 import type { Disk, DiskEntry } from '../store/disk.ts'
 import { combinedKey, splitKey } from '../store/key.ts'
 import { erase, put, type Transaction, transactionOf } from '../store/transaction.ts'
-import { mustRead } from '../store/unread.ts'
+import { mustRead } from '../store/read-error.ts'
 import { StoreView } from '../store/view.ts'
 import type { Failure, Listing, Note, StepRecord } from './step-record.ts'
 
@@ -28,7 +28,7 @@ export class RecordedDisk implements Disk {
   private notes: readonly Note[] = []
 
   /** Loads the recorded reads of a step; called before each step. */
-  learn({ values, notes }: StepRecord): void {
+  loadStep({ values, notes }: StepRecord): void {
     this.notes = notes
     if (values.length === 0) return
     const ops = values.map(([key, value]) =>
@@ -56,12 +56,12 @@ export class RecordedDisk implements Disk {
 
   readonly keys = (prefix: string): Iterable<string> | undefined => {
     const listing = this.listing('keys', prefix)
-    return listing.end === 'absent' ? undefined : listed(listing)
+    return listing.end === 'absent' ? undefined : listedKeys(listing)
   };
 
   *entries(from: string): Generator<DiskEntry> {
-    for (const key of listed(this.listing('entries', from)))
-      yield { key, value: () => known(this.get(key), `the value of ${key}, which is listed`) }
+    for (const key of listedKeys(this.listing('entries', from)))
+      yield { key, value: () => expectDefined(this.get(key), `the value of ${key}, which is listed`) }
   }
 
   /** The longest of the step's recorded listings that begin at `from`. */
@@ -72,7 +72,7 @@ export class RecordedDisk implements Disk {
   }
 }
 
-function* listed({ from, keys, end }: Listing): Generator<string> {
+function* listedKeys({ from, keys, end }: Listing): Generator<string> {
   yield* keys
   if (end !== 'end') fail(keys.at(-1) ?? from, end === 'unreadable' ? end : 'missed')
 }

@@ -54,7 +54,7 @@ export const hideInMessage = (message: Message, raw: RawMessage, copy: Segments)
     case 'MMonCommand':
     case 'MMonCommandAck':
     case 'MCommand':
-      if (message.cmd.length > 1) hideInPieces(message.cmd, copy)
+      if (message.cmd.length > 1) hideInSplitCommand(message.cmd, copy)
       // The text of a reply comes before the command, and may quote anything.
       else if (message._tag === 'MMonCommandAck') hideInCommand(copy, wireBytes(message.cmd.join('')))
       else hideInCommand(copy)
@@ -103,7 +103,7 @@ export const hiddenCommand = (
 }
 
 /** In a message each string of `cmd` is preceded by its length, and a value may span several strings. */
-const hideInPieces = (cmd: readonly string[], copy: Segments): void => {
+const hideInSplitCommand = (cmd: readonly string[], copy: Segments): void => {
   const { pieces, data } = hiddenCommand(cmd, copy.data)
   const at = copy.front.lastIndexOf(encoded((w) => w.array(cmd, (out, piece) => out.string(piece))))
   copy.front.set(

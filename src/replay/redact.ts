@@ -66,10 +66,10 @@ const FULL_VERSION = /^full_\d+$/
 
 /** Redacts the secrets in a value of the store, except for keys as text. A value that cannot be decoded is redacted as a whole. */
 export const hideStored = (prefix: string, key: string, value: Buffer): void => {
-  if (!areFound(prefix, key, value)) value.fill(HIDDEN)
+  if (!tryHideSecrets(prefix, key, value)) value.fill(HIDDEN)
 }
 
-const areFound = (prefix: string, key: string, value: Buffer): boolean => {
+const tryHideSecrets = (prefix: string, key: string, value: Buffer): boolean => {
   if (prefix === KV_PREFIX) return !isHiddenKey(key)
   if (prefix === 'auth' && FULL_VERSION.test(key)) return hideAllKeys(value)
   if (!VERSION.test(key)) return true

@@ -5,19 +5,19 @@
  * continues only where the next file begins. If only messages or timers differ, it continues with the next step.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import type { Tap } from '../auth/entropy.ts'
-import { known } from '../base/assert.ts'
+import type { ResultRecorder } from '../auth/entropy.ts'
+import { expectDefined } from '../base/assert.ts'
 import { Memo } from '../base/memo.ts'
 import { decodeFrom } from '../codec/reader.ts'
 import { decodeMonMap } from '../map/mon-map/mon-map.ts'
 import type { MonitorEffect } from '../monitor/effect.ts'
-import { Jobs, type Stepped } from '../monitor/jobs.ts'
+import { Jobs, type StepResult } from '../monitor/jobs.ts'
 import { initialMonitor } from '../monitor/start.ts'
 import type { MonitorConfig, MonitorState } from '../monitor/state.ts'
 import type { step } from '../monitor/step.ts'
-import { ReadError } from '../store/unread.ts'
+import { ReadError } from '../store/read-error.ts'
 import { StoreView } from '../store/view.ts'
-import { type Digest, digestOf, mixed, type Part, PARTS, stateHashOf } from './digest.ts'
+import { type Digest, digestOf, mixWord, type Part, PARTS, stateHashOf } from './digest.ts'
 import type { RecordingFile } from './file.ts'
 import { RecordedDisk } from './recorded-disk.ts'
 import { firstDifference, stateIn } from './snapshot.ts'
@@ -69,7 +69,7 @@ export interface ReplayResult {
 
 const FINDINGS_MAX = 8
 
-const likeness = (finding: Finding): string =>
+const findingKey = (finding: Finding): string =>
   finding._tag === 'Differs'
     ? finding.parts.join()
     : finding._tag === 'Fails'
@@ -77,10 +77,13 @@ const likeness = (finding: Finding): string =>
       : finding._tag
 
 const withDigest = (hash: number, digest: Digest): number =>
-  PARTS.reduce((all, part) => mixed(all, digest[part]), mixed(hash, 1)) >>> 0
+  PARTS.reduce((all, part) => mixWord(all, digest[part]), mixWord(hash, 1)) >>> 0
 
 /** A result that was not recorded is computed, from redacted values. */
-const tapOf = ({ tapped }: StepRecord, ofMissed: ReadonlyMap<string, unknown>): Tap => {
+const recordedResultsOf = (
+  { tapped }: StepRecord,
+  missedStepResults: ReadonlyMap<string, unknown>,
+): ResultRecorder => {
   const results = new Map<string, unknown[]>()
   for (const [label, result] of tapped.toReversed()) {
     const same = results.get(label) ?? []
@@ -89,7 +92,7 @@ const tapOf = ({ tapped }: StepRecord, ofMissed: ReadonlyMap<string, unknown>): 
   }
   // The same label stands for the same computation as when it was recorded.
   return <A>(label: string, compute: () => A): A =>
-    ((results.get(label)?.pop() ?? ofMissed.get(label)) as A | undefined) ?? compute()
+    ((results.get(label)?.pop() ?? missedStepResults.get(label)) as A | undefined) ?? compute()
 }
 
 export class MonitorReplay {
@@ -105,8 +108,8 @@ export class MonitorReplay {
   private readonly settings: ReplaySettings
   private readonly jobs: Jobs
   /** Supplies the recorded results of the current step, also to a job that an earlier step has begun. */
-  private tap: Tap = (_, compute) => compute()
-  private readonly entropy = Object.assign<Buffer, { tap: Tap }>(Buffer.alloc(32), {
+  private tap: ResultRecorder = (_, compute) => compute()
+  private readonly entropy = Object.assign<Buffer, { tap: ResultRecorder }>(Buffer.alloc(32), {
     tap: (label, compute) => this.tap(label, compute),
   })
   private disk = new RecordedDisk()
@@ -115,7 +118,7 @@ export class MonitorReplay {
    * The recorded results of steps that missed a value, by label. A cache may have kept such a result, but the replay of that step stops
    * sooner.
    */
-  private readonly ofMissed = new Map<string, unknown>()
+  private readonly missedStepResults = new Map<string, unknown>()
   /** The head that a file must have to be the continuation of the last file. */
   private next = { startedMs: 0, firstStep: 0 }
 
@@ -141,18 +144,18 @@ export class MonitorReplay {
     if (startedMs !== this.next.startedMs || firstStep !== this.next.firstStep) this.state = undefined
     this.next = { startedMs, firstStep }
     const field = this.state && snapshot && firstDifference(this.state, snapshot)
-    if (field !== undefined) this.found({ _tag: 'StateDiffers', field })
+    if (field !== undefined) this.addFinding({ _tag: 'StateDiffers', field })
     Memo.clear('inputs')
-    this.ofMissed.clear()
+    this.missedStepResults.clear()
     if (this.state !== undefined && field === undefined) return
     this.disk = new RecordedDisk()
     const state = snapshot === undefined ? E.right(undefined) : stateIn(snapshot, this.disk)
-    if (E.isLeft(state)) this.found({ _tag: 'SnapshotUnreadable', why: state.left })
+    if (E.isLeft(state)) this.addFinding({ _tag: 'SnapshotUnreadable', why: state.left })
     const read = E.isLeft(state) ? undefined : state.right
-    this.state = read && { ...read, config: this.changed(read.config) }
+    this.state = read && { ...read, config: this.withSettings(read.config) }
   }
 
-  private changed(config: MonitorConfig): MonitorConfig {
+  private withSettings(config: MonitorConfig): MonitorConfig {
     const { options = new Map<string, string>(), trace = false } = this.settings
     return { ...config, trace, options: config.options.withAll('override', options).options }
   }
@@ -167,7 +170,7 @@ export class MonitorReplay {
       const stepped = this.run(record)
       // A step that has missed a value has had no effect, except on caches.
       const [after, effects] = E.isLeft(stepped) || outcome === 'missed' ? [undefined, []] : stepped.right
-      if (outcome !== 'missed') this.state = this.compared(stepped, outcome)
+      if (outcome !== 'missed') this.state = this.compareStep(stepped, outcome)
       this.settings.onStep?.({ number: result.stepCount, cause, before, after, effects })
       result.replayedCount++
     }
@@ -175,23 +178,27 @@ export class MonitorReplay {
     this.next.firstStep++
   }
 
-  private run(record: StepRecord): E.Either<unknown, Stepped> {
+  private run(record: StepRecord): E.Either<unknown, StepResult> {
     const { cause } = record
-    this.disk.learn(record)
+    this.disk.loadStep(record)
     if (record.outcome === 'missed')
-      for (const [label, result] of record.tapped) this.ofMissed.set(label, result)
-    this.tap = tapOf(record, this.ofMissed)
+      for (const [label, result] of record.tapped) this.missedStepResults.set(label, result)
+    this.tap = recordedResultsOf(record, this.missedStepResults)
     return E.tryCatch(
-      (): Stepped => {
+      (): StepResult => {
         if (cause._tag !== 'Start') {
-          const state = known(this.state, 'a state')
+          const state = expectDefined(this.state, 'a state')
           // The release whose recordings lack this field did in one step what is now left to the scheduler.
           const run = state.config.awakeOriginMs === undefined ? this.jobs.runToCompletion : this.jobs.step
           return run(state, { ...cause, entropy: this.entropy })
         }
         const monmap = E.getOrElseW(() => undefined)(decodeFrom(decodeMonMap, cause.monmap))
         return [
-          initialMonitor(this.changed(cause.config), StoreView.over(this.disk), known(monmap, 'a monmap')),
+          initialMonitor(
+            this.withSettings(cause.config),
+            StoreView.over(this.disk),
+            expectDefined(monmap, 'a monmap'),
+          ),
           [],
         ]
       },
@@ -200,19 +207,19 @@ export class MonitorReplay {
   }
 
   /** Compares a step with its recording. Returns the state with which the replay continues, or undefined if it cannot. */
-  private compared(
-    stepped: E.Either<unknown, Stepped>,
+  private compareStep(
+    stepped: E.Either<unknown, StepResult>,
     recorded: Digest | 'failed',
   ): MonitorState | undefined {
     if (E.isLeft(stepped)) {
       const error = stepped.left
       if (error instanceof ReadError && error.why._tag === 'StoreMiss')
-        this.found({ _tag: 'ReadsMore', key: error.why.key })
-      else this.found({ _tag: 'Fails', error, isRecorded: recorded === 'failed' })
+        this.addFinding({ _tag: 'ReadsMore', key: error.why.key })
+      else this.addFinding({ _tag: 'Fails', error, isRecorded: recorded === 'failed' })
       return undefined
     }
     if (recorded === 'failed') {
-      this.found({ _tag: 'FailsNoMore' })
+      this.addFinding({ _tag: 'FailsNoMore' })
       return undefined
     }
     const [state, effects] = stepped.right
@@ -221,16 +228,19 @@ export class MonitorReplay {
     hash.recorded = withDigest(hash.recorded, recorded)
     hash.replayed = withDigest(hash.replayed, digest)
     const parts = PARTS.filter((part) => digest[part] !== recorded[part])
-    if (parts.length > 0) this.found({ _tag: 'Differs', parts })
+    if (parts.length > 0) this.addFinding({ _tag: 'Differs', parts })
     if (parts.includes('state') || parts.includes('writes')) return undefined
     for (const effect of effects) if (effect._tag === 'Write') this.disk.write(effect.transaction)
     return state
   }
 
-  private found(finding: Finding): void {
+  private addFinding(finding: Finding): void {
     const { findings, stepCount } = this.result
     this.result.findingCount++
-    if (findings.length < FINDINGS_MAX && findings.every((other) => likeness(other) !== likeness(finding)))
+    if (
+      findings.length < FINDINGS_MAX &&
+      findings.every((other) => findingKey(other) !== findingKey(finding))
+    )
       findings.push({ ...finding, number: stepCount })
   }
 }

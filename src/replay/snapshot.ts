@@ -18,20 +18,20 @@ import type { Disk } from '../store/disk.ts'
 import type { Transaction } from '../store/transaction.ts'
 import { StoreView } from '../store/view.ts'
 import { splitLease } from './older-liveness.ts'
-import { packAnswers, type PackedAnswers, packLog, type Chunks, unpackAnswers, unpackLog } from './packed.ts'
+import { packReplies, type PackedReplies, packLog, type Chunks, unpackReplies, unpackLog } from './packed.ts'
 import { hideKeyTexts } from './redact.ts'
-import { type Maker, readValue, ValueWriter } from './value.ts'
+import { type KindBuilder, readValue, ValueWriter } from './value.ts'
 
 /** A chunk takes about a millisecond to encode. */
-const PIECE_BYTES = 32 << 10
+const CHUNK_BYTES = 32 << 10
 
 /** The state as it is recorded. The command table is omitted if it is the table of the monitor's own release. */
-type Shown = Omit<MonitorState, 'store' | 'leaderCommands' | 'answers' | 'logQueue'> &
+type RecordedState = Omit<MonitorState, 'store' | 'leaderCommands' | 'replies' | 'logQueue'> &
   Partial<Pick<MonitorState, 'leaderCommands'>>
 
 interface Snapshot {
-  /** Older recordings have `answers` instead of `packedAnswers`, and `logQueue` instead of `packedLog`. */
-  readonly state: Shown & { readonly packedAnswers?: PackedAnswers; readonly packedLog?: Chunks }
+  /** Older recordings have `replies` instead of `packedReplies`, and `logQueue` instead of `packedLog`. */
+  readonly state: RecordedState & { readonly packedReplies?: PackedReplies; readonly packedLog?: Chunks }
   readonly unflushed: readonly Transaction[]
 }
 
@@ -42,27 +42,27 @@ export const isBetweenJobs = ({ jobs, encodingJob }: MonitorState): boolean =>
 /** The state is immutable, so the monitor may handle other events between the chunks. Grammar: u32 release, value of a Snapshot. */
 export const snapshotOf = (whole: MonitorState, unflushed: readonly Transaction[]): Generator<Buffer> => {
   Memo.clear('inputs')
-  const { store: _store, leaderCommands, answers, logQueue, ...rest } = whole
+  const { store: _store, leaderCommands, replies, logQueue, ...rest } = whole
   const release = releaseOf(whole)
   const state = leaderCommands === monCommands(release) ? rest : { ...rest, leaderCommands }
-  return piecesOf(release, { state, unflushed }, { answers, logQueue })
+  return snapshotChunks(release, { state, unflushed }, { replies, logQueue })
 }
 
-function* piecesOf(
+function* snapshotChunks(
   release: number,
   { state, unflushed }: Snapshot,
-  { answers, logQueue }: Pick<MonitorState, 'answers' | 'logQueue'>,
+  { replies, logQueue }: Pick<MonitorState, 'replies' | 'logQueue'>,
 ): Generator<Buffer> {
-  const packedAnswers = yield* packAnswers(answers)
+  const packedReplies = yield* packReplies(replies)
   const packedLog = yield* packLog(logQueue)
-  const writer = new ValueWriter({ state: { ...state, packedAnswers, packedLog }, unflushed })
-  let w = new Writer(PIECE_BYTES)
+  const writer = new ValueWriter({ state: { ...state, packedReplies, packedLog }, unflushed })
+  let w = new Writer(CHUNK_BYTES)
   w.u32(release)
-  for (let isDone = false; !isDone; w = new Writer(PIECE_BYTES)) {
-    isDone = writer.write(w, PIECE_BYTES)
-    const piece = w.done()
-    hideKeyTexts(piece)
-    yield piece
+  for (let isDone = false; !isDone; w = new Writer(CHUNK_BYTES)) {
+    isDone = writer.write(w, CHUNK_BYTES)
+    const chunk = w.done()
+    hideKeyTexts(chunk)
+    yield chunk
   }
 }
 
@@ -71,7 +71,7 @@ const withLiveness = ({ state, unflushed }: Snapshot): Snapshot => ({
   unflushed,
 })
 
-const read = (bytes: Buffer, make?: Maker): E.Either<string, readonly [release: number, Snapshot]> => {
+const read = (bytes: Buffer, make?: KindBuilder): E.Either<string, readonly [release: number, Snapshot]> => {
   const r = new Reader(bytes)
   const release = r.u32()
   // Commands are found by their signature only in a table that has been built.
@@ -84,7 +84,7 @@ const read = (bytes: Buffer, make?: Maker): E.Either<string, readonly [release: 
 }
 
 /** Older recordings do not say which version a provider had at its last reply. */
-const syncOf = ({ sync, paxos }: Shown): MonitorState['sync'] => {
+const syncOf = ({ sync, paxos }: RecordedState): MonitorState['sync'] => {
   const older = { newest: paxos.stored.lastCommitted }
   return {
     ...sync,
@@ -95,7 +95,7 @@ const syncOf = ({ sync, paxos }: Shown): MonitorState['sync'] => {
 /** Parts that the recording's release did not have are as in a new monitor. Errors: what cannot be read. */
 export const stateIn = (bytes: Buffer, disk: Disk): E.Either<string, MonitorState> =>
   E.flatMap(read(bytes), ([release, snapshot]) => {
-    const { packedAnswers, packedLog, ...state } = snapshot.state
+    const { packedReplies, packedLog, ...state } = snapshot.state
     return E.tryCatch(
       () => ({
         ...initialMonitor(state.config, StoreView.empty, state.monmap),
@@ -105,7 +105,7 @@ export const stateIn = (bytes: Buffer, disk: Disk): E.Either<string, MonitorStat
         sync: syncOf(state),
         lease: { ...NO_LEASES, ...state.lease },
         pings: { ...NO_PINGS, ...state.pings },
-        ...(packedAnswers && { answers: unpackAnswers(packedAnswers) }),
+        ...(packedReplies && { replies: unpackReplies(packedReplies) }),
         ...(packedLog && { logQueue: unpackLog(packedLog) }),
         store: snapshot.unflushed.reduce((view, one) => view.apply(one), StoreView.over(disk)),
       }),
@@ -122,7 +122,7 @@ export const firstDifference = (state: MonitorState, recorded: Buffer): string |
   // In older recordings, remembered replies do not expire.
   const ignored = {
     config: 0,
-    ...(theirs[1].state.packedAnswers?.ticks === undefined && { packedAnswers: 0 }),
+    ...(theirs[1].state.packedReplies?.ticks === undefined && { packedReplies: 0 }),
   }
   const seen = new Map<object, unknown>()
   const pairs: (readonly [path: string, unknown, unknown])[] = [

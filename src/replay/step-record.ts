@@ -105,12 +105,12 @@ const writeInputs = (w: Writer, { values, notes, tapped }: Inputs): void => {
   }
 }
 
-let viewed: Buffer | undefined
+let viewedBuffer: Buffer | undefined
 let view: DataView = new DataView(new ArrayBuffer(0))
 
 /** A DataView writes a number in a fraction of the time that a Buffer takes. */
 const viewOf = (out: Buffer): DataView => {
-  if (out !== viewed) [viewed, view] = [out, new DataView(out.buffer, out.byteOffset, out.length)]
+  if (out !== viewedBuffer) [viewedBuffer, view] = [out, new DataView(out.buffer, out.byteOffset, out.length)]
   return view
 }
 
@@ -129,7 +129,7 @@ export const writeCause = (w: Writer, cause: Cause): void => {
 
 const writeWritten = (w: Writer, cause: Extract<MonitorEvent, { _tag: 'WriteDone' }>): void => {
   const at = w.length
-  const to = viewOf(w.bytesAt(WRITTEN_BYTES + STAMP_BYTES))
+  const to = viewOf(w.reserve(WRITTEN_BYTES + STAMP_BYTES))
   to.setUint8(at, TAG.written)
   to.setUint32(at + 1, cause.write, true)
   setStamp(to, at + WRITTEN_BYTES, cause.now, cause.bootMs, cause.awakeMs)
@@ -154,7 +154,7 @@ const writeOther = (w: Writer, cause: MonitorEvent): void => {
     w.u8(TAG.event)
     writeValue(w, unstamped)
   }
-  setStamp(viewOf(w.bytesAt(STAMP_BYTES)), w.length - STAMP_BYTES, cause.now, cause.bootMs, cause.awakeMs)
+  setStamp(viewOf(w.reserve(STAMP_BYTES)), w.length - STAMP_BYTES, cause.now, cause.bootMs, cause.awakeMs)
 }
 
 /** Takes the numbers and not their event: in a function that reads all kinds of events, each property access is a slow lookup. */
@@ -181,7 +181,7 @@ export const writeMessage = (
   const middleAt = frontAt + front.length
   const dataAt = middleAt + middle.length
   const end = dataAt + data.length
-  const out = w.bytesAt(end + STAMP_BYTES - at)
+  const out = w.reserve(end + STAMP_BYTES - at)
   const to = viewOf(out)
   to.setUint8(at, TAG.message)
   to.setInt32(at + 1, connection, true)
@@ -207,7 +207,7 @@ export const writeMessage = (
 
 const writeEnd = (w: Writer, outcome: Outcome): void => {
   const digest = typeof outcome === 'string' ? NO_DIGEST : outcome
-  const to = viewOf(w.bytesAt(END_BYTES))
+  const to = viewOf(w.reserve(END_BYTES))
   const at = w.length - END_BYTES
   to.setUint8(at, TAG.end)
   to.setUint8(at + 1, typeof outcome === 'string' ? OUTCOMES.indexOf(outcome) : 0)

@@ -4,18 +4,18 @@
  * Events, states and effects are immutable, so they are only buffered at first. Several steps are hashed and written together,
  * which takes less time: between two steps, the monitor's other work pushes this code out of the processor's caches.
  *
- * Limits: the buffer holds `KEPT_STEPS_MAX` steps, or as many steps as have received and read `KEPT_BYTES_MAX`.
+ * Limits: the buffer holds `BUFFERED_STEPS_MAX` steps, or as many steps as have received and read `BUFFERED_BYTES_MAX`.
  */
-import type { Tap } from '../auth/entropy.ts'
+import type { ResultRecorder } from '../auth/entropy.ts'
 import { Writer } from '../codec/writer.ts'
 import { type MonMap, monMapBytes } from '../map/mon-map/mon-map.ts'
 import type { MonitorEvent } from '../monitor/event.ts'
-import { Jobs, type Stepped } from '../monitor/jobs.ts'
+import { Jobs, type StepResult } from '../monitor/jobs.ts'
 import { initialMonitor } from '../monitor/start.ts'
 import type { MonitorConfig, MonitorState } from '../monitor/state.ts'
 import type { Disk, DiskEntry } from '../store/disk.ts'
 import type { Transaction } from '../store/transaction.ts'
-import { ReadError } from '../store/unread.ts'
+import { ReadError } from '../store/read-error.ts'
 import { StoreView } from '../store/view.ts'
 import { digestOf, StateHasher } from './digest.ts'
 import { snapshotOf } from './snapshot.ts'
@@ -39,36 +39,40 @@ const BLOCK_BYTES_REUSED = 256 << 10
 /**
  * A larger buffer makes writes cheaper but a flood of reads dearer: its steps leave the CPU caches, and the garbage collector copies them.
  */
-const KEPT_STEPS_MAX = 24
-const KEPT_BYTES_MAX = 32 << 10
+const BUFFERED_STEPS_MAX = 24
+const BUFFERED_BYTES_MAX = 32 << 10
 
-interface Gathered extends Inputs {
+interface StepInputs extends Inputs {
   readonly values: Inputs['values'][number][]
   readonly notes: Note[]
   readonly tapped: Inputs['tapped'][number][]
 }
 
 /** A step that is not written yet. */
-interface Kept {
+interface BufferedStep {
   readonly cause: Cause
   /** The cause again, if it is a message. Testing the kind of the event later would take longer. */
   message: Received | undefined
   /** Most steps have no inputs. */
-  inputs: Gathered | undefined
+  inputs: StepInputs | undefined
   /** The result of the step, or why it did not complete. */
-  stepped: Stepped | 'missed' | 'failed'
+  stepped: StepResult | 'missed' | 'failed'
 }
 
-const inputsOf = (kept: Kept): Gathered => (kept.inputs ??= { values: [], notes: [], tapped: [] })
+const inputsOf = (buffered: BufferedStep): StepInputs =>
+  (buffered.inputs ??= { values: [], notes: [], tapped: [] })
 
 /**
  * The writes that are not on disk after these steps: the newest ones, as writes complete in order. `before` has them before the first step.
  */
-const unflushedAfter = (kept: readonly Kept[], before: readonly Transaction[]): readonly Transaction[] => {
+const unflushedAfter = (
+  buffered: readonly BufferedStep[],
+  before: readonly Transaction[],
+): readonly Transaction[] => {
   let count: number | undefined
   const newestFirst: Transaction[] = []
-  for (let i = kept.length - 1; i >= 0 && newestFirst.length < (count ?? Infinity); i--) {
-    const stepped = kept[i]?.stepped
+  for (let i = buffered.length - 1; i >= 0 && newestFirst.length < (count ?? Infinity); i--) {
+    const stepped = buffered[i]?.stepped
     if (typeof stepped !== 'object') continue
     count ??= stepped[0].writes.length
     if (count > 0)
@@ -89,10 +93,10 @@ export class Tape {
   private readonly onError: (error: unknown) => void
   /** Undefined while nothing is recorded. */
   private block: Writer | undefined = new Writer()
-  private kept: Kept[] = []
-  private keptBytes = 0
+  private buffered: BufferedStep[] = []
+  private bufferedBytes = 0
   /** Undefined where reads are not recorded: between steps, as for the live page, and while a recorded result is computed. */
-  private current: Kept | undefined
+  private current: BufferedStep | undefined
   private hasMissed = false
   private readonly hasher = new StateHasher()
   private readonly knownKeys = new Set<string>()
@@ -108,37 +112,37 @@ export class Tape {
 
   /** The first state of the process. */
   start(config: MonitorConfig, monmap: MonMap): MonitorState {
-    const kept = this.begin({ _tag: 'Start', config, monmap: monMapBytes(monmap) })
+    const buffered = this.begin({ _tag: 'Start', config, monmap: monMapBytes(monmap) })
     try {
-      const state = initialMonitor(config, StoreView.over(this.tapped()), monmap)
-      kept.stepped = [state, []]
+      const state = initialMonitor(config, StoreView.over(this.recordingDisk()), monmap)
+      buffered.stepped = [state, []]
       return state
     } finally {
-      this.end(kept)
+      this.end(buffered)
     }
   }
 
   /** Runs and records a step. Attaches the recorder of results to the event's entropy; see auth/entropy.ts. */
-  step(state: MonitorState, event: MonitorEvent): Stepped {
-    const kept = this.begin(event)
+  step(state: MonitorState, event: MonitorEvent): StepResult {
+    const buffered = this.begin(event)
     try {
       Object.assign(event.entropy, { tap: this.tap })
-      kept.stepped = this.jobs.step(state, event)
-      if (event._tag === 'MessageReceived') kept.message = event
-      return kept.stepped
+      buffered.stepped = this.jobs.step(state, event)
+      if (event._tag === 'MessageReceived') buffered.message = event
+      return buffered.stepped
     } finally {
-      this.end(kept)
+      this.end(buffered)
     }
   }
 
   /** Announces the bytes of a message before its step. Looking for them in every kind of event would take longer. */
   expect(bytes: number): void {
-    this.keptBytes += bytes
+    this.bufferedBytes += bytes
   }
 
   /** The steps since the last call; the next step may overwrite these bytes. */
   take(): Buffer {
-    this.writeKept()
+    this.writeBuffered()
     if (this.block === undefined) return Buffer.alloc(0)
     const bytes = this.block.rewind()
     this.length = 0
@@ -154,33 +158,34 @@ export class Tape {
 
   /** Makes the following steps independent of earlier ones; returns the chunks of the snapshot of `state`, with which they begin. */
   cut(state: MonitorState): Generator<Buffer> {
-    this.writeKept()
+    this.writeBuffered()
     this.block = new Writer()
     this.length = 0
     this.knownKeys.clear()
     return snapshotOf(state, this.unflushed)
   }
 
-  private begin(cause: Cause): Kept {
+  private begin(cause: Cause): BufferedStep {
     this.stepCount++
     this.hasMissed = false
     return (this.current = { cause, message: undefined, inputs: undefined, stepped: 'failed' })
   }
 
-  private end(kept: Kept): void {
+  private end(buffered: BufferedStep): void {
     this.current = undefined
-    if (this.hasMissed && kept.stepped === 'failed') kept.stepped = 'missed'
-    if (this.kept.push(kept) >= KEPT_STEPS_MAX || this.keptBytes >= KEPT_BYTES_MAX) this.writeKept()
+    if (this.hasMissed && buffered.stepped === 'failed') buffered.stepped = 'missed'
+    if (this.buffered.push(buffered) >= BUFFERED_STEPS_MAX || this.bufferedBytes >= BUFFERED_BYTES_MAX)
+      this.writeBuffered()
   }
 
-  private writeKept(): void {
-    const { kept, block } = this
-    this.kept = []
-    this.keptBytes = 0
-    this.unflushed = unflushedAfter(kept, this.unflushed)
+  private writeBuffered(): void {
+    const { buffered, block } = this
+    this.buffered = []
+    this.bufferedBytes = 0
+    this.unflushed = unflushedAfter(buffered, this.unflushed)
     if (block === undefined) return
     try {
-      for (const { cause, message, inputs, stepped } of kept) {
+      for (const { cause, message, inputs, stepped } of buffered) {
         if (message === undefined) writeCause(block, cause)
         else writeMessage(block, message)
         const isDone = typeof stepped !== 'string'
@@ -193,7 +198,7 @@ export class Tape {
     }
   }
 
-  private readonly tap: Tap = (label, compute) => {
+  private readonly tap: ResultRecorder = (label, compute) => {
     const { current } = this
     this.current = undefined
     try {
@@ -209,7 +214,7 @@ export class Tape {
     if (this.current !== undefined) inputsOf(this.current).notes.push(note)
   }
 
-  private tapped(): Disk {
+  private recordingDisk(): Disk {
     const { disk } = this
     const get = (key: string): Buffer | undefined => disk.get(key)
     return {
@@ -241,7 +246,7 @@ export class Tape {
     if (this.knownKeys.size >= KNOWN_KEYS_MAX) this.knownKeys.clear()
     this.knownKeys.add(key)
     inputsOf(this.current).values.push([key, value])
-    this.keptBytes += value?.length ?? 0
+    this.bufferedBytes += value?.length ?? 0
     return value
   }
 

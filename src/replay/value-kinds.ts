@@ -1,10 +1,10 @@
 /** The objects in a monitor's state that are not plain objects, and the plain data from which each is rebuilt. */
-import { known } from '../base/assert.ts'
+import { expectDefined } from '../base/assert.ts'
 import { JsonNumber, JsonSections } from '../base/json.ts'
 import { SharedMap } from '../base/shared-map.ts'
 import { Table } from '../base/table.ts'
 import { Options } from '../config/options.ts'
-import { knownOf } from '../monitor/command/registry.ts'
+import { commandOfSignature } from '../monitor/command/registry.ts'
 import { RequestTable } from '../monitor/request/request-table.ts'
 import { WaiterTable } from '../monitor/request/waiter-table.ts'
 import { HIDDEN } from './redact.ts'
@@ -63,13 +63,13 @@ const isCommand = (value: unknown): value is { readonly signature: string } =>
   'signature' in value &&
   Object.values(value).some((field) => typeof field === 'function')
 
-const only = <A>([part]: readonly A[]): A => known(part, 'the one part of an object')
+const only = <A>([part]: readonly A[]): A => expectDefined(part, 'the one part of an object')
 
 export const COMMAND: Kind = kind(
   'Command',
   isCommand,
   ({ signature }) => [signature],
-  (parts) => known(knownOf({ signature: only(parts) }), `the command '${only(parts)}'`),
+  (parts) => expectDefined(commandOfSignature({ signature: only(parts) }), `the command '${only(parts)}'`),
 )
 
 export const KINDS: readonly Kind[] = [

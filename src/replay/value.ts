@@ -6,9 +6,10 @@
  *          OBJECT has the u32 number of a list of field names, MADE that of a name in value-kinds.ts and a u32 count of parts.
  *          NAMES gives the next number to such a list. Objects and bytes are numbered as they are pushed, for AGAIN.
  */
-import { invariant, known } from '../base/assert.ts'
+import { invariant, expectDefined } from '../base/assert.ts'
 import type { Reader } from '../codec/reader.ts'
 import type { Writer } from '../codec/writer.ts'
+import { presentField } from './older-names.ts'
 import { withSender } from './older-session.ts'
 import { hideInTransaction, isTransaction } from './redact.ts'
 import { redacted } from './redact-value.ts'
@@ -34,7 +35,7 @@ const TAG = {
 } as const
 
 /** An object whose parts are being written. */
-interface Open {
+interface OpenObject {
   readonly value: object
   readonly tag: typeof TAG.object | typeof TAG.made
   readonly names: readonly string[]
@@ -46,7 +47,7 @@ interface Open {
 export class ValueWriter {
   private readonly numbers = new Map<object, number>()
   private readonly nameLists = new Map<string, number>()
-  private readonly open: Open[] = []
+  private readonly open: OpenObject[] = []
   private first: readonly [unknown] | undefined
 
   constructor(value: unknown) {
@@ -79,10 +80,10 @@ export class ValueWriter {
       w.u8(TAG.bytes)
       writeCopy(w, value, (copy) => isTransaction(copy) && hideInTransaction(copy))
       this.numbers.set(value, this.numbers.size)
-    } else this.open.push(opened(value))
+    } else this.open.push(openObject(value))
   }
 
-  private finish(w: Writer, { value, tag, names, parts }: Open): void {
+  private finish(w: Writer, { value, tag, names, parts }: OpenObject): void {
     const joined = `${names.length} ${names.join('\0')}`
     let number = this.nameLists.get(joined)
     if (number === undefined) {
@@ -111,10 +112,16 @@ export const writeCopy = (w: Writer, bytes: Buffer, hide: (copy: Buffer) => unkn
 const isPlain = (value: object): value is Readonly<Record<string, unknown>> =>
   Object.getPrototypeOf(value) === Object.prototype
 
-const opened = (value: object): Open => {
+const openObject = (value: object): OpenObject => {
   if (isPlain(value) && COMMAND.partsOf(value) === undefined) {
-    const shown = redacted(value)
-    return { value, tag: TAG.object, names: Object.keys(shown), parts: Object.values(shown), at: 0 }
+    const redactedFields = redacted(value)
+    return {
+      value,
+      tag: TAG.object,
+      names: Object.keys(redactedFields),
+      parts: Object.values(redactedFields),
+      at: 0,
+    }
   }
   for (const { name, partsOf } of KINDS) {
     const parts = partsOf(value)
@@ -168,10 +175,10 @@ export const writeValue = (w: Writer, value: unknown): void => {
 }
 
 /** Rebuilds an object of value-kinds.ts from its parts. */
-export type Maker = (name: string, parts: readonly unknown[]) => unknown
+export type KindBuilder = (name: string, parts: readonly unknown[]) => unknown
 
-const makeKind: Maker = (name, parts) =>
-  known(
+const makeKind: KindBuilder = (name, parts) =>
+  expectDefined(
     KINDS.find((kind) => kind.name === name),
     `a way to make a ${name}`,
   ).make(parts)
@@ -194,7 +201,7 @@ export const readValue = (r: Reader, make = makeKind): unknown => {
     else if (tag === TAG.object) {
       const names = nameLists[r.u32()] ?? []
       const parts = pop(names.length)
-      push(withSender(Object.fromEntries(names.map((name, i) => [name, parts[i]]))))
+      push(withSender(Object.fromEntries(names.map((name, i) => presentField(name, parts[i])))))
     } else stack.push(readPrimitive(r, tag))
   if (stack.length !== 1) r.bad(`${stack.length} values instead of one`)
   return stack[0]

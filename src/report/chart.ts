@@ -22,7 +22,7 @@ interface Transition {
   readonly event: string
   readonly to: string
   /** Whether the transition has actions. */
-  readonly acts: boolean
+  readonly hasActions: boolean
 }
 
 /**
@@ -32,19 +32,19 @@ interface Transition {
 const transitionsOf = (machine: AnyStateMachine): readonly Transition[] =>
   leavesOf(machine.root).flatMap((leaf) => {
     const from = nameOf(leaf)
-    const answered = new Set<string>()
+    const handled = new Set<string>()
     const found: Transition[] = []
     for (let node: StateNode | undefined = leaf; node !== undefined; node = node.parent) {
-      const own = [...node.transitions].filter(([event]) => !answered.has(event))
-      for (const [event, ways] of own) {
-        answered.add(event)
-        for (const { target, actions } of ways) {
+      const own = [...node.transitions].filter(([event]) => !handled.has(event))
+      for (const [event, transitions] of own) {
+        handled.add(event)
+        for (const { target, actions } of transitions) {
           const next = target?.[0]
           found.push({
             from,
             event,
             to: next === undefined ? from : nameOf(entered(next)),
-            acts: actions.length > 0,
+            hasActions: actions.length > 0,
           })
         }
       }
@@ -63,7 +63,7 @@ const arrow = ({ from, event, to }: Transition): string => `${from} -${event}-> 
 export const electionArrows = (machine: AnyStateMachine): ReadonlySet<string> =>
   new Set(
     transitionsOf(machine)
-      .filter(({ acts, event }) => acts && event !== 'EpochPersisted')
+      .filter(({ hasActions, event }) => hasActions && event !== 'EpochPersisted')
       .filter(({ from, event }) => from !== 'probing' || event !== 'Bootstrap')
       .map(arrow),
   )

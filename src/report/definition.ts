@@ -74,8 +74,8 @@ export const definitionOf = (
 ): number => {
   const name = SPEC_NAME[`${machine} ${action}`] ?? action
   for (const module of MODULES[machine]) {
-    const place = definitions.findIndex((one) => one.module === module && one.name === name)
-    if (place >= 0) return place
+    const index = definitions.findIndex((one) => one.module === module && one.name === name)
+    if (index >= 0) return index
   }
   return -1
 }

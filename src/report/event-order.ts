@@ -6,18 +6,21 @@
  * continue at the time of its crash, so its first lines are moved to shortly before the others receive its first message.
  */
 import type { TraceLine } from '../trace/line.ts'
-import type { Message, Place } from './match-messages.ts'
+import type { Message, LinePosition } from './match-messages.ts'
 
 type PerNode = readonly (readonly TraceLine[])[]
 
 /** Logical times, by monitor and line. */
 type Times = readonly Int32Array[]
 
-const at = (times: Times, place: Place): number => times[place.monitor]?.[place.at] ?? 0
+const at = (times: Times, place: LinePosition): number => times[place.monitor]?.[place.at] ?? 0
 
 /** For each line that received a message, the line that sent it. */
-const sendersOf = (perNode: PerNode, messages: readonly Message[]): readonly (Place | undefined)[][] => {
-  const senders = perNode.map((lines) => lines.map((): Place | undefined => undefined))
+const sendersOf = (
+  perNode: PerNode,
+  messages: readonly Message[],
+): readonly (LinePosition | undefined)[][] => {
+  const senders = perNode.map((lines) => lines.map((): LinePosition | undefined => undefined))
   for (const { sent, received } of messages) {
     const own = received === undefined ? undefined : senders[received.monitor]
     if (own !== undefined && received !== undefined) own[received.at] = sent
@@ -25,10 +28,10 @@ const sendersOf = (perNode: PerNode, messages: readonly Message[]): readonly (Pl
   return senders
 }
 
-const lamportTimes = (perNode: PerNode, senders: readonly (Place | undefined)[][]): Times => {
+const lamportTimes = (perNode: PerNode, senders: readonly (LinePosition | undefined)[][]): Times => {
   const times = perNode.map((lines) => new Int32Array(lines.length))
   const next = perNode.map(() => 0)
-  const isReady = (sender: Place | undefined): boolean =>
+  const isReady = (sender: LinePosition | undefined): boolean =>
     sender === undefined || (next[sender.monitor] ?? 0) > sender.at
   /** Assigns times to a monitor's lines until one waits for another monitor; returns how many. */
   const advance = (monitor: number, isForced: boolean): number => {
@@ -38,8 +41,8 @@ const lamportTimes = (perNode: PerNode, senders: readonly (Place | undefined)[][
     for (; line < own.length; line++) {
       const sender = senders[monitor]?.[line]
       if (!isReady(sender) && !(isForced && line === first)) break
-      const heard = sender !== undefined && isReady(sender) ? at(times, sender) : 0
-      own[line] = Math.max(own[line - 1] ?? 0, heard) + 1
+      const sentTime = sender !== undefined && isReady(sender) ? at(times, sender) : 0
+      own[line] = Math.max(own[line - 1] ?? 0, sentTime) + 1
       next[monitor] = line + 1
     }
     return line - first
@@ -56,15 +59,15 @@ const lamportTimes = (perNode: PerNode, senders: readonly (Place | undefined)[][
 /** Moves the first lines of each process, up to the first message that it receives, as late as the others allow. */
 const delayStarts = (
   perNode: PerNode,
-  senders: readonly (Place | undefined)[][],
+  senders: readonly (LinePosition | undefined)[][],
   messages: readonly Message[],
   times: Times,
 ): void => {
   const end = Math.max(0, ...times.map((own) => own.at(-1) ?? 0))
   /** The time at which a message of each line is first received. */
-  const heard = times.map((own) => new Int32Array(own.length).fill(end + 1))
+  const firstReceived = times.map((own) => new Int32Array(own.length).fill(end + 1))
   for (const { sent, received } of messages) {
-    const own = sent === undefined ? undefined : heard[sent.monitor]
+    const own = sent === undefined ? undefined : firstReceived[sent.monitor]
     if (own !== undefined && sent !== undefined && received !== undefined)
       own[sent.at] = Math.min(own[sent.at] ?? 0, at(times, received))
   }
@@ -81,18 +84,18 @@ const delayStarts = (
         until++
       let delay = (own[until] ?? end + 1) - 1 - (own[until - 1] ?? 0)
       for (let line = start; line < until; line++)
-        delay = Math.min(delay, (heard[monitor]?.[line] ?? 0) - 1 - (own[line] ?? 0))
+        delay = Math.min(delay, (firstReceived[monitor]?.[line] ?? 0) - 1 - (own[line] ?? 0))
       for (let line = start; line < until; line++) own[line] = (own[line] ?? 0) + Math.max(0, delay)
     }
   }
 }
 
 /** All lines, ordered so that those of a monitor keep their order and each message is received after it was sent. */
-export const orderEvents = (perNode: PerNode, messages: readonly Message[]): readonly Place[] => {
+export const orderEvents = (perNode: PerNode, messages: readonly Message[]): readonly LinePosition[] => {
   const senders = sendersOf(perNode, messages)
   const times = lamportTimes(perNode, senders)
   delayStarts(perNode, senders, messages, times)
   return perNode
-    .flatMap((lines, monitor) => lines.map((_, line): Place => ({ monitor, at: line })))
+    .flatMap((lines, monitor) => lines.map((_, line): LinePosition => ({ monitor, at: line })))
     .sort((a, b) => at(times, a) - at(times, b) || a.monitor - b.monitor)
 }

@@ -1,9 +1,9 @@
 /** Turns the traces of a run into the data of its page. */
-import { invariant, known } from '../base/assert.ts'
+import { invariant, expectDefined } from '../base/assert.ts'
 import type { TraceLine } from '../trace/line.ts'
 import { cephNames, definitionOf, definitionsOf, type SpecText } from './definition.ts'
 import { orderEvents } from './event-order.ts'
-import { matchMessages, type Message, type Place } from './match-messages.ts'
+import { matchMessages, type Message, type LinePosition } from './match-messages.ts'
 import type {
   Action,
   Arrow,
@@ -35,17 +35,17 @@ export interface Page {
 }
 
 const LINES_PER_BLOCK = 500
-const NOBODY = -1
+const NONE = -1
 
 /** Distinct strings, numbered in the order of their first use. */
-class Numbered {
+class StringTable {
   readonly items: string[] = []
-  private readonly places = new Map<string, number>()
+  private readonly indexes = new Map<string, number>()
 
-  place(item: string): number {
-    const old = this.places.get(item)
+  indexOf(item: string): number {
+    const old = this.indexes.get(item)
     if (old !== undefined) return old
-    this.places.set(item, this.items.length)
+    this.indexes.set(item, this.items.length)
     return this.items.push(item) - 1
   }
 }
@@ -58,14 +58,14 @@ const newPart = (before: string, mode: string): string => {
 
 /** A short text about what a line has changed: mode, epoch, committed version. */
 const noteOf = ({ before, after }: TraceLine): string => {
-  const told = (name: string, text: (value: string) => string): readonly string[] => {
+  const describeChange = (name: string, text: (value: string) => string): readonly string[] => {
     const [was, is] = [String(before[name]), String(after[name])]
     return was === is || !(name in after) ? [] : [text(is)]
   }
   return [
-    ...told('mode', (mode) => newPart(String(before['mode']), mode)),
-    ...told('epoch', (epoch) => `epoch ${epoch}`),
-    ...told('lastCommitted', (version) => `v${version}`),
+    ...describeChange('mode', (mode) => newPart(String(before['mode']), mode)),
+    ...describeChange('epoch', (epoch) => `epoch ${epoch}`),
+    ...describeChange('lastCommitted', (version) => `v${version}`),
   ].join(', ')
 }
 
@@ -74,38 +74,41 @@ const modeOf = (election: string, paxos: string): string =>
   paxos.startsWith(`${election}.`) ? paxos : election === '' ? paxos : election
 
 const columnsOf = (
-  events: readonly Place[],
+  events: readonly LinePosition[],
   perNode: Recording['perNode'],
 ): {
   readonly columns: EventColumns
-  readonly actions: Numbered
-  readonly modes: Numbered
-  readonly notes: Numbered
+  readonly actions: StringTable
+  readonly modes: StringTable
+  readonly notes: StringTable
 } => {
-  const [actions, modes, notes] = [new Numbered(), new Numbered(), new Numbered()]
+  const [actions, modes, notes] = [new StringTable(), new StringTable(), new StringTable()]
   const last = perNode.map(() => ({ election: '', paxos: '' }))
   const columns: Record<keyof EventColumns, number[]> = { monitor: [], action: [], mode: [], note: [] }
   for (const { monitor, at } of events) {
-    const lines = known(perNode[monitor], 'the lines of a monitor')
-    const line = known(lines[at], 'a line')
-    const own = known(last[monitor], 'a monitor')
+    const lines = expectDefined(perNode[monitor], 'the lines of a monitor')
+    const line = expectDefined(lines[at], 'a line')
+    const own = expectDefined(last[monitor], 'a monitor')
     if (line.n === 0) own.paxos = ''
     own[line.machine] = String(line.after['mode'])
     // A killed process leaves no last line; the first line of the next process shows that it ended.
     const isLast = lines[at + 1]?.n === 0
     columns.monitor.push(monitor)
-    columns.action.push(actions.place(`${line.machine} ${line.action}`))
-    columns.mode.push(modes.place(isLast ? 'down' : modeOf(own.election, own.paxos)))
-    columns.note.push(notes.place(noteOf(line)))
+    columns.action.push(actions.indexOf(`${line.machine} ${line.action}`))
+    columns.mode.push(modes.indexOf(isLast ? 'down' : modeOf(own.election, own.paxos)))
+    columns.note.push(notes.indexOf(noteOf(line)))
   }
   return { columns, actions, modes, notes }
 }
 
-const messagesOf = (messages: readonly Message[], numberOf: (place: Place) => number): MessageColumns => {
+const messagesOf = (
+  messages: readonly Message[],
+  numberOf: (place: LinePosition) => number,
+): MessageColumns => {
   const numbered = messages
     .map(({ sent, received, from, to }) => ({
-      sent: sent === undefined ? NOBODY : numberOf(sent),
-      received: received === undefined ? NOBODY : numberOf(received),
+      sent: sent === undefined ? NONE : numberOf(sent),
+      received: received === undefined ? NONE : numberOf(received),
       from,
       to,
     }))
@@ -133,7 +136,7 @@ const arrowsOf = (arrows: Recording['arrows'], lines: readonly TraceLine[]): rea
     [...arrows[machine]].sort().map((text): Arrow => {
       const [, from = '', action = '', to = ''] = ARROW.exec(text) ?? []
       invariant(from !== '', `no arrow: ${text}`)
-      const { count, first } = taken.get(`${machine} ${text}`) ?? { count: 0, first: NOBODY }
+      const { count, first } = taken.get(`${machine} ${text}`) ?? { count: 0, first: NONE }
       return { machine, from, action, to, count, first }
     }),
   )
@@ -145,7 +148,7 @@ const arrowsOf = (arrows: Recording['arrows'], lines: readonly TraceLine[]): rea
  */
 const checksOf = (
   { verdict, monitors }: Recording,
-  numberOf: (place: Place) => number,
+  numberOf: (place: LinePosition) => number,
 ): readonly CheckResult[] =>
   (verdict?.checks ?? []).map((check) => ({
     ...check,
@@ -174,10 +177,12 @@ export const makePage = (recording: Recording): Page => {
   const messages = matchMessages(perNode)
   const events = orderEvents(perNode, messages)
   const numbers = perNode.map((lines) => new Int32Array(lines.length))
-  for (const [event, { monitor, at }] of events.entries()) known(numbers[monitor], 'a monitor')[at] = event
-  const numberOf = ({ monitor, at }: Place): number => known(numbers[monitor]?.[at], 'a line of the trace')
+  for (const [event, { monitor, at }] of events.entries())
+    expectDefined(numbers[monitor], 'a monitor')[at] = event
+  const numberOf = ({ monitor, at }: LinePosition): number =>
+    expectDefined(numbers[monitor]?.[at], 'a line of the trace')
 
-  const lines = events.map(({ monitor, at }) => known(perNode[monitor]?.[at], 'a line'))
+  const lines = events.map(({ monitor, at }) => expectDefined(perNode[monitor]?.[at], 'a line'))
   const { columns, actions, modes, notes } = columnsOf(events, perNode)
   const definitions = [...spec.modules].flatMap(([module, text]) => definitionsOf(module, text))
   const ceph = { election: cephNames(spec.names, 'election'), paxos: cephNames(spec.names, 'paxos') }

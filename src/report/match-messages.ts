@@ -5,21 +5,21 @@
  * receiver's line has the number. Within a session numbers only grow, so messages of one monitor to another arrive in the
  * order in which they were sent, except for lost ones; the contents show which ones arrived.
  */
-import { known } from '../base/assert.ts'
+import { expectDefined } from '../base/assert.ts'
 import type { TraceLine } from '../trace/line.ts'
 import type { Machine } from './page-data.ts'
 
 /** The position of a line: the monitor's index among the files, and the line's index in its file, both from 0. */
-export interface Place {
+export interface LinePosition {
   readonly monitor: number
   readonly at: number
 }
 
 export interface Message {
   /** Undefined when no line has sent it: its sender's trace is missing, or it is forged. */
-  readonly sent: Place | undefined
+  readonly sent: LinePosition | undefined
   /** Undefined when it was lost, or still in transit at the end. */
-  readonly received: Place | undefined
+  readonly received: LinePosition | undefined
   /** Indexes of the sending and the receiving monitor; -1 for a monitor without a trace. */
   readonly from: number
   readonly to: number
@@ -45,42 +45,44 @@ const kindOf = ({ action, args }: TraceLine): string | null => {
   return machine === 'Receive' ? kind.toLowerCase() : kind.replace(/\B[A-Z]/g, '_$&').toUpperCase()
 }
 
-const BEGINS: ReadonlySet<string> = new Set(['LeaderInit', 'PeonInit'])
+const TERM_START_ACTIONS: ReadonlySet<string> = new Set(['LeaderInit', 'PeonInit'])
 
 /** Indexes of monitors by rank: from their last term, else in the order of the files. */
 const byRank = (perNode: PerNode): ReadonlyMap<number, number> => {
-  const told = perNode.map((lines) => lines.findLast(({ action }) => BEGINS.has(action))?.args['rank'])
-  const places = new Map<number, number>()
-  for (const [monitor, rank] of told.entries()) if (typeof rank === 'number') places.set(rank, monitor)
-  for (const [monitor, rank] of told.entries())
-    if (rank === undefined && !places.has(monitor)) places.set(monitor, monitor)
-  return places
+  const ranks = perNode.map(
+    (lines) => lines.findLast(({ action }) => TERM_START_ACTIONS.has(action))?.args['rank'],
+  )
+  const indexes = new Map<number, number>()
+  for (const [monitor, rank] of ranks.entries()) if (typeof rank === 'number') indexes.set(rank, monitor)
+  for (const [monitor, rank] of ranks.entries())
+    if (rank === undefined && !indexes.has(monitor)) indexes.set(monitor, monitor)
+  return indexes
 }
 
 /** Messages of one monitor to another with equal contents, oldest first. */
-interface Alike {
-  readonly places: number[]
+interface EqualMessages {
+  readonly indexes: number[]
   next: number
 }
 
 /** What one monitor has sent to another, for one machine. */
 class Direction {
-  private readonly alike = new Map<string, Alike>()
+  private readonly byContent = new Map<string, EqualMessages>()
   /** The index, among all sent messages, of the last message that arrived. */
   private last = -1
 
   send(key: string, number: number): void {
-    const same = this.alike.get(key)
-    if (same === undefined) this.alike.set(key, { places: [number], next: 0 })
-    else same.places.push(number)
+    const same = this.byContent.get(key)
+    if (same === undefined) this.byContent.set(key, { indexes: [number], next: 0 })
+    else same.indexes.push(number)
   }
 
   /** The index of the message that arrives, or undefined when no equal message is in transit. */
   receive(key: string): number | undefined {
-    const same = this.alike.get(key)
+    const same = this.byContent.get(key)
     if (same === undefined) return undefined
-    while ((same.places[same.next] ?? Infinity) <= this.last) same.next++
-    const number = same.places[same.next]
+    while ((same.indexes[same.next] ?? Infinity) <= this.last) same.next++
+    const number = same.indexes[same.next]
     if (number === undefined) return undefined
     this.last = number
     return number
@@ -89,21 +91,21 @@ class Direction {
 
 /** All messages of the lines of several monitors: first in the order of senders, then those without a known sender. */
 export const matchMessages = (perNode: PerNode): readonly Message[] => {
-  const places = byRank(perNode)
-  const placeOf = (rank: unknown): number => places.get(Number(rank)) ?? -1
+  const indexes = byRank(perNode)
+  const indexOfRank = (rank: unknown): number => indexes.get(Number(rank)) ?? -1
   const messages: Message[] = []
   const directions = new Map<string, Direction>()
   const direction = (machine: Machine, from: number, to: number): Direction => {
     const name = `${machine} ${from} ${to}`
-    const made = directions.get(name) ?? new Direction()
-    directions.set(name, made)
-    return made
+    const channel = directions.get(name) ?? new Direction()
+    directions.set(name, channel)
+    return channel
   }
   for (const [monitor, lines] of perNode.entries())
     for (const [at, { machine, out }] of lines.entries())
       for (const item of out) {
         if (item['to'] === undefined) continue
-        const to = placeOf(item['to'])
+        const to = indexOfRank(item['to'])
         direction(machine, monitor, to).send(keyOf(machine, String(item['kind']), item), messages.length)
         messages.push({ sent: { monitor, at }, received: undefined, from: monitor, to })
       }
@@ -114,7 +116,7 @@ export const matchMessages = (perNode: PerNode): readonly Message[] => {
       const kind = kindOf(line)
       if (kind === null) continue
       const received = { monitor, at }
-      const from = placeOf(line.args['from'])
+      const from = indexOfRank(line.args['from'])
       // Connections without sequence numbers report 0. Two messages of different kinds may share a frame.
       const id = (line.received?.seq ?? '0') === '0' ? '' : JSON.stringify([kind, line.received])
       // A second message with the same sequence number is a duplicate, and matches no further send.
@@ -123,7 +125,7 @@ export const matchMessages = (perNode: PerNode): readonly Message[] => {
         : direction(line.machine, from, monitor).receive(keyOf(line.machine, kind, line.args))
       if (id !== '') seen.add(id)
       if (number === undefined) messages.push({ sent: undefined, received, from, to: monitor })
-      else messages[number] = { ...known(messages[number], 'a message that was sent'), received }
+      else messages[number] = { ...expectDefined(messages[number], 'a message that was sent'), received }
     }
   }
   return messages

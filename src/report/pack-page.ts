@@ -6,7 +6,7 @@ import { deflateSync } from 'node:zlib'
 import type { Page } from './make-page.ts'
 
 /** Marks the place of the data in the template. */
-const PLACE = '<!-- data -->'
+const DATA_MARKER = '<!-- data -->'
 
 const packed = (name: string, value: unknown): string =>
   `<script type="text/plain" id="${name}">${deflateSync(JSON.stringify(value)).toString('base64')}</script>`
@@ -17,5 +17,5 @@ export const packPage = (template: string, { data, lines }: Page): string => {
   for (let first = 0; first < lines.length; first += data.linesPerBlock)
     blocks.push(packed(`block-${blocks.length}`, lines.slice(first, first + data.linesPerBlock)))
   // A function, because `replace` would interpret dollar signs in a string.
-  return template.replace(PLACE, () => [packed('data', data), ...blocks].join('\n'))
+  return template.replace(DATA_MARKER, () => [packed('data', data), ...blocks].join('\n'))
 }

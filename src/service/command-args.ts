@@ -104,7 +104,7 @@ const valueOf = (parameter: Parameter, value: unknown): unknown => {
 }
 
 /** The value of a missing parameter; undefined when the parameter must be given. */
-const missing = (parameter: Parameter): { readonly value: unknown } | undefined => {
+const valueIfMissing = (parameter: Parameter): { readonly value: unknown } | undefined => {
   if (parameter.has('n')) return { value: [] }
   if ((parameter.get('req') ?? 'true') !== 'true') return { value: undefined }
   const type = parameter.get('type') ?? ''
@@ -120,7 +120,7 @@ export const decodeArguments = (
   for (const parameter of parameters) {
     const name = parameter.get('name') ?? ''
     const given = fields.get(name)
-    const value = given === undefined ? missing(parameter) : { value: valueOf(parameter, given) }
+    const value = given === undefined ? valueIfMissing(parameter) : { value: valueOf(parameter, given) }
     if (value === undefined || (given !== undefined && value.value === undefined))
       return E.left(failed(ERRNO.EINVAL, `bad or missing field '${name}'`))
     args[name] = value.value

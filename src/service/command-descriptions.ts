@@ -15,7 +15,7 @@ import { wordOfFlag } from './consent.ts'
 const NUMBER_DIGITS = 3
 
 /** What the client that reads the descriptions supports. */
-interface Reader {
+interface ClientSupport {
   /** False before Nautilus: a flag is then described as a CephChoices parameter with a single choice. */
   readonly knowsBool?: boolean
   /** False before Quincy: such a client fails on a parameter with the key `positional`. */
@@ -26,11 +26,11 @@ interface Reader {
 export const commandDescriptions = (
   commands: readonly MonCommand[],
   release: number,
-  reader: Reader = {},
+  support: ClientSupport = {},
 ): Json =>
   numbered(
     commands.map(({ signature, help, module, perms, flags }) => ({
-      sig: signatureJson(signature, release, reader),
+      sig: signatureJson(signature, release, support),
       help,
       module,
       perm: perms,
@@ -38,14 +38,14 @@ export const commandDescriptions = (
     })),
   )
 
-type Text = Pick<MonCommand, 'signature' | 'help'>
+type TellDescription = Pick<MonCommand, 'signature' | 'help'>
 
 /** Descriptions of the admin socket's commands: signature and help only. */
-export const tellDescriptions = (commands: readonly Text[], release: number): Json =>
+export const tellDescriptions = (commands: readonly TellDescription[], release: number): Json =>
   numbered(commands.map(({ signature, help }) => ({ sig: signatureJson(signature, release), help })))
 
 /** What `help` prints: the literal words of each command that has a help text. */
-export const tellHelp = (commands: readonly Text[]): Json =>
+export const tellHelp = (commands: readonly TellDescription[]): Json =>
   new Map(
     commands
       .filter(({ help }) => help !== '')
@@ -58,7 +58,7 @@ const numbered = (descriptions: readonly Json[]): Json =>
 const signatureJson = (
   signature: string,
   release: number,
-  { knowsBool = true, knowsPositional = true }: Reader = {},
+  { knowsBool = true, knowsPositional = true }: ClientSupport = {},
 ): Json => {
   // Older releases write the values of `BOOLEANS` as strings, spelled as in Ceph's sources, typos included.
   const isBool = release >= RELEASE.tentacle && knowsPositional

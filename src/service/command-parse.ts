@@ -56,13 +56,13 @@ const valueProblem = (value: unknown): string | undefined => {
     : "Can't handle arrays of types other than int, string, or double"
 }
 
-/** Parses a command whose JSON text is split into `pieces`; `input` is the data sent with it. */
+/** Parses a command whose JSON text is split into `chunks`; `input` is the data sent with it. */
 export const parseCommand = (
-  pieces: readonly string[],
+  chunks: readonly string[],
   input: Buffer,
 ): E.Either<CommandReply, ParsedCommand> => {
-  if (pieces.length === 0) return E.left(failed(ERRNO.EINVAL, 'no command specified'))
-  const text = pieces.join('')
+  if (chunks.length === 0) return E.left(failed(ERRNO.EINVAL, 'no command specified'))
+  const text = chunks.join('')
   const json = parseJson(text)
   if (E.isLeft(json)) return json
   const object = JsonObject.decode(json.right)

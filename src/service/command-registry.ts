@@ -1,12 +1,12 @@
 /** Looks up commands by prefix, with the signatures of a given release, and decodes their arguments. */
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../base/assert.ts'
+import { expectDefined } from '../base/assert.ts'
 import { decodeArguments } from './command-args.ts'
 import { parseSignature, prefixOf, signatureAt, type Parameter } from './command-signature.ts'
 import type { Command, CommandReply, ParsedCommand } from './contract.ts'
 import { isOffered, type Offered } from './offered.ts'
 
-interface Signed extends Offered {
+interface HasSignature extends Offered {
   readonly signature: string
 }
 
@@ -36,7 +36,7 @@ const isRequired = (parameter: Parameter): boolean =>
 
 const nameOf = (parameter: Parameter): string => parameter.get('name') ?? ''
 
-const argumentsOf = (entry: Entry<Signed>): Arguments => {
+const argumentsOf = (entry: Entry<HasSignature>): Arguments => {
   if (entry.arguments !== undefined) return entry.arguments
   const { parameters } = parseSignature(entry.command.signature)
   const names = new Set(parameters.map(nameOf))
@@ -45,7 +45,7 @@ const argumentsOf = (entry: Entry<Signed>): Arguments => {
   return entry.arguments
 }
 
-export class CommandRegistry<C extends Signed> {
+export class CommandRegistry<C extends HasSignature> {
   private readonly sources: readonly C[]
   private readonly order: readonly string[]
   /** Entries by signature, and tables by release. Both are built on first use, as a monitor needs only one or two releases. */
@@ -88,21 +88,21 @@ export class CommandRegistry<C extends Signed> {
   }
 
   private parametersOf({ signature }: C): readonly Parameter[] {
-    return argumentsOf(known(this.entries.get(signature), 'a command that was found')).parameters
+    return argumentsOf(expectDefined(this.entries.get(signature), 'a command that was found')).parameters
   }
 
   private entryOf(source: C, release: number): Entry<C> {
     const signature = signatureAt(source.signature, release)
-    const made = this.entries.get(signature)
-    if (made?.source === source) return made
+    const cached = this.entries.get(signature)
+    if (cached?.source === source) return cached
     const entry = { prefix: prefixOf(signature), command: { ...source, signature }, source }
     this.entries.set(signature, entry)
     return entry
   }
 
   private tableOf(release: number): Table<C> {
-    const made = this.tables.get(release)
-    if (made !== undefined) return made
+    const cached = this.tables.get(release)
+    if (cached !== undefined) return cached
     const byPrefix = new Map<string, readonly Entry<C>[]>()
     for (const source of this.sources.filter((one) => isOffered(one, release))) {
       const entry = this.entryOf(source, release)

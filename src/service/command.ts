@@ -16,7 +16,7 @@ import type {
   UpdateResult,
 } from './contract.ts'
 import type { Offered } from './offered.ts'
-import { answered } from './reply.ts'
+import { replied } from './reply.ts'
 
 /** The result of a command's update. A `Left` is sent to the client as the reply, and nothing changes. */
 export type CommandUpdate = UpdateResult | Left<CommandReply>
@@ -70,7 +70,7 @@ export const serviceCommand = <const S extends string>({
   ...(update && {
     update: (context, pendings, request, command: Command<ArgsOf<S>>) => {
       const result = update(context, pendings, request, command)
-      return result._tag === 'Left' ? answered(request, result.left) : result
+      return result._tag === 'Left' ? replied(request, result.left) : result
     },
   }),
 })

@@ -251,7 +251,7 @@ export type LogLevel = 'debug' | 'info' | 'sec' | 'warn' | 'error'
 
 export type ServiceEffect =
   /** Completes the request with a command's reply. */
-  | { readonly _tag: 'CommandAnswer'; readonly request: Request; readonly reply: CommandReply }
+  | { readonly _tag: 'CommandReply'; readonly request: Request; readonly reply: CommandReply }
   /** Completes the request with a command's reply once its long output has been built. Only a query may return this effect. */
   | { readonly _tag: 'LongReply'; readonly request: Request; readonly reply: LongReply }
   /** Replies to the request with a message; the tid is the request's. */
@@ -284,7 +284,7 @@ export type ServiceEffect =
   | { readonly _tag: 'Bootstrap'; readonly reason: string }
 
 export type QueryResult =
-  | { readonly _tag: 'Answered'; readonly effects: readonly ServiceEffect[] }
+  | { readonly _tag: 'Replied'; readonly effects: readonly ServiceEffect[] }
   /** The leader must change something: prepareUpdate. */
   | { readonly _tag: 'NeedsUpdate' }
 
@@ -303,7 +303,7 @@ export type UpdateResult =
    * cause a proposal: they hold state that exists only in the leader's memory.
    */
   | {
-      readonly _tag: 'Answered'
+      readonly _tag: 'Replied'
       readonly effects: readonly ServiceEffect[]
       readonly pendings?: Partial<ServicePendings>
     }
@@ -321,7 +321,7 @@ export interface SubscriptionReply {
   readonly messages: readonly Message[]
   readonly next: bigint
   /** A log message that describes what is missing from the reply. */
-  readonly lack?: string
+  readonly omission?: string
   /** The reply's size in work items, if more than one; see base/work.ts. */
   readonly items?: number
   /** Versions from `next` on are committed too, and follow in later steps. */

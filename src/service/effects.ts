@@ -1,5 +1,5 @@
 /** Effects that several services have in common, besides the replies to commands in reply.ts. */
-import { refusal, RESULT } from '../auth/refusal.ts'
+import { refusal, AUTH_ERRNO } from '../auth/refusal.ts'
 import type { LogLevel, QueryResult, Request, ServiceEffect, UpdateResult } from './contract.ts'
 
 /** A line for the cluster log, in the name of this monitor. */
@@ -11,16 +11,19 @@ export const clusterLog = (level: LogLevel, text: string): ServiceEffect => ({
 })
 
 /** Completes a request without a reply: nothing changes, and a peon that forwarded the request drops it. */
-export const ignored = (request: Request): Extract<QueryResult, { _tag: 'Answered' }> => ({
-  _tag: 'Answered',
+export const ignored = (request: Request): Extract<QueryResult, { _tag: 'Replied' }> => ({
+  _tag: 'Replied',
   effects: [{ _tag: 'NoReply', request }],
 })
 
 /** Rejects a daemon's message that has invalid content: nothing changes, no reply is sent, and the reason is logged. */
-export const notBelieved = (request: Request, why: string): Extract<UpdateResult, { _tag: 'Answered' }> => ({
-  _tag: 'Answered',
+export const rejectedAsInvalid = (
+  request: Request,
+  why: string,
+): Extract<UpdateResult, { _tag: 'Replied' }> => ({
+  _tag: 'Replied',
   effects: [
-    { _tag: 'Refused', request, refusal: refusal('Malformed', RESULT.EINVAL, why) },
+    { _tag: 'Refused', request, refusal: refusal('Malformed', AUTH_ERRNO.EINVAL, why) },
     { _tag: 'NoReply', request },
   ],
 })

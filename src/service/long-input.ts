@@ -5,7 +5,7 @@
  * Differs (refuses): `auth import` and `config assimilate-conf` refuse an input file with more than 20,000 entities or new options
  * with `E2BIG`.
  */
-import { attempt } from '../base/work.ts'
+import { runWithinBudget } from '../base/work.ts'
 import type { StoreWork } from '../store/long-range.ts'
 import type { CommandReply, Context, Request, UpdateResult } from './contract.ts'
 import { ERRNO } from './errno.ts'
@@ -27,7 +27,7 @@ export const withLoaded = <A>(
   work: StoreWork<A>,
   update: (content: A) => UpdateResult,
 ): UpdateResult => {
-  const result = loaded ?? attempt(work, store)
+  const result = loaded ?? runWithinBudget(work, store)
   // `loaded` is the result of the same command's work.
   return result === undefined ? { _tag: 'NeedsJob', work } : update(result.value as A)
 }

@@ -8,11 +8,11 @@
  */
 import type { Json } from '../base/json.ts'
 import { wireBytes } from '../base/text.ts'
-import { afterwards, type Work } from '../base/work.ts'
+import { mapWorkResult, type Work } from '../base/work.ts'
 import type { StoreWork } from '../store/long-range.ts'
 import type { CommandReply, LongReply, Output, ParsedCommand } from './contract.ts'
 import { ERRNO } from './errno.ts'
-import { failed, lines, output, structuredPieces, wantsJson } from './reply.ts'
+import { failed, lines, output, structuredChunks, wantsJson } from './reply.ts'
 
 const CHUNK_CHARS = 1 << 15
 /** With more than UNSENT_BYTES_MAX of net/limit.ts a client would lose its connection, and resend the command forever. */
@@ -30,23 +30,23 @@ export function* longStructured(
   work: StoreWork<Json>,
   end = '',
 ): StoreWork<CommandReply> {
-  return yield* outputOf(command, structuredPieces(command, yield* work), end)
+  return yield* outputOf(command, structuredChunks(command, yield* work), end)
 }
 
 /** Structured output of `value`, passed through `lines`. */
 export const streamedOutput = (command: ParsedCommand, value: Json): Work<CommandReply> =>
-  outputOf(command, linePieces(structuredPieces(command, value)))
+  outputOf(command, lineChunks(structuredChunks(command, value)))
 
 /** `reply` with a text for the user's stderr, unless it has failed. */
 export const withText = (work: StoreWork<CommandReply>, text: string): StoreWork<CommandReply> =>
-  afterwards(work, (reply) => (reply.code === 0 ? { ...reply, text } : reply))
+  mapWorkResult(work, (reply) => (reply.code === 0 ? { ...reply, text } : reply))
 
-/** The output that consists of `pieces` and `end`. */
-export function* outputOf(command: ParsedCommand, pieces: Iterable<string>, end = ''): Work<CommandReply> {
+/** The output that consists of `fragments` and `end`. */
+export function* outputOf(command: ParsedCommand, fragments: Iterable<string>, end = ''): Work<CommandReply> {
   const chunks: Buffer[] = []
   let [text, bytes] = ['', 0]
-  for (const piece of pieces) {
-    text += piece
+  for (const fragment of fragments) {
+    text += fragment
     yield 1
     if (text.length < CHUNK_CHARS) continue
     const chunk = wireBytes(text)
@@ -65,10 +65,10 @@ const tooLong = ({ prefix, format }: ParsedCommand): CommandReply =>
   )
 
 /** As `lines`, for a text in chunks. */
-function* linePieces(pieces: Iterable<string>): Generator<string> {
+function* lineChunks(fragments: Iterable<string>): Generator<string> {
   let isLineOpen = false
-  for (const piece of pieces) {
-    const rest: string = (isLineOpen ? piece : piece.replace(/^\n+/, '')).replace(/\n{2,}/g, '\n')
+  for (const fragment of fragments) {
+    const rest: string = (isLineOpen ? fragment : fragment.replace(/^\n+/, '')).replace(/\n{2,}/g, '\n')
     if (rest !== '') isLineOpen = !rest.endsWith('\n')
     yield rest
   }
@@ -100,4 +100,4 @@ export const longFormatted = (
   plain: StoreWork<string>,
   text = '',
 ): LongReply =>
-  longReply(withText(wantsJson(command) ? longStructured(command, json) : afterwards(plain, output), text))
+  longReply(withText(wantsJson(command) ? longStructured(command, json) : mapWorkResult(plain, output), text))

@@ -20,7 +20,7 @@ export interface MessageRule {
   /** Absent for messages that need no capability, and for those that are checked by their content. */
   readonly needs?: Need
   /** What is checked instead of `needs`; that check also replies to a refused request. */
-  readonly judgedBy?: 'each subscription' | 'the command' | 'the operation'
+  readonly checkedBy?: 'each subscription' | 'the command' | 'the operation'
   /** The entity that the message is about; the sender needs no capability for its own entity. */
   readonly aboutEntity?: (message: Message) => EntityName | undefined
   /** The service that handles it; absent for messages that the monitor handles itself. */
@@ -41,10 +41,10 @@ const RULES = {
   MPing: EVERYBODY,
   MMonGetMap: EVERYBODY,
   MAuth: { from: 'anybody', service: 'auth' },
-  MMonSubscribe: { from: 'anybody', judgedBy: 'each subscription' },
-  MMonCommand: { from: 'anybody', judgedBy: 'the command' },
-  MCommand: { from: 'anybody', judgedBy: 'the command' },
-  MPoolOp: { from: 'anybody', judgedBy: 'the operation', service: 'osdmap' },
+  MMonSubscribe: { from: 'anybody', checkedBy: 'each subscription' },
+  MMonCommand: { from: 'anybody', checkedBy: 'the command' },
+  MCommand: { from: 'anybody', checkedBy: 'the command' },
+  MPoolOp: { from: 'anybody', checkedBy: 'the operation', service: 'osdmap' },
 
   MMonGetVersion: { from: 'anybody', needs: READ_MON },
   MGetConfig: {

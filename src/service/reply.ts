@@ -1,8 +1,8 @@
 /** Builders of command replies. */
-import { formatJson, type Json, jsonPieces } from '../base/json.ts'
-import { keyValuePieces, tablePieces } from '../base/json-table.ts'
+import { formatJson, type Json, jsonChunks } from '../base/json.ts'
+import { keyValueChunks, tableChunks } from '../base/json-table.ts'
 import { wireBytes } from '../base/text.ts'
-import { htmlPieces, xmlPieces } from '../base/xml.ts'
+import { htmlChunks, xmlChunks } from '../base/xml.ts'
 import type {
   CommandReply,
   Output,
@@ -15,10 +15,10 @@ import type {
 import type { ERRNO } from './errno.ts'
 import { xmlNames } from './xml-names.ts'
 
-const NOTHING = Buffer.alloc(0)
+const NO_DATA = Buffer.alloc(0)
 
 /** Success with a text for the user's stderr. */
-export const done = (text = ''): CommandReply => ({ code: 0, text, data: NOTHING })
+export const done = (text = ''): CommandReply => ({ code: 0, text, data: NO_DATA })
 
 /** Success with output. */
 export const output = (data: Buffer | string, text = ''): CommandReply => ({
@@ -36,7 +36,7 @@ export const output = (data: Buffer | string, text = ''): CommandReply => ({
 export const failed = (
   errno: (typeof ERRNO)[keyof typeof ERRNO],
   text: string,
-  data: Buffer = NOTHING,
+  data: Buffer = NO_DATA,
 ): CommandReply => ({
   code: -errno,
   text,
@@ -49,41 +49,46 @@ export const wantsJson = (command: ParsedCommand): boolean => command.format !==
 export const formatted = (command: ParsedCommand, json: () => Json, plain: () => string): CommandReply =>
   wantsJson(command) ? jsonOutput(command, json()) : output(plain())
 
-/** `value` in the requested format, or in `unasked` when none was requested. `root` is the name of the XML root element. */
+/** `value` in the requested format, or in `defaultFormat` when none was requested. `root` is the name of the XML root element. */
 export const structured = (
   command: ParsedCommand,
   value: Json,
-  { unasked = 'json', root }: { readonly unasked?: 'json' | 'json-pretty'; readonly root?: string } = {},
+  {
+    defaultFormat = 'json',
+    root,
+  }: { readonly defaultFormat?: 'json' | 'json-pretty'; readonly root?: string } = {},
 ): string => {
-  const format = command.format === 'plain' ? unasked : command.format
+  const format = command.format === 'plain' ? defaultFormat : command.format
   if (format === 'json' || format === 'json-pretty') return formatJson(value, format === 'json-pretty')
-  return [...structuredPieces(command, value, root)].join('')
+  return [...structuredChunks(command, value, root)].join('')
 }
 
 /** The text of `structured` in chunks; indented JSON when no format was requested. */
-export const structuredPieces = (command: ParsedCommand, value: Json, root?: string): Generator<string> => {
+export const structuredChunks = (command: ParsedCommand, value: Json, root?: string): Generator<string> => {
   const { format } = command
   switch (format) {
     case 'plain':
     case 'json':
     case 'json-pretty':
-      return jsonPieces(value, format !== 'json')
+      return jsonChunks(value, format !== 'json')
     case 'xml':
     case 'xml-pretty':
-      return xmlPieces(value, xmlNames(command, value, root), format === 'xml-pretty')
+      return xmlChunks(value, xmlNames(command, value, root), format === 'xml-pretty')
     case 'html':
     case 'html-pretty':
-      return htmlPieces(value, xmlNames(command, value, root), format === 'html-pretty')
+      return htmlChunks(value, xmlNames(command, value, root), format === 'html-pretty')
     case 'table':
-      return tablePieces(value, xmlNames(command, value, root))
+      return tableChunks(value, xmlNames(command, value, root))
     case 'table-kv':
-      return keyValuePieces(value, xmlNames(command, value, root))
+      return keyValueChunks(value, xmlNames(command, value, root))
   }
 }
 
 /** Structured output; indented JSON when no format was requested. */
 export const prettyOutput = (command: ParsedCommand, value: Json, root?: string): CommandReply =>
-  output(structured(command, value, { unasked: 'json-pretty', ...(root === undefined ? {} : { root }) }))
+  output(
+    structured(command, value, { defaultFormat: 'json-pretty', ...(root === undefined ? {} : { root }) }),
+  )
 
 /** Structured output; compact JSON when no format was requested. */
 export const jsonOutput = (command: ParsedCommand, value: Json): CommandReply =>
@@ -105,13 +110,13 @@ export const streamed = (reply: CommandReply): CommandReply => ({
   data: Buffer.from(lines(reply.data.toString('latin1')), 'latin1'),
 })
 
-export const answer = (request: Request, reply: Output): ServiceEffect =>
-  'work' in reply ? { _tag: 'LongReply', request, reply } : { _tag: 'CommandAnswer', request, reply }
+export const replyEffect = (request: Request, reply: Output): ServiceEffect =>
+  'work' in reply ? { _tag: 'LongReply', request, reply } : { _tag: 'CommandReply', request, reply }
 
 /** An update that turns out to change nothing. */
-export const answered = (request: Request, reply: CommandReply): UpdateResult => ({
-  _tag: 'Answered',
-  effects: [answer(request, reply)],
+export const replied = (request: Request, reply: CommandReply): UpdateResult => ({
+  _tag: 'Replied',
+  effects: [replyEffect(request, reply)],
 })
 
 /** An update that is proposed; the client gets `reply` once it is committed. */
@@ -124,5 +129,5 @@ export const prepared = (
   _tag: 'Prepared',
   pendings,
   effects: more.effects ?? [],
-  afterCommit: [...(more.afterCommit ?? []), answer(request, reply)],
+  afterCommit: [...(more.afterCommit ?? []), replyEffect(request, reply)],
 })

@@ -23,15 +23,15 @@ const Request: t.Decoder<unknown, SimulationRequest> = t.union([
 const WAIT_MS = 25_000
 const POLL_MS = 50
 
-type Done = E.Either<string, unknown>
+type CommandResult = E.Either<string, unknown>
 
 const statusOf = (simulation: Simulation): SimulationStatus => {
-  const { plan, wanted, map, table } = simulation
+  const { plan, enabledOsds, map, table } = simulation
   const pgs = [...(map?.pools.values() ?? [])].reduce((sum, { pgNum }) => sum + pgNum, 0)
   return {
     osds: plan.osds.length,
-    running: wanted.length,
-    up: wanted.filter(({ id }) => simulation.isUp(id)).length,
+    running: enabledOsds.length,
+    up: enabledOsds.filter(({ id }) => simulation.isUp(id)).length,
     pgs,
     servedPgs: simulation.servedPgs ?? Math.max(1, pgs),
     movingPgs: table?.movingCount ?? 0,
@@ -50,7 +50,7 @@ export const control = async (
   return E.map(() => statusOf(simulation))(await run(simulation, request.right))
 }
 
-const run = async (simulation: Simulation, request: SimulationRequest): Promise<Done> => {
+const run = async (simulation: Simulation, request: SimulationRequest): Promise<CommandResult> => {
   const { map, table } = simulation
   if (request.prefix === 'status') return E.right(undefined)
   if (map === undefined || table === undefined)
@@ -70,8 +70,8 @@ const switchOsds = async (
   map: OsdMap,
   names: readonly string[],
   isStopped: boolean,
-): Promise<Done> => {
-  const named = new Set<number>()
+): Promise<CommandResult> => {
+  const osdIds = new Set<number>()
   for (const name of names) {
     const item = /^(?:osd\.)?\d+$/.test(name)
       ? Number(name.replace('osd.', ''))
@@ -80,21 +80,21 @@ const switchOsds = async (
     const osds = simulation.plan.osds.filter(({ id }) => devices.has(id))
     if (osds.length === 0)
       return E.left(`'${name}' is neither a simulated OSD nor a bucket that contains one; see ceph osd tree`)
-    for (const { id } of osds) named.add(id)
+    for (const { id } of osds) osdIds.add(id)
   }
   const saved = simulation.change({
-    osds: simulation.plan.osds.map((osd) => (named.has(osd.id) ? { ...osd, isStopped } : osd)),
+    osds: simulation.plan.osds.map((osd) => (osdIds.has(osd.id) ? { ...osd, isStopped } : osd)),
   })
   if (E.isLeft(saved)) return saved
-  const late = (): readonly number[] =>
+  const unchangedOsds = (): readonly number[] =>
     isStopped
-      ? [...named].filter((id) => osdIsUp(simulation.map ?? map, id))
-      : simulation.wanted.map(({ id }) => id).filter((id) => named.has(id) && !simulation.isUp(id))
-  for (const end = awakeMs() + WAIT_MS; late().length > 0;) {
+      ? [...osdIds].filter((id) => osdIsUp(simulation.map ?? map, id))
+      : simulation.enabledOsds.map(({ id }) => id).filter((id) => osdIds.has(id) && !simulation.isUp(id))
+  for (const end = awakeMs() + WAIT_MS; unchangedOsds().length > 0;) {
     await sleep(POLL_MS)
-    if (awakeMs() > end && late().length > 0)
+    if (awakeMs() > end && unchangedOsds().length > 0)
       return E.left(
-        `${late().length} OSDs have ${isStopped ? 'stopped, but are not down' : 'started, but are not up'} after ` +
+        `${unchangedOsds().length} OSDs have ${isStopped ? 'stopped, but are not down' : 'started, but are not up'} after ` +
           `${WAIT_MS / 1000} s; see ceph health for the quorum and the flag noup`,
       )
   }
@@ -107,7 +107,7 @@ const fill = (
   map: OsdMap,
   table: PgTable,
   { pool: name, size }: Extract<SimulationRequest, { prefix: 'fill' }>,
-): Done => {
+): CommandResult => {
   const id = poolIdOfName(map, name)
   const pool = map.pools.get(id ?? -1n)
   if (id === undefined || pool === undefined)

@@ -40,7 +40,7 @@ const POOL_ID = 1n
 const RJENKINS = 2
 const AUTOSCALE_OFF = 0
 
-export const countProblem = (count: number): string | undefined =>
+export const osdCountError = (count: number): string | undefined =>
   Number.isInteger(count) && count >= OSDS_MIN && count <= OSDS_MAX
     ? undefined
     : `the number of simulated OSDs must be from ${OSDS_MIN} to ${OSDS_MAX}, not ${count}`

@@ -92,12 +92,12 @@ export const layoutLike = ({ map, statistics, settings = [] }: Snapshot, release
     otherBytes: 0,
     isStopped: !osdIsUp(map, id),
   }))
-  const ofPgs = usageOf(osds, new PgTable(map, sizes))
+  const pgUsage = usageOf(osds, new PgTable(map, sizes))
   return {
     map: firstMap(map, release),
     osds: osds.map((osd) => {
       const used = statistics?.osds.get(osd.id)?.used
-      return used === undefined ? osd : { ...osd, otherBytes: used - (ofPgs.get(osd.id)?.used ?? 0) }
+      return used === undefined ? osd : { ...osd, otherBytes: used - (pgUsage.get(osd.id)?.used ?? 0) }
     }),
     pools: Object.fromEntries([...sizes].map(([id, pgs]) => [String(id), pgs])),
     settings: [

@@ -9,7 +9,7 @@ import { POOL_TYPE } from '../map/osd-map/constant.ts'
 import { type OsdMap, osdIsUp } from '../map/osd-map/osd-map.ts'
 import { isSameList } from '../map/osd-map/placement.ts'
 import type { Pool } from '../map/osd-map/pool.ts'
-import { ofPoolSize } from '../map/osd-map/shard-order.ts'
+import { fitToPoolSize } from '../map/osd-map/shard-order.ts'
 import { pgStateBit } from '../map/pg-map-digest/pg-state.ts'
 
 /** OSDs. In an erasure-coded pool they are by shard, with CRUSH_ITEM_NONE for a shard without one. */
@@ -50,10 +50,12 @@ export const dataChunksOf = ({ erasureCodeProfiles }: OsdMap, pool: Pool): numbe
 }
 
 /** The holders when all OSDs of `up` have their copy. Other OSDs keep their copies only while `up` is too small. */
-export const backfilled = (map: OsdMap, pool: Pool, up: OsdSet, holders: OsdSet): OsdSet => {
+export const holdersAfterBackfill = (map: OsdMap, pool: Pool, up: OsdSet, holders: OsdSet): OsdSet => {
   if (isSameList(up, holders)) return up
   if (pool.type !== POOL_TYPE.replicated)
-    return ofPoolSize(pool, up).map((osd, shard) => (isOsd(osd) ? osd : (holders[shard] ?? CRUSH_ITEM_NONE)))
+    return fitToPoolSize(pool, up).map((osd, shard) =>
+      isOsd(osd) ? osd : (holders[shard] ?? CRUSH_ITEM_NONE),
+    )
   const others = holders.filter((osd) => !up.includes(osd))
   const running = others.filter((osd) => osdIsUp(map, osd))
   return [...new Set([...up, ...running, ...others])].slice(0, pool.size)
@@ -73,7 +75,7 @@ const replicatedSets = (map: OsdMap, { size }: Pool, up: OsdSet, holders: OsdSet
 }
 
 const erasureSets = (map: OsdMap, pool: Pool, up: OsdSet, holders: OsdSet): Sets => {
-  const acting = ofPoolSize(pool, holders).map((osd) => (osdIsUp(map, osd) ? osd : CRUSH_ITEM_NONE))
+  const acting = fitToPoolSize(pool, holders).map((osd) => (osdIsUp(map, osd) ? osd : CRUSH_ITEM_NONE))
   return {
     acting,
     targets: up.filter((osd, shard) => isOsd(osd) && osd !== holders[shard]),
@@ -87,7 +89,8 @@ export const peer = (map: OsdMap, pool: Pool, up: OsdSet, holders: OsdSet, isEmp
   const { acting, targets, strays } = sets(map, pool, up, holders)
   const copies = acting.filter(isOsd).length
   const degraded = Math.max(0, pool.size - copies)
-  if (isEmpty && targets.length > 0) return peer(map, pool, up, backfilled(map, pool, up, holders), true)
+  if (isEmpty && targets.length > 0)
+    return peer(map, pool, up, holdersAfterBackfill(map, pool, up, holders), true)
   if (copies < dataChunksOf(map, pool))
     return { up, holders, acting: up, targets: [], degraded: 0, misplaced: 0, state: STATE.down }
   const state =
@@ -96,10 +99,10 @@ export const peer = (map: OsdMap, pool: Pool, up: OsdSet, holders: OsdSet, isEmp
     (degraded > 0 && !isEmpty ? STATE.degraded : 0) |
     (isSameList(acting, up) ? 0 : STATE.remapped) |
     (degraded === 0 && targets.length === 0 ? STATE.clean : 0)
-  const kept = targets.length === 0 ? backfilled(map, pool, up, holders) : holders
+  const nextHolders = targets.length === 0 ? holdersAfterBackfill(map, pool, up, holders) : holders
   return {
     up,
-    holders: kept,
+    holders: nextHolders,
     acting: isSameList(acting, up) ? up : acting,
     targets,
     degraded,

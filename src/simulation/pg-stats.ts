@@ -45,7 +45,7 @@ const NO_SHARD = -1
 const NOTHING = Buffer.alloc(0)
 const [ACTIVE, PEERED] = [pgStateBit('active'), pgStateBit('peered')]
 
-const big = (amount: number): bigint => BigInt(Math.round(amount))
+const roundedBigint = (amount: number): bigint => BigInt(Math.round(amount))
 
 export const objectSumOf = ({
   size: [bytes, objects],
@@ -59,15 +59,15 @@ export const objectSumOf = ({
   const replaced = Math.min(degraded, targets.length)
   return {
     ...NO_OBJECTS,
-    numBytes: big(bytes),
-    numObjects: big(objects),
-    numObjectCopies: big(objects * pool.size),
-    numObjectsDegraded: big(objects * (degraded - replaced * progress)),
-    numObjectsMisplaced: big(
+    numBytes: roundedBigint(bytes),
+    numObjects: roundedBigint(objects),
+    numObjectCopies: roundedBigint(objects * pool.size),
+    numObjectsDegraded: roundedBigint(objects * (degraded - replaced * progress)),
+    numObjectsMisplaced: roundedBigint(
       objects * (misplaced - Math.min(misplaced, targets.length - replaced) * progress),
     ),
-    numBytesRecovered: big(recovered[0]),
-    numObjectsRecovered: big(recovered[1]),
+    numBytesRecovered: roundedBigint(recovered[0]),
+    numObjectsRecovered: roundedBigint(recovered[1]),
   }
 }
 
@@ -76,7 +76,7 @@ const encodeOsds = (w: Writer, osds: readonly number[]): void => w.array(osds, (
 const encodePgStat = (w: Writer, pg: Pg, { map: { epoch }, seq, time, lastClean }: Report): void => {
   const { up, acting, state, degraded } = pg.peering
   const changed = lastClean(pg) ?? time
-  const lastTime = (isSo: boolean): void => encodeUtime(w, isSo ? time : changed)
+  const encodeLastTime = (isCurrent: boolean): void => encodeUtime(w, isCurrent ? time : changed)
   encodeEversion(w, EVERSION_ZERO)
   w.u64(BigInt(seq))
   w.u32(epoch)
@@ -89,29 +89,29 @@ const encodePgStat = (w: Writer, pg: Pg, { map: { epoch }, seq, time, lastClean 
   w.u32(0)
   // The last scrub: the PG is always reported as just scrubbed.
   encodeEversion(w, EVERSION_ZERO)
-  lastTime(true)
+  encodeLastTime(true)
   encodeObjectStatCollection(w, objectSumOf(pg))
   // The sizes of its log.
   for (let i = 0; i < 2; i++) w.i64(0n)
   encodeOsds(w, up)
   encodeOsds(w, acting)
   // The times when the PG was last fresh, changed, active, clean and not stale.
-  for (const isSo of [true, false, (state & ACTIVE) !== 0, false, true]) lastTime(isSo)
+  for (const isCurrent of [true, false, (state & ACTIVE) !== 0, false, true]) encodeLastTime(isCurrent)
   w.u32(epoch)
   // The last deep scrub, the last clean scrub, and when it became active. Each boolean marks some statistics as invalid.
   encodeEversion(w, EVERSION_ZERO)
-  lastTime(true)
+  encodeLastTime(true)
   w.bool(false)
-  for (const isSo of [true, false]) lastTime(isSo)
+  for (const isCurrent of [true, false]) encodeLastTime(isCurrent)
   w.bool(false)
   w.i32(pg.upPrimary)
   w.i32(primaryOf(pg))
   for (let i = 0; i < 2; i++) w.bool(false)
   // No OSD blocks the PG. Then the times when it was last undegraded and of full size, was last peered, and became peered.
   encodeOsds(w, [])
-  for (let i = 0; i < 2; i++) lastTime(degraded === 0)
+  for (let i = 0; i < 2; i++) encodeLastTime(degraded === 0)
   w.bool(false)
-  for (const isSo of [(state & (ACTIVE | PEERED)) !== 0, false]) lastTime(isSo)
+  for (const isCurrent of [(state & (ACTIVE | PEERED)) !== 0, false]) encodeLastTime(isCurrent)
   w.bool(false)
   // Snapshots to trim, the upper bits of the state, purged snapshots.
   for (let i = 0; i < 3; i++) w.u32(0)
@@ -129,20 +129,20 @@ const encodePgStat = (w: Writer, pg: Pg, { map: { epoch }, seq, time, lastClean 
 
 const storeOf = (bytes: number): StoreStatfs => ({
   ...NO_STORE,
-  allocated: big(bytes),
-  dataStored: big(bytes),
+  allocated: roundedBigint(bytes),
+  dataStored: roundedBigint(bytes),
 })
 
 export const pgStatsMessage = (report: Report): RawMessage => {
   const { map, osd, usage, pgs, seq } = report
   const upFrom = map.osds[osd]?.info.upFrom ?? 0
-  const available = big(Math.max(0, usage.total - usage.used))
+  const available = roundedBigint(Math.max(0, usage.total - usage.used))
   const front = encoded((w) => {
     encodePaxosPrefix(w, 0n)
     encodeUuid(w, map.fsid)
     encodeOsdStat(w, {
       ...NO_OSD_STAT,
-      statfs: { ...storeOf(usage.used), total: big(usage.total), available },
+      statfs: { ...storeOf(usage.used), total: roundedBigint(usage.total), available },
       upFrom,
       seq: (BigInt(upFrom) << 32n) + BigInt(seq),
       numPgs: usage.pgs,

@@ -12,7 +12,7 @@ import { isSameList, mappedOsds, placementOf, stableMod } from '../map/osd-map/p
 import type { Pool } from '../map/osd-map/pool.ts'
 import { actingOfPgTemp } from '../map/osd-map/shard-order.ts'
 import { pgStateBit } from '../map/pg-map-digest/pg-state.ts'
-import { backfilled, dataChunksOf, isOsd, type OsdSet, peer, type Peering } from './peering.ts'
+import { holdersAfterBackfill, dataChunksOf, isOsd, type OsdSet, peer, type Peering } from './peering.ts'
 
 export type PgSize = readonly [bytes: number, objects: number]
 
@@ -115,7 +115,7 @@ export class PgTable {
           pool,
           pgs.map(({ size }) => size),
         )
-      else if (PLACING.some((field) => map[field] !== before[field]))
+      else if (PLACEMENT_FIELDS.some((field) => map[field] !== before[field]))
         for (const pg of pgs) this.place(pg, pool)
     }
   }
@@ -129,18 +129,21 @@ export class PgTable {
 
   /** Advances backfill by one step, in which each OSD receives up to `bytes`. */
   backfill(bytes: number, isTooFull: (osd: number) => boolean): void {
-    const left = new Map<number, number>()
+    const remainingBytes = new Map<number, number>()
     const { flags } = this.map
     const rank = ({ peering, progress }: Pg): number => peering.degraded + Number(progress > 0) / 2
     for (const pg of [...this.moving].sort((a, b) => rank(b) - rank(a))) {
       const { targets, degraded } = pg.peering
-      const stopping = OSDMAP_FLAG.NOBACKFILL | (degraded === 0 ? OSDMAP_FLAG.NOREBALANCE : 0)
-      const allowed = (flags & stopping) === 0 ? Math.min(...targets.map((osd) => left.get(osd) ?? bytes)) : 0
+      const blockingFlags = OSDMAP_FLAG.NOBACKFILL | (degraded === 0 ? OSDMAP_FLAG.NOREBALANCE : 0)
+      const allowed =
+        (flags & blockingFlags) === 0
+          ? Math.min(...targets.map((osd) => remainingBytes.get(osd) ?? bytes))
+          : 0
       if (pg.progress === 0 && targets.some(isTooFull)) this.setBackfill(pg, BACKFILL.tooFull)
       else if (allowed === 0) this.setBackfill(pg, BACKFILL.waiting)
       else {
         const used = this.copy(pg, allowed)
-        for (const osd of targets) left.set(osd, (left.get(osd) ?? bytes) - used)
+        for (const osd of targets) remainingBytes.set(osd, (remainingBytes.get(osd) ?? bytes) - used)
       }
     }
   }
@@ -154,7 +157,7 @@ export class PgTable {
     pg.backfill = BACKFILL.running
     this.changed.add(pg)
     const { up, holders } = pg.peering
-    if (rest <= bytesMax) this.place(pg, pg.pool, backfilled(this.map, pg.pool, up, holders))
+    if (rest <= bytesMax) this.place(pg, pg.pool, holdersAfterBackfill(this.map, pg.pool, up, holders))
     return Math.min(rest, bytesMax)
   }
 
@@ -217,7 +220,7 @@ export class PgTable {
 }
 
 /** The parts of a map on which the state of a PG depends. */
-const PLACING = ['osds', 'crush', 'pools', 'pgUpmap', 'pgUpmapItems', 'pgUpmapPrimaries'] as const
+const PLACEMENT_FIELDS = ['osds', 'crush', 'pools', 'pgUpmap', 'pgUpmapItems', 'pgUpmapPrimaries'] as const
 
 /** The OSD that reports a PG; -1 for none. */
 export const primaryOf = ({ peering: { up, acting }, upPrimary }: Pg): number =>

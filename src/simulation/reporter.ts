@@ -17,7 +17,7 @@ import { FULLNESS, fullnessOf, type Usage, usageOf } from './usage.ts'
 /** Ticks between the usage reports of an OSD. Source: ceph mgr_stats_period. */
 const USAGE_TICKS = 5
 /** Ticks between the reports that include all PGs of an OSD; a real OSD includes them in every report. */
-const ALL_TICKS = 60
+const FULL_REPORT_TICKS = 60
 /** A change is reported again for this many ticks, because the manager drops a PG that its osdmap lacks, and may mark a PG stale. */
 const REPEAT_TICKS = 10
 const CLEAN = pgStateBit('clean')
@@ -40,20 +40,20 @@ export class Reporter {
   report(table: PgTable, planned: readonly PlannedOsd[], map: OsdMap, manager: MgrMap | undefined): void {
     const seq = ++this.tick
     const time = utimeOfMs(now())
-    if (table.changed.size > 0 || seq % ALL_TICKS === 1) this.count(table, planned, time)
+    if (table.changed.size > 0 || seq % FULL_REPORT_TICKS === 1) this.recount(table, planned, time)
     for (const [id, osd] of this.osds) {
-      const [usage, own] = [this.usage.get(id), this.byPrimary.get(id) ?? []]
+      const [usage, primaryPgs] = [this.usage.get(id), this.byPrimary.get(id) ?? []]
       if (usage === undefined || !osd.isServing) continue
       const isDue = (seq + id) % USAGE_TICKS === 0
       const ageOf = (pg: Pg): number => seq - (this.changedAt.get(pg) ?? 0)
-      const changed = own.filter((pg) => ageOf(pg) <= (isDue ? REPEAT_TICKS : 0))
-      tellMonitors(osd, map, isDue ? own : changed, usage)
-      if (isDue) osd.notice({ _tag: 'PrimaryOf', pgs: own.map(({ key }) => pgOfKey(key)) })
+      const changed = primaryPgs.filter((pg) => ageOf(pg) <= (isDue ? REPEAT_TICKS : 0))
+      sendMapUpdates(osd, map, isDue ? primaryPgs : changed, usage)
+      if (isDue) osd.notice({ _tag: 'PrimaryOf', pgs: primaryPgs.map(({ key }) => pgOfKey(key)) })
       if (isDue) osd.notice({ _tag: 'Manager', isActive: manager?.available === true })
       if (manager?.available !== true) continue
       osd.sendToManager(manager, (isNew) => {
-        const pgs = isNew || (seq + id) % ALL_TICKS === 0 ? own : changed
-        if (isNew) for (const pg of own) this.changedAt.set(pg, seq)
+        const pgs = isNew || (seq + id) % FULL_REPORT_TICKS === 0 ? primaryPgs : changed
+        if (isNew) for (const pg of primaryPgs) this.changedAt.set(pg, seq)
         if (!isNew && !isDue && pgs.length === 0) return undefined
         return pgStatsMessage({
           map,
@@ -68,7 +68,7 @@ export class Reporter {
     }
   }
 
-  private count(table: PgTable, planned: readonly PlannedOsd[], time: Utime): void {
+  private recount(table: PgTable, planned: readonly PlannedOsd[], time: Utime): void {
     for (const pg of table.changed) {
       this.changedAt.set(pg, this.tick)
       if ((pg.peering.state & CLEAN) !== 0) this.lastClean.delete(pg)
@@ -86,12 +86,12 @@ export class Reporter {
  * Sends the pg_temp, merge and fullness updates that the osdmap does not have yet. Source: ceph OSDService::send_pg_temp,
  * send_ready_to_merge; OSD::send_full_update.
  */
-const tellMonitors = (osd: SimulatedOsd, map: OsdMap, pgs: readonly Pg[], usage: Usage): void => {
+const sendMapUpdates = (osd: SimulatedOsd, map: OsdMap, pgs: readonly Pg[], usage: Usage): void => {
   const { epoch } = map
   const version = BigInt(epoch)
   const pgTemp = pgs.flatMap(({ key, pool, peering: { up, acting } }) => {
-    const wanted = acting === up ? [] : pgTempOfActing(pool, acting)
-    return isSameList(wanted, map.pgTemp.get(key) ?? []) ? [] : [[pgOfKey(key), wanted] as const]
+    const neededTemp = acting === up ? [] : pgTempOfActing(pool, acting)
+    return isSameList(neededTemp, map.pgTemp.get(key) ?? []) ? [] : [[pgOfKey(key), neededTemp] as const]
   })
   // The monitor accepts a pg_temp only from the primary in its map, unless it is forced.
   if (pgTemp.length > 0)

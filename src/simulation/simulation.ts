@@ -9,7 +9,7 @@ import { classOfItem } from '../map/crush/tree.ts'
 import type { MgrMap } from '../map/mgr-map/mgr-map.ts'
 import { OSD_STATE } from '../map/osd-map/constant.ts'
 import { type OsdMap, osdExists, osdIsDestroyed, osdIsUp, osdOf } from '../map/osd-map/osd-map.ts'
-import { NEWEST } from '../map/release.ts'
+import { NEWEST_RELEASE } from '../map/release.ts'
 import type { Message } from '../message/message.ts'
 import { awakeMs } from '../node/os/clock.ts'
 import { MonLink } from './osd/mon-link.ts'
@@ -56,7 +56,7 @@ export class Simulation {
     this.plan = plan
     const credentials = { ...setup.admin, services: ENTITY_TYPE.auth }
     this.link = new MonLink(
-      { monitors: setup.monitors, credentials, features: NEWEST.connectionFeatures },
+      { monitors: setup.monitors, credentials, features: NEWEST_RELEASE.connectionFeatures },
       { opened: () => undefined, received: (message) => this.receive(message) },
     )
     for (const what of ['osdmap', 'mgrmap']) this.link.subscriptions.want(what, 0n, false)
@@ -68,7 +68,7 @@ export class Simulation {
   }
 
   /** The OSDs that should run. */
-  get wanted(): readonly PlannedOsd[] {
+  get enabledOsds(): readonly PlannedOsd[] {
     const { map } = this
     const exists = (id: number): boolean =>
       map === undefined || (osdExists(map, id) && !osdIsDestroyed(map, id))
@@ -94,7 +94,7 @@ export class Simulation {
     if (message._tag === 'MMgrMap') this.manager = message.map
     if (message._tag !== 'MOSDMap') return
     const isFirst = this.map === undefined
-    this.maps.learn(message)
+    this.maps.addMaps(message)
     const { map } = this
     if (map === undefined) return
     this.link.subscriptions.got('osdmap', BigInt(map.epoch))
@@ -131,7 +131,7 @@ export class Simulation {
     this.startAndStop(map)
     // While OSDs boot, their PGs would pass through states that the user has not caused.
     const isBooting =
-      this.servedPgs === undefined && !this.wanted.every(({ id }) => this.isUp(id) || isNoUp(map, id))
+      this.servedPgs === undefined && !this.enabledOsds.every(({ id }) => this.isUp(id) || isNoUp(map, id))
     if (isBooting) return
     table.follow(map)
     table.backfill(this.plan.bytesPerSecond * seconds, (id) => {
@@ -143,14 +143,17 @@ export class Simulation {
 
   /** Simulated OSDs send no heartbeats that could detect a stopped OSD, so it is marked down with `osd down`. */
   private startAndStop(map: OsdMap): void {
-    const wanted = new Map(this.wanted.map((osd) => [osd.id, osd]))
+    const enabledOsds = new Map(this.enabledOsds.map((osd) => [osd.id, osd]))
     for (const [id, osd] of this.osds) {
-      if (wanted.has(id) && osd.phase !== 'stopped') continue
+      if (enabledOsds.has(id) && osd.phase !== 'stopped') continue
       osd.kill()
       this.osds.delete(id)
     }
-    for (const [id, planned] of wanted) if (!this.osds.has(id)) this.osds.set(id, this.started(map, planned))
-    const ids = this.plan.osds.flatMap(({ id }) => (osdIsUp(map, id) && !wanted.has(id) ? [String(id)] : []))
+    for (const [id, planned] of enabledOsds)
+      if (!this.osds.has(id)) this.osds.set(id, this.startOsd(map, planned))
+    const ids = this.plan.osds.flatMap(({ id }) =>
+      osdIsUp(map, id) && !enabledOsds.has(id) ? [String(id)] : [],
+    )
     if (ids.length === 0 || this.isMarkingDown) return
     this.isMarkingDown = true
     void this.link
@@ -159,7 +162,7 @@ export class Simulation {
   }
 
   /** Creates and starts an OSD. Its disk already has the newest osdmap, so that a monitor need not send it. */
-  private started(map: OsdMap, { id, bytes }: PlannedOsd): SimulatedOsd {
+  private startOsd(map: OsdMap, { id, bytes }: PlannedOsd): SimulatedOsd {
     const { crush, epoch, fsid, requireOsdRelease: release } = map
     const host = ancestorName(crush, id, 'host') ?? 'simulated'
     const device = { release, host, deviceClass: classOfItem(crush, id) ?? 'hdd', bytes }

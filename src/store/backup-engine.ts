@@ -4,8 +4,8 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type * as TE from 'fp-ts/lib/TaskEither.js'
-import { known } from '../base/assert.ts'
-import { later, outcome } from './rocksdb-call.ts'
+import { expectDefined } from '../base/assert.ts'
+import { callAsync, resultOrError } from './rocksdb-call.ts'
 import type { ErrorOut, Pointer, RocksdbLibrary } from './rocksdb-library.ts'
 
 interface EngineBackup {
@@ -14,26 +14,26 @@ interface EngineBackup {
   readonly madeMs: number
 }
 
-/** Writes the newest backup in `folder` as a database to the directory `path`, verifying all checksums. */
+/** Writes the newest backup in `directory` as a database to the directory `path`, verifying all checksums. */
 export const extractNewest =
-  (library: RocksdbLibrary, folder: string, path: string): TE.TaskEither<Error, EngineBackup> =>
+  (library: RocksdbLibrary, directory: string, path: string): TE.TaskEither<Error, EngineBackup> =>
   async () => {
     const { backupEngine } = library
     const options = library.optionsCreate()
     const error: ErrorOut = [null]
-    const opened = outcome(library, error, backupEngine.open(options, folder, error))
+    const opened = resultOrError(library, error, backupEngine.open(options, directory, error))
     library.optionsDestroy(options)
     if (E.isLeft(opened)) return opened
-    const engine = known(opened.right ?? undefined, 'a backup engine')
-    const newest = newestIn(library, engine)
-    const extracted = newest === undefined ? E.left(NOTHING_WHOLE) : await extract(library, engine, path)
+    const engine = expectDefined(opened.right ?? undefined, 'a backup engine')
+    const newest = newestBackup(library, engine)
+    const extracted = newest === undefined ? E.left(NO_COMPLETE_BACKUP) : await extract(library, engine, path)
     backupEngine.close(engine)
-    return newest === undefined ? E.left(NOTHING_WHOLE) : E.map(() => newest)(extracted)
+    return newest === undefined ? E.left(NO_COMPLETE_BACKUP) : E.map(() => newest)(extracted)
   }
 
-const NOTHING_WHOLE = new Error('it has no whole backup')
+const NO_COMPLETE_BACKUP = new Error('it has no whole backup')
 
-const newestIn = ({ backupEngine }: RocksdbLibrary, engine: Pointer): EngineBackup | undefined => {
+const newestBackup = ({ backupEngine }: RocksdbLibrary, engine: Pointer): EngineBackup | undefined => {
   const list = backupEngine.list(engine)
   const last = backupEngine.listCount(list) - 1
   const newest =
@@ -52,7 +52,7 @@ const extract = async (
 ): Promise<E.Either<Error, void>> => {
   const { backupEngine } = library
   const options = backupEngine.restoreOptions()
-  const extracted: E.Either<Error, void> = await later(library, (error, done) => {
+  const extracted: E.Either<Error, void> = await callAsync(library, (error, done) => {
     backupEngine.restoreNewest.async(engine, path, path, options, error, done)
   })
   backupEngine.restoreOptionsDestroy(options)

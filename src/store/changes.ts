@@ -22,8 +22,8 @@ export const withChanges = (changes: Changes, ops: readonly Op[]): Changes => {
     else keys.push(key)
   }
   for (const [prefix, keys] of added) {
-    const known = next.get(prefix) ?? []
-    if (known !== 'all') next.set(prefix, [...known, ...keys])
+    const earlierKeys = next.get(prefix) ?? []
+    if (earlierKeys !== 'all') next.set(prefix, [...earlierKeys, ...keys])
   }
   return next
 }

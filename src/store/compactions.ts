@@ -1,11 +1,11 @@
 /**
  * Compactions that transactions request after they have erased old versions. A compaction may rewrite whole tables, and
- * competes with client requests for disk and processor. So each run is followed by a pause, `REST` times as long as the run.
+ * competes with client requests for disk and processor. So each run is followed by a pause, `PAUSE_FACTOR` times as long as the run.
  * Requests that arrive earlier are deferred until the first request after the pause, and are merged into one compaction per prefix.
  */
 import type { StoreMeasures } from './store-measures.ts'
 
-const REST = 9
+const PAUSE_FACTOR = 9
 
 /** The keys with from ≤ key < until. */
 export type KeyRange = readonly [from: Buffer, until: Buffer]
@@ -14,11 +14,11 @@ export class Compactions {
   private readonly compact: (range: KeyRange) => Promise<unknown>
   private readonly awakeMs: () => number
   /** What is to be compacted next, by prefix. */
-  private readonly asked = new Map<string, KeyRange>()
+  private readonly requested = new Map<string, KeyRange>()
   private running: Promise<void> | undefined
-  private restsUntil = -Infinity
+  private pausedUntilMs = -Infinity
   /** The number of ranges that remain in the current run, not counting the range being compacted. */
-  private left = 0
+  private remainingRanges = 0
   private readonly measures: Pick<StoreMeasures, 'waitingRanges' | 'mergedRanges'>
 
   /** `compact` does not reject: a failure costs disk space, not data, and the next write will fail for the same cause. */
@@ -32,34 +32,34 @@ export class Compactions {
     this.measures = measures
   }
 
-  ask(prefix: string, range: KeyRange): void {
-    const before = this.asked.get(prefix)
-    this.asked.set(prefix, before === undefined ? range : spanning(before, range))
+  request(prefix: string, range: KeyRange): void {
+    const before = this.requested.get(prefix)
+    this.requested.set(prefix, before === undefined ? range : mergeRanges(before, range))
     if (before !== undefined) this.measures.mergedRanges += 1
-    this.noteWaiting()
-    if (this.running === undefined && this.awakeMs() >= this.restsUntil) this.running = this.run()
+    this.updateWaitingCount()
+    if (this.running === undefined && this.awakeMs() >= this.pausedUntilMs) this.running = this.run()
   }
 
   private async run(): Promise<void> {
-    const began = this.awakeMs()
-    const ranges = [...this.asked.values()]
-    this.asked.clear()
-    this.left = ranges.length
+    const startMs = this.awakeMs()
+    const ranges = [...this.requested.values()]
+    this.requested.clear()
+    this.remainingRanges = ranges.length
     for (const range of ranges) {
-      this.left -= 1
-      this.noteWaiting()
+      this.remainingRanges -= 1
+      this.updateWaitingCount()
       await this.compact(range)
     }
-    this.restsUntil = this.awakeMs() + REST * (this.awakeMs() - began)
+    this.pausedUntilMs = this.awakeMs() + PAUSE_FACTOR * (this.awakeMs() - startMs)
     this.running = undefined
   }
 
-  private noteWaiting(): void {
-    this.measures.waitingRanges = this.asked.size + this.left
+  private updateWaitingCount(): void {
+    this.measures.waitingRanges = this.requested.size + this.remainingRanges
   }
 }
 
-const spanning = ([from, until]: KeyRange, [otherFrom, otherUntil]: KeyRange): KeyRange => [
+const mergeRanges = ([from, until]: KeyRange, [otherFrom, otherUntil]: KeyRange): KeyRange => [
   from.compare(otherFrom) <= 0 ? from : otherFrom,
   until.compare(otherUntil) >= 0 ? until : otherUntil,
 ]

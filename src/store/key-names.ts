@@ -47,9 +47,9 @@ export class KeyNames {
     if (this.listed.size + this.listings.size === 0) return
     for (const op of ops) {
       const names = this.listed.get(op.prefix)
-      if (names !== undefined) change(names, op)
+      if (names !== undefined) applyOp(names, op)
       // Only the key of a put is needed; its value would take memory.
-      this.listings.get(op.prefix)?.written.push(op.type === 'put' ? { ...op, value: NOTHING } : op)
+      this.listings.get(op.prefix)?.written.push(op.type === 'put' ? { ...op, value: EMPTY_BUFFER } : op)
     }
   }
 
@@ -59,7 +59,7 @@ export class KeyNames {
       names.set(key, undefined)
       return names.size < NAMES_MAX
     })
-    for (const op of written) change(names, op)
+    for (const op of written) applyOp(names, op)
     this.listings.delete(prefix)
     if (E.isLeft(result)) return result
     if (names.size >= NAMES_MAX) return E.left(new Error(`prefix '${prefix}' has ${NAMES_MAX} keys or more`))
@@ -68,9 +68,9 @@ export class KeyNames {
   }
 }
 
-const NOTHING = Buffer.alloc(0)
+const EMPTY_BUFFER = Buffer.alloc(0)
 
-const change = (names: Names, op: Op): void => {
+const applyOp = (names: Names, op: Op): void => {
   const key = combinedKey(op.prefix, op.key)
   if (op.type === 'put') names.set(key, undefined)
   else if (op.type === 'erase') names.delete(key)

@@ -3,7 +3,7 @@ import type * as TE from 'fp-ts/lib/TaskEither.js'
 import type { Disk } from './disk.ts'
 import type { StoreMeasures } from './store-measures.ts'
 import type { Transaction } from './transaction.ts'
-import type { StoreMiss } from './unread.ts'
+import type { StoreMiss } from './read-error.ts'
 
 export type StoreError =
   /** There is no store at the path, and `create` was false. */
@@ -21,10 +21,10 @@ export interface ReadCounts {
 }
 
 export interface Kv {
-  /** The store after all finished commits. A read blocks on the disk, unless that is turned off with `readsWait`. */
+  /** The store after all finished commits. A read blocks on the disk, unless that is turned off with `setBlockingReads`. */
   readonly disk: Disk
   /** Sets whether a read that needs the disk waits for it, or fails with a StoreMiss. */
-  readonly readsWait: (wait: boolean) => void
+  readonly setBlockingReads: (wait: boolean) => void
   /** Live counters: later reads change this object. */
   readonly readCounts: ReadCounts
   readonly measures: StoreMeasures

@@ -1,16 +1,16 @@
 /** Reads thousands of entries in chunks, each chunk from the state that the store has at that time. */
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../base/assert.ts'
-import { attempt, itemsInBytes, type ReadOf, STEP_ITEMS_MAX, type Work } from '../base/work.ts'
-import { passMiss } from './unread.ts'
+import { expectDefined } from '../base/assert.ts'
+import { runWithinBudget, itemsInBytes, type ReadOf, STEP_ITEMS_MAX, type Work } from '../base/work.ts'
+import { rethrowMiss } from './read-error.ts'
 import type { StoreView } from './view.ts'
 
 /** Work that reads the store in later steps too. */
 export type StoreWork<A> = Work<A, ReadOf<StoreView>>
 
 /** Runs `work` to completion against `store`, without interruption. */
-export const finishedOn = <A>(store: StoreView, work: StoreWork<A>): A =>
-  known(attempt(work, store, Infinity), 'the result of unlimited work').value
+export const finishWorkOn = <A>(store: StoreView, work: StoreWork<A>): A =>
+  expectDefined(runWithinBudget(work, store, Infinity), 'the result of unlimited work').value
 
 /** The result of `read` on the current store. After a cache miss `read` is called again; any other failure aborts the work. */
 export function* readLater<A>(read: (store: StoreView) => A): StoreWork<A> {
@@ -18,10 +18,10 @@ export function* readLater<A>(read: (store: StoreView) => A): StoreWork<A> {
   yield (store) => {
     outcome = E.tryCatch(
       () => read(store),
-      (error) => (passMiss(error), error),
+      (error) => (rethrowMiss(error), error),
     )
   }
-  const result = known(outcome, 'the result of a read')
+  const result = expectDefined(outcome, 'the result of a read')
   if (E.isLeft(result)) throw result.left
   return result.right
 }

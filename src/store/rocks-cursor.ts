@@ -1,6 +1,6 @@
 /** Wrappers of RocksDB's iterators: `Cursor` moves on the calling thread, and `Walk` does its disk reads in libuv's pool. */
 import * as E from 'fp-ts/lib/Either.js'
-import { checked, later } from './rocksdb-call.ts'
+import { callSync, callAsync } from './rocksdb-call.ts'
 import type { Pointer, RocksdbLibrary, SizeOut } from './rocksdb-library.ts'
 
 /** A position among the entries of a database. */
@@ -50,7 +50,7 @@ export class Cursor {
 
 /** Why the iterator has stopped: an error, or undefined at the end of the entries. */
 const iteratorEnd = (library: RocksdbLibrary, iterator: Pointer): E.Either<Error, undefined> =>
-  checked(library, (error) => {
+  callSync(library, (error) => {
     library.iteratorError(iterator, error)
   })
 
@@ -67,7 +67,7 @@ const RUN_ENTRIES_MAX = 512
 export class Walk {
   private readonly library: RocksdbLibrary
   private readonly iterator: Pointer
-  private readonly scout: Pointer
+  private readonly lookahead: Pointer
   private readonly cursor: Cursor
   private readonly visit: (key: Buffer, valueBytes: number) => boolean
   private from: Buffer | undefined
@@ -75,7 +75,7 @@ export class Walk {
   constructor(library: RocksdbLibrary, db: Pointer, from: Buffer, visit: Walk['visit']) {
     this.library = library
     this.iterator = library.iteratorCreate(db, library.plainRead)
-    this.scout = library.iteratorCreate(db, library.cachedRead)
+    this.lookahead = library.iteratorCreate(db, library.cachedRead)
     this.cursor = new Cursor(library, this.iterator)
     this.visit = visit
     this.from = from
@@ -87,7 +87,7 @@ export class Walk {
    */
   async advance(): Promise<E.Either<Error, boolean>> {
     const { library, iterator, from } = this
-    const moved = await later(library, (_error, done) => {
+    const moved = await callAsync(library, (_error, done) => {
       if (from === undefined) library.iteratorNext.async(iterator, done)
       else library.iteratorSeek.async(iterator, from, from.length, done)
     })
@@ -96,20 +96,20 @@ export class Walk {
   }
 
   private visitRun(): E.Either<Error, boolean> {
-    const { library, cursor, scout } = this
+    const { library, cursor, lookahead } = this
     for (let count = 1; ; count++) {
       const key = cursor.key()
       if (E.isLeft(key)) return key
       if (key.right === undefined || !this.visit(key.right, cursor.valueBytes())) return E.right(false)
-      if (count === 1) library.iteratorSeek(scout, key.right, key.right.length)
-      if (library.iteratorValid(scout) !== 0) library.iteratorNext(scout)
-      if (library.iteratorValid(scout) === 0 || count === RUN_ENTRIES_MAX) return E.right(true)
+      if (count === 1) library.iteratorSeek(lookahead, key.right, key.right.length)
+      if (library.iteratorValid(lookahead) !== 0) library.iteratorNext(lookahead)
+      if (library.iteratorValid(lookahead) === 0 || count === RUN_ENTRIES_MAX) return E.right(true)
       cursor.next()
     }
   }
 
   close(): void {
     this.cursor.close()
-    this.library.iteratorDestroy(this.scout)
+    this.library.iteratorDestroy(this.lookahead)
   }
 }

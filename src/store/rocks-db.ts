@@ -9,11 +9,11 @@ import { devNull } from 'node:os'
 import * as E from 'fp-ts/lib/Either.js'
 import type * as TE from 'fp-ts/lib/TaskEither.js'
 import koffi from 'koffi'
-import { known } from '../base/assert.ts'
+import { expectDefined } from '../base/assert.ts'
 import { STORE_LIMITS } from './limit.ts'
-import { ReadTurns } from './read-turns.ts'
+import { ReadScheduler } from './read-scheduler.ts'
 import { Cursor, Walk } from './rocks-cursor.ts'
-import { checked, later, outcome } from './rocksdb-call.ts'
+import { callSync, callAsync, resultOrError } from './rocksdb-call.ts'
 import type { ErrorOut, Out, Pointer, RocksdbLibrary } from './rocksdb-library.ts'
 import { SharedLoads } from './shared-loads.ts'
 import { StoreMeasures } from './store-measures.ts'
@@ -23,7 +23,9 @@ import { StoreMeasures } from './store-measures.ts'
  * RocksDB refuses all writes.
  */
 const FLUSH_FILES = 8
-const NO_FILES = E.left(new Error('too many open files for a flush: raise the limit, or try again later'))
+const TOO_MANY_OPEN_FILES = E.left(
+  new Error('too many open files for a flush: raise the limit, or try again later'),
+)
 
 const canOpen = (count: number): boolean => {
   const opened = Array.from({ length: count }, () => E.tryCatch(() => openSync(devNull, 'r'), E.toError))
@@ -57,7 +59,7 @@ export type BatchOp =
   | { readonly type: 'deleteRange'; readonly from: Buffer; readonly until: Buffer }
 
 /** The error of an operation that `close` has interrupted, or that began after `close`. */
-export const CLOSED = new Error('the database is closed')
+export const DB_CLOSED = new Error('the database is closed')
 
 export interface OpenOptions {
   /** Creates a missing database. */
@@ -79,20 +81,21 @@ export const openRocksDb =
     const recovery = isStrict ? ';wal_recovery_mode=kAbsoluteConsistency' : ''
     const [base, options] = [library.optionsCreate(), library.optionsCreate()]
     const cache = library.addCache(base, STORE_LIMITS.blockCacheBytes)
-    const set = checked(library, (error) => {
+    const set = callSync(library, (error) => {
       library.optionsFromText(base, `${OPTIONS};create_if_missing=${create}${recovery}`, options, error)
     })
     library.optionsDestroy(base)
     const db = E.isLeft(set)
       ? set
-      : await later<Pointer | null>(library, (error, done) => {
+      : await callAsync<Pointer | null>(library, (error, done) => {
           if (readOnly) library.openReadOnly.async(options, path, 0, error, done)
           else library.open.async(options, path, error, done)
         })
     library.optionsDestroy(options)
     if (E.isLeft(db)) library.cacheDestroy(cache)
     return E.map(
-      (pointer: Pointer | null) => new RocksDb(library, known(pointer ?? undefined, 'a database'), cache),
+      (pointer: Pointer | null) =>
+        new RocksDb(library, expectDefined(pointer ?? undefined, 'a database'), cache),
     )(db)
   }
 
@@ -109,11 +112,11 @@ class RocksDb {
   private readonly db: Pointer
   private readonly cache: Pointer
   readonly measures = new StoreMeasures()
-  private readonly turns = new ReadTurns()
+  private readonly readScheduler = new ReadScheduler()
   private readonly loads = new SharedLoads<E.Either<Error, void>>()
   private compacting: Promise<unknown> = Promise.resolve()
   /** A full compaction that is queued but has not started. */
-  private nextOfAll: Promise<E.Either<Error, void>> | undefined
+  private queuedFullCompaction: Promise<E.Either<Error, void>> | undefined
   /** Operations that run in the thread pool, or are queued for it. */
   private readonly running = new Set<Promise<unknown>>()
   /**
@@ -146,11 +149,11 @@ class RocksDb {
     const { library } = this
     const error: ErrorOut = [null]
     const options = wait ? library.plainRead : library.cachedRead
-    const began = performance.now()
+    const startMs = performance.now()
     const slice = library.getPinned(this.db, options, key, key.length, error)
     const found = slice === null ? undefined : read(slice)
-    this.measures.get.add(performance.now() - began)
-    if (slice === null) return outcome(library, error, undefined)
+    this.measures.get.add(performance.now() - startMs)
+    if (slice === null) return resultOrError(library, error, undefined)
     library.sliceDestroy(slice)
     return E.right(found)
   }
@@ -169,15 +172,15 @@ class RocksDb {
   load(key: Buffer, isUrgent: boolean): TE.TaskEither<Error, void> {
     return this.operation(() =>
       this.loads.get(key.toString('latin1'), isUrgent, () =>
-        this.turns.take('value', isUrgent, () => this.loadValue(key)),
+        this.readScheduler.schedule('value', isUrgent, () => this.loadValue(key)),
       ),
     )
   }
 
   private async loadValue(key: Buffer): Promise<E.Either<Error, void>> {
     const { library, db } = this
-    if (this.isClosing) return E.left(CLOSED)
-    const slice = await later<Pointer | null>(library, (error, done) => {
+    if (this.isClosing) return E.left(DB_CLOSED)
+    const slice = await callAsync<Pointer | null>(library, (error, done) => {
       library.getPinned.async(db, library.plainRead, key, key.length, error, done)
     })
     if (E.isRight(slice) && slice.right !== null) library.sliceDestroy(slice.right)
@@ -192,18 +195,18 @@ class RocksDb {
   ): TE.TaskEither<Error, void> {
     return this.operation(async () => {
       const walk = new Walk(this.library, this.db, from, visit)
-      let isOn: E.Either<Error, boolean> = E.right(true)
-      const walkOn = async (): Promise<boolean> => {
+      let hasMore: E.Either<Error, boolean> = E.right(true)
+      const continueWalk = async (): Promise<boolean> => {
         for (let calls = 0; calls < TURN_CALLS_MAX; calls++) {
-          isOn = this.isClosing ? E.left(CLOSED) : await walk.advance()
-          if (E.isLeft(isOn) || !isOn.right) return false
-          if (this.turns.isWanted) break
+          hasMore = this.isClosing ? E.left(DB_CLOSED) : await walk.advance()
+          if (E.isLeft(hasMore) || !hasMore.right) return false
+          if (this.readScheduler.hasUrgentRead) break
         }
         return true
       }
-      while (await this.turns.take('walk', isUrgent, walkOn));
+      while (await this.readScheduler.schedule('walk', isUrgent, continueWalk));
       walk.close()
-      return E.map(() => undefined)(isOn)
+      return E.map(() => undefined)(hasMore)
     })
   }
 
@@ -213,26 +216,26 @@ class RocksDb {
     return this.operation(async () => {
       if (ops.length === 0)
         return sync
-          ? later(library, (error, done) => {
+          ? callAsync(library, (error, done) => {
               library.flushWal.async(db, 1, error, done)
             })
           : E.right(undefined)
       const batch = this.spareBatch ?? library.batchCreate()
       this.spareBatch = undefined
       for (const op of ops) addToBatch(library, batch, op)
-      const began = performance.now()
-      const written: E.Either<Error, void> = await later(library, (error, done) => {
+      const startMs = performance.now()
+      const written: E.Either<Error, void> = await callAsync(library, (error, done) => {
         library.write.async(db, sync ? library.syncedWrite : library.plainWrite, batch, error, done)
       })
-      this.putAway(batch, ops)
+      this.recycleBatch(batch, ops)
       const { submit, submitSync } = this.measures
       const times = sync ? submitSync : submit
-      times.add(performance.now() - began)
+      times.add(performance.now() - startMs)
       return written
     })
   }
 
-  private putAway(batch: Pointer, ops: readonly BatchOp[]): void {
+  private recycleBatch(batch: Pointer, ops: readonly BatchOp[]): void {
     const bytes = ops.reduce((sum, op) => sum + (op.type === 'put' ? op.value.length : 0), 0)
     if (this.spareBatch !== undefined || bytes > SPARE_BATCH_BYTES_MAX) this.library.batchDestroy(batch)
     else {
@@ -253,8 +256,8 @@ class RocksDb {
       this.dropSpareBatch()
       library.cacheSetCapacity(cache, 0)
       library.cacheSetCapacity(cache, STORE_LIMITS.blockCacheBytes)
-      if (!canOpen(FLUSH_FILES)) return Promise.resolve(NO_FILES)
-      return later(library, (error, done) => {
+      if (!canOpen(FLUSH_FILES)) return Promise.resolve(TOO_MANY_OPEN_FILES)
+      return callAsync(library, (error, done) => {
         library.flush.async(db, library.backgroundFlush, error, done)
       })
     })
@@ -266,13 +269,13 @@ class RocksDb {
    */
   compact(range?: readonly [from: Buffer, until: Buffer]): TE.TaskEither<Error, void> {
     return this.operation(() => {
-      if (range === undefined && this.nextOfAll !== undefined) return this.nextOfAll
+      if (range === undefined && this.queuedFullCompaction !== undefined) return this.queuedFullCompaction
       const compacted = this.compacting.then(() => {
-        if (range === undefined) this.nextOfAll = undefined
+        if (range === undefined) this.queuedFullCompaction = undefined
         return this.compactNow(range)
       })
       this.compacting = compacted
-      if (range === undefined) this.nextOfAll = compacted
+      if (range === undefined) this.queuedFullCompaction = compacted
       return compacted
     })
   }
@@ -280,21 +283,21 @@ class RocksDb {
   private async compactNow(range?: readonly [from: Buffer, until: Buffer]): Promise<E.Either<Error, void>> {
     const { library, db } = this
     const [from, until] = range ?? [null, null]
-    if (this.isClosing) return E.left(CLOSED)
-    if (!canOpen(FLUSH_FILES)) return NO_FILES
+    if (this.isClosing) return E.left(DB_CLOSED)
+    if (!canOpen(FLUSH_FILES)) return TOO_MANY_OPEN_FILES
     const { measures } = this
-    const began = performance.now()
+    const startMs = performance.now()
     if (range === undefined) measures.wholeCompactions += 1
     else measures.rangeCompactions += 1
     measures.runningCompactions += 1
-    const compacted: E.Either<Error, void> = await later(library, (_error, done) => {
+    const compacted: E.Either<Error, void> = await callAsync(library, (_error, done) => {
       library.compactRange.async(db, from, from?.length ?? 0, until, until?.length ?? 0, (failure) => {
         // This reference keeps the keys from being garbage-collected while RocksDB reads them.
         done(failure, void [from, until])
       })
     })
     measures.runningCompactions -= 1
-    measures.lastCompactionMs = performance.now() - began
+    measures.lastCompactionMs = performance.now() - startMs
     measures.compaction.add(measures.lastCompactionMs)
     return this.unlessClosing(compacted)
   }
@@ -304,14 +307,14 @@ class RocksDb {
     const { library, db } = this
     return this.operation(async () => {
       const error: ErrorOut = [null]
-      const checkpoints = outcome(library, error, library.checkpointsOf(db, error))
+      const checkpoints = resultOrError(library, error, library.checkpointsOf(db, error))
       if (E.isLeft(checkpoints)) return checkpoints
-      const pointer = known(checkpoints.right ?? undefined, 'an object for checkpoints')
-      const made: E.Either<Error, void> = await later(library, (failure, done) => {
+      const pointer = expectDefined(checkpoints.right ?? undefined, 'an object for checkpoints')
+      const result: E.Either<Error, void> = await callAsync(library, (failure, done) => {
         library.checkpoint.async(pointer, path, 0, failure, done)
       })
       library.checkpointsDestroy(pointer)
-      return made
+      return result
     })
   }
 
@@ -323,25 +326,25 @@ class RocksDb {
     const { library, db } = this
     return async () => {
       this.isClosing = true
-      await later(library, (_error, done) => {
+      await callAsync(library, (_error, done) => {
         library.disableManualCompaction.async(db, done)
       })
       await Promise.all(this.running)
       this.dropSpareBatch()
       library.cacheDestroy(this.cache)
-      return later(library, (_error, done) => {
+      return callAsync(library, (_error, done) => {
         library.close.async(db, done)
       })
     }
   }
 
   private unlessClosing<A>(result: E.Either<Error, A>): E.Either<Error, A> {
-    return this.isClosing ? E.left(CLOSED) : result
+    return this.isClosing ? E.left(DB_CLOSED) : result
   }
 
   private operation<A>(run: () => Promise<E.Either<Error, A>>): TE.TaskEither<Error, A> {
     return () => {
-      if (this.isClosing) return Promise.resolve(E.left(CLOSED))
+      if (this.isClosing) return Promise.resolve(E.left(DB_CLOSED))
       const result = run()
       this.running.add(result)
       void result.then(() => this.running.delete(result))

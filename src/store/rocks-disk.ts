@@ -1,5 +1,5 @@
 /**
- * The reads of a StoreView from RocksDB. A failed read throws (store/unread.ts).
+ * The reads of a StoreView from RocksDB. A failed read throws (store/read-error.ts).
  *
  * What a read has missed is loaded into RocksDB's block cache (store/rocks-load.ts), where the retry finds it. Besides
  * that cache only key names and small values are kept in memory; each write updates both.
@@ -9,27 +9,27 @@ import { textOf, wireBytes } from '../base/text.ts'
 import type { Disk, DiskEntry } from './disk.ts'
 import type { Kv, ReadCounts, StoreError } from './kv.ts'
 import { type Database, isIncomplete } from './rocks-db.ts'
-import type { Loaded } from './rocks-load.ts'
-import { mustRead, type StoreMiss } from './unread.ts'
+import type { StoreCaches } from './rocks-load.ts'
+import { mustRead, type StoreMiss } from './read-error.ts'
 
 interface RocksDisk extends Disk {
   wait: boolean
-  readonly readsWait: Kv['readsWait']
+  readonly setBlockingReads: Kv['setBlockingReads']
   readonly readCounts: ReadCounts
 }
 
 /** `closed` returns an error once the store is closed; `failure` turns an error of RocksDB into a StoreError. */
 export const rocksDisk = (
   db: Database,
-  { ranges, names, small }: Loaded,
+  { ranges, names, small }: StoreCaches,
   closed: () => StoreError | undefined,
   failure: (cause: Error) => StoreError,
 ): RocksDisk => {
   const read = <A>(key: string, from: () => E.Either<Error, A>): A => {
-    const end = closed()
+    const closedError = closed()
     return mustRead(
-      end !== undefined
-        ? E.left(end)
+      closedError !== undefined
+        ? E.left(closedError)
         : E.mapLeft((cause: Error): StoreError | StoreMiss =>
             isIncomplete(cause) ? { _tag: 'StoreMiss', key, of: 'value' } : failure(cause),
           )(from()),
@@ -37,7 +37,7 @@ export const rocksDisk = (
   }
   const readCounts = { memory: 0, disk: 0 }
   /** Reads a value, and counts whether it was in memory. A read that may wait for the disk cannot tell, and is not counted. */
-  const look = <A>(key: string, from: () => E.Either<Error, A>): A =>
+  const countedRead = <A>(key: string, from: () => E.Either<Error, A>): A =>
     read(key, () => {
       const found = from()
       if (disk.wait) return found
@@ -47,12 +47,12 @@ export const rocksDisk = (
     })
   const disk: RocksDisk = {
     wait: true,
-    readsWait: (wait) => {
+    setBlockingReads: (wait) => {
       disk.wait = wait
     },
     readCounts,
-    get: (key) => look(key, () => small.get(key, () => db.get(wireBytes(key), disk.wait))),
-    has: (key) => look(key, () => db.has(wireBytes(key), disk.wait)),
+    get: (key) => countedRead(key, () => small.get(key, () => db.get(wireBytes(key), disk.wait))),
+    has: (key) => countedRead(key, () => db.has(wireBytes(key), disk.wait)),
     keys: (prefix) => {
       const listed = names.of(prefix)
       return listed === undefined && !disk.wait
@@ -60,22 +60,22 @@ export const rocksDisk = (
         : listed
     },
     *entries(from): Generator<DiskEntry> {
-      let place = wireBytes(from)
-      const look = (which: 'from' | 'after'): void => {
-        if (!disk.wait && !ranges.has(place, which))
-          mustRead(E.left({ _tag: 'StoreMiss', key: textOf(place), of: 'range' }))
+      let position = wireBytes(from)
+      const requireLoaded = (which: 'from' | 'after'): void => {
+        if (!disk.wait && !ranges.has(position, which))
+          mustRead(E.left({ _tag: 'StoreMiss', key: textOf(position), of: 'range' }))
       }
-      look('from')
-      const cursor = read(from, () => E.right(db.cursor(place)))
+      requireLoaded('from')
+      const cursor = read(from, () => E.right(db.cursor(position)))
       try {
         for (
           let key = read(from, () => cursor.key());
           key !== undefined;
           key = read(from, () => cursor.key())
         ) {
-          place = key
+          position = key
           yield { key: textOf(key), value: () => cursor.value() }
-          look('after')
+          requireLoaded('after')
           cursor.next()
         }
       } finally {

@@ -16,9 +16,9 @@ import { combinedKey } from './key.ts'
 import { KeyNames } from './key-names.ts'
 import type { Kv, StoreError } from './kv.ts'
 import { STORE_LIMITS, type StoreLimits } from './limit.ts'
-import { CLOSED, openRocksDb, type BatchOp, type Database, type OpenOptions } from './rocks-db.ts'
+import { DB_CLOSED, openRocksDb, type BatchOp, type Database, type OpenOptions } from './rocks-db.ts'
 import { rocksDisk } from './rocks-disk.ts'
-import { dropCaches, LoadedRanges, loadMissed, noteWritten } from './rocks-load.ts'
+import { dropCaches, LoadedRanges, loadMissed, updateCaches } from './rocks-load.ts'
 import type { RocksdbLibrary } from './rocksdb-library.ts'
 import { SmallValues } from './small-values.ts'
 import type { Op, Transaction } from './transaction.ts'
@@ -31,7 +31,7 @@ const GATHER_BYTES_MAX = 64 << 10
 /** The maximum number of queued transactions. The monitor waits for its commits, so exceeding this is an internal error. */
 const QUEUE_MAX = 65_536
 
-interface Queued {
+interface QueuedCommit {
   readonly transaction: Transaction
   readonly sync: boolean
   readonly settle: (result: E.Either<StoreError, void>) => void
@@ -72,58 +72,59 @@ export const openRocksKv = (
  * Matches RocksDB's errors for a lock that is held, by another process or by this one. Other failures name the file LOCK too: a directory
  * that is not writable, or NFS without locks. Source: fcntl(2) F_SETLK; rocksdb env/fs_posix.cc PosixFileSystem::LockFile.
  */
-const IS_LOCKED = /while lock file: .*: (?:resource temporarily unavailable|permission denied)|lock hold/i
+const LOCK_HELD_ERROR =
+  /while lock file: .*: (?:resource temporarily unavailable|permission denied)|lock hold/i
 
 const storeError =
   (path: string) =>
   (cause: Error): StoreError => {
-    if (cause === CLOSED) return { _tag: 'StoreClosed', path }
-    return IS_LOCKED.test(cause.message)
+    if (cause === DB_CLOSED) return { _tag: 'StoreClosed', path }
+    return LOCK_HELD_ERROR.test(cause.message)
       ? { _tag: 'StoreLocked', path, cause }
       : { _tag: 'StoreFailed', path, cause }
   }
 
-type Loaded = Parameters<typeof noteWritten>[0]
+type StoreCaches = Parameters<typeof updateCaches>[0]
 
 const settleGroup = (
-  group: readonly Queued[],
+  group: readonly QueuedCommit[],
   result: E.Either<StoreError, void>,
-  loaded: Loaded,
+  caches: StoreCaches,
   compactions: Compactions,
 ): E.Either<StoreError, void> | undefined => {
-  if (E.isRight(result)) for (const one of group) noteWritten(loaded, one.transaction)
-  for (const one of group) one.settle(result)
+  if (E.isRight(result)) for (const queued of group) updateCaches(caches, queued.transaction)
+  for (const queued of group) queued.settle(result)
   if (E.isLeft(result)) return result
-  askToCompact(compactions, group)
+  requestCompactions(compactions, group)
   return undefined
 }
 
 /** Creates the store on top of an open database. */
 export const kvOf = (db: Database, path: string, time: Time, limits: StoreLimits): Kv => {
-  const queue: Queued[] = []
+  const queue: QueuedCommit[] = []
   let isOpen = true
   let writing: Promise<void> | undefined
   let stopGathering: (() => void) | undefined
   // After a failed write nothing more is written: the store must not have a transaction without the earlier ones.
-  let broken: E.Either<StoreError, void> | undefined
+  let writeFailure: E.Either<StoreError, void> | undefined
   const compactions = new Compactions((range) => db.compact(range)(), time.awakeMs, db.measures)
 
-  const loaded = {
+  const caches = {
     ranges: new LoadedRanges(limits.loadedBytesMax),
     names: new KeyNames(),
     small: new SmallValues(),
   }
   const closed: StoreError = { _tag: 'StoreClosed', path }
-  const disk = rocksDisk(db, loaded, () => (isOpen ? undefined : closed), storeError(path))
+  const disk = rocksDisk(db, caches, () => (isOpen ? undefined : closed), storeError(path))
 
   const whenOpen =
     <A>(task: TE.TaskEither<Error, A>): TE.TaskEither<StoreError, A> =>
     () =>
       isOpen ? TE.mapLeft(storeError(path))(task)() : Promise.resolve(E.left({ _tag: 'StoreClosed', path }))
 
-  const write = async (group: readonly Queued[]): Promise<void> => {
-    const result = broken ?? (await writeGroup(db, path, group))
-    broken = settleGroup(group, result, loaded, compactions)
+  const write = async (group: readonly QueuedCommit[]): Promise<void> => {
+    const result = writeFailure ?? (await writeGroup(db, path, group))
+    writeFailure = settleGroup(group, result, caches, compactions)
   }
   const drain = async (): Promise<void> => {
     while (queue.length > 0) await write(takeGroup(queue, limits.groupBytesMax))
@@ -153,12 +154,12 @@ export const kvOf = (db: Database, path: string, time: Time, limits: StoreLimits
 
   return {
     disk,
-    readsWait: disk.readsWait,
+    setBlockingReads: disk.setBlockingReads,
     readCounts: disk.readCounts,
     measures: db.measures,
-    load: (miss, bytes, isUrgent = false) => whenOpen(() => loadMissed(db, loaded, miss, bytes, isUrgent)),
+    load: (miss, bytes, isUrgent = false) => whenOpen(() => loadMissed(db, caches, miss, bytes, isUrgent)),
     commit,
-    dropCaches: whenOpen(() => dropCaches(db, loaded)),
+    dropCaches: whenOpen(() => dropCaches(db, caches)),
     compact: whenOpen(async () => {
       await flush()
       return db.compact()()
@@ -176,7 +177,7 @@ export const kvOf = (db: Database, path: string, time: Time, limits: StoreLimits
   }
 }
 
-const takeGroup = (queue: Queued[], bytesMax: number): readonly Queued[] => {
+const takeGroup = (queue: QueuedCommit[], bytesMax: number): readonly QueuedCommit[] => {
   let ops = 0
   let bytes = 0
   let count = 0
@@ -192,16 +193,16 @@ const takeGroup = (queue: Queued[], bytesMax: number): readonly Queued[] => {
 const writeGroup = (
   db: Database,
   path: string,
-  group: readonly Queued[],
+  group: readonly QueuedCommit[],
 ): Promise<E.Either<StoreError, void>> => {
-  const ops = group.flatMap((one) => one.transaction.ops.flatMap(batchOps))
-  const sync = group.some((one) => one.sync)
+  const ops = group.flatMap((queued) => queued.transaction.ops.flatMap(batchOps))
+  const sync = group.some((queued) => queued.sync)
   return TE.mapLeft(storeError(path))(db.write(ops, { sync }))()
 }
 
-const askToCompact = (compactions: Compactions, group: readonly Queued[]): void => {
-  for (const op of group.flatMap((one) => one.transaction.ops))
-    if (op.type === 'compact') compactions.ask(op.prefix, compactRange(op))
+const requestCompactions = (compactions: Compactions, group: readonly QueuedCommit[]): void => {
+  for (const op of group.flatMap((queued) => queued.transaction.ops))
+    if (op.type === 'compact') compactions.request(op.prefix, compactRange(op))
 }
 
 const batchOps = (op: Op): readonly BatchOp[] => {

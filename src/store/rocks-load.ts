@@ -10,7 +10,7 @@ import type { Database } from './rocks-db.ts'
 import { SharedLoads } from './shared-loads.ts'
 import type { SmallValues } from './small-values.ts'
 import type { Transaction } from './transaction.ts'
-import type { StoreMiss } from './unread.ts'
+import type { StoreMiss } from './read-error.ts'
 
 /** A smaller span is accounted as this many bytes, which limits the number of spans. */
 const SPAN_BYTES_MIN = 32 << 10
@@ -81,19 +81,20 @@ export class LoadedRanges {
     let bytes = 0
     this.recent = undefined
     this.spans = [span, ...this.spans].filter(
-      (one) => (bytes += Math.max(one.bytes, SPAN_BYTES_MIN)) <= this.bytesMax || one === span,
+      (candidate) =>
+        (bytes += Math.max(candidate.bytes, SPAN_BYTES_MIN)) <= this.bytesMax || candidate === span,
     )
   }
 }
 
-export interface Loaded {
+export interface StoreCaches {
   readonly ranges: LoadedRanges
   readonly names: KeyNames
   readonly small: SmallValues
 }
 
 /** Updates what is kept in memory besides the block cache, after each write. */
-export const noteWritten = ({ names, small }: Loaded, { ops }: Transaction): void => {
+export const updateCaches = ({ names, small }: StoreCaches, { ops }: Transaction): void => {
   names.written(ops)
   small.written(ops)
 }
@@ -102,7 +103,7 @@ export const noteWritten = ({ names, small }: Loaded, { ops }: Transaction): voi
  * Drops the block cache and the loaded ranges. Key names stay because they are slow to list, and small values because each commit needs
  * them.
  */
-export const dropCaches = (db: Database, { ranges }: Loaded): Promise<E.Either<Error, void>> => {
+export const dropCaches = (db: Database, { ranges }: StoreCaches): Promise<E.Either<Error, void>> => {
   ranges.clear()
   return db.dropCaches()()
 }
@@ -110,7 +111,7 @@ export const dropCaches = (db: Database, { ranges }: Loaded): Promise<E.Either<E
 /** Loads the data that a read has missed. For a range, it loads `bytes` or slightly more, but stops at data that is already loaded. */
 export const loadMissed = (
   db: Database,
-  { ranges, names }: Loaded,
+  { ranges, names }: StoreCaches,
   { key, of }: StoreMiss,
   bytes: number,
   isUrgent: boolean,

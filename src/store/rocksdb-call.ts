@@ -4,23 +4,23 @@ import koffi from 'koffi'
 import type { ErrorOut, RocksdbLibrary } from './rocksdb-library.ts'
 
 /** After this time, a call that koffi has refused is tried again. */
-const REFUSED_MS = 5
+const RETRY_DELAY_MS = 5
 
 /** Calls a function on this thread; `run` passes it the output parameter for the error. */
-export const checked = (
+export const callSync = (
   library: RocksdbLibrary,
   run: (error: ErrorOut) => void,
 ): E.Either<Error, undefined> => {
   const error: ErrorOut = [null]
   run(error)
-  return outcome(library, error, undefined)
+  return resultOrError(library, error, undefined)
 }
 
 /**
  * Calls a function in libuv's pool; `start` passes it the output parameter for the error, and the callback. While koffi
  * refuses the call because too many asynchronous calls are running, the call is retried.
  */
-export const later = <A>(
+export const callAsync = <A>(
   library: RocksdbLibrary,
   start: (error: ErrorOut, done: (failure: unknown, result: A) => void) => void,
 ): Promise<E.Either<Error, A>> =>
@@ -29,11 +29,11 @@ export const later = <A>(
       const error: ErrorOut = [null]
       const started = E.tryCatch(() => {
         start(error, (failure, result) => {
-          resolve(failure === null ? outcome(library, error, result) : E.left(E.toError(failure)))
+          resolve(failure === null ? resultOrError(library, error, result) : E.left(E.toError(failure)))
         })
       }, E.toError)
       if (E.isRight(started)) return
-      if (isRefused(started.left)) setTimeout(call, REFUSED_MS)
+      if (isRefused(started.left)) setTimeout(call, RETRY_DELAY_MS)
       else resolve(started)
     }
     call()
@@ -43,7 +43,11 @@ export const later = <A>(
 const isRefused = ({ message }: Error): boolean => message === 'Too many asynchronous calls are running'
 
 /** `result`, or the error that the RocksDB function has stored in its output parameter. Frees the error's text. */
-export const outcome = <A>(library: RocksdbLibrary, [text]: ErrorOut, result: A): E.Either<Error, A> => {
+export const resultOrError = <A>(
+  library: RocksdbLibrary,
+  [text]: ErrorOut,
+  result: A,
+): E.Either<Error, A> => {
   if (text === null) return E.right(result)
   const message = koffi.decode.string(text)
   library.free(text)

@@ -7,7 +7,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import koffi, { type KoffiFunc } from 'koffi'
-import { wholeLibrary } from './whole-library.ts'
+import { checkLibraryFile } from './library-check.ts'
 
 export type Pointer = bigint
 /** An output parameter for one value. */
@@ -102,7 +102,7 @@ export interface RocksdbLibrary {
 
 /** Backups in RocksDB's own format; see backup-engine.ts. */
 interface BackupEngine {
-  readonly open: (options: Pointer, folder: string, error: ErrorOut) => Pointer | null
+  readonly open: (options: Pointer, directory: string, error: ErrorOut) => Pointer | null
   readonly close: (engine: Pointer) => void
   /** Lists the complete backups, oldest first. */
   readonly list: (engine: Pointer) => Pointer
@@ -125,18 +125,18 @@ const ASYNC_STACK_BYTES = 1 << 20
 koffi.config({ async_stack_size: ASYNC_STACK_BYTES })
 
 /** A library is loaded once and stays loaded: its threads may outlive a closed store. */
-const loaded = new Map<string, RocksdbLibrary>()
+const loadedLibraries = new Map<string, RocksdbLibrary>()
 
 /** Loads the library at `path`, or the one that the system finds by that name. Errors: why it cannot be used. */
 export const loadRocksdb = (path: string): E.Either<Error, RocksdbLibrary> => {
-  const known = loaded.get(path)
-  if (known !== undefined) return E.right(known)
-  const whole = E.flatten(E.tryCatch(() => wholeLibrary(path), E.toError))
-  if (E.isLeft(whole)) return whole
+  const cached = loadedLibraries.get(path)
+  if (cached !== undefined) return E.right(cached)
+  const checkedPath = E.flatten(E.tryCatch(() => checkLibraryFile(path), E.toError))
+  if (E.isLeft(checkedPath)) return checkedPath
   return E.tryCatch(() => {
     // Bind lazily: most of the symbols that the library itself uses are never needed, so each is resolved at its first use.
     const library = declare(koffi.load(path, { lazy: true }))
-    loaded.set(path, library)
+    loadedLibraries.set(path, library)
     return library
   }, E.toError)
 }
@@ -158,15 +158,15 @@ type Declare = (
   ...args: Type[]
 ) => ReturnType<ReturnType<typeof koffi.load>['func']>
 
-const declareCaches = (of: Declare) => {
+const declareCaches = (bind: Declare) => {
   const set = (name: string, object: Pointer, type: Type, value: Pointer | number): void =>
-    void of(name, 'void', POINTER, type)(object, value)
-  const create = (kind: string): (() => Pointer) => of(`${kind}_create`, POINTER)
-  const cacheOf: (options: Pointer) => Pointer = of('cache_create_lru_opts', POINTER, POINTER)
+    void bind(name, 'void', POINTER, type)(object, value)
+  const create = (kind: string): (() => Pointer) => bind(`${kind}_create`, POINTER)
+  const cacheOf: (options: Pointer) => Pointer = bind('cache_create_lru_opts', POINTER, POINTER)
   const backgroundFlush = create('flushoptions')()
   set('flushoptions_set_wait', backgroundFlush, FLAG, 0)
   return {
-    flush: of('flush', 'void', POINTER, POINTER, ERROR_OUT),
+    flush: bind('flush', 'void', POINTER, POINTER, ERROR_OUT),
     backgroundFlush,
     addCache: (options: Pointer, bytes: number): Pointer => {
       const [lru, table] = [create('lru_cache_options')(), create('block_based_options')()]
@@ -175,78 +175,78 @@ const declareCaches = (of: Declare) => {
       const cache = cacheOf(lru)
       set('block_based_options_set_block_cache', table, POINTER, cache)
       set('options_set_block_based_table_factory', options, POINTER, table)
-      of('lru_cache_options_destroy', 'void', POINTER)(lru)
-      of('block_based_options_destroy', 'void', POINTER)(table)
+      bind('lru_cache_options_destroy', 'void', POINTER)(lru)
+      bind('block_based_options_destroy', 'void', POINTER)(table)
       return cache
     },
-    cacheSetCapacity: of('cache_set_capacity', 'void', POINTER, SIZE),
-    cacheDestroy: of('cache_destroy', 'void', POINTER),
+    cacheSetCapacity: bind('cache_set_capacity', 'void', POINTER, SIZE),
+    cacheDestroy: bind('cache_destroy', 'void', POINTER),
   }
 }
 
 /** Binds all functions of the interface. Throws if the library lacks one of them. */
 const declare = (library: ReturnType<typeof koffi.load>): RocksdbLibrary => {
-  const of = (name: string, result: Type, ...args: Type[]): ReturnType<typeof library.func> =>
+  const bind = (name: string, result: Type, ...args: Type[]): ReturnType<typeof library.func> =>
     library.func(`rocksdb_${name}`, result, args)
-  const nothing = (name: string, ...args: Type[]): ReturnType<typeof library.func> =>
-    of(name, 'void', ...args)
-  const writeOptions: () => Pointer = of('writeoptions_create', POINTER)
-  const readOptions: () => Pointer = of('readoptions_create', POINTER)
-  const setSync = nothing('writeoptions_set_sync', POINTER, FLAG)
+  const bindVoid = (name: string, ...args: Type[]): ReturnType<typeof library.func> =>
+    bind(name, 'void', ...args)
+  const writeOptions: () => Pointer = bind('writeoptions_create', POINTER)
+  const readOptions: () => Pointer = bind('readoptions_create', POINTER)
+  const setSync = bindVoid('writeoptions_set_sync', POINTER, FLAG)
   const syncedWrite = writeOptions()
   setSync(syncedWrite, 1)
-  const setReadTier = nothing('readoptions_set_read_tier', POINTER, 'int')
+  const setReadTier = bindVoid('readoptions_set_read_tier', POINTER, 'int')
   const cachedRead = readOptions()
   setReadTier(cachedRead, BLOCK_CACHE_TIER)
   return {
-    free: nothing('free', POINTER),
+    free: bindVoid('free', POINTER),
     copy: library.func('memcpy', 'void', [POINTER, POINTER, SIZE]),
-    optionsCreate: of('options_create', POINTER),
-    optionsDestroy: nothing('options_destroy', POINTER),
-    optionsFromText: nothing('get_options_from_string', POINTER, 'str', POINTER, ERROR_OUT),
-    open: of('open', POINTER, POINTER, 'str', ERROR_OUT),
-    openReadOnly: of('open_for_read_only', POINTER, POINTER, 'str', FLAG, ERROR_OUT),
-    close: nothing('close', POINTER),
-    write: nothing('write', POINTER, POINTER, POINTER, ERROR_OUT),
-    ...declareCaches(of),
-    flushWal: nothing('flush_wal', POINTER, FLAG, ERROR_OUT),
-    compactRange: nothing('compact_range', POINTER, POINTER, SIZE, POINTER, SIZE),
-    disableManualCompaction: nothing('disable_manual_compaction', POINTER),
-    checkpointsOf: of('checkpoint_object_create', POINTER, POINTER, ERROR_OUT),
-    checkpoint: nothing('checkpoint_create', POINTER, 'str', 'uint64_t', ERROR_OUT),
-    checkpointsDestroy: nothing('checkpoint_object_destroy', POINTER),
+    optionsCreate: bind('options_create', POINTER),
+    optionsDestroy: bindVoid('options_destroy', POINTER),
+    optionsFromText: bindVoid('get_options_from_string', POINTER, 'str', POINTER, ERROR_OUT),
+    open: bind('open', POINTER, POINTER, 'str', ERROR_OUT),
+    openReadOnly: bind('open_for_read_only', POINTER, POINTER, 'str', FLAG, ERROR_OUT),
+    close: bindVoid('close', POINTER),
+    write: bindVoid('write', POINTER, POINTER, POINTER, ERROR_OUT),
+    ...declareCaches(bind),
+    flushWal: bindVoid('flush_wal', POINTER, FLAG, ERROR_OUT),
+    compactRange: bindVoid('compact_range', POINTER, POINTER, SIZE, POINTER, SIZE),
+    disableManualCompaction: bindVoid('disable_manual_compaction', POINTER),
+    checkpointsOf: bind('checkpoint_object_create', POINTER, POINTER, ERROR_OUT),
+    checkpoint: bindVoid('checkpoint_create', POINTER, 'str', 'uint64_t', ERROR_OUT),
+    checkpointsDestroy: bindVoid('checkpoint_object_destroy', POINTER),
     backupEngine: {
-      open: of('backup_engine_open', POINTER, POINTER, 'str', ERROR_OUT),
-      close: nothing('backup_engine_close', POINTER),
-      list: of('backup_engine_get_backup_info', POINTER, POINTER),
-      listCount: of('backup_engine_info_count', 'int', POINTER),
-      listId: of('backup_engine_info_backup_id', 'uint32_t', POINTER, 'int'),
-      listTime: of('backup_engine_info_timestamp', 'int64_t', POINTER, 'int'),
-      listDestroy: nothing('backup_engine_info_destroy', POINTER),
-      restoreOptions: of('restore_options_create', POINTER),
-      restoreOptionsDestroy: nothing('restore_options_destroy', POINTER),
-      restoreNewest: nothing(RESTORE_NEWEST, POINTER, 'str', 'str', POINTER, ERROR_OUT),
+      open: bind('backup_engine_open', POINTER, POINTER, 'str', ERROR_OUT),
+      close: bindVoid('backup_engine_close', POINTER),
+      list: bind('backup_engine_get_backup_info', POINTER, POINTER),
+      listCount: bind('backup_engine_info_count', 'int', POINTER),
+      listId: bind('backup_engine_info_backup_id', 'uint32_t', POINTER, 'int'),
+      listTime: bind('backup_engine_info_timestamp', 'int64_t', POINTER, 'int'),
+      listDestroy: bindVoid('backup_engine_info_destroy', POINTER),
+      restoreOptions: bind('restore_options_create', POINTER),
+      restoreOptionsDestroy: bindVoid('restore_options_destroy', POINTER),
+      restoreNewest: bindVoid(RESTORE_NEWEST, POINTER, 'str', 'str', POINTER, ERROR_OUT),
     },
     plainWrite: writeOptions(),
     syncedWrite,
     plainRead: readOptions(),
     cachedRead,
-    getPinned: of('get_pinned', POINTER, POINTER, POINTER, POINTER, SIZE, ERROR_OUT),
-    sliceValue: of('pinnableslice_value', POINTER, POINTER, SIZE_OUT),
-    sliceDestroy: nothing('pinnableslice_destroy', POINTER),
-    batchCreate: of('writebatch_create', POINTER),
-    batchClear: nothing('writebatch_clear', POINTER),
-    batchDestroy: nothing('writebatch_destroy', POINTER),
-    batchPut: nothing('writebatch_put', POINTER, POINTER, SIZE, POINTER, SIZE),
-    batchDelete: nothing('writebatch_delete', POINTER, POINTER, SIZE),
-    batchDeleteRange: nothing('writebatch_delete_range', POINTER, POINTER, SIZE, POINTER, SIZE),
-    iteratorCreate: of('create_iterator', POINTER, POINTER, POINTER),
-    iteratorDestroy: nothing('iter_destroy', POINTER),
-    iteratorSeek: nothing('iter_seek', POINTER, POINTER, SIZE),
-    iteratorNext: nothing('iter_next', POINTER),
-    iteratorValid: of('iter_valid', FLAG, POINTER),
-    iteratorKey: of('iter_key', POINTER, POINTER, POINTER),
-    iteratorValue: of('iter_value', POINTER, POINTER, POINTER),
-    iteratorError: nothing('iter_get_error', POINTER, ERROR_OUT),
+    getPinned: bind('get_pinned', POINTER, POINTER, POINTER, POINTER, SIZE, ERROR_OUT),
+    sliceValue: bind('pinnableslice_value', POINTER, POINTER, SIZE_OUT),
+    sliceDestroy: bindVoid('pinnableslice_destroy', POINTER),
+    batchCreate: bind('writebatch_create', POINTER),
+    batchClear: bindVoid('writebatch_clear', POINTER),
+    batchDestroy: bindVoid('writebatch_destroy', POINTER),
+    batchPut: bindVoid('writebatch_put', POINTER, POINTER, SIZE, POINTER, SIZE),
+    batchDelete: bindVoid('writebatch_delete', POINTER, POINTER, SIZE),
+    batchDeleteRange: bindVoid('writebatch_delete_range', POINTER, POINTER, SIZE, POINTER, SIZE),
+    iteratorCreate: bind('create_iterator', POINTER, POINTER, POINTER),
+    iteratorDestroy: bindVoid('iter_destroy', POINTER),
+    iteratorSeek: bindVoid('iter_seek', POINTER, POINTER, SIZE),
+    iteratorNext: bindVoid('iter_next', POINTER),
+    iteratorValid: bind('iter_valid', FLAG, POINTER),
+    iteratorKey: bind('iter_key', POINTER, POINTER, POINTER),
+    iteratorValue: bind('iter_value', POINTER, POINTER, POINTER),
+    iteratorError: bindVoid('iter_get_error', POINTER, ERROR_OUT),
   }
 }

@@ -12,36 +12,36 @@ import type { Op } from './transaction.ts'
 const VALUE_BYTES_MAX = 256
 const VALUES_MAX = 4096
 
-interface Found {
+interface CachedValue {
   /** Undefined where there is no such key. */
   readonly value: Buffer | undefined
 }
 
 export class SmallValues {
   /** By combined key, the most recently read last. */
-  private readonly found = new Map<string, Found>()
+  private readonly cached = new Map<string, CachedValue>()
 
   /** The value on disk at `key`; calls `read` when it is not cached. */
   get(key: string, read: () => E.Either<Error, Buffer | undefined>): E.Either<Error, Buffer | undefined> {
-    const found = this.found.get(key)
-    if (found === undefined) return E.map((value: Buffer | undefined) => this.keep(key, { value }))(read())
-    this.found.delete(key)
-    return E.right(this.keep(key, found))
+    const cached = this.cached.get(key)
+    if (cached === undefined) return E.map((value: Buffer | undefined) => this.keep(key, { value }))(read())
+    this.cached.delete(key)
+    return E.right(this.keep(key, cached))
   }
 
   /** Drops the values that a write may have changed. */
   written(ops: readonly Op[]): void {
     for (const op of ops)
-      if (op.type === 'eraseRange') this.found.clear()
-      else this.found.delete(combinedKey(op.prefix, op.key))
+      if (op.type === 'eraseRange') this.cached.clear()
+      else this.cached.delete(combinedKey(op.prefix, op.key))
   }
 
-  private keep(key: string, found: Found): Buffer | undefined {
-    const { value } = found
+  private keep(key: string, cached: CachedValue): Buffer | undefined {
+    const { value } = cached
     if (value !== undefined && value.length > VALUE_BYTES_MAX) return value
-    this.found.set(key, found)
-    const [oldest] = this.found.keys()
-    if (this.found.size > VALUES_MAX && oldest !== undefined) this.found.delete(oldest)
+    this.cached.set(key, cached)
+    const [oldest] = this.cached.keys()
+    if (this.cached.size > VALUES_MAX && oldest !== undefined) this.cached.delete(oldest)
     return value
   }
 }

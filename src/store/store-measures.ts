@@ -1,6 +1,6 @@
 /** Performance counters of one open store. The store's operations update these objects in place. */
 
-export class Times {
+export class LatencyCounter {
   count = 0
   ms = 0
 
@@ -12,12 +12,12 @@ export class Times {
 
 export class StoreMeasures {
   /** Reads of one key, from memory or from disk. */
-  readonly get = new Times()
+  readonly get = new LatencyCounter()
   /** Writes that are not synced, and those that are. One write may have several transactions. */
-  readonly submit = new Times()
-  readonly submitSync = new Times()
+  readonly submit = new LatencyCounter()
+  readonly submitSync = new LatencyCounter()
   /** Finished compactions, of the whole store or of a range. */
-  readonly compaction = new Times()
+  readonly compaction = new LatencyCounter()
   wholeCompactions = 0
   rangeCompactions = 0
   runningCompactions = 0

@@ -10,7 +10,7 @@ import type { Reader } from '../codec/reader.ts'
 import { encoded, type Writer } from '../codec/writer.ts'
 import { storedU64 } from './key.ts'
 
-const NOTHING = Buffer.alloc(0)
+const EMPTY_BUFFER = Buffer.alloc(0)
 const OP_TYPE = { put: 1, erase: 2, compact: 3, eraseRange: 4 } as const
 
 export type Op =
@@ -73,7 +73,7 @@ export const encodeOp = (w: Writer, op: Op): void =>
     w.u8(OP_TYPE[op.type])
     w.string(op.prefix)
     w.string(op.key)
-    w.blob(op.type === 'put' ? op.value : NOTHING)
+    w.blob(op.type === 'put' ? op.value : EMPTY_BUFFER)
     w.string('endKey' in op ? op.endKey : '')
   })
 

@@ -9,31 +9,31 @@
  * A view without a disk holds everything and stays readable for ever, so a simulator can keep thousands.
  */
 import { BTree } from '../base/btree.ts'
-import { byBytes, byCodeUnits, sortable } from '../base/ordered.ts'
+import { byBytes, byCodeUnits, byteOrderKey } from '../base/ordered.ts'
 import { unshared } from '../base/unshared.ts'
 import type { Disk, DiskEntry } from './disk.ts'
 import { combinedKey, splitKey, u64Of } from './key.ts'
 import type { Op, Transaction } from './transaction.ts'
 
 /** The writes held in memory, indexed by the `sortable` form of the combined keys. */
-type Tree = InstanceType<typeof BTree<string, Written>>
+type Tree = InstanceType<typeof BTree<string, WrittenEntry>>
 
 /** The result of the last write to a key; the value is undefined when the key was erased. */
-interface Written {
+interface WrittenEntry {
   readonly key: string
   readonly value: Buffer | undefined
 }
 
 /** An erased range of combined keys: from ≤ key < until. */
-interface Erased {
+interface ErasedRange {
   readonly from: string
   readonly until: string
 }
 
 /** The changes of a transaction that is not on disk yet. */
-interface Unflushed {
-  readonly keys: readonly Written[]
-  readonly erased: readonly Erased[]
+interface UnflushedTransaction {
+  readonly keys: readonly WrittenEntry[]
+  readonly erased: readonly ErasedRange[]
 }
 
 // Greater than every key of the prefix: byte 1 follows byte 0.
@@ -43,15 +43,15 @@ export class StoreView {
   private readonly tree: Tree
   private readonly disk: Disk | undefined
   /** Oldest first; empty without a disk. */
-  private readonly unflushed: readonly Unflushed[]
+  private readonly unflushed: readonly UnflushedTransaction[]
 
-  private constructor(tree: Tree, disk?: Disk, unflushed: readonly Unflushed[] = []) {
+  private constructor(tree: Tree, disk?: Disk, unflushed: readonly UnflushedTransaction[] = []) {
     this.tree = tree
     this.disk = disk
     this.unflushed = unflushed
   }
 
-  static readonly empty = new StoreView(new BTree<string, Written>(undefined, byCodeUnits))
+  static readonly empty = new StoreView(new BTree<string, WrittenEntry>(undefined, byCodeUnits))
 
   static over(disk: Disk): StoreView {
     return new StoreView(StoreView.empty.tree, disk)
@@ -59,14 +59,14 @@ export class StoreView {
 
   get(prefix: string, key: string): Buffer | undefined {
     const combined = combinedKey(prefix, key)
-    const written = this.tree.get(sortable(combined))
+    const written = this.tree.get(byteOrderKey(combined))
     if (written !== undefined) return written.value && unshared(written.value)
     return this.isErased(combined) ? undefined : this.disk?.get(combined)
   }
 
   has(prefix: string, key: string): boolean {
     const combined = combinedKey(prefix, key)
-    const written = this.tree.get(sortable(combined))
+    const written = this.tree.get(byteOrderKey(combined))
     if (written !== undefined) return written.value !== undefined
     return !this.isErased(combined) && this.disk?.has(combined) === true
   }
@@ -107,21 +107,21 @@ export class StoreView {
   apply(transaction: Transaction): StoreView {
     const next = this.tree.clone()
     if (this.disk === undefined) {
-      for (const op of transaction.ops) change(next, op)
+      for (const op of transaction.ops) applyOp(next, op)
       return new StoreView(next)
     }
-    const keys: Written[] = []
-    const erased: Erased[] = []
+    const keys: WrittenEntry[] = []
+    const erased: ErasedRange[] = []
     for (const op of transaction.ops) {
       const key = combinedKey(op.prefix, op.key)
       if (op.type === 'eraseRange') {
-        change(next, op)
+        applyOp(next, op)
         erased.push({ from: key, until: combinedKey(op.prefix, op.endKey) })
       }
       if (op.type !== 'put' && op.type !== 'erase') continue
       // Most values are on disk before they are read, so they are copied only when they are read.
       const written = { key, value: op.type === 'put' ? op.value : undefined }
-      next.set(sortable(key), written)
+      next.set(byteOrderKey(key), written)
       keys.push(written)
     }
     return new StoreView(next, this.disk, [...this.unflushed, { keys, erased }])
@@ -135,7 +135,7 @@ export class StoreView {
     const tree = this.tree.clone()
     // Keep an entry that a later transaction has overwritten.
     for (const written of oldest.keys) {
-      const key = sortable(written.key)
+      const key = byteOrderKey(written.key)
       if (tree.get(key) === written) tree.delete(key)
     }
     return new StoreView(tree, this.disk, rest)
@@ -162,7 +162,7 @@ export class StoreView {
 
   /** The entries of the tree and of the disk, merged in order; the tree's entry replaces the disk's. */
   private *entries(from: string, onDisk = this.disk?.entries(from)): Generator<DiskEntry> {
-    const written = this.tree.values(sortable(from))
+    const written = this.tree.values(byteOrderKey(from))
     let next = written.next()
     const writtenBefore = function* (key: string | undefined): Generator<DiskEntry> {
       for (; next.done !== true; next = written.next()) {
@@ -181,15 +181,15 @@ export class StoreView {
 }
 
 function* withoutValues(keys: Iterable<string>): Generator<DiskEntry> {
-  for (const key of keys) yield { key, value: () => NOTHING }
+  for (const key of keys) yield { key, value: () => EMPTY_BUFFER }
 }
 
-const NOTHING = Buffer.alloc(0)
+const EMPTY_BUFFER = Buffer.alloc(0)
 
-const change = (tree: Tree, op: Op): void => {
+const applyOp = (tree: Tree, op: Op): void => {
   const key = combinedKey(op.prefix, op.key)
-  if (op.type === 'put') tree.set(sortable(key), { key, value: unshared(op.value) })
-  else if (op.type === 'erase') tree.delete(sortable(key))
+  if (op.type === 'put') tree.set(byteOrderKey(key), { key, value: unshared(op.value) })
+  else if (op.type === 'erase') tree.delete(byteOrderKey(key))
   else if (op.type === 'eraseRange')
-    tree.deleteRange(sortable(key), sortable(combinedKey(op.prefix, op.endKey)), false)
+    tree.deleteRange(byteOrderKey(key), byteOrderKey(combinedKey(op.prefix, op.endKey)), false)
 }

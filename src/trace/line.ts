@@ -40,23 +40,27 @@ const parseTraceLine = (text: string): E.Either<string, TraceLine> => {
 }
 
 /** Pairs of consecutive actions that a single packed message may cause; see monitor/commit/packing.ts. */
-const PACKED = new Map([
+const PACKED_ACTIONS = new Map([
   ['HandleCommit', 'HandleLease'],
   ['HandleLeaseAck', 'HandleAccept'],
 ])
 
 /** Tracks the last sequence number of each session of one process. A message whose number is not higher is out of order. */
-class Sessions {
+class SequenceChecker {
   private readonly last = new Map<string, { readonly seq: bigint; readonly action: string }>()
 
   /** An error if the line's message is out of order. Steps without a message, and messages without a sequence number, are always valid. */
-  problemWith({ received, action }: TraceLine): string | undefined {
+  orderError({ received, action }: TraceLine): string | undefined {
     if (received === undefined || received.seq === '0') return undefined
     const session = `${received.connection}.${received.session}`
     const last = this.last.get(session)
     const seq = BigInt(received.seq)
     this.last.set(session, { seq, action })
-    if (last === undefined || seq > last.seq || (seq === last.seq && PACKED.get(last.action) === action))
+    if (
+      last === undefined ||
+      seq > last.seq ||
+      (seq === last.seq && PACKED_ACTIONS.get(last.action) === action)
+    )
       return undefined
     return `message ${seq} of connection ${session} comes after ${last.seq}`
   }
@@ -70,11 +74,11 @@ class Sessions {
  */
 export const parseTraceLines = (text: string): E.Either<string, readonly TraceLine[]> => {
   const lines: TraceLine[] = []
-  let sessions = new Sessions()
+  let sessions = new SequenceChecker()
   const texts = text.split('\n')
-  for (const [at, one] of texts.entries()) {
-    if (one === '') continue
-    const line = parseTraceLine(one)
+  for (const [at, lineText] of texts.entries()) {
+    if (lineText === '') continue
+    const line = parseTraceLine(lineText)
     if (E.isLeft(line)) {
       if (at === texts.length - 1) break
       return E.left(`line ${at + 1}: ${line.left}`)
@@ -82,8 +86,8 @@ export const parseTraceLines = (text: string): E.Either<string, readonly TraceLi
     const previous = lines.at(-1)?.n ?? -1
     if (line.right.n !== 0 && line.right.n !== previous + 1)
       return E.left(`line ${at + 1} is numbered ${line.right.n} after ${previous}`)
-    if (line.right.n === 0) sessions = new Sessions()
-    const problem = sessions.problemWith(line.right)
+    if (line.right.n === 0) sessions = new SequenceChecker()
+    const problem = sessions.orderError(line.right)
     if (problem !== undefined) return E.left(`line ${at + 1}: ${problem}`)
     lines.push(line.right)
   }

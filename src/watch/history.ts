@@ -16,7 +16,7 @@ import type { MonitorEvent } from '../monitor/event.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import { SERVICE_ORDER } from '../service/contract.ts'
 import { levelMark } from '../service/log/level.ts'
-import type { Election, Proposal } from './word.ts'
+import type { Election, Proposal } from './peer-report.ts'
 
 export const ELECTIONS_MAX = 20
 export const PROPOSALS_MAX = 50
@@ -45,7 +45,7 @@ export interface LogLine {
 /** Why a monitor left its quorum. */
 type Cause = Pick<Election, 'why' | 'isHearsay'>
 
-interface UnderWay {
+interface ProposalInProgress {
   readonly sinceMs: number
   readonly bytes: number
   readonly queueMs: number | undefined
@@ -66,7 +66,7 @@ export class History {
   abandonedCount = 0
   /** Undefined until the first step. */
   private left: (Cause & { readonly sinceMs: number }) | undefined
-  private underWay: UnderWay | undefined
+  private inProgress: ProposalInProgress | undefined
 
   /** When this monitor last left a quorum, or started, by the monotonic clock. */
   get leftMs(): number {
@@ -106,43 +106,45 @@ export class History {
     this.noteProgress(step)
     const hasCommitted = after.paxos.stored.lastCommitted > before.paxos.stored.lastCommitted
     const ended = hasCommitted ? this.endProposal(step) : undefined
-    if (hasCommitted) this.underWay = undefined
-    else if (before.quorum !== after.quorum && this.underWay !== undefined) {
-      this.underWay = undefined
+    if (hasCommitted) this.inProgress = undefined
+    else if (before.quorum !== after.quorum && this.inProgress !== undefined) {
+      this.inProgress = undefined
       this.abandonedCount += 1
     }
     const { proposal } = after
     if (proposal !== undefined && proposal !== before.proposal) {
-      const cameMs = proposal.afterCommit.flatMap((effect) =>
+      const arrivalsMs = proposal.afterCommit.flatMap((effect) =>
         'request' in effect && effect.request.receivedMs !== undefined ? [effect.request.receivedMs] : [],
       )
       const queueMs =
-        cameMs.length === 0 ? undefined : instantOf(after.config, event).steadyMs - Math.min(...cameMs)
-      this.underWay = { sinceMs: event.awakeMs, bytes: after.paxos.proposing?.value.length ?? 0, queueMs }
+        arrivalsMs.length === 0
+          ? undefined
+          : instantOf(after.config, event).steadyMs - Math.min(...arrivalsMs)
+      this.inProgress = { sinceMs: event.awakeMs, bytes: after.paxos.proposing?.value.length ?? 0, queueMs }
     }
     return ended
   }
 
   private noteProgress({ before, event }: Step): void {
-    const ms = event.awakeMs - (this.underWay?.sinceMs ?? 0)
-    if (event._tag === 'WriteDone' && this.underWay !== undefined) {
+    const ms = event.awakeMs - (this.inProgress?.sinceMs ?? 0)
+    if (event._tag === 'WriteDone' && this.inProgress !== undefined) {
       const then = before.writes[0]?.then
       if (then?.machine === 'paxos' && then.event._tag === 'BeginWritten')
-        this.underWay = { ...this.underWay, diskMs: ms }
+        this.inProgress = { ...this.inProgress, diskMs: ms }
     }
     if (event._tag !== 'MessageReceived' || event.message._tag !== 'MMonPaxos') return
     const { op, values } = event.message
-    if (op === PAXOS_OP.ACCEPT && this.underWay !== undefined)
-      this.underWay = { ...this.underWay, peersMs: ms }
+    if (op === PAXOS_OP.ACCEPT && this.inProgress !== undefined)
+      this.inProgress = { ...this.inProgress, peersMs: ms }
     if (op === PAXOS_OP.BEGIN && before.phase === 'peon') {
       const bytes = [...values.values()].reduce((sum, { length }) => sum + length, 0)
-      this.underWay = { sinceMs: event.awakeMs, bytes, queueMs: undefined }
+      this.inProgress = { sinceMs: event.awakeMs, bytes, queueMs: undefined }
     }
   }
 
   private endProposal({ before, after, event, endedAwakeMs }: Step): Proposal | undefined {
-    if (this.underWay === undefined) return undefined
-    const { sinceMs, bytes, queueMs, diskMs, peersMs } = this.underWay
+    if (this.inProgress === undefined) return undefined
+    const { sinceMs, bytes, queueMs, diskMs, peersMs } = this.inProgress
     const changed = SERVICE_ORDER.filter(
       (name) => after.services[name].lastCommitted > before.services[name].lastCommitted,
     )
@@ -187,7 +189,7 @@ export class History {
 
 const whyLeft = ({ before, after, event }: Step): Cause => {
   if (event._tag !== 'MessageReceived' || event.message._tag !== 'MMonElection')
-    return { why: after.soughtWhy, isHearsay: false }
+    return { why: after.bootstrapReason, isHearsay: false }
   const rank = rankOfAddrs(before.monmap, before.monConnections.get(event.connection)?.addrs ?? [])
   return { why: `mon.${before.monmap.ranks[rank] ?? '?'} called an election`, isHearsay: true }
 }

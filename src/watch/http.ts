@@ -63,7 +63,7 @@ const HEADERS = {
   'X-Content-Type-Options': 'nosniff',
   'X-Frame-Options': 'DENY',
 }
-const NOTHING_MORE = "default-src 'none'"
+const DENY_ALL_POLICY = "default-src 'none'"
 
 /** Errors: the error of the operating system. */
 export const listenHttp = (options: HttpOptions): TE.TaskEither<Error, HttpServer> =>
@@ -79,7 +79,7 @@ export const listenHttp = (options: HttpOptions): TE.TaskEither<Error, HttpServe
       const server = createServer(limits, (request, response) => {
         // A client that disconnects early is not an error of the server.
         response.on('error', () => response.destroy())
-        answer(options, readers, request, response).catch(() => response.destroy())
+        handleRequest(options, readers, request, response).catch(() => response.destroy())
       })
       server.maxConnections = CONNECTIONS_MAX
       const port = await listening(server, options.address)
@@ -123,7 +123,7 @@ const printEvent = ({ name, data }: StreamEvent): string =>
  * Whether the request comes from a page of another site. Its script could not read the responses, but could occupy all
  * streams. Following a link from another site is allowed.
  */
-const isFromElsewhere = (headers: IncomingHttpHeaders): boolean =>
+const isCrossSite = (headers: IncomingHttpHeaders): boolean =>
   /^(?:cross|same)-site$/.test(String(headers['sec-fetch-site'])) && headers['sec-fetch-mode'] !== 'navigate'
 
 const refuse = (
@@ -135,7 +135,7 @@ const refuse = (
   response.writeHead(status, {
     ...HEADERS,
     'Content-Type': 'text/plain; charset=utf-8',
-    'Content-Security-Policy': NOTHING_MORE,
+    'Content-Security-Policy': DENY_ALL_POLICY,
     // The rest of the request, such as a body, is not read.
     Connection: 'close',
     ...more,
@@ -143,7 +143,7 @@ const refuse = (
   response.end(`${why}\n`)
 }
 
-const answer = async (
+const handleRequest = async (
   { token, documents, stream }: HttpOptions,
   readers: Set<ServerResponse>,
   { method, url = '', headers }: IncomingMessage,
@@ -154,11 +154,11 @@ const answer = async (
     return
   }
   if (token !== '' && !hasToken(token, headers.authorization ?? '')) {
-    const ask = { 'WWW-Authenticate': 'Basic realm="monclave, password: monclave_metrics_token"' }
-    refuse(response, 401, 'the token is missing or wrong', ask)
+    const challenge = { 'WWW-Authenticate': 'Basic realm="monclave, password: monclave_metrics_token"' }
+    refuse(response, 401, 'the token is missing or wrong', challenge)
     return
   }
-  if (isFromElsewhere(headers)) {
+  if (isCrossSite(headers)) {
     refuse(response, 403, 'requests from pages of other sites are not allowed')
     return
   }
@@ -169,7 +169,7 @@ const answer = async (
   const [path = ''] = url.split('?', 1)
   const document = documents.get(path)
   if (document !== undefined) {
-    const { type, text, policy = NOTHING_MORE } = await document(headers.accept ?? '')
+    const { type, text, policy = DENY_ALL_POLICY } = await document(headers.accept ?? '')
     response.writeHead(200, { ...HEADERS, 'Content-Type': type, 'Content-Security-Policy': policy })
     response.end(text)
   } else if (path !== stream.path) refuse(response, 404, 'not found; try / or /metrics')

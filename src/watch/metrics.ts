@@ -11,10 +11,10 @@ import type { ReadCounts } from '../store/kv.ts'
 import type { Document } from './http.ts'
 import type { History } from './history.ts'
 import { LONG_MS, type LongSteps } from './long-steps.ts'
-import { READINGS, type Reading, type Seen } from './readings.ts'
+import { READINGS, type Reading, type ReadingInput } from './readings.ts'
 import type { TrafficCounts } from './traffic.ts'
 import type { Clocks } from './view.ts'
-import type { Proposal } from './word.ts'
+import type { Proposal } from './peer-report.ts'
 
 interface MetricsOptions {
   readonly state: () => MonitorState
@@ -66,7 +66,7 @@ export class Metrics {
   private readonly loop = monitorEventLoopDelay({ resolution: LOOP_MS })
 
   constructor({ state, clocks, history, traffic, storeReads, droppedLines, longSteps }: MetricsOptions) {
-    const seen = (): Seen => ({
+    const readInput = (): ReadingInput => ({
       state: state(),
       clocks: clocks(),
       history,
@@ -81,7 +81,7 @@ export class Metrics {
         register(
           registers.includes(this.open) ? { ...reading, kind: reading.openKind ?? reading.kind } : reading,
           registers,
-          seen,
+          readInput,
         )
       this.registerLoop(registers)
       registerLongSteps(longSteps, registers)
@@ -137,7 +137,7 @@ const registerLongSteps = (longSteps: LongSteps, registers: Registers): void => 
 const register = (
   { name, help, kind, labels = [], read }: Reading,
   registers: Registers,
-  seen: () => Seen,
+  readInput: () => ReadingInput,
 ): void => {
   const options = { name: `monclave_${name}`, help, labelNames: labels, registers }
   if (kind === 'gauge')
@@ -145,7 +145,7 @@ const register = (
       ...options,
       collect() {
         this.reset()
-        const values = read(seen())
+        const values = read(readInput())
         for (const [value, of = {}] of values) this.set(of, value)
         // Otherwise the gauge would show 0.
         if (values.length === 0 && labels.length === 0) this.remove()
@@ -156,7 +156,7 @@ const register = (
       ...options,
       collect() {
         this.reset()
-        for (const [value, of = {}] of read(seen())) this.inc(of, value)
+        for (const [value, of = {}] of read(readInput())) this.inc(of, value)
       },
     })
 }

@@ -26,7 +26,7 @@ interface Counts {
   readonly in: number
 }
 
-interface Place {
+interface TreeRow {
   /** 0 for a root, and for an OSD that is in no bucket. */
   readonly depth: number
   readonly name: string
@@ -34,14 +34,14 @@ interface Place {
   readonly weight: number
 }
 
-interface BucketRow extends Place {
+interface BucketRow extends TreeRow {
   /** The bucket type, such as `host` or `rack`. */
   readonly type: string
   /** Counts of all OSDs below the bucket. */
   readonly counts: Counts
 }
 
-interface OsdRow extends Place {
+interface OsdRow extends TreeRow {
   readonly deviceClass: string
   readonly state: 'up' | 'down' | 'destroyed' | 'missing'
   readonly isIn: boolean
@@ -56,7 +56,7 @@ interface OsdTree {
   readonly hiddenCount: number
 }
 
-type Edited<A> = { -readonly [K in keyof A]: A[K] }
+type Mutable<A> = { -readonly [K in keyof A]: A[K] }
 
 const osdRow = (map: OsdMap, { id, depth, weight }: TreeItem): OsdRow => ({
   depth,
@@ -77,7 +77,7 @@ export const osdTreeOf = (map: OsdMap): OsdTree => {
   const isLarge = countOsds(map) > OSDS_SHOWN_MAX
   const rows: (BucketRow | OsdRow)[] = []
   /** The counts of the buckets above the current row, by depth. */
-  const above: Edited<Counts>[] = []
+  const above: Mutable<Counts>[] = []
   for (const item of all) {
     above.length = item.depth
     if (item.id < 0) {

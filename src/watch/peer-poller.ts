@@ -13,9 +13,9 @@ import type { Message } from '../message/message.ts'
 import type { MonitorEffect } from '../monitor/effect.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import { History, type Step } from './history.ts'
-import { parseWord, wordOf, type Proposal, type PeerReport } from './word.ts'
+import { parsePeerReport, peerReportOf, type Proposal, type PeerReport } from './peer-report.ts'
 
-const QUESTION = '{"prefix":"monclave seen"}'
+const REQUEST = '{"prefix":"monclave seen"}'
 const SILENT_MS = 3000
 const NOTHING = Buffer.alloc(0)
 
@@ -29,7 +29,7 @@ interface PeerPollerOptions {
 /** A peer's last reply. */
 export interface PeerReply {
   /** Undefined before the peer's first reply. */
-  readonly word: PeerReport | undefined
+  readonly report: PeerReport | undefined
   /** Time of the peer's last reply, by `awakeMs`. */
   readonly heardMs: number
   /** The peer has not replied for SILENT_MS. */
@@ -38,10 +38,11 @@ export interface PeerReply {
 
 interface Peer extends Omit<PeerReply, 'isSilent'> {
   /** The request in flight; `sinceMs` is the time of the first request since the last reply. */
-  readonly asked: { readonly tid: bigint; readonly atMs: number; readonly sinceMs: number } | undefined
+  readonly pendingRequest:
+    { readonly tid: bigint; readonly atMs: number; readonly sinceMs: number } | undefined
 }
 
-const UNKNOWN: Peer = { word: undefined, heardMs: -Infinity, asked: undefined }
+const UNKNOWN: Peer = { report: undefined, heardMs: -Infinity, pendingRequest: undefined }
 
 export class PeerPoller {
   readonly history = new History()
@@ -59,21 +60,21 @@ export class PeerPoller {
   }
 
   /** Polls every peer that may be reachable. */
-  ask(): void {
+  poll(): void {
     const { monmap, config, liveness, services } = this.options.state()
     const awakeMs = this.options.awakeMs()
     for (const name of this.peers.keys()) if (!monmap.mons.has(name)) this.peers.delete(name)
     for (const [rank, name] of monmap.ranks.entries()) {
       const peer = this.peers.get(name) ?? UNKNOWN
-      const isWaiting = peer.asked !== undefined && awakeMs - peer.asked.atMs < SILENT_MS
-      const isOurs = services.monmap.metadata.get(rank)?.has(NEWEST_RELEASE_FIELD) === true
-      if (name === config.name || !isOurs || liveness.unreachable.has(name) || isWaiting) continue
+      const isWaiting = peer.pendingRequest !== undefined && awakeMs - peer.pendingRequest.atMs < SILENT_MS
+      const isMonclave = services.monmap.metadata.get(rank)?.has(NEWEST_RELEASE_FIELD) === true
+      if (name === config.name || !isMonclave || liveness.unreachable.has(name) || isWaiting) continue
       const tid = this.nextTid++
       this.peers.set(name, {
         ...peer,
-        asked: { tid, atMs: awakeMs, sinceMs: peer.asked?.sinceMs ?? awakeMs },
+        pendingRequest: { tid, atMs: awakeMs, sinceMs: peer.pendingRequest?.sinceMs ?? awakeMs },
       })
-      const message = { _tag: 'MCommand', fsid: config.fsid, cmd: [QUESTION], data: NOTHING } as const
+      const message = { _tag: 'MCommand', fsid: config.fsid, cmd: [REQUEST], data: NOTHING } as const
       this.options.send({
         _tag: 'SendToMon',
         addrs: addrsOfRank(monmap, rank),
@@ -85,36 +86,44 @@ export class PeerPoller {
   }
 
   /** The last reply of each peer that has been polled, by name. */
-  told(): ReadonlyMap<string, PeerReply> {
+  replies(): ReadonlyMap<string, PeerReply> {
     const awakeMs = this.options.awakeMs()
     return new Map(
-      [...this.peers].map(([name, { word, heardMs, asked }]) => [
+      [...this.peers].map(([name, { report, heardMs, pendingRequest }]) => [
         name,
-        { word, heardMs, isSilent: asked !== undefined && awakeMs - asked.sinceMs >= SILENT_MS },
+        {
+          report,
+          heardMs,
+          isSilent: pendingRequest !== undefined && awakeMs - pendingRequest.sinceMs >= SILENT_MS,
+        },
       ]),
     )
   }
 
   /** Handles a message that is such a request or its reply; false for any other message. */
-  takes(connection: number, message: Message, tid: bigint): boolean {
+  handleMessage(connection: number, message: Message, tid: bigint): boolean {
     const state = this.options.state()
     // Only a monitor has such a connection.
     const sender = state.monConnections.get(connection)
     if (sender === undefined) return false
     if (message._tag === 'MCommandReply') {
       const name = monOfAddrs(state.monmap, sender.addrs)?.name
-      if (name !== undefined) this.hear(name, tid, message.result === 0 ? message.data : NOTHING)
+      if (name !== undefined) this.onReply(name, tid, message.result === 0 ? message.data : NOTHING)
       return true
     }
-    if (message._tag !== 'MCommand' || message.cmd.join('') !== QUESTION) return false
-    const data = Buffer.from(JSON.stringify(wordOf(state, this.history)))
+    if (message._tag !== 'MCommand' || message.cmd.join('') !== REQUEST) return false
+    const data = Buffer.from(JSON.stringify(peerReportOf(state, this.history)))
     const reply = { _tag: 'MCommandReply', result: 0, text: '', data } as const
     this.options.send({ _tag: 'Send', connection, message: reply, tid })
     return true
   }
 
-  private hear(name: string, tid: bigint, data: Buffer): void {
-    if (this.peers.get(name)?.asked?.tid !== tid) return
-    this.peers.set(name, { word: parseWord(data), heardMs: this.options.awakeMs(), asked: undefined })
+  private onReply(name: string, tid: bigint, data: Buffer): void {
+    if (this.peers.get(name)?.pendingRequest?.tid !== tid) return
+    this.peers.set(name, {
+      report: parsePeerReport(data),
+      heardMs: this.options.awakeMs(),
+      pendingRequest: undefined,
+    })
   }
 }

@@ -10,7 +10,7 @@ import type { Traffic } from './traffic.ts'
 import { sessionCounts, type Clocks } from './view.ts'
 
 /** The data that a reading may use. */
-export interface Seen {
+export interface ReadingInput {
   readonly state: MonitorState
   readonly clocks: Clocks
   readonly history: History
@@ -31,26 +31,26 @@ export interface Reading {
   readonly openKind?: 'gauge'
   readonly labels?: readonly string[]
   /** Empty when the value is unknown. */
-  readonly read: (seen: Seen) => readonly Value[]
+  readonly read: (input: ReadingInput) => readonly Value[]
 }
 
 const PHASES = ['probing', 'synchronizing', 'electing', 'leader', 'peon'] as const
 
 const counted = (
-  { state }: Seen,
+  { state }: ReadingInput,
   label: string,
   paths: Readonly<Record<string, CounterPath>>,
 ): readonly Value[] =>
   Object.entries(paths).map(([value, path]) => [state.counters[path] ?? 0, { [label]: value }])
 
-const sessionEvents = (seen: Seen): readonly Value[] =>
-  counted(seen, 'event', {
+const sessionEvents = (input: ReadingInput): readonly Value[] =>
+  counted(input, 'event', {
     opened: 'mon.session_add',
     closed: 'mon.session_rm',
     trimmed: 'mon.session_trim',
   })
 
-const leaseMs = ({ state: { lease, paxos }, clocks }: Seen): number =>
+const leaseMs = ({ state: { lease, paxos }, clocks }: ReadingInput): number =>
   lease.rule === 'strict' ? lease.readUntilMs - clocks.bootMs : paxos.leaseExpireMs - clocks.now
 
 const QUORUM: readonly Reading[] = [
@@ -94,8 +94,8 @@ const QUORUM: readonly Reading[] = [
     help: 'Elections that this monitor has joined, called, won and lost',
     kind: 'counter',
     labels: ['event'],
-    read: (seen) =>
-      counted(seen, 'event', {
+    read: (input) =>
+      counted(input, 'event', {
         joined: 'mon.num_elections',
         called: 'mon.election_call',
         won: 'mon.election_win',
@@ -106,7 +106,7 @@ const QUORUM: readonly Reading[] = [
     name: 'lease_remaining_seconds',
     help: 'Remaining time in which this monitor may answer reads; usually 0 while there are no reads',
     kind: 'gauge',
-    read: (seen) => [[Math.max(0, leaseMs(seen)) / 1000]],
+    read: (input) => [[Math.max(0, leaseMs(input)) / 1000]],
   },
   {
     name: 'disk_slow',
@@ -146,8 +146,8 @@ const PAXOS: readonly Reading[] = [
     help: 'Timeouts of Paxos',
     kind: 'counter',
     labels: ['awaited'],
-    read: (seen) =>
-      counted(seen, 'awaited', {
+    read: (input) =>
+      counted(input, 'awaited', {
         collect: 'paxos.collect_timeout',
         accept: 'paxos.accept_timeout',
         lease: 'paxos.lease_timeout',
@@ -216,7 +216,7 @@ const NETWORK: readonly Reading[] = [
 
 const ofDisk = (
   read: (disk: NonNullable<MonitorState['disk']>) => number,
-): ((seen: Seen) => readonly Value[]) => {
+): ((input: ReadingInput) => readonly Value[]) => {
   return ({ state: { disk } }) => (disk === undefined ? [] : [[read(disk)]])
 }
 

@@ -9,10 +9,10 @@ import { healthStatusName } from '../codec/type/health.ts'
 import { addrsOfRank } from '../map/mon-map/rank.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import { overallHealth, type Health } from '../service/health/status.ts'
-import { medianCommitMs, mergeElections, mergeProposals } from './accounts.ts'
+import { medianCommitMs, mergeElections, mergeProposals } from './merge-reports.ts'
 import type { History, LogLine } from './history.ts'
 import type { PeerReply } from './peer-poller.ts'
-import { wordOf, type Election, type Proposal, type PeerReport } from './word.ts'
+import { peerReportOf, type Election, type Proposal, type PeerReport } from './peer-report.ts'
 import { claimToShow } from '../service/sender.ts'
 
 /** Further sessions are counted, but not listed. */
@@ -26,11 +26,11 @@ export interface Clocks {
 }
 
 /** The input for the page. */
-interface Sight {
+interface ViewInput {
   readonly state: MonitorState
   readonly history: History
   /** The replies of peers, by name. */
-  readonly told: ReadonlyMap<string, PeerReply>
+  readonly replies: ReadonlyMap<string, PeerReply>
   /** Undefined while the health cannot be read. */
   readonly health: Health | undefined
   readonly clocks: Clocks
@@ -80,14 +80,14 @@ interface View {
 }
 
 /** Builds the page's data. Lists of events have the newest first. */
-export const viewOf = (sight: Sight): View => {
-  const { state, history, told, health, clocks } = sight
+export const viewOf = (input: ViewInput): View => {
+  const { state, history, replies, health, clocks } = input
   const { config, monmap, phase } = state
-  const own = wordOf(state, history)
-  const words = new Map([[config.name, own], ...heardWords(state, told)])
+  const own = peerReportOf(state, history)
+  const reports = new Map([[config.name, own], ...currentReports(state, replies)])
   // What a monitor has seen stays true when it becomes unreachable.
-  const accounts = [own, ...[...told.values()].flatMap(({ word }) => word ?? [])]
-  const quorum = newestQuorum(sight, own)
+  const allReports = [own, ...[...replies.values()].flatMap(({ report }) => report ?? [])]
+  const quorum = newestQuorum(input, own)
   return {
     self: { name: config.name, phase, startedMs: config.startedMs },
     nowMs: clocks.now,
@@ -97,48 +97,48 @@ export const viewOf = (sight: Sight): View => {
       sinceMs: quorum.sinceMs,
       leader: quorum.members.length === 0 ? null : quorum.leader,
     },
-    monitors: monmap.ranks.map((name, rank) => monitorView(sight, rank, quorum, words.get(name))),
+    monitors: monmap.ranks.map((name, rank) => monitorView(input, rank, quorum, reports.get(name))),
     links: monmap.ranks.flatMap((a, i) =>
       monmap.ranks.slice(i + 1).map((b, j) => ({
         between: [a, b] as const,
-        reach: reachBetween(state, words, i, i + 1 + j),
+        reach: reachBetween(state, reports, i, i + 1 + j),
       })),
     ),
-    lastCommitted: Math.max(...accounts.map(({ committed }) => committed)),
+    lastCommitted: Math.max(...allReports.map(({ committed }) => committed)),
     health: health === undefined ? null : healthView(health),
-    elections: mergeElections(accounts.map(({ elections }) => elections)),
-    proposals: mergeProposals(accounts.map(({ proposals }) => proposals)),
+    elections: mergeElections(allReports.map(({ elections }) => elections)),
+    proposals: mergeProposals(allReports.map(({ proposals }) => proposals)),
     lines: history.lines.toReversed(),
     sessions: sessionsView(state),
   }
 }
 
 /** The reports of the peers that currently reply. */
-const heardWords = (
+const currentReports = (
   { liveness }: MonitorState,
-  told: ReadonlyMap<string, PeerReply>,
+  replies: ReadonlyMap<string, PeerReply>,
 ): readonly (readonly [string, PeerReport])[] =>
-  [...told].flatMap(([name, { word, isSilent }]) =>
-    word === undefined || isSilent || liveness.unreachable.has(name) ? [] : [[name, word] as const],
+  [...replies].flatMap(([name, { report, isSilent }]) =>
+    report === undefined || isSilent || liveness.unreachable.has(name) ? [] : [[name, report] as const],
   )
 
 /**
  * The quorum of the highest epoch that any monitor is in. Replies from before this monitor left its own quorum are ignored:
  * they may be about that quorum, which has ended.
  */
-const newestQuorum = ({ told, history }: Sight, own: PeerReport): PeerReport['quorum'] => {
-  const others = [...told.values()].flatMap(({ word, heardMs, isSilent }) =>
-    word === undefined || isSilent || heardMs <= history.leftMs ? [] : [word.quorum],
+const newestQuorum = ({ replies, history }: ViewInput, own: PeerReport): PeerReport['quorum'] => {
+  const others = [...replies.values()].flatMap(({ report, heardMs, isSilent }) =>
+    report === undefined || isSilent || heardMs <= history.leftMs ? [] : [report.quorum],
   )
   const formed = [own.quorum, ...others].filter(({ members }) => members.length > 0)
   return formed.reduce((newest, one) => (one.epoch > newest.epoch ? one : newest), formed[0] ?? own.quorum)
 }
 
 const monitorView = (
-  { state, told, clocks }: Sight,
+  { state, replies, clocks }: ViewInput,
   rank: number,
   { leader, members }: PeerReport['quorum'],
-  word: PeerReport | undefined,
+  report: PeerReport | undefined,
 ): MonitorView => {
   const { monmap, services, liveness, timecheck } = state
   const name = monmap.ranks[rank] ?? ''
@@ -149,13 +149,13 @@ const monitorView = (
     name,
     address: address === undefined ? '' : printAddr(address).replace(/^v[12]:|\/\d+$/g, ''),
     host: facts?.get('hostname') ?? '',
-    version: word?.version ?? facts?.get('ceph_version_short') ?? '',
+    version: report?.version ?? facts?.get('ceph_version_short') ?? '',
     role: !members.includes(name) ? 'outside' : name === leader ? 'leader' : 'peon',
-    phase: word?.phase ?? '',
-    isAway: liveness.unreachable.has(name) || told.get(name)?.isSilent === true,
+    phase: report?.phase ?? '',
+    isAway: liveness.unreachable.has(name) || replies.get(name)?.isSilent === true,
     leaseMs: Math.max(0, Math.round(leaseMs(state, rank, clocks))),
     skewMs: skew === undefined ? null : skew * 1000,
-    commitMs: medianCommitMs(word?.proposals ?? []),
+    commitMs: medianCommitMs(report?.proposals ?? []),
   }
 }
 
@@ -173,24 +173,24 @@ const leaseMs = (state: MonitorState, rank: number, { now, bootMs, awakeMs }: Cl
 /** A link is down when either end reports that: it may be cut in one direction. */
 const reachBetween = (
   state: MonitorState,
-  words: ReadonlyMap<string, PeerReport>,
+  reports: ReadonlyMap<string, PeerReport>,
   i: number,
   j: number,
 ): Reach => {
-  const said = [heardBy(state, words, i, j), heardBy(state, words, j, i)]
-  return said.includes(false) ? 'down' : said.includes(true) ? 'up' : 'unknown'
+  const verdicts = [heardBy(state, reports, i, j), heardBy(state, reports, j, i)]
+  return verdicts.includes(false) ? 'down' : verdicts.includes(true) ? 'up' : 'unknown'
 }
 
 /** Whether the monitor of rank `by` can reach that of rank `of`, according to its own report, or else to our connection tracker. */
 const heardBy = (
   { monmap, liveness, quorum, tracker }: MonitorState,
-  words: ReadonlyMap<string, PeerReport>,
+  reports: ReadonlyMap<string, PeerReport>,
   by: number,
   of: number,
 ): boolean | undefined => {
   const [listener = '', speaker = ''] = [monmap.ranks[by], monmap.ranks[of]]
-  const word = words.get(listener)
-  if (word !== undefined) return word.hears[speaker]
+  const report = reports.get(listener)
+  if (report !== undefined) return report.hears[speaker]
   const isOld = liveness.unreachable.has(listener) || liveness.unreachable.has(speaker)
   const isMember = quorum.ranks.some((member) => member === by)
   return isOld || !isMember ? undefined : tracker.reports.get(by)?.current.get(of)

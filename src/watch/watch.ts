@@ -13,7 +13,7 @@ import type { MonitorState } from '../monitor/state.ts'
 import { gatherHealth } from '../service/health/gather.ts'
 import type { Health } from '../service/health/status.ts'
 import type { ReadCounts } from '../store/kv.ts'
-import { missOf, type StoreMiss } from '../store/unread.ts'
+import { catchMiss, type StoreMiss } from '../store/read-error.ts'
 import { isLoopback, parseWatchAddress, type WatchAddress } from './access.ts'
 import type { Step } from './history.ts'
 import { listenHttp, type Document, type HttpServer, type StreamEvent } from './http.ts'
@@ -24,7 +24,7 @@ import { osdTreeOf } from './osd-tree.ts'
 import { readPage } from './page.ts'
 import { TrafficCounts, type Direction } from './traffic.ts'
 import { viewOf, type Clocks } from './view.ts'
-import type { Proposal } from './word.ts'
+import type { Proposal } from './peer-report.ts'
 
 const VIEW_MS = 1000
 /** Usually enough time for the replies of the peers. */
@@ -81,7 +81,7 @@ export class Watch {
       droppedLines,
       longSteps,
     })
-    this.regular = setInterval(() => this.look(), VIEW_MS)
+    this.regular = setInterval(() => this.pollPeers(), VIEW_MS)
   }
 
   /** Errors: a message for the operator. */
@@ -109,7 +109,7 @@ export class Watch {
       stream: {
         path: '/events',
         first: () => {
-          this.look()
+          this.pollPeers()
           return [this.readOsds().event, this.view()]
         },
       },
@@ -139,7 +139,7 @@ export class Watch {
   stepped({ before, after }: Step, proposal: Proposal | undefined): void {
     if (proposal !== undefined) this.metrics.observe(proposal)
     if (before.quorum !== after.quorum || before.liveness.unreachable !== after.liveness.unreachable)
-      this.look()
+      this.pollPeers()
     else if (before.paxos.stored.lastCommitted !== after.paxos.stored.lastCommitted) this.publishSoon()
   }
 
@@ -159,18 +159,18 @@ export class Watch {
   }
 
   /** Polls the peers, and soon afterwards publishes the result to the readers. */
-  private look(): void {
-    if (!this.isRead) return
-    this.options.poller.ask()
+  private pollPeers(): void {
+    if (!this.hasReaders) return
+    this.options.poller.poll()
     this.publishSoon()
   }
 
-  private get isRead(): boolean {
+  private get hasReaders(): boolean {
     return this.server !== undefined && this.server.readerCount() > 0
   }
 
   private publishSoon(): void {
-    if (this.isRead) this.soon ??= setTimeout(() => this.publish(), SOON_MS)
+    if (this.hasReaders) this.soon ??= setTimeout(() => this.publish(), SOON_MS)
   }
 
   private publish(): void {
@@ -185,8 +185,14 @@ export class Watch {
     const { state: read, clocks, poller } = this.options
     const state = read()
     const { history } = poller
-    const sight = { state, history, told: poller.told(), health: this.readHealth(state), clocks: clocks() }
-    return { data: JSON.stringify(viewOf(sight)) }
+    const input = {
+      state,
+      history,
+      replies: poller.replies(),
+      health: this.readHealth(state),
+      clocks: clocks(),
+    }
+    return { data: JSON.stringify(viewOf(input)) }
   }
 
   /** The event with the OSD tree. It is rebuilt only when the OSDs have changed: there may be thousands. */
@@ -204,7 +210,7 @@ export class Watch {
       this.health = { checks: gatherHealth({ store }), mutes: services.health.mutes }
     }
     // A permanent read error is ignored here: it fails where the monitor itself needs the value.
-    const miss = E.tryCatch(() => missOf(read), String)
+    const miss = E.tryCatch(() => catchMiss(read), String)
     if (E.isRight(miss) && miss.right !== undefined) this.options.load(miss.right)
     return this.health
   }

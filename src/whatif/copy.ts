@@ -1,6 +1,6 @@
 /** A monitor's services on a copy of a cluster's maps. It has no quorum and no disk: a proposal is committed at once. */
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../base/assert.ts'
+import { expectDefined } from '../base/assert.ts'
 import { BLANK_ADDR } from '../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { RELEASE } from '../codec/type/release.ts'
@@ -17,7 +17,7 @@ import { NO_OBJECTS } from '../map/pg-map-digest/object-stat-sum.ts'
 import { EMPTY_PG_MAP_DIGEST, type PgMapDigest } from '../map/pg-map-digest/pg-map-digest.ts'
 import { NO_POOL_STAT } from '../map/pg-map-digest/pool-stat.ts'
 import { factsOfRelease } from '../map/release.ts'
-import { findKnown, withArguments } from '../monitor/command/registry.ts'
+import { findKnownCommand, withArguments } from '../monitor/command/registry.ts'
 import { parseCommand } from '../service/command-parse.ts'
 import type { ServiceCommand } from '../service/command.ts'
 import type {
@@ -38,7 +38,7 @@ import type { OsdmapPending } from '../service/osdmap/state.ts'
 import { INITIAL_SERVICES, SERVICES } from '../service/registry.ts'
 import { failed } from '../service/reply.ts'
 import { identified, MON_IDENTITY, type Session } from '../service/sender.ts'
-import { finishedOn } from '../store/long-range.ts'
+import { finishWorkOn } from '../store/long-range.ts'
 import { put, transactionOf } from '../store/transaction.ts'
 import { StoreView } from '../store/view.ts'
 import type { Setting, Snapshot } from './dumps.ts'
@@ -141,7 +141,7 @@ export const copyOf = (snapshot: Snapshot, settings: readonly Setting[], now: nu
 
 /** Commits `pending` as the next epoch. New PGs count as created at once. */
 const committed = (copy: Context, pending: OsdmapPending): Context => {
-  const ops = finishedOn(copy.store, encodePending(copy, pending))
+  const ops = finishWorkOn(copy.store, encodePending(copy, pending))
   const store = copy.store.apply(transactionOf(ops))
   const { firstCommitted } = copy.committed.osdmap
   const state = updateFromPaxos({ store }, copy.committed.osdmap)
@@ -179,18 +179,22 @@ const SESSION: Session = {
   isRouted: false,
 }
 
-interface Found {
+interface ResolvedCommand {
   readonly definition: ServiceCommand
   readonly command: Command
   readonly request: Request
 }
 
-const find = (copy: Context, json: CommandJson, data: Buffer): E.Either<CommandReply, Found> => {
+const resolveCommand = (
+  copy: Context,
+  json: CommandJson,
+  data: Buffer,
+): E.Either<CommandReply, ResolvedCommand> => {
   const cmd = [JSON.stringify(json)]
   return E.flatMap(parseCommand(cmd, data), (parsed) => {
-    const definition = findKnown(parsed, copy.release)
+    const definition = findKnownCommand(parsed, copy.release)
     if (definition?.service !== 'osdmap') return E.left(failed(ERRNO.EINVAL, 'command not known'))
-    return E.map((command: Command): Found => {
+    return E.map((command: Command): ResolvedCommand => {
       const message = { _tag: 'MMonCommand', version: 0n, fsid: copy.fsid, cmd, data } as const
       return { definition, command, request: { session: SESSION, message, tid: 0n, command } }
     })(withArguments(definition, parsed))
@@ -204,46 +208,50 @@ interface Leader {
 }
 
 // Changes of keys, such as those of `osd purge`, are dropped: the copy has no keys.
-const proposed = ({ copy, pendings }: Leader): Leader => ({
+const commitPendings = ({ copy, pendings }: Leader): Leader => ({
   copy: pendings === undefined ? copy : committed(copy, pendings.osdmap),
   pendings: undefined,
 })
 
 const replyIn = (effects: readonly ServiceEffect[]): CommandReply =>
-  known(
-    effects.flatMap((effect) => (effect._tag === 'CommandAnswer' ? [effect.reply] : []))[0],
+  expectDefined(
+    effects.flatMap((effect) => (effect._tag === 'CommandReply' ? [effect.reply] : []))[0],
     'the reply to a command',
   )
 
 /** A command may commit a profile and a rule before its pool. A command that needs more retries than this is waiting for a daemon. */
 const RETRIES_MAX = 8
 
-const dispatch = (leader: Leader, found: Found, retries = 0): readonly [Leader, CommandReply] => {
+const dispatch = (
+  leader: Leader,
+  resolved: ResolvedCommand,
+  retries = 0,
+): readonly [Leader, CommandReply] => {
   const { copy } = leader
-  const { definition, request, command } = found
+  const { definition, request, command } = resolved
   const output = definition.query?.(copy, request, command)
-  if (output !== undefined) return [leader, finishedOn(copy.store, completed(output))]
+  if (output !== undefined) return [leader, finishWorkOn(copy.store, completed(output))]
   const before = leader.pendings ?? pendingsOf(copy)
-  const update = known(definition.update, `an update of ${command.prefix}`)
+  const update = expectDefined(definition.update, `an update of ${command.prefix}`)
   const result = update(copy, before, request, command)
   const next = { copy, pendings: { ...before, ...result.pendings } }
   switch (result._tag) {
-    case 'Answered':
+    case 'Replied':
       return [leader, replyIn(result.effects)]
     case 'Prepared':
       return [next, replyIn([...result.effects, ...result.afterCommit])]
     case 'NeedsJob': {
-      const loaded = { value: finishedOn(copy.store, result.work) }
-      return dispatch(leader, { ...found, request: { ...request, loaded } }, retries)
+      const loaded = { value: finishWorkOn(copy.store, result.work) }
+      return dispatch(leader, { ...resolved, request: { ...request, loaded } }, retries)
     }
     case 'RetryAfterCommit':
       return retries < RETRIES_MAX
-        ? dispatch(proposed(next), found, retries + 1)
+        ? dispatch(commitPendings(next), resolved, retries + 1)
         : [leader, failed(ERRNO.EAGAIN, `${command.prefix} still waits after ${RETRIES_MAX} epochs`)]
   }
 }
 
-export interface Answered {
+export interface StepResult {
   readonly copy: Context
   readonly reply: CommandReply
 }
@@ -253,13 +261,13 @@ export const withCommands = (
   copy: Context,
   commands: readonly CommandJson[],
   input: Buffer = Buffer.alloc(0),
-): Answered => {
+): StepResult => {
   let leader: Leader = { copy, pendings: undefined }
   let reply: CommandReply = { code: 0, text: '', data: Buffer.alloc(0) }
   for (const json of commands) {
-    const found = find(leader.copy, json, input)
-    ;[leader, reply] = E.isLeft(found) ? [leader, found.left] : dispatch(leader, found.right)
+    const resolved = resolveCommand(leader.copy, json, input)
+    ;[leader, reply] = E.isLeft(resolved) ? [leader, resolved.left] : dispatch(leader, resolved.right)
     if (reply.code < 0) break
   }
-  return { copy: proposed(leader).copy, reply }
+  return { copy: commitPendings(leader).copy, reply }
 }

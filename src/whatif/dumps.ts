@@ -87,15 +87,18 @@ const settingsOf = (rows: t.TypeOf<typeof ConfigRows>): readonly Setting[] => [
  * `config.json`, from the JSON of `config dump` and of `config show` for a monitor; undefined if neither can be read. `config show`
  * comes from the manager, which gets changes late, so only values from outside the config database are taken from it.
  */
-export const configFile = (dumped: Buffer | undefined, shown: Buffer | undefined): Buffer | undefined => {
-  const [stored, running] = [dumped, shown].map((bytes) =>
+export const configFile = (
+  configDump: Buffer | undefined,
+  configShow: Buffer | undefined,
+): Buffer | undefined => {
+  const [stored, running] = [configDump, configShow].map((bytes) =>
     bytes === undefined ? undefined : E.toUnion(E.mapLeft(() => undefined)(configRowsOf(bytes))),
   )
   if (stored === undefined && running === undefined) return undefined
-  const own = (running ?? []).filter(
+  const localRows = (running ?? []).filter(
     ({ source }) => source !== 'default' && (source !== 'mon' || stored === undefined),
   )
-  return jsonFile(settingsOf([...(stored ?? []), ...own]).map(([name, value]) => ({ name, value })))
+  return jsonFile(settingsOf([...(stored ?? []), ...localRows]).map(([name, value]) => ({ name, value })))
 }
 
 const binary =

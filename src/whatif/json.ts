@@ -18,7 +18,7 @@ const poolJson = (pool: PoolChange, measured: Measured) => {
   return {
     id: Number(pool.id),
     name: pool.name,
-    fate: pool.fate,
+    fate: pool.status,
     stored: amount(pool.stored),
     moved: amount(pool.moved),
     moving_already: amount(pool.movingAlready),

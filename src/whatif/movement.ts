@@ -9,7 +9,7 @@ import { byBigint, sameNumbers } from '../base/ordered.ts'
 import { CRUSH_ITEM_NONE } from '../map/crush/crush-map.ts'
 import { OSD_STATE, POOL_TYPE } from '../map/osd-map/constant.ts'
 import { osdIsUp, type OsdMap } from '../map/osd-map/osd-map.ts'
-import { NOWHERE, type Placement, placementsOf, stableMod } from '../map/osd-map/placement.ts'
+import { NO_PLACEMENT, type Placement, placementsOf, stableMod } from '../map/osd-map/placement.ts'
 import type { Pool } from '../map/osd-map/pool.ts'
 import type { Context } from '../service/contract.ts'
 import { erasureCodeOf } from '../service/osdmap/erasure/erasure-rule.ts'
@@ -43,7 +43,7 @@ interface PgChange {
 export interface PoolChange {
   readonly id: bigint
   readonly name: string
-  readonly fate: 'kept' | 'created' | 'deleted'
+  readonly status: 'kept' | 'created' | 'deleted'
   /** The pool's data, counted once. */
   readonly stored: Amount
   /** The data that is written to OSDs that lack it, and the data that would be written even without the change. */
@@ -89,7 +89,7 @@ const conditionOf = ({ size, minSize }: Pool, chunks: number, copies: number): C
   copies < chunks ? 'down' : copies < minSize ? 'inactive' : copies < size ? 'degraded' : 'whole'
 
 /** The fraction of all hashes that belongs to PG `seed` of `pgNum`. */
-const widthOf = (seed: number, pgNum: number): number => {
+const hashFractionOf = (seed: number, pgNum: number): number => {
   const half = 2 ** (31 - Math.clz32(pgNum))
   return seed >= half || seed + half < pgNum ? 1 / (2 * half) : 1 / half
 }
@@ -115,7 +115,7 @@ const finalOsds = (pool: Pool, up: readonly number[], live: readonly number[]): 
     : Array.from({ length: pool.size }, (_, i) => [up[i], live[i]].find(isOsd) ?? CRUSH_ITEM_NONE)
 
 /** One PG, or the part of a PG that becomes a separate PG in a split. */
-interface Piece {
+interface PgPart {
   readonly seed: number
   readonly before: Placement
   /** `before.acting`, with the OSDs that the change starts again. */
@@ -137,7 +137,7 @@ interface Tally {
   readonly serves: readonly boolean[]
 }
 
-const add = (amount: Amount, copies: number, { objects, bytes }: Piece): void => {
+const add = (amount: Amount, copies: number, { objects, bytes }: PgPart): void => {
   if (copies === 0) return
   amount.pgs++
   amount.objects += copies * objects
@@ -148,51 +148,52 @@ const addEach = (shares: Float64Array, osds: readonly number[], amount: number):
   for (const osd of osds) if (osd < shares.length) shares[osd] = (shares[osd] ?? 0) + amount
 }
 
-const countPiece = ({ result, old, pool, chunks, serves }: Tally, piece: Piece): void => {
-  const { before, holders, up, bytes } = piece
-  const isStill =
+const countPart = ({ result, old, pool, chunks, serves }: Tally, part: PgPart): void => {
+  const { before, holders, up, bytes } = part
+  const staysInPlace =
     sameNumbers(holders, up) && up.length <= pool.size && up.every((osd) => serves[osd] ?? !isOsd(osd))
-  const live = isStill
+  const live = staysInPlace
     ? up
     : pool.type === POOL_TYPE.replicated
       ? holders.filter((osd) => serves[osd])
       : holders.map((osd) => (serves[osd] === true ? osd : CRUSH_ITEM_NONE))
   const copies = Math.min(countOsds(live), pool.size)
-  const was = conditionOf(old, chunks, countOsds(before.acting))
+  const conditionBefore = conditionOf(old, chunks, countOsds(before.acting))
   const atOnce = conditionOf(pool, chunks, copies)
-  const final = isStill || atOnce === 'down' ? live : finalOsds(pool, up, live)
+  const final = staysInPlace || atOnce === 'down' ? live : finalOsds(pool, up, live)
   const inTheEnd = conditionOf(pool, chunks, countOsds(final))
-  result.before[was]++
+  result.before[conditionBefore]++
   result.atOnce[atOnce]++
   result.inTheEnd[inTheEnd]++
-  if (atOnce !== was && CONDITIONS.indexOf(atOnce) > CONDITIONS.indexOf(was)) result.worse[atOnce]++
-  result.objects.degraded += (pool.size - copies) * piece.objects
+  if (atOnce !== conditionBefore && CONDITIONS.indexOf(atOnce) > CONDITIONS.indexOf(conditionBefore))
+    result.worse[atOnce]++
+  result.objects.degraded += (pool.size - copies) * part.objects
   addEach(result.osds.held, holders, bytes)
-  addEach(result.osds.pgsBefore, before.acting, piece.partBefore)
-  addEach(result.osds.pgsAfter, final, piece.partAfter)
-  if (before.acting !== before.up && was !== 'down')
-    add(result.movingAlready, notIn(old, before.up, before.acting).length, piece)
-  if (isStill && atOnce === was && sameNumbers(before.up, up)) return
+  addEach(result.osds.pgsBefore, before.acting, part.partBefore)
+  addEach(result.osds.pgsAfter, final, part.partAfter)
+  if (before.acting !== before.up && conditionBefore !== 'down')
+    add(result.movingAlready, notIn(old, before.up, before.acting).length, part)
+  if (staysInPlace && atOnce === conditionBefore && sameNumbers(before.up, up)) return
   const targets = notIn(pool, final, live)
-  add(result.moved, targets.length, piece)
+  add(result.moved, targets.length, part)
   addEach(result.osds.gained, targets, bytes)
   addEach(result.osds.released, notIn(pool, live, final), bytes)
   const inPlace = countOsds(up) - notIn(pool, up, live).length
-  result.objects.misplaced += Math.max(0, copies - inPlace) * piece.objects
+  result.objects.misplaced += Math.max(0, copies - inPlace) * part.objects
   if (atOnce !== 'down' && countOsds(final) > countOsds(up)) result.counts.stuck++
-  result.pgs.push({ seed: piece.seed, before, up, atOnce, inTheEnd, bytes: targets.length * bytes })
+  result.pgs.push({ seed: part.seed, before, up, atOnce, inTheEnd, bytes: targets.length * bytes })
 }
 
 const noAmount = (): Amount => ({ pgs: 0, objects: 0, bytes: 0 })
 const noConditions = (): Conditions => ({ whole: 0, degraded: 0, inactive: 0, down: 0 })
 
-const unchanged = (change: Change, id: bigint, fate: PoolChange['fate']): PoolChange => {
+const emptyPoolChange = (change: Change, id: bigint, status: PoolChange['status']): PoolChange => {
   const [before, after] = [mapOf(change.before), mapOf(change.after)]
   const none = (): Float64Array => new Float64Array(Math.max(before.osds.length, after.osds.length))
   return {
     id,
     name: after.poolNames.get(id) ?? before.poolNames.get(id) ?? '',
-    fate,
+    status,
     stored: noAmount(),
     moved: noAmount(),
     movingAlready: noAmount(),
@@ -207,68 +208,69 @@ const unchanged = (change: Change, id: bigint, fate: PoolChange['fate']): PoolCh
   }
 }
 
-const createdPool = (change: Change, id: bigint, pool: Pool): PoolChange => {
+const createdPoolChange = (change: Change, id: bigint, pool: Pool): PoolChange => {
   const { after } = change
-  const result = unchanged(change, id, 'created')
+  const result = emptyPoolChange(change, id, 'created')
   const chunks = dataChunksOf(after, pool)
   result.stored.pgs = pool.pgNum
   for (const [seed, { up }] of placementsOf(mapOf(after), id).entries()) {
     const condition = conditionOf(pool, chunks, countOsds(up))
     for (const counts of [result.atOnce, result.worse, result.inTheEnd]) counts[condition]++
     addEach(result.osds.pgsAfter, up, 1)
-    result.pgs.push({ seed, before: NOWHERE, up, atOnce: condition, inTheEnd: condition, bytes: 0 })
+    result.pgs.push({ seed, before: NO_PLACEMENT, up, atOnce: condition, inTheEnd: condition, bytes: 0 })
   }
   result.worse.whole = 0
   return result
 }
 
 /** `before`, changed so that the OSDs are up that have kept their data and are up after the change. */
-const withReturned = (before: OsdMap, serves: readonly boolean[]): OsdMap => {
+const withRestartedOsds = (before: OsdMap, serves: readonly boolean[]): OsdMap => {
   const returns = (id: number): boolean => serves[id] === true && !osdIsUp(before, id)
   if (!before.osds.some((_, id) => returns(id))) return before
   const osds = before.osds.map((osd, id) => (returns(id) ? { ...osd, state: osd.state | OSD_STATE.UP } : osd))
   return { ...before, osds }
 }
 
-const formerPool = (change: Change, id: bigint, old: Pool): PoolChange => {
+const existingPoolChange = (change: Change, id: bigint, old: Pool): PoolChange => {
   const [before, after] = [mapOf(change.before), mapOf(change.after)]
   const pool = after.pools.get(id)
-  const result = unchanged(change, id, pool === undefined ? 'deleted' : 'kept')
+  const result = emptyPoolChange(change, id, pool === undefined ? 'deleted' : 'kept')
   const serves = before.osds.map((_, osd) => osdIsUp(after, osd) && !change.wiped.has(osd))
   const chunks = dataChunksOf(change.before, old)
   const tally = pool && { result, old, pool, chunks, serves }
-  const placed = placementsOf(before, id, after)
-  const returned = withReturned(before, serves)
-  const held = returned === before ? placed : placementsOf(returned, id)
-  const wanted = placementsOf(after, id)
+  const placementsBefore = placementsOf(before, id, after)
+  const returned = withRestartedOsds(before, serves)
+  const held = returned === before ? placementsBefore : placementsOf(returned, id)
+  const placementsAfter = placementsOf(after, id)
   const sizes = change.statistics?.pgs.get(id)
   const pgNum = pool?.pgNum ?? old.pgNum
-  const pieces = Math.max(old.pgNum, pgNum)
-  for (let seed = 0; seed < pieces; seed++) {
-    const from = pieces === old.pgNum ? seed : stableMod(seed, old.pgNum)
-    const to = pieces === pgNum ? seed : stableMod(seed, pgNum)
+  const partCount = Math.max(old.pgNum, pgNum)
+  for (let seed = 0; seed < partCount; seed++) {
+    const from = partCount === old.pgNum ? seed : stableMod(seed, old.pgNum)
+    const to = partCount === pgNum ? seed : stableMod(seed, pgNum)
     const size = sizes?.get(from) ?? NO_SIZE
-    const partBefore = pieces === old.pgNum ? 1 : widthOf(seed, pieces) / widthOf(from, old.pgNum)
-    const piece: Piece = {
+    const partBefore =
+      partCount === old.pgNum ? 1 : hashFractionOf(seed, partCount) / hashFractionOf(from, old.pgNum)
+    const part: PgPart = {
       seed,
-      before: placed[from] ?? NOWHERE,
+      before: placementsBefore[from] ?? NO_PLACEMENT,
       holders: held[from]?.acting ?? [],
-      up: wanted[to]?.up ?? [],
+      up: placementsAfter[to]?.up ?? [],
       objects: size.objects * partBefore,
       bytes: (size.bytes * partBefore) / chunks,
       partBefore,
-      partAfter: pieces === pgNum ? 1 : widthOf(seed, pieces) / widthOf(to, pgNum),
+      partAfter: partCount === pgNum ? 1 : hashFractionOf(seed, partCount) / hashFractionOf(to, pgNum),
     }
     result.stored.pgs++
-    result.stored.objects += piece.objects
-    result.stored.bytes += piece.bytes * chunks
+    result.stored.objects += part.objects
+    result.stored.bytes += part.bytes * chunks
     if (!size.isKnown) result.counts.unknown++
     if (size.isRecovering) result.counts.recovering++
-    if (tally !== undefined) countPiece(tally, piece)
+    if (tally !== undefined) countPart(tally, part)
     else {
-      addEach(result.osds.pgsBefore, piece.before.acting, 1)
-      addEach(result.osds.held, piece.holders, piece.bytes)
-      addEach(result.osds.released, piece.holders, piece.bytes)
+      addEach(result.osds.pgsBefore, part.before.acting, 1)
+      addEach(result.osds.held, part.holders, part.bytes)
+      addEach(result.osds.released, part.holders, part.bytes)
     }
   }
   return result
@@ -278,9 +280,9 @@ const formerPool = (change: Change, id: bigint, old: Pool): PoolChange => {
 export const poolChanges = (change: Change): readonly PoolChange[] => {
   const [before, after] = [mapOf(change.before), mapOf(change.after)]
   return [
-    ...[...before.pools].map(([id, pool]) => formerPool(change, id, pool)),
+    ...[...before.pools].map(([id, pool]) => existingPoolChange(change, id, pool)),
     ...[...after.pools].flatMap(([id, pool]) =>
-      before.pools.has(id) ? [] : [createdPool(change, id, pool)],
+      before.pools.has(id) ? [] : [createdPoolChange(change, id, pool)],
     ),
   ].sort((a, b) => byBigint(a.id, b.id))
 }

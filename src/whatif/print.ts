@@ -22,10 +22,10 @@ const bytes = (count: number): string => printBytes(BigInt(Math.round(count)))
 const objects = (count: number): string => printCount(BigInt(Math.round(count)))
 const percent = (ratio: number): string => `${(100 * ratio).toFixed(1)}%`
 
-const cut = (text: string): string =>
+const truncateLine = (text: string): string =>
   text.length <= LINE_CHARS_MAX ? text : `${text.slice(0, LINE_CHARS_MAX - 4)} ...`
 
-const someOf = (names: readonly string[], separator = ', '): string =>
+const truncatedList = (names: readonly string[], separator = ', '): string =>
   names.slice(0, NAMES_MAX).join(separator) +
   (names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : '')
 
@@ -40,9 +40,9 @@ const table = (headings: readonly string[], left: number, rows: readonly (readon
     .map((line) => line.trimEnd())
 
 const replyLines = ({ words, reply: { code, text, data } }: Rehearsal['replies'][number]): string[] => [
-  cut(`> ${words.join(' ')}`),
+  truncateLine(`> ${words.join(' ')}`),
   ...(code < 0 ? [`  Error ${errnoName(code)}: ${text.trim()}`] : []),
-  ...(code >= 0 && text.trim() !== '' ? [cut(`  ${text.trim().replaceAll('\n', ' ')}`)] : []),
+  ...(code >= 0 && text.trim() !== '' ? [truncateLine(`  ${text.trim().replaceAll('\n', ' ')}`)] : []),
   ...(data.length === 0
     ? []
     : [
@@ -55,12 +55,12 @@ const replyLines = ({ words, reply: { code, text, data } }: Rehearsal['replies']
 const inactiveIn = ({ worse }: PoolChange): number => worse.inactive + worse.down
 
 const poolLines = ({ pools }: Prediction, hasSizes: boolean): string[] => {
-  const concerned = pools
-    .filter((pool) => pool.fate !== 'kept' || pool.moved.pgs + pool.worse.degraded + inactiveIn(pool) > 0)
+  const affectedPools = pools
+    .filter((pool) => pool.status !== 'kept' || pool.moved.pgs + pool.worse.degraded + inactiveIn(pool) > 0)
     .sort(
       (a, b) => inactiveIn(b) - inactiveIn(a) || b.moved.bytes - a.moved.bytes || b.moved.pgs - a.moved.pgs,
     )
-  if (concerned.length === 0) return ['No data moves, and no PG becomes degraded or inactive.']
+  if (affectedPools.length === 0) return ['No data moves, and no PG becomes degraded or inactive.']
   const row = (name: string, some: readonly PoolChange[]): readonly string[] => [
     name,
     String(sumOf(some, ({ stored }) => stored.pgs)),
@@ -71,12 +71,12 @@ const poolLines = ({ pools }: Prediction, hasSizes: boolean): string[] => {
     String(sumOf(some, ({ worse }) => worse.degraded)),
     String(sumOf(some, inactiveIn)),
   ]
-  const rest = concerned.length > POOLS_MAX ? concerned.slice(POOLS_MAX - 1) : []
+  const rest = affectedPools.length > POOLS_MAX ? affectedPools.slice(POOLS_MAX - 1) : []
   const sizes = hasSizes ? ['OBJECTS MOVED', 'BYTES MOVED'] : []
   return table(['POOL', 'PGS', 'PGS MOVED', ...sizes, 'NEWLY DEGRADED', 'NEWLY INACTIVE'], 1, [
-    ...concerned
-      .slice(0, concerned.length - rest.length)
-      .map((pool) => row(pool.fate === 'kept' ? pool.name : `${pool.name} (${pool.fate})`, [pool])),
+    ...affectedPools
+      .slice(0, affectedPools.length - rest.length)
+      .map((pool) => row(pool.status === 'kept' ? pool.name : `${pool.name} (${pool.status})`, [pool])),
     ...(rest.length === 0 ? [] : [row(`(${rest.length} more)`, rest)]),
     ...(pools.length > 1 ? [row('(all pools)', pools)] : []),
   ])
@@ -110,8 +110,8 @@ const osdLines = ({ osds, map }: Prediction, hasSizes: boolean): string[] => {
     return up.toSorted((a, b) => share(b.usage, when) - share(a.usage, when) || b[pgs] - a[pgs])
   }
   const sorted = fullest('after')
-  const shown = new Set([...sorted.slice(0, OSDS_MAX), ...fullest('before').slice(0, 1)])
-  const rows = [...shown].map(({ id, usage, pgsBefore, pgsAfter }) => [
+  const listedOsds = new Set([...sorted.slice(0, OSDS_MAX), ...fullest('before').slice(0, 1)])
+  const rows = [...listedOsds].map(({ id, usage, pgsBefore, pgsAfter }) => [
     `osd.${id}`,
     ancestorName(map.crush, id, 'host') ?? '',
     `${pgsBefore} -> ${pgsAfter}`,
@@ -130,7 +130,7 @@ const osdLines = ({ osds, map }: Prediction, hasSizes: boolean): string[] => {
       .map(({ id }) => `osd.${id}`)
     return names.length === 0
       ? []
-      : [`Newly above ${level} (${percent(ratioOf(map, level))}): ${someOf(names)}`]
+      : [`Newly above ${level} (${percent(ratioOf(map, level))}): ${truncatedList(names)}`]
   })
   if (rows.length === 0) return []
   return [...table(['FULLEST', 'HOST', 'PGS', ...(hasSizes ? ['USED'] : [])], 2, rows), ...crossing]
@@ -139,17 +139,17 @@ const osdLines = ({ osds, map }: Prediction, hasSizes: boolean): string[] => {
 const healthLines = ({ health }: Prediction): string[] => [
   ...health.slice(0, CHECKS_MAX).map(({ code, change, check }) => {
     const label = change === 'cleared' ? 'cleared' : healthStatusName(check.severity)
-    return cut(`${label.padEnd('HEALTH_WARN'.length)} ${code}: ${check.summary}`)
+    return truncateLine(`${label.padEnd('HEALTH_WARN'.length)} ${code}: ${check.summary}`)
   }),
   ...(health.length > CHECKS_MAX
-    ? [cut(`also ${someOf(health.slice(CHECKS_MAX).map(({ code }) => code))}`)]
+    ? [truncateLine(`also ${truncatedList(health.slice(CHECKS_MAX).map(({ code }) => code))}`)]
     : []),
 ]
 
 const verdictOf = (prediction: Prediction | undefined): string => {
   if (prediction === undefined) return 'The monitor would refuse this, so nothing is predicted.'
   if (prediction.unavailable.length > 0)
-    return `DATA WOULD BECOME UNAVAILABLE: ${someOf(prediction.unavailable, '; ')}.`
+    return `DATA WOULD BECOME UNAVAILABLE: ${truncatedList(prediction.unavailable, '; ')}.`
   return 'No data would become unavailable.'
 }
 

@@ -11,7 +11,7 @@ import { type HealthChange, healthChanges, sumOf, withFullness } from './health.
 import { type Change, type PoolChange, poolChanges } from './movement.ts'
 import { withStep } from './step.ts'
 
-export interface Question {
+export interface RehearsalRequest {
   readonly steps: readonly (readonly string[])[]
   /** The input data of every command. */
   readonly input: Buffer
@@ -44,16 +44,16 @@ const PAUSED = OSDMAP_FLAG.PAUSERD | OSDMAP_FLAG.PAUSEWR
 
 const unavailableIn = (change: Change, pools: readonly PoolChange[]): readonly string[] => {
   const [before, after] = [mapOf(change.before), mapOf(change.after)]
-  const kept = pools.filter(({ fate }) => fate === 'kept')
+  const keptPools = pools.filter(({ status }) => status === 'kept')
   const [down, inactive] = [
-    sumOf(kept, ({ worse }) => worse.down),
-    sumOf(kept, ({ worse }) => worse.inactive),
+    sumOf(keptPools, ({ worse }) => worse.down),
+    sumOf(keptPools, ({ worse }) => worse.inactive),
   ]
-  const isLasting = kept.some(({ before: old, inTheEnd }) => inTheEnd.inactive > old.inactive)
+  const isLasting = keptPools.some(({ before: old, inTheEnd }) => inTheEnd.inactive > old.inactive)
   const named = (what: string, holds: (pool: PoolChange) => boolean): readonly string[] =>
     pools.filter(holds).map(({ name }) => `pool ${name} ${what}`)
-  const gains = (flag: bigint) => (pool: PoolChange) =>
-    pool.fate === 'kept' &&
+  const gainsFlag = (flag: bigint) => (pool: PoolChange) =>
+    pool.status === 'kept' &&
     ((after.pools.get(pool.id)?.flags ?? 0n) & ~(before.pools.get(pool.id)?.flags ?? 0n) & flag) !== 0n
   return [
     ...(down === 0 ? [] : [`${down} PGs have too few copies left to be read or recovered`]),
@@ -62,10 +62,10 @@ const unavailableIn = (change: Change, pools: readonly PoolChange[]): readonly s
       : [`${inactive} PGs fall below min_size${isLasting ? '' : ' until they are recovered'}`]),
     ...named(
       'is deleted',
-      ({ fate, stored, counts }) => fate === 'deleted' && (stored.objects > 0 || counts.unknown > 0),
+      ({ status, stored, counts }) => status === 'deleted' && (stored.objects > 0 || counts.unknown > 0),
     ),
-    ...named('is full', gains(POOL_FLAG.FULL)),
-    ...named('fails all requests', gains(POOL_FLAG.EIO)),
+    ...named('is full', gainsFlag(POOL_FLAG.FULL)),
+    ...named('fails all requests', gainsFlag(POOL_FLAG.EIO)),
     ...((after.flags & ~before.flags & PAUSED) === 0 ? [] : ['all clients are paused']),
   ]
 }
@@ -87,11 +87,11 @@ const predict = (snapshot: Snapshot, moved: Change): Prediction => {
 /** No data moves between the steps. Errors: a message for a step that cannot be parsed. */
 export const rehearse = (
   snapshot: Snapshot,
-  { steps, input, settings, now }: Question,
+  { steps, input, settings, now }: RehearsalRequest,
 ): E.Either<string, Rehearsal> => {
   const before = copyOf(snapshot, settings, now)
   const replies: Rehearsal['replies'][number][] = []
-  const asked = { snapshot, release: before.release, replies }
+  const commonFields = { snapshot, release: before.release, replies }
   const wiped = new Set<number>()
   const noteWiped = (map: OsdMap): void =>
     snapshot.map.osds.forEach((_, osd) => {
@@ -100,13 +100,13 @@ export const rehearse = (
   let after = before
   for (const words of steps) {
     noteWiped(mapOf(after))
-    const answered = withStep(after, words, input)
-    if (E.isLeft(answered)) return E.left(`${words.join(' ')}: ${answered.left}`)
-    const { copy, reply } = answered.right
+    const replied = withStep(after, words, input)
+    if (E.isLeft(replied)) return E.left(`${words.join(' ')}: ${replied.left}`)
+    const { copy, reply } = replied.right
     replies.push({ words, reply })
-    if (reply.code < 0) return E.right({ ...asked, prediction: undefined })
+    if (reply.code < 0) return E.right({ ...commonFields, prediction: undefined })
     after = copy
   }
   const { statistics } = snapshot
-  return E.right({ ...asked, prediction: predict(snapshot, { before, after, wiped, statistics }) })
+  return E.right({ ...commonFields, prediction: predict(snapshot, { before, after, wiped, statistics }) })
 }

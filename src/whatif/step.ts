@@ -14,16 +14,16 @@ import type { Context } from '../service/contract.ts'
 import { mgrCommands } from '../service/mgr/command-table.ts'
 import { canMarkIn, canMarkUp } from '../service/osdmap/osd/may-mark.ts'
 import { done } from '../service/reply.ts'
-import { type Answered, type CommandJson, mapOf, withCommands, withEpoch } from './copy.ts'
+import { type StepResult, type CommandJson, mapOf, withCommands, withEpoch } from './copy.ts'
 
 const SEPARATOR = 'then'
 
 /** Splits the arguments into steps at each `then`. */
 export const stepsOf = (words: readonly string[]): E.Either<string, readonly (readonly string[])[]> => {
   const steps: string[][] = words.length === 0 ? [] : [[]]
-  for (const word of words)
-    if (word === SEPARATOR) steps.push([])
-    else steps.at(-1)?.push(word)
+  for (const arg of words)
+    if (arg === SEPARATOR) steps.push([])
+    else steps.at(-1)?.push(arg)
   return steps.some((step) => step.length === 0)
     ? E.left(`\`${SEPARATOR}\` needs a command before it and one after it`)
     : E.right(steps)
@@ -33,8 +33,8 @@ const osdsNamed = (map: OsdMap, names: readonly string[]): E.Either<string, read
   if (names.length === 0) return E.left('name an OSD or a CRUSH bucket, such as osd.3, a host or a rack')
   const osds = new Set<number>()
   for (const name of names) {
-    const number = /^(?:osd\.)?(\d+)$/.exec(name)?.[1]
-    const id = itemIdOfName(map.crush, name) ?? (number === undefined ? undefined : Number(number))
+    const idText = /^(?:osd\.)?(\d+)$/.exec(name)?.[1]
+    const id = itemIdOfName(map.crush, name) ?? (idText === undefined ? undefined : Number(idText))
     if (id === undefined || (id >= 0 && !osdExists(map, id)))
       return E.left(`there is no OSD or CRUSH bucket ${name}; \`osd tree\` lists them`)
     const below = devicesUnder(map.crush, id).filter((osd) => osdExists(map, osd))
@@ -47,7 +47,7 @@ const osdsNamed = (map: OsdMap, names: readonly string[]): E.Either<string, read
 const osdCount = ({ length }: readonly number[]): string => `${length} OSD${length === 1 ? '' : 's'}`
 
 /** Marks the OSDs up, and in where appropriate, as booting them would. */
-const markedUp = (copy: Context, osds: readonly number[]): Answered => {
+const markUp = (copy: Context, osds: readonly number[]): StepResult => {
   const map = mapOf(copy)
   const starting = osds.filter(
     (osd) => !osdIsUp(map, osd) && !osdIsDestroyed(map, osd) && canMarkUp(map, osd),
@@ -68,7 +68,7 @@ const markedUp = (copy: Context, osds: readonly number[]): Answered => {
 }
 
 /** `add NEW like OLD`: a bucket beside OLD with as many OSDs, of the same classes and weights. */
-const withHost = (copy: Context, words: readonly string[]): E.Either<string, Answered> => {
+const withHost = (copy: Context, words: readonly string[]): E.Either<string, StepResult> => {
   const [name = '', like, model = ''] = words
   if (words.length !== 3 || like !== 'like') return E.left('expected: add NEW_HOST like HOST')
   const map = mapOf(copy)
@@ -93,16 +93,16 @@ const withHost = (copy: Context, words: readonly string[]): E.Either<string, Ans
   ]
   let next = copy
   for (const commands of epochs) {
-    const answered = withCommands(next, commands)
-    if (answered.reply.code < 0) return E.right(answered)
-    next = answered.copy
+    const replied = withCommands(next, commands)
+    if (replied.reply.code < 0) return E.right(replied)
+    next = replied.copy
   }
   const text = `added ${type} ${name} with ${osdCount(ids)}: ${ids.join(', ')}`
-  return E.right({ copy: markedUp(next, ids).copy, reply: done(text) })
+  return E.right({ copy: markUp(next, ids).copy, reply: done(text) })
 }
 
 /** The manager forwards these commands to the monitor, if it finds no data on the OSD. */
-const PASSED_ON = ['osd purge', 'osd destroy']
+const FORWARDED_COMMANDS = ['osd purge', 'osd destroy']
 
 const commandOf = (release: number, words: readonly string[]): E.Either<string, CommandJson> => {
   const all = [...monCommands(release), ...mgrCommands(release)]
@@ -113,7 +113,8 @@ const commandOf = (release: number, words: readonly string[]): E.Either<string, 
   if (E.isLeft(json)) return E.left(`${json.left} (release ${releaseName(release)})`)
   const { prefix, id } = json.right
   const text = String(prefix)
-  if (PASSED_ON.includes(text)) return E.right({ prefix: `${text}-actual`, id, yes_i_really_mean_it: true })
+  if (FORWARDED_COMMANDS.includes(text))
+    return E.right({ prefix: `${text}-actual`, id, yes_i_really_mean_it: true })
   const isOfOsdmap = monCommands(release).some(
     ({ service, signature }) =>
       service === 'osdmap' && (signature === text || signature.startsWith(`${text} name=`)),
@@ -150,18 +151,18 @@ export const withStep = (
   copy: Context,
   words: readonly string[],
   input: Buffer,
-): E.Either<string, Answered> => {
+): E.Either<string, StepResult> => {
   const [verb = '', ...rest] = words
   const map = mapOf(copy)
   if (verb === 'add') return withHost(copy, rest)
   if (['down', 'up', 'out', 'in'].includes(verb))
     return E.map((osds: readonly number[]) =>
       verb === 'up'
-        ? markedUp(copy, osds)
+        ? markUp(copy, osds)
         : withCommands(copy, [{ prefix: `osd ${verb}`, ids: osds.map(String) }]),
     )(osdsNamed(map, rest))
-  return E.map((json: CommandJson): Answered => {
-    const answered = withCommands(copy, [json], input)
-    return { copy: withTargetsReached(map, answered.copy), reply: answered.reply }
+  return E.map((json: CommandJson): StepResult => {
+    const replied = withCommands(copy, [json], input)
+    return { copy: withTargetsReached(map, replied.copy), reply: replied.reply }
   })(commandOf(copy.release, words))
 }

@@ -8,9 +8,9 @@ import { once } from 'node:events'
 import { existsSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../src/base/assert.ts'
-import { cached, cacheDirectories } from '../../src/node/cache-directory.ts'
-import { FILES, keptNameOf, platformName } from '../../src/node/rocksdb-file.ts'
+import { expectDefined } from '../../src/base/assert.ts'
+import { cachedPath, cacheDirectories } from '../../src/node/cache-directory.ts'
+import { FILES, cacheNameOf, platformName } from '../../src/node/rocksdb-file.ts'
 import { rocksdbLibrary } from '../../src/node/rocksdb.ts'
 import { until } from '../unit/net/loopback.ts'
 
@@ -34,9 +34,9 @@ const commands = (): readonly string[] => {
 const libraryMount = async (): Promise<string> => {
   const loaded = await rocksdbLibrary()
   if (E.isLeft(loaded)) throw loaded.left
-  const name = keptNameOf(known(FILES[platformName()], 'a library for this platform'))
-  const path = process.env['MONCLAVE_ROCKSDB'] ?? cached(cacheDirectories('rocksdb'), name)
-  return `--bind-ro=${known(path, 'the library')}:/var/cache/monclave/${name}`
+  const name = cacheNameOf(expectDefined(FILES[platformName()], 'a library for this platform'))
+  const path = process.env['MONCLAVE_ROCKSDB'] ?? cachedPath(cacheDirectories('rocksdb'), name)
+  return `--bind-ro=${expectDefined(path, 'the library')}:/var/cache/monclave/${name}`
 }
 
 describe('a cluster created by the commands of docs/deploying.md, with a real systemd', () => {

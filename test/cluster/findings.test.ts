@@ -16,25 +16,25 @@ const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`
 
 for (const { version, programs } of cephReleases())
   describe(`findings in ${version}`, () => {
-    let folder: string
+    let directory: string
 
     // The scripts call Ceph's programs by name, so those of this release come first in PATH.
     before(() => {
-      folder = mkdtempSync(join(tmpdir(), 'findings-'))
+      directory = mkdtempSync(join(tmpdir(), 'findings-'))
       for (const name of PROGRAMS) {
         const command = programs(name, []).flat().map(quoted).join(' ')
         const script = `#!/bin/sh\nPATH=${quoted(process.env['PATH'] ?? '')}\nexec ${command} "$@"\n`
-        writeFileSync(join(folder, name), script, { mode: 0o755 })
+        writeFileSync(join(directory, name), script, { mode: 0o755 })
       }
     })
     after(() => {
-      rmSync(folder, { recursive: true })
+      rmSync(directory, { recursive: true })
     })
 
     for (const { title, script, releases } of FINDINGS) {
       const isSeen = releases.includes(Number.parseInt(version, 10))
       it(isSeen ? title : `not in this release: ${title}`, () => {
-        const PATH = `${folder}${delimiter}${process.env['PATH'] ?? ''}`
+        const PATH = `${directory}${delimiter}${process.env['PATH'] ?? ''}`
         const { status, stdout, stderr } = spawnSync(script, {
           env: { ...process.env, PATH, PORT: String(PORT) },
           encoding: 'utf8',

@@ -21,13 +21,13 @@ describe("Debian's Linux kernel in QEMU", function () {
   this.timeout(2 * TIMEOUT_MS)
 
   it('maps images and mounts file systems in each ms_mode, while monitors and daemons fail', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'kernel-'))
-    script('make', join(folder, 'guest'))
+    const directory = mkdtempSync(join(tmpdir(), 'kernel-'))
+    script('make', join(directory, 'guest'))
     assert.match(
-      script('run', join(folder, 'guest'), join(folder, 'cluster'), resolve('bin/ceph-mon')),
+      script('run', join(directory, 'guest'), join(directory, 'cluster'), resolve('bin/ceph-mon')),
       /^61 passed, 0 failed$/m,
     )
     // After a failure its logs are kept.
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 })

@@ -10,7 +10,7 @@ import type { Browser, Page } from 'playwright-core'
 import { electionAdapter, electionLines } from '../../conformance/election/adapter.ts'
 import { paxosAdapter } from '../../conformance/paxos/adapter.ts'
 import { trimsOf } from '../../conformance/paxos/trims.ts'
-import { checkOf, leavePage } from '../../conformance/trace/verdict.ts'
+import { checkOf, writeReportPage } from '../../conformance/trace/verdict.ts'
 import { walk } from '../../conformance/trace/walk.ts'
 import { readTrace } from '../../src/cli/read-trace.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
@@ -60,7 +60,7 @@ const checkedPage = async (title: string, perNode: PerNode, file: string): Promi
   )
   const paxos = walk(paxosAdapter(rankOf, trimsOf(perNode)), perNode)
   const checks = [checkOf('election', election, perNode), checkOf('paxos', paxos, perNode)]
-  await leavePage({ title, names: NAMES, perNode, checks }, file)
+  await writeReportPage({ title, names: NAMES, perNode, checks }, file)
 }
 
 /** The properties of a browser's element; the project does not include the types of the DOM. */
@@ -77,7 +77,7 @@ const scroll = (list: Scrolled, part: number): number => {
 }
 
 describe('the page of a trace, in a browser', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'report-page-'))
+  const directory = mkdtempSync(join(tmpdir(), 'report-page-'))
   let browser: Browser | undefined
   const asked: string[] = []
 
@@ -88,7 +88,7 @@ describe('the page of a trace, in a browser', () => {
 
   after(async () => {
     await browser?.close()
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   const open = async (file: string): Promise<Page> => {
@@ -113,10 +113,10 @@ describe('the page of a trace, in a browser', () => {
   const rowsIn = (page: Page): Promise<number> => page.getByRole('listbox').getByRole('option').count()
 
   it(`renders only a few rows of ${EVENTS} events at a time, and can scroll to all of them`, async () => {
-    const traces = join(folder, 'long')
+    const traces = join(directory, 'long')
     mkdirSync(traces)
     const count = writeLongTrace(traces, EVENTS)
-    const file = join(folder, 'long.html')
+    const file = join(directory, 'long.html')
     execFileSync(process.execPath, [join(ROOT, 'bin', 'monclave'), 'report', traces, '--out', file])
     ok(statSync(file).size < count * 100)
     const page = await open(file)
@@ -133,7 +133,7 @@ describe('the page of a trace, in a browser', () => {
   })
 
   it('shows a conforming trace, follows a message by keyboard, and filters events', async () => {
-    const file = join(folder, 'good.html')
+    const file = join(directory, 'good.html')
     await checkedPage('good', await recorded(), file)
     const page = await open(file)
     equal(await page.getByRole('heading', { name: 'This trace follows the specification' }).count(), 1)
@@ -152,7 +152,7 @@ describe('the page of a trace, in a browser', () => {
   })
 
   it('follows links to events, and returns to the previous event with the back button', async () => {
-    const page = await open(join(folder, 'good.html'))
+    const page = await open(join(directory, 'good.html'))
     const before = page.getByRole('heading', { name: 'StartElection on mon.a' })
     for (let row = 0; row < 3; row++) await page.getByRole('listbox').press('ArrowDown')
     await before.waitFor()
@@ -168,7 +168,7 @@ describe('the page of a trace, in a browser', () => {
   })
 
   it('starts at the event that violates the specification, and lists the allowed actions', async () => {
-    const file = join(folder, 'bad.html')
+    const file = join(directory, 'bad.html')
     const early = changed(
       await recorded(),
       ({ action, after }) => action === 'HandleAccept' && after['mode'] === 'leader.updating',
@@ -194,7 +194,7 @@ describe('the page of a trace, in a browser', () => {
   })
 
   it('shows where a trace leaves the model', async () => {
-    const file = join(folder, 'beyond.html')
+    const file = join(directory, 'beyond.html')
     const isElection = ({ action }: TraceLine): boolean => action === 'ReceiveAck'
     await checkedPage('beyond', changed(await recorded(), isElection, { size: 4 }), file)
     const page = await open(file)

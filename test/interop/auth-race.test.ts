@@ -26,7 +26,7 @@ const EINVAL = -22
 
 type Words = Readonly<Record<string, unknown>>
 
-interface Answer {
+interface Reply {
   readonly mon: number
   readonly command: number
   readonly code: number
@@ -54,9 +54,9 @@ class RaceClient {
   }
 
   /** Makes all clients send the commands at once. */
-  async race(commands: readonly Words[]): Promise<readonly Answer[]> {
+  async race(commands: readonly Words[]): Promise<readonly Reply[]> {
     this.child.stdin?.write(`${JSON.stringify(commands)}\n`)
-    return JSON.parse(await this.line()) as readonly Answer[]
+    return JSON.parse(await this.line()) as readonly Reply[]
   }
 
   stop(): void {
@@ -111,18 +111,18 @@ for (const [as, port] of ARRANGEMENTS)
     it('all receive the same key', async () => {
       for (let round = 0; round < ROUNDS; round++) {
         const entity = `client.same${round}`
-        const answers = await clients.race(
+        const replies = await clients.race(
           ['', '-key'].map((suffix) => getOrCreate(suffix, entity, 'allow r')),
         )
         assert.ok(
-          answers.every(({ code }) => code === 0),
-          JSON.stringify(answers),
+          replies.every(({ code }) => code === 0),
+          JSON.stringify(replies),
         )
-        assert.deepEqual(new Set(answers.map(({ mon }) => mon)), new Set([0, 1, 2]))
-        assert.deepEqual(new Set(answers.map(({ command }) => command)), new Set([0, 1]))
+        assert.deepEqual(new Set(replies.map(({ mon }) => mon)), new Set([0, 1, 2]))
+        assert.deepEqual(new Set(replies.map(({ command }) => command)), new Set([0, 1]))
         const key = await keyOf(entity)
         assert.ok(key !== undefined)
-        assert.deepEqual(new Set(answers.map(({ out }) => keyIn(out))), new Set([key]))
+        assert.deepEqual(new Set(replies.map(({ out }) => keyIn(out))), new Set([key]))
       }
     })
 
@@ -130,11 +130,11 @@ for (const [as, port] of ARRANGEMENTS)
       for (let round = 0; round < ROUNDS; round++) {
         const entity = `client.other${round}`
         const caps = ['allow r', 'allow rw']
-        const answers = await clients.race(caps.map((cap) => getOrCreate('', entity, cap)))
+        const replies = await clients.race(caps.map((cap) => getOrCreate('', entity, cap)))
         const key = await keyOf(entity)
-        const [first] = answers.filter(({ code }) => code === 0)
+        const [first] = replies.filter(({ code }) => code === 0)
         assert.ok(first !== undefined)
-        for (const { command, code, out, text } of answers)
+        for (const { command, code, out, text } of replies)
           if (command === first.command) assert.deepEqual([code, keyIn(out)], [0, key])
           else
             assert.deepEqual(

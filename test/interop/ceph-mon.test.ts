@@ -17,7 +17,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { askAdminSocket } from '../../src/admin/client.ts'
+import { queryAdminSocket } from '../../src/admin/client.ts'
 import { openKv } from '../../src/node/open-kv.ts'
 import { entriesOf } from '../../tools/harness/store/entries.ts'
 import { firstPort } from './ports.ts'
@@ -27,8 +27,8 @@ const PORT = firstPort(import.meta.filename)
 const OURS = 'bin/ceph-mon'
 const REAL = 'ceph-mon'
 
-const folder = mkdtempSync(join(tmpdir(), 'ceph-mon-'))
-const at = (...names: readonly string[]): string => join(folder, ...names)
+const directory = mkdtempSync(join(tmpdir(), 'ceph-mon-'))
+const at = (...names: readonly string[]): string => join(directory, ...names)
 const conf = at('ceph.conf')
 
 interface Ended {
@@ -68,8 +68,8 @@ const until = async (what: string, holds: () => Promise<boolean> | boolean): Pro
 }
 
 const leads = async (name: string): Promise<boolean> => {
-  const answer = await askAdminSocket(at(`ceph-mon.${name}.asok`), { prefix: 'mon_status' })()
-  return E.isRight(answer) && answer.right.includes('"state": "leader"')
+  const reply = await queryAdminSocket(at(`ceph-mon.${name}.asok`), { prefix: 'mon_status' })()
+  return E.isRight(reply) && reply.right.includes('"state": "leader"')
 }
 
 const stop = async (name: string): Promise<void> => {
@@ -91,11 +91,11 @@ describe('our ceph-mon, compared with the real one', () => {
       '[global]',
       `fsid = ${fsid}`,
       `mon host = ${addr}`,
-      `run dir = ${folder}`,
-      `admin socket = ${folder}/$cluster-$name.asok`,
-      `log file = ${folder}/$name.log`,
-      `mon data = ${folder}/mon.$id`,
-      `pid file = ${folder}/$name.pid`,
+      `run dir = ${directory}`,
+      `admin socket = ${directory}/$cluster-$name.asok`,
+      `log file = ${directory}/$name.log`,
+      `mon data = ${directory}/mon.$id`,
+      `pid file = ${directory}/$name.pid`,
       'setuser match path =',
     ]
     writeFileSync(conf, `${lines.join('\n')}\n`)
@@ -119,7 +119,7 @@ describe('our ceph-mon, compared with the real one', () => {
   })
 
   after(() => {
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   const mkfs = (program: string, data: string): Ended =>
@@ -295,8 +295,8 @@ describe('our ceph-mon, compared with the real one', () => {
       assert.equal(run(OURS, '-c', conf, '-i', 'a', '--mon-data', at('seeded')).code, 0)
       try {
         await until('it has committed a monmap', async () => {
-          const answer = await askAdminSocket(at('ceph-mon.a.asok'), { prefix: 'mon_status' })()
-          return E.isRight(answer) && answer.right.includes('"epoch": 1,')
+          const reply = await queryAdminSocket(at('ceph-mon.a.asok'), { prefix: 'mon_status' })()
+          return E.isRight(reply) && reply.right.includes('"epoch": 1,')
         })
       } finally {
         await stop('a')

@@ -144,7 +144,7 @@ describe('authentication and capabilities, compared with the real monitor', () =
       clients.set(which, startStockClient())
       for (const [name, cap] of ENTITIES) {
         const keyring = at(which).ok(['auth', 'get-or-create', name, 'mon', cap])
-        appendFileSync(join(at(which).folder, 'keyring'), keyring)
+        appendFileSync(join(at(which).directory, 'keyring'), keyring)
       }
     }
   })
@@ -182,18 +182,18 @@ describe('authentication and capabilities, compared with the real monitor', () =
   it('an open session gets the changed capabilities of its entity; with the real monitor it keeps the old ones', async () => {
     const identity = ['-n', 'client.open']
     const pair = ['ours-secure', 'real-secure'].map(at)
-    for (const { ok, folder } of pair) {
+    for (const { ok, directory } of pair) {
       const keyring = ok(['auth', 'get-or-create', 'client.open', 'mon', 'allow rw'])
-      appendFileSync(join(folder, 'keyring'), keyring)
+      appendFileSync(join(directory, 'keyring'), keyring)
     }
     assert.equal(await same(identity, ['osd', 'set', 'noout'], '-secure'), 0)
     for (const { ok } of pair) ok(['auth', 'caps', 'client.open', 'mon', 'allow r'])
     const unset = (): Promise<CommandResult[]> => ask(identity, ['osd', 'unset', 'noout'], '-secure')
     // The next tick applies the change.
-    let answers = await unset()
-    for (let tries = 0; answers[0]?.code === 0 && tries < 120; tries++) answers = await sleep(500).then(unset)
+    let replies = await unset()
+    for (let tries = 0; replies[0]?.code === 0 && tries < 120; tries++) replies = await sleep(500).then(unset)
     assert.deepEqual(
-      answers.map(({ code }) => code),
+      replies.map(({ code }) => code),
       [13, 0],
     )
     assert.equal(await same(identity, ['mon', 'stat'], '-secure'), 0)

@@ -83,7 +83,7 @@ describe(`a quorum whose monitors are killed, stopped and cut off (CHAOS_SEED=${
     links = await Links.open(cluster)
     for (const name of NAMES) cluster.start(name)
     await recovered()
-    client = new KillClient(cluster.folder, cluster.conf, seed, NAMES.map(cluster.adminSocket))
+    client = new KillClient(cluster.directory, cluster.conf, seed, NAMES.map(cluster.adminSocket))
     await sleep(3000)
   })
   after(function () {
@@ -91,7 +91,7 @@ describe(`a quorum whose monitors are killed, stopped and cut off (CHAOS_SEED=${
     links.close()
     const hasFailed = this.test?.parent?.tests.some((test) => test.isFailed()) === true
     const keep = hasFailed || settings !== ''
-    if (keep) console.log(`      logs and history: ${cluster.folder}`)
+    if (keep) console.log(`      logs and history: ${cluster.directory}`)
     cluster.stop({ keep })
   })
 

@@ -103,7 +103,7 @@ describe("the cluster log, compared with Ceph's", () => {
     client.run(['-c', cluster.conf], wordsOf(line))
 
   const fileLines = (cluster: QuorumCluster): readonly string[] =>
-    readFileSync(join(cluster.folder, 'ceph.log'), 'utf8').split('\n')
+    readFileSync(join(cluster.directory, 'ceph.log'), 'utf8').split('\n')
 
   const waitForLine = async (cluster: QuorumCluster, from: number, end: string): Promise<void> => {
     const until = Date.now() + LINES_TIMEOUT_MS
@@ -127,13 +127,13 @@ describe("the cluster log, compared with Ceph's", () => {
     }
   }
 
-  const answer = async (cluster: QuorumCluster, line: string): Promise<unknown> => {
+  const reply = async (cluster: QuorumCluster, line: string): Promise<unknown> => {
     const { code, stdout, stderr } = await ask(cluster, line)
-    const { folder } = cluster
+    const { directory } = cluster
     return {
       code,
-      entries: entriesOf(withoutSeqs(normalised(stdout, folder))),
-      stderr: normalised(stderr, folder),
+      entries: entriesOf(withoutSeqs(normalised(stdout, directory))),
+      stderr: normalised(stderr, directory),
     }
   }
 
@@ -141,7 +141,7 @@ describe("the cluster log, compared with Ceph's", () => {
     const text = fileLines(cluster)
       .filter((line) => line.includes(` : ${channel} [`) && isOfScenario(line))
       .join('\n')
-    return withoutSeqs(normalised(text, cluster.folder)).split('\n')
+    return withoutSeqs(normalised(text, cluster.directory)).split('\n')
   }
 
   before(async function () {
@@ -161,7 +161,7 @@ describe("the cluster log, compared with Ceph's", () => {
   for (const question of QUESTIONS)
     for (const line of [question, `-f json ${question}`])
       it(`ceph ${line}`, async () => {
-        assert.deepEqual(await answer(ours, line), await answer(real, line))
+        assert.deepEqual(await reply(ours, line), await reply(real, line))
       })
 
   for (const channel of ['', 'cluster', 'audit'])

@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as t from 'io-ts'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { assertLinearizable } from '../../tools/harness/contract/history.ts'
 import { outcomeOf } from '../../tools/harness/contract/message.ts'
 import type { Operation } from '../../tools/harness/contract/violation.ts'
@@ -67,7 +67,7 @@ describe('a quorum of processes under faults', () => {
       const replies: unknown = JSON.parse(String((await lines.next()).value))
       assert.ok(Replies.is(replies))
       for (const [i, { fromMs, toMs, code, text, data }] of replies.entries()) {
-        const fields = known(round[i], 'a command')
+        const fields = expectDefined(round[i], 'a command')
         history.push({ fields, fromMs, toMs, outcome: outcomeOf(fields, code, text, data) })
       }
     }

@@ -34,10 +34,10 @@ interface Damage {
   readonly says: RegExp
 }
 
-const files = (folder: string, pattern: RegExp): readonly string[] =>
-  readdirSync(folder)
+const files = (directory: string, pattern: RegExp): readonly string[] =>
+  readdirSync(directory)
     .filter((name) => pattern.test(name))
-    .map((name) => join(folder, name))
+    .map((name) => join(directory, name))
 
 const DAMAGES: readonly Damage[] = [
   {
@@ -68,9 +68,9 @@ const DAMAGES: readonly Damage[] = [
   },
   {
     what: 'the features of a newer release',
-    apply: (data, { folder }) => {
+    apply: (data, { directory }) => {
       const incompat = new Map([...SUPPORTED_COMPAT.incompat, [18n, 'umbrella ondisk layout'] as const])
-      const written = join(folder, 'feature_set')
+      const written = join(directory, 'feature_set')
       writeFileSync(
         written,
         encoded((w) => encodeCompatSet(w, { ...SUPPORTED_COMPAT, incompat })),
@@ -87,8 +87,8 @@ const DAMAGES: readonly Damage[] = [
   },
   {
     what: 'the monmap of another cluster',
-    apply: (_, { folder, program }) => {
-      const map = join(folder, 'other-monmap')
+    apply: (_, { directory, program }) => {
+      const map = join(directory, 'other-monmap')
       const made = ['--create', '--clobber', '--fsid', randomUUID(), '--addv', 'a', `v2:127.0.0.1:${PORT}`]
       execFileSync('monmaptool', [...made, map], { stdio: 'ignore' })
       const [command, args] = program('a', 'real')
@@ -104,7 +104,7 @@ describe('a monitor that cannot run', () => {
   before(function () {
     if (!haveCeph()) this.skip()
     cluster = makeQuorum(PORT, ['ours'])
-    cpSync(cluster.dataFolder('a'), whole(), { recursive: true })
+    cpSync(cluster.dataDirectory('a'), whole(), { recursive: true })
   })
 
   after(() => {
@@ -112,15 +112,15 @@ describe('a monitor that cannot run', () => {
   })
 
   beforeEach(() => {
-    rmSync(cluster.dataFolder('a'), { recursive: true })
-    cpSync(whole(), cluster.dataFolder('a'), { recursive: true })
+    rmSync(cluster.dataDirectory('a'), { recursive: true })
+    cpSync(whole(), cluster.dataDirectory('a'), { recursive: true })
   })
 
-  const whole = (): string => join(cluster.folder, 'whole')
+  const whole = (): string => join(cluster.directory, 'whole')
 
   /** Runs the monitor; returns its exit code, and its output to the terminal and to the log. */
   const run = (as: Implementation): { readonly code: number | null; readonly text: string } => {
-    const log = join(cluster.folder, 'mon.a.log')
+    const log = join(cluster.directory, 'mon.a.log')
     writeFileSync(log, '')
     const [command, args] = cluster.program('a', as)
     const { status, stderr } = spawnSync(command, [...args, '-f', '--ms-bind-retry-delay', '0'], {
@@ -132,7 +132,7 @@ describe('a monitor that cannot run', () => {
 
   for (const { what, apply, says } of DAMAGES)
     it(`exits with 1 and reports why if its directory has ${what}`, () => {
-      apply(cluster.dataFolder('a'), cluster)
+      apply(cluster.dataDirectory('a'), cluster)
       const ours = run('ours')
       assert.match(ours.text, says)
       assert.deepEqual([ours.code, run('real').code], [1, 1])
@@ -140,7 +140,7 @@ describe('a monitor that cannot run', () => {
 
   // The real one treats an unreadable table as a directory that mkfs did not finish.
   it('exits with 1 and reports why if the tables of its store are unreadable', () => {
-    const store = join(cluster.dataFolder('a'), 'store.db')
+    const store = join(cluster.dataDirectory('a'), 'store.db')
     execFileSync('ceph-kvstore-tool', ['rocksdb', store, 'compact'], { stdio: 'ignore' })
     for (const path of files(store, /\.sst$/)) {
       const table = readFileSync(path)
@@ -152,14 +152,14 @@ describe('a monitor that cannot run', () => {
   })
 
   it('exits with 1 and reports why if there is no keyring', () => {
-    rmSync(join(cluster.dataFolder('a'), 'keyring'))
-    renameSync(join(cluster.folder, 'keyring'), join(cluster.folder, 'no-keyring'))
+    rmSync(join(cluster.dataDirectory('a'), 'keyring'))
+    renameSync(join(cluster.directory, 'keyring'), join(cluster.directory, 'no-keyring'))
     try {
       const ours = run('ours')
       assert.match(ours.text, /unable to load initial keyring/)
       assert.deepEqual([ours.code, run('real').code], [1, 1])
     } finally {
-      renameSync(join(cluster.folder, 'no-keyring'), join(cluster.folder, 'keyring'))
+      renameSync(join(cluster.directory, 'no-keyring'), join(cluster.directory, 'keyring'))
     }
   })
 
@@ -167,7 +167,7 @@ describe('a monitor that cannot run', () => {
     for (const as of IMPLEMENTATIONS) {
       const [command, args] = cluster.program('a', as)
       execFileSync(command, [...args])
-      const pid = Number(readFileSync(join(cluster.folder, 'mon.a.pid'), 'utf8'))
+      const pid = Number(readFileSync(join(cluster.directory, 'mon.a.pid'), 'utf8'))
       try {
         for (const second of IMPLEMENTATIONS) {
           const { code, text } = run(second)
@@ -175,17 +175,17 @@ describe('a monitor that cannot run', () => {
           process.kill(pid, 0)
           // When the real one is refused, it deletes the pid file of the first.
           if (second === 'ours')
-            assert.equal(Number(readFileSync(join(cluster.folder, 'mon.a.pid'), 'utf8')), pid)
+            assert.equal(Number(readFileSync(join(cluster.directory, 'mon.a.pid'), 'utf8')), pid)
         }
       } finally {
         process.kill(pid, 'SIGKILL')
-        rmSync(join(cluster.folder, 'mon.a.pid'), { force: true })
+        rmSync(join(cluster.directory, 'mon.a.pid'), { force: true })
       }
     }
   })
 
   it('exits with 1 and reports why if its port is in use, and leaves its store unchanged', async () => {
-    const before = await readStore(join(cluster.dataFolder('a'), 'store.db'))
+    const before = await readStore(join(cluster.dataDirectory('a'), 'store.db'))
     const listener = createServer().listen(PORT, '127.0.0.1')
     await once(listener, 'listening')
     try {
@@ -195,7 +195,7 @@ describe('a monitor that cannot run', () => {
     } finally {
       listener.close()
     }
-    const after = await readStore(join(cluster.dataFolder('a'), 'store.db'))
+    const after = await readStore(join(cluster.dataDirectory('a'), 'store.db'))
     assert.deepEqual([...after.after(undefined)], [...before.after(undefined)])
   })
 })

@@ -33,11 +33,11 @@ const monclave = (...args: readonly string[]): string =>
   execFileSync(join(BIN, 'monclave'), args, { encoding: 'utf8' })
 
 describe('a monitor as a systemd service', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'systemd-'))
+  const directory = mkdtempSync(join(tmpdir(), 'systemd-'))
   const children: ChildProcess[] = []
   after(() => {
     for (const child of children) child.kill('SIGKILL')
-    rmSync(folder, { recursive: true, force: true })
+    rmSync(directory, { recursive: true, force: true })
   })
 
   /** Listens at a socket; returns the list to which its messages are added as they arrive. */
@@ -52,9 +52,9 @@ describe('a monitor as a systemd service', () => {
   }
 
   it('notifies systemd when it is ready, alive and stopping, and of its status', async () => {
-    monclave('new', '--dir', folder, `a=${NETWORK}.1`)
-    const at = (name: string): string => join(folder, name)
-    const places = ['--mon-data', at('mon.a'), '--run-dir', folder, '--log-file', at('log')]
+    monclave('new', '--dir', directory, `a=${NETWORK}.1`)
+    const at = (name: string): string => join(directory, name)
+    const places = ['--mon-data', at('mon.a'), '--run-dir', directory, '--log-file', at('log')]
     const options = ['-i', 'a', '-c', at('ceph.conf'), '--mon-cluster-log-file', at('cluster-log'), ...places]
     const program = join(BIN, 'ceph-mon')
     const seed = ['--mkfs', '--monmap', at('monmap'), '--keyring', at('ceph.keyring')]
@@ -92,8 +92,8 @@ describe('a monitor as a systemd service', () => {
   })
 
   it('runs under the unit of Ceph’s packages, which forbids JIT compilation, and explains how to change that', async () => {
-    const at = (name: string): string => join(folder, name)
-    const places = ['--mon-data', at('mon.a'), '--run-dir', folder, '--log-file', at('slow-log')]
+    const at = (name: string): string => join(directory, name)
+    const places = ['--mon-data', at('mon.a'), '--run-dir', directory, '--log-file', at('slow-log')]
     const withoutCompiling = join(import.meta.dirname, 'no-compiling.py')
     const start = [withoutCompiling, join(BIN, 'ceph-mon'), '-f', '-i', 'a', '-c', at('ceph.conf'), ...places]
     const env = { ...process.env, INVOCATION_ID: 'x' }
@@ -116,7 +116,7 @@ describe('a monitor as a systemd service', () => {
 
   it('has unit files that `systemd-analyze verify` accepts', function () {
     if (spawnSync('systemd-analyze', ['--version']).status !== 0) this.skip()
-    const units = join(folder, 'units')
+    const units = join(directory, 'units')
     mkdirSync(units)
     for (const name of ['ceph-mon.target', 'ceph.target']) copyFileSync(join(DEPLOY, name), join(units, name))
     const unit = readFileSync(join(DEPLOY, UNIT), 'utf8')
@@ -133,14 +133,14 @@ describe('a monitor as a systemd service', () => {
 })
 
 describe('monitors in containers', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'containers-'))
+  const directory = mkdtempSync(join(tmpdir(), 'containers-'))
   const containers: ChildProcess[] = []
   const compose = readFileSync(join(DEPLOY, 'compose.yml'), 'utf8')
   after(async () => {
     for (const container of containers) container.kill('SIGKILL')
     for (const one of containers)
       if (one.exitCode === null && one.signalCode === null) await once(one, 'exit')
-    rmSync(folder, { recursive: true, force: true })
+    rmSync(directory, { recursive: true, force: true })
   })
 
   /** Arguments of `unshare` that mount the image's directories as one container sees them, and run its command. */
@@ -152,8 +152,8 @@ describe('monitors in containers', () => {
       [`${name}.run`]: '/run/ceph',
       [`${name}.log`]: '/var/log/ceph',
     }).map(([from, to]) => {
-      mkdirSync(join(folder, from), { recursive: true })
-      return `mount --bind ${join(folder, from)} ${to}`
+      mkdirSync(join(directory, from), { recursive: true })
+      return `mount --bind ${join(directory, from)} ${to}`
     })
     return ['--mount', 'sh', '-c', ['set -e', ...mounts, `PATH=${BIN}:${DEPLOY}:$PATH`, command].join('\n')]
   }

@@ -5,7 +5,7 @@ import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as E from 'fp-ts/lib/Either.js'
-import { askAdminSocket } from '../../src/admin/client.ts'
+import { queryAdminSocket } from '../../src/admin/client.ts'
 import { firstPort } from './ports.ts'
 import { makeQuorum, type QuorumCluster } from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
@@ -31,7 +31,7 @@ describe('a monitor', () => {
   let cluster: QuorumCluster
   let mon: ChildProcess
   const pipes: number[] = []
-  const at = (name: string): string => join(cluster.folder, name)
+  const at = (name: string): string => join(cluster.directory, name)
   const textOf = (name: string): string => fs.readFileSync(at(name), 'utf8')
 
   before(function () {
@@ -43,7 +43,7 @@ describe('a monitor', () => {
   afterEach(async () => {
     await stop('SIGKILL')
     for (const pipe of pipes.splice(0)) fs.closeSync(pipe)
-    fs.rmSync(cluster.folder, { recursive: true })
+    fs.rmSync(cluster.directory, { recursive: true })
   })
 
   const launch = (options: readonly string[] = [], env = {}): void => {
@@ -57,7 +57,7 @@ describe('a monitor', () => {
   }
   const start = async (...how: Parameters<typeof launch>): Promise<void> => {
     launch(...how)
-    const status = askAdminSocket(cluster.adminSocket('a'), { prefix: 'mon_status' })
+    const status = queryAdminSocket(cluster.adminSocket('a'), { prefix: 'mon_status' })
     await until(() => status().then((reply) => E.isRight(reply) && reply.right.includes('"leader"')))
   }
   const ended = (): Promise<void> => until(() => mon.exitCode !== null || mon.signalCode !== null)

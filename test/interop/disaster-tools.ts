@@ -28,8 +28,8 @@ export interface Vault {
 }
 
 export const startVault = (cluster: QuorumCluster, place: string): Vault => {
-  const [key, log] = [join(cluster.folder, 'vault.key'), join(cluster.folder, 'vault.log')]
-  const keyring = join(cluster.folder, 'vault.keyring')
+  const [key, log] = [join(cluster.directory, 'vault.key'), join(cluster.directory, 'vault.log')]
+  const keyring = join(cluster.directory, 'vault.keyring')
   cluster.ok(['auth', 'get', 'mon.', '-o', keyring])
   const recipient = monclave(0, 'vault', 'key', key).trim()
   const out = openSync(log, 'w')

@@ -106,7 +106,7 @@ describe('a quorum of ours', () => {
       args: readonly string[],
       options: readonly string[] = [],
     ): { readonly code: number | null; readonly stderr: string } => {
-      const file = join(cluster.folder, `${name}.keyring`)
+      const file = join(cluster.directory, `${name}.keyring`)
       writeFileSync(file, keyring)
       return cluster.ceph(['-n', name, '--keyring', file, ...options, ...args])
     }
@@ -178,7 +178,7 @@ describe('a quorum of ours', () => {
 
     it("Ceph's own tools can read the store of a stopped monitor", async () => {
       cluster.kill('c', 'SIGTERM')
-      const store = join(cluster.dataFolder('c'), 'store.db')
+      const store = join(cluster.dataDirectory('c'), 'store.db')
       const keys = execFileSync('ceph-kvstore-tool', ['rocksdb', store, 'list'], {
         encoding: 'utf8',
         maxBuffer: 1e8,
@@ -186,13 +186,13 @@ describe('a quorum of ours', () => {
       })
       for (const key of ['paxos\tlast_committed', 'osdmap\tlast_committed', 'mon_config_key\tafter'])
         assert.ok(keys.includes(`${key}\n`), key)
-      const dump = spawnSync('ceph-monstore-tool', [cluster.dataFolder('c'), 'dump-keys'], {
+      const dump = spawnSync('ceph-monstore-tool', [cluster.dataDirectory('c'), 'dump-keys'], {
         encoding: 'utf8',
       })
       assert.match(dump.stdout, /paxos \/ last_committed/)
       const versions = spawnSync(
         'ceph-monstore-tool',
-        [cluster.dataFolder('c'), 'show-versions', '--', '--map-type', 'osdmap'],
+        [cluster.dataDirectory('c'), 'show-versions', '--', '--map-type', 'osdmap'],
         {
           encoding: 'utf8',
         },

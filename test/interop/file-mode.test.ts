@@ -18,10 +18,10 @@ const OTHERS = 0o077
 
 const modeOf = (path: string): string => (statSync(path).mode & 0o7777).toString(8)
 
-/** The files in `folder`, and the directory itself, to which other users have any access. */
-const openIn = (folder: string): readonly string[] =>
-  ['.', ...readdirSync(folder, { recursive: true, encoding: 'utf8' })].filter(
-    (name) => (statSync(join(folder, name)).mode & OTHERS) !== 0,
+/** The files in `directory`, and the directory itself, to which other users have any access. */
+const openIn = (directory: string): readonly string[] =>
+  ['.', ...readdirSync(directory, { recursive: true, encoding: 'utf8' })].filter(
+    (name) => (statSync(join(directory, name)).mode & OTHERS) !== 0,
   )
 
 describe('the files of a monitor', () => {
@@ -35,8 +35,8 @@ describe('the files of a monitor', () => {
     cluster.stop()
   })
 
-  const data = (): string => cluster.dataFolder('a')
-  const at = (name: string): string => join(cluster.folder, name)
+  const data = (): string => cluster.dataDirectory('a')
+  const at = (name: string): string => join(cluster.directory, name)
 
   /** Runs a program under a umask; returns its output. */
   const run = (umask: string, program: string, args: readonly string[]): string => {

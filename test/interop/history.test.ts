@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import {
-  givenTwice,
+  idsAssignedTwice,
   inventedReads,
   type Line,
   staleReads,
@@ -49,6 +49,6 @@ describe('the check of what clients have read', () => {
 
   it('an id that was given to two logins is reported', () => {
     const login = (id: string): Line => ({ op: 'login', id, from: 0, to: 1 })
-    assert.deepEqual(givenTwice([login('1'), login('2'), login('1')]), ['login 1'])
+    assert.deepEqual(idsAssignedTwice([login('1'), login('2'), login('1')]), ['login 1'])
   })
 })

@@ -11,7 +11,7 @@ import { join } from 'node:path'
 import { entityClient } from '../../src/auth/cephx/client.ts'
 import { CON_MODE, type AuthClient } from '../../src/auth/contract.ts'
 import { parseCryptoKey, type CryptoKey } from '../../src/auth/crypto-key.ts'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
 import { encodeMessage } from '../../src/message/message.ts'
 import type { RawMessage } from '../../src/message/raw.ts'
@@ -60,17 +60,17 @@ describe('a quorum of ours with hostile peers', () => {
   const ports = [PORT, PORT + 1, PORT + 2]
 
   const pidOf = (name: string): number =>
-    Number(readFileSync(join(cluster.folder, `mon.${name}.pid`), 'utf8'))
+    Number(readFileSync(join(cluster.directory, `mon.${name}.pid`), 'utf8'))
   const residentMiB = (): readonly number[] =>
     cluster.names.map((name) => {
       const line = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pidOf(name)}/status`, 'utf8'))
-      return Number(known(line?.[1], `VmRSS of mon.${name}`)) / 1024
+      return Number(expectDefined(line?.[1], `VmRSS of mon.${name}`)) / 1024
     })
   const clientOf = (id: string): AuthClient =>
     entityClient(
       {
         entityName: { type: ENTITY_TYPE.client, id },
-        key: known(keys.get(id), `key of client.${id}`),
+        key: expectDefined(keys.get(id), `key of client.${id}`),
         globalId: 0n,
         oldTicket: undefined,
         wantedServices: ENTITY_TYPE.auth,
@@ -105,7 +105,7 @@ describe('a quorum of ours with hostile peers', () => {
     for (let i = 0; !stopServing; i++) {
       const began = performance.now()
       try {
-        await getMonmap(known(ports[i % 3], 'a port'))
+        await getMonmap(expectDefined(ports[i % 3], 'a port'))
         served++
         slowestMs = Math.max(slowestMs, performance.now() - began)
       } catch {
@@ -117,14 +117,14 @@ describe('a quorum of ours with hostile peers', () => {
   }
   const getMonmap = async (port: number): Promise<void> => {
     const socket = await openRawSession(port, clientOf('reader'), 30_000)
-    const answer = new Promise<void>((resolve, reject) =>
+    const reply = new Promise<void>((resolve, reject) =>
       socket.once('data', () => resolve()).once('close', () => reject(new Error('no answer'))),
     )
     socket.resume()
     const get = encodeMessage({ _tag: 'MMonGetMap' }, { tid: 1n })
     socket.write(messageBytesOf({ ...get, seq: 1n }))
     try {
-      await answer
+      await reply
     } finally {
       socket.destroy()
     }
@@ -145,7 +145,7 @@ describe('a quorum of ours with hostile peers', () => {
     await waitForQuorum(cluster)
     const create = (id: string, cap: string): CryptoKey => {
       const key = cluster.ok(['auth', 'get-or-create-key', `client.${id}`, 'mon', cap]).trim()
-      return known(parseCryptoKey(key), `key of client.${id}`)
+      return expectDefined(parseCryptoKey(key), `key of client.${id}`)
     }
     keys = new Map([
       ['reader', create('reader', 'allow r')],
@@ -185,7 +185,7 @@ describe('a quorum of ours with hostile peers', () => {
   })
 
   it('drops the oldest of too many half-open connections, and handshakes that take too long', async () => {
-    const port = known(ports[0], 'a port')
+    const port = expectDefined(ports[0], 'a port')
     const silent = Array.from({ length: HANDSHAKES_MAX + 200 }, () => rawPeer(port, BANNER.subarray(0, 9)))
     const slow = rawPeer(port, BANNER.subarray(0, 1))
     let sent = 1
@@ -200,16 +200,16 @@ describe('a quorum of ours with hostile peers', () => {
     const random = new Random(9)
     const kinds = fixtures()
     for (const id of ['reader', 'nobody']) {
-      let socket = await openRawSession(known(ports[1], 'a port'), clientOf(id))
+      let socket = await openRawSession(expectDefined(ports[1], 'a port'), clientOf(id))
       let seq = 1n
       for (let i = 0; i < 1500; i++) {
-        const { raw } = known(kinds[i % kinds.length], 'a message')
+        const { raw } = expectDefined(kinds[i % kinds.length], 'a message')
         const message = i < kinds.length ? raw : { ...raw, front: mutate(random, raw.front) }
         socket.resume()
         socket.write(messageBytesOf({ ...message, seq: seq++ }))
         if (i % 5 === 4) await new Promise((resolve) => setImmediate(resolve))
         if (socket.destroyed || socket.readableEnded || !socket.writable) {
-          socket = await openRawSession(known(ports[i % 3], 'a port'), clientOf(id))
+          socket = await openRawSession(expectDefined(ports[i % 3], 'a port'), clientOf(id))
           seq = 1n
         }
       }
@@ -251,7 +251,7 @@ describe('a quorum of ours with hostile peers', () => {
       ],
     ]
     for (const [bytes, reason] of bad) {
-      const socket = await openRawSession(known(ports[2], 'a port'), clientOf('nobody'))
+      const socket = await openRawSession(expectDefined(ports[2], 'a port'), clientOf('nobody'))
       socket.write(bytes)
       await closedByPeer(socket)
       await assertLogged('c', reason)
@@ -260,7 +260,7 @@ describe('a quorum of ours with hostile peers', () => {
 
   it('pauses a client that does not read its replies, and drops clients that leave large frames unfinished', async () => {
     const id = fsid()
-    const port = known(ports[2], 'a port')
+    const port = expectDefined(ports[2], 'a port')
     const deaf = await openRawSession(port, clientOf('reader'))
     // The reply repeats the command twice.
     const echoed = 'x'.repeat(1_000_000)
@@ -287,7 +287,7 @@ describe('a quorum of ours with hostile peers', () => {
   })
 
   it('has had no new election, is within its memory limit, and has logged no secret', async () => {
-    const grownMiB = residentMiB().map((mib, i) => mib - known(startedMiB[i], 'a size'))
+    const grownMiB = residentMiB().map((mib, i) => mib - expectDefined(startedMiB[i], 'a size'))
     stopServing = true
     await serving
     const status = JSON.parse(cluster.ok(['quorum_status'])) as {
@@ -302,7 +302,7 @@ describe('a quorum of ours with hostile peers', () => {
     assert.equal(status.election_epoch, epoch)
     assert.ok(served > 20 && turnedAway < served / 5)
     for (const mib of grownMiB) assert.ok(mib < GROWTH_MIB_MAX, `grown by ${mib} MiB`)
-    const keyring = readFileSync(join(cluster.folder, 'keyring'), 'utf8')
+    const keyring = readFileSync(join(cluster.directory, 'keyring'), 'utf8')
     const secrets = [...keyring.matchAll(/key = (\S+)/g)].map(([, key = '']) => key)
     secrets.push(
       SECRET,

@@ -75,9 +75,9 @@ class Stage {
     const uuid = randomUUID()
     const key = execFileSync('ceph-authtool', ['--gen-print-key'], { encoding: 'utf8' }).trim()
     cluster.ok(['osd', 'new', uuid, '-i', '-'], JSON.stringify({ cephx_secret: key }))
-    const folder = join(cluster.folder, 'osd.0')
-    mkdirSync(folder)
-    const keyring = join(folder, 'keyring')
+    const directory = join(cluster.directory, 'osd.0')
+    mkdirSync(directory)
+    const keyring = join(directory, 'keyring')
     execFileSync('ceph-authtool', ['--create-keyring', keyring, '--name', 'osd.0', '--add-key', key])
     const args = ['-c', cluster.conf, '-i', '0', '--keyring', keyring]
     execFileSync('ceph-osd', [...args, '--mkfs', '--osd-uuid', uuid], { stdio: 'ignore' })
@@ -118,7 +118,7 @@ class Stage {
   }
 
   osdLog(): string {
-    return readFileSync(join(this.cluster.folder, 'osd.0.log'), 'utf8')
+    return readFileSync(join(this.cluster.directory, 'osd.0.log'), 'utf8')
   }
 
   /** The id of the newest key that the OSD has received. */

@@ -18,8 +18,8 @@ export class KillClient {
   private readonly child: ChildProcess
   private readonly output: Promise<string>
 
-  constructor(folder: string, conf: string, seed: number, sockets: readonly string[] = []) {
-    this.path = join(folder, 'history')
+  constructor(directory: string, conf: string, seed: number, sockets: readonly string[] = []) {
+    this.path = join(directory, 'history')
     this.child = spawn(
       '/usr/bin/python3',
       [join(import.meta.dirname, 'kill-client.py'), conf, this.path, String(seed), ...sockets],

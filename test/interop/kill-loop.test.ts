@@ -12,7 +12,7 @@ import { Random } from '../../tools/harness/random.ts'
 import { checkMade, checkWrites } from './acknowledged.ts'
 import { skipAfterFailure } from './first-failure.ts'
 import {
-  givenTwice,
+  idsAssignedTwice,
   inventedReads,
   type Line,
   refusals,
@@ -76,7 +76,7 @@ describe(`monitors killed under load (KILL_SEED=${seed}) @nightly`, function () 
       comparedCount += await compareStores(cluster)
     }
     await loop.complete()
-    client = new KillClient(cluster.folder, cluster.conf, seed)
+    client = new KillClient(cluster.directory, cluster.conf, seed)
   })
 
   afterEach(function () {
@@ -86,7 +86,7 @@ describe(`monitors killed under load (KILL_SEED=${seed}) @nightly`, function () 
   after(async () => {
     client.kill()
     await monitors.kill(cluster.names)
-    if (failed) console.log(`      KILL_SEED=${seed} failed; the cluster is kept in ${cluster.folder}`)
+    if (failed) console.log(`      KILL_SEED=${seed} failed; the cluster is kept in ${cluster.directory}`)
     else cluster.stop()
   })
 
@@ -130,7 +130,7 @@ describe(`monitors killed under load (KILL_SEED=${seed}) @nightly`, function () 
   })
 
   it('assign no id twice', () => {
-    assert.deepEqual(givenTwice(history), [])
+    assert.deepEqual(idsAssignedTwice(history), [])
   })
 
   it('all have every acknowledged write', async () => {

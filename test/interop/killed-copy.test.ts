@@ -118,7 +118,7 @@ for (const [index, { what, implementations, copiers, rounds }] of KINDS.entries(
       copies = new KilledCopy(cluster, monitors, random)
       await loop.complete()
       fill()
-      client = new KillClient(cluster.folder, cluster.conf, seed)
+      client = new KillClient(cluster.directory, cluster.conf, seed)
     })
 
     afterEach(function () {
@@ -128,12 +128,12 @@ for (const [index, { what, implementations, copiers, rounds }] of KINDS.entries(
     after(async () => {
       client.kill()
       await monitors.kill(cluster.names)
-      if (failed) console.log(`      KILL_SEED=${seed} failed; the cluster is kept in ${cluster.folder}`)
+      if (failed) console.log(`      KILL_SEED=${seed} failed; the cluster is kept in ${cluster.directory}`)
       else cluster.stop()
     })
 
     const fill = (): void => {
-      const file = join(cluster.folder, 'options')
+      const file = join(cluster.directory, 'options')
       const sections = Array.from(
         { length: OPTION_COUNT },
         (_, i) => `[client.fill${i}]\nrgw_dns_name = host${i}\n`,

@@ -65,9 +65,14 @@ export class KilledCopy {
 
   private makeAnew(name: string): void {
     const { cluster } = this
-    rmSync(cluster.dataFolder(name), { recursive: true })
+    rmSync(cluster.dataDirectory(name), { recursive: true })
     const [program, args] = cluster.program(name)
-    const seed = ['--monmap', join(cluster.folder, 'monmap'), '--keyring', join(cluster.folder, 'keyring')]
+    const seed = [
+      '--monmap',
+      join(cluster.directory, 'monmap'),
+      '--keyring',
+      join(cluster.directory, 'keyring'),
+    ]
     execFileSync(program, [...args, '--mkfs', ...seed], { stdio: 'ignore' })
   }
 
@@ -140,10 +145,10 @@ export class KilledCopy {
 
   // Reads a copy of the directory, so that only the monitor itself opens the original.
   private async storeLeftBy(name: string): Promise<StoreView> {
-    const folder = mkdtempSync(join(this.cluster.folder, 'left-'))
-    cpSync(this.cluster.dataFolder(name), folder, { recursive: true })
-    const store = await readStore(join(folder, 'store.db'))
-    rmSync(folder, { recursive: true })
+    const directory = mkdtempSync(join(this.cluster.directory, 'left-'))
+    cpSync(this.cluster.dataDirectory(name), directory, { recursive: true })
+    const store = await readStore(join(directory, 'store.db'))
+    rmSync(directory, { recursive: true })
     return store
   }
 }

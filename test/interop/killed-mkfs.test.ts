@@ -50,8 +50,8 @@ describe(`programs killed while they change a data directory (KILL_SEED=${seed})
     cluster.stop()
   })
 
-  const data = (): string => cluster.dataFolder('a')
-  const kept = (name: string): string => join(cluster.folder, `kept.${name}`)
+  const data = (): string => cluster.dataDirectory('a')
+  const kept = (name: string): string => join(cluster.directory, `kept.${name}`)
 
   const restore = (name: string): void => {
     rmSync(data(), { recursive: true, force: true })
@@ -59,21 +59,21 @@ describe(`programs killed while they change a data directory (KILL_SEED=${seed})
   }
 
   // Reads a copy, so that only the tested programs open the original.
-  const storeIn = async (folder: string): Promise<StoreView> => {
-    const copy = join(cluster.folder, 'read')
+  const storeIn = async (directory: string): Promise<StoreView> => {
+    const copy = join(cluster.directory, 'read')
     rmSync(copy, { recursive: true, force: true })
-    cpSync(folder, copy, { recursive: true })
+    cpSync(directory, copy, { recursive: true })
     return readStore(join(copy, 'store.db'))
   }
 
-  const contents = async (folder: string): Promise<readonly string[]> =>
-    [...(await storeIn(folder)).after(undefined)].map(
+  const contents = async (directory: string): Promise<readonly string[]> =>
+    [...(await storeIn(directory)).after(undefined)].map(
       ([prefix, key, value]) => `${prefix} ${key} ${value.toString('hex')}`,
     )
 
   const run = (...args: readonly string[]): { readonly code: number | null; readonly text: string } => {
     const [program, base] = cluster.program('a')
-    const log = join(cluster.folder, 'mon.a.log')
+    const log = join(cluster.directory, 'mon.a.log')
     writeFileSync(log, '')
     const { status, stderr } = spawnSync(program, [...base, ...args], { encoding: 'utf8', timeout: 50_000 })
     return { code: status, text: stderr + readFileSync(log, 'utf8') }
@@ -134,7 +134,12 @@ describe(`programs killed while they change a data directory (KILL_SEED=${seed})
   }
 
   it('--mkfs: at whatever point it was killed, the next --mkfs leaves a complete directory', async () => {
-    const files = ['--monmap', join(cluster.folder, 'monmap'), '--keyring', join(cluster.folder, 'keyring')]
+    const files = [
+      '--monmap',
+      join(cluster.directory, 'monmap'),
+      '--keyring',
+      join(cluster.directory, 'keyring'),
+    ]
     const mkfs = ['--mkfs', ...files]
     const whole = await contents(kept('made'))
     const keyring = readFileSync(join(kept('made'), 'keyring'))
@@ -176,7 +181,7 @@ describe(`programs killed while they change a data directory (KILL_SEED=${seed})
     rmSync(data(), { recursive: true })
     mkdirSync(data())
     writeFileSync(join(data(), 'keyring'), '')
-    const made = run('--mkfs', '--monmap', join(cluster.folder, 'monmap'))
+    const made = run('--mkfs', '--monmap', join(cluster.directory, 'monmap'))
     assert.equal(made.code, 1)
     assert.match(made.text, /does not contain a monitor: empty it and run 'mkfs' again/)
     assert.deepEqual(readdirSync(data()), ['keyring'])
@@ -186,7 +191,7 @@ describe(`programs killed while they change a data directory (KILL_SEED=${seed})
   })
 
   it('--inject-monmap: the store has either its old contents or the new monmap, and the monitor starts', async () => {
-    const inject = ['--inject-monmap', join(cluster.folder, 'monmap')]
+    const inject = ['--inject-monmap', join(cluster.directory, 'monmap')]
     const before = await contents(kept('used'))
     restore('used')
     rmSync(join(data(), 'store.db', 'LOG'), { force: true })

@@ -55,8 +55,8 @@ describe('a store on which our monitor and the real one take turns until they ar
     monitors = new MonProcesses(cluster)
     monitors.start('a')
     await until('it leads', () => monitors.isComplete())
-    client = new KillClient(cluster.folder, cluster.conf, 1)
-    await answers(3)
+    client = new KillClient(cluster.directory, cluster.conf, 1)
+    await replies(3)
     await monitors.kill(['a'])
   })
 
@@ -76,7 +76,7 @@ describe('a store on which our monitor and the real one take turns until they ar
   }
 
   /** Waits until each of the keys has been written `count` times more. */
-  const answers = async (count: number): Promise<void> => {
+  const replies = async (count: number): Promise<void> => {
     const written = (): number => client.history().filter(({ op }) => op === 'write').length
     const before = client.progress() === 0 ? 0 : written()
     await until('clients are answered', () =>
@@ -85,9 +85,9 @@ describe('a store on which our monitor and the real one take turns until they ar
   }
 
   const copied = (): string => {
-    const copy = join(cluster.folder, 'copy')
+    const copy = join(cluster.directory, 'copy')
     rmSync(copy, { recursive: true, force: true })
-    cpSync(cluster.dataFolder('a'), copy, { recursive: true })
+    cpSync(cluster.dataDirectory('a'), copy, { recursive: true })
     return copy
   }
 
@@ -100,9 +100,9 @@ describe('a store on which our monitor and the real one take turns until they ar
   // Ceph's tools must read the same keys and committed versions as our code.
   const readByTools = async (): Promise<void> => {
     const store = await readStore(join(copied(), 'store.db'))
-    const folder = copied()
-    const tool = (...args: readonly string[]): string => outputOf('ceph-monstore-tool', folder, ...args)
-    const listed = outputOf('ceph-kvstore-tool', 'rocksdb', join(folder, 'store.db'), 'list')
+    const directory = copied()
+    const tool = (...args: readonly string[]): string => outputOf('ceph-monstore-tool', directory, ...args)
+    const listed = outputOf('ceph-kvstore-tool', 'rocksdb', join(directory, 'store.db'), 'list')
     const keys = [...store.after(undefined)].map(([prefix, key]) => `${prefix}\t${key}`)
     assert.deepEqual(listed.trimEnd().split('\n').map(decodeURIComponent).sort(), keys.sort())
     assert.equal(tool('dump-keys').trimEnd().split('\n').length, keys.length)
@@ -111,8 +111,8 @@ describe('a store on which our monitor and the real one take turns until they ar
       tool('show-versions', '--', '--map-type', 'osdmap'),
       new RegExp(`last +committed:\\s*${last}`),
     )
-    tool('get', 'osdmap', '--', '--out', join(folder, 'osdmap'))
-    assert.match(outputOf('osdmaptool', '--print', join(folder, 'osdmap')), new RegExp(`epoch ${last}\\n`))
+    tool('get', 'osdmap', '--', '--out', join(directory, 'osdmap'))
+    assert.match(outputOf('osdmaptool', '--print', join(directory, 'osdmap')), new RegExp(`epoch ${last}\\n`))
     const first = store.u64('paxos', 'first_committed').toString()
     const range = ['--start', first, '--end', store.u64('paxos', 'last_committed').toString()]
     assert.match(tool('dump-paxos', '--', ...range), /paxos/)
@@ -123,7 +123,7 @@ describe('a store on which our monitor and the real one take turns until they ar
     it(`turn ${turn + 1}: Ceph's tools can read it, and ${owner} can run on it`, async () => {
       await readByTools()
       monitors.start('a', implementation)
-      await answers(2)
+      await replies(2)
       await sleep(Math.random() * 500)
       await monitors.kill(['a'])
     })

@@ -13,7 +13,7 @@ import { askS3 } from './s3-client.ts'
 const PORT = firstPort(import.meta.filename)
 
 describe('startCluster with an OSD and a manager', () => {
-  let folder = ''
+  let directory = ''
   let cluster: Cluster | undefined
 
   const rados = (...args: readonly string[]): string =>
@@ -30,12 +30,12 @@ describe('startCluster with an OSD and a manager', () => {
 
   before(function () {
     if (!haveCeph()) this.skip()
-    folder = mkdtempSync(join(tmpdir(), 'library-'))
+    directory = mkdtempSync(join(tmpdir(), 'library-'))
   })
 
   after(async () => {
     await cluster?.stop()
-    if (folder !== '') rmSync(folder, { recursive: true, force: true })
+    if (directory !== '') rmSync(directory, { recursive: true, force: true })
   })
 
   it('resolves when the OSD is up and the manager is available', async () => {
@@ -45,7 +45,7 @@ describe('startCluster with an OSD and a manager', () => {
       managers: 1,
       rgw: true,
       pools: ['data'],
-      folder,
+      folder: directory,
       portBase: PORT,
     })
     const { osdmap, mgrmap } = await cluster.command('status')
@@ -63,7 +63,7 @@ describe('startCluster with an OSD and a manager', () => {
 
   it('starts the daemons again with their data if it is given the same directory', async () => {
     await cluster!.stop()
-    cluster = await startCluster({ folder, inProcess: true })
+    cluster = await startCluster({ folder: directory, inProcess: true })
     assert.equal(rados('ls').trim(), 'object')
     assert.match(await askS3(access(), 'GET', '/'), /<Name>bucket</)
   })

@@ -29,7 +29,7 @@ export interface Group {
   readonly lines: readonly Line[]
 }
 
-const FOLDER = join(import.meta.dirname, 'lines')
+const DIRECTORY = join(import.meta.dirname, 'lines')
 
 const groupOf = (text: string): Group => {
   const [title = '', ...rows] = text.split('\n').map((row) => row.trim())
@@ -46,11 +46,11 @@ const groupOf = (text: string): Group => {
   return { title, lines }
 }
 
-export const LINE_GROUPS: readonly Group[] = readdirSync(FOLDER)
+export const LINE_GROUPS: readonly Group[] = readdirSync(DIRECTORY)
   .filter((name) => name.endsWith('.txt'))
   .sort()
   .flatMap((name) =>
-    `\n${readFileSync(join(FOLDER, name), 'utf8')}`
+    `\n${readFileSync(join(DIRECTORY, name), 'utf8')}`
       .split('\n## ')
       .slice(1)
       .map((text) => groupOf(text)),

@@ -28,8 +28,8 @@ export const makeLoggedQuorum = (port: number, release: CephRelease, size = 3): 
   return makeQuorum(port, programs, SETTINGS, [], 'v2', monmapMaker(release))
 }
 
-export const logFiles = ({ folder, names }: QuorumCluster): readonly string[] =>
-  names.map((name) => join(folder, `mon.${name}.log`))
+export const logFiles = ({ directory, names }: QuorumCluster): readonly string[] =>
+  names.map((name) => join(directory, `mon.${name}.log`))
 
 /** Runs the story: the leader is killed during a write, and mon.c misses ever more writes. */
 export const runLoggedQuorum = async (cluster: QuorumCluster): Promise<void> => {

@@ -8,7 +8,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { formatJson } from '../../src/base/json.ts'
-import { finished } from '../../src/base/work.ts'
+import { finishWork } from '../../src/base/work.ts'
 import { parseAddrvec } from '../../src/codec/type/entity-addr.ts'
 import { utimeOfMs } from '../../src/codec/type/utime.ts'
 import { crushMapBytes } from '../../src/map/crush/codec.ts'
@@ -63,8 +63,8 @@ describe("Ceph's tools read our maps", () => {
     it(`osdmaptool prints an OSDMap ${name} as we do`, () => {
       const map = build()
       const path = written('osdmap', osdMapBytes(map))
-      assert.equal(run('osdmaptool', '--print', path), finished(printOsdMap(map)))
-      assert.equal(run('osdmaptool', '--dump', 'json', path).trim(), formatJson(finished(osdMapDump(map))))
+      assert.equal(run('osdmaptool', '--print', path), finishWork(printOsdMap(map)))
+      assert.equal(run('osdmaptool', '--dump', 'json', path).trim(), formatJson(finishWork(osdMapDump(map))))
     })
 
   it('crushtool decompiles the default CRUSH map', () => {

@@ -8,7 +8,7 @@ import { CON_MODE, type AuthClient, type AuthReply } from '../../src/auth/contra
 import type { CryptoKey } from '../../src/auth/crypto-key.ts'
 import { parseKeyring } from '../../src/auth/keyring.ts'
 import { ALLOW_ALL } from '../../src/auth/cap/mon-cap.ts'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { entityAddr, portOf } from '../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE, printEntityName } from '../../src/codec/type/entity-name.ts'
 import type { RawMessage } from '../../src/message/raw.ts'
@@ -63,7 +63,7 @@ describe('the messenger and real 16.2.15 programs', () => {
     entityClient(
       {
         entityName: { type: ENTITY_TYPE.client, id: 'admin' },
-        key: known(keys.get('client.admin'), 'a key'),
+        key: expectDefined(keys.get('client.admin'), 'a key'),
         globalId: 0n,
         oldTicket: undefined,
         wantedServices: 0x20,
@@ -72,7 +72,7 @@ describe('the messenger and real 16.2.15 programs', () => {
       randomBytes(32),
     )
   const other = (mode: Mode): AuthClient =>
-    monAuthorizerClient(known(keys.get('mon.'), 'a key'), [CON_MODE[mode]], 3600, {
+    monAuthorizerClient(expectDefined(keys.get('mon.'), 'a key'), [CON_MODE[mode]], 3600, {
       now: Date.now(),
       entropy: randomBytes(32),
     })
@@ -83,7 +83,7 @@ describe('the messenger and real 16.2.15 programs', () => {
       const connection = cli.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: mon.addrs })
       cli.messenger.send(connection, bare(CEPH_MSG_MON_GET_MAP))
       await until(() => cli.messages().some(({ type }) => type === CEPH_MSG_MON_MAP), 'a monmap')
-      const ready = known(cli.of('ConnectionReady')[0], 'ready')
+      const ready = expectDefined(cli.of('ConnectionReady')[0], 'ready')
       assert.equal(ready.peer.num, 0n)
       assert.equal(ready.peer.lossy, true)
       assert.equal(ready.peer.features, 0x3f01cfbdfffdffffn)
@@ -112,7 +112,7 @@ describe('the messenger and real 16.2.15 programs', () => {
   }
 
   it('a client of ours with a wrong key is told why it is refused', async () => {
-    const key = { ...known(keys.get('client.admin'), 'a key'), secret: randomBytes(16) }
+    const key = { ...expectDefined(keys.get('client.admin'), 'a key'), secret: randomBytes(16) }
     const client = entityClient(
       {
         entityName: { type: ENTITY_TYPE.client, id: 'admin' },
@@ -132,12 +132,12 @@ describe('the messenger and real 16.2.15 programs', () => {
 
   it('the stock CLI sends AUTH_REQUEST to a monitor of ours', async () => {
     const own = keep(await listeningPeer({ type: 'mon', num: 0n, silent: true }))
-    const port = portOf(known(own.messenger.addrs[0], 'an address'))
+    const port = portOf(expectDefined(own.messenger.addrs[0], 'an address'))
     const args = ['-c', mon.conf, '-m', `v2:127.0.0.1:${port}`, 'mon', 'stat']
     const cli = execFile('ceph', args)
     await until(() => own.of('AuthRequestReceived').length > 0, 'AUTH_REQUEST', 20_000)
     cli.kill('SIGKILL')
-    const request = known(own.of('AuthRequestReceived')[0], 'a request')
+    const request = expectDefined(own.of('AuthRequestReceived')[0], 'a request')
     assert.equal(request.peerType, ENTITY_TYPE.client)
     assert.equal(request.method, 2)
     assert.deepEqual(request.modes, [CON_MODE.secure, CON_MODE.crc])
@@ -146,7 +146,7 @@ describe('the messenger and real 16.2.15 programs', () => {
 
   it('a legacy client is dropped, and the log reports why', async () => {
     const own = keep(await listeningPeer({ type: 'mon', num: 0n, silent: true }))
-    const port = portOf(known(own.messenger.addrs[0], 'an address'))
+    const port = portOf(expectDefined(own.messenger.addrs[0], 'an address'))
     const cli = execFile('ceph', ['-c', mon.conf, '-m', `v1:127.0.0.1:${port}`, 'mon', 'stat'])
     await until(() => own.log.some((line) => line.includes('legacy protocol')), 'the log line', 20_000)
     cli.kill('SIGKILL')
@@ -193,7 +193,7 @@ describe('a real monitor that connects to the messenger', () => {
     const methods = ['cluster', 'service', 'client'].map((kind) => `auth ${kind} required = none`)
     mon = startRealMon(PORT + 2, { settings: methods, other })
     await until(() => own.messages().length > 0, 'a probe', 20_000)
-    const { connection, peer } = known(own.of('ConnectionReady')[0], 'ready')
+    const { connection, peer } = expectDefined(own.of('ConnectionReady')[0], 'ready')
     assert.deepEqual([peer.type, peer.num, peer.lossy, peer.incoming], [ENTITY_TYPE.mon, 0n, false, true])
     assert.equal(own.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: mon.addrs }), connection)
 

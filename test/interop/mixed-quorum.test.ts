@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { entityClient } from '../../src/auth/cephx/client.ts'
 import { parseCryptoKey } from '../../src/auth/crypto-key.ts'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
 import { MONITOR_LIMITS } from '../../src/monitor/limits.ts'
 import { LegacySession } from '../unit/net/legacy-session.ts'
@@ -33,7 +33,7 @@ const withoutSetting = ({ conf }: QuorumCluster, name: string): void => {
 /** A session of client.admin that sends commands without waiting for their replies. */
 const legacyAdmin = async (cluster: QuorumCluster, port: number) => {
   const session = await LegacySession.open(port)
-  const key = known(parseCryptoKey(cluster.ok(['auth', 'get-key', 'client.admin']).trim()), 'a key')
+  const key = expectDefined(parseCryptoKey(cluster.ok(['auth', 'get-key', 'client.admin']).trim()), 'a key')
   const entityName = { type: ENTITY_TYPE.client, id: 'admin' }
   const wantedServices = ENTITY_TYPE.auth
   const admin = { entityName, key, globalId: 0n, oldTicket: undefined, wantedServices }
@@ -123,7 +123,7 @@ for (const [title, port, monitors] of ARRANGEMENTS)
       order({ prefix: 'osd blocklist', blocklistop: 'add', addr: '127.0.0.1:0/42' })
       const { result, text } = await session.message('MMonCommandAck')
       assert.deepEqual([result, text.slice(0, 27)], [0, 'blocklisting 127.0.0.1:0/42'])
-      const sessions = cluster.ok(['tell', `mon.${known(cluster.names[ours], 'a name')}`, 'sessions'])
+      const sessions = cluster.ok(['tell', `mon.${expectDefined(cluster.names[ours], 'a name')}`, 'sessions'])
       assert.match(sessions, /"type": "v1",\s+"addr": "127\.0\.0\.1:0",\s+"nonce": 4242/)
       session.socket.destroy()
     })

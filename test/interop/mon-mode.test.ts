@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import * as E from 'fp-ts/lib/Either.js'
-import { askAdminSocket } from '../../src/admin/client.ts'
+import { queryAdminSocket } from '../../src/admin/client.ts'
 import {
   type Implementation,
   makeQuorum,
@@ -111,9 +111,12 @@ describe('a monitor that requires secure mode and one that allows only crc mode'
   })
 
   const quorumAt = async (cluster: QuorumCluster, name: string): Promise<readonly number[]> => {
-    const answer = await askAdminSocket(cluster.adminSocket(name), { prefix: 'mon_status', format: 'json' })()
-    assert.ok(E.isRight(answer))
-    const { state, quorum } = JSON.parse(answer.right.toString()) as {
+    const reply = await queryAdminSocket(cluster.adminSocket(name), {
+      prefix: 'mon_status',
+      format: 'json',
+    })()
+    assert.ok(E.isRight(reply))
+    const { state, quorum } = JSON.parse(reply.right.toString()) as {
       state: string
       quorum: readonly number[]
     }

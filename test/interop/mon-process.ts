@@ -24,7 +24,7 @@ export class MonProcesses {
   /** Starts a monitor with the implementation that made it, or with `as` if given, and adds `options`. */
   start(name: string, as?: Implementation, options: readonly string[] = []): void {
     const [program, args] = this.cluster.program(name, as)
-    const log = openSync(join(this.cluster.folder, `mon.${name}.stderr`), 'a')
+    const log = openSync(join(this.cluster.directory, `mon.${name}.stderr`), 'a')
     const child = spawn(program, [...args, ...options, '-f'], { stdio: ['ignore', log, log] })
     closeSync(log)
     this.children.set(name, child)

@@ -21,10 +21,10 @@ const START_MS_MAX = 20_000
 const ALONE = ['--map-root-user', '--net', '--mount']
 
 describe('a network outage', () => {
-  let folder: string
+  let directory: string
   let network: ChildProcess | undefined
 
-  const adminSocket = (name: string): string => join(folder, `${name}.asok`)
+  const adminSocket = (name: string): string => join(directory, `${name}.asok`)
 
   const wholeWithin = (ms: number): Promise<string> => wholeQuorum(adminSocket, NAMES, ms)
 
@@ -37,7 +37,7 @@ describe('a network outage', () => {
       console.log('      skipped: needs ip and the permission to create networks')
       this.skip()
     }
-    folder = mkdtempSync(join(tmpdir(), 'network-'))
+    directory = mkdtempSync(join(tmpdir(), 'network-'))
     const script = join(import.meta.dirname, 'network.sh')
     network = spawn('unshare', [...ALONE, 'bash', script, ...NAMES], {
       stdio: ['pipe', 'pipe', 'inherit'],
@@ -51,12 +51,12 @@ describe('a network outage', () => {
     assert.equal(String(said), 'ready\n')
 
     const monitors = NAMES.map((name, i) => `${name}=10.9.0.${i + 1}`)
-    execFileSync(join(BIN, 'monclave'), ['new', '--dir', folder, ...monitors])
+    execFileSync(join(BIN, 'monclave'), ['new', '--dir', directory, ...monitors])
     for (const name of NAMES) {
-      const files = `-c ${folder}/ceph.conf --monmap ${folder}/monmap --keyring ${folder}/ceph.keyring`
-      const own = `--mon-data ${folder}/mon.${name} --admin-socket ${adminSocket(name)} --log-file ${folder}/${name}.log`
+      const files = `-c ${directory}/ceph.conf --monmap ${directory}/monmap --keyring ${directory}/ceph.keyring`
+      const own = `--mon-data ${directory}/mon.${name} --admin-socket ${adminSocket(name)} --log-file ${directory}/${name}.log`
       command(
-        `on ${name} ${BIN}/ceph-mon -f -i ${name} --monclave-mkfs ${files} ${own} > ${folder}/${name}.out 2>&1 &`,
+        `on ${name} ${BIN}/ceph-mon -f -i ${name} --monclave-mkfs ${files} ${own} > ${directory}/${name}.out 2>&1 &`,
       )
     }
     await wholeWithin(START_MS_MAX)
@@ -68,7 +68,7 @@ describe('a network outage', () => {
       network.stdin?.end()
       await once(network, 'exit')
     }
-    rmSync(folder, { recursive: true, force: true, maxRetries: 5 })
+    rmSync(directory, { recursive: true, force: true, maxRetries: 5 })
   })
 
   for (const victim of ['leader', 'follower'])

@@ -17,11 +17,11 @@ const REPLACED: readonly (readonly [RegExp, string])[] = [
   [/,"cmd\d+":\{"sig":\["mon","set-min-release",.*\}(?=\}\s*$)/g, ''],
 ]
 
-/** `folder` is the cluster's, which its replies may name. */
-export const normalised = (text: string, folder: string): string =>
+/** `directory` is the cluster's, which its replies may name. */
+export const normalised = (text: string, directory: string): string =>
   REPLACED.reduce(
     (known, [pattern, name]) => known.replaceAll(pattern, name),
-    text.replaceAll(folder, 'FOLDER'),
+    text.replaceAll(directory, 'FOLDER'),
   )
 
 const shapeOfValue = (value: unknown): unknown => {

@@ -20,7 +20,7 @@ describe('a monitor that starts from an old backup', () => {
 
   /** Placement groups that the OSD has, by its own account. */
   const groups = (): number => {
-    const socket = `${cluster.folder}/ceph-osd.0.asok`
+    const socket = `${cluster.directory}/ceph-osd.0.asok`
     const status = execFileSync('ceph', ['--admin-daemon', socket, 'status'], { encoding: 'utf8' })
     return (JSON.parse(status) as { num_pgs: number }).num_pgs
   }
@@ -52,15 +52,15 @@ describe('a monitor that starts from an old backup', () => {
 
   it('changes no osdmap and reports why, and the OSD keeps the pools that the monitor does not know', async () => {
     await createPool('older')
-    const [folder, copy] = [cluster.dataFolder('a'), `${cluster.folder}/copy`]
+    const [directory, copy] = [cluster.dataDirectory('a'), `${cluster.directory}/copy`]
     cluster.kill('a')
-    cpSync(folder, copy, { recursive: true })
+    cpSync(directory, copy, { recursive: true })
     cluster.start('a')
     await createPool('newer')
 
     cluster.kill('a')
-    rmSync(folder, { recursive: true })
-    cpSync(copy, folder, { recursive: true })
+    rmSync(directory, { recursive: true })
+    cpSync(copy, directory, { recursive: true })
     cluster.start('a')
     const health = (): string => cluster.ok(['health', 'detail'])
     await until('the reason', () => health().includes('MON_OSDMAP_OLDER_THAN_OSD'), health)

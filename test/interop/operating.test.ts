@@ -124,8 +124,8 @@ describe('the commands of docs/operating.md', () => {
   }
 
   const makeCluster = (): void => {
-    for (const folder of ['bin', 'run', 'tmp', 'etc/ceph', 'etc/systemd/system', 'var/backups', 'var/log'])
-      mkdirSync(at(folder), { recursive: true })
+    for (const directory of ['bin', 'run', 'tmp', 'etc/ceph', 'etc/systemd/system', 'var/backups', 'var/log'])
+      mkdirSync(at(directory), { recursive: true })
     mkdirSync(at('var/lib/ceph/mon'), { recursive: true })
     symlinkSync(resolve(import.meta.dirname, 'systemctl.sh'), at('bin/systemctl'))
     symlinkSync(OURS, at('bin/ceph-mon'))

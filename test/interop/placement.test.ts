@@ -26,18 +26,18 @@ const OSDMAPS = 12
 const OUTPUT_BYTES_MAX = 1 << 28
 
 describe('placements that match those of Ceph', () => {
-  let folder = ''
+  let directory = ''
   let count = 0
 
   before(() => {
-    folder = mkdtempSync(join(tmpdir(), 'placement-'))
+    directory = mkdtempSync(join(tmpdir(), 'placement-'))
   })
   after(() => {
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   const askTool = (tool: string, bytes: Buffer, args: (path: string) => readonly string[]): string => {
-    const path = join(folder, 'map')
+    const path = join(directory, 'map')
     writeFileSync(path, bytes)
     return execFileSync(tool, args(path), {
       encoding: 'utf8',

@@ -89,7 +89,7 @@ describe('a store that our monitor and the real one use in turn', function () {
   }
 
   const left = async (): Promise<Left> => {
-    const store = await readStore(join(cluster.dataFolder('a'), 'store.db'))
+    const store = await readStore(join(cluster.dataDirectory('a'), 'store.db'))
     const full = [...store.after(undefined)].flatMap(([prefix, key]) => {
       const epoch = prefix === 'osdmap' ? /^full_(\d+)$/.exec(key)?.[1] : undefined
       return epoch === undefined ? [] : [Number(epoch)]

@@ -4,11 +4,11 @@ import { randomUUID } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { parseAddrvec, type EntityAddrvec } from '../../src/codec/type/entity-addr.ts'
 
 export interface RealMon {
-  readonly folder: string
+  readonly directory: string
   readonly conf: string
   readonly addrs: EntityAddrvec
   readonly keyring: Buffer
@@ -36,8 +36,8 @@ export const startRealMon = (
   port: number,
   { settings = [], other }: { readonly settings?: readonly string[]; readonly other?: number } = {},
 ): RealMon => {
-  const folder = mkdtempSync(join(tmpdir(), 'real-mon-'))
-  const at = (name: string): string => join(folder, name)
+  const directory = mkdtempSync(join(tmpdir(), 'real-mon-'))
+  const at = (name: string): string => join(directory, name)
   const addrs = `[v2:127.0.0.1:${port},v1:127.0.0.1:${port + 1}]`
   const fsid = randomUUID()
   writeFileSync(
@@ -47,11 +47,11 @@ export const startRealMon = (
       `fsid = ${fsid}`,
       `mon host = ${addrs}`,
       `keyring = ${at('keyring')}`,
-      `run dir = ${folder}`,
-      `admin socket = ${folder}/$name.asok`,
-      `log file = ${folder}/$name.log`,
-      `mon data = ${folder}/mon.$id`,
-      `pid file = ${folder}/$name.pid`,
+      `run dir = ${directory}`,
+      `admin socket = ${directory}/$name.asok`,
+      `log file = ${directory}/$name.log`,
+      `mon data = ${directory}/mon.$id`,
+      `pid file = ${directory}/$name.pid`,
       'auth allow insecure global id reclaim = false',
       'setuser match path =',
       ...settings,
@@ -68,13 +68,13 @@ export const startRealMon = (
   // Returns once there is a quorum that serves clients.
   if (other === undefined) run('ceph', ['-c', at('ceph.conf'), '--connect-timeout', '30', 'mon', 'stat'])
   return {
-    folder,
+    directory,
     conf: at('ceph.conf'),
-    addrs: known(parseAddrvec(addrs), 'addresses'),
+    addrs: expectDefined(parseAddrvec(addrs), 'addresses'),
     keyring: readFileSync(at('keyring')),
     stop: () => {
       process.kill(Number(readFileSync(at('mon.a.pid'), 'utf8')), 'SIGKILL')
-      rmSync(folder, { recursive: true, force: true })
+      rmSync(directory, { recursive: true, force: true })
     },
   }
 }

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { startCluster } from '../../src/library/monclave.ts'
-import { assertFolderReplays } from '../../tools/replay/chaos.ts'
+import { assertDirectoryReplays } from '../../tools/replay/chaos.ts'
 import { haveCeph } from './real-mon.ts'
 
 const RECORDER_BYTES = 16 << 20
@@ -17,8 +17,8 @@ describe('the recording of a cluster with an OSD and a manager', function () {
 
   it('replays as recorded starting from any of its files, and contains none of the daemons’ keys', async function () {
     if (!haveCeph()) this.skip()
-    const folder = mkdtempSync(join(tmpdir(), 'recording-'))
-    const options = { monclave_recorder: folder, monclave_recorder_size: RECORDER_BYTES }
+    const directory = mkdtempSync(join(tmpdir(), 'recording-'))
+    const options = { monclave_recorder: directory, monclave_recorder_size: RECORDER_BYTES }
     const cluster = await startCluster({ osds: 1, managers: 1, options })
     const ceph = async (...args: readonly string[]): Promise<string> =>
       (await promisify(execFile)('ceph', ['-c', cluster.conf, ...args])).stdout
@@ -35,7 +35,7 @@ describe('the recording of a cluster with an OSD and a manager', function () {
     }
     assert.ok(keys.length > 3)
     const secrets = keys.flatMap((key) => [key, Buffer.from(key, 'base64').subarray(-16)])
-    assert.ok(assertFolderReplays(folder, secrets, RECORDER_BYTES).snapshotCount > 0)
-    rmSync(folder, { recursive: true })
+    assert.ok(assertDirectoryReplays(directory, secrets, RECORDER_BYTES).snapshotCount > 0)
+    rmSync(directory, { recursive: true })
   })
 })

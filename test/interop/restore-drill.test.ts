@@ -135,7 +135,7 @@ class Drill {
 
   private async loseAndRestore(): Promise<void> {
     this.cluster.kill('a')
-    rmSync(this.cluster.dataFolder('a'), { recursive: true, maxRetries: 5 })
+    rmSync(this.cluster.dataDirectory('a'), { recursive: true, maxRetries: 5 })
     if (this.has('all down')) {
       for (const id of MDSS) this.daemons.kill('mds', id)
       await this.stopOsds(OSDS)
@@ -197,7 +197,7 @@ class Drill {
       ...(withOsd ? ['--osd', this.at('osd.0')] : []),
       ...(this.has('second rank') && this.has('all down') ? ['--ranks', 'home=2'] : []),
     ]
-    const env = { ...process.env, PATH: `${this.cluster.folder}:${process.env['PATH'] ?? ''}` }
+    const env = { ...process.env, PATH: `${this.cluster.directory}:${process.env['PATH'] ?? ''}` }
     const { stdout, stderr } = spawnSync(MONCLAVE, args, { encoding: 'utf8', env })
     return stdout + stderr
   }
@@ -230,7 +230,7 @@ class Drill {
   }
 
   private at(name: string): string {
-    return join(this.cluster.folder, name)
+    return join(this.cluster.directory, name)
   }
 }
 

@@ -64,11 +64,11 @@ describe('a cluster that loses its only monitor', () => {
   })
 
   it('regains the newer pool and its object after `monclave restore` with a stopped OSD', async () => {
-    const folder = cluster.dataFolder('a')
+    const directory = cluster.dataDirectory('a')
     cluster.kill('a')
     daemons.kill('osd', '0', 'SIGTERM')
     await daemons.ended('osd', '0')
-    const osd = ['--osd', join(cluster.folder, 'osd.0')]
+    const osd = ['--osd', join(cluster.directory, 'osd.0')]
     const plan = restore(...osd)
     assert.equal(plan.status, 0, plan.text)
     assert.match(plan.text, /these newer pools: newer\n/)
@@ -76,7 +76,8 @@ describe('a cluster that loses its only monitor', () => {
     const { status, text } = restore(...osd, '--yes', '--accept-loss')
     assert.equal(status, 0, text)
     assert.equal(
-      readdirSync(cluster.folder).filter((name) => name.startsWith(`${basename(folder)}.before-`)).length,
+      readdirSync(cluster.directory).filter((name) => name.startsWith(`${basename(directory)}.before-`))
+        .length,
       1,
     )
     cluster.start('a')
@@ -97,7 +98,7 @@ describe('a cluster that loses its only monitor', () => {
     await until('the reason', () => health().includes('MON_OSDMAP_OLDER_THAN_OSD'), health)
     assert.notEqual(cluster.ceph(['osd', 'set', 'noout']).code, 0)
     assert.doesNotMatch(cluster.ok(['osd', 'pool', 'ls']), /newe/)
-    const socket = join(cluster.folder, 'ceph-osd.0.asok')
+    const socket = join(cluster.directory, 'ceph-osd.0.asok')
     const status0 = execFileSync('ceph', ['--admin-daemon', socket, 'status'], { encoding: 'utf8' })
     assert.equal((JSON.parse(status0) as { num_pgs: number }).num_pgs, 2 * GROUPS)
   })
@@ -117,16 +118,16 @@ describe('a cluster that loses its only monitor', () => {
     daemons.start('osd', '0')
     const log = (): string => cluster.ok(['log', 'last'])
     await until('the refusal', () => log().includes('osd.0 may not boot'), log, 40_000)
-    const status = cluster.ok(['--admin-daemon', join(cluster.folder, 'ceph-osd.0.asok'), 'status'])
+    const status = cluster.ok(['--admin-daemon', join(cluster.directory, 'ceph-osd.0.asok'), 'status'])
     assert.match(status, new RegExp(`"booting"[^]*"num_pgs": ${2 * GROUPS}`))
   })
 
   it('can start Ceph’s own monitor from a copy of the backup', async () => {
     daemons.stop()
     cluster.kill('a')
-    const folder = cluster.dataFolder('a')
-    rmSync(folder, { recursive: true })
-    cpSync(backup, folder, { recursive: true })
+    const directory = cluster.dataDirectory('a')
+    rmSync(directory, { recursive: true })
+    cpSync(backup, directory, { recursive: true })
     cluster.replace('a', 'real')
     cluster.start('a')
     await waitForQuorum(cluster)

@@ -20,12 +20,12 @@ export const askS3 = async (
   const date = new Date(Date.now()).toUTCString()
   const signed = `${method}\n\n\n\nx-amz-date:${date}\n${path}`
   const signature = createHmac('sha1', secret).update(signed).digest('base64')
-  const answer = await fetch(`${url}${path}`, {
+  const reply = await fetch(`${url}${path}`, {
     method,
     headers: { 'x-amz-date': date, authorization: `AWS ${key}:${signature}` },
     ...(body === undefined ? {} : { body: Buffer.from(body) }),
   })
-  const text = await answer.text()
-  if (!answer.ok) throw new Error(`${method} ${path}: ${answer.status} ${text}`)
+  const text = await reply.text()
+  if (!reply.ok) throw new Error(`${method} ${path}: ${reply.status} ${text}`)
   return text
 }

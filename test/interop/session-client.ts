@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 
-export interface SessionAnswer {
+export interface SessionReply {
   readonly code: number
   readonly out: string
   /** The connection's global_id. */
@@ -15,26 +15,26 @@ export interface SessionAnswer {
 export class SessionClient {
   private readonly logPath: string
   private readonly child: ChildProcess
-  private readonly answers: AsyncIterator<string, undefined>
+  private readonly replies: AsyncIterator<string, undefined>
 
   /** `settings` as `name=value`. */
-  constructor(folder: string, conf: string, name: string, settings: readonly string[] = []) {
-    this.logPath = join(folder, `${name}.client.log`)
+  constructor(directory: string, conf: string, name: string, settings: readonly string[] = []) {
+    this.logPath = join(directory, `${name}.client.log`)
     this.child = spawn(
       '/usr/bin/python3',
       [join(import.meta.dirname, 'session-client.py'), conf, this.logPath, ...settings],
       { stdio: ['pipe', 'pipe', 'inherit'] },
     )
     assert.ok(this.child.stdout !== null)
-    this.answers = createInterface({ input: this.child.stdout })[Symbol.asyncIterator]()
+    this.replies = createInterface({ input: this.child.stdout })[Symbol.asyncIterator]()
   }
 
   /** Resolves once it is connected. */
-  connected(): Promise<SessionAnswer> {
+  connected(): Promise<SessionReply> {
     return this.next()
   }
 
-  command(words: Readonly<Record<string, unknown>>): Promise<SessionAnswer> {
+  command(words: Readonly<Record<string, unknown>>): Promise<SessionReply> {
     this.child.stdin?.write(`${JSON.stringify(words)}\n`)
     return this.next()
   }
@@ -47,9 +47,9 @@ export class SessionClient {
     return readFileSync(this.logPath, 'utf8')
   }
 
-  private async next(): Promise<SessionAnswer> {
-    const line: IteratorResult<string, undefined> = await this.answers.next()
+  private async next(): Promise<SessionReply> {
+    const line: IteratorResult<string, undefined> = await this.replies.next()
     assert.ok(line.done !== true, 'the client has ended')
-    return JSON.parse(line.value) as SessionAnswer
+    return JSON.parse(line.value) as SessionReply
   }
 }

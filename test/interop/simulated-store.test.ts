@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { openKv } from '../../src/node/open-kv.ts'
 import { erase, put, transactionOf } from '../../src/store/transaction.ts'
 import type { StoreView } from '../../src/store/view.ts'
-import { endure } from '../../tools/sim/fault-run.ts'
+import { runWithFaults } from '../../tools/sim/fault-run.ts'
 import { Cluster } from '../../tools/sim/system/cluster.ts'
 import { worldOf } from '../../tools/sim/world.ts'
 import { copyOf } from '../../tools/harness/store/entries.ts'
@@ -20,7 +20,7 @@ const PORT = firstPort(import.meta.filename)
 
 /** Returns the store as it was, and replaces it with `next` if there is one. */
 const swapStore = async (cluster: QuorumCluster, name: string, next?: StoreView): Promise<StoreView> => {
-  const kv = await right(openKv(join(cluster.dataFolder(name), 'store.db'), { create: false }))
+  const kv = await right(openKv(join(cluster.dataDirectory(name), 'store.db'), { create: false }))
   const before = copyOf(kv)
   if (next !== undefined) {
     const erased = [...before.after(undefined)].map(([prefix, key]) => erase(prefix, key))
@@ -66,7 +66,10 @@ describe('real monitors on the disks of simulated ones', () => {
 
   it('have every acknowledged write after crashes, trims and store copies', async () => {
     const world = worldOf('copy', 1)
-    const run = await endure({ ...world, simulation: { ...world.simulation, size: 3, firstStore } }, 15)
+    const run = await runWithFaults(
+      { ...world, simulation: { ...world.simulation, size: 3, firstStore } },
+      15,
+    )
     assert.ok(run.cluster.log.some((line) => line.includes('store sync finished')))
     const real = await takeOver(run.cluster)
     const keys = new Set(JSON.parse(real.ok(['config-key', 'ls'])) as string[])

@@ -6,7 +6,7 @@ import { rmSync } from 'node:fs'
 import { connect } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { parseCryptoKey } from '../../src/auth/crypto-key.ts'
 import { entityAddr } from '../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
@@ -24,7 +24,7 @@ import {
 
 const port = firstPort(import.meta.filename)
 const releases = cephReleases()
-const newest = known(releases.at(-1), 'a release of Ceph')
+const newest = expectDefined(releases.at(-1), 'a release of Ceph')
 
 describe('a monitor in an existing configuration', () => {
   let cluster: QuorumCluster
@@ -41,10 +41,10 @@ describe('a monitor in an existing configuration', () => {
   it(`listens on 127.0.0.1 and ${second}, with both protocols`, () => {
     cluster = makeQuorum(port, ['ours'], ['ms bind ipv6 = true'], [], 'both')
     const addrs = ['127.0.0.1', second].flatMap((ip) => [`v2:${ip}:${port}`, `v1:${ip}:${port + 5}`])
-    const monmap = join(cluster.folder, 'monmap')
+    const monmap = join(cluster.directory, 'monmap')
     runProgram(systemPrograms, 'monmaptool', ['--rm', 'a', monmap])
     runProgram(systemPrograms, 'monmaptool', ['--addv', 'a', `[${addrs.join()}]`, monmap])
-    rmSync(cluster.dataFolder('a'), { recursive: true })
+    rmSync(cluster.dataDirectory('a'), { recursive: true })
     const [program, args] = cluster.program('a')
     runProgram(systemPrograms, program, [...args, '--mkfs', '--monmap', monmap])
     cluster.start('a')
@@ -63,7 +63,7 @@ describe('a monitor in an existing configuration', () => {
       ['ours'],
       ['[mon]', 'ms connection ready timeout = 2', 'ms connection idle timeout = 3'],
     )
-    const key = known(parseCryptoKey(cluster.ok(['auth', 'get-key', 'client.admin']).trim()), 'a key')
+    const key = expectDefined(parseCryptoKey(cluster.ok(['auth', 'get-key', 'client.admin']).trim()), 'a key')
     const beforeLogin = connect(port, '127.0.0.1').resume()
     await once(beforeLogin, 'data')
     const entityName = { type: ENTITY_TYPE.client, id: 'admin' }

@@ -43,9 +43,9 @@ export const checkAgreement = (stores: ReadonlyMap<string, StoreView>): number =
 }
 
 /** Does the same with the stores of a cluster whose monitors are all stopped. */
-export const compareStores = async ({ names, dataFolder }: QuorumCluster): Promise<number> => {
+export const compareStores = async ({ names, dataDirectory }: QuorumCluster): Promise<number> => {
   const stores = new Map<string, StoreView>()
-  for (const name of names) stores.set(name, await readStore(join(dataFolder(name), 'store.db')))
+  for (const name of names) stores.set(name, await readStore(join(dataDirectory(name), 'store.db')))
   return checkAgreement(stores)
 }
 

@@ -32,7 +32,7 @@ describe('a write to a quorum', () => {
   ] as const)
     it(`waits for the sync of ${role}`, async () => {
       assert.ok(cluster)
-      const pid = readFileSync(join(cluster.folder, `mon.${name}.pid`), 'utf8').trim()
+      const pid = readFileSync(join(cluster.directory, `mon.${name}.pid`), 'utf8').trim()
       const delay = [
         '-e',
         'trace=fdatasync,fsync',

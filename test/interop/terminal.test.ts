@@ -27,19 +27,20 @@ describe('a cluster whose terminal closes', () => {
   for (const leader of ['shell', 'deaf'])
     it(`stops cleanly (session leader: ${leader})`, async function () {
       if (!haveCeph()) this.skip()
-      const folder = mkdtempSync(join(tmpdir(), 'terminal-'))
+      const directory = mkdtempSync(join(tmpdir(), 'terminal-'))
       try {
-        const command = [MONCLAVE, 'run', '--dir', join(folder, 'cluster'), '--port', String(PORT)]
+        const command = [MONCLAVE, 'run', '--dir', join(directory, 'cluster'), '--port', String(PORT)]
         const pid = execFileSync('/usr/bin/python3', [TERMINAL, leader, 'Ctrl-C stops', ...command], {
           encoding: 'utf8',
         }).trim()
-        const log = (name: string): string => readFileSync(join(folder, 'cluster', `mon.${name}.log`), 'utf8')
+        const log = (name: string): string =>
+          readFileSync(join(directory, 'cluster', `mon.${name}.log`), 'utf8')
         const hasEnded = (name: string): boolean => log(name).includes('ended: shutdown requested')
         await until(() => MONITORS.every(hasEnded), 'the end of every monitor', END_MS_MAX)
         await until(() => !existsSync(`/proc/${pid}`), 'the end of the program', END_MS_MAX)
       } finally {
-        endAll(join(folder, 'cluster'))
-        rmSync(folder, { recursive: true, force: true })
+        endAll(join(directory, 'cluster'))
+        rmSync(directory, { recursive: true, force: true })
       }
     })
 })

@@ -14,7 +14,7 @@ import { CON_MODE } from '../../src/auth/contract.ts'
 import { entryOf } from '../../src/auth/entity-auth.ts'
 import { MON_ENTITY } from '../../src/auth/key-server.ts'
 import { parseKeyring } from '../../src/auth/keyring.ts'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
 import { encodeBanner, OUR_BANNER } from '../../src/net/msgr2/banner.ts'
 import { until } from '../unit/net/loopback.ts'
@@ -54,14 +54,14 @@ class Pair {
   async both<A>(
     ask: (cluster: QuorumCluster, clients: readonly SessionClient[]) => Promise<A> | A,
   ): Promise<[A, A]> {
-    const answers = await Promise.all(this.members.map(async ({ cluster, clients }) => ask(cluster, clients)))
-    return [answers[0] as A, answers[1] as A]
+    const replies = await Promise.all(this.members.map(async ({ cluster, clients }) => ask(cluster, clients)))
+    return [replies[0] as A, replies[1] as A]
   }
 
   /** Starts a client at each monitor, which stays connected. */
   async connect(name: string, settings: readonly string[] = []): Promise<readonly SessionClient[]> {
     const clients = this.members.map(({ cluster, clients }) => {
-      const client = new SessionClient(cluster.folder, cluster.conf, name, settings)
+      const client = new SessionClient(cluster.directory, cluster.conf, name, settings)
       clients.push(client)
       return client
     })
@@ -116,7 +116,7 @@ describe('tickets, compared with the real monitor', () => {
       for (const client of clients) client.signal('SIGSTOP')
       await sleep(LIVES * TTL_S * 1000)
       const asleep = clients.map((client) => client.log().length)
-      const answered: string[] = []
+      const replied: string[] = []
       const reception = (client: SessionClient, i: number): readonly string[] =>
         receptionOf(client.log().slice(asleep[i]))
       // A command sent before the client has checked its connection may still get its reply over the old one.
@@ -126,14 +126,14 @@ describe('tickets, compared with the real monitor', () => {
       await until(isRefused, 'an answer to the ticket', REFUSED_MS_MAX)
       for (const client of clients)
         client.command({ prefix: 'mon stat' }).then(
-          ({ out }) => answered.push(out),
+          ({ out }) => replied.push(out),
           () => undefined,
         )
       await sleep(PROMPT_MS)
       const [ours, real] = clients.map(reception)
       assert.deepEqual(ours, real)
       assert.match(String(ours?.[0]), /handle_auth_bad_method method=2 result \(13\) Permission denied/)
-      assert.deepEqual(answered, [], 'nobody answers a client that has given up')
+      assert.deepEqual(replied, [], 'nobody answers a client that has given up')
       const [served, servedByReal] = await pair.both(fresh)
       assert.equal(served, servedByReal)
       const [log] = await pair.both((cluster) => cluster.log('a'))
@@ -169,7 +169,7 @@ describe('tickets, compared with the real monitor', () => {
 
     /** What was sent on the connection that was opened last, for each monitor. */
     const lastSent = (): readonly Buffer[] =>
-      recorders.map(({ sent }) => known(sent().at(-1), 'a connection'))
+      recorders.map(({ sent }) => expectDefined(sent().at(-1), 'a connection'))
 
     it('let a client reconnect after its connection was cut, and after its monitor was restarted', async () => {
       const clients = await pair.connect('returner')
@@ -177,9 +177,9 @@ describe('tickets, compared with the real monitor', () => {
         clients.map(async (client) => (await client.command({ prefix: 'mon stat' })).id),
       )
       const isServed = async (): Promise<void> => {
-        const answers = await Promise.all(clients.map((client) => client.command({ prefix: 'mon stat' })))
+        const replies = await Promise.all(clients.map((client) => client.command({ prefix: 'mon stat' })))
         assert.deepEqual(
-          answers.map(({ code, id }) => [code, id]),
+          replies.map(({ code, id }) => [code, id]),
           ids.map((id) => [0, id]),
         )
       }
@@ -204,7 +204,7 @@ describe('tickets, compared with the real monitor', () => {
       const heard = lastSent().map(partsOf)
       for (const upTo of [2, 3]) {
         const [ours, real] = await Promise.all(
-          heard.map((parts, i) => replay(known(ports[i], 'a port'), parts.slice(0, upTo))),
+          heard.map((parts, i) => replay(expectDefined(ports[i], 'a port'), parts.slice(0, upTo))),
         )
         assert.deepEqual(ours, real)
         assert.deepEqual(ours?.slice(0, 2), ['AUTH_REPLY_MORE', 'AUTH_BAD_METHOD -13, allowed 2 in 2,1'])
@@ -226,10 +226,10 @@ describe('tickets, compared with the real monitor', () => {
           ]),
         )
         const heard = lastSent().map(partsOf)
-        assert.ok(heard.every(([, , rest]) => known(rest, 'what followed').length > 100))
+        assert.ok(heard.every(([, , rest]) => expectDefined(rest, 'what followed').length > 100))
         for (const upTo of [2, 3]) {
           const [ours, real] = await Promise.all(
-            heard.map((parts, i) => replay(known(ports[i], 'a port'), parts.slice(0, upTo))),
+            heard.map((parts, i) => replay(expectDefined(ports[i], 'a port'), parts.slice(0, upTo))),
           )
           assert.deepEqual(ours, real)
           assert.match(String(ours?.[1]), /^AUTH_BAD_METHOD -13/)
@@ -260,9 +260,9 @@ const comeAsMonitor = async (
   cluster: QuorumCluster,
   port: number,
 ): Promise<readonly [request: Buffer, more: Buffer, unchallenged: Buffer]> => {
-  const keyring = parseKeyring(readFileSync(join(cluster.folder, 'keyring')))
+  const keyring = parseKeyring(readFileSync(join(cluster.directory, 'keyring')))
   assert.ok(E.isRight(keyring))
-  const { key } = known(entryOf(keyring.right, MON_ENTITY), 'the key of mon.')
+  const { key } = expectDefined(entryOf(keyring.right, MON_ENTITY), 'the key of mon.')
   const event = { now: Date.now(), entropy: randomBytes(32) }
   const client = monAuthorizerClient(key, [CON_MODE.crc], 3600, event)
   const request = Buffer.concat([
@@ -274,9 +274,9 @@ const comeAsMonitor = async (
   dialogue.send(request)
   const challenge = await dialogue.next()
   assert.ok(typeof challenge !== 'string' && challenge._tag === 'AUTH_REPLY_MORE')
-  const answer = client.more(challenge.payload)
-  assert.ok(E.isRight(answer))
-  const more = frameBytesOf({ _tag: 'AUTH_REQUEST_MORE', payload: answer.right.payload })
+  const reply = client.more(challenge.payload)
+  assert.ok(E.isRight(reply))
+  const more = frameBytesOf({ _tag: 'AUTH_REQUEST_MORE', payload: reply.right.payload })
   dialogue.send(more)
   const done = await dialogue.next()
   assert.ok(typeof done !== 'string' && done._tag === 'AUTH_DONE')

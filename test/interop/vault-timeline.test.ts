@@ -26,7 +26,7 @@ describe('a vault that cannot write its first base', () => {
     if (!haveCeph()) this.skip()
     cluster = startQuorum(firstPort(import.meta.filename) + 50, ['ours'], SETTINGS)
     await waitForQuorum(cluster)
-    const place = join(cluster.folder, 'vault')
+    const place = join(cluster.directory, 'vault')
     obstacle = join(place, '.unfinished')
     mkdirSync(obstacle, { recursive: true })
     vault = startVault(cluster, place)
@@ -58,7 +58,7 @@ describe('a vault of a cluster that is rolled back by a restore', () => {
     if (!haveCeph()) this.skip()
     cluster = startQuorum(firstPort(import.meta.filename), ['ours'], SETTINGS)
     await waitForQuorum(cluster)
-    place = join(cluster.folder, 'vault')
+    place = join(cluster.directory, 'vault')
     vault = startVault(cluster, place)
     for (const line of [
       'auth add client.revoked',
@@ -69,7 +69,7 @@ describe('a vault of a cluster that is rolled back by a restore', () => {
       ok(line)
     await vault.catchUp()
     cluster.kill('a')
-    cpSync(cluster.dataFolder('a'), `${place}.abandoned`, { recursive: true })
+    cpSync(cluster.dataDirectory('a'), `${place}.abandoned`, { recursive: true })
     plan = restore(1, '--yes')
     restore(0, '--yes', '--accept-loss')
     cluster.start('a')
@@ -98,8 +98,8 @@ describe('a vault of a cluster that is rolled back by a restore', () => {
   })
 
   it('does not follow a monitor of the abandoned timeline', async () => {
-    rmSync(cluster.dataFolder('a'), { recursive: true })
-    renameSync(`${place}.abandoned`, cluster.dataFolder('a'))
+    rmSync(cluster.dataDirectory('a'), { recursive: true })
+    renameSync(`${place}.abandoned`, cluster.dataDirectory('a'))
     const before = readdirSync(place)
     cluster.start('a')
     await until('the refusal', () => vault.said().includes('was abandoned'), vault.said, 40_000).finally(() =>

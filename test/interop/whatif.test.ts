@@ -51,7 +51,7 @@ describe('monclave whatif with ceph-mon', () => {
   it("sends only reads, with the admin's key as with one that may only read, and saves no secret", async () => {
     daemons?.make('mgr', 'x')
     daemons?.start('mgr', 'x')
-    const keyring = join(cluster.folder, 'reader')
+    const keyring = join(cluster.directory, 'reader')
     monclave(
       'ceph',
       'auth',
@@ -68,7 +68,7 @@ describe('monclave whatif with ceph-mon', () => {
     const logged = (): string => cluster.log('a')
     await until('the manager is active', () => logged().includes('is now available'), logged)
     const start = cluster.log('a').length
-    const saved = join(cluster.folder, 'dumps')
+    const saved = join(cluster.directory, 'dumps')
     for (const options of [
       ['--save', saved],
       ['--id', 'reader', '-k', keyring],

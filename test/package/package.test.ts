@@ -42,24 +42,24 @@ const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`
 const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name)))
 const INSTALL = ['install', '--prefer-offline', '--no-audit', '--no-fund']
 
-const emptyProject = (folder: string): string => {
-  mkdirSync(folder)
-  writeFileSync(join(folder, 'package.json'), '{ "private": true, "type": "module" }\n')
-  return folder
+const emptyProject = (directory: string): string => {
+  mkdirSync(directory)
+  writeFileSync(join(directory, 'package.json'), '{ "private": true, "type": "module" }\n')
+  return directory
 }
 
 describe('the package', function () {
   // The compiler reads all of src/, and npm may have to download packages.
   this.timeout(900_000)
-  const folder = mkdtempSync(join(tmpdir(), 'package-'))
-  const project = join(folder, 'project')
+  const directory = mkdtempSync(join(tmpdir(), 'package-'))
+  const project = join(directory, 'project')
   let packed: string
 
   const inProject = async (program: string, ...args: readonly string[]): Promise<string> =>
     (await run(program, args, { cwd: project, env })).stdout
 
   before(async function () {
-    const remote = join(folder, 'remote')
+    const remote = join(directory, 'remote')
     await run('git', ['init', '--quiet', remote])
     await run('git', ['-C', remote, 'remote', 'add', 'origin', `${ADDRESS}.git`])
     const { stdout } = await run(process.execPath, ['tools/package/pack.mjs'], {
@@ -79,11 +79,11 @@ describe('the package', function () {
   })
 
   after(() => {
-    rmSync(folder, { recursive: true, force: true })
+    rmSync(directory, { recursive: true, force: true })
   })
 
   it('is the same when npm installs it from git @nightly', async () => {
-    const [copy, other] = [join(folder, 'copy'), emptyProject(join(folder, 'from-git'))]
+    const [copy, other] = [join(directory, 'copy'), emptyProject(join(directory, 'from-git'))]
     // The files as they are now, committed or not.
     for (const path of projectFiles()) cpSync(path, join(copy, path))
     const git = ['-c', 'user.name=test', '-c', 'user.email=test@localhost', '-C', copy]

@@ -9,7 +9,7 @@ import {
   outgoing,
   type ElectionMessage,
 } from '../../conformance/election/world.ts'
-import { invariant, known } from '../../src/base/assert.ts'
+import { invariant, expectDefined } from '../../src/base/assert.ts'
 import { epoch, rank, type Rank } from '../../src/base/brand.ts'
 import type { ElectionEvent } from '../../src/election/event.ts'
 import { equalScores, type Scores } from '../../src/election/scores.ts'
@@ -106,7 +106,7 @@ export class StoryCluster {
     invariant(this.isOpen(sent), `${messageText(sent)} is held up`)
     this.net = this.net.filter((other) => other !== sent)
     const { from, to, message } = sent
-    const monitor = known(this.monitors[to], `monitor ${to}`)
+    const monitor = expectDefined(this.monitors[to], `monitor ${to}`)
     if ('kind' in message) this.elect(monitor, electionMessageEvent(from, message, this.scores))
     else this.agree(monitor, messageEvent(from, message, NO_FEATURES, this.now))
   }
@@ -171,7 +171,7 @@ export class StoryCluster {
 
   private beginTerm(monitor: Monitor): void {
     const { epoch, rank: own, quorum, size: monCount, ...election } = monitor.election
-    const leader = known(election.leader ?? undefined, 'a leader')
+    const leader = expectDefined(election.leader ?? undefined, 'a leader')
     const term = { epoch, rank: own, leader, quorum, monCount }
     this.agree(monitor, { _tag: leader === own ? 'LeaderInit' : 'PeonInit', term, now: this.now })
   }

@@ -1,5 +1,5 @@
 /** The commands of a story; README.md beside this file explains them. */
-import { invariant, known } from '../../src/base/assert.ts'
+import { invariant, expectDefined } from '../../src/base/assert.ts'
 import { isProposable } from '../../src/paxos/readable.ts'
 import { value } from '../unit/paxos/fixture.ts'
 import type { Monitor, Sent, StoryCluster } from './cluster.ts'
@@ -13,7 +13,7 @@ const MESSAGES_MAX = 1000
 const eachMonitor =
   (run: (cluster: StoryCluster, monitor: Monitor) => void): Command =>
   (cluster, args) => {
-    for (const arg of args) run(cluster, known(cluster.monitors[Number(arg)], `monitor ${arg}`))
+    for (const arg of args) run(cluster, expectDefined(cluster.monitors[Number(arg)], `monitor ${arg}`))
   }
 
 /** For each connection, written `0->1`, its oldest message. */
@@ -22,7 +22,7 @@ const eachMessage =
   (cluster, args) => {
     for (const arg of args) {
       const sent = cluster.net.find(({ from, to }) => `${from}->${to}` === arg)
-      run(cluster, known(sent, `a message ${arg}`))
+      run(cluster, expectDefined(sent, `a message ${arg}`))
     }
   }
 
@@ -43,7 +43,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
     ),
   ),
   propose: (cluster, [text = '']) => {
-    const leader = known(
+    const leader = expectDefined(
       cluster.monitors.find(({ paxos }) => isProposable(paxos)),
       'an active leader',
     )
@@ -69,7 +69,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
     cluster.cutOff = []
   },
   time: (cluster, [length]) => {
-    const seconds = known(/^\+(\d+)s$/.exec(length ?? '')?.[1], 'a time like +5s')
+    const seconds = expectDefined(/^\+(\d+)s$/.exec(length ?? '')?.[1], 'a time like +5s')
     cluster.pass(1000 * Number(seconds))
     cluster.lines.unshift(`now ${cluster.now / 1000}s`)
   },
@@ -80,6 +80,6 @@ const COMMANDS: Readonly<Record<string, Command>> = {
 export const runCommand = (cluster: StoryCluster, line: string): string => {
   const [verb = '', ...args] = line.split(' ')
   cluster.lines = []
-  known(COMMANDS[verb], `the command of "${line}"`)(cluster, args)
+  expectDefined(COMMANDS[verb], `the command of "${line}"`)(cluster, args)
   return cluster.lines.join('\n') || 'ok'
 }

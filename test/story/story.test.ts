@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { StoryCluster } from './cluster.ts'
 import { runCommand } from './command.ts'
 
-const FOLDER = 'test/story'
+const DIRECTORY = 'test/story'
 
 /** The story with the actual results of its commands. */
 const told = (story: string): string => {
@@ -21,9 +21,9 @@ const told = (story: string): string => {
 }
 
 describe('the story', () => {
-  for (const name of readdirSync(FOLDER).filter((file) => file.endsWith('.txt')))
+  for (const name of readdirSync(DIRECTORY).filter((file) => file.endsWith('.txt')))
     it(`${name} has the actual results of its commands; REWRITE=1 rewrites it`, () => {
-      const path = join(FOLDER, name)
+      const path = join(DIRECTORY, name)
       const page = told(readFileSync(path, 'utf8'))
       if (process.env['REWRITE'] === '1') writeFileSync(path, page)
       assert.equal(readFileSync(path, 'utf8'), page)

@@ -52,7 +52,7 @@ const measure = async (
     if (what !== undefined && seconds !== undefined) times.set(what, seconds)
   }
   const cluster = startQuorum(port, [implementation, implementation, implementation], SETTINGS)
-  const files = { ...cluster, directory: cluster.folder }
+  const files = { ...cluster, directory: cluster.directory }
   const group = new ProcessGroup(say)
   try {
     const daemons = valueOf(
@@ -64,7 +64,7 @@ const measure = async (
     )
     const programs = valueOf(await findPrograms(undefined, ['mgr', 'osd', 'mds']))
     const store = { kind: 'bluestore', bytes: 10n * GIGABYTE } as const
-    const up = { cluster: files, group, screen: { say, show: () => undefined }, began }
+    const up = { cluster: files, group, screen: { print: say, setStatus: () => undefined }, startedMs: began }
     const bringUpRest = bringUpDaemons(up, { programs, daemons, store })
     await waitForQuorum(cluster)
     say(`quorum after ${((now() - began) / 1000).toFixed(1)} s`)

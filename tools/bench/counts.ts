@@ -31,7 +31,7 @@ const CALLS: Readonly<Record<string, RegExp>> = {
 }
 
 const callsFor = async (cluster: QuorumCluster, kind: string): Promise<readonly string[]> => {
-  const file = join(cluster.folder, 'calls')
+  const file = join(cluster.directory, 'calls')
   load(cluster, kind, 1, `${COMMANDS}x`, 'a')
   const strace = spawn('strace', ['-f', '-c', '-U', 'name,calls', '-o', file, '-p', pidOf(cluster, 'a')])
   await once(strace.stderr, 'data')

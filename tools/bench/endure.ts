@@ -75,7 +75,7 @@ const startMonitors = async ({ cluster }: Scene): Promise<void> => {
 }
 
 /** The monitors' reply; undefined while there is no quorum. */
-const answerTo = async ({ cluster }: Scene, words: readonly string[]): Promise<unknown> => {
+const replyTo = async ({ cluster }: Scene, words: readonly string[]): Promise<unknown> => {
   const args = ['-c', cluster.conf, '--connect-timeout', '5', ...words, '-f', 'json']
   try {
     return JSON.parse((await promisify(execFile)('ceph', args)).stdout)
@@ -85,7 +85,7 @@ const answerTo = async ({ cluster }: Scene, words: readonly string[]): Promise<u
 }
 
 const upOsds = async (scene: Scene): Promise<number | undefined> =>
-  ((await answerTo(scene, ['osd', 'stat'])) as { readonly num_up_osds: number } | undefined)?.num_up_osds
+  ((await replyTo(scene, ['osd', 'stat'])) as { readonly num_up_osds: number } | undefined)?.num_up_osds
 
 /** Waits until the monitors have marked OSDs down; false when they have not in time. */
 const untilLoss = async (scene: Scene, isEnough: (up: number) => boolean): Promise<boolean> => {
@@ -138,7 +138,7 @@ export const poolCreation = (pools: number): Disaster => ({
       ])
   },
   isOver: async (scene) => {
-    const listed = (await answerTo(scene, ['osd', 'pool', 'ls', 'detail'])) as
+    const listed = (await replyTo(scene, ['osd', 'pool', 'ls', 'detail'])) as
       readonly { readonly flags_names: string }[] | undefined
     return listed?.length === pools && listed.every(({ flags_names }) => !flags_names.includes('creating'))
   },

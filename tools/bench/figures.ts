@@ -7,7 +7,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { cpus, totalmem } from 'node:os'
 import { join } from 'node:path'
 
-export const FIGURES_FOLDER = '.cache/bench'
+export const FIGURES_DIRECTORY = '.cache/bench'
 
 /** Rows of a printed table; the first row is its head. */
 const Table = t.readonlyArray(t.readonlyArray(t.string))
@@ -29,7 +29,7 @@ const machine = (): string => {
 
 /** Writes the tables of a complete run to a file with the benchmark's name. */
 export const leaveFigures = (name: string, tables: readonly Table[]): void => {
-  mkdirSync(FIGURES_FOLDER, { recursive: true })
+  mkdirSync(FIGURES_DIRECTORY, { recursive: true })
   const figures: Figures = { date: new Date().toISOString().slice(0, 10), machine: machine(), tables }
-  writeFileSync(join(FIGURES_FOLDER, `${name}.json`), `${JSON.stringify(figures, undefined, 2)}\n`)
+  writeFileSync(join(FIGURES_DIRECTORY, `${name}.json`), `${JSON.stringify(figures, undefined, 2)}\n`)
 }

@@ -13,7 +13,7 @@
 import { execFile } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs, promisify } from 'node:util'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { monStatus } from '../harness/real/mon-status.ts'
 import {
   type Implementation,
@@ -249,7 +249,7 @@ if (etcdRows.length > 0 && version === undefined) {
   }
   const titles = etcdRows.map(({ title }) => title)
   const earlier = (title: string) =>
-    known(
+    expectDefined(
       tables.flat().find(([first]) => first === title),
       `a row '${title}'`,
     )

@@ -38,13 +38,13 @@ const { values: options } = parseArgs({
   options: { events: { type: 'string', default: '100000' }, frames: { type: 'string', default: '300' } },
 })
 
-const folder = mkdtempSync(join(tmpdir(), 'bench-page-'))
+const directory = mkdtempSync(join(tmpdir(), 'bench-page-'))
 const browser = await startBrowser()
 try {
-  const traces = join(folder, 'long')
+  const traces = join(directory, 'long')
   mkdirSync(traces)
   const count = writeLongTrace(traces, Number(options.events))
-  const file = join(folder, 'page.html')
+  const file = join(directory, 'page.html')
   const startedMs = performance.now()
   execFileSync(process.execPath, [MONCLAVE, 'report', traces, '--out', file])
   const madeMs = performance.now() - startedMs
@@ -82,5 +82,5 @@ try {
   )
 } finally {
   await browser.close()
-  rmSync(folder, { recursive: true })
+  rmSync(directory, { recursive: true })
 }

@@ -25,7 +25,7 @@ export interface Row {
 }
 
 export const pidOf = (cluster: QuorumCluster, name: string): string =>
-  readFileSync(join(cluster.folder, `mon.${name}.pid`), 'utf8').trim()
+  readFileSync(join(cluster.directory, `mon.${name}.pid`), 'utf8').trim()
 
 /** A monitor's resident memory, or the part of it that it shares with no other process, MiB. */
 export const residentMiB = (

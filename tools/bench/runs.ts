@@ -1,11 +1,11 @@
 /** Combines several runs of a disaster into one outcome. On a busy machine, single times differ by a quarter. */
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { medianBy } from '../harness/median.ts'
 import type { Outcome } from './endure.ts'
 import type { Cell } from './report.ts'
 
 const ordered = (cells: readonly Cell[]): readonly Cell[] => [...cells].sort((a, b) => a.figure - b.figure)
-const at = (cells: readonly Cell[], index: number): Cell => known(ordered(cells).at(index), 'a run')
+const at = (cells: readonly Cell[], index: number): Cell => expectDefined(ordered(cells).at(index), 'a run')
 
 export const medianCell = (cells: readonly Cell[]): Cell => medianBy(cells, ({ figure }) => figure)
 

@@ -14,8 +14,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs, promisify } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
-import { askAdminSocket } from '../../src/admin/client.ts'
-import { known } from '../../src/base/assert.ts'
+import { queryAdminSocket } from '../../src/admin/client.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { DiskMeter } from '../../src/node/os/disk-usage.ts'
 import { monStatus } from '../harness/real/mon-status.ts'
 import {
@@ -24,7 +24,7 @@ import {
   startQuorum,
   waitForQuorum,
 } from '../harness/real/quorum-cluster.ts'
-import { FIGURES_FOLDER, leaveFigures } from './figures.ts'
+import { FIGURES_DIRECTORY, leaveFigures } from './figures.ts'
 import { type Cell, cpuMsOf, IMPLEMENTATIONS, pidOf, printComparison, residentMiB } from './report.ts'
 import { MEASURES, type Measure, type Sample, soakPlot } from './soak-plot.ts'
 
@@ -70,7 +70,7 @@ const runLoad = async ({ conf }: QuorumCluster): Promise<t.TypeOf<typeof Counts>
 }
 
 const sampleOf = async (cluster: QuorumCluster, name: string, minute: number): Promise<Sample> => {
-  const disk = await new DiskMeter(cluster.dataFolder(name)).measure()
+  const disk = await new DiskMeter(cluster.dataDirectory(name)).measure()
   assert.ok(E.isRight(disk), `the store of mon.${name} cannot be measured`)
   const descriptors = readdirSync(`/proc/${pidOf(cluster, name)}/fd`).length
   return {
@@ -83,16 +83,17 @@ const sampleOf = async (cluster: QuorumCluster, name: string, minute: number): P
 }
 
 const epochOf = async (cluster: QuorumCluster): Promise<number> =>
-  known(await monStatus(cluster.adminSocket('a')), 'the status of mon.a').election_epoch
+  expectDefined(await monStatus(cluster.adminSocket('a')), 'the status of mon.a').election_epoch
 
 const callElection = async (cluster: QuorumCluster): Promise<void> => {
-  const reply = await askAdminSocket(cluster.adminSocket('a'), { prefix: 'quorum enter' })()
+  const reply = await queryAdminSocket(cluster.adminSocket('a'), { prefix: 'quorum enter' })()
   assert.ok(E.isRight(reply), 'mon.a does not answer')
 }
 
 const NAMES = ['a', 'b', 'c']
 const samples = new Map(chosen.map((name): [Implementation, Sample[]] => [name, []]))
-const samplesOf = (implementation: Implementation): Sample[] => known(samples.get(implementation), 'samples')
+const samplesOf = (implementation: Implementation): Sample[] =>
+  expectDefined(samples.get(implementation), 'samples')
 
 /** For each monitor, between two minutes. */
 const means = (
@@ -118,9 +119,9 @@ const cellOf = (...figures: readonly number[]): Cell => ({
 const showProgress = (implementation: Implementation, minute: number): void => {
   const { text } = cellOf(...means(implementation, 'memory', minute - 1, minute))
   process.stderr.write(`${implementation}: minute ${minute}: ${text} MiB\n`)
-  mkdirSync(FIGURES_FOLDER, { recursive: true })
-  writeFileSync(join(FIGURES_FOLDER, 'soak.svg'), soakPlot(samples, MINUTES, MINUTES + REST_MINUTES))
-  writeFileSync(join(FIGURES_FOLDER, 'soak-samples.json'), JSON.stringify([...samples]))
+  mkdirSync(FIGURES_DIRECTORY, { recursive: true })
+  writeFileSync(join(FIGURES_DIRECTORY, 'soak.svg'), soakPlot(samples, MINUTES, MINUTES + REST_MINUTES))
+  writeFileSync(join(FIGURES_DIRECTORY, 'soak-samples.json'), JSON.stringify([...samples]))
 }
 
 const soak = async (
@@ -179,14 +180,14 @@ const results = await Promise.all(
 )
 const table = printComparison(
   'the leader and two peons',
-  [...known(results[0], 'a result')[1].keys()].map((title) => ({ title })),
+  [...expectDefined(results[0], 'a result')[1].keys()].map((title) => ({ title })),
   new Map(results.map(([name, cells]) => [name, [...cells.values()]])),
 )
 if (tokens.length === 0) leaveFigures('soak', [table])
 if (samples.has('ours')) {
   const third = means('ours', 'memory', ...quarter(3))
   const growth = Math.max(
-    ...means('ours', 'memory', ...quarter(4)).map((last, i) => last / known(third[i], 'a mean')),
+    ...means('ours', 'memory', ...quarter(4)).map((last, i) => last / expectDefined(third[i], 'a mean')),
   )
   process.stdout.write(
     `memory in the last quarter: ${growth.toFixed(3)} x the third, at most ${GROWTH_MAX} x allowed\n`,

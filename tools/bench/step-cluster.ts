@@ -1,7 +1,7 @@
 /** The simulated cluster of `make bench-steps`, of the size that the command line asks for, and the times of its steps. */
 import { parseArgs } from 'node:util'
 import { printCryptoKey } from '../../src/auth/crypto-key.ts'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import type { PgId } from '../../src/codec/type/pg.ts'
 import { type PgKey, pgKey } from '../../src/codec/type/pg-key.ts'
 import { releaseOfName } from '../../src/codec/type/release.ts'
@@ -42,7 +42,7 @@ export const [OSDS, PGS, CLIENTS] = [options.osds, options.pgs, options.clients]
   number,
   number,
 ]
-export const RELEASE_NUMBER = known(releaseOfName(options.release), `a release '${options.release}'`)
+export const RELEASE_NUMBER = expectDefined(releaseOfName(options.release), `a release '${options.release}'`)
 /** Those of all daemons and clients. */
 export const FEATURES = factsOfRelease(RELEASE_NUMBER).connectionFeatures
 /** Until silent OSDs are marked down, and then out; in place of 15 and 10 minutes. */
@@ -184,7 +184,7 @@ export class Cluster {
   }
 
   get leader(): SimulatedMon {
-    return known(this.quorum.leader(), 'a leader')
+    return expectDefined(this.quorum.leader(), 'a leader')
   }
 
   get map() {

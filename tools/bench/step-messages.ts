@@ -89,9 +89,9 @@ export type Fields = Readonly<Record<string, unknown>>
 export const carryOut = ({ quorum }: Cluster, fields: Fields, input: Buffer | string = ''): void => {
   const client = quorum.client(0)
   const tid = client.commandText(JSON.stringify(fields), Buffer.from(input))
-  quorum.until(() => client.answers(tid).length > 0)
-  const [answer] = client.answers(tid)
-  if (answer?.result !== 0) throw new Error(`${JSON.stringify(fields).slice(0, 200)}: ${answer?.text ?? ''}`)
+  quorum.until(() => client.replies(tid).length > 0)
+  const [reply] = client.replies(tid)
+  if (reply?.result !== 0) throw new Error(`${JSON.stringify(fields).slice(0, 200)}: ${reply?.text ?? ''}`)
   quorum.leave(client)
   quorum.wait(1000)
 }

@@ -1,5 +1,5 @@
 /** The everyday work of a large cluster, with all daemons and clients active at once: further rows of `make bench-steps`. */
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
 import { pgOfKey } from '../../src/codec/type/pg-key.ts'
 import { OSD_STATE } from '../../src/map/osd-map/constant.ts'
@@ -25,7 +25,7 @@ const startManager = ({ quorum }: Cluster, id: string): SimulatedClient => {
   quorum.ask(0, { prefix: 'mgr fail' })
   new SimulatedManagers(quorum).activate(id, BigInt(quorum.now >>> 0))
   const entityName = { type: ENTITY_TYPE.mgr, id }
-  const identity = { ...known(adminPeer(1).identity, 'an identity'), entityName }
+  const identity = { ...expectDefined(adminPeer(1).identity, 'an identity'), entityName }
   return quorum.client(0, { type: ENTITY_TYPE.mgr, identity })
 }
 

@@ -6,7 +6,7 @@
  *   npx tsx tools/bench/steps.ts [--osds 10000] [--pgs 262144] [--clients 5000] [--upmaps 20000] [--pools 200]
  *     [--release pacific] [--only silent,boots] [--top 3] [--profile]
  */
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { countInOsds, countUpOsds } from '../../src/map/osd-map/osd-map.ts'
 import { OSD_FAILURE } from '../../src/message/osd-failure.ts'
 import { monCommands } from '../../src/monitor/command/registry.ts'
@@ -210,7 +210,7 @@ const DISASTERS: Readonly<Record<string, (cluster: Cluster) => void>> = {
       quorum.ask(0, { prefix: 'config set', who: 'mon', name, value: String(value) })
     makeEpochs(cluster, MANY_EPOCHS)
     quorum.until(() => pinnedEpochs(cluster.leader.state.store).length > 1, 60_000, 'maps are pruned')
-    const epoch = Number(known(pinnedEpochs(cluster.leader.state.store).at(-1), 'a pinned map')) - 1
+    const epoch = Number(expectDefined(pinnedEpochs(cluster.leader.state.store).at(-1), 'a pinned map')) - 1
     for (const prefix of ['osd dump', 'osd getmap', 'osd tree', 'osd ls', 'osd getcrushmap']) {
       cluster.send(FIRST_CLIENT, 0, command({ prefix, epoch }))
       quorum.wait(500)
@@ -282,7 +282,7 @@ const measure = async (name: string, play: () => void): Promise<void> => {
     console.log(
       `  ${ms.toFixed(1).padStart(9)} ms  mon.${mon} ${what}${explain === undefined ? '' : `: ${explain(fromUs, toUs)}`}`,
     )
-  const { ms, what } = known(longest[0], 'a step')
+  const { ms, what } = expectDefined(longest[0], 'a step')
   rows.push([name, `${count}`, `${overLimit.length}`, `${ownCount}`, `${ms.toFixed(0)} ms`, what])
 }
 

@@ -13,7 +13,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
-import { askAdminSocket } from '../../src/admin/client.ts'
+import { queryAdminSocket } from '../../src/admin/client.ts'
 import { openKv } from '../../src/node/open-kv.ts'
 import { put, transactionOf } from '../../src/store/transaction.ts'
 import { StoreView } from '../../src/store/view.ts'
@@ -56,7 +56,7 @@ const keyCount = Math.ceil((Number(options.gigabytes) * 1e9) / VALUE_BYTES)
 const keyOf = (n: number): string => `${PREFIX}${String(n).padStart(KEY_DIGITS, '0')}`
 
 const fill = async (cluster: QuorumCluster): Promise<void> => {
-  const kv = await right(openKv(join(cluster.dataFolder('a'), 'store.db'), { create: false }))
+  const kv = await right(openKv(join(cluster.dataDirectory('a'), 'store.db'), { create: false }))
   for (let first = 0; first < keyCount; first += KEYS_PER_COMMIT) {
     const count = Math.min(KEYS_PER_COMMIT, keyCount - first)
     const ops = Array.from({ length: count }, (_, i) =>
@@ -69,8 +69,8 @@ const fill = async (cluster: QuorumCluster): Promise<void> => {
 }
 
 const isLeader = async (cluster: QuorumCluster): Promise<boolean> => {
-  const answer = await askAdminSocket(cluster.adminSocket('a'), { prefix: 'mon_status' })()
-  return E.isRight(answer) && answer.right.includes('"state": "leader"')
+  const reply = await queryAdminSocket(cluster.adminSocket('a'), { prefix: 'mon_status' })()
+  return E.isRight(reply) && reply.right.includes('"state": "leader"')
 }
 
 /** Starts the monitor; returns the time until it leads. */
@@ -83,7 +83,7 @@ const startMs = async (cluster: QuorumCluster): Promise<number> => {
 
 const checkCopy = async (cluster: QuorumCluster): Promise<void> => {
   cluster.kill('b', 'SIGTERM')
-  const kv = await right(openKv(join(cluster.dataFolder('b'), 'store.db'), { create: false }))
+  const kv = await right(openKv(join(cluster.dataDirectory('b'), 'store.db'), { create: false }))
   const count = [...StoreView.over(kv.disk).keys('mon_config_key', PREFIX)].length
   await right(kv.close)
   if (count !== keyCount) throw new Error(`the copy has ${count} of ${keyCount} keys`)

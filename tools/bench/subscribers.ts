@@ -33,7 +33,7 @@ export const spreadMs = async (cluster: QuorumCluster, count: number): Promise<n
   const key = keyOf(cluster)
   const fsid = cluster.ok(['fsid']).trim()
   let ready = 0
-  let answers = 0
+  let replies = 0
   let maps = 0
   let lost: string | undefined
   let wake = (): void => undefined
@@ -43,7 +43,7 @@ export const spreadMs = async (cluster: QuorumCluster, count: number): Promise<n
     if (event._tag === 'MessageReceived') {
       const message = decodeMessage(event.message)
       if (E.isRight(message) && message.right._tag === 'MOSDMap') maps++
-      if (E.isRight(message) && message.right._tag === 'MMonGetVersionReply') answers++
+      if (E.isRight(message) && message.right._tag === 'MMonGetVersionReply') replies++
     }
     wake()
   }
@@ -90,7 +90,7 @@ export const spreadMs = async (cluster: QuorumCluster, count: number): Promise<n
     messenger.send(connection, subscribe)
     messenger.send(connection, question)
   }
-  await until(() => answers === count)
+  await until(() => replies === count)
   const cmd = [JSON.stringify({ prefix: 'osd set', key: 'noup' })]
   const change = { _tag: 'MMonCommand', version: 0n, fsid, cmd, data: Buffer.alloc(0) } as const
   const began = performance.now()

@@ -28,9 +28,9 @@ const lineCounter = (path: string): (() => Promise<number>) => {
   }
 }
 
-const record = async (folder: string, events: number): Promise<void> => {
-  const cluster = await startCluster({ options: { monclave_trace: join(folder, `$id${TRACE_SUFFIX}`) } })
-  const counters = cluster.monitors.map((name) => lineCounter(join(folder, `${name}${TRACE_SUFFIX}`)))
+const record = async (directory: string, events: number): Promise<void> => {
+  const cluster = await startCluster({ options: { monclave_trace: join(directory, `$id${TRACE_SUFFIX}`) } })
+  const counters = cluster.monitors.map((name) => lineCounter(join(directory, `${name}${TRACE_SUFFIX}`)))
   const write = async (count: number): Promise<void> => {
     const client = async (_: unknown, key: number): Promise<void> => {
       for (let at = 0; at < count; at++)
@@ -55,19 +55,19 @@ const record = async (folder: string, events: number): Promise<void> => {
 
 const events = Number(process.argv[2] ?? 1_000_000)
 const cache = join(import.meta.dirname, '../../.cache')
-const folder = join(cache, `trace-${events}`)
+const directory = join(cache, `trace-${events}`)
 if (!Number.isInteger(events) || events <= 0) {
   console.error(`${process.argv[2] ?? ''}: not a number of events`)
   process.exit(1)
 }
-if (!existsSync(folder)) {
-  const part = `${folder}.part`
+if (!existsSync(directory)) {
+  const part = `${directory}.part`
   rmSync(part, { recursive: true, force: true })
   mkdirSync(part, { recursive: true })
   await record(part, events)
-  renameSync(part, folder)
+  renameSync(part, directory)
 }
 // Another process, whose time and memory are those of the check alone.
 const monclave = join(import.meta.dirname, '../../bin/monclave')
 process.exitCode =
-  spawnSync(process.execPath, [monclave, 'check-traces', folder], { stdio: 'inherit' }).status ?? 1
+  spawnSync(process.execPath, [monclave, 'check-traces', directory], { stdio: 'inherit' }).status ?? 1

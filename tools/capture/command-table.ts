@@ -12,13 +12,13 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { writeFileSync } from 'node:fs'
-import { askAdminSocket } from '../../src/admin/client.ts'
+import { queryAdminSocket } from '../../src/admin/client.ts'
 import { Reader } from '../../src/codec/reader.ts'
 import { decodeCommandTable, decodeMonCommand, type MonCommand } from '../../src/codec/type/mon-command.ts'
 import { ELECTION_OP } from '../../src/message/mon-election.ts'
 import { decodeMessage } from '../../src/message/message.ts'
 import { openKv } from '../../src/node/open-kv.ts'
-import { recordedMessages, wireFolder } from '../harness/recorded-messages.ts'
+import { recordedMessages, wireDirectory } from '../harness/recorded-messages.ts'
 import { entriesOf } from '../harness/store/entries.ts'
 
 const right = <A>(result: E.Either<unknown, A>): A => {
@@ -33,7 +33,7 @@ const write = (name: string, rows: readonly object[]): void => {
 const monRow = ({ flags, ...texts }: MonCommand): object => ({ ...texts, flags: Number(flags) })
 
 const leaderTable = (): readonly MonCommand[] => {
-  for (const { raw } of recordedMessages(wireFolder() ?? '')) {
+  for (const { raw } of recordedMessages(wireDirectory() ?? '')) {
     const message = decodeMessage(raw)
     if (E.isLeft(message) || message.right._tag !== 'MMonElection') continue
     if (message.right.op !== ELECTION_OP.VICTORY) continue
@@ -68,7 +68,7 @@ const signatureOf = (sig: Description['sig']): string =>
     .join(' ')
 
 const tellTable = async (socket: string): Promise<readonly object[]> => {
-  const payload = right(await askAdminSocket(socket, { prefix: 'get_command_descriptions' })())
+  const payload = right(await queryAdminSocket(socket, { prefix: 'get_command_descriptions' })())
   const descriptions = JSON.parse(payload.toString()) as Record<string, Description>
   return Object.values(descriptions).map(({ sig, help }) => ({ signature: signatureOf(sig), help }))
 }

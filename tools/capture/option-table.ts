@@ -9,13 +9,13 @@
  */
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import { askAdminSocket } from '../../src/admin/client.ts'
+import { queryAdminSocket } from '../../src/admin/client.ts'
 
 const [socket = ''] = process.argv.slice(2)
 
 const askText = (request: Record<string, unknown>): Promise<string> =>
   pipe(
-    askAdminSocket(socket, request),
+    queryAdminSocket(socket, request),
     TE.match(
       (error) => {
         throw error.cause
@@ -34,8 +34,8 @@ interface Help {
 const observedAmong = async (values: Readonly<Record<string, string>>): Promise<ReadonlySet<string>> => {
   const observed = new Set<string>()
   for (const [name, value] of Object.entries(values)) {
-    const answer = await askText({ prefix: 'config set', var: name, val: [value] })
-    if (answer.includes(`"success": "${name} = `) && !answer.includes('(not observed')) observed.add(name)
+    const reply = await askText({ prefix: 'config set', var: name, val: [value] })
+    if (reply.includes(`"success": "${name} = `) && !reply.includes('(not observed')) observed.add(name)
   }
   return observed
 }

@@ -1,6 +1,6 @@
 /** Seeded steps from the command table of a release. Each is chosen with the cluster's state after the one before. */
 import fc from 'fast-check'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { COMMAND_FLAG } from '../../src/codec/type/mon-command.ts'
 import { MDS_STATE } from '../../src/map/fs-map/mds-info.ts'
 import { OSD_STATE } from '../../src/map/osd-map/constant.ts'
@@ -46,13 +46,13 @@ export const commandsOf = (release: number): readonly Entry[] =>
     .filter(({ prefix }) => !LEFT_OUT.some((pattern) => pattern.test(prefix)))
 
 const diceOf = (seed: number): Dice => {
-  const numbers = known(
+  const numbers = expectDefined(
     fc.sample(fc.noBias(fc.infiniteStream(fc.nat())), { seed, numRuns: 1 })[0],
     'a stream',
   )
   const below = (limit: number): number => Number(numbers.next().value) % limit
   return {
-    pick: (values) => known(values[below(values.length)], 'a value'),
+    pick: (values) => expectDefined(values[below(values.length)], 'a value'),
     chance: (percent) => below(100) < percent,
   }
 }

@@ -24,7 +24,7 @@ const { values: options } = parseArgs({
     replay: { type: 'string' },
   },
 })
-const FOLDER = '.cache/differential'
+const DIRECTORY = '.cache/differential'
 
 /** Ends the run after the current step, so that its monitors are stopped and its findings printed. */
 const interrupt = new AbortController()
@@ -39,9 +39,9 @@ const report = async (setting: Setting, found: Finding, name: string): Promise<v
   const { logs, ...finding } = options.shrink
     ? await shrink(setting, found, (length) => console.log(`shrinking: ${length} steps`))
     : found
-  const file = `${FOLDER}/${name}.json`
+  const file = `${DIRECTORY}/${name}.json`
   writeFileSync(file, JSON.stringify(finding))
-  if (logs !== undefined) writeFileSync(`${FOLDER}/${name}.log`, logs)
+  if (logs !== undefined) writeFileSync(`${DIRECTORY}/${name}.log`, logs)
   console.log(`DIFFERS ${finding.kind}: ${finding.detail} (${file})`)
   for (const step of finding.steps.slice(options.shrink ? 0 : -1)) console.log(`  ${JSON.stringify(step)}`)
 }
@@ -89,7 +89,7 @@ if (!options.daemons && !options.shrink && options.replay === undefined)
       process.exitCode = 1
       interrupt.abort()
     })
-mkdirSync(FOLDER, { recursive: true })
+mkdirSync(DIRECTORY, { recursive: true })
 const installed = cephReleases()
 for (const release of options.releases.split(',')) {
   const ceph: CephRelease | undefined = installed.find(({ version }) => version.startsWith(`${release}.`))

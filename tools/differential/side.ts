@@ -5,10 +5,10 @@ import { randomUUID } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { askAdminSocket } from '../../src/admin/client.ts'
+import { queryAdminSocket } from '../../src/admin/client.ts'
 import { type CryptoKey, parseCryptoKey } from '../../src/auth/crypto-key.ts'
 import { parseKeyring } from '../../src/auth/keyring.ts'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { entityAddr } from '../../src/codec/type/entity-addr.ts'
 import { parseEntityName } from '../../src/codec/type/entity-name.ts'
 import { releaseName } from '../../src/codec/type/release.ts'
@@ -109,10 +109,10 @@ export class Side {
       monmapMaker(ceph),
     )
     for (const name of this.cluster.names) this.keepPidFile(name)
-    this.fsid = known(/fsid = (.*)/.exec(readFileSync(this.cluster.conf, 'utf8'))?.[1], 'an fsid')
-    const keyring = parseKeyring(readFileSync(join(this.cluster.folder, 'keyring')))
+    this.fsid = expectDefined(/fsid = (.*)/.exec(readFileSync(this.cluster.conf, 'utf8'))?.[1], 'an fsid')
+    const keyring = parseKeyring(readFileSync(join(this.cluster.directory, 'keyring')))
     assert.ok(E.isRight(keyring))
-    this.adminKey = known(
+    this.adminKey = expectDefined(
       [...keyring.right.values()].find(({ name }) => name.id === 'admin'),
       ADMIN,
     ).auth.key
@@ -142,7 +142,7 @@ export class Side {
     const key = `end-of-log-${randomUUID()}`
     await this.run({ prefix: 'config-key rm', key })
     for (const end = Date.now() + START_MS; ;) {
-      const text = readFileSync(join(this.cluster.folder, 'ceph.log'), 'utf8')
+      const text = readFileSync(join(this.cluster.directory, 'ceph.log'), 'utf8')
       if (text.includes(key)) return text.replace(/.*end-of-log-.*\n?/g, '')
       assert.ok(Date.now() < end, `no audit line in the cluster log:\n${this.logs()}`)
       await sleep(50)
@@ -237,7 +237,7 @@ export class Side {
 
   /** The admin socket's errors are part of its output. */
   private async askSocket(fields: Readonly<Record<string, unknown>>): Promise<Reply> {
-    const reply = await askAdminSocket(this.cluster.adminSocket('a'), fields)()
+    const reply = await queryAdminSocket(this.cluster.adminSocket('a'), fields)()
     if (E.isLeft(reply)) return { ...DONE, code: NO_REPLY, text: reply.left.cause.message }
     const text = reply.right.toString()
     const errno = /^ERROR: \((\d+)\)/.exec(text)?.[1]
@@ -245,7 +245,7 @@ export class Side {
   }
 
   private keepPidFile(name: string): void {
-    const path = join(this.cluster.folder, `mon.${name}.pid`)
+    const path = join(this.cluster.directory, `mon.${name}.pid`)
     this.pidFiles.set(path, readFileSync(path))
   }
 
@@ -267,8 +267,8 @@ export class Side {
     const key =
       entity === ADMIN ? this.adminKey : parseCryptoKey((await this.run(request)).data.toString().trim())
     return new Session([entityAddr('msgr2', '127.0.0.1', this.port + rank, 0)], {
-      entityName: known(parseEntityName(entity), entity),
-      key: known(key, `the key of ${entity}`),
+      entityName: expectDefined(parseEntityName(entity), entity),
+      key: expectDefined(key, `the key of ${entity}`),
       features: factsOfRelease(this.release).connectionFeatures,
       daemon,
     })

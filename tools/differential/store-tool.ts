@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { openKv } from '../../src/node/open-kv.ts'
 import { put, transactionOf } from '../../src/store/transaction.ts'
 import { type CephRelease, runProgram } from '../harness/real/ceph-release.ts'
@@ -22,7 +22,7 @@ const copyOsdmaps = async (from: string, to: string): Promise<void> => {
   await source.close()
   const puts = [...store.after(undefined)]
     .filter(([prefix, key]) => prefix === 'osdmap' && /^(full_)?(\d+|latest)$|_committed$/.test(key))
-    .map(([prefix, key]) => put(prefix, key, known(store.get(prefix, key), key)))
+    .map(([prefix, key]) => put(prefix, key, expectDefined(store.get(prefix, key), key)))
   const target = right(await openKv(join(to, 'store.db'), { create: true })())
   right(await target.commit(transactionOf(puts), { sync: true })())
   await target.close()
@@ -36,10 +36,10 @@ export const runStoreTool = async (
   name: string,
   crushmap: Buffer,
 ): Promise<void> => {
-  const at = (file: string): string => join(cluster.folder, file)
-  const [data, made] = [cluster.dataFolder(name), at('made')]
-  const run = (folder: string, ...args: readonly string[]): string =>
-    runProgram(programs, 'ceph-monstore-tool', [folder, tool, ...args])
+  const at = (file: string): string => join(cluster.directory, file)
+  const [data, made] = [cluster.dataDirectory(name), at('made')]
+  const run = (directory: string, ...args: readonly string[]): string =>
+    runProgram(programs, 'ceph-monstore-tool', [directory, tool, ...args])
   if (tool === 'compact') return void run(data)
   if (tool === 'rewrite-crush') {
     writeFileSync(at('crushmap'), crushmap)

@@ -51,7 +51,7 @@ export const runWithDaemons = async (
   const aborts = (): readonly string[] =>
     [...OSDS.map((id) => `osd.${id}`), 'mds.m0'].flatMap((name) => {
       const line = /.*(FAILED ceph_assert|Caught signal|failed to encode map).*/.exec(
-        readFileSync(join(cluster.folder, `${name}.log`), 'utf8'),
+        readFileSync(join(cluster.directory, `${name}.log`), 'utf8'),
       )
       return line === null ? [] : `${name}: ${line[0]}`
     })

@@ -132,7 +132,7 @@ const FROM = {
 } as const
 
 const messageNeeds = (rule: MessageRule): string => {
-  if (rule.judgedBy !== undefined) return `see ${rule.judgedBy}`
+  if (rule.checkedBy !== undefined) return `see ${rule.checkedBy}`
   if (rule.needs === undefined) return 'nothing'
   return needText(rule.needs) + (rule.aboutEntity === undefined ? '' : '; nothing for the own entity')
 }

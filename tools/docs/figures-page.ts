@@ -1,7 +1,7 @@
 /** Generates docs/figures.md and the README's benchmark table from the last results, docs/figures.json. */
 import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync } from 'node:fs'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { Figures, type Table } from '../bench/figures.ts'
 import { table, wrapped } from './markdown.ts'
 import { gainText, ratioChart } from './ratio-chart.ts'
@@ -141,7 +141,7 @@ export const figureLines = (): string => {
   const [figures, soak] = [figuresOf('quorum'), figuresOf('soak')]
   const rowOf = (heading: string, title: string): readonly string[] => {
     const rows = [...figures.tables, ...soak.tables].find(([head]) => head?.[0] === heading)
-    return known(
+    return expectDefined(
       rows?.find(([first]) => first === title),
       `a row '${title}' of '${heading}'`,
     )

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 
-const FOLDER = 'test/findings'
+const DIRECTORY = 'test/findings'
 
 interface Finding {
   readonly script: string
@@ -36,10 +36,10 @@ const findingIn = (script: string): Finding => {
 }
 
 /** Those of a model first. */
-export const FINDINGS: readonly Finding[] = readdirSync(FOLDER)
+export const FINDINGS: readonly Finding[] = readdirSync(DIRECTORY)
   .filter((name) => name.endsWith('.sh'))
   .sort()
-  .map((name) => findingIn(`${FOLDER}/${name}`))
+  .map((name) => findingIn(`${DIRECTORY}/${name}`))
   .sort((a, b) => Number(a.model === undefined) - Number(b.model === undefined))
 
 const link = (path: string): string => `[${path}](../${path})`
@@ -57,14 +57,14 @@ const section = ({ script, title, text, model, ours, releases }: Finding): strin
 
 export const findingsPage = (): string => `# Findings in Ceph's monitor
 
-<!-- Made by \`make pages\` from the scripts in ${FOLDER}/. -->
+<!-- Made by \`make pages\` from the scripts in ${DIRECTORY}/. -->
 
 What Monclave's models, and its comparisons with Ceph, have found in released versions of \`ceph-mon\`. Each of the ${FINDINGS.length} findings has a
 script that shows it with Ceph's own programs alone. It starts monitors in a temporary directory, takes up to a minute, and needs no
 privileges:
 
 \`\`\`console
-$ ${FOLDER}/two-leaders.sh
+$ ${DIRECTORY}/two-leaders.sh
 mon.a: win_election epoch 2 quorum 0,2
 mon.b: win_election epoch 2 quorum 1,2
 shown

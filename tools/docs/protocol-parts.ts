@@ -1,7 +1,7 @@
 /** The tables of docs/protocol.md: frames, messages and limits, from the files that read and write them. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { MESSAGE_TABLE } from '../../src/message/table.ts'
 import * as PAXOS_LIMITS from '../../src/monitor/commit/limit.ts'
 import * as LIMITS from '../../src/net/limit.ts'
@@ -23,7 +23,7 @@ const sentencesOf = (comment: string): string =>
 /** The comment above what `text` exports as `name`. */
 const commentOf = (text: string, name: string): string => {
   const above = new RegExp(`/\\*\\*((?:(?!\\*/)[^])*)\\*/\\s*export (?:interface|type|const) ${name}\\b`)
-  return known(above.exec(text)?.[1], `a comment above ${name}`)
+  return expectDefined(above.exec(text)?.[1], `a comment above ${name}`)
 }
 
 // ── frames ──
@@ -65,7 +65,10 @@ export const frames = (): string =>
 
 /** The grammar in the first comment of a module, unchanged. */
 const grammarOf = (path: string): string => {
-  const comment = known(/^\/\*\*([^]*?)\*\//.exec(readFileSync(path, 'utf8'))?.[1], `a comment in ${path}`)
+  const comment = expectDefined(
+    /^\/\*\*([^]*?)\*\//.exec(readFileSync(path, 'utf8'))?.[1],
+    `a comment in ${path}`,
+  )
   const lines = linesOf(comment)
   const from = lines.findIndex((line) => line.startsWith('Grammar'))
   // Continuation lines are indented.

@@ -1,10 +1,10 @@
 /** Counts how often CRUSH is run on `crush`: each run reads its tunables, and a cached placement does not. */
 import type { CrushMap } from '../../src/map/crush/crush-map.ts'
-import { crushPieces } from '../../src/map/osd-map/codec.ts'
+import { crushChunks } from '../../src/map/osd-map/codec.ts'
 
 export const crushRuns = (crush: CrushMap, run: () => void): number => {
   // Its encoding reads them too, once.
-  crushPieces(crush)
+  crushChunks(crush)
   const { tunables } = crush
   const { chooseTotalTries } = tunables
   let count = 0

@@ -1,7 +1,7 @@
 /** The item with the median value; of two middle items, the higher one. */
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 
 export const medianBy = <A>(items: readonly A[], figureOf: (item: A) => number): A =>
-  known(items.toSorted((a, b) => figureOf(a) - figureOf(b))[items.length >> 1], 'a measurement')
+  expectDefined(items.toSorted((a, b) => figureOf(a) - figureOf(b))[items.length >> 1], 'a measurement')
 
 export const median = (figures: readonly number[]): number => medianBy(figures, (figure) => figure)

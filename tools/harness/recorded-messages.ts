@@ -15,7 +15,7 @@ export interface RecordedMessage {
 }
 
 /** Directory of the streams; undefined when the environment names no corpus. */
-export const wireFolder = (): string | undefined => {
+export const wireDirectory = (): string | undefined => {
   const corpus = process.env['CEPH_OBJECT_CORPUS']
   return corpus === undefined || !existsSync(join(corpus, 'wire')) ? undefined : join(corpus, 'wire')
 }
@@ -48,12 +48,12 @@ const rawOf = (stream: Buffer, offset: number, lengths: readonly number[]): RawM
   }
 }
 
-const messagesOf = (folder: string, stream: string): readonly RecordedMessage[] => {
+const messagesOf = (directory: string, stream: string): readonly RecordedMessage[] => {
   const bytes = {
-    c2s: readFileSync(join(folder, stream, 'c2s.bin')),
-    s2c: readFileSync(join(folder, stream, 's2c.bin')),
+    c2s: readFileSync(join(directory, stream, 'c2s.bin')),
+    s2c: readFileSync(join(directory, stream, 's2c.bin')),
   }
-  return readFileSync(join(folder, stream, 'frames.txt'), 'utf8')
+  return readFileSync(join(directory, stream, 'frames.txt'), 'utf8')
     .split('\n')
     .flatMap((line): readonly RecordedMessage[] => {
       const match = LINE.exec(line)
@@ -65,7 +65,7 @@ const messagesOf = (folder: string, stream: string): readonly RecordedMessage[] 
 }
 
 /** Every message of every crc stream. */
-export const recordedMessages = (folder: string): readonly RecordedMessage[] =>
-  readdirSync(folder)
-    .filter((stream) => existsSync(join(folder, stream, 'frames.txt')) && !stream.includes('secure'))
-    .flatMap((stream) => messagesOf(folder, stream))
+export const recordedMessages = (directory: string): readonly RecordedMessage[] =>
+  readdirSync(directory)
+    .filter((stream) => existsSync(join(directory, stream, 'frames.txt')) && !stream.includes('secure'))
+    .flatMap((stream) => messagesOf(directory, stream))

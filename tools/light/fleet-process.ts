@@ -42,7 +42,7 @@ const losePeers = (peers: number, forMs: number): void => {
 }
 
 process.on('message', (order: FleetOrder) => {
-  if (order._tag === 'Maps') maps.learn(order.message, false)
+  if (order._tag === 'Maps') maps.addMaps(order.message, false)
   else if (order._tag === 'LosePeers') losePeers(order.peers, order.forMs)
   else {
     const chosen = [

@@ -13,7 +13,7 @@ export class LightClient {
   private readonly monitors: readonly EntityAddrvec[]
   private link: MonLink | undefined
   private hasMap = false
-  private hasAnswer = false
+  private hasReply = false
 
   constructor(id: string, key: CryptoKey, monitors: readonly EntityAddrvec[]) {
     this.id = id
@@ -23,7 +23,7 @@ export class LightClient {
 
   /** Whether a monitor has replied in this session. */
   get isServed(): boolean {
-    return this.hasMap && this.hasAnswer && this.link?.isConnected === true
+    return this.hasMap && this.hasReply && this.link?.isConnected === true
   }
 
   start(): void {
@@ -34,11 +34,11 @@ export class LightClient {
       { monitors: this.monitors, credentials: { entityName, key: this.key, services } },
       {
         opened: () => {
-          this.hasAnswer = false
+          this.hasReply = false
           link.send({ _tag: 'MMonGetVersion', handle: 1n, what: 'osdmap' })
         },
         received: (message) => {
-          if (message._tag === 'MMonGetVersionReply') this.hasAnswer = true
+          if (message._tag === 'MMonGetVersionReply') this.hasReply = true
           if (message._tag !== 'MOSDMap') return
           link.subscriptions.got('osdmap', BigInt(message.newest))
           this.hasMap = true

@@ -63,9 +63,9 @@ const run = (command: string, args: readonly string[]): void => {
  * The first osdmap: every OSD exists, is in, and is in the CRUSH map under its host and as `hdd`, but none has ever run. The
  * classes are set in the text of the CRUSH map, because a monitor takes minutes to set thousands.
  */
-const writeOsdMap = (folder: string, osds: number): string => {
+const writeOsdMap = (directory: string, osds: number): string => {
   const [conf, map, crush, crushText] = ['conf', 'osdmap', 'crush', 'crush.txt'].map((name) =>
-    join(folder, name),
+    join(directory, name),
   )
   if (conf === undefined || map === undefined || crush === undefined || crushText === undefined)
     throw new Error('four names give four paths')
@@ -100,10 +100,10 @@ export const startLightCluster = async (
   osds: number,
   settings: readonly string[],
 ): Promise<QuorumCluster> => {
-  const folder = mkdtempSync(join(tmpdir(), 'light-'))
-  const map = writeOsdMap(folder, osds)
+  const directory = mkdtempSync(join(tmpdir(), 'light-'))
+  const map = writeOsdMap(directory, osds)
   const cluster = makeQuorum(port, monitors, settings, ['--osdmap', map])
-  rmSync(folder, { recursive: true })
+  rmSync(directory, { recursive: true })
   try {
     for (const name of cluster.names) cluster.start(name)
     await waitForQuorum(cluster)

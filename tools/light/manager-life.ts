@@ -1,6 +1,6 @@
 /** What a light manager has in common with a real one, whose modules have sessions and commands of their own. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { encodeMessage, type Message } from '../../src/message/message.ts'
 import { until } from '../harness/real/daemons.ts'
 import type { QuorumCluster } from '../harness/real/quorum-cluster.ts'
@@ -28,10 +28,10 @@ export const managerLifeOf = async (cluster: QuorumCluster, recording: Recording
     .flatMap((one) => (one._tag === 'MMonCommand' ? (WHOLE_METADATA.exec(one.cmd.join())?.[1] ?? []) : []))
   recording.cut()
   await sleep(SETTLE_MS)
-  const renewed = known(sessions()[before.length], 'a new session').find(
+  const renewed = expectDefined(sessions()[before.length], 'a new session').find(
     (one) => one._tag === 'MMonSubscribe',
   )
-  const beacon = known(beacons().at(-1), 'a beacon')
+  const beacon = expectDefined(beacons().at(-1), 'a beacon')
   return {
     'first beacon is available': beacons()[0]?.available,
     'asks when it becomes active': [...new Set(asked)],

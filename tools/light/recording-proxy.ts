@@ -9,13 +9,13 @@ import { startRecorder } from '../harness/real/replay.ts'
 
 const WRITE_MS = 20
 
-const [port = '', target = '', folder = ''] = process.argv.slice(2)
+const [port = '', target = '', directory = ''] = process.argv.slice(2)
 const recorder = await startRecorder(Number(port), Number(target))
 const written: number[] = []
 setInterval(() => {
   for (const [i, bytes] of recorder.sent().entries()) {
     const from = written[i] ?? 0
-    if (bytes.length > from || from === 0) appendFileSync(join(folder, String(i)), bytes.subarray(from))
+    if (bytes.length > from || from === 0) appendFileSync(join(directory, String(i)), bytes.subarray(from))
     written[i] = bytes.length
   }
 }, WRITE_MS)

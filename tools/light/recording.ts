@@ -9,27 +9,27 @@ import { sentMessages } from './sent-messages.ts'
 
 export class Recording {
   private readonly proxy: ChildProcess
-  private readonly folder: string
+  private readonly directory: string
 
-  private constructor(proxy: ChildProcess, folder: string) {
+  private constructor(proxy: ChildProcess, directory: string) {
     this.proxy = proxy
-    this.folder = folder
+    this.directory = directory
   }
 
   /** Forwards connections from `port` to `target`. */
   static async start(port: number, target: number): Promise<Recording> {
-    const folder = mkdtempSync(join(tmpdir(), 'recording-'))
+    const directory = mkdtempSync(join(tmpdir(), 'recording-'))
     const program = join(import.meta.dirname, 'recording-proxy.ts')
-    const proxy = fork(program, [String(port), String(target), folder], { execArgv: ['--import=tsx'] })
+    const proxy = fork(program, [String(port), String(target), directory], { execArgv: ['--import=tsx'] })
     await once(proxy, 'message')
-    return new Recording(proxy, folder)
+    return new Recording(proxy, directory)
   }
 
   /** The messages of each connection of `entity` so far, in the order in which the connections were opened. */
   sent(entity: string): readonly (readonly Message[])[] {
-    return readdirSync(this.folder)
+    return readdirSync(this.directory)
       .sort((a, b) => Number(a) - Number(b))
-      .map((name) => sentMessages(readFileSync(join(this.folder, name))))
+      .map((name) => sentMessages(readFileSync(join(this.directory, name))))
       .filter((sent) => sent.entity === entity)
       .map(({ messages }) => messages)
   }
@@ -41,6 +41,6 @@ export class Recording {
 
   stop(): void {
     this.proxy.kill('SIGKILL')
-    rmSync(this.folder, { recursive: true, force: true, maxRetries: 3 })
+    rmSync(this.directory, { recursive: true, force: true, maxRetries: 3 })
   }
 }

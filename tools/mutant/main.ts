@@ -39,30 +39,30 @@ const finderOf = new Map<string, Check>(Object.entries(finders))
 let portsFree: Promise<unknown> = Promise.resolve()
 
 /** A test's monitors have fixed ports, so such tests run one at a time. */
-const outcomeOf = (folder: string, check: Check): Promise<Failure | number> => {
-  if (!startsMonitors(check)) return runCheck(folder, check)
-  const outcome = portsFree.then(() => runCheck(folder, check))
+const outcomeOf = (directory: string, check: Check): Promise<Failure | number> => {
+  if (!startsMonitors(check)) return runCheck(directory, check)
+  const outcome = portsFree.then(() => runCheck(directory, check))
   portsFree = Promise.allSettled([outcome])
   return outcome
 }
 
-const failureOf = async (folder: string, check: Check): Promise<Failure | undefined> => {
-  const outcome = await outcomeOf(folder, check)
+const failureOf = async (directory: string, check: Check): Promise<Failure | undefined> => {
+  const outcome = await outcomeOf(directory, check)
   if (outcome === 0) throw new Error(`${check.join(' ')} was skipped: tools/ci/packages says what is missing`)
   return typeof outcome === 'number' ? undefined : outcome
 }
 
 const firstFinding = async (
-  folder: string,
+  directory: string,
   kind: MutantKind,
   mutant: Mutant,
 ): Promise<Failure | undefined> => {
   const finder = finderOf.get(mutant.name)
   // A test of that title may no longer exist.
-  const outcome = finder === undefined ? 0 : await outcomeOf(folder, finder)
+  const outcome = finder === undefined ? 0 : await outcomeOf(directory, finder)
   if (typeof outcome !== 'number') return outcome
   for (const check of kind.checks) {
-    const failure = await failureOf(folder, check)
+    const failure = await failureOf(directory, check)
     if (failure !== undefined) return failure
   }
   return undefined
@@ -71,18 +71,18 @@ const firstFinding = async (
 /** By the words of a check: how it fails without a bug. */
 const ownFailures = new Map<string, Promise<Failure | undefined>>()
 
-const tryMutant = async (folder: string, kind: MutantKind, mutant: Mutant): Promise<Result> => {
-  const file = join(folder, 'src', mutant.file)
+const tryMutant = async (directory: string, kind: MutantKind, mutant: Mutant): Promise<Result> => {
+  const file = join(directory, 'src', mutant.file)
   const text = readFileSync(file, 'utf8')
   writeFileSync(
     file,
     text.replaceAll(mutant.from, () => mutant.to),
   )
-  const found = await firstFinding(folder, kind, mutant)
+  const found = await firstFinding(directory, kind, mutant)
   writeFileSync(file, text)
   if (found === undefined) return { kind, mutant, found }
   const words = found.by.join(' ')
-  if (!ownFailures.has(words)) ownFailures.set(words, failureOf(folder, found.by))
+  if (!ownFailures.has(words)) ownFailures.set(words, failureOf(directory, found.by))
   const own = await ownFailures.get(words)
   if (own !== undefined) throw new Error(`${words} fails without a bug too: ${own.says}`)
   return { kind, mutant, found }
@@ -116,9 +116,9 @@ const results: Result[] = []
 const queue = chosen.values()
 await Promise.all(
   Array.from({ length: wholeNumber('jobs', options.jobs) }, async (_, job) => {
-    const folder = makeCopy(String(job))
+    const directory = makeCopy(String(job))
     for (const { kind, mutant } of queue) {
-      const result = await tryMutant(folder, kind, mutant)
+      const result = await tryMutant(directory, kind, mutant)
       const how = result.found === undefined ? 'NOT FOUND' : howFound(result.found)
       if (options.remember && result.found !== undefined) remember(mutant, result.found)
       console.log(`${results.push(result)}/${chosen.length} ${kind.title}, ${mutant.name}: ${how}`)

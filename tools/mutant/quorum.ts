@@ -21,7 +21,7 @@ export const MONMAPS: MutantKind = {
       'decoded.right.epoch <= monmap.epoch && (',
       'decoded.right.epoch === monmap.epoch && (',
     ),
-    bootstrap('NewMonitorTakesAnyMonmap', 'hasEverJoined || hasTakenMonmap', 'hasEverJoined', 'liveness'),
+    bootstrap('NewMonitorTakesAnyMonmap', 'hasEverJoined || hasAdoptedMonmap', 'hasEverJoined', 'liveness'),
     bootstrap(
       'MonmapSortedAgain',
       'if (monmap.epoch === 0) turn.update({ monmap: { ...monmap, ranks',

@@ -18,13 +18,13 @@ export interface Failure {
 
 /** The same directory each time, so that tsx finds what it has compiled before. */
 export const makeCopy = (job: string): string => {
-  const folder = join(ROOT, '.cache/mutant', job)
-  rmSync(folder, { recursive: true, force: true })
-  for (const name of COPIED) cpSync(join(ROOT, name), join(folder, name), { recursive: true })
+  const directory = join(ROOT, '.cache/mutant', job)
+  rmSync(directory, { recursive: true, force: true })
+  for (const name of COPIED) cpSync(join(ROOT, name), join(directory, name), { recursive: true })
   mkdirSync(join(ROOT, '.cache/graph'), { recursive: true })
-  mkdirSync(join(folder, '.cache'))
-  for (const name of ['node_modules', '.cache/graph']) symlinkSync(join(ROOT, name), join(folder, name))
-  return folder
+  mkdirSync(join(directory, '.cache'))
+  for (const name of ['node_modules', '.cache/graph']) symlinkSync(join(ROOT, name), join(directory, name))
+  return directory
 }
 
 interface Report {
@@ -41,19 +41,19 @@ export const startsMonitors = (check: Check): boolean =>
 
 /** The first failure, or how many tests have passed. Errors: mocha has no result, as with a mutant that does not compile. */
 export const runCheck = async (
-  folder: string,
+  directory: string,
   check: Check,
   timeoutMs = CHECK_MS_MAX,
 ): Promise<Failure | number> => {
   const run = (...args: readonly string[]): Promise<unknown> =>
     promisify(execFile)(process.execPath, args, {
-      cwd: folder,
+      cwd: directory,
       timeout: timeoutMs,
       killSignal: 'SIGKILL',
       maxBuffer: 1 << 28,
     })
   if (startsMonitors(check)) await run('tools/build/build.mjs')
-  const output = join(folder, 'report.json')
+  const output = join(directory, 'report.json')
   rmSync(output, { force: true })
   const mocha = [
     'node_modules/mocha/bin/mocha.js',
@@ -75,7 +75,7 @@ export const runCheck = async (
   const { file, fullTitle, err } = first
   const isTest = file !== undefined && !/"(?:before|after) (?:all|each)" hook/.test(fullTitle)
   return {
-    by: isTest ? [relative(folder, file), '--fgrep', fullTitle] : check,
+    by: isTest ? [relative(directory, file), '--fgrep', fullTitle] : check,
     says: err.message?.split('\n')[0] ?? '',
   }
 }

@@ -74,7 +74,7 @@ export const COPIES: MutantKind = {
     ),
     requester('ValuesNotApplied', 'valuesAfter(store, startVersion,', 'valuesAfter(store, lastVersion,'),
     provider('TrimIgnored', "|| phase === 'synchronizing' || trimmed", "|| phase === 'synchronizing'"),
-    requester('KeepsAccepted', ', notAccepted(lastVersion)]', ']'),
+    requester('KeepsAccepted', ', eraseUnaccepted(lastVersion)]', ']'),
     requester('TakesPromise', "'last_pn', 'accepted_pn', ", "'last_pn', "),
     drop('DropForgetsPromise', "  putU64(PAXOS_PREFIX, 'accepted_pn', acceptedPn),\n", ''),
     inFile('monitor/start.ts')('HalfCopyKept', '  dropHalfCopied(turn)\n', ''),

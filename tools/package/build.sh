@@ -14,12 +14,12 @@ arch=$(node -p process.arch)
 node=$(tools/ci/fetch-node $NODE_VERSION)
 bin/monclave fetch
 rocksdb=$(node --import=tsx --input-type=module -e "
-  import { cached, cacheDirectories } from './src/node/cache-directory.ts'
-  import { FILES, keptNameOf, platformName } from './src/node/rocksdb-file.ts'
+  import { cachedPath, cacheDirectories } from './src/node/cache-directory.ts'
+  import { FILES, cacheNameOf, platformName } from './src/node/rocksdb-file.ts'
   import { sha256Of } from './src/node/download.ts'
   import { readFileSync } from 'node:fs'
   const file = FILES[platformName()]
-  const path = cached(cacheDirectories('rocksdb'), keptNameOf(file))
+  const path = cachedPath(cacheDirectories('rocksdb'), cacheNameOf(file))
   if (sha256Of(readFileSync(path)) !== file.sha256) throw new Error(path + ' has not the pinned hash: remove it')
   console.log(path)")
 

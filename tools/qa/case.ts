@@ -33,10 +33,10 @@ const isExecutable = (file: string): boolean => {
   }
 }
 
-const filesOf = (root: string, folder: string): readonly string[] =>
-  readdirSync(join(root, folder), { withFileTypes: true })
+const filesOf = (root: string, directory: string): readonly string[] =>
+  readdirSync(join(root, directory), { withFileTypes: true })
     .filter((entry) => entry.isFile() && /\.(sh|py)$/.test(entry.name) && !NO_CASES.includes(entry.name))
-    .map(({ name }) => join(folder, name))
+    .map(({ name }) => join(directory, name))
     .filter((file) => isExecutable(join(root, file)))
     .sort()
 
@@ -79,7 +79,7 @@ const cephtoolCases = (root: string): readonly QaCase[] => {
 
 /** All cases of the checkout in `root`; those that mainly test OSDs come last. */
 export const casesIn = (root: string): readonly QaCase[] => {
-  const folders = readdirSync(join(root, STANDALONE), { withFileTypes: true })
+  const directories = readdirSync(join(root, STANDALONE), { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && !NO_CASES.includes(entry.name))
     .map(({ name }) => join(STANDALONE, name))
     .sort()
@@ -92,7 +92,9 @@ export const casesIn = (root: string): readonly QaCase[] => {
   const all = [
     ...cephtoolCases(root),
     ...workunits,
-    ...folders.flatMap((folder) => filesOf(root, folder).flatMap((file) => standaloneCases(root, file))),
+    ...directories.flatMap((directory) =>
+      filesOf(root, directory).flatMap((file) => standaloneCases(root, file)),
+    ),
   ]
   const isAboutOsds = ({ name }: QaCase): number => Number(/^(erasure-code|osd|scrub)\//.test(name))
   return all.sort((a, b) => isAboutOsds(a) - isAboutOsds(b))

@@ -68,7 +68,9 @@ if (!existsSync(join(root, 'src/pybind/mgr'))) {
   console.error(`${root} has no src/pybind/mgr: check it out, or link it to /usr/share/ceph/mgr`)
   process.exit(2)
 }
-const lacking = ['src/test/crush', 'doc/rados/command'].filter((folder) => !existsSync(join(root, folder)))
+const lacking = ['src/test/crush', 'doc/rados/command'].filter(
+  (directory) => !existsSync(join(root, directory)),
+)
 if (lacking.length > 0) {
   console.error(`${root} has no ${lacking.join(' and ')}, which some cases compare with: check it out`)
   process.exit(2)
@@ -98,12 +100,12 @@ const results: Readonly<Record<Implementation, Results>> = {
 }
 
 const run = async (qaCase: QaCase, as: Implementation, nth: string): Promise<void> => {
-  const folder = join(CACHE, as, qaCase.name.replace(/\W+/g, '-'))
-  const result = await runCase(root, qaCase, as, folder, Number(options.timeout))
+  const directory = join(CACHE, as, qaCase.name.replace(/\W+/g, '-'))
+  const result = await runCase(root, qaCase, as, directory, Number(options.timeout))
   results[as][qaCase.name] = result
   writeFileSync(resultsFile(as), JSON.stringify(results[as], undefined, 1))
-  if (result.outcome === 'passed') rmSync(folder, { recursive: true, force: true })
-  const hint = result.outcome === 'passed' ? '' : `, see ${folder}/log`
+  if (result.outcome === 'passed') rmSync(directory, { recursive: true, force: true })
+  const hint = result.outcome === 'passed' ? '' : `, see ${directory}/log`
   process.stderr.write(`${nth} ${as} ${qaCase.name}: ${shown(result)}${hint}\n`)
 }
 

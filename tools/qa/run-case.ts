@@ -33,14 +33,14 @@ const SPACES = ['--net', '--mount', '--pid', '--fork', '--mount-proc', '--kill-c
 const PYTHON = '/usr/bin/python3'
 const CLUSTER = join(import.meta.dirname, 'with-cluster.ts')
 
-const link = (folder: string, name: string, program: string): void => {
-  symlinkSync(program, join(folder, name))
+const link = (directory: string, name: string, program: string): void => {
+  symlinkSync(program, join(directory, name))
 }
 
 /** The directory of a case: programs that come first in PATH, Ceph's plugins, and everything that the case writes. */
-const prepare = (folder: string, as: Implementation): void => {
-  rmSync(folder, { recursive: true, force: true })
-  const [bin, lib] = [join(folder, 'bin'), join(folder, 'lib')]
+const prepare = (directory: string, as: Implementation): void => {
+  rmSync(directory, { recursive: true, force: true })
+  const [bin, lib] = [join(directory, 'bin'), join(directory, 'lib')]
   for (const each of [bin, lib]) mkdirSync(each, { recursive: true })
   link(lib, 'compressor', join(LIBRARIES, 'ceph/compressor'))
   for (const from of PLUGINS.map((name) => join(LIBRARIES, name)))
@@ -52,34 +52,34 @@ const prepare = (folder: string, as: Implementation): void => {
   chmodSync(join(bin, 'sudo'), 0o755)
 }
 
-/** Runs `qaCase` of the checkout `root`; `folder` keeps its output as `log`. */
+/** Runs `qaCase` of the checkout `root`; `directory` keeps its output as `log`. */
 export const runCase = async (
   root: string,
   qaCase: QaCase,
   as: Implementation,
-  folder: string,
+  directory: string,
   timeoutSeconds: number,
 ): Promise<Result> => {
-  prepare(folder, as)
+  prepare(directory, as)
   const [file, ...args] = qaCase.command
   const program = [join(root, file), ...args]
   const command = qaCase.needsCluster ? ['node', '--import=tsx', CLUSTER, as, ...program] : program
   const began = performance.now()
-  const child = spawn('unshare', [...SPACES, join(import.meta.dirname, 'alone.sh'), folder, ...command], {
+  const child = spawn('unshare', [...SPACES, join(import.meta.dirname, 'alone.sh'), directory, ...command], {
     env: {
       ...process.env,
-      PATH: `${join(folder, 'bin')}:${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`,
+      PATH: `${join(directory, 'bin')}:${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`,
       CEPH_ROOT: root,
       CEPH_BIN: '/usr/bin',
-      CEPH_LIB: join(folder, 'lib'),
-      // alone.sh puts a part of `folder` here; the path of a socket has room for 107 bytes.
+      CEPH_LIB: join(directory, 'lib'),
+      // alone.sh puts a part of `directory` here; the path of a socket has room for 107 bytes.
       TMPDIR: '/run/ceph',
       LOCALRUN: 'yes',
       LC_ALL: 'C',
     },
     stdio: ['ignore', 'pipe', 'pipe'],
   })
-  const log = createWriteStream(join(folder, 'log'))
+  const log = createWriteStream(join(directory, 'log'))
   child.stdout.pipe(log, { end: false })
   child.stderr.pipe(log, { end: false })
   let outcome: Outcome | undefined

@@ -25,7 +25,7 @@ const HEADINGS = ['this monitor', 'ceph-mon 16.2.15']
 
 const table = (rows: readonly (readonly string[])[]): string => aligned(rows).join('\n')
 
-const folderOf = ({ name }: QaCase): string => name.replace(/[/ ].*/, '')
+const directoryOf = ({ name }: QaCase): string => name.replace(/[/ ].*/, '')
 
 const sumOf = (results: Results, cases: readonly QaCase[]): string => {
   const tried = cases.filter(({ name }) => name in results)
@@ -42,10 +42,10 @@ export const printTables = (cases: readonly QaCase[], ours: Results, real: Resul
     sumOf(ours, some),
     sumOf(real, some),
   ]
-  const folders = [...new Set(cases.map(folderOf))].map((folder) =>
+  const directories = [...new Set(cases.map(directoryOf))].map((directory) =>
     sums(
-      folder,
-      cases.filter((one) => folderOf(one) === folder),
+      directory,
+      cases.filter((one) => directoryOf(one) === directory),
     ),
   )
   const left = cases
@@ -53,7 +53,7 @@ export const printTables = (cases: readonly QaCase[], ours: Results, real: Resul
     .map((one) => [...row(one), REASONS[one.name] ?? 'not known: see its log'])
   return [
     table([['case', ...HEADINGS], ...cases.map(row)]),
-    table([['scripts', 'cases', ...HEADINGS], ...folders, sums('all', cases)]),
+    table([['scripts', 'cases', ...HEADINGS], ...directories, sums('all', cases)]),
     ...(left.length === 0 ? [] : [table([['not passed', ...HEADINGS, 'reason'], ...left])]),
   ].join('\n\n')
 }

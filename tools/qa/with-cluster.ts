@@ -50,9 +50,9 @@ const { status } = spawnSync(program, args, {
   env: {
     ...process.env,
     CEPH_CONF: cluster.conf,
-    CEPH_ASOK_DIR: cluster.folder,
-    CEPH_DEV_DIR: cluster.folder,
-    CEPH_OUT_DIR: cluster.folder,
+    CEPH_ASOK_DIR: cluster.directory,
+    CEPH_DEV_DIR: cluster.directory,
+    CEPH_OUT_DIR: cluster.directory,
   },
 })
 process.exit(status ?? 1)

@@ -84,11 +84,11 @@ export interface ChaosRun {
   readonly snapshotCount: number
 }
 
-/** Records into `folder`. Errors: a step that differs, a secret in the recording, or a recording that is too large. */
-export const chaosRun = async (seed: number, folder: string): Promise<ChaosRun> => {
+/** Records into `directory`. Errors: a step that differs, a secret in the recording, or a recording that is too large. */
+export const chaosRun = async (seed: number, directory: string): Promise<ChaosRun> => {
   const random = new Random(seed)
   const options = {
-    monclave_recorder: folder,
+    monclave_recorder: directory,
     monclave_recorder_size: RECORDER_BYTES,
     paxos_min: 20,
     paxos_trim_min: 10,
@@ -132,16 +132,16 @@ export const chaosRun = async (seed: number, folder: string): Promise<ChaosRun> 
     await cluster.stop()
   }
   const keys = [...keyring.right.values()].flatMap(({ auth: { key } }) => [key.secret, printCryptoKey(key)])
-  return { faults, ...assertFolderReplays(folder, [secret, ...keys], RECORDER_BYTES) }
+  return { faults, ...assertDirectoryReplays(directory, [secret, ...keys], RECORDER_BYTES) }
 }
 
 /** Every file replays as recorded, after the others and by itself, is private, and has none of `secrets`. */
-export const assertFolderReplays = (
-  folder: string,
+export const assertDirectoryReplays = (
+  directory: string,
   secrets: readonly (string | Buffer)[],
   bytesMax: number,
 ): Omit<ChaosRun, 'faults'> => {
-  const monitors = monitorsIn(folder)
+  const monitors = monitorsIn(directory)
   assert.ok(E.isRight(monitors))
   let [stepCount, snapshotCount] = [0, 0]
   for (const { name, paths } of monitors.right) {
@@ -156,7 +156,7 @@ export const assertFolderReplays = (
       secrets.filter((secret) => content.includes(secret)),
       [],
     )
-    stepCount += assertReplays(all, `mon.${name} in ${folder}`)
+    stepCount += assertReplays(all, `mon.${name} in ${directory}`)
     snapshotCount += files.filter(({ snapshot }) => snapshot !== undefined).length
   }
   return { stepCount, snapshotCount }

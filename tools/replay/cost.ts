@@ -54,7 +54,10 @@ const withQuorum = async <A>(
   const pids: string[] = []
   try {
     for (const name of cluster.names) {
-      execFileSync(...cluster.program(name), { env: { ...process.env, NODE_OPTIONS }, cwd: cluster.folder })
+      execFileSync(...cluster.program(name), {
+        env: { ...process.env, NODE_OPTIONS },
+        cwd: cluster.directory,
+      })
       pids.push(pidOf(cluster, name))
     }
     await waitForQuorum(cluster)
@@ -73,7 +76,7 @@ const sampled = ({ kind, clients }: Load, settings: readonly string[]): Promise<
     const args = [cluster.conf, kind, WARM_SECONDS + seconds, clients, cluster.adminSocket('a')].map(String)
     const [{ stdout }] = await Promise.all([
       promisify(execFile)('/usr/bin/python3', [LOADER, ...args]),
-      sleep(WARM_SECONDS * 1000).then(() => record(pids, seconds, cluster.folder)),
+      sleep(WARM_SECONDS * 1000).then(() => record(pids, seconds, cluster.directory)),
     ])
     if (!stdout.includes('"failures": 0,')) throw new Error(`requests have failed: ${stdout}`)
     // The list of a process's code is complete when it has ended.
@@ -88,7 +91,7 @@ const sampled = ({ kind, clients }: Load, settings: readonly string[]): Promise<
       }))
     const run = { leader: stretches(), peons: stretches() }
     let first: number | undefined
-    for (const sample of samplesIn(pids, cluster.folder, settings.length > 0)) {
+    for (const sample of samplesIn(pids, cluster.directory, settings.length > 0)) {
       first ??= sample.seconds
       const at = Math.floor(((sample.seconds - first) / seconds) * STRETCHES_MIN)
       const counts = run[sample.pid === pids[0] ? 'leader' : 'peons'][at]
@@ -122,11 +125,11 @@ const measureLoad = async (load: Load): Promise<void> => {
 }
 
 const measureIdle = async (cluster: QuorumCluster): Promise<void> => {
-  const folder = join(cluster.folder, 'recording')
+  const directory = join(cluster.directory, 'recording')
   const bytesOf = (name: string): number =>
-    readdirSync(folder)
+    readdirSync(directory)
       .filter((file) => file.startsWith(`${name}.`))
-      .reduce((sum, file) => sum + statSync(join(folder, file)).size, 0)
+      .reduce((sum, file) => sum + statSync(join(directory, file)).size, 0)
   await sleep(WARM_SECONDS * 1000)
   const before = cluster.names.map(bytesOf)
   await sleep(seconds * 1000)

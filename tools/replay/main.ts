@@ -20,18 +20,18 @@ const [runs, first] = [wholeNumber('runs', values.runs), wholeNumber('seed', val
 const total = { same: 0, steps: 0, snapshots: 0 }
 
 for (let seed = first; seed < first + runs; seed++) {
-  const folder = mkdtempSync(join(tmpdir(), 'recording-'))
+  const directory = mkdtempSync(join(tmpdir(), 'recording-'))
   try {
-    const { faults, stepCount, snapshotCount } = await chaosRun(seed, folder)
+    const { faults, stepCount, snapshotCount } = await chaosRun(seed, directory)
     total.same++
     total.steps += stepCount
     total.snapshots += snapshotCount
     console.log(
       `seed ${seed}: ${faults.join(', ')}: ${stepCount} steps and ${snapshotCount} whole states as recorded`,
     )
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   } catch (error) {
-    console.log(`seed ${seed} FAILED, its recording is in ${folder}:`, error)
+    console.log(`seed ${seed} FAILED, its recording is in ${directory}:`, error)
     process.exitCode = 1
   }
 }

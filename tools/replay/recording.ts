@@ -1,7 +1,7 @@
 /** Records the processes of a simulated quorum, without files and timers, so that a file can begin at any step. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import type { MonitorEffect } from '../../src/monitor/effect.ts'
 import type { MonitorEvent, Stamp } from '../../src/monitor/event.ts'
 import type { MonitorState } from '../../src/monitor/state.ts'
@@ -10,7 +10,7 @@ import { FRAME, frameBytes, headBytes, parseFile, type RecordingFile } from '../
 import { MonitorReplay, type ReplayResult, type ReplaySettings } from '../../src/replay/replay.ts'
 import { isBetweenJobs } from '../../src/replay/snapshot.ts'
 import { Tape } from '../../src/replay/tape.ts'
-import { missOf } from '../../src/store/unread.ts'
+import { catchMiss } from '../../src/store/read-error.ts'
 import type { StoreView } from '../../src/store/view.ts'
 import type { SimulatedQuorum } from '../harness/simulated/simulated-quorum.ts'
 import { Random } from '../harness/random.ts'
@@ -39,7 +39,7 @@ export const livesOf = (quorum: SimulatedQuorum): readonly Life[] => {
       current.set(name, life)
       lives.push(life)
     }
-    current.get(name)?.events.push({ ...unstamped, ...known(stamp, 'a stamp') })
+    current.get(name)?.events.push({ ...unstamped, ...expectDefined(stamp, 'a stamp') })
   }
   return lives
 }
@@ -99,10 +99,10 @@ export class Recording {
       this.beginFile([...pieces, frameBytes(FRAME.complete, Buffer.alloc(0), false)])
     }
     if (event._tag === 'WriteDone' && event.write === this.writes[0]?.write)
-      void this.disk.commit(known(this.writes.shift(), 'a write').transaction, { sync: true })()
+      void this.disk.commit(expectDefined(this.writes.shift(), 'a write').transaction, { sync: true })()
     let effects: readonly MonitorEffect[] = []
     const run = (): void => void ([this.state, effects] = this.tape.step(this.state, event))
-    for (this.mayMiss = true; missOf(run) !== undefined; this.mayMiss = false) this.missCount++
+    for (this.mayMiss = true; catchMiss(run) !== undefined; this.mayMiss = false) this.missCount++
     this.writes.push(...effects.filter((effect) => effect._tag === 'Write'))
     return effects
   }

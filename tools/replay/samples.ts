@@ -120,23 +120,27 @@ const filesByLine = (isRecording: boolean): readonly string[] => {
   return files
 }
 
-/** Samples all threads of the processes for `seconds`, also in the kernel. `folder` is their working directory. Errors: those of `perf`. */
-export const record = async (pids: readonly string[], seconds: number, folder: string): Promise<void> => {
+/** Samples all threads of the processes for `seconds`, also in the kernel. `directory` is their working directory. Errors: those of `perf`. */
+export const record = async (pids: readonly string[], seconds: number, directory: string): Promise<void> => {
   const args = `record -q -N -B -g -k monotonic -e cpu-clock -F ${SAMPLES_PER_SECOND} -p ${pids.join()} -o perf.data sleep ${seconds}`
-  const perf = spawn('perf', args.split(' '), { cwd: folder, stdio: 'inherit' })
+  const perf = spawn('perf', args.split(' '), { cwd: directory, stdio: 'inherit' })
   await once(perf, 'exit')
   if (perf.exitCode !== 0)
     throw new Error('perf has failed; it needs root, or sysctl kernel.perf_event_paranoid=1')
 }
 
 /** What `record` has taken. */
-export function* samplesIn(pids: readonly string[], folder: string, isRecording: boolean): Generator<Sample> {
+export function* samplesIn(
+  pids: readonly string[],
+  directory: string,
+  isRecording: boolean,
+): Generator<Sample> {
   const files = filesByLine(isRecording)
   const frames = new Map(
-    pids.map((pid) => [pid, framesAt(codesIn(readFileSync(join(folder, `jit-${pid}.dump`)), files))]),
+    pids.map((pid) => [pid, framesAt(codesIn(readFileSync(join(directory, `jit-${pid}.dump`)), files))]),
   )
   const script = 'script -i perf.data --no-inline -F pid,time,ip,sym'
-  const text = execFileSync('perf', script.split(' '), { cwd: folder, maxBuffer: Infinity })
+  const text = execFileSync('perf', script.split(' '), { cwd: directory, maxBuffer: Infinity })
   // Grammar: for each sample `PID SECONDS:`, a line of `ADDRESS SYMBOL` for each frame, and an empty line.
   for (let at = 0, end = text.indexOf('\n\n'); end >= 0; at = end + 2, end = text.indexOf('\n\n', at)) {
     const [head = '', ...lines] = text.toString('latin1', at, end).split('\n')

@@ -3,7 +3,7 @@
  * that write, on any monitor, unless a lease of Ceph's rule has outlasted an election there. No step may violate an invariant of rule/.
  */
 import assert from 'node:assert/strict'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { MAY_NOT_LEAD } from '../../src/election/scores.ts'
 import type { MonMap } from '../../src/map/mon-map/mon-map.ts'
 import { contextOf } from '../../src/monitor/context.ts'
@@ -97,7 +97,7 @@ export class FaultRun {
 
   /** The newest one that any monitor has had. */
   get monmap(): MonMap {
-    return known(this.rules.monmaps.newest, 'a monmap')
+    return expectDefined(this.rules.monmaps.newest, 'a monmap')
   }
 
   get members(): readonly Monitor[] {
@@ -161,12 +161,12 @@ export class FaultRun {
   /** Ends the faults within a random majority of which one may lead, and no others. A new monmap may need a larger one. */
   async demandProgress(): Promise<void> {
     const { cluster, random } = this
-    const contract = known(this.contract, 'clients')
+    const contract = expectDefined(this.contract, 'clients')
     const core: Monitor[] = []
     const [goal, endMs] = [contract.writes + LIVE.writes, cluster.now + LIVE.ms]
-    const { length: answered } = contract.history
+    const { length: replied } = contract.history
     cluster.network.lateness = { chance: 0, msMax: 0 }
-    while (contract.writes < goal || contract.history.length < answered + LIVE.writes) {
+    while (contract.writes < goal || contract.history.length < replied + LIVE.writes) {
       const names = core.map(({ name }) => name).join()
       assert.ok(cluster.now < endMs, `Answered: no progress with the healthy majority ${names}`)
       const healthy = this.members.filter((mon) => core.includes(mon))
@@ -318,7 +318,11 @@ const repair = (mon: Monitor): void => {
 }
 
 /** A whole run. Errors: the broken rule, with the end of the monitors' logs. */
-export const endure = async (world: World, rounds: number, run = new FaultRun(world)): Promise<FaultRun> => {
+export const runWithFaults = async (
+  world: World,
+  rounds: number,
+  run = new FaultRun(world),
+): Promise<FaultRun> => {
   try {
     await run.begin()
     for (let i = 0; i < rounds * (world.roundsShare ?? 1); i++) await run.round()

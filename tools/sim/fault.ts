@@ -1,6 +1,6 @@
 /** The faults that can happen to a simulated cluster, and the actions of its operator. */
 import assert from 'node:assert/strict'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { rank as toRank } from '../../src/base/brand.ts'
 import { printAddr, printAddrvec, sameAddrvec } from '../../src/codec/type/entity-addr.ts'
 import { isWithdrawn } from '../../src/monitor/disk/state.ts'
@@ -279,7 +279,11 @@ const OF_MONMAPS = {
   add: (run) => {
     const mon = unused(run)
     if (mon !== undefined)
-      run.command({ prefix: 'mon add', name: mon.name, addr: printAddr(known(mon.addrs[0], 'an address')) })
+      run.command({
+        prefix: 'mon add',
+        name: mon.name,
+        addr: printAddr(expectDefined(mon.addrs[0], 'an address')),
+      })
   },
 
   /** A new monitor asks the leader to add it. */

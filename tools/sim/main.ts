@@ -13,7 +13,7 @@ import { parseArgs } from 'node:util'
 import { START_MS } from '../harness/simulated/simulated-network.ts'
 import { wholeNumber } from '../harness/whole-number.ts'
 import { POINTS } from './coverage.ts'
-import { endure, FaultRun } from './fault-run.ts'
+import { runWithFaults, FaultRun } from './fault-run.ts'
 import { WORLD_KINDS, type WorldKind, worldOf } from './world.ts'
 
 interface Order {
@@ -68,7 +68,7 @@ const simulate = async (order: Order): Promise<Outcome> => {
     run.cluster.onLine = console.log
   }
   try {
-    const { cluster, rules } = await endure(world, Number(options.rounds), run)
+    const { cluster, rules } = await runWithFaults(world, Number(options.rounds), run)
     return {
       ...order,
       simulatedMs: cluster.now - START_MS,

@@ -4,11 +4,11 @@
  * each acknowledged write must be present unless its loss was announced.
  */
 import assert from 'node:assert/strict'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { checkedContents } from '../../src/backup/contents.ts'
 import { guardsOf, joinHistories } from '../../src/backup/preflight.ts'
 import { acceptedOps } from '../../src/backup/recover/recover.ts'
-import { type Facts, type Fate, whyNot } from '../../src/backup/recover/verdict.ts'
+import { type RecoveryFacts, type PeerStatus, recoveryRefusal } from '../../src/backup/recover/verdict.ts'
 import { renew } from '../../src/backup/renew.ts'
 import { isDisallowed } from '../../src/map/mon-map/mon-map.ts'
 import { minQuorum } from '../../src/map/mon-map/rank.ts'
@@ -117,7 +117,7 @@ const examine = async (
   run: FaultRun,
   left: readonly Monitor[],
   lost: readonly Monitor[],
-): Promise<(Facts & { readonly mon: Monitor }) | undefined> => {
+): Promise<(RecoveryFacts & { readonly mon: Monitor }) | undefined> => {
   const newest = (mon: Monitor): bigint =>
     versionOf(mon.disk.current) + BigInt(Math.min(1, acceptedOps(mon.disk.current).length))
   const [mon] = left.filter(isComplete).sort((a, b) => Number(newest(b) - newest(a)))
@@ -127,10 +127,10 @@ const examine = async (
   const stored = mon.disk.current
   const { osdmap } = checkedContents(stored, mon.name)
   const others = [
-    ...lost.map(({ name }): Fate => ({ name, is: 'silent' })),
+    ...lost.map(({ name }): PeerStatus => ({ name, is: 'silent' })),
     ...left
       .filter((one) => one !== mon)
-      .map(({ name, disk }): Fate => ({ name, is: 'alive', version: versionOf(disk.current) })),
+      .map(({ name, disk }): PeerStatus => ({ name, is: 'alive', version: versionOf(disk.current) })),
   ]
   return {
     mon,
@@ -167,8 +167,8 @@ export const loseMajority = async (run: FaultRun, survivor: Monitor): Promise<vo
   const facts = await examine(run, left, others)
   if (facts === undefined) return restore(run, survivor, backup)
   const consent = { lost: others.map(({ name }) => name), acceptLoss: false }
-  const refusal = whyNot(facts, consent)
-  assert.equal(whyNot(facts, { ...consent, acceptLoss: true }), undefined)
+  const refusal = recoveryRefusal(facts, consent)
+  assert.equal(recoveryRefusal(facts, { ...consent, acceptLoss: true }), undefined)
   assert.ok(
     refusal !== undefined || !knew || facts.mon !== survivor,
     `recover asks for no consent, although mon.${facts.name} was told that the others went on`,
@@ -184,7 +184,7 @@ export const loseMajority = async (run: FaultRun, survivor: Monitor): Promise<vo
   run.beginTimeline(
     store,
     facts.version,
-    refusal === undefined ? known(facts.left, 'a record').confirmedMs : -Infinity,
+    refusal === undefined ? expectDefined(facts.left, 'a record').confirmedMs : -Infinity,
   )
   await rebuild(run, left, others)
 }

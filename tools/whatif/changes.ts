@@ -121,7 +121,7 @@ export const KINDS: readonly Kind[] = [
     return [commands(cluster, ...lines)]
   },
   (cluster, random) => {
-    const saved = join(cluster.quorum.folder, 'crush')
+    const saved = join(cluster.quorum.directory, 'crush')
     cluster.quorum.ok(['osd', 'getcrushmap', '-o', saved])
     const host = random.below(HOSTS)
     return [

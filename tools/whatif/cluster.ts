@@ -91,7 +91,7 @@ export const startJudged = async (port: number, release: CephRelease): Promise<J
     quorum.stop()
   }
   const json = <A>(...words: readonly string[]): A => JSON.parse(quorum.ok([...words, '-f', 'json'])) as A
-  const keyring = join(quorum.folder, 'reader.keyring')
+  const keyring = join(quorum.directory, 'reader.keyring')
   try {
     quorum.ok(['auth', 'get-or-create', 'client.reader', 'mon', 'allow r', 'mgr', 'allow r', '-o', keyring])
     // The balancer would change placements between a prediction and its check.

@@ -13,7 +13,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { askQuorum } from '../../src/client/ceph-command.ts'
-import { freePort } from '../../src/launch/cluster-place.ts'
+import { freePort } from '../../src/launch/cluster-location.ts'
 import { sumOf } from '../../src/whatif/health.ts'
 import type { rehearsalJson } from '../../src/whatif/json.ts'
 import { Random } from '../harness/random.ts'
@@ -84,7 +84,7 @@ const mib = (bytes: number): string => (bytes / 2 ** 20).toFixed(1)
 /** The line of a table, and what is wrong. */
 const judge = async (cluster: JudgedCluster, change: Change, before: Observed) => {
   const ok = async (words: readonly string[]): Promise<void> =>
-    assert.ok(E.isRight(await askQuorum(cluster.quorum.folder, words)))
+    assert.ok(E.isRight(await askQuorum(cluster.quorum.directory, words)))
   const prediction = predict(cluster, change.words)
   const { pools, osds } = prediction
   const start = await writtenBytes(cluster)

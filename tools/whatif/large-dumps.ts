@@ -67,9 +67,9 @@ const mapWith = (count: number): OsdMap => {
     0,
   )
   for (const commands of commandsFor(count)) {
-    const answered = withCommands(copy, commands)
-    assert.equal(answered.reply.code, 0, answered.reply.text)
-    copy = answered.copy
+    const replied = withCommands(copy, commands)
+    assert.equal(replied.reply.code, 0, replied.reply.text)
+    copy = replied.copy
   }
   return mapOf(copy)
 }

@@ -31,7 +31,7 @@ const QUIET_POLLS = 7
 const POLLS_MAX = 300
 
 const ask = async <A>({ quorum }: JudgedCluster, line: string): Promise<A> => {
-  const reply = await askQuorum(quorum.folder, line.split(' '), { format: 'json' })
+  const reply = await askQuorum(quorum.directory, line.split(' '), { format: 'json' })
   assert.ok(E.isRight(reply), E.toUnion(reply))
   // The manager prints `inf` and `nan` for some figures.
   return JSON.parse(reply.right.replace(/:-?(?:inf|nan)\b/g, ':null')) as A
@@ -74,7 +74,9 @@ export const settled = async (cluster: JudgedCluster, toTheEnd: boolean): Promis
 export const writtenBytes = async (cluster: JudgedCluster): Promise<ReadonlyMap<number, number>> => {
   const written = new Map<number, number>()
   for (const osd of await ask<readonly number[]>(cluster, 'osd ls')) {
-    const { code, out } = await askDaemon(join(cluster.quorum.folder, `ceph-osd.${osd}.asok`), ['perf dump'])
+    const { code, out } = await askDaemon(join(cluster.quorum.directory, `ceph-osd.${osd}.asok`), [
+      'perf dump',
+    ])
     if (code !== 0) continue
     const { bluestore } = JSON.parse(out.toString()) as { bluestore: Record<string, number> }
     const counters = Object.entries(bluestore).filter(([name]) => /write_(?:big|small)_bytes$/.test(name))

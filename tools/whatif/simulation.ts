@@ -7,9 +7,9 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { dirname, join, resolve } from 'node:path'
 import { askQuorum } from '../../src/client/ceph-command.ts'
-import { freePort } from '../../src/launch/cluster-place.ts'
+import { freePort } from '../../src/launch/cluster-location.ts'
 import { startCluster } from '../../src/library/monclave.ts'
-import { known } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
 import { cephReleases } from '../harness/real/ceph-release.ts'
 import { HOSTS, startJudged } from './cluster.ts'
 import { type ReportedPg, settled } from './observe.ts'
@@ -38,13 +38,13 @@ const textOf = ({ pgid, state, up, acting, stat_sum: sum }: ReportedPg): string 
     sum.num_objects_misplaced,
   ])
 
-const real = await startJudged(await freePort(1), known(cephReleases()[0], "Ceph's programs"))
+const real = await startJudged(await freePort(1), expectDefined(cephReleases()[0], "Ceph's programs"))
 try {
   await settled(real, true)
-  const dumps = join(real.quorum.folder, 'dumps')
+  const dumps = join(real.quorum.directory, 'dumps')
   execFileSync(MONCLAVE, ['whatif', ...real.reader, '--save', dumps])
   const cluster = await startCluster({ monitors: 1, like: dumps })
-  const folder = dirname(cluster.conf)
+  const directory = dirname(cluster.conf)
   const apply = async (line: string): Promise<void> => {
     const [verb, host = ''] = line.split(' ')
     const osds = [Number(host), Number(host) + HOSTS].map(String)
@@ -52,7 +52,7 @@ try {
     else if (verb === 'start') for (const osd of osds) real.daemons.start('osd', osd)
     else real.quorum.ok(line.split(' '))
     if (verb === 'stop' || verb === 'start') await cluster.simulation[verb](`host${host}`)
-    else assert.ok(E.isRight(await askQuorum(folder, line.split(' '))), line)
+    else assert.ok(E.isRight(await askQuorum(directory, line.split(' '))), line)
     while (
       real.json<{ num_up_osds: number }>('osd', 'stat').num_up_osds !== (await cluster.simulation.status()).up
     );
@@ -62,7 +62,7 @@ try {
       for (const line of lines) await apply(line)
       const [theirs, ours] = await Promise.all([
         settled(real, toTheEnd),
-        settled({ ...real, quorum: { ...real.quorum, folder } }, toTheEnd),
+        settled({ ...real, quorum: { ...real.quorum, directory } }, toTheEnd),
       ])
       const simulated = new Map(ours.pgs.map((pg) => [pg.pgid, textOf(pg)]))
       const different = theirs.pgs.filter((pg) => textOf(pg) !== simulated.get(pg.pgid))

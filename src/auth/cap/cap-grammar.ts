@@ -51,10 +51,8 @@ export interface StringConstraint {
 
 export type Constraints = ReadonlyMap<string, StringConstraint>
 
-const constraint = (
-  match: StringConstraint['match'],
-  introduction: Parser<unknown>,
-): Parser<StringConstraint> => map(after(introduction, str), (value) => ({ match, value }))
+const constraint = (match: StringConstraint['match'], operator: Parser<unknown>): Parser<StringConstraint> =>
+  map(after(operator, str), (value) => ({ match, value }))
 
 /** `k=v k2 prefix v2 k3 regex v3`; of several constraints on one key, the first applies. */
 export const constraints = (equals: Parser<unknown>): Parser<Constraints> => {

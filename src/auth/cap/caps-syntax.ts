@@ -11,11 +11,11 @@ import { parseMonCap } from './mon-cap-grammar.ts'
 import { checkOsdCap } from './osd-cap-grammar.ts'
 
 /** Undefined if `text` is a valid capability for `service`, else Ceph's error message. */
-export const capsProblem = (
+export const capsSyntaxError = (
   service: string,
   text: string,
   validatesAll = true,
-  hasFreerMdsCaps = false,
+  allowsAnyMdsRestrictions = false,
 ): string | undefined => {
   if (service === 'mon') {
     const parsed = parseMonCap(text)
@@ -28,7 +28,7 @@ export const capsProblem = (
     case 'osd':
       return checkOsdCap(text)
     case 'mds':
-      return checkMdsCap(text, hasFreerMdsCaps)
+      return checkMdsCap(text, allowsAnyMdsRestrictions)
     default:
       return `unknown cap type '${service}'`
   }

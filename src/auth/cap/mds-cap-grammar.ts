@@ -43,12 +43,12 @@ const spec = seq(spaces, alt(...SPECS.map(lit)))
 const capWith = (restrictions: Parser<unknown>): Parser<unknown> =>
   grantList(seq(lit('allow'), spec, restrictions, optionalNetwork))
 const strictCap = capWith(match)
-const freeCap = capWith(seq(fs, opt(path), opt(rootSquash), opt(uid), gids))
+const relaxedCap = capWith(seq(fs, opt(path), opt(rootSquash), opt(uid), gids))
 
 /** Undefined for a valid capability, else Ceph's error message. */
-export const checkMdsCap = (text: string, combinesFreely = false): string | undefined => {
+export const checkMdsCap = (text: string, allowsAnyRestrictions = false): string | undefined => {
   if (text === 'allow') return undefined
-  const parsed = parsePhrase(combinesFreely ? freeCap : strictCap, text)
+  const parsed = parsePhrase(allowsAnyRestrictions ? relaxedCap : strictCap, text)
   return parsed._tag === 'Parsed'
     ? undefined
     : `mds capability parse failed, stopped at '${parsed.rest}' of '${text}'`

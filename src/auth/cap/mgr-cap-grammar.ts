@@ -30,7 +30,7 @@ const allow = seq(lit('allow'), spaces)
 const pairs = constraints(seq(opt(spaces), lit('='), opt(spaces)))
 const optionalWith = opt(seq(spaces, lit('with'), spaces, pairs))
 
-const other = (parser: Parser<unknown>): Parser<Profile | undefined> => map(parser, () => undefined)
+const nonProfileGrant = (parser: Parser<unknown>): Parser<Profile | undefined> => map(parser, () => undefined)
 
 const NO_CONSTRAINTS: Constraints = new Map<string, StringConstraint>()
 
@@ -43,11 +43,11 @@ const grant = map(
   seq(
     opt(spaces),
     alt(
-      other(seq(allow, rwxa, optionalNetwork)),
+      nonProfileGrant(seq(allow, rwxa, optionalNetwork)),
       profile,
-      other(seq(allow, keyword('service'), str, spaces, rwxa, optionalNetwork)),
-      other(seq(allow, keyword('module'), str, optionalWith, spaces, rwxa, optionalNetwork)),
-      other(seq(allow, keyword('command'), str, optionalWith, optionalNetwork)),
+      nonProfileGrant(seq(allow, keyword('service'), str, spaces, rwxa, optionalNetwork)),
+      nonProfileGrant(seq(allow, keyword('module'), str, optionalWith, spaces, rwxa, optionalNetwork)),
+      nonProfileGrant(seq(allow, keyword('command'), str, optionalWith, optionalNetwork)),
     ),
     opt(spaces),
   ),
@@ -60,7 +60,7 @@ const PLAIN_PROFILES: readonly string[] = ['read-only', 'read-write', 'crash', '
 const RBD_PROFILES: readonly string[] = ['rbd', 'rbd-read-only']
 const RBD_KEYS: readonly string[] = ['pool', 'namespace']
 
-const profileProblem = ({ name, keys }: Profile): string => {
+const profileError = ({ name, keys }: Profile): string => {
   if (PLAIN_PROFILES.includes(name)) return ''
   if (!RBD_PROFILES.includes(name)) return `unrecognized profile '${name}'`
   const key = keys.toSorted().find((k) => !RBD_KEYS.includes(k))
@@ -74,7 +74,7 @@ export const checkMgrCap = (text: string): string | undefined => {
     const stop = parsed.rest === '' ? 'end' : `'${parsed.rest}'`
     return `mgr capability parse failed, stopped at ${stop} of '${text}'`
   }
-  const problems = parsed.value.flatMap((p) => p ?? []).map(profileProblem)
-  const joined = problems.join('')
+  const errors = parsed.value.flatMap((p) => p ?? []).map(profileError)
+  const joined = errors.join('')
   return joined === '' ? undefined : `mgr capability parse failed during profile evaluation: ${joined}`
 }

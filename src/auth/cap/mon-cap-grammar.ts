@@ -27,17 +27,17 @@ const allow = seq(lit('allow'), spaces)
 
 const rwxaGrant: Parser<MonCapGrant> = map(
   seq(after(allow, rwxa), optionalNetwork, opt(after(seq(spaces, keyword('fsname')), fsName))),
-  ([bits, network, fs]) => ({ allow: bits, ...optional({ network, fsName: fs }) }),
+  ([bits, network, fs]) => ({ allow: bits, ...definedFields({ network, fsName: fs }) }),
 )
 
 const profileGrant: Parser<MonCapGrant> = map(
   seq(after(seq(opt(allow), keyword('profile')), str), optionalNetwork),
-  ([profile, network]) => ({ profile, allow: 0, ...optional({ network }) }),
+  ([profile, network]) => ({ profile, allow: 0, ...definedFields({ network }) }),
 )
 
 const serviceGrant: Parser<MonCapGrant> = map(
   seq(after(seq(allow, keyword('service')), str), after(spaces, rwxa), optionalNetwork),
-  ([service, bits, network]) => ({ service, allow: bits, ...optional({ network }) }),
+  ([service, bits, network]) => ({ service, allow: bits, ...definedFields({ network }) }),
 )
 
 const commandGrant: Parser<MonCapGrant> = map(
@@ -50,12 +50,12 @@ const commandGrant: Parser<MonCapGrant> = map(
     command,
     constraints: args ?? new Map<string, StringConstraint>(),
     allow: 0,
-    ...optional({ network }),
+    ...definedFields({ network }),
   }),
 )
 
 // `fields` without those that are undefined.
-const optional = <A extends object>(fields: A): { [K in keyof A]?: Exclude<A[K], undefined> } =>
+const definedFields = <A extends object>(fields: A): { [K in keyof A]?: Exclude<A[K], undefined> } =>
   // The cast is safe: the result type describes exactly the removal of undefined fields.
   Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as {
     [K in keyof A]?: Exclude<A[K], undefined>

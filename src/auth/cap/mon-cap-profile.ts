@@ -36,14 +36,14 @@ const regex = (value: string): StringConstraint => ({ match: 'regex', value })
 
 const ANYTHING = prefix('')
 // The address of a single client has a nonce. Without a nonce, or with nonce 0, an address means the whole host.
-const ONE_CLIENT = regex('[^/]+/0*[1-9][0-9]*')
+const SINGLE_CLIENT_ADDRESS = regex('[^/]+/0*[1-9][0-9]*')
 const RBD_PROFILES: StringConstraint = { match: 'rbdProfiles', value: 'profile rbd…' }
 
 const READ_MON = service('mon', r)
 const READ_MAPS = [READ_MON, service('osd', r)]
 const READ_PGS = [...READ_MAPS, service('pg', r)]
 const READ_FS = [READ_MON, service('mds', r), service('osd', r), service('pg', r)]
-const FENCE = { addr: ONE_CLIENT }
+const FENCE = { addr: SINGLE_CLIENT_ADDRESS }
 const FENCE_OPTIONS = { expire: ANYTHING }
 const BLOCKLIST_ADD = exactCommand('osd blocklist', { blocklistop: equal('add'), ...FENCE }, FENCE_OPTIONS)
 const BLACKLIST_ADD = exactCommand('osd blacklist', { blacklistop: equal('add'), ...FENCE }, FENCE_OPTIONS)
@@ -154,19 +154,19 @@ const PROFILES: ReadonlyMap<string, readonly MonCapGrant[]> = new Map([
 export const PROFILE_NAMES: readonly string[] = [...PROFILES.keys(), 'rbd']
 
 // The grants that clients of an RBD image need. Every profile whose name starts with rbd has them in addition to its own grants.
-const RBD: readonly MonCapGrant[] = [...READ_PGS, BLOCKLIST_ADD, BLACKLIST_ADD]
+const RBD_COMMON_GRANTS: readonly MonCapGrant[] = [...READ_PGS, BLOCKLIST_ADD, BLACKLIST_ADD]
 
-const DAEMONS: readonly string[] = ['osd', 'mds', 'mon', 'mgr']
+const DAEMON_PROFILES: readonly string[] = ['osd', 'mds', 'mon', 'mgr']
 const CONFIG_KEY_VERBS: readonly string[] = ['get', 'put', 'set', 'exists', 'delete']
 
-const privateKeys = (entity: EntityName): readonly MonCapGrant[] =>
+const privateConfigKeyGrants = (entity: EntityName): readonly MonCapGrant[] =>
   CONFIG_KEY_VERBS.map((verb) =>
     command(`config-key ${verb}`, { key: prefix(`daemon-private/${printEntityName(entity)}/`) }),
   )
 
 /** The grants of `profile` for `entity`, whose name determines its private config keys; empty for an unknown profile. */
 export const expandProfile = (profile: string, entity: EntityName | undefined): readonly MonCapGrant[] => [
-  ...(profile.startsWith('rbd') ? RBD : []),
+  ...(profile.startsWith('rbd') ? RBD_COMMON_GRANTS : []),
   ...(PROFILES.get(profile) ?? []),
-  ...(DAEMONS.includes(profile) && entity !== undefined ? privateKeys(entity) : []),
+  ...(DAEMON_PROFILES.includes(profile) && entity !== undefined ? privateConfigKeyGrants(entity) : []),
 ]

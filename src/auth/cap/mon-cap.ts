@@ -31,7 +31,7 @@ const isAllowAllGrant = (grant: MonCapGrant): boolean =>
   grant.command === undefined &&
   grant.fsName === undefined
 
-interface Capability {
+interface AccessRequest {
   /** `osd`, `mon`, `config-key`, … */
   readonly service: string
   /** The command's prefix; absent for a request that is not a command. */
@@ -48,46 +48,46 @@ interface Capability {
 }
 
 /**
- * Whether `cap` allows the operation that `wanted` describes. The bits of all matching grants are combined.
+ * Whether `cap` allows the operation that `request` describes. The bits of all matching grants are combined.
  *
  * Source: ceph src/mon/MonCap.cc MonCap::is_capable.
  */
-export const isCapable = (cap: MonCap, wanted: Capability): boolean => {
-  const need =
-    (wanted.opR === true ? CAP_BITS.r : 0) |
-    (wanted.opW === true ? CAP_BITS.w : 0) |
-    (wanted.opX === true ? CAP_BITS.x : 0)
+export const isCapable = (cap: MonCap, request: AccessRequest): boolean => {
+  const requiredBits =
+    (request.opR === true ? CAP_BITS.r : 0) |
+    (request.opW === true ? CAP_BITS.w : 0) |
+    (request.opX === true ? CAP_BITS.x : 0)
   let allowed = 0
   for (const grant of cap.grants) {
-    if (grant.network !== undefined && !networkContains(grant.network, wanted.address)) continue
+    if (grant.network !== undefined && !networkContains(grant.network, request.address)) continue
     if (isAllowAllGrant(grant)) return true
-    allowed |= allowedBy(grant, wanted)
-    if ((allowed & need) === need) return true
+    allowed |= allowedBy(grant, request)
+    if ((allowed & requiredBits) === requiredBits) return true
   }
   return false
 }
 
 // Grants inside a profile have no networks; the network of the profile's own grant was already checked.
-const allowedBy = (grant: MonCapGrant, wanted: Capability): number => {
+const allowedBy = (grant: MonCapGrant, request: AccessRequest): number => {
   if (grant.profile !== undefined)
-    return expandProfile(grant.profile, wanted.entity).reduce((bits, g) => bits | allowedBy(g, wanted), 0)
-  if (grant.service !== undefined) return grant.service === wanted.service ? grant.allow : 0
-  if (grant.command !== undefined) return commandAllowed(grant, wanted) ? CAP_ALL : 0
+    return expandProfile(grant.profile, request.entity).reduce((bits, g) => bits | allowedBy(g, request), 0)
+  if (grant.service !== undefined) return grant.service === request.service ? grant.allow : 0
+  if (grant.command !== undefined) return commandAllowed(grant, request) ? CAP_ALL : 0
   // The config-key store holds secrets: only `allow *` and grants that name it give access to it.
-  return wanted.service === 'config-key' ? 0 : grant.allow
+  return request.service === 'config-key' ? 0 : grant.allow
 }
 
-const commandAllowed = (grant: MonCapGrant, { command, args = NO_ARGS }: Capability): boolean =>
+const commandAllowed = (grant: MonCapGrant, { command, args = NO_ARGS }: AccessRequest): boolean =>
   grant.command === command &&
   [...(grant.constraints ?? [])].every(([name, constraint]) => {
     const value = args.get(name)
     return value !== undefined && satisfies(constraint, value)
   }) &&
-  (grant.optionalArgs === undefined || hasNoOthers(grant, grant.optionalArgs, args))
+  (grant.optionalArgs === undefined || hasOnlyAllowedArgs(grant, grant.optionalArgs, args))
 
 const NO_ARGS: ReadonlyMap<string, string> = new Map()
 
-const hasNoOthers = (
+const hasOnlyAllowedArgs = (
   { constraints }: MonCapGrant,
   optional: Constraints,
   args: ReadonlyMap<string, string>,
@@ -123,14 +123,14 @@ export const isFsNameCapable = (
   fsName: string,
   bits: number,
 ): boolean => {
-  const named = (grant: MonCapGrant): boolean => grant.fsName === undefined || grant.fsName === fsName
+  const coversFs = (grant: MonCapGrant): boolean => grant.fsName === undefined || grant.fsName === fsName
   return cap.grants.some(
     (grant) =>
       isAllowAllGrant(grant) ||
-      (named(grant) && (bits & grant.allow) !== 0) ||
+      (coversFs(grant) && (bits & grant.allow) !== 0) ||
       (grant.profile !== undefined &&
         expandProfile(grant.profile, entity).some(
-          (g) => (g.service === 'fs' || g.service === 'mds') && named(g) && (g.allow & bits) !== 0,
+          (g) => (g.service === 'fs' || g.service === 'mds') && coversFs(g) && (g.allow & bits) !== 0,
         )),
   )
 }

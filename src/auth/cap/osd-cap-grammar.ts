@@ -14,10 +14,10 @@ import { after, alt, chars, inOrder, lit, map, opt, type Parser, parsePhrase, se
 const spaces = chars(/[ \t\n\v\f\r]+/y)
 const blanks = chars(/[ \t]*/y)
 const wildcard = alt(lit('*'), lit('all'))
-const introduced = (name: string): Parser<unknown> => seq(spaces, lit(name), alt(lit('='), spaces))
+const attribute = (name: string): Parser<unknown> => seq(spaces, lit(name), alt(lit('='), spaces))
 
-const poolName = opt(after(introduced('pool'), str))
-const namespace = seq(introduced('namespace'), alt(quotedOrEmpty, word), opt(lit('*')))
+const poolName = opt(after(attribute('pool'), str))
+const namespace = seq(attribute('namespace'), alt(quotedOrEmpty, word), opt(lit('*')))
 const objectPrefix = opt(seq(spaces, lit('object_prefix'), spaces, str))
 const keyOrValue = alt(wildcard, str)
 const poolTag = seq(
@@ -36,11 +36,11 @@ interface Match {
   readonly isTagged?: boolean
 }
 
-const PART: Match = { isAll: false, isTagged: true }
+const TAGGED_POOLS: Match = { isAll: false, isTagged: true }
 
 const match = alt<Match>(
-  map(poolTag, () => PART),
-  map(seq(namespace, poolTag), () => PART),
+  map(poolTag, () => TAGGED_POOLS),
+  map(seq(namespace, poolTag), () => TAGGED_POOLS),
   map(seq(poolName, namespace, objectPrefix), ([pool]) => ({ pool, isAll: false })),
   map(seq(poolName, objectPrefix), ([pool, prefix]) => ({
     pool,
@@ -81,17 +81,17 @@ const grant: Parser<OsdGrant> = map(
   seq(
     blanks,
     alt<OsdGrant>(
-      map(seq(after(lit('allow'), spec), match, optionalNetwork), ([writes, of, network]) => ({
+      map(seq(after(lit('allow'), spec), match, optionalNetwork), ([writes, scope, network]) => ({
         writes,
-        match: of,
+        match: scope,
         network,
       })),
-      map(seq(after(lit('allow'), match), spec, optionalNetwork), ([of, writes, network]) => ({
+      map(seq(after(lit('allow'), match), spec, optionalNetwork), ([scope, writes, network]) => ({
         writes,
-        match: of,
+        match: scope,
         network,
       })),
-      map(seq(profile, optionalNetwork), ([of, network]) => ({ ...of, network })),
+      map(seq(profile, optionalNetwork), ([scope, network]) => ({ ...scope, network })),
     ),
     blanks,
   ),

@@ -6,7 +6,7 @@ import { parseOsdCap } from './osd-cap-grammar.ts'
 
 /**
  * Whether `cap` allows its owner to write to `pool` from `address`; for an undefined `pool`, whether to all pools.
- * With `isPartEnough`, a grant for some objects of every pool counts too.
+ * With `acceptsPartialGrant`, a grant for some objects of every pool counts too.
  *
  * Source: ceph src/mon/OSDMonitor.cc is_osd_writable.
  */
@@ -14,7 +14,7 @@ export const mayWritePool = (
   cap: string,
   pool: string | undefined,
   address: EntityAddr,
-  isPartEnough = false,
+  acceptsPartialGrant = false,
 ): boolean => {
   const grants = parseOsdCap(cap)
   return (
@@ -24,7 +24,9 @@ export const mayWritePool = (
         writes &&
         (match.isAll ||
           (pool !== undefined &&
-            (match.pool === undefined ? isPartEnough && match.isTagged !== true : match.pool === pool))) &&
+            (match.pool === undefined
+              ? acceptsPartialGrant && match.isTagged !== true
+              : match.pool === pool))) &&
         (network === undefined || networkContains(network, address)),
     )
   )

@@ -34,27 +34,27 @@ export const matchesPosixExtended = (pattern: string, text: string): boolean => 
   const bytes = Buffer.from(text)
   // Latin-1 maps each byte to one character.
   const steps = compile(Buffer.from(pattern).toString('latin1'))
-  return steps !== undefined && steps.length * bytes.length <= VISITS_MAX && leadThrough(steps, bytes)
+  return steps !== undefined && steps.length * bytes.length <= VISITS_MAX && runAutomaton(steps, bytes)
 }
 
-const leadThrough = (steps: Steps, text: Uint8Array): boolean => {
+const runAutomaton = (steps: Steps, text: Uint8Array): boolean => {
   // For each step, and for the place after the last step: the last position in the text at which it was reached.
   const reached = new Int32Array(steps.length + 1).fill(-1)
-  let places = [0]
-  for (let at = 0; at <= text.length && places.length > 0; at++) {
+  let activeSteps = [0]
+  for (let at = 0; at <= text.length && activeSteps.length > 0; at++) {
     const byte = text[at]
     const next: number[] = []
-    for (let place = places.pop(); place !== undefined; place = places.pop()) {
-      if (reached[place] === at) continue
-      reached[place] = at
-      const step = steps[place]
+    for (let stepIndex = activeSteps.pop(); stepIndex !== undefined; stepIndex = activeSteps.pop()) {
+      if (reached[stepIndex] === at) continue
+      reached[stepIndex] = at
+      const step = steps[stepIndex]
       if (step === undefined) continue
-      if (step._tag === 'Go') for (const offset of step.to) places.push(place + offset)
+      if (step._tag === 'Go') for (const offset of step.to) activeSteps.push(stepIndex + offset)
       else if (step._tag !== 'Take') {
-        if (at === (step._tag === 'Begin' ? 0 : text.length)) places.push(place + 1)
-      } else if (byte !== undefined && step.bytes[byte] === 1) next.push(place + 1)
+        if (at === (step._tag === 'Begin' ? 0 : text.length)) activeSteps.push(stepIndex + 1)
+      } else if (byte !== undefined && step.bytes[byte] === 1) next.push(stepIndex + 1)
     }
-    places = next
+    activeSteps = next
   }
   return reached[steps.length] === text.length
 }
@@ -138,14 +138,14 @@ const stepOf = ([char, negation = '', items, escaped]: RegExpExecArray): Step | 
   return '[{\\'.includes(char) ? undefined : take(char + char)
 }
 
-/** The whole expression, or a part in parentheses: `row` is its last alternative, `before` the alternatives before it. */
+/** The whole expression, or a part in parentheses: `sequence` is its last alternative, `before` the alternatives before it. */
 interface Group {
   readonly before?: Steps
-  readonly row: Steps[]
+  readonly sequence: Steps[]
 }
 
-const stepsOf = ({ before, row }: Group): Steps => {
-  const last = row.flat()
+const stepsOf = ({ before, sequence }: Group): Steps => {
+  const last = sequence.flat()
   return before === undefined ? last : [go(1, before.length + 2), ...before, go(last.length + 1), ...last]
 }
 
@@ -153,7 +153,7 @@ const stepsOf = ({ before, row }: Group): Steps => {
 const compile = (expression: string): Steps | undefined => {
   if (expression.length > STEPS_MAX) return undefined
   const outer: Group[] = []
-  let group: Group = { row: [] }
+  let group: Group = { sequence: [] }
   // Whether a repetition may follow: not at the beginning of an alternative, nor after an anchor.
   let repeatable = false
   // How many steps repetitions have added.
@@ -163,26 +163,26 @@ const compile = (expression: string): Steps | undefined => {
     const bounds = boundsOf(token)
     if (char === '(') {
       outer.push(group)
-      group = { row: [] }
+      group = { sequence: [] }
     } else if (char === '|') {
-      group = { before: stepsOf(group), row: [] }
+      group = { before: stepsOf(group), sequence: [] }
     } else if (char === ')') {
       const inner = stepsOf(group)
       const parent = outer.pop()
       if (parent === undefined) return undefined
-      parent.row.push(inner)
+      parent.sequence.push(inner)
       group = parent
     } else if (bounds !== undefined) {
-      const once = repeatable ? group.row.pop() : undefined
-      const steps = once && repeat(once, bounds)
-      if (once === undefined || steps === undefined) return undefined
-      added += steps.length - once.length
+      const operand = repeatable ? group.sequence.pop() : undefined
+      const steps = operand && repeat(operand, bounds)
+      if (operand === undefined || steps === undefined) return undefined
+      added += steps.length - operand.length
       if (added > STEPS_MAX) return undefined
-      group.row.push(steps)
+      group.sequence.push(steps)
     } else {
       const step = stepOf(token)
       if (step === undefined) return undefined
-      group.row.push([step])
+      group.sequence.push([step])
     }
     repeatable = !'(|^$'.includes(char)
   }

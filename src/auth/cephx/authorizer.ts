@@ -10,7 +10,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import type { Reader } from '../../codec/reader.ts'
 import { encoded, type Writer } from '../../codec/writer.ts'
-import { type Entropy, tapped } from '../entropy.ts'
+import { type Entropy, recordedResult } from '../entropy.ts'
 import {
   AUTH_MODE,
   type CephxAuthorize,
@@ -27,7 +27,7 @@ import type { CryptoKey } from '../crypto-key.ts'
 import { openTicketBlob, type ServiceTicket } from './service-ticket.ts'
 
 /** Looks up, by secret id, the key that encrypts a service's tickets. A Left describes the key and why it is missing. */
-export type SecretOf = (serviceId: number, secretId: bigint) => E.Either<string, CryptoKey>
+export type SecretLookup = (serviceId: number, secretId: bigint) => E.Either<string, CryptoKey>
 
 interface OpenedAuthorizer {
   readonly info: CephxServiceTicketInfo
@@ -42,7 +42,7 @@ interface OpenedAuthorizer {
  */
 export const openAuthorizer = (
   r: Reader,
-  secretOf: SecretOf,
+  secretOf: SecretLookup,
   entropy: Entropy,
 ): E.Either<UnsealError, OpenedAuthorizer> => {
   r.u8()
@@ -50,19 +50,20 @@ export const openAuthorizer = (
   const serviceId = r.u32()
   const blob = decodeTicketBlob(r)
   const sealedProof = r.blob()
-  if (r.failed) return refused('malformed authorizer')
+  if (r.failed) return unsealFailure('malformed authorizer')
   const secret = secretOf(serviceId, blob.secretId)
-  if (E.isLeft(secret)) return refused(`its ticket is sealed with ${secret.left}`)
-  const info = tapped(entropy, 'unseal', () => openTicketBlob(secret.right, blob))
+  if (E.isLeft(secret)) return unsealFailure(`its ticket is sealed with ${secret.left}`)
+  const info = recordedResult(entropy, 'unseal', () => openTicketBlob(secret.right, blob))
   if (E.isLeft(info)) return info
-  if (info.right.ticket.globalId !== globalId) return refused(`global id ${globalId} is not in the ticket`)
-  const authorize = tapped(entropy, 'unseal', () =>
+  if (info.right.ticket.globalId !== globalId)
+    return unsealFailure(`global id ${globalId} is not in the ticket`)
+  const authorize = recordedResult(entropy, 'unseal', () =>
     unseal(info.right.sessionKey, USAGE.authorize, sealedProof, decodeAuthorize),
   )
   return E.isLeft(authorize) ? authorize : E.right({ info: info.right, authorize: authorize.right })
 }
 
-const refused = (what: string): E.Either<UnsealError, never> => E.left({ _tag: 'Unsealable', what })
+const unsealFailure = (what: string): E.Either<UnsealError, never> => E.left({ _tag: 'Unsealable', what })
 
 /** Writes the service's own proof: the nonce plus one, and in secure mode the connection secret. */
 export const writeAuthorizeReply = (w: Writer, opened: OpenedAuthorizer, connectionSecret: Buffer): void =>

@@ -85,12 +85,12 @@ export const entityClient = (
   const request = {
     method: AUTH_METHOD.cephx,
     modes,
-    payload: monRequest(credentials.entityName, credentials.globalId),
+    payload: encodeMonAuthRequest(credentials.entityName, credentials.globalId),
   }
-  const authenticated: EntityClient = {
+  const awaitingDone: EntityClient = {
     request,
     more: unexpectedMore,
-    done: (done) => readAuthenticated(credentials, done),
+    done: (done) => decodeEntityAuthDone(credentials, done),
   }
   return {
     request,
@@ -98,19 +98,19 @@ export const entityClient = (
     more: (payload) => {
       const challenge = decodeFrom(decodeServerChallenge, payload)
       if (E.isLeft(challenge)) return malformed('invalid server challenge')
-      return E.right({ payload: proof(credentials, challenge.right, entropy), next: authenticated })
+      return E.right({ payload: encodeProof(credentials, challenge.right, entropy), next: awaitingDone })
     },
   }
 }
 
-const monRequest = (entityName: EntityName, globalId: bigint): Buffer =>
+const encodeMonAuthRequest = (entityName: EntityName, globalId: bigint): Buffer =>
   encoded((w) => {
     w.u8(AUTH_MODE.mon)
     encodeEntityName(w, entityName)
     w.u64(globalId)
   })
 
-const proof = (credentials: EntityCredentials, serverChallenge: bigint, entropy: Buffer): Buffer => {
+const encodeProof = (credentials: EntityCredentials, serverChallenge: bigint, entropy: Buffer): Buffer => {
   const clientChallenge = entropyU64(entropy, 'client challenge')
   return encoded((w) => {
     encodeRequestHeader(w, CEPHX_GET_AUTH_SESSION_KEY)
@@ -124,7 +124,7 @@ const proof = (credentials: EntityCredentials, serverChallenge: bigint, entropy:
   })
 }
 
-const readAuthenticated = (
+const decodeEntityAuthDone = (
   credentials: EntityCredentials,
   { globalId, mode, payload }: Parameters<AuthClient['done']>[0],
 ): E.Either<AuthFailure, EntitySecrets> => {
@@ -139,14 +139,14 @@ const readAuthenticated = (
   const secret = readBoxedBlob(r, auth.sessionKey, USAGE.connectionSecret, (body) => body.blob())
   if (E.isLeft(secret) || !isSecretFor(mode, secret.right)) return malformed('invalid connection secret')
   const extra = r.blob()
-  const more =
+  const serviceTickets =
     extra.length === 0 ? E.right([]) : readTicketReply(new Reader(extra), auth.sessionKey, new Map())
-  if (r.failed || E.isLeft(more)) return malformed('invalid service tickets')
+  if (r.failed || E.isLeft(serviceTickets)) return malformed('invalid service tickets')
   return E.right({
     globalId,
     sessionKey: auth.sessionKey.secret,
     connectionSecret: secret.right,
-    tickets: new Map([auth, ...more.right].map((ticket) => [ticket.serviceId, ticket])),
+    tickets: new Map([auth, ...serviceTickets.right].map((ticket) => [ticket.serviceId, ticket])),
   })
 }
 
@@ -165,7 +165,7 @@ export const authorizerClient = (
     modes,
     payload: buildAuthorizer(ticket, globalId, nonce, undefined),
   }
-  const done: AuthClient['done'] = (frame) => readAuthorized(ticket.sessionKey, nonce, frame)
+  const done: AuthClient['done'] = (frame) => decodeAuthorizerDone(ticket.sessionKey, nonce, frame)
   return {
     request,
     done: unexpectedDone,
@@ -180,7 +180,7 @@ export const authorizerClient = (
   }
 }
 
-const readAuthorized = (
+const decodeAuthorizerDone = (
   sessionKey: CryptoKey,
   nonce: bigint,
   { globalId, mode, payload }: Parameters<AuthClient['done']>[0],
@@ -255,7 +255,7 @@ export const entityNoneClient = (
   entityName: EntityName,
   globalId: bigint,
   modes: readonly number[],
-): AuthClient => noneClient(modes, monRequest(entityName, globalId))
+): AuthClient => noneClient(modes, encodeMonAuthRequest(entityName, globalId))
 
 /** Authenticates a daemon to a daemon with method none. */
 export const authorizerNoneClient = (

@@ -197,10 +197,10 @@ export interface CephxAuthorizeReply {
 }
 
 export const encodeAuthorizeReply = (w: Writer, reply: CephxAuthorizeReply): void => {
-  const secret = reply.connectionSecret.length > 0
-  w.u8(secret ? 2 : 1)
+  const hasSecret = reply.connectionSecret.length > 0
+  w.u8(hasSecret ? 2 : 1)
   w.u64(reply.noncePlusOne)
-  if (secret) w.blob(reply.connectionSecret)
+  if (hasSecret) w.blob(reply.connectionSecret)
 }
 
 export const decodeAuthorizeReply = (r: Reader): CephxAuthorizeReply => {

@@ -27,13 +27,13 @@ import {
 import type { GlobalIdStatus } from '../contract.ts'
 import { calcClientServerChallenge, sameProof, USAGE, writeBoxedBlob } from '../crypto.ts'
 import { type CryptoKey, isUsableKey } from '../crypto-key.ts'
-import { entropyBytes, tapped } from '../entropy.ts'
-import { capsText, type EntityAuth, pendingKeyOf, withPendingKeyUsed } from '../entity-auth.ts'
+import { entropyBytes, recordedResult } from '../entropy.ts'
+import { capsText, type EntityAuth, pendingKeyOf, withPendingKeyPromoted } from '../entity-auth.ts'
 import { authOf, capsOf, currentServiceSecret, type KeyServer, serviceSecretById } from '../key-server.ts'
 import type { MonCap } from '../cap/mon-cap.ts'
 import { parseMonCap } from '../cap/mon-cap-grammar.ts'
 import type { AuthOptions } from '../options.ts'
-import { type Refusal, refusal, RESULT } from '../refusal.ts'
+import { type Refusal, refusal, AUTH_ERRNO } from '../refusal.ts'
 import {
   buildSessionAuthInfo,
   openTicketBlob,
@@ -42,7 +42,7 @@ import {
   writeTicketReply,
 } from './service-ticket.ts'
 
-const NOTHING = Buffer.alloc(0)
+const EMPTY_BUFFER = Buffer.alloc(0)
 
 /** Highest service bit that a client may request a ticket for. */
 const SERVICE_BIT_MAX = 0x80
@@ -92,13 +92,13 @@ export const authenticateClient = (
 ): E.Either<Refusal, CephxGrant> => {
   const request = decodeRequest(payload)
   if (E.isLeft(request)) return request
-  const entity = proven(claim, request.right, context)
+  const entity = verifyProof(claim, request.right, context)
   if (E.isLeft(entity)) return entity
   const reclaim = verifyOldTicket(claim, request.right, context)
   if (E.isLeft(reclaim)) return reclaim
   const info = authTicket(claim, entity.right.key.type, context)
   if (info === undefined)
-    return refused('NoServiceKeys', RESULT.EIO, 'there is no key to seal its ticket with')
+    return refused('NoServiceKeys', AUTH_ERRNO.EIO, 'there is no key to seal its ticket with')
   const caps = monCapOf(context.keys, claim.entityName)
   if (E.isLeft(caps)) return caps
   return E.right({
@@ -113,33 +113,37 @@ const refused = (...what: Parameters<typeof refusal>): E.Either<Refusal, never> 
 const decodeRequest = (payload: Buffer): E.Either<Refusal, CephxAuthenticate> => {
   const r = new Reader(payload)
   const requestType = decodeRequestHeader(r)
-  if (r.failed) return refused('Malformed', RESULT.EPERM, 'truncated proof')
+  if (r.failed) return refused('Malformed', AUTH_ERRNO.EPERM, 'truncated proof')
   if (requestType !== CEPHX_GET_AUTH_SESSION_KEY)
-    return refused('Malformed', RESULT.EINVAL, `unexpected request ${requestType} instead of a proof`)
+    return refused('Malformed', AUTH_ERRNO.EINVAL, `unexpected request ${requestType} instead of a proof`)
   const decoded = decodeFrom(decodeAuthenticate, r.rest())
-  return E.isLeft(decoded) ? refused('Malformed', RESULT.EPERM, 'malformed proof') : decoded
+  return E.isLeft(decoded) ? refused('Malformed', AUTH_ERRNO.EPERM, 'malformed proof') : decoded
 }
 
-const proven = (
+const verifyProof = (
   { entityName, serverChallenge }: CephxClaim,
   request: CephxAuthenticate,
   { keys, options, entropy }: CephxContext,
 ): E.Either<Refusal, EntityAuth> => {
   const auth = authOf(keys, entityName)
-  if (auth === undefined) return refused('UnknownEntity', RESULT.EACCES, 'unknown entity')
+  if (auth === undefined) return refused('UnknownEntity', AUTH_ERRNO.EACCES, 'unknown entity')
   if (!isUsableKey(auth.key))
-    return refused('WrongKey', RESULT.EACCES, 'the stored key of this entity is unusable')
-  const candidates = pendingKeyOf(auth) === undefined ? [auth] : [auth, withPendingKeyUsed(auth)]
-  const allowed = candidates.filter(({ key }) => isUsableKey(key) && options.loginCiphers.has(key.type))
-  if (allowed.length === 0)
-    return refused('WrongKey', RESULT.EACCES, `keys of type ${cryptoTypeName(auth.key.type)} are not allowed`)
-  const proved = allowed.find(({ key }) =>
-    tapped(entropy, 'proof', () =>
+    return refused('WrongKey', AUTH_ERRNO.EACCES, 'the stored key of this entity is unusable')
+  const candidates = pendingKeyOf(auth) === undefined ? [auth] : [auth, withPendingKeyPromoted(auth)]
+  const allowedKeys = candidates.filter(({ key }) => isUsableKey(key) && options.loginCiphers.has(key.type))
+  if (allowedKeys.length === 0)
+    return refused(
+      'WrongKey',
+      AUTH_ERRNO.EACCES,
+      `keys of type ${cryptoTypeName(auth.key.type)} are not allowed`,
+    )
+  const proved = allowedKeys.find(({ key }) =>
+    recordedResult(entropy, 'proof', () =>
       sameProof(request.key, calcClientServerChallenge(key, serverChallenge, request.clientChallenge)),
     ),
   )
   return proved === undefined
-    ? refused('WrongKey', RESULT.EACCES, 'wrong key, or proof for a different challenge')
+    ? refused('WrongKey', AUTH_ERRNO.EACCES, 'wrong key, or proof for a different challenge')
     : E.right(proved)
 }
 
@@ -157,7 +161,7 @@ const verifyOldTicket = (
   const isLegacy = request.structV < 3
   if (claim.isNewGlobalId) {
     if (request.oldTicket.blob.length > 0)
-      return refused('BadTicket', RESULT.EINVAL, 'it sent an old ticket, but no global_id')
+      return refused('BadTicket', AUTH_ERRNO.EINVAL, 'it sent an old ticket, but no global_id')
     return E.right({ globalIdStatus: isLegacy ? 'NEW_NOT_EXPOSED' : 'NEW_OK', oldSessionKey: undefined })
   }
   const oldSessionKey = sessionKeyOfOldTicket(claim, request, context)
@@ -167,7 +171,7 @@ const verifyOldTicket = (
     ? E.right({ globalIdStatus: 'RECLAIM_INSECURE', oldSessionKey: undefined })
     : refused(
         'BadTicket',
-        RESULT.EACCES,
+        AUTH_ERRNO.EACCES,
         `attempt to reclaim global_id ${claim.globalId} ${oldSessionKey.left}`,
       )
 }
@@ -181,7 +185,7 @@ const sessionKeyOfOldTicket = (
   if (oldTicket.blob.length === 0) return E.left('without a ticket')
   const secret = serviceSecretById(keys, ENTITY_TYPE.auth, oldTicket.secretId)
   if (E.isLeft(secret)) return E.left(`with a ticket sealed with ${secret.left}`)
-  const opened = tapped(entropy, 'unseal', () => openTicketBlob(secret.right, oldTicket))
+  const opened = recordedResult(entropy, 'unseal', () => openTicketBlob(secret.right, oldTicket))
   if (E.isLeft(opened)) return E.left(`with a ticket that cannot be decrypted: ${opened.left.what}`)
   const { ticket, sessionKey } = opened.right
   if (ticket.globalId !== claim.globalId) return E.left(`with the ticket of global_id ${ticket.globalId}`)
@@ -208,10 +212,10 @@ const monCapOf = (keys: KeyServer, name: EntityName): E.Either<Refusal, MonCap> 
   const caps = capsOf(keys, name, 'mon')
   const text = caps === undefined ? undefined : capsText(caps)
   if (text === undefined || text === '')
-    return refused('NoCapability', RESULT.EACCES, 'it has no capability for monitors')
+    return refused('NoCapability', AUTH_ERRNO.EACCES, 'it has no capability for monitors')
   const parsed = parseMonCap(text)
   return E.isLeft(parsed)
-    ? refused('NoCapability', RESULT.EACCES, `its capability for monitors cannot be parsed: '${text}'`)
+    ? refused('NoCapability', AUTH_ERRNO.EACCES, `its capability for monitors cannot be parsed: '${text}'`)
     : parsed
 }
 
@@ -229,10 +233,10 @@ const writeGrant = (
     encodeResponseHeader(w, { requestType: CEPHX_GET_AUTH_SESSION_KEY, status: 0 })
     writeTicketReply(w, entityKey, [info], oldSessionKey)
     if (request.otherKeys === 0) return
-    if (secretBytes === undefined) w.blob(NOTHING)
+    if (secretBytes === undefined) w.blob(EMPTY_BUFFER)
     else writeBoxedBlob(w, sessionKey, USAGE.connectionSecret, (body) => body.blob(connectionSecret))
     const extra = serviceTickets(request.otherKeys, info, context)
-    w.blob(extra.length === 0 ? NOTHING : encoded((out) => writeTicketReply(out, sessionKey, extra)))
+    w.blob(extra.length === 0 ? EMPTY_BUFFER : encoded((out) => writeTicketReply(out, sessionKey, extra)))
   })
   return { payload, sessionKey, connectionSecret, globalIdStatus }
 }
@@ -250,11 +254,11 @@ export const serviceTickets = (
   context: Pick<CephxContext, 'keys' | 'options' | 'now' | 'entropy'>,
 ): readonly SessionAuthInfo[] => {
   const { now, entropy } = context
-  const issue = { now, entropy, label: 'service ticket', keyType: sessionKey.type }
+  const issueParams = { now, entropy, label: 'service ticket', keyType: sessionKey.type }
   const infos: SessionAuthInfo[] = []
   for (let bit = 1; bit <= SERVICE_BIT_MAX; bit <<= 1) {
     if ((keys & bit) === 0 || bit === ENTITY_TYPE.auth) continue
-    const info = buildSessionAuthInfo(context.keys, context.options, bit, ticket, issue)
+    const info = buildSessionAuthInfo(context.keys, context.options, bit, ticket, issueParams)
     if (info !== undefined) infos.push(info)
   }
   return infos

@@ -39,7 +39,7 @@ export interface SessionAuthInfo {
 }
 
 /** The values that all tickets of one event share. Different labels give different session keys. */
-interface Issue {
+interface IssueParams {
   readonly now: Utime
   readonly entropy: Buffer
   readonly label: string
@@ -56,41 +56,41 @@ export const buildSessionAuthInfo = (
   options: AuthOptions,
   serviceId: number,
   parent: Pick<AuthTicket, 'name' | 'globalId'>,
-  issue: Issue,
+  params: IssueParams,
 ): SessionAuthInfo | undefined => {
-  const secret = currentServiceSecret(server, options, serviceId, issue.now)
+  const secret = currentServiceSecret(server, options, serviceId, params.now)
   const caps = ticketCapsOf(server, parent.name, serviceId)
   if (secret === undefined || caps === undefined || !isUsableKey(secret.key)) return undefined
   // Use the older of the two key types, which is the one with the lower number.
-  const keyType = Math.min(issue.keyType, secret.key.type)
+  const keyType = Math.min(params.keyType, secret.key.type)
   return sessionAuthInfo(
     serviceId,
     { ...secret, secret: secret.key },
     { ...parent, caps },
-    { ...issue, keyType },
+    { ...params, keyType },
   )
 }
 
 /** Creates a ticket from its parts, with a session key of type `keyType`. */
 export const sessionAuthInfo = (
   serviceId: number,
-  sealedUnder: { readonly id: bigint; readonly secret: CryptoKey; readonly ttlSeconds: number },
+  serviceKey: { readonly id: bigint; readonly secret: CryptoKey; readonly ttlSeconds: number },
   principal: Pick<AuthTicket, 'name' | 'globalId' | 'caps'>,
-  { now, entropy, label, keyType }: Issue,
+  { now, entropy, label, keyType }: IssueParams,
 ): SessionAuthInfo => ({
   serviceId,
-  secretId: sealedUnder.id,
-  serviceSecret: sealedUnder.secret,
+  secretId: serviceKey.id,
+  serviceSecret: serviceKey.secret,
   ticket: {
     name: principal.name,
     globalId: principal.globalId,
     created: now,
-    expires: addSeconds(now, sealedUnder.ttlSeconds),
+    expires: addSeconds(now, serviceKey.ttlSeconds),
     caps: principal.caps,
     flags: 0,
   },
   sessionKey: generateKey(entropy, `${label}: session key for service ${serviceId}`, now, keyType),
-  validity: addSeconds(UTIME_ZERO, sealedUnder.ttlSeconds),
+  validity: addSeconds(UTIME_ZERO, serviceKey.ttlSeconds),
 })
 
 /** The ticket, sealed for its service. */
@@ -169,7 +169,7 @@ const readOneTicket = (
   const forPrincipal = readSealedBlob(r, principalKey, USAGE.serviceTicket, decodeServiceTicket)
   if (E.isLeft(forPrincipal)) return forPrincipal
   const blob = r.bool()
-    ? sealedAgain(r, oldSessionKeys.get(serviceId))
+    ? readDoublySealedTicket(r, oldSessionKeys.get(serviceId))
     : E.right<UnsealError, Buffer>(r.blob())
   if (E.isLeft(blob)) return blob
   const ticket = decodeFrom(decodeTicketBlob, blob.right)
@@ -177,7 +177,10 @@ const readOneTicket = (
   return E.right({ serviceId, ...forPrincipal.right, ticket: ticket.right })
 }
 
-const sealedAgain = (r: Reader, oldSessionKey: CryptoKey | undefined): E.Either<UnsealError, Buffer> =>
+const readDoublySealedTicket = (
+  r: Reader,
+  oldSessionKey: CryptoKey | undefined,
+): E.Either<UnsealError, Buffer> =>
   oldSessionKey === undefined
     ? malformed('ticket sealed with an unknown session key')
     : readSealedBlob(r, oldSessionKey, USAGE.ticketBlob, (body) => body.blob())

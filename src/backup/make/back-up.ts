@@ -20,8 +20,8 @@ import { openKv } from '../../node/open-kv.ts'
 import type { MonitorSetup } from '../../node/setup.ts'
 import { describeSystemError } from '../../node/os/system-error.ts'
 import { DIRECTORY_MODE, FILE_MODE, makeDirectory, sync, syncTree } from '../files.ts'
-import { backupName, backupsOf, keptOf } from './keep.ts'
-import { backupsIn, type Described, filesIn, MANIFEST, type Manifest, sha256Of } from './manifest.ts'
+import { backupName, backupsOf, backupsToKeep } from './keep.ts'
+import { backupsIn, type DescribedBackup, filesIn, MANIFEST, type Manifest, sha256Of } from './manifest.ts'
 
 const UNFINISHED = '.unfinished'
 const KEYRING = 'keyring'
@@ -30,7 +30,7 @@ const FILES = [KEYRING, 'kv_backend', 'min_mon_release', 'ceph_version_when_crea
 
 type Setup = Pick<MonitorSetup, 'options' | 'kv' | 'monmap' | 'keyring'>
 
-const NOTHING: BackupOutcome = {
+const EMPTY_OUTCOME: BackupOutcome = {
   made: undefined,
   newestMs: undefined,
   kept: 0,
@@ -40,56 +40,60 @@ const NOTHING: BackupOutcome = {
 
 /** Never rejects: a failure is part of the outcome. */
 export const backUp = async (setup: Setup, request: BackupRequest, now: number): Promise<BackupOutcome> => {
-  const { folder: directory, make, keep, ranks = '' } = request
+  const { directory, make, keep, ranks = '' } = request
   const failedWith =
     (known: BackupOutcome) =>
     (why: string): BackupOutcome => ({ ...known, failure: `${directory}: ${why}` })
-  const before = await disk(async () => {
+  const before = await tryDiskIo(async () => {
     if (make !== undefined) await makeDirectory(directory, DIRECTORY_MODE)
     return ownBackups(setup, directory)
   })()
-  if (E.isLeft(before)) return failedWith(NOTHING)(before.left)
+  if (E.isLeft(before)) return failedWith(EMPTY_OUTCOME)(before.left)
   const newest = before.right.find(({ madeMs }) => madeMs <= now)
   const newestMs = newest?.madeMs
   const hasOtherRanks = (newest?.manifest.ranks ?? '') !== ranks
-  let outcome: BackupOutcome = { ...NOTHING, newestMs }
+  let outcome: BackupOutcome = { ...EMPTY_OUTCOME, newestMs }
   if (make !== undefined && (newestMs === undefined || newestMs <= make.unlessSinceMs || hasOtherRanks)) {
     const made = await makeBackup(setup, request, now)()
     if (E.isLeft(made)) return failedWith(outcome)(made.left)
     outcome = { ...outcome, made: made.right, newestMs: now }
   }
   if (keep === undefined) return outcome
-  const cleaned = await disk(() => cleanUp(setup, directory, keep))()
+  const cleaned = await tryDiskIo(() => cleanUp(setup, directory, keep))()
   return E.isLeft(cleaned) ? failedWith(outcome)(cleaned.left) : { ...outcome, ...cleaned.right }
 }
 
 /** Monitors of other clusters may have the same name and the same directory. */
-const ownBackups = async ({ options, monmap }: Setup, directory: string): Promise<readonly Described[]> =>
+const ownBackups = async (
+  { options, monmap }: Setup,
+  directory: string,
+): Promise<readonly DescribedBackup[]> =>
   (await backupsIn(directory, options.identity.id)).described.filter(
     ({ manifest }) => manifest.fsid === monmap.fsid,
   )
 
-const disk = <A>(run: () => Promise<A>): TE.TaskEither<string, A> => TE.tryCatch(run, describeSystemError)
+const tryDiskIo = <A>(run: () => Promise<A>): TE.TaskEither<string, A> =>
+  TE.tryCatch(run, describeSystemError)
 
 const makeBackup = (
   setup: Setup,
-  { folder: directory, availMin, ranks = '' }: BackupRequest,
+  { directory, availMin, ranks = '' }: BackupRequest,
   now: number,
-): TE.TaskEither<string, Made> => {
+): TE.TaskEither<string, CreatedBackup> => {
   const monitor = setup.options.identity.id
   const path = join(directory, backupName(monitor, now))
   const unfinished = `${path}${UNFINISHED}`
   return pipe(
-    disk(() => removeUnfinished(monitor, directory)),
-    TE.flatMap(() => disk(() => fs.statfs(directory))),
-    TE.flatMapEither(enoughOf(availMin)),
-    TE.flatMap(() => disk(() => fs.mkdir(unfinished, { mode: DIRECTORY_MODE }))),
+    tryDiskIo(() => removeUnfinished(monitor, directory)),
+    TE.flatMap(() => tryDiskIo(() => fs.statfs(directory))),
+    TE.flatMapEither(checkFreeSpace(availMin)),
+    TE.flatMap(() => tryDiskIo(() => fs.mkdir(unfinished, { mode: DIRECTORY_MODE }))),
     TE.flatMap(() => TE.mapLeft(describeStoreError)(setup.kv.checkpoint(join(unfinished, 'store.db')))),
     TE.flatMap(() => checkOpens(join(unfinished, 'store.db'))),
-    TE.flatMap(() => disk(() => finish(setup, unfinished, path, now, ranks))),
+    TE.flatMap(() => tryDiskIo(() => finish(setup, unfinished, path, now, ranks))),
     TE.orElse((why) =>
       pipe(
-        disk(() => fs.rm(unfinished, { recursive: true, force: true })),
+        tryDiskIo(() => fs.rm(unfinished, { recursive: true, force: true })),
         TE.flatMap(() => TE.left(why)),
       ),
     ),
@@ -104,7 +108,7 @@ const checkOpens = (store: string): TE.TaskEither<string, void> =>
     TE.mapLeft(describeStoreError),
   )
 
-type Made = NonNullable<BackupOutcome['made']>
+type CreatedBackup = NonNullable<BackupOutcome['made']>
 
 const removeUnfinished = async (monitor: string, directory: string): Promise<void> => {
   const names = (await fs.readdir(directory)).filter((name) => name.endsWith(UNFINISHED))
@@ -115,7 +119,7 @@ const removeUnfinished = async (monitor: string, directory: string): Promise<voi
   for (const { name } of own) await fs.rm(join(directory, `${name}${UNFINISHED}`), { recursive: true })
 }
 
-const enoughOf =
+const checkFreeSpace =
   (availMin: number) =>
   ({ blocks, bavail }: StatsFs): E.Either<string, void> => {
     const percent = Math.floor((bavail / Math.max(blocks, 1)) * 100)
@@ -132,7 +136,7 @@ const finish = async (
   path: string,
   now: number,
   ranks: string,
-): Promise<Made> => {
+): Promise<CreatedBackup> => {
   await copyFiles(setup, unfinished)
   const files: Manifest['files'] = {}
   const sha256: Manifest['sha256'] = {}
@@ -174,7 +178,7 @@ const write = (path: string, text: string | Buffer): Promise<void> =>
  * Whether the directory has only the files of its manifest. False for a symbolic link, and for a backup with extra files, as when a monitor
  * has run in it.
  */
-const isOnlyBackup = async (path: string, { files }: Manifest): Promise<boolean> =>
+const hasOnlyBackupFiles = async (path: string, { files }: Manifest): Promise<boolean> =>
   (await fs.lstat(path)).isDirectory() &&
   (await filesIn(path)).every((name) => name === MANIFEST || name in files)
 
@@ -185,11 +189,11 @@ const cleanUp = async (
   rules: KeepRules,
 ): Promise<Pick<BackupOutcome, 'kept' | 'removed'>> => {
   const all = await ownBackups(setup, directory)
-  const kept = keptOf(all, rules)
+  const kept = backupsToKeep(all, rules)
   let removed = 0
   for (const backup of all.toReversed()) {
     const path = join(directory, backup.name)
-    if (kept.includes(backup) || !(await isOnlyBackup(path, backup.manifest))) continue
+    if (kept.includes(backup) || !(await hasOnlyBackupFiles(path, backup.manifest))) continue
     await removeBackup(path)
     removed++
   }

@@ -31,7 +31,10 @@ const timeOf = (text: string): number =>
  * Selects the backups to keep from `backups`, which are sorted newest first: the `last` newest backups, then the newest backup of each
  * hour, then the newest of each day. The newest backup is always kept.
  */
-export const keptOf = (backups: readonly Backup[], { last, hourly, daily }: KeepRules): readonly Backup[] => {
+export const backupsToKeep = (
+  backups: readonly Backup[],
+  { last, hourly, daily }: KeepRules,
+): readonly Backup[] => {
   const newest = backups.slice(0, Math.max(last, 1))
   const hours = newestOfEach(backups.slice(newest.length), HOUR_MS, hourly)
   const oldest = hours.at(-1)

@@ -55,13 +55,13 @@ export const filesIn = async (backup: string): Promise<readonly string[]> =>
     .map(({ parentPath, name }) => relative(backup, join(parentPath, name)))
     .sort()
 
-export interface Described extends Backup {
+export interface DescribedBackup extends Backup {
   readonly manifest: Manifest
 }
 
 /** The backups of monitors with this name, newest first, and the entries that are named like backups but have no readable manifest. */
 export const backupsIn = async (directory: string, monitor: string) => {
-  const described: Described[] = []
+  const described: DescribedBackup[] = []
   const unreadable: (Backup & { readonly why: string })[] = []
   for (const backup of backupsOf(monitor, await fs.readdir(directory))) {
     const manifest = await readManifest(join(directory, backup.name))

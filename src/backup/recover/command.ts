@@ -1,6 +1,6 @@
 /** `monclave recover`: lets the surviving monitors form a quorum when the majority is lost. */
 import { Command } from 'commander'
-import { conclude } from '../errors.ts'
+import { finishCommand } from '../errors.ts'
 import { withCommonFlags } from '../flags.ts'
 import type { RecoverOptions } from './recover.ts'
 
@@ -18,5 +18,5 @@ export const recoverCommand = (
   ).action(async (request: RecoverOptions) => {
     // Loaded only here: no other command needs it.
     const { recover } = await import('./recover.ts')
-    await conclude(recover(request, say), finish, say, sayError)
+    await finishCommand(recover(request, say), finish, say, sayError)
   })

@@ -28,22 +28,28 @@ import { StoreView } from '../../store/view.ts'
 import { isListening } from '../alive.ts'
 import { checkedContents } from '../contents.ts'
 import { rightOf, type Say } from '../errors.ts'
-import { asideName, giveTo, sync, syncTree } from '../files.ts'
-import { checkCluster, examine, type CommonOptions, type Setting, settingOf } from '../preflight.ts'
+import { preservedPath, chownTree, sync, syncTree } from '../files.ts'
+import {
+  checkCluster,
+  examine,
+  type CommonOptions,
+  type CommandContext,
+  commandContextOf,
+} from '../preflight.ts'
 import { renew } from '../renew.ts'
 import { inScope } from '../scope.ts'
 import { stretchRows } from '../stretch.ts'
-import { NOT_AGREED, printRows } from '../text.ts'
-import { type Consent, factRows, type Fate, whyNot } from './verdict.ts'
+import { DRY_RUN_TEXT, printRows } from '../text.ts'
+import { type Consent, factRows, type PeerStatus, recoveryRefusal } from './verdict.ts'
 
-const ANSWER_MS_MAX = 5000
+const REPLY_MS_MAX = 5000
 
 export type RecoverOptions = CommonOptions & Consent
 
 /** Returns the final message for the user. */
 export const recover = (request: RecoverOptions, say: Say): Promise<string> =>
   inScope(async (scope) => {
-    const setting = settingOf(request, scope, say)
+    const setting = commandContextOf(request, scope, say)
     const directory = setting.options.string('mon_data')
     const kv = rightOf(await openKv(join(directory, STORE), { create: false })(), (error) =>
       error._tag === 'StoreLocked'
@@ -55,7 +61,8 @@ export const recover = (request: RecoverOptions, say: Say): Promise<string> =>
     } finally {
       await kv.close()
       // Opening a store writes files, and the monitor's user must be able to read them. Both directories may be symbolic links.
-      for (const path of [directory, join(directory, STORE)]) giveTo(statSync(directory), realpathSync(path))
+      for (const path of [directory, join(directory, STORE)])
+        chownTree(statSync(directory), realpathSync(path))
     }
   })
 
@@ -67,7 +74,7 @@ export const acceptedOps = (store: StoreView): readonly Op[] => {
     : [...acceptedTransaction(accepted.value).ops, putU64(PAXOS_PREFIX, 'last_committed', lastCommitted + 1n)]
 }
 
-const withStore = async (kv: Kv, setting: Setting, request: RecoverOptions): Promise<string> => {
+const withStore = async (kv: Kv, setting: CommandContext, request: RecoverOptions): Promise<string> => {
   const { options, say } = setting
   const { id: name } = request
   const stored = StoreView.over(kv.disk)
@@ -86,7 +93,9 @@ const withStore = async (kv: Kv, setting: Setting, request: RecoverOptions): Pro
   )
   const [findings, ...others] = await Promise.all([
     examine(setting, origin),
-    ...[...monmap.mons.values()].filter((mon) => mon !== own).map((mon) => fateOf(mon, caller, name, monmap)),
+    ...[...monmap.mons.values()]
+      .filter((mon) => mon !== own)
+      .map((mon) => probePeer(mon, caller, name, monmap)),
   ])
   const version = store.u64(PAXOS_PREFIX, 'last_committed')
   const facts = {
@@ -98,21 +107,23 @@ const withStore = async (kv: Kv, setting: Setting, request: RecoverOptions): Pro
     osdsEpoch: findings.osdsEpoch,
   }
   say(printRows([...factRows(facts), ...findings.rows]))
-  const refusal = whyNot(facts, request)
+  const refusal = recoveryRefusal(facts, request)
   if (refusal !== undefined) throw new Error(refusal)
   const names = [name, ...others.flatMap((one) => (one.is === 'alive' ? [one.name] : []))]
   const stretch = stretchRows(monmap, findings.history.newest, names)
   if (stretch.length > 0) say(printRows(stretch))
-  const copy = asideName(join(options.string('mon_data'), STORE))
+  const copy = preservedPath(join(options.string('mon_data'), STORE))
   say(
     `The monmap will have only mon.${names.join(', mon.')}. The others must never run again with their directories.\nThe present store is kept as ${copy}.`,
   )
-  if (!request.yes) return NOT_AGREED
+  if (!request.yes) return DRY_RUN_TEXT
   rightOf(await kv.checkpoint(copy)(), describeStoreError)
   await syncTree(copy)
   await sync(dirname(copy))
   // If the OSDs' history replaces the store's osdmaps, the osdmap in the accepted value must not overwrite an epoch of that history.
-  const first = accepted.filter(({ prefix }) => prefix !== 'osdmap' || findings.history.keptTo !== undefined)
+  const first = accepted.filter(
+    ({ prefix }) => prefix !== 'osdmap' || findings.history.lastKeptEpoch !== undefined,
+  )
   await renew(
     kv,
     store,
@@ -123,24 +134,24 @@ const withStore = async (kv: Kv, setting: Setting, request: RecoverOptions): Pro
   return `mon.${name} is recovered: start it, then add monitors with empty directories, as docs/operating.md says`
 }
 
-const fateOf = async (
+const probePeer = async (
   { name, publicAddrs: addrs }: MonInfo,
   caller: Caller,
   own: string,
   monmap: MonMap,
-): Promise<Fate> => {
+): Promise<PeerStatus> => {
   const link = new PeerLink(caller, { type: ENTITY_TYPE.mon, addrs })
   const probe = encodeMessage(probeOf(monmap.fsid, own, monmap.minMonRelease), { tid: 0n })
-  const answer = await link.ask(probe, ANSWER_MS_MAX, (m) =>
+  const reply = await link.ask(probe, REPLY_MS_MAX, (m) =>
     m._tag === 'MMonProbe' && m.op === PROBE_OP.REPLY ? m : undefined,
   )
   await link.close()
-  if (E.isRight(answer))
-    return answer.right.quorum.size > 0
+  if (E.isRight(reply))
+    return reply.right.quorum.size > 0
       ? { name, is: 'in a quorum' }
-      : { name, is: 'alive', version: answer.right.paxosLastVersion }
+      : { name, is: 'alive', version: reply.right.paxosLastVersion }
   return {
     name,
-    is: (await isListening(addrs)) ? 'listening' : answer.left === 'refused' ? 'not running' : 'silent',
+    is: (await isListening(addrs)) ? 'listening' : reply.left === 'refused' ? 'not running' : 'silent',
   }
 }

@@ -5,21 +5,21 @@
 import { shellWord } from '../../base/shell-word.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
 import type { LeftQuorum } from '../../monitor/quorum/lost-majority.ts'
-import { type Row, timeOf } from '../text.ts'
+import { type Row, printTime } from '../text.ts'
 
 /** The status of another monitor. `not running`: its host refuses the connection. */
-export type Fate = { readonly name: string } & (
+export type PeerStatus = { readonly name: string } & (
   | { readonly is: 'not running' | 'silent' | 'listening' | 'in a quorum' }
   | { readonly is: 'alive'; readonly version: bigint }
 )
 
-export interface Facts {
+export interface RecoveryFacts {
   readonly name: string
   /** The last Paxos version, including a value that is only accepted. */
   readonly version: bigint
   readonly osdmapEpoch: number
   readonly left: LeftQuorum | undefined
-  readonly others: readonly Fate[]
+  readonly others: readonly PeerStatus[]
   /** The highest osdmap epoch that an OSD has reported. */
   readonly osdsEpoch: number
 }
@@ -29,12 +29,12 @@ export interface Consent {
   readonly acceptLoss: boolean
 }
 
-const namesOf = (fates: readonly Fate[]): string => fates.map(({ name }) => `mon.${name}`).join(', ')
+const namesOf = (peers: readonly PeerStatus[]): string => peers.map(({ name }) => `mon.${name}`).join(', ')
 
 /** Monitors ping each other every 5 s, and notice at once when a peer's process exits. */
-const UNHEARD_MS_MAX = 8000
+const SILENCE_MS_MAX = 8000
 
-const mayLackWrites = ({ name, left, osdsEpoch, osdmapEpoch }: Facts): string | undefined => {
+const mayLackWrites = ({ name, left, osdsEpoch, osdmapEpoch }: RecoveryFacts): string | undefined => {
   if (osdsEpoch > osdmapEpoch)
     return `OSDs have osdmap ${osdsEpoch} and mon.${name} has ${osdmapEpoch}: the others went on without it`
   if (left === undefined)
@@ -43,22 +43,22 @@ const mayLackWrites = ({ name, left, osdsEpoch, osdmapEpoch }: Facts): string | 
     return `mon.${name} did not record when its quorum last answered: the others may have gone on without it`
   if (left.mayHaveWithdrawn)
     return `mon.${name} ran an earlier version, which did not record why it left its quorum: if its disk was slow, the others went on without it`
-  return Math.abs(left.atMs - left.confirmedMs) > UNHEARD_MS_MAX
-    ? `mon.${name} had no answer of its quorum from ${timeOf(left.confirmedMs)} to ${timeOf(left.atMs)}: if it was paused or cut off, the others went on without it`
+  return Math.abs(left.atMs - left.confirmedMs) > SILENCE_MS_MAX
+    ? `mon.${name} had no answer of its quorum from ${printTime(left.confirmedMs)} to ${printTime(left.atMs)}: if it was paused or cut off, the others went on without it`
     : undefined
 }
 
 /** The reason to refuse the recovery; undefined when the monitor may continue. */
-export const whyNot = (facts: Facts, { lost, acceptLoss }: Consent): string | undefined => {
+export const recoveryRefusal = (facts: RecoveryFacts, { lost, acceptLoss }: Consent): string | undefined => {
   const { name, others, version } = facts
-  const those = (is: Fate['is']): readonly Fate[] => others.filter((one) => one.is === is)
+  const peersThatAre = (is: PeerStatus['is']): readonly PeerStatus[] => others.filter((one) => one.is === is)
   const unknown = lost.find((given) => !others.some((one) => one.name === given))
   if (unknown !== undefined) return `--lost ${unknown}: the other monitors are ${namesOf(others)}`
-  if (those('in a quorum').length > 0)
-    return `${namesOf(those('in a quorum'))}: in a quorum. Start mon.${name}, and it joins.`
-  if (those('listening').length > 0)
-    return `${namesOf(those('listening'))}: accepts connections, but does not answer. It hangs, is cut off, or has another key: repair or stop it.`
-  const alive = those('alive')
+  if (peersThatAre('in a quorum').length > 0)
+    return `${namesOf(peersThatAre('in a quorum'))}: in a quorum. Start mon.${name}, and it joins.`
+  if (peersThatAre('listening').length > 0)
+    return `${namesOf(peersThatAre('listening'))}: accepts connections, but does not answer. It hangs, is cut off, or has another key: repair or stop it.`
+  const alive = peersThatAre('alive')
   if (alive.length + 1 >= minQuorum(others.length + 1))
     return `a majority is left: start mon.${name}, and there is a quorum`
   const named = alive.filter((one) => lost.includes(one.name))
@@ -67,14 +67,14 @@ export const whyNot = (facts: Facts, { lost, acceptLoss }: Consent): string | un
   const newer = alive.find((one) => one.is === 'alive' && one.version > version)
   if (newer !== undefined)
     return `mon.${newer.name} has newer data: start mon.${name} again, and recover with mon.${newer.name}`
-  const doubtful = those('silent').filter((one) => !lost.includes(one.name))
+  const doubtful = peersThatAre('silent').filter((one) => !lost.includes(one.name))
   if (doubtful.length > 0)
     return (
       `${namesOf(doubtful)}: no answer, so perhaps only unreachable from here, and two quorums would destroy the cluster. ` +
       `Make sure of the loss, then add --lost ${doubtful.map((one) => shellWord(one.name)).join(' ')}`
     )
   // More monitors are unreachable than are needed to lose the quorum, so one of them may be a survivor that was only stopped.
-  const unnamed = those('not running').filter((one) => !lost.includes(one.name))
+  const unnamed = peersThatAre('not running').filter((one) => !lost.includes(one.name))
   if (unnamed.length > 0 && alive.length + 2 < minQuorum(others.length + 1))
     return (
       `${namesOf(unnamed)}: not running, but perhaps not lost, and two recoveries would make two quorums. ` +
@@ -87,20 +87,20 @@ export const whyNot = (facts: Facts, { lost, acceptLoss }: Consent): string | un
         "If there is a vault, 'monclave restore' has them. To go on without them, add --accept-loss"
 }
 
-const fateText = (fate: Fate): string =>
-  fate.is === 'alive'
-    ? `alive, at version ${fate.version}; it stays`
-    : fate.is === 'not running'
+const peerStatusText = (peer: PeerStatus): string =>
+  peer.is === 'alive'
+    ? `alive, at version ${peer.version}; it stays`
+    : peer.is === 'not running'
       ? 'not running: its machine refuses the connection'
-      : fate.is
+      : peer.is
 
-export const factRows = (facts: Facts): readonly Row[] => [
+export const factRows = (facts: RecoveryFacts): readonly Row[] => [
   [`mon.${facts.name}`, `at version ${facts.version}, with osdmap ${facts.osdmapEpoch}`],
-  ...facts.others.map((fate): Row => [`mon.${fate.name}`, fateText(fate)]),
+  ...facts.others.map((peer): Row => [`mon.${peer.name}`, peerStatusText(peer)]),
   [
     'writes',
     mayLackWrites(facts) ??
-      `mon.${facts.name} has those that were acknowledged before ${timeOf(facts.left?.confirmedMs ?? 0)}, when its quorum last answered. ` +
+      `mon.${facts.name} has those that were acknowledged before ${printTime(facts.left?.confirmedMs ?? 0)}, when its quorum last answered. ` +
         'It cannot know whether the others went on without it after that: such writes are lost',
   ],
 ]

@@ -1,6 +1,6 @@
 /** `monclave restore`: creates a working monitor from a backup when all monitors are lost. */
 import { Command } from 'commander'
-import { conclude } from '../errors.ts'
+import { finishCommand } from '../errors.ts'
 import { withCommonFlags } from '../flags.ts'
 import type { RestoreOptions } from './restore.ts'
 
@@ -20,5 +20,5 @@ export const restoreCommand = (
   ).action(async (backup: string | undefined, request: RestoreOptions) => {
     // Loaded only here: no other command needs it.
     const { restore } = await import('./restore.ts')
-    await conclude(restore(backup, request, say), finish, say, sayError)
+    await finishCommand(restore(backup, request, say), finish, say, sayError)
   })

@@ -14,7 +14,7 @@ import { systemError } from '../../node/os/system-error.ts'
 import { extractNewest } from '../../store/backup-engine.ts'
 import { STORE } from '../../node/new-store.ts'
 
-export const isOfEngine = (directory: string): boolean =>
+export const isEngineBackup = (directory: string): boolean =>
   ['meta', 'private'].every((name) => existsSync(join(directory, name)))
 
 /** Writes the newest backup in `from` to the directory `path`, and returns that path. Errors: a message for the user. */

@@ -17,30 +17,38 @@ import { STORE } from '../../node/new-store.ts'
 import { printAddrvec } from '../../codec/type/entity-addr.ts'
 import type { MonMap } from '../../map/mon-map/mon-map.ts'
 import { now } from '../../node/os/clock.ts'
-import { closeDirectory } from '../../node/os/private-directory.ts'
+import { makeDirectoryPrivate } from '../../node/os/private-directory.ts'
 import { systemError } from '../../node/os/system-error.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { KV_PREFIX } from '../../service/kv/state.ts'
 import { UNCONFIRMED } from '../../service/osdmap/restored.ts'
 import { StoreView } from '../../store/view.ts'
-import { livingOf } from '../alive.ts'
+import { reachableMonitors } from '../alive.ts'
 import { contentsOf, contentsText } from '../contents.ts'
-import { about, messageOf, rightOf, type Say } from '../errors.ts'
-import { asideName, DIRECTORY_MODE, giveTo, makeDirectory, type Owner, sync, syncTree } from '../files.ts'
+import { rethrowWithPrefix, messageOf, rightOf, type Say } from '../errors.ts'
+import {
+  preservedPath,
+  DIRECTORY_MODE,
+  chownTree,
+  makeDirectory,
+  type Owner,
+  sync,
+  syncTree,
+} from '../files.ts'
 import {
   checkCluster,
   examine,
   type CommonOptions,
   type Origin,
-  type Setting,
-  settingOf,
+  type CommandContext,
+  commandContextOf,
 } from '../preflight.ts'
 import { renew, type Renewal } from '../renew.ts'
 import { inScope } from '../scope.ts'
 import { stretchRows } from '../stretch.ts'
-import { NOT_AGREED, printRows, timeOf } from '../text.ts'
+import { DRY_RUN_TEXT, printRows, printTime } from '../text.ts'
 import { lineageOf } from '../timeline.ts'
-import { extractBackup, isOfEngine } from './engine-backup.ts'
+import { extractBackup, isEngineBackup } from './engine-backup.ts'
 import { directorySource, findBackup, type Source, vaultSource } from './source.ts'
 
 export interface RestoreOptions extends CommonOptions {
@@ -55,8 +63,8 @@ const PARENT_MODE = 0o755
 /** `given`: a backup, a directory with backups, or a vault. Returns the final message for the user. */
 export const restore = (given: string | undefined, request: RestoreOptions, say: Say): Promise<string> =>
   inScope(async (scope) => {
-    const setting = settingOf(request, scope, say)
-    const target = resolved(setting.options.string('mon_data'))
+    const setting = commandContextOf(request, scope, say)
+    const target = resolveLinks(setting.options.string('mon_data'))
     let made: Promise<string> | undefined
     const workspace = (): Promise<string> => (made ??= makeWorkspace(setting, target))
     const source = await sourceOf(
@@ -66,21 +74,21 @@ export const restore = (given: string | undefined, request: RestoreOptions, say:
       workspace,
     )
     const { monmap } = source.contents
-    const present = await readPresent(setting, target)
-    const further = await checkCluster(setting, source, present?.contents.monmap)
-    await checkTarget(setting, target, monmap, present)
-    const later = [...source.later, ...(present === undefined ? [] : [present.store])]
+    const existingStore = await readExistingStore(setting, target)
+    const further = await checkCluster(setting, source, existingStore?.contents.monmap)
+    await checkTarget(setting, target, monmap, existingStore)
+    const later = [...source.later, ...(existingStore === undefined ? [] : [existingStore.store])]
     const findings = await examine(setting, source, later)
-    const newer = present && newerText(present, source)
-    const aside = existsSync(target) ? asideName(target) : undefined
+    const newer = existingStore && newerText(existingStore, source)
+    const aside = existsSync(target) ? preservedPath(target) : undefined
     const owner = ownerOf(target, source)
-    const age = `${timeOf(source.madeMs)}, ${Math.round((now() - source.madeMs) / MINUTE_MS)} minutes ago`
+    const age = `${printTime(source.madeMs)}, ${Math.round((now() - source.madeMs) / MINUTE_MS)} minutes ago`
     say(
       printRows([
         ['backup', `${source.name}, made ${age}`],
         ['contents', contentsText(source.contents)],
         ...findings.rows,
-        ['lost', `changes to keys, settings and file systems since ${timeOf(source.madeMs)}`],
+        ['lost', `changes to keys, settings and file systems since ${printTime(source.madeMs)}`],
         ...(newer === undefined ? [] : [['WARNING', newer] as const]),
         ['monitors', monitorsText(request.id, monmap)],
         ...stretchRows(monmap, findings.history.newest, [request.id]),
@@ -91,8 +99,8 @@ export const restore = (given: string | undefined, request: RestoreOptions, say:
         ['owner', `uid ${owner.uid}, gid ${owner.gid}`],
       ]),
     )
-    if (!request.yes) return NOT_AGREED
-    if (newer !== undefined && !request.acceptLoss && !isUnconfirmed(present))
+    if (!request.yes) return DRY_RUN_TEXT
+    if (newer !== undefined && !request.acceptLoss && !isUnconfirmed(existingStore))
       throw new Error(
         `${target} has a newer store, and nothing has been changed. To replace it, add --accept-loss`,
       )
@@ -105,7 +113,7 @@ export const restore = (given: string | undefined, request: RestoreOptions, say:
       nowMs: now(),
     }
     const fresh = join(await workspace(), 'data')
-    await prepare(source, renewal, fresh, owner, say).catch(about(target))
+    await prepare(source, renewal, fresh, owner, say).catch(rethrowWithPrefix(target))
     if (aside !== undefined) setAside(target, aside)
     renameSync(fresh, target)
     await sync(dirname(target))
@@ -113,17 +121,17 @@ export const restore = (given: string | undefined, request: RestoreOptions, say:
   })
 
 /** A symbolic link to the data directory is preserved, even if it dangles. */
-const resolved = (path: string): string => {
+const resolveLinks = (path: string): string => {
   if (statSync(path, { throwIfNoEntry: false }) !== undefined) return realpathSync(path)
   const isLink = lstatSync(path, { throwIfNoEntry: false }) !== undefined
-  return isLink ? resolved(resolve(realpathSync(dirname(path)), readlinkSync(path))) : resolve(path)
+  return isLink ? resolveLinks(resolve(realpathSync(dirname(path)), readlinkSync(path))) : resolve(path)
 }
 
 /**
  * Creates the working directory next to the target, so that a rename completes the restore. Removes the files that a killed restore has
  * left there.
  */
-const makeWorkspace = async ({ scope }: Setting, target: string): Promise<string> => {
+const makeWorkspace = async ({ scope }: CommandContext, target: string): Promise<string> => {
   const path = `${target}.restoring`
   if (lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true) rmSync(path)
   await makeDirectory(dirname(path), PARENT_MODE)
@@ -134,7 +142,7 @@ const makeWorkspace = async ({ scope }: Setting, target: string): Promise<string
 }
 
 const sourceOf = async (
-  setting: Setting,
+  setting: CommandContext,
   { key, timeline }: RestoreOptions,
   from: string,
   workspace: () => Promise<string>,
@@ -143,13 +151,16 @@ const sourceOf = async (
     return vaultSource(setting, { where: from, key, timeline, fsid: setting.options.string('fsid') })
   if (timeline !== undefined)
     throw new Error('--timeline is for a vault, with --key: choose a backup by its directory')
-  if (!isOfEngine(from)) return directorySource(setting, await findBackup(setting, from))
+  if (!isEngineBackup(from)) return directorySource(setting, await findBackup(setting, from))
   const extracted = rightOf(await extractBackup(from, join(await workspace(), 'extracted'))())
   return { ...(await directorySource(setting, extracted)), name: from, owner: statSync(from) }
 }
 
 /** The existing store in the target directory, if it can be read. */
-const readPresent = async ({ scope, say }: Setting, target: string): Promise<Origin | undefined> => {
+const readExistingStore = async (
+  { scope, say }: CommandContext,
+  target: string,
+): Promise<Origin | undefined> => {
   if (!existsSync(join(target, STORE))) return undefined
   try {
     const store = StoreView.over((await scope.open(join(target, STORE))).disk)
@@ -165,20 +176,20 @@ const readPresent = async ({ scope, say }: Setting, target: string): Promise<Ori
  * cannot start meanwhile.
  */
 const checkTarget = async (
-  { scope }: Setting,
+  { scope }: CommandContext,
   target: string,
   monmap: MonMap,
-  present: Origin | undefined,
+  existingStore: Origin | undefined,
 ): Promise<void> => {
-  const fsid = present?.contents.monmap.fsid ?? monmap.fsid
+  const fsid = existingStore?.contents.monmap.fsid ?? monmap.fsid
   if (fsid !== monmap.fsid)
     throw new Error(
       `${target} is of cluster ${fsid}, and the backup of ${monmap.fsid}: move it away if it is not needed`,
     )
-  const living = await livingOf(monmap)
-  if (living.length > 0)
+  const reachable = await reachableMonitors(monmap)
+  if (reachable.length > 0)
     throw new Error(
-      `mon.${living.join(', mon.')} can be reached: a backup is only for the loss of all monitors. ` +
+      `mon.${reachable.join(', mon.')} can be reached: a backup is only for the loss of all monitors. ` +
         'Lost ones copy everything from those that are left; without a majority, use `monclave recover`.',
     )
   const lock = join(target, STORE, 'LOCK')
@@ -186,17 +197,18 @@ const checkTarget = async (
 }
 
 /** Whether the existing store comes from a restore that still waits for OSDs. The operator may repeat such a restore with --osd. */
-const isUnconfirmed = (present: Origin | undefined): boolean =>
-  present?.store.has(KV_PREFIX, UNCONFIRMED) === true
+const isUnconfirmed = (existingStore: Origin | undefined): boolean =>
+  existingStore?.store.has(KV_PREFIX, UNCONFIRMED) === true
 
-const newerText = (present: Origin, { store }: Source): string | undefined => {
-  const ahead = present.store.u64(PAXOS_PREFIX, 'last_committed') - store.u64(PAXOS_PREFIX, 'last_committed')
+const newerText = (existingStore: Origin, { store }: Source): string | undefined => {
+  const ahead =
+    existingStore.store.u64(PAXOS_PREFIX, 'last_committed') - store.u64(PAXOS_PREFIX, 'last_committed')
   if (ahead <= 0n) return undefined
   const how =
-    lineageOf(present.store).join() === lineageOf(store).join()
+    lineageOf(existingStore.store).join() === lineageOf(store).join()
       ? `${ahead} commits newer than the backup`
       : 'of a newer timeline than the backup'
-  return `the store in ${present.name} is ${how}. To keep its changes, start it, or use \`monclave recover\``
+  return `the store in ${existingStore.name} is ${how}. To keep its changes, start it, or use \`monclave recover\``
 }
 
 const monitorsText = (monitor: string, monmap: MonMap): string => {
@@ -239,7 +251,7 @@ const prepare = async (
     const kv = await open(join(fresh, STORE), { readOnly: false })
     await renew(kv, source.store, renewal, [], say)
   })
-  closeDirectory(fresh)
-  giveTo(owner, fresh)
+  makeDirectoryPrivate(fresh)
+  chownTree(owner, fresh)
   await syncTree(fresh)
 }

@@ -17,8 +17,8 @@ import { checkedContents, contentsOf } from '../contents.ts'
 import { messageOf, rightOf } from '../errors.ts'
 import { DIRECTORY_MODE, FILE_MODE, type Owner } from '../files.ts'
 import { backupsIn, MANIFEST, type Manifest, readManifest, sha256Of } from '../make/manifest.ts'
-import type { Origin, Setting } from '../preflight.ts'
-import { type Opening, readVault } from '../vault/read.ts'
+import type { Origin, CommandContext } from '../preflight.ts'
+import { type ReadVaultOptions, readVault } from '../vault/read.ts'
 
 export interface Source extends Origin {
   readonly madeMs: number
@@ -30,7 +30,10 @@ export interface Source extends Origin {
 }
 
 /** `from` itself if it is a data directory, else the newest backup of the monitor in it. */
-export const findBackup = async ({ request: { id }, options }: Setting, from: string): Promise<string> => {
+export const findBackup = async (
+  { request: { id }, options }: CommandContext,
+  from: string,
+): Promise<string> => {
   if (existsSync(join(from, STORE))) return from
   const names = from.includes('://') ? undefined : await fs.readdir(from)
   if (names === undefined || names.some((name) => name.endsWith('.age')))
@@ -65,7 +68,7 @@ const checkFiles = async (path: string, { files, sha256 = {} }: Manifest): Promi
 }
 
 /** Checks the keyring that the restored monitor will find. */
-const checkKeyring = ({ options }: Setting, path: string): void => {
+const checkKeyring = ({ options }: CommandContext, path: string): void => {
   if (!isKeyringRequired(options)) return
   const own = join(path, 'keyring')
   const file = existsSync(own) ? own : keyringPath(options)
@@ -78,7 +81,7 @@ const checkKeyring = ({ options }: Setting, path: string): void => {
   if (auth === undefined || !isUsableKey(auth.key)) throw new Error(remedy)
 }
 
-const openStore = ({ scope, request, say }: Setting, store: string, isStrict: boolean) =>
+const openStore = ({ scope, request, say }: CommandContext, store: string, isStrict: boolean) =>
   scope.open(store, { isStrict }).catch(async (error: unknown) => {
     const kv = await scope.open(store)
     const why = `the write-ahead log is damaged, and the commits after that point are lost: ${messageOf(error)}`
@@ -88,7 +91,7 @@ const openStore = ({ scope, request, say }: Setting, store: string, isStrict: bo
   })
 
 /** A backup, or a copy of a data directory. */
-export const directorySource = async (setting: Setting, given: string): Promise<Source> => {
+export const directorySource = async (setting: CommandContext, given: string): Promise<Source> => {
   const path = await fs.realpath(given)
   const manifest = existsSync(join(path, MANIFEST)) ? rightOf(await readManifest(path)) : undefined
   if (manifest !== undefined) await checkFiles(path, manifest)
@@ -113,9 +116,9 @@ export const directorySource = async (setting: Setting, given: string): Promise<
 }
 
 /** The vault is decrypted in memory; only `copyTo` writes its contents to the disk. */
-export const vaultSource = async ({ say }: Setting, opening: Opening): Promise<Source> => {
-  const { store, osdmaps, mark, later, doubt } = await readVault(opening, say)
-  if (doubt !== undefined) throw new Error(doubt)
+export const vaultSource = async ({ say }: CommandContext, opening: ReadVaultOptions): Promise<Source> => {
+  const { store, osdmaps, mark, later, timelineAmbiguity } = await readVault(opening, say)
+  if (timelineAmbiguity !== undefined) throw new Error(timelineAmbiguity)
   const copyTo = async (directory: string): Promise<void> => {
     await fs.mkdir(directory, { mode: DIRECTORY_MODE })
     const ops = [...store.after(undefined)].map((entry) => put(...entry))

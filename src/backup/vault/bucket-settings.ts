@@ -9,7 +9,7 @@ import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { rootCertificates } from 'node:tls'
 import { now } from '../../node/os/clock.ts'
-import { about } from '../errors.ts'
+import { rethrowWithPrefix } from '../errors.ts'
 
 type Environment = NodeJS.ProcessEnv
 
@@ -110,7 +110,7 @@ const isPathStyle = (env: Environment, profile: Profile, endpoint: string | unde
 }
 
 const readBundle = async ({ source, value }: Setting): Promise<string> => {
-  const text = await readFile(value, 'utf8').catch(about(`${source} cannot be read`))
+  const text = await readFile(value, 'utf8').catch(rethrowWithPrefix(`${source} cannot be read`))
   if (!text.includes('CERTIFICATE-----'))
     throw new Error(`${source} is ${value}, which has no certificate in PEM format`)
   return text

@@ -9,10 +9,10 @@ import * as E from 'fp-ts/lib/Either.js'
 import { promisify } from 'node:util'
 import { gunzipSync, gzip } from 'node:zlib'
 import { decodeWhole } from '../../codec/reader.ts'
-import { keptOf } from '../make/keep.ts'
+import { backupsToKeep } from '../make/keep.ts'
 import { decodeTransaction, type Op, put, transactionBytes, transactionOf } from '../../store/transaction.ts'
-import { known } from '../../base/assert.ts'
-import { about, messageOf } from '../errors.ts'
+import { expectDefined } from '../../base/assert.ts'
+import { rethrowWithPrefix, messageOf } from '../errors.ts'
 import { type Chain, chainName, chainsOf, objectName, timelineName, timelinesOf } from './catalog.ts'
 import type { Place } from './place.ts'
 
@@ -36,7 +36,7 @@ export interface Mark {
 }
 
 /** The store belongs to a timeline that a restore or recovery has abandoned. */
-export class Abandoned extends Error {}
+export class AbandonedTimelineError extends Error {}
 
 export class ChainWriter {
   private readonly place: Place
@@ -82,19 +82,19 @@ export class ChainWriter {
     this.chain = undefined
     const names = await this.place.list(fsid)
     const timelines = timelinesOf(names)
-    const current = known(timelines.at(-1), 'a timeline')
+    const current = expectDefined(timelines.at(-1), 'a timeline')
     const [newest] = chainsOf(names)
     const added = lineage.filter((id) => !timelines.some((one) => one.id === id))
     if (added.length === 0 && lineage.at(-1) !== current.id)
-      throw new Abandoned(
+      throw new AbandonedTimelineError(
         `its timeline was abandoned by a restore or recovery, and the vault is on timeline ${current.number}: stop that monitor or, to go back to it, give the vault a new place`,
       )
     // Disks were rolled back, or the monitors started from a copy. A peon may be one commit behind.
-    const isSetBack =
+    const isRolledBack =
       newest?.timeline === current.number &&
       [this.version, newest.version].some((had) => had > mark.version + 1n)
     let timeline = Math.max(current.number, newest?.timeline ?? 0)
-    for (const id of added.length === 0 && isSetBack ? [current.id] : added)
+    for (const id of added.length === 0 && isRolledBack ? [current.id] : added)
       await this.store(timelineName(fsid, { number: ++timeline, id }), Buffer.alloc(0))
     const name = chainName({
       fsid,
@@ -137,7 +137,7 @@ export class ChainWriter {
       if (!(await this.place.read(name)).equals(bytes))
         throw new Error(`${name} reads back with other contents`)
     } catch (error) {
-      await this.place.remove(name).catch(about(messageOf(error)))
+      await this.place.remove(name).catch(rethrowWithPrefix(messageOf(error)))
       throw error
     }
   }
@@ -148,10 +148,10 @@ export class ChainWriter {
   }
 
   /** Removes old chains of the newest timeline of this cluster, each from its end, so that what is left can still be read. */
-  async tidy(fsid: string): Promise<void> {
+  async removeOldChains(fsid: string): Promise<void> {
     const all = chainsOf(await this.place.list(fsid))
     const chains = all.filter(({ timeline }) => timeline === all[0]?.timeline)
-    const kept = keptOf(chains, KEEP)
+    const kept = backupsToKeep(chains, KEEP)
     for (const { objects } of chains.filter((one) => !kept.includes(one) && one.name !== this.chain?.name))
       for (const name of objects.toReversed()) await this.place.remove(name)
   }
@@ -184,12 +184,12 @@ export class ChainReader {
         mark = object.mark
       }
     }
-    return known(mark, 'an object of a chain')
+    return expectDefined(mark, 'an object of a chain')
   }
 
   /** Reads only the last object. */
   async end({ objects }: Chain): Promise<Mark> {
-    return (await this.open(known(objects.at(-1), 'an object of a chain'))).mark
+    return (await this.open(expectDefined(objects.at(-1), 'an object of a chain'))).mark
   }
 
   private async open(name: string): ReturnType<typeof opened> {

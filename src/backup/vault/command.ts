@@ -1,7 +1,7 @@
 /** `monclave vault`: continuously copies each new key, setting and map to encrypted storage outside the monitors. */
 import { Command } from 'commander'
 import { hostname } from 'node:os'
-import { conclude } from '../errors.ts'
+import { finishCommand } from '../errors.ts'
 import type * as Vault from './vault.ts'
 
 const PLACE = 'a directory, s3://BUCKET/PATH or https://HOST/BUCKET/PATH'
@@ -14,7 +14,7 @@ export const vaultCommand = (
 ): Command => {
   // Loaded only here: no other command needs it.
   const run = (action: (vault: typeof Vault) => Promise<string>): Promise<void> =>
-    conclude(import('./vault.ts').then(action), finish, say, sayError)
+    finishCommand(import('./vault.ts').then(action), finish, say, sayError)
   const vault = new Command('vault').description(
     'keep an encrypted copy of the monitors’ data that follows each change',
   )

@@ -24,11 +24,11 @@ import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import type { MonMap } from '../../map/mon-map/mon-map.ts'
 import { loadMonmap } from '../../monitor/start.ts'
 import { awakeMs, now } from '../../node/os/clock.ts'
-import { VAULT_BEAT_MS, VAULT_KEYS, VAULT_STARTED } from '../../service/health/vault.ts'
+import { VAULT_HEARTBEAT_MS, VAULT_KEYS, VAULT_STARTED } from '../../service/health/vault.ts'
 import { KV_PREFIX } from '../../service/kv/state.ts'
 import type { Op } from '../../store/transaction.ts'
 import { messageOf, rightOf } from '../errors.ts'
-import { Abandoned, type ChainWriter } from './chain.ts'
+import { AbandonedTimelineError, type ChainWriter } from './chain.ts'
 import { Replica } from './replica.ts'
 import { readStore, requireQuorum } from './source.ts'
 import { Copy, WriteQueue } from './write-queue.ts'
@@ -37,10 +37,10 @@ const POLL_MS = 400
 /** After this many polls, the vault checks that the monitor is still in the quorum. */
 const POLLS_PER_CHECK = 5
 /** A write that completes this long after its poll does not show that the vault is up to date. */
-const LAG_MS_MAX = VAULT_BEAT_MS / 2
+const LAG_MS_MAX = VAULT_HEARTBEAT_MS / 2
 const PROGRESS_MS = 5000
 
-interface Following {
+interface FollowerOptions {
   /** Unique among the vaults of the cluster. */
   readonly name: string
   readonly hosts: readonly EntityAddrvec[]
@@ -51,19 +51,19 @@ interface Following {
 }
 
 export class Follower {
-  private readonly request: Following
+  private readonly request: FollowerOptions
   private readonly queue: WriteQueue
   private copy: Copy | undefined
   private monmap: MonMap | undefined
   /** The monmap id from `requireQuorum` to which `copy` belongs. `abandoned` has the ids whose monitors must not be followed. */
-  private stamp = ''
-  private readonly abandoned = new Map<string, Abandoned>()
-  private beat: { readonly atMs: number; text?: string } = { atMs: -Infinity }
+  private monmapId = ''
+  private readonly abandoned = new Map<string, AbandonedTimelineError>()
+  private heartbeat: { readonly atMs: number; text?: string } = { atMs: -Infinity }
   /** The first report of a new vault. Heartbeats wait for it, so that it does not overwrite a heartbeat. */
   private announcement: Promise<void> | undefined
-  private readonly said = new Map<string, string>()
+  private readonly lastMessages = new Map<string, string>()
 
-  constructor(request: Following) {
+  constructor(request: FollowerOptions) {
     this.request = request
     this.queue = new WriteQueue(request)
   }
@@ -90,7 +90,7 @@ export class Follower {
   private async follow(link: PeerLink, addrs: EntityAddrvec): Promise<never> {
     for (let polls = 0; ; polls++) {
       if (polls % POLLS_PER_CHECK === 0) await this.check(link)
-      this.refuseAbandoned(this.stamp)
+      this.refuseAbandoned(this.monmapId)
       this.sayOnce(printAddrvec(addrs), `following the monitor at ${printAddrvec(addrs)}`)
       const copy = await this.read(link)
       const monmap = rightOf(loadMonmap(copy.replica.store))
@@ -101,36 +101,36 @@ export class Follower {
   }
 
   private enqueue(copy: Copy, addrs: EntityAddrvec, monmap: MonMap): void {
-    const { stamp } = this
+    const { monmapId } = this
     const polledMs = awakeMs()
     // The first base may take long, and the monitor of the configuration may fail before it is written.
     this.monmap ??= monmap
     const onWritten = (error?: unknown): void => {
-      if (error instanceof Abandoned) {
-        this.abandoned.set(stamp, error)
+      if (error instanceof AbandonedTimelineError) {
+        this.abandoned.set(monmapId, error)
         return
       }
       this.monmap = monmap
       if (error !== undefined) this.sayOnce('place', `the vault cannot be written: ${messageOf(error)}`)
       else if (copy === this.copy && awakeMs() - polledMs < LAG_MS_MAX) {
         this.sayOnce('place', 'the vault is up to date')
-        this.beatIfDue(copy, addrs, monmap.fsid)
-      } else this.said.delete('place')
+        this.sendHeartbeatIfDue(copy, addrs, monmap.fsid)
+      } else this.lastMessages.delete('place')
     }
     this.queue.add({ copy, fsid: monmap.fsid, atMs: now(), onWritten })
   }
 
-  private refuseAbandoned(stamp: string): void {
-    const refusal = this.abandoned.get(stamp)
+  private refuseAbandoned(monmapId: string): void {
+    const refusal = this.abandoned.get(monmapId)
     if (refusal !== undefined) throw refusal
   }
 
   /** With another monmap the commits may be of another timeline, whatever their versions. */
   private async check(link: PeerLink): Promise<void> {
-    const stamp = await requireQuorum(link)
-    this.refuseAbandoned(stamp)
-    if (stamp !== this.stamp) this.copy = undefined
-    this.stamp = stamp
+    const monmapId = await requireQuorum(link)
+    this.refuseAbandoned(monmapId)
+    if (monmapId !== this.monmapId) this.copy = undefined
+    this.monmapId = monmapId
   }
 
   private async read(link: PeerLink): Promise<Copy> {
@@ -142,38 +142,41 @@ export class Follower {
     }
     const replica = new Replica()
     const commits: (readonly Op[])[] = []
-    let [count, saidMs] = [0, awakeMs()]
+    let [count, lastProgressMs] = [0, awakeMs()]
     const entries = (ops: readonly Op[]): void => {
       replica.take(ops)
       count += ops.length
-      if (awakeMs() - saidMs < PROGRESS_MS) return
-      saidMs = awakeMs()
+      if (awakeMs() - lastProgressMs < PROGRESS_MS) return
+      lastProgressMs = awakeMs()
       this.request.say(`copying the store: ${count} keys, now in ${ops.at(-1)?.prefix ?? ''}`)
     }
     const version = await readStore(link, undefined, { entries, commit: (ops) => commits.push(ops) })
     if (version === undefined) throw new Error('it has ended the copy of its store')
     for (const ops of commits) replica.take(ops)
-    this.beat = { atMs: -Infinity }
+    this.heartbeat = { atMs: -Infinity }
     return (this.copy = new Copy(replica, version))
   }
 
-  private beatIfDue({ replica }: Copy, addrs: EntityAddrvec, fsid: string): void {
-    if (awakeMs() - this.beat.atMs < VAULT_BEAT_MS) return
+  private sendHeartbeatIfDue({ replica }: Copy, addrs: EntityAddrvec, fsid: string): void {
+    if (awakeMs() - this.heartbeat.atMs < VAULT_HEARTBEAT_MS) return
     const key = VAULT_KEYS + this.request.name
     // The monitors were rolled back to an earlier version, and what they commit now does not follow this copy.
-    if (this.beat.text !== undefined && replica.store.get(KV_PREFIX, key)?.toString() !== this.beat.text) {
+    if (
+      this.heartbeat.text !== undefined &&
+      replica.store.get(KV_PREFIX, key)?.toString() !== this.heartbeat.text
+    ) {
       this.copy = undefined
       return
     }
-    const beat: typeof this.beat = (this.beat = { atMs: awakeMs() })
+    const heartbeat: typeof this.heartbeat = (this.heartbeat = { atMs: awakeMs() })
     const val = new Date(now()).toISOString()
     void Promise.resolve(this.announcement).then(async () => {
-      if (await this.report(val, addrs, fsid)) beat.text = val
+      if (await this.report(val, addrs, fsid)) heartbeat.text = val
     })
   }
 
   private announceIfNew({ replica }: Copy, addrs: EntityAddrvec, fsid: string): void {
-    if (this.announcement !== undefined || this.beat.atMs !== -Infinity) return
+    if (this.announcement !== undefined || this.heartbeat.atMs !== -Infinity) return
     if (replica.store.has(KV_PREFIX, VAULT_KEYS + this.request.name)) return
     this.announcement = this.report(VAULT_STARTED + new Date(now()).toISOString(), addrs, fsid).then(
       (isSet) => {
@@ -185,20 +188,20 @@ export class Follower {
   /** Sets this vault's config-key; false if that has failed. */
   private async report(val: string, addrs: EntityAddrvec, fsid: string): Promise<boolean> {
     const key = VAULT_KEYS + this.request.name
-    const target = { addrs, entityName: MON_ENTITY, key: this.request.key, timeoutMs: VAULT_BEAT_MS / 2 }
-    const answer = await askMonitor(target, {
+    const target = { addrs, entityName: MON_ENTITY, key: this.request.key, timeoutMs: VAULT_HEARTBEAT_MS / 2 }
+    const reply = await askMonitor(target, {
       fsid,
       command: { prefix: 'config-key set', key, val },
       input: Buffer.alloc(0),
       isTell: false,
     })()
-    if (E.isRight(answer) && answer.right.code === 0) return true
-    this.sayOnce('beat', `${key} cannot be set: ${E.isLeft(answer) ? answer.left : answer.right.text}`)
+    if (E.isRight(reply) && reply.right.code === 0) return true
+    this.sayOnce('beat', `${key} cannot be set: ${E.isLeft(reply) ? reply.left : reply.right.text}`)
     return false
   }
 
   private sayOnce(subject: string, text: string): void {
-    if (this.said.get(subject) !== text) this.request.say(text)
-    this.said.set(subject, text)
+    if (this.lastMessages.get(subject) !== text) this.request.say(text)
+    this.lastMessages.set(subject, text)
   }
 }

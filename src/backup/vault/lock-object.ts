@@ -8,7 +8,7 @@ import type { Place } from './place.ts'
 
 const LOCK = '.lock'
 
-class Locked extends Error {}
+class LockedError extends Error {}
 
 export const withLockObject = (place: Place, name: string): Place => {
   const own = `${name}\n${randomUUID()}\n`
@@ -24,7 +24,7 @@ export const withLockObject = (place: Place, name: string): Place => {
       text = await read()
     }
     if (text !== own)
-      throw new Locked(
+      throw new LockedError(
         `another vault writes to this place, with the name ${text.split('\n', 1).join()}: give each a path of its own. ` +
           `If that one has ended, start this one with its --name, or delete the object ${LOCK}`,
       )
@@ -34,7 +34,7 @@ export const withLockObject = (place: Place, name: string): Place => {
     // If the server is unreachable, the first write tries again and reports it.
     claim: () =>
       hold().catch((error: unknown) => {
-        if (error instanceof Locked) throw error
+        if (error instanceof LockedError) throw error
       }),
     write: (object, bytes) => hold().then(() => place.write(object, bytes)),
     remove: (object) => hold().then(() => place.remove(object)),

@@ -9,16 +9,16 @@ import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { KV_PREFIX } from '../../service/kv/state.ts'
 import { put, putU64, transactionOf } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
-import { about, messageOf, rightOf, type Say } from '../errors.ts'
-import { boundOps, historyOf, type Maps, mapsIn } from '../history.ts'
-import { timeOf } from '../text.ts'
+import { rethrowWithPrefix, messageOf, rightOf, type Say } from '../errors.ts'
+import { boundOps, historyOf, type OsdmapSource, mapsIn } from '../history.ts'
+import { printTime } from '../text.ts'
 import { FORK_KEY } from '../timeline.ts'
 import { type Chain, chainsOf } from './catalog.ts'
 import { ChainReader, type Mark } from './chain.ts'
 import { Replica } from './replica.ts'
 import { placeAt } from './place.ts'
 
-export interface Opening {
+export interface ReadVaultOptions {
   readonly where: string
   /** The file with the private keys. */
   readonly key: string
@@ -31,20 +31,20 @@ export interface Opening {
 interface State {
   /** The store has only the newest osdmap; `osdmaps` has the history. */
   readonly store: StoreView
-  readonly osdmaps: Maps
+  readonly osdmaps: OsdmapSource
   readonly mark: Mark
 }
 
-interface Opened extends State {
+interface VaultContents extends State {
   /** The store of the newest timeline, if another was chosen. */
   readonly later: readonly StoreView[]
   /** Why the operator has to choose a timeline. */
-  readonly doubt: string | undefined
+  readonly timelineAmbiguity: string | undefined
 }
 
 const OBJECTS_PER_LINE = 500
 
-export const readVault = async (opening: Opening, say: Say): Promise<Opened> => {
+export const readVault = async (opening: ReadVaultOptions, say: Say): Promise<VaultContents> => {
   const identities = fileText(await readFile(opening.key)).match(/AGE-SECRET-KEY-[\w-]+/g)
   if (identities === null)
     throw new Error(`${opening.key} has no private key: a line that begins with AGE-SECRET-KEY-`)
@@ -52,7 +52,7 @@ export const readVault = async (opening: Opening, say: Say): Promise<Opened> => 
   return place
     .list('')
     .then((names) => choose(new ChainReader(place, identities), headsOf(names, opening.fsid), opening, say))
-    .catch(about(opening.where))
+    .catch(rethrowWithPrefix(opening.where))
 }
 
 /** The newest chain of each timeline, newest first. */
@@ -69,9 +69,9 @@ const headsOf = (names: readonly string[], fsid: string): readonly Chain[] => {
 const choose = async (
   reader: ChainReader,
   heads: readonly Chain[],
-  { timeline }: Opening,
+  { timeline }: ReadVaultOptions,
   say: Say,
-): Promise<Opened> => {
+): Promise<VaultContents> => {
   const [newest, previous] = heads
   const chosen = timeline === undefined ? newest : heads.find((head) => String(head.timeline) === timeline)
   if (chosen === undefined || newest === undefined)
@@ -79,7 +79,7 @@ const choose = async (
       `it has no timeline ${timeline ?? ''}, but ${heads.map((head) => head.timeline).join(', ')}`,
     )
   const state = await stateOf(reader, chosen, say)
-  if (previous === undefined) return { ...state, later: [], doubt: undefined }
+  if (previous === undefined) return { ...state, later: [], timelineAmbiguity: undefined }
   // Damage to one timeline must not prevent another from being restored.
   const unreadable =
     (head: Chain) =>
@@ -92,18 +92,18 @@ const choose = async (
     const end = await reader.end(head).catch(unreadable(head))
     ends.push(end)
     if (end !== undefined)
-      say(`timeline ${head.timeline} ends at ${timeOf(end.atMs)}, with commit ${end.version}`)
+      say(`timeline ${head.timeline} ends at ${printTime(end.atMs)}, with commit ${end.version}`)
   }
   const later = chosen === newest ? undefined : await stateOf(reader, newest, say).catch(unreadable(newest))
   const fork = Math.min(
     Number(state.store.get(KV_PREFIX, FORK_KEY)?.toString() ?? Infinity),
     Number(newest.version),
   )
-  const doubt =
+  const timelineAmbiguity =
     timeline === undefined && fork < (ends[1]?.version ?? 0n)
       ? `the cluster was set back: timeline ${newest.timeline} lacks the last changes of timeline ${previous.timeline}. Choose one with --timeline NUMBER`
       : undefined
-  return { ...state, later: later === undefined ? [] : [later.store], doubt }
+  return { ...state, later: later === undefined ? [] : [later.store], timelineAmbiguity }
 }
 
 const stateOf = async (reader: ChainReader, chain: Chain, say: Say): Promise<State> => {

@@ -7,7 +7,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
-import type { AskFailure, PeerLink } from '../../client/peer-link.ts'
+import type { RequestFailure, PeerLink } from '../../client/peer-link.ts'
 import { encodeMessage } from '../../message/message.ts'
 import { type MMonSync, SYNC_OP } from '../../message/mon-sync.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
@@ -18,15 +18,15 @@ const PING_MS_MAX = 2000
 /** A chunk may be read from a slow disk. */
 const CHUNK_MS_MAX = 30_000
 
-const WHY: Readonly<Record<AskFailure, string>> = {
+const FAILURE_TEXTS: Readonly<Record<RequestFailure, string>> = {
   refused: 'it does not run',
   closed: 'it has closed the connection',
   silent: 'it does not answer, or does not accept the key',
 }
 
-const answerIn = <A>(answer: E.Either<AskFailure, A>): A => {
-  if (E.isLeft(answer)) throw new Error(WHY[answer.left])
-  return answer.right
+const replyIn = <A>(reply: E.Either<RequestFailure, A>): A => {
+  if (E.isLeft(reply)) throw new Error(FAILURE_TEXTS[reply.left])
+  return reply.right
 }
 
 const Report = t.type({
@@ -36,7 +36,7 @@ const Report = t.type({
 /** Rejects a monitor outside the quorum, which gets no commits. Returns an id of its monmap, unique across timelines. */
 export const requireQuorum = async (link: PeerLink): Promise<string> => {
   const ping = encodeMessage({ _tag: 'MPing', report: undefined }, { tid: 0n })
-  const report = answerIn(
+  const report = replyIn(
     await link.ask(ping, PING_MS_MAX, (m) => (m._tag === 'MPing' ? m.report : undefined)),
   )
   const json: unknown = JSON.parse(report)
@@ -50,7 +50,7 @@ const ask = async (link: PeerLink, op: number, fields: Partial<MMonSync>): Promi
   const blank = { cookie: 0n, lastCommitted: 0n, lastKey: ['', ''], chunk: Buffer.alloc(0) } as const
   const message = encodeMessage({ _tag: 'MMonSync', op, ...blank, ...fields }, { tid: 0n })
   const ms = op === SYNC_OP.GET_CHUNK ? CHUNK_MS_MAX : PING_MS_MAX
-  return answerIn(await link.ask(message, ms, (m) => (m._tag === 'MMonSync' ? m : undefined)))
+  return replyIn(await link.ask(message, ms, (m) => (m._tag === 'MMonSync' ? m : undefined)))
 }
 
 const opsIn = (value: Buffer | undefined): readonly Op[] => {
@@ -60,7 +60,7 @@ const opsIn = (value: Buffer | undefined): readonly Op[] => {
   return transaction.right.ops
 }
 
-interface Takers {
+interface StoreHandlers {
   /** Gets the entries of a full copy. They form a consistent store only after the commits have been applied to them. */
   readonly entries: (ops: readonly Op[]) => void
   readonly commit: (ops: readonly Op[], version: bigint) => void
@@ -73,23 +73,23 @@ interface Takers {
 export const readStore = async (
   link: PeerLink,
   since: bigint | undefined,
-  takers: Takers,
+  handlers: StoreHandlers,
 ): Promise<bigint | undefined> => {
   const first = since === undefined ? SYNC_OP.GET_COOKIE_FULL : SYNC_OP.GET_COOKIE_RECENT
-  let answer = await ask(link, first, { lastCommitted: since ?? 0n })
-  const { cookie } = answer
-  let version = answer.lastCommitted
-  while (answer.op === SYNC_OP.COOKIE || answer.op === SYNC_OP.CHUNK) {
-    answer = await ask(link, SYNC_OP.GET_CHUNK, { cookie })
-    if (answer.op === SYNC_OP.NO_COOKIE) break
-    const ops = opsIn(answer.chunk)
+  let reply = await ask(link, first, { lastCommitted: since ?? 0n })
+  const { cookie } = reply
+  let version = reply.lastCommitted
+  while (reply.op === SYNC_OP.COOKIE || reply.op === SYNC_OP.CHUNK) {
+    reply = await ask(link, SYNC_OP.GET_CHUNK, { cookie })
+    if (reply.op === SYNC_OP.NO_COOKIE) break
+    const ops = opsIn(reply.chunk)
     // Committed values come first in a chunk; a later entry with the same key may be one that was only accepted.
-    while (version < answer.lastCommitted) {
+    while (version < reply.lastCommitted) {
       const wanted = String(++version)
       const op = ops.find(({ prefix, key }) => prefix === PAXOS_PREFIX && key === wanted)
-      takers.commit(opsIn(op?.type === 'put' ? op.value : undefined), version)
+      handlers.commit(opsIn(op?.type === 'put' ? op.value : undefined), version)
     }
-    takers.entries(ops)
+    handlers.entries(ops)
   }
-  return answer.op === SYNC_OP.LAST_CHUNK ? version : undefined
+  return reply.op === SYNC_OP.LAST_CHUNK ? version : undefined
 }

@@ -14,12 +14,12 @@ import { now } from '../../node/os/clock.ts'
 import { contentsOf, contentsText } from '../contents.ts'
 import { rightOf, type Say } from '../errors.ts'
 import { sync } from '../files.ts'
-import { timeOf } from '../text.ts'
+import { printTime } from '../text.ts'
 import { ChainWriter } from './chain.ts'
 import { Follower } from './follow.ts'
 import { withLockObject } from './lock-object.ts'
 import { isBucket, placeAt } from './place.ts'
-import { type Opening, readVault } from './read.ts'
+import { type ReadVaultOptions, readVault } from './read.ts'
 
 /** Writes a private key, as age-keygen does; returns the public one. */
 export const makeKey = async (file: string): Promise<string> => {
@@ -66,12 +66,12 @@ export const runVault = async (
   }).run()
 }
 
-export type CheckVaultOptions = Pick<Opening, 'key' | 'timeline'>
+export type CheckVaultOptions = Pick<ReadVaultOptions, 'key' | 'timeline'>
 
 /** Reads all that a restore would read; returns a summary of the contents. */
 export const checkVault = async (where: string, request: CheckVaultOptions, say: Say): Promise<string> => {
-  const { store, mark, doubt } = await readVault({ ...request, where, fsid: UUID_ZERO }, say)
-  if (doubt !== undefined) say(doubt)
+  const { store, mark, timelineAmbiguity } = await readVault({ ...request, where, fsid: UUID_ZERO }, say)
+  if (timelineAmbiguity !== undefined) say(timelineAmbiguity)
   const contents = contentsOf(store)
-  return `${contentsText(contents)}, osdmap ${contents.osdmap.epoch}, as of ${timeOf(mark.atMs)}`
+  return `${contentsText(contents)}, osdmap ${contents.osdmap.epoch}, as of ${printTime(mark.atMs)}`
 }

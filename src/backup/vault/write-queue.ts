@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Op } from '../../store/transaction.ts'
 import { messageOf } from '../errors.ts'
 import { lineageOf } from '../timeline.ts'
-import { Abandoned, type ChainWriter } from './chain.ts'
+import { AbandonedTimelineError, type ChainWriter } from './chain.ts'
 import { isJournaled, type Replica } from './replica.ts'
 
 const RETRY_MS = 5000
@@ -60,7 +60,7 @@ interface Poll {
   readonly onWritten: (error?: unknown) => void
 }
 
-interface Writing {
+interface WriteQueueOptions {
   readonly writer: ChainWriter
   readonly keyring: string
   readonly say: (text: string) => void
@@ -68,13 +68,13 @@ interface Writing {
 }
 
 export class WriteQueue {
-  private readonly request: Writing
+  private readonly request: WriteQueueOptions
   /** A poll includes the changes of all earlier ones, so only the newest waits. */
   private waiting: Poll | undefined
   private isWriting = false
   private abortFailure = ''
 
-  constructor(request: Writing) {
+  constructor(request: WriteQueueOptions) {
     this.request = request
   }
 
@@ -88,7 +88,7 @@ export class WriteQueue {
     for (let poll = this.take(); poll !== undefined; poll = this.take()) {
       const error = await this.write(poll).catch((cause: unknown) => cause)
       poll.onWritten(error)
-      if (error === undefined || error instanceof Abandoned) continue
+      if (error === undefined || error instanceof AbandonedTimelineError) continue
       this.waiting ??= poll
       await sleep(this.request.retryMs ?? RETRY_MS)
     }
@@ -117,6 +117,8 @@ export class WriteQueue {
         say(`writing a base of ${Math.round(bytes / 1e6)} MB, and reading it back`)
     }
     say(`wrote the base ${await writer.base(fsid, lineage, ops, mark, announce)}`)
-    writer.tidy(fsid).catch((error: unknown) => say(`old chains cannot be removed: ${messageOf(error)}`))
+    writer
+      .removeOldChains(fsid)
+      .catch((error: unknown) => say(`old chains cannot be removed: ${messageOf(error)}`))
   }
 }

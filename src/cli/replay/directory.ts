@@ -32,13 +32,13 @@ export const monitorsIn = (directory: string): E.Either<string, readonly Recorde
 }
 
 /**
- * Replays the files in order. `goesOn` is called every few hundred steps and can stop the replay. Errors: the first file that cannot be
+ * Replays the files in order. `shouldContinue` is called every few hundred steps and can stop the replay. Errors: the first file that cannot be
  * read, and why.
  */
 export const replayFiles = (
   paths: readonly string[],
   settings: ReplaySettings = {},
-  goesOn: (result: ReplayResult) => boolean = () => true,
+  shouldContinue: (result: ReplayResult) => boolean = () => true,
 ): E.Either<string, ReplayResult> => {
   const replay = new MonitorReplay(settings)
   for (const path of paths) {
@@ -50,7 +50,8 @@ export const replayFiles = (
     if (file.right === undefined) continue
     const blocks = replay.play(file.right)
     let next = blocks.next()
-    for (; next.done !== true; next = blocks.next()) if (!goesOn(replay.result)) return E.right(replay.result)
+    for (; next.done !== true; next = blocks.next())
+      if (!shouldContinue(replay.result)) return E.right(replay.result)
     if (next.value !== undefined)
       return E.left(`${path}: ${next.value}; it was recorded by Monclave ${file.right.head.version}`)
   }

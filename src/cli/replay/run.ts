@@ -13,11 +13,11 @@ import { EVENTS_MAX, OUTPUT_MODE, writePage } from '../write-report.ts'
 import type { ReplayArguments } from './command.ts'
 import { monitorsIn, type RecordedMonitor, replayFiles } from './directory.ts'
 
-const EXIT = { same: 0, differs: 1, trouble: 2 } as const
+const EXIT = { same: 0, differs: 1, error: 2 } as const
 const CHANGED_LINES_MAX = 8
 const STACK_LINES_MAX = 6
 
-const { say } = screenOn(1, () => undefined)
+const { print } = screenOn(1, () => undefined)
 const errors = screenOn(2, () => process.stderr.columns)
 
 type OptionTexts = ReadonlyMap<string, string>
@@ -31,8 +31,8 @@ export const runReplay = (directory: string, args: ReplayArguments): number => {
         : show(monitors, options, args.show),
     ),
   )
-  if (E.isLeft(code)) errors.say(code.left)
-  return E.isLeft(code) ? EXIT.trouble : code.right
+  if (E.isLeft(code)) errors.print(code.left)
+  return E.isLeft(code) ? EXIT.error : code.right
 }
 
 const optionsOf = (words: readonly string[]): E.Either<string, OptionTexts> => {
@@ -61,34 +61,34 @@ const replay = (
   last = Infinity,
 ): E.Either<string, ReplayResult> => {
   const result = replayFiles(paths, settings, ({ stepCount }) => {
-    errors.show(`mon.${name}: step ${stepCount}`)
+    errors.setStatus(`mon.${name}: step ${stepCount}`)
     return stepCount <= last
   })
-  errors.show('')
+  errors.setStatus('')
   return result
 }
 
 const show = (
   monitors: readonly RecordedMonitor[],
   options: OptionTexts,
-  asked: string,
+  selection: string,
 ): E.Either<string, number> => {
-  const [, name, from, to = from] = /^(?:mon\.)?([^:]+):(\d+)(?:-(\d+))?$/.exec(asked) ?? []
+  const [, name, from, to = from] = /^(?:mon\.)?([^:]+):(\d+)(?:-(\d+))?$/.exec(selection) ?? []
   const monitor = monitors.find((one) => one.name === name)
   if (monitor === undefined)
     return E.left(
-      `--show ${asked}: expected MONITOR:STEP or MONITOR:FIRST-LAST; the monitors are ${monitors.map((one) => one.name).join(', ')}`,
+      `--show ${selection}: expected MONITOR:STEP or MONITOR:FIRST-LAST; the monitors are ${monitors.map((one) => one.name).join(', ')}`,
     )
   let shownCount = 0
   const onStep = (step: ReplayedStep): void => {
     if (step.number < Number(from) || step.number > Number(to)) return
-    if (shownCount++ === 0) errors.show('')
-    say([printCause(step), ...outcomeLines(step)].join('\n  '))
+    if (shownCount++ === 0) errors.setStatus('')
+    print([printCause(step), ...outcomeLines(step)].join('\n  '))
   }
   return E.flatMap(replay(monitor, { options, onStep }, Number(to)), () =>
     shownCount > 0
       ? E.right(EXIT.same)
-      : E.left(`--show ${asked}: no such step is replayed; without --show, the replay says which are`),
+      : E.left(`--show ${selection}: no such step is replayed; without --show, the replay says which are`),
   )
 }
 
@@ -114,10 +114,10 @@ class Trace {
       this.lines.push({ node, n: this.n++, ...effect.line })
       this.steps.push(number)
     }
-    if (this.lines.length > 2 * this.linesMax) this.kept()
+    if (this.lines.length > 2 * this.linesMax) this.retainedLines()
   }
 
-  kept(): readonly TraceLine[] {
+  retainedLines(): readonly TraceLine[] {
     const dropped = this.lines.length - this.linesMax
     if (dropped <= 0) return this.lines
     this.steps = this.steps.slice(dropped)
@@ -154,8 +154,8 @@ const replayAll = (
     const trace = new Trace(Math.floor(EVENTS_MAX / monitors.length))
     const result = replay(monitor, { options, trace: true, onStep: (step) => trace.add(name, step) })
     if (E.isLeft(result)) return result
-    say(printResult(name, result.right))
-    for (const line of explained(monitor, options, result.right)) say(`  ${line}`)
+    print(printResult(name, result.right))
+    for (const line of explainFindings(monitor, options, result.right)) print(`  ${line}`)
     all.push({ name, result: result.right, trace })
   }
   if (all.every(({ result }) => result.replayedCount === 0))
@@ -170,7 +170,7 @@ const replayAll = (
 }
 
 /** Describes the step of each finding; with `--option`, also how its effects differ from those without the option. */
-const explained = (
+const explainFindings = (
   monitor: RecordedMonitor,
   options: OptionTexts,
   { findings }: ReplayResult,
@@ -215,7 +215,7 @@ const stackOf = (error: unknown): readonly string[] =>
 const changes = (
   unchanged: ReplayedStep | undefined,
   changed: ReplayedStep,
-  more: string,
+  showHint: string,
 ): readonly string[] => {
   const [before = [], after = []] = [unchanged, changed].map((step) =>
     (step === undefined ? [] : outcomeLines(step)).filter((line) => !line.startsWith('log ')),
@@ -223,7 +223,7 @@ const changes = (
   const only = (sign: string, lines: readonly string[], others: ReadonlySet<string>): readonly string[] => {
     const own = lines.filter((line) => !others.has(line))
     const left = own.length - CHANGED_LINES_MAX
-    return [...own.slice(0, CHANGED_LINES_MAX), ...(left > 0 ? [`… and ${left} more: ${more}`] : [])].map(
+    return [...own.slice(0, CHANGED_LINES_MAX), ...(left > 0 ? [`… and ${left} more: ${showHint}`] : [])].map(
       (line) => `${sign} ${line}`,
     )
   }
@@ -234,22 +234,26 @@ const writeTraces = (directory: string, all: readonly Replayed[]): E.Either<stri
   systemError(() => {
     mkdirSync(directory, { recursive: true })
     for (const { name, trace } of all) {
-      const text = trace.kept().map((line) => `${JSON.stringify(line)}\n`)
+      const text = trace.retainedLines().map((line) => `${JSON.stringify(line)}\n`)
       writeFileSync(join(directory, name + TRACE_SUFFIX), text.join(''), { mode: OUTPUT_MODE })
     }
   })
 
 const writeReplayPage = (title: string, all: readonly Replayed[], out: string): E.Either<string, void> => {
-  const shown = all.filter(({ trace }) => trace.kept().length > 0)
-  if (shown.length === 0) return E.right(void say('no page: no step of the election or of Paxos is replayed'))
-  const traces = { monitors: shown.map(({ name }) => name), perNode: shown.map(({ trace }) => trace.kept()) }
+  const traced = all.filter(({ trace }) => trace.retainedLines().length > 0)
+  if (traced.length === 0)
+    return E.right(void print('no page: no step of the election or of Paxos is replayed'))
+  const traces = {
+    monitors: traced.map(({ name }) => name),
+    perNode: traced.map(({ trace }) => trace.retainedLines()),
+  }
   return E.map(({ summary, lines }: { summary: string; lines: readonly TraceLine[] }) => {
-    say(summary)
-    for (const { name, result, trace } of shown) {
+    print(summary)
+    for (const { name, result, trace } of traced) {
       const [first] = result.findings
       const line = first && trace.lineAt(first.number)
       if (first !== undefined && line !== undefined)
-        say(`${out}#${lines.indexOf(line) + 1}: the last event of mon.${name} up to step ${first.number}`)
+        print(`${out}#${lines.indexOf(line) + 1}: the last event of mon.${name} up to step ${first.number}`)
     }
   })(writePage(traces, { title, verdict: undefined }, out))
 }

@@ -8,9 +8,10 @@ import { errnoName } from '../../service/errno.ts'
 import { configFile, type Dumps, manifestFile } from '../../whatif/dumps.ts'
 
 /** The commands that are sent. Each needs only the capability `r`. The monitor forwards the last two to the manager. */
-type Read = 'osd getmap' | 'mon getmap' | 'config dump' | 'fs ls' | 'mgr stat' | 'config show' | 'pg getmap'
+type ReadCommand =
+  'osd getmap' | 'mon getmap' | 'config dump' | 'fs ls' | 'mgr stat' | 'config show' | 'pg getmap'
 
-interface Taken {
+interface ClusterDumps {
   readonly dumps: Dumps
   /** Why a file is missing. */
   readonly problems: readonly string[]
@@ -18,11 +19,11 @@ interface Taken {
 
 const JSON_FORMAT = { format: 'json' }
 
-const dumpsAt = async (target: MonTarget): Promise<E.Either<string, Taken>> => {
+const dumpsAt = async (target: MonTarget): Promise<E.Either<string, ClusterDumps>> => {
   const map = await askMonMap(target)()
   if (E.isLeft(map)) return map
   const { fsid, ranks } = map.right
-  const read = async (prefix: Read, args = {}): Promise<E.Either<string, Buffer>> => {
+  const read = async (prefix: ReadCommand, args = {}): Promise<E.Either<string, Buffer>> => {
     const command = { prefix, ...args }
     const reply = await askMonitor(target, { fsid, command, input: Buffer.alloc(0), isTell: false })()
     if (E.isLeft(reply)) return E.left(`${prefix}: ${reply.left}`)
@@ -30,7 +31,7 @@ const dumpsAt = async (target: MonTarget): Promise<E.Either<string, Taken>> => {
     return code < 0 ? E.left(`${prefix}: Error ${errnoName(code)}: ${text}`) : E.right(data)
   }
   const problems: string[] = []
-  const optional = async (prefix: Read, args = {}): Promise<Buffer | undefined> => {
+  const optional = async (prefix: ReadCommand, args = {}): Promise<Buffer | undefined> => {
     const reply = await read(prefix, args)
     if (E.isRight(reply)) return reply.right
     problems.push(reply.left)
@@ -43,7 +44,7 @@ const dumpsAt = async (target: MonTarget): Promise<E.Either<string, Taken>> => {
   const hasManager = /"available":\s?true/.test(managers?.toString() ?? '')
   if (managers !== undefined && !hasManager) problems.push('no manager is active')
   const pgmap = hasManager ? await optional('pg getmap') : undefined
-  const shown =
+  const runningConfig =
     pgmap === undefined
       ? undefined
       : await optional('config show', { who: `mon.${ranks[0] ?? ''}`, ...JSON_FORMAT })
@@ -52,18 +53,18 @@ const dumpsAt = async (target: MonTarget): Promise<E.Either<string, Taken>> => {
     osdmap: osdmap.right,
     monmap: await optional('mon getmap'),
     pgmap,
-    'config.json': configFile(await optional('config dump', JSON_FORMAT), shown),
+    'config.json': configFile(await optional('config dump', JSON_FORMAT), runningConfig),
     'fs.json': await optional('fs ls', JSON_FORMAT),
   }
   return E.right({ dumps, problems })
 }
 
 /** Reads the dumps from the first monitor that returns its osdmap. Errors: the error of the last monitor tried. */
-export const readCluster = async (targets: readonly MonTarget[]): Promise<E.Either<string, Taken>> => {
-  let taken: E.Either<string, Taken> = E.left('no monitor')
+export const readCluster = async (targets: readonly MonTarget[]): Promise<E.Either<string, ClusterDumps>> => {
+  let result: E.Either<string, ClusterDumps> = E.left('no monitor')
   for (const target of targets) {
-    taken = await dumpsAt(target)
-    if (E.isRight(taken)) break
+    result = await dumpsAt(target)
+    if (E.isRight(result)) break
   }
-  return taken
+  return result
 }

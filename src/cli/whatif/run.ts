@@ -6,7 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { type CephArguments, parseCephArguments } from '../../client/ceph-arguments.ts'
 import { targetsOfArguments } from '../../client/ceph-command.ts'
 import { argumentsOf } from '../../client/find-conf.ts'
-import { argumentWord } from '../../config/argument-word.ts'
+import { splitArgument } from '../../config/split-argument.ts'
 import { optionNameOf } from '../../config/option.ts'
 import { parseSettings } from '../../launch/settings.ts'
 import { now } from '../../node/os/clock.ts'
@@ -14,7 +14,7 @@ import { systemError } from '../../node/os/system-error.ts'
 import { type Dumps, snapshotOf } from '../../whatif/dumps.ts'
 import { rehearsalJson } from '../../whatif/json.ts'
 import { printRehearsal } from '../../whatif/print.ts'
-import { type Question, type Rehearsal, rehearse } from '../../whatif/rehearse.ts'
+import { type RehearsalRequest, type Rehearsal, rehearse } from '../../whatif/rehearse.ts'
 import { stepsOf } from '../../whatif/step.ts'
 import { readDumps, saveDumps } from '../../client/dump-directory.ts'
 import { readCluster } from './read-cluster.ts'
@@ -33,7 +33,7 @@ const parseArguments = (argv: readonly string[]): E.Either<string, Arguments> =>
   const rest: string[] = []
   for (let at = 0; at < argv.length; at++) {
     const word = argv[at] ?? ''
-    const { name, inline } = argumentWord(word)
+    const { name, inline } = splitArgument(word)
     const values = own.get(name)
     const value = values === undefined ? word : (inline ?? argv[++at])
     if (value === undefined) return E.left(`${word} needs a value`)
@@ -49,7 +49,7 @@ const parseArguments = (argv: readonly string[]): E.Either<string, Arguments> =>
   })
 }
 
-const questionOf = ({ words, set, inFile }: Arguments): E.Either<string, Question> =>
+const questionOf = ({ words, set, inFile }: Arguments): E.Either<string, RehearsalRequest> =>
   pipe(
     E.bindTo('steps')(stepsOf(words)),
     E.bind('given', () => parseSettings(set)),
@@ -69,7 +69,7 @@ const questionOf = ({ words, set, inFile }: Arguments): E.Either<string, Questio
   )
 
 // Writes through the stream, which waits for a slow reader. A reader that has closed the pipe must not change the exit code.
-const say = (stream: NodeJS.WriteStream, text: string): void => {
+const print = (stream: NodeJS.WriteStream, text: string): void => {
   if (stream.listenerCount('error') === 0) stream.on('error', () => undefined)
   stream.write(`${text}\n`)
 }
@@ -81,7 +81,7 @@ const dumpsOf = (args: Arguments): TE.TaskEither<string, Dumps> =>
         TE.flatMap((targets) => () => readCluster(targets)),
         TE.mapLeft((why) => `the cluster cannot be read: ${why}`),
         TE.map(({ dumps, problems }) => {
-          for (const problem of problems) say(process.stderr, `not read: ${problem}`)
+          for (const problem of problems) print(process.stderr, `not read: ${problem}`)
           return dumps
         }),
         TE.tapEither((dumps) => (args.save === undefined ? E.right(undefined) : saveDumps(args.save, dumps))),
@@ -91,25 +91,25 @@ const dumpsOf = (args: Arguments): TE.TaskEither<string, Dumps> =>
 const report = ({ format = 'plain', outFile }: Arguments, rehearsal: Rehearsal): E.Either<string, number> => {
   const { prediction, replies } = rehearsal
   const last = replies.at(-1)
-  let shown = rehearsal
+  let printed = rehearsal
   if (outFile !== undefined && outFile !== '-' && last !== undefined && prediction !== undefined) {
     const written = systemError(() => writeFileSync(outFile, last.reply.data))
     if (E.isLeft(written)) return E.left(`-o ${outFile}: ${written.left}`)
     const reply = { ...last.reply, data: Buffer.alloc(0) }
-    shown = { ...rehearsal, replies: replies.with(-1, { ...last, reply }) }
+    printed = { ...rehearsal, replies: replies.with(-1, { ...last, reply }) }
   }
   const indent = format === 'json' ? undefined : 2
-  say(
+  print(
     process.stdout,
-    format === 'plain' ? printRehearsal(shown) : JSON.stringify(rehearsalJson(shown), undefined, indent),
+    format === 'plain' ? printRehearsal(printed) : JSON.stringify(rehearsalJson(printed), undefined, indent),
   )
   if (prediction === undefined) return E.right(EXIT.refused)
   return E.right(prediction.unavailable.length === 0 ? EXIT.available : EXIT.unavailable)
 }
 
-const answer = async (args: Arguments, help: string): Promise<E.Either<string, number>> => {
+const execute = async (args: Arguments, help: string): Promise<E.Either<string, number>> => {
   if (args.help) {
-    say(process.stdout, help.trimEnd())
+    print(process.stdout, help.trimEnd())
     return E.right(EXIT.available)
   }
   if (args.words.length === 0 && args.save === undefined) return E.left(help.trimEnd())
@@ -117,7 +117,7 @@ const answer = async (args: Arguments, help: string): Promise<E.Either<string, n
   if (E.isLeft(question)) return question
   const dumps = await dumpsOf(args)()
   if (E.isLeft(dumps)) return dumps
-  if (args.save !== undefined) say(process.stderr, `saved the dumps in ${args.save}`)
+  if (args.save !== undefined) print(process.stderr, `saved the dumps in ${args.save}`)
   if (args.words.length === 0) return E.right(EXIT.available)
   return pipe(
     snapshotOf(dumps.right),
@@ -133,10 +133,10 @@ export const runWhatif = async (argv: readonly string[], help: string): Promise<
   // Exceptions are caught because Node.js would exit with 1, which here means that data would become unavailable.
   const result = E.isLeft(args)
     ? args
-    : await answer(args.right, help).catch((error: unknown) =>
+    : await execute(args.right, help).catch((error: unknown) =>
         E.left(error instanceof Error ? (error.stack ?? error.message) : String(error)),
       )
   if (E.isRight(result)) return result.right
-  say(process.stderr, result.left)
+  print(process.stderr, result.left)
   return EXIT.failed
 }

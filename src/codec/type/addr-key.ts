@@ -2,7 +2,7 @@
  * An address as a key of a JavaScript map: the hex text of the bytes that std::map compares. Keys sorted as text are in
  * Ceph's order, and `addrOfKey` restores the address.
  */
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 import { Reader } from '../reader.ts'
 import { encoded } from '../writer.ts'
 import type { EntityAddr } from './entity-addr.ts'
@@ -21,7 +21,7 @@ export const addrKey = (addr: EntityAddr): AddrKey =>
 /** Inverse of `addrKey`. */
 export const addrOfKey = (key: AddrKey): EntityAddr => {
   const bytes = Buffer.from(key, 'hex')
-  known(bytes.length >= 8 || undefined, `an address key instead of ${key}`)
+  expectDefined(bytes.length >= 8 || undefined, `an address key instead of ${key}`)
   const r = new Reader(bytes)
   return { type: r.u32(), nonce: r.u32(), sockaddr: r.rest() }
 }

@@ -67,13 +67,13 @@ export const isWriteableBy = (other: CompatSet, own: CompatSet): boolean =>
 
 /** The features of `other` that `own` lacks, as `compat={},rocompat={},incompat={ID=NAME,…}`. */
 export const unsupportedFeatures = (other: CompatSet, own: CompatSet): string => {
-  const lacking = (theirs: CompatFeatures, ours: CompatFeatures): string =>
+  const printMissing = (theirs: CompatFeatures, ours: CompatFeatures): string =>
     sortedEntries(theirs, byBigint)
       .filter(([id]) => !ours.has(id))
       .map(([id, name]) => `${id}=${name}`)
       .join(',')
   return (
-    `compat={${lacking(other.compat, own.compat)}},rocompat={${lacking(other.roCompat, own.roCompat)}},` +
-    `incompat={${lacking(other.incompat, own.incompat)}}`
+    `compat={${printMissing(other.compat, own.compat)}},rocompat={${printMissing(other.roCompat, own.roCompat)}},` +
+    `incompat={${printMissing(other.incompat, own.incompat)}}`
   )
 }

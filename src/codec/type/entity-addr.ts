@@ -8,7 +8,7 @@
  * Source: ceph src/msg/msg_types.h, msg_types.cc.
  */
 import { isIPv4, isIPv6, SocketAddress } from 'node:net'
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 import { copyOf } from '../../base/unshared.ts'
 import type { Reader } from '../reader.ts'
 import { encoded, type Writer } from '../writer.ts'
@@ -110,7 +110,7 @@ const sockaddrIn = (ip: string, port: number): Buffer => {
 }
 
 const sockaddrIn6 = (ip: string, port: number): Buffer => {
-  known(isIPv6(ip) || undefined, `an IP address instead of ${ip}`)
+  expectDefined(isIPv6(ip) || undefined, `an IP address instead of ${ip}`)
   const bytes = Buffer.alloc(SOCKADDR_IN6_BYTES)
   bytes.writeUInt16LE(AF_INET6, 0)
   bytes.writeUInt16BE(port, 2)

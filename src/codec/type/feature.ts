@@ -9,14 +9,14 @@ import { RELEASE } from './release.ts'
 const bit = (n: number): bigint => 1n << BigInt(n)
 const INCARNATION_2 = bit(57)
 const INCARNATION_3 = bit(57) | bit(28)
-const second = (n: number): bigint => bit(n) | INCARNATION_2
-const third = (n: number): bigint => bit(n) | INCARNATION_3
+const secondIncarnation = (n: number): bigint => bit(n) | INCARNATION_2
+const thirdIncarnation = (n: number): bigint => bit(n) | INCARNATION_3
 
 /** Masks: a peer has the feature when all bits of the mask are set. */
 export const FEATURE = {
   UID: bit(0),
   NOSRCADDR: bit(1),
-  SERVER_NAUTILUS: third(2),
+  SERVER_NAUTILUS: thirdIncarnation(2),
   FLOCK: bit(3),
   SUBSCRIBE2: bit(4),
   MONNAMES: bit(5),
@@ -28,30 +28,30 @@ export const FEATURE = {
   PGPOOL3: bit(11),
   OSDREPLYMUX: bit(12),
   OSDENC: bit(13),
-  SERVER_KRAKEN: second(14),
+  SERVER_KRAKEN: secondIncarnation(14),
   MONENC: bit(15),
-  SERVER_OCTOPUS: third(16),
-  OS_PERF_STAT_NS: third(17),
+  SERVER_OCTOPUS: thirdIncarnation(16),
+  OS_PERF_STAT_NS: thirdIncarnation(17),
   CRUSH_TUNABLES: bit(18),
-  OSD_PGLOG_HARDLIMIT: second(19),
-  SERVER_PACIFIC: third(20),
-  SERVER_LUMINOUS: second(21),
-  OSDMAP_PG_UPMAP: second(21),
-  CRUSH_CHOOSE_ARGS: second(21),
-  OSD_FIXED_COLLECTION_LIST: second(22),
+  OSD_PGLOG_HARDLIMIT: secondIncarnation(19),
+  SERVER_PACIFIC: thirdIncarnation(20),
+  SERVER_LUMINOUS: secondIncarnation(21),
+  OSDMAP_PG_UPMAP: secondIncarnation(21),
+  CRUSH_CHOOSE_ARGS: secondIncarnation(21),
+  OSD_FIXED_COLLECTION_LIST: secondIncarnation(22),
   MSG_AUTH: bit(23),
-  RECOVERY_RESERVATION_2: second(24),
+  RECOVERY_RESERVATION_2: secondIncarnation(24),
   CRUSH_TUNABLES2: bit(25),
   CREATEPOOLID: bit(26),
   REPLY_CREATE_INODE: bit(27),
-  SERVER_MIMIC: second(28),
+  SERVER_MIMIC: secondIncarnation(28),
   MDSENC: bit(29),
   OSDHASHPSPOOL: bit(30),
-  SERVER_REEF: third(31),
-  STRETCH_MODE: third(32),
-  SERVER_QUINCY: third(33),
-  CRUSH_MSR: second(38),
-  RANGE_BLOCKLIST: third(34),
+  SERVER_REEF: thirdIncarnation(31),
+  STRETCH_MODE: thirdIncarnation(32),
+  SERVER_QUINCY: thirdIncarnation(33),
+  CRUSH_MSR: secondIncarnation(38),
+  RANGE_BLOCKLIST: thirdIncarnation(34),
   OSD_CACHEPOOL: bit(35),
   CRUSH_V2: bit(36),
   EXPORT_PEER: bit(37),
@@ -64,9 +64,9 @@ export const FEATURE = {
   OSD_FADVISE_FLAGS: bit(46),
   MDS_QUOTA: bit(47),
   CRUSH_V4: bit(48),
-  SERVER_SQUID: second(49),
-  SERVER_TENTACLE: second(50),
-  SERVER_UMBRELLA: second(52),
+  SERVER_SQUID: secondIncarnation(49),
+  SERVER_TENTACLE: secondIncarnation(50),
+  SERVER_UMBRELLA: secondIncarnation(52),
   NEW_OSDOP_ENCODING: bit(56),
   SERVER_JEWEL: bit(57),
   CRUSH_TUNABLES5: bit(58),
@@ -133,7 +133,7 @@ export const OSDMAP_FEATURES =
   FEATURE.SERVER_OCTOPUS
 
 // The features that each release adds to its clients, newest first; releases that add none are left out.
-const RELEASES: readonly (readonly [release: number, adds: bigint])[] = [
+const CLIENT_FEATURES_BY_RELEASE: readonly (readonly [release: number, adds: bigint])[] = [
   [RELEASE.squid, FEATURE.CRUSH_MSR],
   [RELEASE.reef, FEATURE.SERVER_REEF],
   [RELEASE.luminous, FEATURE.CRUSH_CHOOSE_ARGS],
@@ -150,15 +150,15 @@ const RELEASES: readonly (readonly [release: number, adds: bigint])[] = [
  * features of the oldest release. Releases newer than the cluster's own are not considered.
  * Source: ceph src/common/ceph_strings.cc ceph_release_from_features.
  */
-export const releaseOfFeatures = (features: bigint, ofCluster: number): number => {
-  const known = RELEASES.filter(([release]) => release <= ofCluster)
-  const missing = known.findLastIndex(([, adds]) => !hasFeature(features, adds))
-  return known[missing + 1]?.[0] ?? RELEASE.unknown
+export const releaseOfFeatures = (features: bigint, clusterRelease: number): number => {
+  const candidates = CLIENT_FEATURES_BY_RELEASE.filter(([release]) => release <= clusterRelease)
+  const missing = candidates.findLastIndex(([, adds]) => !hasFeature(features, adds))
+  return candidates[missing + 1]?.[0] ?? RELEASE.unknown
 }
 
 /** The features that a client must have to count as `release`. Source: ceph src/common/ceph_strings.cc ceph_release_features. */
 export const featuresOfRelease = (release: number): bigint =>
-  RELEASES.reduce(
+  CLIENT_FEATURES_BY_RELEASE.reduce(
     (mask, [since, adds]) => (since <= Math.max(release, RELEASE.argonaut) ? mask | adds : mask),
     0n,
   )

@@ -16,7 +16,7 @@ export interface LeaseNote {
    */
   readonly number: number
   /** In a LEASE that grants the lease: number of the last lease for which the leader has the receiver's acknowledgement; else 0. */
-  readonly heard: number
+  readonly lastAckedNumber: number
   /** In a LEASE that grants the lease: for how long from now no other monitor can commit. */
   readonly leftMs: number
   /** In a LEASE that requests an acknowledgement: length of the lease, which the receiver must wait out if it follows another leader. */
@@ -28,29 +28,29 @@ export interface LeaseNote {
   /** For how much longer Ceph's timers apply, because a monitor that follows Ceph's rule was in the quorum recently. */
   readonly cautionMs: number
   /** In an election's ACK: the sender understands a COMMIT that carries a LEASE. */
-  readonly unpacks: boolean
+  readonly supportsPackedLease: boolean
 }
 
 export const decodeLeaseNote = (r: Reader): LeaseNote =>
   r.versioned(2, (structV) => ({
     number: r.u32(),
-    heard: r.u32(),
+    lastAckedNumber: r.u32(),
     leftMs: r.u32(),
     lengthMs: r.u32(),
     cautionMs: r.u32(),
     nextMs: r.u32(),
     isWanted: r.bool(),
-    unpacks: structV >= 2 && r.bool(),
+    supportsPackedLease: structV >= 2 && r.bool(),
   }))
 
 export const encodeLeaseNote = (w: Writer, note: LeaseNote): void =>
   w.versioned(2, 1, () => {
     w.u32(note.number)
-    w.u32(note.heard)
+    w.u32(note.lastAckedNumber)
     w.u32(note.leftMs)
     w.u32(note.lengthMs)
     w.u32(note.cautionMs)
     w.u32(note.nextMs)
     w.bool(note.isWanted)
-    w.bool(note.unpacks)
+    w.bool(note.supportsPackedLease)
   })

@@ -25,10 +25,10 @@ const INCOMPAT: ReadonlyMap<bigint, string> = new Map([
   [32n, 'nvmeof beacon diff'],
 ])
 
-const INITIAL: ReadonlySet<bigint> = new Set([1n, 3n])
+const INITIAL_FEATURE_IDS: ReadonlySet<bigint> = new Set([1n, 3n])
 
 // Store feature → the monmap features that it stands for. Every store with a committed monmap has the other store features.
-const NEEDS: ReadonlyMap<bigint, bigint> = new Map([
+const REQUIRED_MON_FEATURES: ReadonlyMap<bigint, bigint> = new Map([
   [14n, 1n << 8n],
   [15n, 1n << 9n],
   [16n, 1n << 10n],
@@ -43,7 +43,7 @@ export const SUPPORTED_COMPAT: CompatSet = { compat: new Map(), roCompat: new Ma
 /** What mkfs writes; the rest is added with the features of the first quorum. */
 export const INITIAL_COMPAT: CompatSet = {
   ...SUPPORTED_COMPAT,
-  incompat: new Map([...INCOMPAT].filter(([id]) => INITIAL.has(id))),
+  incompat: new Map([...INCOMPAT].filter(([id]) => INITIAL_FEATURE_IDS.has(id))),
 }
 
 /**
@@ -54,7 +54,7 @@ export const compatOfMonFeatures = (monFeatures: bigint): CompatSet => ({
   ...SUPPORTED_COMPAT,
   incompat: new Map(
     [...INCOMPAT].filter(([id]) => {
-      const needed = NEEDS.get(id) ?? 0n
+      const needed = REQUIRED_MON_FEATURES.get(id) ?? 0n
       return (monFeatures & needed) === needed
     }),
   ),

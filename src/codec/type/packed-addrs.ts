@@ -2,7 +2,7 @@
  * The addresses of a daemon as one string, for maps that have thousands of them: one heap object instead of a dozen that
  * every garbage collection would visit.
  */
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 import { Reader } from '../reader.ts'
 import { encoded, type Writer } from '../writer.ts'
 import { decodeEntityAddrvec, encodeEntityAddrvec, type EntityAddrvec } from './entity-addr.ts'
@@ -20,7 +20,7 @@ export const packAddrs = (addrs: EntityAddrvec): PackedAddrs =>
 export const unpackAddrs = (packed: PackedAddrs): EntityAddrvec => {
   const r = new Reader(Buffer.from(packed, 'latin1'))
   const addrs = decodeEntityAddrvec(r)
-  known(r.failed ? undefined : true, 'packed addresses')
+  expectDefined(r.failed ? undefined : true, 'packed addresses')
   return addrs
 }
 
@@ -32,7 +32,7 @@ export const decodePackedAddrs = (r: Reader): PackedAddrs =>
 
 /** Decodes an array of addrvecs. The results are slices of one string, which are cheaper to allocate and collect than separate strings. */
 export const decodePackedAddrsArray = (r: Reader): readonly PackedAddrs[] => {
-  const bytes = r.ahead()
+  const bytes = r.peekRest()
   const ends = endsOfArray(bytes)
   if (ends === undefined) return r.array(decodePackedAddrs)
   const text = r.raw(ends.at(-1) ?? COUNT_BYTES).toString('latin1')
@@ -52,8 +52,8 @@ const endsOfArray = (bytes: Buffer): readonly number[] | undefined => {
 }
 
 const COUNT_BYTES = 4
-const VECTOR = 2
-const VECTOR_BYTES = 5
+const ADDRVEC_MARKER = 2
+const ADDRVEC_HEADER_BYTES = 5
 /** An address starts with its marker, version and compat version, all 1. Four u32 follow: length, type, nonce and sockaddr length. */
 const ADDR_HEAD = 0x010101
 const ADDR_HEAD_BYTES = 3
@@ -65,8 +65,8 @@ const FIELDS_BYTES = 12
 
 // The length in bytes of the entity_addrvec_t at `from`, if `packAddrs` would encode it in the same way; otherwise 0.
 const packedLength = (bytes: Buffer, from: number, end: number): number => {
-  if (from + VECTOR_BYTES > end || bytes[from] !== VECTOR) return 0
-  let at = from + VECTOR_BYTES
+  if (from + ADDRVEC_HEADER_BYTES > end || bytes[from] !== ADDRVEC_MARKER) return 0
+  let at = from + ADDRVEC_HEADER_BYTES
   for (let left = bytes.readUInt32LE(from + 1); left > 0; left--) {
     if (at + SOCKADDR_AT > end || bytes.readUIntLE(at, ADDR_HEAD_BYTES) !== ADDR_HEAD) return 0
     const length = bytes.readUInt32LE(at + SOCKADDR_LENGTH_AT)

@@ -28,10 +28,10 @@ const PeerNote = t.union([
 export type DiskStatus = t.TypeOf<typeof DiskStatus>
 export type PeerNote = Readonly<t.TypeOf<typeof PeerNote>>
 
-export const peerNoteBytes = (note: PeerNote): Buffer => Buffer.from(JSON.stringify(note))
+export const encodePeerNote = (note: PeerNote): Buffer => Buffer.from(JSON.stringify(note))
 
 /** Decodes the note in a ping's padding; undefined for Ceph's padding of zeros, and for a note that only a later version understands. */
-export const peerNoteIn = (padding: Buffer | undefined): PeerNote | undefined => {
+export const decodePeerNote = (padding: Buffer | undefined): PeerNote | undefined => {
   if (padding === undefined || padding.length > NOTE_BYTES_MAX) return undefined
   const json = E.tryCatch((): unknown => JSON.parse(padding.toString()), String)
   return E.isRight(json) && PeerNote.is(json.right) ? json.right : undefined

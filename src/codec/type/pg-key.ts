@@ -1,5 +1,5 @@
 /** A PG id as a key of a JavaScript map: one bigint that sorts as std::map sorts pg_t. */
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 import { byBigint } from '../../base/ordered.ts'
 import type { Reader } from '../reader.ts'
 import type { Writer } from '../writer.ts'
@@ -31,8 +31,8 @@ export const sortedPgKeys = (keys: Iterable<PgKey>): Iterable<PgKey> => {
 }
 
 /** The entries of a map sorted by PG id. */
-export function* sortedGroups<V>(map: ReadonlyMap<PgKey, V>): Generator<readonly [PgKey, V]> {
-  for (const key of sortedPgKeys(map.keys())) yield [key, known(map.get(key), 'the value of a key')]
+export function* sortedPgEntries<V>(map: ReadonlyMap<PgKey, V>): Generator<readonly [PgKey, V]> {
+  for (const key of sortedPgKeys(map.keys())) yield [key, expectDefined(map.get(key), 'the value of a key')]
 }
 
 export const decodePgKey = (r: Reader): PgKey => pgKey(decodePgId(r))

@@ -26,7 +26,7 @@ export interface PoolAvailability {
 /** Indexed by pool id. */
 export type PoolAvailabilities = ReadonlyMap<bigint, PoolAvailability>
 
-const decodeOne = (r: Reader): PoolAvailability =>
+const decodePoolAvailability = (r: Reader): PoolAvailability =>
   r.versioned(1, () => ({
     name: r.string(),
     startedAt: decodeUtime(r),
@@ -38,19 +38,20 @@ const decodeOne = (r: Reader): PoolAvailability =>
     isAvailable: r.bool(),
   }))
 
-const encodeOne = (w: Writer, one: PoolAvailability): void =>
+const encodePoolAvailability = (w: Writer, pool: PoolAvailability): void =>
   w.versioned(1, 1, () => {
-    w.string(one.name)
-    encodeUtime(w, one.startedAt)
-    w.u64(one.uptimeSec)
-    encodeUtime(w, one.lastUptime)
-    w.u64(one.downtimeSec)
-    encodeUtime(w, one.lastDowntime)
-    w.u64(one.failureCount)
-    w.bool(one.isAvailable)
+    w.string(pool.name)
+    encodeUtime(w, pool.startedAt)
+    w.u64(pool.uptimeSec)
+    encodeUtime(w, pool.lastUptime)
+    w.u64(pool.downtimeSec)
+    encodeUtime(w, pool.lastDowntime)
+    w.u64(pool.failureCount)
+    w.bool(pool.isAvailable)
   })
 
-export const decodePoolAvailabilities = (r: Reader): PoolAvailabilities => r.map(r.u64, decodeOne)
+export const decodePoolAvailabilities = (r: Reader): PoolAvailabilities =>
+  r.map(r.u64, decodePoolAvailability)
 
 export const encodePoolAvailabilities = (w: Writer, pools: PoolAvailabilities): void =>
-  w.map(pools, byBigint, (out, id) => out.u64(id), encodeOne)
+  w.map(pools, byBigint, (out, id) => out.u64(id), encodePoolAvailability)

@@ -17,25 +17,25 @@ export interface RememberedReply {
   readonly data: Buffer
 }
 
-const HALF = 64n
+const HALF_BITS = 64n
 
 export const decodeRememberedReply = (r: Reader): RememberedReply => ({
-  id: (r.u64() << HALF) | r.u64(),
+  id: (r.u64() << HALF_BITS) | r.u64(),
   code: r.i32(),
   text: r.string(),
   data: copyOf(r.blob()),
 })
 
-export const encodeRememberedReply = (w: Writer, answer: RememberedReply): void => {
-  w.u64(answer.id >> HALF)
-  w.u64(BigInt.asUintN(Number(HALF), answer.id))
-  w.i32(answer.code)
-  w.string(answer.text)
-  w.blob(answer.data)
+export const encodeRememberedReply = (w: Writer, reply: RememberedReply): void => {
+  w.u64(reply.id >> HALF_BITS)
+  w.u64(BigInt.asUintN(Number(HALF_BITS), reply.id))
+  w.i32(reply.code)
+  w.string(reply.text)
+  w.blob(reply.data)
 }
 
 export const decodeRememberedReplies = (r: Reader): readonly RememberedReply[] =>
   r.versioned(1, () => r.array(decodeRememberedReply))
 
-export const encodeRememberedReplies = (w: Writer, answers: readonly RememberedReply[]): void =>
-  w.versioned(1, 1, () => w.array(answers, encodeRememberedReply))
+export const encodeRememberedReplies = (w: Writer, replies: readonly RememberedReply[]): void =>
+  w.versioned(1, 1, () => w.array(replies, encodeRememberedReply))

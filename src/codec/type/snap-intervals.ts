@@ -26,12 +26,12 @@ export const encodeSnapIntervals = (w: Writer, set: SnapIntervals): void =>
 export const unionSnaps = (a: SnapIntervals, b: SnapIntervals): SnapIntervals => {
   const out: SnapInterval[] = []
   let end = 0n
-  for (const one of a.concat(b).sort((x, y) => byBigint(x[0], y[0]))) {
+  for (const interval of a.concat(b).sort((x, y) => byBigint(x[0], y[0]))) {
     const last = out.at(-1)
-    const oneEnd = endOf(one)
-    if (last === undefined || one[0] > end) out.push(one)
-    else if (oneEnd > end) out[out.length - 1] = [last[0], oneEnd - last[0]]
-    if (oneEnd > end) end = oneEnd
+    const intervalEnd = endOf(interval)
+    if (last === undefined || interval[0] > end) out.push(interval)
+    else if (intervalEnd > end) out[out.length - 1] = [last[0], intervalEnd - last[0]]
+    if (intervalEnd > end) end = intervalEnd
   }
   return out
 }
@@ -39,7 +39,7 @@ export const unionSnaps = (a: SnapIntervals, b: SnapIntervals): SnapIntervals =>
 const endOf = (interval: SnapInterval): bigint => interval[0] + interval[1]
 
 /** The index of the first interval that contains `snap` or a later snapshot; the length of the set if there is none. */
-const firstFrom = (set: SnapIntervals, snap: bigint): number =>
+const firstIntervalFrom = (set: SnapIntervals, snap: bigint): number =>
   firstNotBefore(set, (interval) => endOf(interval) <= snap)
 
 /** Everything in `a` that is not in `b`. Both sets may come from a peer, and may be unsorted. */
@@ -49,7 +49,7 @@ export const subtractSnaps = (a: SnapIntervals, b: SnapIntervals): SnapIntervals
   for (const interval of a) {
     const end = endOf(interval)
     let [start] = interval
-    for (let i = firstFrom(cuts, start); start < end; i++) {
+    for (let i = firstIntervalFrom(cuts, start); start < end; i++) {
       const cut = cuts[i] ?? [end, 0n]
       const keptEnd = cut[0] < end ? cut[0] : end
       if (start < keptEnd) out.push([start, keptEnd - start])
@@ -64,7 +64,7 @@ export const containsSnaps = (whole: SnapIntervals, part: SnapIntervals): boolea
   subtractSnaps(part, whole).length === 0
 
 export const hasSnap = (set: SnapIntervals, snap: bigint): boolean => {
-  const interval = set[firstFrom(set, snap)]
+  const interval = set[firstIntervalFrom(set, snap)]
   return interval !== undefined && interval[0] <= snap
 }
 

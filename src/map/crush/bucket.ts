@@ -17,12 +17,12 @@ import {
 } from './crush-map.ts'
 
 /** The items of a bucket, and at the same positions their weights. */
-export interface Content {
+export interface BucketContent {
   readonly items: readonly number[]
   readonly weights: readonly number[]
 }
 
-export const contentOf = (bucket: CrushBucket): Content => ({
+export const contentOf = (bucket: CrushBucket): BucketContent => ({
   items: bucket.items,
   weights:
     'itemWeights' in bucket
@@ -30,16 +30,16 @@ export const contentOf = (bucket: CrushBucket): Content => ({
       : bucket.items.map((_, position) => itemWeight(bucket, position)),
 })
 
-type Head = Pick<CrushBucket, 'id' | 'type' | 'hash' | 'weight'>
+type BucketHeader = Pick<CrushBucket, 'id' | 'type' | 'hash' | 'weight'>
 
 /**
  * A bucket with the algorithm `alg`. The caller passes the bucket's weight, because Ceph adjusts it and does not recompute it.
  * Shape: a uniform bucket uses the weight of its first item for all items.
  */
 export const bucketWith = (
-  { id, type, hash, weight }: Head,
+  { id, type, hash, weight }: BucketHeader,
   alg: BucketAlg,
-  { items, weights: itemWeights }: Content,
+  { items, weights: itemWeights }: BucketContent,
   strawCalcVersion: number,
 ): CrushBucket => {
   // straw2 is the usual algorithm, and is built without an object spread, which takes several times as long.
@@ -74,11 +74,11 @@ export const isSameStraw2 = (a: CrushBucket, b: CrushBucket): boolean =>
  */
 export const canGrow = ({ alg }: CrushBucket): boolean => alg !== 'uniform' && alg !== 'tree'
 
-const PREFERRED: readonly BucketAlg[] = ['straw2', 'straw', 'list']
+const PREFERRED_ALGS: readonly BucketAlg[] = ['straw2', 'straw', 'list']
 
 /** The algorithm of new buckets. Source: ceph src/crush/CrushWrapper.h get_default_bucket_alg. */
 export const defaultAlg = ({ allowedBucketAlgs }: CrushTunables): BucketAlg =>
-  PREFERRED.find((alg) => (allowedBucketAlgs & (1 << BUCKET_ALG[alg])) !== 0) ?? 'straw2'
+  PREFERRED_ALGS.find((alg) => (allowedBucketAlgs & (1 << BUCKET_ALG[alg])) !== 0) ?? 'straw2'
 
 const runningSums = (weights: readonly number[]): readonly number[] => {
   let sum = 0
@@ -114,25 +114,25 @@ const strawsOf = (weights: readonly number[], version: number): readonly number[
   const straws = weights.map(() => 0)
   const order = [...weights.keys()].sort((a, b) => (weights[a] ?? 0) - (weights[b] ?? 0))
   const weightAt = (rank: number): number => weights[order[rank] ?? 0] ?? 0
-  let left = weights.length
+  let remaining = weights.length
   let straw = 1
   let below = 0
   let last = 0
   for (const [rank, position] of order.entries()) {
     const weight = weightAt(rank)
     if (weight === 0) {
-      if (version > 0) left--
+      if (version > 0) remaining--
       continue
     }
     straws[position] = Math.trunc(straw * STRAW_ONE) >>> 0
     const next = weightAt(rank + 1)
     if (rank + 1 === order.length || (version === 0 && next === weight)) continue
-    below += (weight - last) * left
-    left -= version === 0 ? countFrom(order, weightAt, rank + 1) : 1
+    below += (weight - last) * remaining
+    remaining -= version === 0 ? countEqualWeights(order, weightAt, rank + 1) : 1
     // Ceph multiplies in 32 bits.
-    const above = Math.imul(left, next - weight) >>> 0
+    const above = Math.imul(remaining, next - weight) >>> 0
     const share = below / (below + above)
-    straw *= left === 0 ? 1 : Math.pow(1 / share, 1 / left)
+    straw *= remaining === 0 ? 1 : Math.pow(1 / share, 1 / remaining)
     last = weight
   }
   return straws
@@ -141,7 +141,11 @@ const strawsOf = (weights: readonly number[], version: number): readonly number[
 const STRAW_ONE = 0x10000
 
 /** The number of consecutive items in `order`, starting at `rank`, that have the same weight. */
-const countFrom = (order: readonly number[], weightAt: (rank: number) => number, rank: number): number => {
+const countEqualWeights = (
+  order: readonly number[],
+  weightAt: (rank: number) => number,
+  rank: number,
+): number => {
   let end = rank
   while (end < order.length && weightAt(end) === weightAt(rank)) end++
   return end - rank

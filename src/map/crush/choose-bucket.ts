@@ -2,7 +2,7 @@
  * How each bucket algorithm picks one of the bucket's items for an input `x` and a replica number `r`.
  * Source: ceph src/crush/mapper.c crush_bucket_choose and what it calls.
  */
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 import type { ChooseArg, CrushBucket } from './crush-map.ts'
 import { hash3, hash4, hashEach } from './hash.ts'
 import { crushLn, crushLnTable } from './ln.ts'
@@ -10,7 +10,7 @@ import { crushLn, crushLnTable } from './ln.ts'
 type BucketOf<Alg extends CrushBucket['alg']> = Extract<CrushBucket, { readonly alg: Alg }>
 
 const itemAt = (bucket: CrushBucket, index: number): number =>
-  bucket.items[index] ?? known<number>(undefined, `item ${index} of bucket ${bucket.id}`)
+  bucket.items[index] ?? expectDefined<number>(undefined, `item ${index} of bucket ${bucket.id}`)
 
 /**
  * The item that `bucket`, which must not be empty, picks for input `x` and replica number `r`. `arg` replaces the weights and ids
@@ -40,13 +40,13 @@ export const chooseFromBucket = (
 /** The item at index `r` of the bucket's pseudo-random permutation for `x`: each item appears once per round. */
 export const chooseByPermutation = (bucket: CrushBucket, x: number, r: number): number => {
   const size = bucket.items.length
-  const wanted = r % size
+  const index = r % size
   const order = [...bucket.items.keys()]
-  for (let p = 0; p <= wanted && p < size - 1; p++) {
+  for (let p = 0; p <= index && p < size - 1; p++) {
     const other = p + (hash3(x, bucket.id, p) % (size - p))
     ;[order[p], order[other]] = [order[other] ?? 0, order[p] ?? 0]
   }
-  return itemAt(bucket, order[wanted] ?? 0)
+  return itemAt(bucket, order[index] ?? 0)
 }
 
 // Tries the items from last to first. Each is chosen with a probability of its weight divided by the sum of the weights up to it.
@@ -64,7 +64,7 @@ const chooseFromTree = (bucket: BucketOf<'tree'>, x: number, r: number): number 
   const weights = bucket.nodeWeights
   let node = weights.length >> 1
   while (node > 0 && node % 2 === 0) {
-    const point = partOf(weights[node] ?? 0, hash4(x, node, r, bucket.id))
+    const point = scaleByHash(weights[node] ?? 0, hash4(x, node, r, bucket.id))
     const step = (node & -node) >> 1
     node = point < (weights[node - step] ?? 0) ? node - step : node + step
   }
@@ -73,7 +73,7 @@ const chooseFromTree = (bucket: BucketOf<'tree'>, x: number, r: number): number 
 
 // `weight` times `hash` / 2³², rounded down. Multiplying each half of the hash separately keeps the products exact in a
 // double.
-const partOf = (weight: number, hash: number): number => {
+const scaleByHash = (weight: number, hash: number): number => {
   const low = Math.floor(((hash & 0xffff) * weight) / 0x10000)
   return Math.floor(((hash >>> 16) * weight + low) / 0x10000)
 }

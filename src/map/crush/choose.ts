@@ -34,8 +34,8 @@ export interface ChooseContext {
 
 /** Callbacks for each decision of a mapping that depends on a weight; see same-choice.ts. */
 export interface Witness {
-  readonly chose: (bucket: CrushBucket, x: number, r: number, item: number) => void
-  readonly tested: (device: number) => void
+  readonly onChoice: (bucket: CrushBucket, x: number, r: number, item: number) => void
+  readonly onOutTest: (device: number) => void
 }
 
 /** How many more items may be examined; negative once the mapping has been aborted. */
@@ -44,12 +44,12 @@ interface Effort {
 }
 
 /** Counts examined items against the limit; true when the limit is exceeded. */
-export const isSpent = ({ effort }: ChooseContext, items = 0): boolean =>
+export const exceedsEffort = ({ effort }: ChooseContext, items = 0): boolean =>
   effort !== undefined && (effort.left -= items + 1) < 0
 
 /** Whether a device is out for input `x`. A device with a weight below 1.0 keeps only that share of the inputs. */
 export const isOut = ({ weights, x, witness }: ChooseContext, device: number): boolean => {
-  witness?.tested(device)
+  witness?.onOutTest(device)
   const weight = weights[device] ?? 0
   if (weight >= WEIGHT_ONE) return false
   return weight === 0 || (hash2(x, device) & 0xffff) >= weight
@@ -61,7 +61,7 @@ export const argOf = (context: ChooseContext, bucket: CrushBucket): ChooseArg | 
 const typeOf = (map: CrushMap, item: number): number => (item >= 0 ? 0 : (bucketOf(map, item)?.type ?? -1))
 
 /** Arguments of one choose_firstn call: what to choose, where to store it, and how often to try. */
-interface Firstn {
+interface FirstnCall {
   readonly bucket: CrushBucket
   readonly numrep: number
   readonly type: number
@@ -74,12 +74,17 @@ interface Firstn {
 }
 
 /** Fills `out` from `outpos` on with up to `count` items; returns the new length. */
-export const chooseFirstn = (context: ChooseContext, call: Firstn, outpos: number, count: number): number => {
+export const chooseFirstn = (
+  context: ChooseContext,
+  call: FirstnCall,
+  outpos: number,
+  count: number,
+): number => {
   let filled = outpos
   let room = count
   for (let rep = context.stable ? 0 : outpos; rep < call.numrep && room > 0; rep++) {
-    if (isSpent(context)) break
-    const item = placeCopy(context, call, rep, filled, room)
+    if (exceedsEffort(context)) break
+    const item = placeReplica(context, call, rep, filled, room)
     if (item === undefined) continue
     call.out[filled] = item
     filled++
@@ -90,9 +95,9 @@ export const chooseFirstn = (context: ChooseContext, call: Firstn, outpos: numbe
 
 // Chooses the item for one replica; undefined when the search fails. `ftotal` counts all failures, `flocal` the failures since the
 // last descent.
-const placeCopy = (
+const placeReplica = (
   context: ChooseContext,
-  call: Firstn,
+  call: FirstnCall,
   rep: number,
   outpos: number,
   room: number,
@@ -105,14 +110,14 @@ const placeCopy = (
     for (;;) {
       const r = rep + call.parentR + ftotal
       const size = bucket.items.length
-      if (isSpent(context, size)) return undefined
+      if (exceedsEffort(context, size)) return undefined
       let collide = false
       if (size > 0) {
         const exhaustive = localFallbackRetries > 0 && flocal >= size >> 1 && flocal > localFallbackRetries
         const item = exhaustive
           ? chooseByPermutation(bucket, x, r)
           : chooseFromBucket(bucket, x, r, argOf(context, bucket), outpos)
-        context.witness?.chose(bucket, x, r, item)
+        context.witness?.onChoice(bucket, x, r, item)
         if (item >= map.maxDevices) return undefined
         if (typeOf(map, item) !== call.type) {
           const next = item >= 0 ? undefined : bucketOf(map, item)
@@ -136,7 +141,7 @@ const placeCopy = (
 // An item is usable when it is not an out device and, for chooseleaf, a device below it can be chosen.
 const isUsable = (
   context: ChooseContext,
-  call: Firstn,
+  call: FirstnCall,
   item: number,
   r: number,
   outpos: number,
@@ -146,7 +151,7 @@ const isUsable = (
     const below = bucketOf(context.map, item)
     if (item >= 0 || below === undefined) call.leaves[outpos] = item
     else {
-      const leaf: Firstn = {
+      const leaf: FirstnCall = {
         bucket: below,
         numrep: context.stable ? 1 : outpos + 1,
         type: 0,
@@ -163,7 +168,7 @@ const isUsable = (
 }
 
 /** Arguments of one choose_indep call. */
-interface Indep {
+interface IndepCall {
   readonly bucket: CrushBucket
   readonly numrep: number
   readonly type: number
@@ -175,7 +180,7 @@ interface Indep {
 }
 
 /** Fills `out` from `outpos` on with `count` items, CRUSH_ITEM_NONE where none is found. */
-export const chooseIndep = (context: ChooseContext, call: Indep, outpos: number, count: number): void => {
+export const chooseIndep = (context: ChooseContext, call: IndepCall, outpos: number, count: number): void => {
   const { out, leaves } = call
   const end = outpos + count
   for (let rep = outpos; rep < end; rep++) {
@@ -183,7 +188,7 @@ export const chooseIndep = (context: ChooseContext, call: Indep, outpos: number,
     if (leaves !== undefined) leaves[rep] = CRUSH_ITEM_UNDEF
   }
   let left = count
-  for (let ftotal = 0; left > 0 && ftotal < call.tries && !isSpent(context); ftotal++)
+  for (let ftotal = 0; left > 0 && ftotal < call.tries && !exceedsEffort(context); ftotal++)
     for (let rep = outpos; rep < end; rep++) {
       if (out[rep] !== CRUSH_ITEM_UNDEF) continue
       const item = placeShard(context, call, rep, ftotal, outpos, end)
@@ -201,7 +206,7 @@ export const chooseIndep = (context: ChooseContext, call: Indep, outpos: number,
 // The item for one position: undefined to try again, CRUSH_ITEM_NONE when another try cannot help.
 const placeShard = (
   context: ChooseContext,
-  call: Indep,
+  call: IndepCall,
   rep: number,
   ftotal: number,
   begin: number,
@@ -211,12 +216,12 @@ const placeShard = (
   let bucket = call.bucket
   for (;;) {
     const size = bucket.items.length
-    if (size === 0 || isSpent(context, size)) return undefined
+    if (size === 0 || exceedsEffort(context, size)) return undefined
     // A uniform bucket whose size is a multiple of `numrep` would otherwise repeat its choices in later rounds.
     const stride = bucket.alg === 'uniform' && size % call.numrep === 0 ? call.numrep + 1 : call.numrep
     const r = rep + call.parentR + stride * ftotal
     const item = chooseFromBucket(bucket, x, r, argOf(context, bucket), begin)
-    context.witness?.chose(bucket, x, r, item)
+    context.witness?.onChoice(bucket, x, r, item)
     if (item >= map.maxDevices) return CRUSH_ITEM_NONE
     if (typeOf(map, item) !== call.type) {
       const next = item >= 0 ? undefined : bucketOf(map, item)
@@ -230,14 +235,20 @@ const placeShard = (
   }
 }
 
-const placeLeaf = (context: ChooseContext, call: Indep, item: number, rep: number, r: number): boolean => {
+const placeLeaf = (
+  context: ChooseContext,
+  call: IndepCall,
+  item: number,
+  rep: number,
+  r: number,
+): boolean => {
   const leaves = call.leaves ?? []
   const below = bucketOf(context.map, item)
   if (item >= 0 || below === undefined) {
     leaves[rep] = item
     return true
   }
-  const leaf: Indep = {
+  const leaf: IndepCall = {
     bucket: below,
     numrep: call.numrep,
     type: 0,

@@ -8,7 +8,7 @@
  *          rule   = u32 0 | u32 1, u32 steps, u8 ruleset, u8 type, u8 min_size, u8 max_size, steps { u32 op, i32, i32 }
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::encode, decode, decode_crush_bucket.
  */
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 import { byBigint, byNumber } from '../../base/ordered.ts'
 import type { Reader } from '../../codec/reader.ts'
 import { encoded, type Writer } from '../../codec/writer.ts'
@@ -36,16 +36,16 @@ export const decodeCrushMap = (r: Reader): CrushMap => {
   const bucketSlots = r.i32()
   const ruleSlots = r.u32()
   r.i32()
-  const buckets = slots(r, bucketSlots, decodeBucket)
-  const rules = slots(r, ruleSlots, decodeRule)
+  const buckets = decodeSlots(r, bucketSlots, decodeBucket)
+  const rules = decodeSlots(r, ruleSlots, decodeRule)
   const typeNames = decodeNames(r)
   const itemNames = decodeNames(r)
   const ruleNames = decodeNames(r)
   const tunables = decodeTunables(r)
-  const more = r.remaining > 0
-  const deviceClasses = more ? r.map(r.i32, r.i32) : new Map<number, number>()
-  const classNames = more ? r.map(r.i32, r.string) : new Map<number, string>()
-  const classBuckets = more
+  const hasClasses = r.remaining > 0
+  const deviceClasses = hasClasses ? r.map(r.i32, r.i32) : new Map<number, number>()
+  const classNames = hasClasses ? r.map(r.i32, r.string) : new Map<number, string>()
+  const classBuckets = hasClasses
     ? r.map(r.i32, (item) => item.map(item.i32, item.i32))
     : new Map<number, Map<number, number>>()
   const chooseArgs =
@@ -69,7 +69,7 @@ export const decodeCrushMap = (r: Reader): CrushMap => {
   }
 }
 
-const slots = <A>(r: Reader, count: number, slot: (r: Reader) => A | undefined): (A | undefined)[] => {
+const decodeSlots = <A>(r: Reader, count: number, slot: (r: Reader) => A | undefined): (A | undefined)[] => {
   if (count < 0 || count * BYTES_PER_SLOT_MIN > r.remaining) {
     r.fail({ _tag: 'TooManyElements', at: r.offset, count, have: r.remaining })
     return []
@@ -80,7 +80,7 @@ const slots = <A>(r: Reader, count: number, slot: (r: Reader) => A | undefined):
 }
 
 // Like `Reader.array`, for a count that was read earlier.
-const numbers = (r: Reader, count: number, item: () => number): number[] => {
+const decodeNumbers = (r: Reader, count: number, item: () => number): number[] => {
   if (count * BYTES_PER_WEIGHT > r.remaining) {
     r.fail({ _tag: 'TooManyElements', at: r.offset, count, have: r.remaining })
     return []
@@ -103,7 +103,7 @@ const decodeBucket = (r: Reader): CrushBucket | undefined => {
   const hash = r.u8()
   const weight = r.u32()
   const size = r.u32()
-  const items = numbers(r, size, r.i32)
+  const items = decodeNumbers(r, size, r.i32)
   const alg = ALG_NAMES.get(algNumber)
   if (alg === undefined || slotAlg !== algNumber) r.bad(`unsupported bucket algorithm: ${slotAlg}`)
   const base = { id, type, hash, weight, items }
@@ -113,23 +113,23 @@ const decodeBucket = (r: Reader): CrushBucket | undefined => {
     case 'uniform':
       return { ...base, alg, itemWeight: r.u32() }
     case 'list': {
-      const [itemWeights, sumWeights] = pairs(r, size)
+      const [itemWeights, sumWeights] = decodePairs(r, size)
       return { ...base, alg, itemWeights, sumWeights }
     }
     case 'tree':
-      return { ...base, alg, nodeWeights: numbers(r, r.u8(), r.u32) }
+      return { ...base, alg, nodeWeights: decodeNumbers(r, r.u8(), r.u32) }
     case 'straw': {
-      const [itemWeights, straws] = pairs(r, size)
+      const [itemWeights, straws] = decodePairs(r, size)
       return { ...base, alg, itemWeights, straws }
     }
     case 'straw2':
       // straw2 is the usual algorithm, and is built without an object spread, which takes several times as long.
-      return { id, type, hash, weight, items, alg, itemWeights: numbers(r, size, r.u32) }
+      return { id, type, hash, weight, items, alg, itemWeights: decodeNumbers(r, size, r.u32) }
   }
 }
 
-const pairs = (r: Reader, count: number): readonly [number[], number[]] => {
-  const flat = numbers(r, count * 2, r.u32)
+const decodePairs = (r: Reader, count: number): readonly [number[], number[]] => {
+  const flat = decodeNumbers(r, count * 2, r.u32)
   return [flat.filter((_, i) => i % 2 === 0), flat.filter((_, i) => i % 2 === 1)]
 }
 
@@ -137,7 +137,7 @@ const decodeRule = (r: Reader): CrushRule | undefined => {
   if (r.u32() === 0) return undefined
   const stepCount = r.u32()
   const mask = { ruleset: r.u8(), type: r.u8(), minSize: r.u8(), maxSize: r.u8() }
-  const flat = numbers(r, stepCount * 3, r.i32)
+  const flat = decodeNumbers(r, stepCount * 3, r.i32)
   const steps = Array.from({ length: flat.length / 3 }, (_, i) => ({
     op: (flat[3 * i] ?? 0) >>> 0,
     arg1: flat[3 * i + 1] ?? 0,
@@ -155,12 +155,12 @@ const decodeNames = (r: Reader): Map<number, string> =>
 
 const decodeTunables = (r: Reader): CrushTunables => {
   const legacy = TUNABLES_LEGACY
-  const some = r.remaining > 0
-  const next = (read: () => number, otherwise: number): number => (r.remaining > 0 ? read() : otherwise)
+  const hasTunables = r.remaining > 0
+  const next = (read: () => number, defaultValue: number): number => (r.remaining > 0 ? read() : defaultValue)
   return {
-    chooseLocalTries: some ? r.u32() : legacy.chooseLocalTries,
-    chooseLocalFallbackTries: some ? r.u32() : legacy.chooseLocalFallbackTries,
-    chooseTotalTries: some ? r.u32() : legacy.chooseTotalTries,
+    chooseLocalTries: hasTunables ? r.u32() : legacy.chooseLocalTries,
+    chooseLocalFallbackTries: hasTunables ? r.u32() : legacy.chooseLocalFallbackTries,
+    chooseTotalTries: hasTunables ? r.u32() : legacy.chooseTotalTries,
     chooseleafDescendOnce: next(r.u32, legacy.chooseleafDescendOnce),
     chooseleafVaryR: next(r.u8, legacy.chooseleafVaryR),
     strawCalcVersion: next(r.u8, legacy.strawCalcVersion),
@@ -180,19 +180,22 @@ const decodeChooseArgs = (
     ids: item.array(item.i32),
   }))
   const positions = Math.max(0, ...[...args.values()].map((arg) => arg.weightSet.length))
-  const kept = new Map<number, ChooseArg>()
+  const validArgs = new Map<number, ChooseArg>()
   for (const [index, arg] of args) {
     const bucket = buckets[index]
     if (index >= buckets.length) r.bad(`choose_args of bucket index ${index}`)
     if (bucket?.alg !== 'straw2') continue
     if (arg.ids.length > 0 && arg.ids.length !== bucket.items.length) r.bad(`choose_args ids of ${index}`)
-    kept.set(index, arg.weightSet.length === positions ? { ...arg, weightSet: fitted(arg, bucket) } : arg)
+    validArgs.set(
+      index,
+      arg.weightSet.length === positions ? { ...arg, weightSet: fittedWeightSet(arg, bucket) } : arg,
+    )
   }
-  return kept
+  return validArgs
 }
 
 // Pads or truncates each row of a weight set to one weight per item, as Ceph does when it decodes a map.
-const fitted = (arg: ChooseArg, bucket: CrushBucket): readonly (readonly number[])[] =>
+const fittedWeightSet = (arg: ChooseArg, bucket: CrushBucket): readonly (readonly number[])[] =>
   arg.weightSet.map((row) => bucket.items.map((_, i) => row[i] ?? 0))
 
 export const encodeCrushMap = (w: Writer, map: CrushMap, hasMsr = false): void => {
@@ -231,7 +234,7 @@ const encodeById = <V>(
   map.forEach((_, id) => (ids[count++] = id))
   for (const id of ids.sort()) {
     w.i32(id)
-    encode(w, known(map.get(id), 'an id of 32 bits'))
+    encode(w, expectDefined(map.get(id), 'an id of 32 bits'))
   }
 }
 

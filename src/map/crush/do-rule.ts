@@ -62,10 +62,10 @@ export const doRule = (
   chooseArgs?: ReadonlyMap<number, ChooseArg>,
 ): readonly number[] => runRule({ map, x, weights, chooseArgs, effort: undefined }, ruleId, resultMax)
 
-type Input = Pick<ChooseContext, 'map' | 'x' | 'weights' | 'chooseArgs' | 'effort' | 'witness'>
+type MappingInput = Pick<ChooseContext, 'map' | 'x' | 'weights' | 'chooseArgs' | 'effort' | 'witness'>
 
 /** Like `doRule`, but aborts the mapping when the work limit `input.effort` is used up. */
-export const runRule = (input: Input, ruleId: number, resultMax: number): readonly number[] => {
+export const runRule = (input: MappingInput, ruleId: number, resultMax: number): readonly number[] => {
   const { map } = input
   const { tunables } = map
   let settings: Settings = {
@@ -118,7 +118,7 @@ const applySetting = (settings: Settings, { op, arg1 }: CrushRuleStep): Settings
 // Chooses below every item of the working set; the results together are the next working set. It runs for every placement,
 // so objects are written out field by field: spreading them would take a third of the total time.
 const chooseStep = (
-  { map, x, weights, chooseArgs, effort, witness }: Input,
+  { map, x, weights, chooseArgs, effort, witness }: MappingInput,
   settings: Settings,
   step: CrushRuleStep,
   working: readonly number[],
@@ -141,8 +141,8 @@ const chooseStep = (
     varyR,
     stable,
   }
-  const once = firstn && map.tunables.chooseleafDescendOnce === 0 ? settings.chooseTries : 1
-  const recurseTries = settings.leafTries > 0 ? settings.leafTries : once
+  const defaultLeafTries = firstn && map.tunables.chooseleafDescendOnce === 0 ? settings.chooseTries : 1
+  const recurseTries = settings.leafTries > 0 ? settings.leafTries : defaultLeafTries
   const next: number[] = []
   for (const id of working) {
     const bucket = bucketOf(map, id)

@@ -5,8 +5,8 @@
  * Source: ceph src/crush/builder.c, CrushWrapper.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../base/assert.ts'
-import { bucketWith, type Content, contentOf, defaultAlg, isSameStraw2 } from './bucket.ts'
+import { expectDefined } from '../../base/assert.ts'
+import { bucketWith, type BucketContent, contentOf, defaultAlg, isSameStraw2 } from './bucket.ts'
 import {
   type BucketAlg,
   type ChooseArg,
@@ -17,14 +17,14 @@ import {
   type CrushTunables,
   itemWeight,
 } from './crush-map.ts'
-import { positionsOf, settleWeightSets } from './weight-set.ts'
+import { positionsOf, recomputeWeightSets } from './weight-set.ts'
 
 export type CrushEditError =
   'EINVAL' | 'ENOENT' | 'EEXIST' | 'ENOTEMPTY' | 'EBUSY' | 'ELOOP' | 'EOVERFLOW' | 'ENOTSUP'
 
 /** The result of editing a draft. */
 export type CrushEdit = E.Either<CrushEditError, void>
-export const EDITED: CrushEdit = E.right(undefined)
+export const EDIT_OK: CrushEdit = E.right(undefined)
 
 // The bucket array starts with eight slots and then doubles.
 const SLOTS_INITIAL = 8
@@ -43,9 +43,9 @@ export class CrushDraft {
   readonly classNames: Map<number, string>
   classBuckets: Map<number, ReadonlyMap<number, number>>
   readonly chooseArgs: Map<bigint, Map<number, ChooseArg>>
-  private hasStaleSets = false
+  private hasStaleWeightSets = false
   /** Item → ids of the buckets that hold it; see `withFixedShape`. */
-  private holders: ReadonlyMap<number, readonly number[]> | undefined
+  private parentIds: ReadonlyMap<number, readonly number[]> | undefined
 
   constructor(map: CrushMap) {
     this.maxDevices = map.maxDevices
@@ -62,14 +62,14 @@ export class CrushDraft {
   }
 
   /** Recomputes the sums in weight sets, once after many weight changes. */
-  settleWeightSets(): void {
-    if (this.hasStaleSets) settleWeightSets(this)
-    this.hasStaleSets = false
+  recomputeWeightSets(): void {
+    if (this.hasStaleWeightSets) recomputeWeightSets(this)
+    this.hasStaleWeightSets = false
   }
 
   /** Finishes the edit and returns the resulting map. */
   done(): CrushMap {
-    this.settleWeightSets()
+    this.recomputeWeightSets()
     const { maxDevices, buckets, rules, typeNames, itemNames, ruleNames, tunables } = this
     const { deviceClasses, classNames, classBuckets, chooseArgs } = this
     return {
@@ -107,33 +107,33 @@ export class CrushDraft {
   }
 
   /** Buckets that hold `item`, lowest index first. */
-  holdersOf(item: number): readonly CrushBucket[] {
-    if (this.holders !== undefined)
-      return (this.holders.get(item) ?? []).flatMap((id) => this.bucket(id) ?? [])
+  parentsOf(item: number): readonly CrushBucket[] {
+    if (this.parentIds !== undefined)
+      return (this.parentIds.get(item) ?? []).flatMap((id) => this.bucket(id) ?? [])
     return this.buckets.filter((bucket): bucket is CrushBucket => bucket?.items.includes(item) === true)
   }
 
   /**
-   * Runs `edit` with an index of each item's parents, so that `holdersOf` need not search all buckets. `edit` may change weights, but must
+   * Runs `edit` with an index of each item's parents, so that `parentsOf` need not search all buckets. `edit` may change weights, but must
    * not add or remove items.
    */
   withFixedShape(edit: () => void): void {
-    const holders = new Map<number, number[]>()
+    const parentIds = new Map<number, number[]>()
     for (const bucket of this.buckets)
       for (const item of bucket?.items ?? []) {
-        const ids = holders.get(item)
+        const ids = parentIds.get(item)
         if (bucket === undefined || ids?.at(-1) === bucket.id) continue
-        if (ids === undefined) holders.set(item, [bucket.id])
+        if (ids === undefined) parentIds.set(item, [bucket.id])
         else ids.push(bucket.id)
       }
-    this.holders = holders
+    this.parentIds = parentIds
     edit()
-    this.holders = undefined
+    this.parentIds = undefined
   }
 
   /** The bucket with the lowest index that holds `item`, shadow buckets excluded. */
   parentOf(item: number): CrushBucket | undefined {
-    return this.holdersOf(item).find(({ id }) => !this.itemNames.get(id)?.includes('~'))
+    return this.parentsOf(item).find(({ id }) => !this.itemNames.get(id)?.includes('~'))
   }
 
   /** Adds a bucket in the first free slot, by default with the algorithm that the tunables prefer. The items get weight 0. */
@@ -149,12 +149,12 @@ export class CrushDraft {
     return -1 - slot
   }
 
-  /** Creates a bucket with this id, without weight sets. If `like` equals the new bucket, that object is reused. */
-  putBucket(id: number, type: number, alg: BucketAlg, content: Content, like?: CrushBucket): void {
+  /** Creates a bucket with this id, without weight sets. If `previous` equals the new bucket, that object is reused. */
+  putBucket(id: number, type: number, alg: BucketAlg, content: BucketContent, previous?: CrushBucket): void {
     while (-1 - id >= this.buckets.length) this.grow()
     const head = { id, type, hash: CRUSH_HASH_RJENKINS1, weight: content.weights.reduce(sum, 0) }
     const bucket = bucketWith(head, alg, content, this.tunables.strawCalcVersion)
-    this.buckets[-1 - id] = like !== undefined && isSameStraw2(like, bucket) ? like : bucket
+    this.buckets[-1 - id] = previous !== undefined && isSameStraw2(previous, bucket) ? previous : bucket
   }
 
   private grow(): void {
@@ -177,8 +177,8 @@ export class CrushDraft {
   }
 
   // Replaces the content of a bucket and adds `added` to its weight.
-  private refill(id: number, change: (content: Content) => Content, added: number): void {
-    const bucket = known(this.bucket(id), `CRUSH bucket ${id}`)
+  private replaceContent(id: number, change: (content: BucketContent) => BucketContent, added: number): void {
+    const bucket = expectDefined(this.bucket(id), `CRUSH bucket ${id}`)
     const head = { id, type: bucket.type, hash: bucket.hash, weight: bucket.weight + added }
     const content = change(contentOf(bucket))
     this.buckets[-1 - id] = bucketWith(head, bucket.alg, content, this.tunables.strawCalcVersion)
@@ -186,7 +186,7 @@ export class CrushDraft {
 
   /** Appends an item to a bucket and to its weight sets. The bucket must be able to grow; see `canGrow`. */
   addItem(bucketId: number, item: number, weight: number): void {
-    this.refill(
+    this.replaceContent(
       bucketId,
       ({ items, weights }) => ({ items: [...items, item], weights: [...weights, weight] }),
       weight,
@@ -199,10 +199,10 @@ export class CrushDraft {
 
   /** Removes the first occurrence of an item. */
   removeItem(bucketId: number, item: number): void {
-    const bucket = known(this.bucket(bucketId), `CRUSH bucket ${bucketId}`)
+    const bucket = expectDefined(this.bucket(bucketId), `CRUSH bucket ${bucketId}`)
     const position = bucket.items.indexOf(item)
     const without = <A>(list: readonly A[]): readonly A[] => list.filter((_, i) => i !== position)
-    this.refill(
+    this.replaceContent(
       bucketId,
       ({ items, weights }) => ({ items: without(items), weights: without(weights) }),
       -Math.min(bucket.weight, itemWeight(bucket, position)),
@@ -226,18 +226,18 @@ export class CrushDraft {
    */
   setWeight(bucketId: number, item: number, weight: number, weightSets: boolean): boolean {
     if (!this.setWeightInside(bucketId, item, weight, weightSets)) return false
-    this.raiseWeight(bucketId)
+    this.propagateWeight(bucketId)
     return true
   }
 
-  /** Like `setWeight`, but leaves the sums in the ancestors to the caller, who can update them with `raiseWeight`. */
+  /** Like `setWeight`, but leaves the sums in the ancestors to the caller, who can update them with `propagateWeight`. */
   setWeightInside(bucketId: number, item: number, weight: number, weightSets: boolean): boolean {
     const bucket = this.bucket(bucketId)
     const position = bucket?.items.indexOf(item) ?? -1
     if (bucket === undefined || position < 0) return false
     const isUniform = bucket.alg === 'uniform'
     const change = (weight - itemWeight(bucket, position)) * (isUniform ? bucket.items.length : 1)
-    this.refill(
+    this.replaceContent(
       bucketId,
       ({ items, weights }) => ({
         items,
@@ -250,14 +250,14 @@ export class CrushDraft {
         ...arg,
         weightSet: arg.weightSet.map((row) => row.with(position, weight)),
       }))
-    this.hasStaleSets = true
+    this.hasStaleWeightSets = true
     return true
   }
 
   /** Propagates a bucket's weight to its ancestors. */
-  raiseWeight(bucketId: number): void {
+  propagateWeight(bucketId: number): void {
     const own = this.bucket(bucketId)?.weight ?? 0
-    for (const holder of this.holdersOf(bucketId)) this.setWeight(holder.id, bucketId, own, false)
+    for (const parent of this.parentsOf(bucketId)) this.setWeight(parent.id, bucketId, own, false)
   }
 
   /** Whether `item` is `root` or below it. */

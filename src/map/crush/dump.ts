@@ -1,7 +1,7 @@
 /** A CRUSH map in JSON. Source: ceph src/crush/CrushWrapper.cc CrushWrapper::dump and what it calls. */
 import { type Json, jsonFloat, type JsonRecord } from '../../base/json.ts'
 import { byBigint, byNumber, sortedEntries } from '../../base/ordered.ts'
-import { mapped, type Work } from '../../base/work.ts'
+import { mapItems, type Work } from '../../base/work.ts'
 import { SINCE } from '../release-rule.ts'
 import {
   type ChooseArg,
@@ -24,7 +24,7 @@ export function* crushMapJson(map: CrushMap, release: number): Work<JsonRecord> 
       class: classOfItem(map, id),
     })),
     types: typesJson(map),
-    buckets: yield* mapped(
+    buckets: yield* mapItems(
       map.buckets.filter((bucket) => bucket !== undefined),
       (bucket) => bucketJson(map, bucket),
     ),
@@ -98,7 +98,7 @@ const stepJson = (map: CrushMap, { op, arg1, arg2 }: CrushRule['steps'][number])
 }
 
 export const crushTunablesJson = (map: CrushMap, release: number): JsonRecord => {
-  const knowsMsr = release >= SINCE.msrRules
+  const supportsMsr = release >= SINCE.msrRules
   const { tunables } = map
   const needs = crushRequirement(map)
   const profile = tunablesProfile(tunables)
@@ -109,7 +109,7 @@ export const crushTunablesJson = (map: CrushMap, release: number): JsonRecord =>
     chooseleaf_descend_once: tunables.chooseleafDescendOnce,
     chooseleaf_vary_r: tunables.chooseleafVaryR,
     chooseleaf_stable: tunables.chooseleafStable,
-    ...(knowsMsr
+    ...(supportsMsr
       ? { msr_descents: tunables.msrDescents, msr_collision_tries: tunables.msrCollisionTries }
       : {}),
     straw_calc_version: tunables.strawCalcVersion,
@@ -126,7 +126,7 @@ export const crushTunablesJson = (map: CrushMap, release: number): JsonRecord =>
     has_v4_buckets: Number(needs.straw2Buckets),
     require_feature_tunables5: Number(needs.tunables5),
     has_v5_rules: Number(needs.v5Rules),
-    ...(knowsMsr ? { has_msr_rules: Number(needs.msrRules) } : {}),
+    ...(supportsMsr ? { has_msr_rules: Number(needs.msrRules) } : {}),
   }
 }
 

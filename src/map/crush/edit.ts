@@ -8,9 +8,9 @@ import * as E from 'fp-ts/lib/Either.js'
 import { byBytes, byNumber, sortedEntries } from '../../base/ordered.ts'
 import { canGrow } from './bucket.ts'
 import { itemWeight } from './crush-map.ts'
-import { type CrushDraft, type CrushEdit, type CrushEditError, EDITED } from './draft.ts'
+import { type CrushDraft, type CrushEdit, type CrushEditError, EDIT_OK } from './draft.ts'
 import { removeItem, unlinkItem } from './remove.ts'
-import { isWeight } from './reweight.ts'
+import { isValidWeight } from './reweight.ts'
 import { rebuildShadows } from './shadow.ts'
 
 /** Type name → bucket name. */
@@ -67,9 +67,9 @@ export const insertItem = (
   if (!isValidCrushName(name)) return E.left('EINVAL')
   if (![...location].every(([type, bucket]) => isValidCrushName(type) && isValidCrushName(bucket)))
     return E.left('EINVAL')
-  if (!isWeight(weight)) return E.left('EOVERFLOW')
-  const owner = draft.idOfName(name)
-  if (owner !== undefined && owner !== item) return E.left('EEXIST')
+  if (!isValidWeight(weight)) return E.left('EOVERFLOW')
+  const existingId = draft.idOfName(name)
+  if (existingId !== undefined && existingId !== item) return E.left('EEXIST')
   draft.itemNames.set(item, name)
   const linked = linkUpwards(draft, item, location)
   if (E.isLeft(linked)) return linked
@@ -79,7 +79,7 @@ export const insertItem = (
   if (changed.length === 0) return E.left('EINVAL')
   draft.maxDevices = Math.max(draft.maxDevices, item + 1)
   rebuildShadows(draft)
-  return EDITED
+  return EDIT_OK
 }
 
 const linkUpwards = (draft: CrushDraft, item: number, location: CrushLocation): CrushEdit => {
@@ -98,9 +98,9 @@ const linkUpwards = (draft: CrushDraft, item: number, location: CrushLocation): 
     if (draft.contains(current, id)) return E.left('ELOOP')
     if (!canGrow(bucket)) return E.left('ENOTSUP')
     draft.addItem(id, current, 0)
-    return EDITED
+    return EDIT_OK
   }
-  return EDITED
+  return EDIT_OK
 }
 
 /** Adds an item at `location` with `weight`, or moves an existing item there and keeps its weight. Returns whether anything changed. */
@@ -114,13 +114,13 @@ export const createOrMoveItem = (
 ): E.Either<CrushEditError, boolean> => {
   if (!isValidCrushName(name)) return E.left('EINVAL')
   if (weightAt(draft, item, location) !== undefined) return E.right(false)
-  const [holder] = draft.holdersOf(item)
-  const present = holder === undefined ? weight : itemWeight(holder, holder.items.indexOf(item))
-  if (holder !== undefined) {
+  const [parent] = draft.parentsOf(item)
+  const currentWeight = parent === undefined ? weight : itemWeight(parent, parent.items.indexOf(item))
+  if (parent !== undefined) {
     const removed = removeItem(draft, item, true)
     if (E.isLeft(removed)) return removed
   }
-  return E.map(() => true)(insertItem(draft, item, present, name, location, weightSets))
+  return E.map(() => true)(insertItem(draft, item, currentWeight, name, location, weightSets))
 }
 
 /** Puts an item at `location` with `weight`; true when anything changed. */
@@ -132,9 +132,9 @@ export const updateItem = (
   location: CrushLocation,
 ): E.Either<CrushEditError, boolean> => {
   if (!isValidCrushName(name)) return E.left('EINVAL')
-  if (!isWeight(weight)) return E.left('EOVERFLOW')
-  const present = weightAt(draft, item, location)
-  if (present === undefined) {
+  if (!isValidWeight(weight)) return E.left('EOVERFLOW')
+  const currentWeight = weightAt(draft, item, location)
+  if (currentWeight === undefined) {
     if (draft.itemNames.has(item)) {
       const removed = removeItem(draft, item, true)
       if (E.isLeft(removed) && removed.left !== 'ENOENT') return removed
@@ -143,7 +143,7 @@ export const updateItem = (
   }
   const renamed = draft.itemNames.get(item) !== name
   if (renamed) draft.itemNames.set(item, name)
-  if (present === weight) return E.right(renamed)
+  if (currentWeight === weight) return E.right(renamed)
   for (const bucketName of location.values())
     draft.setWeight(draft.idOfName(bucketName) ?? 0, item, weight, true)
   rebuildShadows(draft)

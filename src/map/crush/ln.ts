@@ -1,9 +1,9 @@
 /**
  * The logarithm that straw2 buckets use for their draws: 2⁴⁴ × log2(u + 1) for 16-bit u, computed from lookup tables. The tables are
- * part of the format: `FINE` deviates from its formula, and every implementation must use the same inexact values.
+ * part of the format: `FINE_LOGARITHMS` deviates from its formula, and every implementation must use the same inexact values.
  * Source: ceph src/crush/crush_ln_table.h, mapper.c crush_ln.
  */
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 
 const TWO_24 = 2 ** 24
 const TWO_44 = 2 ** 44
@@ -54,23 +54,23 @@ const FINE_HEX = [
   '2ba9012e7132bd6d4901cc2c04a796cf62c327a428a62c61a5e8f4c2c8e1e891f62cbbf023fc22ce9c163e6e2d179248e13',
   '2d4562d2ec62d73330209d2da102d63b02dced24f814',
 ].join('')
-const FINE = Float64Array.from({ length: 256 }, (_, i) =>
+const FINE_LOGARITHMS = Float64Array.from({ length: 256 }, (_, i) =>
   parseInt(FINE_HEX.slice(FINE_DIGITS * i, FINE_DIGITS * (i + 1)), 16),
 )
 
-const at = (table: Float64Array, index: number): number =>
-  table[index] ?? known<number>(undefined, `a logarithm at ${index}`)
+const entryAt = (table: Float64Array, index: number): number =>
+  table[index] ?? expectDefined<number>(undefined, `a logarithm at ${index}`)
 
 const computeLn = (u: number): number => {
   const shift = (u + 1) & 0x18000 ? 0 : Math.clz32(u + 1) - 16
   const x = (u + 1) << shift
   const k = (x >> 8) - STEPS
-  const reciprocal = at(RECIPROCALS, k)
+  const reciprocal = entryAt(RECIPROCALS, k)
   // x × reciprocal / 2⁴⁸ without leaving the integers that a double holds exactly.
   const high = Math.floor(reciprocal / TWO_24)
   const low = reciprocal - high * TWO_24
   const scaled = Math.floor((x * high + Math.floor((x * low) / TWO_24)) / TWO_24)
-  const mantissa = Math.floor((at(LOGARITHMS, k) + at(FINE, scaled % 256)) / 16)
+  const mantissa = Math.floor((entryAt(LOGARITHMS, k) + entryAt(FINE_LOGARITHMS, scaled % 256)) / 16)
   return (15 - shift) * TWO_44 + mantissa
 }
 
@@ -87,4 +87,4 @@ export const crushLnTable = (): Float64Array => {
   return table
 }
 
-export const crushLn = (u: number): number => at(crushLnTable(), u)
+export const crushLn = (u: number): number => entryAt(crushLnTable(), u)

@@ -10,24 +10,24 @@ import { bucketOf, type CrushBucket, type CrushMap, RULE_OP } from './crush-map.
 export const isShadowItem = (map: CrushMap, id: number): boolean =>
   map.itemNames.get(id)?.includes('~') ?? false
 
-interface Index {
+interface LocationIndex {
   readonly parents: ReadonlyMap<number, CrushBucket>
   readonly ids: ReadonlyMap<string, number>
   /** Bucket id → its printed location, including the bucket itself; filled on demand. */
   readonly paths: Map<number, string>
   /** The roots in a rule's `take` steps → the devices below them; filled on demand. */
-  readonly reached: Map<string, ReadonlySet<number>>
+  readonly devicesByRoots: Map<string, ReadonlySet<number>>
 }
 
 // Cached for each map, because a change of the whole cluster looks up the location of every OSD.
-const indexOf = memoize((map: CrushMap): Index => {
+const indexOf = memoize((map: CrushMap): LocationIndex => {
   const parents = new Map<number, CrushBucket>()
   for (const bucket of map.buckets)
     if (bucket !== undefined && !isShadowItem(map, bucket.id))
       for (const item of bucket.items) if (!parents.has(item)) parents.set(item, bucket)
   const ids = new Map<string, number>()
   for (const [id, name] of map.itemNames) if (!ids.has(name)) ids.set(name, id)
-  return { parents, ids, paths: new Map(), reached: new Map() }
+  return { parents, ids, paths: new Map(), devicesByRoots: new Map() }
 })
 
 /** The bucket with the lowest index that holds `id`, shadow buckets excluded. */
@@ -49,8 +49,8 @@ export const printLocation = (map: CrushMap, id: number): string => {
 
 const printPath = (map: CrushMap, bucket: CrushBucket): string => {
   const { paths } = indexOf(map)
-  const kept = paths.get(bucket.id)
-  if (kept !== undefined) return kept
+  const cached = paths.get(bucket.id)
+  if (cached !== undefined) return cached
   const above = printLocation(map, bucket.id)
   const own = `${map.typeNames.get(bucket.type) ?? ''}=${map.itemNames.get(bucket.id) ?? ''}`
   const path = above === '' ? own : `${above},${own}`
@@ -80,9 +80,10 @@ export const devicesUnder = (map: CrushMap, id: number): readonly number[] =>
 /** The devices that a rule may choose. Rules that begin at the same items have the same set. */
 export const devicesOfRule = (map: CrushMap, rule: number): ReadonlySet<number> => {
   const roots = (map.rules[rule]?.steps ?? []).flatMap(({ op, arg1 }) => (op === RULE_OP.take ? [arg1] : []))
-  const { reached } = indexOf(map)
-  const devices = reached.get(roots.join()) ?? new Set(roots.flatMap((root) => collectDevices(map, root)))
-  reached.set(roots.join(), devices)
+  const { devicesByRoots } = indexOf(map)
+  const devices =
+    devicesByRoots.get(roots.join()) ?? new Set(roots.flatMap((root) => collectDevices(map, root)))
+  devicesByRoots.set(roots.join(), devices)
   return devices
 }
 

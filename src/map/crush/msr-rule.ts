@@ -10,7 +10,7 @@
  * Source: ceph src/crush/mapper.c crush_msr_do_rule, crush_msr_choose.
  */
 import { chooseFromBucket } from './choose-bucket.ts'
-import { argOf, type ChooseContext, isOut, isSpent } from './choose.ts'
+import { argOf, type ChooseContext, isOut, exceedsEffort } from './choose.ts'
 import {
   bucketOf,
   CRUSH_ITEM_NONE,
@@ -27,7 +27,7 @@ interface Block {
   readonly steps: readonly CrushRuleStep[]
 }
 
-const SETTINGS: readonly number[] = [RULE_OP.set_msr_descents, RULE_OP.set_msr_collision_tries]
+const SETTING_OPS: readonly number[] = [RULE_OP.set_msr_descents, RULE_OP.set_msr_collision_tries]
 
 /** Splits the steps into blocks; undefined unless they are a sequence of take, choosemsr steps and emit. */
 const blocksOf = (steps: readonly CrushRuleStep[]): readonly Block[] | undefined => {
@@ -43,27 +43,27 @@ const blocksOf = (steps: readonly CrushRuleStep[]): readonly Block[] | undefined
 }
 
 /** The state while one block is filled. */
-interface Work {
+interface BlockState {
   readonly context: ChooseContext
   readonly steps: readonly CrushRuleStep[]
   readonly resultMax: number
   readonly collisionTries: number
   /** For each step, the item chosen for each result position. */
   readonly taken: readonly number[][]
-  readonly emit: (place: number, device: number) => void
+  readonly emit: (position: number, device: number) => void
 }
 
 /** The result positions [start, end). There are `width` of them, or fewer at the end of the result. */
-interface Stretch {
+interface PositionRange {
   readonly start: number
   readonly end: number
   readonly width: number
 }
 
 /** One of the subranges into which a step divides the range `whole`. */
-interface Part extends Stretch {
+interface Subrange extends PositionRange {
   readonly index: number
-  readonly whole: Stretch
+  readonly whole: PositionRange
 }
 
 const countOf = ({ arg1 }: CrushRuleStep, resultMax: number): number => (arg1 > 0 ? arg1 : resultMax)
@@ -71,18 +71,18 @@ const countOf = ({ arg1 }: CrushRuleStep, resultMax: number): number => (arg1 > 
 /** Like `runRule`, for an MSR rule. */
 export const runMsrRule = (context: ChooseContext, rule: CrushRule, resultMax: number): readonly number[] => {
   const { map } = context
-  const first = rule.steps.findIndex(({ op }) => !SETTINGS.includes(op))
+  const first = rule.steps.findIndex(({ op }) => !SETTING_OPS.includes(op))
   const blocks = blocksOf(first < 0 ? [] : rule.steps.slice(first))
   if (blocks === undefined) return []
-  const setting = (op: number, otherwise: number): number =>
-    rule.steps.slice(0, first).findLast((step) => step.op === op)?.arg1 ?? otherwise
+  const setting = (op: number, defaultValue: number): number =>
+    rule.steps.slice(0, first).findLast((step) => step.op === op)?.arg1 ?? defaultValue
   const descents = setting(RULE_OP.set_msr_descents, map.tunables.msrDescents)
   const collisionTries = setting(RULE_OP.set_msr_collision_tries, map.tunables.msrCollisionTries)
   const isFirstn = rule.type === MSR_RULE_TYPE.firstn
   const result = Array.from({ length: resultMax }, () => CRUSH_ITEM_NONE)
   let placed = 0
-  const emit = (place: number, device: number): void => {
-    result[isFirstn ? placed : place] = device
+  const emit = (position: number, device: number): void => {
+    result[isFirstn ? placed : position] = device
     placed++
   }
   let start = 0
@@ -91,11 +91,11 @@ export const runMsrRule = (context: ChooseContext, rule: CrushRule, resultMax: n
     const end = Math.min(start + width, resultMax)
     const bucket = bucketOf(map, root)
     const taken = steps.map(() => Array.from({ length: resultMax }, () => CRUSH_ITEM_UNDEF))
-    const work: Work = { context, steps, resultMax, collisionTries, taken, emit }
-    const wanted = placed + end - start
-    if (root >= 0 && steps.length === 0 && placed < wanted) emit(start, root)
-    for (let pass = 0; bucket !== undefined && pass < descents && placed < wanted; pass++)
-      fill(work, bucket, 0, { start, end, width }, pass)
+    const state: BlockState = { context, steps, resultMax, collisionTries, taken, emit }
+    const targetCount = placed + end - start
+    if (root >= 0 && steps.length === 0 && placed < targetCount) emit(start, root)
+    for (let pass = 0; bucket !== undefined && pass < descents && placed < targetCount; pass++)
+      fill(state, bucket, 0, { start, end, width }, pass)
     start = end
   }
   return isFirstn ? result.slice(0, placed) : result
@@ -105,57 +105,63 @@ export const runMsrRule = (context: ChooseContext, rule: CrushRule, resultMax: n
  * Fills as many positions of a range as possible with devices below `bucket`, using the steps from `depth` on. Returns the number of
  * filled positions.
  */
-const fill = (work: Work, bucket: CrushBucket, depth: number, stretch: Stretch, pass: number): number => {
-  const step = work.steps[depth]
-  const taken = work.taken[depth]
-  const leaves = work.taken.at(-1)
+const fill = (
+  state: BlockState,
+  bucket: CrushBucket,
+  depth: number,
+  range: PositionRange,
+  pass: number,
+): number => {
+  const step = state.steps[depth]
+  const taken = state.taken[depth]
+  const leaves = state.taken.at(-1)
   if (step === undefined || taken === undefined || leaves === undefined) return 0
-  const width = stretch.width / countOf(step, work.resultMax)
+  const width = range.width / countOf(step, state.resultMax)
   const unused: number[] = []
   let filled = 0
-  for (let start = stretch.start, index = 0; start < stretch.end; start += width, index++) {
-    const part: Part = { start, end: Math.min(start + width, stretch.end), width, index, whole: stretch }
-    if (!leaves.slice(start, part.end).includes(CRUSH_ITEM_UNDEF)) continue
-    const item = pick(work, bucket, step.arg2, taken, part, pass)
+  for (let start = range.start, index = 0; start < range.end; start += width, index++) {
+    const subrange: Subrange = { start, end: Math.min(start + width, range.end), width, index, whole: range }
+    if (!leaves.slice(start, subrange.end).includes(CRUSH_ITEM_UNDEF)) continue
+    const item = pick(state, bucket, step.arg2, taken, subrange, pass)
     if (item === undefined) continue
     if (step.arg2 === 0) {
-      const isLast = width === 1 && depth + 1 === work.steps.length
-      if (!isLast || isOut(work.context, item)) continue
+      const isLast = width === 1 && depth + 1 === state.steps.length
+      if (!isLast || isOut(state.context, item)) continue
       taken[start] = item
-      work.emit(start, item)
+      state.emit(start, item)
       filled++
       continue
     }
-    const below = bucketOf(work.context.map, item)
-    if (below === undefined || depth + 1 === work.steps.length) continue
-    const here = fill(work, below, depth + 1, part, pass)
-    filled += here
-    if (taken.slice(start, part.end).includes(item)) continue
-    const place = taken.indexOf(CRUSH_ITEM_UNDEF, start)
-    taken[place] = item
-    if (here === 0) unused.push(place)
+    const below = bucketOf(state.context.map, item)
+    if (below === undefined || depth + 1 === state.steps.length) continue
+    const filledBelow = fill(state, below, depth + 1, subrange, pass)
+    filled += filledBelow
+    if (taken.slice(start, subrange.end).includes(item)) continue
+    const position = taken.indexOf(CRUSH_ITEM_UNDEF, start)
+    taken[position] = item
+    if (filledBelow === 0) unused.push(position)
   }
   // Release the items that yielded no device. They were reserved until now so that no other subrange chose them: an OSD that is out
   // then moves as little data as possible.
-  for (const place of unused) taken[place] = CRUSH_ITEM_UNDEF
+  for (const position of unused) taken[position] = CRUSH_ITEM_UNDEF
   return filled
 }
 
 /** Picks an item of `type` that no other subrange of the same range has chosen. */
 const pick = (
-  work: Work,
+  state: BlockState,
   bucket: CrushBucket,
   type: number,
   taken: readonly number[],
-  { start, end, index, whole }: Part,
+  { start, end, index, whole }: Subrange,
   pass: number,
 ): number | undefined => {
-  for (let attempt = 0; attempt < work.collisionTries; attempt++) {
-    const r = (((pass * work.resultMax + index) << 16) + attempt) >>> 0
-    const item = descend(work.context, bucket, type, r, index)
+  for (let attempt = 0; attempt < state.collisionTries; attempt++) {
+    const r = (((pass * state.resultMax + index) << 16) + attempt) >>> 0
+    const item = descend(state.context, bucket, type, r, index)
     if (item === undefined) return undefined
-    const place = taken.indexOf(item, whole.start)
-    if (place < 0 || place >= whole.end || (place >= start && place < end)) return item
+    const position = taken.indexOf(item, whole.start)
+    if (position < 0 || position >= whole.end || (position >= start && position < end)) return item
   }
   return undefined
 }
@@ -169,7 +175,7 @@ const descend = (
   index: number,
 ): number | undefined => {
   let bucket: CrushBucket | undefined = from
-  while (bucket !== undefined && bucket.items.length > 0 && !isSpent(context, bucket.items.length)) {
+  while (bucket !== undefined && bucket.items.length > 0 && !exceedsEffort(context, bucket.items.length)) {
     const item = chooseFromBucket(bucket, context.x, r, argOf(context, bucket), index)
     if (item >= 0) return item
     bucket = bucketOf(context.map, item)

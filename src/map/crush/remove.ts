@@ -6,7 +6,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { RULE_OP } from './crush-map.ts'
-import { type CrushDraft, type CrushEdit, type CrushEditError, EDITED } from './draft.ts'
+import { type CrushDraft, type CrushEdit, type CrushEditError, EDIT_OK } from './draft.ts'
 import { rebuildShadows } from './shadow.ts'
 
 // Whether a rule has a `take` step for the bucket or for one of its shadow buckets.
@@ -30,10 +30,10 @@ export const removeItem = (draft: CrushDraft, item: number, unlinkOnly: boolean)
     if (bucket.items.length > 0) return E.left('ENOTEMPTY')
     if (isTakenByRule(draft, item)) return E.left('EBUSY')
   }
-  const holders = draft.holdersOf(item).map(({ id }) => id)
-  for (const id of holders) unlinkItem(draft, id, item)
-  const isGone = dropLastInstance(draft, item, unlinkOnly)
-  return holders.length > 0 || isGone ? EDITED : E.left('ENOENT')
+  const parentIds = draft.parentsOf(item).map(({ id }) => id)
+  for (const id of parentIds) unlinkItem(draft, id, item)
+  const wasLastInstance = dropLastInstance(draft, item, unlinkOnly)
+  return parentIds.length > 0 || wasLastInstance ? EDIT_OK : E.left('ENOENT')
 }
 
 /** Removes an item from one bucket. */
@@ -43,7 +43,7 @@ export const unlinkItem = (draft: CrushDraft, bucketId: number, item: number): v
 }
 
 const dropLastInstance = (draft: CrushDraft, item: number, unlinkOnly: boolean): boolean => {
-  if (draft.holdersOf(item).length > 0) return false
+  if (draft.parentsOf(item).length > 0) return false
   if (item < 0 && isTakenByRule(draft, item)) return false
   if (item < 0 && !unlinkOnly) draft.dropBucket(item)
   if (item >= 0) {
@@ -72,7 +72,7 @@ export const removeItemUnder = (
   if (!removed.right) return E.left('ENOENT')
   if (item < 0 && !unlinkOnly && draft.bucket(item)?.items.length !== 0) return E.left('ENOTEMPTY')
   dropLastInstance(draft, item, unlinkOnly)
-  return EDITED
+  return EDIT_OK
 }
 
 const removeBelow = (

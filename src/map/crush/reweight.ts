@@ -5,7 +5,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { WEIGHT_ONE } from './crush-map.ts'
-import { type CrushDraft, type CrushEdit, EDITED } from './draft.ts'
+import { type CrushDraft, type CrushEdit, EDIT_OK } from './draft.ts'
 import { rebuildShadows } from './shadow.ts'
 
 /** Converts a weight to its stored form, 16.16 fixed point. The product is computed in single precision and truncated. */
@@ -15,7 +15,7 @@ export const storedWeight = (weight: number): number =>
 const WEIGHT_MAX = 0x7fff_ffff
 
 /** Whether a weight in stored form is in the valid range. Source: CrushWrapper::validate_weightf. */
-export const isWeight = (stored: number): boolean => stored >= 0 && stored <= WEIGHT_MAX
+export const isValidWeight = (stored: number): boolean => stored >= 0 && stored <= WEIGHT_MAX
 
 /** Sets a device's weight in every bucket that holds it. */
 export const reweightItem = (
@@ -24,11 +24,11 @@ export const reweightItem = (
   weight: number,
   weightSets: boolean,
 ): CrushEdit => {
-  if (!isWeight(weight)) return E.left('EOVERFLOW')
-  const holders = draft.holdersOf(item).map(({ id }) => id)
-  if (holders.length === 0) return E.left('ENOENT')
-  for (const id of holders) draft.setWeight(id, item, weight, weightSets)
-  return EDITED
+  if (!isValidWeight(weight)) return E.left('EOVERFLOW')
+  const parentIds = draft.parentsOf(item).map(({ id }) => id)
+  if (parentIds.length === 0) return E.left('ENOENT')
+  for (const id of parentIds) draft.setWeight(id, item, weight, weightSets)
+  return EDIT_OK
 }
 
 /** Sets the weight of every device below a bucket. */
@@ -38,22 +38,23 @@ export const reweightSubtree = (
   weight: number,
   weightSets: boolean,
 ): CrushEdit => {
-  if (!isWeight(weight)) return E.left('EOVERFLOW')
-  const set = (bucketId: number): boolean => {
+  if (!isValidWeight(weight)) return E.left('EOVERFLOW')
+  const reweightBucket = (bucketId: number): boolean => {
     let hasChanged = false
     for (const item of draft.bucket(bucketId)?.items ?? []) {
-      if (item < 0 && !set(item)) continue
+      if (item < 0 && !reweightBucket(item)) continue
       const own = item < 0 ? (draft.bucket(item)?.weight ?? 0) : weight
       draft.setWeightInside(bucketId, item, own, weightSets && item >= 0)
       hasChanged = true
     }
     // A bucket may also be linked outside of the subtree.
-    if (hasChanged && (bucketId === id || draft.holdersOf(bucketId).length > 1)) draft.raiseWeight(bucketId)
+    if (hasChanged && (bucketId === id || draft.parentsOf(bucketId).length > 1))
+      draft.propagateWeight(bucketId)
     return hasChanged
   }
-  draft.withFixedShape(() => set(id))
+  draft.withFixedShape(() => reweightBucket(id))
   rebuildShadows(draft)
-  return EDITED
+  return EDIT_OK
 }
 
 /** Sets the weight of every bucket to the sum of its items. Source: CrushWrapper::reweight. */
@@ -65,7 +66,7 @@ export const reweightAll = (draft: CrushDraft): void => {
   }
   draft.withFixedShape(() => {
     for (const bucket of draft.buckets)
-      if (bucket !== undefined && draft.holdersOf(bucket.id).length === 0) sum(bucket.id)
+      if (bucket !== undefined && draft.parentsOf(bucket.id).length === 0) sum(bucket.id)
   })
   rebuildShadows(draft)
 }

@@ -24,8 +24,8 @@ export type RuleSizes = readonly [min: number, max: number]
 export const ANY_SIZE: RuleSizes = [1, 100]
 
 // An indep rule is for erasure coded pools, which are wider and harder to map.
-const SIZES = { firstn: [1, 10], indep: [3, 20] } as const
-export const INDEP_SIZE_MIN = SIZES.indep[0]
+const DEFAULT_SIZES = { firstn: [1, 10], indep: [3, 20] } as const
+export const INDEP_SIZE_MIN = DEFAULT_SIZES.indep[0]
 const INDEP_TRIES = [
   { op: RULE_OP.set_chooseleaf_tries, arg1: 5, arg2: 0 },
   { op: RULE_OP.set_choose_tries, arg1: 100, arg2: 0 },
@@ -50,7 +50,7 @@ const addRule = (draft: CrushDraft, name: string, make: (id: number) => CrushRul
   return id
 }
 
-interface ChoosingRule {
+interface MultiStepRule {
   readonly name: string
   /** Id of the bucket to begin at. */
   readonly root: number
@@ -60,7 +60,7 @@ interface ChoosingRule {
 }
 
 /** Adds an indep rule that chooses in several steps; returns the rule's id. */
-export const addChoosingRule = (draft: CrushDraft, rule: ChoosingRule): number =>
+export const addMultiStepRule = (draft: CrushDraft, rule: MultiStepRule): number =>
   addRule(draft, rule.name, (ruleset) => ({
     ruleset,
     type: rule.poolType,
@@ -78,7 +78,7 @@ export const addChoosingRule = (draft: CrushDraft, rule: ChoosingRule): number =
     ],
   }))
 
-interface SpreadRule {
+interface MsrRule {
   readonly name: string
   readonly root: number
   readonly failureDomain: number
@@ -87,7 +87,7 @@ interface SpreadRule {
 }
 
 /** Adds a rule for an erasure-coded pool that chooses several devices in each failure domain; returns the rule's id. */
-export const addSpreadRule = (draft: CrushDraft, rule: SpreadRule): number =>
+export const addMsrRule = (draft: CrushDraft, rule: MsrRule): number =>
   addRule(draft, rule.name, (ruleset) => ({
     ruleset,
     type: MSR_RULE_TYPE.indep,
@@ -102,7 +102,7 @@ export const addSpreadRule = (draft: CrushDraft, rule: SpreadRule): number =>
   }))
 
 const ruleOf = ({ root, failureDomain, mode, poolType, ...rule }: SimpleRule, id: number): CrushRule => {
-  const [minSize, maxSize] = rule.sizes ?? SIZES[mode]
+  const [minSize, maxSize] = rule.sizes ?? DEFAULT_SIZES[mode]
   const choose =
     failureDomain === 0
       ? { firstn: RULE_OP.choose_firstn, indep: RULE_OP.choose_indep }

@@ -11,25 +11,25 @@ const f32 = Math.fround
 
 /** Device → its share, in the order of device ids; empty when the rule does not exist. */
 export const ruleWeights = (map: CrushMap, ruleId: number): ReadonlyMap<number, number> => {
-  const parts = new Map<number, number>()
+  const shares = new Map<number, number>()
   for (const { op, arg1 } of map.rules[ruleId]?.steps ?? [])
     if (op === RULE_OP.take)
-      for (const [device, part] of partsBelow(map, arg1))
-        parts.set(device, f32((parts.get(device) ?? 0) + part))
-  return new Map(sortedEntries(parts, byNumber))
+      for (const [device, share] of sharesBelow(map, arg1))
+        shares.set(device, f32((shares.get(device) ?? 0) + share))
+  return new Map(sortedEntries(shares, byNumber))
 }
 
-const partsBelow = (map: CrushMap, root: number): ReadonlyMap<number, number> => {
+const sharesBelow = (map: CrushMap, root: number): ReadonlyMap<number, number> => {
   if (root >= 0) return new Map([[root, 1]])
   const weights = new Map<number, number>()
   let sum = 0
   // Breadth first: the order affects how a sum of floats is rounded.
-  const waiting = [root]
-  for (const id of waiting) {
+  const queue = [root]
+  for (const id of queue) {
     const bucket = bucketOf(map, id)
     if (bucket === undefined) continue
     for (const [position, item] of bucket.items.entries())
-      if (item < 0) waiting.push(item)
+      if (item < 0) queue.push(item)
       else {
         const weight = f32(itemWeight(bucket, position))
         weights.set(item, weight)

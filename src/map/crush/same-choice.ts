@@ -8,13 +8,13 @@ import { straw2Draw } from './choose-bucket.ts'
 import type { ChooseContext, Witness } from './choose.ts'
 import { bucketOf, type ChooseArg, type CrushBucket, type CrushMap, isMsrRule, RULE_OP } from './crush-map.ts'
 
-type Side = Pick<ChooseContext, 'map' | 'weights' | 'chooseArgs'>
+type MapInputs = Pick<ChooseContext, 'map' | 'weights' | 'chooseArgs'>
 
 /** Whether the changed bucket chooses `item` too. */
-type Agrees = (x: number, r: number, item: number) => boolean
+type ChoiceCheck = (x: number, r: number, item: number) => boolean
 
-const ALWAYS: Agrees = () => true
-const NEVER: Agrees = () => false
+const ALWAYS: ChoiceCheck = () => true
+const NEVER: ChoiceCheck = () => false
 
 const isEqual = (a: unknown, b: unknown): boolean => a === b || JSON.stringify(a) === JSON.stringify(b)
 
@@ -26,7 +26,7 @@ const plainWeights = (bucket: CrushBucket, arg: ChooseArg | undefined): readonly
 
 // An item's straw depends only on that item's weight, and never gets shorter when the weight rises. So the chosen item still wins if
 // its weight has not fallen, and if every item whose weight has risen still has a shorter straw.
-const agreement = (old: Side, next: Side, bucket: CrushBucket): Agrees => {
+const choiceCheckOf = (old: MapInputs, next: MapInputs, bucket: CrushBucket): ChoiceCheck => {
   const changed = bucketOf(next.map, bucket.id)
   const [oldArg, arg] = [old, next].map(({ chooseArgs }) => chooseArgs?.get(-1 - bucket.id))
   if (isEqual(bucket, changed) && isEqual(oldArg, arg)) return ALWAYS
@@ -72,20 +72,20 @@ const hasSameShape = (old: CrushMap, next: CrushMap, ruleId: number): boolean =>
  * Creates a `Witness` for mappings with `old`; undefined if the maps differ too much. Its `verdict` returns whether `next` gives the
  * same result for the input that was mapped since the previous call.
  */
-export const sameChoice = (
-  old: Side,
-  next: Side,
+export const sameChoiceWitness = (
+  old: MapInputs,
+  next: MapInputs,
   ruleId: number,
 ): (Witness & { readonly verdict: () => boolean }) | undefined => {
   if (!hasSameShape(old.map, next.map, ruleId)) return undefined
-  const agreements = old.map.buckets.map((bucket) => (bucket ? agreement(old, next, bucket) : NEVER))
+  const choiceChecks = old.map.buckets.map((bucket) => (bucket ? choiceCheckOf(old, next, bucket) : NEVER))
   let isSame = true
   return {
-    chose: (bucket, x, r, item) => {
-      const agrees = agreements[-1 - bucket.id] ?? NEVER
-      if (agrees !== ALWAYS) isSame &&= agrees(x, r, item)
+    onChoice: (bucket, x, r, item) => {
+      const check = choiceChecks[-1 - bucket.id] ?? NEVER
+      if (check !== ALWAYS) isSame &&= check(x, r, item)
     },
-    tested: (device) => {
+    onOutTest: (device) => {
       isSame &&= old.weights[device] === next.weights[device]
     },
     verdict: () => {

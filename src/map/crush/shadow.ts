@@ -6,20 +6,20 @@
  * position.
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::rebuild_roots_with_classes, device_class_clone, cleanup_dead_classes.
  */
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 import { byNumber, sortedEntries } from '../../base/ordered.ts'
-import type { Content } from './bucket.ts'
+import type { BucketContent } from './bucket.ts'
 import { type CrushBucket, itemWeight, RULE_OP } from './crush-map.ts'
 import type { CrushDraft } from './draft.ts'
 
 /** Rebuilds all shadow trees of `draft`. This runs twice for each added OSD, so unchanged buckets are reused. */
 export const rebuildShadows = (draft: CrushDraft): void => {
-  draft.settleWeightSets()
+  draft.recomputeWeightSets()
   const before = draft.classBuckets
   const classOf = classesOfDevices(draft)
-  dropDeadClasses(draft)
+  dropUnusedClasses(draft)
   const old = new Map<number, CrushBucket>()
-  for (const root of rootsOf(draft, true)) takeTree(draft, root, old)
+  for (const root of rootsOf(draft, true)) detachTree(draft, root, old)
   draft.classBuckets = new Map()
   const copies = new Map<string, number>()
   draft.itemNames.forEach((name, id) => {
@@ -56,27 +56,27 @@ const rootsOf = (draft: CrushDraft, shadow: boolean): readonly number[] => {
 }
 
 /** Moves the buckets of a shadow tree to `old`. Their names and classes are kept, because most of them will be recreated. */
-const takeTree = (draft: CrushDraft, id: number, old: Map<number, CrushBucket>): void => {
+const detachTree = (draft: CrushDraft, id: number, old: Map<number, CrushBucket>): void => {
   const bucket = draft.bucket(id)
   if (bucket === undefined) return
-  for (const item of bucket.items) if (item < 0) takeTree(draft, item, old)
+  for (const item of bucket.items) if (item < 0) detachTree(draft, item, old)
   old.set(id, bucket)
   draft.emptySlot(id)
 }
 
 // Deletes the classes that neither a device nor a rule uses.
-const dropDeadClasses = (draft: CrushDraft): void => {
-  const taken = new Set(
+const dropUnusedClasses = (draft: CrushDraft): void => {
+  const takenRoots = new Set(
     draft.rules.flatMap((rule) =>
       (rule?.steps ?? []).filter(({ op }) => op === RULE_OP.take).map(({ arg1 }) => arg1),
     ),
   )
-  const living = new Set<number>()
-  draft.deviceClasses.forEach((deviceClass, id) => id >= 0 && living.add(deviceClass))
+  const usedClasses = new Set<number>()
+  draft.deviceClasses.forEach((deviceClass, id) => id >= 0 && usedClasses.add(deviceClass))
   for (const classes of draft.classBuckets.values())
-    for (const [deviceClass, copy] of classes) if (taken.has(copy)) living.add(deviceClass)
+    for (const [deviceClass, copy] of classes) if (takenRoots.has(copy)) usedClasses.add(deviceClass)
   for (const deviceClass of [...draft.classNames.keys()])
-    if (!living.has(deviceClass)) draft.classNames.delete(deviceClass)
+    if (!usedClasses.has(deviceClass)) draft.classNames.delete(deviceClass)
 }
 
 interface Rebuild {
@@ -98,7 +98,7 @@ const cloneForClass = (rebuild: Rebuild, originalId: number, deviceClass: number
   const name = `${draft.itemNames.get(originalId) ?? ''}~${draft.classNames.get(deviceClass) ?? ''}`
   const existing = rebuild.copies.get(name)
   if (existing !== undefined) return existing
-  const original = known(draft.bucket(originalId), `CRUSH bucket ${originalId}`)
+  const original = expectDefined(draft.bucket(originalId), `CRUSH bucket ${originalId}`)
   const content = contentOfCopy(rebuild, original, deviceClass)
   const id = rebuild.before.get(originalId)?.get(deviceClass) ?? rebuild.unused.next().value
   // The items of a copy may have different weights, which a uniform bucket cannot store.
@@ -117,12 +117,12 @@ const cloneForClass = (rebuild: Rebuild, originalId: number, deviceClass: number
   return id
 }
 
-interface Copied extends Content {
+interface ShadowContent extends BucketContent {
   /** The position of each item in the original bucket. */
   readonly positions: readonly number[]
 }
 
-const contentOfCopy = (rebuild: Rebuild, original: CrushBucket, deviceClass: number): Copied => {
+const contentOfCopy = (rebuild: Rebuild, original: CrushBucket, deviceClass: number): ShadowContent => {
   const items: number[] = []
   const weights: number[] = []
   const positions: number[] = []
@@ -148,7 +148,7 @@ const copyWeightSets = (
   { draft, sums }: Rebuild,
   originalId: number,
   copyId: number,
-  { items, positions }: Copied,
+  { items, positions }: ShadowContent,
 ): void => {
   for (const [set, args] of draft.chooseArgs) {
     const rows = args.get(-1 - originalId)?.weightSet ?? []

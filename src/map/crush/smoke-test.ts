@@ -74,54 +74,54 @@ const tableFault = (map: CrushMap): string | undefined => {
 }
 
 /** Limits the paths below a bucket: commands traverse the hierarchy, and visit an item once for each path that leads to it. */
-const PLACES_MAX = 10_000_000
+const PATHS_MAX = 10_000_000
 const LEVELS_MAX = 100
 
-interface Below {
-  readonly places: number
+interface SubtreeSize {
+  readonly paths: number
   readonly levels: number
 }
 
-const DEVICE: Below = { places: 1, levels: 0 }
-const ENDLESS: Below = { places: Infinity, levels: Infinity }
+const DEVICE: SubtreeSize = { paths: 1, levels: 0 }
+const UNBOUNDED: SubtreeSize = { paths: Infinity, levels: Infinity }
 
 /** An error message when the hierarchy has a cycle, or is too deep or too large. The map must have passed `crushFault`. */
 export const hierarchyFault = ({ buckets }: CrushMap): string | undefined => {
-  const known = new Map<number, Below>()
-  const open = new Set<number>()
-  const below = (id: number): Below => {
+  const sizes = new Map<number, SubtreeSize>()
+  const ancestors = new Set<number>()
+  const subtreeSize = (id: number): SubtreeSize => {
     if (id >= 0) return DEVICE
-    const existing = known.get(id)
+    const existing = sizes.get(id)
     if (existing !== undefined) return existing
-    if (open.has(id) || open.size > LEVELS_MAX) return ENDLESS
-    open.add(id)
-    let { places, levels } = DEVICE
+    if (ancestors.has(id) || ancestors.size > LEVELS_MAX) return UNBOUNDED
+    ancestors.add(id)
+    let { paths, levels } = DEVICE
     for (const item of buckets[-1 - id]?.items ?? []) {
-      const child = below(item)
-      places += child.places
+      const child = subtreeSize(item)
+      paths += child.paths
       levels = Math.max(levels, child.levels + 1)
     }
-    open.delete(id)
-    known.set(id, { places, levels })
-    return { places, levels }
+    ancestors.delete(id)
+    sizes.set(id, { paths, levels })
+    return { paths, levels }
   }
   for (const bucket of buckets) {
     if (bucket === undefined) continue
-    const { places, levels } = below(bucket.id)
-    if (places > PLACES_MAX || levels > LEVELS_MAX)
+    const { paths, levels } = subtreeSize(bucket.id)
+    if (paths > PATHS_MAX || levels > LEVELS_MAX)
       return `there are too many levels or items below bucket ${bucket.id}`
   }
   return undefined
 }
 
-const INPUTS = 50
+const TEST_INPUTS = 50
 /** Maximum number of items that one mapping may examine, and all mappings together. */
 const MAPPING_EFFORT_MAX = 500_000
 const TEST_EFFORT_MAX = 500_000
 /** The limit for each retry setting in a map. Many tries are needed only when devices are out, which the test inputs do not cover. */
 const TRIES_MAX = 1000
 
-const SETTINGS: readonly number[] = [
+const TRIES_OPS: readonly number[] = [
   RULE_OP.set_choose_tries,
   RULE_OP.set_chooseleaf_tries,
   RULE_OP.set_choose_local_tries,
@@ -134,7 +134,7 @@ const triesOf = ({ tunables, rules }: CrushMap): readonly number[] => [
   tunables.chooseLocalFallbackTries,
   ...rules
     .flatMap((rule) => rule?.steps ?? [])
-    .flatMap(({ op, arg1 }) => (SETTINGS.includes(op) ? [arg1] : [])),
+    .flatMap(({ op, arg1 }) => (TRIES_OPS.includes(op) ? [arg1] : [])),
 ]
 
 /** The number of replicas with which a rule for any pool size is tested. */
@@ -150,7 +150,7 @@ export const mapsInTime = (map: CrushMap): boolean => {
   for (const bucket of map.buckets)
     for (const item of bucket?.items ?? []) if (item >= 0) weights[item] = WEIGHT_ONE
   let spent = 0
-  for (let x = 0; x <= INPUTS && spent < TEST_EFFORT_MAX; x++)
+  for (let x = 0; x <= TEST_INPUTS && spent < TEST_EFFORT_MAX; x++)
     for (const [id, rule] of map.rules.entries())
       for (const size of rule === undefined ? [] : sizesOf(rule)) {
         const effort = { left: MAPPING_EFFORT_MAX }

@@ -22,10 +22,10 @@ export const swapBuckets = (draft: CrushDraft, a: number, b: number): E.Either<C
   if (first === undefined || second === undefined) return E.left('EINVAL')
   if (draft.contains(a, b) || draft.contains(b, a)) return E.left('EINVAL')
   if (!canGrow(first) || !canGrow(second)) return E.left('ENOTSUP')
-  reweigh(draft, a, second.weight)
-  reweigh(draft, b, first.weight)
-  const fromFirst = emptied(draft, a)
-  const fromSecond = emptied(draft, b)
+  setWeightInParents(draft, a, second.weight)
+  setWeightInParents(draft, b, first.weight)
+  const fromFirst = removeAllItems(draft, a)
+  const fromSecond = removeAllItems(draft, b)
   for (const [item, weight] of fromSecond) draft.addItem(a, item, weight)
   // Ceph adds these items in the order of their ids.
   for (const [item, weight] of [...fromFirst].sort(([x], [y]) => x - y)) draft.addItem(b, item, weight)
@@ -36,11 +36,14 @@ export const swapBuckets = (draft: CrushDraft, a: number, b: number): E.Either<C
   return E.right(undefined)
 }
 
-const reweigh = (draft: CrushDraft, item: number, weight: number): void => {
-  for (const { id } of draft.holdersOf(item)) draft.setWeight(id, item, weight, true)
+const setWeightInParents = (draft: CrushDraft, item: number, weight: number): void => {
+  for (const { id } of draft.parentsOf(item)) draft.setWeight(id, item, weight, true)
 }
 
-const emptied = (draft: CrushDraft, id: number): readonly (readonly [item: number, weight: number])[] => {
+const removeAllItems = (
+  draft: CrushDraft,
+  id: number,
+): readonly (readonly [item: number, weight: number])[] => {
   const bucket = draft.bucket(id)
   const content = bucket?.items.map((item, position) => [item, itemWeight(bucket, position)] as const) ?? []
   for (const [item] of content) draft.removeItem(id, item)

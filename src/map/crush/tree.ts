@@ -30,7 +30,7 @@ export const crushTree = (map: CrushMap, options: TreeOptions = {}): readonly Tr
   const roots = options.root === undefined ? rootsOf(map, options.showShadow ?? false) : [options.root]
   const items: TreeItem[] = []
   const walk = (id: number, parent: number, depth: number, weight: number): void => {
-    const below = shownBelow(map, options, id)
+    const below = shownChildren(map, options, id)
     // Ceph lists the children in reverse order.
     items.push({ id, parent, depth, weight, children: below.map((item) => item.id).reverse() })
     for (const item of below) walk(item.id, id, depth + 1, item.weight)
@@ -72,7 +72,7 @@ const sortKey = (map: CrushMap, id: number): string =>
 export const classOfItem = (map: CrushMap, id: number): string | undefined =>
   map.classNames.get(map.deviceClasses.get(id) ?? -1)
 
-const shownBelow = (
+const shownChildren = (
   map: CrushMap,
   options: TreeOptions,
   at: number,

@@ -33,23 +33,23 @@ export const allowsOsds = (
 }
 
 /** The devices and failure domains below a root. */
-interface Below {
+interface Subtree {
   readonly devices: ReadonlySet<number>
   /** By type: device → the first bucket of this type, at or below the root, that holds it. */
   readonly domains: Map<number, ReadonlyMap<number, number>>
 }
 
 // Cached for each map and root, because a cluster may have an upmap for every PG.
-const cachedBelow = new Memo<CrushMap, Map<number, Below>>()
+const cachedSubtrees = new Memo<CrushMap, Map<number, Subtree>>()
 
-const belowOf = (map: CrushMap, root: number): Below => {
-  const roots = cachedBelow.get(map) ?? new Map<number, Below>()
-  cachedBelow.set(map, roots)
-  const kept = roots.get(root)
-  if (kept !== undefined) return kept
-  const below = { devices: new Set(devicesUnder(map, root)), domains: new Map<never, never>() }
-  roots.set(root, below)
-  return below
+const subtreeOf = (map: CrushMap, root: number): Subtree => {
+  const roots = cachedSubtrees.get(map) ?? new Map<number, Subtree>()
+  cachedSubtrees.set(map, roots)
+  const cached = roots.get(root)
+  if (cached !== undefined) return cached
+  const subtree = { devices: new Set(devicesUnder(map, root)), domains: new Map<never, never>() }
+  roots.set(root, subtree)
+  return subtree
 }
 
 const cachedWeights = memoize((_: CrushMap) => new Map<number, ReadonlyMap<number, number>>())
@@ -63,10 +63,10 @@ const weightsOf = (map: CrushMap, ruleId: number): ReadonlyMap<number, number> =
 
 /** The bucket of a type, at or below `root`, that holds the OSD. */
 const domainOf = (map: CrushMap, root: number, type: number, osd: number): number | undefined => {
-  const { domains } = belowOf(map, root)
-  const known = domains.get(type) ?? domainsBelow(map, root, type)
-  domains.set(type, known)
-  return known.get(osd)
+  const { domains } = subtreeOf(map, root)
+  const domainByOsd = domains.get(type) ?? domainsBelow(map, root, type)
+  domains.set(type, domainByOsd)
+  return domainByOsd.get(osd)
 }
 
 const domainsBelow = (map: CrushMap, root: number, type: number): ReadonlyMap<number, number> => {
@@ -95,8 +95,8 @@ const hasDomainsFor = (
   const domains = [...new Set(osds)].flatMap(
     (osd) => roots.map((root) => domainOf(map, root, type, osd)).find((id) => id !== undefined) ?? [],
   )
-  const different = new Set(domains).size
-  return isLeaf ? different === domains.length : different <= countOf(step, poolSize)
+  const distinctCount = new Set(domains).size
+  return isLeaf ? distinctCount === domains.length : distinctCount <= countOf(step, poolSize)
 }
 
 /** Whether each OSD is under the right root: a rule with several `take` steps fills the result positions root by root. */
@@ -106,15 +106,15 @@ const followsTakes = (
   poolSize: number,
   osds: readonly number[],
 ): boolean => {
-  let place = 0
+  let position = 0
   let root = 0
   let count = 1
   for (const step of steps) {
     if (step.op === RULE_OP.take) root = step.arg1
     else if (step.op === RULE_OP.emit) {
-      const { devices } = belowOf(map, root)
-      if (root < 0 && !osds.slice(place, place + count).every((osd) => devices.has(osd))) return false
-      place += count
+      const { devices } = subtreeOf(map, root)
+      if (root < 0 && !osds.slice(position, position + count).every((osd) => devices.has(osd))) return false
+      position += count
       count = 1
     } else if (CHOOSELEAF.includes(step.op) || CHOOSE.includes(step.op)) count *= countOf(step, poolSize)
   }

@@ -12,9 +12,9 @@
 import { type ChooseArg, type CrushBucket, itemWeight } from './crush-map.ts'
 
 /** The parts of a CRUSH map that are used here; only the sets are changed. */
-interface WeighedForest {
+interface Hierarchy {
   readonly buckets: readonly (CrushBucket | undefined)[]
-  readonly holdersOf: (item: number) => readonly CrushBucket[]
+  readonly parentsOf: (item: number) => readonly CrushBucket[]
   readonly chooseArgs: Map<bigint, Map<number, ChooseArg>>
 }
 
@@ -31,15 +31,19 @@ const sumsOf = (rows: Rows): readonly number[] =>
   rows.map((row) => row.reduce((sum, weight) => (sum + weight) >>> 0, 0))
 
 /** Creates a set with the buckets' own weights. */
-export const createWeightSet = (forest: WeighedForest, set: bigint, positions: number): void => {
+export const createWeightSet = (hierarchy: Hierarchy, set: bigint, positions: number): void => {
   const args: WeightSet = new Map()
-  fill(forest, args, positions)
-  forest.chooseArgs.set(set, args)
+  addMissingBuckets(hierarchy, args, positions)
+  hierarchy.chooseArgs.set(set, args)
 }
 
 // Adds the buckets that have no weights in the set, with their CRUSH weights, and returns them. Only straw2 buckets can have weights
 // in a set.
-const fill = ({ buckets }: WeighedForest, args: WeightSet, positions: number): readonly CrushBucket[] => {
+const addMissingBuckets = (
+  { buckets }: Hierarchy,
+  args: WeightSet,
+  positions: number,
+): readonly CrushBucket[] => {
   const filled = buckets.filter(
     (bucket, index) => bucket?.alg === 'straw2' && (args.get(index)?.weightSet ?? []).length === 0,
   )
@@ -62,17 +66,23 @@ export const positionsOf = (args: ReadonlyMap<number, ChooseArg>): number => {
 
 /** Sets the weights of an item in a set, one for each position, and updates the sums in the buckets above it. */
 export const setWeightsInSet = (
-  forest: WeighedForest,
+  hierarchy: Hierarchy,
   args: WeightSet,
   item: number,
   weights: readonly number[],
 ): void => {
-  for (const bucket of fill(forest, args, weights.length)) raise(forest, args, bucket.id)
-  put(forest, args, item, weights)
+  for (const bucket of addMissingBuckets(hierarchy, args, weights.length))
+    propagateSums(hierarchy, args, bucket.id)
+  setItemWeights(hierarchy, args, item, weights)
 }
 
-const put = (forest: WeighedForest, args: WeightSet, item: number, weights: readonly number[]): void => {
-  for (const bucket of forest.holdersOf(item)) {
+const setItemWeights = (
+  hierarchy: Hierarchy,
+  args: WeightSet,
+  item: number,
+  weights: readonly number[],
+): void => {
+  for (const bucket of hierarchy.parentsOf(item)) {
     const index = -1 - bucket.id
     const arg = args.get(index)
     if (arg?.weightSet.length !== weights.length) continue
@@ -80,36 +90,37 @@ const put = (forest: WeighedForest, args: WeightSet, item: number, weights: read
       row.map((weight, position) => (bucket.items[position] === item ? (weights[i] ?? 0) : weight)),
     )
     args.set(index, { ...arg, weightSet })
-    raise(forest, args, bucket.id)
+    propagateSums(hierarchy, args, bucket.id)
   }
 }
 
-const raise = (forest: WeighedForest, args: WeightSet, bucketId: number): void => {
-  put(forest, args, bucketId, sumsOf(args.get(-1 - bucketId)?.weightSet ?? []))
+const propagateSums = (hierarchy: Hierarchy, args: WeightSet, bucketId: number): void => {
+  setItemWeights(hierarchy, args, bucketId, sumsOf(args.get(-1 - bucketId)?.weightSet ?? []))
 }
 
 /** Recomputes all sums in all sets, after weights of buckets have changed. */
-export const settleWeightSets = (forest: WeighedForest): void => {
-  for (const args of forest.chooseArgs.values()) {
+export const recomputeWeightSets = (hierarchy: Hierarchy): void => {
+  for (const args of hierarchy.chooseArgs.values()) {
     if (![...args.values()].some(({ weightSet }) => weightSet.length > 0)) continue
-    fill(forest, args, positionsOf(args))
+    addMissingBuckets(hierarchy, args, positionsOf(args))
     const sums = new Map<number, readonly number[]>()
-    for (const bucket of forest.buckets) if (bucket !== undefined) settle(forest, args, sums, bucket)
+    for (const bucket of hierarchy.buckets)
+      if (bucket !== undefined) recomputeSums(hierarchy, args, sums, bucket)
   }
 }
 
 // Recomputes the sums of a bucket, after those of its child buckets. `sums` caches the results by bucket id.
-const settle = (
-  forest: WeighedForest,
+const recomputeSums = (
+  hierarchy: Hierarchy,
   args: WeightSet,
   sums: Map<number, readonly number[]>,
   bucket: CrushBucket,
 ): readonly number[] => {
-  const settled = sums.get(bucket.id)
-  if (settled !== undefined) return settled
+  const cached = sums.get(bucket.id)
+  if (cached !== undefined) return cached
   const below = bucket.items.map((item) => {
-    const child = forest.buckets[-1 - item]
-    return child === undefined ? undefined : settle(forest, args, sums, child)
+    const child = hierarchy.buckets[-1 - item]
+    return child === undefined ? undefined : recomputeSums(hierarchy, args, sums, child)
   })
   const index = -1 - bucket.id
   const arg = args.get(index)

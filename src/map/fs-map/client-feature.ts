@@ -49,14 +49,14 @@ export const clientFeatureOfName = (name: string, release: number): number | und
   return bit < 0 || name === RESERVED ? undefined : bit
 }
 
-const known = (features: FeatureBitset): readonly number[] =>
+const namedBits = (features: FeatureBitset): readonly number[] =>
   [...features].filter((bit) => bit < CLIENT_FEATURES.length).sort(byNumber)
 
 export const clientFeaturesJson = (features: FeatureBitset): JsonRecord =>
-  Object.fromEntries(known(features).map((bit) => [`feature_${bit}`, clientFeatureName(bit)]))
+  Object.fromEntries(namedBits(features).map((bit) => [`feature_${bit}`, clientFeatureName(bit)]))
 
 /** The features as text, such as `{5=jewel,13=deleg_ino}`. */
 export const printClientFeatures = (features: FeatureBitset): string =>
-  `{${known(features)
+  `{${namedBits(features)
     .map((bit) => `${bit}=${clientFeatureName(bit)}`)
     .join(',')}}`

@@ -7,7 +7,7 @@
  * nor damaged.
  * Source: ceph src/mds/FSMap.cc.
  */
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import { type CompatSet, isWriteableBy } from '../../codec/type/compat-set.ts'
 import { MDS_COMPAT_DEFAULT } from './compat.ts'
@@ -31,13 +31,13 @@ export const withFilesystem = (map: FsMap, fs: Filesystem): FsMap => ({
 
 /** `map` with fields of one file system's map replaced. */
 export const withMdsMap = (map: FsMap, fscid: number, change: Partial<MdsMap>): FsMap => {
-  const fs = known(map.filesystems.get(fscid), `file system ${fscid}`)
+  const fs = expectDefined(map.filesystems.get(fscid), `file system ${fscid}`)
   return withFilesystem(map, { ...fs, mdsMap: { ...fs.mdsMap, ...change } })
 }
 
 /** `map` with fields of one daemon replaced, wherever it is. */
 export const withDaemon = (map: FsMap, gid: bigint, change: Partial<MdsInfo>): FsMap => {
-  const info = { ...known(daemonOf(map, gid), `MDS ${gid}`), ...change }
+  const info = { ...expectDefined(daemonOf(map, gid), `MDS ${gid}`), ...change }
   const fs = filesystemOfDaemon(map, gid)
   return fs === undefined
     ? withStandby(map, info)
@@ -57,14 +57,14 @@ export const withStandby = (map: FsMap, info: MdsInfo): FsMap => ({
 })
 
 // Moves a daemon from the standbys to a file system.
-const assigned = (map: FsMap, gid: bigint, fscid: number): FsMap => ({
+const withAssignedDaemon = (map: FsMap, gid: bigint, fscid: number): FsMap => ({
   ...map,
   mdsRoles: withEntry(map.mdsRoles, gid, fscid),
   standbyDaemons: withoutEntry(map.standbyDaemons, gid),
   standbyEpochs: withoutEntry(map.standbyEpochs, gid),
 })
 
-const merged = (ours: CompatSet, theirs: CompatSet): CompatSet => ({
+const mergedCompat = (ours: CompatSet, theirs: CompatSet): CompatSet => ({
   compat: new Map([...theirs.compat, ...ours.compat]),
   roCompat: new Map([...theirs.roCompat, ...ours.roCompat]),
   incompat: new Map([...theirs.incompat, ...ours.incompat]),
@@ -72,15 +72,17 @@ const merged = (ours: CompatSet, theirs: CompatSet): CompatSet => ({
 
 /** Assigns a rank to a standby daemon or to the rank's standby-replay daemon. The rank is new, stopped or failed. */
 export const promote = (map: FsMap, gid: bigint, fscid: number, rank: number): FsMap => {
-  const { mdsMap } = known(map.filesystems.get(fscid), `file system ${fscid}`)
-  const info = known(daemonOf(map, gid), `MDS ${gid}`)
+  const { mdsMap } = expectDefined(map.filesystems.get(fscid), `file system ${fscid}`)
+  const info = expectDefined(daemonOf(map, gid), `MDS ${gid}`)
   const state = mdsMap.stopped.has(rank)
     ? MDS_STATE.STARTING
     : mdsMap.up.has(rank) || mdsMap.failed.has(rank)
       ? MDS_STATE.REPLAY
       : MDS_STATE.CREATING
-  return withMdsMap(assigned(map, gid, fscid), fscid, {
-    compat: isWriteableBy(info.compat, mdsMap.compat) ? mdsMap.compat : merged(mdsMap.compat, info.compat),
+  return withMdsMap(withAssignedDaemon(map, gid, fscid), fscid, {
+    compat: isWriteableBy(info.compat, mdsMap.compat)
+      ? mdsMap.compat
+      : mergedCompat(mdsMap.compat, info.compat),
     mdsInfo: withEntry(mdsMap.mdsInfo, gid, { ...info, rank, state, inc: map.epoch }),
     in: withItem(mdsMap.in, rank),
     up: withEntry(mdsMap.up, rank, gid),
@@ -90,23 +92,23 @@ export const promote = (map: FsMap, gid: bigint, fscid: number, rank: number): F
 }
 
 /** Makes a standby daemon the standby-replay daemon of `rank`. */
-export const follow = (map: FsMap, gid: bigint, fscid: number, rank: number): FsMap => {
-  const { mdsMap } = known(map.filesystems.get(fscid), `file system ${fscid}`)
-  const info = known(daemonOf(map, gid), `MDS ${gid}`)
-  return withMdsMap(assigned(map, gid, fscid), fscid, {
+export const assignStandbyReplay = (map: FsMap, gid: bigint, fscid: number, rank: number): FsMap => {
+  const { mdsMap } = expectDefined(map.filesystems.get(fscid), `file system ${fscid}`)
+  const info = expectDefined(daemonOf(map, gid), `MDS ${gid}`)
+  return withMdsMap(withAssignedDaemon(map, gid, fscid), fscid, {
     mdsInfo: withEntry(mdsMap.mdsInfo, gid, { ...info, rank, state: MDS_STATE.STANDBY_REPLAY }),
   })
 }
 
 /**
  * Removes a daemon from the map. Its rank becomes failed, or is removed when the daemon was still creating it. The rank's
- * next daemon waits for osdmap epoch `fencedIn`, in which the old daemon is blocklisted; 0 when that is not needed.
+ * next daemon waits for osdmap epoch `blocklistEpoch`, in which the old daemon is blocklisted; 0 when that is not needed.
  * With `mayStop`, a rank that was starting is stopped again.
  *
  * Differs (output): when an MDS is removed without being blocklisted, the file system keeps its last_failure_osd_epoch; Ceph resets that
  * field to 0.
  */
-export const withoutDaemon = (map: FsMap, gid: bigint, fencedIn: number, mayStop = false): FsMap => {
+export const withoutDaemon = (map: FsMap, gid: bigint, blocklistEpoch: number, mayStop = false): FsMap => {
   const fs = filesystemOfDaemon(map, gid)
   const gone: FsMap = {
     ...map,
@@ -116,12 +118,12 @@ export const withoutDaemon = (map: FsMap, gid: bigint, fencedIn: number, mayStop
   }
   if (fs === undefined) return gone
   const { mdsMap } = fs
-  const { rank, state } = known(mdsMap.mdsInfo.get(gid), `MDS ${gid}`)
-  const lastFailureOsdEpoch = Math.max(mdsMap.lastFailureOsdEpoch, fencedIn)
-  const left = { mdsInfo: withoutEntry(mdsMap.mdsInfo, gid), lastFailureOsdEpoch }
-  if (state === MDS_STATE.STANDBY_REPLAY) return withMdsMap(gone, fs.fscid, left)
+  const { rank, state } = expectDefined(mdsMap.mdsInfo.get(gid), `MDS ${gid}`)
+  const lastFailureOsdEpoch = Math.max(mdsMap.lastFailureOsdEpoch, blocklistEpoch)
+  const change = { mdsInfo: withoutEntry(mdsMap.mdsInfo, gid), lastFailureOsdEpoch }
+  if (state === MDS_STATE.STANDBY_REPLAY) return withMdsMap(gone, fs.fscid, change)
   return withMdsMap(gone, fs.fscid, {
-    ...left,
+    ...change,
     up: withoutEntry(mdsMap.up, rank),
     ...(state === MDS_STATE.CREATING
       ? { in: withoutItem(mdsMap.in, rank) }
@@ -132,24 +134,26 @@ export const withoutDaemon = (map: FsMap, gid: bigint, fencedIn: number, mayStop
 }
 
 /** Like withoutDaemon, but no daemon may take over the rank until it is repaired. */
-export const withDamagedRank = (map: FsMap, gid: bigint, fencedIn: number): FsMap => {
-  const { fscid, mdsMap } = known(filesystemOfDaemon(map, gid), `file system of MDS ${gid}`)
-  const { rank } = known(mdsMap.mdsInfo.get(gid), `MDS ${gid}`)
-  const gone = withoutDaemon(map, gid, fencedIn)
-  const { failed, damaged } = known(gone.filesystems.get(fscid), `file system ${fscid}`).mdsMap
+export const withDamagedRank = (map: FsMap, gid: bigint, blocklistEpoch: number): FsMap => {
+  const { fscid, mdsMap } = expectDefined(filesystemOfDaemon(map, gid), `file system of MDS ${gid}`)
+  const { rank } = expectDefined(mdsMap.mdsInfo.get(gid), `MDS ${gid}`)
+  const gone = withoutDaemon(map, gid, blocklistEpoch)
+  const { failed, damaged } = expectDefined(gone.filesystems.get(fscid), `file system ${fscid}`).mdsMap
   return withMdsMap(gone, fscid, { failed: withoutItem(failed, rank), damaged: withItem(damaged, rank) })
 }
 
 /** Removes a daemon that has stopped its rank cleanly, and the rank's standby-replay daemons. */
 export const withStoppedRank = (map: FsMap, gid: bigint): FsMap => {
-  const { fscid, mdsMap } = known(filesystemOfDaemon(map, gid), `file system of MDS ${gid}`)
-  const { rank } = known(mdsMap.mdsInfo.get(gid), `MDS ${gid}`)
-  const gone = [...mdsMap.mdsInfo.values()].filter((info) => info.rank === rank).map((info) => info.gid)
+  const { fscid, mdsMap } = expectDefined(filesystemOfDaemon(map, gid), `file system of MDS ${gid}`)
+  const { rank } = expectDefined(mdsMap.mdsInfo.get(gid), `MDS ${gid}`)
+  const removedGids = [...mdsMap.mdsInfo.values()]
+    .filter((info) => info.rank === rank)
+    .map((info) => info.gid)
   return withMdsMap(
-    { ...map, mdsRoles: new Map([...map.mdsRoles].filter(([other]) => !gone.includes(other))) },
+    { ...map, mdsRoles: new Map([...map.mdsRoles].filter(([other]) => !removedGids.includes(other))) },
     fscid,
     {
-      mdsInfo: new Map([...mdsMap.mdsInfo].filter(([other]) => !gone.includes(other))),
+      mdsInfo: new Map([...mdsMap.mdsInfo].filter(([other]) => !removedGids.includes(other))),
       up: withoutEntry(mdsMap.up, rank),
       in: withoutItem(mdsMap.in, rank),
       stopped: withItem(mdsMap.stopped, rank),

@@ -7,7 +7,7 @@ import { isWriteableBy } from '../../codec/type/compat-set.ts'
 import type { Filesystem, FsMap } from './fs-map.ts'
 import { FSCID_NONE, type MdsInfo } from './mds-info.ts'
 import { MDSMAP_FLAG } from './mds-map.ts'
-import { followerOf, hasFlag, isFrozen, isLaggy } from './mds-map-query.ts'
+import { standbyReplayOf, hasFlag, isFrozen, isLaggy } from './mds-map-query.ts'
 
 export const filesystemNamed = ({ filesystems }: FsMap, name: string): Filesystem | undefined =>
   [...filesystems.values()].find((fs) => fs.mdsMap.fsName === name)
@@ -44,7 +44,7 @@ const isUpgradeable = ({ mdsMap }: Filesystem): boolean =>
  */
 export const availableStandby = ({ standbyDaemons }: FsMap, fs: Filesystem): MdsInfo | undefined => {
   const { compat } = fs.mdsMap
-  const able = sortedEntries(standbyDaemons, byBigint)
+  const candidates = sortedEntries(standbyDaemons, byBigint)
     .map(([, info]) => info)
     .filter(
       (info) =>
@@ -54,9 +54,9 @@ export const availableStandby = ({ standbyDaemons }: FsMap, fs: Filesystem): Mds
         (isUpgradeable(fs) || isWriteableBy(info.compat, compat)),
     )
   return (
-    able.find((info) => info.joinFscid === fs.fscid) ??
-    able.findLast((info) => info.joinFscid === FSCID_NONE) ??
-    (hasFlag(fs.mdsMap, MDSMAP_FLAG.REFUSE_STANDBY_FOR_ANOTHER_FS) ? undefined : able[0])
+    candidates.find((info) => info.joinFscid === fs.fscid) ??
+    candidates.findLast((info) => info.joinFscid === FSCID_NONE) ??
+    (hasFlag(fs.mdsMap, MDSMAP_FLAG.REFUSE_STANDBY_FOR_ANOTHER_FS) ? undefined : candidates[0])
   )
 }
 
@@ -65,9 +65,9 @@ export const availableStandby = ({ standbyDaemons }: FsMap, fs: Filesystem): Mds
  * takes over.
  */
 export const replacementFor = (map: FsMap, fs: Filesystem, rank: number): MdsInfo | undefined => {
-  const follower = followerOf(fs.mdsMap, rank)
-  if (follower === undefined) return availableStandby(map, fs)
-  return isFrozen(follower) ? undefined : follower
+  const standbyReplay = standbyReplayOf(fs.mdsMap, rank)
+  if (standbyReplay === undefined) return availableStandby(map, fs)
+  return isFrozen(standbyReplay) ? undefined : standbyReplay
 }
 
 /** Whether a file system keeps its metadata or data in the pool. Source: ceph src/mds/FSMap.cc FSMap::pool_in_use. */

@@ -130,7 +130,7 @@ export const decodeMdsInfo = (r: Reader): MdsInfo =>
 
 export const encodeMdsInfo = (w: Writer, info: MdsInfo): void =>
   w.versioned(STRUCT_V, 4, () => {
-    encodeShared(w, info, encodeEntityAddrvec)
+    encodeCommonFields(w, info, encodeEntityAddrvec)
     w.u64(info.flags)
     encodeCompatSet(w, info.compat)
   })
@@ -138,10 +138,10 @@ export const encodeMdsInfo = (w: Writer, info: MdsInfo): void =>
 /** The encoding before Nautilus (version 7), for peers with `readsOldMaps`. */
 export const encodeOldMdsInfo = (w: Writer, info: MdsInfo): void =>
   w.versioned(STRUCT_V_OLD, 4, () => {
-    encodeShared(w, info, encodeOnlyLegacyAddr)
+    encodeCommonFields(w, info, encodeOnlyLegacyAddr)
   })
 
-const encodeShared = (w: Writer, info: MdsInfo, addrs: typeof encodeEntityAddrvec): void => {
+const encodeCommonFields = (w: Writer, info: MdsInfo, addrs: typeof encodeEntityAddrvec): void => {
   w.u64(info.gid)
   w.string(info.name)
   w.i32(info.rank)

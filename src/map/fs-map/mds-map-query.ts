@@ -32,18 +32,18 @@ export const isResizeable = (map: MdsMap): boolean =>
   [MDS_STATE.CREATING, MDS_STATE.STARTING, MDS_STATE.STOPPING].every((s) => countInState(map, s) === 0)
 
 /** The daemon that serves a rank. */
-export const holderOf = ({ up, mdsInfo }: MdsMap, rank: number): MdsInfo | undefined => {
+export const daemonOfRank = ({ up, mdsInfo }: MdsMap, rank: number): MdsInfo | undefined => {
   const gid = up.get(rank)
   return gid === undefined ? undefined : mdsInfo.get(gid)
 }
 
 /** The standby-replay daemon of a rank. */
-export const followerOf = ({ mdsInfo }: MdsMap, rank: number): MdsInfo | undefined =>
+export const standbyReplayOf = ({ mdsInfo }: MdsMap, rank: number): MdsInfo | undefined =>
   [...mdsInfo.values()].find((info) => info.rank === rank && info.state === MDS_STATE.STANDBY_REPLAY)
 
 export const isFollowable = (map: MdsMap, rank: number): boolean => {
-  const holder = holderOf(map, rank)
-  return holder !== undefined && !isRecovering(holder) && followerOf(map, rank) === undefined
+  const daemon = daemonOfRank(map, rank)
+  return daemon !== undefined && !isRecovering(daemon) && standbyReplayOf(map, rank) === undefined
 }
 
 /** How many standby daemons the file system lacks when `standbys` daemons are available to all file systems. */

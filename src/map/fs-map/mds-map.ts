@@ -188,7 +188,7 @@ const decodeRest = (r: Reader) => {
 }
 
 const i32 = (w: Writer, n: number): void => w.i32(n)
-const ranks = (w: Writer, set: ReadonlySet<number>): void => w.set(set, byNumber, i32)
+const encodeRanks = (w: Writer, set: ReadonlySet<number>): void => w.set(set, byNumber, i32)
 
 export const encodeMdsMap = (w: Writer, map: MdsMap, info = encodeMdsInfo): void =>
   w.versioned(STRUCT_V, COMPAT, () => {
@@ -209,7 +209,7 @@ export const encodeMdsMap = (w: Writer, map: MdsMap, info = encodeMdsInfo): void
     encodeUtime(w, map.created)
     encodeUtime(w, map.modified)
     w.i32(map.tableserver)
-    ranks(w, map.in)
+    encodeRanks(w, map.in)
     encodeRest(w, map)
   })
 
@@ -222,15 +222,15 @@ const encodeRest = (w: Writer, map: MdsMap): void => {
   // Incarnations, which old readers require for every rank.
   w.map(new Map([...map.in].map((rank) => [rank, map.epoch])), byNumber, i32, i32)
   w.map(map.up, byNumber, i32, (out, gid) => out.u64(gid))
-  ranks(w, map.failed)
-  ranks(w, map.stopped)
+  encodeRanks(w, map.failed)
+  encodeRanks(w, map.stopped)
   w.u32(map.lastFailureOsdEpoch)
   w.u8(map.everAllowedFeatures)
   w.u8(map.explicitlyAllowedFeatures)
   w.bool(map.inlineDataEnabled)
   w.bool(map.enabled)
   w.string(map.fsName)
-  ranks(w, map.damaged)
+  encodeRanks(w, map.damaged)
   w.string(map.balancer)
   w.i32(map.standbyCountWanted)
   w.i32(map.oldMaxMds)

@@ -73,7 +73,7 @@ export const NO_MGR_CONTROL: MgrControl = { flags: 0n, forceDisabledModules: new
 export const isMgrDown = ({ control }: MgrMap): boolean =>
   control !== undefined && (control.flags & MGR_FLAG.DOWN) !== 0n
 
-const SINCE_OCTOPUS: readonly string[] = [
+const ALWAYS_ON_SINCE_OCTOPUS: readonly string[] = [
   'balancer',
   'crash',
   'devicehealth',
@@ -86,7 +86,7 @@ const SINCE_OCTOPUS: readonly string[] = [
   'volumes',
 ]
 
-const UNTIL_PACIFIC: MgrMap['alwaysOnModules'] = new Map([
+const ALWAYS_ON_UNTIL_PACIFIC: MgrMap['alwaysOnModules'] = new Map([
   [
     RELEASE.nautilus,
     new Set([
@@ -100,18 +100,18 @@ const UNTIL_PACIFIC: MgrMap['alwaysOnModules'] = new Map([
       'volumes',
     ]),
   ],
-  [RELEASE.octopus, new Set(SINCE_OCTOPUS)],
-  [RELEASE.pacific, new Set(SINCE_OCTOPUS)],
+  [RELEASE.octopus, new Set(ALWAYS_ON_SINCE_OCTOPUS)],
+  [RELEASE.pacific, new Set(ALWAYS_ON_SINCE_OCTOPUS)],
 ])
 
 /** The always-on modules by release, as a monitor of `release` lists them. Source: ceph src/mon/MgrMonitor.cc always_on_modules. */
 export const alwaysOnModulesOf = (release: number): MgrMap['alwaysOnModules'] =>
   release <= RELEASE.pacific
-    ? UNTIL_PACIFIC
+    ? ALWAYS_ON_UNTIL_PACIFIC
     : new Map(
         Array.from({ length: release - RELEASE.octopus + 1 }, (_, i) => [
           RELEASE.octopus + i,
-          new Set(SINCE_OCTOPUS),
+          new Set(ALWAYS_ON_SINCE_OCTOPUS),
         ]),
       )
 

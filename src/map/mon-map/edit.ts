@@ -3,7 +3,7 @@
  * keeps the order of the other monitors. In older maps, and in a map without features, ranks are ordered by address.
  * Source: ceph src/mon/MonMap.h MonMap::add, remove, rename; src/tools/monmaptool.cc.
  */
-import { invariant, known } from '../../base/assert.ts'
+import { invariant, expectDefined } from '../../base/assert.ts'
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import type { EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import { UTIME_ZERO, type Utime } from '../../codec/type/utime.ts'
@@ -27,7 +27,7 @@ export const requiredMonFeatures = (map: MonMap): bigint => map.persistentFeatur
 const ranksAreExplicit = (map: MonMap): boolean => (requiredMonFeatures(map) & MON_FEATURE.nautilus) !== 0n
 
 /** `map` with min_mon_release raised to `release`, and with `monFeatures` added to the persistent features; nothing is removed. */
-export const raisedTo = (map: MonMap, release: number, monFeatures: bigint): MonMap => {
+export const withRaisedRelease = (map: MonMap, release: number, monFeatures: bigint): MonMap => {
   const raised = {
     ...map,
     minMonRelease: Math.max(map.minMonRelease, release),
@@ -39,7 +39,7 @@ export const raisedTo = (map: MonMap, release: number, monFeatures: bigint): Mon
 }
 
 /** Whether the map records when each monitor was added. Ceph does so since 19.2.4, whose maps have no cipher policy yet. */
-const datesMembers = ({ ciphers, mons }: MonMap): boolean =>
+const recordsTimeAdded = ({ ciphers, mons }: MonMap): boolean =>
   ciphers !== undefined || [...mons.values()].some(({ timeAdded }) => timeAdded !== undefined)
 
 /**
@@ -52,8 +52,8 @@ export const addMon = (map: MonMap, mon: MonInfo, now = UTIME_ZERO): MonMap => {
     monOfAddrs(map, mon.publicAddrs) === undefined,
     `an address of mon.${mon.name} is already in the monmap`,
   )
-  const dated = datesMembers(map) ? { timeAdded: now, ...mon } : mon
-  const mons = withEntry(map.mons, mon.name, dated)
+  const added = recordsTimeAdded(map) ? { timeAdded: now, ...mon } : mon
+  const mons = withEntry(map.mons, mon.name, added)
   const isTiebreaker = map.stretchModeEnabled && mon.name === map.tiebreakerMon
   return {
     ...map,
@@ -82,16 +82,16 @@ export const removeMon = (map: MonMap, name: string): MonMap => {
  * tiebreaker are allowed again, because no quorum could form to change that.
  */
 export const withOnlyMons = (map: MonMap, names: readonly string[]): MonMap => {
-  const left = {
+  const reduced = {
     ...map.ranks.filter((name) => !names.includes(name)).reduce(removeMon, map),
     // No monitor is left that could still refer to a removed rank.
     removedRanks: new Set<number>(),
     stretchMarkedDownMons: new Set(names.filter((name) => map.stretchMarkedDownMons.has(name))),
   }
-  return names.some((name) => !isDisallowed(left, name))
-    ? left
+  return names.some((name) => !isDisallowed(reduced, name))
+    ? reduced
     : {
-        ...left,
+        ...reduced,
         stretchMarkedDownMons: new Set(),
         disallowedLeaders: new Set(names.filter((name) => name === map.tiebreakerMon)),
       }
@@ -99,7 +99,7 @@ export const withOnlyMons = (map: MonMap, names: readonly string[]): MonMap => {
 
 /** Renames monitor `from` to `to`. In a map with explicit ranks, it keeps its rank. */
 export const renameMon = (map: MonMap, from: string, to: string): MonMap => {
-  const mon = known(map.mons.get(from), `mon.${from} in the monmap`)
+  const mon = expectDefined(map.mons.get(from), `mon.${from} in the monmap`)
   invariant(!map.mons.has(to), `mon.${to} is already in the monmap`)
   const mons = withEntry(withoutEntry(map.mons, from), to, { ...mon, name: to })
   const ranks = ranksAreExplicit(map)

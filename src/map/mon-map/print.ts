@@ -9,12 +9,12 @@ import type { CipherPolicy } from './cipher-policy.ts'
 import { monFeatureNames } from './mon-feature.ts'
 import type { MonInfo, MonMap } from './mon-map.ts'
 import { monOfRank } from './rank.ts'
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 
 const inRankOrder = (map: MonMap): readonly MonInfo[] =>
-  map.ranks.map((name, rank) => known(monOfRank(map, rank), `mon.${name} of rank ${rank}`))
+  map.ranks.map((name, rank) => expectDefined(monOfRank(map, rank), `mon.${name} of rank ${rank}`))
 
-const joined = (names: ReadonlySet<string>): string => [...names].sort(byBytes).join(',')
+const joinNames = (names: ReadonlySet<string>): string => [...names].sort(byBytes).join(',')
 
 /** A monitor's CRUSH location as text, such as `{datacenter=a}`. */
 export const printLocation = (loc: ReadonlyMap<string, string>): string =>
@@ -22,10 +22,10 @@ export const printLocation = (loc: ReadonlyMap<string, string>): string =>
     .map(([type, bucket]) => `${type}=${bucket}`)
     .join(',')}}`
 
-const isTentacle = ({ ciphers }: MonMap): boolean => ciphers !== undefined
+const hasTentacleFormat = ({ ciphers }: MonMap): boolean => ciphers !== undefined
 
 /** The suffix that Ceph appends to two JSON keys up to release 19. */
-const colonOf = (map: MonMap): string => (isTentacle(map) ? '' : ': ')
+const keySuffixOf = (map: MonMap): string => (hasTentacleFormat(map) ? '' : ': ')
 
 /** Lines of `ceph mon dump`, each ending in a newline. */
 export const printMonMap = (map: MonMap): string => {
@@ -39,7 +39,7 @@ export const printMonMap = (map: MonMap): string => {
     `election_strategy: ${map.strategy}`,
     ...(stretchModeEnabled ? ['stretch_mode_enabled 1', `tiebreaker_mon ${map.tiebreakerMon}`] : []),
     ...(stretchModeEnabled || map.disallowedLeaders.size > 0
-      ? [`disallowed_leaders ${joined(map.disallowedLeaders)}`]
+      ? [`disallowed_leaders ${joinNames(map.disallowedLeaders)}`]
       : []),
     ...inRankOrder(map).map((mon, rank) => {
       const location = mon.crushLoc.size > 0 ? `; crush_location ${printLocation(mon.crushLoc)}` : ''
@@ -80,7 +80,7 @@ export const printMonMapSummary = (map: MonMap): string => {
     ([name, mon]) => `${name}=${printAddrvec(mon.publicAddrs)}`,
   )
   const disallowed =
-    map.minMonRelease >= RELEASE.reef ? ` disallowed_leaders: {${joined(map.disallowedLeaders)}}` : ''
+    map.minMonRelease >= RELEASE.reef ? ` disallowed_leaders: {${joinNames(map.disallowedLeaders)}}` : ''
   const removed = [...map.removedRanks].join(',')
   return `e${map.epoch}: ${map.mons.size} mons at {${mons.join(',')}} removed_ranks: {${removed}}${disallowed}`
 }
@@ -95,18 +95,18 @@ export const monMapJson = (map: MonMap): JsonRecord => ({
   min_mon_release: map.minMonRelease,
   min_mon_release_name: releaseName(map.minMonRelease),
   election_strategy: map.strategy,
-  [`disallowed_leaders${colonOf(map)}`]: joined(map.disallowedLeaders),
+  [`disallowed_leaders${keySuffixOf(map)}`]: joinNames(map.disallowedLeaders),
   stretch_mode: map.stretchModeEnabled,
   tiebreaker_mon: map.tiebreakerMon,
-  [`removed_ranks${colonOf(map)}`]: [...map.removedRanks].sort(byNumber).join(','),
+  [`removed_ranks${keySuffixOf(map)}`]: [...map.removedRanks].sort(byNumber).join(','),
   features: {
     persistent: monFeatureNames(map.persistentFeatures),
     optional: monFeatureNames(map.optionalFeatures),
   },
-  mons: inRankOrder(map).map((mon, rank) => monJson(mon, rank, isTentacle(map))),
+  mons: inRankOrder(map).map((mon, rank) => monJson(mon, rank, hasTentacleFormat(map))),
 })
 
-const monJson = (mon: MonInfo, rank: number, isNew: boolean): JsonRecord => ({
+const monJson = (mon: MonInfo, rank: number, isTentacleFormat: boolean): JsonRecord => ({
   rank,
   name: mon.name,
   public_addrs: addrvecJson(mon.publicAddrs),
@@ -115,7 +115,7 @@ const monJson = (mon: MonInfo, rank: number, isNew: boolean): JsonRecord => ({
   priority: mon.priority,
   weight: mon.weight,
   ...(mon.timeAdded === undefined ? {} : { time_added: printUtimeColon(mon.timeAdded) }),
-  crush_location: isNew
+  crush_location: isTentacleFormat
     ? sortedEntries(mon.crushLoc, byBytes).map(([key, val]) => ({ key, val }))
     : printLocation(mon.crushLoc),
 })

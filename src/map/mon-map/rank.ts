@@ -1,6 +1,6 @@
 /** Ranks and addresses of a monmap. Source: ceph src/mon/MonMap.h, MonMap::calc_legacy_ranks of MonMap.cc. */
 import { byBytes } from '../../base/ordered.ts'
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 import {
   BLANK_ADDR,
   compareAddr,
@@ -41,7 +41,7 @@ export const rankOfAddrs = (map: MonMap, addrs: EntityAddrvec): number => {
 
 /** Addresses of the monitor at `rank`; asserts when the map has no such rank. */
 export const addrsOfRank = (map: MonMap, rank: number): EntityAddrvec =>
-  known(monOfRank(map, rank), `rank ${rank} in the monmap`).publicAddrs
+  expectDefined(monOfRank(map, rank), `rank ${rank} in the monmap`).publicAddrs
 
 const rankAddr = (mon: MonInfo): EntityAddr => legacyAddr(mon.publicAddrs) ?? mon.publicAddrs[0] ?? BLANK_ADDR
 

@@ -9,29 +9,33 @@ import type { MonMap } from './mon-map.ts'
 import { monOfAddrs, ranksByAddr } from './rank.ts'
 
 /** The name prefix of a monitor of which only the address is known; a letter follows it. */
-export const UNNAMED = 'noname-'
+export const UNNAMED_PREFIX = 'noname-'
 
 /** Gives `name` to the unnamed monitor at `addrs`, if there is one. */
 export const nameMon = (map: MonMap, name: string, addrs: EntityAddrvec): MonMap => {
   const mon = monOfAddrs(map, addrs)
-  return mon?.name.startsWith(UNNAMED) === true && !map.mons.has(name) ? renameMon(map, mon.name, name) : map
+  return mon?.name.startsWith(UNNAMED_PREFIX) === true && !map.mons.has(name)
+    ? renameMon(map, mon.name, name)
+    : map
 }
 
 /**
- * `map` with exactly the monitors `members`. Missing members are added: mon.`own` at `addrs`, the others at a placeholder address. Also
+ * `map` with exactly the monitors `members`. Missing members are added: mon.`ownName` at `addrs`, the others at a placeholder address. Also
  * returns the addresses of the removed monitors, because any of them may turn out to belong to a member.
  */
 export const withMembers = (
   map: MonMap,
   members: readonly string[],
-  own: string,
+  ownName: string,
   addrs: EntityAddrvec,
 ): { readonly map: MonMap; readonly removed: readonly EntityAddrvec[] } => {
   const others = [...map.mons.values()].filter(({ name }) => !members.includes(name))
   const kept = others.reduce((rest, { name }) => removeMon(rest, name), map)
   const all = members.reduce(
-    (known, name, i) =>
-      known.mons.has(name) ? known : addMon(known, monInfo(name, name === own ? addrs : [nowhere(i + 1)])),
+    (current, name, i) =>
+      current.mons.has(name)
+        ? current
+        : addMon(current, monInfo(name, name === ownName ? addrs : [placeholderAddr(i + 1)])),
     kept,
   )
   return {
@@ -41,4 +45,4 @@ export const withMembers = (
 }
 
 // The nonce distinguishes several unknown addresses.
-const nowhere = (nonce: number): EntityAddrvec[number] => entityAddr('legacy', '0.0.0.0', 0, nonce)
+const placeholderAddr = (nonce: number): EntityAddrvec[number] => entityAddr('legacy', '0.0.0.0', 0, nonce)

@@ -9,16 +9,16 @@ import type { DecodeError } from '../../codec/error.ts'
 import { NO_ADDRS } from '../../codec/type/packed-addrs.ts'
 import { OSD_STATE, OSD_WEIGHT_OUT } from './constant.ts'
 import type { Incremental } from './incremental.ts'
-import { noteReplaced } from './osd-column.ts'
+import { recordChangedCopy } from './osd-column.ts'
 import { NO_OSD, type Osd, type OsdMap } from './osd-map.ts'
 
 type OsdPart = Pick<OsdMap, 'osds' | 'hasPrimaryAffinity'>
 
 /** A mutable copy of an OSD, in the map that is being built. */
-type Copy = { -readonly [Field in keyof Osd]: Osd[Field] }
+type MutableOsd = { -readonly [Field in keyof Osd]: Osd[Field] }
 
 // Copying field by field is several times faster than an object spread, and an epoch may change every OSD.
-const copyOf = (osd: Osd): Copy => ({
+const copyOf = (osd: Osd): MutableOsd => ({
   state: osd.state,
   weight: osd.weight,
   primaryAffinity: osd.primaryAffinity,
@@ -36,7 +36,7 @@ class OsdEdits {
   private readonly before: readonly Osd[]
   private readonly osds: Osd[]
   /** The first changed id that is not below max_osd. */
-  outside: number | undefined
+  firstInvalidId: number | undefined
 
   constructor(osds: readonly Osd[], maxOsd: number) {
     this.before = osds
@@ -44,10 +44,10 @@ class OsdEdits {
     while (this.osds.length < maxOsd) this.osds.push(NO_OSD)
   }
 
-  each<V>(changes: ReadonlyMap<number, V>, change: (osd: Copy, value: V, id: number) => unknown): void {
+  each<V>(changes: ReadonlyMap<number, V>, change: (osd: MutableOsd, value: V, id: number) => unknown): void {
     changes.forEach((value, id) => {
       const osd = this.osds[id]
-      if (osd === undefined) this.outside ??= id
+      if (osd === undefined) this.firstInvalidId ??= id
       else change((this.osds[id] = osd === (this.before[id] ?? NO_OSD) ? copyOf(osd) : osd), value, id)
     })
   }
@@ -76,7 +76,7 @@ const OSD_FIELDS = [
   'newUuid',
 ] as const
 
-interface Applied {
+interface AppliedIncremental {
   readonly inc: Incremental
   readonly hadPrimaryAffinity: boolean
   readonly result: E.Either<DecodeError, OsdPart>
@@ -84,7 +84,7 @@ interface Applied {
 
 // The last incremental that was applied to an array of OSDs. A leader applies its pending incremental several times while it
 // fills in the other fields. With this cache it gets the same OSD objects each time, so their cached encoding stays valid.
-const lastApplied = new Memo<OsdMap['osds'], Applied>()
+const lastApplied = new Memo<OsdMap['osds'], AppliedIncremental>()
 
 /** The OSDs after `inc`; `map` already has the epoch and time of `inc`. Errors: BadValue for an OSD at or above max_osd. */
 export const applyOsdChanges = (map: OsdMap, inc: Incremental): E.Either<DecodeError, OsdPart> => {
@@ -103,13 +103,13 @@ const changedOsds = (map: OsdMap, inc: Incremental): E.Either<DecodeError, OsdPa
   const { osds, hasPrimaryAffinity } = map
   if (!touchesOsds(inc)) return E.right({ osds, hasPrimaryAffinity })
   const edits = new OsdEdits(osds, inc.newMaxOsd >= 0 ? inc.newMaxOsd : osds.length)
-  edits.each(inc.newWeight, weigh)
+  edits.each(inc.newWeight, setWeight)
   edits.each(inc.newPrimaryAffinity, (osd, affinity) => (osd.primaryAffinity = affinity))
-  const wiped: number[] = []
-  edits.each(inc.newState, (osd, given, id) => {
-    const bits = given === 0 ? OSD_STATE.UP : given
-    if (wipes(osd, bits)) wiped.push(id)
-    flip(osd, bits, map)
+  const removedIds: number[] = []
+  edits.each(inc.newState, (osd, stateBits, id) => {
+    const bits = stateBits === 0 ? OSD_STATE.UP : stateBits
+    if (clearsExists(osd, bits)) removedIds.push(id)
+    toggleState(osd, bits, map)
   })
   edits.each(inc.newUpClient, (osd, clientAddrs, id) => {
     osd.state = (osd.state | OSD_STATE.EXISTS | OSD_STATE.UP) & ~OSD_STATE.STOP
@@ -126,13 +126,13 @@ const changedOsds = (map: OsdMap, inc: Incremental): E.Either<DecodeError, OsdPa
   edits.each(inc.newLost, (osd, lostAt) => (osd.info = { ...osd.info, lostAt }))
   edits.each(inc.newXinfo, (osd, xinfo) => (osd.xinfo = xinfo))
   edits.each(inc.newUuid, (osd, uuid) => (osd.uuid = uuid))
-  if (edits.outside !== undefined)
-    return E.left({ _tag: 'BadValue', at: 0, what: `osd.${edits.outside} is not below max_osd` })
-  noteReplaced(osds, edits.done())
+  if (edits.firstInvalidId !== undefined)
+    return E.left({ _tag: 'BadValue', at: 0, what: `osd.${edits.firstInvalidId} is not below max_osd` })
+  recordChangedCopy(osds, edits.done())
   return E.right({
     osds: edits.done(),
     // Wiping an OSD sets its affinity to the default, and setting any affinity adds the vector of affinities.
-    hasPrimaryAffinity: hasPrimaryAffinity || inc.newPrimaryAffinity.size > 0 || wiped.length > 0,
+    hasPrimaryAffinity: hasPrimaryAffinity || inc.newPrimaryAffinity.size > 0 || removedIds.length > 0,
   })
 }
 
@@ -152,18 +152,18 @@ const touchesOsds = (inc: Incremental): boolean =>
   ].some((changes) => changes.size > 0)
 
 // A non-zero weight marks an OSD in: it exists, and no old weight is left to restore.
-const weigh = (osd: Copy, weight: number): void => {
+const setWeight = (osd: MutableOsd, weight: number): void => {
   osd.weight = weight
   if (weight === OSD_WEIGHT_OUT) return
   osd.state = (osd.state | OSD_STATE.EXISTS) & ~(OSD_STATE.AUTOOUT | OSD_STATE.NEW)
   if (osd.xinfo.oldWeight !== 0) osd.xinfo = { ...osd.xinfo, oldWeight: 0 }
 }
 
-const wipes = (osd: Osd, bits: number): boolean => (osd.state & bits & OSD_STATE.EXISTS) !== 0
+const clearsExists = (osd: Osd, bits: number): boolean => (osd.state & bits & OSD_STATE.EXISTS) !== 0
 
 // Toggles state bits. An OSD that ceases to exist keeps its weight and loses everything else.
-const flip = (osd: Copy, bits: number, map: OsdMap): void => {
-  if (wipes(osd, bits)) {
+const toggleState = (osd: MutableOsd, bits: number, map: OsdMap): void => {
+  if (clearsExists(osd, bits)) {
     Object.assign(osd, NO_OSD, { weight: osd.weight })
     return
   }

@@ -25,7 +25,7 @@ import { osdMapOf } from './codec.ts'
 import { OSDMAP_FLAG, OSDMAP_LEGACY_REQUIRE_FLAGS } from './constant.ts'
 import type { Incremental } from './incremental.ts'
 import type { OsdMap } from './osd-map.ts'
-import { PackedGroups } from './packed-groups.ts'
+import { PackedPgMap } from './packed-pg-map.ts'
 
 /**
  * `map` after `inc`, whose epoch must be the next one (asserts otherwise).
@@ -39,9 +39,9 @@ export const applyIncremental = (
   fullMapOf = osdMapOf,
 ): E.Either<DecodeError, OsdMap> => {
   invariant(inc.epoch === map.epoch + 1, `incremental ${inc.epoch} applied to osdmap ${map.epoch}`)
-  if (inc.epoch !== 1 && inc.fsid !== map.fsid) return bad(`incremental of cluster ${inc.fsid}`)
+  if (inc.epoch !== 1 && inc.fsid !== map.fsid) return badValue(`incremental of cluster ${inc.fsid}`)
   if (inc.fullmap.length > 0) return fullMapOf(inc.fullmap)
-  if (!purgesOnlyQueued(map, inc)) return bad('purged snapshots that were not queued')
+  if (!purgesOnlyQueued(map, inc)) return badValue('purged snapshots that were not queued')
   const base: OsdMap = {
     ...map,
     fsid: inc.epoch === 1 ? inc.fsid : map.fsid,
@@ -60,7 +60,7 @@ export const applyIncremental = (
   return applyCrush({ ...next, ...applyReleases(next, inc), ...applyRest(base, inc) }, inc)
 }
 
-const bad = (what: string): E.Either<DecodeError, never> => E.left({ _tag: 'BadValue', at: 0, what })
+const badValue = (what: string): E.Either<DecodeError, never> => E.left({ _tag: 'BadValue', at: 0, what })
 
 /** `map` with `changes` set first and `removed` deleted afterwards. */
 const updated = <K, V>(
@@ -68,11 +68,11 @@ const updated = <K, V>(
   changes: ReadonlyMap<K, V>,
   removed: Iterable<K> = [],
 ): ReadonlyMap<K, V> => {
-  const gone = [...removed]
-  if (changes.size === 0 && gone.length === 0) return map
+  const removedKeys = [...removed]
+  if (changes.size === 0 && removedKeys.length === 0) return map
   const next = new Map<K, V>()
   for (const entries of [map, changes]) entries.forEach((value, key) => next.set(key, value))
-  for (const key of gone) next.delete(key)
+  for (const key of removedKeys) next.delete(key)
   return next
 }
 
@@ -86,13 +86,13 @@ const applyFlags = (map: OsdMap, inc: Incremental): Pick<OsdMap, 'flags' | 'requ
   const { flags, requireOsdRelease } = map
   if (inc.newFlags < 0) return { flags, requireOsdRelease }
   // Before Luminous, a flag stores the required release.
-  const said =
+  const releaseOfFlags =
     (inc.newFlags & OSDMAP_FLAG.REQUIRE_KRAKEN) !== 0
       ? RELEASE.kraken
       : (inc.newFlags & OSDMAP_FLAG.REQUIRE_JEWEL) !== 0
         ? RELEASE.jewel
         : RELEASE.unknown
-  return { flags: inc.newFlags, requireOsdRelease: Math.max(requireOsdRelease, said) }
+  return { flags: inc.newFlags, requireOsdRelease: Math.max(requireOsdRelease, releaseOfFlags) }
 }
 
 const applyPools = (map: OsdMap, inc: Incremental) => {
@@ -129,32 +129,32 @@ const nextSnapsQueue = (map: OsdMap, inc: Incremental): ReadonlyMap<bigint, Snap
   return queue
 }
 
-const isPacked = <V>(map: ReadonlyMap<PgKey, V>): map is PackedGroups<V> => map instanceof PackedGroups
+const isPacked = <V>(map: ReadonlyMap<PgKey, V>): map is PackedPgMap<V> => map instanceof PackedPgMap
 
-const updatedGroups = <V>(
+const updatedPgMap = <V>(
   map: ReadonlyMap<PgKey, V>,
   changes: ReadonlyMap<PgKey, V>,
   removed: Iterable<PgKey>,
 ): ReadonlyMap<PgKey, V> => {
-  const gone = [...removed]
-  if (changes.size + gone.length === 0) return map
-  return (isPacked(map) ? map.updated(changes, gone) : undefined) ?? updated(map, changes, gone)
+  const removedKeys = [...removed]
+  if (changes.size + removedKeys.length === 0) return map
+  return (isPacked(map) ? map.updated(changes, removedKeys) : undefined) ?? updated(map, changes, removedKeys)
 }
 
 const applyPlacement = (map: OsdMap, inc: Incremental) => ({
-  pgTemp: updatedGroups(
+  pgTemp: updatedPgMap(
     map.pgTemp,
     inc.newPgTemp,
     keysWhere(inc.newPgTemp, (osds) => osds.length === 0),
   ),
-  primaryTemp: updatedGroups(
+  primaryTemp: updatedPgMap(
     map.primaryTemp,
     inc.newPrimaryTemp,
     keysWhere(inc.newPrimaryTemp, (osd) => osd === -1),
   ),
-  pgUpmap: updatedGroups(map.pgUpmap, inc.newPgUpmap, inc.oldPgUpmap),
-  pgUpmapItems: updatedGroups(map.pgUpmapItems, inc.newPgUpmapItems, inc.oldPgUpmapItems),
-  pgUpmapPrimaries: updatedGroups(map.pgUpmapPrimaries, inc.newPgUpmapPrimaries, inc.oldPgUpmapPrimaries),
+  pgUpmap: updatedPgMap(map.pgUpmap, inc.newPgUpmap, inc.oldPgUpmap),
+  pgUpmapItems: updatedPgMap(map.pgUpmapItems, inc.newPgUpmapItems, inc.oldPgUpmapItems),
+  pgUpmapPrimaries: updatedPgMap(map.pgUpmapPrimaries, inc.newPgUpmapPrimaries, inc.oldPgUpmapPrimaries),
 })
 
 const applyReleases = (map: OsdMap, inc: Incremental): Partial<OsdMap> => {
@@ -172,9 +172,10 @@ const applyReleases = (map: OsdMap, inc: Incremental): Partial<OsdMap> => {
   return { ...client, requireOsdRelease: release, flags }
 }
 
-const changedTime = (now: Utime, then: Utime): Utime => (now.sec === 0 && now.nsec === 0 ? then : now)
+const changedTime = (newTime: Utime, previous: Utime): Utime =>
+  newTime.sec === 0 && newTime.nsec === 0 ? previous : newTime
 // Ratios have single precision on the wire, and are printed like that.
-const changedRatio = (ratio: number, then: number): number => (ratio >= 0 ? Math.fround(ratio) : then)
+const changedRatio = (ratio: number, previous: number): number => (ratio >= 0 ? Math.fround(ratio) : previous)
 
 const applyRest = (map: OsdMap, inc: Incremental) => ({
   lastUpChange: changedTime(inc.newLastUpChange, map.lastUpChange),

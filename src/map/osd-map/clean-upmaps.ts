@@ -9,7 +9,7 @@ import { allowsOsds, haveWeights } from '../crush/verify-upmap.ts'
 import { OSD_WEIGHT_OUT } from './constant.ts'
 import type { Incremental } from './incremental.ts'
 import type { OsdMap, UpmapItems } from './osd-map.ts'
-import { choosesSame, mappedOsds } from './placement.ts'
+import { hasSameCrushInputs, mappedOsds } from './placement.ts'
 import type { Pool } from './pool.ts'
 
 /** Amends `inc`, which turns `old` into `next`, so that it adds no invalid or redundant upmaps, and removes those that exist. */
@@ -18,15 +18,15 @@ export function* withCleanUpmaps(old: OsdMap, next: OsdMap, inc: Incremental): W
   const oldPgUpmap = new Set(inc.oldPgUpmap)
   const newPgUpmapItems = new Map(inc.newPgUpmapItems)
   const oldPgUpmapItems = new Set(inc.oldPgUpmapItems)
-  for (const pg of doubtfulGroups(old, next, inc)) {
+  for (const pg of pgsToValidate(old, next, inc)) {
     const items = next.pgUpmapItems.get(pg)
-    const kept = validate(next, pg)
-    if (kept === 'none') {
+    const validItems = validUpmapItems(next, pg)
+    if (validItems === 'none') {
       newPgUpmap.delete(pg)
       newPgUpmapItems.delete(pg)
       if (next.pgUpmap.has(pg)) oldPgUpmap.add(pg)
       if (items !== undefined) oldPgUpmapItems.add(pg)
-    } else if (items !== undefined && kept.length < items.length) newPgUpmapItems.set(pg, kept)
+    } else if (items !== undefined && validItems.length < items.length) newPgUpmapItems.set(pg, validItems)
     yield 1
   }
   return { ...inc, newPgUpmap, oldPgUpmap, newPgUpmapItems, oldPgUpmapItems }
@@ -36,21 +36,21 @@ export function* withCleanUpmaps(old: OsdMap, next: OsdMap, inc: Incremental): W
  * The PGs whose upmaps must be validated again, because `inc` changes something that their validity depends on. A balanced cluster
  * has upmaps for a large share of its PGs, and an OSD that goes down or up affects none of them.
  */
-const doubtfulGroups = (old: OsdMap, next: OsdMap, inc: Incremental): Iterable<PgKey> => {
-  const kinds = [next.pgUpmap, next.pgUpmapItems, next.pgUpmapPrimaries]
-  if (kinds.every(({ size }) => size === 0)) return []
+const pgsToValidate = (old: OsdMap, next: OsdMap, inc: Incremental): Iterable<PgKey> => {
+  const upmapTables = [next.pgUpmap, next.pgUpmapItems, next.pgUpmapPrimaries]
+  if (upmapTables.every(({ size }) => size === 0)) return []
   const all = (): readonly PgKey[] => [
     ...next.pgUpmap.keys(),
     ...next.pgUpmapItems.keys(),
     ...next.pgUpmapPrimaries.keys(),
   ]
-  if (!choosesSame(old, next)) return all()
+  if (!hasSameCrushInputs(old, next)) return all()
   const pools = new Set([...inc.newPools.keys(), ...inc.oldPools])
   return new Set([
     ...(pools.size === 0 ? [] : all().filter((pg) => pools.has(poolOfPgKey(pg)))),
     ...[inc.newPgUpmap, inc.newPgUpmapItems, inc.newPgUpmapPrimaries, inc.oldPgUpmap, inc.oldPgUpmapItems]
       .flatMap((changed) => [...changed.keys()])
-      .filter((pg) => kinds.some((kind) => kind.has(pg))),
+      .filter((pg) => upmapTables.some((table) => table.has(pg))),
   ])
 }
 
@@ -67,12 +67,12 @@ export function* withCleanPrimaries(old: OsdMap, next: OsdMap, inc: Incremental)
     oldPgUpmapPrimaries.add(pg)
   }
   const merging = new Set<bigint>()
-  for (const pg of doubtfulGroups(old, next, inc)) {
+  for (const pg of pgsToValidate(old, next, inc)) {
     const primary = next.pgUpmapPrimaries.get(pg)
     if (isMerging(next, pg)) merging.add(poolOfPgKey(pg))
     else if (
       primary !== undefined &&
-      (validate(next, pg) === 'none' || mappedOsds(next, pg).raw.indexOf(primary) < 1)
+      (validUpmapItems(next, pg) === 'none' || mappedOsds(next, pg).raw.indexOf(primary) < 1)
     )
       remove(pg)
     yield 1
@@ -90,7 +90,7 @@ const isMerging = (map: OsdMap, pg: PgKey): boolean => {
 }
 
 /** The PG's pg_upmap_items pairs that still have an effect; `none` when all upmaps of the PG must be removed. */
-const validate = (map: OsdMap, pg: PgKey): UpmapItems | 'none' => {
+const validUpmapItems = (map: OsdMap, pg: PgKey): UpmapItems | 'none' => {
   const pool = map.pools.get(poolOfPgKey(pg))
   if (pool === undefined || isMerging(map, pg)) return 'none'
   const { raw, mapped } = mappedOsds(map, pg)
@@ -102,11 +102,13 @@ const validate = (map: OsdMap, pg: PgKey): UpmapItems | 'none' => {
     return 'none'
   const items = map.pgUpmapItems.get(pg)
   if (items === undefined) return []
-  const kept = items.filter(([from, to]) => raw.includes(from) && !isOut(to))
-  if (kept.length === 0) return 'none'
+  const validItems = items.filter(([from, to]) => raw.includes(from) && !isOut(to))
+  if (validItems.length === 0) return 'none'
   // Differs (timing): when some pg_upmap_items pairs of a PG are removed as obsolete, the remaining pairs are validated in the same osdmap
   // epoch; Ceph validates them in the next epoch.
-  return kept.length < items.length ? validate({ ...map, pgUpmapItems: new Map([[pg, kept]]) }, pg) : kept
+  return validItems.length < items.length
+    ? validUpmapItems({ ...map, pgUpmapItems: new Map([[pg, validItems]]) }, pg)
+    : validItems
 }
 
 /**

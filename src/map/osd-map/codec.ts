@@ -15,23 +15,23 @@ import { decodeFrom, decodeWhole, type Reader } from '../../codec/reader.ts'
 import { decodePackedAddrsArray, NO_ADDRS } from '../../codec/type/packed-addrs.ts'
 import { decodeUtime, encodeUtime } from '../../codec/type/utime.ts'
 import { decodeUuid, encodeUuid } from '../../codec/type/uuid.ts'
-import { encoded, encodedOnce, versionedPieces, type Writer } from '../../codec/writer.ts'
+import { encoded, encodedOnce, versionedChunks, type Writer } from '../../codec/writer.ts'
 import { decodeCrushMap, crushMapBytes } from '../crush/codec.ts'
 import type { CrushMap } from '../crush/crush-map.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import { OSDMAP_FLAG, OSDMAP_LEGACY_REQUIRE_FLAGS } from './constant.ts'
 import {
-  type DecodeExceptions,
-  decodeExceptions,
-  decodePackedExceptions,
-  exceptionBytes,
+  type DecodeOverrides,
+  decodeOverrides,
+  decodePackedOverrides,
+  overrideBytes,
   ONE_OSD,
   OSD_LIST,
   OSD_PAIRS,
-} from './exceptions.ts'
+} from './pg-overrides.ts'
 import * as field from './field-codec.ts'
 import { formOfFeatures, type MapForm, mapFeaturesOf } from './map-form.ts'
-import { type ColumnBytes, type ColumnName, noteReplaced, osdColumns } from './osd-column.ts'
+import { type ColumnBytes, type ColumnName, recordChangedCopy, osdColumns } from './osd-column.ts'
 import { decodeOsdInfo, decodeOsdXinfo } from './osd-info.ts'
 import { NO_OSD, NO_STRETCH_MODE, type Osd, type OsdMap, type StretchMode } from './osd-map.ts'
 
@@ -48,30 +48,30 @@ const NO_ELEMENTS = Buffer.alloc(4)
  * a peer that lacks some of these features have another checksum.
  */
 export const osdMapBytes = (map: OsdMap, features = mapFeaturesOf(map.requireOsdRelease)): Buffer => {
-  const pieces = osdMapPieces(map, features)
-  const crc = encoded((w) => void w.u32(crcOfPieces(pieces)))
-  return Buffer.concat([...pieces, crc])
+  const chunks = osdMapChunks(map, features)
+  const crc = encoded((w) => void w.u32(crcOfChunks(chunks)))
+  return Buffer.concat([...chunks, crc])
 }
 
 /** The checksum that `osdMapBytes` ends with, without joining the bytes. */
 export const osdMapChecksum = (map: OsdMap): number =>
-  crcOfPieces(osdMapPieces(map, mapFeaturesOf(map.requireOsdRelease)))
+  crcOfChunks(osdMapChunks(map, mapFeaturesOf(map.requireOsdRelease)))
 
-const crcOfPieces = (pieces: readonly Buffer[]): number =>
-  pieces.reduce((crc, piece) => crc32c(crc, piece), CRC_SEED)
+const crcOfChunks = (chunks: readonly Buffer[]): number =>
+  chunks.reduce((crc, chunk) => crc32c(crc, chunk), CRC_SEED)
 
 // The encoded map without its checksum, in chunks.
-const osdMapPieces = (map: OsdMap, features: bigint): readonly Buffer[] => {
+const osdMapChunks = (map: OsdMap, features: bigint): readonly Buffer[] => {
   const columns = osdColumns(map.osds)
-  const wanted = formOfFeatures(features)
+  const peerForm = formOfFeatures(features)
   // Existing upmap primaries are encoded for every client: one that did not see them would use the wrong primary.
-  const form = { ...wanted, hasUpmapPrimaries: wanted.hasUpmapPrimaries || map.pgUpmapPrimaries.size > 0 }
+  const form = { ...peerForm, hasUpmapPrimaries: peerForm.hasUpmapPrimaries || map.pgUpmapPrimaries.size > 0 }
   const clientV = form.hasUpmapPrimaries ? CLIENT_V_REEF : CLIENT_V
   const sections = [
-    ...versionedPieces(clientV, 1, clientSection(map, columns, form)),
-    ...versionedPieces(osdSectionVersion(map), 1, osdSection(map, columns)),
+    ...versionedChunks(clientV, 1, clientSection(map, columns, form)),
+    ...versionedChunks(osdSectionVersion(map), 1, osdSection(map, columns)),
   ]
-  return versionedPieces(8, 7, sections, CRC_BYTES)
+  return versionedChunks(8, 7, sections, CRC_BYTES)
 }
 
 /** The checksum at the end of a full map's bytes: `full_crc` of the incremental that leads to it. */
@@ -82,30 +82,31 @@ export const osdMapCrc = (bytes: Buffer): number => bytes.readUInt32LE(bytes.len
  *
  * Errors: decoding errors, and BadValue when the checksum does not match the bytes.
  */
-export const osdMapOf = (bytes: Buffer): E.Either<DecodeError, OsdMap> => checkedMap(bytes, PLAIN)
+export const osdMapOf = (bytes: Buffer): E.Either<DecodeError, OsdMap> =>
+  decodeVerified(bytes, PLAIN_DECODING)
 
 /**
- * Like `osdMapOf`, but keeps large upmap and temporary-mapping tables packed, as a monitor does; see `PackedGroups`. Most of a large map
- * is the same in all epochs, so parts that have the same bytes as in `like` are shared with it, together with their cached results.
+ * Like `osdMapOf`, but keeps large upmap and temporary-mapping tables packed, as a monitor does; see `PackedPgMap`. Most of a large map
+ * is the same in all epochs, so parts that have the same bytes as in `previous` are shared with it, together with their cached results.
  */
-export const packedOsdMapOf = (bytes: Buffer, like?: OsdMap): E.Either<DecodeError, OsdMap> =>
-  checkedMap(bytes, { exceptions: decodePackedExceptions, like })
+export const packedOsdMapOf = (bytes: Buffer, previous?: OsdMap): E.Either<DecodeError, OsdMap> =>
+  decodeVerified(bytes, { decodeTable: decodePackedOverrides, previous })
 
-interface Decoding {
-  readonly exceptions: DecodeExceptions
-  readonly like: OsdMap | undefined
+interface DecodeOptions {
+  readonly decodeTable: DecodeOverrides
+  readonly previous: OsdMap | undefined
 }
 
-const PLAIN: Decoding = { exceptions: decodeExceptions, like: undefined }
+const PLAIN_DECODING: DecodeOptions = { decodeTable: decodeOverrides, previous: undefined }
 
-const checkedMap = (bytes: Buffer, how: Decoding): E.Either<DecodeError, OsdMap> =>
+const decodeVerified = (bytes: Buffer, options: DecodeOptions): E.Either<DecodeError, OsdMap> =>
   E.flatMap((map: OsdMap): E.Either<DecodeError, OsdMap> => {
     const actual = crc32c(CRC_SEED, bytes.subarray(0, bytes.length - CRC_BYTES))
     const what = `OSDMap crc ${osdMapCrc(bytes)} instead of ${actual}`
     return actual === osdMapCrc(bytes)
       ? E.right(map)
       : E.left({ _tag: 'BadValue', at: bytes.length - CRC_BYTES, what })
-  })(decodeWhole((r) => decodeWith(r, how), bytes))
+  })(decodeWhole((r) => decodeWith(r, options), bytes))
 
 const osdSectionVersion = (map: OsdMap): number => {
   if (map.rangeBlocklist.size > 0) return OSD_V_RANGE_BLOCKLIST
@@ -135,15 +136,15 @@ const clientSection = (map: OsdMap, columns: Columns, form: MapForm): readonly B
   ...vector(map, columns, 'state'),
   ...vector(map, columns, 'weight'),
   ...vector(map, columns, 'clientAddrs'),
-  exceptionBytes(map.pgTemp, OSD_LIST),
-  exceptionBytes(map.primaryTemp, ONE_OSD),
+  overrideBytes(map.pgTemp, OSD_LIST),
+  overrideBytes(map.primaryTemp, ONE_OSD),
   ...(map.hasPrimaryAffinity ? vector(map, columns, 'primaryAffinity') : [NO_ELEMENTS]),
-  ...crushPieces(map.crush),
+  ...crushChunks(map.crush),
   encoded((w) => {
     field.encodeProfiles(w, map.erasureCodeProfiles)
   }),
-  exceptionBytes(map.pgUpmap, OSD_LIST),
-  exceptionBytes(map.pgUpmapItems, OSD_PAIRS),
+  overrideBytes(map.pgUpmap, OSD_LIST),
+  overrideBytes(map.pgUpmapItems, OSD_PAIRS),
   encoded((w) => {
     w.u32(map.crushVersion)
     field.encodePoolSnaps(w, map.newRemovedSnaps)
@@ -151,7 +152,7 @@ const clientSection = (map: OsdMap, columns: Columns, form: MapForm): readonly B
     encodeUtime(w, map.lastUpChange)
     encodeUtime(w, map.lastInChange)
   }),
-  ...(form.hasUpmapPrimaries ? [exceptionBytes(map.pgUpmapPrimaries, ONE_OSD)] : []),
+  ...(form.hasUpmapPrimaries ? [overrideBytes(map.pgUpmapPrimaries, ONE_OSD)] : []),
 ]
 
 const osdSection = (map: OsdMap, columns: Columns): readonly Buffer[] => [
@@ -181,8 +182,8 @@ const encodeRest = (w: Writer, map: OsdMap): void => {
   w.u8(map.requireMinCompatClient)
   w.u8(map.requireOsdRelease)
   field.encodePoolSnaps(w, map.removedSnapsQueue)
-  field.encodeFlagsByNumber(w, map.crushNodeFlags)
-  field.encodeFlagsByNumber(w, map.deviceClassFlags)
+  field.encodeU32ById(w, map.crushNodeFlags)
+  field.encodeU32ById(w, map.deviceClassFlags)
   const version = osdSectionVersion(map)
   if (version >= OSD_V_STRETCH) encodeStretchMode(w, map.stretchMode)
   if (version >= OSD_V_RANGE_BLOCKLIST) field.encodeBlocklist(w, map.rangeBlocklist)
@@ -197,48 +198,48 @@ const encodeStretchMode = (w: Writer, stretch: StretchMode): void => {
 }
 
 /** Length and bytes of a CRUSH map, which changes rarely and is part of every full map. */
-export const crushPieces = memoize((crush: CrushMap): readonly Buffer[] => {
+export const crushChunks = memoize((crush: CrushMap): readonly Buffer[] => {
   const bytes = crushMapBytes(crush)
   return [encoded((w) => void w.u32(bytes.length)), bytes]
 })
 
 /** Decodes a full map without verifying its checksum; see `osdMapOf`. */
-export const decodeOsdMap = (r: Reader): OsdMap => decodeWith(r, PLAIN)
+export const decodeOsdMap = (r: Reader): OsdMap => decodeWith(r, PLAIN_DECODING)
 
-const decodeWith = (r: Reader, how: Decoding): OsdMap =>
+const decodeWith = (r: Reader, options: DecodeOptions): OsdMap =>
   r.versioned(8, (structV) => {
     if (!r.failed && structV < 8) r.bad(`unsupported OSDMap version ${structV}`)
-    const client = r.versioned(CLIENT_V_REEF, (clientV) => decodeClientSection(r, clientV, how))
-    const rest = r.versioned(OSD_V_RANGE_BLOCKLIST, (osdV) => decodeOsdSection(r, osdV, how))
+    const client = r.versioned(CLIENT_V_REEF, (clientV) => decodeClientSection(r, clientV, options))
+    const rest = r.versioned(OSD_V_RANGE_BLOCKLIST, (osdV) => decodeOsdSection(r, osdV, options))
     r.u32()
     const map = joinSections(r, client, rest)
-    if (how.like !== undefined) noteReplaced(how.like.osds, map.osds)
+    if (options.previous !== undefined) recordChangedCopy(options.previous.osds, map.osds)
     return map
   })
 
-/** Skips `pieces` if the reader's next bytes equal them, and returns whether it did. */
-const skipped = (r: Reader, pieces: readonly Buffer[]): boolean => {
-  const ahead = r.ahead()
+/** Skips `chunks` if the reader's next bytes equal them, and returns whether it did. */
+const skipIfEqual = (r: Reader, chunks: readonly Buffer[]): boolean => {
+  const ahead = r.peekRest()
   let at = 0
-  if (!pieces.every((piece) => piece.equals(ahead.subarray(at, (at += piece.length))))) return false
+  if (!chunks.every((chunk) => chunk.equals(ahead.subarray(at, (at += chunk.length))))) return false
   r.skip(at)
   return true
 }
 
 const decodeColumn = <N extends ColumnName>(
   r: Reader,
-  like: OsdMap | undefined,
+  previous: OsdMap | undefined,
   name: N,
   decode: (r: Reader) => readonly Osd[N][],
 ): readonly Osd[N][] =>
-  like !== undefined && skipped(r, vector(like, osdColumns(like.osds), name))
-    ? like.osds.map((osd) => osd[name])
+  previous !== undefined && skipIfEqual(r, vector(previous, osdColumns(previous.osds), name))
+    ? previous.osds.map((osd) => osd[name])
     : decode(r)
 
 type ClientSection = ReturnType<typeof decodeClientSection>
 type OsdSection = ReturnType<typeof decodeOsdSection>
 
-const decodeClientSection = (r: Reader, structV: number, { exceptions, like }: Decoding) => {
+const decodeClientSection = (r: Reader, structV: number, { decodeTable, previous }: DecodeOptions) => {
   if (!r.failed && structV < CLIENT_V) r.bad(`unsupported OSDMap client section version ${structV}`)
   return {
     map: {
@@ -254,20 +255,23 @@ const decodeClientSection = (r: Reader, structV: number, { exceptions, like }: D
     maxOsd: r.i32(),
     states: r.array(r.u32),
     weights: r.array(r.u32),
-    clientAddrs: decodeColumn(r, like, 'clientAddrs', decodePackedAddrsArray),
-    placement: { pgTemp: exceptions(r, OSD_LIST), primaryTemp: exceptions(r, ONE_OSD) },
+    clientAddrs: decodeColumn(r, previous, 'clientAddrs', decodePackedAddrsArray),
+    placement: { pgTemp: decodeTable(r, OSD_LIST), primaryTemp: decodeTable(r, ONE_OSD) },
     affinities: r.array(r.u32),
     more: {
-      crush: like !== undefined && skipped(r, crushPieces(like.crush)) ? like.crush : decodeEmbeddedCrush(r),
+      crush:
+        previous !== undefined && skipIfEqual(r, crushChunks(previous.crush))
+          ? previous.crush
+          : decodeEmbeddedCrush(r),
       erasureCodeProfiles: field.decodeProfiles(r),
-      pgUpmap: exceptions(r, OSD_LIST),
-      pgUpmapItems: exceptions(r, OSD_PAIRS),
+      pgUpmap: decodeTable(r, OSD_LIST),
+      pgUpmapItems: decodeTable(r, OSD_PAIRS),
       crushVersion: r.u32(),
       newRemovedSnaps: field.decodePoolSnaps(r),
       newPurgedSnaps: field.decodePoolSnaps(r),
       lastUpChange: decodeUtime(r),
       lastInChange: decodeUtime(r),
-      pgUpmapPrimaries: structV >= CLIENT_V_REEF ? exceptions(r, ONE_OSD) : NO_PRIMARIES,
+      pgUpmapPrimaries: structV >= CLIENT_V_REEF ? decodeTable(r, ONE_OSD) : NO_PRIMARIES,
     },
   }
 }
@@ -285,17 +289,17 @@ const decodeEmbeddedCrush = (r: Reader): CrushMap => {
 // Placeholder after a failed decode, whose value is never used.
 const NO_CRUSH = {} as CrushMap
 
-const decodeOsdSection = (r: Reader, structV: number, { like }: Decoding) => {
+const decodeOsdSection = (r: Reader, structV: number, { previous }: DecodeOptions) => {
   if (!r.failed && structV < OSD_V) r.bad(`unsupported OSDMap osd section version ${structV}`)
   return {
-    hbBackAddrs: decodeColumn(r, like, 'hbBackAddrs', decodePackedAddrsArray),
-    infos: decodeColumn(r, like, 'info', () => r.array(decodeOsdInfo)),
+    hbBackAddrs: decodeColumn(r, previous, 'hbBackAddrs', decodePackedAddrsArray),
+    infos: decodeColumn(r, previous, 'info', () => r.array(decodeOsdInfo)),
     blocklist: field.decodeBlocklist(r),
-    clusterAddrs: decodeColumn(r, like, 'clusterAddrs', decodePackedAddrsArray),
+    clusterAddrs: decodeColumn(r, previous, 'clusterAddrs', decodePackedAddrsArray),
     snapshot: { clusterSnapshotEpoch: r.u32(), clusterSnapshot: r.string() },
-    uuids: decodeColumn(r, like, 'uuid', () => r.array(decodeUuid)),
-    xinfos: decodeColumn(r, like, 'xinfo', () => r.array(decodeOsdXinfo)),
-    hbFrontAddrs: decodeColumn(r, like, 'hbFrontAddrs', decodePackedAddrsArray),
+    uuids: decodeColumn(r, previous, 'uuid', () => r.array(decodeUuid)),
+    xinfos: decodeColumn(r, previous, 'xinfo', () => r.array(decodeOsdXinfo)),
+    hbFrontAddrs: decodeColumn(r, previous, 'hbFrontAddrs', decodePackedAddrsArray),
     more: {
       nearfullRatio: r.f32(),
       fullRatio: r.f32(),
@@ -303,8 +307,8 @@ const decodeOsdSection = (r: Reader, structV: number, { like }: Decoding) => {
       requireMinCompatClient: r.u8(),
       requireOsdRelease: r.u8(),
       removedSnapsQueue: field.decodePoolSnaps(r),
-      crushNodeFlags: field.decodeFlagsByNumber(r),
-      deviceClassFlags: field.decodeFlagsByNumber(r),
+      crushNodeFlags: field.decodeU32ById(r),
+      deviceClassFlags: field.decodeU32ById(r),
       stretchMode: structV >= OSD_V_STRETCH ? decodeStretchMode(r) : NO_STRETCH_MODE,
       rangeBlocklist: structV >= OSD_V_RANGE_BLOCKLIST ? field.decodeBlocklist(r) : new Map<never, never>(),
     },

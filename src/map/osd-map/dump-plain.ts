@@ -1,11 +1,11 @@
 /** The OSDMap as `ceph osd dump` prints it. Source: ceph src/osd/OSDMap.cc OSDMap::print, print_pools, print_osd. */
 import { printGeneral } from '../../base/json.ts'
 import { byBigint, sortedEntries } from '../../base/ordered.ts'
-import { mapped, type Work } from '../../base/work.ts'
+import { mapItems, type Work } from '../../base/work.ts'
 import { addrOfKey, byAddrKey } from '../../codec/type/addr-key.ts'
 import { printAddr, printAddrvec } from '../../codec/type/entity-addr.ts'
 import { unpackAddrs } from '../../codec/type/packed-addrs.ts'
-import { printPgKey, sortedGroups } from '../../codec/type/pg-key.ts'
+import { printPgKey, sortedPgEntries } from '../../codec/type/pg-key.ts'
 import { printSnapIntervals } from '../../codec/type/snap-intervals.ts'
 import { printUtime } from '../../codec/type/utime.ts'
 import { UUID_ZERO } from '../../codec/type/uuid.ts'
@@ -30,7 +30,7 @@ export const printOsds = (map: OsdMap): Work<string> => printEach(osdIds(map), (
 
 function* printEach<A>(items: Iterable<A>, print: (item: A) => string): Work<string> {
   // `join` flattens each line, which V8 would otherwise keep as a tree of concatenated strings.
-  return (yield* mapped(items, (item) => [print(item), '\n'].join(''))).join('')
+  return (yield* mapItems(items, (item) => [print(item), '\n'].join(''))).join('')
 }
 
 /** The lines of all pools, each ending in a newline: `ceph osd pool ls detail`. */
@@ -117,22 +117,25 @@ export const printOsd = (map: OsdMap, id: number): string => {
 function* placementLines(map: OsdMap): Work<string> {
   return [
     yield* printEach(
-      sortedGroups(map.pgUpmap),
+      sortedPgEntries(map.pgUpmap),
       ([pg, osds]) => `pg_upmap ${printPgKey(pg)} [${osds.join(',')}]`,
     ),
     yield* printEach(
-      sortedGroups(map.pgUpmapItems),
+      sortedPgEntries(map.pgUpmapItems),
       ([pg, items]) => `pg_upmap_items ${printPgKey(pg)} [${items.flat().join(',')}]`,
     ),
     yield* printEach(
-      sortedGroups(map.pgUpmapPrimaries),
+      sortedPgEntries(map.pgUpmapPrimaries),
       ([pg, osd]) => `pg_upmap_primary ${printPgKey(pg)} ${osd}`,
     ),
     yield* printEach(
-      sortedGroups(map.pgTemp),
+      sortedPgEntries(map.pgTemp),
       ([pg, osds]) => `pg_temp ${printPgKey(pg)} [${osds.join(',')}]`,
     ),
-    yield* printEach(sortedGroups(map.primaryTemp), ([pg, osd]) => `primary_temp ${printPgKey(pg)} ${osd}`),
+    yield* printEach(
+      sortedPgEntries(map.primaryTemp),
+      ([pg, osd]) => `primary_temp ${printPgKey(pg)} ${osd}`,
+    ),
     yield* printEach(
       sortedEntries(map.blocklist, byAddrKey),
       ([addr, until]) => `blocklist ${printAddr(addrOfKey(addr))} expires ${printUtime(until)}`,

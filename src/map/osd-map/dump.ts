@@ -1,12 +1,12 @@
 /** The OSDMap as `ceph osd dump -f json` shows it. Source: ceph src/osd/OSDMap.cc OSDMap::dump, dump_osd. */
 import { type Json, type JsonRecord, jsonFloat } from '../../base/json.ts'
 import { byBigint, byBytes, byNumber, sortedEntries } from '../../base/ordered.ts'
-import { mapped, type Work } from '../../base/work.ts'
+import { mapItems, type Work } from '../../base/work.ts'
 import { type AddrKey, addrOfKey, byAddrKey } from '../../codec/type/addr-key.ts'
 import { addrvecJson, legacyAddrText } from '../../codec/type/entity-addr-json.ts'
 import { printAddr } from '../../codec/type/entity-addr.ts'
 import { unpackAddrs } from '../../codec/type/packed-addrs.ts'
-import { printPgKey, sortedGroups } from '../../codec/type/pg-key.ts'
+import { printPgKey, sortedPgEntries } from '../../codec/type/pg-key.ts'
 import type { SnapIntervals } from '../../codec/type/snap-intervals.ts'
 import type { StringMap } from '../../codec/type/string-map.ts'
 import { printUtime, type Utime } from '../../codec/type/utime.ts'
@@ -48,8 +48,8 @@ export function* osdMapDump(map: OsdMap, release: number = RELEASE.pacific): Wor
       pool_name: map.poolNames.get(id) ?? '<unknown>',
       ...poolJson(pool, release, readBalances(map, release).get(id)),
     })),
-    osds: yield* mapped(osdIds(map), (id) => osdJson(map, id)),
-    osd_xinfo: yield* mapped(osdIds(map), (id) => ({
+    osds: yield* mapItems(osdIds(map), (id) => osdJson(map, id)),
+    osd_xinfo: yield* mapItems(osdIds(map), (id) => ({
       osd: id,
       ...osdXinfoJson(osdOf(map, id).xinfo),
     })),
@@ -113,28 +113,28 @@ const osdXinfoJson = (xinfo: OsdXinfo): JsonRecord => ({
 
 function* placementJson(map: OsdMap, release: number): Work<JsonRecord> {
   return {
-    pg_upmap: yield* mapped(sortedGroups(map.pgUpmap), ([pg, osds]) => ({
+    pg_upmap: yield* mapItems(sortedPgEntries(map.pgUpmap), ([pg, osds]) => ({
       pgid: printPgKey(pg),
       osds,
     })),
-    pg_upmap_items: yield* mapped(sortedGroups(map.pgUpmapItems), ([pg, items]) => ({
+    pg_upmap_items: yield* mapItems(sortedPgEntries(map.pgUpmapItems), ([pg, items]) => ({
       pgid: printPgKey(pg),
       mappings: items.map(([from, to]) => ({ from, to })),
     })),
     ...(release >= SINCE.readBalance
       ? {
-          pg_upmap_primaries: yield* mapped(sortedGroups(map.pgUpmapPrimaries), ([pg, osd]) => ({
+          pg_upmap_primaries: yield* mapItems(sortedPgEntries(map.pgUpmapPrimaries), ([pg, osd]) => ({
             pgid: printPgKey(pg),
             primary_osd: osd,
           })),
         }
       : {}),
-    pg_temp: yield* mapped(sortedGroups(map.pgTemp), ([pg, osds]) => ({
+    pg_temp: yield* mapItems(sortedPgEntries(map.pgTemp), ([pg, osds]) => ({
       pgid: printPgKey(pg),
       osds,
     })),
     // Strings and numbers alternate: Ceph opens no object for each entry.
-    primary_temp: [...sortedGroups(map.primaryTemp)].flatMap(([pg, osd]): Json[] => [printPgKey(pg), osd]),
+    primary_temp: [...sortedPgEntries(map.primaryTemp)].flatMap(([pg, osd]): Json[] => [printPgKey(pg), osd]),
   }
 }
 

@@ -4,7 +4,13 @@ import type { Reader } from '../../codec/reader.ts'
 import { type AddrKey, addrKey, addrOfKey, byAddrKey } from '../../codec/type/addr-key.ts'
 import { decodeEntityAddr, encodeEntityAddr } from '../../codec/type/entity-addr.ts'
 import { decodePackedAddrs, encodePackedAddrs, type PackedAddrs } from '../../codec/type/packed-addrs.ts'
-import { decodePgKey, encodePgKey, type PgKey, sortedGroups, sortedPgKeys } from '../../codec/type/pg-key.ts'
+import {
+  decodePgKey,
+  encodePgKey,
+  type PgKey,
+  sortedPgEntries,
+  sortedPgKeys,
+} from '../../codec/type/pg-key.ts'
 import {
   decodeSnapIntervals,
   encodeSnapIntervals,
@@ -23,7 +29,7 @@ export const putI64 = (w: Writer, n: bigint): void => void w.i64(n)
 export const putString = (w: Writer, text: string): void => void w.string(text)
 
 /** map i32 → value, by OSD id, CRUSH item or device class. */
-export const encodeByNumber = <V>(
+export const encodeById = <V>(
   w: Writer,
   map: ReadonlyMap<number, V>,
   value: (w: Writer, v: V) => void,
@@ -43,9 +49,9 @@ export const encodeByPg = <V>(
   value: (w: Writer, v: V) => void,
 ): void => {
   w.u32(map.size)
-  for (const [pg, its] of sortedGroups(map)) {
+  for (const [pg, entry] of sortedPgEntries(map)) {
     encodePgKey(w, pg)
-    value(w, its)
+    value(w, entry)
   }
 }
 
@@ -101,8 +107,8 @@ export const encodeAddrKey = (w: Writer, key: AddrKey): void => encodeEntityAddr
 
 export const decodeOsdAddrs = (r: Reader): Map<number, PackedAddrs> => r.map(r.i32, decodePackedAddrs)
 export const encodeOsdAddrs = (w: Writer, addrs: ReadonlyMap<number, PackedAddrs>): void =>
-  encodeByNumber(w, addrs, encodePackedAddrs)
+  encodeById(w, addrs, encodePackedAddrs)
 
-export const decodeFlagsByNumber = (r: Reader): Map<number, number> => r.map(r.i32, r.u32)
-export const encodeFlagsByNumber = (w: Writer, flags: ReadonlyMap<number, number>): void =>
-  encodeByNumber(w, flags, putU32)
+export const decodeU32ById = (r: Reader): Map<number, number> => r.map(r.i32, r.u32)
+export const encodeU32ById = (w: Writer, flags: ReadonlyMap<number, number>): void =>
+  encodeById(w, flags, putU32)

@@ -89,11 +89,11 @@ const encodeClientSection = (w: Writer, inc: Incremental, form: MapForm): void =
   field.encodePoolNames(w, inc.newPoolNames)
   w.set(inc.oldPools, byBigint, field.putI64)
   field.encodeOsdAddrs(w, inc.newUpClient)
-  field.encodeFlagsByNumber(w, inc.newState)
-  field.encodeFlagsByNumber(w, inc.newWeight)
+  field.encodeU32ById(w, inc.newState)
+  field.encodeU32ById(w, inc.newWeight)
   field.encodePgOsds(w, inc.newPgTemp)
   field.encodePgOsd(w, inc.newPrimaryTemp)
-  field.encodeFlagsByNumber(w, inc.newPrimaryAffinity)
+  field.encodeU32ById(w, inc.newPrimaryAffinity)
   field.encodeProfiles(w, inc.newErasureCodeProfiles)
   w.array(inc.oldErasureCodeProfiles, field.putString)
   field.encodePgOsds(w, inc.newPgUpmap)
@@ -111,18 +111,18 @@ const encodeClientSection = (w: Writer, inc: Incremental, form: MapForm): void =
 
 const encodeOsdSection = (w: Writer, inc: Incremental): void => {
   field.encodeOsdAddrs(w, inc.newHbBackUp)
-  field.encodeFlagsByNumber(w, inc.newUpThru)
-  field.encodeByNumber(w, inc.newLastCleanInterval, (out, [begin, end]) => {
+  field.encodeU32ById(w, inc.newUpThru)
+  field.encodeById(w, inc.newLastCleanInterval, (out, [begin, end]) => {
     out.u32(begin)
     out.u32(end)
   })
-  field.encodeFlagsByNumber(w, inc.newLost)
+  field.encodeU32ById(w, inc.newLost)
   field.encodeBlocklist(w, inc.newBlocklist)
   w.array(inc.oldBlocklist, field.encodeAddrKey)
   field.encodeOsdAddrs(w, inc.newUpCluster)
   w.string(inc.clusterSnapshot)
-  field.encodeByNumber(w, inc.newUuid, encodeUuid)
-  field.encodeByNumber(w, inc.newXinfo, encodeOsdXinfo)
+  field.encodeById(w, inc.newUuid, encodeUuid)
+  field.encodeById(w, inc.newXinfo, encodeOsdXinfo)
   field.encodeOsdAddrs(w, inc.newHbFrontUp)
   w.u64(inc.encodeFeatures)
   w.f32(inc.newNearfullRatio)
@@ -130,8 +130,8 @@ const encodeOsdSection = (w: Writer, inc: Incremental): void => {
   w.f32(inc.newBackfillfullRatio)
   w.u8(inc.newRequireMinCompatClient)
   w.u8(inc.newRequireOsdRelease)
-  field.encodeFlagsByNumber(w, inc.newCrushNodeFlags)
-  field.encodeFlagsByNumber(w, inc.newDeviceClassFlags)
+  field.encodeU32ById(w, inc.newCrushNodeFlags)
+  field.encodeU32ById(w, inc.newDeviceClassFlags)
   const version = osdSectionVersion(inc)
   if (version >= OSD_V_STRETCH) encodeStretchChange(w, inc)
   if (version >= OSD_V_RANGE_BLOCKLIST) {
@@ -175,11 +175,11 @@ const decodeClientSection = (r: Reader, structV: number) => {
     newPoolNames: field.decodePoolNames(r),
     oldPools: r.set(r.i64),
     newUpClient: field.decodeOsdAddrs(r),
-    newState: field.decodeFlagsByNumber(r),
-    newWeight: field.decodeFlagsByNumber(r),
+    newState: field.decodeU32ById(r),
+    newWeight: field.decodeU32ById(r),
     newPgTemp: field.decodePgOsds(r),
     newPrimaryTemp: field.decodePgOsd(r),
-    newPrimaryAffinity: field.decodeFlagsByNumber(r),
+    newPrimaryAffinity: field.decodeU32ById(r),
     newErasureCodeProfiles: field.decodeProfiles(r),
     oldErasureCodeProfiles: r.array(r.string),
     newPgUpmap: field.decodePgOsds(r),
@@ -203,9 +203,9 @@ const decodeOsdSection = (r: Reader, structV: number) => {
   if (!r.failed && structV < OSD_V) r.bad(`unsupported Incremental osd section version ${structV}`)
   const fields = {
     newHbBackUp: field.decodeOsdAddrs(r),
-    newUpThru: field.decodeFlagsByNumber(r),
+    newUpThru: field.decodeU32ById(r),
     newLastCleanInterval: r.map(r.i32, (item) => [item.u32(), item.u32()] as const),
-    newLost: field.decodeFlagsByNumber(r),
+    newLost: field.decodeU32ById(r),
     newBlocklist: field.decodeBlocklist(r),
     oldBlocklist: r.array(field.decodeAddrKey),
     newUpCluster: field.decodeOsdAddrs(r),
@@ -219,8 +219,8 @@ const decodeOsdSection = (r: Reader, structV: number) => {
     newBackfillfullRatio: r.f32(),
     newRequireMinCompatClient: r.u8(),
     newRequireOsdRelease: r.u8(),
-    newCrushNodeFlags: field.decodeFlagsByNumber(r),
-    newDeviceClassFlags: field.decodeFlagsByNumber(r),
+    newCrushNodeFlags: field.decodeU32ById(r),
+    newDeviceClassFlags: field.decodeU32ById(r),
   }
   const ranges = structV >= OSD_V_RANGE_BLOCKLIST
   return {

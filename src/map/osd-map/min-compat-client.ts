@@ -18,6 +18,6 @@ export const minCompatClient = (map: OsdMap): number => {
   const hasAffinity = map.osds.some(({ primaryAffinity }) => primaryAffinity !== PRIMARY_AFFINITY_DEFAULT)
   const hasTiers = pools.some(({ tiers, tierOf }) => tiers.size > 0 || tierOf >= 0n)
   if (hasAffinity || hasTiers || crush.tunables3 || rules.some(isV3Rule)) return RELEASE.firefly
-  const hashes = pools.some(({ flags }) => (flags & POOL_FLAG.HASHPSPOOL) !== 0n)
-  return crush.tunables2 || hashes ? RELEASE.dumpling : RELEASE.argonaut
+  const hasHashpspool = pools.some(({ flags }) => (flags & POOL_FLAG.HASHPSPOOL) !== 0n)
+  return crush.tunables2 || hasHashpspool ? RELEASE.dumpling : RELEASE.argonaut
 }

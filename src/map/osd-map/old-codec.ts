@@ -10,7 +10,7 @@ import { unpackAddrs } from '../../codec/type/packed-addrs.ts'
 import { encodeUtime } from '../../codec/type/utime.ts'
 import { encodeUuid } from '../../codec/type/uuid.ts'
 import { encodedOnce, type Writer } from '../../codec/writer.ts'
-import { crushPieces } from './codec.ts'
+import { crushChunks } from './codec.ts'
 import * as field from './field-codec.ts'
 import type { OsdMap } from './osd-map.ts'
 import { encodeOldPool } from './pool.ts'
@@ -38,7 +38,7 @@ const encodeOldOsdMap = (w: Writer, map: OsdMap): void =>
       field.encodePgOsds(w, map.pgTemp)
       field.encodePgOsd(w, map.primaryTemp)
       w.array(map.hasPrimaryAffinity ? map.osds : [], (out, osd) => out.u32(osd.primaryAffinity))
-      for (const piece of crushPieces(map.crush)) w.raw(piece)
+      for (const chunk of crushChunks(map.crush)) w.raw(chunk)
       field.encodeProfiles(w, map.erasureCodeProfiles)
       field.encodePgOsds(w, map.pgUpmap)
       field.encodePgItems(w, map.pgUpmapItems)

@@ -13,11 +13,11 @@ import type { Osd } from './osd-map.ts'
 
 const RUN_LENGTH = 128
 
-const addrs = (run: readonly Osd[], of: (osd: Osd) => PackedAddrs): Buffer =>
+const encodeAddrs = (run: readonly Osd[], of: (osd: Osd) => PackedAddrs): Buffer =>
   Buffer.from(run.map(of).join(''), 'latin1')
 
 // One element of `size` bytes for each OSD.
-const elements = (
+const encodeElements = (
   run: readonly Osd[],
   size: number,
   write: (bytes: Buffer, at: number, osd: Osd) => void,
@@ -29,27 +29,28 @@ const elements = (
 
 /** The encoder of each column, by the name of the field in `Osd`. */
 const COLUMNS = {
-  state: (run: readonly Osd[]) => elements(run, 4, (bytes, at, { state }) => bytes.writeUInt32LE(state, at)),
+  state: (run: readonly Osd[]) =>
+    encodeElements(run, 4, (bytes, at, { state }) => bytes.writeUInt32LE(state, at)),
   weight: (run: readonly Osd[]) =>
-    elements(run, 4, (bytes, at, { weight }) => bytes.writeUInt32LE(weight, at)),
-  clientAddrs: (run: readonly Osd[]) => addrs(run, ({ clientAddrs }) => clientAddrs),
+    encodeElements(run, 4, (bytes, at, { weight }) => bytes.writeUInt32LE(weight, at)),
+  clientAddrs: (run: readonly Osd[]) => encodeAddrs(run, ({ clientAddrs }) => clientAddrs),
   primaryAffinity: (run: readonly Osd[]) =>
-    elements(run, 4, (bytes, at, { primaryAffinity }) => bytes.writeUInt32LE(primaryAffinity, at)),
-  hbBackAddrs: (run: readonly Osd[]) => addrs(run, ({ hbBackAddrs }) => hbBackAddrs),
+    encodeElements(run, 4, (bytes, at, { primaryAffinity }) => bytes.writeUInt32LE(primaryAffinity, at)),
+  hbBackAddrs: (run: readonly Osd[]) => encodeAddrs(run, ({ hbBackAddrs }) => hbBackAddrs),
   info: (run: readonly Osd[]) =>
-    elements(run, INFO_BYTES, (bytes, at, { info }) => {
+    encodeElements(run, INFO_BYTES, (bytes, at, { info }) => {
       writeOsdInfo(bytes, at, info)
     }),
-  clusterAddrs: (run: readonly Osd[]) => addrs(run, ({ clusterAddrs }) => clusterAddrs),
+  clusterAddrs: (run: readonly Osd[]) => encodeAddrs(run, ({ clusterAddrs }) => clusterAddrs),
   uuid: (run: readonly Osd[]) =>
-    elements(run, UUID_BYTES, (bytes, at, { uuid }) => {
+    encodeElements(run, UUID_BYTES, (bytes, at, { uuid }) => {
       writeUuid(bytes, at, uuid)
     }),
   xinfo: (run: readonly Osd[]) =>
-    elements(run, XINFO_BYTES, (bytes, at, { xinfo }) => {
+    encodeElements(run, XINFO_BYTES, (bytes, at, { xinfo }) => {
       writeOsdXinfo(bytes, at, xinfo)
     }),
-  hbFrontAddrs: (run: readonly Osd[]) => addrs(run, ({ hbFrontAddrs }) => hbFrontAddrs),
+  hbFrontAddrs: (run: readonly Osd[]) => encodeAddrs(run, ({ hbFrontAddrs }) => hbFrontAddrs),
 } as const satisfies Partial<Record<keyof Osd, (run: readonly Osd[]) => Buffer>>
 export type ColumnName = keyof typeof COLUMNS
 export type ColumnBytes = Readonly<Record<ColumnName, Buffer>>
@@ -60,34 +61,34 @@ interface Run {
 }
 
 // Keyed by the first OSD of a run: the bytes are freed together with the last map that contains this object.
-const runs = new Memo<Osd, Run>()
+const cachedRuns = new Memo<Osd, Run>()
 
 // Maps a changed array of OSDs to the array that it was copied from, until the changed array is encoded.
-const replaced = new Memo<readonly Osd[], readonly Osd[]>()
+const originals = new Memo<readonly Osd[], readonly Osd[]>()
 
 /** Records that `next` is a changed copy of `osds`: columns without changes need not be encoded again. */
-export const noteReplaced = (osds: readonly Osd[], next: readonly Osd[]): void => {
+export const recordChangedCopy = (osds: readonly Osd[], next: readonly Osd[]): void => {
   // Several changes may follow each other before anything is encoded.
-  replaced.set(next, replaced.get(osds) ?? osds)
+  originals.set(next, originals.get(osds) ?? osds)
 }
 
 /** The elements of each vector, without its length, as consecutive chunks. */
 export const osdColumns = (osds: readonly Osd[]): readonly ColumnBytes[] => {
-  const pieces: ColumnBytes[] = []
-  const before = replaced.get(osds)
-  for (let from = 0; from < osds.length; from += RUN_LENGTH) pieces.push(runBytes(osds, from, before?.[from]))
-  replaced.delete(osds)
-  return pieces
+  const chunks: ColumnBytes[] = []
+  const before = originals.get(osds)
+  for (let from = 0; from < osds.length; from += RUN_LENGTH) chunks.push(runBytes(osds, from, before?.[from]))
+  originals.delete(osds)
+  return chunks
 }
 
 const runBytes = (osds: readonly Osd[], from: number, before: Osd | undefined): ColumnBytes => {
   const end = Math.min(from + RUN_LENGTH, osds.length)
   const first = osds[from]
-  const known = first === undefined ? undefined : runs.get(first)
-  if (known !== undefined && isSameRun(known.osds, osds, from, end)) return known.bytes
+  const cached = first === undefined ? undefined : cachedRuns.get(first)
+  if (cached !== undefined && isSameRun(cached.osds, osds, from, end)) return cached.bytes
   const run = osds.slice(from, end)
-  const bytes = encodeRun(run, known ?? (before === undefined ? undefined : runs.get(before)))
-  if (first !== undefined) runs.set(first, { osds: run, bytes })
+  const bytes = encodeRun(run, cached ?? (before === undefined ? undefined : cachedRuns.get(before)))
+  if (first !== undefined) cachedRuns.set(first, { osds: run, bytes })
   return bytes
 }
 

@@ -3,7 +3,7 @@
  * replaces the dozen vectors of the wire format, so a change to one OSD copies one record.
  * Source: ceph src/osd/OSDMap.h.
  */
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 import { Memo } from '../../base/memo.ts'
 import type { AddrKey } from '../../codec/type/addr-key.ts'
 import { NO_ADDRS, type PackedAddrs } from '../../codec/type/packed-addrs.ts'
@@ -155,7 +155,7 @@ export const emptyOsdMap = (crush: CrushMap): OsdMap => ({
 
 /** The record of an OSD; asserts that the id is below max_osd. */
 export const osdOf = (map: OsdMap, osd: number): Osd =>
-  map.osds[osd] ?? known<Osd>(undefined, `osd.${osd} below max_osd ${map.osds.length}`)
+  map.osds[osd] ?? expectDefined<Osd>(undefined, `osd.${osd} below max_osd ${map.osds.length}`)
 
 const stateOf = (map: OsdMap, osd: number): number => map.osds[osd]?.state ?? 0
 
@@ -192,8 +192,8 @@ interface OsdCounts {
 const cachedCounts = new Memo<OsdMap['osds'], OsdCounts>()
 
 const countsOf = (map: OsdMap): OsdCounts => {
-  const kept = cachedCounts.get(map.osds)
-  if (kept !== undefined) return kept
+  const cached = cachedCounts.get(map.osds)
+  if (cached !== undefined) return cached
   const counts = { all: 0, up: 0, in: 0 }
   for (const osd of osdIds(map)) {
     counts.all++

@@ -9,7 +9,7 @@ import { type PgKey, pgKey, pgOfKey } from '../../codec/type/pg-key.ts'
 import { CRUSH_ITEM_NONE, type CrushMap } from '../crush/crush-map.ts'
 import { chooseArgsOf, findRule, runRule } from '../crush/do-rule.ts'
 import { hash2, hashBytes, hashBytesLinux } from '../crush/hash.ts'
-import { sameChoice } from '../crush/same-choice.ts'
+import { sameChoiceWitness } from '../crush/same-choice.ts'
 import { OSD_STATE, OSD_WEIGHT_OUT, POOL_FLAG, POOL_TYPE, PRIMARY_AFFINITY_DEFAULT } from './constant.ts'
 import { osdExists, osdIsUp, type OsdMap } from './osd-map.ts'
 import type { Pool } from './pool.ts'
@@ -26,13 +26,13 @@ export interface Placement {
 }
 
 const NO_OSD_ID = -1
-export const NOWHERE: Placement = { up: [], upPrimary: NO_OSD_ID, acting: [], actingPrimary: NO_OSD_ID }
+export const NO_PLACEMENT: Placement = { up: [], upPrimary: NO_OSD_ID, acting: [], actingPrimary: NO_OSD_ID }
 
 /** The placement of `pg`; NOWHERE when its pool does not exist or has fewer PGs. */
 export const placementOf = (map: OsdMap, pg: PgKey): Placement => {
   const { pool: poolId, seed } = pgOfKey(pg)
   const pool = map.pools.get(poolId)
-  if (pool === undefined || seed >= pool.pgNum) return NOWHERE
+  if (pool === undefined || seed >= pool.pgNum) return NO_PLACEMENT
   const placementSeed = placementSeedOf(pool, poolId, seed)
   const mapped = withUpmap(map, pg, rawOsds(map, pool, poolId, placementSeed))
   const [up, upPrimary] = withAffinity(map, pool, placementSeed, onlyUp(map, pool, mapped))
@@ -51,11 +51,11 @@ export const placementsOf = (map: OsdMap, poolId: bigint, later?: OsdMap): reado
   const pool = map.pools.get(poolId)
   if (pool === undefined) return []
   const choose = chooserOf(map, pool, poolId, later)
-  const special = seedsWithExceptions(map).get(poolId)
+  const overriddenSeeds = seedsWithOverrides(map).get(poolId)
   const isPlain = plainOsds(map.osds)
   return Array.from({ length: pool.pgNum }, (_, seed) => {
     const up = choose(placementSeedOf(pool, poolId, seed))
-    if (special?.has(seed) === true || !up.every((osd) => isPlain[osd]))
+    if (overriddenSeeds?.has(seed) === true || !up.every((osd) => isPlain[osd]))
       return placementOf(map, pgKey({ pool: poolId, seed }))
     const primary = firstOf(up)
     return { up, upPrimary: primary, acting: up, actingPrimary: primary }
@@ -67,7 +67,7 @@ const plainOsds = memoize((osds: OsdMap['osds']): readonly boolean[] =>
   osds.map((osd) => (osd.state & OSD_STATE.UP) !== 0 && osd.primaryAffinity === PRIMARY_AFFINITY_DEFAULT),
 )
 
-const seedsWithExceptions = memoize((map: OsdMap): ReadonlyMap<bigint, ReadonlySet<number>> => {
+const seedsWithOverrides = memoize((map: OsdMap): ReadonlyMap<bigint, ReadonlySet<number>> => {
   const seeds = new Map([...map.pools.keys()].map((id) => [id, new Set<number>()]))
   for (const kind of [map.pgTemp, map.primaryTemp, map.pgUpmap, map.pgUpmapItems, map.pgUpmapPrimaries])
     for (const pg of kind.keys()) {
@@ -134,11 +134,15 @@ const placementSeedOf = (pool: Pool, poolId: bigint, seed: number): number => {
 // Replicas can shift forward when one is missing; the shards of an erasure code are bound to their positions.
 const canShift = (pool: Pool): boolean => pool.type === POOL_TYPE.replicated
 
-const filtered = (pool: Pool, osds: readonly number[], keep: (osd: number) => boolean): readonly number[] =>
+const filterOsds = (
+  pool: Pool,
+  osds: readonly number[],
+  keep: (osd: number) => boolean,
+): readonly number[] =>
   canShift(pool) ? osds.filter(keep) : osds.map((osd) => (keep(osd) ? osd : CRUSH_ITEM_NONE))
 
 const onlyUp = (map: OsdMap, pool: Pool, osds: readonly number[]): readonly number[] =>
-  filtered(pool, osds, (osd) => osdIsUp(map, osd))
+  filterOsds(pool, osds, (osd) => osdIsUp(map, osd))
 
 /** The state of the OSDs on which CRUSH's results depend. */
 interface Devices {
@@ -163,8 +167,8 @@ export const isSameList = <A>(a: readonly A[], b: readonly A[]): boolean => {
 
 /** Returns the same object for maps whose OSDs have equal weights and existence, so that it can serve as a cache key. */
 const devicesOf = (map: OsdMap): Devices => {
-  const kept = cachedDevices.get(map.osds)
-  if (kept !== undefined) return kept
+  const cached = cachedDevices.get(map.osds)
+  if (cached !== undefined) return cached
   const weights = map.osds.map(({ weight }) => weight)
   const exist = map.osds.map((_, osd) => osdExists(map, osd))
   const recentDevices = recentByCrush(map.crush)
@@ -179,39 +183,48 @@ const devicesOf = (map: OsdMap): Devices => {
 }
 
 /** Input of CRUSH → the OSDs that it chooses. */
-type Chosen = Map<number, readonly number[]>
+type CrushResults = Map<number, readonly number[]>
 
 // The cached CRUSH results by pool and rule, with at most one entry for each PG that was mapped.
-type ChosenByPool = Map<bigint, Map<string, Chosen>>
-const cachedChosen = new Memo<CrushMap, WeakMap<Devices, ChosenByPool>>()
+type CrushResultsByPool = Map<bigint, Map<string, CrushResults>>
+const cachedResults = new Memo<CrushMap, WeakMap<Devices, CrushResultsByPool>>()
 
-const chosenIn = ({ crush, pools }: OsdMap, devices: Devices, poolId: bigint, what: string): Chosen => {
-  const byDevices = cachedChosen.get(crush) ?? new WeakMap<Devices, ChosenByPool>()
-  cachedChosen.set(crush, byDevices)
-  const byPool = byDevices.get(devices) ?? new Map<bigint, Map<string, Chosen>>()
+const cachedResultsOf = (
+  { crush, pools }: OsdMap,
+  devices: Devices,
+  poolId: bigint,
+  ruleKey: string,
+): CrushResults => {
+  const byDevices = cachedResults.get(crush) ?? new WeakMap<Devices, CrushResultsByPool>()
+  cachedResults.set(crush, byDevices)
+  const byPool = byDevices.get(devices) ?? new Map<bigint, Map<string, CrushResults>>()
   byDevices.set(devices, byPool)
   // Removed pools are dropped together, when they are the majority.
   if (!byPool.has(poolId) && byPool.size > 2 * pools.size)
     for (const id of byPool.keys()) if (!pools.has(id)) byPool.delete(id)
-  const byWhat = byPool.get(poolId) ?? new Map<string, Chosen>()
-  byPool.set(poolId, byWhat)
-  const chosen = byWhat.get(what) ?? new Map<number, readonly number[]>()
-  byWhat.set(what, chosen)
-  return chosen
+  const byRule = byPool.get(poolId) ?? new Map<string, CrushResults>()
+  byPool.set(poolId, byRule)
+  const results = byRule.get(ruleKey) ?? new Map<number, readonly number[]>()
+  byRule.set(ruleKey, results)
+  return results
 }
 
 /** CRUSH's inputs for a pool, and its cached results. */
 interface PoolMapping {
   readonly rule: number
   readonly devices: Devices
-  readonly chosen: Chosen
+  readonly results: CrushResults
 }
 
 const mappingOf = (map: OsdMap, pool: Pool, poolId: bigint): PoolMapping | undefined => {
   const rule = findRule(map.crush, pool.crushRule, pool.type, pool.size)
   if (rule === undefined) return undefined
   const devices = devicesOf(map)
-  return { rule, devices, chosen: chosenIn(map, devices, poolId, `${rule} ${pool.type} ${pool.size}`) }
+  return {
+    rule,
+    devices,
+    results: cachedResultsOf(map, devices, poolId, `${rule} ${pool.type} ${pool.size}`),
+  }
 }
 
 /** The pool's mapping in `later`, if it has the same rule and size but a different result cache. */
@@ -223,7 +236,7 @@ const laterMapping = (
 ): PoolMapping | undefined => {
   const laterPool = later.pools.get(poolId)
   const other = laterPool?.size === pool.size ? mappingOf(later, laterPool, poolId) : undefined
-  return other?.rule === own.rule && other.chosen !== own.chosen ? other : undefined
+  return other?.rule === own.rule && other.results !== own.results ? other : undefined
 }
 
 /** Returns a caching function from a placement seed to the OSDs that CRUSH chooses and that exist. */
@@ -235,27 +248,28 @@ const chooserOf = (
 ): ((seed: number) => readonly number[]) => {
   const own = mappingOf(map, pool, poolId)
   if (own === undefined) return () => []
-  const { rule, devices, chosen } = own
+  const { rule, devices, results } = own
   const other = later && laterMapping(own, pool, poolId, later)
   const inputOf = ({ crush }: OsdMap, { weights }: Devices) => ({
     map: crush,
     weights,
     chooseArgs: chooseArgsOf(crush, poolId),
   })
-  const witness = later && other && sameChoice(inputOf(map, devices), inputOf(later, other.devices), rule)
+  const witness =
+    later && other && sameChoiceWitness(inputOf(map, devices), inputOf(later, other.devices), rule)
   const existing = (osds: readonly number[], { exist }: Devices): readonly number[] =>
-    filtered(pool, osds, (osd) => exist[osd] === true)
+    filterOsds(pool, osds, (osd) => exist[osd] === true)
   return (seed) => {
     // While all OSDs are out, no PG has an OSD, and CRUSH would spend milliseconds per PG to find that out. So only one seed is mapped.
     const x = devices.isAnyIn ? seed : 0
-    const kept = chosen.get(x)
-    if (kept !== undefined) return kept
+    const cached = results.get(x)
+    if (cached !== undefined) return cached
     const chooseArgs = chooseArgsOf(map.crush, poolId)
     const input = { map: map.crush, x, weights: devices.weights, chooseArgs, effort: undefined, witness }
     const all = runRule(input, rule, pool.size)
-    if (witness?.verdict() === true) other?.chosen.set(x, existing(all, other.devices))
+    if (witness?.verdict() === true) other?.results.set(x, existing(all, other.devices))
     const osds = existing(all, devices)
-    chosen.set(x, osds)
+    results.set(x, osds)
     return osds
   }
 }
@@ -264,7 +278,7 @@ const rawOsds = (map: OsdMap, pool: Pool, poolId: bigint, seed: number): readonl
   chooserOf(map, pool, poolId)(seed)
 
 /** Whether two maps have the same CRUSH map, weights and OSDs, so that CRUSH chooses the same. */
-export const choosesSame = (a: OsdMap, b: OsdMap): boolean =>
+export const hasSameCrushInputs = (a: OsdMap, b: OsdMap): boolean =>
   a.crush === b.crush && devicesOf(a) === devicesOf(b)
 
 // An OSD that is out cannot be the target of an upmap; one that is not in the map can.
@@ -278,11 +292,11 @@ const withUpmap = (map: OsdMap, pg: PgKey, raw: readonly number[]): readonly num
     const at = osds.indexOf(from)
     if (at >= 0 && !osds.includes(to) && !isOutTarget(map, to)) osds[at] = to
   }
-  return withChosenPrimary(map, pg, osds)
+  return withUpmapPrimary(map, pg, osds)
 }
 
 // The manually chosen primary changes places with the first OSD, unless it is out or not one of the PG's OSDs.
-const withChosenPrimary = (map: OsdMap, pg: PgKey, osds: readonly number[]): readonly number[] => {
+const withUpmapPrimary = (map: OsdMap, pg: PgKey, osds: readonly number[]): readonly number[] => {
   const primary = map.pgUpmapPrimaries.get(pg)
   if (primary === undefined || (map.osds[primary]?.weight ?? OSD_WEIGHT_OUT) === OSD_WEIGHT_OUT) return osds
   const at = osds.indexOf(primary)

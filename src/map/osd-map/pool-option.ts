@@ -127,13 +127,13 @@ export const printPoolOptions = (options: PoolOptions, printDouble: (value: numb
   }).join('')
 
 /** The names of BlueStore's checksum types, by id. Source: ceph src/common/Checksummer.h Checksummer::CSumType. */
-const NAMES = ['', 'none', 'xxhash32', 'xxhash64', 'crc32c', 'crc32c_16', 'crc32c_8'] as const
+const CSUM_TYPE_NAMES = ['', 'none', 'xxhash32', 'xxhash64', 'crc32c', 'crc32c_16', 'crc32c_8'] as const
 
 /** The name of a checksum type; `???` for an unknown id. */
-export const csumTypeName = (type: number): string => (type > 0 ? (NAMES[type] ?? '???') : '???')
+export const csumTypeName = (type: number): string => (type > 0 ? (CSUM_TYPE_NAMES[type] ?? '???') : '???')
 
 /** Inverse of `csumTypeName`; undefined for an unknown name. */
 export const csumTypeOfName = (name: string): number | undefined => {
-  const type = (NAMES as readonly string[]).indexOf(name)
+  const type = (CSUM_TYPE_NAMES as readonly string[]).indexOf(name)
   return type < 1 ? undefined : type
 }

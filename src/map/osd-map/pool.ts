@@ -218,7 +218,7 @@ const decodeFields = (r: Reader): Pool => {
     auid,
     flags,
     ...caching,
-    ...decodeNewer(r),
+    ...decodeNewerFields(r),
   }
 }
 
@@ -245,7 +245,7 @@ const decodeCaching = (r: Reader) => ({
   erasureCodeProfile: r.string(),
 })
 
-const decodeNewer = (r: Reader) => {
+const decodeNewerFields = (r: Reader) => {
   const fields = {
     lastForceOpResendPreluminous: r.u32(),
     minReadRecencyForPromote: r.u32(),

@@ -10,7 +10,7 @@
  * gaps; Monclave has no such condition. Monclave shows no scores when the replicated pools together have more than 4,096 PGs, because
  * computing them would block the monitor, and no score for a pool whose OSDs have no CRUSH weight.
  * Differs (safe): `osd dump` and `osd tree` work when the CRUSH map contains an OSD id at or above max_osd. Ceph 20 aborts.
- * Limits: `GROUPS_MAX`.
+ * Limits: `SCORED_PGS_MAX`.
  * Source: ceph src/osd/OSDMap.cc OSDMap::calc_read_balance_score, dump_read_balance_score; recorded from 18.2.7 and 20.2.4.
  */
 import { jsonFloat, type JsonRecord } from '../../base/json.ts'
@@ -25,7 +25,7 @@ import type { Pool } from './pool.ts'
 import { poolOptionKey } from './pool-option.ts'
 
 /** Scores are computed only up to this many PGs in all replicated pools together, which takes a tenth of a second. */
-const GROUPS_MAX = 4096
+const SCORED_PGS_MAX = 4096
 
 export type ReadBalance =
   | {
@@ -43,29 +43,29 @@ export type ReadBalance =
 
 type Balances = ReadonlyMap<bigint, ReadBalance>
 
-const kept = new Memo<OsdMap, { readonly release: number; readonly balances: Balances }>()
+const cachedBalances = new Memo<OsdMap, { readonly release: number; readonly balances: Balances }>()
 
 /** The score of each pool that has one, as a cluster of `release` computes it; cached for each map. */
 export const readBalances = (map: OsdMap, release: number): Balances => {
   if (release < SINCE.readBalance) return new Map()
-  const known = kept.get(map)
-  if (known?.release === release) return known.balances
+  const cached = cachedBalances.get(map)
+  if (cached?.release === release) return cached.balances
   const pools = [...map.pools].filter(([, { type }]) => type === POOL_TYPE.replicated)
-  const groups = pools.reduce((sum, [, { pgNum }]) => sum + pgNum, 0)
+  const totalPgs = pools.reduce((sum, [, { pgNum }]) => sum + pgNum, 0)
   const balances = new Map(
-    (groups > GROUPS_MAX ? [] : pools).flatMap(([id, pool]) => {
+    (totalPgs > SCORED_PGS_MAX ? [] : pools).flatMap(([id, pool]) => {
       const balance = balanceOf(map, id, pool, release)
       return balance === undefined ? [] : [[id, balance] as const]
     }),
   )
-  kept.set(map, { release, balances })
+  cachedBalances.set(map, { release, balances })
   return balances
 }
 
 const f32 = Math.fround
 
 /** Rounds to hundredths, halves away from zero. */
-const rounded = (value: number): number => {
+const roundToHundredths = (value: number): number => {
   const hundredths = f32(value * 100)
   return f32((value > 0 ? Math.floor(hundredths + 0.5) : Math.ceil(hundredths - 0.5)) / 100)
 }
@@ -74,38 +74,38 @@ const affinityOf = (map: OsdMap, osd: number): number =>
   f32((map.osds[osd]?.primaryAffinity ?? PRIMARY_AFFINITY_DEFAULT) / OSD_WEIGHT_IN)
 
 /** By OSD id, how many of a pool's PGs the OSD holds, is the up primary of, and is the acting primary of. */
-interface Spread {
-  readonly groups: ReadonlyMap<number, number>
+interface PgDistribution {
+  readonly pgCounts: ReadonlyMap<number, number>
   readonly primaries: ReadonlyMap<number, number>
   readonly actingPrimaries: ReadonlyMap<number, number>
   /** The first PG whose OSDs all have primary affinity 0. */
-  readonly unwanted: PgKey | undefined
+  readonly zeroAffinityPg: PgKey | undefined
 }
 
-const spreadOf = (map: OsdMap, pool: bigint, pgNum: number): Spread => {
-  const groups = new Map<number, number>()
+const distributionOf = (map: OsdMap, pool: bigint, pgNum: number): PgDistribution => {
+  const pgCounts = new Map<number, number>()
   const primaries = new Map<number, number>()
   const actingPrimaries = new Map<number, number>()
   const count = (counts: Map<number, number>, osd: number): void =>
     void counts.set(osd, (counts.get(osd) ?? 0) + 1)
-  let unwanted: PgKey | undefined
+  let zeroAffinityPg: PgKey | undefined
   for (let seed = 0; seed < pgNum; seed++) {
     const pg = pgKey({ pool, seed })
     const { up, upPrimary, acting, actingPrimary } = placementOf(map, pg)
-    for (const osd of up) count(groups, osd)
+    for (const osd of up) count(pgCounts, osd)
     count(primaries, upPrimary)
     if (up.length > 0) count(actingPrimaries, actingPrimary)
-    if (acting.every((osd) => affinityOf(map, osd) === 0)) unwanted ??= pg
+    if (acting.every((osd) => affinityOf(map, osd) === 0)) zeroAffinityPg ??= pg
   }
-  return { groups, primaries, actingPrimaries, unwanted }
+  return { pgCounts, primaries, actingPrimaries, zeroAffinityPg }
 }
 
 const balanceOf = (map: OsdMap, id: bigint, pool: Pool, release: number): ReadBalance | undefined => {
-  const spread = spreadOf(map, id, pool.pgNum)
+  const distribution = distributionOf(map, id, pool.pgNum)
   const readRatio = pool.options.get(poolOptionKey('read_ratio') ?? -1)
   if (release >= SINCE.readRatio && readRatio?.type === 'int')
-    return balanceByLoad(map, id, pool, spread, Number(readRatio.value))
-  return spread.groups.size === 0 ? undefined : balanceByCount(map, id, pool, spread)
+    return balanceByLoad(map, id, pool, distribution, Number(readRatio.value))
+  return distribution.pgCounts.size === 0 ? undefined : balanceByCount(map, id, pool, distribution)
 }
 
 const unscored = (why: string): ReadBalance => ({ _tag: 'Unscored', why })
@@ -116,25 +116,25 @@ interface Totals {
   readonly affinity: number
   readonly weightedAffinity: number
   /** Number of OSDs with an affinity above 0. */
-  readonly willing: number
+  readonly nonZeroAffinityCount: number
   readonly mostPrimaries: number
   readonly mostActing: number
   /** The maximum, over the OSDs, of the number of PGs with that acting primary divided by its affinity. */
   readonly mostPerAffinity: number
   /** Whether an OSD with affinity 0 is an acting primary. */
-  readonly isForced: boolean
+  readonly hasZeroAffinityPrimary: boolean
 }
 
-const totalsOf = (map: OsdMap, pool: Pool, { primaries, actingPrimaries }: Spread): Totals => {
+const totalsOf = (map: OsdMap, pool: Pool, { primaries, actingPrimaries }: PgDistribution): Totals => {
   let totals: Totals = {
     weight: 0,
     affinity: 0,
     weightedAffinity: 0,
-    willing: 0,
+    nonZeroAffinityCount: 0,
     mostPrimaries: 0,
     mostActing: 0,
     mostPerAffinity: 0,
-    isForced: false,
+    hasZeroAffinityPrimary: false,
   }
   for (const [osd, weight] of ruleWeights(map.crush, pool.crushRule)) {
     const affinity = affinityOf(map, osd)
@@ -143,55 +143,64 @@ const totalsOf = (map: OsdMap, pool: Pool, { primaries, actingPrimaries }: Sprea
       weight: f32(totals.weight + weight),
       affinity: f32(totals.affinity + affinity),
       weightedAffinity: f32(totals.weightedAffinity + f32(weight * affinity)),
-      willing: totals.willing + (affinity === 0 ? 0 : 1),
+      nonZeroAffinityCount: totals.nonZeroAffinityCount + (affinity === 0 ? 0 : 1),
       mostPrimaries: Math.max(totals.mostPrimaries, primaries.get(osd) ?? 0),
       mostActing: Math.max(totals.mostActing, acting),
       mostPerAffinity:
         affinity === 0 ? totals.mostPerAffinity : Math.max(totals.mostPerAffinity, f32(acting / affinity)),
-      isForced: totals.isForced || (affinity === 0 && acting > 0),
+      hasZeroAffinityPrimary: totals.hasZeroAffinityPrimary || (affinity === 0 && acting > 0),
     }
   }
   return totals
 }
 
-const balanceByCount = (map: OsdMap, id: bigint, pool: Pool, spread: Spread): ReadBalance | undefined => {
-  const osds = spread.groups.size
-  const totals = totalsOf(map, pool, spread)
+const balanceByCount = (
+  map: OsdMap,
+  id: bigint,
+  pool: Pool,
+  distribution: PgDistribution,
+): ReadBalance | undefined => {
+  const osds = distribution.pgCounts.size
+  const totals = totalsOf(map, pool, distribution)
   if (totals.affinity === 0) return unscored(`pool ${id} has primary_affinity set to zero on all OSDs`)
   if (f32(totals.weightedAffinity / totals.weight) < 1 / pool.size)
     return unscored(
       `pool ${id} average primary affinity is lower than ${(1 / pool.size).toFixed(2)},` +
         ' read balance score is not reliable',
     )
-  if (spread.unwanted !== undefined)
+  if (distribution.zeroAffinityPg !== undefined)
     return unscored(
       `pool ${id} has some PGs where all OSDs are with primary_affinity 0` +
-        ` (at least pg ${printPgKey(spread.unwanted)}), read balance score may not be reliable`,
+        ` (at least pg ${printPgKey(distribution.zeroAffinityPg)}), read balance score may not be reliable`,
     )
   // NaN if none of the rule's OSDs has a weight.
   if (!(totals.weight > 0)) return undefined
   const average = f32(pool.pgNum / osds)
-  const rawStable = rounded(f32(totals.mostPrimaries / average))
-  const rawActing = rounded(
-    totals.isForced
+  const rawStable = roundToHundredths(f32(totals.mostPrimaries / average))
+  const rawActing = roundToHundredths(
+    totals.hasZeroAffinityPrimary
       ? f32(totals.mostPerAffinity * f32(totals.affinity / osds))
       : f32(totals.mostActing / average),
   )
-  const optimal = rounded(f32(osds / totals.willing))
+  const optimal = roundToHundredths(f32(osds / totals.nonZeroAffinityCount))
   return {
     _tag: 'Scored',
     type: 'Fair distribution',
-    acting: rounded(f32(rawActing / optimal)),
-    stable: rounded(f32(rawStable / optimal)),
+    acting: roundToHundredths(f32(rawActing / optimal)),
+    stable: roundToHundredths(f32(rawStable / optimal)),
     details: {
       optimal_score: jsonFloat(optimal),
       raw_score_acting: jsonFloat(rawActing),
       raw_score_stable: jsonFloat(rawStable),
       primary_affinity_weighted: jsonFloat(totals.weightedAffinity),
-      average_primary_affinity: jsonFloat(rounded(f32(totals.affinity / totals.willing))),
-      average_primary_affinity_weighted: jsonFloat(rounded(f32(totals.weightedAffinity / totals.weight))),
+      average_primary_affinity: jsonFloat(
+        roundToHundredths(f32(totals.affinity / totals.nonZeroAffinityCount)),
+      ),
+      average_primary_affinity_weighted: jsonFloat(
+        roundToHundredths(f32(totals.weightedAffinity / totals.weight)),
+      ),
     },
-    warning: totals.isForced
+    warning: totals.hasZeroAffinityPrimary
       ? `pool ${id} has acting primaries on OSD(s) with primary affinity 0, read balance score is not accurate`
       : '',
   }
@@ -199,7 +208,7 @@ const balanceByCount = (map: OsdMap, id: bigint, pool: Pool, spread: Spread): Re
 
 const PERCENT = 100
 
-interface Loaded {
+interface OsdLoad {
   readonly osd: number
   readonly pgs: number
   readonly primaries: number
@@ -210,10 +219,10 @@ const balanceByLoad = (
   map: OsdMap,
   id: bigint,
   { pgNum, size }: Pool,
-  { groups, primaries, actingPrimaries }: Spread,
+  { pgCounts, primaries, actingPrimaries }: PgDistribution,
   readRatio: number,
 ): ReadBalance => {
-  const copies = [...groups.values()].reduce((sum, count) => sum + count, 0)
+  const copies = [...pgCounts.values()].reduce((sum, count) => sum + count, 0)
   if (copies !== pgNum * size)
     return unscored(
       `ERROR: pool ${id} has ${copies} PG OSD legs, expected ${pgNum * size}` +
@@ -225,13 +234,18 @@ const balanceByLoad = (
     )
   // A primary reads and writes, the others only write.
   const writes = PERCENT - readRatio
-  const average = Math.floor((pgNum * ((size - 1) * writes + PERCENT)) / groups.size)
-  const most = (counts: ReadonlyMap<number, number>): Loaded =>
-    [...groups.keys()]
+  const average = Math.floor((pgNum * ((size - 1) * writes + PERCENT)) / pgCounts.size)
+  const mostLoaded = (counts: ReadonlyMap<number, number>): OsdLoad =>
+    [...pgCounts.keys()]
       .sort((a, b) => a - b)
-      .map((osd): Loaded => {
-        const [pgs = 0, led = 0] = [groups.get(osd), counts.get(osd)]
-        return { osd, pgs, primaries: led, load: (pgs - led) * writes + led * PERCENT }
+      .map((osd): OsdLoad => {
+        const [pgs = 0, primaryCount = 0] = [pgCounts.get(osd), counts.get(osd)]
+        return {
+          osd,
+          pgs,
+          primaries: primaryCount,
+          load: (pgs - primaryCount) * writes + primaryCount * PERCENT,
+        }
       })
       .reduce((busiest, one) => (one.load > busiest.load ? one : busiest), {
         osd: -1,
@@ -239,19 +253,19 @@ const balanceByLoad = (
         primaries: 0,
         load: 0,
       })
-  const [stable, acting] = [most(primaries), most(actingPrimaries)]
-  const isUneven = [...groups.keys()].some((osd) => affinityOf(map, osd) !== 1)
+  const [stable, acting] = [mostLoaded(primaries), mostLoaded(actingPrimaries)]
+  const hasCustomAffinity = [...pgCounts.keys()].some((osd) => affinityOf(map, osd) !== 1)
   return {
     _tag: 'Scored',
     type: 'OSD size aware',
-    acting: rounded(f32(acting.load / average)),
-    stable: rounded(f32(stable.load / average)),
+    acting: roundToHundredths(f32(acting.load / average)),
+    stable: roundToHundredths(f32(stable.load / average)),
     details: {
       average_osd_load: average,
       most_loaded_osd: { ...stable },
       ...(acting.osd === stable.osd ? {} : { most_loaded_acting_osd: { ...acting } }),
     },
-    warning: isUneven
+    warning: hasCustomAffinity
       ? `Warning: pool ${id} has primary_affinity set to non-default value on some OSDs,` +
         ' this is ignored by the size-optimal read balancer'
       : '',

@@ -8,7 +8,7 @@ import { CRUSH_ITEM_NONE } from '../crush/crush-map.ts'
 import { POOL_FLAG } from './constant.ts'
 import type { Pool } from './pool.ts'
 
-export const isOptimized = ({ flags }: Pool): boolean => (flags & POOL_FLAG.EC_OPTIMIZATIONS) !== 0n
+export const hasEcOptimizations = ({ flags }: Pool): boolean => (flags & POOL_FLAG.EC_OPTIMIZATIONS) !== 0n
 
 export const mayBePrimary = ({ nonprimaryShards }: Pool, shard: number): boolean =>
   ((nonprimaryShards >> BigInt(shard)) & 1n) === 0n
@@ -19,16 +19,16 @@ const storedOrder = (pool: Pool): readonly number[] =>
   shardsOf(pool).sort((a, b) => Number(mayBePrimary(pool, b)) - Number(mayBePrimary(pool, a)))
 
 /** `osds`, truncated or padded with CRUSH_ITEM_NONE to the pool's size. */
-export const ofPoolSize = (pool: Pool, osds: readonly number[]): readonly number[] =>
+export const fitToPoolSize = (pool: Pool, osds: readonly number[]): readonly number[] =>
   shardsOf(pool).map((shard) => osds[shard] ?? CRUSH_ITEM_NONE)
 
 export const pgTempOfActing = (pool: Pool, acting: readonly number[]): readonly number[] =>
-  acting.length > 0 && isOptimized(pool)
+  acting.length > 0 && hasEcOptimizations(pool)
     ? storedOrder(pool).map((shard) => acting[shard] ?? CRUSH_ITEM_NONE)
     : acting
 
 export const actingOfPgTemp = (pool: Pool, temp: readonly number[]): readonly number[] => {
-  if (temp.length === 0 || !isOptimized(pool)) return temp
+  if (temp.length === 0 || !hasEcOptimizations(pool)) return temp
   const order = storedOrder(pool)
   return shardsOf(pool).map((shard) => temp[order.indexOf(shard)] ?? CRUSH_ITEM_NONE)
 }

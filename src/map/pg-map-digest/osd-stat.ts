@@ -120,12 +120,12 @@ export const decodeOsdStat = (r: Reader): OsdStat =>
     }
   })
 
-const three = (r: Reader): readonly number[] => [r.u32(), r.u32(), r.u32()]
+const decodeThreePeriods = (r: Reader): readonly number[] => [r.u32(), r.u32(), r.u32()]
 
 const decodePings = (r: Reader): PingTimes => ({
-  average: three(r),
-  min: three(r),
-  max: three(r),
+  average: decodeThreePeriods(r),
+  min: decodeThreePeriods(r),
+  max: decodeThreePeriods(r),
   last: r.u32(),
 })
 

@@ -119,7 +119,7 @@ const i64 = (w: Writer, n: bigint): void => w.i64(n)
 const u64 = (w: Writer, n: bigint): void => w.u64(n)
 
 // Encodes a map in insertion order. Ceph keeps these fields in hash maps and encodes them in hash order, which is preserved this way.
-const unordered = <K, V>(
+const encodeUnsorted = <K, V>(
   w: Writer,
   map: ReadonlyMap<K, V>,
   key: (w: Writer, k: K) => void,
@@ -136,18 +136,18 @@ export const encodePgMapDigest = (w: Writer, digest: PgMapDigest): void =>
     w.i64(digest.numPgActive)
     w.i64(digest.numPgUnknown)
     w.i64(digest.numOsd)
-    unordered(w, digest.poolSums, i32, encodePoolStat)
+    encodeUnsorted(w, digest.poolSums, i32, encodePoolStat)
     encodePoolStat(w, digest.pgSum)
     encodeOsdStat(w, digest.osdSum)
-    unordered(w, digest.numPgByState, u64, i32)
-    unordered(w, digest.numPgByOsd, i32, encodePgCount)
+    encodeUnsorted(w, digest.numPgByState, u64, i32)
+    encodeUnsorted(w, digest.numPgByOsd, i32, encodePgCount)
     w.map(digest.numPgByPool, byBigint, i64, i64)
     w.array(digest.osdLastSeq, u64)
-    unordered(w, digest.poolSumDeltas, i64, (out, [delta, over]) => {
+    encodeUnsorted(w, digest.poolSumDeltas, i64, (out, [delta, over]) => {
       encodePoolStat(out, delta)
       encodeUtime(out, over)
     })
-    unordered(w, digest.poolSumDeltaStamps, i64, encodeUtime)
+    encodeUnsorted(w, digest.poolSumDeltaStamps, i64, encodeUtime)
     encodePoolStat(w, digest.pgSumDelta)
     encodeUtime(w, digest.stampDelta)
     w.map(digest.availSpaceByRule, byNumber, i32, i64)

@@ -1,5 +1,5 @@
 /** States of a placement group as text. Source: ceph src/osd/osd_types.h PG_STATE_*, osd_types.cc pg_state_string. */
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 
 // In the order in which they appear in a state's text.
 const NAMES: readonly (readonly [bit: number, name: string])[] = [
@@ -47,7 +47,7 @@ export const pgStateName = (state: bigint): string => {
 /** The bit mask of the state with this name. Only valid for bits 0 to 30. */
 export const pgStateBit = (name: string): number =>
   1 <<
-  known(
+  expectDefined(
     NAMES.find(([, other]) => other === name),
     `a PG state ${name}`,
   )[0]

@@ -29,10 +29,14 @@ const intervalsOf = (state: MonitorState): { readonly backupMs: number; readonly
 }
 
 /** Queues the work. The requester gets its reply when the work is done. */
-export const requestBackup = (turn: Turn<'backup' | 'request'>, work: BackupWork, asker: Requester): void => {
+export const requestBackup = (
+  turn: Turn<'backup' | 'request'>,
+  work: BackupWork,
+  requester: Requester,
+): void => {
   if (turn.state.backup.jobs.length >= JOBS_MAX)
-    answer(turn, asker, failed(ERRNO.EBUSY, `${JOBS_MAX} backups are waiting already`))
-  else add(turn, { work, asker })
+    sendReply(turn, requester, failed(ERRNO.EBUSY, `${JOBS_MAX} backups are waiting already`))
+  else enqueueJob(turn, { work, requester })
 }
 
 /** Called at every tick: queues a backup or a cleanup if one is due. */
@@ -47,9 +51,9 @@ export const scheduleBackups = (turn: Turn<'backup'>): void => {
     backupMs > 0 &&
     (isDue(backup, turn.now, backupMs) || ranksOf(turn.state) !== (backup.ranks ?? ''))
   )
-    add(turn, { work: 'scheduled', asker: undefined })
+    enqueueJob(turn, { work: 'scheduled', requester: undefined })
   else if (cleanupMs > 0 && turn.now >= (backup.cleanedMs ?? 0) + cleanupMs)
-    add(turn, { work: 'cleanup', asker: undefined })
+    enqueueJob(turn, { work: 'cleanup', requester: undefined })
 }
 
 /**
@@ -67,20 +71,20 @@ const isDue = ({ newestMs, triedMs, failure }: BackupState, now: number, interva
   return ageMs < 0 || ageMs >= (failure === undefined ? intervalMs : Math.min(intervalMs, RETRY_MS))
 }
 
-const add = (turn: Turn<'backup'>, job: BackupJob): void => {
+const enqueueJob = (turn: Turn<'backup'>, job: BackupJob): void => {
   const { backup } = turn.state
   turn.update({ backup: { ...backup, jobs: [...backup.jobs, job] } })
-  if (backup.jobs.length === 0) begin(turn, job)
+  if (backup.jobs.length === 0) startJob(turn, job)
 }
 
-const begin = (turn: Turn<'backup'>, { work }: BackupJob): void => {
+const startJob = (turn: Turn<'backup'>, { work }: BackupJob): void => {
   const { backup } = turn.state
   if (work !== 'cleanup')
     turn.update({ backup: { ...backup, triedMs: turn.now, ranks: ranksOf(turn.state) } })
-  turn.emit({ _tag: 'Maintain', task: orderOf(turn, work) })
+  turn.emit({ _tag: 'Maintain', task: backupRequestOf(turn, work) })
 }
 
-const orderOf = ({ state, now }: Turn, work: BackupWork): BackupRequest => {
+const backupRequestOf = ({ state, now }: Turn, work: BackupWork): BackupRequest => {
   const options = optionsOf(state)
   const { backupMs, cleanupMs } = intervalsOf(state)
   const keep = {
@@ -89,7 +93,7 @@ const orderOf = ({ state, now }: Turn, work: BackupWork): BackupRequest => {
     daily: options.int('mon_backup_keep_daily'),
   }
   return {
-    folder: options.string('mon_backup_path'),
+    directory: options.string('mon_backup_path'),
     make:
       work === 'cleanup' ? undefined : { unlessSinceMs: work === 'scheduled' ? now - backupMs : Infinity },
     ranks: ranksOf(state),
@@ -115,9 +119,9 @@ export const backupEnded = (turn: Turn<'backup' | 'request'>, outcome: BackupOut
   })
   if (!isCleanup) countOutcome(turn, outcome)
   logOutcome(turn, done, outcome)
-  if (done.asker !== undefined) answer(turn, done.asker, replyOf(done.work, outcome))
+  if (done.requester !== undefined) sendReply(turn, done.requester, replyOf(done.work, outcome))
   const [next] = jobs
-  if (next !== undefined) begin(turn, next)
+  if (next !== undefined) startJob(turn, next)
 }
 
 const countOutcome = (turn: Turn, { made, failure }: BackupOutcome): void => {
@@ -138,7 +142,7 @@ const replyOf = (work: BackupWork, { made, kept, removed, failure }: BackupOutco
   return output(formatJson(work === 'cleanup' ? { kept, removed } : { ...made }, true))
 }
 
-const answer = (turn: Turn<'request'>, asker: Requester, reply: CommandReply): void => {
-  if (asker._tag === 'AdminSocket') turn.emit({ _tag: 'AdminReply', id: asker.id, ...reply })
-  else runServiceEffects(turn, [{ _tag: 'CommandAnswer', request: asker.request, reply }])
+const sendReply = (turn: Turn<'request'>, requester: Requester, reply: CommandReply): void => {
+  if (requester._tag === 'AdminSocket') turn.emit({ _tag: 'AdminReply', id: requester.id, ...reply })
+  else runServiceEffects(turn, [{ _tag: 'CommandReply', request: requester.request, reply }])
 }

@@ -12,12 +12,12 @@ export type BackupWork = 'backup' | 'cleanup' | 'scheduled'
 
 export interface BackupJob {
   readonly work: BackupWork
-  readonly asker: Requester | undefined
+  readonly requester: Requester | undefined
 }
 
 export interface BackupState extends BackupHealth {
   /** For `monclave recover`: rank → the send time of the last ping to which that monitor replied in this monitor's election epoch. */
-  readonly answeredMs?: ReadonlyMap<number, number>
+  readonly repliedMs?: ReadonlyMap<number, number>
   /** The `ranks` of the last BackupRequest that was to create a backup. */
   readonly ranks?: string
   /** The queue; its first job is running. */
@@ -43,7 +43,7 @@ export interface KeepRules {
 
 export interface BackupRequest {
   /** Where this monitor's backups are. */
-  readonly folder: string
+  readonly directory: string
   /** If set, a backup is created unless one exists that is newer than this time, in ms since 1970. */
   readonly make: { readonly unlessSinceMs: number } | undefined
   /** The file systems and their numbers of ranks, as `home=2`. A backup with other numbers does not count as recent. */

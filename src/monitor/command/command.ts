@@ -16,27 +16,33 @@ import { commandDescriptions } from '../../service/command-descriptions.ts'
 import { parseCommand } from '../../service/command-parse.ts'
 import type { CommandReply, Output, ParsedCommand, Request } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
-import { answer, failed, output } from '../../service/reply.ts'
+import { replyEffect, failed, output } from '../../service/reply.ts'
 import { contextOf, releaseOf } from '../context.ts'
 import { auditSubject, describeRequest, isAudited } from '../log/audit.ts'
-import { askMgr } from '../mgr-client/command.ts'
+import { forwardToMgr } from '../mgr-client/command.ts'
 import { readableFor, waitsToRead } from '../request/may-read.ts'
 import { forwardToLeader } from '../request/forward.ts'
 import { dispatchToService } from '../request/service-dispatch.ts'
 import { runServiceEffects } from '../request/service-effect.ts'
 import { wait } from '../request/waiter.ts'
-import { isToldByOldClient, answerOldClient } from '../tell/tell.ts'
-import type { ToldOwner } from '../tell/tell-command.ts'
+import { isOldClientTell, runOldClientTell } from '../tell/tell.ts'
+import type { TellOwner } from '../tell/tell-command.ts'
 import type { Turn } from '../turn.ts'
 import { findCommand, withSignedFields } from './command-table.ts'
 import type { MonitorCommand } from './monitor-command.ts'
-import { findKnown, type KnownCommand, knownOf, monCommands, withArguments } from './registry.ts'
+import {
+  findKnownCommand,
+  type KnownCommand,
+  commandOfSignature,
+  monCommands,
+  withArguments,
+} from './registry.ts'
 
 const finish = (turn: Turn<'request'>, request: Request, reply: Output): void =>
-  runServiceEffects(turn, [answer(request, reply)])
+  runServiceEffects(turn, [replyEffect(request, reply)])
 
 export const handleCommand = (
-  turn: Turn<'request' | 'commit' | 'mgrClient' | ToldOwner>,
+  turn: Turn<'request' | 'commit' | 'mgrClient' | TellOwner>,
   request: Request,
   message: MMonCommand,
 ): void => {
@@ -52,7 +58,7 @@ export const handleCommand = (
 }
 
 // Every start of the `ceph` program requests the descriptions of a thousand commands.
-const described = new Memo<
+const descriptionCache = new Memo<
   readonly MonCommand[],
   { readonly of: readonly unknown[]; readonly reply: CommandReply }
 >()
@@ -62,11 +68,11 @@ const descriptions = (turn: Turn, { session }: Request): CommandReply => {
   const release = releaseOf(turn.state)
   const knowsPositional = hasFeature(session.features, FEATURE.SERVER_QUINCY)
   const of = [services.mgr.commandDescs, release, knowsPositional]
-  const last = described.get(leaderCommands)
+  const last = descriptionCache.get(leaderCommands)
   if (last?.of.every((part, i) => part === of[i]) === true) return last.reply
   const commands = [...services.mgr.commandDescs, ...leaderCommands]
   const reply = output(formatJson(commandDescriptions(commands, release, { knowsPositional })))
-  return described.set(leaderCommands, { of, reply }).reply
+  return descriptionCache.set(leaderCommands, { of, reply }).reply
 }
 
 /** `request` with `command`, whose arguments are not decoded yet. A spread that adds fields is several times slower. */
@@ -76,7 +82,7 @@ const withCommand = (request: Request, command: ParsedCommand, signature = comma
 })
 
 const lookUp = (
-  turn: Turn<'request' | 'commit' | 'mgrClient' | ToldOwner>,
+  turn: Turn<'request' | 'commit' | 'mgrClient' | TellOwner>,
   request: Request,
   parsed: ParsedCommand,
   message: MMonCommand,
@@ -106,30 +112,30 @@ const lookUp = (
   }
   const isForMgr = (entry.flags & COMMAND_FLAG.mgr) !== 0n
   const command = withSignedFields(parsed, isForMgr ? mgrCommands : monTable)
-  const bare = withCommand(request, command, entry.signature)
-  const refusal = refuse(turn, bare, command, entry)
-  if (refusal !== undefined) finish(turn, bare, refusal)
-  else if (isForMgr) askMgr(turn, bare, command, message)
-  else if (isToldByOldClient(bare.session, command))
-    finish(turn, bare, answerOldClient(turn, bare.session, command))
-  else begin(turn, bare, command)
+  const undecodedRequest = withCommand(request, command, entry.signature)
+  const refusal = whyRefused(turn, undecodedRequest, command, entry)
+  if (refusal !== undefined) finish(turn, undecodedRequest, refusal)
+  else if (isForMgr) forwardToMgr(turn, undecodedRequest, command, message)
+  else if (isOldClientTell(undecodedRequest.session, command))
+    finish(turn, undecodedRequest, runOldClientTell(turn, undecodedRequest.session, command))
+  else begin(turn, undecodedRequest, command)
 }
 
 const isCompatible = (a: MonCommand, b: MonCommand): boolean =>
   a.signature === b.signature && a.module === b.module && a.perms === b.perms
 
 /** The error reply if the command must not run, else undefined. Also writes the audit line. */
-const refuse = (
+const whyRefused = (
   turn: Turn,
   request: Request,
   command: ParsedCommand,
   entry: MonCommand,
 ): CommandReply | undefined => {
   const { options } = turn.state.config
-  const gone = options.bool('mon_debug_deprecated_as_obsolete')
+  const obsoleteFlags = options.bool('mon_debug_deprecated_as_obsolete')
     ? COMMAND_FLAG.obsolete | COMMAND_FLAG.deprecated
     : COMMAND_FLAG.obsolete
-  if ((entry.flags & gone) !== 0n)
+  if ((entry.flags & obsoleteFlags) !== 0n)
     return failed(ERRNO.ENOTSUP, 'command is obsolete; please check usage and/or man page')
   if (request.session.isRouted && (entry.flags & COMMAND_FLAG.noforward) !== 0n)
     return failed(ERRNO.EINVAL, 'forward for noforward command')
@@ -149,46 +155,48 @@ const refuse = (
 
 const begin = (
   turn: Turn<'request' | 'commit' | 'mgrClient'>,
-  bare: Request,
+  undecodedRequest: Request,
   parsed: ParsedCommand,
 ): void => {
-  const definition = findKnown(parsed, releaseOf(turn.state))
+  const definition = findKnownCommand(parsed, releaseOf(turn.state))
   if (definition === undefined) return
   const command = withArguments(definition, parsed)
-  if (E.isLeft(command)) finish(turn, bare, command.left)
+  if (E.isLeft(command)) finish(turn, undecodedRequest, command.left)
   else
-    carryOut(
+    runCommand(
       turn,
-      Object.assign(definition.service === undefined ? {} : { definition }, bare, { command: command.right }),
+      Object.assign(definition.service === undefined ? {} : { definition }, undecodedRequest, {
+        command: command.right,
+      }),
       definition,
     )
 }
 
 /** Resumes a command that has waited. */
 export const resumeCommand = (turn: Turn<'request' | 'commit' | 'mgrClient'>, request: Request): void => {
-  const definition = request.definition ?? (request.command && knownOf(request.command))
-  if (definition !== undefined) carryOut(turn, request, definition)
+  const definition = request.definition ?? (request.command && commandOfSignature(request.command))
+  if (definition !== undefined) runCommand(turn, request, definition)
 }
 
-const carryOut = (
+const runCommand = (
   turn: Turn<'request' | 'commit' | 'mgrClient'>,
   request: Request,
   definition: KnownCommand,
 ): void => {
-  if (definition.service === undefined) answerMyself(turn, request, definition)
+  if (definition.service === undefined) handleLocally(turn, request, definition)
   else dispatchToService(turn, definition.service, request)
 }
 
-const answerMyself = (turn: Turn<'request'>, request: Request, definition: MonitorCommand): void => {
+const handleLocally = (turn: Turn<'request'>, request: Request, definition: MonitorCommand): void => {
   const { phase } = turn.state
   if (phase !== 'leader' && phase !== 'peon') {
     wait(turn, { _tag: 'Quorum' }, request)
     return
   }
   if (waitsToRead(turn, request, readableFor(request, 'monmap'))) return
-  if (definition.isLeaders === true && phase === 'peon') forwardToLeader(turn, request)
+  if (definition.isLeaderOnly === true && phase === 'peon') forwardToLeader(turn, request)
   else if (request.command !== undefined) {
-    const reply = definition.answer(turn.state, contextOf(turn), request.command, request.session)
+    const reply = definition.run(turn.state, contextOf(turn), request.command, request.session)
     if (definition.task !== undefined) turn.defer(definition.task)
     finish(turn, request, reply)
   }

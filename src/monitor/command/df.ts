@@ -8,7 +8,7 @@ export const df = monitorCommand({
   help: 'show cluster free space stats',
   module: 'mon',
   perms: 'r',
-  answer: (_state, context, command) => {
+  run: (_state, context, command) => {
     const wantsDetail = command.args.detail === 'detail'
     return wantsJson(command)
       ? streamed(jsonOutput(command, dfJson(context, wantsDetail)))

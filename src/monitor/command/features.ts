@@ -12,8 +12,8 @@ export const features = monitorCommand({
   help: 'report of connected features',
   module: 'mon',
   perms: 'r',
-  isLeaders: true,
-  answer: (state, _context, command) => {
+  isLeaderOnly: true,
+  run: (state, _context, command) => {
     const all = [...state.peerFeatureMaps.values()].reduce((map, bytes) => {
       const decoded = decodeFrom(decodeFeatureMap, bytes)
       return E.isRight(decoded) ? mergeFeatureMaps(map, decoded.right) : map

@@ -7,7 +7,7 @@ export const fsid = monitorCommand({
   help: 'show cluster FSID/UUID',
   module: 'mon',
   perms: 'r',
-  answer: (_state, context, command) =>
+  run: (_state, context, command) =>
     formatted(
       command,
       () => ({ fsid: context.fsid }),

@@ -10,7 +10,7 @@ export const health = monitorCommand({
   help: 'show cluster health',
   module: 'mon',
   perms: 'r',
-  answer: (_state, context, command) => {
+  run: (_state, context, command) => {
     const checks = healthOf(context)
     const wantsDetail = command.args.detail === 'detail'
     const reply = formatted(

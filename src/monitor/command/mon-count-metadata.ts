@@ -8,6 +8,6 @@ export const monCountMetadata = monitorCommand({
   help: 'count mons by metadata field property',
   module: 'mon',
   perms: 'r',
-  answer: (_state, context, command) =>
+  run: (_state, context, command) =>
     streamed(prettyOutput(command, countMons(context, command.args.property))),
 })

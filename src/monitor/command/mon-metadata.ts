@@ -10,7 +10,7 @@ export const monMetadata = monitorCommand({
   help: 'fetch metadata for mon <id>',
   module: 'mon',
   perms: 'r',
-  answer: (_state, context, command) => {
+  run: (_state, context, command) => {
     const { id } = command.args
     if (id === undefined) return streamed(prettyOutput(command, monMetadataJson(context)))
     const found = monMetadataOf(context).find(([name]) => name === id)

@@ -9,7 +9,7 @@ export const monOkToAddOffline = monitorCommand({
   help: 'check whether adding a mon and not starting it would break quorum',
   module: 'mon',
   perms: 'r',
-  answer: (state) =>
+  run: (state) =>
     state.quorum.ranks.length < minQuorum(state.monmap.ranks.length + 1)
       ? failed(ERRNO.EBUSY, 'adding a monitor may break quorum (until that monitor starts)')
       : done('adding another mon that is not yet online will not break quorum'),

@@ -9,7 +9,7 @@ export const monOkToRm = monitorCommand({
   help: 'check whether removing the specified mon would break quorum',
   module: 'mon',
   perms: 'r',
-  answer: ({ monmap, quorum }, _context, { args: { id }, fields }) => {
+  run: ({ monmap, quorum }, _context, { args: { id }, fields }) => {
     if (!fields.has('id')) return failed(ERRNO.EINVAL, 'must specify a monitor id')
     const rank = monmap.ranks.indexOf(id)
     if (rank < 0) return done(`mon.${id} does not exist`)

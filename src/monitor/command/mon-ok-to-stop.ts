@@ -11,16 +11,16 @@ export const monOkToStop = monitorCommand({
   help: 'check whether mon(s) can be safely stopped without reducing immediate availability',
   module: 'mon',
   perms: 'r',
-  answer: (state, { release }, { args: { ids }, fields }) => {
+  run: (state, { release }, { args: { ids }, fields }) => {
     if (!fields.has('ids')) return failed(ERRNO.EINVAL, 'unrecognized command')
-    const strangers = release < RELEASE.reef ? [] : ids.filter((name) => !state.monmap.mons.has(name))
-    if (strangers.length > 0) return done(`invalid mon(s) specified: [${strangers.join(',')}]`)
-    const left = quorumNames(state).filter((name) => !ids.includes(name))
-    return left.length < minQuorum(state.monmap.ranks.length)
+    const unknownNames = release < RELEASE.reef ? [] : ids.filter((name) => !state.monmap.mons.has(name))
+    if (unknownNames.length > 0) return done(`invalid mon(s) specified: [${unknownNames.join(',')}]`)
+    const remaining = quorumNames(state).filter((name) => !ids.includes(name))
+    return remaining.length < minQuorum(state.monmap.ranks.length)
       ? failed(
           ERRNO.EBUSY,
-          `not enough monitors would be available (${left.join(',')}) after stopping mons [${ids.join(',')}]`,
+          `not enough monitors would be available (${remaining.join(',')}) after stopping mons [${ids.join(',')}]`,
         )
-      : done(`quorum should be preserved (${left.join(',')}) after stopping [${ids.join(',')}]`)
+      : done(`quorum should be preserved (${remaining.join(',')}) after stopping [${ids.join(',')}]`)
   },
 })

@@ -8,7 +8,7 @@ export const monScrub = monitorCommand({
   help: 'scrub the monitor stores',
   module: 'mon',
   perms: 'rw',
-  isLeaders: true,
-  answer: ({ scrub }) => (scrub === undefined ? done() : failed(ERRNO.EBUSY, '')),
+  isLeaderOnly: true,
+  run: ({ scrub }) => (scrub === undefined ? done() : failed(ERRNO.EBUSY, '')),
   task: { _tag: 'Scrub' },
 })

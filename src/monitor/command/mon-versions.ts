@@ -8,5 +8,5 @@ export const monVersions = monitorCommand({
   help: 'check running versions of monitors',
   module: 'mon',
   perms: 'r',
-  answer: (_state, context, command) => streamed(prettyOutput(command, countMons(context, 'ceph_version'))),
+  run: (_state, context, command) => streamed(prettyOutput(command, countMons(context, 'ceph_version'))),
 })

@@ -6,13 +6,13 @@ import type { Offered } from '../../service/offered.ts'
 import type { MonitorState } from '../state.ts'
 import type { Task } from '../task.ts'
 
-interface Source<S extends string> extends Omit<MonCommand, 'signature' | 'flags'>, Offered {
+interface Definition<S extends string> extends Omit<MonCommand, 'signature' | 'flags'>, Offered {
   /** Literal words, then parameters; see service/command-signature.ts. */
   readonly signature: S
   readonly flags?: bigint
   /** Only the leader has the data of all monitors: a peon forwards the command to it. */
-  readonly isLeaders?: true
-  readonly answer: (
+  readonly isLeaderOnly?: true
+  readonly run: (
     state: MonitorState,
     context: Context,
     command: Command<ArgsOf<S>>,
@@ -25,13 +25,13 @@ interface Source<S extends string> extends Omit<MonCommand, 'signature' | 'flags
 /** See ServiceCommand in service/command.ts. */
 export interface MonitorCommand extends MonCommand, Offered {
   readonly service?: undefined
-  readonly isLeaders?: true
+  readonly isLeaderOnly?: true
   readonly task?: Task
   // A method, so that a handler with arguments of any type fits.
-  answer(this: void, state: MonitorState, context: Context, command: Command, session: Session): Output
+  run(this: void, state: MonitorState, context: Context, command: Command, session: Session): Output
 }
 
-export const monitorCommand = <const S extends string>(source: Source<S>): MonitorCommand => ({
+export const monitorCommand = <const S extends string>(source: Definition<S>): MonitorCommand => ({
   flags: 0n,
   ...source,
 })

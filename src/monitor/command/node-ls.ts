@@ -6,7 +6,7 @@ import type { StoreWork } from '../../store/long-range.ts'
 import { nodesJson } from '../status/versions.ts'
 import { monitorCommand } from './monitor-command.ts'
 
-function* listed(context: Context, command: ParsedCommand, type: string): StoreWork<CommandReply> {
+function* nodesReply(context: Context, command: ParsedCommand, type: string): StoreWork<CommandReply> {
   const nodes = yield* nodesJson(context, type)
   return nodes === undefined ? done() : yield* streamedOutput(command, nodes)
 }
@@ -16,5 +16,5 @@ export const nodeLs = monitorCommand({
   help: 'list all nodes in cluster [type]',
   module: 'mon',
   perms: 'r',
-  answer: (_state, context, command) => longReply(listed(context, command, command.args.type ?? 'all')),
+  run: (_state, context, command) => longReply(nodesReply(context, command, command.args.type ?? 'all')),
 })

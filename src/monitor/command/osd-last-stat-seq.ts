@@ -11,6 +11,6 @@ export const osdLastStatSeq = monitorCommand({
   help: 'get the last pg stats sequence number reported for this osd',
   module: 'osd',
   perms: 'r',
-  answer: ({ services }, _context, command) =>
+  run: ({ services }, _context, command) =>
     output(wantsJson(command) ? '' : `${services.mgrstat.digest.osdLastSeq[command.args.id] ?? 0n}\n`),
 })

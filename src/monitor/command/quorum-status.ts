@@ -8,5 +8,5 @@ export const quorumStatus = monitorCommand({
   help: 'report status of monitor quorum',
   module: 'mon',
   perms: 'r',
-  answer: (state, { steadyMs }, command) => streamed(jsonOutput(command, quorumStatusJson(state, steadyMs))),
+  run: (state, { steadyMs }, command) => streamed(jsonOutput(command, quorumStatusJson(state, steadyMs))),
 })

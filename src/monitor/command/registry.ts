@@ -97,19 +97,19 @@ export const ALL_COMMANDS: readonly KnownCommand[] = [
 
 const REGISTRY = new CommandRegistry(ALL_COMMANDS, ORDER)
 
-const nearestKnown = (release: number): number =>
+const nearestKnownRelease = (release: number): number =>
   Math.min(Math.max(release, RELEASE.pacific), RELEASE.tentacle)
 
 /** The commands of a release in the order of Ceph's table, as clients, managers and peers see it. */
 export const monCommands = (release: number): readonly KnownCommand[] =>
-  REGISTRY.commandsOf(nearestKnown(release))
+  REGISTRY.commandsOf(nearestKnownRelease(release))
 
 /** The command of `release` that matches a client's request; undefined for an unknown command. */
-export const findKnown = (parsed: ParsedCommand, release: number): KnownCommand | undefined =>
-  REGISTRY.find(parsed, nearestKnown(release))
+export const findKnownCommand = (parsed: ParsedCommand, release: number): KnownCommand | undefined =>
+  REGISTRY.find(parsed, nearestKnownRelease(release))
 
-/** The command of a signature that `findKnown` has found. */
-export const knownOf = ({ signature }: Pick<Command, 'signature'>): KnownCommand | undefined =>
+/** The command of a signature that `findKnownCommand` has found. */
+export const commandOfSignature = ({ signature }: Pick<Command, 'signature'>): KnownCommand | undefined =>
   REGISTRY.get(signature)
 
 /** `parsed` with its arguments decoded by its signature, or the error reply when they do not fit. */

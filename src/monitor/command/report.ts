@@ -1,7 +1,7 @@
 /** `report [tag…]`: everything about the cluster in one JSON. Source: ceph src/mon/Monitor.cc Monitor::handle_command. */
 import type { JsonRecord } from '../../base/json.ts'
 import { byBigint, byNumber, sortedEntries } from '../../base/ordered.ts'
-import { afterwards } from '../../base/work.ts'
+import { mapWorkResult } from '../../base/work.ts'
 import { crc32c } from '../../codec/crc32c.ts'
 import { type PgId, printPgId } from '../../codec/type/pg.ts'
 import { RELEASE } from '../../codec/type/release.ts'
@@ -65,7 +65,7 @@ const manifestJson = (pinned: PinnedEpochs): JsonRecord =>
       }
 
 /** The fields that the report has since release 20. */
-const newerJson = ({ logm, mgrstat }: ServiceStates): JsonRecord => ({
+const tentacleFieldsJson = ({ logm, mgrstat }: ServiceStates): JsonRecord => ({
   logm_first_committed: logm.firstCommitted,
   logm_last_committed: logm.lastCommitted,
   mgrstat_first_committed: mgrstat.firstCommitted,
@@ -81,7 +81,7 @@ export const report = monitorCommand({
   help: 'report full status of cluster, optional title tag strings',
   module: 'mon',
   perms: 'r',
-  answer: (state, context, command) => {
+  run: (state, context, command) => {
     const fingerprint = state.store.get('monitor', 'cluster_fingerprint')
     const { auth, mdsmap, mgrstat, monmap, osdmap } = state.services
     const { stored } = state.paxos
@@ -123,11 +123,11 @@ export const report = monitorCommand({
           last_committed: stored.lastCommitted,
           last_pn: stored.lastPn,
         },
-        ...(release >= RELEASE.tentacle ? newerJson(state.services) : {}),
+        ...(release >= RELEASE.tentacle ? tentacleFieldsJson(state.services) : {}),
       }
     }
     return longReply(
-      afterwards(longStructured(command, all()), (reply) => ({
+      mapWorkResult(longStructured(command, all()), (reply) => ({
         ...reply,
         text: `report ${crc32c(REPORT_CRC_SEED, reply.data)}`,
       })),

@@ -8,7 +8,7 @@ export const status = monitorCommand({
   help: 'show cluster status',
   module: 'mon',
   perms: 'r',
-  answer: (state, context, command, session) =>
+  run: (state, context, command, session) =>
     streamed(
       wantsJson(command)
         ? jsonOutput(command, clusterStatusJson(state, context, session))

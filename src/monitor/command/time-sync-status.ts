@@ -13,7 +13,7 @@ export const timeSyncStatus = monitorCommand({
   help: 'show time sync status',
   module: 'mon',
   perms: 'r',
-  answer: ({ timecheck, monmap, election }, { clocks }, command) => {
+  run: ({ timecheck, monmap, election }, { clocks }, command) => {
     const { allowed } = clocks
     const skews = sortedEntries(timecheck.skews, byNumber).map(([rank, skew]): readonly [string, Json] => [
       monmap.ranks[rank] ?? '',

@@ -24,7 +24,7 @@ const unrecognized = (
     module: 'mon',
     perms,
     flags,
-    answer: () => failed(ERRNO.EINVAL, 'unrecognized command'),
+    run: () => failed(ERRNO.EINVAL, 'unrecognized command'),
   })
 
 export const UNRECOGNIZED: readonly MonitorCommand[] = [

@@ -11,7 +11,7 @@ export const version = monitorCommand({
   module: 'mon',
   perms: 'r',
   flags: COMMAND_FLAG.noforward | COMMAND_FLAG.hidden,
-  answer: (state, _context, command) => {
+  run: (state, _context, command) => {
     const version = printVersion(ownRelease(state))
     return streamed(
       formatted(

@@ -8,5 +8,5 @@ export const versions = monitorCommand({
   help: 'check running versions of ceph daemons',
   module: 'mon',
   perms: 'r',
-  answer: (_state, context, command) => longReply(longStructured(command, versionsJson(context))),
+  run: (_state, context, command) => longReply(longStructured(command, versionsJson(context))),
 })

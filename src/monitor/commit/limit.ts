@@ -10,6 +10,6 @@ export const VALUE_BYTES_MAX = 60 * 1024 * 1024
  */
 export const SHARE_BYTES_MAX = 16 * 1024 * 1024
 /** A chunk of a store copy also carries the values committed since the last chunk, up to this size: a few osdmap epochs of 10,000 OSDs. */
-export const NEWS_BYTES_MAX = 16 * 1024 * 1024
+export const RECENT_VALUES_BYTES_MAX = 16 * 1024 * 1024
 /** The upper bound of mon_sync_max_payload_size, so that a chunk of a store copy fits the queue for its peer. */
 export const CHUNK_BYTES_MAX = 32 * 1024 * 1024

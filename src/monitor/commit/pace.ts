@@ -25,7 +25,7 @@ export const needsPromptCommit = ({ session, message }: Request): boolean =>
   session.sender.kind !== 'osd' && message._tag !== 'MLog'
 
 /** The services whose changes are batched. Boots and failures also add lines to the cluster log. */
-const GATHERED: ReadonlySet<ServiceName> = new Set(['osdmap', 'logm'])
+const BATCHED_SERVICES: ReadonlySet<ServiceName> = new Set(['osdmap', 'logm'])
 
 /** Every monitor applies an epoch in one step, so an epoch with this many boots is proposed without further delay. */
 export const FULL_EPOCH_BOOTS = 1500
@@ -35,10 +35,11 @@ const TEMPS_PER_BOOT = 4
 const isFull = ({ newUpClient, newPgTemp }: Incremental): boolean =>
   newUpClient.size + newPgTemp.size / TEMPS_PER_BOOT >= FULL_EPOCH_BOOTS
 
-const gatheringMs = ({ state, now }: Turn): number => {
+const batchingDelayMs = ({ state, now }: Turn): number => {
   const { dirty, isAwaited, services, config, pendings } = state
   if (pendings !== undefined && isFull(pendings.osdmap.inc)) return 0
-  if (isAwaited || !dirty.has('osdmap') || [...dirty].some((service) => !GATHERED.has(service))) return 0
+  if (isAwaited || !dirty.has('osdmap') || [...dirty].some((service) => !BATCHED_SERVICES.has(service)))
+    return 0
   const { osds, modified } = services.osdmap.map
   const apartMs = Math.min(osds.length * EPOCH_MS_PER_OSD, config.options.ms('paxos_propose_interval'))
   const sinceMs = now - msOfUtime(modified)
@@ -50,11 +51,11 @@ const gatheringMs = ({ state, now }: Turn): number => {
 export const proposeDelayMs = (turn: Turn): number => {
   const { state } = turn
   const { options } = state.config
-  const young = [...state.dirty].some((service) => state.services[service].lastCommitted <= 1n)
+  const hasNewService = [...state.dirty].some((service) => state.services[service].lastCommitted <= 1n)
   // A trim is proposed without delay.
-  if (young || state.mustPropose || state.dirty.has('monmap')) return 0
+  if (hasNewService || state.mustPropose || state.dirty.has('monmap')) return 0
   if (state.batchBytes >= limitsOf(state).batchBytesMax) return backPressureMs(turn)
-  if (options.bool('monclave_propose_when_idle')) return Math.max(gatheringMs(turn), backPressureMs(turn))
+  if (options.bool('monclave_propose_when_idle')) return Math.max(batchingDelayMs(turn), backPressureMs(turn))
   const sinceMs = turn.steadyMs - state.lastCommitMs
   const intervalMs = options.ms('paxos_propose_interval')
   return sinceMs > intervalMs ? options.ms('paxos_min_wait') : intervalMs - sinceMs

@@ -20,14 +20,14 @@ import type { Stored } from '../../paxos/state.ts'
 import type { MonitorEffect } from '../effect.ts'
 import { holdAccept } from '../lease/reader.ts'
 import { sendToRank } from '../quorum/peer.ts'
-import { reachedMap } from '../quorum/move.ts'
+import { effectiveMonmap } from '../quorum/move.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 
 const NO_VALUES: PaxosMessage['values'] = new Map()
 const NO_LEASE = { firstCommitted: version(0n), leaseTimestamp: UTIME_ZERO, latestValue: Buffer.alloc(0) }
 
-const carrying = (
+const withLeaseFields = (
   m: PaxosMessage,
   { firstCommitted, leaseTimestamp, latestValue }: PaxosMessage,
 ): PaxosMessage => ({
@@ -59,16 +59,16 @@ export const unpacked = (
   ]
 }
 
-type Sending = Extract<MonitorEffect, { _tag: 'SendToMon' }> & { readonly message: PaxosMessage }
+type PaxosSend = Extract<MonitorEffect, { _tag: 'SendToMon' }> & { readonly message: PaxosMessage }
 
 /** False for the lease messages of the strict rule (lease/lease.ts), although they are MMonPaxos too. */
-const sendsPaxos = (effect: MonitorEffect): effect is Sending =>
+const sendsPaxos = (effect: MonitorEffect): effect is PaxosSend =>
   effect._tag === 'SendToMon' &&
   effect.overtakes === undefined &&
   effect.message._tag === 'MMonPaxos' &&
   isPaxosMessage(effect.message)
 
-const sends = (effect: MonitorEffect | undefined, op: PaxosOp): effect is Sending =>
+const sends = (effect: MonitorEffect | undefined, op: PaxosOp): effect is PaxosSend =>
   effect !== undefined && sendsPaxos(effect) && effect.message.op === op
 
 /** The effects of a leader's step, in which a round's COMMIT carries the LEASE that follows it. */
@@ -82,12 +82,13 @@ export const packed = (state: MonitorState, effects: readonly MonitorEffect[]): 
   const carriers = new Map<PaxosMessage, PaxosMessage>()
   for (const effect of effects) {
     if (sendsPaxos(effect)) {
-      const rank = rankOfAddrs(reachedMap(state), effect.addrs)
+      const rank = rankOfAddrs(effectiveMonmap(state), effect.addrs)
       const at = lastTo.get(rank) ?? result.length
       const commit = result[at]
-      const mayPack = effect.message.op === PAXOS_OP.LEASE && lease.unpacking.get(rank) === quorum.epoch - 1
+      const mayPack =
+        effect.message.op === PAXOS_OP.LEASE && lease.unpackingVoters.get(rank) === quorum.epoch - 1
       if (mayPack && sends(commit, PAXOS_OP.COMMIT) && commit.message.pn !== NO_PN) {
-        const message = carriers.get(commit.message) ?? carrying(commit.message, effect.message)
+        const message = carriers.get(commit.message) ?? withLeaseFields(commit.message, effect.message)
         carriers.set(commit.message, message)
         result[at] = { ...commit, message }
         lastTo.delete(rank)
@@ -104,17 +105,21 @@ export const packed = (state: MonitorState, effects: readonly MonitorEffect[]): 
 export const sendPaxos = (turn: Turn<'lease'>, to: Rank, message: PaxosMessage, mayWait: boolean): void => {
   const isHeld = message.op === PAXOS_OP.ACCEPT && holdAccept(turn, to, message)
   const { lease } = turn.state
-  if (message.op === PAXOS_OP.ACCEPT && !isHeld && lease.owedAck?.lastCommitted === message.lastCommitted) {
-    turn.update({ lease: { ...lease, owedAck: undefined } })
-    sendToRank(turn, to, carrying(message, lease.owedAck))
+  if (
+    message.op === PAXOS_OP.ACCEPT &&
+    !isHeld &&
+    lease.deferredAck?.lastCommitted === message.lastCommitted
+  ) {
+    turn.update({ lease: { ...lease, deferredAck: undefined } })
+    sendToRank(turn, to, withLeaseFields(message, lease.deferredAck))
     return
   }
-  sendOwedAck(turn)
+  sendDeferredAck(turn)
   if (message.op === PAXOS_OP.LEASE_ACK) {
     // Send a LEASE_ACK with changed features at once: `ceph features` shows them.
-    const waits = mayWait && lease.toldFeatures?.equals(message.featureMap) === true
+    const waits = mayWait && lease.reportedFeatures?.equals(message.featureMap) === true
     turn.update({
-      lease: { ...lease, owedAck: waits ? message : undefined, toldFeatures: message.featureMap },
+      lease: { ...lease, deferredAck: waits ? message : undefined, reportedFeatures: message.featureMap },
     })
     if (waits) return
   }
@@ -124,9 +129,9 @@ export const sendPaxos = (turn: Turn<'lease'>, to: Rank, message: PaxosMessage, 
 /**
  * Sends the deferred LEASE_ACK. Without a further round, that happens at the next tick or lease renewal, long before the leader's timeout.
  */
-export const sendOwedAck = (turn: Turn<'lease'>): void => {
+export const sendDeferredAck = (turn: Turn<'lease'>): void => {
   const { lease, quorum } = turn.state
-  if (lease.owedAck === undefined) return
-  turn.update({ lease: { ...lease, owedAck: undefined } })
-  sendToRank(turn, quorum.leader, lease.owedAck)
+  if (lease.deferredAck === undefined) return
+  turn.update({ lease: { ...lease, deferredAck: undefined } })
+  sendToRank(turn, quorum.leader, lease.deferredAck)
 }

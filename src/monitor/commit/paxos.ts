@@ -19,9 +19,9 @@ import type { StoreAction } from '../../paxos/trace.ts'
 import { INITIAL_SERVICES } from '../../service/registry.ts'
 import { withChanges } from '../../store/changes.ts'
 import { type Op, put } from '../../store/transaction.ts'
-import { withAnswersAfter, withAnswersIn } from './reply-memory.ts'
+import { withRepliesAfter, withRepliesIn } from './reply-memory.ts'
 import { paxosOptions } from './paxos-options.ts'
-import { paxosLeaseNote, takeLeaseNote } from '../lease/lease.ts'
+import { paxosLeaseNote, handleLeaseNote } from '../lease/lease.ts'
 import { sendPaxos, unpacked } from './packing.ts'
 import { rankOfConnection } from '../quorum/peer.ts'
 import { allowedSkew } from '../quorum/skew.ts'
@@ -88,7 +88,7 @@ const runEffect = (
       })
       return
     case 'FutureTimestamp':
-      warnOfFuture(turn, effect.from, effect.aheadMs)
+      warnOfFutureTimestamp(turn, effect.from, effect.aheadMs)
       return
     case 'CallBootstrap':
       turn.defer({ _tag: 'Bootstrap', reason: effect.reason })
@@ -114,7 +114,7 @@ const write = (
   const durable = isNeeded || (then !== undefined && turn.state.paxos.term.quorum.length === 1)
   // The write of an accepted value touches only keys of Paxos. The write of a commit also has the operations inside the value.
   turn.update({
-    answers: withAnswersIn(turn.state.answers, ops),
+    replies: withRepliesIn(turn.state.replies, ops),
     unread: withChanges(turn.state.unread, ops),
   })
   const event = durable && then !== undefined ? ({ machine: 'paxos', event: then } as const) : undefined
@@ -143,14 +143,14 @@ export const reloadPaxos = (turn: Turn<'commit'>, action: StoreAction): void => 
   const { paxos: before, store, sync } = turn.state
   turn.update({ paxos: loadPaxos(store), unread: 'everything' })
   if (action === 'StoreReplaced')
-    turn.update({ answers: withAnswersAfter(turn.state.answers, store, before.stored.lastCommitted) })
+    turn.update({ replies: withRepliesAfter(turn.state.replies, store, before.stored.lastCommitted) })
   // Reset the services even if their versions match: each must write its local records to the new store again.
   if (action === 'StoreReplaced' && sync.requester === undefined) turn.update({ services: INITIAL_SERVICES })
   traceStore(turn, action, before)
 }
 
 /** The interval between warnings grows with each one. Source: ceph src/mon/Paxos.cc Paxos::warn_on_future_time. */
-const warnOfFuture = (turn: Turn<'commit'>, from: number, aheadMs: number): void => {
+const warnOfFutureTimestamp = (turn: Turn<'commit'>, from: number, aheadMs: number): void => {
   const { driftWarnings, lease, config } = turn.state
   if (aheadMs <= 1000 * allowedSkew(lease.rule, config.options)) return
   const { count, lastMs } = driftWarnings
@@ -206,9 +206,9 @@ export const handlePaxos = (
       turn.now,
     )
   const [first, second] = unpacked(m, state.paxos.stored) ?? [m]
-  if (!takeLeaseNote(turn, from, first)) runPaxos(turn, eventOf(first))
+  if (!handleLeaseNote(turn, from, first)) runPaxos(turn, eventOf(first))
   // As a task, so that the services read a commit before its lease lets clients read.
-  if (second !== undefined && !takeLeaseNote(turn, from, second))
+  if (second !== undefined && !handleLeaseNote(turn, from, second))
     turn.defer({ _tag: 'Paxos', event: eventOf(second), isPacked: true })
 }
 

@@ -8,10 +8,10 @@
  * Source: ceph src/mon/PaxosService.cc PaxosService::propose_pending.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../base/assert.ts'
-import { EMPTY_FIFO, itemsOf, pushed } from '../../base/fifo.ts'
+import { expectDefined } from '../../base/assert.ts'
+import { EMPTY_FIFO, fifoItems, fifoPush } from '../../base/fifo.ts'
 import { Table } from '../../base/table.ts'
-import { attempt } from '../../base/work.ts'
+import { runWithinBudget } from '../../base/work.ts'
 import type { RememberedReply } from '../../codec/type/remembered-reply.ts'
 import { isProposable, isWriteable as paxosWriteable } from '../../paxos/readable.ts'
 import { trimOps as paxosTrimOps } from '../../paxos/trim.ts'
@@ -27,14 +27,14 @@ import { withFormerNotes } from '../../service/osdmap/pending.ts'
 import { SERVICES } from '../../service/registry.ts'
 import { readLater, type StoreWork } from '../../store/long-range.ts'
 import { transactionBytes, transactionOf, type Op } from '../../store/transaction.ts'
-import { passMiss } from '../../store/unread.ts'
+import { rethrowMiss } from '../../store/read-error.ts'
 import type { JobOutcome } from '../event.ts'
 import { writeClockMs } from '../lease/lease.ts'
 import { limitsOf } from '../limits.ts'
 import { paxosOptions } from './paxos-options.ts'
 import { needsPromptCommit, proposeDelayMs } from './pace.ts'
 import { NO_LOCKS } from './conflict.ts'
-import { answerOps } from './reply-memory.ts'
+import { replyOps } from './reply-memory.ts'
 import type { ProposalFailure } from '../task.ts'
 import type { Turn } from '../turn.ts'
 import { contextOf } from '../context.ts'
@@ -65,17 +65,17 @@ export const markDirty = (
   turn: Turn<'commit'>,
   pendings: Partial<ServicePendings>,
   afterCommit: readonly ServiceEffect[],
-  answers: readonly RememberedReply[] = [],
+  replies: readonly RememberedReply[] = [],
 ): void => {
   const { state } = turn
   const changed = SERVICE_ORDER.filter((service) => pendings[service] !== undefined)
   turn.update({
-    pendings: { ...known(state.pendings, 'pending values of an active leader'), ...pendings },
+    pendings: { ...expectDefined(state.pendings, 'pending values of an active leader'), ...pendings },
     dirty: new Set([...state.dirty, ...changed]),
     // Cancels a running encoding job, whose result would lack this change.
     encodingJob: undefined,
-    afterCommit: afterCommit.reduce(pushed, state.afterCommit),
-    prepared: answers.reduce((all, answer) => all.with(answer.id, answer), state.prepared),
+    afterCommit: afterCommit.reduce(fifoPush, state.afterCommit),
+    prepared: replies.reduce((all, reply) => all.with(reply.id, reply), state.prepared),
   })
 }
 
@@ -96,12 +96,15 @@ export const maybePropose = (turn: Turn<'commit'>): void => {
   if (state.proposeDueMs !== undefined && state.proposeDueMs <= turn.awakeMs) return
   const delayMs = proposeDelayMs(turn)
   if (delayMs <= 0) propose(turn)
-  else if (state.proposeDueMs === undefined || turn.awakeMs + delayMs < state.proposeDueMs - SOONER_MS_MIN)
+  else if (
+    state.proposeDueMs === undefined ||
+    turn.awakeMs + delayMs < state.proposeDueMs - TIMER_GAIN_MS_MIN
+  )
     proposeIn(turn, delayMs)
 }
 
 /** A running timer is restarted only if it then fires at least this much sooner. */
-const SOONER_MS_MIN = 10
+const TIMER_GAIN_MS_MIN = 10
 
 const proposeIn = (turn: Turn<'commit'>, ms: number): void => {
   turn.update({ proposeDueMs: turn.awakeMs + ms })
@@ -125,14 +128,14 @@ const propose = (turn: Turn<'commit'>): void => {
   const work = encodeServices(
     contextOf(turn),
     services,
-    known(pendings, 'pending values of an active leader'),
+    expectDefined(pendings, 'pending values of an active leader'),
   )
-  let outcome: E.Either<unknown, Encoded> | undefined
+  let outcome: E.Either<unknown, EncodedServices> | undefined
   try {
-    const result = attempt(work, store)
+    const result = runWithinBudget(work, store)
     outcome = result && E.right(result.value)
   } catch (error) {
-    passMiss(error)
+    rethrowMiss(error)
     outcome = E.left(error)
   }
   if (outcome === undefined) turn.update({ encodingJob: turn.startJob(work) })
@@ -144,14 +147,14 @@ export const encodingDone = (turn: Turn<'commit'>, outcome: JobOutcome): void =>
   turn.update({ encodingJob: undefined })
   // The job ran `encodeServices`, so its result has this type.
   if (isWriteable(turn) && isProposable(turn.state.paxos))
-    proposeEncoded(turn, outcome as E.Either<unknown, Encoded>)
+    proposeEncoded(turn, outcome as E.Either<unknown, EncodedServices>)
 }
 
 /**
  * Hands the transaction to Paxos. Pending values that cannot be encoded are a bug in this program. They are dropped, and their
  * requests fail; otherwise they would crash every leader in turn. A value that is too large is dropped too.
  */
-const proposeEncoded = (turn: Turn<'commit'>, outcome: E.Either<unknown, Encoded>): void => {
+const proposeEncoded = (turn: Turn<'commit'>, outcome: E.Either<unknown, EncodedServices>): void => {
   const { state } = turn
   const services = changedServices(turn)
   if (E.isLeft(outcome)) {
@@ -165,7 +168,7 @@ const proposeEncoded = (turn: Turn<'commit'>, outcome: E.Either<unknown, Encoded
   const ops = [
     ...state.extraOps,
     ...encodedOps,
-    ...answerOps(state.answers, state.paxos.stored.lastCommitted + 1n, [...state.prepared.values()]),
+    ...replyOps(state.replies, state.paxos.stored.lastCommitted + 1n, [...state.prepared.values()]),
     ...paxosTrimOps(state.paxos, paxosOptions(state.config.options)),
   ]
   const value = transactionBytes(transactionOf(ops))
@@ -176,7 +179,7 @@ const proposeEncoded = (turn: Turn<'commit'>, outcome: E.Either<unknown, Encoded
   turn.defer({ _tag: 'HealthProposed', ops: encodedOps })
   turn.update({
     batchBytes: 0,
-    proposal: { services: new Set(services), afterCommit: itemsOf(state.afterCommit) },
+    proposal: { services: new Set(services), afterCommit: fifoItems(state.afterCommit) },
     dirty: new Set(),
     locks: NO_LOCKS,
     afterCommit: EMPTY_FIFO,
@@ -191,7 +194,7 @@ const proposeEncoded = (turn: Turn<'commit'>, outcome: E.Either<unknown, Encoded
 
 const dropPendings = (turn: Turn<'commit'>, why: ProposalFailure): void => {
   const what = `encoding pending ${changedServices(turn).join(',')}`
-  turn.defer({ _tag: 'ProposalFailed', what, why, effects: itemsOf(turn.state.afterCommit) })
+  turn.defer({ _tag: 'ProposalFailed', what, why, effects: fifoItems(turn.state.afterCommit) })
   turn.update({
     dirty: new Set(),
     locks: NO_LOCKS,
@@ -202,14 +205,14 @@ const dropPendings = (turn: Turn<'commit'>, why: ProposalFailure): void => {
   createPendings(turn)
 }
 
-type Encoded = (readonly [ServiceName, readonly Op[]])[]
+type EncodedServices = (readonly [ServiceName, readonly Op[]])[]
 
 function* encodeServices<N extends ServiceName>(
   context: Context,
   services: readonly N[],
   pendings: ServicePendings,
-): StoreWork<Encoded> {
-  const all: Encoded = []
+): StoreWork<EncodedServices> {
+  const all: EncodedServices = []
   for (const name of services) {
     const ops = yield* readLater((store) =>
       SERVICES[name].encodePending(store === context.store ? context : { ...context, store }, pendings[name]),
@@ -256,10 +259,10 @@ export const renewProposed = (turn: Turn<'commit'>, proposed: ReadonlySet<Servic
   const isNew = (name: ServiceName): boolean => proposed.has(name) || services[name] !== pendingsBase?.[name]
   // The monmap's pending value contains the current time, so it is always renewed. A new monmap may raise the release, on which any value
   // may depend.
-  const isAny = isNew('monmap')
+  const mustRenewAll = isNew('monmap')
   renewPendings(
     turn,
-    (name) => isAny || name === 'monmap' || isNew(name) || (name === 'mdsmap' && isNew('osdmap')),
+    (name) => mustRenewAll || name === 'monmap' || isNew(name) || (name === 'mdsmap' && isNew('osdmap')),
   )
 }
 

@@ -13,7 +13,7 @@ import {
 import { SERVICES } from '../../service/registry.ts'
 import { type Changes, NO_CHANGES, touches } from '../../store/changes.ts'
 import { contextOf } from '../context.ts'
-import { isFirstOfSame } from '../quorum/first-monmap.ts'
+import { isFirstMapWithSameMonitors } from '../quorum/first-monmap.ts'
 import { beginPings } from '../quorum/ping.ts'
 import type { Refresh } from '../task.ts'
 import type { Turn } from '../turn.ts'
@@ -33,7 +33,7 @@ export const refresh = (turn: Turn<'commit' | 'quorum'>, { then }: Refresh): voi
   if (then !== undefined) turn.defer({ _tag: 'Paxos', event: { ...then, now: turn.now } })
   const { epoch } = turn.state.monmap
   if (epoch <= monmap.epoch) return
-  if (isFirstOfSame(turn, monmap)) beginPings(turn)
+  if (isFirstMapWithSameMonitors(turn, monmap)) beginPings(turn)
   else turn.defer({ _tag: 'Bootstrap', reason: `monmap epoch ${epoch} was committed` })
 }
 
@@ -46,7 +46,7 @@ const refreshService = (
   if (!SERVICES[name].reads.some((prefix) => touches(changes, prefix))) return undefined
   const { services } = turn.state
   const before = services[name]
-  const after = updated(contextOf(turn), name, changes)
+  const after = updatedService(contextOf(turn), name, changes)
   if (after === before) return undefined
   turn.update({ services: { ...services, [name]: after } })
   turn.log(10, () => `updated ${name} to ${after.lastCommitted}`)
@@ -59,7 +59,11 @@ const refreshService = (
   return effectsOf(contextOf(turn), name, before)
 }
 
-const updated = <N extends ServiceName>(context: Context, name: N, changes: Changes): ServiceStates[N] => {
+const updatedService = <N extends ServiceName>(
+  context: Context,
+  name: N,
+  changes: Changes,
+): ServiceStates[N] => {
   const service = SERVICES[name]
   return service.updateFromPaxos(context, context.committed[name], changes)
 }

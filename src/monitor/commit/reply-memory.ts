@@ -4,11 +4,11 @@
  *
  * Ceph's programs neither read, copy nor compare this prefix. A full copy from a Monclave monitor contains it.
  *
- * Limits: `ANSWERS_MAX` replies with `ANSWER_BYTES_MAX` bytes. Replies expire after REMEMBERED_MS in a quorum, unless they belong to the
+ * Limits: `REPLIES_MAX` replies with `REPLY_BYTES_MAX` bytes. Replies expire after REMEMBERED_MS in a quorum, unless they belong to the
  * last VERSIONS_KEPT versions. The store has the replies that the leader remembers, and a monitor reads all of them when it starts.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { EMPTY_FIFO, type Fifo, pushed, taken } from '../../base/fifo.ts'
+import { EMPTY_FIFO, type Fifo, fifoPush, fifoTake } from '../../base/fifo.ts'
 import { Table } from '../../base/table.ts'
 import { decodeWhole } from '../../codec/reader.ts'
 import {
@@ -22,8 +22,8 @@ import type { StoreView } from '../../store/view.ts'
 
 export const REQUEST_PREFIX = 'monclave_request'
 
-const ANSWERS_MAX = 100_000
-export const ANSWER_BYTES_MAX = 32 * 1024 * 1024
+const REPLIES_MAX = 100_000
+export const REPLY_BYTES_MAX = 32 * 1024 * 1024
 /** More than Paxos keeps by default: a monitor that is further behind drops its requests with its store. */
 const VERSIONS_KEPT = 1000n
 /** Old versions are erased together, because an erased range costs every later read a little. */
@@ -36,12 +36,12 @@ const REMEMBERED_MS = 15 * 60_000
 const EXPIRED_PER_TICK_MAX = 2000
 
 /** A reply, and the Paxos version that committed its request. */
-export interface Remembered extends RememberedReply {
+export interface CommittedReply extends RememberedReply {
   readonly version: bigint
 }
 
 export interface ReplyMemory {
-  readonly byId: Table<bigint, Remembered>
+  readonly byId: Table<bigint, CommittedReply>
   /** Version → the ids of the requests that it committed. */
   readonly versions: Table<bigint, readonly bigint[]>
   readonly bytes: number
@@ -51,7 +51,7 @@ export interface ReplyMemory {
   readonly ticks: Fifo<bigint>
 }
 
-const NO_ANSWERS: ReplyMemory = {
+const NO_REPLIES: ReplyMemory = {
   byId: Table.empty(),
   versions: Table.empty(),
   bytes: 0,
@@ -64,25 +64,25 @@ const KEY_LENGTH = 20
 const keyOf = (version: bigint): string => version.toString().padStart(KEY_LENGTH, '0')
 
 /** The operations that store these replies as a part of the Paxos value of `version`. */
-export const answerOps = (
+export const replyOps = (
   { storedFrom, versions }: ReplyMemory,
   version: bigint,
-  answers: readonly RememberedReply[],
+  replies: readonly RememberedReply[],
 ): readonly Op[] => {
-  if (answers.length === 0) return []
-  const value = encoded((w) => encodeRememberedReplies(w, answers))
-  const kept = put(REQUEST_PREFIX, keyOf(version), value)
+  if (replies.length === 0) return []
+  const value = encoded((w) => encodeRememberedReplies(w, replies))
+  const putReplies = put(REQUEST_PREFIX, keyOf(version), value)
   const erasedMin = value.length > UNERASED_BYTES_MAX ? 1n : VERSIONS_ERASED_MIN
   const until = versions.entries().next().value?.[0] ?? 0n
   return storedFrom > 0n && storedFrom + erasedMin <= until
-    ? [eraseRange(REQUEST_PREFIX, '', keyOf(until)), kept]
-    : [kept]
+    ? [eraseRange(REQUEST_PREFIX, '', keyOf(until)), putReplies]
+    : [putReplies]
 }
 
 const bytesOf = ({ text, data }: RememberedReply): number => text.length + data.length
 
 /** The memory after a write of `ops` to the store. */
-export const withAnswersIn = (memory: ReplyMemory, ops: readonly Op[]): ReplyMemory =>
+export const withRepliesIn = (memory: ReplyMemory, ops: readonly Op[]): ReplyMemory =>
   ops.reduce((all, op) => {
     if (op.prefix !== REQUEST_PREFIX) return all
     if (op.type === 'eraseRange') return { ...all, storedFrom: BigInt(op.endKey) }
@@ -94,15 +94,15 @@ const withVersions = (
   memory: ReplyMemory,
   entries: Iterable<readonly [key: string, value: Buffer]>,
 ): ReplyMemory => {
-  const added: (readonly [bigint, Remembered])[] = []
+  const added: (readonly [bigint, CommittedReply])[] = []
   const versions: (readonly [bigint, readonly bigint[]])[] = []
   let { bytes, storedFrom } = memory
   for (const [key, value] of entries) {
-    const answers = decodeWhole(decodeRememberedReplies, value)
+    const replies = decodeWhole(decodeRememberedReplies, value)
     const version = /^\d+$/.test(key) ? BigInt(key) : 0n
     // An entry that cannot be decoded is from a later release. Its replies stay unknown, like the replies of Ceph's monitors.
-    if (E.isLeft(answers) || version === 0n || memory.versions.has(version)) continue
-    const unknown = answers.right.filter(({ id }) => !memory.byId.has(id))
+    if (E.isLeft(replies) || version === 0n || memory.versions.has(version)) continue
+    const unknown = replies.right.filter(({ id }) => !memory.byId.has(id))
     for (const { id, code, text, data } of unknown) {
       // A spread would make a larger object.
       added.push([id, { id, code, text, data, version }])
@@ -112,29 +112,33 @@ const withVersions = (
     if (storedFrom === 0n) storedFrom = version
   }
   const tables = { byId: memory.byId.withAll(added), versions: memory.versions.withAll(versions) }
-  return reduced({ ...memory, ...tables, bytes, storedFrom }, ANSWERS_MAX, tables.versions.lastKey ?? 0n)
+  return withoutOldest(
+    { ...memory, ...tables, bytes, storedFrom },
+    REPLIES_MAX,
+    tables.versions.lastKey ?? 0n,
+  )
 }
 
 /** The memory after one more tick in a quorum. Without a quorum no client can get its reply, so that time does not count. */
-export const answersAfterTick = (memory: ReplyMemory, tickMs: number): ReplyMemory => {
+export const repliesAfterTick = (memory: ReplyMemory, tickMs: number): ReplyMemory => {
   const newest = memory.versions.lastKey ?? 0n
-  const [past, ticks] = taken(pushed(memory.ticks, newest), memory.ticks.length - REMEMBERED_MS / tickMs)
+  const [past, ticks] = fifoTake(fifoPush(memory.ticks, newest), memory.ticks.length - REMEMBERED_MS / tickMs)
   const [expired, unstored] = [past.at(-1) ?? 0n, newest - VERSIONS_KEPT]
   const last = expired < unstored ? expired : unstored
-  return reduced({ ...memory, ticks }, memory.byId.size - EXPIRED_PER_TICK_MAX, last)
+  return withoutOldest({ ...memory, ticks }, memory.byId.size - EXPIRED_PER_TICK_MAX, last)
 }
 
 /** Forgets the oldest versions, up to `last`, while there are too many replies or bytes. */
-const reduced = (memory: ReplyMemory, countMax: number, last: bigint): ReplyMemory => {
+const withoutOldest = (memory: ReplyMemory, countMax: number, last: bigint): ReplyMemory => {
   let { byId, versions, bytes } = memory
-  while (byId.size > countMax || bytes > ANSWER_BYTES_MAX) {
+  while (byId.size > countMax || bytes > REPLY_BYTES_MAX) {
     const oldest = versions.entries().next().value
     // The replies of the newest value are always kept.
     if (oldest === undefined || versions.size === 1 || oldest[0] > last) break
     const [version, ids] = oldest
     for (const id of ids) {
-      const answer = byId.get(id)
-      bytes -= answer === undefined ? 0 : bytesOf(answer)
+      const reply = byId.get(id)
+      bytes -= reply === undefined ? 0 : bytesOf(reply)
       byId = byId.without(id)
     }
     versions = versions.without(version)
@@ -143,8 +147,8 @@ const reduced = (memory: ReplyMemory, countMax: number, last: bigint): ReplyMemo
 }
 
 /** The memory with the replies that the store has after `version`: the values in a store copy do not pass through Paxos. */
-export const withAnswersAfter = (memory: ReplyMemory, store: StoreView, version: bigint): ReplyMemory =>
+export const withRepliesAfter = (memory: ReplyMemory, store: StoreView, version: bigint): ReplyMemory =>
   withVersions(memory, [...store.range(REQUEST_PREFIX, keyOf(version + 1n))])
 
 /** What a monitor remembers when it starts. */
-export const storedAnswers = (store: StoreView): ReplyMemory => withAnswersAfter(NO_ANSWERS, store, 0n)
+export const storedReplies = (store: StoreView): ReplyMemory => withRepliesAfter(NO_REPLIES, store, 0n)

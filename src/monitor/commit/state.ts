@@ -35,7 +35,7 @@ export interface CommitState {
   /** Replies to clients' writes that are prepared or being proposed, by the identity of the request; see request/once.ts. */
   readonly prepared: Table<bigint, RememberedReply>
   /** Replies to committed writes. */
-  readonly answers: ReplyMemory
+  readonly replies: ReplyMemory
   /** Operations beside the services' own that go into the next proposal (metadata, trims). */
   readonly extraOps: readonly Op[]
   /** Whether the extra operations are reason enough to propose. */

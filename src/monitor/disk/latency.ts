@@ -14,10 +14,10 @@ import { minQuorum } from '../../map/mon-map/rank.ts'
 import { usesFastTimeouts } from '../liveness/failure-detector.ts'
 import { maxBusyMs, isOverloaded } from '../liveness/overload.ts'
 import type { Turn } from '../turn.ts'
-import { BELIEVED_MS, FAST_MS, tellStatus, testDisk, updateDisk } from './peer.ts'
+import { REPORT_VALID_MS, FAST_MS, broadcastStatus, testDisk, updateDisk } from './peer.ts'
 
 const ROUND_MS = 250
-const TELL_MS = 2 * ROUND_MS
+const STATUS_INTERVAL_MS = 2 * ROUND_MS
 /** A write that takes a second is counted with at least this wait, because it begins between two rounds. */
 const SLOW_MS = 1000 - ROUND_MS
 /** The delay after which a monitor withdraws, as a multiple of monclave_silence; higher when the whole cluster is overloaded. */
@@ -25,17 +25,17 @@ const WITHDRAW_FACTOR = { usual: 1.5, overload: 5 }
 /** The delay after which a disk is reported as slow although its monitor stays in the quorum. */
 const REPORT_MS = 3000
 /**
- * For how long a disk must be fast to count as healthy again. Each withdrawal within `RELAPSE_MS` of the last return multiplies this time.
+ * For how long a disk must be fast to count as healthy again. Each withdrawal within `REPEAT_WINDOW_MS` of the last return multiplies this time.
  */
 const RECOVERY_MS = 1000
 const RECOVERY_FACTOR = 4
-const RELAPSE_MS = 300_000
+const REPEAT_WINDOW_MS = 300_000
 /**
  * A withdrawn monitor rejoins if its peers have no quorum for this long, which exceeds Ceph's timeout plus an election with Ceph's timers.
  */
 const NO_QUORUM_MS = 20_000
 /** After a withdrawal that has left no quorum, the time until the next attempt. */
-const NEEDED_MS = 3_600_000
+const WITHDRAW_RETRY_MS = 3_600_000
 /** An idle member whose last sync was slow tests its disk only at this interval, because a test delays the next commit. */
 const TEST_MS = 5000
 
@@ -50,11 +50,12 @@ export const watchDisk = (turn: Turn<'disk'>): void => {
 
 export const diskRound = (turn: Turn<'disk'>): void => {
   countRound(turn)
-  const { status: before, toldMs, fastMs } = turn.state.diskLatency
+  const { status: before, statusSentMs, fastMs } = turn.state.diskLatency
   const status = nextStatus(turn)
   if (status === 'well' && before === 'well') return
   updateDisk(turn, { status })
-  if (status !== before || turn.awakeMs - toldMs > TELL_MS - ROUND_MS / 2) tellStatus(turn)
+  if (status !== before || turn.awakeMs - statusSentMs > STATUS_INTERVAL_MS - ROUND_MS / 2)
+    broadcastStatus(turn)
   if (status === 'withdrawn' && before !== 'withdrawn') withdraw(turn)
   if (before === 'withdrawn' && status !== 'withdrawn') rejoin(turn)
   if (status === 'withdrawn' || fastMs >= TEST_MS) testDisk(turn)
@@ -72,10 +73,11 @@ const countRound = (turn: Turn<'disk'>): void => {
 const nextStatus = (turn: Turn): DiskStatus => {
   const { status, waitedMs, delayMs, fastMs, withdrawals, lastSyncMs } = turn.state.diskLatency
   if (status === 'well') return waitedMs >= SLOW_MS ? 'suspect' : 'well'
-  const relapses = status === 'withdrawn' ? withdrawals - 1 : 0
-  const recoveryMs = Math.min(RECOVERY_MS * RECOVERY_FACTOR ** relapses, RELAPSE_MS)
+  const repeatCount = status === 'withdrawn' ? withdrawals - 1 : 0
+  const recoveryMs = Math.min(RECOVERY_MS * RECOVERY_FACTOR ** repeatCount, REPEAT_WINDOW_MS)
   if (fastMs >= recoveryMs && lastSyncMs < FAST_MS && waitedMs === 0) return 'well'
-  if (status === 'withdrawn') return hasFastMajority(turn, BELIEVED_MS) && !isFutile(turn) ? status : 'slow'
+  if (status === 'withdrawn')
+    return hasFastMajority(turn, REPORT_VALID_MS) && !peersLackQuorum(turn) ? status : 'slow'
   if (mustWithdraw(turn)) return 'withdrawn'
   return delayMs >= REPORT_MS ? 'slow' : status
 }
@@ -85,7 +87,7 @@ const hasFastMajority = ({ state: { monmap, diskLatency }, awakeMs }: Turn, with
   minQuorum(monmap.ranks.length)
 
 /** Whether the peers have formed no quorum without this monitor. They may be unable to reach each other, or none may be allowed to lead. */
-const isFutile = ({ state, awakeMs }: Turn): boolean =>
+const peersLackQuorum = ({ state, awakeMs }: Turn): boolean =>
   awakeMs - state.diskLatency.quorumSeenMs > NO_QUORUM_MS
 
 /**
@@ -93,7 +95,7 @@ const isFutile = ({ state, awakeMs }: Turn): boolean =>
  * probes meanwhile. A copy of recent values does count: it writes what the members have written, it slows the leader
  * (sync/back-pressure.ts), and nothing is lost when it ends early.
  */
-const isJudged = ({ state: { phase, sync } }: Turn): boolean =>
+const mayWithdrawNow = ({ state: { phase, sync } }: Turn): boolean =>
   phase !== 'probing' && sync.requester?.full !== true
 
 const mustWithdraw = (turn: Turn): boolean => {
@@ -101,20 +103,20 @@ const mustWithdraw = (turn: Turn): boolean => {
   const factor = WITHDRAW_FACTOR[isOverloaded(turn) ? 'overload' : 'usual']
   const limitMs = Math.max(factor * config.options.ms('monclave_silence'), maxBusyMs(turn) / 2)
   return (
-    isJudged(turn) &&
+    mayWithdrawNow(turn) &&
     diskLatency.waitedMs >= SLOW_MS &&
     diskLatency.delayMs >= limitMs &&
     turn.awakeMs >= diskLatency.neededUntilMs &&
     lease.rule !== 'ceph' &&
     usesFastTimeouts(turn) &&
-    hasFastMajority(turn, 2 * TELL_MS)
+    hasFastMajority(turn, 2 * STATUS_INTERVAL_MS)
   )
 }
 
 const withdraw = (turn: Turn<'disk'>): void => {
   const { withdrawals, returnedMs } = turn.state.diskLatency
-  const isRelapse = turn.awakeMs - returnedMs < RELAPSE_MS
-  updateDisk(turn, { withdrawals: isRelapse ? withdrawals + 1 : 1, quorumSeenMs: turn.awakeMs })
+  const isRepeat = turn.awakeMs - returnedMs < REPEAT_WINDOW_MS
+  updateDisk(turn, { withdrawals: isRepeat ? withdrawals + 1 : 1, quorumSeenMs: turn.awakeMs })
   turn.defer({ _tag: 'Bootstrap', reason: 'the disk of this monitor is slow' })
   // Closes the sessions, so that clients move to other monitors.
   turn.schedule('expiry')
@@ -122,7 +124,10 @@ const withdraw = (turn: Turn<'disk'>): void => {
 
 const rejoin = (turn: Turn<'disk'>): void => {
   const { awakeMs, state } = turn
-  updateDisk(turn, { returnedMs: awakeMs, ...(isFutile(turn) && { neededUntilMs: awakeMs + NEEDED_MS }) })
+  updateDisk(turn, {
+    returnedMs: awakeMs,
+    ...(peersLackQuorum(turn) && { neededUntilMs: awakeMs + WITHDRAW_RETRY_MS }),
+  })
   const isWell = state.diskLatency.status === 'well'
   turn.defer({
     _tag: 'Bootstrap',

@@ -8,14 +8,14 @@ import { describeDisk } from '../../service/health/slow-disk.ts'
 import { erase } from '../../store/transaction.ts'
 import { peerHeard, peerLeft } from '../liveness/failure-detector.ts'
 import { sendNote } from '../quorum/peer-note.ts'
-import { isCephs } from '../release.ts'
+import { isCephMon } from '../release.ts'
 import type { Turn } from '../turn.ts'
 import type { DiskLatency } from './state.ts'
 
 /** A sync that takes less than this is fast. */
 export const FAST_MS = 500
 /** A peer's report about its disk is valid for this long. */
-export const BELIEVED_MS = 3000
+export const REPORT_VALID_MS = 3000
 
 export const updateDisk = (turn: Turn<'disk'>, patch: Partial<DiskLatency>): void =>
   turn.update({ diskLatency: { ...turn.state.diskLatency, ...patch } })
@@ -30,14 +30,14 @@ export const testDiskBeforeCopy = (turn: Turn): void => {
   if (turn.state.diskLatency.status !== 'well') testDisk(turn)
 }
 
-export const tellStatus = (turn: Turn<'disk'>): void => {
+export const broadcastStatus = (turn: Turn<'disk'>): void => {
   const { monmap, config, rank: own, diskLatency } = turn.state
   const { status } = diskLatency
-  updateDisk(turn, { toldMs: turn.awakeMs })
+  updateDisk(turn, { statusSentMs: turn.awakeMs })
   noteStatus(turn, config.name, status)
   if (own < 0) return
   for (const [rank, name] of monmap.ranks.entries())
-    if (rank !== own && !isCephs(turn.state, name)) sendNote(turn, rank, { _tag: 'DiskStatus', status })
+    if (rank !== own && !isCephMon(turn.state, name)) sendNote(turn, rank, { _tag: 'DiskStatus', status })
 }
 
 const noteStatus = (turn: Turn<'disk'>, name: string, status: DiskStatus): void => {
@@ -50,7 +50,7 @@ const noteStatus = (turn: Turn<'disk'>, name: string, status: DiskStatus): void 
   })
 }
 
-export const takeDiskStatus = (turn: Turn<'disk' | 'liveness'>, from: number, status: DiskStatus): void => {
+export const handleDiskStatus = (turn: Turn<'disk' | 'liveness'>, from: number, status: DiskStatus): void => {
   const name = turn.state.monmap.ranks[from] ?? ''
   noteStatus(turn, name, status)
   if (status === 'withdrawn') peerLeft(turn, from, describeDisk(status))
@@ -75,7 +75,7 @@ export const syncDone = (turn: Turn<'disk'>, tookMs: number): void => {
     if (requesters.has(name)) sendNote(turn, rank, { _tag: 'DiskIsFast', hasQuorum: quorum.ranks.length > 0 })
 }
 
-export const takeDiskIsFast = (turn: Turn<'disk'>, from: number, hasQuorum: boolean): void => {
+export const handleDiskIsFast = (turn: Turn<'disk'>, from: number, hasQuorum: boolean): void => {
   const { diskLatency, monmap } = turn.state
   const fastPeers = withEntry(diskLatency.fastPeers, monmap.ranks[from] ?? '', turn.awakeMs)
   updateDisk(turn, { fastPeers, ...(hasQuorum && { quorumSeenMs: turn.awakeMs }) })
@@ -84,6 +84,6 @@ export const takeDiskIsFast = (turn: Turn<'disk'>, from: number, hasQuorum: bool
 /** Removes the status of monitors whose last report has expired. */
 export const forgetSilentDisks = (turn: Turn<'disk'>): void => {
   const { slow } = turn.state.diskLatency
-  const heard = [...slow].filter(([, { heardMs }]) => turn.awakeMs - heardMs < BELIEVED_MS)
+  const heard = [...slow].filter(([, { heardMs }]) => turn.awakeMs - heardMs < REPORT_VALID_MS)
   if (heard.length < slow.size) updateDisk(turn, { slow: new Map(heard) })
 }

@@ -16,7 +16,7 @@ export interface DiskLatency {
   /** The duration of the last durable write; kept only while the status is not `well`. */
   readonly lastSyncMs: number
   /** When the status was last sent to the peers. */
-  readonly toldMs: number
+  readonly statusSentMs: number
   /** How often this monitor has withdrawn in a row, and when it last returned. */
   readonly withdrawals: number
   readonly returnedMs: number
@@ -40,7 +40,7 @@ export const FAST_DISK: DiskLatency = {
   delayMs: 0,
   fastMs: 0,
   lastSyncMs: 0,
-  toldMs: -Infinity,
+  statusSentMs: -Infinity,
   withdrawals: 0,
   returnedMs: -Infinity,
   quorumSeenMs: -Infinity,

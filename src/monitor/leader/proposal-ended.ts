@@ -8,7 +8,7 @@ import { logMaps } from '../log/map-log.ts'
 import { renewProposed } from '../commit/proposal.ts'
 import { applyUpdate } from '../request/update.ts'
 import { afterCommit } from '../request/reply-queue.ts'
-import { excuse, logInternalError } from '../request/contain.ts'
+import { internalErrorReply, logInternalError } from '../request/contain.ts'
 import { requestsIn } from '../request/under-way.ts'
 import type { Task } from '../task.ts'
 import type { Turn } from '../turn.ts'
@@ -42,7 +42,7 @@ export const proposalFailed = (
     logInternalError(turn, what, why.error)
     afterCommit(
       turn,
-      requestsIn(effects).map((request) => excuse(request)),
+      requestsIn(effects).map((request) => internalErrorReply(request)),
     )
     return
   }
@@ -51,6 +51,6 @@ export const proposalFailed = (
   const reply = failed(ERRNO.EFBIG, `${text}: split it`)
   afterCommit(
     turn,
-    requestsIn(effects).map((request) => excuse(request, reply)),
+    requestsIn(effects).map((request) => internalErrorReply(request, reply)),
   )
 }

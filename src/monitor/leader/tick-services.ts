@@ -6,7 +6,7 @@ import { contextOf } from '../context.ts'
 import type { Turn } from '../turn.ts'
 import { isLockedByClient } from '../commit/conflict.ts'
 import { isWriteable } from '../commit/proposal.ts'
-import { believedMoves } from '../quorum/move.ts'
+import { acceptedMoves } from '../quorum/move.ts'
 import { maybeTrim } from './trim.ts'
 import { applyUpdate } from '../request/update.ts'
 
@@ -49,7 +49,7 @@ const tickService = (turn: Turn<'commit' | 'request'>, name: ServiceName): void 
  */
 export const catchUpServices = (turn: Turn<'commit' | 'request'>): void => {
   const { state } = turn
-  const hasMoves = believedMoves(state).size > 0 && state.pendings?.monmap.isChanged === false
+  const hasMoves = acceptedMoves(state).size > 0 && state.pendings?.monmap.isChanged === false
   if ((state.lateTick !== 'waits' && !hasMoves) || !state.areServicesActive || !mayTick(turn)) return
   if (state.lateTick === 'waits') {
     turn.update({ lateTick: 'next' })

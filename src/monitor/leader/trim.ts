@@ -30,8 +30,8 @@ const serviceTrimOps = <N extends ServiceName>(
 ): readonly Op[] => {
   const service = SERVICES[name]
   const { firstCommitted } = context.committed[name]
-  const wanted = service.trimTo?.(context, pendings?.[name]) ?? 0n
-  const count = trimCount(context.options, wanted - firstCommitted)
+  const trimTarget = service.trimTo?.(context, pendings?.[name]) ?? 0n
+  const count = trimCount(context.options, trimTarget - firstCommitted)
   if (firstCommitted === 0n || count <= 0n) return []
   const to = firstCommitted + count
   // Checking each version for a full map would read hundreds of old osdmaps. Erasing an absent key is harmless.
@@ -52,12 +52,12 @@ const serviceTrimOps = <N extends ServiceName>(
  * How many of the trimmable versions are erased at once: none while there are few, and more than paxos_service_trim_max when
  * there are so many that trimming would never catch up.
  */
-export const trimCount = (options: OptionsView, wanted: bigint): bigint => {
+export const trimCount = (options: OptionsView, trimmableCount: bigint): bigint => {
   const min = options.int('paxos_service_trim_min')
   const max = options.int('paxos_service_trim_max')
-  const count = Number(wanted)
+  const count = Number(trimmableCount)
   if (count < min) return 0n
-  if (max === 0 || count < max) return wanted
+  if (max === 0 || count < max) return trimmableCount
   if (count < max * 1.5) return BigInt(max)
   const more = Math.floor((max + count) / 2)
   const multiplier = options.int('paxos_service_trim_max_multiplier')

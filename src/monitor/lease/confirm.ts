@@ -23,7 +23,7 @@ export const isConfirmed = ({ lease }: MonitorState, number: number): boolean =>
   lease.rule === 'strict' && lease.confirmations.done >= number
 
 /** Schedules the next confirmation, unless one is in progress. Pre: Paxos has recovered. */
-export const wantConfirmation = (turn: Turn): void => {
+export const requestConfirmation = (turn: Turn): void => {
   if (turn.state.lease.confirmations.ackedBy.length === 0) turn.defer({ _tag: 'AskConfirmation' })
 }
 
@@ -61,7 +61,7 @@ export const takeConfirm = (turn: Turn<'lease'>, from: number, { epoch, number }
     sendNote(turn, from, { _tag: 'Confirmed', epoch, number })
   else if (number > (owed.get(from)?.number ?? 0)) {
     update(turn, { owed: withEntry(owed, from, { number, after: nextConfirmation(turn.state) }) })
-    wantConfirmation(turn)
+    requestConfirmation(turn)
   }
 }
 
@@ -79,5 +79,5 @@ export const takeConfirmed = (turn: Turn<'lease'>, from: number, { epoch, number
   update(turn, { done: started, ackedBy: [], owed: later })
   for (const [peon, asked] of owed)
     if (!later.has(peon)) sendNote(turn, peon, { _tag: 'Confirmed', epoch, number: asked.number })
-  if (later.size > 0) wantConfirmation(turn)
+  if (later.size > 0) requestConfirmation(turn)
 }

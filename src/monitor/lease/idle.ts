@@ -6,7 +6,7 @@ import { roundMs } from './option.ts'
 const IDLE_AFTER_MS = 3000
 
 /** Whether no client has read lately, so that leases serve only as heartbeats. */
-export const isIdle = (turn: Turn): boolean => turn.awakeMs - turn.state.lease.wantedMs >= IDLE_AFTER_MS
+export const isIdle = (turn: Turn): boolean => turn.awakeMs - turn.state.lease.lastReadMs >= IDLE_AFTER_MS
 
 /** Whether lease rounds have the idle length. They have it only after a LEASE has announced it to the peons. */
 export const areRoundsIdle = (turn: Turn): boolean =>

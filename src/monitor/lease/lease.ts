@@ -26,26 +26,26 @@ import {
   startCountingSilence,
   startLeaderTimer,
 } from '../liveness/failure-detector.ts'
-import { reachedMap } from '../quorum/move.ts'
+import { effectiveMonmap } from '../quorum/move.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { areRoundsIdle, isIdle } from './idle.ts'
-import { isAble, lengthMs, roundMs } from './option.ts'
+import { supportsStrictRule, lengthMs, roundMs } from './option.ts'
 import { grantedUntilMs, LEASE_MS_MAX, provenUntilMs, waitMs, withSent } from './rule.ts'
 import { NO_LEASES, type LeaseState } from './state.ts'
 
 /** How long a monitor that has lost its quorum may still read by Ceph's rule: two lease timeouts and an election. */
-const CEPH_MS = 15_000
+const CEPH_CAUTION_MS = 15_000
 
-const NOTE: LeaseNote = {
+const EMPTY_NOTE: LeaseNote = {
   number: 0,
-  heard: 0,
+  lastAckedNumber: 0,
   leftMs: 0,
   lengthMs: 0,
   nextMs: 0,
   isWanted: false,
   cautionMs: 0,
-  unpacks: true,
+  supportsPackedLease: true,
 }
 
 const noteBytes = (note: LeaseNote): Buffer => encoded((w) => encodeLeaseNote(w, note))
@@ -54,7 +54,7 @@ const driftOf = (turn: Turn): number => turn.state.config.options.float('monclav
 
 /** For how much longer Ceph's timers apply. `rule` may still be that of the last quorum, because a vote is sent before `endLeases` runs. */
 const cautionMs = ({ state: { lease }, awakeMs }: Turn): number =>
-  lease.rule === 'ceph' ? CEPH_MS : Math.ceil(Math.max(0, lease.cautionUntilMs - awakeMs))
+  lease.rule === 'ceph' ? CEPH_CAUTION_MS : Math.ceil(Math.max(0, lease.cautionUntilMs - awakeMs))
 
 /**
  * The process has started, and has forgotten which leases it acknowledged: any other monitor may still read, for the length
@@ -66,32 +66,36 @@ const cautionMs = ({ state: { lease }, awakeMs }: Turn): number =>
 export const startLeases = (turn: Turn<'lease'>): void => {
   const { store } = turn.state
   const epoch = store.u64('monitor', 'election_epoch')
-  const noted = store.u64('monitor', 'strict_lease_epoch')
+  const strictEpoch = store.u64('monitor', 'strict_lease_epoch')
   // The next election is one epoch later, the next quorum two.
-  const mayHaveBeenCephs = epoch > noted + 1n
+  const mayHaveUsedCephRule = epoch > strictEpoch + 1n
   turn.update({
     lease: {
       ...turn.state.lease,
-      unknownReadersUntilMs: noted > 0n ? turn.awakeMs + waitMs(LEASE_MS_MAX, driftOf(turn)) : 0,
-      cautionUntilMs: mayHaveBeenCephs ? turn.awakeMs + CEPH_MS : 0,
+      unknownReadersUntilMs: strictEpoch > 0n ? turn.awakeMs + waitMs(LEASE_MS_MAX, driftOf(turn)) : 0,
+      cautionUntilMs: mayHaveUsedCephRule ? turn.awakeMs + CEPH_CAUTION_MS : 0,
     },
   })
 }
 
 /** The lease note in this monitor's votes; empty when it follows Ceph's rule. */
 export const voteNote = (turn: Turn): Buffer =>
-  isAble(turn.state.config.options) ? noteBytes({ ...NOTE, cautionMs: cautionMs(turn) }) : Buffer.alloc(0)
+  supportsStrictRule(turn.state.config.options)
+    ? noteBytes({ ...EMPTY_NOTE, cautionMs: cautionMs(turn) })
+    : Buffer.alloc(0)
 
 /** Records the lease note of a vote for this monitor. */
 export const noteVoter = (turn: Turn<'lease'>, rank: number, epoch: Epoch, bytes: Buffer): void => {
   const note = readNote(bytes)
   if (note === undefined) return
   const { lease } = turn.state
-  const able = new Map(lease.able).set(rank, epoch)
-  const unpacking = note.unpacks
-    ? withEntry(lease.unpacking, rank, epoch)
-    : withoutEntry(lease.unpacking, rank)
-  turn.update({ lease: { ...withCaution(turn, lease, note), able, unpacking } })
+  const able = new Map(lease.strictVoters).set(rank, epoch)
+  const unpacking = note.supportsPackedLease
+    ? withEntry(lease.unpackingVoters, rank, epoch)
+    : withoutEntry(lease.unpackingVoters, rank)
+  turn.update({
+    lease: { ...withCaution(turn, lease, note), strictVoters: able, unpackingVoters: unpacking },
+  })
 }
 
 const readNote = (bytes: Buffer): LeaseNote | undefined => {
@@ -102,7 +106,7 @@ const readNote = (bytes: Buffer): LeaseNote | undefined => {
 
 const withCaution = (turn: Turn, lease: LeaseState, note: LeaseNote): LeaseState => ({
   ...lease,
-  cautionUntilMs: Math.max(lease.cautionUntilMs, turn.awakeMs + Math.min(note.cautionMs, CEPH_MS)),
+  cautionUntilMs: Math.max(lease.cautionUntilMs, turn.awakeMs + Math.min(note.cautionMs, CEPH_CAUTION_MS)),
 })
 
 /** A quorum has formed. Its leader knows which rule applies; a peon learns it from its first LEASE. */
@@ -110,10 +114,10 @@ export const beginLeases = (turn: Turn<'lease' | 'liveness'>, outcome: WinElecti
   const { lease, rank, config } = turn.state
   const isStrict =
     outcome._tag === 'WinElection' &&
-    isAble(config.options) &&
-    outcome.quorum.every((member) => member === rank || lease.able.get(member) === outcome.epoch - 1)
+    supportsStrictRule(config.options) &&
+    outcome.quorum.every((member) => member === rank || lease.strictVoters.get(member) === outcome.epoch - 1)
   const rule = outcome._tag === 'WinElection' ? 'ceph' : 'none'
-  turn.update({ lease: { ...lease, rule, able: new Map() } })
+  turn.update({ lease: { ...lease, rule, strictVoters: new Map() } })
   if (!isStrict) return
   followStrictRule(turn)
   askForLease(turn)
@@ -130,19 +134,19 @@ const followStrictRule = (turn: Turn<'lease'>): void => {
 /** The quorum has ended. `readers` stays, because other monitors may still read. */
 export const endLeases = (turn: Turn<'lease'>): void => {
   const { lease } = turn.state
-  const { readers, unknownReadersUntilMs, able, unpacking, wantedMs } = lease
+  const { readers, unknownReadersUntilMs, strictVoters, unpackingVoters, lastReadMs } = lease
   turn.emit({ _tag: 'StopTimer', timer: 'strictLease' })
   turn.emit({ _tag: 'StopTimer', timer: 'readers' })
   turn.update({
     lease: {
       ...NO_LEASES,
-      able,
-      unpacking,
-      wantedMs,
+      strictVoters,
+      unpackingVoters,
+      lastReadMs,
       confirmations: { ...NO_LEASES.confirmations, started: lease.confirmations.started },
       readers: new Map([...readers].filter(([, untilMs]) => untilMs > turn.awakeMs)),
       unknownReadersUntilMs,
-      cautionUntilMs: lease.rule === 'ceph' ? turn.awakeMs + CEPH_MS : lease.cautionUntilMs,
+      cautionUntilMs: lease.rule === 'ceph' ? turn.awakeMs + CEPH_CAUTION_MS : lease.cautionUntilMs,
     },
   })
 }
@@ -157,35 +161,37 @@ const withReaders = (turn: Turn, lengthOfLeaseMs: number): LeaseState['readers']
 }
 
 /** The shortest time between two updates of `wantedMs`, and between two requests of a peon for a lease. */
-const NOTED_MS = 1000
-const DEMAND_MS = 50
+const LAST_READ_UPDATE_MS = 1000
+const LEASE_REQUEST_INTERVAL_MS = 50
 
 /** A read request has arrived. An expired lease is renewed at once, and for a while leases are renewed often. */
 export const wantLease = (turn: Turn): void => {
-  const { rule, wantedMs, readUntilMs } = turn.state.lease
+  const { rule, lastReadMs, readUntilMs } = turn.state.lease
   // A quorum of one needs no lease.
   if (rule !== 'strict' || turn.state.quorum.ranks.length === 1) return
-  if (turn.bootMs >= readUntilMs || turn.awakeMs - wantedMs >= NOTED_MS) turn.defer({ _tag: 'LeaseWanted' })
+  if (turn.bootMs >= readUntilMs || turn.awakeMs - lastReadMs >= LAST_READ_UPDATE_MS)
+    turn.defer({ _tag: 'LeaseWanted' })
 }
 
 export const leaseWanted = (turn: Turn<'lease' | 'liveness'>): void => {
   const isFirst = isIdle(turn)
-  noteWanted(turn)
+  noteRead(turn)
   const { lease, phase, quorum } = turn.state
   if (lease.rule !== 'strict' || (turn.bootMs < lease.readUntilMs && !isFirst)) return
   if (phase === 'leader') askForLease(turn)
-  else if (turn.awakeMs - lease.demandedMs >= DEMAND_MS) {
-    turn.update({ lease: { ...lease, demandedMs: turn.awakeMs } })
+  else if (turn.awakeMs - lease.leaseRequestedMs >= LEASE_REQUEST_INTERVAL_MS) {
+    turn.update({ lease: { ...lease, leaseRequestedMs: turn.awakeMs } })
     const number = lease.sent.at(-1)?.number ?? 0
-    send(turn, quorum.leader, PAXOS_OP.LEASE_ACK, { ...NOTE, number, isWanted: true })
+    send(turn, quorum.leader, PAXOS_OP.LEASE_ACK, { ...EMPTY_NOTE, number, isWanted: true })
     // The leader replies at once, so a missing reply counts as silence.
     if (isFirst) startLeaderTimer(turn, 0)
   }
 }
 
-const noteWanted = (turn: Turn<'lease'>): void => {
+const noteRead = (turn: Turn<'lease'>): void => {
   const { lease } = turn.state
-  if (turn.awakeMs - lease.wantedMs >= NOTED_MS) turn.update({ lease: { ...lease, wantedMs: turn.awakeMs } })
+  if (turn.awakeMs - lease.lastReadMs >= LAST_READ_UPDATE_MS)
+    turn.update({ lease: { ...lease, lastReadMs: turn.awakeMs } })
 }
 
 /**
@@ -211,14 +217,14 @@ export const askForLease = (turn: Turn<'lease' | 'liveness'>): void => {
   const length = lengthMs(config.options)
   const last = lease.sent.at(-1)
   // Acknowledgements of the last LEASE can still complete a majority and extend the lease.
-  if (last !== undefined && !isProved(turn.state) && turn.bootMs < last.atMs + last.lengthMs) return
+  if (last !== undefined && !isAckedByMajority(turn.state) && turn.bootMs < last.atMs + last.lengthMs) return
   const number = (last?.number ?? 0) + 1
   const sent = withSent(lease.sent, { number, atMs: turn.bootMs, lengthMs: length })
   const nextMs = roundMs(config.options, isIdle(turn))
   const readers = withReaders(turn, length)
   rescaleSilence(turn, nextMs)
   turn.update({ lease: { ...lease, sent, ackedBy: new Map(), readers, nextMs } })
-  const note = { ...NOTE, number, lengthMs: length, nextMs, cautionMs: cautionMs(turn) }
+  const note = { ...EMPTY_NOTE, number, lengthMs: length, nextMs, cautionMs: cautionMs(turn) }
   for (const member of quorum.ranks) if (member !== rank) send(turn, member, PAXOS_OP.LEASE, note)
   startRound(turn, nextMs)
 }
@@ -226,14 +232,14 @@ export const askForLease = (turn: Turn<'lease' | 'liveness'>): void => {
 /** The leader sends a peon the remaining time of the lease that a majority has acknowledged. Source: spec Grant. */
 export const grant = (turn: Turn, rank: number, number: number): void => {
   const leftMs = Math.floor(turn.state.lease.readUntilMs - turn.bootMs)
-  if (leftMs > 0) send(turn, rank, PAXOS_OP.LEASE, { ...NOTE, number, heard: number, leftMs })
+  if (leftMs > 0) send(turn, rank, PAXOS_OP.LEASE, { ...EMPTY_NOTE, number, lastAckedNumber: number, leftMs })
 }
 
 const send = (turn: Turn, rank: number, op: PaxosOp, note: LeaseNote): void => {
   const { lease, writes, quorum } = turn.state
   turn.emit({
     _tag: 'SendToMon',
-    addrs: addrsOfRank(reachedMap(turn.state), rank),
+    addrs: addrsOfRank(effectiveMonmap(turn.state), rank),
     message: paxosMessage(quorum.epoch as Epoch, op, turn.now, { latestValue: noteBytes(note) }),
     tid: 0n,
     overtakes: !writes.some(({ write }) => write === lease.noteWrite),
@@ -243,7 +249,7 @@ const send = (turn: Turn, rank: number, op: PaxosOp, note: LeaseNote): void => {
 /**
  * Handles the lease note of a message of this term. True when the message belongs to the strict rule, not to Paxos: its note has a number.
  */
-export const takeLeaseNote = (turn: Turn<'lease' | 'liveness'>, from: number, m: MMonPaxos): boolean => {
+export const handleLeaseNote = (turn: Turn<'lease' | 'liveness'>, from: number, m: MMonPaxos): boolean => {
   peerHeard(turn, from)
   const { phase, quorum } = turn.state
   if (phase === 'peon' && m.op === PAXOS_OP.LEASE && from === quorum.leader) {
@@ -280,7 +286,7 @@ export const takeLeaseNote = (turn: Turn<'lease' | 'liveness'>, from: number, m:
 /** Source: spec TakeLease, TakeGrant. */
 const takeLease = (turn: Turn<'lease'>, from: number, note: LeaseNote): void => {
   const { lease } = turn.state
-  if (note.heard > 0) {
+  if (note.lastAckedNumber > 0) {
     turn.update({ lease: { ...lease, readUntilMs: grantedUntilMs(lease, note) } })
     return
   }
@@ -291,7 +297,7 @@ const takeLease = (turn: Turn<'lease'>, from: number, note: LeaseNote): void => 
   turn.update({ lease: { ...withCaution(turn, lease, note), sent, readers, nextMs: note.nextMs } })
   // A request that arrived before this monitor knew the rule has not asked for a lease.
   const isWanted = !isIdle(turn) || turn.state.waiters.size > 0
-  send(turn, from, PAXOS_OP.LEASE_ACK, { ...NOTE, number: note.number, isWanted })
+  send(turn, from, PAXOS_OP.LEASE_ACK, { ...EMPTY_NOTE, number: note.number, isWanted })
   startLeaderTimer(turn, note.nextMs)
 }
 
@@ -303,31 +309,32 @@ const takeLease = (turn: Turn<'lease'>, from: number, note: LeaseNote): void => 
  */
 const takeAck = (turn: Turn<'lease' | 'liveness'>, from: number, { number, isWanted }: LeaseNote): void => {
   const isFirst = isIdle(turn)
-  if (isWanted) noteWanted(turn)
+  if (isWanted) noteRead(turn)
   const { lease } = turn.state
   const last = lease.sent.at(-1)
-  if (last === undefined || number !== last.number || isProved(turn.state)) {
+  if (last === undefined || number !== last.number || isAckedByMajority(turn.state)) {
     if (!isWanted) return
-    const isYoung = !isFirst && last !== undefined && turn.bootMs - last.atMs < last.lengthMs / 2
-    if (isYoung && number > 0 && number <= last.number) grant(turn, from, number)
+    const isRecent = !isFirst && last !== undefined && turn.bootMs - last.atMs < last.lengthMs / 2
+    if (isRecent && number > 0 && number <= last.number) grant(turn, from, number)
     else askForLease(turn)
     return
   }
   const ackedBy = new Map(lease.ackedBy).set(from, isWanted)
   turn.update({ lease: { ...lease, ackedBy } })
-  if (!isProved(turn.state)) return
+  if (!isAckedByMajority(turn.state)) return
   turn.update({ lease: { ...turn.state.lease, readUntilMs: provenUntilMs(lease) } })
   for (const [peon, wants] of ackedBy) if (wants) grant(turn, peon, number)
 }
 
 /** Whether a majority of the monmap, this leader included, has acknowledged the last LEASE. */
-const isProved = ({ lease, monmap }: MonitorState): boolean =>
+const isAckedByMajority = ({ lease, monmap }: MonitorState): boolean =>
   2 * (lease.ackedBy.size + 1) > monmap.ranks.length
 
 /** What Paxos writes into its own LEASE messages, so that a peon knows the rule before it reads. */
-export const paxosLeaseNote = (rule: LeaseState['rule']): Buffer => (rule === 'strict' ? STRICT : NO_BYTES)
+export const paxosLeaseNote = (rule: LeaseState['rule']): Buffer =>
+  rule === 'strict' ? STRICT_NOTE_BYTES : NO_BYTES
 
-const STRICT = noteBytes(NOTE)
+const STRICT_NOTE_BYTES = noteBytes(EMPTY_NOTE)
 const NO_BYTES = Buffer.alloc(0)
 
 /**
@@ -336,7 +343,7 @@ const NO_BYTES = Buffer.alloc(0)
  */
 export const readClockMs = (turn: Turn): number => {
   const { rule, readUntilMs } = turn.state.lease
-  if (rule !== 'strict') return isDeserted(turn) ? Infinity : turn.now
+  if (rule !== 'strict') return hasLostMajority(turn) ? Infinity : turn.now
   return turn.bootMs < readUntilMs ? 0 : Infinity
 }
 
@@ -348,7 +355,7 @@ export const readClockMs = (turn: Turn): number => {
  * without any acknowledgement for up to 13 s, while the other monitors may have committed newer values.
  * Source: spec CephLease, which needs contact; ceph src/mon/Paxos.cc Paxos::extend_lease.
  */
-const isDeserted = ({ state: { lease, quorum, monmap, config }, bootMs }: Turn): boolean => {
+const hasLostMajority = ({ state: { lease, quorum, monmap, config }, bootMs }: Turn): boolean => {
   if (lease.heardMs.size === 0) return false
   const sinceMs = bootMs - config.options.ms('mon_lease')
   const silent = [...lease.heardMs.values()].filter((atMs) => atMs <= sinceMs)

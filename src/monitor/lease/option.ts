@@ -3,7 +3,7 @@ import type { Options } from '../../config/options.ts'
 import { LEASE_MS_MAX } from './rule.ts'
 
 /** If the operator sets one of these timers of Ceph, this monitor obeys it and does not follow the strict rule. */
-const CEPHS_TIMES = [
+const CEPH_TIMER_OPTIONS = [
   'mon_lease',
   'mon_lease_renew_interval_factor',
   'mon_lease_ack_timeout_factor',
@@ -12,8 +12,9 @@ const CEPHS_TIMES = [
 ] as const
 
 /** Whether this monitor follows the strict rule in a quorum where all other members do. */
-export const isAble = (options: Options): boolean =>
-  options.bool('monclave_strict_lease') && CEPHS_TIMES.every((name) => options.levelOf(name) === 'default')
+export const supportsStrictRule = (options: Options): boolean =>
+  options.bool('monclave_strict_lease') &&
+  CEPH_TIMER_OPTIONS.every((name) => options.levelOf(name) === 'default')
 
 export const lengthMs = (options: Options): number => Math.min(options.ms('monclave_lease'), LEASE_MS_MAX)
 

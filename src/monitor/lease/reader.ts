@@ -12,7 +12,7 @@ import type { Turn } from '../turn.ts'
 import { NOTHING_HELD } from './state.ts'
 
 /** For how long a monitor outside of the quorum may still read. Units: milliseconds. */
-const outsideMs = (turn: Turn): number => {
+const outsideReadersMs = (turn: Turn): number => {
   const { lease, monmap, quorum } = turn.state
   const inside = new Set(quorum.ranks.map((rank) => monmap.ranks[rank]))
   const ends = [...lease.readers].flatMap(([name, untilMs]) => (inside.has(name) ? [] : [untilMs]))
@@ -30,10 +30,10 @@ export const holdWritten = (
   event: { readonly _tag: 'BeginWritten' } & Written,
 ): boolean => hold(turn, ({ accepts }) => ({ accepts, written: event }))
 
-type Held = Turn['state']['lease']['held']
+type HeldAccepts = Turn['state']['lease']['held']
 
-const hold = (turn: Turn<'lease'>, add: (held: Held) => Held): boolean => {
-  const ms = outsideMs(turn)
+const hold = (turn: Turn<'lease'>, add: (held: HeldAccepts) => HeldAccepts): boolean => {
+  const ms = outsideReadersMs(turn)
   if (ms <= 0) return false
   const { lease } = turn.state
   turn.update({ lease: { ...lease, held: add(lease.held) } })
@@ -43,8 +43,8 @@ const hold = (turn: Turn<'lease'>, add: (held: Held) => Held): boolean => {
 }
 
 /** Returns what was held back, once no monitor outside the quorum may read. */
-export const releaseHeld = (turn: Turn<'lease'>): Held => {
-  const ms = outsideMs(turn)
+export const releaseHeld = (turn: Turn<'lease'>): HeldAccepts => {
+  const ms = outsideReadersMs(turn)
   const { lease } = turn.state
   if (ms > 0) {
     turn.emit({ _tag: 'StartTimer', timer: 'readers', ms: Math.ceil(ms) })

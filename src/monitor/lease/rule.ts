@@ -5,7 +5,7 @@
  * Source: spec/MonLease.tla, whose actions are named at each function.
  */
 import type { LeaseNote } from '../../codec/type/lease-note.ts'
-import type { LeaseState, Sent } from './state.ts'
+import type { LeaseState, SentLease } from './state.ts'
 
 /** The longest possible lease, whatever the options say: a monitor that restarts waits for a lease of this length. */
 export const LEASE_MS_MAX = 1000
@@ -15,7 +15,7 @@ export const waitMs = (lengthMs: number, drift: number): number =>
   Math.ceil((lengthMs * (1 + drift)) / (1 - drift)) + 1
 
 /** Appends `next`, and drops the entries that are older than the longest possible lease. */
-export const withSent = (sent: readonly Sent[], next: Sent): readonly Sent[] => [
+export const withSent = (sent: readonly SentLease[], next: SentLease): readonly SentLease[] => [
   ...sent.filter(({ atMs }) => next.atMs - atMs <= LEASE_MS_MAX),
   next,
 ]
@@ -39,8 +39,8 @@ export const provenUntilMs = ({ sent, readUntilMs }: Pick<LeaseState, 'sent' | '
  */
 export const grantedUntilMs = (
   { sent, readUntilMs }: Pick<LeaseState, 'sent' | 'readUntilMs'>,
-  { heard, leftMs }: LeaseNote,
+  { lastAckedNumber, leftMs }: LeaseNote,
 ): number => {
-  const from = sent.find(({ number }) => number === heard)
+  const from = sent.find(({ number }) => number === lastAckedNumber)
   return from === undefined ? readUntilMs : Math.max(readUntilMs, from.atMs + Math.min(leftMs, LEASE_MS_MAX))
 }

@@ -9,14 +9,14 @@ import type { Written } from '../../paxos/event.ts'
 import type { PaxosMessage } from '../../paxos/message.ts'
 
 /** A LEASE or its acknowledgement: the number, when it was sent, and how long the lease is. */
-export interface Sent {
+export interface SentLease {
   readonly number: number
   readonly atMs: number
   readonly lengthMs: number
 }
 
 /** The accepts that have to wait until no monitor outside the quorum may read. */
-interface Held {
+interface HeldAccepts {
   readonly accepts: readonly { readonly to: Rank; readonly message: PaxosMessage }[]
   /** The leader's own value is on its disk. */
   readonly written: ({ readonly _tag: 'BeginWritten' } & Written) | undefined
@@ -38,17 +38,17 @@ export interface LeaseState {
   /** The rule that this monitor's quorum follows; `none` outside a quorum, and for a peon before its first LEASE. */
   readonly rule: 'strict' | 'ceph' | 'none'
   /** Monitors whose vote for this monitor announced that they follow the strict rule: rank → the epoch of the vote. */
-  readonly able: ReadonlyMap<number, Epoch>
+  readonly strictVoters: ReadonlyMap<number, Epoch>
   /** The same for votes that announced that the voter can unpack messages; see commit/packing.ts. */
-  readonly unpacking: ReadonlyMap<number, Epoch>
+  readonly unpackingVoters: ReadonlyMap<number, Epoch>
   /** For a peon: the acknowledgement of a lease of Paxos that waits for the next ACCEPT. */
-  readonly owedAck: PaxosMessage | undefined
+  readonly deferredAck: PaxosMessage | undefined
   /** For a peon: the features of its sessions in the last acknowledgement that was sent without delay. */
-  readonly toldFeatures: Buffer | undefined
+  readonly reportedFeatures: Buffer | undefined
   /** `bootMs` until which this monitor may read. */
   readonly readUntilMs: number
   /** By `bootMs`, ascending: a leader's last LEASEs, or a peon's last acknowledgements. */
-  readonly sent: readonly Sent[]
+  readonly sent: readonly SentLease[]
   /** For a leader: the peons that have acknowledged its last LEASE, by rank, and whether that peon needs a lease for reads. */
   readonly ackedBy: ReadonlyMap<number, boolean>
   /** For a leader under Ceph's rule: rank → `bootMs` when the last message of this term came from that peon. */
@@ -56,9 +56,9 @@ export interface LeaseState {
   /** The time from the last LEASE to the next one, as the leader announced it to its peons. */
   readonly nextMs: number
   /** `awakeMs` of the last read request, at this monitor or at a peon that has reported it to this leader. */
-  readonly wantedMs: number
+  readonly lastReadMs: number
   /** `awakeMs` when this monitor, as a peon, last asked its leader for a lease. */
-  readonly demandedMs: number
+  readonly leaseRequestedMs: number
   /** Name → `awakeMs` until which that monitor may read by a lease that this monitor gave or acknowledged. */
   readonly readers: ReadonlyMap<string, number>
   /** The same for every other monitor of the monmap after a restart, which loses `readers`. */
@@ -67,25 +67,25 @@ export interface LeaseState {
   readonly cautionUntilMs: number
   /** The write that records on disk that leases of this quorum are strict; it may still be in progress. */
   readonly noteWrite: number
-  readonly held: Held
+  readonly held: HeldAccepts
   readonly confirmations: Confirmations
 }
 
-export const NOTHING_HELD: Held = { accepts: [], written: undefined }
+export const NOTHING_HELD: HeldAccepts = { accepts: [], written: undefined }
 
 export const NO_LEASES: LeaseState = {
   rule: 'none',
-  able: new Map(),
-  unpacking: new Map(),
-  owedAck: undefined,
-  toldFeatures: undefined,
+  strictVoters: new Map(),
+  unpackingVoters: new Map(),
+  deferredAck: undefined,
+  reportedFeatures: undefined,
   readUntilMs: 0,
   sent: [],
   ackedBy: new Map(),
   heardMs: new Map(),
   nextMs: 0,
-  wantedMs: -Infinity,
-  demandedMs: -Infinity,
+  lastReadMs: -Infinity,
+  leaseRequestedMs: -Infinity,
   readers: new Map(),
   unknownReadersUntilMs: 0,
   cautionUntilMs: 0,

@@ -16,9 +16,9 @@
 import type { EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import { rankOfAddrs } from '../../map/mon-map/rank.ts'
 import { areRoundsIdle } from '../lease/idle.ts'
-import { isAble, roundMs } from '../lease/option.ts'
+import { supportsStrictRule, roundMs } from '../lease/option.ts'
 import { LEASE_MS_MAX } from '../lease/rule.ts'
-import { reachedMap } from '../quorum/move.ts'
+import { effectiveMonmap } from '../quorum/move.ts'
 import { ping } from '../quorum/ping.ts'
 import type { Turn } from '../turn.ts'
 import { isOverloaded, maxBusyMs } from './overload.ts'
@@ -39,7 +39,7 @@ const update = (turn: Turn<'liveness'>, patch: Partial<LivenessState>): void =>
 
 /** Whether timers may be shorter than Ceph's: no monitor outside the quorum can still read by Ceph's rule. */
 export const usesFastTimeouts = (turn: Turn): boolean =>
-  isAble(turn.state.config.options) && turn.awakeMs >= turn.state.lease.cautionUntilMs
+  supportsStrictRule(turn.state.config.options) && turn.awakeMs >= turn.state.lease.cautionUntilMs
 
 /** Whether this monitor's quorum ends if `rank` fails: a leader depends on all its peons, a peon on its leader. */
 const dependsOn = (turn: Turn, rank: number): boolean => {
@@ -52,7 +52,7 @@ const dependsOn = (turn: Turn, rank: number): boolean => {
 
 /** A connection to a peer monitor was lost or could not be established. */
 export const peerLost = (turn: Turn<'liveness'>, addrs: EntityAddrvec, isRefused: boolean): void => {
-  const rank = rankOfAddrs(reachedMap(turn.state), addrs)
+  const rank = rankOfAddrs(effectiveMonmap(turn.state), addrs)
   if (rank < 0) return
   if (isRefused) peerLeft(turn, rank, 'refuses connections')
   else if (dependsOn(turn, rank) && usesFastTimeouts(turn)) ping(turn, rank)
@@ -200,7 +200,9 @@ export const shortenVoteWait = (turn: Turn): void => {
   const voters = [...election.ackedMe.keys()]
   if (election.mode !== 'candidate' || 2 * voters.length <= monmap.ranks.length || !usesFastTimeouts(turn))
     return
-  const areStrict = voters.every((voter) => voter === rank || lease.able.get(voter) === election.epoch)
+  const areStrict = voters.every(
+    (voter) => voter === rank || lease.strictVoters.get(voter) === election.epoch,
+  )
   const awaited = monmap.ranks.flatMap((name, other) =>
     liveness.unreachable.has(name) || voters.some((v) => v === other) ? [] : [other],
   )

@@ -6,7 +6,7 @@
  *         A message has mon_client_max_log_entries_per_message lines, and the next one follows after the same time.
  * Source: ceph src/common/LogClient.cc; option mon_client_log_interval.
  */
-import { pushed, taken } from '../../base/fifo.ts'
+import { fifoPush, fifoTake } from '../../base/fifo.ts'
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import type { LogEntry } from '../../codec/type/log-entry.ts'
@@ -24,7 +24,7 @@ const DEBUG_QUEUE_MAX = 10_000
 export const SELF_SESSION = -1
 
 /** Options that send a copy of each line elsewhere at once. */
-const COPIES = ['clog_to_syslog', 'clog_to_graylog']
+const COPY_OPTIONS = ['clog_to_syslog', 'clog_to_graylog']
 
 const PRIO = { debug: 0, info: 1, sec: 2, warn: 3, error: 4 } as const
 
@@ -46,13 +46,13 @@ export const appendClusterLog = (turn: Turn<'log'>, lines: readonly ClusterLogTa
     msg: text,
     channel,
   }))
-  if (COPIES.some((name) => /true|1/i.test(state.config.options.string(name))))
+  if (COPY_OPTIONS.some((name) => /true|1/i.test(state.config.options.string(name))))
     for (const entry of entries) turn.emit({ _tag: 'ClusterLogSent', entry })
   if (state.logQueue.length === 0)
     turn.emit({ _tag: 'StartTimer', timer: 'log', ms: state.config.options.ms('mon_client_log_interval') })
   turn.update({
     clusterLogSeq: state.clusterLogSeq + BigInt(added.length),
-    logQueue: entries.reduce(pushed, state.logQueue),
+    logQueue: entries.reduce(fifoPush, state.logQueue),
   })
 }
 
@@ -62,7 +62,7 @@ export const flushClusterLog = (turn: Turn<'log'>): void => {
   if (state.logQueue.length === 0) return
   const { options } = state.config
   const max = options.int('mon_client_max_log_entries_per_message')
-  const [entries, logQueue] = taken(state.logQueue, max > 0 ? max : LOG_QUEUE_MAX)
+  const [entries, logQueue] = fifoTake(state.logQueue, max > 0 ? max : LOG_QUEUE_MAX)
   turn.update({ logQueue })
   if (logQueue.length > 0)
     turn.emit({ _tag: 'StartTimer', timer: 'log', ms: options.ms('mon_client_log_interval') })

@@ -15,7 +15,7 @@ import type { MMonCommand } from '../../message/mon-command.ts'
 import type { CommandReply, ParsedCommand, Request } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { failed } from '../../service/reply.ts'
-import { contained } from '../request/contain.ts'
+import { runContained } from '../request/contain.ts'
 import { bytesOf } from '../request/request-table.ts'
 import { reply } from '../request/service-effect.ts'
 import type { Turn } from '../turn.ts'
@@ -31,7 +31,7 @@ export const SENDS_MAX = 10
 export const OUTPUT_BYTES_MAX = 48 * 1024 * 1024
 
 /** Forwards an authorized command to the manager. */
-export const askMgr = (
+export const forwardToMgr = (
   turn: Turn<'mgrClient' | 'request'>,
   request: Request,
   command: ParsedCommand,
@@ -43,13 +43,13 @@ export const askMgr = (
   }
   const { mgrClient } = turn.state
   const tid = mgrClient.nextTid
-  const kept = { request, message, json: authorizedJson(command), sinceMs: turn.steadyMs, sendCount: 0 }
+  const proxied = { request, message, json: authorizedJson(command), sinceMs: turn.steadyMs, sendCount: 0 }
   turn.update({
-    mgrClient: { ...mgrClient, nextTid: tid + 1n, commands: mgrClient.commands.with(tid, kept) },
+    mgrClient: { ...mgrClient, nextTid: tid + 1n, commands: mgrClient.commands.with(tid, proxied) },
   })
   const connection = mgrClient.session?.connection
   if (connection === undefined) turn.log(5, () => `mgr command ${tid} waits for an active manager`)
-  else send(turn, connection, tid, kept)
+  else send(turn, connection, tid, proxied)
 }
 
 const hasRoom = ({ state }: Turn, request: Request): boolean => {
@@ -77,7 +77,11 @@ export const resendCommands = (turn: Turn<'mgrClient' | 'request'>, connection: 
   for (const [tid, command] of turn.state.mgrClient.commands)
     if (command.sendCount < SENDS_MAX) send(turn, connection, tid, command)
     else
-      end(turn, tid, failed(ERRNO.EIO, `${SENDS_MAX} sessions with the manager have ended without an answer`))
+      completeCommand(
+        turn,
+        tid,
+        failed(ERRNO.EIO, `${SENDS_MAX} sessions with the manager have ended without an answer`),
+      )
 }
 
 export const handleCommandReply = (
@@ -86,7 +90,7 @@ export const handleCommandReply = (
   { code, text, data }: CommandReply,
 ): void => {
   const tooLarge = `the manager's output of ${data.length} bytes exceeds ${OUTPUT_BYTES_MAX}; ask the manager itself`
-  end(
+  completeCommand(
     turn,
     tid,
     text.length + data.length > OUTPUT_BYTES_MAX ? failed(ERRNO.EFBIG, tooLarge) : { code, text, data },
@@ -97,10 +101,14 @@ export const handleCommandReply = (
 export const expireCommands = (turn: Turn<'mgrClient' | 'request'>): void => {
   for (const [tid, { sinceMs }] of turn.state.mgrClient.commands)
     if (turn.steadyMs - sinceMs > COMMAND_MS_MAX)
-      end(turn, tid, failed(ERRNO.ETIMEDOUT, `no answer of the manager within ${COMMAND_MS_MAX / 1000} s`))
+      completeCommand(
+        turn,
+        tid,
+        failed(ERRNO.ETIMEDOUT, `no answer of the manager within ${COMMAND_MS_MAX / 1000} s`),
+      )
 }
 
-const end = (turn: Turn<'mgrClient' | 'request'>, tid: bigint, outcome: CommandReply): void => {
+const completeCommand = (turn: Turn<'mgrClient' | 'request'>, tid: bigint, outcome: CommandReply): void => {
   const { mgrClient } = turn.state
   const command = mgrClient.commands.get(tid)
   if (command === undefined) {
@@ -109,7 +117,7 @@ const end = (turn: Turn<'mgrClient' | 'request'>, tid: bigint, outcome: CommandR
   }
   turn.update({ mgrClient: { ...mgrClient, commands: mgrClient.commands.without(tid) } })
   const { request, message } = command
-  contained(turn, request, () => finish(turn, request, message, outcome))
+  runContained(turn, request, () => finish(turn, request, message, outcome))
 }
 
 const finish = (
@@ -132,8 +140,8 @@ export const dropCommands = (turn: Turn<'mgrClient'>, connection: number): void 
 /** The quorum has ended. Drops the commands that peons forwarded: the peons send them again. */
 export const dropRoutedCommands = (turn: Turn<'mgrClient'>): void => {
   const { mgrClient } = turn.state
-  const gone = [...mgrClient.commands].filter(([, { request }]) => request.session.isRouted)
-  if (gone.length === 0) return
-  const commands = gone.reduce((left, [tid]) => left.without(tid), mgrClient.commands)
+  const routedCommands = [...mgrClient.commands].filter(([, { request }]) => request.session.isRouted)
+  if (routedCommands.length === 0) return
+  const commands = routedCommands.reduce((left, [tid]) => left.without(tid), mgrClient.commands)
   turn.update({ mgrClient: { ...mgrClient, commands } })
 }

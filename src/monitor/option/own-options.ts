@@ -5,7 +5,7 @@
  * Differs (refuses): Ceph also takes options that name paths from the configuration database; this monitor ignores them there.
  * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::load_config; src/common/config.cc md_config_t::set_mon_vals.
  */
-import { MONITOR_PATH_OPTIONS, OWN_PATH_REMEDY } from '../../config/guarded-option.ts'
+import { MONITOR_PATH_OPTIONS, PATH_OPTION_HINT } from '../../config/guarded-option.ts'
 import { OPTIONS } from '../../config/option.ts'
 import type { OptionError } from '../../config/options.ts'
 import type { ServiceStates } from '../../service/contract.ts'
@@ -35,6 +35,6 @@ export const adoptOwnConfig = (turn: Turn<'option'>, before: ServiceStates): voi
   const earlier = ownConfig(before, name, host)
   for (const [option, value] of values)
     if (MONITOR_PATH_OPTIONS.has(option) && earlier.get(option) !== value)
-      turn.log(0, `${option} of the configuration database is ignored: ${OWN_PATH_REMEDY}`)
+      turn.log(0, `${option} of the configuration database is ignored: ${PATH_OPTION_HINT}`)
   adoptOptions(turn, options)
 }

@@ -11,7 +11,7 @@ import { replaceMon } from '../../map/mon-map/edit.ts'
 import { monMapBytes } from '../../map/mon-map/mon-map.ts'
 import { addrsOfRank, monOfAddrs, rankOfAddrs, ranksByAddr, minQuorum } from '../../map/mon-map/rank.ts'
 import { nameMon } from '../../map/mon-map/seed.ts'
-import { NEWEST } from '../../map/release.ts'
+import { NEWEST_RELEASE } from '../../map/release.ts'
 import { RELEASE, releaseName } from '../../codec/type/release.ts'
 import type { PeerInfo } from '../../election/state.ts'
 import { PROBE_OP, type MMonProbe } from '../../message/mon-probe.ts'
@@ -19,16 +19,16 @@ import { takeoverRefusal } from '../../service/nvmeofgw/group.ts'
 import { put } from '../../store/transaction.ts'
 import { isWithdrawn } from '../disk/state.ts'
 import { usesFastTimeouts } from '../liveness/failure-detector.ts'
-import { isCephs, ownInfo, ownRelease } from '../release.ts'
-import { lackingNote, lacksTooManyBytes, lastVersionFor } from '../sync/lacking.ts'
+import { isCephMon, ownInfo, ownRelease } from '../release.ts'
+import { mustCopyFlag, lacksTooManyBytes, lastVersionFor } from '../sync/lacking.ts'
 import { startElection } from './election.ts'
-import { noteLeftBehind, noteLostAnswer } from './lost-majority.ts'
-import { isMoving, noteMove, reachedMap, settleMoves } from './move.ts'
+import { noteLeftBehind, noteLostReply } from './lost-majority.ts'
+import { isMoving, noteMove, effectiveMonmap, dropFinishedMoves } from './move.ts'
 import { sendToRank } from './peer.ts'
 import { decodePeerMonmap } from './peer-monmap.ts'
 import { enterPhase } from './phase.ts'
 import { beginPing, noteRanks } from './ping.ts'
-import { mustAskFirst, probeMessage, probePeers } from './probe.ts'
+import { mustProbeFirst, probeMessage, probePeers } from './probe.ts'
 import { leaveQuorum } from './quorum.ts'
 import type { Turn } from '../turn.ts'
 import { unknownFormat } from './unknown-format.ts'
@@ -36,11 +36,11 @@ import { unknownFormat } from './unknown-format.ts'
 export const bootstrap = (turn: Turn<'quorum'>, reason: string): void => {
   if (turn.state.phase === 'shutdown') return
   turn.log(1, `bootstrap: ${reason}`)
-  turn.update({ soughtWhy: reason })
+  turn.update({ bootstrapReason: reason })
   // A monmap of epoch 0 is not committed, so its ranks are in the order of addresses, not in that of creation.
   const { monmap } = turn.state
   if (monmap.epoch === 0) turn.update({ monmap: { ...monmap, ranks: ranksByAddr(monmap.mons) } })
-  settleMoves(turn)
+  dropFinishedMoves(turn)
   if (!noteRank(turn) || !knowsFormats(turn)) return
   noteRanks(turn)
   leaveQuorum(turn)
@@ -49,7 +49,7 @@ export const bootstrap = (turn: Turn<'quorum'>, reason: string): void => {
   const size = Math.max(map.ranks.length, 1)
   const self = noteRelease(turn)
   turn.defer({ _tag: 'Election', event: { _tag: 'Bootstrap', rank: toRank(Math.max(rank, 0)), size, self } })
-  if (map.ranks.length === 1 && rank === 0 && !mustAskFirst(turn)) {
+  if (map.ranks.length === 1 && rank === 0 && !mustProbeFirst(turn)) {
     turn.defer({ _tag: 'Election', event: { _tag: 'StandaloneVictory' } })
     return
   }
@@ -65,7 +65,7 @@ export const bootstrap = (turn: Turn<'quorum'>, reason: string): void => {
 const noteRank = (turn: Turn<'quorum'>): boolean => {
   const { state } = turn
   const { config } = state
-  const monmap = reachedMap(state)
+  const monmap = effectiveMonmap(state)
   const own = monmap.mons.get(config.name)?.publicAddrs ?? []
   const rank = rankOfAddrs(monmap, config.addrs)
   const listed = monmap.epoch > 0 && own.length > 0 && !own.some(isBlankIp) ? own : undefined
@@ -140,7 +140,7 @@ export const handleProbe = (turn: Turn<'quorum'>, connection: number, m: MMonPro
   }
   turn.log(10, () => `handle_probe ${m.op === PROBE_OP.PROBE ? 'of' : 'reply of'} mon.${m.name}`)
   const addrs = turn.state.monConnections.get(connection)?.addrs
-  if (addrs !== undefined && m.op === PROBE_OP.REPLY) noteLostAnswer(turn, m, addrs)
+  if (addrs !== undefined && m.op === PROBE_OP.REPLY) noteLostReply(turn, m, addrs)
   if (addrs !== undefined && m.op === PROBE_OP.PROBE) noteMove(turn, m, addrs)
   if (m.op === PROBE_OP.PROBE) handleProbeProbe(turn, connection, m)
   else if (m.op === PROBE_OP.REPLY) handleProbeReply(turn, connection, m)
@@ -154,8 +154,8 @@ export const handleProbe = (turn: Turn<'quorum'>, connection: number, m: MMonPro
 const handleRefusal = (turn: Turn<'quorum'>, { name, release, requiredFeatures }: MMonProbe): void => {
   const { monmap, phase } = turn.state
   const own = ownRelease(turn.state).release
-  if (release > NEWEST.release) {
-    const newest = `${NEWEST.release} (${releaseName(NEWEST.release)})`
+  if (release > NEWEST_RELEASE.release) {
+    const newest = `${NEWEST_RELEASE.release} (${releaseName(NEWEST_RELEASE.release)})`
     const why = `the cluster is of release ${release}, and the newest that this program knows is ${newest}`
     turn.log(0, `mon.${name} refuses this monitor: ${why}`)
   } else if (release > own && phase === 'probing') {
@@ -174,8 +174,8 @@ const handleProbeProbe = (turn: Turn<'quorum'>, connection: number, m: MMonProbe
     return
   }
   const { firstCommitted, lastCommitted } = state.paxos.stored
-  const settled = state.phase !== 'probing' && state.phase !== 'synchronizing'
-  if (settled && lastCommitted + 1n < m.paxosFirstVersion) {
+  const isPastProbing = state.phase !== 'probing' && state.phase !== 'synchronizing'
+  if (isPastProbing && lastCommitted + 1n < m.paxosFirstVersion) {
     turn.defer({ _tag: 'Bootstrap', reason: `mon.${m.name} has trimmed versions that this monitor needs` })
     return
   }
@@ -187,11 +187,11 @@ const handleProbeProbe = (turn: Turn<'quorum'>, connection: number, m: MMonProbe
       monmapBytes: monMapBytes(state.monmap),
       paxosFirstVersion: firstCommitted,
       paxosLastVersion: lastVersionFor(turn, m),
-      requiredFeatures: lackingNote(turn, m),
+      requiredFeatures: mustCopyFlag(turn, m),
     }),
   )
   const addrs = state.monConnections.get(connection)?.addrs ?? []
-  const rank = rankOfAddrs(reachedMap(state), addrs)
+  const rank = rankOfAddrs(effectiveMonmap(state), addrs)
   // The peer may not have been running when we probed; Ceph probes it again only after the probe timeout.
   if (rank >= 0 && state.phase === 'probing' && !state.outsideQuorum.has(m.name) && usesFastTimeouts(turn))
     sendToRank(turn, rank, probeMessage(turn, PROBE_OP.PROBE))
@@ -205,7 +205,7 @@ const handleProbeReply = (turn: Turn<'quorum'>, connection: number, m: MMonProbe
   const addrs = turn.state.monConnections.get(connection)?.addrs
   if (addrs === undefined || (phase !== 'probing' && phase !== 'electing')) return
   noteLeftBehind(turn, m)
-  if (takeNewerMap(turn, m) || learnPeer(turn, m, addrs) || phase !== 'probing') return
+  if (adoptNewerMap(turn, m) || learnPeer(turn, m, addrs) || phase !== 'probing') return
   if (mustSync(turn, m, addrs)) return
   // A quorum changes the monmap for a monitor that has moved. Its votes would only disturb Ceph's monitors, which cannot reply to its new
   // address.
@@ -217,7 +217,7 @@ const handleProbeReply = (turn: Turn<'quorum'>, connection: number, m: MMonProbe
 /** Whether the monitor that has replied from `addrs` and this one would get each other's votes. */
 const canVote = ({ state }: Turn, name: string, addrs: EntityAddrvec): boolean =>
   state.moves.size === 0 ||
-  (monOfAddrs(reachedMap(state), addrs)?.name === name && !(isMoving(state) && isCephs(state, name)))
+  (monOfAddrs(effectiveMonmap(state), addrs)?.name === name && !(isMoving(state) && isCephMon(state, name)))
 
 /**
  * Maps are compared by their bytes, as every monitor does. The map that a new monitor was created with may have any epoch, so
@@ -226,17 +226,17 @@ const canVote = ({ state }: Turn, name: string, addrs: EntityAddrvec): boolean =
  * Differs (safe): A new monitor adopts a peer's differing monmap once, and then only newer ones. Ceph's also adopts older maps, and
  * alternates between a lagging peer and the others, probing each time.
  */
-const takeNewerMap = (turn: Turn<'quorum'>, m: MMonProbe): boolean => {
-  const { monmap, hasEverJoined, hasTakenMonmap } = turn.state
+const adoptNewerMap = (turn: Turn<'quorum'>, m: MMonProbe): boolean => {
+  const { monmap, hasEverJoined, hasAdoptedMonmap } = turn.state
   if (m.monmapBytes.equals(monMapBytes(monmap))) return false
   const decoded = decodePeerMonmap(turn, m.monmapBytes)
   if (E.isLeft(decoded)) {
     turn.log(0, `probe reply of mon.${m.name} has an unusable monmap: ${decoded.left}`)
     return true
   }
-  if (!m.hasEverJoined || (decoded.right.epoch <= monmap.epoch && (hasEverJoined || hasTakenMonmap)))
+  if (!m.hasEverJoined || (decoded.right.epoch <= monmap.epoch && (hasEverJoined || hasAdoptedMonmap)))
     return false
-  turn.update({ monmap: decoded.right, hasTakenMonmap: true })
+  turn.update({ monmap: decoded.right, hasAdoptedMonmap: true })
   turn.defer({ _tag: 'Bootstrap', reason: `mon.${m.name} has monmap epoch ${decoded.right.epoch}` })
   return true
 }
@@ -303,6 +303,6 @@ const gatherQuorum = (turn: Turn<'quorum'>, m: MMonProbe): void => {
 /** Probing has found no quorum in time: probe again. */
 export const probeTimeout = (turn: Turn<'quorum'>): void => {
   if (turn.state.phase !== 'probing' && turn.state.phase !== 'synchronizing') return
-  turn.update({ isUnanswered: true })
+  turn.update({ hasProbeTimedOut: true })
   turn.defer({ _tag: 'Bootstrap', reason: 'probe timeout' })
 }

@@ -45,8 +45,8 @@ const report = (
 ): ConnectionTracker => {
   const own = ownReport(tracker)
   const share = seconds / (2 * tracker.halfLife)
-  const faded = (own.history.get(peer) ?? FIRST_SCORE) * (1 - share)
-  const score = alive ? Math.min(1, faded + share) : Math.max(0, faded - share)
+  const decayed = (own.history.get(peer) ?? FIRST_SCORE) * (1 - share)
+  const score = alive ? Math.min(1, decayed + share) : Math.max(0, decayed - share)
   const version = tracker.version + 1n
   const updated: ConnectionReport = {
     ...own,
@@ -79,14 +79,15 @@ export const totalScore = ({ reports }: ConnectionTracker, rank: number): number
   let total = 0
   // Added in order of rank, so that monitors with the same reports get exactly the same sum.
   for (const reporter of [...reports.keys()].sort((a, b) => a - b)) {
-    const told = reports.get(reporter)
-    if (reporter !== rank && told?.current.get(rank) === true) total += told.history.get(rank) ?? 0
+    const peerReport = reports.get(reporter)
+    if (reporter !== rank && peerReport?.current.get(rank) === true)
+      total += peerReport.history.get(rank) ?? 0
   }
   return total
 }
 
 // A peer can send any number, also NaN, which cannot be ordered.
-const soundScore = (score: number): number => (score >= 0 ? Math.min(score, 1) : 0)
+const clampScore = (score: number): number => (score >= 0 ? Math.min(score, 1) : 0)
 
 /**
  * The reports of `tracker` about ranks below `size`. Other ranks do not exist, and a peer could send millions of them.
@@ -99,7 +100,7 @@ export const withinRanks = (tracker: ConnectionTracker, size: number): Connectio
     ...tracker,
     reports: new Map(
       reports.map(([rank, r]) => {
-        const history = known(r.history).map(([peer, score]) => [peer, soundScore(score)] as const)
+        const history = known(r.history).map(([peer, score]) => [peer, clampScore(score)] as const)
         return [rank, { ...r, current: new Map(known(r.current)), history: new Map(history) }]
       }),
     ),

@@ -17,7 +17,7 @@ import { runElection } from './election.ts'
 import { isMoving } from './move.ts'
 import { rankOfConnection } from './peer.ts'
 import { decodePeerMonmap } from './peer-monmap.ts'
-import { isCallInVain, learnScores, scoresNow, scoresOfSender } from './peer-scores.ts'
+import { ignoresProposal, learnScores, scoresNow, scoresOfSender } from './peer-scores.ts'
 import { beginPing } from './ping.ts'
 
 /**
@@ -55,7 +55,7 @@ export const handleElection = (
     turn.defer({ _tag: 'Bootstrap', reason: 'a newer monmap' })
     return
   }
-  if (m.op === ELECTION_OP.NAK) leaveForGood(turn, from)
+  if (m.op === ELECTION_OP.NAK) exitForMissingFeatures(turn, from)
   if (event === undefined) return
   // Two monitors with different strategies do not have the same monmap yet.
   if (m.strategy !== state.monmap.strategy) {
@@ -75,16 +75,17 @@ export const handleElection = (
   }
   if (m.scoring.length > 0) learnScores(turn, from, m.scoring)
   beginPing(turn, from)
-  const informed = 'scores' in event ? { ...event, scores: scoresNow(turn) } : event
+  const withCurrentScores = 'scores' in event ? { ...event, scores: scoresNow(turn) } : event
   if (event._tag === 'ReceiveAck') noteVoter(turn, from, event.epoch, m.sharing)
   if (event._tag === 'ReceiveAck' ? state.phase === 'leader' : isCatchingUp(turn, from))
     noteLateVoter(turn, from)
-  if (informed._tag === 'ReceivePropose' && isCallInVain(turn, from)) traceRefusal(turn, informed)
-  else runElection(turn, informed)
+  if (withCurrentScores._tag === 'ReceivePropose' && ignoresProposal(turn, from))
+    traceRefusal(turn, withCurrentScores)
+  else runElection(turn, withCurrentScores)
   shortenVoteWait(turn)
 }
 
-const leaveForGood = (turn: Turn, from: number): void =>
+const exitForMissingFeatures = (turn: Turn, from: number): void =>
   turn.emit({
     _tag: 'Exit',
     code: 0,

@@ -40,13 +40,13 @@ export const runElection = (turn: Turn<'quorum'>, event: ElectionEvent): void =>
   traceElection(turn, event, before, after, effects)
   turn.log(10, () => `${event._tag}: ${before.mode} e${before.epoch} -> ${after.mode} e${after.epoch}`)
 
-  if (isCalledUpon(event, effects)) logCall(turn)
+  if (callsElectionForPeer(event, effects)) logCall(turn)
   for (const effect of effects) runEffect(turn, effect)
 }
 
 // A monitor that becomes a candidate because of a peer's message calls an election too. A candidate that tries again after a
 // timeout has called it before.
-const isCalledUpon = (event: ElectionEvent, effects: readonly ElectionEffect[]): boolean =>
+const callsElectionForPeer = (event: ElectionEvent, effects: readonly ElectionEffect[]): boolean =>
   (event._tag === 'ReceivePropose' || event._tag === 'ReceiveVictory') &&
   (['SendPropose', 'StartElectionTimer'] as const).every((tag) => effects.some(({ _tag }) => _tag === tag))
 

@@ -12,7 +12,7 @@ import type { Turn } from '../turn.ts'
  * Differs (timing): Ceph's monitors hold a new election after the first monmap is committed; a quorum of several Monclave
  * monitors continues without one.
  */
-export const isFirstOfSame = ({ state }: Turn, before: MonMap): boolean => {
+export const isFirstMapWithSameMonitors = ({ state }: Turn, before: MonMap): boolean => {
   const { monmap, lease, election } = state
   return (
     before.epoch === 0 &&

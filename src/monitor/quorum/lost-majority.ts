@@ -24,11 +24,11 @@ import type { Turn } from '../turn.ts'
 import { rankOfConnection, sendToAddrs } from './peer.ts'
 import { probeMessage } from './probe.ts'
 
-const LEFT_MS = 'left_quorum_at'
-const LEFT_VERSION = 'left_quorum_version'
-const CONFIRMED_MS = 'left_quorum_confirmed_at'
-/** Has the same value as `LEFT_MS`. Earlier versions of Monclave lack this key, and wrote the other keys at a withdrawal too. */
-const INVOLUNTARY_MS = 'left_quorum_involuntarily_at'
+const LEFT_AT_KEY = 'left_quorum_at'
+const LEFT_VERSION_KEY = 'left_quorum_version'
+const CONFIRMED_AT_KEY = 'left_quorum_confirmed_at'
+/** Has the same value as `LEFT_AT_KEY`. Earlier versions of Monclave lack this key, and wrote the other keys at a withdrawal too. */
+const INVOLUNTARY_AT_KEY = 'left_quorum_involuntarily_at'
 
 /** The time of day of an instant of the steady clock. */
 const timeOfDay = (turn: Turn, steadyMs: number): number =>
@@ -39,20 +39,20 @@ const timeOfDay = (turn: Turn, steadyMs: number): number =>
  * quorum existed when a ping was sent to which all members have replied in this epoch.
  * The reply's time of arrival proves nothing: a monitor that was paused reads old messages. Source: spec Answer.
  */
-export const noteAnswer = (turn: Turn<'backup'>, connection: number, m: MMonPing): void => {
+export const notePingReply = (turn: Turn<'backup'>, connection: number, m: MMonPing): void => {
   if (m.op !== MON_PING_OP.PING_REPLY || m.stamp.sec === 0) return
   const { backup, quorum } = turn.state
   const peer = decodeFrom(decodeConnectionTracker, m.tracker)
   if (E.isLeft(peer) || peer.right.epoch !== quorum.epoch) return
-  const answeredMs = new Map(backup.answeredMs).set(
+  const repliedMs = new Map(backup.repliedMs).set(
     rankOfConnection(turn, connection),
     timeOfDay(turn, msOfUtime(m.stamp)),
   )
-  turn.update({ backup: { ...backup, answeredMs } })
+  turn.update({ backup: { ...backup, repliedMs } })
 }
 
 const eraseRecord = (turn: Turn): void => {
-  if (turn.state.store.has('monitor', LEFT_MS)) turn.write([erase('monitor', LEFT_MS)], false)
+  if (turn.state.store.has('monitor', LEFT_AT_KEY)) turn.write([erase('monitor', LEFT_AT_KEY)], false)
 }
 
 /**
@@ -70,16 +70,16 @@ export const noteLeaving = (turn: Turn): void => {
   const version = store.u64(PAXOS_PREFIX, 'last_committed')
   // A new member has replied to no ping yet, but it has voted.
   const formedMs = timeOfDay(turn, quorum.sinceMs)
-  const answers = quorum.ranks
+  const replyTimesMs = quorum.ranks
     .filter((other) => other !== rank)
-    .map((other) => backup.answeredMs?.get(other) ?? formedMs)
-  const confirmedMs = Math.min(...answers)
+    .map((other) => backup.repliedMs?.get(other) ?? formedMs)
+  const confirmedMs = Math.min(...replyTimesMs)
   turn.write(
     [
-      putU64('monitor', CONFIRMED_MS, BigInt(Math.floor(confirmedMs))),
-      putU64('monitor', LEFT_MS, BigInt(Math.floor(turn.now))),
-      putU64('monitor', INVOLUNTARY_MS, BigInt(Math.floor(turn.now))),
-      putU64('monitor', LEFT_VERSION, version),
+      putU64('monitor', CONFIRMED_AT_KEY, BigInt(Math.floor(confirmedMs))),
+      putU64('monitor', LEFT_AT_KEY, BigInt(Math.floor(turn.now))),
+      putU64('monitor', INVOLUNTARY_AT_KEY, BigInt(Math.floor(turn.now))),
+      putU64('monitor', LEFT_VERSION_KEY, version),
     ],
     false,
   )
@@ -104,12 +104,12 @@ export interface LeftQuorum {
  * which invalidates the record.
  */
 export const leftQuorum = (store: StoreView): LeftQuorum | undefined =>
-  store.has('monitor', LEFT_MS) &&
-  store.u64('monitor', LEFT_VERSION) === store.u64(PAXOS_PREFIX, 'last_committed')
+  store.has('monitor', LEFT_AT_KEY) &&
+  store.u64('monitor', LEFT_VERSION_KEY) === store.u64(PAXOS_PREFIX, 'last_committed')
     ? {
-        atMs: Number(store.u64('monitor', LEFT_MS)),
-        confirmedMs: Number(store.u64('monitor', CONFIRMED_MS)),
-        mayHaveWithdrawn: store.u64('monitor', INVOLUNTARY_MS) !== store.u64('monitor', LEFT_MS),
+        atMs: Number(store.u64('monitor', LEFT_AT_KEY)),
+        confirmedMs: Number(store.u64('monitor', CONFIRMED_AT_KEY)),
+        mayHaveWithdrawn: store.u64('monitor', INVOLUNTARY_AT_KEY) !== store.u64('monitor', LEFT_AT_KEY),
       }
     : undefined
 
@@ -120,7 +120,7 @@ const LOST_MAX = 16
 /**
  * A probe that waits for a dead peer is delivered when the peer returns. Repeating it is only for a probe that was lost with its session.
  */
-const ASK_AGAIN_MS = 60_000
+const REPROBE_MS = 60_000
 
 export const lostMonitorsOp = (lost: readonly MonInfo[], now: number): Op => {
   const lines = [
@@ -142,19 +142,19 @@ export const probeLost = (turn: Turn<'quorum'>): void => {
   for (const line of turn.now < Date.parse(until) ? lines : []) {
     const addrs = parseAddrvec(line)
     if (addrs === undefined || monOfAddrs(monmap, addrs) !== undefined) continue
-    const { lostAskedMs } = turn.state
-    if (turn.steadyMs - (lostAskedMs.get(line) ?? 0) < ASK_AGAIN_MS) continue
-    turn.update({ lostAskedMs: withEntry(lostAskedMs, line, turn.steadyMs) })
+    const { lostProbedMs } = turn.state
+    if (turn.steadyMs - (lostProbedMs.get(line) ?? 0) < REPROBE_MS) continue
+    turn.update({ lostProbedMs: withEntry(lostProbedMs, line, turn.steadyMs) })
     sendToAddrs(turn, addrs, probeMessage(turn, PROBE_OP.PROBE))
   }
 }
 
 /** Handles a reply to `probeLost`. A removed monitor without a quorum probes this monitor in turn, learns of its removal, and exits. */
-export const noteLostAnswer = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): void => {
-  const { lostAskedMs, otherQuorum, monmap } = turn.state
+export const noteLostReply = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): void => {
+  const { lostProbedMs, otherQuorum, monmap } = turn.state
   const where = printAddrvec(addrs)
-  if (!lostAskedMs.has(where)) return
-  turn.update({ lostAskedMs: withoutEntry(lostAskedMs, where) })
+  if (!lostProbedMs.has(where)) return
+  turn.update({ lostProbedMs: withoutEntry(lostProbedMs, where) })
   if (m.quorum.size === 0 || monOfAddrs(monmap, addrs) !== undefined) return
   turn.update({ otherQuorum: withEntry(otherQuorum, where, { name: m.name, heardMs: turn.steadyMs }) })
 }

@@ -36,26 +36,26 @@ export const isMoving = ({ moves, config }: MonitorState): boolean => moves.has(
 const NO_MOVES: ReadonlyMap<string, EntityAddrvec> = new Map()
 
 /** Name → new addresses, of the moves that are not disputed and not yet committed. */
-export const believedMoves = ({ moves, monmap }: MonitorState): ReadonlyMap<string, EntityAddrvec> =>
+export const acceptedMoves = ({ moves, monmap }: MonitorState): ReadonlyMap<string, EntityAddrvec> =>
   moves.size === 0
     ? NO_MOVES
     : new Map(
         [...moves]
-          .filter(([name, move]) => move.disputedMs === undefined && isDue(monmap, name, move))
+          .filter(([name, move]) => move.disputedMs === undefined && isUncommitted(monmap, name, move))
           .map(([name, { to }]) => [name, to]),
       )
 
-const isDue = (monmap: MonMap, name: string, { from }: Move): boolean =>
+const isUncommitted = (monmap: MonMap, name: string, { from }: Move): boolean =>
   sameAddrvec(monmap.mons.get(name)?.publicAddrs ?? [], from)
 
 /** The monmap with the actual addresses of moved monitors. This map is never stored or sent. */
-export const reachedMap = (state: MonitorState): MonMap => moveMons(state.monmap, believedMoves(state))
+export const effectiveMonmap = (state: MonitorState): MonMap => moveMons(state.monmap, acceptedMoves(state))
 
 /** Forgets the moves that a new monmap has committed or made obsolete. */
-export const settleMoves = (turn: Turn<'quorum'>): void => {
+export const dropFinishedMoves = (turn: Turn<'quorum'>): void => {
   const { moves, monmap } = turn.state
   if (moves.size > 0)
-    turn.update({ moves: new Map([...moves].filter(([name, move]) => isDue(monmap, name, move))) })
+    turn.update({ moves: new Map([...moves].filter(([name, move]) => isUncommitted(monmap, name, move))) })
 }
 
 /** Handles the probe of a monitor at `addrs`. The probe may claim that its sender has moved, or contradict such a claim. */
@@ -91,7 +91,7 @@ const rivalOf = ({ state }: Turn, name: string, addrs: EntityAddrvec): EntityAdd
 }
 
 /** Called at every tick: clients that know only former addresses of the monitors are served there too. */
-export const answerAtFormerAddrs = (turn: Turn<'quorum'>): void => {
+export const serveFormerAddrs = (turn: Turn<'quorum'>): void => {
   const { store, monmap, hasFormerAddrs } = turn.state
   const addrs = formerAddrs(store, monmap, turn.now)
   if (addrs.length === 0 && !hasFormerAddrs) return

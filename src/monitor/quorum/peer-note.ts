@@ -3,12 +3,12 @@
  * for the disk.
  */
 import { isBlankIp } from '../../codec/type/entity-addr.ts'
-import { type PeerNote, peerNoteBytes } from '../../codec/type/peer-note.ts'
+import { type PeerNote, encodePeerNote } from '../../codec/type/peer-note.ts'
 import { UTIME_ZERO } from '../../codec/type/utime.ts'
 import { addrsOfRank } from '../../map/mon-map/rank.ts'
 import { MON_PING_OP } from '../../message/mon-ping.ts'
 import type { Turn } from '../turn.ts'
-import { reachedMap } from './move.ts'
+import { effectiveMonmap } from './move.ts'
 import { trackerBytes } from './peer-scores.ts'
 
 /**
@@ -16,9 +16,9 @@ import { trackerBytes } from './peer-scores.ts'
  */
 export const sendNote = (turn: Turn, rank: number, note: PeerNote): void => {
   const { state } = turn
-  const addrs = addrsOfRank(reachedMap(state), rank)
+  const addrs = addrsOfRank(effectiveMonmap(state), rank)
   if (addrs.every(isBlankIp)) return
-  const fields = { stamp: UTIME_ZERO, tracker: trackerBytes(state.tracker), padding: peerNoteBytes(note) }
+  const fields = { stamp: UTIME_ZERO, tracker: trackerBytes(state.tracker), padding: encodePeerNote(note) }
   const message = { _tag: 'MMonPing', op: MON_PING_OP.PING, ...fields } as const
   turn.emit({ _tag: 'SendToMon', addrs, message, tid: 0n, overtakes: true })
 }

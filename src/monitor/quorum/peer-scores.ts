@@ -65,7 +65,7 @@ export const sharedScores = (turn: Turn): Buffer =>
  * Whether a proposal is ignored: by a peon if it comes from outside its quorum and the peon would vote as before, and by the
  * tiebreaker if it comes from a site that is down, whose monitors rejoin through the other site.
  */
-export const isCallInVain = (turn: Turn, from: number): boolean => {
+export const ignoresProposal = (turn: Turn, from: number): boolean => {
   const { phase, quorum, config, monmap } = turn.state
   if (
     config.name === monmap.tiebreakerMon &&

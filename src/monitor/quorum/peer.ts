@@ -3,12 +3,12 @@ import { isBlankIp, type EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import { addrsOfRank, rankOfAddrs } from '../../map/mon-map/rank.ts'
 import type { Message } from '../../message/message.ts'
 import type { Turn } from '../turn.ts'
-import { reachedMap } from './move.ts'
+import { effectiveMonmap } from './move.ts'
 
 /** Sends to the monitor of `rank`; does nothing when the monmap has no such rank, or no address for it yet. */
 export const sendToRank = (turn: Turn, rank: number, message: Message, tid = 0n): void => {
   if (rank < 0 || rank >= turn.state.monmap.ranks.length) return
-  const addrs = addrsOfRank(reachedMap(turn.state), rank)
+  const addrs = addrsOfRank(effectiveMonmap(turn.state), rank)
   if (!addrs.every(isBlankIp)) sendToAddrs(turn, addrs, message, tid)
 }
 
@@ -18,5 +18,5 @@ export const sendToAddrs = (turn: Turn, addrs: EntityAddrvec, message: Message, 
 /** Rank of the monitor behind a connection, -1 when it is not in the monmap. */
 export const rankOfConnection = (turn: Turn, connection: number): number => {
   const peer = turn.state.monConnections.get(connection)
-  return peer === undefined ? -1 : rankOfAddrs(reachedMap(turn.state), peer.addrs)
+  return peer === undefined ? -1 : rankOfAddrs(effectiveMonmap(turn.state), peer.addrs)
 }

@@ -7,7 +7,7 @@
  * Source: ceph src/mon/Monitor.h STATE_*.
  */
 import { setup } from 'xstate'
-import { invariant, known } from '../../base/assert.ts'
+import { invariant, expectDefined } from '../../base/assert.ts'
 import { drive, machineTypes } from '../../base/drive.ts'
 import type { Turn } from '../turn.ts'
 
@@ -44,7 +44,7 @@ const driven = drive(phaseMachine)
 
 /** The phase after `type`; undefined when `phase` does not expect that event. */
 export const nextPhase = (phase: Phase, type: PhaseEvent): Phase | undefined => {
-  const before = known(snapshotOf.get(phase), `the phase ${phase}`)
+  const before = expectDefined(snapshotOf.get(phase), `the phase ${phase}`)
   if (!before.can({ type })) return undefined
   const [after] = driven.next(before, { type })
   return after.value

@@ -64,11 +64,11 @@ export const beginPings = (turn: Turn<'quorum'>): void => {
   for (const member of turn.state.quorum.ranks) beginPing(turn, member)
 }
 
-const SELDOM_MS = 5000
+const SLOW_PERIOD_MS = 5000
 
 const periodMs = ({ strategy }: MonMap, options: Options): number => {
   const period = options.ms('mon_elector_ping_timeout') / options.int('mon_elector_ping_divisor')
-  return strategy === ELECTION_STRATEGY.connectivity ? period : Math.max(SELDOM_MS, period)
+  return strategy === ELECTION_STRATEGY.connectivity ? period : Math.max(SLOW_PERIOD_MS, period)
 }
 
 export const ping = (turn: Turn, rank: number): void =>

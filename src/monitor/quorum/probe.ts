@@ -8,7 +8,7 @@ import { monOfAddrs } from '../../map/mon-map/rank.ts'
 import { PROBE_OP, type MMonProbe } from '../../message/mon-probe.ts'
 import { ownRelease } from '../release.ts'
 import type { Turn } from '../turn.ts'
-import { isMoving, MOVED_NOTE, reachedMap } from './move.ts'
+import { isMoving, MOVED_NOTE, effectiveMonmap } from './move.ts'
 import { sendToAddrs, sendToRank } from './peer.ts'
 
 const NOTHING = Buffer.alloc(0)
@@ -46,17 +46,20 @@ export const probeMessage = ({ state }: Turn, op: number, fields: Partial<MMonPr
  * monmap.
  */
 export const probePeers = (turn: Turn): void => {
-  const { monmap, rank, extraProbePeers, isUnanswered } = turn.state
+  const { monmap, rank, extraProbePeers, hasProbeTimedOut: isWithoutReply } = turn.state
   const message = probeMessage(turn, PROBE_OP.PROBE)
   for (const peer of monmap.ranks.keys()) if (peer !== rank) sendToRank(turn, peer, message)
-  const hosts = isUnanswered || isFounder(turn) || isMoving(turn.state) ? otherHosts(turn) : []
-  const asked = new Map([...hosts.map((addrs) => [printAddrvec(addrs), addrs] as const), ...extraProbePeers])
-  for (const addrs of asked.values())
+  const hosts = isWithoutReply || wouldCreateCluster(turn) || isMoving(turn.state) ? otherHosts(turn) : []
+  const targets = new Map([
+    ...hosts.map((addrs) => [printAddrvec(addrs), addrs] as const),
+    ...extraProbePeers,
+  ])
+  for (const addrs of targets.values())
     if (!sameAddrvec(addrs, turn.state.config.addrs)) sendToAddrs(turn, addrs, message)
 }
 
 /** Whether this monitor is alone in its first monmap, and so would create a cluster. */
-const isFounder = ({ state: { monmap, config, hasEverJoined } }: Turn): boolean =>
+const wouldCreateCluster = ({ state: { monmap, config, hasEverJoined } }: Turn): boolean =>
   monmap.epoch === 0 && !hasEverJoined && monmap.ranks.length === 1 && monmap.mons.has(config.name)
 
 /**
@@ -66,15 +69,15 @@ const isFounder = ({ state: { monmap, config, hasEverJoined } }: Turn): boolean 
  * Differs (safe): A monitor that is alone in its first monmap probes the other addresses in `mon_host` for an existing cluster
  *          before it creates one. Ceph's monitor creates one at once.
  */
-export const mustAskFirst = (turn: Turn): boolean =>
-  isFounder(turn) &&
-  !turn.state.isUnanswered &&
+export const mustProbeFirst = (turn: Turn): boolean =>
+  wouldCreateCluster(turn) &&
+  !turn.state.hasProbeTimedOut &&
   (otherHosts(turn).length > 0 || turn.state.extraProbePeers.size > 0)
 
 /** The addresses of mon_host that are neither in the monmap nor this monitor's. */
 const otherHosts = ({ state }: Turn): readonly EntityAddrvec[] =>
   state.config.hosts.filter(
     (addrs) =>
-      monOfAddrs(reachedMap(state), addrs) === undefined &&
+      monOfAddrs(effectiveMonmap(state), addrs) === undefined &&
       !addrs.some((addr) => state.config.addrs.some((own) => sameAddr(own, addr))),
   )

@@ -58,7 +58,7 @@ const formQuorum = (
 ): void => {
   turn.update({
     exitedQuorumMs: 0,
-    isUnanswered: false,
+    hasProbeTimedOut: false,
     outsideQuorum: new Set(),
     quorum: {
       ranks: outcome.quorum,

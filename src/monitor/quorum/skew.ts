@@ -6,7 +6,7 @@ import type { LeaseState } from '../lease/state.ts'
  * The skew that is allowed under the strict rule, as a fraction of a ticket's lifetime. Tickets are renewed, and their keys replaced, long
  * before the end of their lifetime.
  */
-const PART_OF_TICKET = 1 / 60
+const TICKET_TTL_FRACTION = 1 / 60
 
 /**
  * Units: seconds. Under Ceph's rule a lease ends at a time of day, so the option's 0.05 s matter.
@@ -16,7 +16,7 @@ const PART_OF_TICKET = 1 / 60
  */
 export const allowedSkew = (rule: LeaseState['rule'], options: Options): number => {
   const allowed = options.float('mon_clock_drift_allowed')
-  const isChosen = options.levelOf('mon_clock_drift_allowed') !== 'default'
-  if (rule !== 'strict' || isChosen) return allowed
-  return Math.max(allowed, options.float('auth_service_ticket_ttl') * PART_OF_TICKET)
+  const isConfigured = options.levelOf('mon_clock_drift_allowed') !== 'default'
+  if (rule !== 'strict' || isConfigured) return allowed
+  return Math.max(allowed, options.float('auth_service_ticket_ttl') * TICKET_TTL_FRACTION)
 }

@@ -23,14 +23,14 @@ export interface Move {
 export interface QuorumState {
   readonly phase: Phase
   /** Why this monitor last began to look for a quorum. */
-  readonly soughtWhy: string
+  readonly bootstrapReason: string
   /** Rank in `monmap` by own address; -1 when not in it. */
   readonly rank: number
   readonly monmap: MonMap
   /** Whether this monitor has ever been part of a quorum of this cluster (`monitor/joined`). */
   readonly hasEverJoined: boolean
   /** Whether this process has adopted a peer's monmap. Such a map is committed, unlike the map from `--mkfs`. */
-  readonly hasTakenMonmap: boolean
+  readonly hasAdoptedMonmap: boolean
   /** Command table of the leader, as its VICTORY carries it. */
   readonly leaderCommands: readonly MonCommand[]
   readonly quorum: QuorumView
@@ -42,14 +42,14 @@ export interface QuorumState {
   /** Addresses of monitors that probed us and are not in the monmap. */
   readonly extraProbePeers: ReadonlyMap<string, EntityAddrvec>
   /** Address → time of the unanswered probe of a monitor that was removed as lost; see lost-majority.ts. */
-  readonly lostAskedMs: ReadonlyMap<string, number>
+  readonly lostProbedMs: ReadonlyMap<string, number>
   readonly otherQuorum: OtherQuorum
   /** Moves by monitor name, including this monitor's own. */
   readonly moves: ReadonlyMap<string, Move>
   /** Whether the last SetFormerAddrs effect had any addresses. */
   readonly hasFormerAddrs: boolean
   /** Whether probing has found no quorum in time since this monitor was last in one. */
-  readonly isUnanswered: boolean
+  readonly hasProbeTimedOut: boolean
   /** The CRUSH location from the command line, until the monmap has it. */
   readonly newLocation: ReadonlyMap<string, string> | undefined
   readonly election: ElectionState

@@ -40,11 +40,11 @@ export const timecheckRound = (turn: Turn<'quorum'>): void => {
   if (state.phase !== 'leader') return
   const { round } = state.timecheck
   const timeoutMs = options.ms('mon_timecheck_interval') * TIMEOUT_ROUNDS
-  if (round === undefined || turn.steadyMs - round.startedMs >= timeoutMs) askEverybody(turn)
+  if (round === undefined || turn.steadyMs - round.startedMs >= timeoutMs) pingAllPeons(turn)
   scheduleRound(turn)
 }
 
-const askEverybody = (turn: Turn<'quorum'>): void => {
+const pingAllPeons = (turn: Turn<'quorum'>): void => {
   const { state } = turn
   const roundNumber = state.timecheck.roundNumber + (state.timecheck.round === undefined ? 1n : 2n)
   const peers = state.quorum.ranks.filter((rank) => rank !== state.rank)

@@ -1,6 +1,6 @@
 /**
  * Whether this monitor would lose data if it led its cluster: a newer release may store maps with fields that this program
- * does not know, and a leader writes whole maps. Up to NEWEST_TRIED all formats are known.
+ * does not know, and a leader writes whole maps. Up to NEWEST_TESTED_RELEASE all formats are known.
  *
  * Differs (refuses): A monitor does not join a cluster whose maps have fields that it does not know; Ceph's monitors check only
  *          the release and its features.
@@ -10,14 +10,14 @@ import { mgrMapBytes } from '../../map/mgr-map/mgr-map.ts'
 import { monFeatureBits } from '../../map/mon-map/mon-feature.ts'
 import { monMapBytes } from '../../map/mon-map/mon-map.ts'
 import { osdMapBytes } from '../../map/osd-map/codec.ts'
-import { NEWEST, NEWEST_TRIED } from '../../map/release.ts'
+import { NEWEST_RELEASE, NEWEST_TESTED_RELEASE } from '../../map/release.ts'
 import { fullMapBytes } from '../../service/osdmap/version.ts'
 import type { MonitorState } from '../state.ts'
 
 /** What this monitor does not know, as the subject of a sentence; undefined if it may lead. */
 export const unknownFormat = ({ monmap, services, store }: MonitorState): string | undefined => {
-  if (monmap.minMonRelease <= NEWEST_TRIED) return undefined
-  const unknown = monFeatureBits(monmap.persistentFeatures & ~NEWEST.monFeatures)
+  if (monmap.minMonRelease <= NEWEST_TESTED_RELEASE) return undefined
+  const unknown = monFeatureBits(monmap.persistentFeatures & ~NEWEST_RELEASE.monFeatures)
   if (unknown.length > 0) return `the monitor feature ${unknown.join(' and ')}`
   const { osdmap, mdsmap, mgr } = services
   const stored = (service: string, version: bigint): Buffer | undefined =>

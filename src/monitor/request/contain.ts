@@ -7,14 +7,14 @@
  */
 import type { Request, ServiceEffect } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
-import { answer, failed } from '../../service/reply.ts'
-import { passMiss, ReadError } from '../../store/unread.ts'
+import { replyEffect, failed } from '../../service/reply.ts'
+import { rethrowMiss, ReadError } from '../../store/read-error.ts'
 import { runServiceEffects } from './service-effect.ts'
 import type { Turn } from '../turn.ts'
 import { printSender } from '../../service/sender.ts'
 
 /** Runs `handle`, the handler of `request`, and undoes its changes when it throws. */
-export const contained = (turn: Turn<'request'>, request: Request, handle: () => void): void => {
+export const runContained = (turn: Turn<'request'>, request: Request, handle: () => void): void => {
   if (isPeerMon(request)) {
     handle()
     return
@@ -23,21 +23,21 @@ export const contained = (turn: Turn<'request'>, request: Request, handle: () =>
   try {
     handle()
   } catch (error) {
-    passMiss(error)
+    rethrowMiss(error)
     turn.rollback(before)
     const { session, message, command } = request
     const what = command === undefined ? message._tag : `${message._tag} '${command.prefix}'`
     logInternalError(turn, `${what} from ${printSender(session)}`, error)
-    runServiceEffects(turn, [excuse(request)])
+    runServiceEffects(turn, [internalErrorReply(request)])
   }
 }
 
 const INTERNAL_ERROR = failed(ERRNO.EIO, 'internal error; see the log of the monitor')
 
 /** The effect that ends a failed request. Only commands get an error reply. */
-export const excuse = (request: Request, reply = INTERNAL_ERROR): ServiceEffect =>
+export const internalErrorReply = (request: Request, reply = INTERNAL_ERROR): ServiceEffect =>
   request.message._tag === 'MMonCommand' || request.message._tag === 'MCommand'
-    ? answer(request, reply)
+    ? replyEffect(request, reply)
     : { _tag: 'NoReply', request }
 
 /** Logs that the operation `what` has failed, with the details of the internal error or of the unreadable store. */

@@ -5,7 +5,7 @@
  *
  * Source: ceph src/mon/Monitor.cc _ms_dispatch, dispatch_op, waitlist_or_zap_client.
  */
-import { refusal, RESULT } from '../../auth/refusal.ts'
+import { refusal, AUTH_ERRNO } from '../../auth/refusal.ts'
 import { monMapBytesFor } from '../../map/mon-map/mon-map.ts'
 import type { MMonSubscribe } from '../../message/mon-subscribe.ts'
 import { SYNC_OP } from '../../message/mon-sync.ts'
@@ -18,7 +18,7 @@ import { handleElection } from '../quorum/election-message.ts'
 import { handleForward, handleRoute } from './forward.ts'
 import { handlePaxos } from '../commit/paxos.ts'
 import { noteRequest } from '../liveness/overload.ts'
-import { noteAnswer } from '../quorum/lost-majority.ts'
+import { notePingReply } from '../quorum/lost-majority.ts'
 import { handleMonPing } from '../quorum/ping.ts'
 import { readableFor, waitsToRead } from './may-read.ts'
 import { isWithdrawn } from '../disk/state.ts'
@@ -27,11 +27,11 @@ import { dispatchToService } from './service-dispatch.ts'
 import { wait } from './waiter.ts'
 import { runServiceEffects } from './service-effect.ts'
 import { closeSession } from '../session/session.ts'
-import { sendAwayOsd } from '../session/site.ts'
+import { disconnectOtherSiteOsd } from '../session/site.ts'
 import { handleSubscribe } from '../session/subscription.ts'
 import { handleScrub } from '../scrub/scrub.ts'
 import { handleGetChunk, handleGetCookie } from '../sync/provider.ts'
-import { handleSyncAnswer } from '../sync/requester.ts'
+import { handleSyncReply } from '../sync/requester.ts'
 import { sendBack } from '../sync/send-back.ts'
 import { handleTell } from '../tell/tell.ts'
 import { handleTimecheck } from '../quorum/timecheck.ts'
@@ -45,7 +45,7 @@ export const dispatch = (turn: Turn<Owner>, request: Request): void => {
   const { session, message } = request
   if (!session.isRouted && session.id >= 0 && !turn.state.sessions.has(session.id)) return
   noteRequest(turn, request)
-  if (sendAwayOsd(turn, session)) return
+  if (disconnectOtherSiteOsd(turn, session)) return
   const rule = MESSAGE_RULES[message._tag]
   if (rule === undefined) {
     turn.log(1, `dropping unexpected ${message._tag} from ${printSender(session)}`)
@@ -76,7 +76,7 @@ export const dispatch = (turn: Turn<Owner>, request: Request): void => {
 // If a peon forwarded the request, NoReply tells it to drop the request.
 const drop = (turn: Turn<Owner>, request: Request, why: string): void =>
   runServiceEffects(turn, [
-    { _tag: 'Refused', request, refusal: refusal('NoCapability', RESULT.EACCES, why) },
+    { _tag: 'Refused', request, refusal: refusal('NoCapability', AUTH_ERRNO.EACCES, why) },
     { _tag: 'NoReply', request },
   ])
 
@@ -193,7 +193,7 @@ const handleMessage = (turn: Turn<Owner>, request: Request): void => {
       return
     case 'MMonPing':
       handleMonPing(turn, session.id, message)
-      noteAnswer(turn, session.id, message)
+      notePingReply(turn, session.id, message)
       return
     case 'MTimeCheck2':
       handleTimecheck(turn, session.id, message)
@@ -213,7 +213,7 @@ const handleMessage = (turn: Turn<Owner>, request: Request): void => {
       if (message.op === SYNC_OP.GET_COOKIE_FULL || message.op === SYNC_OP.GET_COOKIE_RECENT)
         handleGetCookie(turn, session.id, message)
       else if (message.op === SYNC_OP.GET_CHUNK) handleGetChunk(turn, session.id, message)
-      else handleSyncAnswer(turn, session.id, message)
+      else handleSyncReply(turn, session.id, message)
       return
     default:
       turn.log(1, `dropping unexpected ${message._tag} from ${printSender(session)}`)

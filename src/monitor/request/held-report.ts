@@ -34,7 +34,7 @@ export const holdReport = (turn: Turn<'request'>, request: Request, target: numb
 }
 
 /** Removes and returns the requests whose reports the leader no longer remembers: the OSD is marked down, or responds again. */
-export const endedReports = (turn: Turn<'request'>): readonly Request[] => {
+export const takeEndedReports = (turn: Turn<'request'>): readonly Request[] => {
   const { heldReports, pendings } = turn.state
   const failures = pendings?.osdmap.notes.failures
   if (failures === undefined) return []

@@ -1,5 +1,5 @@
 /** Jobs that compute a long reply, or read a long input. */
-import { EMPTY_FIFO, itemsOf, oldest, pushed } from '../../base/fifo.ts'
+import { EMPTY_FIFO, fifoItems, fifoPeek, fifoPush } from '../../base/fifo.ts'
 import type { Request } from '../../service/contract.ts'
 import type { StoreWork } from '../../store/long-range.ts'
 import type { Turn } from '../turn.ts'
@@ -46,7 +46,7 @@ export const awaitJob = (
     if (canWait) wait(turn, { _tag: 'JobFree', of }, request)
     return canWait
   }
-  const requests = pushed(same?.[1].requests ?? EMPTY_FIFO, request)
+  const requests = fifoPush(same?.[1].requests ?? EMPTY_FIFO, request)
   turn.update({ jobs: new Map(jobs).set(same?.[0] ?? turn.startJob(work), { of, key, requests }) })
   return true
 }
@@ -62,9 +62,9 @@ export const isAwaited = ({ state }: Turn, { session }: Request): boolean =>
 export const restartJobs = (turn: Turn<'request'>): void => {
   const jobs = new Map(turn.state.jobs)
   for (const [id, { requests }] of turn.state.jobs) {
-    if (oldest(requests)?.message._tag === 'MCommand') continue
+    if (fifoPeek(requests)?.message._tag === 'MCommand') continue
     jobs.delete(id)
-    for (const request of itemsOf(requests))
+    for (const request of fifoItems(requests))
       if (isAwaited(turn, request)) wait(turn, { _tag: 'Quorum' }, request)
   }
   turn.update({ jobs })

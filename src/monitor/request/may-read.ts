@@ -5,7 +5,7 @@
  */
 import { isReadable as paxosReadable } from '../../paxos/readable.ts'
 import type { Request, ServiceName } from '../../service/contract.ts'
-import { isConfirmed, wantConfirmation } from '../lease/confirm.ts'
+import { isConfirmed, requestConfirmation } from '../lease/confirm.ts'
 import { readClockMs, wantLease } from '../lease/lease.ts'
 import type { Turn } from '../turn.ts'
 import type { Readable } from './state.ts'
@@ -27,7 +27,7 @@ export const isReadable = (turn: Turn, { service, version, confirmation = 0 }: R
   if (paxosReadable(paxos, readClockMs(turn))) return true
   if (lease.rule !== 'strict' || !paxosReadable(paxos, 0)) return false
   if (isConfirmed(turn.state, confirmation)) return true
-  wantConfirmation(turn)
+  requestConfirmation(turn)
   return false
 }
 

@@ -16,14 +16,14 @@
  *         Objecter::_pool_op_submit, src/msg/Messenger.cc Messenger::get_random_nonce,
  *         Messenger::get_pid_nonce.
  */
-import { tapped } from '../../auth/entropy.ts'
+import { recordedResult } from '../../auth/entropy.ts'
 import { fingerprint } from '../../auth/fingerprint.ts'
 import { Memo } from '../../base/memo.ts'
 import { type EntityName, printEntityName } from '../../codec/type/entity-name.ts'
 import type { RememberedReply } from '../../codec/type/remembered-reply.ts'
 import type { Request, ServiceEffect, Session } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
-import { answersAfterTick } from '../commit/reply-memory.ts'
+import { repliesAfterTick } from '../commit/reply-memory.ts'
 import type { Turn } from '../turn.ts'
 import { possibleNames } from '../../service/sender.ts'
 
@@ -40,7 +40,7 @@ const identitiesOf = ({ entropy }: Turn, request: Request): readonly bigint[] =>
   if (content === undefined || from === undefined || request.tid === 0n) return []
   const numbered = `${from} ${request.tid}`
   const identityAs = (name: EntityName): bigint =>
-    tapped(entropy, numbered, () => fingerprint([printEntityName(name), numbered, ...content]))
+    recordedResult(entropy, numbered, () => fingerprint([printEntityName(name), numbered, ...content]))
   return identities.get(request) ?? identities.set(request, possibleNames(request.session).map(identityAs))
 }
 
@@ -53,7 +53,7 @@ export const isRemembered = (request: Request): boolean =>
 
 /** Whether `effects` refuse a request for lack of a capability. */
 export const isDenial = (effects: readonly ServiceEffect[]): boolean =>
-  effects.some((effect) => effect._tag === 'Reply' && outcomeOf(effect)?.answer.code === -ERRNO.EPERM)
+  effects.some((effect) => effect._tag === 'Reply' && outcomeOf(effect)?.reply.code === -ERRNO.EPERM)
 
 /** The content of a write, for its fingerprint; undefined for other requests. */
 const writeIn = ({ message, definition }: Request): readonly (string | Buffer)[] | undefined => {
@@ -77,9 +77,9 @@ const processOf = ({ sender, addrs, identity }: Session): string | undefined => 
  * committed. Undefined for a new request.
  */
 export const earlierOutcome = (turn: Turn, request: Request): ServiceEffect | 'Pending' | undefined => {
-  const { answers, prepared, paxos } = turn.state
+  const { replies, prepared, paxos } = turn.state
   for (const id of identitiesOf(turn, request)) {
-    const known = answers.byId.get(id)
+    const known = replies.byId.get(id)
     if (known !== undefined)
       return known.version > paxos.stored.lastCommitted ? 'Pending' : effectOf(turn, request, known)
     if (prepared.has(id)) return 'Pending'
@@ -89,7 +89,7 @@ export const earlierOutcome = (turn: Turn, request: Request): ServiceEffect | 'P
 
 const effectOf = (turn: Turn, request: Request, { code, text, data }: RememberedReply): ServiceEffect => {
   if (request.message._tag !== 'MPoolOp')
-    return { _tag: 'CommandAnswer', request, reply: { code, text, data } }
+    return { _tag: 'CommandReply', request, reply: { code, text, data } }
   const { config, services } = turn.state
   const { epoch } = services.osdmap.map
   const response = data.length === 0 ? undefined : data
@@ -100,31 +100,31 @@ const effectOf = (turn: Turn, request: Request, { code, text, data }: Remembered
   }
 }
 
-export const expireAnswers = (turn: Turn<'commit'>): void => {
-  const { answers, config, phase } = turn.state
+export const expireReplies = (turn: Turn<'commit'>): void => {
+  const { replies, config, phase } = turn.state
   if (phase === 'leader' || phase === 'peon')
-    turn.update({ answers: answersAfterTick(answers, config.options.ms('mon_tick_interval')) })
+    turn.update({ replies: repliesAfterTick(replies, config.options.ms('mon_tick_interval')) })
 }
 
 const NOTHING = Buffer.alloc(0)
 
 /** The replies in `effects`, with the identities of their requests, to be stored in the same Paxos value. */
-export const answersIn = (turn: Turn, effects: readonly ServiceEffect[]): readonly RememberedReply[] =>
+export const repliesIn = (turn: Turn, effects: readonly ServiceEffect[]): readonly RememberedReply[] =>
   effects.flatMap((effect) => {
     const outcome = outcomeOf(effect)
     return outcome === undefined
       ? []
-      : identitiesOf(turn, outcome.request).map((id) => ({ ...outcome.answer, id }))
+      : identitiesOf(turn, outcome.request).map((id) => ({ ...outcome.reply, id }))
   })
 
 interface Outcome {
   readonly request: Request
-  readonly answer: Omit<RememberedReply, 'id'>
+  readonly reply: Omit<RememberedReply, 'id'>
 }
 
 const outcomeOf = (effect: ServiceEffect): Outcome | undefined => {
-  if (effect._tag === 'CommandAnswer') return { request: effect.request, answer: effect.reply }
+  if (effect._tag === 'CommandReply') return { request: effect.request, reply: effect.reply }
   if (effect._tag !== 'Reply' || effect.message._tag !== 'MPoolOpReply') return undefined
   const { code, response } = effect.message
-  return { request: effect.request, answer: { code, text: '', data: response ?? NOTHING } }
+  return { request: effect.request, reply: { code, text: '', data: response ?? NOTHING } }
 }

@@ -64,9 +64,9 @@ export const noteEnd = (turn: Turn<'request'>, request: Request, isForwarded = f
   const ms = steadyMs - receivedMs
   if (ms <= 0 || !options.bool('mon_enable_op_tracker')) return
   const { longest, slow } = state.opHistory
-  const young = youngOf(longest, steadyMs, options.ms('mon_op_history_duration'))
+  const recent = recentOps(longest, steadyMs, options.ms('mon_op_history_duration'))
   const size = options.int('mon_op_history_size')
-  const isLong = young.length < size || young.some((op) => msOf(op) < ms)
+  const isLong = recent.length < size || recent.some((op) => msOf(op) < ms)
   const isSlow = ms >= options.ms('mon_op_history_slow_op_threshold')
   if (isSlow) turn.count('trackedop.slow_ops_count')
   if (!isLong && !isSlow) return
@@ -75,17 +75,17 @@ export const noteEnd = (turn: Turn<'request'>, request: Request, isForwarded = f
     opHistory: {
       longest: isLong
         ? lastOf(
-            [...young, op].sort((a, b) => msOf(a) - msOf(b)),
+            [...recent, op].sort((a, b) => msOf(a) - msOf(b)),
             size,
           )
-        : young,
+        : recent,
       slow: isSlow ? lastOf([...slow, op], options.int('mon_op_history_slow_op_size')) : slow,
     },
   })
 }
 
 /** The requests that arrived at most `keepMs` ago. */
-export const youngOf = (ops: readonly DoneOp[], steadyMs: number, keepMs: number): readonly DoneOp[] =>
+export const recentOps = (ops: readonly DoneOp[], steadyMs: number, keepMs: number): readonly DoneOp[] =>
   ops.filter(({ receivedMs }) => steadyMs - receivedMs <= keepMs)
 
 const lastOf = <A>(items: readonly A[], count: number): readonly A[] =>

@@ -10,7 +10,7 @@ import type { MonitorState } from '../state.ts'
 import { limitOf, type LimitOption } from './request-table.ts'
 
 /** The bytes of all pending requests under this limit. */
-export const keptBytes = ({ waiters, routed, mgrClient }: MonitorState, option: LimitOption): number =>
+export const pendingBytes = ({ waiters, routed, mgrClient }: MonitorState, option: LimitOption): number =>
   waiters.bytesUnder(option) + routed.bytesUnder(option) + mgrClient.commands.bytesUnder(option)
 
 export const mustWait = (state: MonitorState, connection: number): boolean => {
@@ -23,5 +23,5 @@ export const mustWait = (state: MonitorState, connection: number): boolean => {
   const { requestsMax } = limitsOf(state)
   if (count >= requestsMax && own * sessions.size >= requestsMax) return true
   const bytesMax = config.options.int(option)
-  return bytesMax > 0 && keptBytes(state, option) >= (own > 0 ? bytesMax : 2 * bytesMax)
+  return bytesMax > 0 && pendingBytes(state, option) >= (own > 0 ? bytesMax : 2 * bytesMax)
 }

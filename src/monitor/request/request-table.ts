@@ -95,7 +95,7 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
     return new RequestTable({
       entries: entries.with(key, value),
       sessions: sessions.with(id, (sessions.get(id) ?? Table.empty<K, true>()).with(key, true)),
-      bytes: counted(bytes, value.request, 1),
+      bytes: withBytesOf(bytes, value.request, 1),
     })
   }
 
@@ -109,7 +109,7 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
     return new RequestTable({
       entries: entries.without(key),
       sessions: left === undefined || left.size === 0 ? sessions.without(id) : sessions.with(id, left),
-      bytes: counted(bytes, request, -1),
+      bytes: withBytesOf(bytes, request, -1),
     })
   }
 
@@ -128,7 +128,7 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
   }
 }
 
-const counted = (bytes: Bytes, request: Request, sign: 1 | -1): Bytes => {
+const withBytesOf = (bytes: Bytes, request: Request, sign: 1 | -1): Bytes => {
   const option = limitOf(request)
   return option === undefined ? bytes : { ...bytes, [option]: bytes[option] + sign * bytesOf(request) }
 }

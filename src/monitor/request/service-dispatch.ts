@@ -18,7 +18,7 @@ import type {
 } from '../../service/contract.ts'
 import { MESSAGE_RULES } from '../../service/message-access.ts'
 import { ERRNO } from '../../service/errno.ts'
-import { answer, answered, failed } from '../../service/reply.ts'
+import { replyEffect, replied, failed } from '../../service/reply.ts'
 import { forwardToLeader } from './forward.ts'
 import { confirmationIn, noteNewerMap } from '../osds-ahead.ts'
 import { isLockedByClient, unlessConflicting, withBlocked } from '../commit/conflict.ts'
@@ -39,7 +39,7 @@ const queryOf = (context: Context, service: ServiceName, request: Request): Quer
   const reply = request.definition?.query?.(context, request, command)
   return reply === undefined
     ? { _tag: 'NeedsUpdate' }
-    : { _tag: 'Answered', effects: [answer(request, reply)] }
+    : { _tag: 'Replied', effects: [replyEffect(request, reply)] }
 }
 
 const updateOf = (
@@ -51,7 +51,7 @@ const updateOf = (
   const { command } = request
   if (command === undefined) return SERVICES[service].prepareUpdate(context, pendings, request)
   const update = request.definition?.update?.(context, pendings, request, command)
-  return update ?? answered(request, failed(ERRNO.EINVAL, 'unrecognized command'))
+  return update ?? replied(request, failed(ERRNO.EINVAL, 'unrecognized command'))
 }
 
 /**
@@ -139,9 +139,9 @@ const execute = (turn: Turn<'request' | 'commit'>, request: Request, readable: R
     return
   }
   const query = queryOf(contextOf(turn), service, request)
-  const outcome = query._tag === 'Answered' ? 'is answered' : 'needs an update'
+  const outcome = query._tag === 'Replied' ? 'is answered' : 'needs an update'
   turn.log(10, () => `preprocess ${service}: ${nameOf(request)} ${outcome}`)
-  if (query._tag === 'Answered' && !needsCommit(request, query.effects)) {
+  if (query._tag === 'Replied' && !needsCommit(request, query.effects)) {
     replyWithoutCommit(turn, request, readable, query.effects)
     return
   }
@@ -169,7 +169,7 @@ const prepare = (
   }
   const isBlocked = isWrite(request) && locks.blocked.has(service)
   const run = (context: Context, open: ServicePendings): UpdateResult =>
-    query._tag === 'Answered' ? query : updateOf(context, service, open, request)
+    query._tag === 'Replied' ? query : updateOf(context, service, open, request)
   const update = isWrite(request)
     ? unlessConflicting(locks, contextOf(turn), pendings, { service, share: shareOf(request), run })
     : run(contextOf(turn), pendings)
@@ -183,7 +183,7 @@ const prepare = (
     const changed = update._tag === 'Prepared' ? Object.keys(update.pendings).join(',') : 'nothing'
     return `prepare ${service}: ${nameOf(request)} changes ${changed}`
   })
-  const isRead = update._tag === 'Answered' && !isRemembered(request)
+  const isRead = update._tag === 'Replied' && !isRemembered(request)
   applyUpdate(turn, request, isRead ? { ...update, effects: [] } : update)
   if (isRead) replyWithoutCommit(turn, request, readable, update.effects)
   const confirmation = confirmationIn(turn.state, request)

@@ -1,5 +1,5 @@
 /** Runs the effects that services return: replies to clients and peons, lines of the cluster log. */
-import { attempt } from '../../base/work.ts'
+import { runWithinBudget } from '../../base/work.ts'
 import { encodeMessage, type Message } from '../../message/message.ts'
 import type { Request, ServiceEffect } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
@@ -22,8 +22,8 @@ const endWithoutReply = (turn: Turn<'request'>, request: Request): void => {
 
 const runServiceEffect = (turn: Turn<'request'>, effect: ServiceEffect): void => {
   switch (effect._tag) {
-    case 'CommandAnswer':
-      answerCommand(turn, effect)
+    case 'CommandReply':
+      replyCommand(turn, effect)
       return
     case 'LongReply':
       replyLong(turn, effect)
@@ -71,9 +71,11 @@ const replyLong = (
   { request, reply: long }: Extract<ServiceEffect, { _tag: 'LongReply' }>,
 ): void => {
   const short =
-    jobWithKey(turn, request, long.key) === undefined ? attempt(long.work, turn.state.store) : undefined
+    jobWithKey(turn, request, long.key) === undefined
+      ? runWithinBudget(long.work, turn.state.store)
+      : undefined
   if (short === undefined && awaitJob(turn, request, 'output', long)) return
-  answerCommand(turn, { _tag: 'CommandAnswer', request, reply: short?.value ?? TOO_MANY_JOBS })
+  replyCommand(turn, { _tag: 'CommandReply', request, reply: short?.value ?? TOO_MANY_JOBS })
 }
 
 const TOO_MANY_JOBS = failed(ERRNO.EBUSY, `${TELL_JOBS_MAX} long outputs are being computed; try again later`)
@@ -83,9 +85,9 @@ const TOO_MANY_JOBS = failed(ERRNO.EBUSY, `${TELL_JOBS_MAX} long outputs are bei
  *
  * Source: ceph src/mon/Monitor.cc Monitor::reply_command.
  */
-const answerCommand = (
+const replyCommand = (
   turn: Turn<'request'>,
-  effect: Extract<ServiceEffect, { _tag: 'CommandAnswer' }>,
+  effect: Extract<ServiceEffect, { _tag: 'CommandReply' }>,
 ): void => {
   const { request, reply: outcome } = effect
   const { message, command, definition } = request
@@ -123,7 +125,7 @@ export const reply = (turn: Turn<'request'>, request: Request, message: Message)
   else turn.send(request.session.id, message, request.tid)
 }
 
-const NOBODY = { type: 0, num: 0n }
+const NO_SOURCE = { type: 0, num: 0n }
 
 const route = (
   turn: Turn<'request'>,
@@ -135,6 +137,8 @@ const route = (
   if (back === undefined) return
   turn.update({ routeBack: turn.state.routeBack.without(request.session.id) })
   const embedded =
-    message === undefined ? undefined : { src: NOBODY, message: encodeMessage(message, { tid: request.tid }) }
+    message === undefined
+      ? undefined
+      : { src: NO_SOURCE, message: encodeMessage(message, { tid: request.tid }) }
   turn.send(back.connection, { _tag: 'MRoute', tid: back.tid, embedded, sendOsdmapFirst })
 }

@@ -75,7 +75,7 @@ export interface RequestState {
   /** Set while there are waiters whose condition holds: how many have been handled for the next proposal, and since when. */
   readonly backlog: { readonly count: number; readonly sinceMs: number } | undefined
   /** The replies that are still to be sent for requests whose values are committed; see reply-queue.ts. */
-  readonly answersDue: Fifo<ServiceEffect>
+  readonly repliesDue: Fifo<ServiceEffect>
   /** The running jobs by id, oldest first; see job.ts. */
   readonly jobs: ReadonlyMap<number, RequestJob>
   readonly routed: RequestTable<bigint, RoutedRequest>

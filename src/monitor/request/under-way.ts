@@ -1,5 +1,5 @@
 /** Requests that get their reply when a value is committed. */
-import { itemsOf } from '../../base/fifo.ts'
+import { fifoItems } from '../../base/fifo.ts'
 import type { Request, ServiceEffect } from '../../service/contract.ts'
 import type { CommitState } from '../commit/state.ts'
 import type { RequestState } from './state.ts'
@@ -10,9 +10,9 @@ export const requestsIn = (effects: readonly ServiceEffect[]): readonly Request[
 ]
 
 /** The requests of committed values whose replies are not sent yet, of the value that is being proposed, and of the next value. */
-export const requestsUnderWay = ({
-  answersDue,
+export const requestsInProgress = ({
+  repliesDue,
   proposal,
   afterCommit,
-}: Pick<CommitState, 'proposal' | 'afterCommit'> & Pick<RequestState, 'answersDue'>): readonly Request[] =>
-  requestsIn([...itemsOf(answersDue), ...(proposal?.afterCommit ?? []), ...itemsOf(afterCommit)])
+}: Pick<CommitState, 'proposal' | 'afterCommit'> & Pick<RequestState, 'repliesDue'>): readonly Request[] =>
+  requestsIn([...fifoItems(repliesDue), ...(proposal?.afterCommit ?? []), ...fifoItems(afterCommit)])

@@ -2,12 +2,12 @@
 import type { Request, ServiceEffect, ServicePendings, UpdateResult } from '../../service/contract.ts'
 import { mayBeLost } from '../../service/message-repeat.ts'
 import { ERRNO } from '../../service/errno.ts'
-import { answered, failed } from '../../service/reply.ts'
+import { replied, failed } from '../../service/reply.ts'
 import { shareOf } from '../../service/sharing.ts'
 import { withLocks } from '../commit/conflict.ts'
-import { ENDING } from './reply-queue.ts'
+import { ENDING_EFFECTS } from './reply-queue.ts'
 import { awaitJob } from './job.ts'
-import { answersIn, isRemembered, isWrite } from './once.ts'
+import { repliesIn, isRemembered, isWrite } from './once.ts'
 import { whyNoOsdmap } from '../osds-ahead.ts'
 import { bytesOf } from './request-table.ts'
 import { runServiceEffects } from './service-effect.ts'
@@ -21,14 +21,14 @@ const keepPendings = (turn: Turn<'commit'>, pendings: Partial<ServicePendings> |
   if (now !== undefined && pendings !== undefined) turn.update({ pendings: { ...now, ...pendings } })
 }
 
-const needsProposal = ({ _tag }: UpdateResult): boolean => _tag !== 'Answered' && _tag !== 'NeedsJob'
+const needsProposal = ({ _tag }: UpdateResult): boolean => _tag !== 'Replied' && _tag !== 'NeedsJob'
 
 const changesOsdmap = (result: UpdateResult): boolean =>
   needsProposal(result) && result.pendings?.osdmap !== undefined
 
 /** Discards an update while the osdmap must not change: a command is refused, another message waits, and a tick tries again next time. */
 const holdBack = (turn: Turn<'commit' | 'request'>, request: Request | undefined, why: string): void => {
-  if (request?.command !== undefined) applyUpdate(turn, request, answered(request, failed(ERRNO.EBUSY, why)))
+  if (request?.command !== undefined) applyUpdate(turn, request, replied(request, failed(ERRNO.EBUSY, why)))
   else if (request !== undefined) wait(turn, { _tag: 'OsdmapFree' }, request)
 }
 
@@ -52,7 +52,7 @@ export const applyUpdate = (
     turn.update({ locks: withLocks(turn.state.locks, result.pendings, by) })
   }
   switch (result._tag) {
-    case 'Answered':
+    case 'Replied':
       keepPendings(turn, result.pendings)
       if (request === undefined || !isRemembered(request)) runServiceEffects(turn, result.effects)
       else
@@ -74,7 +74,7 @@ export const applyUpdate = (
       return
     case 'Prepared': {
       const { now, later } = endedByCommit(request, result)
-      markDirty(turn, result.pendings, later, answersIn(turn, later))
+      markDirty(turn, result.pendings, later, repliesIn(turn, later))
       runServiceEffects(turn, now)
     }
   }
@@ -89,8 +89,8 @@ const endedByCommit = (
   { effects, afterCommit }: Extract<UpdateResult, { readonly _tag: 'Prepared' }>,
 ): { readonly now: readonly ServiceEffect[]; readonly later: readonly ServiceEffect[] } => {
   if (request === undefined || mayBeLost(request.message._tag)) return { now: effects, later: afterCommit }
-  const now = effects.filter((effect) => !ENDING.has(effect._tag))
-  const later = [...afterCommit, ...effects.filter((effect) => ENDING.has(effect._tag))]
-  const isEnded = later.some((effect) => ENDING.has(effect._tag))
+  const now = effects.filter((effect) => !ENDING_EFFECTS.has(effect._tag))
+  const later = [...afterCommit, ...effects.filter((effect) => ENDING_EFFECTS.has(effect._tag))]
+  const isEnded = later.some((effect) => ENDING_EFFECTS.has(effect._tag))
   return { now, later: isEnded ? later : [...later, { _tag: 'NoReply', request }] }
 }

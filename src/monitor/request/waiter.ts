@@ -7,7 +7,7 @@ import { EMPTY_FIFO } from '../../base/fifo.ts'
 import { Table } from '../../base/table.ts'
 import type { Request } from '../../service/contract.ts'
 import type { Condition, Waiter } from './state.ts'
-import { requestsUnderWay } from './under-way.ts'
+import { requestsInProgress } from './under-way.ts'
 import { WaiterTable } from './waiter-table.ts'
 import type { Turn } from '../turn.ts'
 
@@ -51,9 +51,9 @@ export const waitInFront = (turn: Turn<'request'>, requests: readonly Request[])
  */
 export const restartWaiters = (turn: Turn<'request'>): void => {
   turn.update({
-    waiters: restarted(turn),
+    waiters: restartedWaiters(turn),
     backlog: undefined,
-    answersDue: EMPTY_FIFO,
+    repliesDue: EMPTY_FIFO,
     routeBack: Table.empty(),
     heldReports: Table.empty(),
     osdsAhead: new Map(),
@@ -64,9 +64,9 @@ export const restartWaiters = (turn: Turn<'request'>): void => {
  * The waiters for the next quorum. Outside a quorum this runs for each round of probes and each step of an election, and then changes
  * nothing.
  */
-const restarted = (turn: Turn): WaiterTable => {
+const restartedWaiters = (turn: Turn): WaiterTable => {
   const { waiters, heldReports } = turn.state
-  const underWay = requestsUnderWay(turn.state)
+  const underWay = requestsInProgress(turn.state)
   if (underWay.length === 0 && heldReports.size === 0 && waiters.isRestarted) return waiters
   const kept = [...waiters.values()].map(({ request }) => request)
   const requests = [...underWay, ...kept, ...heldReports.values()].filter((r) => !r.session.isRouted)

@@ -4,7 +4,7 @@
  *
  * Source: ceph src/mon/Monitor.cc Monitor::_scrub.
  */
-import { tapped } from '../../auth/entropy.ts'
+import { recordedResult } from '../../auth/entropy.ts'
 import { byBytes, sameEntries, sortedEntries } from '../../base/ordered.ts'
 import { crc32c } from '../../codec/crc32c.ts'
 import type { ScrubResult } from '../../message/mon-scrub.ts'
@@ -12,14 +12,14 @@ import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import type { StoreView } from '../../store/view.ts'
 import { SYNC_PREFIXES } from '../sync/state.ts'
 import type { Turn } from '../turn.ts'
-import type { ScrubPlace } from './state.ts'
+import type { ScrubPosition } from './state.ts'
 
 const PREFIXES = SYNC_PREFIXES.filter((prefix) => prefix !== PAXOS_PREFIX)
 
 interface Chunk {
   readonly result: ScrubResult
   readonly keyCount: number
-  readonly lastKey: ScrubPlace
+  readonly lastKey: ScrubPosition
   /** No key follows. */
   readonly isLast: boolean
 }
@@ -27,17 +27,17 @@ interface Chunk {
 /** The keys after `place`: at most `keysMax`, or all when that is 0 or less, and no more once there are `bytesMax` bytes. */
 export const chunkAfter = (
   { state: { store }, entropy }: Turn,
-  place: ScrubPlace,
+  place: ScrubPosition,
   keysMax: number,
   bytesMax = Infinity,
-): Chunk => tapped(entropy, 'scrub', () => checksums(store, place, keysMax, bytesMax))
+): Chunk => recordedResult(entropy, 'scrub', () => checksums(store, place, keysMax, bytesMax))
 
-const checksums = (store: StoreView, place: ScrubPlace, keysMax: number, bytesMax: number): Chunk => {
+const checksums = (store: StoreView, place: ScrubPosition, keysMax: number, bytesMax: number): Chunk => {
   const prefixCrc = new Map<string, number>()
   const prefixKeys = new Map<string, bigint>()
   let keyCount = 0
   let bytes = 0
-  let lastKey: ScrubPlace = ['', '']
+  let lastKey: ScrubPosition = ['', '']
   const chunk = (isLast: boolean): Chunk => ({
     result: { prefixCrc, prefixKeys },
     keyCount,
@@ -57,7 +57,7 @@ const checksums = (store: StoreView, place: ScrubPlace, keysMax: number, bytesMa
 
 function* entriesAfter(
   store: StoreView,
-  [lastPrefix, lastKey]: ScrubPlace,
+  [lastPrefix, lastKey]: ScrubPosition,
 ): Generator<readonly [prefix: string, key: string, value: Buffer]> {
   for (const prefix of PREFIXES) {
     if (byBytes(prefix, lastPrefix) < 0) continue

@@ -12,20 +12,20 @@
  * Limits: mon_scrub_max_keys keys in a chunk, which also ends once it has CHUNK_BYTES_MAX bytes.
  * Source: ceph src/mon/Monitor.cc scrub_start, scrub, handle_scrub, scrub_check_results, scrub_event_start.
  */
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 import { byNumber, sortedEntries, withEntry } from '../../base/ordered.ts'
 import { EMPTY_SCRUB_RESULT, type MMonScrub, SCRUB_OP } from '../../message/mon-scrub.ts'
 import { rankOfConnection, sendToRank } from '../quorum/peer.ts'
 import type { Turn } from '../turn.ts'
-import type { Comparison, ScrubPlace, ScrubState } from './state.ts'
+import type { Comparison, ScrubPosition, ScrubState } from './state.ts'
 import { printResult, sameResult, chunkAfter } from './chunk.ts'
 
 /** A chunk is read in one step, and ends once it has this many bytes. */
 const CHUNK_BYTES_MAX = 4 << 20
 
-const ASK_AGAIN_MS = 1000
+const RETRY_MS = 1000
 
-const BEGINNING: ScrubPlace = ['', '']
+const BEGINNING: ScrubPosition = ['', '']
 
 /**
  * Ceph treats a position with an empty key as the beginning, and `mgr_command_descs` has such a key. So a leader sends the smallest
@@ -35,7 +35,7 @@ const BEGINNING: ScrubPlace = ['', '']
  * store.
  * Source: ceph src/mon/MonitorDBStore.h get_synchronizer.
  */
-const placeAfter = ([prefix, key]: ScrubPlace): ScrubPlace => [prefix, key === '' ? '\0' : key]
+const positionAfter = ([prefix, key]: ScrubPosition): ScrubPosition => [prefix, key === '' ? '\0' : key]
 
 /** Schedules the next scrub when this monitor leads others; otherwise stops the timer. */
 export const scheduleScrub = (turn: Turn): void => {
@@ -57,29 +57,29 @@ export const startScrub = (turn: Turn<'scrub'>): void => {
 }
 
 /** Under the strict rule, no member of the quorum is one of Ceph's. */
-const isAmongOurs = ({ state }: Turn): boolean => state.lease.rule === 'strict'
+const isAllMonclave = ({ state }: Turn): boolean => state.lease.rule === 'strict'
 
 /** The timer `scrub`: the next scrub is due, or a peon has not replied in time. */
 export const scrubTimeout = (turn: Turn<'scrub'>): void => {
   const { scrub } = turn.state
   if (scrub === undefined) compareAfter(turn, BEGINNING)
-  else if (scrub._tag === 'Comparing') askAgain(turn, scrub)
+  else if (scrub._tag === 'Comparing') retryChunk(turn, scrub)
 }
 
 /** The queue `scrub`: reads the chunk that is due, on a leader or on a peon. */
 export const continueScrub = (turn: Turn<'scrub'>): void => {
   const { scrub } = turn.state
   if (scrub?._tag === 'Loading') compareAfter(turn, scrub.place)
-  else if (scrub?._tag === 'Asked') answer(turn, scrub.connection, scrub.asked)
+  else if (scrub?._tag === 'Asked') sendChecksums(turn, scrub.connection, scrub.asked)
 }
 
 /**
  * While the Paxos version is still the same, the reply may still arrive: a second request would get two replies that cannot be
  * told apart, and the wrong one would look like a mismatch.
  */
-const askAgain = (turn: Turn<'scrub'>, { version, place }: Comparison): void => {
+const retryChunk = (turn: Turn<'scrub'>, { version, place }: Comparison): void => {
   if (version === turn.state.paxos.stored.lastCommitted) startTimeout(turn)
-  else if (isAmongOurs(turn)) compareAfter(turn, place)
+  else if (isAllMonclave(turn)) compareAfter(turn, place)
   else {
     turn.log(1, 'scrub_timeout restarting scrub')
     compareAfter(turn, BEGINNING)
@@ -88,7 +88,7 @@ const askAgain = (turn: Turn<'scrub'>, { version, place }: Comparison): void => 
 
 const startTimeout = (turn: Turn): void => {
   const ms = turn.state.config.options.ms('mon_scrub_timeout')
-  turn.emit({ _tag: 'StartTimer', timer: 'scrub', ms: isAmongOurs(turn) ? Math.min(ms, ASK_AGAIN_MS) : ms })
+  turn.emit({ _tag: 'StartTimer', timer: 'scrub', ms: isAllMonclave(turn) ? Math.min(ms, RETRY_MS) : ms })
 }
 
 const enqueue = (turn: Turn<'scrub'>, scrub: ScrubState): void => {
@@ -96,7 +96,7 @@ const enqueue = (turn: Turn<'scrub'>, scrub: ScrubState): void => {
   turn.schedule('scrub')
 }
 
-const compareAfter = (turn: Turn<'scrub'>, place: ScrubPlace): void => {
+const compareAfter = (turn: Turn<'scrub'>, place: ScrubPosition): void => {
   const { paxos, quorum, rank, config } = turn.state
   const peons = quorum.ranks.filter((peer) => peer !== rank)
   if (peons.length === 0) {
@@ -121,7 +121,7 @@ const scrubMessage = (
   op: number,
   version: bigint,
   keyCount: number,
-  lastKey: ScrubPlace,
+  lastKey: ScrubPosition,
   result = EMPTY_SCRUB_RESULT,
 ): MMonScrub => ({ _tag: 'MMonScrub', op, version, result, keyCount, lastKey })
 
@@ -134,15 +134,15 @@ export const handleScrub = (turn: Turn<'scrub'>, connection: number, m: MMonScru
   }
   if (phase !== 'peon' || from !== quorum.leader || m.version !== paxos.stored.lastCommitted) return
   // Ceph's leader would begin again after minutes if a commit overtook the chunk, and it waits ten seconds for a peon.
-  if (!isAmongOurs(turn)) answer(turn, connection, m)
+  if (!isAllMonclave(turn)) sendChecksums(turn, connection, m)
   else enqueue(turn, { _tag: 'Asked', connection, asked: m })
 }
 
 /** Reads the chunk even if a commit has overtaken the request: the next request will find it in memory. */
-const answer = (turn: Turn<'scrub'>, connection: number, m: MMonScrub): void => {
+const sendChecksums = (turn: Turn<'scrub'>, connection: number, m: MMonScrub): void => {
   const { paxos } = turn.state
-  // After an empty key, a Ceph leader has checked the first keys of the store again: see `placeAfter`.
-  const place = m.lastKey[1] === '' && !isAmongOurs(turn) ? BEGINNING : m.lastKey
+  // After an empty key, a Ceph leader has checked the first keys of the store again: see `positionAfter`.
+  const place = m.lastKey[1] === '' && !isAllMonclave(turn) ? BEGINNING : m.lastKey
   const { result, keyCount, lastKey } = chunkAfter(turn, place, m.keyCount)
   if (turn.state.scrub !== undefined) forgetScrub(turn)
   if (m.version === paxos.stored.lastCommitted)
@@ -158,18 +158,18 @@ const handleResult = (turn: Turn<'scrub'>, from: number, { version, result }: MM
     startTimeout(turn)
     return
   }
-  tellResults(turn, compared)
+  logResults(turn, compared)
   if (!compared.isLast) {
-    enqueue(turn, { _tag: 'Loading', place: placeAfter(compared.lastKey) })
+    enqueue(turn, { _tag: 'Loading', place: positionAfter(compared.lastKey) })
     return
   }
   forgetScrub(turn)
   scheduleScrub(turn)
 }
 
-const tellResults = (turn: Turn, { results }: Comparison): void => {
+const logResults = (turn: Turn, { results }: Comparison): void => {
   const { rank, quorum } = turn.state
-  const own = known(results.get(rank), "the leader's own checksums")
+  const own = expectDefined(results.get(rank), "the leader's own checksums")
   const differing = sortedEntries(results, byNumber).filter(([, result]) => !sameResult(result, own))
   for (const [peon, result] of differing)
     for (const text of [

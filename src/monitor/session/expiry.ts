@@ -46,7 +46,7 @@ export const closeClients = (turn: Turn<'session'>): void => {
 }
 
 /** When the cluster enters stretch mode, OSDs move to their own site at once. */
-export const sendAwayOsds = (turn: Turn<'session'>, { before }: Refreshed): void => {
+export const disconnectOtherSiteOsds = (turn: Turn<'session'>, { before }: Refreshed): void => {
   const isStretched = ({ osdmap }: ServiceStates): boolean => osdmap.map.stretchMode.enabled
   if (isStretched(turn.state.services) && !isStretched(before)) expireSessions(turn)
 }

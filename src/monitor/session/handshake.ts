@@ -42,7 +42,7 @@ export const serverOf = (state: MonitorState): AuthServer => ({
 })
 
 /** Stores the results of an authentication step, except for its reply. */
-export const keepStep = (
+export const storeAuthStep = (
   turn: Turn<'session'>,
   { attempt, socketAddr }: { readonly attempt: number; readonly socketAddr: EntityAddr },
   step: Omit<AuthStep, 'reply'>,
@@ -64,7 +64,7 @@ const finish = (
   event: { readonly attempt: number; readonly socketAddr: EntityAddr },
   step: AuthStep,
 ): void => {
-  keepStep(turn, event, step)
+  storeAuthStep(turn, event, step)
   if (step.reply._tag === 'AuthDone' && step.reply.identity.entityName.type !== ENTITY_TYPE.mon)
     turn.defer({ _tag: 'LoggedIn' })
   turn.emit({ _tag: 'AuthReplyReady', attempt: event.attempt, reply: step.reply })

@@ -15,7 +15,7 @@ import { MPing } from '../../message/ping.ts'
 import type { MonitorEvent } from '../event.ts'
 import { pong } from '../tell/tell.ts'
 import type { Turn } from '../turn.ts'
-import { authEvent, keepStep, serverOf, whyNoHandshake } from './handshake.ts'
+import { authEvent, storeAuthStep, serverOf, whyNoHandshake } from './handshake.ts'
 
 const PONG_MS = 1000
 
@@ -44,12 +44,12 @@ const logIn = (turn: Turn<'session'>, event: LoginMessageReceived, message: MAut
     protocol === 0
       ? startLogin(server, { peerType, payload }, authEvent(turn))
       : continueLogin(server, authAttempts.get(connection), payload, authEvent(turn))
-  keepStep(turn, event, step)
+  storeAuthStep(turn, event, step)
   if (step._tag === 'Drop') {
     turn.emit({ _tag: 'CloseConnection', connection, reason: step.reason })
     return
   }
-  turn.send(connection, { _tag: 'MAuthReply', ...step.answer, text: '' }, tid)
+  turn.send(connection, { _tag: 'MAuthReply', ...step.reply, text: '' }, tid)
   if (step.identity === undefined) return
   turn.defer({ _tag: 'LoggedIn' })
   turn.emit({ _tag: 'Admit', attempt: connection, identity: step.identity })

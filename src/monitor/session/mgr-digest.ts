@@ -12,7 +12,7 @@ import { healthOf } from '../../service/health/gather.ts'
 import { type Changes, touches } from '../../store/changes.ts'
 import type { SessionState } from './state.ts'
 import { monStatusJson } from '../status/mon-status.ts'
-import { keepSubscriptions } from './subscribers.ts'
+import { storeSubscriptions } from './subscribers.ts'
 import type { Turn } from '../turn.ts'
 import { contextOf } from '../context.ts'
 
@@ -49,7 +49,7 @@ export const sendMgrDigests = (turn: Turn<'session'>): void => {
     if (session.subscriptions.get(MGR_DIGEST)?.onetime !== true) continue
     const subscriptions = new Map(session.subscriptions)
     subscriptions.delete(MGR_DIGEST)
-    keepSubscriptions(turn, { ...session, subscriptions })
+    storeSubscriptions(turn, { ...session, subscriptions })
   }
   turn.update({ digestHealth: storedChecks(turn) })
 }

@@ -40,7 +40,7 @@ export const newestIn = (messages: readonly Message[], before: number): number =
   )
 
 /** How many down OSDs are sent a new map. The other OSDs get it from these, which they ping. */
-export const DOWN_OSDS_TOLD_MAX = 16
+export const DOWN_OSDS_NOTIFIED_MAX = 16
 
 /**
  * Sends the newest map to one OSD that is up, which shares it with the others: OSDs do not subscribe, and without clients
@@ -71,7 +71,7 @@ const justDownOsds = (map: OsdMap, sessions: Iterable<SessionState>): readonly S
     if (session.sender.kind !== 'osd') continue
     const osd = session.sender.id
     if (map.osds[osd]?.info.downAt === map.epoch && isKnownSender(map, osd, { session })) found.push(session)
-    if (found.length === DOWN_OSDS_TOLD_MAX) break
+    if (found.length === DOWN_OSDS_NOTIFIED_MAX) break
   }
   return found
 }

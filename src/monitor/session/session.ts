@@ -5,7 +5,7 @@
  *
  * Limits: SESSIONS_MAX sessions.
  */
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { countSession, type FeatureMap } from '../../codec/type/feature-map.ts'
@@ -39,7 +39,7 @@ export const openSession = (turn: Turn<'session'>, connection: number, peer: Pee
   const identity =
     peer.type === ENTITY_TYPE.mon
       ? MON_IDENTITY
-      : known(peer.identity, `identity of connection ${connection}`)
+      : expectDefined(peer.identity, `identity of connection ${connection}`)
   const session: SessionState = {
     id: connection,
     ...identified(peer, identity),

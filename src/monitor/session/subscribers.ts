@@ -22,11 +22,11 @@ export const SUBSCRIPTION_RULES: readonly SubscriptionRule[] = SERVICE_ORDER.fla
 )
 
 const BY_NAME = new Map(SUBSCRIPTION_RULES.map((rule) => [rule.name, rule]))
-const BY_START = SUBSCRIPTION_RULES.filter(({ name }) => /[:.]$/.test(name))
+const BY_PREFIX = SUBSCRIPTION_RULES.filter(({ name }) => /[:.]$/.test(name))
 
 /** Undefined for a name that no service declares. */
 export const ruleOf = (what: string): SubscriptionRule | undefined =>
-  BY_NAME.get(what) ?? BY_START.find(({ name }) => what.startsWith(name))
+  BY_NAME.get(what) ?? BY_PREFIX.find(({ name }) => what.startsWith(name))
 
 /** Sessions that subscribe to anything of a service. */
 export type Subscribers = { readonly [N in ServiceName]?: Table<number, true> }
@@ -47,7 +47,7 @@ const servicesOf = (names: Iterable<string>): ReadonlySet<ServiceName> =>
   new Set([...names].flatMap((what) => ruleOf(what)?.service ?? []))
 
 /** Stores a session whose subscriptions have changed. */
-export const keepSubscriptions = (turn: Turn<'session'>, session: SessionState): void => {
+export const storeSubscriptions = (turn: Turn<'session'>, session: SessionState): void => {
   const { sessions, subscribers } = turn.state
   const before = servicesOf(sessions.get(session.id)?.subscriptions.keys() ?? [])
   const after = servicesOf(session.subscriptions.keys())
@@ -65,5 +65,5 @@ export const keepSubscriptions = (turn: Turn<'session'>, session: SessionState):
 export const dropSubscriptions = (turn: Turn<'session'>, connection: number): void => {
   const session = turn.state.sessions.get(connection)
   if (session !== undefined && session.subscriptions.size > 0)
-    keepSubscriptions(turn, { ...session, subscriptions: new Map() })
+    storeSubscriptions(turn, { ...session, subscriptions: new Map() })
 }

@@ -6,7 +6,7 @@
  * Limits: SUBSCRIPTIONS_MAX subscriptions of a session, NAME_CHARS_MAX characters of a name.
  * Source: ceph src/mon/Monitor.cc Monitor::handle_subscribe; check_sub of each service.
  */
-import { refusal, RESULT } from '../../auth/refusal.ts'
+import { refusal, AUTH_ERRNO } from '../../auth/refusal.ts'
 import type { Table } from '../../base/table.ts'
 import { STEP_ITEMS_MAX } from '../../base/work.ts'
 import type { MMonSubscribe } from '../../message/mon-subscribe.ts'
@@ -16,7 +16,7 @@ import { SERVICES } from '../../service/registry.ts'
 import { MGR_DIGEST, sendMgrDigests } from './mgr-digest.ts'
 import { newestIn } from './osdmap-push.ts'
 import type { SessionState } from './state.ts'
-import { keepSubscriptions, ruleOf } from './subscribers.ts'
+import { storeSubscriptions, ruleOf } from './subscribers.ts'
 import type { Turn } from '../turn.ts'
 import { contextOf } from '../context.ts'
 
@@ -34,7 +34,7 @@ const maySubscribe = (turn: Turn, session: SessionState, what: string): boolean 
   const why = `not enough caps for ${what} -- dropping`
   turn.defer({
     _tag: 'Refused',
-    refusal: refusal('NoCapability', RESULT.EACCES, why),
+    refusal: refusal('NoCapability', AUTH_ERRNO.EACCES, why),
     entityName: session.identity.entityName,
     addr: session.socketAddr,
   })
@@ -47,10 +47,10 @@ export const handleSubscribe = (turn: Turn<'session'>, connection: number, m: MM
   const session = turn.state.sessions.get(connection)
   if (session === undefined) return
   const subscriptions = new Map(session.subscriptions)
-  const wanted = [...m.what].filter(
+  const permitted = [...m.what].filter(
     ([what]) => what.length <= NAME_CHARS_MAX && maySubscribe(turn, session, what),
   )
-  for (const [what, item] of wanted) {
+  for (const [what, item] of permitted) {
     // A session follows one level of the cluster log at a time.
     if (LOG_SUBSCRIPTION.test(what))
       for (const other of subscriptions.keys()) if (LOG_SUBSCRIPTION.test(other)) subscriptions.delete(other)
@@ -64,8 +64,8 @@ export const handleSubscribe = (turn: Turn<'session'>, connection: number, m: MM
     hostname: m.hostname === '' ? session.hostname : m.hostname.slice(0, NAME_CHARS_MAX),
     osdmapSent: resent ? 0 : session.osdmapSent,
   }
-  keepSubscriptions(turn, updated)
-  const names = wanted.map(([what]) => what).filter((what) => subscriptions.has(what))
+  storeSubscriptions(turn, updated)
+  const names = permitted.map(([what]) => what).filter((what) => subscriptions.has(what))
   checkSubscriptions(turn, connection, names)
   // A manager waits for its first digest before it starts.
   if (m.what.has(MGR_DIGEST)) sendMgrDigests(turn)
@@ -79,12 +79,12 @@ const checkSubscriptions = (turn: Turn<'session'>, connection: number, names: It
     const check = (): void => void (items += checkSubscription(turn, connection, what))
     // The client's own connection may wait for the disk.
     if (items < STEP_ITEMS_MAX && turn.received?.connection === connection) check()
-    else if (items >= STEP_ITEMS_MAX || !turn.tryFromMemory(check)) fallBehind(turn, connection, what)
+    else if (items >= STEP_ITEMS_MAX || !turn.tryFromMemory(check)) markBehind(turn, connection, what)
   }
   return items
 }
 
-const fallBehind = (turn: Turn<'session'>, connection: number, what: string): void => {
+const markBehind = (turn: Turn<'session'>, connection: number, what: string): void => {
   const { unsent } = turn.state
   const names = new Set(unsent.behind.get(connection)).add(what)
   turn.update({ unsent: { ...unsent, behind: unsent.behind.with(connection, names) } })
@@ -94,7 +94,7 @@ const fallBehind = (turn: Turn<'session'>, connection: number, what: string): vo
 /** The queue `catchUp`: sends a chunk to the next session that is behind. */
 export const pushBehind = (turn: Turn<'session'>): void => {
   const { unsent } = turn.state
-  const [connection] = around(unsent.behind, unsent.nextBehind)
+  const [connection] = roundRobinKeys(unsent.behind, unsent.nextBehind)
   if (connection === undefined) return
   const [what, ...others] = unsent.behind.get(connection) ?? []
   const behind =
@@ -110,28 +110,29 @@ const checkSubscription = (turn: Turn<'session'>, connection: number, what: stri
   const subscription = session?.subscriptions.get(what)
   const name = ruleOf(what)?.service
   if (session === undefined || subscription === undefined || name === undefined) return 0
-  const answer = SERVICES[name].subscribe?.(contextOf(turn), session, { what, ...subscription })
-  if (answer === undefined) return 0
+  const reply = SERVICES[name].subscribe?.(contextOf(turn), session, { what, ...subscription })
+  if (reply === undefined) return 0
   const subscriptions = new Map(session.subscriptions)
   // A full map does not count: an OSD may still need the epochs before it.
   const osdmapSent =
     name === 'osdmap' && subscription.start > 0n
-      ? newestIn(answer.messages, session.osdmapSent)
+      ? newestIn(reply.messages, session.osdmapSent)
       : session.osdmapSent
-  if (subscription.onetime && answer.isPartial !== true) {
+  if (subscription.onetime && reply.isPartial !== true) {
     subscriptions.delete(what)
-    keepSubscriptions(turn, { ...session, subscriptions, osdmapSent })
+    storeSubscriptions(turn, { ...session, subscriptions, osdmapSent })
   } else {
     // The session still subscribes to the same names, now from a later version on.
-    const { next, place } = answer
+    const { next, place } = reply
     subscriptions.set(what, { ...subscription, start: next, ...(place === undefined ? {} : { place }) })
     turn.update({ sessions: turn.state.sessions.with(connection, { ...session, subscriptions, osdmapSent }) })
   }
-  turn.log(10, () => `check_sub ${what}: ${answer.messages.length} messages to session ${connection}`)
-  if (answer.lack !== undefined) turn.log(0, `check_sub ${what} of session ${connection}: ${answer.lack}`)
-  for (const message of answer.messages) turn.send(connection, message)
-  if (answer.isPartial === true) fallBehind(turn, connection, what)
-  return answer.items ?? 1
+  turn.log(10, () => `check_sub ${what}: ${reply.messages.length} messages to session ${connection}`)
+  if (reply.omission !== undefined)
+    turn.log(0, `check_sub ${what} of session ${connection}: ${reply.omission}`)
+  for (const message of reply.messages) turn.send(connection, message)
+  if (reply.isPartial === true) markBehind(turn, connection, what)
+  return reply.items ?? 1
 }
 
 /**
@@ -158,7 +159,7 @@ export const pushUnsent = (turn: Turn<'session'>): void => {
     const sessions = to[service]
     if (sessions === undefined) continue
     const checked: number[] = []
-    for (const connection of around(sessions, next)) {
+    for (const connection of roundRobinKeys(sessions, next)) {
       if (items >= STEP_ITEMS_MAX) break
       checked.push(connection)
       const names = [...(turn.state.sessions.get(connection)?.subscriptions.keys() ?? [])]
@@ -181,7 +182,7 @@ export const pushUnsent = (turn: Turn<'session'>): void => {
 }
 
 /** All keys, from `first` on and then from the beginning. */
-function* around(sessions: Table<number, unknown>, first: number): Generator<number> {
+function* roundRobinKeys(sessions: Table<number, unknown>, first: number): Generator<number> {
   yield* sessions.keys(first)
   for (const connection of sessions.keys()) {
     if (connection >= first) return

@@ -9,7 +9,7 @@
  */
 import { printAddrvec } from '../../codec/type/entity-addr.ts'
 import { addrsOfRank } from '../../map/mon-map/rank.ts'
-import { reachedMap } from '../quorum/move.ts'
+import { effectiveMonmap } from '../quorum/move.ts'
 import { sendNote } from '../quorum/peer-note.ts'
 import { rankOfConnection } from '../quorum/peer.ts'
 import type { Turn } from '../turn.ts'
@@ -24,15 +24,15 @@ const QUIET_MS = 4000
  * The provider notifies the leader of a chunk request. `roundMs` is the time since the peer's last request. A vault copies too, but never
  * probes or joins.
  */
-export const reportChunkAsked = (turn: Turn<'sync'>, connection: number, roundMs: number): void => {
+export const reportChunkRequest = (turn: Turn<'sync'>, connection: number, roundMs: number): void => {
   const { phase, quorum, monConnections, extraProbePeers } = turn.state
   const addrs = printAddrvec(monConnections.get(connection)?.addrs ?? [])
   if (rankOfConnection(turn, connection) < 0 && !extraProbePeers.has(addrs)) return
   if (phase === 'peon') sendNote(turn, quorum.leader, { _tag: 'ChunkAsked', addrs, roundMs })
-  else takeChunkAsked(turn, addrs, roundMs)
+  else handleChunkRequest(turn, addrs, roundMs)
 }
 
-export const takeChunkAsked = (turn: Turn<'sync'>, addrs: string, roundMs: number): void => {
+export const handleChunkRequest = (turn: Turn<'sync'>, addrs: string, roundMs: number): void => {
   const { phase, sync } = turn.state
   const lastChunk = { addrs, atMs: turn.steadyMs, roundMs: Math.min(roundMs, 2 * PAUSE_MS.max) }
   if (phase === 'leader') turn.update({ sync: { ...sync, lastChunk } })
@@ -50,7 +50,7 @@ const recentChunk = ({
 
 /** Whether the leader holds proposals back for the monitor of `rank`. */
 export const isCatchingUp = (turn: Turn, rank: number): boolean =>
-  recentChunk(turn)?.addrs === printAddrvec(addrsOfRank(reachedMap(turn.state), rank))
+  recentChunk(turn)?.addrs === printAddrvec(addrsOfRank(effectiveMonmap(turn.state), rank))
 
 /**
  * A quorum has formed. Back pressure ends only if the copying monitor is a member: a new monitor may miss the first quorum after it was

@@ -30,13 +30,13 @@ export const dropStore = (turn: Turn, note: readonly Op[] = []): void => {
 }
 
 /** The next start drops the store and copies another monitor's. Source: ceph src/mon/Monitor.cc Monitor::sync_force. */
-export const orderCopy = (turn: Turn<'sync'>): void => {
+export const forceCopyAtNextStart = (turn: Turn<'sync'>): void => {
   const { monmap, sync } = turn.state
   turn.write(
     [put('mon_sync', 'latest_monmap', monMapBytes(monmap)), putU64('mon_sync', 'force_sync', 1n)],
     true,
   )
-  turn.update({ sync: { ...sync, isOrdered: true } })
+  turn.update({ sync: { ...sync, isSyncForced: true } })
 }
 
 /** The store is consistent again: it may be kept at the next start. */
@@ -46,7 +46,7 @@ export const endCopy = (turn: Turn<'sync'>): void => {
     true,
   )
   turn.update({
-    sync: { ...turn.state.sync, requester: undefined, lastCommittedFloor: 0n, isOrdered: false },
+    sync: { ...turn.state.sync, requester: undefined, lastCommittedFloor: 0n, isSyncForced: false },
   })
 }
 
@@ -54,7 +54,7 @@ export const endCopy = (turn: Turn<'sync'>): void => {
  * A copy may turn out to be unnecessary, because the quorum has sent this monitor everything. Values that this monitor accepts from
  * now on must not be dropped at its next start.
  */
-export const endNeedlessCopy = (turn: Turn<'sync'>): void => {
+export const endUnnecessaryCopy = (turn: Turn<'sync'>): void => {
   const { paxos, store, sync } = turn.state
-  if (!sync.isOrdered && paxos.stored.lastCommitted > 0n && isHalfCopied(store)) endCopy(turn)
+  if (!sync.isSyncForced && paxos.stored.lastCommitted > 0n && isHalfCopied(store)) endCopy(turn)
 }

@@ -12,7 +12,7 @@
 import type { MMonProbe } from '../../message/mon-probe.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { limitsOf } from '../limits.ts'
-import { isCephs } from '../release.ts'
+import { isCephMon } from '../release.ts'
 import type { Turn } from '../turn.ts'
 import { paxosValues } from './values.ts'
 
@@ -27,7 +27,7 @@ export const isWithinDrift = ({ state }: Turn, last: bigint): boolean =>
   last + BigInt(state.config.options.int('paxos_max_join_drift')) >= state.paxos.stored.lastCommitted
 
 /** `requiredFeatures` for the reply to `probe`. It reads at most SHARE_BYTES_MAX and one more value. */
-export const lackingNote = (turn: Turn, { paxosLastVersion: last }: MMonProbe): bigint => {
+export const mustCopyFlag = (turn: Turn, { paxosLastVersion: last }: MMonProbe): bigint => {
   const { state } = turn
   const { lastCommitted } = state.paxos.stored
   if (last === 0n || !lacksSeveral(last, lastCommitted) || !isWithinDrift(turn, last)) return 0n
@@ -54,7 +54,7 @@ export const lastVersionFor = ({ state }: Turn, { name }: MMonProbe): bigint => 
   const { stored, mode } = state.paxos
   const last = stored.lastCommitted
   const isMember = (state.phase === 'leader' || state.phase === 'peon') && !mode.endsWith('.recovering')
-  if (!isMember || !isCephs(state, name)) return last
+  if (!isMember || !isCephMon(state, name)) return last
   const drift = BigInt(state.config.options.int('paxos_max_join_drift'))
   let bytes = 0
   for (let version = last; version > last - drift && version >= stored.firstCommitted; version--) {

@@ -6,7 +6,7 @@
  * trimming gets NO_COOKIE and starts again.
  *
  * Limits: mon_sync_max_payload_size bytes of keys and values, at most CHUNK_BYTES_MAX, and mon_sync_max_payload_keys keys a chunk,
- *         and up to `NEWS_BYTES_MAX` more; PROVIDERS_MAX peers.
+ *         and up to `RECENT_VALUES_BYTES_MAX` more; PROVIDERS_MAX peers.
  * Differs (safe): Each chunk of a store sync is enlarged by the values that were committed since the previous chunk. Ceph's sync does
  *         not finish while its quorum commits as much data as the chunks carry.
  * Source: spec/MonSync.tla; ceph src/mon/Monitor.cc handle_sync_get_cookie, handle_sync_get_chunk.
@@ -19,7 +19,7 @@ import type { StoreView } from '../../store/view.ts'
 import { limitsOf } from '../limits.ts'
 import { REQUEST_PREFIX } from '../commit/reply-memory.ts'
 import type { Turn } from '../turn.ts'
-import { reportChunkAsked } from './back-pressure.ts'
+import { reportChunkRequest } from './back-pressure.ts'
 import { SYNC_PREFIXES, type SyncProvider } from './state.ts'
 import { paxosValues } from './values.ts'
 
@@ -32,7 +32,7 @@ const TIMEOUT_FACTOR = 2
 
 const NOTHING = Buffer.alloc(0)
 
-const answer = (turn: Turn, connection: number, fields: Pick<MMonSync, 'op'> & Partial<MMonSync>): void =>
+const sendReply = (turn: Turn, connection: number, fields: Pick<MMonSync, 'op'> & Partial<MMonSync>): void =>
   turn.send(connection, {
     _tag: 'MMonSync',
     cookie: 0n,
@@ -59,7 +59,7 @@ const versionsIn = (
 export const handleGetCookie = (turn: Turn<'sync'>, connection: number, m: MMonSync): void => {
   const { sync, phase, election, store } = turn.state
   if (phase === 'synchronizing' || sync.providers.size >= PROVIDERS_MAX) {
-    answer(turn, connection, { op: SYNC_OP.NO_COOKIE, cookie: m.cookie })
+    sendReply(turn, connection, { op: SYNC_OP.NO_COOKIE, cookie: m.cookie })
     return
   }
   const full = m.op === SYNC_OP.GET_COOKIE_FULL
@@ -82,8 +82,8 @@ export const handleGetCookie = (turn: Turn<'sync'>, connection: number, m: MMonS
       providers: withEntry(sync.providers, cookie, provider),
     },
   })
-  answer(turn, connection, { op: SYNC_OP.COOKIE, cookie, lastCommitted })
-  reportChunkAsked(turn, connection, 0)
+  sendReply(turn, connection, { op: SYNC_OP.COOKIE, cookie, lastCommitted })
+  reportChunkRequest(turn, connection, 0)
   if (!full && lastCommitted < last) readAhead(turn, provider, AHEAD_CHUNKS * bytesMaxOf(turn))
 }
 
@@ -96,7 +96,7 @@ export const handleGetChunk = (turn: Turn<'sync'>, connection: number, m: MMonSy
     version <= lastCommitted && !store.has(PAXOS_PREFIX, String(version))
   if (provider === undefined || phase === 'synchronizing' || trimmed || isLost(provider.lastCommitted + 1n)) {
     turn.update({ sync: { ...sync, providers: withoutEntry(sync.providers, m.cookie) } })
-    answer(turn, connection, { op: SYNC_OP.NO_COOKIE, cookie: m.cookie })
+    sendReply(turn, connection, { op: SYNC_OP.NO_COOKIE, cookie: m.cookie })
     return
   }
   const chunk = nextChunk(turn, provider, lastCommitted)
@@ -109,14 +109,14 @@ export const handleGetChunk = (turn: Turn<'sync'>, connection: number, m: MMonSy
         : withEntry(sync.providers, m.cookie, { ...chunk.provider, deadlineMs: deadlineMs(turn) }),
     },
   })
-  answer(turn, connection, {
+  sendReply(turn, connection, {
     op: chunk.last ? SYNC_OP.LAST_CHUNK : SYNC_OP.CHUNK,
     cookie: m.cookie,
     lastCommitted: chunk.provider.lastCommitted,
     lastKey: chunk.provider.lastKey ?? ['', ''],
     chunk: bytes,
   })
-  reportChunkAsked(turn, connection, deadlineMs(turn) - provider.deadlineMs)
+  reportChunkRequest(turn, connection, deadlineMs(turn) - provider.deadlineMs)
   if (!chunk.last) readAhead(turn, chunk.provider, provider.full ? bytesMaxOf(turn) : bytes.length)
 }
 
@@ -147,14 +147,14 @@ const nextChunk = (turn: Turn, provider: SyncProvider, paxosLast: bigint): Chunk
   }
   let { lastCommitted, lastKey } = provider
   // The values up to this version only keep the peer from falling further behind, so they do not count towards the chunk's size.
-  const kept = lastCommitted + paxosLast - provider.newest
-  let news = { bytes: 0, keys: 0 }
-  const full = (): boolean => bytes - news.bytes >= bytesMax || ops.length - news.keys >= keysMax
+  const recentUntil = lastCommitted + paxosLast - provider.newest
+  let recent = { bytes: 0, keys: 0 }
+  const full = (): boolean => bytes - recent.bytes >= bytesMax || ops.length - recent.keys >= keysMax
   for (const [version, value] of paxosValues(store, lastCommitted + 1n, paxosLast)) {
-    const isNews = version <= kept && bytes < limitsOf(turn.state).newsBytesMax
+    const isRecent = version <= recentUntil && bytes < limitsOf(turn.state).newsBytesMax
     add(PAXOS_PREFIX, version.toString(), value)
     lastCommitted = version
-    if (isNews) news = { bytes, keys: ops.length }
+    if (isRecent) recent = { bytes, keys: ops.length }
     if (full()) break
   }
   let more = false

@@ -47,7 +47,12 @@ const beginFull = (turn: Turn<'sync'>, last: bigint): void => {
 }
 
 /** Keys of the provider's own promises, which this monitor must not copy. */
-const PROVIDERS_OWN: ReadonlySet<string> = new Set(['last_pn', 'accepted_pn', 'pending_v', 'pending_pn'])
+const PROVIDER_PROMISE_KEYS: ReadonlySet<string> = new Set([
+  'last_pn',
+  'accepted_pn',
+  'pending_v',
+  'pending_pn',
+])
 
 /** A provider finds a cookie at once, but may need long to read a chunk. */
 const COOKIE_MS_MAX = 10_000
@@ -100,7 +105,7 @@ const send = (turn: Turn, fields: Pick<MMonSync, 'op'> & Partial<MMonSync>): voi
 }
 
 /** COOKIE, CHUNK, LAST_CHUNK and NO_COOKIE from the current provider; anything else is late and ignored. */
-export const handleSyncAnswer = (turn: Turn<'sync'>, connection: number, m: MMonSync): void => {
+export const handleSyncReply = (turn: Turn<'sync'>, connection: number, m: MMonSync): void => {
   const { requester } = turn.state.sync
   const from = turn.state.monConnections.get(connection)?.addrs ?? []
   if (requester === undefined || !isProvider(turn, from)) {
@@ -123,27 +128,29 @@ export const handleSyncAnswer = (turn: Turn<'sync'>, connection: number, m: MMon
       return
     case SYNC_OP.CHUNK:
     case SYNC_OP.LAST_CHUNK:
-      if (m.cookie === requester.cookie) takeChunk(turn, requester, m)
+      if (m.cookie === requester.cookie) applyChunk(turn, requester, m)
       return
     case SYNC_OP.NO_COOKIE:
       turn.defer({ _tag: 'Bootstrap', reason: 'the sync provider does not know our cookie' })
   }
 }
 
-const takeChunk = (turn: Turn<'sync'>, requester: SyncRequester, m: MMonSync): void => {
+const applyChunk = (turn: Turn<'sync'>, requester: SyncRequester, m: MMonSync): void => {
   const decoded = decodeFrom(decodeTransaction, m.chunk)
   if (E.isLeft(decoded)) {
     turn.defer({ _tag: 'Bootstrap', reason: 'a sync chunk cannot be decoded' })
     return
   }
-  const chunk = decoded.right.ops.filter((op) => op.prefix !== PAXOS_PREFIX || !PROVIDERS_OWN.has(op.key))
+  const chunk = decoded.right.ops.filter(
+    (op) => op.prefix !== PAXOS_PREFIX || !PROVIDER_PROMISE_KEYS.has(op.key),
+  )
   const isLast = m.op === SYNC_OP.LAST_CHUNK
   if (!isLast) {
     // The request is sent before the write, for which it would otherwise wait. So the provider reads the next chunk meanwhile.
     send(turn, { op: SYNC_OP.GET_CHUNK })
     restartTimeout(turn)
   }
-  if (!requester.full) return void takeRecent(turn, chunk, m)
+  if (!requester.full) return void applyRecentChunk(turn, chunk, m)
   turn.write(chunk, false)
   if (!isLast) return
   turn.emit({ _tag: 'StopTimer', timer: 'sync' })
@@ -152,10 +159,14 @@ const takeChunk = (turn: Turn<'sync'>, requester: SyncRequester, m: MMonSync): v
 }
 
 /** A chunk of a recent copy has all values that it needs. */
-const takeRecent = (turn: Turn<'sync'>, chunk: readonly Op[], { op, lastCommitted }: MMonSync): void => {
+const applyRecentChunk = (
+  turn: Turn<'sync'>,
+  chunk: readonly Op[],
+  { op, lastCommitted }: MMonSync,
+): void => {
   const after = turn.state.store.u64(PAXOS_PREFIX, 'last_committed')
   const values = valuesAfter(StoreView.empty.apply(transactionOf(chunk)), after, lastCommitted, Infinity)
-  if (values === undefined) return void lacksValues(turn, lastCommitted)
+  if (values === undefined) return void abortForMissingValues(turn, lastCommitted)
   turn.write([...chunk, ...values.ops, putLastCommitted(version(lastCommitted))], true)
   turn.defer({ _tag: 'StoreChanged', action: 'StoreReplaced' })
   if (op === SYNC_OP.LAST_CHUNK) finish(turn)
@@ -173,17 +184,17 @@ export const applyValues = (turn: Turn<'sync'>): void => {
   if (requester?.lastVersion === undefined) return
   const { startVersion, lastVersion } = requester
   const values = valuesAfter(store, startVersion, lastVersion, limitsOf(turn.state).shareBytesMax)
-  if (values === undefined) return void lacksValues(turn, lastVersion)
+  if (values === undefined) return void abortForMissingValues(turn, lastVersion)
   if (values.last < lastVersion) {
     turn.update({ sync: { ...sync, requester: { ...requester, startVersion: values.last } } })
     turn.write(values.ops, false, { machine: 'sync' })
     return
   }
-  turn.write([...values.ops, putLastCommitted(version(lastVersion)), notAccepted(lastVersion)], true)
+  turn.write([...values.ops, putLastCommitted(version(lastVersion)), eraseUnaccepted(lastVersion)], true)
   finish(turn)
 }
 
-const lacksValues = (turn: Turn, last: bigint): void =>
+const abortForMissingValues = (turn: Turn, last: bigint): void =>
   turn.defer({ _tag: 'Bootstrap', reason: `sync lacks values up to ${last}` })
 
 /**
@@ -210,7 +221,7 @@ const valuesAfter = (
 }
 
 // A full copy may bring the value that the provider was about to commit. This monitor has not accepted it, so it is erased.
-const notAccepted = (last: bigint): Op => erase(PAXOS_PREFIX, (last + 1n).toString())
+const eraseUnaccepted = (last: bigint): Op => erase(PAXOS_PREFIX, (last + 1n).toString())
 
 const finish = (turn: Turn<'sync'>): void => {
   endCopy(turn)

@@ -17,7 +17,7 @@ import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { limitsOf } from '../limits.ts'
 import { rankOfConnection } from '../quorum/peer.ts'
 import { probeMessage } from '../quorum/probe.ts'
-import { isCephs } from '../release.ts'
+import { isCephMon } from '../release.ts'
 import type { Turn } from '../turn.ts'
 import { isWithinDrift, lacksSeveral } from './lacking.ts'
 
@@ -31,14 +31,14 @@ export const sendBack = (turn: Turn<'sync'>, connection: number, m: MMonPaxos): 
   const from = rankOfConnection(turn, connection)
   const name = monmap.ranks[from]
   if (name === undefined || sync.sentBack?.get(from) === m.lastCommitted) return false
-  if (!isTooMuch(turn, m.lastCommitted + 1n)) return false
+  if (!exceedsShareLimit(turn, m.lastCommitted + 1n)) return false
   const reason = `mon.${name} lacks the versions after ${m.lastCommitted}, which are too large for one message`
   turn.log(0, `${reason}: it must copy them first`)
   turn.update({
     sync: { ...sync, sentBack: withEntry(sync.sentBack ?? new Map<number, bigint>(), from, m.lastCommitted) },
   })
   turn.send(connection, probeMessage(turn, PROBE_OP.PROBE, { paxosFirstVersion: lastCommitted }))
-  if (isCephs(turn.state, name) && isWithinDrift(turn, m.lastCommitted))
+  if (isCephMon(turn.state, name) && isWithinDrift(turn, m.lastCommitted))
     turn.send(connection, replyForCopy(turn, m.lastCommitted))
   turn.defer({ _tag: 'Bootstrap', reason })
   return true
@@ -63,7 +63,7 @@ const replyForCopy = (turn: Turn, peersLast: bigint): MMonProbe => {
 /**
  * Whether the values from version `from` on exceed SHARE_BYTES_MAX. Reads them by their keys, as Paxos would next, and stops at the limit.
  */
-const isTooMuch = ({ state }: Turn, from: bigint): boolean => {
+const exceedsShareLimit = ({ state }: Turn, from: bigint): boolean => {
   const { firstCommitted, lastCommitted } = state.paxos.stored
   let bytes = 0
   for (let version = from > firstCommitted ? from : firstCommitted; version <= lastCommitted; version++) {

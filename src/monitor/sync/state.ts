@@ -12,7 +12,7 @@ export interface SyncState {
   /** A peer whose last version is below this lacks versions that this monitor had before an interrupted copy. */
   readonly lastCommittedFloor: bigint
   /** The next start must copy the store, whatever is committed until then. */
-  readonly isOrdered: boolean
+  readonly isSyncForced: boolean
   /** Rank → the version with which that peer was last made to probe; see send-back.ts. Absent until the first time. */
   readonly sentBack?: ReadonlyMap<number, bigint>
   /**
@@ -50,7 +50,7 @@ export const NO_SYNC: SyncState = {
   providers: new Map(),
   cookieCount: 0n,
   lastCommittedFloor: 0n,
-  isOrdered: false,
+  isSyncForced: false,
   lastChunk: undefined,
 }
 

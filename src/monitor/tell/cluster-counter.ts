@@ -13,7 +13,7 @@ import type { PerfCounter } from './perf-counter.ts'
 
 const { bytes, none } = COUNTER_UNIT
 
-const figure = (
+const clusterGauge = (
   name: string,
   description: string,
   value: (state: MonitorState) => number | bigint,
@@ -28,12 +28,12 @@ const figure = (
   value: (state) => Number(value(state)),
 })
 
-const ofOsds =
+const fromOsdMap =
   (value: (map: OsdMap) => number) =>
   ({ services }: MonitorState): number =>
     value(services.osdmap.map)
 
-const ofData =
+const fromDigest =
   (value: (digest: PgMapDigest) => number | bigint) =>
   ({ services }: MonitorState): number | bigint =>
     value(services.mgrstat.digest)
@@ -45,76 +45,76 @@ const PEERING = 1n << 12n
 
 /** Counts the PGs with all these bits in their state. */
 const pgsIn = (bits: bigint) =>
-  ofData(({ numPgByState }) =>
+  fromDigest(({ numPgByState }) =>
     [...numPgByState].reduce((sum, [state, count]) => sum + ((state & bits) === bits ? count : 0), 0),
   )
 
 export const CLUSTER_COUNTERS: readonly PerfCounter[] = [
-  figure('num_mon', 'Monitors', ({ monmap }) => monmap.ranks.length),
-  figure('num_mon_quorum', 'Monitors in quorum', ({ quorum }) => quorum.ranks.length),
-  figure('num_osd', 'OSDs', ofOsds(countOsds)),
-  figure('num_osd_up', 'OSDs that are up', ofOsds(countUpOsds)),
-  figure('num_osd_in', 'OSDs that are in', ofOsds(countInOsds)),
-  figure(
+  clusterGauge('num_mon', 'Monitors', ({ monmap }) => monmap.ranks.length),
+  clusterGauge('num_mon_quorum', 'Monitors in quorum', ({ quorum }) => quorum.ranks.length),
+  clusterGauge('num_osd', 'OSDs', fromOsdMap(countOsds)),
+  clusterGauge('num_osd_up', 'OSDs that are up', fromOsdMap(countUpOsds)),
+  clusterGauge('num_osd_in', 'OSDs that are in', fromOsdMap(countInOsds)),
+  clusterGauge(
     'osd_epoch',
     'Epoch of the OSD map',
-    ofOsds(({ epoch }) => epoch),
+    fromOsdMap(({ epoch }) => epoch),
   ),
-  figure(
+  clusterGauge(
     'osd_bytes',
     'Capacity',
-    ofData(({ osdSum }) => osdSum.statfs.total),
+    fromDigest(({ osdSum }) => osdSum.statfs.total),
     bytes,
   ),
-  figure(
+  clusterGauge(
     'osd_bytes_used',
     'Used space',
-    ofData(({ osdSum }) => usedRaw(osdSum.statfs)),
+    fromDigest(({ osdSum }) => usedRaw(osdSum.statfs)),
     bytes,
   ),
-  figure(
+  clusterGauge(
     'osd_bytes_avail',
     'Available space',
-    ofData(({ osdSum }) => osdSum.statfs.available),
+    fromDigest(({ osdSum }) => osdSum.statfs.available),
     bytes,
   ),
-  figure(
+  clusterGauge(
     'num_pool',
     'Pools',
-    ofData(({ poolSums }) => poolSums.size),
+    fromDigest(({ poolSums }) => poolSums.size),
   ),
-  figure(
+  clusterGauge(
     'num_pg',
     'Placement groups',
-    ofData(({ numPg }) => numPg),
+    fromDigest(({ numPg }) => numPg),
   ),
-  figure('num_pg_active_clean', 'Placement groups that are active and clean', pgsIn(ACTIVE | CLEAN)),
-  figure('num_pg_active', 'Active placement groups', pgsIn(ACTIVE)),
-  figure('num_pg_peering', 'Placement groups that are peering', pgsIn(PEERING)),
-  figure(
+  clusterGauge('num_pg_active_clean', 'Placement groups that are active and clean', pgsIn(ACTIVE | CLEAN)),
+  clusterGauge('num_pg_active', 'Active placement groups', pgsIn(ACTIVE)),
+  clusterGauge('num_pg_peering', 'Placement groups that are peering', pgsIn(PEERING)),
+  clusterGauge(
     'num_object',
     'Objects',
-    ofData(({ pgSum }) => pgSum.stats.numObjects),
+    fromDigest(({ pgSum }) => pgSum.stats.numObjects),
   ),
-  figure(
+  clusterGauge(
     'num_object_degraded',
     'Objects with missing copies',
-    ofData(({ pgSum }) => pgSum.stats.numObjectsDegraded),
+    fromDigest(({ pgSum }) => pgSum.stats.numObjectsDegraded),
   ),
-  figure(
+  clusterGauge(
     'num_object_misplaced',
     'Objects in the wrong place',
-    ofData(({ pgSum }) => pgSum.stats.numObjectsMisplaced),
+    fromDigest(({ pgSum }) => pgSum.stats.numObjectsMisplaced),
   ),
-  figure(
+  clusterGauge(
     'num_object_unfound',
     'Unfound objects',
-    ofData(({ pgSum }) => pgSum.stats.numObjectsUnfound),
+    fromDigest(({ pgSum }) => pgSum.stats.numObjectsUnfound),
   ),
-  figure(
+  clusterGauge(
     'num_bytes',
     'Size of all objects',
-    ofData(({ pgSum }) => pgSum.stats.numBytes),
+    fromDigest(({ pgSum }) => pgSum.stats.numBytes),
     bytes,
   ),
 ]

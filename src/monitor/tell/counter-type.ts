@@ -15,11 +15,11 @@ export interface Average {
 }
 
 /** The value of a counter: an Average if its kind says so. */
-export type Amount = number | Average
+export type CounterValue = number | Average
 
 export const NO_AVERAGE: Average = { count: 0, sum: 0 }
 
-interface More extends Offered {
+interface CounterOptions extends Offered {
   /** Column heading. */
   readonly nick?: string
   readonly priority?: number
@@ -29,7 +29,10 @@ interface More extends Offered {
 
 /** The description of a counter, without its name and value. */
 export interface CounterType<Of extends 'sum' | 'average' = 'sum' | 'average'>
-  extends Required<Pick<More, 'nick' | 'priority' | 'unit'>>, Pick<More, 'labels'>, Offered {
+  extends
+    Required<Pick<CounterOptions, 'nick' | 'priority' | 'unit'>>,
+    Pick<CounterOptions, 'labels'>,
+    Offered {
   readonly description: string
   /** Bits of COUNTER_KIND. */
   readonly kind: number
@@ -38,11 +41,11 @@ export interface CounterType<Of extends 'sum' | 'average' = 'sum' | 'average'>
 
 const typeOf =
   <Of extends 'sum' | 'average'>(of: Of, kind: number) =>
-  (description: string, more: More = {}): CounterType<Of> => ({
+  (description: string, options: CounterOptions = {}): CounterType<Of> => ({
     nick: '',
     priority: COUNTER_PRIORITY.useful,
     unit: COUNTER_UNIT.none,
-    ...more,
+    ...options,
     description,
     kind,
     of,
@@ -69,7 +72,7 @@ const NS_DIGITS = 9
 
 const secondsJson = (ms: number): Json => jsonFixed(ms / 1000, NS_DIGITS)
 
-export const amountJson = (kind: number, amount: Amount): Json => {
+export const amountJson = (kind: number, amount: CounterValue): Json => {
   const isTime = (kind & time) !== 0
   if (typeof amount === 'number') return isTime ? secondsJson(amount) : amount
   const { count: avgcount, sum } = amount
@@ -78,7 +81,7 @@ export const amountJson = (kind: number, amount: Amount): Json => {
 }
 
 /** The count of an average is written twice: readers compare the two to detect a change in between. */
-export const writeAmount = (w: Writer, kind: number, amount: Amount): void => {
+export const writeAmount = (w: Writer, kind: number, amount: CounterValue): void => {
   const write = (value: number): void =>
     w.u64(BigInt(Math.round((kind & time) === 0 ? value : value * NS_PER_MS)))
   if (typeof amount === 'number') {

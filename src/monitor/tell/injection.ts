@@ -3,20 +3,20 @@
  *
  * Source: ceph src/common/config.cc md_config_t::injectargs.
  */
-import { settingIn, type Setting } from '../../config/argument.ts'
+import { findSetting, type Setting } from '../../config/argument.ts'
 
-interface Injected extends Setting {
+interface InjectedSetting extends Setting {
   /** The token that names the option, as it was typed. */
   readonly word: string
 }
 
 interface Injection {
-  readonly settings: readonly Injected[]
+  readonly settings: readonly InjectedSetting[]
   readonly leftovers: readonly string[]
 }
 
 export const parseInjected = (texts: readonly string[]): Injection => {
-  const settings: Injected[] = []
+  const settings: InjectedSetting[] = []
   const leftovers: string[] = []
   const words = texts
     .join(' ')
@@ -24,10 +24,10 @@ export const parseInjected = (texts: readonly string[]): Injection => {
     .filter((word) => word !== '')
   for (let at = 0; at < words.length;) {
     const word = words[at] ?? ''
-    const found = settingIn(word, words[at + 1])
+    const found = findSetting(word, words[at + 1])
     if (found === undefined) leftovers.push(word)
     else settings.push({ ...found.setting, word })
-    at += found?.taken ?? 1
+    at += found?.argCount ?? 1
   }
   return { settings, leftovers }
 }

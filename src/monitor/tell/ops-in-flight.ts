@@ -4,12 +4,12 @@
  */
 import { type Instant } from '../steady-clock.ts'
 import type { JsonRecord } from '../../base/json.ts'
-import { mapped, type Work } from '../../base/work.ts'
+import { mapItems, type Work } from '../../base/work.ts'
 import type { Request } from '../../service/contract.ts'
 import { MESSAGE_RULES } from '../../service/message-access.ts'
 import { opOf } from '../request/op-history.ts'
 import type { Condition } from '../request/state.ts'
-import { requestsUnderWay } from '../request/under-way.ts'
+import { requestsInProgress } from '../request/under-way.ts'
 import type { MonitorState } from '../state.ts'
 import { opJson } from './op-json.ts'
 
@@ -29,7 +29,7 @@ export const opsInFlight = (state: MonitorState, at: Instant): Work<JsonRecord[]
       event: eventOf(until, request),
       sinceMs,
     })),
-    ...requestsUnderWay(state).map((request) => ({
+    ...requestsInProgress(state).map((request) => ({
       request,
       event: `${serviceOf(request)}:wait_for_finished_proposal`,
       sinceMs: request.receivedMs ?? at.steadyMs,
@@ -47,7 +47,7 @@ export const opsInFlight = (state: MonitorState, at: Instant): Work<JsonRecord[]
     })),
   ]
   const receivedMs = ({ request, sinceMs }: Waiting): number => request.receivedMs ?? sinceMs
-  return mapped(
+  return mapItems(
     waiting.toSorted((a, b) => receivedMs(a) - receivedMs(b)),
     (one) => opJson(opOf(one.request, receivedMs(one), one.isForwarded), [[one.event, one.sinceMs]], at),
   )

@@ -10,7 +10,7 @@ import type { PaxosMessage } from '../../paxos/message.ts'
 import type { Turn } from '../turn.ts'
 import type { AveragePath, CounterPath } from './counter-table.ts'
 
-const OF_EVENT: { readonly [T in PaxosEvent['_tag']]?: CounterPath } = {
+const COUNTER_OF_EVENT: { readonly [T in PaxosEvent['_tag']]?: CounterPath } = {
   LeaderInit: 'paxos.start_leader',
   PeonInit: 'paxos.start_peon',
   Restart: 'paxos.restart',
@@ -21,27 +21,27 @@ const OF_EVENT: { readonly [T in PaxosEvent['_tag']]?: CounterPath } = {
 }
 
 /** The counters of one kind of write. */
-interface Writing {
+interface WriteCounters {
   readonly count: CounterPath
   readonly keys?: AveragePath
   readonly bytes?: AveragePath
   readonly latency: AveragePath
 }
 
-const writing = (name: 'begin' | 'commit' | 'store_state' | 'collect'): Writing => ({
+const writeCounters = (name: 'begin' | 'commit' | 'store_state' | 'collect'): WriteCounters => ({
   count: `paxos.${name}`,
   keys: `paxos.${name}_keys`,
   bytes: `paxos.${name}_bytes`,
   latency: `paxos.${name}_latency`,
 })
 
-const BEGIN = writing('begin')
-const COMMIT = writing('commit')
-const STORE_STATE = writing('store_state')
-const COLLECT = writing('collect')
-const NEW_PN: Writing = { count: 'paxos.new_pn', latency: 'paxos.new_pn_latency' }
+const BEGIN = writeCounters('begin')
+const COMMIT = writeCounters('commit')
+const STORE_STATE = writeCounters('store_state')
+const COLLECT = writeCounters('collect')
+const NEW_PN: WriteCounters = { count: 'paxos.new_pn', latency: 'paxos.new_pn_latency' }
 
-const writingOf = (event: PaxosEvent['_tag'], { then, durable }: StoreEffect): Writing => {
+const writeCountersOf = (event: PaxosEvent['_tag'], { then, durable }: StoreEffect): WriteCounters => {
   if (event === 'HandleBegin' || then?._tag === 'BeginWritten') return BEGIN
   if (then?._tag === 'CommitWritten') return COMMIT
   if (event === 'HandleCollect') return COLLECT
@@ -51,10 +51,10 @@ const writingOf = (event: PaxosEvent['_tag'], { then, durable }: StoreEffect): W
 
 /** The counter to which the duration of this write is added. */
 export const latencyOf = (event: PaxosEvent, effect: StoreEffect): AveragePath =>
-  writingOf(event._tag, effect).latency
+  writeCountersOf(event._tag, effect).latency
 
 const countWrite = (turn: Turn, event: PaxosEvent['_tag'], effect: StoreEffect): void => {
-  const kind = writingOf(event, effect)
+  const kind = writeCountersOf(event, effect)
   turn.count(kind.count)
   if (event === 'HandleCommit') turn.count('paxos.commit')
   if (kind === NEW_PN && turn.state.paxos.collecting?.uncommitted !== undefined)
@@ -72,10 +72,10 @@ const countSent = (
   event: PaxosEvent['_tag'],
   { op, values, lastCommitted }: PaxosMessage,
 ): void => {
-  const isAnswer = event === 'HandleCollect' && op === PAXOS_OP.LAST
-  if (!isAnswer && !(event === 'HandleLast' && op === PAXOS_OP.COMMIT)) return
+  const isReply = event === 'HandleCollect' && op === PAXOS_OP.LAST
+  if (!isReply && !(event === 'HandleLast' && op === PAXOS_OP.COMMIT)) return
   const shared = [...values].filter(([version]) => version <= lastCommitted)
-  if (isAnswer && shared.length < values.size) turn.count('paxos.collect_uncommitted')
+  if (isReply && shared.length < values.size) turn.count('paxos.collect_uncommitted')
   if (shared.length === 0) return
   turn.count('paxos.share_state')
   turn.measure('paxos.share_state_keys', shared.length)
@@ -87,7 +87,7 @@ const countSent = (
 
 /** Counts an event of Paxos and its effects. */
 export const countPaxos = (turn: Turn, { _tag }: PaxosEvent, effects: readonly PaxosEffect[]): void => {
-  const path = OF_EVENT[_tag]
+  const path = COUNTER_OF_EVENT[_tag]
   if (path !== undefined) turn.count(path)
   for (const effect of effects)
     if (effect._tag === 'Refresh') turn.count('paxos.refresh')

@@ -22,14 +22,14 @@ import { releaseOf } from '../context.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { COUNTER_TABLE, type AveragePath, type CounterPath } from './counter-table.ts'
-import type { Amount } from './counter-type.ts'
+import type { CounterValue } from './counter-type.ts'
 import { STATE_COUNTERS } from './state-counter.ts'
 import { averageOf, counterOf, type Tally } from './tally.ts'
 
 export interface PerfCounter extends PerfCounterType, Offered {
   /** The labels of the counter's group; only `counter dump` shows groups with labels. */
   readonly labels?: Readonly<Record<string, string>>
-  readonly value: (state: MonitorState) => Amount
+  readonly value: (state: MonitorState) => CounterValue
 }
 
 const isAverage = (path: CounterPath | AveragePath): path is AveragePath =>

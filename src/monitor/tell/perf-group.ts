@@ -13,7 +13,7 @@ interface Selection {
   readonly counter?: string | undefined
 }
 
-type Shown = (counter: PerfCounter) => Json | undefined
+type CounterRenderer = (counter: PerfCounter) => Json | undefined
 
 /** Shows the values of counters. */
 export const valuesOf =
@@ -21,9 +21,9 @@ export const valuesOf =
   ({ kind, value }: PerfCounter): Json =>
     amountJson(kind, value(state))
 
-const grouped = (
+const groupCounters = (
   counters: readonly PerfCounter[],
-  shown: Shown,
+  render: CounterRenderer,
   { logger, counter }: Selection = {},
 ): ReadonlyMap<string, ReadonlyMap<string, Json>> => {
   const groups = new Map<string, Map<string, Json>>()
@@ -32,33 +32,33 @@ const grouped = (
     if ((logger ?? group) !== group) continue
     const fields = groups.get(group) ?? new Map<string, Json>()
     groups.set(group, fields)
-    const value = (counter ?? name) === name ? shown(one) : undefined
+    const value = (counter ?? name) === name ? render(one) : undefined
     if (value !== undefined) fields.set(name, value)
   }
   return groups
 }
 
 /**
- * The groups without labels. A group is included even when none of its counters is selected; a counter is omitted when `shown`
+ * The groups without labels. A group is included even when none of its counters is selected; a counter is omitted when `render`
  * gives undefined.
  */
 export const perfGroups = (
   state: MonitorState,
-  shown: Shown,
+  render: CounterRenderer,
   selection?: Selection,
 ): ReadonlyMap<string, Json> =>
-  grouped(
+  groupCounters(
     countersOf(state).filter(({ labels }) => labels === undefined),
-    shown,
+    render,
     selection,
   )
 
 /** All groups as `counter dump` shows them. No two groups have the same name and different labels. */
-export const labelledGroups = (state: MonitorState, shown: Shown): Json => {
+export const labelledGroups = (state: MonitorState, render: CounterRenderer): Json => {
   const counters = countersOf(state)
   const labels = new Map(counters.map((one) => [splitPath(one)[0], one.labels ?? {}]))
   return new Map(
-    [...grouped(counters, shown)].map(([group, fields]) => [
+    [...groupCounters(counters, render)].map(([group, fields]) => [
       group,
       [{ labels: labels.get(group) ?? {}, counters: fields }],
     ]),

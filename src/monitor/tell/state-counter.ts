@@ -4,7 +4,7 @@
  * Source: ceph src/mon/Monitor.cc Monitor::preinit; src/common/Throttle.cc Throttle::Throttle; src/common/ceph_context.cc
  *         CephContext::_enable_perf_counter, _refresh_perf_values.
  */
-import { keptBytes } from '../request/request-bytes.ts'
+import { pendingBytes } from '../request/request-bytes.ts'
 import type { LimitOption } from '../request/request-table.ts'
 import type { MonitorState } from '../state.ts'
 import { CLUSTER_COUNTERS } from './cluster-counter.ts'
@@ -19,7 +19,7 @@ const throttle = (option: LimitOption): readonly PerfCounter[] => [
   {
     path: `throttle-${option}.val`,
     ...gauge('Currently taken slots', local),
-    value: (state) => keptBytes(state, option),
+    value: (state) => pendingBytes(state, option),
   },
   {
     path: `throttle-${option}.max`,

@@ -10,13 +10,13 @@ import type { BackupWork } from '../backup/state.ts'
 import type { Turn } from '../turn.ts'
 
 /** The owners of the parts of the state that commands may change. */
-export type ToldOwner = 'option' | 'quorum' | 'sync' | 'counter'
-export type TellTurn = Turn<ToldOwner>
+export type TellOwner = 'option' | 'quorum' | 'sync' | 'counter'
+export type TellTurn = Turn<TellOwner>
 
 /** A reply, or the work after which backup/ sends the reply. */
-export type Told = Output | { readonly after: BackupWork }
+export type TellOutcome = Output | { readonly after: BackupWork }
 
-interface Source<S extends string> extends Offered {
+interface Definition<S extends string> extends Offered {
   /** Literal words, then parameters; see service/command-signature.ts. */
   readonly signature: S
   /** Empty for commands that `help` does not list. */
@@ -25,17 +25,17 @@ interface Source<S extends string> extends Offered {
   readonly audit?: LogLevel
   /** Options of this monitor that the command changes. */
   readonly changedOptions?: (args: ArgsOf<S>) => readonly string[]
-  readonly answer: (turn: TellTurn, command: Command<ArgsOf<S>>) => Told
+  readonly run: (turn: TellTurn, command: Command<ArgsOf<S>>) => TellOutcome
 }
 
 export interface TellCommand extends MonCommand, Offered {
   readonly audit?: LogLevel
   // Methods, so that handlers with arguments of any type fit.
   changedOptions?(this: void, args: unknown): readonly string[]
-  answer(this: void, turn: TellTurn, command: Command): Told
+  run(this: void, turn: TellTurn, command: Command): TellOutcome
 }
 
-export const tellCommand = <const S extends string>(source: Source<S>): TellCommand => ({
+export const tellCommand = <const S extends string>(source: Definition<S>): TellCommand => ({
   module: 'mon',
   perms: 'rwx',
   flags: 0n,

@@ -14,8 +14,8 @@ import { ERRNO } from '../../service/errno.ts'
 import { healthOf } from '../../service/health/gather.ts'
 import { healthJson } from '../../service/health/status.ts'
 import { completed } from '../../service/long-reply.ts'
-import { answer, failed } from '../../service/reply.ts'
-import { finishedOn } from '../../store/long-range.ts'
+import { replyEffect, failed } from '../../service/reply.ts'
+import { finishWorkOn } from '../../store/long-range.ts'
 import { requestBackup } from '../backup/backup.ts'
 import { withSignedFields } from '../command/command-table.ts'
 import { contextOf, releaseOf } from '../context.ts'
@@ -24,35 +24,35 @@ import { monStatusJson } from '../status/mon-status.ts'
 import type { Turn } from '../turn.ts'
 import { auditLines } from './audit.ts'
 import { findTell, TELL_COMMANDS } from './commands.ts'
-import { refuseTold } from './refuse-told.ts'
-import type { TellCommand, TellTurn, Told, ToldOwner } from './tell-command.ts'
+import { whyTellRefused } from './tell-refusal.ts'
+import type { TellCommand, TellTurn, TellOutcome, TellOwner } from './tell-command.ts'
 import { FEATURE, hasFeature } from '../../codec/type/feature.ts'
 
-const answerTell = (turn: TellTurn, { audit, answer }: TellCommand, command: Command): Told => {
-  if (audit === undefined) return answer(turn, command)
+const runAudited = (turn: TellTurn, { audit, run: reply }: TellCommand, command: Command): TellOutcome => {
+  if (audit === undefined) return reply(turn, command)
   const { dispatch, end } = auditLines(command)
   turn.clusterLog('audit', audit, dispatch)
-  const outcome = answer(turn, command)
+  const outcome = reply(turn, command)
   turn.clusterLog('audit', audit, end('after' in outcome || 'work' in outcome || outcome.code === 0))
   return outcome
 }
 
 /** The reply to a `ceph tell` of a client older than Octopus, which sends it as an ordinary MMonCommand. */
-export const answerOldClient = (turn: TellTurn, session: Session, parsed: ParsedCommand): Output => {
-  const outcome = answerTold(turn, session, parsed)
+export const runOldClientTell = (turn: TellTurn, session: Session, parsed: ParsedCommand): Output => {
+  const outcome = runRemoteTell(turn, session, parsed)
   return 'after' in outcome ? failed(ERRNO.ENOTSUP, 'this command needs a newer client') : outcome
 }
 
 /** The reply to a command from a client that may use `ceph tell`. */
-const answerTold = (turn: TellTurn, session: Session, parsed: ParsedCommand): Told => {
+const runRemoteTell = (turn: TellTurn, session: Session, parsed: ParsedCommand): TellOutcome => {
   const found = findTell(parsed, releaseOf(turn.state))
   if (E.isLeft(found)) return found.left
   const { known, command } = found.right
-  return refuseTold(session, known, command) ?? answerTell(turn, known, command)
+  return whyTellRefused(session, known, command) ?? runAudited(turn, known, command)
 }
 
 /** An MCommand or MPing. */
-export const handleTell = (turn: Turn<ToldOwner | 'backup' | 'request'>, request: Request): void => {
+export const handleTell = (turn: Turn<TellOwner | 'backup' | 'request'>, request: Request): void => {
   const { message, session } = request
   if (message._tag === 'MPing') reply(turn, request, { _tag: 'MPing', report: pong(turn) })
   if (message._tag !== 'MCommand') return
@@ -60,9 +60,9 @@ export const handleTell = (turn: Turn<ToldOwner | 'backup' | 'request'>, request
     message.fsid === turn.state.config.fsid
       ? parseCommand(message.cmd, message.data)
       : E.left(failed(ERRNO.EPERM, 'wrong fsid'))
-  const outcome = E.isLeft(parsed) ? parsed.left : authorized(turn, session, parsed.right)
+  const outcome = E.isLeft(parsed) ? parsed.left : runIfAuthorized(turn, session, parsed.right)
   if ('after' in outcome) requestBackup(turn, outcome.after, { _tag: 'Client', request })
-  else runServiceEffects(turn, [answer(request, outcome)])
+  else runServiceEffects(turn, [replyEffect(request, outcome)])
 }
 
 /**
@@ -72,13 +72,13 @@ export const handleTell = (turn: Turn<ToldOwner | 'backup' | 'request'>, request
 const NO_OUTPUT_FILE =
   '--daemon-output-file works only with `ceph daemon`; `-o FILE` saves the output on the client'
 
-const authorized = (turn: TellTurn, session: Session, parsed: ParsedCommand): Told => {
+const runIfAuthorized = (turn: TellTurn, session: Session, parsed: ParsedCommand): TellOutcome => {
   const command = withSignedFields(parsed, TELL_COMMANDS)
   const need = { service: 'mon', perms: 'rwx', command: command.prefix }
   if (!mayDo(session, need, capabilityArgs(command))) return failed(ERRNO.EACCES, 'insufficient caps')
   return parsed.fields.has('output-file')
     ? failed(ERRNO.EPERM, NO_OUTPUT_FILE)
-    : answerTold(turn, session, command)
+    : runRemoteTell(turn, session, command)
 }
 
 /** The status report in the reply to `ceph ping`. */
@@ -89,20 +89,20 @@ export const pong = (turn: Turn): string => {
 
 /** A request on the admin socket, whose JSON is already parsed. */
 export const handleAdminRequest = (
-  turn: Turn<ToldOwner | 'backup' | 'request'>,
+  turn: Turn<TellOwner | 'backup' | 'request'>,
   id: number,
   parsed: ParsedCommand,
 ): void => {
   const found = findTell(parsed, releaseOf(turn.state))
-  const outcome = E.isLeft(found) ? found.left : answerTell(turn, found.right.known, found.right.command)
+  const outcome = E.isLeft(found) ? found.left : runAudited(turn, found.right.known, found.right.command)
   if ('after' in outcome) requestBackup(turn, outcome.after, { _tag: 'AdminSocket', id })
-  else turn.emit({ _tag: 'AdminReply', id, ...finishedOn(turn.state.store, completed(outcome)) })
+  else turn.emit({ _tag: 'AdminReply', id, ...finishWorkOn(turn.state.store, completed(outcome)) })
 }
 
 /** Clients older than Octopus send commands to a single monitor as ordinary commands. */
 
 /** Source: ceph src/mon/Monitor.cc Monitor::handle_command. */
-const TOLD: ReadonlySet<string> = new Set(['injectargs', 'smart', 'mon_status', 'heap'])
+const OLD_TELL_PREFIXES: ReadonlySet<string> = new Set(['injectargs', 'smart', 'mon_status', 'heap'])
 
-export const isToldByOldClient = ({ features }: Session, { prefix }: ParsedCommand): boolean =>
-  TOLD.has(prefix) && !hasFeature(features, FEATURE.SERVER_OCTOPUS)
+export const isOldClientTell = ({ features }: Session, { prefix }: ParsedCommand): boolean =>
+  OLD_TELL_PREFIXES.has(prefix) && !hasFeature(features, FEATURE.SERVER_OCTOPUS)

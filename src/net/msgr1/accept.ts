@@ -62,7 +62,7 @@ export type Accepting =
 
 interface Progress {
   readonly next: Accepting
-  readonly answer?: Buffer
+  readonly reply?: Buffer
 }
 
 const MAGIC = Buffer.from('ceph v027', 'latin1')
@@ -133,14 +133,14 @@ const takeBanner = (
       : E.left({ _tag: 'BadBanner', bytes: Buffer.from(magic) })
   if (bytes.length < BANNER_BYTES) return E.right(undefined)
   bytes.take(MAGIC.length)
-  const said = decodeLegacyAddr(new Reader(bytes.take(LEGACY_ADDR_BYTES)))
-  return E.right({ next: { phase: 'CONNECT', addr: completed(said, peerAddr) } })
+  const claimed = decodeLegacyAddr(new Reader(bytes.take(LEGACY_ADDR_BYTES)))
+  return E.right({ next: { phase: 'CONNECT', addr: withSocketIp(claimed, peerAddr) } })
 }
 
 // Fills in a blank IP address from the socket: the Linux kernel client sends none, nor does a peer bound to the wildcard address.
-const completed = (said: EntityAddr, from: EntityAddr): EntityAddr => {
-  const ip = isBlankIp(said) ? ipOf(from) : ipOf(said)
-  return entityAddr('legacy', ip, portOf(said), said.nonce)
+const withSocketIp = (claimed: EntityAddr, from: EntityAddr): EntityAddr => {
+  const ip = isBlankIp(claimed) ? ipOf(from) : ipOf(claimed)
+  return entityAddr('legacy', ip, portOf(claimed), claimed.nonce)
 }
 
 interface Connect {
@@ -179,7 +179,7 @@ const validate = (connect: Connect, addr: EntityAddr, server: LegacyServer): Pro
   const required = server.featuresRequired(hostType) | FEATURES_REQUIRED | mapFeatures(theirs)
   const refuse = (tag: number, reason: string): Progress => ({
     next: { phase: 'REFUSED', reason },
-    answer: reply(tag, (theirs & server.featuresSupported) | required, connect, server),
+    reply: reply(tag, (theirs & server.featuresSupported) | required, connect, server),
   })
   if (hostType === ENTITY_TYPE.mon)
     return refuse(REPLY.BADAUTHORIZER, 'peer is a monitor, and monitors must use msgr v2')
@@ -191,7 +191,7 @@ const validate = (connect: Connect, addr: EntityAddr, server: LegacyServer): Pro
     return refuse(REPLY.BADAUTHORIZER, 'peer sent an authorizer, but clients and daemons must log in')
   const peer: LegacyPeer = { type: hostType, addr, features: theirs & server.featuresSupported }
   const accepted = reply(REPLY.SEQ, server.featuresSupported, connect, server)
-  return { next: { phase: 'SEQ', peer }, answer: Buffer.concat([accepted, Buffer.alloc(SEQ_BYTES)]) }
+  return { next: { phase: 'SEQ', peer }, reply: Buffer.concat([accepted, Buffer.alloc(SEQ_BYTES)]) }
 }
 
 // The peer's process aborts unless connect_seq is its own plus one.

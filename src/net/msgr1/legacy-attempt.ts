@@ -34,7 +34,7 @@ export class LegacyAttempt implements LoginHandler {
   readonly id: ConnectionId
   readonly link: LegacyLink
   /** The node was asked to authenticate the peer, and must be notified when the attempt ends. */
-  asked = false
+  isAuthRequested = false
   private readonly host: LegacyAttemptHost
   private readonly cancelTimeout: Cancel
   private peer: LegacyPeer | undefined
@@ -118,7 +118,7 @@ export class LegacyAttempt implements LoginHandler {
       this.fail('too many messages before login')
       return
     }
-    this.asked = true
+    this.isAuthRequested = true
     this.host.loginMessage(this, this.peer, message)
   }
 

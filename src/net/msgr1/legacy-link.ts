@@ -79,10 +79,10 @@ export class LegacyLink extends SocketLink<LegacyHandler> {
   }
 
   protected readOne(): boolean {
-    return this.accepting.phase === 'OPEN' ? this.readUnit() : this.acceptOn()
+    return this.accepting.phase === 'OPEN' ? this.readUnit() : this.continueAccept()
   }
 
-  private acceptOn(): boolean {
+  private continueAccept(): boolean {
     const { length } = this.bytes
     const isShort = this.accepting.phase === 'BANNER' && length > 0 && length <= UPGRADE.length
     if (isShort && this.bytes.peek(length).equals(UPGRADE.subarray(0, length))) {
@@ -92,9 +92,9 @@ export class LegacyLink extends SocketLink<LegacyHandler> {
     const progress = accept(this.accepting, this.bytes, this.server)
     if (E.isLeft(progress)) this.lose(describeStreamError(progress.left))
     if (E.isLeft(progress) || progress.right === undefined) return false
-    const { next, answer } = progress.right
+    const { next, reply } = progress.right
     this.accepting = next
-    if (answer !== undefined) this.write(answer)
+    if (reply !== undefined) this.write(reply)
     if (next.phase === 'OPEN') this.login.opened(next.peer)
     if (next.phase === 'REFUSED') this.login.refused(next.reason)
     return true

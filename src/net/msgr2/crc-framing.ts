@@ -42,7 +42,7 @@ export const crcFramer = (revision: Revision): Framer => (revision === 1 ? frame
 
 /** Reads frames of one direction. Errors: those of the preamble, BadSegmentCrc, BadLateStatus. */
 export const crcDeframer = (revision: Revision, isCrcOptional = false): Deframer => {
-  const fits: CrcCheck = (crc, segment) => (isCrcOptional && crc === 0) || crc === segmentCrc(segment)
+  const crcMatches: CrcCheck = (crc, segment) => (isCrcOptional && crc === 0) || crc === segmentCrc(segment)
   let preamble: Preamble | undefined
   let skipping: Skipping | undefined
   const layout = revision === 1 ? revision1 : revision0
@@ -60,8 +60,8 @@ export const crcDeframer = (revision: Revision, isCrcOptional = false): Deframer
       } else if (bytes.length < layout.bodyBytes(preamble)) return E.right(undefined)
       const body =
         skipping === undefined
-          ? layout.readBody(bytes, preamble, fits)
-          : endSkipped(bytes, skipping.frame, fits)
+          ? layout.readBody(bytes, preamble, crcMatches)
+          : endSkipped(bytes, skipping.frame, crcMatches)
       preamble = skipping = undefined
       if (E.isLeft(body) || body.right !== undefined) return body
     }
@@ -76,7 +76,7 @@ interface Layout {
   readonly readBody: (
     bytes: ByteQueue,
     preamble: Preamble,
-    fits: CrcCheck,
+    crcMatches: CrcCheck,
   ) => E.Either<FrameError, WireFrame | undefined>
 }
 
@@ -91,9 +91,9 @@ const revision1: Layout = {
       : sum(segmentBytes) +
         (segmentBytes[0] === 0 ? 0 : CRC_BYTES) +
         (segmentBytes.length > 1 ? EPILOGUE_BYTES : 0),
-  readBody: (bytes, { tag, segmentBytes, skippedBytes }, fits) => {
+  readBody: (bytes, { tag, segmentBytes, skippedBytes }, crcMatches) => {
     const segments = [bytes.take(segmentBytes[0] ?? 0)]
-    if (segmentBytes[0] !== 0 && !fits(bytes.take(CRC_BYTES).readUInt32LE(0), segments[0]))
+    if (segmentBytes[0] !== 0 && !crcMatches(bytes.take(CRC_BYTES).readUInt32LE(0), segments[0]))
       return E.left({ _tag: 'BadSegmentCrc', segment: 0 })
     if (segmentBytes.length === 1) return E.right({ tag, segments })
     if (skippedBytes !== undefined) {
@@ -107,7 +107,7 @@ const revision1: Layout = {
     if (validated === 'bad') return E.left({ _tag: 'BadLateStatus', status })
     if (validated === 'aborted') return SKIPPED
     for (let i = 1; i < segments.length; i++)
-      if (!fits(epilogue.readUInt32LE(1 + (i - 1) * CRC_BYTES), segments[i]))
+      if (!crcMatches(epilogue.readUInt32LE(1 + (i - 1) * CRC_BYTES), segments[i]))
         return E.left({ _tag: 'BadSegmentCrc', segment: i })
     return E.right({ tag, segments })
   },
@@ -115,12 +115,12 @@ const revision1: Layout = {
 
 const revision0: Layout = {
   bodyBytes: ({ segmentBytes }) => sum(segmentBytes) + EPILOGUE_BYTES_REVISION_0,
-  readBody: (bytes, { tag, segmentBytes }, fits) => {
+  readBody: (bytes, { tag, segmentBytes }, crcMatches) => {
     const segments = segmentBytes.map((length) => bytes.take(length))
     const epilogue = bytes.take(EPILOGUE_BYTES_REVISION_0)
     if (isAbortedRevision0(epilogue.readUInt8(0))) return SKIPPED
     for (let i = 0; i < segments.length; i++)
-      if (!fits(epilogue.readUInt32LE(1 + i * CRC_BYTES), segments[i]))
+      if (!crcMatches(epilogue.readUInt32LE(1 + i * CRC_BYTES), segments[i]))
         return E.left({ _tag: 'BadSegmentCrc', segment: i })
     return E.right({ tag, segments })
   },
@@ -129,11 +129,11 @@ const revision0: Layout = {
 const endSkipped = (
   bytes: ByteQueue,
   frame: WireFrame,
-  fits: CrcCheck,
+  crcMatches: CrcCheck,
 ): E.Either<FrameError, WireFrame | undefined> => {
   const epilogue = bytes.take(EPILOGUE_BYTES_REVISION_0)
   if (isAbortedRevision0(epilogue.readUInt8(0))) return SKIPPED
-  return fits(epilogue.readUInt32LE(1), frame.segments[0])
+  return crcMatches(epilogue.readUInt32LE(1), frame.segments[0])
     ? E.right(frame)
     : E.left({ _tag: 'BadSegmentCrc', segment: 0 })
 }

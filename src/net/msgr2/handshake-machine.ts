@@ -14,11 +14,11 @@ import { AUTH_ROUNDS_MAX, SESSION_ROUNDS_MAX } from '../limit.ts'
 import type { ControlFrame } from './frame.ts'
 import type { HandshakeEvent, SessionFrame } from './handshake-event.ts'
 import {
-  bannerFits,
+  isBannerCompatible,
   type HandshakeContext,
   type HandshakeEffect,
   type HandshakeInput,
-  modeFits,
+  isModeUsable,
 } from './handshake-setup.ts'
 import { sameSignature } from './secure.ts'
 
@@ -66,7 +66,8 @@ const validate = (context: HandshakeContext, { frame }: { readonly frame: Sessio
 const bannerReceived =
   (value: HandshakeState): Handler<'BannerReceived'> =>
   (context, { banner }) => {
-    if (!bannerFits(banner)) return close(context, 'peer requires messenger features that are not supported')
+    if (!isBannerCompatible(banner))
+      return close(context, 'peer requires messenger features that are not supported')
     const hello = { _tag: 'HELLO', entityType: context.ownType, peerAddr: context.peerAddr } as const
     return to(value, context, { type: 'UseBanner', params: { banner } }, sendFrame(hello))
   }
@@ -80,7 +81,7 @@ const sign = (
   secrets: { readonly sessionKey: Buffer | undefined; readonly connectionSecret: Buffer },
   ...first: HandshakeEffect[]
 ): Step =>
-  modeFits(mode, secrets.connectionSecret)
+  isModeUsable(mode, secrets.connectionSecret)
     ? to(
         'SIGNING',
         context,

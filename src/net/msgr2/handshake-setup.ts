@@ -69,8 +69,8 @@ export type HandshakeEffect = {
 }[keyof EffectParams]
 
 // A secret too short for keys means that secure mode was chosen with an authentication method that has no secret.
-export const modeFits = (mode: number, secret: Buffer): boolean =>
+export const isModeUsable = (mode: number, secret: Buffer): boolean =>
   mode === CON_MODE.crc || (mode === CON_MODE.secure && secret.length >= CONNECTION_SECRET_BYTES)
 
-export const bannerFits = ({ required, supported }: Banner): boolean =>
+export const isBannerCompatible = ({ required, supported }: Banner): boolean =>
   (required & ~MSGR2_FEATURES_SUPPORTED) === 0n && (MSGR2_FEATURES_REQUIRED & ~supported) === 0n

@@ -132,8 +132,8 @@ export const secureFramer = ({ key, nonce }: StreamKey, revision: Revision, gcm:
       if (iv === undefined) return E.left({ _tag: 'NonceExhausted' })
       if (whole !== undefined) at = sealInto(whole, at, plain, gcm.sealing(key, iv))
       else {
-        const kept = Buffer.from(iv)
-        out.push(new SealedBulk(plain, () => gcm.sealing(key, kept)))
+        const ivCopy = Buffer.from(iv)
+        out.push(new SealedBulk(plain, () => gcm.sealing(key, ivCopy)))
       }
     }
     if (whole !== undefined) out.push(whole)

@@ -13,12 +13,12 @@ import {
   reset,
   retried,
   serverIdentified,
-  type Own,
+  type OwnIdent,
   type Session,
 } from './session.ts'
 
 export interface Opening {
-  readonly own: Own
+  readonly own: OwnIdent
   /** The peer's address that was dialled. */
   readonly target: EntityAddr
   /** The client cookie for a new session: random, and not 0. */
@@ -36,7 +36,7 @@ export interface Outcome {
 }
 
 /** Requests the session over a new socket. */
-export const ask = (session: Session, { own, target, cookie }: Opening): Outcome => {
+export const requestSession = (session: Session, { own, target, cookie }: Opening): Outcome => {
   const [opened, frame] = openSession(session, own, target, cookie)
   const event: HandshakeEvent =
     frame._tag === 'CLIENT_IDENT' ? { type: 'IdentChosen', frame } : { type: 'ReconnectChosen', frame }
@@ -63,11 +63,11 @@ export const applyReply = (session: Session, frame: SessionFrame, opening: Openi
     case 'SESSION_RECONNECT_OK':
       return established(reconnected(session, frame.messageSeq))
     case 'SESSION_RETRY':
-      return ask(retried(session, frame.connectSeq), opening)
+      return requestSession(retried(session, frame.connectSeq), opening)
     case 'SESSION_RETRY_GLOBAL':
-      return ask({ ...session, globalSeq: opening.nextGlobalSeq(frame.globalSeq) }, opening)
+      return requestSession({ ...session, globalSeq: opening.nextGlobalSeq(frame.globalSeq) }, opening)
     case 'SESSION_RESET':
-      return { ...ask(reset(session, frame.full), opening), remoteReset: frame.full }
+      return { ...requestSession(reset(session, frame.full), opening), remoteReset: frame.full }
     case 'WAIT':
       return refused('simultaneous connect: the socket of the peer is used', { ...session, phase: 'WAIT' })
     case 'IDENT_MISSING_FEATURES':

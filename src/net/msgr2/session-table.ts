@@ -16,7 +16,7 @@ import {
 import { peerMonitorAddr } from '../msgr1/upgrade.ts'
 import { FLAG_LOSSY, type ClientIdent, type ServerIdent, type SessionReconnect } from './frame.ts'
 import type { SessionFrame } from './handshake-event.ts'
-import { acknowledged, newSession, reset, asReady, type Own, type Session } from './session.ts'
+import { acknowledged, newSession, reset, asReady, type OwnIdent, type Session } from './session.ts'
 
 export type Verdict =
   /** Close the socket. */
@@ -32,7 +32,7 @@ export type Verdict =
     }
 
 /** What a new session takes from the messenger: the next global_seq, and a random cookie that is not 0. */
-interface Fresh {
+interface NewSessionIds {
   readonly globalSeq: bigint
   readonly cookie: bigint
 }
@@ -41,7 +41,7 @@ interface Fresh {
 const GLOBAL_SEQ_OURS_MIN = 1_000_000_000_000n
 
 /** What is wrong with a CLIENT_IDENT, regardless of its session; undefined for a valid one. */
-export const identProblem = (ident: ClientIdent, own: Own): Verdict | undefined => {
+export const identProblem = (ident: ClientIdent, own: OwnIdent): Verdict | undefined => {
   const [first] = ident.addrs
   if (first === undefined || isBlankAddr(first)) return { _tag: 'Refuse', reason: 'peer has no address' }
   if (!own.addrs.some((addr) => sameAddr(addr, ident.target)))
@@ -52,7 +52,7 @@ export const identProblem = (ident: ClientIdent, own: Own): Verdict | undefined 
 }
 
 /** SERVER_IDENT for a peer without a session: any peer but a monitor. */
-export const lossyServerIdent = (own: Own, globalSeq: bigint): ServerIdent => ({
+export const lossyServerIdent = (own: OwnIdent, globalSeq: bigint): ServerIdent => ({
   ...serverIdent(own, { globalSeq, cookie: 0n }),
   flags: FLAG_LOSSY,
 })
@@ -67,8 +67,8 @@ export const lossyServerIdent = (own: Own, globalSeq: bigint): ServerIdent => ({
 export const validateIdent = (
   existing: Session | undefined,
   ident: ClientIdent,
-  own: Own,
-  fresh: Fresh,
+  own: OwnIdent,
+  fresh: NewSessionIds,
 ): Verdict => {
   const accept = (session: Session, remoteReset = false): Verdict => ({
     _tag: 'Accept',
@@ -93,35 +93,35 @@ export const validateIdent = (
     return accept(reset(existing, true), true)
   if (existing.clientCookie === ident.cookie) return accept(existing)
   return ourSocketWins(existing, ident.addrs, own)
-    ? { _tag: 'Correct', frame: { _tag: 'WAIT' }, existing: { ...existing, nudged: true } }
+    ? { _tag: 'Correct', frame: { _tag: 'WAIT' }, existing: { ...existing, mustConnect: true } }
     : accept(existing)
 }
 
 /** Validates SESSION_RECONNECT. */
 export const validateReconnect = (
   existing: Session | undefined,
-  ask: SessionReconnect,
-  own: Own,
+  reconnect: SessionReconnect,
+  own: OwnIdent,
 ): Verdict => {
   const correct = (frame: SessionFrame): Verdict => ({ _tag: 'Correct', frame, existing })
 
-  if (existing === undefined || existing.clientCookie !== ask.clientCookie)
+  if (existing === undefined || existing.clientCookie !== reconnect.clientCookie)
     return correct({ _tag: 'SESSION_RESET', full: true })
   // We were the client and never saw SERVER_IDENT; the peer did send it, and resumes.
   if (existing.serverCookie === 0n) return correct({ _tag: 'SESSION_RESET', full: false })
-  if (existing.peerGlobalSeq > ask.globalSeq)
+  if (existing.peerGlobalSeq > reconnect.globalSeq)
     return correct({ _tag: 'SESSION_RETRY_GLOBAL', globalSeq: existing.peerGlobalSeq })
-  if (existing.connectSeq > ask.connectSeq)
+  if (existing.connectSeq > reconnect.connectSeq)
     return correct({ _tag: 'SESSION_RETRY', connectSeq: existing.connectSeq })
-  if (existing.connectSeq === ask.connectSeq && ourSocketWins(existing, existing.peerAddrs, own))
+  if (existing.connectSeq === reconnect.connectSeq && ourSocketWins(existing, existing.peerAddrs, own))
     return correct({ _tag: 'WAIT' })
   return {
     _tag: 'Accept',
     frame: { _tag: 'SESSION_RECONNECT_OK', messageSeq: existing.inSeq },
     session: {
-      ...asReady(acknowledged(existing, ask.messageSeq)),
-      connectSeq: ask.connectSeq,
-      peerGlobalSeq: ask.globalSeq,
+      ...asReady(acknowledged(existing, reconnect.messageSeq)),
+      connectSeq: reconnect.connectSeq,
+      peerGlobalSeq: reconnect.globalSeq,
     },
     remoteReset: false,
   }
@@ -138,14 +138,14 @@ export const peerKey = (addrs: EntityAddrvec): string =>
  * Differs (timing): When two monitors connect to each other at the same time, only an attempt that is under way can win. In Ceph an attempt
  *          that is still in its backoff delay can win too, and the peer then waits for it for up to 15 s.
  */
-const ourSocketWins = ({ phase }: Session, peerAddrs: EntityAddrvec, own: Own): boolean => {
+const ourSocketWins = ({ phase }: Session, peerAddrs: EntityAddrvec, own: OwnIdent): boolean => {
   if (phase !== 'CONNECTING' && phase !== 'WAIT') return false
   const theirs = peerMonitorAddr(peerAddrs)
   const ours = peerMonitorAddr(own.addrs)
   return theirs !== undefined && ours !== undefined && compareAddr(theirs, ours) > 0
 }
 
-const serverIdent = (own: Own, fresh: Fresh): ServerIdent => ({
+const serverIdent = (own: OwnIdent, fresh: NewSessionIds): ServerIdent => ({
   _tag: 'SERVER_IDENT',
   addrs: own.addrs,
   gid: own.num,

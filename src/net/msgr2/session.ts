@@ -13,7 +13,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../../base/assert.ts'
 import { sameAddr, type EntityAddr, type EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import type { RawMessage } from '../../message/raw.ts'
-import { EMPTY_FIFO, itemsOf, oldest, pushed, shifted, type Fifo } from '../../base/fifo.ts'
+import { EMPTY_FIFO, fifoItems, fifoPeek, fifoPush, fifoShift, type Fifo } from '../../base/fifo.ts'
 import { FLAG_LOSSY, type ClientIdent, type ServerIdent, type SessionReconnect } from './frame.ts'
 import { BACKOFF_MS_INITIAL, BACKOFF_MS_MAX } from '../limit.ts'
 
@@ -45,11 +45,11 @@ export interface Session {
   readonly queuedBytes: number
   readonly backoffMs: number
   /** We have replied to the peer with WAIT, so we must connect even with nothing to send. */
-  readonly nudged: boolean
+  readonly mustConnect: boolean
 }
 
 /** The properties of this process that IDENT frames carry. */
-export interface Own {
+export interface OwnIdent {
   readonly addrs: EntityAddrvec
   readonly num: bigint
   readonly featuresSupported: bigint
@@ -72,7 +72,7 @@ export const newSession = (peerAddrs: EntityAddrvec): Session => ({
   waiting: EMPTY_FIFO,
   queuedBytes: 0,
   backoffMs: 0,
-  nudged: false,
+  mustConnect: false,
 })
 
 /** Payload bytes of a message. */
@@ -94,24 +94,24 @@ export const enqueue = (
   if (session.sent.length + session.waiting.length >= queueMessagesMax)
     return E.left(`too many queued messages: ${queueMessagesMax}`)
   if (queuedBytes > queueBytesMax) return E.left(`too many queued bytes: ${queuedBytes}`)
-  return E.right({ ...session, waiting: pushed(session.waiting, message), queuedBytes })
+  return E.right({ ...session, waiting: fifoPush(session.waiting, message), queuedBytes })
 }
 
 /** Numbers the waiting messages and moves them to `sent`. Shape: the returned messages must be sent in this order. */
 export const takeWaiting = (session: Session): readonly [Session, readonly RawMessage[]] => {
   if (session.waiting.length === 0) return [session, []]
   let { outSeq, sent } = session
-  const messages = itemsOf(session.waiting).map((message) => ({ ...message, seq: ++outSeq }))
-  for (const message of messages) sent = pushed(sent, message)
+  const messages = fifoItems(session.waiting).map((message) => ({ ...message, seq: ++outSeq }))
+  for (const message of messages) sent = fifoPush(sent, message)
   return [{ ...session, outSeq, sent, waiting: EMPTY_FIFO }, messages]
 }
 
 /** The peer has every message up to `seq`. */
 export const acknowledged = (session: Session, seq: bigint): Session => {
   let { sent, queuedBytes } = session
-  for (let first = oldest(sent); first !== undefined && first.seq <= seq; first = oldest(sent)) {
+  for (let first = fifoPeek(sent); first !== undefined && first.seq <= seq; first = fifoPeek(sent)) {
     queuedBytes -= messageBytes(first)
-    sent = shifted(sent)
+    sent = fifoShift(sent)
   }
   return sent === session.sent ? session : { ...session, sent, queuedBytes }
 }
@@ -133,7 +133,7 @@ export const connecting = (session: Session, globalSeq: bigint): Session => ({
  */
 export const openSession = (
   session: Session,
-  own: Own,
+  own: OwnIdent,
   target: EntityAddr,
   cookie: bigint,
 ): readonly [Session, ClientIdent | SessionReconnect] => {
@@ -154,7 +154,7 @@ export const openSession = (
   return [{ ...session, clientCookie }, ident]
 }
 
-const reconnectFrame = (session: Session, own: Own): SessionReconnect => ({
+const reconnectFrame = (session: Session, own: OwnIdent): SessionReconnect => ({
   _tag: 'SESSION_RECONNECT',
   addrs: own.addrs,
   clientCookie: session.clientCookie,
@@ -208,7 +208,7 @@ export const reset = (session: Session, full: boolean): Session =>
         phase: session.phase,
         globalSeq: session.globalSeq,
         backoffMs: session.backoffMs,
-        nudged: session.nudged,
+        mustConnect: session.mustConnect,
       }
     : { ...session, serverCookie: 0n, connectSeq: 0n, inSeq: 0n }
 
@@ -217,7 +217,7 @@ export const asReady = (session: Session): Session => ({
   ...session,
   phase: 'READY',
   backoffMs: 0,
-  nudged: false,
+  mustConnect: false,
 })
 
 /** What to do after a socket was lost. */
@@ -232,7 +232,7 @@ type AfterLoss =
  * Source: ProtocolV2.cc _fault.
  */
 export const socketLost = (session: Session): readonly [Session, AfterLoss] => {
-  const idle = session.sent.length + session.waiting.length === 0 && !session.nudged
+  const idle = session.sent.length + session.waiting.length === 0 && !session.mustConnect
   if (idle && session.phase !== 'WAIT') return [{ ...session, phase: 'STANDBY' }, { _tag: 'StandBy' }]
   if (session.phase === 'READY' || session.phase === 'STANDBY')
     return [attempting(session, 0), { _tag: 'Reconnect', afterMs: 0 }]

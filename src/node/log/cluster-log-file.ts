@@ -26,12 +26,12 @@ interface ClusterLogLine {
 
 export class ClusterLogFile {
   private readonly options: () => OptionsView
-  private readonly complain: (text: string) => void
+  private readonly reportError: (text: string) => void
   private current: { readonly paths: string; readonly writer: LineWriter } | undefined
 
-  constructor(options: () => OptionsView, complain: (text: string) => void) {
+  constructor(options: () => OptionsView, reportError: (text: string) => void) {
     this.options = options
-    this.complain = complain
+    this.reportError = reportError
   }
 
   /** Queues one line, truncated and escaped as in a monitor's own log, for the file of its channel, unless the options exclude it. */
@@ -39,12 +39,12 @@ export class ClusterLogFile {
     const options = this.options()
     const paths = options.string('mon_cluster_log_file')
     const path = channelSetting(paths, channel)
-    const least = channelSetting(options.string('mon_cluster_log_file_level'), channel)
-    if (path === '' || !options.bool('mon_cluster_log_to_file') || !isLevelWritten(level, least)) return
+    const minLevel = channelSetting(options.string('mon_cluster_log_file_level'), channel)
+    if (path === '' || !options.bool('mon_cluster_log_to_file') || !isLevelWritten(level, minLevel)) return
     if (this.current?.paths !== paths) {
       // New paths get a new writer, as the previous writer may be blocked.
       void this.close()
-      this.current = { paths, writer: new LineWriter(FILES, this.complain) }
+      this.current = { paths, writer: new LineWriter(FILES, this.reportError) }
     }
     this.current.writer.write(path, `${oneLine(line, LINE_CHARS_MAX)}\n`)
   }

@@ -18,7 +18,7 @@ import { printLogEntry } from '../../service/log/print.ts'
 import { ClusterLogFile } from './cluster-log-file.ts'
 import type { LogPosition } from './log-position.ts'
 import { LINE_CHARS_MAX, type Logger } from './logger.ts'
-import { Receivers, type PLACES } from './receivers.ts'
+import { Receivers, type SOCKET_PATHS } from './receivers.ts'
 
 // Source: syslog(3). An unknown name stands for `user`.
 const FACILITIES =
@@ -49,13 +49,13 @@ export class ClusterLog {
     options: () => OptionsView,
     { error, toStderr }: Pick<Logger, 'error' | 'toStderr'>,
     position?: LogPosition,
-    places?: typeof PLACES,
+    socketPaths?: typeof SOCKET_PATHS,
   ) {
     this.position = position
     this.options = options
     this.toStderr = toStderr
     this.file = new ClusterLogFile(options, error)
-    this.receivers = new Receivers(error, places)
+    this.receivers = new Receivers(error, socketPaths)
   }
 
   /** Runs a cluster log effect. `version` is the last version of the log that the monitor has read. */

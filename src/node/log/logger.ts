@@ -16,7 +16,7 @@ import { LOG_SUBSYSTEMS } from '../../monitor/effect.ts'
 import { now } from '../os/clock.ts'
 import { LineWriter } from './line-writer.ts'
 import { FileOutput, STDERR_OUTPUT } from './outputs.ts'
-import { PLACES, Receivers } from './receivers.ts'
+import { SOCKET_PATHS, Receivers } from './receivers.ts'
 import { describeSystemError } from '../os/system-error.ts'
 
 export interface Logger {
@@ -74,14 +74,14 @@ const print = ({ time, level, text }: Entry): string =>
   `${logTime(time)} ${THREAD} ${String(level).padStart(2)} ${text}`
 
 /** A logger that follows `options`. If the file cannot be opened, that is reported on stderr and the monitor continues. */
-export const loggerOf = (initial: Options, places?: typeof PLACES): Logger => {
+export const loggerOf = (initial: Options, socketPaths?: typeof SOCKET_PATHS): Logger => {
   // An error of one output is logged to all others, and to stderr in any case.
   const report = (text: string): void => {
     log('none', -1, text)
     if (!options.bool('log_to_stderr') && !options.bool('err_to_stderr')) sink.toStderr(`${text}\n`)
   }
   const sink = sinkOf(initial, report)
-  const receivers = new Receivers(report, places)
+  const receivers = new Receivers(report, socketPaths)
   const recent: Entry[] = []
   let options = initial
   let levels = new Map<string, readonly [written: number, gathered: number]>()
@@ -98,7 +98,7 @@ export const loggerOf = (initial: Options, places?: typeof PLACES): Logger => {
   const write = (entry: Entry): void => {
     const line = print(entry)
     sink.write(`${line}\n`, entry.level < 0)
-    sendElsewhere(receivers, options, entry, line)
+    sendToReceivers(receivers, options, entry, line)
   }
 
   const gathered = (): readonly Entry[] => recent.slice(-options.int('log_max_recent'))
@@ -116,10 +116,10 @@ export const loggerOf = (initial: Options, places?: typeof PLACES): Logger => {
   }
 
   const error = (text: string): void => {
-    const isEnded = text.endsWith('\n')
-    for (const line of (isEnded ? text.slice(0, -1) : text).split('\n')) log('none', -1, line)
+    const endsWithNewline = text.endsWith('\n')
+    for (const line of (endsWithNewline ? text.slice(0, -1) : text).split('\n')) log('none', -1, line)
     // As in Ceph, an empty line follows a text that ends with a newline; it is not an entry of its own.
-    if (isEnded) sink.write('\n', true)
+    if (endsWithNewline) sink.write('\n', true)
   }
 
   return {
@@ -154,7 +154,7 @@ const severityOf = (level: number): number =>
 /**
  * Sends a line to syslog, journald and Graylog, as configured. Source: ceph src/log/Log.cc Log::_flush, src/common/Journald.cc, Graylog.cc.
  */
-const sendElsewhere = (receivers: Receivers, options: Options, entry: Entry, line: string): void => {
+const sendToReceivers = (receivers: Receivers, options: Options, entry: Entry, line: string): void => {
   const { time, subsystem, level, text } = entry
   const goesTo = (output: string): boolean =>
     options.bool(`log_to_${output}`) || (level < 0 && options.bool(`err_to_${output}`))

@@ -17,7 +17,7 @@ import { describeSystemError } from '../os/system-error.ts'
 import { LineWriter, type Output, type Written } from './line-writer.ts'
 
 /** The standard paths on Linux; tests use others. */
-export const PLACES = { syslog: '/dev/log', journal: '/run/systemd/journal/socket' }
+export const SOCKET_PATHS = { syslog: '/dev/log', journal: '/run/systemd/journal/socket' }
 const PROGRAM = 'ceph-mon'
 const PORT_MAX = 65_535
 const LOOKUP_AGAIN_MS = 60_000
@@ -25,26 +25,26 @@ const LOOKUP_AGAIN_MS = 60_000
 type Fields = Readonly<Record<string, string | number | bigint>>
 
 export class Receivers {
-  private readonly complain: (text: string) => void
-  private readonly places: typeof PLACES
+  private readonly reportError: (text: string) => void
+  private readonly socketPaths: typeof SOCKET_PATHS
   private readonly writers = new Map<string, LineWriter>()
   private isClosed = false
 
-  constructor(complain: (text: string) => void, places = PLACES) {
-    this.complain = complain
-    this.places = places
+  constructor(reportError: (text: string) => void, socketPaths = SOCKET_PATHS) {
+    this.reportError = reportError
+    this.socketPaths = socketPaths
   }
 
   /** `priority` combines the facility and the severity, as in syslog(3). */
   syslog(priority: number, text: string): void {
     const [, month, day = '', , clock] = new Date().toString().split(' ')
     const time = `${month} ${day.replace(/^0/, ' ')} ${clock}`
-    this.send(this.places.syslog, local, `<${priority}>${time} ${PROGRAM}: ${text}`)
+    this.send(this.socketPaths.syslog, local, `<${priority}>${time} ${PROGRAM}: ${text}`)
   }
 
   journal(severity: number, fields: Fields): void {
     const all = Object.entries({ SYSLOG_IDENTIFIER: PROGRAM, PRIORITY: severity, ...fields })
-    this.send(this.places.journal, local, all.map(([name, value]) => `${name}=${value}\n`).join(''))
+    this.send(this.socketPaths.journal, local, all.map(([name, value]) => `${name}=${value}\n`).join(''))
   }
 
   graylog(host: string, port: number, fields: Fields): void {
@@ -66,7 +66,7 @@ export class Receivers {
   private send(name: string, open: (name: string) => Output['write'], text: string): void {
     if (this.isClosed) return
     const writer =
-      this.writers.get(name) ?? new LineWriter({ write: open(name), isDatagram: true }, this.complain)
+      this.writers.get(name) ?? new LineWriter({ write: open(name), isDatagram: true }, this.reportError)
     this.writers.set(name, writer)
     writer.write(name, text)
   }

@@ -17,16 +17,16 @@ const ARG_START = 45
 export const showCommandLine = (program: string, argumentCount: number): void =>
   void systemError(() => {
     const before = readFileSync('/proc/self/cmdline')
-    const words = before.toString('latin1').split('\0').slice(0, -1)
-    const shown = `${[program, ...words.slice(words.length - argumentCount)].join('\0')}\0`
-    if (shown.length > before.length) return
+    const args = before.toString('latin1').split('\0').slice(0, -1)
+    const commandLine = `${[program, ...args.slice(args.length - argumentCount)].join('\0')}\0`
+    if (commandLine.length > before.length) return
     const stat = readFileSync('/proc/self/stat', 'latin1')
     const address = Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[ARG_START])
     const memory = openSync('/proc/self/mem', 'r+')
     try {
       const found = Buffer.alloc(before.length)
       readSync(memory, found, 0, found.length, address)
-      if (found.equals(before)) writeSync(memory, shown.padEnd(before.length, '\0'), address, 'latin1')
+      if (found.equals(before)) writeSync(memory, commandLine.padEnd(before.length, '\0'), address, 'latin1')
     } finally {
       closeSync(memory)
     }

@@ -24,23 +24,23 @@ export const reportReady = (): void => {
   const setsid = koffi.load(null).func('setsid', 'int', []) as () => number
   setsid()
   redirectStderr('/dev/null')
-  tell('ready')
+  sendStatus('ready')
 }
 
 /** Makes the waiting script run the command again in the foreground. */
-export const giveBack = (): void => tell('no daemon')
+export const requestForeground = (): void => sendStatus('no daemon')
 
 /** Reports the exit code to the script, if it is still waiting. */
-export const reportEnd = (code: number): void => tell(`${code}`)
+export const reportExit = (code: number): void => sendStatus(`${code}`)
 
 // The environment records whether the status was sent, as the start script and the monitor's script each have a copy of this
 // module. Afterwards the descriptor may belong to another file.
-const tell = (word: string): void => {
+const sendStatus = (status: string): void => {
   if (!isBackground(process.env)) return
   const fd = Number(process.env['MONCLAVE_BACKGROUND'])
   delete process.env['MONCLAVE_BACKGROUND']
   // The write fails when the script was killed.
-  const written = systemError(() => writeSync(fd, word))
+  const written = systemError(() => writeSync(fd, status))
   if (E.isRight(written)) closeSync(fd)
 }
 

@@ -12,7 +12,7 @@ const [readdir, stat, statfs] = [promisify(fs.readdir), promisify(fs.stat), prom
 export class DiskMeter {
   private readonly monData: string
   private changes = 0
-  private known: { readonly changes: number; readonly storeBytes: number } | undefined
+  private lastMeasured: { readonly changes: number; readonly storeBytes: number } | undefined
 
   constructor(monData: string) {
     this.monData = monData
@@ -33,10 +33,10 @@ export class DiskMeter {
   )
 
   private async storeBytes(): Promise<number> {
-    const { changes, known } = this
-    if (known?.changes === changes) return known.storeBytes
+    const { changes, lastMeasured } = this
+    if (lastMeasured?.changes === changes) return lastMeasured.storeBytes
     const storeBytes = await directoryBytes(join(this.monData, 'store.db'))
-    this.known = { changes, storeBytes }
+    this.lastMeasured = { changes, storeBytes }
     return storeBytes
   }
 }

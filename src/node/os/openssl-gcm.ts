@@ -27,7 +27,7 @@ interface Evp {
     engine: null,
     key: Buffer | null,
     nonce: Buffer | null,
-    seals: number,
+    isEncrypting: number,
   ) => number
   readonly update: (context: Pointer, output: Buffer, written: Buffer, input: Buffer, bytes: number) => number
   readonly final: (context: Pointer, output: Buffer, written: Buffer) => number
@@ -57,7 +57,7 @@ class Context implements GcmRun {
   private readonly evp: Evp
   private readonly idle: Context[]
   private readonly pointer: Pointer
-  private seals = false
+  private isEncrypting = false
 
   constructor(evp: Evp, idle: Context[]) {
     this.evp = evp
@@ -67,10 +67,13 @@ class Context implements GcmRun {
     invariant(evp.init(this.pointer, evp.cipher(), null, null, null, 1) === 1, 'OpenSSL lacks AES-128-GCM')
   }
 
-  begin(key: Buffer, nonce: Buffer, seals: boolean): this {
+  begin(key: Buffer, nonce: Buffer, isEncrypting: boolean): this {
     invariant(key.length === KEY_BYTES && nonce.length === NONCE_BYTES, 'key or nonce of the wrong size')
-    this.seals = seals
-    invariant(this.evp.init(this.pointer, null, null, key, nonce, Number(seals)) === 1, 'a key was refused')
+    this.isEncrypting = isEncrypting
+    invariant(
+      this.evp.init(this.pointer, null, null, key, nonce, Number(isEncrypting)) === 1,
+      'a key was refused',
+    )
     return this
   }
 
@@ -84,7 +87,7 @@ class Context implements GcmRun {
     invariant(tag.length >= TAG_BYTES, 'the buffer is too small for a tag')
     const { evp, pointer } = this
     this.idle.push(this)
-    if (this.seals) {
+    if (this.isEncrypting) {
       const isDone =
         evp.final(pointer, tag, WRITTEN) === 1 && evp.control(pointer, GET_TAG, TAG_BYTES, tag) === 1
       invariant(isDone, 'a cipher made no tag')

@@ -16,7 +16,7 @@ import {
 import { join } from 'node:path'
 import { systemError } from './system-error.ts'
 
-interface ClosedDirectory {
+interface RestrictedDirectory {
   /** The directory's permissions before the change. */
   readonly mode: number
   /** How many files and directories in it were open to others. */
@@ -28,50 +28,50 @@ interface ClosedDirectory {
 const OTHERS = 0o077
 const PERMISSIONS = 0o7777
 // If an entry has become a link or a pipe since the check, opening it neither follows the link nor blocks.
-const AS_IT_IS = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK
+const OPEN_FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK
 
-const NOTHING: ClosedDirectory = { mode: 0, openCount: 0, problem: undefined }
+const NOTHING: RestrictedDirectory = { mode: 0, openCount: 0, problem: undefined }
 
 export const isOpenToOthers = (mode: number): boolean => (mode & OTHERS) !== 0
 
 /** Removes all permissions of group and others from a file or directory, by its descriptor. Anything else keeps its mode. */
-export const closeToOthers = (file: number): void => {
+export const makePrivate = (file: number): void => {
   const stats = fstatSync(file)
   if (isOpenToOthers(stats.mode) && (stats.isFile() || stats.isDirectory()))
     fchmodSync(file, stats.mode & PERMISSIONS & ~OTHERS)
 }
 
 /** Makes `directory` private, following it if it is a link, and returns its former state. */
-export const closeDirectory = (directory: string): ClosedDirectory =>
+export const makeDirectoryPrivate = (directory: string): RestrictedDirectory =>
   E.match(
-    (why: string): ClosedDirectory => ({ ...NOTHING, problem: `${directory}: ${why}` }),
-    closeEntry,
+    (why: string): RestrictedDirectory => ({ ...NOTHING, problem: `${directory}: ${why}` }),
+    makeEntryPrivate,
   )(systemError(() => realpathSync(directory)))
 
-const closeEntry = (path: string): ClosedDirectory => {
+const makeEntryPrivate = (path: string): RestrictedDirectory => {
   const stats = systemError(() => lstatSync(path))
   // The entry was removed in the meantime.
   if (E.isLeft(stats)) return NOTHING
   const isDirectory = stats.right.isDirectory()
   if (!isDirectory && !stats.right.isFile()) return NOTHING
   const mode = stats.right.mode & PERMISSIONS
-  const closed = isOpenToOthers(mode) ? systemError(() => closePath(path)) : E.right(undefined)
+  const restricted = isOpenToOthers(mode) ? systemError(() => makePathPrivate(path)) : E.right(undefined)
   // A directory that this user cannot list belongs to another user and is already private, such as lost+found.
   const names = isDirectory ? systemError(() => readdirSync(path)) : E.right([])
-  const inside = E.isLeft(names) ? [] : names.right.map((name) => closeEntry(join(path, name)))
+  const inside = E.isLeft(names) ? [] : names.right.map((name) => makeEntryPrivate(join(path, name)))
   return {
     mode,
     openCount: inside.reduce((sum, one) => sum + one.openCount + Number(isOpenToOthers(one.mode)), 0),
-    problem: E.isLeft(closed) ? `${path}: ${closed.left}` : inside.find(hasProblem)?.problem,
+    problem: E.isLeft(restricted) ? `${path}: ${restricted.left}` : inside.find(hasProblem)?.problem,
   }
 }
 
-const hasProblem = ({ problem }: ClosedDirectory): boolean => problem !== undefined
+const hasProblem = ({ problem }: RestrictedDirectory): boolean => problem !== undefined
 
-const closePath = (path: string): void => {
-  const file = openSync(path, AS_IT_IS)
+const makePathPrivate = (path: string): void => {
+  const file = openSync(path, OPEN_FLAGS)
   try {
-    closeToOthers(file)
+    makePrivate(file)
   } finally {
     closeSync(file)
   }

@@ -32,12 +32,12 @@ export const dropPrivileges = (options: Options): E.Either<string, readonly stri
   const match = options.string('setuser_match_path')
   const owner = match === '' ? E.right(account.right) : ownerOf(match)
   if (E.isLeft(owner)) return owner
-  const [{ uid, gid }, wanted] = [owner.right, account.right]
-  if ((wanted.uid !== 0 && wanted.uid !== uid) || (wanted.gid !== 0 && wanted.gid !== gid))
+  const [{ uid, gid }, requested] = [owner.right, account.right]
+  if ((requested.uid !== 0 && requested.uid !== uid) || (requested.gid !== 0 && requested.gid !== gid))
     return E.right([
-      `WARNING: will not setuid/gid: ${match} owned by ${uid}:${gid} and not requested ${wanted.uid}:${wanted.gid}`,
+      `WARNING: will not setuid/gid: ${match} owned by ${uid}:${gid} and not requested ${requested.uid}:${requested.gid}`,
     ])
-  return become(wanted)
+  return switchTo(requested)
 }
 
 const accountOf = (user: string): E.Either<string, Account> => {
@@ -76,7 +76,7 @@ const ownerOf = (path: string): E.Either<string, Account> =>
     (error) => `unable to stat setuser_match_path ${path}: ${describeSystemError(error)}`,
   )
 
-const become = ({ uid, gid, home }: Account): E.Either<string, readonly string[]> =>
+const switchTo = ({ uid, gid, home }: Account): E.Either<string, readonly string[]> =>
   E.tryCatch(
     () => {
       if (gid !== 0) {

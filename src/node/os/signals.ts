@@ -1,5 +1,5 @@
 /** The signals that a daemon handles. Source: ceph src/ceph_mon.cc, src/global/signal_handler.cc. */
-import { endAtOnce } from './end-at-once.ts'
+import { exitAtOnce } from './exit-at-once.ts'
 
 interface SignalHandlers {
   /** SIGTERM, SIGINT. */
@@ -12,7 +12,7 @@ interface SignalHandlers {
 export const handleSignals = (handlers: SignalHandlers): (() => void) => {
   let isStopping = false
   const stop = (signal: NodeJS.Signals): void => {
-    if (isStopping) endAtOnce(1)
+    if (isStopping) exitAtOnce(1)
     isStopping = true
     handlers.onShutdown(signal)
   }

@@ -1,6 +1,6 @@
 /** The size of libuv's pool in a monitor's process. */
 
-/** The threads that store/read-turns.ts assumes to be available. */
+/** The threads that store/read-scheduler.ts assumes to be available. */
 const STORE_THREADS = 4
 /** Stderr, the log file, the cluster log's files and the recorder: each has one operation at a time, which may never return. */
 const OUTPUT_THREADS = 4

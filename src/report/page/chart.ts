@@ -13,7 +13,7 @@ import { toneOf } from './tone.ts'
 const SPARE = 8
 
 /** The scroll position of the list, and its visible height. Units: pixels. */
-interface Seen {
+interface Viewport {
   readonly top: number
   readonly left: number
   readonly height: number
@@ -26,15 +26,15 @@ export class Chart {
   private readonly rejected: ReadonlySet<number>
   private readonly heads = el('div', { class: 'heads' })
   private readonly pills: readonly HTMLElement[]
-  private readonly drawn = document.createElementNS('http://www.w3.org/2000/svg', 'svg')
-  private readonly content = el('div', { class: 'content', role: 'presentation' }, this.drawn)
+  private readonly svg = document.createElementNS('http://www.w3.org/2000/svg', 'svg')
+  private readonly content = el('div', { class: 'content', role: 'presentation' }, this.svg)
   readonly list: HTMLElement
-  private readonly shown = new Map<number, HTMLElement>()
+  private readonly rowElements = new Map<number, HTMLElement>()
   private rows: Rows
   private chosen = -1
   private geometry: Geometry
   private isWaiting = false
-  private seen: Seen = { top: 0, left: 0, height: 0 }
+  private viewport: Viewport = { top: 0, left: 0, height: 0 }
 
   constructor(trace: Trace, rows: Rows, choose: (event: number) => void) {
     this.trace = trace
@@ -42,27 +42,27 @@ export class Chart {
     this.choose = choose
     // The other rejected events only wait for the first one.
     this.rejected = new Set(trace.data.checks.flatMap(({ rejected }) => rejected[0]?.event ?? []))
-    this.geometry = geometryOf(trace.own.length, 0)
-    this.pills = trace.own.map(() => el('span', { class: 'pill' }))
+    this.geometry = geometryOf(trace.eventsByMonitor.length, 0)
+    this.pills = trace.eventsByMonitor.map(() => el('span', { class: 'pill' }))
     this.heads.append(
       ...this.pills.map((pill, monitor) => el('div', {}, el('b', {}, trace.nameOf(monitor)), ' ', pill)),
     )
-    this.drawn.setAttribute('aria-hidden', 'true')
+    this.svg.setAttribute('aria-hidden', 'true')
     this.list = el(
       'div',
       { class: 'list', role: 'listbox', tabindex: '0', 'aria-label': 'Events of all monitors, in order' },
       this.content,
     )
     this.element = el('section', { class: 'chart', 'aria-label': 'Sequence chart' }, this.heads, this.list)
-    this.list.addEventListener('scroll', () => this.later())
+    this.list.addEventListener('scroll', () => this.scheduleDraw())
     new ResizeObserver(() => this.measure()).observe(this.list)
   }
 
   /** Replaces the rows, and scrolls to the selected event. */
   setRows(rows: Rows): void {
     this.rows = rows
-    for (const row of this.shown.values()) row.remove()
-    this.shown.clear()
+    for (const row of this.rowElements.values()) row.remove()
+    this.rowElements.clear()
     this.content.style.height = `${rows.count * ROW}px`
     this.reveal(this.chosen, true)
     this.draw()
@@ -70,7 +70,7 @@ export class Chart {
 
   /** Marks an event and scrolls to it when it is not visible. */
   select(event: number, isCentred: boolean): void {
-    this.shown.get(this.chosen)?.setAttribute('aria-selected', 'false')
+    this.rowElements.get(this.chosen)?.setAttribute('aria-selected', 'false')
     this.chosen = event
     this.reveal(event, isCentred)
     this.draw()
@@ -83,7 +83,7 @@ export class Chart {
 
   /** The visible part of all rows, from 0 to 1: its beginning and its end. */
   get window(): readonly [number, number] {
-    const { top, height } = this.seen
+    const { top, height } = this.viewport
     const whole = Math.max(1, this.rows.count * ROW)
     return [top / whole, Math.min(1, (top + height) / whole)]
   }
@@ -96,13 +96,13 @@ export class Chart {
   private reveal(event: number, isCentred: boolean): void {
     const top = this.rows.nearest(event) * ROW
     const { scrollTop, clientHeight } = this.list
-    const isSeen = top >= scrollTop && top + ROW <= scrollTop + clientHeight
-    if (isSeen) return
+    const isVisible = top >= scrollTop && top + ROW <= scrollTop + clientHeight
+    if (isVisible) return
     if (isCentred) this.list.scrollTop = top - clientHeight / 2
     else this.list.scrollTop = top < scrollTop ? top : top + ROW - clientHeight
   }
 
-  private later(): void {
+  private scheduleDraw(): void {
     if (this.isWaiting) return
     this.isWaiting = true
     requestAnimationFrame(() => {
@@ -112,51 +112,51 @@ export class Chart {
   }
 
   private measure(): void {
-    this.geometry = geometryOf(this.trace.own.length, this.list.clientWidth)
+    this.geometry = geometryOf(this.trace.eventsByMonitor.length, this.list.clientWidth)
     this.content.style.width = `${this.geometry.width}px`
     this.element.style.setProperty('--column', `${this.geometry.columnWidth}px`)
-    for (const [event, row] of this.shown) this.place(event, row)
+    for (const [event, row] of this.rowElements) this.place(event, row)
     this.draw()
   }
 
   private draw(): void {
     const { rows, trace, geometry, chosen, list } = this
     // Read before anything is changed: afterwards each read would make the browser lay out the page again.
-    this.seen = { top: list.scrollTop, left: list.scrollLeft, height: list.clientHeight }
-    const { top, left, height } = this.seen
+    this.viewport = { top: list.scrollTop, left: list.scrollLeft, height: list.clientHeight }
+    const { top, left, height } = this.viewport
     const first = Math.max(0, Math.floor(top / ROW) - SPARE)
     const last = Math.min(rows.count, Math.ceil((top + height) / ROW) + SPARE)
-    const wanted = new Set<number>()
-    for (let row = first; row < last; row++) wanted.add(rows.event(row))
-    for (const [event, row] of this.shown)
-      if (!wanted.has(event)) {
+    const visibleEvents = new Set<number>()
+    for (let row = first; row < last; row++) visibleEvents.add(rows.event(row))
+    for (const [event, row] of this.rowElements)
+      if (!visibleEvents.has(event)) {
         row.remove()
-        this.shown.delete(event)
+        this.rowElements.delete(event)
       }
     // Bottom up, so that each new row can be inserted before the next one: screen readers follow the order in the page.
     let below: HTMLElement | null = null
     for (let row = last - 1; row >= first; row--) {
       const event = rows.event(row)
-      const element: HTMLElement = this.shown.get(event) ?? this.make(event, row)
+      const element: HTMLElement = this.rowElements.get(event) ?? this.createRow(event, row)
       if (element.parentElement === null) this.content.insertBefore(element, below)
       below = element
     }
-    this.shown.get(chosen)?.setAttribute('aria-selected', 'true')
-    if (this.shown.has(chosen)) list.setAttribute('aria-activedescendant', `event-${chosen}`)
+    this.rowElements.get(chosen)?.setAttribute('aria-selected', 'true')
+    if (this.rowElements.has(chosen)) list.setAttribute('aria-activedescendant', `event-${chosen}`)
     else list.removeAttribute('aria-activedescendant')
     this.showModes()
-    this.drawn.style.top = `${first * ROW}px`
-    this.drawn.setAttribute('width', String(geometry.width))
-    this.drawn.setAttribute('height', String(Math.max(0, last - first) * ROW))
-    this.drawn.innerHTML = last > first ? drawing({ trace, rows, geometry, first, last, chosen }) : ''
+    this.svg.style.top = `${first * ROW}px`
+    this.svg.setAttribute('width', String(geometry.width))
+    this.svg.setAttribute('height', String(Math.max(0, last - first) * ROW))
+    this.svg.innerHTML = last > first ? drawing({ trace, rows, geometry, first, last, chosen }) : ''
     this.heads.style.transform = `translateX(${-left}px)`
     this.element.dispatchEvent(new Event('drawn'))
   }
 
   /** The monitors' modes at the selected event, or at the first visible event when that one is not visible. */
   private showModes(): void {
-    const { rows, trace, chosen, seen } = this
-    const [first, last] = [Math.ceil(seen.top / ROW), Math.floor((seen.top + seen.height) / ROW)]
+    const { rows, trace, chosen, viewport } = this
+    const [first, last] = [Math.ceil(viewport.top / ROW), Math.floor((viewport.top + viewport.height) / ROW)]
     const row = rows.nearest(chosen)
     const event = chosen >= 0 && row >= first && row < last ? chosen : rows.event(first)
     for (const [monitor, pill] of this.pills.entries()) {
@@ -167,7 +167,7 @@ export class Chart {
     }
   }
 
-  private make(event: number, row: number): HTMLElement {
+  private createRow(event: number, row: number): HTMLElement {
     const { trace, rows } = this
     const { name, machine } = trace.actionOf(event)
     const note = trace.noteOf(event)
@@ -197,7 +197,7 @@ export class Chart {
     element.style.top = `${row * ROW}px`
     element.addEventListener('click', () => this.choose(event))
     this.place(event, element)
-    this.shown.set(event, element)
+    this.rowElements.set(event, element)
     return element
   }
 

@@ -55,26 +55,26 @@ export class Details {
   private block(number: number): Promise<readonly TraceLine[]> {
     const old = this.blocks.get(number)
     if (old !== undefined) return old
-    const made = unpack<readonly TraceLine[]>(`block-${number}`)
-    this.blocks.set(number, made)
+    const unpacked = unpack<readonly TraceLine[]>(`block-${number}`)
+    this.blocks.set(number, unpacked)
     const [first] = this.blocks.keys()
     if (this.blocks.size > BLOCKS_MAX && first !== undefined) this.blocks.delete(first)
-    return made
+    return unpacked
   }
 
   private parts(event: number, line: TraceLine): readonly HTMLElement[] {
     const { trace } = this
     const { machine, name, ceph } = trace.actionOf(event)
     const rejected = this.rejected.get(event)
-    const place = trace.own[trace.monitorOf(event)]?.indexOf(event) ?? 0
-    const asked = line.out.map((item) => el('li', {}, fieldsText(item)))
+    const lineIndex = trace.eventsByMonitor[trace.monitorOf(event)]?.indexOf(event) ?? 0
+    const effects = line.out.map((item) => el('li', {}, fieldsText(item)))
     return [
       el('h2', {}, el('span', { class: machine }, name), ` on mon.${line.node}`),
       el(
         'p',
         { class: 'quiet' },
         eventLink(event, `Event ${count(event + 1)}`),
-        ` ${MACHINE[machine]}, line ${count(place + 1)} of its monitor’s trace`,
+        ` ${MACHINE[machine]}, line ${count(lineIndex + 1)} of its monitor’s trace`,
         ceph === '' ? '.' : `. In Ceph: ${ceph}.`,
       ),
       ...(rejected === undefined ? [] : [rejectionView(line, ...rejected)]),
@@ -83,7 +83,7 @@ export class Details {
       ...(Object.keys(line.args).length === 0
         ? []
         : [el('h3', {}, 'Event'), el('p', {}, fieldsText(line.args))]),
-      ...(asked.length === 0 ? [] : [el('h3', {}, 'Effects'), el('ul', {}, ...asked)]),
+      ...(effects.length === 0 ? [] : [el('h3', {}, 'Effects'), el('ul', {}, ...effects)]),
       el('h3', {}, 'Specification'),
       this.spec.element,
     ]

@@ -31,7 +31,7 @@ const middle = (scene: Scene, row: number): number => (row - scene.first + 0.5) 
 const bands = (scene: Scene): string => {
   const { trace, rows, geometry, first, last } = scene
   const paths = new Paths()
-  for (let monitor = 0; monitor < trace.own.length; monitor++) {
+  for (let monitor = 0; monitor < trace.eventsByMonitor.length; monitor++) {
     const x = geometry.line(monitor)
     let from = first
     let tone = toneOf(trace.modeAt(monitor, rows.event(first)))

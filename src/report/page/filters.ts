@@ -14,13 +14,13 @@ const kindSelect = (trace: Trace): HTMLSelectElement => {
   const counts = actions.map(() => 0)
   for (const action of events.action) counts[action] = (counts[action] ?? 0) + 1
   const groups = (['election', 'paxos'] as const).map((machine) => {
-    const options = actions.flatMap((action, place) =>
+    const options = actions.flatMap((action, index) =>
       action.machine === machine
         ? [
             el(
               'option',
               { value: `${machine} ${action.name}` },
-              `${action.name} (${count(counts[place] ?? 0)})`,
+              `${action.name} (${count(counts[index] ?? 0)})`,
             ),
           ]
         : [],
@@ -34,12 +34,12 @@ const kindSelect = (trace: Trace): HTMLSelectElement => {
 /** The controls; `onChange` is called with each new choice. */
 export const filtersView = (trace: Trace, onChange: (filter: Filter) => void): HTMLElement => {
   const kind = kindSelect(trace)
-  const tell = (): void => {
+  const notifyChange = (): void => {
     const monitors = boxes.flatMap(([box], monitor) => (box.checked ? [monitor] : []))
     onChange({ monitors: new Set(monitors), kind: kind.value })
   }
-  const boxes = trace.own.map((_, monitor) => monitorBox(trace.nameOf(monitor), tell))
-  kind.addEventListener('change', tell)
+  const boxes = trace.eventsByMonitor.map((_, monitor) => monitorBox(trace.nameOf(monitor), notifyChange))
+  kind.addEventListener('change', notifyChange)
   return el(
     'div',
     { class: 'filters', role: 'group', 'aria-label': 'Filters' },

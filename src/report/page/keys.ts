@@ -2,7 +2,7 @@
 import type { Rows } from './rows.ts'
 import type { Trace } from './trace.ts'
 
-interface Place {
+interface Cursor {
   readonly trace: Trace
   readonly rows: Rows
   readonly chosen: number
@@ -11,17 +11,17 @@ interface Place {
 }
 
 /** The event `steps` rows away, or the last one in that direction. */
-const away = ({ rows, chosen }: Place, steps: number): number =>
+const eventAtOffset = ({ rows, chosen }: Cursor, steps: number): number =>
   rows.event(Math.min(Math.max(0, rows.nearest(chosen) + steps), Math.max(0, rows.count - 1)))
 
 /** The event to which a key leads from the selected one; undefined or -1 when there is none. */
-const KEYS: Readonly<Record<string, (place: Place) => number | undefined>> = {
-  ArrowDown: (place) => away(place, 1),
-  ArrowUp: (place) => away(place, -1),
-  PageDown: (place) => away(place, place.pageRows),
-  PageUp: (place) => away(place, -place.pageRows),
-  Home: (place) => away(place, -Infinity),
-  End: (place) => away(place, Infinity),
+const KEYS: Readonly<Record<string, (cursor: Cursor) => number | undefined>> = {
+  ArrowDown: (cursor) => eventAtOffset(cursor, 1),
+  ArrowUp: (cursor) => eventAtOffset(cursor, -1),
+  PageDown: (cursor) => eventAtOffset(cursor, cursor.pageRows),
+  PageUp: (cursor) => eventAtOffset(cursor, -cursor.pageRows),
+  Home: (cursor) => eventAtOffset(cursor, -Infinity),
+  End: (cursor) => eventAtOffset(cursor, Infinity),
   'Shift ArrowDown': ({ trace, chosen }) => trace.neighbour(chosen, 1),
   'Shift ArrowUp': ({ trace, chosen }) => trace.neighbour(chosen, -1),
   ArrowLeft: ({ trace, chosen }) => trace.senderOf(chosen)?.event,
@@ -29,13 +29,17 @@ const KEYS: Readonly<Record<string, (place: Place) => number | undefined>> = {
 }
 
 /** Selects the event that a key leads to; keys that mean nothing here are left to the browser. */
-export const followKeys = (list: HTMLElement, place: () => Place, choose: (event: number) => void): void => {
+export const followKeys = (
+  list: HTMLElement,
+  cursor: () => Cursor,
+  choose: (event: number) => void,
+): void => {
   list.addEventListener('keydown', (pressed) => {
     if (pressed.ctrlKey || pressed.altKey || pressed.metaKey) return
     const key = KEYS[pressed.shiftKey ? `Shift ${pressed.key}` : pressed.key]
     if (key === undefined) return
     pressed.preventDefault()
-    const at = place()
+    const at = cursor()
     const event = key(at) ?? -1
     if (event >= 0 && at.rows.count > 0) choose(event)
   })

@@ -12,7 +12,7 @@ import { Trace } from './trace.ts'
 import { unpack } from './unpack.ts'
 
 /** The event that the page's address names, by its number from 1; undefined when it names none. */
-const addressed = (): number | undefined => {
+const eventInHash = (): number | undefined => {
   const [, number] = /^#(\d+)$/.exec(location.hash) ?? []
   return number === undefined ? undefined : Number(number) - 1
 }
@@ -28,35 +28,35 @@ const followLinks = (chosen: () => number, go: (event: number) => void): void =>
     history.replaceState(null, '', `#${chosen() + 1}`)
     if (target.hash === location.hash) go(chosen())
   })
-  addEventListener('hashchange', () => go(addressed() ?? chosen()))
+  addEventListener('hashchange', () => go(eventInHash() ?? chosen()))
 }
 
 const start = async (): Promise<void> => {
   const trace = new Trace(await unpack<PageData>('data'))
   const { title, checks } = trace.data
   const marked = firstRejected(checks)
-  let rows = new Rows(trace, { monitors: new Set(trace.own.keys()), kind: 'all' })
+  let rows = new Rows(trace, { monitors: new Set(trace.eventsByMonitor.keys()), kind: 'all' })
   let chosen = 0
 
   const choose = (event: number, isCentred = true): void => {
     chosen = event
     chart.select(event, isCentred)
     void details.show(event)
-    tell()
+    updateStatus()
   }
   const chart = new Chart(trace, rows, (event) => choose(event, false))
   const details = new Details(trace)
   const overview = new Overview(trace, (part) => chart.scrollTo(part))
   chart.element.addEventListener('drawn', () => overview.setWindow(chart.window))
 
-  const tell = (): void => {
+  const updateStatus = (): void => {
     const isShown = rows.rowOf(chosen) !== undefined
     const text = `${count(rows.count)} of ${count(trace.eventCount)} events${isShown ? '' : ', without the chosen one'}`
     if (status.textContent !== text) status.textContent = text
   }
   const show = (next: Rows): void => {
     rows = next
-    tell()
+    updateStatus()
     chart.setRows(rows)
     overview.setRows(rows, marked)
   }
@@ -68,7 +68,7 @@ const start = async (): Promise<void> => {
     (event) => choose(event, false),
   )
 
-  document.title = `${title}: trace of ${trace.own.length} monitors`
+  document.title = `${title}: trace of ${trace.eventsByMonitor.length} monitors`
   document.body.append(
     el(
       'header',
@@ -95,7 +95,7 @@ const start = async (): Promise<void> => {
       chart.list.focus({ preventScroll: true })
     },
   )
-  go(addressed() ?? marked ?? 0)
+  go(eventInHash() ?? marked ?? 0)
 }
 
 void start()

@@ -19,7 +19,7 @@ export class Overview {
 
   constructor(trace: Trace, scrollTo: (part: number) => void) {
     this.trace = trace
-    this.bands.setAttribute('viewBox', `0 0 ${trace.own.length} ${STEPS}`)
+    this.bands.setAttribute('viewBox', `0 0 ${trace.eventsByMonitor.length} ${STEPS}`)
     this.bands.setAttribute('preserveAspectRatio', 'none')
     // Hidden from screen readers: the chart beside it has the same content, and scrolls by keys.
     this.element = el('div', { class: 'overview', 'aria-hidden': 'true' }, this.bands, this.window, this.mark)
@@ -38,7 +38,7 @@ export class Overview {
   /** Redraws the strip; `marked` is an event, or undefined. */
   setRows(rows: Rows, marked: number | undefined): void {
     const paths = new Paths()
-    for (let monitor = 0; monitor < this.trace.own.length; monitor++) {
+    for (let monitor = 0; monitor < this.trace.eventsByMonitor.length; monitor++) {
       let from = 0
       const toneAt = (step: number): string =>
         toneOf(this.trace.modeAt(monitor, rows.event(Math.floor(((step + 0.5) / STEPS) * rows.count)))).name

@@ -16,8 +16,8 @@ export class SpecView {
   }
 
   /** Shows an operator, by its index in `definitions`; -1 for none. */
-  show(place: number): void {
-    this.path = place < 0 ? [] : [place]
+  show(definitionIndex: number): void {
+    this.path = definitionIndex < 0 ? [] : [definitionIndex]
     this.draw()
   }
 
@@ -27,8 +27,8 @@ export class SpecView {
       this.element.replaceChildren('The specification has no action of this name.')
       return
     }
-    const crumbs = this.path.flatMap((place, depth): readonly Child[] => {
-      const name = this.definitions[place]?.name ?? ''
+    const crumbs = this.path.flatMap((definitionIndex, depth): readonly Child[] => {
+      const name = this.definitions[definitionIndex]?.name ?? ''
       if (depth === this.path.length - 1) return [el('b', {}, name)]
       const back = (): void => {
         this.path = this.path.slice(0, depth + 1)
@@ -53,16 +53,16 @@ export class SpecView {
     for (const { 0: token, index } of text.matchAll(TOKEN)) {
       parts.push(text.slice(end, index))
       end = index + token.length
-      const place = this.definitions.findIndex((one) => one.module === module && one.name === token)
+      const definitionIndex = this.definitions.findIndex((one) => one.module === module && one.name === token)
       if (token.startsWith('\\*')) parts.push(el('span', { class: 'quiet' }, token))
-      else if (place < 0 || token === name) parts.push(token)
-      else parts.push(button(token, () => this.follow(place), 'link'))
+      else if (definitionIndex < 0 || token === name) parts.push(token)
+      else parts.push(button(token, () => this.follow(definitionIndex), 'link'))
     }
     return [...parts, text.slice(end)]
   }
 
-  private follow(place: number): void {
-    this.path = [...this.path, place]
+  private follow(definitionIndex: number): void {
+    this.path = [...this.path, definitionIndex]
     this.draw()
   }
 }

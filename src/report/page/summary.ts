@@ -5,7 +5,7 @@ import { TONES } from './tone.ts'
 import type { Trace } from './trace.ts'
 
 const MACHINE = { election: 'Election', paxos: 'Paxos' }
-const WORDS = { conforms: 'conforms', violates: 'does not conform', outOfModel: 'leaves the model' }
+const VERDICT_TEXTS = { conforms: 'conforms', violates: 'does not conform', outOfModel: 'leaves the model' }
 
 /** The worst of several verdicts. */
 export const worst = (checks: readonly CheckResult[]): CheckResult['verdict'] | 'unchecked' =>
@@ -32,7 +32,7 @@ export const verdictView = (trace: Trace): HTMLElement => {
   const rejected = firstRejected(checks)
   const each = checks.map(
     (check) =>
-      `${MACHINE[check.machine]} ${WORDS[check.verdict]}: ${count(check.takenCount)} events, ${count(check.fieldCount)} fields compared`,
+      `${MACHINE[check.machine]} ${VERDICT_TEXTS[check.verdict]}: ${count(check.takenCount)} events, ${count(check.fieldCount)} fields compared`,
   )
   return el(
     'section',

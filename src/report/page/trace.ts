@@ -1,7 +1,7 @@
 /** Queries on the trace for the parts of the page. Events, monitors and messages are numbers; see page-data.ts. */
 import type { Action, PageData } from '../page-data.ts'
 
-const NOBODY = -1
+const NONE = -1
 
 /** The other end of a message, seen from one of its two events. */
 export interface Peer {
@@ -25,7 +25,7 @@ export class Trace {
   readonly data: PageData
   readonly eventCount: number
   /** The events of each monitor, ascending. */
-  readonly own: readonly Int32Array[]
+  readonly eventsByMonitor: readonly Int32Array[]
   /** The message that an event received, or -1. */
   private readonly received: Int32Array
   /** The first message that an event has sent; its messages end where the next event's begin. */
@@ -37,12 +37,12 @@ export class Trace {
     this.eventCount = events.monitor.length
     const own: number[][] = data.monitors.map(() => [])
     for (const [event, monitor] of events.monitor.entries()) own[monitor]?.push(event)
-    this.own = own.map((numbers) => Int32Array.from(numbers))
-    this.received = new Int32Array(this.eventCount).fill(NOBODY)
+    this.eventsByMonitor = own.map((numbers) => Int32Array.from(numbers))
+    this.received = new Int32Array(this.eventCount).fill(NONE)
     this.sent = new Int32Array(this.eventCount + 1)
     for (const [message, event] of messages.received.entries())
-      if (event !== NOBODY) this.received[event] = message
-    let message = lastUpTo(messages.sent, NOBODY) + 1
+      if (event !== NONE) this.received[event] = message
+    let message = lastUpTo(messages.sent, NONE) + 1
     for (let event = 0; event <= this.eventCount; event++) {
       while (message < messages.sent.length && (messages.sent[message] ?? 0) < event) message++
       this.sent[event] = message
@@ -63,7 +63,7 @@ export class Trace {
       this.data.actions[this.data.events.action[event] ?? 0] ?? {
         machine: 'election',
         name: '',
-        definition: NOBODY,
+        definition: NONE,
         ceph: '',
       }
     )
@@ -75,17 +75,17 @@ export class Trace {
 
   /** The mode of a monitor after `event`, which may be another monitor's. */
   modeAt(monitor: number, event: number): string {
-    const own = this.own[monitor] ?? new Int32Array()
+    const own = this.eventsByMonitor[monitor] ?? new Int32Array()
     const last = lastUpTo(own, event)
     return last < 0 ? 'down' : (this.data.modes[this.data.events.mode[own[last] ?? 0] ?? 0] ?? '')
   }
 
   /** The sender of the message that this event received; undefined when it received none. */
   senderOf(event: number): Peer | undefined {
-    const message = this.received[event] ?? NOBODY
-    if (message === NOBODY) return undefined
+    const message = this.received[event] ?? NONE
+    if (message === NONE) return undefined
     const { from, sent } = this.data.messages
-    return { monitor: from[message] ?? NOBODY, event: sent[message] ?? NOBODY }
+    return { monitor: from[message] ?? NONE, event: sent[message] ?? NONE }
   }
 
   /** The receivers of the messages that an event has sent. */
@@ -93,13 +93,13 @@ export class Trace {
     const { to, received } = this.data.messages
     const peers: Peer[] = []
     for (let message = this.sent[event] ?? 0; message < (this.sent[event + 1] ?? 0); message++)
-      peers.push({ monitor: to[message] ?? NOBODY, event: received[message] ?? NOBODY })
+      peers.push({ monitor: to[message] ?? NONE, event: received[message] ?? NONE })
     return peers
   }
 
   /** The event of the same monitor that is `steps` later, or the same event at either end. */
   neighbour(event: number, steps: number): number {
-    const own = this.own[this.monitorOf(event)] ?? new Int32Array()
+    const own = this.eventsByMonitor[this.monitorOf(event)] ?? new Int32Array()
     return own[lastUpTo(own, event) + steps] ?? event
   }
 }

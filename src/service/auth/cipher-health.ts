@@ -21,7 +21,7 @@ import { isWeak, type KeyFindings } from './key-findings.ts'
 type Finding = readonly [code: string, HealthCheck]
 
 /** A health check with the lines `detail`; no check when there are no lines. */
-const listed = (
+const checkWithDetail = (
   code: string,
   severity: HealthSeverity,
   summary: string,
@@ -29,12 +29,12 @@ const listed = (
 ): readonly Finding[] =>
   detail.length === 0 ? [] : [[code, { severity, summary, detail, count: BigInt(detail.length) }]]
 
-const single = (
-  isWrong: boolean,
+const checkIf = (
+  isRaised: boolean,
   code: string,
   severity: HealthSeverity,
   summary: string,
-): readonly Finding[] => (isWrong ? [[code, { severity, summary, detail: [], count: 1n }]] : [])
+): readonly Finding[] => (isRaised ? [[code, { severity, summary, detail: [], count: 1n }]] : [])
 
 export const cipherHealth = (
   policy: CipherPolicy,
@@ -46,43 +46,43 @@ export const cipherHealth = (
   const [clients, services] = [findings.weakClients.valuesArray(), findings.weakServices.valuesArray()]
   const rotating = weakRotating(rotatingKeys)
   return new Map([
-    ...listed(
+    ...checkWithDetail(
       'AUTH_INSECURE_KEYS_ALLOWED',
       HEALTH.WARN,
       'Monitors are configured to allow auth using insecure key types',
       allowed.map((type) => `insecure cipher ${cryptoTypeName(type)} allowed for auth`),
     ),
-    ...single(
+    ...checkIf(
       options.bool('mon_auth_allow_insecure_key'),
       'AUTH_INSECURE_KEYS_CREATABLE',
       HEALTH.WARN,
       'Monitors are configured to allow creation of insecure key types',
     ),
-    ...single(
+    ...checkIf(
       options.string('mon_auth_emergency_allowed_ciphers') !== '',
       'AUTH_EMERGENCY_CIPHERS_SET',
       HEALTH.WARN,
       'Monitors are configured to use emergency allowed ciphers',
     ),
-    ...single(
+    ...checkIf(
       isWeak(policy.service),
       'AUTH_INSECURE_SERVICE_TICKETS',
       HEALTH.ERR,
       'Monitors are configured to issue insecure service tickets',
     ),
-    ...listed(
+    ...checkWithDetail(
       'AUTH_INSECURE_CLIENT_KEY_TYPE',
       HEALTH.WARN,
       `${clients.length} auth client entities with insecure key types`,
       clients,
     ),
-    ...listed(
+    ...checkWithDetail(
       'AUTH_INSECURE_SERVICE_KEY_TYPE',
       HEALTH.ERR,
       `${services.length} auth service entities with insecure key types`,
       services,
     ),
-    ...listed(
+    ...checkWithDetail(
       'AUTH_INSECURE_ROTATING_SERVICE_KEY_TYPE',
       HEALTH.WARN,
       `${rotating.length} rotating auth service keys using insecure key types`,

@@ -5,8 +5,8 @@
  */
 import { type AuthChange, incrementalOf } from '../../auth/auth-incremental.ts'
 import { authFullWork, authIncrementalsWork } from '../../auth/auth-version.ts'
-import { keyChangeIn, keyServerDataIn } from '../../auth/key-server-data.ts'
-import { mapped } from '../../base/work.ts'
+import { convertKeyChange, convertKeyServerData } from '../../auth/key-server-data.ts'
+import { mapItems } from '../../base/work.ts'
 import { SINCE } from '../../map/release-rule.ts'
 import { readLater, type StoreWork } from '../../store/long-range.ts'
 import { type Op, putU64 } from '../../store/transaction.ts'
@@ -21,9 +21,9 @@ import type { AuthPending } from './state.ts'
 const FORMAT_VERSION = 3n
 
 export const trimTo = ({ self, committed, options }: Context): bigint => {
-  const kept = 2n * BigInt(options.int('paxos_max_join_drift'))
+  const versionsKept = 2n * BigInt(options.int('paxos_max_join_drift'))
   const { lastCommitted } = committed.auth
-  return self.isLeader && lastCommitted > kept ? lastCommitted - kept : 0n
+  return self.isLeader && lastCommitted > versionsKept ? lastCommitted - versionsKept : 0n
 }
 
 const mustStash = (context: Context): boolean =>
@@ -35,15 +35,18 @@ export function* encodePending(context: Context, given: AuthPending): StoreWork<
   const { lastCommitted, maxGlobalId, keys } = context.committed.auth
   const hasPendingKeys = context.release >= SINCE.pendingKeys
   // Pending keys came with 17.2.6. In release 17 records keep their encoding, so that monitors before 17.2.6 can still read them.
-  const isKept = context.release === SINCE.pendingKeys
-  const written = (change: AuthChange): AuthChange =>
-    change._tag === 'Keys' && !isKept
-      ? { ...change, change: keyChangeIn(change.change, hasPendingKeys) }
+  const keepsEncoding = context.release === SINCE.pendingKeys
+  const inStoredEncoding = (change: AuthChange): AuthChange =>
+    change._tag === 'Keys' && !keepsEncoding
+      ? { ...change, change: convertKeyChange(change.change, hasPendingKeys) }
       : change
   const full = stash
-    ? yield* authFullWork({ maxGlobalId, keys: isKept ? keys : yield* keyServerDataIn(keys, hasPendingKeys) })
+    ? yield* authFullWork({
+        maxGlobalId,
+        keys: keepsEncoding ? keys : yield* convertKeyServerData(keys, hasPendingKeys),
+      })
     : undefined
-  const records = yield* mapped(pending.changes, (change) => incrementalOf(written(change)))
+  const records = yield* mapItems(pending.changes, (change) => incrementalOf(inStoredEncoding(change)))
   const version = yield* authIncrementalsWork(records)
   const health = putHealth('auth', yield* authHealth(context, pending))
   return [

@@ -4,7 +4,7 @@
  * Source: ceph src/mon/AuthMonitor.cc preprocess_command, prepare_command.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { capsProblem } from '../../auth/cap/caps-syntax.ts'
+import { capsSyntaxError } from '../../auth/cap/caps-syntax.ts'
 import type { CapsMap } from '../../auth/entity-auth.ts'
 import { type EntityName, parseEntityName } from '../../codec/type/entity-name.ts'
 import { SINCE } from '../../map/release-rule.ts'
@@ -58,11 +58,11 @@ export const entityNamed = (text: string): E.Either<CommandReply, EntityName> =>
 export const checkedCaps = (context: Context, pairs: readonly string[]): E.Either<CommandReply, CapsMap> => {
   const validatesAll = context.options.bool('mon_auth_validate_all_caps')
   for (let i = 0; i + 1 < pairs.length; i += 2) {
-    const problem = capsProblem(
+    const problem = capsSyntaxError(
       pairs[i] ?? '',
       pairs[i + 1] ?? '',
       validatesAll,
-      context.release >= SINCE.freerMdsCaps,
+      context.release >= SINCE.combinedMdsCaps,
     )
     if (problem !== undefined) return E.left(failed(ERRNO.EINVAL, problem))
   }

@@ -11,7 +11,7 @@ import type { CommandReply } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { done, failed } from '../reply.ts'
 
-export interface WantedEntity {
+export interface RequestedEntity {
   /** Undefined when any key will do. */
   readonly key: CryptoKey | undefined
   readonly caps: CapsMap
@@ -21,7 +21,7 @@ export interface WantedEntity {
 export const matchExisting = (
   name: EntityName,
   existing: EntityAuth,
-  { key, caps }: WantedEntity,
+  { key, caps }: RequestedEntity,
 ): CommandReply => {
   const entity = `entity ${printEntityName(name)}`
   if (key !== undefined && !sameKey(key, existing.key))

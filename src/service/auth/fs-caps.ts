@@ -24,26 +24,26 @@ const grantsIn = (caps: string): readonly string[] =>
 const SQUASH = ' root_squash'
 const MDS_GRANT = /^allow (\S+)(?: fsname=(\S+))?(?: path=(\S+))?(?: root_squash)?$/
 
-interface Place {
+interface MdsGrant {
   readonly flags: string
   readonly filesystem: string
   readonly path: string
 }
 
-const placeOf = (grant: string): Place | undefined => {
+const parseMdsGrant = (grant: string): MdsGrant | undefined => {
   const [, flags = '', filesystem = '', path = ''] = MDS_GRANT.exec(grant) ?? []
   return flags === '' ? undefined : { flags, filesystem, path: path.replace(/^\//, '') }
 }
 
-const isSamePlace = (a: Place | undefined, b: Place | undefined): boolean =>
+const isSamePath = (a: MdsGrant | undefined, b: MdsGrant | undefined): boolean =>
   a !== undefined && b !== undefined && a.filesystem === b.filesystem && a.path === b.path
 
-const replaced = (
+const withGrantReplaced = (
   grants: readonly string[],
   grant: string,
-  isOlder: (other: string) => boolean,
+  isSuperseded: (other: string) => boolean,
 ): readonly string[] => {
-  const at = grants.findIndex(isOlder)
+  const at = grants.findIndex(isSuperseded)
   return at < 0 ? [...grants, grant] : grants.with(at, grant)
 }
 
@@ -51,20 +51,20 @@ const replaced = (
 export const withFsCaps = (existing: FsCaps, wanted: FsCaps): FsCaps => {
   let mds = grantsIn(existing.mds)
   for (const grant of grantsIn(wanted.mds)) {
-    const isOlder = (other: string): boolean => isSamePlace(placeOf(other), placeOf(grant))
+    const isSuperseded = (other: string): boolean => isSamePath(parseMdsGrant(other), parseMdsGrant(grant))
     // An existing `root_squash` stays; only `auth caps` removes it. Source: ceph src/mds/MDSAuthCaps.cc merge_one_cap_grant.
-    const isSquashed = mds.find(isOlder)?.endsWith(SQUASH) === true && !grant.endsWith(SQUASH)
-    mds = replaced(mds, isSquashed ? grant + SQUASH : grant, isOlder)
+    const isSquashed = mds.find(isSuperseded)?.endsWith(SQUASH) === true && !grant.endsWith(SQUASH)
+    mds = withGrantReplaced(mds, isSquashed ? grant + SQUASH : grant, isSuperseded)
   }
-  const filesystem = placeOf(grantsIn(wanted.mds)[0] ?? '')?.filesystem
+  const filesystem = parseMdsGrant(grantsIn(wanted.mds)[0] ?? '')?.filesystem
   const canWrite = mds
-    .map(placeOf)
+    .map(parseMdsGrant)
     .some((place) => place?.filesystem === filesystem && /^(?:rw|\*|all)/.test(place?.flags ?? ''))
   const data = wanted.osd.replace(/^allow \S+/, '')
   const osd = `allow ${canWrite ? 'rw' : 'r'}${data}`
   return {
-    mon: replaced(grantsIn(existing.mon), wanted.mon, (other) => other === wanted.mon).join(', '),
-    osd: replaced(
+    mon: withGrantReplaced(grantsIn(existing.mon), wanted.mon, (other) => other === wanted.mon).join(', '),
+    osd: withGrantReplaced(
       grantsIn(existing.osd),
       osd,
       (other) => /^allow rw?(?= )/.test(other) && other.endsWith(data),

@@ -12,7 +12,7 @@ import { printEntityName } from '../../codec/type/entity-name.ts'
 import { mayDo } from '../access.ts'
 import type { CommandReply, Request, ServicePendings, Context } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
-import { answered, failed, prepared } from '../reply.ts'
+import { replied, failed, prepared } from '../reply.ts'
 import { checkedCaps, type EntityArgs, entityChange } from './entity-args.ts'
 import { differingCap } from './entity-match.ts'
 import { newKeyType } from './key-type.ts'
@@ -37,16 +37,16 @@ export const getOrCreate = (
   if (E.isLeft(keyType)) return keyType
   const auth = authOf(keysOf(context), name)
   if (auth !== undefined) {
-    const other = differingCap(auth.caps, caps.right) ?? unaskedCap(request, auth.caps, caps.right)
+    const other = differingCap(auth.caps, caps.right) ?? unrequestedCap(request, auth.caps, caps.right)
     const text = `key for ${printEntityName(name)} exists but cap ${other} does not match`
-    return answered(request, other === undefined ? print({ name, auth }) : failed(ERRNO.EINVAL, text))
+    return replied(request, other === undefined ? print({ name, auth }) : failed(ERRNO.EINVAL, text))
   }
   const entry = { name, auth: { key: freshKey(context, name, keyType.right), caps: caps.right } }
   return prepared(request, { auth: withEntity(pendings.auth, entry) }, print(entry))
 }
 
 // A client without READ_KEYS may not get the key of an entity that has more capabilities than it asks for.
-const unaskedCap = ({ session }: Request, existing: CapsMap, wanted: CapsMap): string | undefined =>
+const unrequestedCap = ({ session }: Request, existing: CapsMap, wanted: CapsMap): string | undefined =>
   mayDo(session, READ_KEYS) ? undefined : [...existing.keys()].find((service) => !wanted.has(service))
 
 const READ_KEYS = { service: 'auth', perms: 'rx' }

@@ -12,7 +12,7 @@ import { printEntityName } from '../../codec/type/entity-name.ts'
 import type { Context } from '../contract.ts'
 import { ciphersOf } from '../monmap/ciphers.ts'
 
-const isKnown = (context: Context, { type }: CryptoKey): boolean =>
+const isSupportedType = (context: Context, { type }: CryptoKey): boolean =>
   type !== CRYPTO_TYPE.aes256k || ciphersOf(context) !== undefined
 
 /**
@@ -23,14 +23,14 @@ const isKnown = (context: Context, { type }: CryptoKey): boolean =>
  */
 export const givenKey = (context: Context, text: string): CryptoKey | undefined => {
   const key = parseCryptoKey(text.replaceAll(/\r?\n/g, ''))
-  return key !== undefined && isKnown(context, key) ? key : undefined
+  return key !== undefined && isSupportedType(context, key) ? key : undefined
 }
 
 /** The entities of a keyring that came with a command, or an error message. */
 export function* givenKeyring(context: Context, input: Buffer): Work<E.Either<string, KeyMap>> {
   const keyring = yield* keyringWork(input)
   if (E.isLeft(keyring)) return E.left(keyring.left.what)
-  const unknown = [...keyring.right.values()].find(({ auth }) => !isKnown(context, auth.key))
+  const unknown = [...keyring.right.values()].find(({ auth }) => !isSupportedType(context, auth.key))
   return unknown === undefined
     ? keyring
     : E.left(`error setting modifier for [${printEntityName(unknown.name)}] type=key`)

@@ -6,12 +6,12 @@
  * them later.
  * Source: ceph src/mon/AuthMonitor.cc encode_pending, check_health (20).
  */
-import { capsProblem } from '../../auth/cap/caps-syntax.ts'
+import { capsSyntaxError } from '../../auth/cap/caps-syntax.ts'
 import { capsText, type KeyEntry, type KeyMap } from '../../auth/entity-auth.ts'
 import { addEntity, type KeyServerIncremental } from '../../auth/key-server-data.ts'
 import { BTree } from '../../base/btree.ts'
 import { Memo } from '../../base/memo.ts'
-import { byCodeUnits, sortable } from '../../base/ordered.ts'
+import { byCodeUnits, byteOrderKey } from '../../base/ordered.ts'
 import type { Work } from '../../base/work.ts'
 import { CRYPTO_TYPE, cryptoTypeName } from '../../codec/type/crypto-type.ts'
 import { ENTITY_TYPE, entityNameKey, printEntityName } from '../../codec/type/entity-name.ts'
@@ -32,66 +32,70 @@ export interface KeyFindings {
 export const isWeak = (keyType: number): boolean => keyType !== CRYPTO_TYPE.aes256k
 
 /** The inputs that the findings depend on, besides a pending value. */
-interface Basis {
+interface FindingInputs {
   readonly secrets: KeyMap
   readonly validatesAll: boolean
   readonly hasPolicy: boolean
 }
 
-interface Search {
-  readonly basis: Basis
+interface CachedFindings {
+  readonly inputs: FindingInputs
   readonly findings: KeyFindings
 }
 
-const basisOf = (context: Context): Basis => ({
+const findingInputsOf = (context: Context): FindingInputs => ({
   secrets: context.committed.auth.keys.secrets,
   validatesAll: context.options.bool('mon_auth_validate_all_caps'),
   hasPolicy: ciphersOf(context) !== undefined,
 })
 
-const searches = new Memo<KeyMap | AuthPending, Search>()
+const findingsCache = new Memo<KeyMap | AuthPending, CachedFindings>()
 
-function* searchOf(of: KeyMap | AuthPending, basis: Basis, work: Work<KeyFindings>): Work<KeyFindings> {
-  const known = searches.get(of)
+function* cachedFindings(
+  of: KeyMap | AuthPending,
+  inputs: FindingInputs,
+  work: Work<KeyFindings>,
+): Work<KeyFindings> {
+  const cached = findingsCache.get(of)
   const isCurrent =
-    known?.basis.secrets === basis.secrets &&
-    known.basis.validatesAll === basis.validatesAll &&
-    known.basis.hasPolicy === basis.hasPolicy
-  return searches.set(of, { basis, findings: isCurrent ? known.findings : yield* work }).findings
+    cached?.inputs.secrets === inputs.secrets &&
+    cached.inputs.validatesAll === inputs.validatesAll &&
+    cached.inputs.hasPolicy === inputs.hasPolicy
+  return findingsCache.set(of, { inputs, findings: isCurrent ? cached.findings : yield* work }).findings
 }
 
 /** The findings once `pending` is committed. */
 export function* findingsOf(context: Context, pending: AuthPending): Work<KeyFindings> {
-  const basis = basisOf(context)
+  const inputs = findingInputsOf(context)
   // The items are counted here, because the count must not depend on whether the findings are cached.
-  yield basis.secrets.size + pending.changes.length
-  const committed = yield* searchOf(basis.secrets, basis, findAll(basis))
-  return yield* searchOf(pending, basis, findAfter(basis, committed, keyChanges(pending)))
+  yield inputs.secrets.size + pending.changes.length
+  const committed = yield* cachedFindings(inputs.secrets, inputs, findAll(inputs))
+  return yield* cachedFindings(pending, inputs, findAfter(inputs, committed, keyChanges(pending)))
 }
 
 /** Caches the findings of `pending` as those of the committed keys. Called when `pending` has been committed. */
 export const keepFindings = (context: Context, pending: AuthPending): void => {
-  const known = searches.get(pending)
+  const cached = findingsCache.get(pending)
   const { secrets } = context.committed.auth.keys
-  if (known !== undefined && known.basis.secrets !== secrets)
-    searches.set(secrets, { basis: { ...known.basis, secrets }, findings: known.findings })
+  if (cached !== undefined && cached.inputs.secrets !== secrets)
+    findingsCache.set(secrets, { inputs: { ...cached.inputs, secrets }, findings: cached.findings })
 }
 
-const nobody = <A>(): ByEntity<A> => new BTree<string, A>(undefined, byCodeUnits)
+const emptyByEntity = <A>(): ByEntity<A> => new BTree<string, A>(undefined, byCodeUnits)
 
 function* additionsOf(secrets: KeyMap): Generator<KeyServerIncremental> {
   for (const entry of secrets.values()) yield addEntity(entry)
 }
 
-const findAll = (basis: Basis): Work<KeyFindings> =>
+const findAll = (inputs: FindingInputs): Work<KeyFindings> =>
   findAfter(
-    basis,
-    { badCaps: nobody(), weakClients: nobody(), weakServices: nobody() },
-    additionsOf(basis.secrets),
+    inputs,
+    { badCaps: emptyByEntity(), weakClients: emptyByEntity(), weakServices: emptyByEntity() },
+    additionsOf(inputs.secrets),
   )
 
 function* findAfter(
-  { validatesAll, hasPolicy }: Basis,
+  { validatesAll, hasPolicy }: FindingInputs,
   before: KeyFindings,
   changes: Iterable<KeyServerIncremental>,
 ): Work<KeyFindings> {
@@ -110,17 +114,17 @@ function* findAfter(
     if (change.op !== 'add' && change.op !== 'del') continue
     const { op, name } = change
     const problems = op === 'add' ? problemsOf(change) : []
-    note(badCaps, printEntityName(name), problems.length === 0 ? undefined : problems)
+    setFinding(badCaps, printEntityName(name), problems.length === 0 ? undefined : problems)
     const weakness = op === 'add' && hasPolicy ? weaknessOf(change) : undefined
-    note(name.type === ENTITY_TYPE.client ? weakClients : weakServices, entityNameKey(name), weakness)
+    setFinding(name.type === ENTITY_TYPE.client ? weakClients : weakServices, entityNameKey(name), weakness)
     yield 0
   }
   return { badCaps, weakClients, weakServices }
 }
 
-const note = <A>(all: ByEntity<A>, key: string, finding: A | undefined): void => {
-  if (finding === undefined) all.delete(sortable(key))
-  else all.set(sortable(key), finding)
+const setFinding = <A>(all: ByEntity<A>, key: string, finding: A | undefined): void => {
+  if (finding === undefined) all.delete(byteOrderKey(key))
+  else all.set(byteOrderKey(key), finding)
 }
 
 const weaknessOf = ({ name, auth: { key } }: KeyEntry): string | undefined =>
@@ -130,5 +134,7 @@ const weaknessOf = ({ name, auth: { key } }: KeyEntry): string | undefined =>
 
 const problemOf = (service: string, caps: Buffer, validatesAll: boolean): string | undefined => {
   const text = capsText(caps)
-  return text === undefined ? 'corrupt capability encoding' : capsProblem(service, text, validatesAll, true)
+  return text === undefined
+    ? 'corrupt capability encoding'
+    : capsSyntaxError(service, text, validatesAll, true)
 }

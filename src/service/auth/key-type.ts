@@ -17,16 +17,16 @@ const refuse = (text: string): E.Either<CommandReply, never> => E.left(failed(ER
 
 export const newKeyType = (
   { monmap: { ciphers }, options }: Context,
-  wanted = PREFERRED,
+  typeName = PREFERRED,
 ): E.Either<CommandReply, number> => {
   // A monmap without a cipher policy predates configurable key types.
   if (ciphers === undefined)
-    return wanted === PREFERRED || wanted === cryptoTypeName(CRYPTO_TYPE.aes)
+    return typeName === PREFERRED || typeName === cryptoTypeName(CRYPTO_TYPE.aes)
       ? E.right(CRYPTO_TYPE.aes)
-      : refuse(`key type ${wanted}: ${NO_CIPHERS}`)
-  const type = wanted === PREFERRED ? ciphers.preferred : cryptoTypeOfName(wanted)
-  if (type === undefined) return refuse(`invalid key type: ${wanted}`)
-  const name = wanted === PREFERRED ? `\`preferred' AKA ${cryptoTypeName(type)}` : wanted
+      : refuse(`key type ${typeName}: ${NO_CIPHERS}`)
+  const type = typeName === PREFERRED ? ciphers.preferred : cryptoTypeOfName(typeName)
+  if (type === undefined) return refuse(`invalid key type: ${typeName}`)
+  const name = typeName === PREFERRED ? `\`preferred' AKA ${cryptoTypeName(type)}` : typeName
   const isStrong = type === CRYPTO_TYPE.aes256k
   const isWeakAllowed = type !== CRYPTO_TYPE.none && options.bool('mon_auth_allow_insecure_key')
   if (!isStrong && !isWeakAllowed)

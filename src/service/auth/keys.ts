@@ -26,7 +26,7 @@ export const keysOf = (context: Context): KeyServer => ({
 })
 
 /** Text that `auth` commands return beside their output; empty since release 18. */
-export const remark = ({ release }: Context, text: string): string =>
+export const legacyStatusText = ({ release }: Context, text: string): string =>
   release >= SINCE.quietAuthCommands ? '' : text
 
 /** Capabilities in service order: name and text. */

@@ -9,7 +9,7 @@ import { authOf } from '../../auth/key-server.ts'
 import { printEntityName } from '../../codec/type/entity-name.ts'
 import type { CommandReply, Context, Request, ServicePendings } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
-import { answered, failed, prepared } from '../reply.ts'
+import { replied, failed, prepared } from '../reply.ts'
 import { entityNamed } from './entity-args.ts'
 import { keysOf } from './keys.ts'
 import { withEntity } from './state.ts'
@@ -34,9 +34,9 @@ export const changePendingKey = (
   const name = named.right
   const existing = authOf(keysOf(context), name)
   if (existing === undefined)
-    return answered(request, failed(ERRNO.ENOENT, `entity ${printEntityName(name)} does not exist`))
+    return replied(request, failed(ERRNO.ENOENT, `entity ${printEntityName(name)} does not exist`))
   const { auth, reply } = decide({ name, auth: existing })
   return auth === undefined
-    ? answered(request, reply)
+    ? replied(request, reply)
     : prepared(request, { auth: withEntity(pending, { name, auth }) }, reply)
 }

@@ -18,7 +18,7 @@ import { rotateServices } from '../../auth/key-server.ts'
 import { handleMAuth } from '../../auth/mauth.ts'
 import { promotions, type UsedKeys } from '../../auth/used-key.ts'
 import { invariant } from '../../base/assert.ts'
-import { finished } from '../../base/work.ts'
+import { finishWork } from '../../base/work.ts'
 import { decodeFrom } from '../../codec/reader.ts'
 import { encodeHealthCheckMap } from '../../codec/type/health.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
@@ -58,17 +58,17 @@ export const updateFromPaxos = ({ store }: Pick<Context, 'store'>, state: AuthSt
   if (lastCommitted === state.lastCommitted)
     return firstCommitted === state.firstCommitted ? state : { ...state, firstCommitted }
   // After a full sync the store may have an older version; then everything is read again.
-  const known = lastCommitted < state.keys.version ? NO_AUTH_VERSION : state
+  const base = lastCommitted < state.keys.version ? NO_AUTH_VERSION : state
   return {
-    ...withVersionsUpTo(store, withLatestFull(store, known), lastCommitted),
+    ...withVersionsUpTo(store, withLatestFull(store, base), lastCommitted),
     firstCommitted,
     lastCommitted,
   }
 }
 
-const withLatestFull = (store: Context['store'], known: AuthVersion): AuthVersion => {
+const withLatestFull = (store: Context['store'], base: AuthVersion): AuthVersion => {
   const latest = store.u64('auth', 'full_latest')
-  if (latest <= known.keys.version) return known
+  if (latest <= base.keys.version) return base
   const bytes = store.get('auth', `full_${latest}`)
   invariant(bytes !== undefined, `auth/full_${latest} is the latest full copy, but missing in the store`)
   const full = decodeFrom(decodeAuthFull, bytes)
@@ -76,16 +76,16 @@ const withLatestFull = (store: Context['store'], known: AuthVersion): AuthVersio
   return { ...full.right, keys: { ...full.right.keys, version: latest } }
 }
 
-const withVersionsUpTo = (store: Context['store'], known: AuthVersion, last: bigint): AuthVersion => {
-  const first = known.keys.version + 1n
-  if (first > last) return known
+const withVersionsUpTo = (store: Context['store'], base: AuthVersion, last: bigint): AuthVersion => {
+  const first = base.keys.version + 1n
+  if (first > last) return base
   const values: Buffer[] = []
   for (let version = first; version <= last; version++) {
     const bytes = store.get('auth', version.toString())
     invariant(bytes !== undefined, `auth version ${version} is committed, but missing in the store`)
     values.push(bytes)
   }
-  const next = applyAuthVersions(known, first, values)
+  const next = applyAuthVersions(base, first, values)
   invariant(E.isRight(next), `one of the auth versions ${first} to ${last} in the store cannot be decoded`)
   return next.right
 }
@@ -145,7 +145,7 @@ const renewHealth = (context: Context, pending: AuthPending): UpdateResult | und
     const checkedUnder = `${context.options.bool('mon_auth_validate_all_caps')} ${context.monmap.epoch}`
     if (pending.checkedUnder !== checkedUnder) return prepared({ ...pending, checkedUnder })
   }
-  const health = encoded((w) => encodeHealthCheckMap(w, finished(authHealth(context, pending))))
+  const health = encoded((w) => encodeHealthCheckMap(w, finishWork(authHealth(context, pending))))
   return context.store.get('health', 'auth')?.equals(health) === true ? undefined : prepared(pending)
 }
 
@@ -170,8 +170,9 @@ const preprocessAuth = (context: Context, request: Request, message: MAuth): Que
   const { globalId } = identity
   const { protocol } = message
   const reply = { _tag: 'MAuthReply', protocol, result, globalId, payload, text: '' } as const
-  const said = refused === undefined ? [] : [{ _tag: 'Refused', request, refusal: refused } as const]
-  return { _tag: 'Answered', effects: [{ _tag: 'Reply', request, message: reply }, ...said] }
+  const refusalEffects =
+    refused === undefined ? [] : [{ _tag: 'Refused', request, refusal: refused } as const]
+  return { _tag: 'Replied', effects: [{ _tag: 'Reply', request, message: reply }, ...refusalEffects] }
 }
 
 export const authService: PaxosService<'auth'> = {

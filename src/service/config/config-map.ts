@@ -62,7 +62,7 @@ export const parseTarget = (who: string): ConfigTarget | undefined => {
 }
 
 /** Parses a target from a command line, and trims each part: white space would create a section that no daemon reads. */
-export const typedTarget = (who: string): ConfigTarget | undefined =>
+export const parseTrimmedTarget = (who: string): ConfigTarget | undefined =>
   parseTarget(
     who
       .split('/')

@@ -74,7 +74,7 @@ const isNumeric = (value: OptionValue | undefined): value is bigint | number =>
   typeof value === 'bigint' || typeof value === 'number'
 
 /** The option assumed for an unknown name. */
-export const strayOption = (name: string): Option => ({ name, type: 'str', level: 'unknown' })
+export const unknownOption = (name: string): Option => ({ name, type: 'str', level: 'unknown' })
 
 export const hasFlag = (option: Option, flag: string): boolean => option.flags?.includes(flag) === true
 

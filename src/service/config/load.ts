@@ -22,7 +22,7 @@ import {
   splitConfigKey,
   withValue,
 } from './config-map.ts'
-import { findOption, hasFlag, strayOption } from './known-option.ts'
+import { findOption, hasFlag, unknownOption } from './known-option.ts'
 import type { ConfigState } from './state.ts'
 
 /** Prefixes of the service's keys in the config-key store. */
@@ -43,10 +43,10 @@ const RENAMED: ReadonlyMap<string, string> = new Map([
 /** When more keys than this have changed, history keys included, it is faster to read all options again. */
 const CHANGED_KEYS_MAX = 5000
 
-type Loaded = Pick<ConfigState, 'map' | 'current' | 'cleanup' | 'release'>
+type LoadedConfig = Pick<ConfigState, 'map' | 'current' | 'cleanup' | 'release'>
 
 /** The database after `changes` of the store. It may have a section for each OSD, so usually only the changed keys are read. */
-export const loadConfig = (context: Context, before: Loaded, changes: Changes): Loaded => {
+export const loadConfig = (context: Context, before: LoadedConfig, changes: Changes): LoadedConfig => {
   const keys = changes === 'everything' ? 'all' : (changes.get(KV_PREFIX) ?? [])
   if (
     keys === 'all' ||
@@ -61,7 +61,7 @@ export const loadConfig = (context: Context, before: Loaded, changes: Changes): 
     const key = fullKey.slice(CONFIG_PREFIX.length)
     const bytes = context.store.get(KV_PREFIX, fullKey)
     const text = bytes && textOf(bytes)
-    const { entry, cleanup } = meaningOf(context, key, text ?? '')
+    const { entry, cleanup } = parseEntry(context, key, text ?? '')
     if (entry === undefined || cleanup.length > 0) return loadAll(context)
     map = withValue(map, ...entry, text !== undefined)
     current = text === undefined ? withoutEntry(current, key) : withEntry(current, key, text)
@@ -71,7 +71,7 @@ export const loadConfig = (context: Context, before: Loaded, changes: Changes): 
 
 type Entry = readonly [section: string, value: MaskedValue]
 
-const loadAll = (context: Context): Loaded => {
+const loadAll = (context: Context): LoadedConfig => {
   const current = new Map<string, string>()
   const cleanup = new Map<string, string | undefined>()
   const entries: Entry[] = []
@@ -79,26 +79,26 @@ const loadAll = (context: Context): Loaded => {
     const key = fullKey.slice(CONFIG_PREFIX.length)
     const value = textOf(bytes)
     current.set(key, value)
-    const meaning = meaningOf(context, key, value)
-    for (const change of meaning.cleanup) cleanup.set(...change)
-    if (meaning.entry !== undefined) entries.push(meaning.entry)
+    const parsed = parseEntry(context, key, value)
+    for (const change of parsed.cleanup) cleanup.set(...change)
+    if (parsed.entry !== undefined) entries.push(parsed.entry)
   }
   return { map: configMapOf(entries), current, cleanup, release: context.release }
 }
 
-interface Meaning {
+interface ParsedEntry {
   /** Undefined for a key that is invalid. */
   readonly entry: Entry | undefined
   readonly cleanup: readonly (readonly [key: string, value: string | undefined])[]
 }
 
-const meaningOf = (context: Context, key: string, value: string): Meaning => {
-  const cleanup: Meaning['cleanup'][number][] = []
+const parseEntry = (context: Context, key: string, value: string): ParsedEntry => {
+  const cleanup: ParsedEntry['cleanup'][number][] = []
   const [who, storedName] = splitConfigKey(key)
   const name = RENAMED.get(storedName) ?? storedName
   if (name !== storedName && context.monmap.minMonRelease >= RELEASE.pacific)
     cleanup.push([key, undefined], [`${who}/${name}`, value])
-  const option = findOption(context, name) ?? strayOption(name)
+  const option = findOption(context, name) ?? unknownOption(name)
   const target = who === '' ? { section: '', mask: NO_MASK } : parseTarget(who)
   if (target === undefined || hasFlag(option, 'no_mon_update'))
     return { entry: undefined, cleanup: [...cleanup, [key, undefined]] }

@@ -12,7 +12,7 @@ import { withAll } from '../../base/ordered.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import type { CommandReply, Request, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { withChanges } from '../kv/state.ts'
-import { answered, prepared } from '../reply.ts'
+import { replied, prepared } from '../reply.ts'
 import { changesetEntries } from './changeset.ts'
 import { refuseConfigKeys } from './login-option.ts'
 import type { ConfigChanges, ConfigPending } from './state.ts'
@@ -24,7 +24,7 @@ import type { ConfigChanges, ConfigPending } from './state.ts'
 const VERSIONS_MAX = 1000
 
 /** The changes that differ from the current values. */
-const effective = (current: ReadonlyMap<string, string>, changes: ConfigChanges): ConfigChanges =>
+const effectiveChanges = (current: ReadonlyMap<string, string>, changes: ConfigChanges): ConfigChanges =>
   new Map([...changes].filter(([key, value]) => current.get(key) !== value))
 
 /** The pending values of config and kv with `changes` added; undefined if nothing changes. Pre: no key of `changes` is already pending. */
@@ -35,12 +35,12 @@ export const pendingsWith = (
   description: string,
 ): Pick<ServicePendings, 'config' | 'kv'> | undefined => {
   const { lastCommitted, current } = context.committed.config
-  const real = effective(current, changes)
-  if (real.size === 0) return undefined
+  const actualChanges = effectiveChanges(current, changes)
+  if (actualChanges.size === 0) return undefined
   const versionCount = pendings.config.versionCount + 1
   const version = lastCommitted + BigInt(versionCount)
-  const entries = changesetEntries(version, utimeOfMs(context.now), description, current, real)
-  const all = withAll(pendings.config.changes, [...real])
+  const entries = changesetEntries(version, utimeOfMs(context.now), description, current, actualChanges)
+  const all = withAll(pendings.config.changes, [...actualChanges])
   return { config: { ...pendings.config, changes: all, versionCount }, kv: withChanges(pendings.kv, entries) }
 }
 
@@ -70,8 +70,8 @@ export const prepareChanges = (
 ): UpdateResult => {
   if (!mayJoin(pendings.config, changes, description)) return { _tag: 'RetryAfterCommit' }
   const changed = pendingsWith(context, pendings, changes, description)
-  if (changed === undefined) return answered(request, reply)
-  const real = [...changes.keys()].filter((key) => changed.config.changes.has(key))
-  const refusal = refuseConfigKeys(request.session, real)
-  return refusal === undefined ? prepared(request, changed, reply) : answered(request, refusal)
+  if (changed === undefined) return replied(request, reply)
+  const actualChanges = [...changes.keys()].filter((key) => changed.config.changes.has(key))
+  const refusal = refuseConfigKeys(request.session, actualChanges)
+  return refusal === undefined ? prepared(request, changed, reply) : replied(request, refusal)
 }

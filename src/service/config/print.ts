@@ -1,10 +1,10 @@
 /** Values of the configuration database as a table and as JSON. Source: ceph src/mon/ConfigMap.cc OptionMask::dump. */
 import type { JsonRecord } from '../../base/json.ts'
-import { type Column, longTable } from '../../base/text-table.ts'
-import { mapped, type Work } from '../../base/work.ts'
+import { type Column, printTableWork } from '../../base/text-table.ts'
+import { mapItems, type Work } from '../../base/work.ts'
 import type { Context } from '../contract.ts'
 import { printMask, type MaskedValue, type OptionMask } from './config-map.ts'
-import { findOption, isRuntime, strayOption } from './known-option.ts'
+import { findOption, isRuntime, unknownOption } from './known-option.ts'
 
 export type SectionRow = readonly [section: string, value: MaskedValue]
 
@@ -15,10 +15,10 @@ const COLUMNS: readonly Column[] = ['WHO', 'MASK', 'LEVEL', 'OPTION', 'VALUE', '
 
 /** One line per value; `RO` marks options that a running daemon does not read again. */
 export const printValues = (context: Context, rows: readonly SectionRow[]): Work<string> =>
-  longTable(
+  printTableWork(
     COLUMNS,
-    mapped(rows, ([section, { name, value, mask }]) => {
-      const option = findOption(context, name) ?? strayOption(name)
+    mapItems(rows, ([section, { name, value, mask }]) => {
+      const option = findOption(context, name) ?? unknownOption(name)
       return [section, printMask(mask), option.level, name, value, isRuntime(option) ? '' : '*']
     }),
   )

@@ -14,7 +14,7 @@ import { setFirstOptions } from './first-options.ts'
 import { CONFIG_PREFIX, loadConfig } from './load.ts'
 import { pendingsWith } from './prepare.ts'
 import { INITIAL_CONFIG_STATE, type ConfigPending, type ConfigState } from './state.ts'
-import { answerGetConfig, subscribeConfig } from './subscribe.ts'
+import { handleGetConfig, subscribeConfig } from './subscribe.ts'
 import { dispatchMessages } from '../message-handler.ts'
 
 const VERSIONS_KEPT = 5n
@@ -68,7 +68,7 @@ export const configService: PaxosService<'config'> = {
   createInitial: () => NOTHING_PENDING,
   createPending: () => NOTHING_PENDING,
   encodePending,
-  ...dispatchMessages({ MGetConfig: { query: answerGetConfig } }),
+  ...dispatchMessages({ MGetConfig: { query: handleGetConfig } }),
   tick: repair,
   onActive: setFirstOptions,
   trimTo: ({ committed }) =>

@@ -44,11 +44,11 @@ const placeOfSession = ({ committed }: Context, { sender, hostname = '' }: Sessi
 }
 
 /** MGetConfig: a single request for the options of the entity, host and device class that the message names. */
-export const answerGetConfig = (context: Context, request: Request, message: MGetConfig): QueryResult => {
+export const handleGetConfig = (context: Context, request: Request, message: MGetConfig): QueryResult => {
   const { crush } = context.committed.osdmap.map
   const place = { ...placeOf(crush, message.host), deviceClass: message.deviceClass }
   return {
-    _tag: 'Answered',
+    _tag: 'Replied',
     effects: [
       {
         _tag: 'Reply',

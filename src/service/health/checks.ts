@@ -38,7 +38,7 @@ const monDown = (context: Context): readonly Check[] => {
   const { monmap, quorum, now, options } = context
   if (now <= msOfUtime(monmap.created) + options.ms('mon_down_mkfs_grace')) return []
   const down = [...monmap.ranks.keys()].filter(
-    (rank) => !quorum.ranks.includes(rank) && !mayStillCome(context, rank),
+    (rank) => !quorum.ranks.includes(rank) && !isWithinGrace(context, rank),
   )
   if (down.length === 0) return []
   const names = quorum.ranks.map((rank) => monmap.ranks[rank]).join(',')
@@ -54,7 +54,7 @@ const monDown = (context: Context): readonly Check[] => {
 // monmap records when it was added.
 // Differs (timing): the grace period of MON_DOWN, mon_down_uptime_grace, counts from the last election. In Ceph it counts from the
 // start of the leader's process.
-const mayStillCome = (
+const isWithinGrace = (
   { monmap, quorum, now, steadyMs, options, release }: Context,
   rank: number,
 ): boolean => {

@@ -73,12 +73,12 @@ const clearedText = (code: string, summary: string): string =>
 /** Lines for changes that followed another too soon to be logged at once, after `periodMs` has passed. */
 export const logDelayed = (
   logged: LoggedChecks,
-  standing: HealthCheckMap,
+  currentChecks: HealthCheckMap,
   { steadyMs, periodMs }: LogTime,
 ): Logged => {
   const lines: LogLine[] = []
   const next = new Map(logged)
-  for (const [code, { severity, summary }] of standing) {
+  for (const [code, { severity, summary }] of currentChecks) {
     const last = logged.get(code)
     if (last === undefined || (last.summary === summary && last.severity === severity)) continue
     if (steadyMs - last.atMs <= periodMs) continue
@@ -98,12 +98,12 @@ export const logOverall = (
   health: Health,
   now: number,
   loggedBefore: string | undefined,
-  tellsDetail: boolean,
+  logsDetail: boolean,
 ): { readonly lines: readonly LogLine[]; readonly summary: string } => {
   const status = overallHealth(health)
   const summary = printHealth(health, now)
   const level = levelOfSeverity(status)
-  const isDetailed = tellsDetail && status !== HEALTH.OK && summary !== loggedBefore
+  const isDetailed = logsDetail && status !== HEALTH.OK && summary !== loggedBefore
   const text = isDetailed
     ? `Health detail: ${summary}\n${printHealthDetail(health, now)}`
     : `overall ${summary}`

@@ -44,12 +44,15 @@ export const quorumHealth = (checks: ReadonlyMap<number, HealthCheckMap>, monmap
   return new Map(
     [...mergeHealth(inRankOrder.map(([, of]) => of))].map(([code, check]) => {
       const names = inRankOrder.filter(([, of]) => of.has(code)).map(([rank]) => monmap.ranks[rank] ?? '')
-      return [code, { ...check, summary: spelt(check.summary, names.sort(byBytes)) }] as const
+      return [
+        code,
+        { ...check, summary: withPlaceholdersFilled(check.summary, names.sort(byBytes)) },
+      ] as const
     }),
   )
 }
 
-const spelt = (summary: string, names: readonly string[]): string => {
+const withPlaceholdersFilled = (summary: string, names: readonly string[]): string => {
   const many = names.length > 1
   return summary
     .replaceAll('%hasorhave%', many ? 'have' : 'has')

@@ -19,7 +19,7 @@ export const checkMutes = (
   const lines: string[] = []
   for (const [code, mute] of mutes) {
     const check = checks.get(code)
-    const reason = whyEnded(mute, check, now)
+    const reason = clearReason(mute, check, now)
     if (reason !== undefined) {
       live = withoutEntry(live, code)
       lines.push(`Health alert mute ${code} cleared (${reason})`)
@@ -29,7 +29,7 @@ export const checkMutes = (
   return { mutes: live, lines }
 }
 
-const whyEnded = (mute: HealthMute, check: HealthCheck | undefined, now: number): string | undefined => {
+const clearReason = (mute: HealthMute, check: HealthCheck | undefined, now: number): string | undefined => {
   if (mute.ttl.sec !== 0 && compareUtime(mute.ttl, utimeOfMs(now)) <= 0)
     return `passed TTL ${printUtime(mute.ttl)}`
   if (mute.sticky) return undefined

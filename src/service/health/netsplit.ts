@@ -20,21 +20,23 @@ const MONITORS_MIN = 3
 /** The pairs that are disconnected now; `before` itself when the pairs are the same. */
 export const netsplitsNow = (context: Context, before: Netsplits): Netsplits => {
   const now = new Map(
-    cutPairs(context).map((pair) => [keyOf(pair), before.get(keyOf(pair)) ?? context.steadyMs]),
+    disconnectedPairs(context).map((pair) => [keyOf(pair), before.get(keyOf(pair)) ?? context.steadyMs]),
   )
   return now.size === before.size && [...now.keys()].every((key) => before.has(key)) ? before : now
 }
 
-const cutPairs = ({ connections, monmap, quorum, release }: Context): readonly Pair[] => {
+const disconnectedPairs = ({ connections, monmap, quorum, release }: Context): readonly Pair[] => {
   const { ranks, strategy } = monmap
   const isWatched = release >= SINCE.netsplitCheck && strategy === ELECTION_STRATEGY.connectivity
   // A monitor that is down is reported as MON_DOWN instead.
   if (!isWatched || ranks.length < MONITORS_MIN || quorum.ranks.length < ranks.length) return []
-  const isCut = (from: number, to: number): boolean =>
+  const isDisconnected = (from: number, to: number): boolean =>
     connections.reports.get(from)?.current.get(to) === false
   return ranks.flatMap((_, lower) =>
     ranks.flatMap((_name, higher): readonly Pair[] =>
-      lower < higher && isCut(lower, higher) && isCut(higher, lower) ? [[lower, higher]] : [],
+      lower < higher && isDisconnected(lower, higher) && isDisconnected(higher, lower)
+        ? [[lower, higher]]
+        : [],
     ),
   )
 }
@@ -45,7 +47,7 @@ export const netsplitHealth = (
   netsplits: Netsplits,
 ): readonly (readonly [code: string, check: HealthCheck])[] => {
   const graceMs = context.options.ms('mon_netsplit_grace_period')
-  const lasting = cutPairs(context).filter(
+  const lasting = disconnectedPairs(context).filter(
     (pair) => context.steadyMs - (netsplits.get(keyOf(pair)) ?? context.steadyMs) > graceMs,
   )
   if (lasting.length === 0) return []

@@ -22,7 +22,7 @@ const OSDS_PER_TICK = 500
 type DaemonsByVersion = ReadonlyMap<string, readonly string[]>
 
 /** An unfinished scan of the OSDs' metadata. */
-interface Look {
+interface OsdScan {
   /** The key at which the scan resumes. */
   readonly from: string
   readonly osds: DaemonsByVersion
@@ -32,7 +32,7 @@ interface Look {
 export interface Versions {
   /** When the last scan of all daemons was completed, by `steadyMs`. */
   readonly checkedMs: number
-  readonly look?: Look
+  readonly scan?: OsdScan
   /** When the versions were last seen to be the same, or first seen at all; undefined while all are the same. */
   readonly mixedSinceMs?: number | undefined
   /** Older version → its daemons. */
@@ -42,27 +42,29 @@ export interface Versions {
 }
 
 export const UNCHECKED_VERSIONS: Versions = { checkedMs: 0, older: new Map(), filestores: 0 }
-const AT_THE_FIRST: Look = { from: '', osds: new Map(), filestores: 0 }
+const NEW_SCAN: OsdScan = { from: '', osds: new Map(), filestores: 0 }
 
-const isWanted = (context: Context): boolean =>
+const isCheckEnabled = (context: Context): boolean =>
   context.options.bool('mon_warn_on_older_version') || warnsOfFilestore(context)
 
 /** Whether `versionsNow` has anything to do. */
 export const areVersionsDue = (context: Context, before: Versions): boolean => {
-  if (!isWanted(context)) return before.checkedMs !== 0 || before.look !== undefined
+  if (!isCheckEnabled(context)) return before.checkedMs !== 0 || before.scan !== undefined
   const everyMs = Math.min(CHECK_MS, context.options.ms('mon_warn_older_version_delay') / CHECKS_PER_DELAY)
-  return before.look !== undefined || context.steadyMs - before.checkedMs >= everyMs
+  return before.scan !== undefined || context.steadyMs - before.checkedMs >= everyMs
 }
 
 /** The versions now; `before` itself when it is recent enough. */
 export const versionsNow = (context: Context, before: Versions): Versions => {
   if (!areVersionsDue(context, before)) return before
-  if (!isWanted(context)) return UNCHECKED_VERSIONS
+  if (!isCheckEnabled(context)) return UNCHECKED_VERSIONS
   const { steadyMs } = context
-  const { look, ...known } = before
-  const { from, osds, filestores } = lookOn(context, look ?? AT_THE_FIRST)
-  if (from !== undefined) return { ...known, look: { from, osds, filestores } }
-  const older = allButNewest([byVersion(monitors(context)), osds, byVersion(others(context))].reduce(merged))
+  const { scan, ...known } = before
+  const { from, osds, filestores } = continueScan(context, scan ?? NEW_SCAN)
+  if (from !== undefined) return { ...known, scan: { from, osds, filestores } }
+  const older = allButNewest(
+    [byVersion(monitors(context)), osds, byVersion(otherDaemons(context))].reduce(merged),
+  )
   return {
     checkedMs: steadyMs,
     older,
@@ -74,10 +76,10 @@ export const versionsNow = (context: Context, before: Versions): Versions => {
 }
 
 /** Scans the next batch of OSDs; `from` is undefined after the last one. */
-const lookOn = (
+const continueScan = (
   context: Context,
-  { from, osds, filestores: before }: Look,
-): Omit<Look, 'from'> & { readonly from: string | undefined } => {
+  { from, osds, filestores: before }: OsdScan,
+): Omit<OsdScan, 'from'> & { readonly from: string | undefined } => {
   const { map } = context.committed.osdmap
   const found: Daemon[] = []
   let next: string | undefined
@@ -123,7 +125,7 @@ type Daemon = readonly [name: string, fields: ReadonlyMap<string, string> | unde
 const monitors = ({ monmap, committed }: Context): readonly Daemon[] =>
   monmap.ranks.map((name, rank) => [`mon.${name}`, committed.monmap.metadata.get(rank)])
 
-const others = (context: Context): readonly Daemon[] => {
+const otherDaemons = (context: Context): readonly Daemon[] => {
   const { mgr, mdsmap } = context.committed
   return [
     ...[...mgr.metadata].map(([name, fields]) => [`mgr.${name}`, fields] as const),

@@ -9,11 +9,11 @@ export type OsdsAhead = ReadonlyMap<number, number>
 const LISTED_MAX = 20
 
 /** The summary of the health check. */
-export const olderOsdmap = (ahead: OsdsAhead, epoch: number): string => {
-  const [[osd, its] = [0, 0], ...others] = sortedEntries(ahead, byNumber)
+export const olderOsdmapSummary = (ahead: OsdsAhead, epoch: number): string => {
+  const [[osd, osdEpoch] = [0, 0], ...others] = sortedEntries(ahead, byNumber)
   const newest = [...ahead.values()].reduce((highest, each) => Math.max(highest, each), 0)
   return others.length === 0
-    ? `osd.${osd} has osdmap ${its}, but the newest of the monitors is ${epoch}`
+    ? `osd.${osd} has osdmap ${osdEpoch}, but the newest of the monitors is ${epoch}`
     : `${ahead.size} OSDs have newer osdmaps, up to ${newest}, than the monitors, whose newest is ${epoch}`
 }
 
@@ -25,7 +25,7 @@ export const olderOsdmapCheck = ({
   const sorted = sortedEntries(osdsAhead, byNumber)
   const check = {
     severity: HEALTH.ERR,
-    summary: olderOsdmap(osdsAhead, committed.osdmap.map.epoch),
+    summary: olderOsdmapSummary(osdsAhead, committed.osdmap.map.epoch),
     detail: [
       ...sorted.slice(0, LISTED_MAX).map(([osd, epoch]) => `osd.${osd} has osdmap ${epoch}`),
       'The osdmap is not changed: the OSDs would obey the older map, and delete the pools that it lacks.',

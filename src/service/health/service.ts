@@ -114,7 +114,7 @@ const liveMembers = (
 }
 
 /** Runs the checks again; undefined when nothing changed. */
-const refreshed = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
+const refreshChecks = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
   const { health: pending, osdmap } = pendings
   const { versions } = pending
   const netsplits = netsplitsNow(context, pending.netsplits)
@@ -135,7 +135,7 @@ const refreshed = (context: Context, pendings: ServicePendings): UpdateResult | 
   if (same && mutes === pending.mutes)
     return netsplits === pending.netsplits
       ? undefined
-      : { _tag: 'Answered', effects: [], pendings: { health: { ...pending, netsplits } } }
+      : { _tag: 'Replied', effects: [], pendings: { health: { ...pending, netsplits } } }
   return {
     _tag: 'Prepared',
     pendings: { health: { ...pending, quorumChecks, leaderChecks, mutes, netsplits } },
@@ -154,10 +154,8 @@ const onActive = (context: Context, pendings: ServicePendings): UpdateResult | u
   if (context.monmap.ranks.length === 1) return undefined
   const report: readonly ServiceEffect[] = [{ _tag: 'LogOverallHealth' }]
   const isNew = context.committed.health.lastCommitted === 1n && context.monmap.epoch <= 1
-  const found = isNew ? undefined : refreshed(context, pendings)
-  return found?._tag === 'Prepared'
-    ? { ...found, afterCommit: report }
-    : { _tag: 'Answered', effects: report }
+  const found = isNew ? undefined : refreshChecks(context, pendings)
+  return found?._tag === 'Prepared' ? { ...found, afterCommit: report } : { _tag: 'Replied', effects: report }
 }
 
 /** Stores the health checks that a member of the quorum reports about itself. */
@@ -184,6 +182,6 @@ export const healthService: PaxosService<'health'> = {
   createPending,
   encodePending,
   ...dispatchMessages({ MMonHealthChecks: { update: prepareChecks } }),
-  tick: refreshed,
+  tick: refreshChecks,
   onActive,
 }

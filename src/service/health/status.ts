@@ -3,7 +3,7 @@
  *
  * Source: ceph src/mon/HealthMonitor.cc get_health_status; src/mon/health_check.h.
  */
-import { formatJson, type Json, type JsonRecord, printedJson } from '../../base/json.ts'
+import { formatJson, type Json, type JsonRecord, preformattedJson } from '../../base/json.ts'
 import { memoize } from '../../base/memo.ts'
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import { printTimespan } from '../../base/timespan.ts'
@@ -57,7 +57,7 @@ export const healthJson = (health: Health, detail: boolean): JsonRecord =>
   healthJsonWith(health, detail ? detailJson : undefined)
 
 // Cached, because a check may have a line for each key or OSD, and may stay the same for months.
-const printedDetails = memoize((check: HealthCheck): Json => printedJson(detailJson(check)))
+const printedDetails = memoize((check: HealthCheck): Json => preformattedJson(detailJson(check)))
 
 /** The text of `health detail -f json`. */
 export const healthDetailText = (health: Health): string => formatJson(healthJsonWith(health, printedDetails))

@@ -12,8 +12,8 @@ import { KV_PREFIX } from '../kv/state.ts'
 export const VAULT_KEYS = 'monclave/vault/'
 export const VAULT_STARTED = 'started '
 const AFTER_VAULT_KEYS = 'monclave/vault0'
-export const VAULT_BEAT_MS = 60_000
-const LATE_MS = 2.5 * VAULT_BEAT_MS
+export const VAULT_HEARTBEAT_MS = 60_000
+const LATE_MS = 2.5 * VAULT_HEARTBEAT_MS
 const VAULTS_MAX = 16
 const CHARS_MAX = 100
 

@@ -10,7 +10,7 @@
 import { itemsInBytes, STEP_ITEMS_MAX } from '../../base/work.ts'
 import type { Session, Subscription, SubscriptionReply, Context } from '../contract.ts'
 import { changedBetween } from './changed.ts'
-import { ANSWER_BYTES_MAX, answerFrom } from './keys.ts'
+import { REPLY_BYTES_MAX, readEntries } from './keys.ts'
 
 /** Subscription names start with this; the rest is the prefix of the keys. */
 export const KV_SUBSCRIPTION = 'kv:'
@@ -34,15 +34,15 @@ export const subscribeKv = (
     const messages = [{ ...message, version: to, incremental: true, data: changes }]
     return { messages, next: to + 1n, items, isPartial: to < lastCommitted }
   }
-  const data = answerFrom(context.store, prefix)
+  const data = readEntries(context.store, prefix)
   const next = lastCommitted + 1n
   if (data === undefined) {
     const lack = `keys that start with '${prefix}' are too many for one message and are left out`
     return {
       messages: [{ ...message, data: new Map() }],
       next,
-      items: itemsInBytes(ANSWER_BYTES_MAX),
-      lack,
+      items: itemsInBytes(REPLY_BYTES_MAX),
+      omission: lack,
     }
   }
   const items = [...data].reduce((sum, [key, { length }]) => sum + itemsInBytes(key.length + length), 0)

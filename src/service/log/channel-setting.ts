@@ -11,16 +11,16 @@ const CHANNEL_VARIABLE = '$channel'
 
 /** The value of `setting` for `channel`; empty when it has none. */
 export const channelSetting = (setting: string, channel: string): string => {
-  const words = setting.split(/[,;\s]+/).filter((word) => word !== '')
-  const [only = ''] = words
+  const tokens = setting.split(/[,;\s]+/).filter((word) => word !== '')
+  const [only = ''] = tokens
   const values: ReadonlyMap<string, string> =
-    words.length === 1 && !only.includes('=')
+    tokens.length === 1 && !only.includes('=')
       ? new Map([[DEFAULT_CHANNEL, only]])
-      : new Map(words.map(splitWord))
+      : new Map(tokens.map(splitToken))
   return (values.get(channel) ?? values.get(DEFAULT_CHANNEL) ?? '').replaceAll(CHANNEL_VARIABLE, channel)
 }
 
-const splitWord = (word: string): readonly [key: string, value: string] => {
+const splitToken = (word: string): readonly [key: string, value: string] => {
   const at = word.indexOf('=')
   return at < 0 ? [word, ''] : [word.slice(0, at), word.slice(at + 1)]
 }
@@ -40,6 +40,6 @@ const LEAST_SEVERITY: ReadonlyMap<string, number> = new Map([
   ['emerg', 2],
 ])
 
-/** Whether a line of `level` is written when the configured minimum level is `least`; an unknown setting allows every level. */
-export const isLevelWritten = (level: LogLevel, least: string): boolean =>
-  SEVERITY[level] <= (LEAST_SEVERITY.get(least.toLowerCase()) ?? SEVERITY.debug)
+/** Whether a line of `level` is written when the configured minimum level is `minLevel`; an unknown setting allows every level. */
+export const isLevelWritten = (level: LogLevel, minLevel: string): boolean =>
+  SEVERITY[level] <= (LEAST_SEVERITY.get(minLevel.toLowerCase()) ?? SEVERITY.debug)

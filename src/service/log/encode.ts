@@ -4,7 +4,7 @@
  *
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::encode_pending, encode_full, should_stash_full.
  */
-import { itemsOf } from '../../base/fifo.ts'
+import { fifoItems } from '../../base/fifo.ts'
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import { encodeLogEntry, encodeLogSummary, type LogEntry } from '../../codec/type/log-entry.ts'
 import { compareUtime } from '../../codec/type/utime.ts'
@@ -19,7 +19,7 @@ import { NO_LINES } from './summary.ts'
 import { logValueBytes } from './value.ts'
 
 export const encodePending = (context: Context, pending: LogPending): readonly Op[] => {
-  const entries = itemsOf(pending.entries)
+  const entries = fifoItems(pending.entries)
   return context.release >= SINCE.logByChannel
     ? encodeLines(context, entries)
     : encodeWithSummary(context, entries)
@@ -77,14 +77,14 @@ const prune = ({
   committed,
   options,
 }: Context): { readonly keptFrom: ReadonlyMap<string, bigint>; readonly ops: readonly Op[] } => {
-  const kept = BigInt(options.int('mon_log_max'))
+  const linesMax = BigInt(options.int('mon_log_max'))
   const { index } = committed.logm.summary
   const bounds = index === undefined ? [] : sortedEntries(index.bounds, byBytes)
-  const long = bounds.filter(([, { first, end }]) => end - first > kept)
+  const overLimit = bounds.filter(([, { first, end }]) => end - first > linesMax)
   return {
-    keptFrom: new Map(long.map(([channel, { end }]) => [channel, end - kept])),
-    ops: long.flatMap(([channel, { first, end }]) =>
-      Array.from({ length: Number(end - kept - first) }, (_, i) =>
+    keptFrom: new Map(overLimit.map(([channel, { end }]) => [channel, end - linesMax])),
+    ops: overLimit.flatMap(([channel, { first, end }]) =>
+      Array.from({ length: Number(end - linesMax - first) }, (_, i) =>
         erase('logm', lineKey(channel, first + BigInt(i))),
       ),
     ),

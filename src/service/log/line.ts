@@ -21,9 +21,9 @@ export function* lastLines(
   { first, end }: LogBounds,
   count: number,
 ): StoreWork<readonly LogEntry[]> {
-  const wanted = end - BigInt(count)
+  const requestedFirst = end - BigInt(count)
   const lines: LogEntry[] = []
-  const start = lineKey(channel, wanted > first ? wanted : first)
+  const start = lineKey(channel, requestedFirst > first ? requestedFirst : first)
   yield* eachInRange(
     (store, from = start) => store.range('logm', from, lineKey(channel, end)),
     (key, bytes) => {

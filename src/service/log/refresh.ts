@@ -25,16 +25,16 @@ export const updateFromPaxos = (context: Context, state: LogState): LogState => 
   while (summary.version < lastCommitted) {
     const value = logValueOf(store, summary.version + 1n)
     // The first version in the format of release 17 repeats the lines of the old summary; they must not be written twice.
-    const known = value.keptFrom && summary.tailByChannel.size > 0 ? entryKeys(summary) : undefined
+    const oldKeys = value.keptFrom && summary.tailByChannel.size > 0 ? entryKeys(summary) : undefined
     summary = withVersion(summary, value, tailMax)
-    for (const entry of value.entries) if (known?.has(entryKey(entry)) !== true) fresh.push(entry)
+    for (const entry of value.entries) if (oldKeys?.has(entryKey(entry)) !== true) fresh.push(entry)
   }
   return { firstCommitted, lastCommitted, summary, fresh }
 }
 
-const latestFull = ({ store }: Context, have: LogSummary): LogSummary => {
+const latestFull = ({ store }: Context, current: LogSummary): LogSummary => {
   const version = store.u64('logm', 'full_latest')
-  if (version <= have.version) return have
+  if (version <= current.version) return current
   const bytes = store.get('logm', `full_${version}`)
   invariant(bytes !== undefined, `log summary ${version} is committed, but missing in the store`)
   const summary = decodeWhole(decodeLogSummary, bytes)

@@ -1,5 +1,5 @@
 /** Committed state and pending change of the log service. */
-import { EMPTY_FIFO, type Fifo, pushed } from '../../base/fifo.ts'
+import { EMPTY_FIFO, type Fifo, fifoPush } from '../../base/fifo.ts'
 import { withEntry } from '../../base/ordered.ts'
 import { EMPTY_LOG_SUMMARY, type LogEntry, type LogSummary } from '../../codec/type/log-entry.ts'
 import type { Committed } from '../committed.ts'
@@ -23,7 +23,7 @@ export const NO_LOG_PENDING: LogPending = { entries: EMPTY_FIFO, keys: new Map()
 
 /** `pending` with one more line at the end. */
 export const withLogEntry = ({ entries, keys }: LogPending, entry: LogEntry): LogPending => ({
-  entries: pushed(entries, entry),
+  entries: fifoPush(entries, entry),
   keys: withEntry(keys, entryKey(entry), true),
 })
 

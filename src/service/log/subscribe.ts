@@ -31,12 +31,12 @@ export const subscribeLog = (
   const { firstCommitted, lastCommitted } = context.committed.logm
   const level = levelOfName(what.slice(PREFIX.length))
   if (level === undefined || start > lastCommitted) return undefined
-  const wanted = start === 0n ? lastCommitted : start
-  const from = wanted < firstCommitted ? firstCommitted : wanted
+  const requested = start === 0n ? lastCommitted : start
+  const from = requested < firstCommitted ? firstCommitted : requested
   const { message, items } = sharedChunk(context, level, from)
   const sent =
-    wanted < from
-      ? { ...message, entries: [skippedEntry(context, wanted, from), ...message.entries] }
+    requested < from
+      ? { ...message, entries: [skippedEntry(context, requested, from), ...message.entries] }
       : message
   return {
     messages: sent.entries.length === 0 ? [] : [sent],
@@ -54,10 +54,10 @@ interface Chunk {
 }
 
 /** Caches the last chunk read for each level, because after a commit all subscribers get the same message. */
-const lastRead = memoize((_: LogState) => new Map<number, Chunk>(), 'inputs')
+const lastChunks = memoize((_: LogState) => new Map<number, Chunk>(), 'inputs')
 
 const sharedChunk = (context: Context, level: number, from: bigint): Chunk => {
-  const byLevel = lastRead(context.committed.logm)
+  const byLevel = lastChunks(context.committed.logm)
   const before = byLevel.get(level)
   const chunk = before?.from === from ? before : chunkFrom(context, level, from)
   byLevel.set(level, chunk)
@@ -79,13 +79,13 @@ const chunkFrom = ({ committed, store, fsid }: Context, level: number, from: big
   return { from, message: { _tag: 'MLog', version: version - 1n, fsid, entries }, items }
 }
 
-const skippedEntry = (context: Context, wanted: bigint, from: bigint): LogEntry => ({
+const skippedEntry = (context: Context, requested: bigint, from: bigint): LogEntry => ({
   name: { type: 0, id: '' },
   rank: { type: 0, num: 0n },
   addrs: [],
   stamp: utimeOfMs(context.now),
   seq: 0n,
   prio: CLOG.warn,
-  msg: `skipped log messages from ${wanted} to ${from}`,
+  msg: `skipped log messages from ${requested} to ${from}`,
   channel: '',
 })

@@ -26,7 +26,7 @@ const BYTES_MAX = { metadata: 1 << 16, health: 1 << 18, compat: 1 << 13 } as con
 const STATES: ReadonlySet<number> = new Set(Object.values(MDS_STATE))
 
 /** Why the beacon `m` is invalid; undefined when it is valid. */
-export const whyNotBelieved = (
+export const beaconError = (
   context: Context,
   map: FsMap,
   session: Session,
@@ -41,10 +41,10 @@ export const whyNotBelieved = (
   if (owner !== m.name) return `its beacon has the global id of mds.${owner}`
   if (session.addrs.every((addr) => portOf(addr) === 0)) return 'it has no address with a port'
   if (!STATES.has(m.state)) return `${m.state} is not an MDS state`
-  return whyNotKept(map, m)
+  return beaconLimitError(map, m)
 }
 
-const whyNotKept = (map: FsMap, m: MMDSBeacon): string | undefined => {
+const beaconLimitError = (map: FsMap, m: MMDSBeacon): string | undefined => {
   if (m.fs.length > NAME_CHARS_MAX) return `the name of its file system has ${m.fs.length} characters`
   if (m.health.length > METRICS_MAX)
     return `it has ${m.health.length} health reports, more than ${METRICS_MAX}`

@@ -26,8 +26,8 @@ import { EMPTY_MDS_MAP } from '../../map/fs-map/mds-map.ts'
 import { isLaggy } from '../../map/fs-map/mds-map-query.ts'
 import type { MMDSBeacon } from '../../message/mds-beacon.ts'
 import type { Request, ServiceEffect, ServicePendings, UpdateResult, Context } from '../contract.ts'
-import { clusterLog, ignored, notBelieved } from '../effects.ts'
-import { whyNotBelieved } from './beacon-check.ts'
+import { clusterLog, ignored, rejectedAsInvalid } from '../effects.ts'
+import { beaconError } from './beacon-check.ts'
 import { withDaemonFailed, withDaemonsFailed } from './remove-daemon.ts'
 import { withFsMap } from './fs-command.ts'
 import { newPendings } from './outcome.ts'
@@ -36,7 +36,7 @@ import { mdsHealthBytes } from './reports.ts'
 import { mdsMapMessage } from './subscribe.ts'
 
 /** A beacon being handled, with the pending values so far. */
-interface Heard {
+interface ReceivedBeacon {
   readonly context: Context
   readonly pendings: ServicePendings
   readonly request: Request
@@ -49,33 +49,33 @@ export const prepareBeacon = (
   request: Request,
   m: MMDSBeacon,
 ): UpdateResult => {
-  const why = whyNotBelieved(context, pendings.mdsmap.map, request.session, m)
-  if (why !== undefined) return notBelieved(request, why)
-  const heard: Heard = { context, pendings, request, m }
+  const why = beaconError(context, pendings.mdsmap.map, request.session, m)
+  if (why !== undefined) return rejectedAsInvalid(request, why)
+  const received: ReceivedBeacon = { context, pendings, request, m }
   const info = daemonOf(context.committed.mdsmap.map, m.globalId)
   const next = daemonOf(pendings.mdsmap.map, m.globalId)
-  if (next === undefined) return m.state === MDS_STATE.BOOT ? boot(heard) : sendNullMap(heard, pendings)
+  if (next === undefined) return m.state === MDS_STATE.BOOT ? boot(received) : sendNullMap(received, pendings)
   // The daemon is added by the pending proposal.
   if (info === undefined) return ignored(request)
-  return hear(heard, info, next)
+  return handleKnownDaemon(received, info, next)
 }
 
-const hear = (heard: Heard, info: MdsInfo, next: MdsInfo): UpdateResult => {
-  const { context, m, request } = heard
+const handleKnownDaemon = (received: ReceivedBeacon, info: MdsInfo, next: MdsInfo): UpdateResult => {
+  const { context, m, request } = received
   // Differs (timing): an MDS that shuts down receives only an empty MDS map in reply. Ceph 20 also acknowledges its last beacon before the
   // commit.
-  if (m.state === MDS_STATE.DNE) return evict(heard)
+  if (m.state === MDS_STATE.DNE) return evict(received)
   if (info.stateSeq > m.seq) return ignored(request)
   const epoch = epochFor(context.committed.mdsmap.map, m.globalId)
   const isOutdated = BigInt(epoch) !== m.version || next.state !== info.state || next.rank !== info.rank
   if (!isOutdated && m.state === MDS_STATE.BOOT && !isLaggy(info)) return ignored(request)
-  return isOutdated || !isNews(heard, next)
+  return isOutdated || !hasChanges(received, next)
     ? {
-        _tag: 'Answered',
-        effects: [{ _tag: 'Reply', request, message: beaconReply(heard, epoch) }],
-        pendings: { mdsmap: noted(heard).mdsmap },
+        _tag: 'Replied',
+        effects: [{ _tag: 'Reply', request, message: beaconReply(received, epoch) }],
+        pendings: { mdsmap: withBeaconTime(received).mdsmap },
       }
-    : update(heard, next)
+    : update(received, next)
 }
 
 /** The epoch of the latest map that concerns a daemon. */
@@ -83,26 +83,26 @@ const epochFor = (map: FsMap, gid: bigint): number =>
   filesystemOfDaemon(map, gid)?.mdsMap.epoch ?? map.standbyEpochs.get(gid) ?? map.epoch
 
 /** The file system that the daemon prefers to serve. */
-const wishOf = (map: FsMap, { fs }: MMDSBeacon): number =>
+const joinFscidOf = (map: FsMap, { fs }: MMDSBeacon): number =>
   fs === '' ? FSCID_NONE : (filesystemNamed(map, fs)?.fscid ?? FSCID_NONE)
 
-const isNews = ({ pendings, m }: Heard, info: MdsInfo): boolean => {
+const hasChanges = ({ pendings, m }: ReceivedBeacon, info: MdsInfo): boolean => {
   const health = pendings.mdsmap.health.get(m.globalId) ?? []
   return (
     isLaggy(info) ||
     info.state !== m.state ||
-    info.joinFscid !== wishOf(pendings.mdsmap.map, m) ||
+    info.joinFscid !== joinFscidOf(pendings.mdsmap.map, m) ||
     !mdsHealthBytes(health).equals(mdsHealthBytes(m.health))
   )
 }
 
-const noted = ({ context, pendings, m }: Heard): ServicePendings => {
+const withBeaconTime = ({ context, pendings, m }: ReceivedBeacon): ServicePendings => {
   const { mdsmap } = pendings
   const beacons = withEntry(mdsmap.notes.beacons, m.globalId, context.steadyMs)
   return { ...pendings, mdsmap: { ...mdsmap, notes: { ...mdsmap.notes, beacons } } }
 }
 
-const beaconReply = ({ context, m }: Heard, epoch: number): MMDSBeacon => ({
+const beaconReply = ({ context, m }: ReceivedBeacon, epoch: number): MMDSBeacon => ({
   ...{ _tag: 'MMDSBeacon', version: BigInt(epoch), fsid: context.fsid, globalId: m.globalId },
   ...{ state: m.state, seq: m.seq, name: m.name, mdsFeatures: FEATURES_16, fs: '' },
   ...{ compat: EMPTY_COMPAT_SET, health: [], sysInfo: new Map() },
@@ -113,7 +113,7 @@ const NULL_EPOCH = 0xffff_ffff
 
 /** Sends a daemon an empty map, which means that the daemon is not, or no longer, in the FSMap. */
 const sendNullMap = (
-  { context, pendings, request }: Heard,
+  { context, pendings, request }: ReceivedBeacon,
   after: ServicePendings,
   effects: readonly ServiceEffect[] = [],
 ): UpdateResult => {
@@ -121,16 +121,20 @@ const sendNullMap = (
   const reply: ServiceEffect = { _tag: 'Reply', request, message }
   const changes = newPendings(pendings, after)
   return Object.keys(changes).length === 0
-    ? { _tag: 'Answered', effects: [...effects, reply] }
+    ? { _tag: 'Replied', effects: [...effects, reply] }
     : { _tag: 'Prepared', pendings: changes, effects, afterCommit: [reply] }
 }
 
-const evict = (heard: Heard): UpdateResult =>
-  sendNullMap(heard, withDaemonFailed(heard.context, heard.pendings, heard.m.globalId))
+const evict = (received: ReceivedBeacon): UpdateResult =>
+  sendNullMap(received, withDaemonFailed(received.context, received.pendings, received.m.globalId))
 
 /** Proposes the changes in `after`. The daemon gets its reply after the commit, and after the new map that its subscription sends. */
-const concluded = (heard: Heard, after: ServicePendings, effects: readonly ServiceEffect[]): UpdateResult => {
-  const { pendings, request, m } = heard
+const proposeAndAck = (
+  received: ReceivedBeacon,
+  after: ServicePendings,
+  effects: readonly ServiceEffect[],
+): UpdateResult => {
+  const { pendings, request, m } = received
   const text = `mds.${m.name} ${printAddrvec(request.session.addrs)} ${mdsStateName(m.state)}`
   return {
     _tag: 'Prepared',
@@ -138,25 +142,25 @@ const concluded = (heard: Heard, after: ServicePendings, effects: readonly Servi
     effects,
     afterCommit: [
       clusterLog('debug', text),
-      { _tag: 'Reply', request, message: beaconReply(heard, after.mdsmap.map.epoch) },
+      { _tag: 'Reply', request, message: beaconReply(received, after.mdsmap.map.epoch) },
     ],
   }
 }
 
-const boot = (heard: Heard): UpdateResult => {
-  const { context, request, m } = heard
+const boot = (received: ReceivedBeacon): UpdateResult => {
+  const { context, request, m } = received
   const isUnique = context.options.bool('mds_enforce_unique_name')
-  const earlier = allDaemons(heard.pendings.mdsmap.map).filter((info) => isUnique && info.name === m.name)
-  const left = withDaemonsFailed(
+  const earlier = allDaemons(received.pendings.mdsmap.map).filter((info) => isUnique && info.name === m.name)
+  const withoutEarlier = withDaemonsFailed(
     context,
-    noted(heard),
+    withBeaconTime(received),
     earlier.map((info) => info.gid),
   )
-  const { map, health, metadata } = left.mdsmap
+  const { map, health, metadata } = withoutEarlier.mdsmap
   const after = {
-    ...left,
+    ...withoutEarlier,
     mdsmap: {
-      ...left.mdsmap,
+      ...withoutEarlier.mdsmap,
       map: withStandby(map, {
         ...EMPTY_MDS_INFO,
         gid: m.globalId,
@@ -165,14 +169,14 @@ const boot = (heard: Heard): UpdateResult => {
         mdsFeatures: m.mdsFeatures,
         stateSeq: m.seq,
         compat: m.compat,
-        joinFscid: wishOf(map, m),
+        joinFscid: joinFscidOf(map, m),
       }),
       health: withEntry(health, m.globalId, m.health),
       metadata: m.sysInfo.size === 0 ? metadata : withEntry(metadata, m.globalId, m.sysInfo),
     },
   }
-  return concluded(
-    heard,
+  return proposeAndAck(
+    received,
     after,
     earlier.map((info) => clusterLog('info', `daemon mds.${info.name} restarted`)),
   )
@@ -183,13 +187,13 @@ const hasOtherCompat = ({ compat }: MMDSBeacon, info: MdsInfo): boolean =>
   compat.incompat.size > 0 &&
   !encoded((w) => encodeCompatSet(w, compat)).equals(encoded((w) => encodeCompatSet(w, info.compat)))
 
-const update = (heard: Heard, info: MdsInfo): UpdateResult => {
-  const { m } = heard
+const update = (received: ReceivedBeacon, info: MdsInfo): UpdateResult => {
+  const { m } = received
   if (hasOtherCompat(m, info)) {
     const warning = clusterLog('warn', `daemon mds.${info.name} compat changed unexpectedly`)
-    return sendNullMap(heard, withDaemonFailed(heard.context, heard.pendings, info.gid), [warning])
+    return sendNullMap(received, withDaemonFailed(received.context, received.pendings, info.gid), [warning])
   }
-  const before = noted(heard)
+  const before = withBeaconTime(received)
   const { map, health } = before.mdsmap
   const cleared = (health.get(info.gid) ?? []).filter((old) => m.health.every((one) => one.type !== old.type))
   const reported = {
@@ -198,16 +202,16 @@ const update = (heard: Heard, info: MdsInfo): UpdateResult => {
   }
   const present = withFsMap(
     reported,
-    withDaemon(map, info.gid, { laggySince: UTIME_ZERO, joinFscid: wishOf(map, m) }),
+    withDaemon(map, info.gid, { laggySince: UTIME_ZERO, joinFscid: joinFscidOf(map, m) }),
   )
-  const change: StateChange = changeState(heard.context, present, info, m)
-  if (change._tag === 'Refused') return evict(heard)
+  const change: StateChange = changeState(received.context, present, info, m)
+  if (change._tag === 'Refused') return evict(received)
   // Differs (output): the cluster log line "MDS health message cleared" has the daemon's name. Ceph prints its rank, or `?`.
   const effects = [
     ...cleared.map((old) => clusterLog('info', `MDS health message cleared (mds.${m.name}): ${old.message}`)),
     ...change.log.map((text) => clusterLog('info', text)),
   ]
   return change._tag === 'Left'
-    ? sendNullMap(heard, change.pendings, effects)
-    : concluded(heard, change.pendings, effects)
+    ? sendNullMap(received, change.pendings, effects)
+    : proposeAndAck(received, change.pendings, effects)
 }

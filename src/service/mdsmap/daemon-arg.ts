@@ -8,7 +8,7 @@ import { parseInteger } from '../../config/parse-number.ts'
 import type { Filesystem, FsMap } from '../../map/fs-map/fs-map.ts'
 import { daemonNamed, daemonOf, filesystemNamed } from '../../map/fs-map/fs-map-query.ts'
 import type { MdsInfo } from '../../map/fs-map/mds-info.ts'
-import { holderOf } from '../../map/fs-map/mds-map-query.ts'
+import { daemonOfRank } from '../../map/fs-map/mds-map-query.ts'
 import { ERRNO } from '../errno.ts'
 import { type Outcome, refused } from './outcome.ts'
 
@@ -39,7 +39,7 @@ const filesystemOf = (map: FsMap, text: string): Filesystem | undefined => {
 /** The daemon, or the error text when there is none: empty when it was named by a number. */
 export const daemonOfArg = (map: FsMap, text: string): E.Either<string, MdsInfo> => {
   const role = roleOf(map, text)
-  const holder = E.isRight(role) ? holderOf(role.right.fs.mdsMap, role.right.rank) : undefined
+  const holder = E.isRight(role) ? daemonOfRank(role.right.fs.mdsMap, role.right.rank) : undefined
   if (holder !== undefined) return E.right(holder)
   const gid = parseInteger(text)
   const found = E.isRight(gid) ? daemonOf(map, gid.right) : daemonNamed(map, text)

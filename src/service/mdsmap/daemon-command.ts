@@ -7,7 +7,7 @@ import { type CommandSource, serviceCommand, type ServiceCommand } from '../comm
 import { ERRNO } from '../errno.ts'
 import { mayChangeFilesystem, visibleFsMap } from './fs-access.ts'
 import type { Change } from './fs-command.ts'
-import { concluded, type Outcome, refused } from './outcome.ts'
+import { updateResultOf, type Outcome, refused } from './outcome.ts'
 
 /** The input of such a command; `map` has only what the session's key allows it to see. */
 export interface DaemonChange extends Change {
@@ -25,7 +25,7 @@ export const daemonCommand = <const S extends string>({ change, ...source }: Sou
     update: (context, pendings, request, { args }) => {
       const { session } = request
       const map = visibleFsMap(pendings.mdsmap.map, session)
-      return concluded(pendings, request, change({ context, pendings, session, map }, args))
+      return updateResultOf(pendings, request, change({ context, pendings, session, map }, args))
     },
   })
 

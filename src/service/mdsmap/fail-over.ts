@@ -15,7 +15,7 @@ import type { Context } from '../contract.ts'
 import { extraForOthersMs } from '../grace.ts'
 import { withDaemonFailed } from './remove-daemon.ts'
 import { withFsMap } from './fs-command.ts'
-import { mapOf, overFilesystems, said, type Progress, type Step } from './progress.ts'
+import { mapOf, overFilesystems, withLogLine, type Progress, type Step } from './progress.ts'
 
 /**
  * The beacon timeout. A daemon's beacons may go to a monitor outside the quorum, so the timeout is longer while a
@@ -29,7 +29,7 @@ const timeoutMsOf = ({ steadyMs, options, quorum, monmap }: Context): number => 
 }
 
 /** Marks daemons whose beacons have timed out as laggy, and replaces those for which a standby is available. */
-export const replaceSilent: Step = (context, progress) => {
+export const replaceTimedOut: Step = (context, progress) => {
   const { now, steadyMs, options } = context
   const graceMs = 1000 * options.float('mds_beacon_grace')
   const timeoutMs = timeoutMsOf(context) + extraForOthersMs(context.load)
@@ -55,17 +55,17 @@ export const replaceSilent: Step = (context, progress) => {
   }
   return [...silent]
     .sort((a, b) => holdsRank(a) - holdsRank(b))
-    .reduce((next, gid) => dropSilent(context, next, gid), marked)
+    .reduce((next, gid) => dropTimedOut(context, next, gid), marked)
 }
 
-const dropSilent = (context: Context, progress: Progress, gid: bigint): Progress => {
+const dropTimedOut = (context: Context, progress: Progress, gid: bigint): Progress => {
   const map = mapOf(progress)
   const info = daemonOf(map, gid)
   if (info === undefined || isFrozen(info)) return progress
   const dropped = replace(context, progress, info, filesystemOfDaemon(map, gid))
   return dropped === progress
     ? progress
-    : said(
+    : withLogLine(
         dropped,
         dropped.pendings,
         `MDS daemon mds.${info.name} is removed because it is dead or otherwise unavailable.`,
@@ -87,11 +87,11 @@ export const replace = (
   const failed = withDaemonFailed(context, progress.pendings, gid)
   const taken = withFsMap(failed, promote(failed.mdsmap.map, next.gid, fs.fscid, rank))
   const text = `Replacing daemon mds.${name} as rank ${rank} with standby daemon mds.${next.name}`
-  return said(progress, taken, text, 'warn')
+  return withLogLine(progress, taken, text, 'warn')
 }
 
 /** Assigns standbys to failed ranks. */
-export const takeOver: Step = (_context, progress) =>
+export const assignFailedRanks: Step = (_context, progress) =>
   overFilesystems(progress, (next, { fscid, mdsMap }) =>
     isJoinable(mdsMap)
       ? [...mdsMap.failed].sort(byNumber).reduce((before, rank) => {
@@ -100,7 +100,7 @@ export const takeOver: Step = (_context, progress) =>
           const standby = fs === undefined ? undefined : replacementFor(map, fs, rank)
           if (standby === undefined) return before
           const text = `Standby daemon mds.${standby.name} assigned to filesystem ${mdsMap.fsName} as rank ${rank}`
-          return said(before, withFsMap(before.pendings, promote(map, standby.gid, fscid, rank)), text)
+          return withLogLine(before, withFsMap(before.pendings, promote(map, standby.gid, fscid, rank)), text)
         }, next)
       : next,
   )

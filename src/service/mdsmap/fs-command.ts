@@ -15,7 +15,7 @@ import type { CommandSource, ServiceCommand } from '../command.ts'
 import type { Command, ServicePendings, Session, Context } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { mayChangeFilesystem, visibleFsMap } from './fs-access.ts'
-import { concluded, type Outcome, refused } from './outcome.ts'
+import { updateResultOf, type Outcome, refused } from './outcome.ts'
 
 export interface Change {
   readonly context: Context
@@ -55,7 +55,7 @@ export const filesystemCommand = <const S extends OfFilesystem>({
         : mayChangeFilesystem(session, name)
           ? change({ context, pendings, session }, fs, args)
           : refused(ERRNO.EPERM, `Permission denied: '${name}'`)
-    return concluded(pendings, request, outcome)
+    return updateResultOf(pendings, request, outcome)
   },
 })
 

@@ -11,7 +11,7 @@ const NAME_CHARS_MAX = 128
 const NAME = /^[A-Za-z0-9_.-]+$/
 
 /** The refusal of an invalid name; undefined for a valid name. */
-export const whyNoFsName = (name: string): Outcome | undefined => {
+export const fsNameRefusal = (name: string): Outcome | undefined => {
   if (name === '') return refused(ERRNO.EINVAL, 'Filesystem name may not be empty')
   return name.length > NAME_CHARS_MAX || !NAME.test(name)
     ? refused(

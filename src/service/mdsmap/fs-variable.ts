@@ -79,12 +79,12 @@ const withFeature = (map: MdsMap, flag: number, isOn: boolean): Partial<MdsMap> 
 
 // Differs (accepts): `fs set max_mds` needs no `--yes-i-really-mean-it` because of the health warnings of an MDS that has left the
 // map. Ceph still counts the warnings of an MDS that was marked damaged or removed with `mds rm`.
-const isUnwell = ({ context }: VariableInput): boolean =>
+const hasHealthWarnings = ({ context }: VariableInput): boolean =>
   context.release >= SINCE.confirmedMaxMds &&
   [...context.committed.mdsmap.health.values()].some((metrics) => metrics.length > 0)
 
 const maxMds: Setter = (input) => {
-  if (isUnwell(input) && input.isConfirmed !== true)
+  if (hasHealthWarnings(input) && input.isConfirmed !== true)
     return refused(
       ERRNO.EPERM,
       'One or more file system health warnings are present. Modifying the file system setting variable "max_mds" may' +

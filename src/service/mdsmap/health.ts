@@ -32,7 +32,7 @@ const finding = (code: string, severity: HealthSeverity, summary: string, detail
   detail,
 })
 
-const ONE_FILESYSTEM = '%num% filesystem%plurals% %isorare%'
+const SUMMARY_SUBJECT = '%num% filesystem%plurals% %isorare%'
 
 const filesystemFindings = (map: FsMap, fs: Filesystem): readonly Finding[] => {
   const { mdsMap } = fs
@@ -51,14 +51,14 @@ const filesystemFindings = (map: FsMap, fs: Filesystem): readonly Finding[] => {
     ],
     [
       isDegraded(mdsMap),
-      finding('FS_DEGRADED', HEALTH.WARN, `${ONE_FILESYSTEM} degraded`, `fs ${name} is degraded`),
+      finding('FS_DEGRADED', HEALTH.WARN, `${SUMMARY_SUBJECT} degraded`, `fs ${name} is degraded`),
     ],
     [
       ranks.size < maxMds,
       finding(
         'MDS_UP_LESS_THAN_MAX',
         HEALTH.WARN,
-        `${ONE_FILESYSTEM} online with fewer MDS than max_mds`,
+        `${SUMMARY_SUBJECT} online with fewer MDS than max_mds`,
         `fs ${name} has ${ranks.size} MDS online, but wants ${maxMds}`,
       ),
     ],
@@ -67,7 +67,7 @@ const filesystemFindings = (map: FsMap, fs: Filesystem): readonly Finding[] => {
       finding(
         'MDS_ALL_DOWN',
         HEALTH.ERR,
-        `${ONE_FILESYSTEM} offline`,
+        `${SUMMARY_SUBJECT} offline`,
         `fs ${name} is offline because no MDS is active for it.`,
       ),
     ],
@@ -76,7 +76,7 @@ const filesystemFindings = (map: FsMap, fs: Filesystem): readonly Finding[] => {
       finding(
         'MULTIMDS_WITH_OLDSNAPS',
         HEALTH.ERR,
-        `${ONE_FILESYSTEM} multi-active mds with old snapshots`,
+        `${SUMMARY_SUBJECT} multi-active mds with old snapshots`,
         'multi-active mds while there are snapshots possibly created by pre-mimic MDS',
       ),
     ],
@@ -114,27 +114,32 @@ const standbyFindings = ({ filesystems, standbyDaemons }: FsMap): readonly Findi
     : [finding('MDS_INSUFFICIENT_STANDBY', HEALTH.WARN, summary, `have ${have}; want ${missing} more`)]
 }
 
-const inWords = (summary: string, count: number): string =>
+const withPlaceholdersFilled = (summary: string, count: number): string =>
   summary
     .replaceAll('%num%', String(count))
     .replaceAll('%plurals%', count > 1 ? 's' : '')
     .replaceAll('%isorare%', count > 1 ? 'are' : 'is')
     .replaceAll('%hasorhave%', count > 1 ? 'have' : 'has')
 
-const gathered = (findings: readonly Finding[]): HealthCheckMap => {
+const mergeFindings = (findings: readonly Finding[]): HealthCheckMap => {
   const checkOf = (code: string): HealthCheck => {
     const found = findings.filter((one) => one.code === code)
     const summary = found[0]?.summary ?? ''
     const severity = found.at(-1)?.severity ?? HEALTH.WARN
     const detail = found.map((one) => one.detail)
-    return { severity, summary: inWords(summary, found.length), detail, count: BigInt(found.length) }
+    return {
+      severity,
+      summary: withPlaceholdersFilled(summary, found.length),
+      detail,
+      count: BigInt(found.length),
+    }
   }
   return new Map([...new Set(findings.map(({ code }) => code))].map((code) => [code, checkOf(code)]))
 }
 
 /** `reported` has the findings that the daemons reported. */
 export const fsHealth = (map: FsMap, reported: readonly Finding[] = []): HealthCheckMap =>
-  gathered([
+  mergeFindings([
     ...reported,
     ...[...map.filesystems.values()].flatMap((fs) => filesystemFindings(map, fs)),
     ...standbyFindings(map),

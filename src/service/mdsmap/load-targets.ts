@@ -7,7 +7,7 @@
 import { withDaemon } from '../../map/fs-map/fs-map-change.ts'
 import { daemonOf, filesystemOfDaemon } from '../../map/fs-map/fs-map-query.ts'
 import type { Context, Request, ServiceEffect, ServicePendings, UpdateResult } from '../contract.ts'
-import { notBelieved } from '../effects.ts'
+import { rejectedAsInvalid } from '../effects.ts'
 import { withFsMap } from './fs-command.ts'
 import { newPendings } from './outcome.ts'
 import { daemonNameOf } from '../sender.ts'
@@ -19,25 +19,25 @@ export const prepareLoadTargets = (
   request: Request,
   m: MMDSLoadTargets,
 ): UpdateResult => {
-  const ended: ServiceEffect = { _tag: 'NoReply', request }
+  const noReply: ServiceEffect = { _tag: 'NoReply', request }
   const { map } = pendings.mdsmap
   const info = daemonOf(map, m.globalId)
   const fs = info === undefined ? undefined : filesystemOfDaemon(map, info.gid)
-  if (info === undefined || fs === undefined) return { _tag: 'Answered', effects: [ended] }
+  if (info === undefined || fs === undefined) return { _tag: 'Replied', effects: [noReply] }
   const { name } = info
   if (name !== daemonNameOf(request.session))
-    return notBelieved(request, `its load targets have the global id of mds.${name}`)
-  const strange = [...m.targets].find((rank) => !fs.mdsMap.in.has(rank))
-  if (strange !== undefined)
-    return notBelieved(request, `its load targets name rank ${strange}, which does not exist`)
+    return rejectedAsInvalid(request, `its load targets have the global id of mds.${name}`)
+  const unknownRank = [...m.targets].find((rank) => !fs.mdsMap.in.has(rank))
+  if (unknownRank !== undefined)
+    return rejectedAsInvalid(request, `its load targets name rank ${unknownRank}, which does not exist`)
   const isSame =
     m.targets.size === info.exportTargets.size && [...m.targets].every((rank) => info.exportTargets.has(rank))
-  if (isSame) return { _tag: 'Answered', effects: [ended] }
+  if (isSame) return { _tag: 'Replied', effects: [noReply] }
   const after = withFsMap(pendings, withDaemon(map, info.gid, { exportTargets: m.targets }))
   return {
     _tag: 'Prepared',
     pendings: newPendings(pendings, after),
-    effects: [ended],
+    effects: [noReply],
     afterCommit: [],
   }
 }

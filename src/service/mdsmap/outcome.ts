@@ -7,7 +7,7 @@
 import type { CommandReply, Request, ServicePendings, UpdateResult } from '../contract.ts'
 import { clusterLog } from '../effects.ts'
 import type { ERRNO } from '../errno.ts'
-import { answer, done, failed } from '../reply.ts'
+import { replyEffect, done, failed } from '../reply.ts'
 
 export interface Outcome {
   readonly reply: CommandReply
@@ -34,18 +34,18 @@ export const newPendings = (before: ServicePendings, after: ServicePendings): Pa
   ...(after.osdmap === before.osdmap ? {} : { osdmap: after.osdmap }),
 })
 
-export const concluded = (
+export const updateResultOf = (
   before: ServicePendings,
   request: Request,
   { reply, pendings, log = [] }: Outcome,
 ): UpdateResult => {
   const effects = log.map((text) => clusterLog('info', text))
-  if (reply.code < 0) return { _tag: 'Answered', effects: [...effects, answer(request, reply)] }
+  if (reply.code < 0) return { _tag: 'Replied', effects: [...effects, replyEffect(request, reply)] }
   const after = pendings ?? before
   return {
     _tag: 'Prepared',
     pendings: { ...newPendings(before, after), mdsmap: after.mdsmap },
     effects,
-    afterCommit: [answer(request, reply)],
+    afterCommit: [replyEffect(request, reply)],
   }
 }

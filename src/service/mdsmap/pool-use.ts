@@ -4,7 +4,7 @@
  * Source: ceph src/mon/FSCommands.cc FileSystemCommandHandler::_check_pool, FsNewHandler; the advice about the bulk flag
  * as 16.2.15 gives it.
  */
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 import { withEntry } from '../../base/ordered.ts'
 import { cacheModeName, POOL_FLAG, POOL_TYPE } from '../../map/osd-map/constant.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
@@ -22,7 +22,7 @@ const APPLICATION = 'cephfs'
 const AUTOSCALE_ON = 2
 
 /** The refusal of a pool that another application or file system already uses. Ceph has these checks since release 18. */
-const whyTaken = (pool: Pool, name: string, mayShare: boolean): Outcome | undefined => {
+const poolInUseRefusal = (pool: Pool, name: string, mayShare: boolean): Outcome | undefined => {
   if (mayShare || pool.applicationMetadata.size === 0) return undefined
   const tags = pool.applicationMetadata.get(APPLICATION)
   if (tags === undefined)
@@ -58,14 +58,14 @@ export const checkPool = (
     return {
       refusal: refused(ERRNO.ENOTSUP, `pool(${id}) already has mon-managed snaps; can't attach pool to fs`),
     }
-  const taken = release >= SINCE.exclusiveFsPools ? whyTaken(pool, name, force || overlay) : undefined
+  const taken = release >= SINCE.exclusiveFsPools ? poolInUseRefusal(pool, name, force || overlay) : undefined
   if (taken !== undefined) return { refusal: taken }
-  const named = `pool '${name}' (id '${id}')`
+  const poolLabel = `pool '${name}' (id '${id}')`
   const problem =
-    (pool.type === POOL_TYPE.erasure ? erasureProblem(map, pool, named, use, force) : undefined) ??
-    (pool.tierOf >= 0n ? ` ${named} is already in use as a cache tier.` : undefined) ??
+    (pool.type === POOL_TYPE.erasure ? erasureProblem(map, pool, poolLabel, use, force) : undefined) ??
+    (pool.tierOf >= 0n ? ` ${poolLabel} is already in use as a cache tier.` : undefined) ??
     (!force && pool.applicationMetadata.size > 0 && !pool.applicationMetadata.has(APPLICATION)
-      ? ` ${named} has a non-CephFS application enabled.`
+      ? ` ${poolLabel} has a non-CephFS application enabled.`
       : undefined)
   if (problem !== undefined) return { refusal: refused(ERRNO.EINVAL, problem) }
   const isAdvised =
@@ -82,24 +82,24 @@ export const checkPool = (
 const erasureProblem = (
   map: OsdMap,
   pool: Pool,
-  named: string,
+  poolLabel: string,
   use: PoolUse,
   force: boolean,
 ): string | undefined => {
   if (use === 'metadata')
-    return `${named} is an erasure-coded pool.  Use of erasure-coded pools for CephFS metadata is not permitted`
+    return `${poolLabel} is an erasure-coded pool.  Use of erasure-coded pools for CephFS metadata is not permitted`
   if (use === 'default data' && !force)
     return (
-      `${named} is an erasure-coded pool. Use of an EC pool for the default data pool is discouraged;` +
+      `${poolLabel} is an erasure-coded pool. Use of an EC pool for the default data pool is discouraged;` +
       ' see the online CephFS documentation for more information. Use --force to override.'
     )
   if ((pool.flags & POOL_FLAG.EC_OVERWRITES) !== 0n) return undefined
   const tier = map.pools.get(pool.writeTier)
   if (pool.tiers.size === 0 || pool.readTier < 0n || tier === undefined)
-    return `${named} is an erasure-coded pool, with no overwrite support`
+    return `${poolLabel} is an erasure-coded pool, with no overwrite support`
   // The cache tier must accept the writes that the pool itself cannot.
   return ['forward', 'readonly'].includes(cacheModeName(tier.cacheMode))
-    ? `EC ${named.replace(/ \(.*/, '')} has a write tier (${map.poolNames.get(pool.writeTier) ?? ''}) that is` +
+    ? `EC ${poolLabel.replace(/ \(.*/, '')} has a write tier (${map.poolNames.get(pool.writeTier) ?? ''}) that is` +
         " configured to forward writes.  Use a cache mode such as 'writeback' for CephFS"
     : undefined
 }
@@ -136,7 +136,7 @@ export const withMetadataOptions = (
 ): ServicePendings => {
   const pool = nextPool(context, pendings.osdmap, id)
   const added = METADATA_OPTIONS.map(
-    ([name, value]) => [known(poolOptionKey(name), `pool option ${name}`), value] as const,
+    ([name, value]) => [expectDefined(poolOptionKey(name), `pool option ${name}`), value] as const,
   )
   const options = new Map([...pool.options, ...added])
   return { ...pendings, osdmap: withPool(pendings.osdmap, id, { ...pool, options }) }

@@ -10,7 +10,7 @@ export interface Progress {
 
 export type Step = (context: Context, progress: Progress) => Progress
 
-export const said = (
+export const withLogLine = (
   { log }: Progress,
   pendings: ServicePendings,
   text: string,

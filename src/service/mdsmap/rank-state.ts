@@ -4,7 +4,7 @@
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::prepare_beacon; src/mds/FSMap.cc FSMap::damaged.
  */
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 import {
   withDaemon,
   withDamagedRank,
@@ -15,7 +15,7 @@ import {
 } from '../../map/fs-map/fs-map-change.ts'
 import { filesystemOfDaemon } from '../../map/fs-map/fs-map-query.ts'
 import { MDS_RANK_NONE, MDS_STATE, type MdsInfo } from '../../map/fs-map/mds-info.ts'
-import { followerOf, holderOf } from '../../map/fs-map/mds-map-query.ts'
+import { standbyReplayOf, daemonOfRank } from '../../map/fs-map/mds-map-query.ts'
 import type { MMDSBeacon } from '../../message/mds-beacon.ts'
 import type { ServicePendings, Context } from '../contract.ts'
 import { fence } from '../osdmap/osd/fence.ts'
@@ -55,7 +55,10 @@ export const changeState = (
   if (state === MDS_STATE.DAMAGED)
     return { _tag: 'Changed', pendings: withDamage(context, pendings, info), log: [] }
   if (!isTransition(info.state, state)) return REFUSED
-  const { fsName, in: ranks } = known(filesystemOfDaemon(map, gid), `file system of MDS ${gid}`).mdsMap
+  const { fsName, in: ranks } = expectDefined(
+    filesystemOfDaemon(map, gid),
+    `file system of MDS ${gid}`,
+  ).mdsMap
   // Differs (safe): an MDS rank that has a standby-replay daemon can finish stopping; the monitor of Ceph 16 may crash then.
   if (state === MDS_STATE.STOPPED)
     return {
@@ -78,16 +81,20 @@ export const changeState = (
 
 // The holder of the rank and its standby-replay daemon are both removed, no matter which of them reports the damage.
 const withDamage = (context: Context, pendings: ServicePendings, { gid, rank }: MdsInfo): ServicePendings => {
-  const { fscid, mdsMap } = known(filesystemOfDaemon(pendings.mdsmap.map, gid), `file system of MDS ${gid}`)
-  const holder = holderOf(mdsMap, rank)
-  const follower = followerOf(mdsMap, rank)
-  const left = follower === undefined ? pendings : withDaemonFailed(context, pendings, follower.gid)
-  const { map } = left.mdsmap
+  const { fscid, mdsMap } = expectDefined(
+    filesystemOfDaemon(pendings.mdsmap.map, gid),
+    `file system of MDS ${gid}`,
+  )
+  const holder = daemonOfRank(mdsMap, rank)
+  const follower = standbyReplayOf(mdsMap, rank)
+  const withoutFollower =
+    follower === undefined ? pendings : withDaemonFailed(context, pendings, follower.gid)
+  const { map } = withoutFollower.mdsmap
   if (holder !== undefined) {
-    const osdmap = fence(left.osdmap, holder.addrs, fencedUntil(context))
-    return withFsMap({ ...left, osdmap }, withDamagedRank(map, holder.gid, osdmap.inc.epoch))
+    const osdmap = fence(withoutFollower.osdmap, holder.addrs, fencedUntil(context))
+    return withFsMap({ ...withoutFollower, osdmap }, withDamagedRank(map, holder.gid, osdmap.inc.epoch))
   }
-  const { failed, damaged } = known(map.filesystems.get(fscid), `file system ${fscid}`).mdsMap
+  const { failed, damaged } = expectDefined(map.filesystems.get(fscid), `file system ${fscid}`).mdsMap
   const ranks = { failed: withoutItem(failed, rank), damaged: withItem(damaged, rank) }
-  return withFsMap(left, withMdsMap(map, fscid, ranks))
+  return withFsMap(withoutFollower, withMdsMap(map, fscid, ranks))
 }

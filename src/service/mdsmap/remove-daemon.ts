@@ -4,7 +4,7 @@
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::fail_mds_gid.
  */
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 import { addSeconds, type Utime, utimeOfMs } from '../../codec/type/utime.ts'
 import { withoutDaemon } from '../../map/fs-map/fs-map-change.ts'
 import { daemonOf } from '../../map/fs-map/fs-map-query.ts'
@@ -23,7 +23,7 @@ export const withDaemonFailed = (
   gid: bigint,
 ): ServicePendings => {
   const { map } = pendings.mdsmap
-  const { rank, state, addrs } = known(daemonOf(map, gid), `MDS ${gid}`)
+  const { rank, state, addrs } = expectDefined(daemonOf(map, gid), `MDS ${gid}`)
   if (rank < 0 || state === MDS_STATE.STANDBY_REPLAY) return withFsMap(pendings, withoutDaemon(map, gid, 0))
   const osdmap = fence(pendings.osdmap, addrs, fencedUntil(context))
   return withFsMap(

@@ -11,17 +11,19 @@ import { ERRNO } from '../errno.ts'
 import { type Outcome, refused } from './outcome.ts'
 
 // The metric types of MDS_TRIM and MDS_CACHE_OVERSIZED in a beacon.
-const RISKY: ReadonlySet<number> = new Set([1, 11])
+const RISKY_METRICS: ReadonlySet<number> = new Set([1, 11])
 
 /** The refusal to fail daemons with these warnings without confirmation; undefined when the daemons may be failed. */
-export const whyNotFailed = (
+export const riskyFailRefusal = (
   { committed, release }: Context,
   gids: Iterable<bigint>,
   sure: boolean,
 ): Outcome | undefined => {
   if (sure || release < SINCE.confirmedMdsFail) return undefined
   const { health } = committed.mdsmap
-  const isAtRisk = [...gids].some((gid) => (health.get(gid) ?? []).some(({ type }) => RISKY.has(type)))
+  const isAtRisk = [...gids].some((gid) =>
+    (health.get(gid) ?? []).some(({ type }) => RISKY_METRICS.has(type)),
+  )
   return isAtRisk
     ? refused(
         ERRNO.EPERM,

@@ -63,9 +63,11 @@ const mapForDaemon = (map: FsMap, { addrs }: Session): MdsMap => {
   )
 }
 
-const ONE = 'mdsmap.'
+const MDSMAP_ID_PREFIX = 'mdsmap.'
 
 const mapForClient = ({ filesystems, legacyClientFscid }: FsMap, what: string): MdsMap | undefined => {
-  const id = what.startsWith(ONE) ? parseInteger(what.slice(ONE.length)) : E.right(BigInt(legacyClientFscid))
+  const id = what.startsWith(MDSMAP_ID_PREFIX)
+    ? parseInteger(what.slice(MDSMAP_ID_PREFIX.length))
+    : E.right(BigInt(legacyClientFscid))
   return E.isLeft(id) ? undefined : filesystems.get(Number(id.right))?.mdsMap
 }

@@ -16,12 +16,12 @@ const FILESYSTEMS_NAMED_MAX = 3
 /** Daemons that hold a rank are named while there are fewer than this. */
 const DAEMONS_NAMED_BELOW = 5
 
-interface Served {
+interface AssignedDaemon {
   readonly fs: Filesystem
   readonly info: MdsInfo
 }
 
-const servedOf = (map: FsMap): readonly Served[] =>
+const assignedDaemons = (map: FsMap): readonly AssignedDaemon[] =>
   [...map.filesystems.values()].flatMap((fs) => [...fs.mdsMap.mdsInfo.values()].map((info) => ({ fs, info })))
 
 const sum = (map: FsMap, count: (fs: Filesystem) => number): number =>
@@ -45,7 +45,7 @@ export const fsMapSummaryJson = (map: FsMap, release: number): Json => {
     ...[...map.filesystems.values()].flatMap(countsOf),
     [
       'by_rank',
-      [...servedOf(map)]
+      [...assignedDaemons(map)]
         .sort((a, b) => Number(a.info.gid - b.info.gid))
         .map(({ fs, info }) => ({
           filesystem_id: fs.fscid,
@@ -81,7 +81,7 @@ const printFilesystems = (map: FsMap): string => {
 
 /** `cephfs:1 {0=a=up:active} 1 up:standby`; empty without file system and daemon. */
 export const mdsSummary = (map: FsMap): string => {
-  const served = servedOf(map)
+  const served = assignedDaemons(map)
   const holders = served.filter(({ info }) => info.state !== MDS_STATE.STANDBY_REPLAY)
   const isNamed = holders.length > 0 && holders.length < DAEMONS_NAMED_BELOW
   const roles = holders

@@ -8,39 +8,39 @@
  */
 import { byBigint, byNumber } from '../../base/ordered.ts'
 import type { Filesystem } from '../../map/fs-map/fs-map.ts'
-import { follow, promote, withDaemon, withMdsMap } from '../../map/fs-map/fs-map-change.ts'
+import { assignStandbyReplay, promote, withDaemon, withMdsMap } from '../../map/fs-map/fs-map-change.ts'
 import { availableStandby, replacementFor } from '../../map/fs-map/fs-map-query.ts'
 import { FSCID_NONE, MDS_STATE } from '../../map/fs-map/mds-info.ts'
 import { MDSMAP_FLAG } from '../../map/fs-map/mds-map.ts'
 import {
   countInState,
   hasFlag,
-  holderOf,
+  daemonOfRank,
   isFollowable,
   isFrozen,
   isJoinable,
   isResizeable,
 } from '../../map/fs-map/mds-map-query.ts'
 import type { ServicePendings, UpdateResult, Context } from '../contract.ts'
-import { replace, replaceSilent, takeOver } from './fail-over.ts'
+import { replace, replaceTimedOut, assignFailedRanks } from './fail-over.ts'
 import { withFsMap } from './fs-command.ts'
 import { newPendings } from './outcome.ts'
-import { mapOf, overFilesystems, said, type Progress, type Step } from './progress.ts'
+import { mapOf, overFilesystems, withLogLine, type Progress, type Step } from './progress.ts'
 import type { MdsmapPending } from './state.ts'
 
 export const tick = (context: Context, pendings: ServicePendings): UpdateResult => {
-  const noted = { ...pendings, mdsmap: withTimes(context, pendings.mdsmap) }
+  const timedPendings = { ...pendings, mdsmap: withBeaconTimes(context, pendings.mdsmap) }
   const { pendings: after, log } = STEPS.reduce<Progress>((progress, step) => step(context, progress), {
-    pendings: noted,
+    pendings: timedPendings,
     log: [],
   })
   return after.mdsmap.map === pendings.mdsmap.map
-    ? { _tag: 'Answered', effects: log, pendings: { mdsmap: after.mdsmap } }
+    ? { _tag: 'Replied', effects: log, pendings: { mdsmap: after.mdsmap } }
     : { _tag: 'Prepared', pendings: newPendings(pendings, after), effects: log, afterCommit: [] }
 }
 
 /** Updates the beacon times. After an election, or a stall of this monitor, the beacon timeout of every daemon starts again. */
-const withTimes = ({ steadyMs, options }: Context, pending: MdsmapPending): MdsmapPending => {
+const withBeaconTimes = ({ steadyMs, options }: Context, pending: MdsmapPending): MdsmapPending => {
   const { map, notes } = pending
   const pauseMs = 1000 * (options.float('mds_beacon_grace') - options.float('mds_beacon_interval'))
   const sinceMs = steadyMs - notes.tickMs
@@ -52,7 +52,7 @@ const withTimes = ({ steadyMs, options }: Context, pending: MdsmapPending): Mdsm
 }
 
 /** Once a file system has had a standby, its unset standby_count_wanted becomes 1. */
-const wantStandby: Step = (_context, progress) =>
+const initStandbyCount: Step = (_context, progress) =>
   overFilesystems(progress, (next, { fscid, mdsMap }) => {
     const map = mapOf(next)
     const standbys = map.standbyDaemons.size + countInState(mdsMap, MDS_STATE.STANDBY_REPLAY)
@@ -62,14 +62,14 @@ const wantStandby: Step = (_context, progress) =>
   })
 
 /** Standbys with a higher affinity for a file system (`mds_join_fs`) replace daemons with a lower one, one at a time. */
-const preferWilling: Step = (context, progress) =>
+const preferHigherAffinity: Step = (context, progress) =>
   overFilesystems(progress, (next, fs) => {
     const { fscid, mdsMap } = fs
     if (!isJoinable(mdsMap) || !isResizeable(mdsMap)) return next
-    const unwilling = [...mdsMap.mdsInfo.values()].filter(
+    const lowAffinity = [...mdsMap.mdsInfo.values()].filter(
       (info) => info.joinFscid !== fscid && !isFrozen(info),
     )
-    for (const info of unwilling.sort((a, b) => byBigint(a.gid, b.gid))) {
+    for (const info of lowAffinity.sort((a, b) => byBigint(a.gid, b.gid))) {
       const isFollower = info.state === MDS_STATE.STANDBY_REPLAY
       const other = isFollower
         ? availableStandby(mapOf(next), fs)
@@ -80,7 +80,7 @@ const preferWilling: Step = (context, progress) =>
       if (!isBetter) continue
       const what = isFollower ? 'standby-replay' : 'active'
       const text = `Dropping low affinity ${what} daemon mds.${info.name} in favor of higher affinity standby.`
-      return replace(context, said(next, next.pendings, text), info, fs)
+      return replace(context, withLogLine(next, next.pendings, text), info, fs)
     }
     return next
   })
@@ -91,10 +91,10 @@ const resize: Step = ({ committed }, progress) =>
     const before = committed.mdsmap.map.filesystems.get(fscid)
     if (before === undefined || !isResizeable(before.mdsMap) || !isResizeable(mdsMap)) return next
     if (mdsMap.in.size < mdsMap.maxMds) return isJoinable(mdsMap) ? grow(next, fs) : next
-    const last = holderOf(mdsMap, Math.max(...mdsMap.in))
+    const last = daemonOfRank(mdsMap, Math.max(...mdsMap.in))
     if (mdsMap.in.size <= mdsMap.maxMds || last?.state !== MDS_STATE.ACTIVE) return next
     const stopping = withDaemon(mapOf(next), last.gid, { state: MDS_STATE.STOPPING })
-    return said(next, withFsMap(next.pendings, stopping), `stopping daemon mds.${last.name}`)
+    return withLogLine(next, withFsMap(next.pendings, stopping), `stopping daemon mds.${last.name}`)
   })
 
 const grow = (progress: Progress, fs: Filesystem): Progress => {
@@ -107,7 +107,7 @@ const grow = (progress: Progress, fs: Filesystem): Progress => {
   const text =
     `daemon mds.${standby.name} assigned to filesystem ${mdsMap.fsName} as rank ${rank}` +
     ` (now has ${mdsMap.in.size + 1} ranks)`
-  return said(progress, withFsMap(progress.pendings, promote(map, standby.gid, fscid, rank)), text)
+  return withLogLine(progress, withFsMap(progress.pendings, promote(map, standby.gid, fscid, rank)), text)
 }
 
 /** No standby-replay daemons are assigned while a rank recovers, because its journal may be in migration. */
@@ -122,10 +122,20 @@ const assignFollowers: Step = (_context, progress) =>
       const standby = fs === undefined ? undefined : availableStandby(map, fs)
       return standby === undefined
         ? before
-        : { ...before, pendings: withFsMap(before.pendings, follow(map, standby.gid, fscid, rank)) }
+        : {
+            ...before,
+            pendings: withFsMap(before.pendings, assignStandbyReplay(map, standby.gid, fscid, rank)),
+          }
     }, next)
   })
 
 // Differs (safe): The failed ranks of all file systems are given to standbys before any standby becomes a standby-replay daemon. Ceph
 // handles one file system after another, which can leave a later one offline.
-const STEPS: readonly Step[] = [wantStandby, replaceSilent, preferWilling, resize, takeOver, assignFollowers]
+const STEPS: readonly Step[] = [
+  initStandbyCount,
+  replaceTimedOut,
+  preferHigherAffinity,
+  resize,
+  assignFailedRanks,
+  assignFollowers,
+]

@@ -25,7 +25,7 @@ export const BYTES_MAX = {
 } as const
 
 /** Why the sender of `m` is not the manager that the beacon names; undefined when it is. */
-export const whyNotSender = (
+export const beaconSenderError = (
   context: Context,
   map: MgrMap,
   session: Session,
@@ -41,7 +41,7 @@ export const whyNotSender = (
 }
 
 /** What is wrong with the content of `m`; undefined when nothing is. */
-export const whyNotKept = (m: MMgrBeacon): string | undefined => {
+export const beaconContentError = (m: MMgrBeacon): string | undefined => {
   if (m.available && m.serverAddrs.length === 0) return 'it is available, but has no address'
   if (m.clients.length > CLIENTS_MAX) return `it has ${m.clients.length} clients, more than ${CLIENTS_MAX}`
   const parts: Readonly<Record<keyof typeof BYTES_MAX, (w: Writer) => void>> = {

@@ -12,13 +12,13 @@ import { EMPTY_MGR_MAP, isMgrDown, type MgrClientAddrs } from '../../map/mgr-map
 import { encodeModuleInfo, type ModuleInfo } from '../../map/mgr-map/module-info.ts'
 import type { MMgrBeacon } from '../../message/mgr-beacon.ts'
 import type { Request, ServiceEffect, ServicePendings, UpdateResult, Context } from '../contract.ts'
-import { clusterLog, ignored, notBelieved } from '../effects.ts'
-import { whyNotKept, whyNotSender } from './beacon-check.ts'
+import { clusterLog, ignored, rejectedAsInvalid } from '../effects.ts'
+import { beaconContentError, beaconSenderError } from './beacon-check.ts'
 import { dropActive, dropStandby, type Managers, withMap } from './fail-over.ts'
 import type { MgrPending } from './state.ts'
 
-interface Heard<T> {
-  readonly now: T
+interface BeaconResult<T> {
+  readonly updated: T
   readonly effects: readonly ServiceEffect[]
 }
 
@@ -34,59 +34,63 @@ export const prepareBeacon = (
   request: Request,
   m: MMgrBeacon,
 ): UpdateResult => {
-  const notSender = whyNotSender(context, pendings.mgr.map, request.session, m)
-  if (notSender !== undefined) return notBelieved(request, notSender)
+  const senderError = beaconSenderError(context, pendings.mgr.map, request.session, m)
+  if (senderError !== undefined) return rejectedAsInvalid(request, senderError)
   // Differs (safe): A late beacon of a replaced manager does not affect a successor with the same name. Ceph drops the successor.
   if (m.available && m.gid !== pendings.mgr.map.activeGid)
     return {
-      _tag: 'Answered',
+      _tag: 'Replied',
       effects: [{ _tag: 'Reply', request, message: { _tag: 'MMgrMap', map: NULL_MAP } }],
     }
   const restarted = dropEarlier(context, pendings, m)
-  const { mgr, osdmap } = restarted.now
-  const { now, effects } = hear(context, mgr, m)
-  const notes = { ...now.notes, beacons: withEntry(now.notes.beacons, m.gid, context.steadyMs) }
-  const noted = { ...now, notes }
-  if (now.map === pendings.mgr.map) return { ...ignored(request), pendings: { mgr: noted } }
-  const notKept = whyNotKept(m)
-  if (notKept !== undefined) return notBelieved(request, notKept)
+  const { mgr, osdmap } = restarted.updated
+  const { updated, effects } = applyBeacon(context, mgr, m)
+  const notes = { ...updated.notes, beacons: withEntry(updated.notes.beacons, m.gid, context.steadyMs) }
+  const withBeaconTime = { ...updated, notes }
+  if (updated.map === pendings.mgr.map) return { ...ignored(request), pendings: { mgr: withBeaconTime } }
+  const contentError = beaconContentError(m)
+  if (contentError !== undefined) return rejectedAsInvalid(request, contentError)
   return {
     _tag: 'Prepared',
-    pendings: { mgr: noted, ...(osdmap === pendings.osdmap ? {} : { osdmap }) },
+    pendings: { mgr: withBeaconTime, ...(osdmap === pendings.osdmap ? {} : { osdmap }) },
     effects: [...restarted.effects, ...effects, { _tag: 'NoReply', request }],
     afterCommit: [],
   }
 }
 
 /** A manager with a known name and a new id has restarted; its earlier entry is dropped. */
-const dropEarlier = (context: Context, { mgr, osdmap }: ServicePendings, m: MMgrBeacon): Heard<Managers> => {
+const dropEarlier = (
+  context: Context,
+  { mgr, osdmap }: ServicePendings,
+  m: MMgrBeacon,
+): BeaconResult<Managers> => {
   const { activeName, activeGid, standbys } = mgr.map
-  const active: Heard<Managers> =
+  const active: BeaconResult<Managers> =
     activeGid !== 0n && activeName === m.name && activeGid !== m.gid
       ? {
-          now: dropActive(context, { mgr, osdmap }),
+          updated: dropActive(context, { mgr, osdmap }),
           effects: [clusterLog('info', `Active manager daemon ${m.name} restarted`)],
         }
-      : { now: { mgr, osdmap }, effects: [] }
+      : { updated: { mgr, osdmap }, effects: [] }
   const earlier = [...standbys.values()].find(({ name, gid }) => name === m.name && gid !== m.gid)
   return earlier === undefined
     ? active
     : {
-        now: { ...active.now, mgr: dropStandby(active.now.mgr, earlier.gid) },
+        updated: { ...active.updated, mgr: dropStandby(active.updated.mgr, earlier.gid) },
         effects: [...active.effects, clusterLog('debug', `Standby manager daemon ${m.name} restarted`)],
       }
 }
 
-const hear = (context: Context, mgr: MgrPending, m: MMgrBeacon): Heard<MgrPending> => {
-  if (mgr.map.activeGid === m.gid) return hearActive(mgr, m)
+const applyBeacon = (context: Context, mgr: MgrPending, m: MMgrBeacon): BeaconResult<MgrPending> => {
+  if (mgr.map.activeGid === m.gid) return applyActiveBeacon(mgr, m)
   // Differs (timing): After `mgr set down true`, a standby is removed from the mgrmap at its next beacon. In Ceph the removal
   // takes effect only with the next change of the mgrmap after that beacon.
   if (isMgrDown(mgr.map))
-    return { now: mgr.map.standbys.has(m.gid) ? dropStandby(mgr, m.gid) : mgr, effects: [] }
-  return mgr.map.activeGid === 0n ? activate(context, mgr, m) : hearStandby(mgr, m)
+    return { updated: mgr.map.standbys.has(m.gid) ? dropStandby(mgr, m.gid) : mgr, effects: [] }
+  return mgr.map.activeGid === 0n ? activate(context, mgr, m) : applyStandbyBeacon(mgr, m)
 }
 
-const hearActive = (mgr: MgrPending, m: MMgrBeacon): Heard<MgrPending> => {
+const applyActiveBeacon = (mgr: MgrPending, m: MMgrBeacon): BeaconResult<MgrPending> => {
   const { map } = mgr
   const isSame =
     map.available === m.available &&
@@ -94,7 +98,7 @@ const hearActive = (mgr: MgrPending, m: MMgrBeacon): Heard<MgrPending> => {
     sameEntries(map.services, m.services) &&
     sameClients(map.clients, m.clients) &&
     sameModules(map.availableModules, m.modules)
-  if (isSame) return { now: mgr, effects: [] }
+  if (isSame) return { updated: mgr, effects: [] }
   const becomesAvailable = m.available && !map.available
   const changed = withMap(mgr, {
     available: m.available,
@@ -105,14 +109,14 @@ const hearActive = (mgr: MgrPending, m: MMgrBeacon): Heard<MgrPending> => {
   })
   return {
     // The manager sends its commands until the mgrmap marks it as available.
-    now:
+    updated:
       becomesAvailable && m.commandDescs.length > 0 ? { ...changed, commandDescs: m.commandDescs } : changed,
     effects: becomesAvailable ? [clusterLog('info', `Manager daemon ${m.name} is now available`)] : [],
   }
 }
 
-const activate = (context: Context, mgr: MgrPending, m: MMgrBeacon): Heard<MgrPending> => ({
-  now: withMap(
+const activate = (context: Context, mgr: MgrPending, m: MMgrBeacon): BeaconResult<MgrPending> => ({
+  updated: withMap(
     { ...mgr, metadata: withEntry(mgr.metadata, m.name, m.metadata) },
     {
       activeGid: m.gid,
@@ -126,21 +130,21 @@ const activate = (context: Context, mgr: MgrPending, m: MMgrBeacon): Heard<MgrPe
   effects: [clusterLog('info', `Activating manager daemon ${m.name}`)],
 })
 
-const hearStandby = (mgr: MgrPending, m: MMgrBeacon): Heard<MgrPending> => {
+const applyStandbyBeacon = (mgr: MgrPending, m: MMgrBeacon): BeaconResult<MgrPending> => {
   const { standbys } = mgr.map
   const standby = standbys.get(m.gid)
   if (standby !== undefined && sameModules(standby.availableModules, m.modules))
-    return { now: mgr, effects: [] }
+    return { updated: mgr, effects: [] }
   const next = standby ?? { gid: m.gid, name: m.name, mgrFeatures: m.mgrFeatures }
   const changed = withMap(mgr, {
     standbys: withEntry(standbys, m.gid, { ...next, availableModules: m.modules }),
   })
   return standby === undefined
     ? {
-        now: { ...changed, metadata: withEntry(mgr.metadata, m.name, m.metadata) },
+        updated: { ...changed, metadata: withEntry(mgr.metadata, m.name, m.metadata) },
         effects: [clusterLog('debug', `Standby manager daemon ${m.name} started`)],
       }
-    : { now: changed, effects: [] }
+    : { updated: changed, effects: [] }
 }
 
 const sameClients = (a: readonly MgrClientAddrs[], b: readonly MgrClientAddrs[]): boolean =>

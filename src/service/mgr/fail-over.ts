@@ -4,7 +4,7 @@
  *
  * Source: ceph src/mon/MgrMonitor.cc drop_active, drop_standby, promote_standby.
  */
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import { addSeconds, utimeOfMs } from '../../codec/type/utime.ts'
 import { isMgrDown, type MgrMap } from '../../map/mgr-map/mgr-map.ts'
@@ -29,7 +29,7 @@ const forgetBeacons = (mgr: MgrPending, gid: bigint): MgrPending => ({
 /** Removes the active manager; there must be one. */
 export const dropActive = (context: Context, { mgr, osdmap }: Managers): Managers => {
   const { map } = mgr
-  known(map.activeGid === 0n ? undefined : map, 'an active manager to drop')
+  expectDefined(map.activeGid === 0n ? undefined : map, 'an active manager to drop')
   const until = addSeconds(utimeOfMs(context.now), context.options.float('mon_mgr_blocklist_interval'))
   const addrs = [...map.activeAddrs, ...map.clients.flatMap((client) => client.addrs)]
   const metadata = withEntry(mgr.metadata, map.activeName, undefined)
@@ -52,7 +52,7 @@ export const dropActive = (context: Context, { mgr, osdmap }: Managers): Manager
 /** Removes a standby and its metadata. */
 export const dropStandby = (mgr: MgrPending, gid: bigint): MgrPending => {
   const { standbys } = mgr.map
-  const { name } = known(standbys.get(gid), `standby ${gid}`)
+  const { name } = expectDefined(standbys.get(gid), `standby ${gid}`)
   const metadata = withEntry(mgr.metadata, name, undefined)
   return withMap(forgetBeacons({ ...mgr, metadata }, gid), { standbys: withoutEntry(standbys, gid) })
 }

@@ -14,11 +14,15 @@ import { mgrHealth } from './health.ts'
 import type { MgrPending } from './state.ts'
 
 export const tick = (context: Context, pendings: ServicePendings): UpdateResult => {
-  const noted = noteTime(context, pendings.mgr)
-  const { mgr: culled, osdmap, effects } = dropSilent(context, { mgr: noted, osdmap: pendings.osdmap })
+  const timedPending = withBeaconTimes(context, pendings.mgr)
+  const {
+    mgr: culled,
+    osdmap,
+    effects,
+  } = dropTimedOut(context, { mgr: timedPending, osdmap: pendings.osdmap })
   const mgr = dropRenamedModule(culled)
-  if (mgr.map === pendings.mgr.map && !isFirstMissed(context, mgr))
-    return { _tag: 'Answered', effects: [], pendings: { mgr } }
+  if (mgr.map === pendings.mgr.map && !isFirstMgrOverdue(context, mgr))
+    return { _tag: 'Replied', effects: [], pendings: { mgr } }
   return {
     _tag: 'Prepared',
     pendings: { mgr, ...(osdmap === pendings.osdmap ? {} : { osdmap }) },
@@ -28,19 +32,22 @@ export const tick = (context: Context, pendings: ServicePendings): UpdateResult 
 }
 
 /** Updates the beacon times. After an election, or a stall of this monitor, the beacon timeout of every manager starts again. */
-const noteTime = ({ steadyMs, options }: Context, mgr: MgrPending): MgrPending => {
+const withBeaconTimes = ({ steadyMs, options }: Context, mgr: MgrPending): MgrPending => {
   const { map, notes } = mgr
   const graceMs = options.ms('mon_mgr_beacon_grace')
   const sinceMs = steadyMs - notes.tickMs
   const paused = sinceMs > graceMs - options.ms('mgr_tick_period')
   const gids = [...(map.activeGid === 0n ? [] : [map.activeGid]), ...map.standbys.keys()]
-  const heard = (gid: bigint): number => (paused ? steadyMs : (notes.beacons.get(gid) ?? steadyMs))
-  return { ...mgr, notes: { tickMs: steadyMs, beacons: new Map(gids.map((gid) => [gid, heard(gid)])) } }
+  const lastBeaconMs = (gid: bigint): number => (paused ? steadyMs : (notes.beacons.get(gid) ?? steadyMs))
+  return {
+    ...mgr,
+    notes: { tickMs: steadyMs, beacons: new Map(gids.map((gid) => [gid, lastBeaconMs(gid)])) },
+  }
 }
 
-type Dropped = Managers & { readonly effects: readonly ServiceEffect[] }
+type FailoverResult = Managers & { readonly effects: readonly ServiceEffect[] }
 
-const dropSilent = (context: Context, managers: Managers): Dropped => {
+const dropTimedOut = (context: Context, managers: Managers): FailoverResult => {
   const { beacons } = managers.mgr.notes
   const cutoff =
     context.steadyMs - context.options.ms('mon_mgr_beacon_grace') - extraForOthersMs(context.load)
@@ -49,7 +56,7 @@ const dropSilent = (context: Context, managers: Managers): Dropped => {
   const silent = [...managers.mgr.map.standbys.keys()].filter(isSilent)
   const mgr = silent.reduce(dropStandby, managers.mgr)
   const { activeGid, activeName } = mgr.map
-  if (activeGid === 0n) return { ...managers, ...promoted(context, mgr) }
+  if (activeGid === 0n) return { ...managers, ...withStandbyPromoted(context, mgr) }
   if (!isSilent(activeGid)) return { ...managers, mgr, effects: [] }
   const dropped = dropActive(context, { ...managers, mgr })
   const next = promoteStandby(context, dropped.mgr)
@@ -61,7 +68,7 @@ const dropSilent = (context: Context, managers: Managers): Dropped => {
   return { ...dropped, mgr: next, effects: [clusterLog('info', text)] }
 }
 
-const promoted = (context: Context, mgr: MgrPending): Pick<Dropped, 'mgr' | 'effects'> => {
+const withStandbyPromoted = (context: Context, mgr: MgrPending): Pick<FailoverResult, 'mgr' | 'effects'> => {
   const next = promoteStandby(context, mgr)
   return { mgr: next, effects: promotionLog(mgr, next) }
 }
@@ -75,7 +82,7 @@ const dropRenamedModule = (mgr: MgrPending): MgrPending =>
     : mgr
 
 /** Whether the first manager of a new cluster is overdue, and the stored health checks do not report that yet. */
-const isFirstMissed = (context: Context, mgr: MgrPending): boolean => {
+const isFirstMgrOverdue = (context: Context, mgr: MgrPending): boolean => {
   const { map, everHadActive } = context.committed.mgr
   if (map.available || everHadActive || storedHealth(context.store, 'mgr').size > 0) return false
   return mgrHealth(context, mgr).size > 0

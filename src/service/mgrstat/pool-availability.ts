@@ -12,10 +12,10 @@ import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { PgMapDigest } from '../../map/pg-map-digest/pg-map-digest.ts'
 import type { Context } from '../contract.ts'
 
-export const TRACKING = 'enable_availability_tracking'
+export const TRACKING_OPTION = 'enable_availability_tracking'
 
 /** The initial counters of a pool. */
-export const uncounted = (nowMs: number): PoolAvailability => {
+export const initialAvailability = (nowMs: number): PoolAvailability => {
   const now = utimeOfMs(nowMs)
   return {
     name: '',
@@ -30,49 +30,55 @@ export const uncounted = (nowMs: number): PoolAvailability => {
 }
 
 /** The counters after a manager has reported `digest`. */
-export const followAvailability = (
+export const updateAvailability = (
   { now, options, committed }: Pick<Context, 'now' | 'options' | 'committed'>,
   before: PoolAvailabilities,
   { unavailablePgs = new Map() }: PgMapDigest,
 ): PoolAvailabilities => {
   // The time until tracking is on again counts neither as uptime nor as downtime.
-  if (!options.bool(TRACKING)) return before.size === 0 ? before : mapped(before, (one) => paused(one, now))
+  if (!options.bool(TRACKING_OPTION))
+    return before.size === 0 ? before : mapPools(before, (pool) => paused(pool, now))
   const { map }: { readonly map: OsdMap } = committed.osdmap
   const counted = [...unavailablePgs].flatMap(([id, pgs]) => {
     const name = map.poolNames.get(id)
     if (name === undefined) return []
-    return [[id, { ...next(before.get(id) ?? uncounted(now), pgs.length === 0, now), name }] as const]
+    return [
+      [
+        id,
+        { ...advanceCounters(before.get(id) ?? initialAvailability(now), pgs.length === 0, now), name },
+      ] as const,
+    ]
   })
   return new Map(counted)
 }
 
-const mapped = (
+const mapPools = (
   pools: PoolAvailabilities,
-  change: (one: PoolAvailability) => PoolAvailability,
-): PoolAvailabilities => new Map([...pools].map(([id, one]) => [id, change(one)]))
+  change: (pool: PoolAvailability) => PoolAvailability,
+): PoolAvailabilities => new Map([...pools].map(([id, pool]) => [id, change(pool)]))
 
-const paused = (one: PoolAvailability, nowMs: number): PoolAvailability => {
+const paused = (pool: PoolAvailability, nowMs: number): PoolAvailability => {
   const now = utimeOfMs(nowMs)
-  return { ...one, lastUptime: now, lastDowntime: now }
+  return { ...pool, lastUptime: now, lastDowntime: now }
 }
 
 const secondsSince = (since: Utime, nowMs: number): number =>
   Math.max(0, Math.floor((nowMs - msOfUtime(since)) / 1000))
 
-const next = (one: PoolAvailability, isAvailable: boolean, nowMs: number): PoolAvailability => {
-  const since = one.isAvailable ? one.lastUptime : one.lastDowntime
+const advanceCounters = (pool: PoolAvailability, isAvailable: boolean, nowMs: number): PoolAvailability => {
+  const since = pool.isAvailable ? pool.lastUptime : pool.lastDowntime
   const seconds = secondsSince(since, nowMs)
   // As in Ceph, a pool that is available again counts as available since the last report.
   const counted =
-    one.isAvailable || isAvailable
-      ? { uptimeSec: one.uptimeSec + BigInt(seconds) }
-      : { downtimeSec: one.downtimeSec + BigInt(seconds) }
-  if (one.isAvailable === isAvailable) {
+    pool.isAvailable || isAvailable
+      ? { uptimeSec: pool.uptimeSec + BigInt(seconds) }
+      : { downtimeSec: pool.downtimeSec + BigInt(seconds) }
+  if (pool.isAvailable === isAvailable) {
     const until = addSeconds(since, seconds)
-    return { ...one, ...counted, ...(isAvailable ? { lastUptime: until } : { lastDowntime: until }) }
+    return { ...pool, ...counted, ...(isAvailable ? { lastUptime: until } : { lastDowntime: until }) }
   }
   const now = utimeOfMs(nowMs)
   return isAvailable
-    ? { ...one, ...counted, isAvailable, lastUptime: now }
-    : { ...one, ...counted, isAvailable, lastDowntime: now, failureCount: one.failureCount + 1n }
+    ? { ...pool, ...counted, isAvailable, lastUptime: now }
+    : { ...pool, ...counted, isAvailable, lastDowntime: now, failureCount: pool.failureCount + 1n }
 }

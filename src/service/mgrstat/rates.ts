@@ -9,14 +9,14 @@ import { printBytes, printCount } from '../../base/si-units.ts'
 import type { ObjectStatSum } from '../../map/pg-map-digest/object-stat-sum.ts'
 import type { PgMapDigest } from '../../map/pg-map-digest/pg-map-digest.ts'
 
-interface Lacking {
+interface ObjectProblem {
   readonly word: 'degraded' | 'misplaced' | 'unfound'
   readonly count: bigint
   readonly total: bigint
 }
 
-const lacking = ({ pgSum: { stats } }: PgMapDigest): readonly Lacking[] => {
-  const all: readonly Lacking[] = [
+const objectProblems = ({ pgSum: { stats } }: PgMapDigest): readonly ObjectProblem[] => {
+  const all: readonly ObjectProblem[] = [
     { word: 'degraded', count: stats.numObjectsDegraded, total: stats.numObjectCopies },
     { word: 'misplaced', count: stats.numObjectsMisplaced, total: stats.numObjectCopies },
     { word: 'unfound', count: stats.numObjectsUnfound, total: stats.numObjects },
@@ -24,9 +24,9 @@ const lacking = ({ pgSum: { stats } }: PgMapDigest): readonly Lacking[] => {
   return all.filter(({ count, total }) => count !== 0n && total > 0n)
 }
 
-export const lackingJson = (digest: PgMapDigest): JsonRecord =>
+export const objectProblemsJson = (digest: PgMapDigest): JsonRecord =>
   Object.fromEntries<Json>(
-    lacking(digest).flatMap(({ word, count, total }): readonly (readonly [string, Json])[] => [
+    objectProblems(digest).flatMap(({ word, count, total }): readonly (readonly [string, Json])[] => [
       [`${word}_objects`, count],
       [`${word}_total`, total],
       // Computed from the percentage, so that the last digit is rounded as in Ceph.
@@ -34,8 +34,8 @@ export const lackingJson = (digest: PgMapDigest): JsonRecord =>
     ]),
   )
 
-export const printLacking = (digest: PgMapDigest): readonly string[] =>
-  lacking(digest).map(
+export const printObjectProblems = (digest: PgMapDigest): readonly string[] =>
+  objectProblems(digest).map(
     ({ word, count, total }) =>
       `${count}/${total} objects ${word} (${((Number(count) / Number(total)) * 100).toFixed(3)}%)`,
   )
@@ -100,7 +100,7 @@ const cacheRates = (digest: PgMapDigest, sum: ObjectStatSum): readonly Rate[] =>
   const rate = perSecond(digest)
   const bytes = (key: string, count: bigint, kb: bigint, word: string): readonly Rate[] =>
     count > 0n ? [{ key, value: rate(kb * KB), text: `${printBytes(rate(kb * KB))}/s ${word}` }] : []
-  const groups = (key: string, count: bigint, word: string): readonly Rate[] =>
+  const pgCounts = (key: string, count: bigint, word: string): readonly Rate[] =>
     count > 0n ? [{ key, value: count, text: `${printCount(count)} PGs ${word}` }] : []
   const promoted = rate(sum.numPromote)
   return [
@@ -109,10 +109,10 @@ const cacheRates = (digest: PgMapDigest, sum: ObjectStatSum): readonly Rate[] =>
     ...(sum.numPromote > 0n
       ? [{ key: 'promote_op_per_sec', value: promoted, text: `${printCount(promoted)} op/s promote` }]
       : []),
-    ...groups('num_flush_mode_low', sum.numFlushModeLow, 'flushing'),
-    ...groups('num_flush_mode_high', sum.numFlushModeHigh, 'flushing (high)'),
-    ...groups('num_evict_mode_some', sum.numEvictModeSome, 'evicting'),
-    ...groups('num_evict_mode_full', sum.numEvictModeFull, 'evicting (full)'),
+    ...pgCounts('num_flush_mode_low', sum.numFlushModeLow, 'flushing'),
+    ...pgCounts('num_flush_mode_high', sum.numFlushModeHigh, 'flushing (high)'),
+    ...pgCounts('num_evict_mode_some', sum.numEvictModeSome, 'evicting'),
+    ...pgCounts('num_evict_mode_full', sum.numEvictModeFull, 'evicting (full)'),
   ]
 }
 

@@ -15,8 +15,8 @@ import { SINCE } from '../../map/release-rule.ts'
 import { decodeServiceMap } from '../../map/service-map.ts'
 import type { MMonMgrReport } from '../../message/mon-mgr-report.ts'
 import type { QueryResult, Request, ServicePendings, UpdateResult, Context } from '../contract.ts'
-import { ignored, notBelieved } from '../effects.ts'
-import { followAvailability } from './pool-availability.ts'
+import { ignored, rejectedAsInvalid } from '../effects.ts'
+import { updateAvailability } from './pool-availability.ts'
 import type { MgrstatPending } from './state.ts'
 import { daemonNameOf } from '../sender.ts'
 
@@ -39,11 +39,11 @@ export const prepareReport = (
   request: Request,
   report: MMonMgrReport,
 ): UpdateResult => {
-  const ended = { _tag: 'NoReply', request } as const
+  const noReply = { _tag: 'NoReply', request } as const
   const next = withReport(context, pendings.mgrstat, report)
   return E.isRight(next)
-    ? { _tag: 'Prepared', pendings: { mgrstat: next.right }, effects: [ended], afterCommit: [] }
-    : notBelieved(request, next.left)
+    ? { _tag: 'Prepared', pendings: { mgrstat: next.right }, effects: [noReply], afterCommit: [] }
+    : rejectedAsInvalid(request, next.left)
 }
 
 const withReport = (
@@ -75,7 +75,7 @@ const withReport = (
     healthChecks: m.healthChecks,
     progressEvents: m.progressEvents,
     ...(context.release >= SINCE.poolAvailability
-      ? { poolAvailability: followAvailability(context, pending.poolAvailability ?? new Map(), digest.right) }
+      ? { poolAvailability: updateAvailability(context, pending.poolAvailability ?? new Map(), digest.right) }
       : {}),
   })
 }

@@ -83,12 +83,12 @@ const encodePending = (context: Context, pending: MgrstatPending): readonly Op[]
 
 const KB = 1024n
 
-const replied = (request: Request, message: Message): QueryResult => ({
-  _tag: 'Answered',
+const replyWith = (request: Request, message: Message): QueryResult => ({
+  _tag: 'Replied',
   effects: [{ _tag: 'Reply', request, message }],
 })
 /** The usage and free space of the whole cluster, or of one pool. */
-const answerStatfs = (context: Context, request: Request, m: MStatfs): QueryResult => {
+const handleStatfs = (context: Context, request: Request, m: MStatfs): QueryResult => {
   const { digest, lastCommitted } = context.committed.mgrstat
   const { map } = context.committed.osdmap
   const pool = m.pool === undefined ? undefined : map.pools.get(m.pool)
@@ -99,10 +99,10 @@ const answerStatfs = (context: Context, request: Request, m: MStatfs): QueryResu
   if (pool !== undefined && sum !== undefined) {
     const kbUsed = sum.numBytes / KB
     const kbAvail = freeSpace(map, digest, pool) / KB
-    return replied(request, { ...head, kb: kbUsed + kbAvail, kbUsed, kbAvail, objectCount: sum.numObjects })
+    return replyWith(request, { ...head, kb: kbUsed + kbAvail, kbUsed, kbAvail, objectCount: sum.numObjects })
   }
   const { statfs } = digest.osdSum
-  return replied(request, {
+  return replyWith(request, {
     ...head,
     kb: statfs.total / KB,
     kbUsed: usedRaw(statfs) / KB,
@@ -112,7 +112,7 @@ const answerStatfs = (context: Context, request: Request, m: MStatfs): QueryResu
 }
 
 /** Statistics of those named pools that exist. */
-const answerPoolStats = (context: Context, request: Request, m: MGetPoolStats): QueryResult => {
+const handleGetPoolStats = (context: Context, request: Request, m: MGetPoolStats): QueryResult => {
   const { digest, lastCommitted } = context.committed.mgrstat
   if (m.fsid !== context.fsid) return ignored(request)
   const poolStats = m.pools.flatMap((name) => {
@@ -120,7 +120,7 @@ const answerPoolStats = (context: Context, request: Request, m: MGetPoolStats): 
     const stat = id === undefined ? undefined : digest.poolSums.get(Number(id))
     return stat === undefined ? [] : [[name, encoded((w) => encodePoolStat(w, stat))] as const]
   })
-  return replied(request, {
+  return replyWith(request, {
     _tag: 'MGetPoolStatsReply',
     version: lastCommitted,
     fsid: context.fsid,
@@ -143,8 +143,8 @@ export const mgrstatService: PaxosService<'mgrstat'> = {
   createPending,
   encodePending,
   ...dispatchMessages({
-    MStatfs: { query: answerStatfs },
-    MGetPoolStats: { query: answerPoolStats },
+    MStatfs: { query: handleStatfs },
+    MGetPoolStats: { query: handleGetPoolStats },
     MMonMgrReport: { query: preprocessReport, update: prepareReport },
   }),
   subscriptions: new Map([['servicemap', [READ_MON]]]),

@@ -3,7 +3,7 @@ import { jsonFloat, type JsonRecord } from '../../base/json.ts'
 import { printBytes, printCount } from '../../base/si-units.ts'
 import type { PgMapDigest } from '../../map/pg-map-digest/pg-map-digest.ts'
 import { usedRaw } from '../../map/pg-map-digest/store-statfs.ts'
-import { lackingJson, printLacking, printRates, ratesJson } from './rates.ts'
+import { objectProblemsJson, printObjectProblems, printRates, ratesJson } from './rates.ts'
 import { pgStateName } from '../../map/pg-map-digest/pg-state.ts'
 
 /** PG states and their PG counts, the largest count first. */
@@ -27,7 +27,7 @@ export const pgMapSummaryJson = (digest: PgMapDigest): JsonRecord => ({
     ? { unknown_pgs_ratio: jsonFloat(ratio(digest.numPgUnknown, digest.numPg)) }
     : {}),
   ...(inactive(digest) > 0n ? { inactive_pgs_ratio: jsonFloat(ratio(inactive(digest), digest.numPg)) } : {}),
-  ...lackingJson(digest),
+  ...objectProblemsJson(digest),
   ...ratesJson(digest),
 })
 
@@ -42,7 +42,7 @@ export const printPgMapSummary = (digest: PgMapDigest): string => {
   const pgs = [
     ...(digest.numPgUnknown > 0n ? [`${percent(digest.numPgUnknown, digest.numPg)}% pgs unknown\n`] : []),
     ...(inactive(digest) > 0n ? [`${percent(inactive(digest), digest.numPg)}% pgs not active\n`] : []),
-    ...printLacking(digest).map((line) => `${line}\n`),
+    ...printObjectProblems(digest).map((line) => `${line}\n`),
     ...states.map(([state, count]) => `${String(count).padEnd(width)} ${pgStateName(state)}\n`),
   ]
   return (

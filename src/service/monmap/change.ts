@@ -8,7 +8,7 @@
 import { ELECTION_STRATEGY, isDisallowed, type MonMap } from '../../map/mon-map/mon-map.ts'
 import type { CommandReply, Request, ServicePendings, UpdateResult } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
-import { answered, failed, prepared } from '../reply.ts'
+import { replied, failed, prepared } from '../reply.ts'
 import type { MonmapPending } from './state.ts'
 
 export const withMonmap = (pending: MonmapPending, change: (map: MonMap) => MonMap): MonmapPending => ({
@@ -38,5 +38,5 @@ export const changeMonmap = (
 ): UpdateResult => {
   const monmap = withMonmap(pendings.monmap, change)
   const problem = noLeaderProblem(monmap.map)
-  return problem === undefined ? prepared(request, { monmap }, reply) : answered(request, problem)
+  return problem === undefined ? prepared(request, { monmap }, reply) : replied(request, problem)
 }

@@ -17,22 +17,22 @@ import { withMonmap } from './change.ts'
 import { memberProblem } from './stretch.ts'
 
 export const preprocessJoin = (context: Context, request: Request, join: MMonJoin): QueryResult => {
-  if (!isPlausible(join) || isThere(context.monmap, join)) return ignored(request)
+  if (!isPlausible(join) || isAlreadyMember(context.monmap, join)) return ignored(request)
   const joined = withJoined(context.monmap, join, utimeOfMs(context.now))
   const problem = memberProblem(context, joined, join.name)
   if (problem === undefined) return { _tag: 'NeedsUpdate' }
   const { name, addrs } = join
-  const isNowhere = joined.mons.get(name)?.crushLoc.size === 0
-  const why = isNowhere ? 'lacks a crush_location for stretch mode' : problem
+  const hasNoLocation = joined.mons.get(name)?.crushLoc.size === 0
+  const why = hasNoLocation ? 'lacks a crush_location for stretch mode' : problem
   const text = `${name} attempted to join from ${name} ${printAddrvec(addrs)}; but ${why}`
-  return { _tag: 'Answered', effects: [clusterLog('info', text), ...ignored(request).effects] }
+  return { _tag: 'Replied', effects: [clusterLog('info', text), ...ignored(request).effects] }
 }
 
 // A monitor without a name or an address cannot join.
 const isPlausible = ({ name, addrs }: MMonJoin): boolean =>
   name !== '' && addrs.length > 0 && !addrs.some(isBlankIp)
 
-const isThere = (map: MonMap, { name, addrs, crushLoc, forceLoc }: MMonJoin): boolean => {
+const isAlreadyMember = (map: MonMap, { name, addrs, crushLoc, forceLoc }: MMonJoin): boolean => {
   const place = map.mons.get(name)
   const [addr] = place?.publicAddrs ?? []
   if (

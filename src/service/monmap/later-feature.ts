@@ -8,7 +8,7 @@ import { NEWEST_RELEASE_FIELD } from '../../codec/type/mon-metadata.ts'
 import { RELEASE, releaseOfName } from '../../codec/type/release.ts'
 import { MON_FEATURE } from '../../map/mon-map/mon-feature.ts'
 import type { Context } from '../contract.ts'
-import { isWhole } from './release.ts'
+import { isFullQuorum } from './release.ts'
 
 type Version = readonly number[]
 
@@ -25,16 +25,18 @@ const FIRST_VERSIONS: ReadonlyMap<bigint, ReadonlyMap<number, Version>> = new Ma
 ])
 
 /** Whether all monitors are in the quorum and support `feature`, which a point release of the cluster's release added. */
-export const isKnownToAll = (context: Context, feature: bigint): boolean => {
+export const isSupportedByAll = (context: Context, feature: bigint): boolean => {
   const { quorum, release } = context
   return (
-    isWhole(context) &&
+    isFullQuorum(context) &&
     FIRST_VERSIONS.get(feature)?.has(release) === true &&
-    quorum.ranks.every((rank) => knows(quorum.metadata.get(rank) ?? new Map<string, string>(), feature))
+    quorum.ranks.every((rank) =>
+      supportsFeature(quorum.metadata.get(rank) ?? new Map<string, string>(), feature),
+    )
   )
 }
 
-const knows = (metadata: ReadonlyMap<string, string>, feature: bigint): boolean => {
+const supportsFeature = (metadata: ReadonlyMap<string, string>, feature: bigint): boolean => {
   const newest = releaseOfName(metadata.get(NEWEST_RELEASE_FIELD) ?? '')
   if (newest !== undefined) return newest >= RELEASE.tentacle
   const version = (metadata.get('ceph_version_short') ?? '').split(/[.-]/).map(Number)

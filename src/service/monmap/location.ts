@@ -5,16 +5,16 @@
  *
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::parse_loc_map, whose callers detect a failure by the empty map.
  */
-export const parseLocation = (words: readonly string[]): ReadonlyMap<string, string> => {
+export const parseLocation = (args: readonly string[]): ReadonlyMap<string, string> => {
   const place = new Map<string, string>()
-  for (const word of words) {
-    const at = word.indexOf('=')
+  for (const arg of args) {
+    const at = arg.indexOf('=')
     // The pairs before an invalid argument are kept.
-    if (at < 0 || at === word.length - 1) break
-    place.set(word.slice(0, at), word.slice(at + 1))
+    if (at < 0 || at === arg.length - 1) break
+    place.set(arg.slice(0, at), arg.slice(at + 1))
   }
   return place
 }
 
-export const notALocationText = (words: readonly string[]): string =>
-  `We could not parse your input location to anything real; [${words.join(',')}] turned into an empty map!`
+export const notALocationText = (args: readonly string[]): string =>
+  `We could not parse your input location to anything real; [${args.join(',')}] turned into an empty map!`

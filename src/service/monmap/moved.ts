@@ -29,7 +29,7 @@ const KEEP_MS = 30 * 86_400_000
 const MONMAPS_MAX = 16
 const LISTED_MAX = 50
 
-const Moved = t.type({
+const MoveRecord = t.type({
   /** ISO 8601. */
   until: t.string,
   /** Epochs of the monmaps with the former addresses. */
@@ -37,14 +37,14 @@ const Moved = t.type({
   /** The OSDs that were up during the move, and have not sent a beacon since. */
   osds: t.readonlyArray(t.number),
 })
-type Moved = t.TypeOf<typeof Moved>
+type MoveRecord = t.TypeOf<typeof MoveRecord>
 
 /** Undefined when there is no record, or it has expired or is malformed. */
-const movedIn = (store: StoreView, now: number): Moved | undefined => {
+const readMoveRecord = (store: StoreView, now: number): MoveRecord | undefined => {
   const bytes = store.get(KV_PREFIX, MOVED_KEY)
   if (bytes === undefined) return undefined
   const json = E.tryCatch((): unknown => JSON.parse(bytes.toString()), E.toError)
-  const moved = E.isRight(json) ? Moved.decode(json.right) : undefined
+  const moved = E.isRight(json) ? MoveRecord.decode(json.right) : undefined
   return moved !== undefined && E.isRight(moved) && now < Date.parse(moved.right.until)
     ? moved.right
     : undefined
@@ -52,7 +52,7 @@ const movedIn = (store: StoreView, now: number): Moved | undefined => {
 
 /** The addresses that monitors had before they moved, and that no monitor has now. */
 export const formerAddrs = (store: StoreView, monmap: MonMap, now: number): EntityAddrvec =>
-  (movedIn(store, now)?.monmaps ?? []).slice(-MONMAPS_MAX).flatMap((epoch) => {
+  (readMoveRecord(store, now)?.monmaps ?? []).slice(-MONMAPS_MAX).flatMap((epoch) => {
     const bytes = store.get('monmap', String(epoch))
     const old = bytes === undefined ? undefined : decodeFrom(decodeMonMap, bytes)
     const mons = old !== undefined && E.isRight(old) ? [...old.right.mons.values()] : []
@@ -61,23 +61,28 @@ export const formerAddrs = (store: StoreView, monmap: MonMap, now: number): Enti
     )
   })
 
-const recording = (pendings: ServicePendings, moved: Moved): Pick<ServicePendings, 'kv'> => ({
+const withMoveRecord = (pendings: ServicePendings, moved: MoveRecord): Pick<ServicePendings, 'kv'> => ({
   kv: withChanges(pendings.kv, [[MOVED_KEY, Buffer.from(JSON.stringify(moved))]]),
 })
 
 /** Commits new addresses, and removes reconnected OSDs from the record. Runs on the leader, at each tick and when it learns of a move. */
 export const followMoves = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
   if (context.moves.size > 0 && !pendings.monmap.isChanged) return commitMoves(context, pendings)
-  const moved = movedIn(context.store, context.now)
+  const moved = readMoveRecord(context.store, context.now)
   if (moved === undefined || pendings.kv.changes.has(MOVED_KEY)) return undefined
-  const osds = stillUnheard(context, pendings, moved.osds)
+  const osds = osdsNotReconnected(context, pendings, moved.osds)
   return osds.length === moved.osds.length
     ? undefined
-    : { _tag: 'Prepared', pendings: recording(pendings, { ...moved, osds }), effects: [], afterCommit: [] }
+    : {
+        _tag: 'Prepared',
+        pendings: withMoveRecord(pendings, { ...moved, osds }),
+        effects: [],
+        afterCommit: [],
+      }
 }
 
 // An OSD sends a beacon in each new session. Source: ceph src/osd/OSD.cc OSD::ms_handle_connect.
-const stillUnheard = (
+const osdsNotReconnected = (
   { committed }: Context,
   { osdmap }: ServicePendings,
   osds: readonly number[],
@@ -86,17 +91,17 @@ const stillUnheard = (
 
 const commitMoves = (context: Context, pendings: ServicePendings): UpdateResult => {
   const { moves, monmap, quorum, committed, store, now } = context
-  const before = movedIn(store, now)
+  const before = readMoveRecord(store, now)
   const { map } = committed.osdmap
   // As long as one member of the quorum keeps its address, all daemons and clients can still reach the quorum.
-  const isOneLeft = quorum.ranks.some((rank) => !moves.has(monmap.ranks[rank] ?? ''))
-  const osds = isOneLeft ? (before?.osds ?? []) : osdIds(map).filter((osd) => osdIsUp(map, osd))
+  const hasUnmovedMember = quorum.ranks.some((rank) => !moves.has(monmap.ranks[rank] ?? ''))
+  const osds = hasUnmovedMember ? (before?.osds ?? []) : osdIds(map).filter((osd) => osdIsUp(map, osd))
   const monmaps = [...(before?.monmaps ?? []), monmap.epoch].slice(-MONMAPS_MAX)
   const moved = { until: new Date(now + KEEP_MS).toISOString(), monmaps, osds }
   const changed = withMonmap(pendings.monmap, (next) => moveMons(next, moves))
   return {
     _tag: 'Prepared',
-    pendings: { monmap: changed, ...recording(pendings, moved) },
+    pendings: { monmap: changed, ...withMoveRecord(pendings, moved) },
     effects: [...moves].map(([name, addrs]) =>
       clusterLog('info', `mon.${name} moves to ${printAddrvec(addrs)}`),
     ),
@@ -109,7 +114,7 @@ export const movedHealth = (
   context: Context,
   pendings: ServicePendings,
 ): readonly (readonly [code: string, check: HealthCheck])[] => {
-  const osds = stillUnheard(context, pendings, movedIn(context.store, context.now)?.osds ?? [])
+  const osds = osdsNotReconnected(context, pendings, readMoveRecord(context.store, context.now)?.osds ?? [])
   if (osds.length === 0) return []
   const names = osds.slice(0, LISTED_MAX).map((osd) => `osd.${osd}`)
   const more =

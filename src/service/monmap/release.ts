@@ -6,24 +6,26 @@
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::apply_mon_features.
  */
 import { RELEASE } from '../../codec/type/release.ts'
-import { raisedTo } from '../../map/mon-map/edit.ts'
+import { withRaisedRelease } from '../../map/mon-map/edit.ts'
 import type { Context, ServicePendings, UpdateResult } from '../contract.ts'
 import { withMonmap } from './change.ts'
 
 /** Whether all monitors are in the quorum, so that a new release cannot shut one out. */
-export const isWhole = ({ monmap, quorum }: Pick<Context, 'monmap' | 'quorum'>): boolean =>
+export const isFullQuorum = ({ monmap, quorum }: Pick<Context, 'monmap' | 'quorum'>): boolean =>
   quorum.ranks.length === monmap.ranks.length
 
 /** When all monitors are in the quorum, proposes the release and features that all of them advertise and the monmap lacks. */
 export const followQuorum = (context: Context, { monmap }: ServicePendings): UpdateResult | undefined => {
   const { quorum } = context
   const { persistentFeatures, minMonRelease } = context.monmap
-  if (!isWhole(context) || minMonRelease === RELEASE.unknown || monmap.isChanged) return undefined
+  if (!isFullQuorum(context) || minMonRelease === RELEASE.unknown || monmap.isChanged) return undefined
   if (quorum.minRelease <= minMonRelease && (quorum.monFeatures & ~persistentFeatures) === 0n)
     return undefined
   return {
     _tag: 'Prepared',
-    pendings: { monmap: withMonmap(monmap, (map) => raisedTo(map, quorum.minRelease, quorum.monFeatures)) },
+    pendings: {
+      monmap: withMonmap(monmap, (map) => withRaisedRelease(map, quorum.minRelease, quorum.monFeatures)),
+    },
     effects: [],
     afterCommit: [],
   }

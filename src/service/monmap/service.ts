@@ -9,7 +9,7 @@ import { publicBytes } from '../../auth/entropy.ts'
 import { invariant } from '../../base/assert.ts'
 import { decodeFrom } from '../../codec/reader.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
-import { raisedTo } from '../../map/mon-map/edit.ts'
+import { withRaisedRelease } from '../../map/mon-map/edit.ts'
 import { newMonFeatures } from '../../map/release.ts'
 import { decodeMonMap, monMapBytes, monMapBytesFor } from '../../map/mon-map/mon-map.ts'
 import { decodeMonMetadata } from '../../codec/type/mon-metadata.ts'
@@ -61,7 +61,7 @@ const createInitial = (context: Context): MonmapPending => {
   }
   const isBare = context.options.bool('mon_debug_no_initial_persistent_features')
   const features = isBare ? 0n : newMonFeatures(first, release)
-  return { map: raisedTo(first, release, features), isChanged: false }
+  return { map: withRaisedRelease(first, release, features), isChanged: false }
 }
 
 const createPending = (context: Context): MonmapPending => {

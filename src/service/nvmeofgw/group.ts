@@ -16,7 +16,7 @@ interface GroupArgs {
   readonly group: string
 }
 
-export const emptyGroup = (
+export const emptyGroupReply = (
   { committed }: Context,
   command: Command<GroupArgs>,
   more: Readonly<Record<string, string | boolean>> = {},

@@ -8,16 +8,16 @@ const CHUNK_LENGTH = 64
 export type CleanEpochs = readonly (readonly number[] | undefined)[]
 
 /** The table after a report that the PGs with `seeds` were clean in `epoch`. Another OSD may already have reported a newer epoch. */
-export const withCleanGroups = (known: CleanEpochs, seeds: readonly number[], epoch: number): CleanEpochs => {
-  const chunks = known.slice()
+export const withCleanPgs = (epochs: CleanEpochs, seeds: readonly number[], epoch: number): CleanEpochs => {
+  const chunks = epochs.slice()
   // The chunks that this call has already copied, and may therefore modify.
-  const own = new Map<number, number[]>()
+  const copiedChunks = new Map<number, number[]>()
   for (const seed of seeds) {
     const at = Math.floor(seed / CHUNK_LENGTH)
-    let chunk = own.get(at)
+    let chunk = copiedChunks.get(at)
     if (chunk === undefined) {
-      chunk = known[at]?.slice() ?? new Array<number>(CHUNK_LENGTH).fill(0)
-      own.set(at, chunk)
+      chunk = epochs[at]?.slice() ?? new Array<number>(CHUNK_LENGTH).fill(0)
+      copiedChunks.set(at, chunk)
       chunks[at] = chunk
     }
     chunk[seed % CHUNK_LENGTH] = Math.max(epoch, chunk[seed % CHUNK_LENGTH] ?? 0)
@@ -26,10 +26,10 @@ export const withCleanGroups = (known: CleanEpochs, seeds: readonly number[], ep
 }
 
 /** The lowest epoch among the first `count` PGs; 0 when one of them has no report. */
-export const lowestCleanEpoch = (known: CleanEpochs, count: number): number => {
+export const lowestCleanEpoch = (epochs: CleanEpochs, count: number): number => {
   let lowest = Infinity
   for (let start = 0; start < count; start += CHUNK_LENGTH) {
-    const chunk = known[start / CHUNK_LENGTH]
+    const chunk = epochs[start / CHUNK_LENGTH]
     if (chunk === undefined) return 0
     const end = Math.min(CHUNK_LENGTH, count - start)
     for (let i = 0; i < end; i++) lowest = Math.min(lowest, chunk[i] ?? 0)
@@ -38,10 +38,10 @@ export const lowestCleanEpoch = (known: CleanEpochs, count: number): number => {
 }
 
 /** How many of the first `count` PGs have no report. */
-export const countUnreported = (known: CleanEpochs, count: number): number => {
+export const countUnreported = (epochs: CleanEpochs, count: number): number => {
   let unreported = 0
   for (let start = 0; start < count; start += CHUNK_LENGTH) {
-    const chunk = known[start / CHUNK_LENGTH]
+    const chunk = epochs[start / CHUNK_LENGTH]
     const end = Math.min(CHUNK_LENGTH, count - start)
     for (let i = 0; i < end; i++) if ((chunk?.[i] ?? 0) === 0) unreported++
   }

@@ -7,7 +7,7 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::encode_pending.
  */
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 import { byNumber, sortedEntries } from '../../base/ordered.ts'
 import { itemsInBytes, type Work } from '../../base/work.ts'
 import { type Utime, utimeOfMs } from '../../codec/type/utime.ts'
@@ -39,54 +39,59 @@ import { withFullPools } from './pool/pool-fullness.ts'
 import { purgedSnapOps } from './pool/snap-key.ts'
 import { pruneOps } from './prune.ts'
 import type { OsdmapPending } from './state.ts'
-import { withTiersFollowing } from './tier/tier-propagation.ts'
+import { withTiersUpdated } from './tier/tier-propagation.ts'
 
 /** Operations of the proposal that commits `pending` as the next epoch, stamped with the time of `context`. */
 export function* encodePending(context: Context, pending: OsdmapPending): StoreWork<readonly Op[]> {
   const { map, creatingPgs } = context.committed.osdmap
-  const given = yield* withCrushBytes(yield* withPreparedMap(context, pending), pending)
-  const pass = map.osds.length + map.pgTemp.size + map.pgUpmapItems.size + itemsInBytes(given.fullmap.length)
-  yield pass
-  const asked = withTiersFollowing(
+  const baseInc = yield* withCrushBytes(yield* withPreparedMap(context, pending), pending)
+  const passCost =
+    map.osds.length + map.pgTemp.size + map.pgUpmapItems.size + itemsInBytes(baseInc.fullmap.length)
+  yield passCost
+  const requestedInc = withTiersUpdated(
     map,
-    withoutOldLags(context.options, map, withoutEmptyStates({ ...given, modified: utimeOfMs(context.now) })),
+    withoutOldLags(
+      context.options,
+      map,
+      withoutEmptyStates({ ...baseInc, modified: utimeOfMs(context.now) }),
+    ),
   )
-  const wanted = projectedMap(map, asked)
-  yield pass
-  const cleaned = yield* withCleanTemps(map, wanted, asked)
-  const primed = context.options.bool('mon_osd_prime_pg_temp')
-    ? yield* withPrimedTemps(map, wanted, cleaned)
-    : cleaned
-  const upmapped = yield* withCleanUpmaps(map, wanted, primed)
-  const stamped = stampChanges(
+  const requestedMap = projectedMap(map, requestedInc)
+  yield passCost
+  const incWithCleanTemps = yield* withCleanTemps(map, requestedMap, requestedInc)
+  const incWithPrimedTemps = context.options.bool('mon_osd_prime_pg_temp')
+    ? yield* withPrimedTemps(map, requestedMap, incWithCleanTemps)
+    : incWithCleanTemps
+  const incWithCleanUpmaps = yield* withCleanUpmaps(map, requestedMap, incWithPrimedTemps)
+  const stampedInc = stampChanges(
     map,
     context.release >= SINCE.cleanUpmapPrimaries
-      ? yield* withCleanPrimaries(map, wanted, upmapped)
-      : upmapped,
+      ? yield* withCleanPrimaries(map, requestedMap, incWithCleanUpmaps)
+      : incWithCleanUpmaps,
   )
-  yield pass
-  const draft = projectedMap(map, stamped)
+  yield passCost
+  const draft = projectedMap(map, stampedInc)
   const creating = yield* updateCreatingPgs(context, {
     creating: { ...creatingPgs, pgs: new Map([...creatingPgs.pgs, ...pending.forcedPgs]) },
     created: new Set(pending.createdPgs.keys()),
-    inc: stamped,
+    inc: stampedInc,
     map,
     next: draft,
   })
-  const concluded = withMinCompatClient(
+  const finalInc = withMinCompatClient(
     draft,
-    withFullPools(draft, endCreatingFlags(draft, creating, stamped)),
+    withFullPools(draft, clearCreatingFlags(draft, creating, stampedInc)),
   )
-  const inc = { ...concluded, encodeFeatures: mapFeaturesOf(draft.requireOsdRelease) }
+  const inc = { ...finalInc, encodeFeatures: mapFeaturesOf(draft.requireOsdRelease) }
   const next = projectedMap(map, inc)
-  yield pass
+  yield passCost
   const full = osdMapBytes(next)
-  yield pass
+  yield passCost
   const incremental = incrementalBytes(inc, osdMapCrc(full))
-  yield pass
+  yield passCost
   const checks = new Map([...checkOsdMapHealth(context.options, next), ...checkOfRelease(context, next)])
   const health = putHealth('osdmap', checks)
-  yield pass
+  yield passCost
   noteProposed(map, inc, incremental, next)
   return yield* readLater((store) => [
     ...pruneOps({ ...context, store }),
@@ -131,7 +136,7 @@ const stampChanges = (map: OsdMap, inc: Incremental): Incremental => {
 }
 
 // A pool keeps its CREATING flag until its last PG is created.
-const endCreatingFlags = (draft: OsdMap, creating: CreatingPgs, inc: Incremental): Incremental => {
+const clearCreatingFlags = (draft: OsdMap, creating: CreatingPgs, inc: Incremental): Incremental => {
   const newPools = new Map(inc.newPools)
   for (const [id, pool] of draft.pools) {
     if ((pool.flags & POOL_FLAG.CREATING) === 0n || stillCreatingPool(creating, id)) continue
@@ -159,7 +164,7 @@ const metadataOps = (pending: OsdmapPending): readonly Op[] => {
   const entries = sortedEntries(pending.metadata, byNumber)
   const written = entries.filter(([, bytes]) => bytes !== undefined)
   return [
-    ...written.map(([osd, bytes]) => put('osd_metadata', osd.toString(), known(bytes, 'metadata'))),
+    ...written.map(([osd, bytes]) => put('osd_metadata', osd.toString(), expectDefined(bytes, 'metadata'))),
     ...entries
       .filter(([, bytes]) => bytes === undefined)
       .map(([osd]) => erase('osd_metadata', osd.toString())),

@@ -1,5 +1,5 @@
 /** The osdmap of the epoch that a command requests. */
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 import { memoize } from '../../base/memo.ts'
 import { osdMapBytes } from '../../map/osd-map/codec.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
@@ -19,11 +19,11 @@ const cachedReplies = memoize((_: OsdMap) => new Map<string, readonly [CommandRe
 export const oncePerMap = (map: OsdMap, command: Command, make: () => Output, release = 0): Output => {
   if (command.fields.size > 0) return make()
   const key = `${map.epoch} ${release} ${command.prefix} ${command.format}`
-  return { key, work: cached(cachedReplies(map), key, make) }
+  return { key, work: cachedReply(cachedReplies(map), key, make) }
 }
 
 /** Returns the cached reply, or builds and caches it. A cache hit yields as many work items as building the reply did. */
-function* cached(
+function* cachedReply(
   cache: ReturnType<typeof cachedReplies>,
   key: string,
   make: () => Output,
@@ -43,24 +43,28 @@ function* cached(
   return next.value
 }
 
-type Run = (map: OsdMap, bytes: () => Buffer) => Output
+type MapQuery = (map: OsdMap, bytes: () => Buffer) => Output
 
 /**
- * Calls `run` with the map of epoch `asked` (default: the newest) and a function that returns its bytes. For an old epoch
+ * Calls `run` with the map of epoch `requestedEpoch` (default: the newest) and a function that returns its bytes. For an old epoch
  * the call may happen in a later step, so `run` must not read the store.
  */
-export const withMapOfEpoch = (context: Context, asked: number | undefined, run: Run): Output => {
+export const withMapOfEpoch = (
+  context: Context,
+  requestedEpoch: number | undefined,
+  run: MapQuery,
+): Output => {
   const { map } = context.committed.osdmap
-  const epoch = asked ?? map.epoch
+  const epoch = requestedEpoch ?? map.epoch
   if (epoch === map.epoch && epoch > 0)
-    return run(map, () => known(fullMapBytes(context.store, epoch), `osdmap full_${epoch}`))
+    return run(map, () => expectDefined(fullMapBytes(context.store, epoch), `osdmap full_${epoch}`))
   const stored = storedMap(context.store, epoch)
   return stored === undefined
     ? failed(ERRNO.ENOENT, `there is no map for epoch ${epoch}`)
     : longReply(withOldMap(stored, map, run))
 }
 
-function* withOldMap(stored: StoredMap, newest: OsdMap, run: Run): StoreWork<CommandReply> {
+function* withOldMap(stored: StoredMap, newest: OsdMap, run: MapQuery): StoreWork<CommandReply> {
   const map = yield* mapOf(stored, newest)
   return yield* completed(run(map, () => (stored.incrementals.length === 0 ? stored.full : osdMapBytes(map))))
 }

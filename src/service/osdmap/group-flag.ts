@@ -10,7 +10,7 @@ import type { Incremental } from '../../map/osd-map/incremental.ts'
 import { osdExists, osdIds, type OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { Request, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
-import { answered, done, failed, prepared } from '../reply.ts'
+import { replied, done, failed, prepared } from '../reply.ts'
 import { readOsdId } from './osd/osd-id.ts'
 import { withInc } from './pending.ts'
 
@@ -24,9 +24,9 @@ const FLAGS: ReadonlyMap<string, number> = new Map([
 // Errors: the first name that is not a flag.
 const readFlags = (text: string): E.Either<string, number> => {
   let flags = 0
-  for (const word of text.split(',')) {
-    const flag = FLAGS.get(word)
-    if (flag === undefined) return E.left(word)
+  for (const name of text.split(',')) {
+    const flag = FLAGS.get(name)
+    if (flag === undefined) return E.left(name)
     flags |= flag
   }
   return E.right(flags)
@@ -51,28 +51,34 @@ const readTargets = (map: OsdMap, who: readonly string[]): Targets => {
   const items = new Set<number>()
   const classes = new Set<number>()
   let text = ''
-  for (const word of who) {
-    if (word === 'any' || word === 'all' || word === '*') {
+  for (const name of who) {
+    if (name === 'any' || name === 'all' || name === '*') {
       for (const osd of osdIds(map)) osds.add(osd)
       break
     }
-    const osd = readOsdId(word)
-    const item = itemIdOfName(map.crush, word)
-    const deviceClass = classIdOf(map, word)
+    const osd = readOsdId(name)
+    const item = itemIdOfName(map.crush, name)
+    const deviceClass = classIdOf(map, name)
     if (E.isRight(osd)) osds.add(osd.right)
     else if (item !== undefined) items.add(item)
     else if (deviceClass !== undefined) classes.add(deviceClass)
-    else text += `unable to parse osd id or crush node or device class: "${word}". `
+    else text += `unable to parse osd id or crush node or device class: "${name}". `
   }
   return { osds, items, classes, text }
 }
 
 // `newState` holds the bits to flip: a bit that already has the wanted value must not be in it.
-const flipped = (map: OsdMap, inc: Incremental, osd: number, flags: number, isSet: boolean): Incremental => {
-  const now = map.osds[osd]?.state ?? 0
-  const wanted = isSet ? now | flags : now & ~flags
+const withOsdFlags = (
+  map: OsdMap,
+  inc: Incremental,
+  osd: number,
+  flags: number,
+  isSet: boolean,
+): Incremental => {
+  const current = map.osds[osd]?.state ?? 0
+  const wanted = isSet ? current | flags : current & ~flags
   const before = inc.newState.get(osd) ?? 0
-  const after = (before & ~flags) | ((wanted ^ now) & flags)
+  const after = (before & ~flags) | ((wanted ^ current) & flags)
   if (after === before) return inc
   return {
     ...inc,
@@ -81,7 +87,7 @@ const flipped = (map: OsdMap, inc: Incremental, osd: number, flags: number, isSe
 }
 
 // Flags of the committed map are kept even if an earlier command in the same epoch removed them, as in Ceph.
-const changed = (
+const withGroupFlags = (
   old: ReadonlyMap<number, number>,
   next: ReadonlyMap<number, number>,
   ids: ReadonlySet<number>,
@@ -107,22 +113,22 @@ export const changeFlags = (
 ): UpdateResult => {
   const { map } = context.committed.osdmap
   if (who.length === 0)
-    return answered(request, failed(ERRNO.EINVAL, 'must specify at least one or more targets to set/unset'))
+    return replied(request, failed(ERRNO.EINVAL, 'must specify at least one or more targets to set/unset'))
   const { osds, items, classes, text } = readTargets(map, who)
-  if (osds.size + items.size + classes.size === 0) return answered(request, failed(ERRNO.EINVAL, text))
+  if (osds.size + items.size + classes.size === 0) return replied(request, failed(ERRNO.EINVAL, text))
   const before = pendings.osdmap.inc
   const texts = [text]
   let inc = before
   for (const osd of osds) {
-    if (osdExists(map, osd)) inc = flipped(map, inc, osd, flags, isSet)
+    if (osdExists(map, osd)) inc = withOsdFlags(map, inc, osd, flags, isSet)
     else texts.push(`osd.${osd} does not exist. `)
   }
   const reply = done(texts.join(''))
-  if (inc === before && items.size + classes.size === 0) return answered(request, reply)
+  if (inc === before && items.size + classes.size === 0) return replied(request, reply)
   const osdmap = withInc(pendings.osdmap, {
     newState: inc.newState,
-    newCrushNodeFlags: changed(map.crushNodeFlags, inc.newCrushNodeFlags, items, flags, isSet),
-    newDeviceClassFlags: changed(map.deviceClassFlags, inc.newDeviceClassFlags, classes, flags, isSet),
+    newCrushNodeFlags: withGroupFlags(map.crushNodeFlags, inc.newCrushNodeFlags, items, flags, isSet),
+    newDeviceClassFlags: withGroupFlags(map.deviceClassFlags, inc.newDeviceClassFlags, classes, flags, isSet),
   })
   return prepared(request, { osdmap }, reply)
 }
@@ -138,7 +144,7 @@ export const changeNamedFlags = (
   const flags = readFlags(text)
   return E.isRight(flags)
     ? changeFlags(context, pendings, request, who, flags.right, isSet)
-    : answered(
+    : replied(
         request,
         failed(ERRNO.EINVAL, `unrecognized flag '${flags.left}', must be one of {noup,nodown,noin,noout}`),
       )

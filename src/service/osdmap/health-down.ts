@@ -25,13 +25,13 @@ export const checkDownOsds = (map: OsdMap): readonly Check[] => {
   return [...downSubtrees(map.crush, downBuckets), ...downDevices(map, downOsds), ...orphans(map)]
 }
 
-interface Down {
+interface DownItems {
   readonly downOsds: readonly number[]
   readonly downBuckets: ReadonlySet<number>
 }
 
 // Climbs from each down OSD as long as everything below the bucket is down.
-const findDown = (map: OsdMap, candidates: readonly number[]): Down => {
+const findDown = (map: OsdMap, candidates: readonly number[]): DownItems => {
   const downOsds = new Set<number>()
   const downBuckets = new Set<number>()
   const upBuckets = new Set<number>()

@@ -31,7 +31,7 @@ export const checkOfRelease = (context: Context, map: OsdMap): HealthCheckMap =>
   ])
 
 /** Newest first. OSDs of release 16 appear to have the feature of release 18, but not that of 17, so 18 requires both. */
-const FEATURES_OF: readonly (readonly [release: number, features: bigint])[] = [
+const RELEASE_FEATURES: readonly (readonly [release: number, features: bigint])[] = [
   [RELEASE.umbrella, FEATURE.SERVER_UMBRELLA],
   [RELEASE.tentacle, FEATURE.SERVER_TENTACLE],
   [RELEASE.squid, FEATURE.SERVER_SQUID],
@@ -44,7 +44,9 @@ const FEATURES_OF: readonly (readonly [release: number, features: bigint])[] = [
 
 const upgradeFinished = (release: number, map: OsdMap): readonly Check[] => {
   const features = upOsdFeatures(map)
-  const running = FEATURES_OF.find(([its, mask]) => its <= release && hasFeature(features, mask))?.[0]
+  const running = RELEASE_FEATURES.find(
+    ([candidate, mask]) => candidate <= release && hasFeature(features, mask),
+  )?.[0]
   if (running === undefined || running <= map.requireOsdRelease) return []
   const name = releaseName(running)
   const text = `all OSDs are running ${name} or later but require_osd_release < ${name}`
@@ -71,27 +73,27 @@ const unevenSites = (context: Context, { crush, stretchMode }: OsdMap): readonly
 }
 
 // Cached per OSD object, because an epoch shares most of these objects with the previous epoch.
-const verdicts = new Memo<Osd, { readonly networks: string; readonly isOutside: boolean }>()
+const networkChecks = new Memo<Osd, { readonly networks: string; readonly isOutside: boolean }>()
 
 const unreachableOsds = (networks: string, map: OsdMap): readonly Check[] => {
   const list = listOf(networks)
   if (list.length === 0) return []
   const hosts = new Map<string, boolean>()
   const isInside = (addr: EntityAddr): boolean => {
-    const verdict = hosts.get(ipOf(addr)) ?? list.some((network) => networkContains(network, addr))
-    hosts.set(ipOf(addr), verdict)
-    return verdict
+    const result = hosts.get(ipOf(addr)) ?? list.some((network) => networkContains(network, addr))
+    hosts.set(ipOf(addr), result)
+    return result
   }
   const detail = map.osds.flatMap((osd, id) => {
     if (!osdIsUp(map, id)) return []
-    let verdict = verdicts.get(osd)
-    if (verdict?.networks !== networks) {
+    let result = networkChecks.get(osd)
+    if (result?.networks !== networks) {
       // Ceph checks the first two addresses, and skips an OSD that has only one.
       const addrs = unpackAddrs(osd.clientAddrs).slice(0, 2)
-      verdict = { networks, isOutside: addrs.length === 2 && !addrs.every(isInside) }
-      verdicts.set(osd, verdict)
+      result = { networks, isOutside: addrs.length === 2 && !addrs.every(isInside) }
+      networkChecks.set(osd, result)
     }
-    return verdict.isOutside ? [`osd.${id}'s public address is not in '${networks}' subnet`] : []
+    return result.isOutside ? [`osd.${id}'s public address is not in '${networks}' subnet`] : []
   })
   const summary = `${detail.length} osds(s) ${detail.length === 1 ? 'is' : 'are'} not reachable`
   return detail.length === 0

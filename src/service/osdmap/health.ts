@@ -90,17 +90,17 @@ const checkRatios = (options: OptionsView, map: OsdMap): readonly Check[] => {
   const failsafe = Math.fround(configured > 1 ? configured / 100 : configured)
   const detail: string[] = []
   let { backfillfullRatio: backfillfull, fullRatio: full } = map
-  const complain = (low: string, lowRatio: number, high: string, highRatio: number): void =>
+  const addDetail = (low: string, lowRatio: number, high: string, highRatio: number): void =>
     void detail.push(`${low} (${printGeneral(lowRatio)}) < ${high} (${printGeneral(highRatio)}), increased`)
   if (backfillfull < map.nearfullRatio) {
-    complain('backfillfull_ratio', backfillfull, 'nearfull_ratio', map.nearfullRatio)
+    addDetail('backfillfull_ratio', backfillfull, 'nearfull_ratio', map.nearfullRatio)
     backfillfull = map.nearfullRatio
   }
   if (full < backfillfull) {
-    complain('full_ratio', full, 'backfillfull_ratio', backfillfull)
+    addDetail('full_ratio', full, 'backfillfull_ratio', backfillfull)
     full = backfillfull
   }
-  if (failsafe < full) complain('osd_failsafe_full_ratio', failsafe, 'full_ratio', full)
+  if (failsafe < full) addDetail('osd_failsafe_full_ratio', failsafe, 'full_ratio', full)
   return detail.length === 0
     ? []
     : [['OSD_OUT_OF_ORDER_FULL', healthCheck(ERR, 'full ratio(s) out of order', detail, 0)]]
@@ -114,12 +114,12 @@ const FULL_STATES = [
 
 // An OSD that is up and in is counted in its worst state only. Source: OSDMap::get_full_osd_counts.
 const checkFullOsds = (map: OsdMap): readonly Check[] =>
-  FULL_STATES.flatMap(([code, adjective, words, severity, bit], i): readonly Check[] => {
+  FULL_STATES.flatMap(([code, adjective, stateText, severity, bit], i): readonly Check[] => {
     const worse = FULL_STATES.slice(0, i).reduce((bits, state) => bits | state[4], 0)
     const wanted = OSD_STATE.EXISTS | OSD_STATE.UP | bit
     const detail: string[] = []
     map.osds.forEach(({ state, weight }, osd) => {
-      if ((state & (wanted | worse)) === wanted && weight !== 0) detail.push(`osd.${osd} is ${words}`)
+      if ((state & (wanted | worse)) === wanted && weight !== 0) detail.push(`osd.${osd} is ${stateText}`)
     })
     return detail.length === 0
       ? []

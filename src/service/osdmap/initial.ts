@@ -1,6 +1,6 @@
 /** The first epoch of a new cluster. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::create_initial. */
 import * as E from 'fp-ts/lib/Either.js'
-import { invariant, known } from '../../base/assert.ts'
+import { invariant, expectDefined } from '../../base/assert.ts'
 import { itemsInBytes, type Work } from '../../base/work.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import { osdMapBytes, packedOsdMapOf } from '../../map/osd-map/codec.ts'
@@ -31,7 +31,7 @@ const initialMap = (context: Context, seed?: OsdMap): OsdMap => {
   }
   return {
     ...initialOsdMap(context.fsid, utimeOfMs(context.now), initialOptions, seed),
-    requireMinCompatClient: known(
+    requireMinCompatClient: expectDefined(
       releaseOfName(minCompatClient),
       `a release in mon_osd_initial_require_min_compat_client, which is ${minCompatClient}`,
     ),

@@ -7,7 +7,7 @@
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import type { PgId } from '../../codec/type/pg.ts'
 import { osdExists, osdIsDown, osdIsIn, osdIsUp, type OsdMap } from '../../map/osd-map/osd-map.ts'
-import { type CleanEpochs, lowestCleanEpoch, withCleanGroups } from './clean-epochs.ts'
+import { type CleanEpochs, lowestCleanEpoch, withCleanPgs } from './clean-epochs.ts'
 
 interface BeaconNote {
   readonly atMs: number
@@ -61,18 +61,18 @@ const onlyKeys = <V>(map: ReadonlyMap<number, V>, keep: (key: number) => boolean
 }
 
 /** The notes updated for a new map: obsolete entries are removed, and new down OSDs and recoveries get a start time. */
-export const notesUnderMap = (notes: LeaderNotes, map: OsdMap, steadyMs: number): LeaderNotes => {
+export const notesForMap = (notes: LeaderNotes, map: OsdMap, steadyMs: number): LeaderNotes => {
   // Most commits do not change the osdmap, and then they cost nothing here.
   if (notes.map === map) return notes
   return {
-    ...(notes.map?.osds === map.osds ? notes : notesUnderOsds(notes, map, steadyMs)),
+    ...(notes.map?.osds === map.osds ? notes : notesForOsds(notes, map, steadyMs)),
     map,
     cleanEpochs: new Map([...notes.cleanEpochs].filter(([pool]) => map.pools.has(pool))),
     recoveringSinceMs: map.stretchMode.recovering === 0 ? undefined : (notes.recoveringSinceMs ?? steadyMs),
   }
 }
 
-const notesUnderOsds = (notes: LeaderNotes, map: OsdMap, steadyMs: number): LeaderNotes => {
+const notesForOsds = (notes: LeaderNotes, map: OsdMap, steadyMs: number): LeaderNotes => {
   const downSinceMs = new Map<number, number>()
   map.osds.forEach((_, osd) => {
     if (osdExists(map, osd) && osdIsDown(map, osd) && osdIsIn(map, osd))
@@ -122,13 +122,13 @@ export const withBeacon = (
 ): LeaderNotes => {
   const seeds = new Map<bigint, number[]>()
   for (const { pool, seed } of pgs) {
-    const ofPool = seeds.get(pool)
-    if (ofPool === undefined) seeds.set(pool, [seed])
-    else ofPool.push(seed)
+    const poolSeeds = seeds.get(pool)
+    if (poolSeeds === undefined) seeds.set(pool, [seed])
+    else poolSeeds.push(seed)
   }
   const cleanEpochs = new Map(notes.cleanEpochs)
-  for (const [pool, ofPool] of seeds)
-    cleanEpochs.set(pool, withCleanGroups(cleanEpochs.get(pool) ?? [], ofPool, cleanEpoch))
+  for (const [pool, poolSeeds] of seeds)
+    cleanEpochs.set(pool, withCleanPgs(cleanEpochs.get(pool) ?? [], poolSeeds, cleanEpoch))
   const { epoch, ...note } = beacon
   return {
     ...notes,

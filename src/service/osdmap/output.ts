@@ -21,7 +21,7 @@ export const formattedWithEnd = (
 
 /** Structured output even for the plain format, for which it is indented JSON; then `end`. */
 export const alwaysJson = (command: Command, value: Json, end = ''): CommandReply =>
-  output(structured(command, value, { unasked: 'json-pretty' }) + end)
+  output(structured(command, value, { defaultFormat: 'json-pretty' }) + end)
 
 /** Names, one per line. */
 export const namesOutput = (command: Command, names: readonly string[]): CommandReply =>

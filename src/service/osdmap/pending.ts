@@ -3,7 +3,7 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::create_pending.
  */
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 import { withEntry } from '../../base/ordered.ts'
 import { UTIME_ZERO } from '../../codec/type/utime.ts'
 import type { OptionsView } from '../../config/view.ts'
@@ -12,7 +12,7 @@ import { emptyIncremental, type Incremental } from '../../map/osd-map/incrementa
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { Pool } from '../../map/osd-map/pool.ts'
 import type { Context } from '../contract.ts'
-import { type FormerNotes, type LeaderNotes, newLeaderNotes, notesUnderMap } from './leader-notes.ts'
+import { type FormerNotes, type LeaderNotes, newLeaderNotes, notesForMap } from './leader-notes.ts'
 import type { OsdmapPending } from './state.ts'
 
 /** A ratio option; a value above 1 is a percentage. */
@@ -41,7 +41,7 @@ export const createPending = (context: Context, previous?: OsdmapPending): Osdma
     createdPgs: new Map(),
     forcedPgs: new Map(),
     pseudoPurgedSnaps: new Map(),
-    notes: notesUnderMap(previous?.notes ?? newLeaderNotes(context.steadyMs), map, context.steadyMs),
+    notes: notesForMap(previous?.notes ?? newLeaderNotes(context.steadyMs), map, context.steadyMs),
   }
 }
 
@@ -69,12 +69,12 @@ export const withFormerNotes = (
     ? pending
     : withNotes(
         pending,
-        notesUnderMap({ ...newLeaderNotes(steadyMs), ...former }, committed.osdmap.map, steadyMs),
+        notesForMap({ ...newLeaderNotes(steadyMs), ...former }, committed.osdmap.map, steadyMs),
       )
 
 /** The pool `id` as it will be in the next epoch; asserts that it exists. */
 export const nextPool = (context: Context, pending: OsdmapPending, id: bigint): Pool =>
-  known(pending.inc.newPools.get(id) ?? context.committed.osdmap.map.pools.get(id), `pool ${id}`)
+  expectDefined(pending.inc.newPools.get(id) ?? context.committed.osdmap.map.pools.get(id), `pool ${id}`)
 
 /** The CRUSH map as it will be in the next epoch. Source: OSDMonitor::_get_pending_crush. */
 export const nextCrush = (map: OsdMap, pending: OsdmapPending): CrushMap => pending.crush ?? map.crush

@@ -4,7 +4,7 @@ import { invariant } from '../../base/assert.ts'
 import { Memo } from '../../base/memo.ts'
 import { applyIncremental, decodedOnce } from '../../map/osd-map/apply.ts'
 import { packedOsdMapOf } from '../../map/osd-map/codec.ts'
-import { withPackedExceptions } from '../../map/osd-map/exceptions.ts'
+import { withPackedOverrides } from '../../map/osd-map/pg-overrides.ts'
 import type { Incremental } from '../../map/osd-map/incremental.ts'
 import { incrementalBytes } from '../../map/osd-map/incremental-codec.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
@@ -62,5 +62,5 @@ const fullMapOf = decodedOnce(packedOsdMapOf)
 export const projectedMap = (map: OsdMap, inc: Incremental): OsdMap => {
   const next = applyIncremental(map, inc, fullMapOf)
   invariant(E.isRight(next), `pending incremental ${inc.epoch} does not apply to osdmap ${map.epoch}`)
-  return withPackedExceptions(next.right)
+  return withPackedOverrides(next.right)
 }

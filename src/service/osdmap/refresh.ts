@@ -7,7 +7,7 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::update_from_paxos.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { invariant, known } from '../../base/assert.ts'
+import { invariant, expectDefined } from '../../base/assert.ts'
 import type { DecodeError } from '../../codec/error.ts'
 import { decodeFrom } from '../../codec/reader.ts'
 import { osdMapChecksum, packedOsdMapOf } from '../../map/osd-map/codec.ts'
@@ -38,7 +38,7 @@ export const updateFromPaxos = (context: Pick<Context, 'store'>, state: OsdmapSt
     creatingPgs:
       creating === undefined
         ? NO_CREATING_PGS
-        : ours(decodeFrom(decodeCreatingPgs, creating), 'osd_pg_creating/creating'),
+        : expectDecoded(decodeFrom(decodeCreatingPgs, creating), 'osd_pg_creating/creating'),
   }
 }
 
@@ -52,19 +52,19 @@ export const localOps = (context: Context): readonly Op[] => {
     : []
 }
 
-const ours = <A>(decoded: E.Either<DecodeError, A>, what: string): A => {
+const expectDecoded = <A>(decoded: E.Either<DecodeError, A>, what: string): A => {
   invariant(E.isRight(decoded), `${what} in the store cannot be decoded`)
   return decoded.right
 }
 
 const loadFull = (store: StoreView, epoch: number, like: OsdMap): OsdMap =>
-  ours(
-    packedOsdMapOf(known(fullMapBytes(store, epoch), `osdmap full_${epoch}`), like),
+  expectDecoded(
+    packedOsdMapOf(expectDefined(fullMapBytes(store, epoch), `osdmap full_${epoch}`), like),
     `osdmap full_${epoch}`,
   )
 
 /** In a large cluster, applying more incrementals takes longer than decoding a full map. */
-const APPLIED_MAX = 2
+const APPLIED_INCREMENTALS_MAX = 2
 
 // The current map when a few incrementals in the store lead from it to the last; otherwise the newest full map in the store.
 const startingMap = (
@@ -74,7 +74,7 @@ const startingMap = (
   last: number,
 ): { readonly map: OsdMap } => {
   const hasNext = map.epoch + 1 >= first && map.epoch <= last
-  if (hasNext && map.epoch > 0 && last - map.epoch <= APPLIED_MAX) return { map }
+  if (hasNext && map.epoch > 0 && last - map.epoch <= APPLIED_INCREMENTALS_MAX) return { map }
   for (let epoch = last; epoch >= first && epoch > 0; epoch--)
     if (store.has('osdmap', `full_${epoch}`)) return { map: loadFull(store, epoch, map) }
   return { map }
@@ -82,9 +82,9 @@ const startingMap = (
 
 const nextMap = (store: StoreView, map: OsdMap): OsdMap => {
   const epoch = map.epoch + 1
-  const bytes = known(incrementalMapBytes(store, epoch), `osdmap ${epoch}`)
+  const bytes = expectDefined(incrementalMapBytes(store, epoch), `osdmap ${epoch}`)
   const proposed = proposedAfter(map, bytes)
-  const applied = projectedMap(map, ours(incrementalOf(proposed?.rest ?? bytes), `osdmap ${epoch}`))
+  const applied = projectedMap(map, expectDecoded(incrementalOf(proposed?.rest ?? bytes), `osdmap ${epoch}`))
   const next = { ...applied, ...proposed?.parts }
   return osdMapChecksum(next) === fullCrcOf(bytes) ? next : loadFull(store, epoch, map)
 }

@@ -91,7 +91,7 @@ export const releaseMarks = (context: Context, pendings: ServicePendings): Updat
   const isGone = (osd: number): boolean =>
     !osdExists(map, osd) || osdIsDestroyed(map, osd) || osdOf(map, osd).info.upFrom === 0
   // Maps are trimmed only after all PGs were clean.
-  const isFree = (osd: number): boolean => isGone(osd) || firstCommitted > epochAt(store, `${HELD}${osd}`)
+  const isReleased = (osd: number): boolean => isGone(osd) || firstCommitted > epochAt(store, `${HELD}${osd}`)
   const absent = (isWaiting ? [] : awaited).filter(
     (osd) => !isGone(osd) && !accepted.has(osd) && !isMarked(context, `${ABSENT}${osd}`),
   )
@@ -102,7 +102,7 @@ export const releaseMarks = (context: Context, pendings: ServicePendings): Updat
       typeof osd === 'number' ? [`${ABSENT}${osd}`] : [],
     ),
     ...markedOsds(store, HELD, PER_TICK_MAX)
-      .filter(isFree)
+      .filter(isReleased)
       .map((osd) => `${HELD}${osd}`),
   ].filter((key) => store.has(KV_PREFIX, key))
   if (keys.length === 0) return undefined

@@ -3,7 +3,7 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_osdmap_sub, send_incremental, build_incremental.
  */
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 import { memoize } from '../../base/memo.ts'
 import { itemsInBytes } from '../../base/work.ts'
 import { readsOldMaps } from '../../codec/type/feature.ts'
@@ -33,8 +33,8 @@ export const subscribeOsdmap = (
     return { messages: [mapMessage(context, { fulls })], next: lastCommitted + 1n }
   }
   const lacking = lackingMapFeatures(map.requireOsdRelease, features)
-  const asked = { start: Number(start), pause: pauseFor(map, session, start) }
-  const { messages, last, bytes } = sharedMaps({ context, lacking }, asked)
+  const requested = { start: Number(start), pause: pauseFor(map, session, start) }
+  const { messages, last, bytes } = sharedMaps({ context, lacking }, requested)
   // A one-time subscriber subscribes again for the following epochs. Source: ceph OSD::handle_osd_map, Objecter::handle_osd_map.
   return {
     messages,
@@ -44,7 +44,7 @@ export const subscribeOsdmap = (
   }
 }
 
-interface Asked {
+interface MapRequest {
   readonly start: number
   /** An epoch at which a message must end; 0 for none. */
   readonly pause: number
@@ -65,14 +65,14 @@ const pauseFor = (map: OsdMap, { sender }: Session, start: bigint): number => {
 }
 
 /** What is needed to read maps for a peer: `lacking` are the features of the stored encoding that the peer lacks. */
-interface Reading {
+interface MapSource {
   readonly context: Context
   readonly lacking: bigint
 }
 
 /** Limits on the number and total bytes of the replies cached for one epoch. The newest reply is kept whatever its size. */
-const SHARED_MAX = 256
-const SHARED_BYTES_MAX = 32 << 20
+const CACHED_REPLIES_MAX = 256
+const CACHED_BYTES_MAX = 32 << 20
 
 interface SentMaps {
   readonly messages: readonly MOSDMap[]
@@ -82,7 +82,7 @@ interface SentMaps {
 }
 
 /** Cached replies by request, the least recently used first. */
-const lastSent = memoize((_: OsdmapState) => ({ answers: new Map<string, SentMaps>(), bytes: 0 }), 'inputs')
+const replyCache = memoize((_: OsdmapState) => ({ answers: new Map<string, SentMaps>(), bytes: 0 }), 'inputs')
 
 const bytesIn = (messages: readonly MOSDMap[]): number =>
   messages
@@ -90,25 +90,25 @@ const bytesIn = (messages: readonly MOSDMap[]): number =>
     .reduce((sum, { length }) => sum + length, 0)
 
 // Thousands of subscribers need the same maps, after a commit or a power failure: they share one message, which is encoded once.
-const sharedMaps = (reading: Reading, what: Asked): SentMaps => {
-  const sent = lastSent(reading.context.committed.osdmap)
-  const { answers } = sent
-  const asked = `${what.start} ${what.pause} ${reading.lacking}`
-  let answer = answers.get(asked)
-  if (answer === undefined) {
-    const messages = what.start === 0 ? [latestFull(reading)] : mapsFrom(reading, what)
+const sharedMaps = (source: MapSource, mapRequest: MapRequest): SentMaps => {
+  const cache = replyCache(source.context.committed.osdmap)
+  const { answers: replies } = cache
+  const requested = `${mapRequest.start} ${mapRequest.pause} ${source.lacking}`
+  let reply = replies.get(requested)
+  if (reply === undefined) {
+    const messages = mapRequest.start === 0 ? [latestFull(source)] : mapsFrom(source, mapRequest)
     const epochs = messages.flatMap(({ fulls, incrementals }) => [...fulls.keys(), ...incrementals.keys()])
-    answer = { messages, bytes: bytesIn(messages), last: epochs.reduce((a, b) => Math.max(a, b)) }
-    sent.bytes += answer.bytes
+    reply = { messages, bytes: bytesIn(messages), last: epochs.reduce((a, b) => Math.max(a, b)) }
+    cache.bytes += reply.bytes
   }
-  answers.delete(asked)
-  for (const [oldest, { bytes }] of answers) {
-    if (answers.size < SHARED_MAX && sent.bytes <= SHARED_BYTES_MAX) break
-    answers.delete(oldest)
-    sent.bytes -= bytes
+  replies.delete(requested)
+  for (const [oldest, { bytes }] of replies) {
+    if (replies.size < CACHED_REPLIES_MAX && cache.bytes <= CACHED_BYTES_MAX) break
+    replies.delete(oldest)
+    cache.bytes -= bytes
   }
-  answers.set(asked, answer)
-  return answer
+  replies.set(requested, reply)
+  return reply
 }
 
 const mapMessage = (context: Context, maps: Partial<Pick<MOSDMap, 'fulls' | 'incrementals'>>): MOSDMap => {
@@ -124,39 +124,43 @@ const mapMessage = (context: Context, maps: Partial<Pick<MOSDMap, 'fulls' | 'inc
   }
 }
 
-const fullOf = ({ context, lacking }: Reading, epoch: number): Buffer => {
+const fullOf = ({ context, lacking }: MapSource, epoch: number): Buffer => {
   const { map } = context.committed.osdmap
-  return fullWithout(known(fullMapBytes(context.store, epoch, map), `osdmap full_${epoch}`), lacking, map)
+  return fullWithout(
+    expectDefined(fullMapBytes(context.store, epoch, map), `osdmap full_${epoch}`),
+    lacking,
+    map,
+  )
 }
 
-const incrementalTo = ({ context, lacking }: Reading, epoch: number): Buffer | undefined => {
+const incrementalTo = ({ context, lacking }: MapSource, epoch: number): Buffer | undefined => {
   const bytes = incrementalMapBytes(context.store, epoch)
   return bytes && incrementalWithout(bytes, lacking)
 }
 
-const latestFull = (reading: Reading): MOSDMap => {
-  const epoch = Number(reading.context.committed.osdmap.lastCommitted)
-  return mapMessage(reading.context, { fulls: new Map([[epoch, fullOf(reading, epoch)]]) })
+const latestFull = (source: MapSource): MOSDMap => {
+  const epoch = Number(source.context.committed.osdmap.lastCommitted)
+  return mapMessage(source.context, { fulls: new Map([[epoch, fullOf(source, epoch)]]) })
 }
 
 /**
  * One message of at most osd_map_message_max incrementals from `start` on, and a second one after a pause. If `start` is already
  * trimmed, the oldest full map is sent before them.
  */
-const mapsFrom = (reading: Reading, { start, pause }: Asked): readonly MOSDMap[] => {
-  const { context } = reading
+const mapsFrom = (source: MapSource, { start, pause }: MapRequest): readonly MOSDMap[] => {
+  const { context } = source
   const first = Number(context.committed.osdmap.firstCommitted)
   const last = Number(context.committed.osdmap.lastCommitted)
   const perMessage = Math.max(1, context.options.int('osd_map_message_max'))
   const messages: MOSDMap[] = []
   let epoch = start
   if (epoch < first) {
-    messages.push(mapMessage(context, { fulls: new Map([[first, fullOf(reading, first)]]) }))
+    messages.push(mapMessage(context, { fulls: new Map([[first, fullOf(source, first)]]) }))
     epoch = first + 1
   }
   while (epoch <= last) {
     const end = Math.min(epoch + perMessage - 1, pause >= epoch ? pause : last)
-    const message = incrementalMessage(reading, epoch, end)
+    const message = incrementalMessage(source, epoch, end)
     messages.push(message)
     epoch += message.incrementals.size + message.fulls.size
     if (epoch - 1 !== pause) break
@@ -169,18 +173,18 @@ const mapsFrom = (reading: Reading, { start, pause }: Asked): readonly MOSDMap[]
  * osd_map_message_max_bytes, but never after just one epoch: a new epoch is pushed together with the previous one
  * (monitor/session/osdmap-push.ts).
  */
-const incrementalMessage = (reading: Reading, from: number, to: number): MOSDMap => {
+const incrementalMessage = (source: MapSource, from: number, to: number): MOSDMap => {
   const incrementals = new Map<number, Buffer>()
   const fulls = new Map<number, Buffer>()
-  let bytesLeft = reading.context.options.int('osd_map_message_max_bytes')
+  let bytesLeft = source.context.options.int('osd_map_message_max_bytes')
   for (let epoch = from; epoch <= to && (bytesLeft > 0 || epoch <= from + 1); epoch++) {
-    const incremental = incrementalTo(reading, epoch)
-    const bytes = incremental ?? fullOf(reading, epoch)
+    const incremental = incrementalTo(source, epoch)
+    const bytes = incremental ?? fullOf(source, epoch)
     const maps = incremental === undefined ? fulls : incrementals
     maps.set(epoch, bytes)
     bytesLeft -= bytes.length
   }
-  return mapMessage(reading.context, { incrementals, fulls })
+  return mapMessage(source.context, { incrementals, fulls })
 }
 
 /** Ranges of full maps and incrementals, cut to osd_map_message_max maps. Source: OSDMonitor::preprocess_get_osdmap. */
@@ -191,7 +195,7 @@ export const mapsOfRanges = (
   inc: readonly [first: number, last: number],
 ): MOSDMap => {
   const { firstCommitted, lastCommitted, map } = context.committed.osdmap
-  const reading = { context, lacking: lackingMapFeatures(map.requireOsdRelease, features) }
+  const source = { context, lacking: lackingMapFeatures(map.requireOsdRelease, features) }
   let mapsLeft = context.options.int('osd_map_message_max')
   let bytesLeft = context.options.int('osd_map_message_max_bytes')
   const collect = (
@@ -217,9 +221,9 @@ export const mapsOfRanges = (
   }
   // A pruned map counts with all the maps from which it is rebuilt.
   const weightOf = (epoch: number): number => 1 + (storedMap(context.store, epoch)?.incrementals.length ?? 0)
-  const fulls = collect(full, (epoch) => fullOf(reading, epoch), weightOf)
+  const fulls = collect(full, (epoch) => fullOf(source, epoch), weightOf)
   return mapMessage(context, {
     fulls,
-    incrementals: collect(inc, (epoch) => incrementalTo(reading, epoch)),
+    incrementals: collect(inc, (epoch) => incrementalTo(source, epoch)),
   })
 }

@@ -48,7 +48,7 @@ export const tick = (context: Context, pendings: ServicePendings): UpdateResult 
     effects: emptied === undefined ? [] : [clusterLog('info', emptied.text)],
   })
   return pending.inc === before.inc && pending.crush === before.crush && !shouldPrune(context)
-    ? { _tag: 'Answered', effects, pendings: { osdmap: pending } }
+    ? { _tag: 'Replied', effects, pendings: { osdmap: pending } }
     : { _tag: 'Prepared', pendings: { osdmap: pending }, effects, afterCommit: [] }
 }
 
@@ -61,15 +61,15 @@ const markSilentDown: Step = (context, { pending, effects }) => {
   const { notes, inc } = pending
   const timeoutSec = options.int('mon_osd_report_timeout')
   if (steadyMs - notes.sinceMs < timeoutSec * MS) return { pending, effects }
-  const unheard: number[] = []
+  const withoutBeacon: number[] = []
   const silent: number[] = []
-  const lines: ServiceEffect[] = []
+  const logEffects: ServiceEffect[] = []
   let goingDown = countGoingDown(map, inc)
   for (const osd of osdIds(map)) {
     if (!osdIsUp(map, osd)) continue
     const beacon = notes.beacons.get(osd)
     if (beacon === undefined) {
-      unheard.push(osd)
+      withoutBeacon.push(osd)
       continue
     }
     const silentMs = steadyMs - beacon.atMs
@@ -78,21 +78,21 @@ const markSilentDown: Step = (context, { pending, effects }) => {
     if (((inc.newState.get(osd) ?? 0) & OSD_STATE.UP) === 0) goingDown++
     silent.push(osd)
     const text = `osd.${osd} marked down after no beacon for ${(silentMs / MS).toFixed(6)} seconds`
-    lines.push(clusterLog('info', text))
+    logEffects.push(clusterLog('info', text))
   }
-  const started = { atMs: steadyMs, intervalSec: 0 }
+  const initialBeacon = { atMs: steadyMs, intervalSec: 0 }
   const beacons = withEntries(
     notes.beacons,
-    unheard.map((osd) => [osd, started] as const),
+    withoutBeacon.map((osd) => [osd, initialBeacon] as const),
   )
-  const noted = unheard.length === 0 ? pending : withNotes(pending, { ...notes, beacons })
+  const pendingWithNotes = withoutBeacon.length === 0 ? pending : withNotes(pending, { ...notes, beacons })
   const newState = withEntries(
     inc.newState,
     silent.map((osd) => [osd, OSD_STATE.UP] as const),
   )
   return {
-    pending: silent.length === 0 ? noted : withInc(noted, { newState }),
-    effects: [...effects, ...lines],
+    pending: silent.length === 0 ? pendingWithNotes : withInc(pendingWithNotes, { newState }),
+    effects: [...effects, ...logEffects],
   }
 }
 
@@ -100,7 +100,7 @@ const markFailedDown: Step = (context, { pending: before, effects }) => {
   const { options, steadyMs } = context
   const { map } = context.committed.osdmap
   const staleSec = options.int('osd_heartbeat_grace') + options.int('osd_heartbeat_stale')
-  const lines: ServiceEffect[] = []
+  const logEffects: ServiceEffect[] = []
   let pending = before
   let goingDown = countGoingDown(map, before.inc)
   for (const [target, reports] of before.notes.failures) {
@@ -110,7 +110,7 @@ const markFailedDown: Step = (context, { pending: before, effects }) => {
     if (failed !== undefined) {
       if (failed.pending !== pending && osdIsUp(map, target)) goingDown++
       pending = failed.pending
-      append(lines, failed.effects)
+      append(logEffects, failed.effects)
       continue
     }
     // Remove old reports that their reporters never withdrew.
@@ -118,7 +118,7 @@ const markFailedDown: Step = (context, { pending: before, effects }) => {
     for (const reporter of reports.keys())
       pending = withNotes(pending, withoutFailureReport(pending.notes, target, reporter))
   }
-  return { pending, effects: [...effects, ...lines] }
+  return { pending, effects: [...effects, ...logEffects] }
 }
 
 const markLongDownOut: Step = (context, { pending, effects }) => {
@@ -128,7 +128,7 @@ const markLongDownOut: Step = (context, { pending, effects }) => {
   const isWholeSubtreeDown = subtreeCheck(context, map)
   const waiting: number[] = []
   const out: number[] = []
-  const lines: ServiceEffect[] = []
+  const logEffects: ServiceEffect[] = []
   let goingOut = countGoingOut(map, inc)
   for (const [osd, sinceMs] of notes.downSinceMs) {
     if (inc.newWeight.has(osd) || !canMarkOut(options, map, goingOut, osd)) continue
@@ -141,7 +141,7 @@ const markLongDownOut: Step = (context, { pending, effects }) => {
     if (limitSec === undefined || downSec < limitSec) continue
     if (osdIsIn(map, osd)) goingOut++
     out.push(osd)
-    lines.push(
+    logEffects.push(
       clusterLog('info', `Marking osd.${osd} out (has been down for ${Math.trunc(downSec)} seconds)`),
     )
   }
@@ -149,8 +149,11 @@ const markLongDownOut: Step = (context, { pending, effects }) => {
     notes.downSinceMs,
     waiting.map((osd) => [osd, steadyMs] as const),
   )
-  const noted = waiting.length === 0 ? pending : withNotes(pending, { ...notes, downSinceMs })
-  return { pending: out.length === 0 ? noted : markedOut(map, noted, out), effects: [...effects, ...lines] }
+  const pendingWithNotes = waiting.length === 0 ? pending : withNotes(pending, { ...notes, downSinceMs })
+  return {
+    pending: out.length === 0 ? pendingWithNotes : markedOut(map, pendingWithNotes, out),
+    effects: [...effects, ...logEffects],
+  }
 }
 
 // Undefined when the OSD is never marked out.
@@ -171,11 +174,11 @@ const subtreeCheck = (context: Context, map: OsdMap): ((osd: number) => boolean)
   const { crush } = map
   const limit = context.options.string('mon_osd_down_out_subtree_limit')
   const limitType = [...crush.typeNames].find(([, name]) => name === limit)?.[0] ?? 0
-  const known = new Map<number, boolean>()
+  const isDownCache = new Map<number, boolean>()
   const isDownBelow = (id: number): boolean => {
     if (id >= 0) return osdIsDown(map, id)
-    const isDown = known.get(id) ?? (bucketOf(crush, id)?.items ?? []).every(isDownBelow)
-    known.set(id, isDown)
+    const isDown = isDownCache.get(id) ?? (bucketOf(crush, id)?.items ?? []).every(isDownBelow)
+    isDownCache.set(id, isDown)
     return isDown
   }
   return (osd) => {
@@ -213,17 +216,17 @@ const expireBlocklist: Step = (context, progress) => {
   const { map } = context.committed.osdmap
   const { pending } = progress
   const now = utimeOfMs(context.now)
-  const ended = [...map.blocklist].filter(([, until]) => compareUtime(until, now) < 0).map(([key]) => key)
-  const endedRanges = [...map.rangeBlocklist]
+  const expired = [...map.blocklist].filter(([, until]) => compareUtime(until, now) < 0).map(([key]) => key)
+  const expiredRanges = [...map.rangeBlocklist]
     .filter(([, until]) => compareUtime(until, now) < 0)
     .map(([key]) => key)
-  if (ended.length === 0 && endedRanges.length === 0) return progress
+  if (expired.length === 0 && expiredRanges.length === 0) return progress
   const { oldBlocklist, oldRangeBlocklist } = pending.inc
   return {
     ...progress,
     pending: withInc(pending, {
-      oldBlocklist: [...oldBlocklist, ...ended],
-      oldRangeBlocklist: [...oldRangeBlocklist, ...endedRanges],
+      oldBlocklist: [...oldBlocklist, ...expired],
+      oldRangeBlocklist: [...oldRangeBlocklist, ...expiredRanges],
     }),
   }
 }

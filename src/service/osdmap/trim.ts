@@ -1,5 +1,5 @@
 /** Which old maps can be trimmed. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::get_trim_to, encode_trim_extra. */
-import { known } from '../../base/assert.ts'
+import { expectDefined } from '../../base/assert.ts'
 import { put, type Op } from '../../store/transaction.ts'
 import type { Context } from '../contract.ts'
 import { oldestNeededEpoch } from './leader-notes.ts'
@@ -18,12 +18,14 @@ export const trimTo = (context: Context, pending?: OsdmapPending): bigint => {
   const { creatingPgs, map, firstCommitted, lastCommitted } = context.committed.osdmap
   if (context.quorum.ranks.length === 0 || creatingPgs.pgs.size > 0 || pending === undefined) return 0n
   if (options.bool('mon_debug_block_osdmap_trim') || shouldPrune(context)) return 0n
-  const forced = BigInt(options.int('mon_osd_force_trim_to'))
-  const kept = BigInt(options.int('mon_min_osdmap_epochs'))
-  const needed =
-    forced > 0n && forced < lastCommitted ? forced : BigInt(oldestNeededEpoch(pending.notes, map))
-  const newest = lastCommitted > kept ? lastCommitted - kept : 0n
-  const floor = needed < newest ? needed : newest
+  const forcedEpoch = BigInt(options.int('mon_osd_force_trim_to'))
+  const epochsToKeep = BigInt(options.int('mon_min_osdmap_epochs'))
+  const oldestNeeded =
+    forcedEpoch > 0n && forcedEpoch < lastCommitted
+      ? forcedEpoch
+      : BigInt(oldestNeededEpoch(pending.notes, map))
+  const newest = lastCommitted > epochsToKeep ? lastCommitted - epochsToKeep : 0n
+  const floor = oldestNeeded < newest ? oldestNeeded : newest
   return floor > firstCommitted ? floor : 0n
 }
 
@@ -36,7 +38,7 @@ export const trimExtra = (context: Context, _from: bigint, to: bigint): readonly
     put(
       'osdmap',
       `full_${to}`,
-      known(fullMapBytes(store, Number(to), context.committed.osdmap.map), `osdmap full_${to}`),
+      expectDefined(fullMapBytes(store, Number(to), context.committed.osdmap.map), `osdmap full_${to}`),
     ),
     ...(firstPinned !== undefined && to > firstPinned ? [manifestOp(pinnedAfterTrim(pinned, to))] : []),
   ]

@@ -13,7 +13,7 @@ import { countUnreported, lowestCleanEpoch } from './clean-epochs.ts'
 import { type LeaderNotes, oldestNeededEpoch } from './leader-notes.ts'
 
 /** The check is raised when the store has more than this multiple of mon_min_osdmap_epochs epochs. */
-const TOO_MANY = 3
+const EPOCHS_FACTOR_MAX = 3
 const LISTED_MAX = 10
 
 /** What can block osdmap trimming: an option, PGs being created, PGs without a beacon, a lagging OSD, PGs that are not clean. */
@@ -29,12 +29,12 @@ export const untrimmedCheck = (
   notes: LeaderNotes,
 ): readonly (readonly [code: string, check: HealthCheck])[] => {
   const { osdmap } = context.committed
-  const kept = keptOsdmaps(osdmap)
-  if (kept <= TOO_MANY * context.options.int('mon_min_osdmap_epochs')) return []
+  const keptCount = keptOsdmaps(osdmap)
+  if (keptCount <= EPOCHS_FACTOR_MAX * context.options.int('mon_min_osdmap_epochs')) return []
   const detail = Object.values(whyKept(context, notes)).flat()
   if (detail.length === 0) return []
-  const summary = `${kept} osdmaps are kept, from epoch ${osdmap.firstCommitted} on: ${detail[0] ?? ''}`
-  return [['MON_OSDMAP_NOT_TRIMMED', { severity: HEALTH.WARN, summary, detail, count: BigInt(kept) }]]
+  const summary = `${keptCount} osdmaps are kept, from epoch ${osdmap.firstCommitted} on: ${detail[0] ?? ''}`
+  return [['MON_OSDMAP_NOT_TRIMMED', { severity: HEALTH.WARN, summary, detail, count: BigInt(keptCount) }]]
 }
 
 /** Messages that explain why the oldest epochs are kept; empty when they are about to be trimmed. The conditions are those of trim.ts. */
@@ -51,7 +51,7 @@ export const whyKept = (facts: Facts, notes: LeaderNotes): Holds => {
   const newestTrimmed = map.epoch - options.int('mon_min_osdmap_epochs') - slack
   return {
     osd: osdsBehind(notes, map, newestTrimmed),
-    unreported: unreportedGroups(notes, map),
+    unreported: unreportedPgs(notes, map),
     unclean: uncleanPools(notes, map, needed),
   }
 }
@@ -68,7 +68,7 @@ const creatingPools = ({ committed }: Facts, map: OsdMap): readonly string[] => 
 }
 
 /** A new leader has no clean epoch for a PG until the PG's OSDs have sent a beacon. */
-const unreportedGroups = (notes: LeaderNotes, map: OsdMap): readonly string[] =>
+const unreportedPgs = (notes: LeaderNotes, map: OsdMap): readonly string[] =>
   sortedEntries(map.pools, byBigint).flatMap(([pool, { pgNum }]) => {
     const count = countUnreported(notes.cleanEpochs.get(pool) ?? [], pgNum)
     return count === 0
@@ -78,13 +78,13 @@ const unreportedGroups = (notes: LeaderNotes, map: OsdMap): readonly string[] =>
         ]
   })
 
-/** OSDs that need epochs before `wanted`, the oldest first. A new leader has no beacon from an OSD that is down. */
-const osdsBehind = (notes: LeaderNotes, map: OsdMap, wanted: number): readonly string[] => {
+/** OSDs that need epochs before `trimEpoch`, the oldest first. A new leader has no beacon from an OSD that is down. */
+const osdsBehind = (notes: LeaderNotes, map: OsdMap, trimEpoch: number): readonly string[] => {
   const epochOf = (osd: number): number =>
     notes.osdEpochs.get(osd) ??
-    (osdIsUp(map, osd) || !osdIsIn(map, osd) ? wanted : osdOf(map, osd).info.downAt)
+    (osdIsUp(map, osd) || !osdIsIn(map, osd) ? trimEpoch : osdOf(map, osd).info.downAt)
   const lines = osdIds(map)
-    .filter((osd) => epochOf(osd) < wanted)
+    .filter((osd) => epochOf(osd) < trimEpoch)
     .sort((a, b) => epochOf(a) - epochOf(b) || a - b)
     .map((osd) =>
       osdIsUp(map, osd)

@@ -1,7 +1,7 @@
 /** Encoded maps of past epochs. */
 import * as E from 'fp-ts/lib/Either.js'
-import { invariant, known } from '../../base/assert.ts'
-import { finished, itemsInBytes, type Work } from '../../base/work.ts'
+import { invariant, expectDefined } from '../../base/assert.ts'
+import { finishWork, itemsInBytes, type Work } from '../../base/work.ts'
 import { osdMapBytes, packedOsdMapOf } from '../../map/osd-map/codec.ts'
 import { incrementalOf } from '../../map/osd-map/incremental-codec.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
@@ -33,9 +33,9 @@ export const storedMap = (store: StoreView, epoch: number): StoredMap | undefine
   const from = pinned.findLast((other) => other < epoch)
   if (from === undefined || !pinned.some((other) => other > epoch)) return undefined
   return {
-    full: known(storedFull(store, from), `pinned osdmap full_${from}`),
+    full: expectDefined(storedFull(store, from), `pinned osdmap full_${from}`),
     incrementals: Array.from({ length: epoch - from }, (_, i) =>
-      known(incrementalMapBytes(store, from + i + 1), `osdmap ${from + i + 1}`),
+      expectDefined(incrementalMapBytes(store, from + i + 1), `osdmap ${from + i + 1}`),
     ),
   }
 }
@@ -60,5 +60,5 @@ export const fullMapBytes = (store: StoreView, epoch: number, like?: OsdMap): Bu
   const stored = storedMap(store, epoch)
   return stored?.incrementals.length === 0
     ? stored.full
-    : stored && osdMapBytes(finished(mapOf(stored, like)))
+    : stored && osdMapBytes(finishWork(mapOf(stored, like)))
 }

@@ -7,14 +7,14 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { randomBytes, randomInt } from 'node:crypto'
-import type { SecretOf } from '../../auth/cephx/authorizer.ts'
+import type { SecretLookup } from '../../auth/cephx/authorizer.ts'
 import { authorizerClient, entityClient } from '../../auth/cephx/client.ts'
 import { type AuthClient, CON_MODE } from '../../auth/contract.ts'
 import { decodeResponseHeader } from '../../auth/cephx/protocol.ts'
 import { readSealedBlob, USAGE } from '../../auth/crypto.ts'
 import { decodeRotatingSecrets } from '../../auth/rotating-secrets.ts'
 import { append } from '../../base/append.ts'
-import { invariant, known } from '../../base/assert.ts'
+import { invariant, expectDefined } from '../../base/assert.ts'
 import { unshared } from '../../base/unshared.ts'
 import { addSeconds, compareUtime, UTIME_ZERO, utimeOfMs } from '../../codec/type/utime.ts'
 import { awakeMs, now } from '../../node/os/clock.ts'
@@ -71,7 +71,7 @@ interface Attempt {
 }
 
 interface Command {
-  readonly words: string
+  readonly commandJson: string
   readonly done: (code: number) => void
 }
 
@@ -90,7 +90,7 @@ const NEVER_MS = 2 ** 30
 const ROTATING_KEYS = Buffer.from([0x00, 0x04])
 const CEPHX = 2
 /** Tickets are renewed after this fraction of their shortest validity. Ceph's MonClient renews them without a new session. */
-const RENEW_SHARE = 0.25
+const RENEW_FRACTION = 0.25
 const ENTROPY_BYTES = 32
 
 export class MonLink {
@@ -101,9 +101,9 @@ export class MonLink {
   private readonly options: LinkOptions
   private readonly host: LinkHost
   private attempts: Attempt[] = []
-  private readonly tried = new Set<number>()
+  private readonly triedRanks = new Set<number>()
   private active: ConnectionId | undefined
-  private waiting: Message[] = []
+  private queuedMessages: Message[] = []
   private readonly commands = new Map<bigint, Command>()
   private lastTid = 0n
   private tickets: ReadonlyMap<number, ServiceTicket> = new Map()
@@ -143,14 +143,16 @@ export class MonLink {
   }
 
   private async listen(): Promise<void> {
-    const bound = await this.messenger.bind(known(this.messenger.addrs[0], 'an address to listen at'))()
+    const bound = await this.messenger.bind(
+      expectDefined(this.messenger.addrs[0], 'an address to listen at'),
+    )()
     if (this.isClosed) return this.messenger.shutdown()()
     this.host.bound?.(E.map(() => this.messenger.addrs)(bound))
     if (E.isRight(bound)) this.reopen()
   }
 
   /** Looks up, by key id, the rotating key that seals the tickets of this daemon's service. */
-  readonly secretOf: SecretOf = (_service, id) => {
+  readonly secretOf: SecretLookup = (_service, id) => {
     const r = new Reader(this.rotatingReply ?? Buffer.alloc(0))
     decodeResponseHeader(r)
     const keys = readSealedBlob(r, this.options.credentials.key, USAGE.rotatingSecrets, decodeRotatingSecrets)
@@ -166,7 +168,7 @@ export class MonLink {
   /** Sends a message once; it is not resent if the session is lost. */
   send(message: Message, tid = 0n): void {
     if (this.isClosed) return
-    if (this.active === undefined) this.waiting.push(message)
+    if (this.active === undefined) this.queuedMessages.push(message)
     else this.messenger.send(this.active, encodeMessage(message, { tid }))
   }
 
@@ -177,11 +179,11 @@ export class MonLink {
   }
 
   /** Sends a JSON command, and resends it in every new session until it gets a reply. Resolves to the reply's code. */
-  command(words: string): Promise<number> {
+  command(commandJson: string): Promise<number> {
     return new Promise((done) => {
       const tid = ++this.lastTid
-      this.commands.set(tid, { words, done })
-      if (this.active !== undefined) this.sendCommand(tid, words)
+      this.commands.set(tid, { commandJson, done })
+      if (this.active !== undefined) this.sendCommand(tid, commandJson)
     })
   }
 
@@ -194,8 +196,8 @@ export class MonLink {
     void this.messenger.shutdown()()
   }
 
-  private sendCommand(tid: bigint, words: string): void {
-    const command = { version: 0n, fsid: this.fsid, cmd: [words], data: Buffer.alloc(0) }
+  private sendCommand(tid: bigint, commandJson: string): void {
+    const command = { version: 0n, fsid: this.fsid, cmd: [commandJson], data: Buffer.alloc(0) }
     this.send({ _tag: 'MMonCommand', ...command }, tid)
   }
 
@@ -213,7 +215,7 @@ export class MonLink {
     this.active = undefined
     this.abandonAttempts()
     if (this.wasConnected) this.huntMultiple = Math.min(this.huntMultiple * HUNT_BACKOFF, HUNT_MULTIPLE_MAX)
-    this.waiting = []
+    this.queuedMessages = []
     this.subscriptions.reload()
     this.renew()
     this.endLogin()
@@ -232,19 +234,19 @@ export class MonLink {
 
   private nextRanks(): readonly number[] {
     const { monitors } = this.options
-    if (this.tried.size === monitors.length) this.tried.clear()
-    const left = [...monitors.keys()].filter((rank) => !this.tried.has(rank))
+    if (this.triedRanks.size === monitors.length) this.triedRanks.clear()
+    const left = [...monitors.keys()].filter((rank) => !this.triedRanks.has(rank))
     const chosen: number[] = []
     while (left.length > 0 && chosen.length < HUNT_PARALLEL)
       append(chosen, left.splice(randomInt(left.length), 1))
-    for (const rank of chosen) this.tried.add(rank)
+    for (const rank of chosen) this.triedRanks.add(rank)
     return chosen
   }
 
-  private dialling: Attempt | undefined
+  private currentAttempt: Attempt | undefined
 
   private dial(attempt: Attempt): void {
-    this.dialling = attempt
+    this.currentAttempt = attempt
     const peer = { type: ENTITY_TYPE.mon, addrs: attempt.addrs, lossy: true }
     attempt.connection = this.messenger.connectTo(peer)
     this.messenger.send(attempt.connection, encodeMessage({ _tag: 'MMonGetMap' }, { tid: 0n }))
@@ -252,7 +254,7 @@ export class MonLink {
 
   /** Called by the messenger while it dials. */
   private authClient(): AuthClient {
-    const attempt = this.dialling
+    const attempt = this.currentAttempt
     const { entityName, key, services } = this.options.credentials
     const { globalId } = this
     const oldTicket = this.tickets.get(ENTITY_TYPE.auth)
@@ -271,7 +273,7 @@ export class MonLink {
               if (E.isRight(secrets) && attempt !== undefined) {
                 this.globalId = secrets.right.globalId
                 this.tickets = secrets.right.tickets
-                this.admitted(attempt)
+                this.onAuthenticated(attempt)
               }
               return secrets
             },
@@ -289,7 +291,7 @@ export class MonLink {
   }
 
   /** Keeps the first monitor that authenticates this link. Source: ceph MonClient::handle_auth_done, _finish_hunting. */
-  private admitted(attempt: Attempt): void {
+  private onAuthenticated(attempt: Attempt): void {
     if (!this.attempts.includes(attempt)) return
     this.abandonAttempts(attempt)
     this.active = attempt.connection
@@ -299,15 +301,15 @@ export class MonLink {
     this.huntMultiple = Math.max(1, this.huntMultiple / HUNT_BACKOFF)
     this.lastPingMs = awakeMs()
     const seconds = Math.min(...[...this.tickets.values()].map(({ validity }) => validity.sec))
-    this.renewAt = addSeconds(utimeOfMs(now()), seconds * RENEW_SHARE)
-    const { waiting } = this
-    this.waiting = []
-    for (const message of waiting) this.send(message)
-    for (const [tid, { words }] of this.commands) this.sendCommand(tid, words)
-    this.askForRotatingKeys()
+    this.renewAt = addSeconds(utimeOfMs(now()), seconds * RENEW_FRACTION)
+    const { queuedMessages } = this
+    this.queuedMessages = []
+    for (const message of queuedMessages) this.send(message)
+    for (const [tid, { commandJson }] of this.commands) this.sendCommand(tid, commandJson)
+    this.requestRotatingKeys()
   }
 
-  private askForRotatingKeys(): void {
+  private requestRotatingKeys(): void {
     if (!this.needsRotatingKeys) return
     this.send({ _tag: 'MAuth', version: 0n, protocol: CEPHX, payload: ROTATING_KEYS, monmapEpoch: 0 })
   }
@@ -378,7 +380,7 @@ export class MonLink {
       this.reopen()
       return
     }
-    this.askForRotatingKeys()
+    this.requestRotatingKeys()
     if (awakeMs() - this.lastPingMs < PING_MS) return
     this.lastPingMs = awakeMs()
     this.messenger.keepalive(active)

@@ -79,7 +79,7 @@ export interface OsdState {
 }
 
 /** A range of osdmaps, and the range that its sender has. */
-export interface Maps {
+export interface ReceivedMaps {
   readonly first: number
   readonly last: number
   readonly oldest: number
@@ -96,7 +96,7 @@ export type OsdEvent = { readonly nowMs: number } & (
   /** The OSD has logged in and is in the CRUSH map. */
   | { readonly _tag: 'Initialized' }
   | { readonly _tag: 'MonEpochs'; readonly oldest: number; readonly newest: number }
-  | ({ readonly _tag: 'MapsReceived' } & Maps)
+  | ({ readonly _tag: 'MapsReceived' } & ReceivedMaps)
   | { readonly _tag: 'PurgedSnaps'; readonly last: number }
   | { readonly _tag: 'PgsToCreate'; readonly pgs: readonly PgId[] }
   | { readonly _tag: 'PrimaryOf'; readonly pgs: readonly PgId[] }

@@ -6,7 +6,7 @@
  * beacons. With `hasPgs` it requests an up_thru when it has come up, as PG primaries do for every interval.
  * Source: ceph src/osd/OSD.cc.
  */
-import { known, unreachable } from '../../base/assert.ts'
+import { expectDefined, unreachable } from '../../base/assert.ts'
 import { sameAddrvec } from '../../codec/type/entity-addr.ts'
 import { CLOG } from '../../codec/type/log-entry.ts'
 import { unpackAddrs } from '../../codec/type/packed-addrs.ts'
@@ -16,7 +16,7 @@ import { OSD_STATE, OSDMAP_FLAG, POOL_FLAG } from '../../map/osd-map/constant.ts
 import { type OsdMap, osdExists, osdIsDestroyed, osdIsUp } from '../../map/osd-map/osd-map.ts'
 import { OSD_FAILURE } from '../../message/osd-failure.ts'
 import { addrsOf, bootMessage } from './osd-boot.ts'
-import type { Maps, OsdDisk, OsdEffect, OsdEvent, OsdSettings, OsdState } from './osd-state.ts'
+import type { ReceivedMaps, OsdDisk, OsdEffect, OsdEvent, OsdSettings, OsdState } from './osd-state.ts'
 
 /** Epochs that an OSD may lack when it boots. Source: ceph osd_map_message_max. */
 const BOOT_LAG_MAX = 40
@@ -51,14 +51,14 @@ export const startOsd = (settings: OsdSettings, disk: OsdDisk, map: OsdMap | und
   hasManager: false,
 })
 
-type Out = OsdEffect[]
+type EffectList = OsdEffect[]
 
 export const stepOsd = (state: OsdState, event: OsdEvent): readonly [OsdState, readonly OsdEffect[]] => {
-  const out: Out = []
+  const out: EffectList = []
   return [state.phase === 'stopped' ? state : handle(state, event, out), out]
 }
 
-const handle = (state: OsdState, event: OsdEvent, out: Out): OsdState => {
+const handle = (state: OsdState, event: OsdEvent, out: EffectList): OsdState => {
   switch (event._tag) {
     case 'SessionOpened':
       return sessionOpened(state, event.nowMs, out)
@@ -71,7 +71,7 @@ const handle = (state: OsdState, event: OsdEvent, out: Out): OsdState => {
     case 'PurgedSnaps': {
       if (state.phase !== 'preboot' || event.last < state.disk.purgedSnapsLast) return state
       const next = { ...state, disk: { ...state.disk, purgedSnapsLast: event.last } }
-      return event.last < next.disk.newestMap ? askPurgedSnaps(next, out) : startBoot(next, out)
+      return event.last < next.disk.newestMap ? requestPurgedSnaps(next, out) : startBoot(next, out)
     }
     case 'PgsToCreate':
       return createPgs(state, event.pgs, out)
@@ -93,18 +93,18 @@ const handle = (state: OsdState, event: OsdEvent, out: Out): OsdState => {
   }
 }
 
-const send = (out: Out, message: Extract<OsdEffect, { _tag: 'Send' }>['message']): void => {
+const send = (out: EffectList, message: Extract<OsdEffect, { _tag: 'Send' }>['message']): void => {
   out.push({ _tag: 'Send', message })
 }
 
 // The shared map may be of a later epoch than the one that this OSD has.
 const epochOf = ({ map, disk }: OsdState): number => (map === undefined ? 0 : disk.newestMap)
-const subscribe = (out: Out, epoch: number, force = false): void => {
+const subscribe = (out: EffectList, epoch: number, force = false): void => {
   out.push({ _tag: 'SubscribeOsdMap', epoch, force })
 }
 
 // Source: ceph OSD::ms_handle_connect.
-const sessionOpened = (state: OsdState, nowMs: number, out: Out): OsdState => {
+const sessionOpened = (state: OsdState, nowMs: number, out: EffectList): OsdState => {
   if (state.phase === 'preboot') return startBoot(state, out)
   if (state.phase === 'booting') return sendBoot(state, out)
   sendAlive(state, out)
@@ -118,7 +118,7 @@ const sessionOpened = (state: OsdState, nowMs: number, out: Out): OsdState => {
 }
 
 // Source: ceph OSD::start_boot.
-const startBoot = (state: OsdState, out: Out): OsdState => {
+const startBoot = (state: OsdState, out: EffectList): OsdState => {
   out.push({ _tag: 'AskEpochs' })
   return { ...state, phase: 'preboot' }
 }
@@ -130,62 +130,66 @@ export const isNoUp = (map: OsdMap, osd: number): boolean =>
 const preboot = (
   state: OsdState,
   { oldest, newest }: { readonly oldest: number; readonly newest: number },
-  out: Out,
+  out: EffectList,
 ): OsdState => {
   const { map, settings, disk } = state
   const epoch = epochOf(state)
   const mayBoot = map !== undefined && !osdIsDestroyed(map, settings.id) && !isNoUp(map, settings.id)
-  if (mayBoot && disk.purgedSnapsLast < disk.newestMap) askPurgedSnaps(state, out)
+  if (mayBoot && disk.purgedSnapsLast < disk.newestMap) requestPurgedSnaps(state, out)
   else if (mayBoot && epoch >= oldest - 1 && epoch + BOOT_LAG_MAX > newest) return sendBoot(state, out)
   if (epoch + 1 >= oldest) subscribe(out, epoch + 1)
   else subscribe(out, oldest - 1, true)
   return state
 }
 
-const askPurgedSnaps = (state: OsdState, out: Out): OsdState => {
+const requestPurgedSnaps = (state: OsdState, out: EffectList): OsdState => {
   const { purgedSnapsLast, newestMap } = state.disk
   const range = { start: purgedSnapsLast + 1, last: newestMap + 1 }
   send(out, { _tag: 'MMonGetPurgedSnaps', version: 0n, ...range })
   return state
 }
 
-const sendBoot = (state: OsdState, out: Out): OsdState => {
+const sendBoot = (state: OsdState, out: EffectList): OsdState => {
   send(out, bootMessage(state))
   return { ...state, phase: 'booting' }
 }
 
 // Source: ceph OSD::handle_osd_map, up to the write to disk.
-const mapsReceived = (state: OsdState, maps: Maps, nowMs: number, out: Out): OsdState => {
+const mapsReceived = (state: OsdState, maps: ReceivedMaps, nowMs: number, out: EffectList): OsdState => {
   const { disk } = state
   if (state.phase === 'initializing') return state
-  const followed = state.phase === 'preboot' ? state : followMaps(state, maps, out)
-  if (maps.last <= disk.newestMap) return followed
+  const withObjecter = state.phase === 'preboot' ? state : advanceObjecter(state, maps, out)
+  if (maps.last <= disk.newestMap) return withObjecter
   const isGap = maps.first > disk.newestMap + 1
   if (isGap && maps.oldest <= disk.newestMap + 1) {
     subscribe(out, disk.newestMap + 1)
-    return followed
+    return withObjecter
   }
   if (isGap && maps.oldest < maps.first) {
     subscribe(out, maps.oldest - 1, true)
-    return followed
+    return withObjecter
   }
-  const isKnown = disk.purgedSnapsLast === Math.max(disk.newestMap + 1, maps.first) - 1
+  const hasPurgedSnaps = disk.purgedSnapsLast === Math.max(disk.newestMap + 1, maps.first) - 1
   const isMounted = state.bootEpoch > 0 && state.bootEpoch >= disk.mounted
-  const kept: OsdDisk = {
+  const nextDisk: OsdDisk = {
     ...disk,
     oldestMap:
       disk.oldestMap === 0 || isGap
         ? maps.first
         : Math.max(disk.oldestMap, Math.min(maps.oldest, maps.last - MAPS_KEPT)),
     newestMap: maps.last,
-    purgedSnapsLast: isKnown ? maps.last : disk.purgedSnapsLast,
+    purgedSnapsLast: hasPurgedSnaps ? maps.last : disk.purgedSnapsLast,
     ...(isMounted ? { mounted: state.bootEpoch, cleanThru: maps.last } : {}),
   }
-  return advance({ ...followed, disk: kept }, maps, nowMs, out)
+  return advance({ ...withObjecter, disk: nextDisk }, maps, nowMs, out)
 }
 
 /** Advances the epoch of the OSD's Objecter, which needs a full map first. Source: ceph src/osdc/Objecter.cc Objecter::handle_osd_map. */
-const followMaps = (state: OsdState, { first, last, isFull }: Maps, out: Out): OsdState => {
+const advanceObjecter = (
+  state: OsdState,
+  { first, last, isFull }: ReceivedMaps,
+  out: EffectList,
+): OsdState => {
   const { objecterEpoch } = state
   if (last <= objecterEpoch) return state
   if (isFull || (objecterEpoch > 0 && first <= objecterEpoch + 1)) return { ...state, objecterEpoch: last }
@@ -194,34 +198,34 @@ const followMaps = (state: OsdState, { first, last, isFull }: Maps, out: Out): O
 }
 
 // Source: ceph OSD::_committed_osd_maps.
-const advance = (before: OsdState, maps: Maps, nowMs: number, out: Out): OsdState => {
-  const map = known(maps.map, `osdmap ${maps.last}`)
+const advance = (before: OsdState, maps: ReceivedMaps, nowMs: number, out: EffectList): OsdState => {
+  const map = expectDefined(maps.map, `osdmap ${maps.last}`)
   const { id } = before.settings
   const noUpChanged = before.map !== undefined && isNoUp(before.map, id) !== isNoUp(map, id)
-  const isOurs = isUpAsUs(before, map, maps.last)
+  const isUpHere = isUpAtOwnAddress(before, map, maps.last)
   let state: OsdState = { ...before, map }
-  if (isOurs && state.upEpoch === 0)
+  if (isUpHere && state.upEpoch === 0)
     state = { ...state, upEpoch: map.epoch, bootEpoch: state.bootEpoch === 0 ? map.epoch : state.bootEpoch }
-  state = forgetDown(state, map)
-  let restarts = noUpChanged && state.phase === 'booting'
-  if (state.phase === 'booting' && isOurs && state.bindEpoch < (map.osds[id]?.info.upFrom ?? 0)) {
+  state = dropReportsOfDownOsds(state, map)
+  let mustRestartBoot = noUpChanged && state.phase === 'booting'
+  if (state.phase === 'booting' && isUpHere && state.bindEpoch < (map.osds[id]?.info.upFrom ?? 0)) {
     state = cancelFailures({ ...state, phase: 'active' }, out)
     if (state.settings.hasPgs) state = wantUpThru(state, map.epoch, out)
-    restarts = false
+    mustRestartBoot = false
   } else if (state.phase === 'active' && !osdExists(map, id)) return { ...state, phase: 'stopped' }
-  else if (state.phase === 'active' && !isOurs) {
+  else if (state.phase === 'active' && !isUpHere) {
     state = markedDown(state, map, nowMs, out)
     if (state.phase === 'stopped') return state
   }
   if (maps.newest > maps.last) subscribe(out, maps.last + 1)
   else if (state.phase === 'preboot')
     return maps.fromMonitor ? preboot(state, maps, out) : startBoot(state, out)
-  else if (restarts) return startBoot(state, out)
+  else if (mustRestartBoot) return startBoot(state, out)
   return state
 }
 
 /** Whether the OSD is up at this process's address in `epoch`; the shared map may be of a later epoch. */
-const isUpAsUs = (state: OsdState, map: OsdMap, epoch: number): boolean => {
+const isUpAtOwnAddress = (state: OsdState, map: OsdMap, epoch: number): boolean => {
   const { id } = state.settings
   const osd = map.osds[id]
   if (osd === undefined) return false
@@ -230,7 +234,7 @@ const isUpAsUs = (state: OsdState, map: OsdMap, epoch: number): boolean => {
 }
 
 /** Drops the failure reports about OSDs that are now down. Source: ceph OSD::note_down_osd. */
-const forgetDown = (state: OsdState, map: OsdMap): OsdState => {
+const dropReportsOfDownOsds = (state: OsdState, map: OsdMap): OsdState => {
   const { failureQueue, failurePending } = state
   if (failureQueue.size === 0 && failurePending.size === 0) return state
   const up = (reports: ReadonlyMap<number, number>): ReadonlyMap<number, number> =>
@@ -242,7 +246,7 @@ const forgetDown = (state: OsdState, map: OsdMap): OsdState => {
  * The OSD is down in the map although it runs, so it binds new ports and boots again when enough of its peers reply, which here
  * is at the next tick. An OSD to which this happens too often stops.
  */
-const markedDown = (state: OsdState, map: OsdMap, nowMs: number, out: Out): OsdState => {
+const markedDown = (state: OsdState, map: OsdMap, nowMs: number, out: EffectList): OsdState => {
   const { id, fsid } = state.settings
   const { epoch } = map
   const version = BigInt(epoch)
@@ -259,7 +263,7 @@ const markedDown = (state: OsdState, map: OsdMap, nowMs: number, out: Out): OsdS
   return { ...state, phase, markdownsMs: recent, upEpoch: 0, bindEpoch: epoch, rebinds: state.rebinds + 1 }
 }
 
-const wantUpThru = (state: OsdState, epoch: number, out: Out): OsdState => {
+const wantUpThru = (state: OsdState, epoch: number, out: EffectList): OsdState => {
   if (epoch <= state.upThruWanted) return state
   const next = { ...state, upThruWanted: epoch }
   sendAlive(next, out)
@@ -267,14 +271,14 @@ const wantUpThru = (state: OsdState, epoch: number, out: Out): OsdState => {
 }
 
 // Source: ceph OSD::send_alive.
-const sendAlive = ({ map, settings, upThruWanted }: OsdState, out: Out): void => {
+const sendAlive = ({ map, settings, upThruWanted }: OsdState, out: EffectList): void => {
   if (map === undefined || !osdExists(map, settings.id)) return
   if (upThruWanted <= (map.osds[settings.id]?.info.upThru ?? 0)) return
   send(out, { _tag: 'MOSDAlive', version: BigInt(map.epoch), want: upThruWanted })
 }
 
 // Source: ceph OSD::handle_fast_pg_create; OSDService::send_pg_created.
-const createPgs = (state: OsdState, pgs: readonly PgId[], out: Out): OsdState => {
+const createPgs = (state: OsdState, pgs: readonly PgId[], out: EffectList): OsdState => {
   const { disk } = state
   const isNew = ({ pool, seed }: PgId): boolean =>
     !disk.pgs.some((pg) => pg.seed === seed && pg.pool === pool)
@@ -282,7 +286,7 @@ const createPgs = (state: OsdState, pgs: readonly PgId[], out: Out): OsdState =>
   return { ...state, disk: { ...disk, pgs: [...disk.pgs, ...pgs.filter(isNew)] } }
 }
 
-const sendCreated = (pgs: readonly PgId[], out: Out): void => {
+const sendCreated = (pgs: readonly PgId[], out: EffectList): void => {
   for (const pg of pgs) send(out, { _tag: 'MOSDPGCreated', version: 0n, pg })
 }
 
@@ -291,7 +295,7 @@ const isCreating = (map: OsdMap | undefined, { pool }: PgId): boolean =>
   ((map?.pools.get(pool)?.flags ?? POOL_FLAG.CREATING) & POOL_FLAG.CREATING) !== 0n
 
 // Source: ceph OSD::send_failures, send_still_alive.
-const sendFailure = (state: OsdState, osd: number, failedMs: number | undefined, out: Out): void => {
+const sendFailure = (state: OsdState, osd: number, failedMs: number | undefined, out: EffectList): void => {
   const target = state.map?.osds[osd]
   if (target === undefined) return
   const epoch = epochOf(state)
@@ -307,7 +311,7 @@ const sendFailure = (state: OsdState, osd: number, failedMs: number | undefined,
   })
 }
 
-const sendFailures = (state: OsdState, nowMs: number, out: Out): OsdState => {
+const sendFailures = (state: OsdState, nowMs: number, out: EffectList): OsdState => {
   if (state.failureQueue.size === 0) return state
   const pending = new Map(state.failurePending)
   for (const [osd, sinceMs] of state.failureQueue) {
@@ -318,7 +322,7 @@ const sendFailures = (state: OsdState, nowMs: number, out: Out): OsdState => {
   return { ...state, failureQueue: new Map(), failurePending: pending }
 }
 
-const peerHeard = (state: OsdState, osd: number, out: Out): OsdState => {
+const peerHeard = (state: OsdState, osd: number, out: EffectList): OsdState => {
   const without = (reports: ReadonlyMap<number, number>): ReadonlyMap<number, number> =>
     new Map([...reports].filter(([other]) => other !== osd))
   if (state.failurePending.has(osd)) sendFailure(state, osd, undefined, out)
@@ -329,13 +333,13 @@ const peerHeard = (state: OsdState, osd: number, out: Out): OsdState => {
   }
 }
 
-const cancelFailures = (state: OsdState, out: Out): OsdState => {
+const cancelFailures = (state: OsdState, out: EffectList): OsdState => {
   for (const osd of state.failurePending.keys()) sendFailure(state, osd, undefined, out)
   return { ...state, failurePending: new Map() }
 }
 
 /** Without a manager, an OSD does not look for its oldest epoch. Source: ceph OSD::send_beacon, collect_pg_stats. */
-const sendBeacon = (state: OsdState, nowMs: number, out: Out): OsdState => {
+const sendBeacon = (state: OsdState, nowMs: number, out: EffectList): OsdState => {
   const epoch = epochOf(state)
   send(out, {
     _tag: 'MOSDBeacon',
@@ -349,7 +353,7 @@ const sendBeacon = (state: OsdState, nowMs: number, out: Out): OsdState => {
 }
 
 // Source: ceph OSD::tick, tick_without_osd_lock.
-const tick = (before: OsdState, nowMs: number, out: Out): OsdState => {
+const tick = (before: OsdState, nowMs: number, out: EffectList): OsdState => {
   let state = before
   if (state.phase === 'waiting for healthy') state = startBoot(state, out)
   else if (state.phase === 'booting' && nowMs - state.mapRequestMs > MAP_REQUEST_MS) {
@@ -364,7 +368,7 @@ const tick = (before: OsdState, nowMs: number, out: Out): OsdState => {
 }
 
 /** A real OSD scrubs once a day; a simulated one only once. Source: ceph OSD::scrub_purged_snaps. */
-const scrubPurgedSnaps = (state: OsdState, nowMs: number, out: Out): OsdState => {
+const scrubPurgedSnaps = (state: OsdState, nowMs: number, out: EffectList): OsdState => {
   for (const text of ['purged_snaps scrub starts', 'purged_snaps scrub ok'])
     out.push({ _tag: 'Log', prio: CLOG.debug, text })
   return { ...state, disk: { ...state.disk, purgedSnapsScrubMs: nowMs } }

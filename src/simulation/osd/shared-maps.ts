@@ -13,16 +13,16 @@ import { MMgrMap } from '../../message/mgr-map.ts'
 import type { MOSDMap } from '../../message/osd-map.ts'
 
 /** The number of maps kept. For an older epoch the oldest kept map is used, so an OSD then sees later changes a little early. */
-const KEPT = 100
+const MAPS_KEPT_MAX = 100
 
 export class SharedMaps {
-  private readonly onNews: (message: MOSDMap) => void
+  private readonly onNewEpochs: (message: MOSDMap) => void
   private readonly maps = new Map<number, OsdMap>()
   private newestEpoch = 0
 
-  /** `onNews` gets each message that had new epochs, for the OSDs of other processes. */
-  constructor(onNews: (message: MOSDMap) => void = () => undefined) {
-    this.onNews = onNews
+  /** `onNewEpochs` gets each message that had new epochs, for the OSDs of other processes. */
+  constructor(onNewEpochs: (message: MOSDMap) => void = () => undefined) {
+    this.onNewEpochs = onNewEpochs
   }
 
   get newest(): OsdMap | undefined {
@@ -42,8 +42,8 @@ export class SharedMaps {
     return undefined
   }
 
-  /** Adds the epochs in `message` that are new. `isNews`: other processes may not have them. */
-  learn(message: MOSDMap, isNews = true): void {
+  /** Adds the epochs in `message` that are new. `shouldNotify`: other processes may not have them. */
+  addMaps(message: MOSDMap, shouldNotify = true): void {
     const { incrementals, fulls } = message
     const before = this.newestEpoch
     const newestFull = Math.max(0, ...fulls.keys())
@@ -59,14 +59,14 @@ export class SharedMaps {
       invariant(E.isRight(next), `incremental osdmap ${epoch} cannot be applied`)
       this.keep(next.right)
     }
-    if (isNews && this.newestEpoch > before) this.onNews(message)
+    if (shouldNotify && this.newestEpoch > before) this.onNewEpochs(message)
   }
 
   private keep(map: OsdMap): void {
     this.maps.set(map.epoch, map)
     this.newestEpoch = map.epoch
     const [oldest] = this.maps.keys()
-    if (this.maps.size > KEPT && oldest !== undefined) this.maps.delete(oldest)
+    if (this.maps.size > MAPS_KEPT_MAX && oldest !== undefined) this.maps.delete(oldest)
   }
 }
 

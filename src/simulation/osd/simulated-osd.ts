@@ -180,8 +180,8 @@ export class SimulatedOsd {
    */
   private heartbeat(): void {
     const { newest } = this.options.maps
-    const isConcerned = this.phase === 'active' || this.phase === 'waiting for healthy'
-    if (!isConcerned || newest === undefined || newest.epoch <= this.epoch) return
+    const sendsPings = this.phase === 'active' || this.phase === 'waiting for healthy'
+    if (!sendsPings || newest === undefined || newest.epoch <= this.epoch) return
     const { epoch } = newest
     if (!osdIsUp(newest, this.id)) {
       this.step({ _tag: 'ToldDead' })
@@ -199,8 +199,11 @@ export class SimulatedOsd {
   private run(fsid: string): void {
     const { id, maps, monitors, beaconSeconds, hasPgs, isPlain, member } = this.options
     const pid = member === undefined ? ++lastPid : randomInt(1, 2 ** 32)
-    const own = member && { device: member.device, addrs: [entityAddr('msgr2', '127.0.0.1', 0, pid)] }
-    const settings = { id, pid, fsid, beaconSeconds, hasPgs, ...own }
+    const memberSettings = member && {
+      device: member.device,
+      addrs: [entityAddr('msgr2', '127.0.0.1', 0, pid)],
+    }
+    const settings = { id, pid, fsid, beaconSeconds, hasPgs, ...memberSettings }
     this.log = []
     this.sentSeq = this.loggedSeq
     this.subscribedEpoch = 0
@@ -289,7 +292,7 @@ export class SimulatedOsd {
 
   private receiveMaps(message: MOSDMap): void {
     const { maps } = this.options
-    maps.learn(message)
+    maps.addMaps(message)
     const epochs = [...message.incrementals.keys(), ...message.fulls.keys()]
     if (epochs.length === 0) return
     const last = Math.max(...epochs)
@@ -306,11 +309,11 @@ export class SimulatedOsd {
     if (state.phase === 'active' && this.state.phase !== 'active') this.boots++
     this.state = state
     this.disk = state.disk
-    for (const effect of effects) this.carryOut(effect)
+    for (const effect of effects) this.runEffect(effect)
     if (state.phase === 'stopped') this.link?.kill()
   }
 
-  private carryOut(effect: OsdEffect): void {
+  private runEffect(effect: OsdEffect): void {
     const { link } = this
     if (link === undefined) return
     switch (effect._tag) {

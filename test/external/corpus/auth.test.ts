@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { finished } from '../../../src/base/work.ts'
+import { finishWork } from '../../../src/base/work.ts'
 import { decodeWhole, type Reader } from '../../../src/codec/reader.ts'
 import { encoded, type Writer } from '../../../src/codec/writer.ts'
 import { decodeEntityName, encodeEntityName } from '../../../src/codec/type/entity-name.ts'
@@ -57,8 +57,8 @@ const TYPES: Readonly<Record<string, Reencode>> = {
   EntityAuth: codec(decodeEntityAuth, encodeEntityAuth),
   EntityName: codec(decodeEntityName, encodeEntityName),
   ExpiringCryptoKey: codec(decodeExpiringCryptoKey, encodeExpiringCryptoKey),
-  KeyServer: codec(decodeKeyServerData, (w, data) => finished(writeKeyServerData(w, data))),
-  KeyServerData: codec(decodeKeyServerData, (w, data) => finished(writeKeyServerData(w, data))),
+  KeyServer: codec(decodeKeyServerData, (w, data) => finishWork(writeKeyServerData(w, data))),
+  KeyServerData: codec(decodeKeyServerData, (w, data) => finishWork(writeKeyServerData(w, data))),
   KeyServerData__Incremental: codec(decodeKeyServerIncremental, encodeKeyServerIncremental),
   MonCap: codec(decodeMonCap, encodeMonCap),
   RotatingSecrets: codec(decodeRotatingSecrets, encodeRotatingSecrets),

@@ -7,10 +7,10 @@ import { join } from 'node:path'
 
 const ARCHIVE = 'archive/16.2.0-90-g50f1821b4c/objects'
 
-const folder = process.env['CEPH_OBJECT_CORPUS'] ?? ''
-export const archive = join(folder, ARCHIVE)
-export const objects = folder !== '' && existsSync(archive) ? archive : folder
-export const available = existsSync(join(objects, 'OSDMap')) && folder !== ''
+const directory = process.env['CEPH_OBJECT_CORPUS'] ?? ''
+export const archive = join(directory, ARCHIVE)
+export const objects = directory !== '' && existsSync(archive) ? archive : directory
+export const available = existsSync(join(objects, 'OSDMap')) && directory !== ''
 
 interface Blob {
   readonly name: string
@@ -18,12 +18,12 @@ interface Blob {
 }
 
 // The archive spells `::`, the flat layout `__`.
-const folderOf = (type: string): string =>
+const directoryOf = (type: string): string =>
   [type, type.replaceAll('__', '::')].map((name) => join(objects, name)).find(existsSync) ?? ''
 
 export const blobsOf = (type: string): readonly Blob[] =>
-  folderOf(type) === ''
+  directoryOf(type) === ''
     ? []
-    : readdirSync(folderOf(type))
+    : readdirSync(directoryOf(type))
         .sort()
-        .map((name) => ({ name, bytes: readFileSync(join(folderOf(type), name)) }))
+        .map((name) => ({ name, bytes: readFileSync(join(directoryOf(type), name)) }))

@@ -2,19 +2,19 @@ import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { decodeMessage } from '../../../src/message/message.ts'
-import { recordedMessages, wireFolder } from '../../../tools/harness/recorded-messages.ts'
+import { recordedMessages, wireDirectory } from '../../../tools/harness/recorded-messages.ts'
 import { RECORDED_SHA256 } from '../../unit/service/recorded-descriptions.ts'
 
 describe('command descriptions', () => {
   it('equal the recorded replies', function () {
-    const folder = wireFolder()
-    if (folder === undefined) this.skip()
-    const answers = recordedMessages(folder).flatMap(({ raw }) => {
+    const directory = wireDirectory()
+    if (directory === undefined) this.skip()
+    const replies = recordedMessages(directory).flatMap(({ raw }) => {
       const message = decodeMessage(raw)
       if (E.isLeft(message) || message.right._tag !== 'MMonCommandAck') return []
       return message.right.cmd[0]?.includes('get_command_descriptions') ? [message.right.data] : []
     })
-    assert.ok(answers.length > 0)
-    for (const data of answers) assert.equal(createHash('sha256').update(data).digest('hex'), RECORDED_SHA256)
+    assert.ok(replies.length > 0)
+    for (const data of replies) assert.equal(createHash('sha256').update(data).digest('hex'), RECORDED_SHA256)
   })
 })

@@ -14,11 +14,11 @@ import {
   type Transaction,
 } from '../../../src/store/transaction.ts'
 import { StoreView } from '../../../src/store/view.ts'
-import { recordedMessages, wireFolder } from '../../../tools/harness/recorded-messages.ts'
+import { recordedMessages, wireDirectory } from '../../../tools/harness/recorded-messages.ts'
 
 /** Every Paxos value that monitors of 16.2.15 sent each other in the recorded streams. */
-const recordedValues = (folder: string): readonly Transaction[] =>
-  recordedMessages(folder).flatMap(({ raw }) => {
+const recordedValues = (directory: string): readonly Transaction[] =>
+  recordedMessages(directory).flatMap(({ raw }) => {
     const message = decodeMessage(raw)
     if (E.isLeft(message) || message.right._tag !== 'MMonPaxos') return []
     return [...message.right.values.values()].flatMap((value) => {
@@ -30,15 +30,15 @@ const recordedValues = (folder: string): readonly Transaction[] =>
 type Put = Extract<Op, { type: 'put' }>
 
 describe('values that monitors of 16.2.15 committed', () => {
-  const folder = wireFolder()
-  const values = folder === undefined ? [] : recordedValues(folder)
+  const directory = wireDirectory()
+  const values = directory === undefined ? [] : recordedValues(directory)
   const puts = (prefix: string, key: RegExp): readonly Put[] =>
     values
       .flatMap(({ ops }) => ops)
       .filter((op): op is Put => op.type === 'put' && op.prefix === prefix && key.test(op.key))
 
   before(function () {
-    if (folder !== undefined) return
+    if (directory !== undefined) return
     console.log('      skipped: CEPH_OBJECT_CORPUS names no folder with recorded streams')
     this.skip()
   })

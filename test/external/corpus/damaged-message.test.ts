@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { decodeMessage, encodeMessage } from '../../../src/message/message.ts'
 import type { RawMessage } from '../../../src/message/raw.ts'
 import { fixtures } from '../../unit/message/fixture.ts'
-import { recordedMessages, wireFolder } from '../../../tools/harness/recorded-messages.ts'
+import { recordedMessages, wireDirectory } from '../../../tools/harness/recorded-messages.ts'
 
 const FLIPS_PER_MESSAGE = 48
 const CUTS_PER_MESSAGE = 48
@@ -64,11 +64,11 @@ describe('damaged messages', () => {
   })
 
   it('from whole recorded streams never make the decoder throw or invent data', function () {
-    const folder = wireFolder()
-    if (folder === undefined) {
+    const directory = wireDirectory()
+    if (directory === undefined) {
       console.log('      skipped: CEPH_OBJECT_CORPUS names no folder with recorded streams')
       this.skip()
     }
-    for (const { raw } of recordedMessages(folder)) assertSurvivesDamage(raw)
+    for (const { raw } of recordedMessages(directory)) assertSurvivesDamage(raw)
   })
 })

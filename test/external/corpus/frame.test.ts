@@ -8,7 +8,7 @@ import type { Outgoing } from '../../../src/net/outgoing.ts'
 import { fastestGcm, joined } from '../../unit/net/msgr2/outgoing.ts'
 import { secureFramer, transcriptSignature } from '../../../src/net/msgr2/secure.ts'
 import {
-  readStreamFolder,
+  readStreamDirectory,
   readWireStream,
   wireStreamNames,
   type StreamSide,
@@ -50,7 +50,7 @@ const checkStream = (stream: WireStream): { control: number; messages: number } 
 describe('the recorded first connection of the CLI', () => {
   for (const mode of ['crc', 'secure'])
     it(`is read to the last byte, has valid signatures, and re-frames to the same bytes, ${mode}`, () => {
-      const stream = readStreamFolder(join(FIXTURES, `cli-bootstrap-${mode}`), mode)
+      const stream = readStreamDirectory(join(FIXTURES, `cli-bootstrap-${mode}`), mode)
       assert.equal(stream.c2s.key !== undefined, mode === 'secure')
       assert.deepEqual(checkStream(stream), { control: 10, messages: 5 })
     })

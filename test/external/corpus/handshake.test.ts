@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { decodeFrom, Reader } from '../../../src/codec/reader.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { encoded } from '../../../src/codec/writer.ts'
@@ -40,7 +40,7 @@ const right = <L, A>(either: E.Either<L, A>): A => {
 
 // The client's proof, recomputed from the keyring's key alone.
 const checkProof = (h: Handshake): void => {
-  const key = known(h.key, 'the entity key')
+  const key = expectDefined(h.key, 'the entity key')
   const challenge = right(decodeFrom(decodeServerChallenge, h.replyMore))
   const sent = right(decodeFrom(decodeAuthenticate, h.requestMore.subarray(2)))
   assert.equal(sent.structV, AUTHENTICATE_VERSION)
@@ -53,7 +53,7 @@ const checkClientDone = (h: Handshake): void => {
   const client = entityClient(
     {
       entityName: { type: ENTITY_TYPE.client, id: 'admin' },
-      key: known(h.key, 'the entity key'),
+      key: expectDefined(h.key, 'the entity key'),
       globalId: h.done.globalId,
       oldTicket:
         old === undefined
@@ -77,7 +77,7 @@ const checkClientDone = (h: Handshake): void => {
 
 // A monitor's authorizer: opened with the shared key, and every frame written again byte for byte.
 const checkAuthorizer = (h: Handshake): void => {
-  const key = known(h.key, 'the shared key')
+  const key = expectDefined(h.key, 'the shared key')
   const secretOf = (_service: number, id: bigint): E.Either<string, typeof key> =>
     id === SECRET_ID_SHARED ? E.right(key) : E.left('another key')
   const first = right(openAuthorizer(new Reader(h.request), secretOf, Buffer.alloc(32)))
@@ -123,7 +123,7 @@ describe('recorded handshakes', () => {
 
   it('mon-mon-aes256k-crc: authorizer, challenge and reply are read', () => {
     const h = capturedHandshake('mon-mon-aes256k-crc')
-    const key = known(h.key, 'the shared key')
+    const key = expectDefined(h.key, 'the shared key')
     const first = right(openAuthorizer(new Reader(h.request), () => E.right(key), Buffer.alloc(32)))
     const second = right(openAuthorizer(new Reader(h.requestMore), () => E.right(key), Buffer.alloc(32)))
     const { sessionKey } = first.info
@@ -143,7 +143,7 @@ describe('recorded handshakes', () => {
 
   it('an authorizer reply with another nonce is refused', () => {
     const h = capturedHandshake('mon-mon-crc')
-    const key = known(h.key, 'the shared key')
+    const key = expectDefined(h.key, 'the shared key')
     const opened = right(openAuthorizer(new Reader(h.request), () => E.right(key), Buffer.alloc(32)))
     const ticket = {
       serviceId: ENTITY_TYPE.mon,
@@ -201,7 +201,7 @@ interface Info {
 const infoOf = (name: string): Info =>
   JSON.parse(
     readFileSync(
-      join(known(process.env['CEPH_OBJECT_CORPUS'], 'the corpus'), 'wire', name, 'info.json'),
+      join(expectDefined(process.env['CEPH_OBJECT_CORPUS'], 'the corpus'), 'wire', name, 'info.json'),
       'utf8',
     ),
   ) as Info

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { type MgrMap, mgrMapBytes } from '../../../src/map/mgr-map/mgr-map.ts'
 import { decodeMessage, type Message } from '../../../src/message/message.ts'
-import { recordedMessages, wireFolder } from '../../../tools/harness/recorded-messages.ts'
+import { recordedMessages, wireDirectory } from '../../../tools/harness/recorded-messages.ts'
 import { FSID } from '../../../tools/harness/service/context.ts'
 import { ManagedCluster } from '../../../tools/harness/service/managers.ts'
 
@@ -11,12 +11,12 @@ describe('recorded beacons of a manager of 16.2.15', () => {
   let messages: readonly Message[]
 
   before(function () {
-    const folder = wireFolder()
-    if (folder === undefined) {
+    const directory = wireDirectory()
+    if (directory === undefined) {
       console.log('      skipped: CEPH_OBJECT_CORPUS names no folder with recorded streams')
       this.skip()
     }
-    messages = recordedMessages(folder)
+    messages = recordedMessages(directory)
       .filter(({ stream, name }) => stream.startsWith('mgr-boot-crc') && /^MMgr(Beacon|Map)$/.test(name))
       .map(({ raw }) => decodeMessage(raw))
       .flatMap((message) => (E.isRight(message) ? [message.right] : []))
@@ -34,7 +34,7 @@ describe('recorded beacons of a manager of 16.2.15', () => {
     }
     assert.deepEqual([...theirs.keys()], [1, 2, 3, 4, 5])
     for (const [epoch, map] of theirs) {
-      const made = known(ours.get(epoch), `mgrmap ${epoch}`)
+      const made = expectDefined(ours.get(epoch), `mgrmap ${epoch}`)
       const bytes = mgrMapBytes({ ...made, activeChange: map.activeChange })
       assert.ok(bytes.equals(mgrMapBytes(map)), `epoch ${epoch}`)
     }

@@ -6,7 +6,7 @@ import type { RawMessage } from '../../../src/message/raw.ts'
 import { rewriteFixtures } from '../../unit/message/fixture.ts'
 import {
   recordedMessages,
-  wireFolder,
+  wireDirectory,
   type RecordedMessage,
 } from '../../../tools/harness/recorded-messages.ts'
 
@@ -47,18 +47,18 @@ const isSentByMon = ({ stream, direction }: RecordedMessage): boolean =>
   direction === 's2c' || stream.startsWith('mon-mon')
 
 describe('messages recorded from Ceph 16.2.15', () => {
-  const folder = wireFolder()
-  const recorded = folder === undefined ? [] : recordedMessages(folder)
+  const directory = wireDirectory()
+  const recorded = directory === undefined ? [] : recordedMessages(directory)
 
   before(function () {
-    if (folder !== undefined) return
+    if (directory !== undefined) return
     console.log('      skipped: CEPH_OBJECT_CORPUS names no folder with recorded streams')
     this.skip()
   })
 
   // REWRITE=1 regenerates the fixtures from the streams.
   after(() => {
-    if (folder !== undefined && process.env['REWRITE'] === '1') rewriteFixtures(recorded, decoded)
+    if (directory !== undefined && process.env['REWRITE'] === '1') rewriteFixtures(recorded, decoded)
   })
 
   it('all have a codec', () => {

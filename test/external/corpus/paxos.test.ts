@@ -100,9 +100,9 @@ describe('the fields of MMonPaxos', function () {
       this.skip()
     }
     const wire = join(corpus, 'wire')
-    for (const folder of readdirSync(wire))
-      if (folder.startsWith('mon-mon'))
-        recorded.push(...parsed(readFileSync(join(wire, folder, 'frames.txt'), 'utf8')))
+    for (const directory of readdirSync(wire))
+      if (directory.startsWith('mon-mon'))
+        recorded.push(...parsed(readFileSync(join(wire, directory, 'frames.txt'), 'utf8')))
     assert.ok(recorded.length > 100)
   })
 

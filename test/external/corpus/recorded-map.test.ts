@@ -22,7 +22,7 @@ import { decodeServiceMap, encodeServiceMap } from '../../../src/map/service-map
 import { decodeMessage, type Message } from '../../../src/message/message.ts'
 import { decoded } from '../../../tools/harness/decoded.ts'
 import { right } from '../../unit/map/osd-map/sequence.ts'
-import { recordedMessages, wireFolder } from '../../../tools/harness/recorded-messages.ts'
+import { recordedMessages, wireDirectory } from '../../../tools/harness/recorded-messages.ts'
 
 const reencoded = <A>(
   what: string,
@@ -36,15 +36,15 @@ const reencoded = <A>(
 }
 
 describe('maps in messages recorded from Ceph 16.2.15', () => {
-  const folder = wireFolder()
+  const directory = wireDirectory()
   let messages: readonly Message[] = []
 
   before(function () {
-    if (folder === undefined) {
+    if (directory === undefined) {
       console.log('      skipped: CEPH_OBJECT_CORPUS names no folder with recorded streams')
       this.skip()
     }
-    messages = recordedMessages(folder).flatMap(({ raw }) => {
+    messages = recordedMessages(directory).flatMap(({ raw }) => {
       const message = decodeMessage(raw)
       return E.isRight(message) ? [message.right] : []
     })

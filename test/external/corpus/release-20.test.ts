@@ -25,11 +25,11 @@ const ELSEWHERE: ReadonlyMap<string, string> = new Map([
   ['FSMapUser', 'the message MFSMapUser'],
 ])
 
-const folder = `${process.env['CEPH_OBJECT_CORPUS'] ?? ''}-20`
-const isThere = existsSync(folder)
+const directory = `${process.env['CEPH_OBJECT_CORPUS'] ?? ''}-20`
+const isThere = existsSync(directory)
 
 const typesThere = isThere
-  ? readdirSync(folder, { withFileTypes: true })
+  ? readdirSync(directory, { withFileTypes: true })
       .filter((entry) => entry.isDirectory() && !['osdmap-sequence', 'store'].includes(entry.name))
       .map(({ name }) => name)
   : []
@@ -43,7 +43,7 @@ const isStored = (type: string, name: string): boolean =>
 
 const LIVE: ReadonlySet<string> = new Set(
   isThere
-    ? readFileSync(join(folder, 'index.tsv'), 'utf8')
+    ? readFileSync(join(directory, 'index.tsv'), 'utf8')
         .split('\n')
         .map((line) => line.split('\t'))
         .flatMap(([, md5 = '', , , source = '']) => (source.startsWith('live') ? [md5] : []))
@@ -58,8 +58,8 @@ describe('data written by release 20.2.4', () => {
   })
 
   it('106 epochs of the osdmap give every full_crc and the last map', () => {
-    const file = (name: string): Buffer => readFileSync(join(folder, 'osdmap-sequence', name))
-    const names = readdirSync(join(folder, 'osdmap-sequence')).filter((name) => name.startsWith('inc.'))
+    const file = (name: string): Buffer => readFileSync(join(directory, 'osdmap-sequence', name))
+    const names = readdirSync(join(directory, 'osdmap-sequence')).filter((name) => name.startsWith('inc.'))
     const incrementals = names.sort().map(file)
     assert.equal(incrementals.length, 106)
     const map = applyAll(incrementals)
@@ -69,12 +69,12 @@ describe('data written by release 20.2.4', () => {
 
   for (const type of typesThere.filter((name) => TYPES[name] !== undefined))
     it(type, () => {
-      const names = readdirSync(join(folder, type)).filter((name) => name.endsWith('.bin'))
+      const names = readdirSync(join(directory, type)).filter((name) => name.endsWith('.bin'))
       assert.ok(names.length > 0)
       const codec = TYPES[type]
       assert.ok(codec !== undefined)
       for (const name of names) {
-        const bytes = readFileSync(join(folder, type, name))
+        const bytes = readFileSync(join(directory, type, name))
         const again = codec.reencoded(bytes)
         if (isStored(type, name)) assert.deepEqual(again, bytes, name)
         else assert.deepEqual(codec.value(again), codec.value(bytes), name)

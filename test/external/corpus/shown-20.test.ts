@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { formatJson, type Json } from '../../../src/base/json.ts'
-import { finished } from '../../../src/base/work.ts'
+import { finishWork } from '../../../src/base/work.ts'
 import { decodeFrom, type Reader } from '../../../src/codec/reader.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
 import { decodeFsMap } from '../../../src/map/fs-map/fs-map.ts'
@@ -17,7 +17,7 @@ import { fsMapJson } from '../../../src/service/mdsmap/fs-map-text.ts'
 import { mgrMapJson } from '../../../src/service/mgr/mgr-map-json.ts'
 
 const { tentacle } = RELEASE
-const folder = `${process.env['CEPH_OBJECT_CORPUS'] ?? ''}-20`
+const directory = `${process.env['CEPH_OBJECT_CORPUS'] ?? ''}-20`
 
 const shown =
   <A>(decode: (r: Reader) => A, json: (map: A) => Json) =>
@@ -34,22 +34,22 @@ const SHOWN: Readonly<Record<string, (bytes: Buffer) => Json>> = {
   OSDMap: (bytes) => {
     const map = osdMapOf(bytes)
     assert.ok(E.isRight(map))
-    return finished(osdMapDump(map.right, tentacle))
+    return finishWork(osdMapDump(map.right, tentacle))
   },
 }
 
 describe('maps of release 20, as its programs print them', () => {
   before(function () {
-    if (!existsSync(folder)) this.skip()
+    if (!existsSync(directory)) this.skip()
   })
 
   for (const [type, json] of Object.entries(SHOWN))
     it(type, () => {
-      const names = readdirSync(join(folder, type)).filter((name) => name.endsWith('.json'))
+      const names = readdirSync(join(directory, type)).filter((name) => name.endsWith('.json'))
       assert.ok(names.length > 0)
       for (const name of names) {
-        const bytes = readFileSync(join(folder, type, name.replace(/json$/, 'bin')))
-        const recorded = readFileSync(join(folder, type, name), 'utf8')
+        const bytes = readFileSync(join(directory, type, name.replace(/json$/, 'bin')))
+        const recorded = readFileSync(join(directory, type, name), 'utf8')
         assert.deepEqual(JSON.parse(formatJson(json(bytes))), JSON.parse(recorded), name)
       }
     })

@@ -23,8 +23,8 @@ const PORT = firstPort(import.meta.filename)
 const MONCLAVE = resolve(import.meta.dirname, '../../../bin/monclave')
 const keysOf = (newest: CephRelease): void =>
   void describe(`keys of type aes256k, with clients of ${newest.version}`, () => {
-    const folder = mkdtempSync(join(tmpdir(), 'aes256k-'))
-    const conf = join(folder, 'cluster', 'ceph.conf')
+    const directory = mkdtempSync(join(tmpdir(), 'aes256k-'))
+    const conf = join(directory, 'cluster', 'ceph.conf')
     let cluster: ChildProcess | undefined
 
     /** Runs the `ceph` of a release, as `entity` with its own keyring if given. */
@@ -33,7 +33,7 @@ const keysOf = (newest: CephRelease): void =>
       args: readonly string[],
       entity?: string,
     ): { readonly code: number | null; readonly out: string; readonly err: string } => {
-      const who = entity === undefined ? [] : ['-n', entity, '-k', join(folder, entity)]
+      const who = entity === undefined ? [] : ['-n', entity, '-k', join(directory, entity)]
       const [program, all] = programs('ceph', ['-c', conf, '--connect-timeout', '20', ...who, ...args])
       const { status, stdout, stderr } = spawnSync(program, all, { encoding: 'utf8', timeout: 60_000 })
       return { code: status, out: stdout, err: stderr }
@@ -47,10 +47,10 @@ const keysOf = (newest: CephRelease): void =>
         () => ask(newest.programs, ['quorum_status']).err,
         60_000,
       )
-    const keep = (entity: string, keyring: string): void => writeFileSync(join(folder, entity), keyring)
+    const keep = (entity: string, keyring: string): void => writeFileSync(join(directory, entity), keyring)
 
     before(async () => {
-      const args = ['run', '-d', join(folder, 'cluster'), '-p', String(PORT), '--release', 'tentacle']
+      const args = ['run', '-d', join(directory, 'cluster'), '-p', String(PORT), '--release', 'tentacle']
       cluster = spawn(MONCLAVE, args, { stdio: 'ignore' })
       await quorum()
     })
@@ -60,11 +60,11 @@ const keysOf = (newest: CephRelease): void =>
         cluster.kill('SIGTERM')
         await once(cluster, 'exit')
       }
-      rmSync(folder, { recursive: true, force: true })
+      rmSync(directory, { recursive: true, force: true })
     })
 
     it('client.admin of a new cluster has such a key, and `ceph` of release 20 logs in with it', () => {
-      assert.match(readFileSync(join(folder, 'cluster', 'keyring'), 'utf8'), /key = Ag\S{58}\n/)
+      assert.match(readFileSync(join(directory, 'cluster', 'keyring'), 'utf8'), /key = Ag\S{58}\n/)
       assert.match(ceph('auth', 'get', 'client.admin'), /key = Ag\S{58}\n/)
       assert.match(ceph('mon', 'dump'), /min_mon_release 20 \(tentacle\)/)
     })

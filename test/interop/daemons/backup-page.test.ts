@@ -61,7 +61,7 @@ describe(`the commands of ${PAGE}`, () => {
   let photosId = ''
   const done = new Set<string>()
   const ok = (line: string): string => cluster.ok(line.split(' '))
-  const at = (name: string): string => join(cluster.folder, name)
+  const at = (name: string): string => join(cluster.directory, name)
 
   /** The command of the page that begins with `start`, for this machine. */
   const commandOf = (start: string): string => {
@@ -69,13 +69,13 @@ describe(`the commands of ${PAGE}`, () => {
     assert.ok(line !== undefined, `${PAGE} has no command that begins with '${start}'`)
     done.add(line)
     return line
-      .replace(/(?<= )\/(srv|var)\//, `${cluster.folder}/$1/`)
+      .replace(/(?<= )\/(srv|var)\//, `${cluster.directory}/$1/`)
       .replace(' -o ceph -g ceph', '')
       .replace('age1…', recipient)
       .replace('.trash.5.', `.trash.${photosId}.`)
   }
   const shell = () => ({
-    cwd: cluster.folder,
+    cwd: cluster.directory,
     env: { ...process.env, CEPH_CONF: cluster.conf, PATH: `${resolve('bin')}:${process.env['PATH'] ?? ''}` },
   })
   const follow = (start: string, variant = 0): string => {
@@ -94,7 +94,7 @@ describe(`the commands of ${PAGE}`, () => {
   }
   const destroy = (names: readonly string[]): void => {
     cluster.kill(names)
-    for (const name of names) rmSync(cluster.dataFolder(name), { recursive: true, maxRetries: 5 })
+    for (const name of names) rmSync(cluster.dataDirectory(name), { recursive: true, maxRetries: 5 })
   }
   const rados = (...args: readonly string[]): string =>
     execFileSync('rados', ['-c', cluster.conf, '-p', 'photos', ...args], {

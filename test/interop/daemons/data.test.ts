@@ -258,14 +258,14 @@ describe('storing data with a quorum of ours', () => {
   })
 
   it('an S3 gateway stores and returns objects, and is shown in the status', async () => {
-    const folder = join(cluster.folder, 'gateway')
-    const keyring = join(folder, 'keyring')
-    mkdirSync(folder)
+    const directory = join(cluster.directory, 'gateway')
+    const keyring = join(directory, 'keyring')
+    mkdirSync(directory)
     const caps = ['mon', 'allow rw', 'osd', 'allow rwx', 'mgr', 'allow rw']
     cluster.ok(['auth', 'get-or-create', 'client.rgw.s3', ...caps, '-o', keyring])
     const user = ['--uid', 'u', '--display-name', 'U', '--access-key', 'key', '--secret-key', 'secret']
     const frontend = `beast endpoint=127.0.0.1:${GATEWAY_PORT}`
-    const args = ['-n', 'client.rgw.s3', '--keyring', keyring, '--rgw-data', folder]
+    const args = ['-n', 'client.rgw.s3', '--keyring', keyring, '--rgw-data', directory]
     gateway = spawn('radosgw', ['-c', cluster.conf, '-f', ...args, '--rgw-frontends', frontend], {
       stdio: 'ignore',
     })

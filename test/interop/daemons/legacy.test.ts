@@ -105,7 +105,7 @@ describe('a monitor of ours with only a v1 address', () => {
   })
 
   it('restarts within its process when it is given another address, and listens there', async () => {
-    const pid = readFileSync(join(cluster.folder, 'mon.a.pid'), 'utf8')
+    const pid = readFileSync(join(cluster.directory, 'mon.a.pid'), 'utf8')
     const addrs = `[v2:127.0.0.1:${PORT + 1},v1:127.0.0.1:${PORT}]`
     cluster.ok(['mon', 'set-addrs', 'a', addrs])
     await until(
@@ -115,6 +115,6 @@ describe('a monitor of ours with only a v1 address', () => {
     )
     // The client learns the v2 address at the v1 address, and connects to it.
     assert.match(cluster.ok(['tell', 'mon.a', 'sessions']), /"type": "v2"/)
-    assert.equal(readFileSync(join(cluster.folder, 'mon.a.pid'), 'utf8'), pid)
+    assert.equal(readFileSync(join(cluster.directory, 'mon.a.pid'), 'utf8'), pid)
   })
 })

@@ -9,7 +9,7 @@ import { monCommands } from '../../../src/monitor/command/registry.ts'
 import { tellCommands } from '../../../src/monitor/tell/commands.ts'
 import { parseSignature } from '../../../src/service/command-signature.ts'
 import { LINE_GROUPS, type Line } from '../line-list.ts'
-import { type LineAnswer, type LineFormat, type LinesClient, startLinesClient } from '../lines-client.ts'
+import { type LineReply, type LineFormat, type LinesClient, startLinesClient } from '../lines-client.ts'
 import { normalised, shapeOf } from '../normalise.ts'
 import { firstPort } from '../ports.ts'
 import { type QuorumCluster, startQuorum, waitForQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
@@ -62,7 +62,7 @@ const partingOf = (expected: string, actual: string): string => {
   return `    Ceph ${part(expected)}\n    ours ${part(actual)}`
 }
 
-const differenceOf = (expected: LineAnswer, actual: LineAnswer): string | undefined => {
+const differenceOf = (expected: LineReply, actual: LineReply): string | undefined => {
   const [code, text, data] = expected
   if (code === null) return `    is not sent: ${text}`
   if (code !== actual[0]) return `    Ceph ${code} ${text}\n    ours ${actual[0]} ${actual[1]}`
@@ -75,8 +75,8 @@ const formatsOf = ({ shape }: Line): readonly LineFormat[] => (shape === undefin
 /** The unexpected differences, and the expected differences that do not exist any more. */
 const findingsOf = (
   line: Line,
-  real: readonly LineAnswer[],
-  ours: readonly LineAnswer[],
+  real: readonly LineReply[],
+  ours: readonly LineReply[],
 ): readonly string[] => {
   const { text, differs } = line
   const differences = real.flatMap((expected, i) => {
@@ -135,14 +135,14 @@ describe('replies to command lines, compared with those of Ceph', () => {
   })
 
   const findings = async (lines: readonly Line[]): Promise<readonly string[]> => {
-    const answers = await client.ask(lines.map((line) => [line.text, formatsOf(line)]))
-    const [real = [], ours = []] = answers.map((ofCluster, i) =>
+    const replies = await client.ask(lines.map((line) => [line.text, formatsOf(line)]))
+    const [real = [], ours = []] = replies.map((ofCluster, i) =>
       ofCluster.map((ofLine, j) =>
-        ofLine.map(([code, text, data]): LineAnswer => {
+        ofLine.map(([code, text, data]): LineReply => {
           if (code !== null && lines[j]?.code !== undefined) return [code, '', '']
-          const { folder } = clusters[i === 0 ? 0 : 1]
-          const plain = normalised(data, folder)
-          return [code, normalised(text, folder), lines[j]?.shape === undefined ? plain : shapeOf(plain)]
+          const { directory } = clusters[i === 0 ? 0 : 1]
+          const plain = normalised(data, directory)
+          return [code, normalised(text, directory), lines[j]?.shape === undefined ? plain : shapeOf(plain)]
         }),
       ),
     )

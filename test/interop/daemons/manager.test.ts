@@ -23,7 +23,7 @@ const SETTINGS = [
 
 const INSTALLED_MODULES = '/usr/share/ceph/mgr'
 
-interface RawAnswer {
+interface RawReply {
   readonly code: number
   readonly text: string
   readonly data: string
@@ -70,22 +70,22 @@ describe('real managers with a quorum of ours', () => {
 
   /** The installed modules, and counters-module.py. */
   const makeModules = (): void => {
-    const folder = join(cluster.folder, 'modules')
-    mkdirSync(join(folder, 'counters'), { recursive: true })
+    const directory = join(cluster.directory, 'modules')
+    mkdirSync(join(directory, 'counters'), { recursive: true })
     for (const name of readdirSync(INSTALLED_MODULES))
-      symlinkSync(join(INSTALLED_MODULES, name), join(folder, name))
-    copyFileSync(join(import.meta.dirname, '../counters-module.py'), join(folder, 'counters', 'module.py'))
-    writeFileSync(join(folder, 'counters', '__init__.py'), 'from .module import Module\n')
+      symlinkSync(join(INSTALLED_MODULES, name), join(directory, name))
+    copyFileSync(join(import.meta.dirname, '../counters-module.py'), join(directory, 'counters', 'module.py'))
+    writeFileSync(join(directory, 'counters', '__init__.py'), 'from .module import Module\n')
   }
 
   /** Sends commands to a monitor, even those for a manager; returns the replies. */
-  const raw = (mon: string, commands: readonly Readonly<Record<string, unknown>>[]): readonly RawAnswer[] => {
+  const raw = (mon: string, commands: readonly Readonly<Record<string, unknown>>[]): readonly RawReply[] => {
     const script = join(import.meta.dirname, '../raw-command.py')
     const texts = commands.map((command) => JSON.stringify(command))
     const args = [script, cluster.conf, cluster.adminSocket(mon), ...texts]
     return JSON.parse(
       execFileSync('/usr/bin/python3', args, { encoding: 'utf8', timeout: 120_000 }),
-    ) as readonly RawAnswer[]
+    ) as readonly RawReply[]
   }
 
   /** The counters of a monitor, once the active manager has received them. */

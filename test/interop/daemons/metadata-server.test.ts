@@ -45,7 +45,7 @@ describe('real metadata servers with a quorum of ours', () => {
     if (fuse !== undefined) assert.equal(readFileSync(join(mount(), 'greeting'), 'utf8'), 'hello')
   }
 
-  const mount = (): string => join(cluster.folder, 'mount')
+  const mount = (): string => join(cluster.directory, 'mount')
 
   before(async function () {
     if (!haveCeph()) this.skip()

@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { formatJson } from '../../../src/base/json.ts'
-import { finished } from '../../../src/base/work.ts'
+import { finishWork } from '../../../src/base/work.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
 import { crushMapBytes } from '../../../src/map/crush/codec.ts'
 import {
@@ -116,16 +116,16 @@ const balancesOf = (dump: string): readonly unknown[] =>
 
 const newer = ({ version, programs }: CephRelease): void =>
   void describe(`placements equal those that the tools of ${version} compute`, () => {
-    let folder = ''
+    let directory = ''
     before(() => {
-      folder = mkdtempSync(join(tmpdir(), 'placement-'))
+      directory = mkdtempSync(join(tmpdir(), 'placement-'))
     })
     after(() => {
-      rmSync(folder, { recursive: true })
+      rmSync(directory, { recursive: true })
     })
 
     const written = (bytes: Buffer): string => {
-      const path = join(folder, 'map')
+      const path = join(directory, 'map')
       writeFileSync(path, bytes)
       return path
     }
@@ -162,7 +162,7 @@ const newer = ({ version, programs }: CephRelease): void =>
         const map = smallOsdMap(new Random(seed))
         const theirs = runProgram(programs, 'osdmaptool', [written(osdMapBytes(map)), '--dump', 'json'])
         const balances = balancesOf(theirs.slice(theirs.indexOf('{')))
-        assert.deepEqual(balancesOf(formatJson(finished(osdMapDump(map, RELEASE.tentacle)))), balances)
+        assert.deepEqual(balancesOf(formatJson(finishWork(osdMapDump(map, RELEASE.tentacle)))), balances)
         return balances
       })
       const text = JSON.stringify(found)

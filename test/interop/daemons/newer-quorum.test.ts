@@ -92,7 +92,7 @@ const mixedQuorum = (title: string, release: CephRelease, port: number, place: n
         ['osd getcrushmap', ['crushtool', '--decompile']],
         ['mon getmap', ['monmaptool', '--print']],
       ] as const) {
-        const path = join(cluster.folder, tool[0])
+        const path = join(cluster.directory, tool[0])
         cluster.ok([...command.split(' '), '-o', path])
         const [program, option] = tool
         assert.match(runProgram(programs, program, [option, path]), /epoch \d|# begin crush map/, command)

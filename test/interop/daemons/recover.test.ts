@@ -90,7 +90,7 @@ describe('monclave recover after two of three monitors were killed under load', 
   /** Returns the time from the command until a write is acknowledged. */
   const round = async (cluster: QuorumCluster, seed: number): Promise<number> => {
     await waitForQuorum(cluster)
-    const load = new KillClient(cluster.folder, cluster.conf, seed)
+    const load = new KillClient(cluster.directory, cluster.conf, seed)
     try {
       await until(
         'some load',

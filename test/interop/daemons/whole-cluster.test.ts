@@ -21,11 +21,11 @@ const END_MS_MAX = 40_000
 
 describe('a whole cluster that one command starts', function () {
   this.timeout(2 * HEALTHY_MS_MAX)
-  let folder = ''
+  let directory = ''
   let running: ChildProcess | undefined
   let said = ''
 
-  const conf = (): string => join(folder, 'cluster', 'ceph.conf')
+  const conf = (): string => join(directory, 'cluster', 'ceph.conf')
 
   /** The command lines of all processes that name the cluster's directory. */
   const processes = (): readonly string[] =>
@@ -33,7 +33,7 @@ describe('a whole cluster that one command starts', function () {
       if (!/^\d+$/.test(pid)) return []
       try {
         const command = readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ')
-        return command.includes(folder) ? [command] : []
+        return command.includes(directory) ? [command] : []
       } catch {
         return []
       }
@@ -41,7 +41,7 @@ describe('a whole cluster that one command starts', function () {
 
   const start = async (options: readonly string[]): Promise<void> => {
     said = ''
-    const child = spawn(MONCLAVE, ['run', '--dir', join(folder, 'cluster'), ...options], { stdio: 'pipe' })
+    const child = spawn(MONCLAVE, ['run', '--dir', join(directory, 'cluster'), ...options], { stdio: 'pipe' })
     for (const stream of [child.stdout, child.stderr])
       stream.on('data', (chunk: Buffer) => {
         said += chunk.toString()
@@ -66,12 +66,12 @@ describe('a whole cluster that one command starts', function () {
 
   before(function () {
     if (!haveCeph()) this.skip()
-    folder = mkdtempSync(join(tmpdir(), 'whole-cluster-'))
+    directory = mkdtempSync(join(tmpdir(), 'whole-cluster-'))
   })
 
   after(async () => {
     await stop('SIGKILL')
-    if (folder !== '') rmSync(folder, { recursive: true, force: true })
+    if (directory !== '') rmSync(directory, { recursive: true, force: true })
   })
 
   it('becomes healthy, and leaves no process when it is stopped', async () => {
@@ -87,7 +87,7 @@ describe('a whole cluster that one command starts', function () {
     await start([])
     assert.equal(rados('get', 'object', '-'), readFileSync(conf(), 'utf8'))
     assert.equal(file(), 'hello')
-    process.kill(Number(readFileSync(join(folder, 'cluster', 'osd.2.pid'), 'utf8')), 'SIGABRT')
+    process.kill(Number(readFileSync(join(directory, 'cluster', 'osd.2.pid'), 'utf8')), 'SIGABRT')
     await until(
       () => /osd\.2 has ended \(SIGABRT\); from .*:\n .*Caught signal/.test(said),
       'the report',

@@ -7,16 +7,16 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { isWaitingShell } from '../../../src/cli/parent.ts'
 import { until } from '../../unit/net/loopback.ts'
-import { freePort } from '../../../src/launch/cluster-place.ts'
+import { freePort } from '../../../src/launch/cluster-location.ts'
 
 const ONE = ['--monitors', '1']
 
 describe('monclave run for scripts', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'run-modes-'))
-  const cluster = join(folder, 'cluster')
+  const directory = mkdtempSync(join(tmpdir(), 'run-modes-'))
+  const cluster = join(directory, 'cluster')
   after(() => {
     spawnSync(process.execPath, ['bin/monclave', 'stop', '--dir', cluster])
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   const monclave = (
@@ -26,7 +26,7 @@ describe('monclave run for scripts', () => {
     spawnSync(process.execPath, ['bin/monclave', ...args], { encoding: 'utf8', env })
 
   it('runs a command with a temporary cluster, and exits with its code', () => {
-    const temporary = join(folder, 'tmp')
+    const temporary = join(directory, 'tmp')
     assert.equal(spawnSync('mkdir', [temporary]).status, 0)
     const script = `"$0" bin/monclave ceph osd pool create one 8 && echo "$CEPH_CONF" && exit 7`
     const command = ['sh', '-c', script, process.execPath]
@@ -45,7 +45,7 @@ describe('monclave run for scripts', () => {
       'c="$0 bin/monclave ceph"; $c osd pool ls detail; $c osd pool rm p p --yes-i-really-really-mean-it'
     const run = (...args: readonly string[]) =>
       monclave(['run', ...ONE, ...args, '--', 'sh', '-c', script, process.execPath])
-    const kept = ['--dir', join(folder, 'kept'), '--port', String(await freePort(1))]
+    const kept = ['--dir', join(directory, 'kept'), '--port', String(await freePort(1))]
     assert.match(run('--pool', 'p').stderr, /pool 'p' removed/)
     assert.match(run(...kept, '--pool', 'p:rbd', '--set', 'osd_pool_default_size=4').stderr, /EPERM/)
     const again = run(...kept, '--pool', 'p', '--pool', 'q', '--set', 'osd pool default size=5')
@@ -63,8 +63,11 @@ describe('monclave run for scripts', () => {
       ['--set', 'mon_data=x', /chooses mon_data itself/],
       ['--pool', 'p:', /is not NAME or NAME:APPLICATION/],
     ] as const) {
-      assert.match(monclave(['run', '--dir', join(folder, 'no'), flag, value, '--', 'true']).stderr, reason)
-      assert.ok(!existsSync(join(folder, 'no')))
+      assert.match(
+        monclave(['run', '--dir', join(directory, 'no'), flag, value, '--', 'true']).stderr,
+        reason,
+      )
+      assert.ok(!existsSync(join(directory, 'no')))
     }
   })
 
@@ -100,17 +103,17 @@ describe('monclave run for scripts', () => {
     assert.match(readFileSync(join(cluster, 'monclave.log'), 'utf8'), /stopping/)
     const { status, stderr } = monclave(['stop', '--dir', cluster])
     assert.deepEqual([status, stderr], [0, `no cluster is running in ${cluster}\n`])
-    const unanswered = monclave(['ceph', '-d', cluster, '-s'])
-    assert.equal(unanswered.status, 1)
+    const withoutReply = monclave(['ceph', '-d', cluster, '-s'])
+    assert.equal(withoutReply.status, 1)
     assert.match(
-      unanswered.stderr,
+      withoutReply.stderr,
       /\nthe cluster in \S+ is not running; to start it: monclave run --dir \S+\n$/,
     )
   })
 
   it('quotes the directory in each command that it prints', async () => {
-    const dir = ['--dir', join(folder, "it's here")]
-    const quoted = `--dir '${folder}/it'\\''s here'`
+    const dir = ['--dir', join(directory, "it's here")]
+    const quoted = `--dir '${directory}/it'\\''s here'`
     const port = String(await freePort(1))
     const start = (): string => monclave(['run', '--detach', ...dir, ...ONE, '--port', port]).stdout
     const texts = [start(), start()]
@@ -120,8 +123,8 @@ describe('monclave run for scripts', () => {
   })
 
   it('does not start, detached or for a command, without the programs of its daemons', () => {
-    const others = join(folder, 'others')
-    const env = { ...process.env, PATH: folder }
+    const others = join(directory, 'others')
+    const env = { ...process.env, PATH: directory }
     for (const how of [['--detach'], ['--', process.execPath, '--version']]) {
       const { status, stdout, stderr } = monclave(
         ['run', '--dir', others, ...ONE, '--osds', '1', ...how],
@@ -134,7 +137,7 @@ describe('monclave run for scripts', () => {
   })
 
   it('wait reports at once what is missing in a cluster that runs without its daemons', async () => {
-    const env = { ...process.env, PATH: folder }
+    const env = { ...process.env, PATH: directory }
     const running = spawn(process.execPath, ['bin/monclave', 'run', '--dir', cluster, '--osds', '1'], {
       env,
       stdio: 'ignore',
@@ -176,7 +179,7 @@ describe('monclave run for scripts', () => {
   })
 
   it('wait reports when there is no cluster', () => {
-    const { status, stderr } = monclave(['wait', '--dir', join(folder, 'none'), '--timeout', '0'])
+    const { status, stderr } = monclave(['wait', '--dir', join(directory, 'none'), '--timeout', '0'])
     assert.equal(status, 1)
     assert.match(stderr, /^no cluster is running in \S+ after 0 s; start one with: monclave run --dir/)
   })

@@ -4,9 +4,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { initial, withValue } from '../../../conformance/paxos/traced.ts'
+import { initialTracedPaxos, withValue } from '../../../conformance/paxos/traced.ts'
 import { matchNames } from '../../../conformance/paxos/unify.ts'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { EXIT } from '../../../conformance/cli/check-result.ts'
 import { checkTraces } from '../../../conformance/cli/check-traces.ts'
 import type { TraceLine } from '../../../src/trace/line.ts'
@@ -19,18 +19,18 @@ describe('check-traces', () => {
   const checked = async (
     ofLeader: readonly unknown[],
   ): Promise<readonly [code: number | undefined, text: string]> => {
-    const folder = mkdtempSync(join(tmpdir(), 'check-traces-'))
+    const directory = mkdtempSync(join(tmpdir(), 'check-traces-'))
     try {
       for (const [at, lines] of [ofLeader, ...perNode.slice(1)].entries())
         writeFileSync(
-          join(folder, `${NAMES[at] ?? ''}.trace.ndjson`),
+          join(directory, `${NAMES[at] ?? ''}.trace.ndjson`),
           lines.map((line) => `${JSON.stringify(line)}\n`).join(''),
         )
       const said: string[] = []
-      const code = await checkTraces(folder, (text) => said.push(text))
+      const code = await checkTraces(directory, (text) => said.push(text))
       return E.isLeft(code) ? [undefined, code.left] : [code.right, said.join('\n')]
     } finally {
-      rmSync(folder, { recursive: true })
+      rmSync(directory, { recursive: true })
     }
   }
 
@@ -39,7 +39,7 @@ describe('check-traces', () => {
     traced.dieCopying(3)
     traced.write(120)
     perNode = traced.lines()
-    leader = known(perNode[0], 'the lines of the leader')
+    leader = expectDefined(perNode[0], 'the lines of the leader')
     assert.ok(leader.length > 1500, `${leader.length} lines are not several windows`)
   })
 
@@ -52,7 +52,7 @@ describe('check-traces', () => {
 
   it('names a changed line in a late window', async () => {
     const at = leader.findLastIndex(({ action }) => action === 'HandleAccept')
-    const line = known(leader[at], 'an ACCEPT')
+    const line = expectDefined(leader[at], 'an ACCEPT')
     const [code, text] = await checked(
       leader.with(at, { ...line, after: { ...line.after, acceptedPn: '7' } }),
     )
@@ -72,13 +72,13 @@ describe('check-traces', () => {
   })
 
   it('remembers as many values after 30,000 proposals as after 25,000', () => {
-    let world = initial(3)
+    let world = initialTracedPaxos(3)
     const sizes: (readonly number[])[] = []
     for (let count = 1; count <= 30_000; count++) {
       const held = withValue(world, `1:${count}`, Buffer.alloc(0))
       world = {
         ...held,
-        names: known(matchNames(held.names, `1:${count}`, `2:${count}`) ?? undefined, 'names'),
+        names: expectDefined(matchNames(held.names, `1:${count}`, `2:${count}`) ?? undefined, 'names'),
       }
       const { values, proposals, names } = world
       if (count % 5000 === 0)

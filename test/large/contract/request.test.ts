@@ -1,6 +1,6 @@
 /** Cases of docs/guarantees.md that random runs rarely reach. */
 import assert from 'node:assert/strict'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { withNonce } from '../../../src/codec/type/entity-addr.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
 import { POOL_OP } from '../../../src/message/pool-op.ts'
@@ -49,9 +49,9 @@ const send = (quorum: SimulatedQuorum, mon: number, fields: Fields, tid = 1n): S
 
 const ask = (quorum: SimulatedQuorum, mon: number, fields: Fields, tid = 1n): string => {
   const client = send(quorum, mon, fields, tid)
-  quorum.until(() => client.answers(tid).length > 0)
+  quorum.until(() => client.replies(tid).length > 0)
   quorum.leave(client)
-  return known(client.answers(tid)[0], 'a reply').text
+  return expectDefined(client.replies(tid)[0], 'a reply').text
 }
 
 const overwrite = (quorum: SimulatedQuorum, mon: number, count: number): void => {
@@ -194,7 +194,7 @@ describe('a change of the monmap', () => {
     quorum.partition(0)
     const client = send(quorum, 0, { prefix: 'mon rm', name: 'c' })
     quorum.wait(5000)
-    assert.deepEqual(client.answers(1n), [])
+    assert.deepEqual(client.replies(1n), [])
   })
 
   it('leaves no stored connection scores of a removed rank for a restarted monitor to load', () => {

@@ -75,7 +75,7 @@ describe('the client of a cluster', () => {
 describe('a program with a cluster in its threads', () => {
   const startProgram = async (
     last: string,
-  ): Promise<{ readonly folder: string; readonly ended: Promise<unknown[]> }> => {
+  ): Promise<{ readonly directory: string; readonly ended: Promise<unknown[]> }> => {
     const script = `
       const { startCluster } = await import(${JSON.stringify(LIBRARY.href)})
       const cluster = await startCluster({ monitors: 1, inProcess: true })
@@ -87,13 +87,13 @@ describe('a program with a cluster in its threads', () => {
     })
     const ended = once(program, 'exit')
     const [line] = (await once(program.stdout, 'data')) as [Buffer]
-    return { folder: dirname(line.toString().trim()), ended }
+    return { directory: dirname(line.toString().trim()), ended }
   }
 
   for (const last of ["process.kill(process.pid, 'SIGKILL')", 'process.exit()'])
     it(`leaves no cluster directory behind after ${last}`, async () => {
-      const { folder, ended } = await startProgram(last)
+      const { directory, ended } = await startProgram(last)
       await ended
-      await until(() => !existsSync(folder), 'the end of its folder')
+      await until(() => !existsSync(directory), 'the end of its folder')
     })
 })

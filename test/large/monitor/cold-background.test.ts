@@ -28,7 +28,7 @@ describe('a scrub of data that is not in memory', () => {
       start(quorum)
       const client = quorum.client(0)
       const tids = KEYS.map((key) => client.setKey(key, 'v'))
-      quorum.until(() => tids.every((tid) => client.answers(tid).length > 0))
+      quorum.until(() => tids.every((tid) => client.replies(tid).length > 0))
       quorum.wait(1000)
       const { epoch } = quorum.mon(0).state.quorum
       const missed = evict(

@@ -27,8 +27,8 @@ const resultsOf = (quorum: SimulatedQuorum, commands: Commands): readonly number
     quorum.happen(quorum.mon(0), { _tag: 'MessageReceived', connection, raw, message })
   }
   return commands.map((_, i) => {
-    quorum.until(() => client.answers(BigInt(i + 1)).length > 0)
-    return client.answers(BigInt(i + 1))[0]!.result
+    quorum.until(() => client.replies(BigInt(i + 1)).length > 0)
+    return client.replies(BigInt(i + 1))[0]!.result
   })
 }
 

@@ -60,7 +60,7 @@ describe('changes of a large CRUSH map', () => {
     quorum.wait(100)
     assert.equal(quorum.mon(0).state.waiters.size, tids.length)
     quorum.ask(0, { prefix: 'osd unset', key: 'noout' })
-    quorum.until(() => tids.every((tid) => client.answers(tid)[0]?.result === 0))
+    quorum.until(() => tids.every((tid) => client.replies(tid)[0]?.result === 0))
     assert.equal([...crushOf(quorum).itemNames.values()].filter((name) => /^new\d+$/.test(name)).length, 40)
     assert.equal(most, 1)
   })
@@ -82,9 +82,9 @@ describe('a change that a CRUSH map cannot hold', () => {
       { prefix: 'osd crush add-bucket', name: 'one', type: 'huge' },
       { prefix: 'osd crush add-bucket', name: 'other', type: 'rack' },
     ].map((fields) => client.command(fields))
-    quorum.until(() => tids.every((tid) => client.answers(tid).length > 0))
+    quorum.until(() => tids.every((tid) => client.replies(tid).length > 0))
     assert.deepEqual(
-      tids.slice(1).flatMap((tid) => client.answers(tid).map(({ result, text }) => [result, text])),
+      tids.slice(1).flatMap((tid) => client.replies(tid).map(({ result, text }) => [result, text])),
       [
         [-22, 'a crush map cannot have a bucket of type 70000; the range is 0 to 65535'],
         [0, 'added bucket other type rack to crush map'],

@@ -30,7 +30,7 @@ describe('a commit that concerns a thousand clients', () => {
     const { epoch } = quorum.mon(0).state.services.osdmap.map
     quorum.wait(SETTLE_MS)
     for (const [i, client] of clients.entries()) {
-      assert.equal(client.answers(writes[i] ?? 0n).length, 1)
+      assert.equal(client.replies(writes[i] ?? 0n).length, 1)
       const epochs = client
         .all('MOSDMap')
         .flatMap(({ fulls, incrementals }) => [...fulls.keys(), ...incrementals.keys()])

@@ -40,8 +40,8 @@ const clusterOf = (missChance = Number.MIN_VALUE): SimulatedQuorum => {
 const outputOf = (quorum: SimulatedQuorum, command: Readonly<Record<string, unknown>>): unknown => {
   const client = quorum.client(0)
   const tid = client.command(command)
-  quorum.until(() => client.answers(tid).length > 0)
-  return JSON.parse(client.answers(tid)[0]?.data.toString() ?? '')
+  quorum.until(() => client.replies(tid).length > 0)
+  return JSON.parse(client.replies(tid)[0]?.data.toString() ?? '')
 }
 
 const inChunks = <A>(quorum: SimulatedQuorum, name: string, run: () => A): A => {

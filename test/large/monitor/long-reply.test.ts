@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { JOBS_MAX, JOINED_BYTES_MAX, restartJobs, TELL_JOBS_MAX } from '../../../src/monitor/request/job.ts'
 import { Turn } from '../../../src/monitor/turn.ts'
-import { finishedOn } from '../../../src/store/long-range.ts'
+import { finishWorkOn } from '../../../src/store/long-range.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { formatJson } from '../../../src/base/json.ts'
-import { finished, mapped } from '../../../src/base/work.ts'
+import { finishWork, mapItems } from '../../../src/base/work.ts'
 import { osdMapDump } from '../../../src/map/osd-map/dump.ts'
 import { encodeMessage } from '../../../src/message/message.ts'
 import { UNSENT_BYTES_MAX } from '../../../src/net/limit.ts'
@@ -32,8 +32,8 @@ const inSteps = (
   quorum.onSlice = (_, run) => (steps++, run())
   const client = quorum.client(0)
   const tid = client.command(fields)
-  quorum.until(() => client.answers(tid).length > 0)
-  return { data: client.answers(tid)[0]!.data, steps }
+  quorum.until(() => client.replies(tid).length > 0)
+  return { data: client.replies(tid)[0]!.data, steps }
 }
 
 /** Until the result is called. */
@@ -112,8 +112,8 @@ describe('a long output', () => {
       quorum.wait(10_000)
       assert.equal(mon.state.services.kv.firstCommitted > 5n, trimmed)
       resume()
-      quorum.until(() => client.answers(tid).length > 0)
-      assert.deepEqual(Object.entries(JSON.parse(client.answers(tid)[0]!.data.toString()) as object), [
+      quorum.until(() => client.replies(tid).length > 0)
+      assert.deepEqual(Object.entries(JSON.parse(client.replies(tid)[0]!.data.toString()) as object), [
         ['key100005', 'new'],
         ...keys.slice(1, -1).map((key) => [key, 'old']),
         ['key18999', `${count - 1}`],
@@ -146,7 +146,7 @@ describe('a long output', () => {
   })
 
   it('is refused if no connection could carry it', () => {
-    const value = mapped(Array(121).keys(), () => 'x'.repeat(1 << 20))
+    const value = mapItems(Array(121).keys(), () => 'x'.repeat(1 << 20))
     const command = {
       prefix: 'report',
       format: 'xml',
@@ -154,7 +154,7 @@ describe('a long output', () => {
       input: Buffer.alloc(0),
       text: '',
     } as const
-    const { code, text } = finishedOn(StoreView.empty, longStructured(command, value))
+    const { code, text } = finishWorkOn(StoreView.empty, longStructured(command, value))
     assert.equal(code, -ERRNO.EFBIG)
     assert.equal(text, "the output of 'report' in the format xml has more than 120 MiB: use the format json")
     assert.ok(OUTPUT_BYTES_MAX + (1 << 20) < UNSENT_BYTES_MAX)
@@ -179,7 +179,7 @@ describe('a long output', () => {
 
   it('is produced in several steps, once for all requesters', () => {
     const quorum = clusterOf(1000)
-    const expected = formatJson(finished(osdMapDump(quorum.mon(0).state.services.osdmap.map)), true)
+    const expected = formatJson(finishWork(osdMapDump(quorum.mon(0).state.services.osdmap.map)), true)
     pauseJobs(quorum)
     const client = quorum.client(0)
     const { nextJob } = quorum.mon(0).state
@@ -187,8 +187,8 @@ describe('a long output', () => {
     quorum.wait(100)
     let steps = 0
     quorum.onSlice = (_, run) => (steps++, run())
-    quorum.until(() => tids.every((tid) => client.answers(tid).length > 0))
-    for (const tid of tids) assert.ok(client.answers(tid)[0]?.data.toString() === expected)
+    quorum.until(() => tids.every((tid) => client.replies(tid).length > 0))
+    for (const tid of tids) assert.ok(client.replies(tid)[0]?.data.toString() === expected)
     assert.ok(steps > 1, `${steps} steps`)
     assert.equal(quorum.mon(0).state.nextJob, nextJob + 1)
   })
@@ -217,7 +217,7 @@ describe('a long output', () => {
     )
     assert.equal(waiters.bytesUnder('mon_client_bytes'), 2 * (JOINED_BYTES_MAX + 1))
     resume()
-    quorum.until(() => tids.every((tid) => client.answers(tid)[0]?.result === 0))
+    quorum.until(() => tids.every((tid) => client.replies(tid)[0]?.result === 0))
   })
 
   it('waits while too many others are in progress, and a short output does not', () => {
@@ -229,7 +229,7 @@ describe('a long output', () => {
     assert.equal(quorum.ask(0, { prefix: 'osd info', id: 3 }).code, 0)
     assert.deepEqual([quorum.mon(0).state.jobs.size, client.received.length], [JOBS_MAX, 0])
     resume()
-    quorum.until(() => tids.every((tid) => client.answers(tid)[0]?.result === 0))
+    quorum.until(() => tids.every((tid) => client.replies(tid)[0]?.result === 0))
   })
 
   it('does not delay a write with a long input', () => {

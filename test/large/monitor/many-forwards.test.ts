@@ -46,7 +46,7 @@ const watched = () => {
     quorum.until(() => quorum.mon(PEON).state.routed.size === 0 && client.received.length >= tids.length)
     for (const tid of tids)
       assert.deepEqual(
-        client.answers(tid).map(({ result }) => result),
+        client.replies(tid).map(({ result }) => result),
         [0],
       )
   }

@@ -37,9 +37,9 @@ const upgraded = (size = 1): SimulatedQuorum => {
 const give = (quorum: SimulatedQuorum, command: string, input: string, mon = 0) => {
   const client = quorum.client(mon)
   const tid = client.commandText(command, Buffer.from(input))
-  quorum.until(() => client.answers(tid).length > 0)
+  quorum.until(() => client.replies(tid).length > 0)
   quorum.wait(50)
-  return client.answers(tid)[0]!
+  return client.replies(tid)[0]!
 }
 
 const secretsOf = (quorum: SimulatedQuorum, mon = 0) => quorum.mon(mon).state.services.auth.keys.secrets
@@ -228,7 +228,7 @@ describe('a long input', () => {
     const tid = client.commandText(IMPORT, Buffer.from(KEYRING))
     quorum.until(() => quorum.mon(0).state.waiters.size > 0)
     quorum.crash(0)
-    quorum.until(() => client.answers(tid).length > 0)
-    assert.deepEqual([client.answers(tid)[0]?.result, secretsOf(quorum, 2).size], [0, size + KEYS])
+    quorum.until(() => client.replies(tid).length > 0)
+    assert.deepEqual([client.replies(tid)[0]?.result, secretsOf(quorum, 2).size], [0, size + KEYS])
   })
 })

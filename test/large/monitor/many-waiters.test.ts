@@ -38,9 +38,9 @@ describe('many requests that wait for a quorum', () => {
     }
     quorum.start(1)
     quorum.start(2)
-    quorum.until(() => client.answers(99_999n).length > 0)
+    quorum.until(() => client.replies(99_999n).length > 0)
     assert.equal(wokenMost, 1)
-    for (const tid of tids) assert.equal(client.answers(tid)[0]?.result, 0)
+    for (const tid of tids) assert.equal(client.replies(tid)[0]?.result, 0)
     assert.equal(quorum.ask(0, { prefix: 'config-key get', key: 'x' }).data, 'late')
   })
 
@@ -56,6 +56,6 @@ describe('many requests that wait for a quorum', () => {
     quorum.start(1)
     quorum.until(() => mon.state.phase === 'electing')
     assert.ok(first === [...mon.state.waiters.values()][0], 'the first one was made anew')
-    quorum.until(() => tids.every((tid) => client.answers(tid)[0]?.result === 0))
+    quorum.until(() => tids.every((tid) => client.replies(tid)[0]?.result === 0))
   })
 })

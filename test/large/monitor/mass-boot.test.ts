@@ -1,6 +1,6 @@
 /** Tests how many osdmap epochs the boot of many OSDs causes, which all other daemons and clients must process. */
 import assert from 'node:assert/strict'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { printLocation } from '../../../src/map/crush/location.ts'
 import { countUpOsds, type OsdMap } from '../../../src/map/osd-map/osd-map.ts'
 import type { Message } from '../../../src/message/message.ts'
@@ -37,8 +37,8 @@ const boot = (quorum: SimulatedQuorum, osd: number): void =>
 const asOsd = (quorum: SimulatedQuorum, osd: number, fields: Readonly<Record<string, unknown>>) => {
   const client = quorum.client(PEON, osdPeer(osd))
   const tid = client.command(fields)
-  quorum.until(() => client.answers(tid).length > 0)
-  return known(client.answers(tid)[0], 'an answer')
+  quorum.until(() => client.replies(tid).length > 0)
+  return expectDefined(client.replies(tid)[0], 'an answer')
 }
 
 describe('in a cluster of a thousand OSDs', () => {

@@ -17,13 +17,13 @@ import { dirname, join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { readTrace } from '../../../src/cli/read-trace.ts'
 import { startCluster } from '../../../src/library/monclave.ts'
-import { assertFolderReplays } from '../../../tools/replay/chaos.ts'
+import { assertDirectoryReplays } from '../../../tools/replay/chaos.ts'
 
 const RECORDER_BYTES = 4 << 20
 
 describe('a recording', () => {
-  let folder: string
-  const at = (...names: readonly string[]): string => join(folder, ...names)
+  let directory: string
+  const at = (...names: readonly string[]): string => join(directory, ...names)
 
   const monclave = (...args: readonly string[]): { code: number | null; out: string; err: string } => {
     const { status, stdout, stderr } = spawnSync(process.execPath, ['bin/monclave', ...args], {
@@ -42,7 +42,7 @@ describe('a recording', () => {
   }
 
   before(() => {
-    folder = mkdtempSync(join(tmpdir(), 'replay-'))
+    directory = mkdtempSync(join(tmpdir(), 'replay-'))
     const ceph = [process.execPath, 'bin/monclave', 'ceph', 'osd', 'pool', 'create', 'rbd', '64']
     const { code, err } = monclave(
       'run',
@@ -55,7 +55,7 @@ describe('a recording', () => {
     )
     assert.equal(code, 0, err)
   })
-  after(() => rmSync(folder, { recursive: true }))
+  after(() => rmSync(directory, { recursive: true }))
 
   it('replays to the recorded hashes, with the traces that the monitors wrote, and to a private page', async () => {
     const { code, out } = replay('run', '--traces', at('replayed'))
@@ -130,7 +130,7 @@ describe('a recording', () => {
       await cluster.stop()
     }
     assert.ok(!readdirSync(at('full')).includes('a.00000001.recording'))
-    assert.ok(assertFolderReplays(at('full'), [], RECORDER_BYTES).snapshotCount > 0)
+    assert.ok(assertDirectoryReplays(at('full'), [], RECORDER_BYTES).snapshotCount > 0)
   })
 
   it('replays a long dump of config-key, which is shorter with redacted values', async () => {
@@ -142,7 +142,7 @@ describe('a recording', () => {
     } finally {
       await cluster.stop()
     }
-    assert.ok(assertFolderReplays(at('dump'), [], RECORDER_BYTES).stepCount > 20)
+    assert.ok(assertDirectoryReplays(at('dump'), [], RECORDER_BYTES).stepCount > 20)
   })
 
   it('that cannot be written is reported in the log, and the monitor keeps working', async () => {

@@ -8,7 +8,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { entityClient } from '../../../src/auth/cephx/client.ts'
 import { type AuthReply, CON_MODE } from '../../../src/auth/contract.ts'
 import { type CryptoKey, generateKey, printCryptoKey } from '../../../src/auth/crypto-key.ts'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import type { UnstampedEvent } from '../../../src/node/event-queue.ts'
 import { adminPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
@@ -28,15 +28,15 @@ const VALUES = {
 
 const newKey = (sec: number): CryptoKey => generateKey(randomBytes(32), 'key', { sec, nsec: 0 })
 const GIVEN = [1, 2, 3, 4, 5].map(newKey)
-const given = (i: number): string => printCryptoKey(known(GIVEN[i], 'a key'))
+const given = (i: number): string => printCryptoKey(expectDefined(GIVEN[i], 'a key'))
 
 /** Sends every command that takes or gives a secret through a peon, and lets a monitor copy the store. */
 const useSecrets = (quorum: SimulatedQuorum): void => {
   const client = quorum.client(PEON)
   const ask = (fields: Readonly<Record<string, unknown>>, input: string | Buffer = ''): void => {
     const tid = client.commandText(JSON.stringify(fields), Buffer.from(input))
-    quorum.until(() => client.answers(tid).length > 0)
-    assert.equal(client.answers(tid)[0]?.result, 0, client.answers(tid)[0]?.text)
+    quorum.until(() => client.replies(tid).length > 0)
+    assert.equal(client.replies(tid)[0]?.result, 0, client.replies(tid)[0]?.text)
   }
   const uuid = (n: number): string => `00000000-0000-4000-8000-00000000000${n}`
   // The second waits for the first.
@@ -46,8 +46,8 @@ const useSecrets = (quorum: SimulatedQuorum): void => {
   const cmd = ['{"prefix":"config-key set","key":"divided","val":"first', `${VALUES.divided}"}`]
   const { fsid } = quorum.mon(0).state.config
   const divided = client.send({ _tag: 'MMonCommand', version: 0n, fsid, cmd, data: Buffer.alloc(0) })
-  quorum.until(() => client.answers(divided).length > 0)
-  assert.equal(client.answers(divided)[0]?.result, 0)
+  quorum.until(() => client.replies(divided).length > 0)
+  assert.equal(client.replies(divided)[0]?.result, 0)
   ask({ prefix: 'config-key get', key: 'escaped' })
   ask({ prefix: 'config-key dump' })
   ask({ prefix: 'auth get-or-create', entity: 'client.new', caps: ['mon', 'allow r'], format: 'json' })
@@ -72,7 +72,7 @@ const logIn = (recording: Recording, quorum: SimulatedQuorum): readonly Buffer[]
       ...quorum.stampOf(quorum.mon(0)),
       entropy: randomBytes(32),
     })
-    return known(
+    return expectDefined(
       effects.find((effect) => effect._tag === 'AuthReplyReady'),
       'a reply',
     ).reply
@@ -80,7 +80,7 @@ const logIn = (recording: Recording, quorum: SimulatedQuorum): readonly Buffer[]
   const entityName = { type: ENTITY_TYPE.client, id: 'given' }
   const credentials = {
     entityName,
-    key: known(GIVEN[0], 'a key'),
+    key: expectDefined(GIVEN[0], 'a key'),
     globalId: 0n,
     oldTicket: undefined,
     wantedServices: 0x25,
@@ -139,7 +139,7 @@ describe('the recording of a quorum that handles secrets', () => {
     ]
     randomness = lives.flatMap(({ events }) => events.map(({ entropy }) => entropy.subarray(0, 8)))
     const recordings = lives.map((life) => new Recording(life, { stepsPerFile: 1 }))
-    sessionSecrets = logIn(known(recordings[0], 'the leader'), quorum)
+    sessionSecrets = logIn(expectDefined(recordings[0], 'the leader'), quorum)
     files = recordings.map((recording) => recording.files())
     all = Buffer.concat(files.flat())
   })

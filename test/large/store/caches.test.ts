@@ -20,7 +20,7 @@ import {
   type Transaction,
   transactionOf,
 } from '../../../src/store/transaction.ts'
-import { missOf } from '../../../src/store/unread.ts'
+import { catchMiss } from '../../../src/store/read-error.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { Random } from '../../../tools/harness/random.ts'
 import { withAsync } from '../../unit/store/with-async.ts'
@@ -74,9 +74,9 @@ const anyRead = (random: Random): ((view: StoreView) => unknown) => {
 }
 
 describe('a store with full caches and late loads', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'caches-'))
+  const directory = mkdtempSync(join(tmpdir(), 'caches-'))
 
-  after(() => rmSync(folder, { recursive: true }))
+  after(() => rmSync(directory, { recursive: true }))
 
   const open = async (path: string, held: (() => void)[]): Promise<Kv> => {
     const library = await rocksdbLibrary()
@@ -89,7 +89,7 @@ describe('a store with full caches and late loads', () => {
     for (let seed = 1; seed <= SEEDS; seed++) {
       const random = new Random(seed)
       const held: (() => void)[] = []
-      const kv = await open(join(folder, String(seed)), held)
+      const kv = await open(join(directory, String(seed)), held)
       let view = StoreView.over(kv.disk)
       let model = StoreView.empty
       let loading = 0
@@ -109,10 +109,10 @@ describe('a store with full caches and late loads', () => {
       order(20)
       await write(1)
       await right(kv.compact)
-      kv.readsWait(false)
+      kv.setBlockingReads(false)
       for (let step = 0; step < STEPS; step++) {
         const read = anyRead(random)
-        const miss = missOf(() =>
+        const miss = catchMiss(() =>
           assert.deepEqual(read(view), read(model), `seed ${seed}, step ${step}: ${read.toString()}`),
         )
         counts[miss === undefined ? 'shown' : 'missed']++
@@ -126,7 +126,7 @@ describe('a store with full caches and late loads', () => {
           if (unwritten.length > 1) counts.overtaken++
           await write(1)
         }
-        if (random.chance(0.002)) for (let i = 0; i < FILLERS; i++) missOf(() => view.get('c', String(i)))
+        if (random.chance(0.002)) for (let i = 0; i < FILLERS; i++) catchMiss(() => view.get('c', String(i)))
         for (const end of held.splice(0, random.below(3))) end()
         await nextTurn()
       }

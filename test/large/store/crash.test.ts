@@ -12,11 +12,11 @@ const ROUNDS = 6
 const ALIVE_MS_MAX = 120
 
 describe('rocks-kv under SIGKILL', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'rocks-crash-'))
-  const path = join(folder, 'store.db')
+  const directory = mkdtempSync(join(tmpdir(), 'rocks-crash-'))
+  const path = join(directory, 'store.db')
 
   after(() => {
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   // Kills the writer some time after its first acknowledgement; returns the last number that it acknowledged.

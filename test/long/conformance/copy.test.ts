@@ -1,6 +1,6 @@
 /** Traces of quorums in which monitors copy stores, and crash during the copy. */
 import { equal, ok } from 'node:assert/strict'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { putU64, transactionOf } from '../../../src/store/transaction.ts'
 import { electionAdapter, electionLines } from '../../../conformance/election/adapter.ts'
 import { paxosAdapter } from '../../../conformance/paxos/adapter.ts'
@@ -20,7 +20,7 @@ const conform = (perNode: readonly (readonly TraceLine[])[]): void => {
 }
 
 const countOf = (perNode: readonly (readonly TraceLine[])[], action: string): number =>
-  known(perNode[VICTIM], 'lines of the victim').filter((line) => line.action === action).length
+  expectDefined(perNode[VICTIM], 'lines of the victim').filter((line) => line.action === action).length
 
 describe('a trace of a monitor that copies a store', () => {
   it('conforms when the monitor dies repeatedly while it copies the whole store', () => {

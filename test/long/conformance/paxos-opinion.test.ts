@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { PaxosCheck } from '../../../conformance/paxos/check.ts'
 import { paxosAdapter } from '../../../conformance/paxos/adapter.ts'
-import { paxosOpinion, type PaxosOpinion } from '../../../conformance/paxos/opinion.ts'
+import { checkTraceWithTlc, type TlcTraceResult } from '../../../conformance/paxos/tlc-check.ts'
 import { trimsOf } from '../../../conformance/paxos/trims.ts'
 import { readTrace } from '../../../src/cli/read-trace.ts'
 import type { TraceLine } from '../../../src/trace/line.ts'
@@ -12,15 +12,15 @@ import { walk } from '../../../conformance/trace/walk.ts'
 import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
 import { FULL, TracedQuorum } from '../../unit/conformance/traced-quorum.ts'
 
-const FOLDER = join(import.meta.dirname, '../../../traces/leader-and-peon-killed')
+const DIRECTORY = join(import.meta.dirname, '../../../traces/leader-and-peon-killed')
 const NAMES = ['a', 'b', 'c']
 /** Enough lines for the first quorum of the trace and its commits. */
 const LINES = 120
 
 const rankOf = new Map(NAMES.map((name, at) => [name, at]))
 
-const ask = async (lines: readonly TraceLine[]): Promise<PaxosOpinion> => {
-  const opinion = await paxosOpinion(lines, rankOf)
+const ask = async (lines: readonly TraceLine[]): Promise<TlcTraceResult> => {
+  const opinion = await checkTraceWithTlc(lines, rankOf)
   ok(E.isRight(opinion), E.isLeft(opinion) ? opinion.left : '')
   return opinion.right
 }
@@ -37,7 +37,7 @@ describe('the model checker', function () {
       this.skip()
     }
     for (const name of NAMES) {
-      const lines = await readTrace(join(FOLDER, `${name}.trace.ndjson`))
+      const lines = await readTrace(join(DIRECTORY, `${name}.trace.ndjson`))
       ok(E.isRight(lines), E.isLeft(lines) ? lines.left : '')
       perNode.push(lines.right)
     }

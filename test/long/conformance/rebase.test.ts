@@ -8,14 +8,14 @@ import {
   type WorldBounds,
 } from '../../../conformance/election/world.ts'
 import { worldText } from '../../../conformance/election/text.ts'
-import { baseOf, shift } from '../../../conformance/election/rebase.ts'
+import { epochBaseOf, lowerEpochs } from '../../../conformance/election/rebase.ts'
 import { simulate } from '../../../conformance/election/simulate.ts'
 import { equalScores } from '../../../src/election/scores.ts'
 
 /** The possible steps of a world: each action and its resulting world, with epochs lowered by `base`. */
 const behaviour = (world: ElectionWorld, base: number): readonly string[] =>
   movesOf(world, [equalScores(world.mon.length)])
-    .map((move) => `${JSON.stringify(move)}\t${worldText(shift(applyMove(world, move), base))}`)
+    .map((move) => `${JSON.stringify(move)}\t${worldText(lowerEpochs(applyMove(world, move), base))}`)
     .sort()
 
 /** Every world that is reachable within the bounds. */
@@ -44,9 +44,9 @@ describe('rebased epochs', () => {
     const bounds = { size: 3, maxEpoch: 4, maxQueue: 1, maxWrites: 1, maxTroubles: 1 }
     let checked = 0
     for (const [at, world] of worldsOf(bounds).entries()) {
-      if (at % SAMPLED !== 0 || baseOf(shift(world, -2)) < 2) continue
+      if (at % SAMPLED !== 0 || epochBaseOf(lowerEpochs(world, -2)) < 2) continue
       checked++
-      deepEqual(behaviour(shift(world, -2), 2), behaviour(world, 0))
+      deepEqual(behaviour(lowerEpochs(world, -2), 2), behaviour(world, 0))
     }
     ok(checked > 200, `only ${checked} worlds have no empty store`)
   })
@@ -56,9 +56,9 @@ describe('rebased epochs', () => {
       const { world } = simulate(seed, 3, 400)
       for (const far of [2, 10, 1_000_000]) {
         if (world.disk.includes(0)) continue
-        deepEqual(behaviour(shift(world, -far), far), behaviour(world, 0))
+        deepEqual(behaviour(lowerEpochs(world, -far), far), behaviour(world, 0))
       }
-      equal(baseOf(shift(world, baseOf(world))), 0)
+      equal(epochBaseOf(lowerEpochs(world, epochBaseOf(world))), 0)
     }
   })
 })

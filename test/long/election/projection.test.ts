@@ -20,7 +20,7 @@ import { electionArrows } from '../../../src/report/chart.ts'
 import { electionMachine } from '../../../src/election/machine.ts'
 import { electionStep } from '../../../src/election/step.ts'
 import { changedSpec } from '../../../conformance/graph/changed-spec.ts'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
 
 const BOUNDS: WorldBounds = { size: 3, maxEpoch: 4, maxQueue: 2, maxWrites: 1, maxTroubles: 1 }
@@ -68,7 +68,7 @@ describe('the election and its specification', function () {
       graphs.push(await electionGraph(bounds))
     for (const graph of graphs) ok(E.isRight(graph), E.isLeft(graph) ? graph.left : '')
     const [first, ...others] = graphs.flatMap((graph) => (E.isRight(graph) ? [graph.right] : []))
-    long = known(first, 'the first graph')
+    long = expectDefined(first, 'the first graph')
     ;[alone = long, tiny = long, disallowed = long, disputed = long, pair = long] = others
   })
 
@@ -170,7 +170,7 @@ describe('the election and its specification', function () {
       'MonElection.tla',
       'IN  [mon |-> [NoVote(Bump(s, e)) EXCEPT !.mode = "leader", !.scores = NoScores,',
       'IN  [mon |-> [NoVote(Bump(s, e)) EXCEPT !.mode = "peon", !.scores = NoScores,',
-      (folder) => electionGraph(TINY, folder),
+      (directory) => electionGraph(TINY, directory),
     )
     const { onlyInChart, onlyInGraph } = arrowDifference(
       electionArrows(electionMachine),

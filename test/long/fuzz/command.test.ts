@@ -16,7 +16,7 @@ import { fuzz, FUZZ_FACTOR, mutate } from '../../unit/fuzz/runs.ts'
 
 const COMMANDS_PER_CLUSTER = 150
 /** A megabyte usually takes about 500 ms, or 2 s if it is full of capabilities. A quadratic algorithm takes minutes. */
-const ANSWER_CPU_MS_MAX = 30_000
+const REPLY_CPU_MS_MAX = 30_000
 
 const CRUSH_CHANGES = [
   '{"prefix":"osd crush weight-set create-compat"}',
@@ -39,17 +39,17 @@ describe('a monitor that is sent commands', function () {
     const message = kind === 'MCommand' ? { _tag: kind, ...body } : { _tag: kind, version: 0n, ...body }
     monitor.receive(connection, encodeMessage(message, { tid: 1n }))
     assert.deepEqual(monitor.errors, [], cmd.join('').slice(0, 2000))
-    const answers = monitor.sent.filter((sent) => sent.connection === connection)
-    assert.equal(answers.length, 1, `one answer to ${cmd.join('').slice(0, 2000)}`)
+    const replies = monitor.sent.filter((sent) => sent.connection === connection)
+    assert.equal(replies.length, 1, `one answer to ${cmd.join('').slice(0, 2000)}`)
   }
 
   before(() => {
     monitor = new LoneMonitor()
     connection = monitor.connect(adminPeer(9999))
     send('MMonCommand', ['{"prefix":"osd getcrushmap"}'], Buffer.alloc(0))
-    const [answer] = monitor.sent
-    assert.ok(answer?.message._tag === 'MMonCommandAck')
-    crushmap = answer.message.data
+    const [reply] = monitor.sent
+    assert.ok(reply?.message._tag === 'MMonCommandAck')
+    crushmap = reply.message.data
     for (const command of [
       '{"prefix":"osd pool create","pool":"mypool","pg_num":8}',
       '{"prefix":"osd new","uuid":"00000000-0000-0000-0000-0000000000aa"}',
@@ -99,7 +99,7 @@ describe('a monitor that is sent commands', function () {
         const tookMs = cpuMsOf(() => {
           send(kind, [text], Buffer.alloc(0))
         })
-        assert.ok(tookMs < ANSWER_CPU_MS_MAX, `${tookMs.toFixed(0)} ms for ${text.slice(0, 100)}`)
+        assert.ok(tookMs < REPLY_CPU_MS_MAX, `${tookMs.toFixed(0)} ms for ${text.slice(0, 100)}`)
       }
   })
 

@@ -6,11 +6,12 @@ import { type Measured, OPERATIONS } from '../../unit/monitor/kept-bytes.ts'
 
 const N = 15
 /** Remembered replies expire, but later than this test ends. */
-const ANSWER_BYTES_MAX = 500
+const REPLY_BYTES_MAX = 500
 /** Short lists that fill up, such as the last lines of the log and the slowest requests. */
 const FILLING_BYTES_MAX = 300_000
 /** Small buffers of which there is one for each monitor or service, so they may stay in Node's pool. */
-const SINGLE_VIEWS = /peerFeatureMaps|toldFeatures|leaseNote|digestHealth|mgrClient\.session\.config|nvmeofgw/
+const SINGLE_VIEWS =
+  /peerFeatureMaps|reportedFeatures|leaseNote|digestHealth|mgrClient\.session\.config|nvmeofgw/
 /** Less than this would mean that the states were not freed. */
 const STATE_BYTES_MIN = 100_000
 /** Optimized code holds objects, and the collector drops unused code, both at times that a test cannot know. */
@@ -43,7 +44,7 @@ describe(`a leader and a peon retain no more memory after ${10 * N} operations t
     it(name, async () => {
       const few = await measure(name, N)
       const many = await measure(name, 10 * N)
-      const allowed = FILLING_BYTES_MAX + ANSWER_BYTES_MAX * (many.answers - few.answers)
+      const allowed = FILLING_BYTES_MAX + REPLY_BYTES_MAX * (many.answers - few.answers)
       assert.ok(
         many.bytes > STATE_BYTES_MIN && many.bytes - few.bytes <= allowed,
         `${few.bytes} bytes, then ${many.bytes}`,

@@ -1,7 +1,7 @@
 /** Two monitors exchange thousands of messages through a network that cuts connection after connection. */
 import assert from 'node:assert/strict'
 import { setTimeout as pause } from 'node:timers/promises'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { entityAddr, portOf } from '../../../src/codec/type/entity-addr.ts'
 import type { ConnectionId } from '../../../src/net/contract.ts'
@@ -38,7 +38,7 @@ const monBehindRelay = async (num: bigint, mode: Mode): Promise<readonly [TestPe
   const random = new Random(Number(num) + 1)
   // Some connections are cut during their handshake, most of them later.
   const cuts = Array.from({ length: CUTS }, () => 200 + random.below(random.chance(0.2) ? 1500 : 400_000))
-  const relay = await startRelay(portOf(known(peer.messenger.addrs[0], 'an address')), cuts)
+  const relay = await startRelay(portOf(expectDefined(peer.messenger.addrs[0], 'an address')), cuts)
   peer.messenger.setAddrs([entityAddr('msgr2', '127.0.0.1', relay.port)])
   return [peer, relay]
 }

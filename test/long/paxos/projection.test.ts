@@ -153,7 +153,7 @@ describe('Paxos and its specification', function () {
       'MonPaxos.tla',
       'ELSE Step([s EXCEPT !.mode = "peon.active", !.lease',
       'ELSE Step([s EXCEPT !.mode = "peon.updating", !.lease',
-      (folder) => paxosGraph(TINY, folder),
+      (directory) => paxosGraph(TINY, directory),
     )
     const { onlyInChart, onlyInGraph } = arrowDifference(
       paxosArrows(paxosMachine),

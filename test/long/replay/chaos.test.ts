@@ -8,10 +8,10 @@ import { chaosRun } from '../../../tools/replay/chaos.ts'
 describe('real processes under random faults', () => {
   for (const seed of [1, 2])
     it(`replay to the hashes that they recorded, with seed ${seed}`, async () => {
-      const folder = mkdtempSync(join(tmpdir(), 'recording-'))
-      const { stepCount } = await chaosRun(seed, folder)
+      const directory = mkdtempSync(join(tmpdir(), 'recording-'))
+      const { stepCount } = await chaosRun(seed, directory)
       assert.ok(stepCount > 100, `only ${stepCount} steps`)
       // Kept after a failure, whose message names it.
-      rmSync(folder, { recursive: true })
+      rmSync(directory, { recursive: true })
     })
 })

@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict'
 import type { Point } from '../../../tools/sim/coverage.ts'
-import { endure } from '../../../tools/sim/fault-run.ts'
+import { runWithFaults } from '../../../tools/sim/fault-run.ts'
 import { WORLD_KINDS, type WorldKind, worldOf } from '../../../tools/sim/world.ts'
 
 const ROUNDS = 20
@@ -40,7 +40,7 @@ const WORLDS: Readonly<Record<WorldKind, Runs>> = {
 
 /** Makes one run, and gives what it has reached. */
 const reachedIn = async (kind: WorldKind, seed: number): Promise<readonly string[]> => {
-  const { replies, cluster } = await endure(worldOf(kind, seed), WORLDS[kind].rounds ?? ROUNDS)
+  const { replies, cluster } = await runWithFaults(worldOf(kind, seed), WORLDS[kind].rounds ?? ROUNDS)
   assert.ok(replies > 10, `only ${replies} requests were answered`)
   if (kind === 'lease') assert.ok(cluster.mons.every(({ state }) => state.lease.rule === 'strict'))
   return [...cluster.coverage.reached]

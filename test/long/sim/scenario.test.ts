@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { Random } from '../../../tools/harness/random.ts'
 import type { Point } from '../../../tools/sim/coverage.ts'
-import { endure, FaultRun } from '../../../tools/sim/fault-run.ts'
+import { runWithFaults, FaultRun } from '../../../tools/sim/fault-run.ts'
 import type { FaultName } from '../../../tools/sim/fault.ts'
 import { LARGE_OPTIONS } from '../../../tools/sim/large-writes.ts'
 import { drawLimits } from '../../../tools/sim/limits.ts'
@@ -38,7 +38,7 @@ describe('a simulated cluster with small limits', function () {
           limits,
           options: { ...LARGE_OPTIONS, mon_sync_timeout: '2' },
         }
-        const { cluster } = await endure({ simulation, faults: [fault], requests: 1, ...more }, 1)
+        const { cluster } = await runWithFaults({ simulation, faults: [fault], requests: 1, ...more }, 1)
         missing = missing.filter((point) => !cluster.coverage.reached.has(point))
       }
     })
@@ -52,7 +52,7 @@ describe('a simulated cluster with small limits', function () {
         stepped: ({ name }, _, effects, event) =>
           steps.push(`${name} ${event.awakeMs} ${event._tag} ${effects.length}`),
       })
-      await endure(world, 3, run)
+      await runWithFaults(world, 3, run)
       return steps
     }
     const first = await stepsOf(1)

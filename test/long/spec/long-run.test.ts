@@ -10,20 +10,20 @@ import manifest from '../../../spec/manifest.json' with { type: 'json' }
 
 describe('a long run of a model @nightly', function () {
   this.timeout(0) // Bounded by states or steps, however busy the machine is.
-  const folder = mkdtempSync(join(tmpdir(), 'long-run-'))
+  const directory = mkdtempSync(join(tmpdir(), 'long-run-'))
 
   before(async function () {
     if (E.isLeft(await tla2toolsJar())) this.skip()
   })
 
-  after(() => rmSync(folder, { recursive: true }))
+  after(() => rmSync(directory, { recursive: true }))
 
   const sit = (
     models: string,
     minutes: number,
     workers: number,
   ): readonly [status: number | null, output: string] => {
-    const options = ['--minutes', `${minutes}`, '--workers', `${workers}`, '--folder', folder]
+    const options = ['--minutes', `${minutes}`, '--workers', `${workers}`, '--folder', directory]
     const { status, stdout } = spawnSync(process.execPath, [
       '--import=tsx',
       'spec/long-run.ts',

@@ -7,7 +7,7 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { openKv } from '../../../src/node/open-kv.ts'
 import { Random } from '../../../tools/harness/random.ts'
 import { entriesAfter } from '../../unit/store/crash-key.ts'
@@ -47,12 +47,12 @@ const momentsIn = (trace: string): { readonly log: string; readonly moments: rea
     running.delete(thread)
   }
   assert.equal(logs.size, 1, 'the transactions fit into one log')
-  return { log: known([...logs][0], 'a log'), moments }
+  return { log: expectDefined([...logs][0], 'a log'), moments }
 }
 
 describe('a store after a power failure', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'power-failure-'))
-  const [path, copy, trace] = ['store.db', 'copy.db', 'trace'].map((name) => join(folder, name)) as [
+  const directory = mkdtempSync(join(tmpdir(), 'power-failure-'))
+  const [path, copy, trace] = ['store.db', 'copy.db', 'trace'].map((name) => join(directory, name)) as [
     string,
     string,
     string,
@@ -86,7 +86,7 @@ describe('a store after a power failure', () => {
     assert.equal(recorded.moments.length, (2 * TRANSACTIONS) / 3)
   })
 
-  after(() => rmSync(folder, { recursive: true }))
+  after(() => rmSync(directory, { recursive: true }))
 
   /** What follows the synced part: nothing, a part of the next writes, or that and a block which the disk has not written. */
   const ends: Readonly<Record<string, (unsynced: Buffer, random: Random) => Buffer>> = {

@@ -17,10 +17,10 @@ const SUITES = {
 }
 
 describe('tests that CI runs twice', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'twice-'))
-  const at = (name: string): string => join(folder, name)
+  const directory = mkdtempSync(join(tmpdir(), 'twice-'))
+  const at = (name: string): string => join(directory, name)
   after(() => {
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   const run = (

@@ -31,8 +31,8 @@ describe(PAGE, () => {
   })
 
   it('adds a command that passes its test', () => {
-    for (const folder of ['src', 'test/unit', 'tools/harness'])
-      cpSync(folder, join(copy, folder), { recursive: true })
+    for (const directory of ['src', 'test/unit', 'tools/harness'])
+      cpSync(directory, join(copy, directory), { recursive: true })
     const steps = [...readFileSync(PAGE, 'utf8').matchAll(STEP)]
     assert.equal(steps.length, 4)
     for (const [, path = '', kind, text = ''] of steps) {

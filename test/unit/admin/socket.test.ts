@@ -4,12 +4,12 @@ import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:f
 import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { askAdminSocket } from '../../../src/admin/client.ts'
+import { queryAdminSocket } from '../../../src/admin/client.ts'
 import type { AdminReply, AdminRequest } from '../../../src/admin/protocol.ts'
 import { listenAdminSocket, type AdminSocket } from '../../../src/admin/socket.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'asok-'))
-const path = join(folder, 'ceph-mon.a.asok')
+const directory = mkdtempSync(join(tmpdir(), 'asok-'))
+const path = join(directory, 'ceph-mon.a.asok')
 
 // Sends the chunks one after the other; returns the whole reply, or undefined when the server closes without one.
 const exchange = (...pieces: readonly Buffer[]): Promise<Buffer | undefined> =>
@@ -27,10 +27,10 @@ const exchange = (...pieces: readonly Buffer[]): Promise<Buffer | undefined> =>
   })
 
 const payload = async (...pieces: readonly Buffer[]): Promise<string> => {
-  const answer = await exchange(...pieces)
-  assert.ok(answer !== undefined)
-  assert.equal(answer.readUInt32BE(0), answer.length - 4)
-  return answer.subarray(4).toString()
+  const reply = await exchange(...pieces)
+  assert.ok(reply !== undefined)
+  assert.equal(reply.readUInt32BE(0), reply.length - 4)
+  return reply.subarray(4).toString()
 }
 
 const text = (string: string): Buffer => Buffer.from(string)
@@ -57,7 +57,7 @@ describe('the admin socket', () => {
     await server.close()
   })
   after(() => {
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   it('accepts JSON that ends in a newline or in byte 0', async () => {
@@ -134,10 +134,10 @@ describe('the admin socket', () => {
   })
 
   it('replies to the client function, which fails when there is no socket', async () => {
-    const answer = await askAdminSocket(path, { prefix: 'version', format: 'json' })()
-    assert.ok(E.isRight(answer))
-    assert.equal(answer.right.toString(), 'did version')
-    const nobody = await askAdminSocket(join(folder, 'nobody'), { prefix: 'version' })()
+    const reply = await queryAdminSocket(path, { prefix: 'version', format: 'json' })()
+    assert.ok(E.isRight(reply))
+    assert.equal(reply.right.toString(), 'did version')
+    const nobody = await queryAdminSocket(join(directory, 'nobody'), { prefix: 'version' })()
     assert.ok(E.isLeft(nobody))
   })
 })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { utimeOfMs } from '../../../src/codec/type/utime.ts'
 import { encoded } from '../../../src/codec/writer.ts'
@@ -21,7 +21,7 @@ import { AUTH_METHOD, CON_MODE } from '../../../src/auth/contract.ts'
 import { calcClientServerChallenge } from '../../../src/auth/crypto.ts'
 import { generateKey } from '../../../src/auth/crypto-key.ts'
 import { MON_ENTITY, rotateServices } from '../../../src/auth/key-server.ts'
-import { RESULT } from '../../../src/auth/refusal.ts'
+import { AUTH_ERRNO } from '../../../src/auth/refusal.ts'
 import {
   authenticate,
   CLIENT_ADMIN,
@@ -79,8 +79,8 @@ describe('a client that authenticates', () => {
       [...secrets.tickets.keys()].sort((a, b) => a - b),
       [ENTITY_TYPE.mon, ENTITY_TYPE.mds, ENTITY_TYPE.osd, ENTITY_TYPE.mgr, ENTITY_TYPE.auth],
     )
-    assert.equal(known(secrets.tickets.get(ENTITY_TYPE.osd), 'osd ticket').validity.sec, 3600)
-    assert.equal(known(secrets.tickets.get(ENTITY_TYPE.auth), 'auth ticket').validity.sec, 259200)
+    assert.equal(expectDefined(secrets.tickets.get(ENTITY_TYPE.osd), 'osd ticket').validity.sec, 3600)
+    assert.equal(expectDefined(secrets.tickets.get(ENTITY_TYPE.auth), 'auth ticket').validity.sec, 259200)
   })
 
   it('gets no ticket for a service without keys, such as clients', () => {
@@ -121,26 +121,26 @@ describe('a client is refused', () => {
 
   it('with EACCES when its key is wrong', () => {
     const key = generateKey(entropyFor('other'), 'key', utimeOfMs(NOW))
-    assert.equal(refusedWith(SERVER, credentialsOf(ENTRIES.ADMIN, { key })), RESULT.EACCES)
+    assert.equal(refusedWith(SERVER, credentialsOf(ENTRIES.ADMIN, { key })), AUTH_ERRNO.EACCES)
   })
 
   it('with EACCES when it is unknown', () => {
     const entityName = { type: ENTITY_TYPE.client, id: 'nobody' }
-    assert.equal(refusedWith(SERVER, credentialsOf(ENTRIES.ADMIN, { entityName })), RESULT.EACCES)
+    assert.equal(refusedWith(SERVER, credentialsOf(ENTRIES.ADMIN, { entityName })), AUTH_ERRNO.EACCES)
   })
 
   it('with EACCES when it has no monitor capability, or one that does not parse', () => {
-    assert.equal(refusedWith(SERVER, credentialsOf(ENTRIES.NO_MON_CAP)), RESULT.EACCES)
-    assert.equal(refusedWith(SERVER, credentialsOf(ENTRIES.BAD_MON_CAP)), RESULT.EACCES)
+    assert.equal(refusedWith(SERVER, credentialsOf(ENTRIES.NO_MON_CAP)), AUTH_ERRNO.EACCES)
+    assert.equal(refusedWith(SERVER, credentialsOf(ENTRIES.BAD_MON_CAP)), AUTH_ERRNO.EACCES)
   })
 
   it('with EACCES when it claims a global id without a ticket, or one that differs from its ticket', () => {
     const { secrets } = authenticate(SERVER, credentialsOf(ENTRIES.MGR))
     const oldTicket = secrets.tickets.get(ENTITY_TYPE.auth)
-    assert.equal(refusedWith(SERVER, credentialsOf(ENTRIES.MGR, { globalId: 4099n })), RESULT.EACCES)
+    assert.equal(refusedWith(SERVER, credentialsOf(ENTRIES.MGR, { globalId: 4099n })), AUTH_ERRNO.EACCES)
     assert.equal(
       refusedWith(SERVER, credentialsOf(ENTRIES.MGR, { globalId: 4102n, oldTicket })),
-      RESULT.EACCES,
+      AUTH_ERRNO.EACCES,
     )
   })
 
@@ -148,7 +148,7 @@ describe('a client is refused', () => {
     const { secrets } = authenticate(SERVER, credentialsOf(ENTRIES.MGR))
     const late = NOW + 6 * 72 * HOUR_MS
     const { data } = SERVER.keys
-    const rotating = known(
+    const rotating = expectDefined(
       rotateServices(data.rotating, SERVER.options, utimeOfMs(late), entropyFor('late')),
       'rotated keys',
     )
@@ -157,30 +157,30 @@ describe('a client is refused', () => {
       globalId: secrets.globalId,
       oldTicket: secrets.tickets.get(ENTITY_TYPE.auth),
     })
-    assert.equal(refusedWith(rotated, reclaim, late), RESULT.EACCES)
+    assert.equal(refusedWith(rotated, reclaim, late), AUTH_ERRNO.EACCES)
   })
 
   it('with EINVAL when it presents a ticket but claims no global id', () => {
     const { secrets } = authenticate(SERVER, credentialsOf(ENTRIES.MGR))
     const oldTicket = secrets.tickets.get(ENTITY_TYPE.auth)
-    assert.equal(refusedWith(SERVER, credentialsOf(ENTRIES.MGR, { oldTicket })), RESULT.EINVAL)
+    assert.equal(refusedWith(SERVER, credentialsOf(ENTRIES.MGR, { oldTicket })), AUTH_ERRNO.EINVAL)
   })
 
   it('with EACCES when it replays a response to an earlier challenge', () => {
     const client = entityClient(credentialsOf(ENTRIES.ADMIN), BOTH, entropyFor('client'))
     const request = { peerType: ENTITY_TYPE.client, ...client.request }
     const first = startAuth(SERVER, request, event)
-    const answer = client.more(moreReply(first.reply).payload)
-    assert(E.isRight(answer))
+    const reply = client.more(moreReply(first.reply).payload)
+    assert(E.isRight(reply))
     const second = startAuth(SERVER, request, { now: NOW, entropy: entropyFor('another event') })
-    const attempt = known(second.attempt, 'the second attempt')
-    assert.equal(refusal(continueAuth(SERVER, attempt, answer.right.payload, event).reply), RESULT.EACCES)
+    const attempt = expectDefined(second.attempt, 'the second attempt')
+    assert.equal(refusal(continueAuth(SERVER, attempt, reply.right.payload, event).reply), AUTH_ERRNO.EACCES)
   })
 
   it('with EIO when the auth service has no keys', () => {
     const { data } = SERVER.keys
     const keyless = { ...SERVER, keys: { ...SERVER.keys, data: { ...data, rotating: new Map() } } }
-    assert.equal(refusedWith(keyless, credentialsOf(ENTRIES.ADMIN)), RESULT.EIO)
+    assert.equal(refusedWith(keyless, credentialsOf(ENTRIES.ADMIN)), AUTH_ERRNO.EIO)
   })
 
   it('with EOPNOTSUPP and the allowed methods when its method is not allowed', () => {
@@ -189,7 +189,7 @@ describe('a client is refused', () => {
     assert.deepEqual(reply, {
       _tag: 'AuthBadMethod',
       method: AUTH_METHOD.none,
-      result: RESULT.EOPNOTSUPP,
+      result: AUTH_ERRNO.EOPNOTSUPP,
       allowedMethods: [AUTH_METHOD.cephx],
       allowedModes: BOTH,
     })
@@ -199,7 +199,7 @@ describe('a client is refused', () => {
     const crcOnly = withOptions({ monServiceModes: [CON_MODE.crc] })
     const client = entityClient(credentialsOf(ENTRIES.ADMIN), [CON_MODE.secure], entropyFor('client'))
     const { reply } = startAuth(crcOnly, { peerType: ENTITY_TYPE.client, ...client.request }, event)
-    assert.equal(refusal(reply), RESULT.EOPNOTSUPP)
+    assert.equal(refusal(reply), AUTH_ERRNO.EOPNOTSUPP)
   })
 
   it('without a reply before the first quorum, and when no global id is left', () => {
@@ -214,7 +214,7 @@ describe('a client is refused', () => {
 })
 
 describe('a client older than secure global ids', () => {
-  const legacyAnswer = (server: AuthServer, globalId: bigint): ReturnType<typeof continueAuth> => {
+  const legacyReply = (server: AuthServer, globalId: bigint): ReturnType<typeof continueAuth> => {
     const claim = {
       entityName: CLIENT_ADMIN,
       globalId,
@@ -236,16 +236,16 @@ describe('a client older than secure global ids', () => {
   }
 
   it('may reclaim its global id without a ticket only if the option allows it', () => {
-    const done = doneReply(legacyAnswer(SERVER, 77n).reply)
+    const done = doneReply(legacyReply(SERVER, 77n).reply)
     assert.equal(done.identity.globalIdStatus, 'RECLAIM_INSECURE')
     assert.equal(
-      refusal(legacyAnswer(withOptions({ allowInsecureGlobalIdReclaim: false }), 77n).reply),
-      RESULT.EACCES,
+      refusal(legacyReply(withOptions({ allowInsecureGlobalIdReclaim: false }), 77n).reply),
+      AUTH_ERRNO.EACCES,
     )
   })
 
   it('has the status NEW_NOT_EXPOSED when its global id is new', () => {
-    assert.equal(doneReply(legacyAnswer(SERVER, 4099n).reply).identity.globalIdStatus, 'NEW_NOT_EXPOSED')
+    assert.equal(doneReply(legacyReply(SERVER, 4099n).reply).identity.globalIdStatus, 'NEW_NOT_EXPOSED')
   })
 })
 
@@ -272,7 +272,7 @@ describe('a peer monitor', () => {
 
   it('is refused with EACCES when its key is wrong', () => {
     const other = generateKey(entropyFor('other'), 'key', utimeOfMs(NOW))
-    assert.equal(refusal(converse(SERVER, monClient(other), ENTITY_TYPE.mon).step.reply), RESULT.EACCES)
+    assert.equal(refusal(converse(SERVER, monClient(other), ENTITY_TYPE.mon).step.reply), AUTH_ERRNO.EACCES)
   })
 
   it('is refused with EACCES when it repeats an authorizer made for an earlier challenge', () => {
@@ -282,20 +282,20 @@ describe('a peer monitor', () => {
     const more = client.more(moreReply(first.reply).payload)
     assert(E.isRight(more))
     const second = startAuth(SERVER, request, { now: NOW, entropy: entropyFor('another event') })
-    const attempt = known(second.attempt, 'the second attempt')
-    assert.equal(refusal(continueAuth(SERVER, attempt, more.right.payload, event).reply), RESULT.EACCES)
-    assert.equal(refusal(continueAuth(SERVER, attempt, request.payload, event).reply), RESULT.EACCES)
+    const attempt = expectDefined(second.attempt, 'the second attempt')
+    assert.equal(refusal(continueAuth(SERVER, attempt, more.right.payload, event).reply), AUTH_ERRNO.EACCES)
+    assert.equal(refusal(continueAuth(SERVER, attempt, request.payload, event).reply), AUTH_ERRNO.EACCES)
   })
 
   it("is refused with EACCES when it presents a client's mon ticket instead", () => {
     const { secrets } = authenticate(SERVER, credentialsOf(ENTRIES.ADMIN))
-    const ticket = known(secrets.tickets.get(ENTITY_TYPE.mon), 'mon ticket')
+    const ticket = expectDefined(secrets.tickets.get(ENTITY_TYPE.mon), 'mon ticket')
     const client = authorizerClient(ticket, secrets.globalId, BOTH, entropyFor('mon'))
-    assert.equal(refusal(converse(SERVER, client, ENTITY_TYPE.mon).step.reply), RESULT.EACCES)
+    assert.equal(refusal(converse(SERVER, client, ENTITY_TYPE.mon).step.reply), AUTH_ERRNO.EACCES)
   })
 
   it('is refused with EACCES when it connects as a client', () => {
-    assert.equal(refusal(converse(SERVER, monClient(), ENTITY_TYPE.client).step.reply), RESULT.EACCES)
+    assert.equal(refusal(converse(SERVER, monClient(), ENTITY_TYPE.client).step.reply), AUTH_ERRNO.EACCES)
   })
 })
 
@@ -321,6 +321,6 @@ describe('method none', () => {
 
   it('refuses cephx with EOPNOTSUPP', () => {
     const client = entityClient(credentialsOf(ENTRIES.ADMIN), BOTH, entropyFor('client'))
-    assert.equal(refusal(converse(open, client, ENTITY_TYPE.client).step.reply), RESULT.EOPNOTSUPP)
+    assert.equal(refusal(converse(open, client, ENTITY_TYPE.client).step.reply), AUTH_ERRNO.EOPNOTSUPP)
   })
 })

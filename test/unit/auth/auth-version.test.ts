@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { flow } from 'fp-ts/lib/function.js'
-import { known } from '../../../src/base/assert.ts'
-import { finished } from '../../../src/base/work.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
+import { finishWork } from '../../../src/base/work.ts'
 import { decodeWhole } from '../../../src/codec/reader.ts'
 import { ENTITY_TYPE, printEntityName } from '../../../src/codec/type/entity-name.ts'
 import { incrementalOf, keyServerIncrementalOf } from '../../../src/auth/auth-incremental.ts'
@@ -25,8 +25,8 @@ import { entropyFor } from './cluster.ts'
 
 const applyAuthVersion = (state: AuthVersion, version: bigint, value: Buffer) =>
   applyAuthVersions(state, version, [value])
-const authFullBytes = flow(authFullWork, finished)
-const authIncrementalsBytes = flow(authIncrementalsWork, finished)
+const authFullBytes = flow(authFullWork, finishWork)
+const authIncrementalsBytes = flow(authIncrementalsWork, finishWork)
 
 const right = <L, A>(either: E.Either<L, A>): A => {
   assert(E.isRight(either), E.isLeft(either) ? JSON.stringify(either.left) : '')
@@ -74,7 +74,10 @@ describe('the first versions of the auth service', () => {
 
   it('equal those of a real monitor, except for the random keys', () => {
     const real = afterFirst()
-    const first = known(real.keys.rotating.get(ENTITY_TYPE.auth)?.secrets.get(1n), 'the first auth key')
+    const first = expectDefined(
+      real.keys.rotating.get(ENTITY_TYPE.auth)?.secrets.get(1n),
+      'the first auth key',
+    )
     const now = { ...first.expiration, sec: first.expiration.sec - 259200 }
     const keyring = withoutMonKey(right(parseKeyring(fixture('auth/fresh-keyring'))))
     const changes = initialChanges(keyring, DEFAULT_AUTH_OPTIONS, now, entropyFor('mkfs'))

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { capsProblem } from '../../../src/auth/cap/caps-syntax.ts'
+import { capsSyntaxError } from '../../../src/auth/cap/caps-syntax.ts'
 
 // What `ceph auth get-or-create client.x SERVICE TEXT` of 16.2.15 accepted.
 const ACCEPTED: readonly (readonly [service: string, text: string])[] = [
@@ -91,17 +91,17 @@ const REFUSED: readonly (readonly [service: string, text: string, words: string]
 describe('syntax of capabilities', () => {
   for (const [service, text] of ACCEPTED)
     it(`${service} '${text}' is accepted`, () => {
-      assert.equal(capsProblem(service, text), undefined)
+      assert.equal(capsSyntaxError(service, text), undefined)
     })
 
   for (const [service, text, words] of REFUSED)
     it(`${service} '${text}' is refused with Ceph's error message`, () => {
-      assert.equal(capsProblem(service, text), words)
+      assert.equal(capsSyntaxError(service, text), words)
     })
 
   it('only monitor capabilities are checked when validation is off', () => {
-    assert.equal(capsProblem('osd', 'alow', false), undefined)
-    assert.equal(capsProblem('foo', 'allow r', false), undefined)
-    assert.notEqual(capsProblem('mon', 'alow', false), undefined)
+    assert.equal(capsSyntaxError('osd', 'alow', false), undefined)
+    assert.equal(capsSyntaxError('foo', 'allow r', false), undefined)
+    assert.notEqual(capsSyntaxError('mon', 'alow', false), undefined)
   })
 })

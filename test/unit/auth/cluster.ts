@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { inspect } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { utimeOfMs } from '../../../src/codec/type/utime.ts'
 import { type EntityName, ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { type AuthServer, type AuthStep, continueAuth, startAuth } from '../../../src/auth/auth-server.ts'
@@ -47,7 +47,7 @@ export const SERVER: AuthServer = {
       version: 2n,
       rotatingVersion: 1n,
       secrets: keyMapOf([ADMIN, OSD, MGR, NO_MON_CAP, BAD_MON_CAP]),
-      rotating: known(
+      rotating: expectDefined(
         rotateServices(new Map(), DEFAULT_AUTH_OPTIONS, utimeOfMs(NOW), entropyFor('rotating')),
         'first rotating keys',
       ),
@@ -80,7 +80,7 @@ export const converse = (
   if (first.reply._tag !== 'AuthReplyMore') return { step: first, client }
   const more = client.more(first.reply.payload)
   assert(E.isRight(more), 'our client refuses our challenge')
-  const attempt = known(first.attempt, 'an attempt to continue')
+  const attempt = expectDefined(first.attempt, 'an attempt to continue')
   const event = { now, entropy: entropyFor('continue') }
   return { step: continueAuth(server, attempt, more.right.payload, event), client: more.right.next }
 }

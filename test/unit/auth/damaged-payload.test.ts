@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import fc from 'fast-check'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { continueAuth, startAuth } from '../../../src/auth/auth-server.ts'
 import { entityClient, monAuthorizerClient } from '../../../src/auth/cephx/client.ts'
 import { AUTH_METHOD, CON_MODE } from '../../../src/auth/contract.ts'
-import { RESULT } from '../../../src/auth/refusal.ts'
+import { AUTH_ERRNO } from '../../../src/auth/refusal.ts'
 import { converse, credentialsOf, entropyFor, ENTRIES, NOW, SERVER } from './cluster.ts'
 import { doneReply, moreReply, refusal } from './handshake.ts'
 
@@ -27,7 +27,7 @@ describe('damaged payloads', () => {
     const first = startAuth(SERVER, { peerType: ENTITY_TYPE.client, ...client.request }, event)
     const more = client.more(moreReply(first.reply).payload)
     assert(E.isRight(more))
-    const attempt = known(first.attempt, 'an attempt')
+    const attempt = expectDefined(first.attempt, 'an attempt')
     // u16 type, u8 version, two u64. The old ticket and the wanted services follow; the proof does not cover them.
     const proof = more.right.payload.subarray(3, 19)
     for (let bit = 0; bit < proof.length * 8; bit++) {
@@ -36,7 +36,7 @@ describe('damaged payloads', () => {
         flipped(proof, bit),
         more.right.payload.subarray(19),
       ])
-      assert.equal(refusal(continueAuth(SERVER, attempt, payload, event).reply), RESULT.EACCES)
+      assert.equal(refusal(continueAuth(SERVER, attempt, payload, event).reply), AUTH_ERRNO.EACCES)
     }
   })
 
@@ -50,7 +50,7 @@ describe('damaged payloads', () => {
     const first = startAuth(SERVER, { peerType: ENTITY_TYPE.mon, ...client.request }, event)
     const more = client.more(moreReply(first.reply).payload)
     assert(E.isRight(more))
-    const attempt = known(first.attempt, 'an attempt')
+    const attempt = expectDefined(first.attempt, 'an attempt')
     let refused = 0
     for (let bit = 0; bit < more.right.payload.length * 8; bit++) {
       const { reply } = continueAuth(SERVER, attempt, flipped(more.right.payload, bit), event)
@@ -77,7 +77,7 @@ describe('damaged payloads', () => {
     const attempts = starts.map((payload, i) => {
       const peerType = i === 0 ? ENTITY_TYPE.client : ENTITY_TYPE.mon
       const request = { peerType, method: AUTH_METHOD.cephx, modes: BOTH, payload }
-      return known(startAuth(SERVER, request, event).attempt, 'an attempt')
+      return expectDefined(startAuth(SERVER, request, event).attempt, 'an attempt')
     })
     const base = fc.constantFrom(...starts, more.right.payload)
     const damaged = fc.oneof(

@@ -1,6 +1,6 @@
 /** Which types of keys entities may log in with, and which types of keys they receive. */
 import assert from 'node:assert/strict'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { CRYPTO_TYPE } from '../../../src/codec/type/crypto-type.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { utimeOfMs } from '../../../src/codec/type/utime.ts'
@@ -26,7 +26,7 @@ const serverWith = (auth: EntityAuth, service: number, allowed: readonly number[
   const data = {
     ...SERVER.keys.data,
     secrets: keyMapOf([{ ...ADMIN, auth }]),
-    rotating: known(rotating, 'rotating keys'),
+    rotating: expectDefined(rotating, 'rotating keys'),
   }
   return { ...SERVER, options, keys: { ...SERVER.keys, data } }
 }
@@ -92,14 +92,14 @@ describe('types of keys', () => {
     const keyring = keyMapOf([{ ...MON, auth: { ...MON.auth, key: inFile } }])
     const secrets = keyMapOf([{ ...MON, auth: { ...MON.auth, key: committed } }])
     const keys = { data: { ...SERVER.keys.data, secrets }, keyring }
-    const answerTo = (key: EntityAuth['key'], isMonKeyCommitted: boolean): string => {
+    const replyTo = (key: EntityAuth['key'], isMonKeyCommitted: boolean): string => {
       const server = { ...SERVER, keys, options: { ...SERVER.options, isMonKeyCommitted } }
       const event = { now: NOW, entropy: entropyFor('mon') }
       const client = monAuthorizerClient(key, [CON_MODE.secure], 3600, event)
       return converse(server, client, ENTITY_TYPE.mon).step.reply._tag
     }
-    assert.deepEqual([answerTo(committed, true), answerTo(inFile, true)], ['AuthDone', 'AuthBadMethod'])
-    assert.deepEqual([answerTo(committed, false), answerTo(inFile, false)], ['AuthBadMethod', 'AuthDone'])
+    assert.deepEqual([replyTo(committed, true), replyTo(inFile, true)], ['AuthDone', 'AuthBadMethod'])
+    assert.deepEqual([replyTo(committed, false), replyTo(inFile, false)], ['AuthBadMethod', 'AuthDone'])
   })
 
   it('a monitor can create an authorizer for a manager with service keys of either type', () => {

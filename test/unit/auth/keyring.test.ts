@@ -6,7 +6,7 @@ import { NO_KEY, parseCryptoKey, printCryptoKey } from '../../../src/auth/crypto
 import { capsMapOf, type KeyMap, keyMapOf } from '../../../src/auth/entity-auth.ts'
 import { parseKeyring, printKeyring } from '../../../src/auth/keyring.ts'
 import { keyringBytes } from './keyring-bytes.ts'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { utimeOfMs } from '../../../src/codec/type/utime.ts'
 
 const KEY = 'AQBNkgNr1NgxNBAA8utvm3oz719xHkFgaDzKuw=='
@@ -181,7 +181,7 @@ describe('a keyring', () => {
 
 describe('a key as text', () => {
   it('is 28 bytes in base64, and is read back', () => {
-    const key = known(parseCryptoKey(KEY), 'a key')
+    const key = expectDefined(parseCryptoKey(KEY), 'a key')
     assert.deepEqual([key.type, key.secret.length], [1, 16])
     assert.equal(printCryptoKey(key), KEY)
     assert.equal(printCryptoKey(NO_KEY), 'AAAAAAAAAAAAAAAA')

@@ -7,7 +7,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { continueAuth, startAuth } from '../../../src/auth/auth-server.ts'
 import { entityClient } from '../../../src/auth/cephx/client.ts'
 import { CON_MODE } from '../../../src/auth/contract.ts'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { portOf } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { listeningPeer, testPeer, until } from '../net/loopback.ts'
@@ -56,7 +56,7 @@ describe('a login', () => {
     assert.ok(E.isRight(proof))
     const counts = cryptoCalls(() => {
       startAuth(SERVER, events, { now: NOW, entropy: Buffer.from(hello) })
-      const attempt = known(first.attempt, 'an attempt')
+      const attempt = expectDefined(first.attempt, 'an attempt')
       const done = continueAuth(SERVER, attempt, proof.right.payload, { now: NOW, entropy: last })
       assert.equal(done.reply._tag, 'AuthDone')
     })
@@ -67,7 +67,7 @@ describe('a login', () => {
   it('takes the monitor five writes to its socket', async () => {
     const mon = await listeningPeer({ type: 'mon', num: 0n, mode: 'secure' })
     const client = testPeer({ type: 'client', mode: 'secure' })
-    const port = portOf(known(mon.messenger.addrs[0], 'an address'))
+    const port = portOf(expectDefined(mon.messenger.addrs[0], 'an address'))
     // eslint-disable-next-line @typescript-eslint/unbound-method -- it is called with the socket as `this`.
     const { write } = Socket.prototype
     let writes = 0

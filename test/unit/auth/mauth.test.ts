@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import fc from 'fast-check'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { Reader } from '../../../src/codec/reader.ts'
 import { type EntityName, ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { utimeOfMs } from '../../../src/codec/type/utime.ts'
@@ -22,7 +22,7 @@ import { AUTH_METHOD, type AuthIdentity } from '../../../src/auth/contract.ts'
 import { calcClientServerChallenge, readSealedBlob, USAGE } from '../../../src/auth/crypto.ts'
 import { handleMAuth, type MAuthOutcome } from '../../../src/auth/mauth.ts'
 import { ALLOW_ALL } from '../../../src/auth/cap/mon-cap.ts'
-import { RESULT } from '../../../src/auth/refusal.ts'
+import { AUTH_ERRNO } from '../../../src/auth/refusal.ts'
 import { decodeRotatingSecrets } from '../../../src/auth/rotating-secrets.ts'
 import {
   buildTicketBlob,
@@ -71,7 +71,10 @@ const rotatingRequest = Buffer.from([0x00, 0x04])
 
 const adminSession = (): { auth: ServiceTicket; globalId: bigint } => {
   const { secrets } = authenticate(SERVER, credentialsOf(ENTRIES.ADMIN))
-  return { auth: known(secrets.tickets.get(ENTITY_TYPE.auth), 'auth ticket'), globalId: secrets.globalId }
+  return {
+    auth: expectDefined(secrets.tickets.get(ENTITY_TYPE.auth), 'auth ticket'),
+    globalId: secrets.globalId,
+  }
 }
 
 describe('MAuth', () => {
@@ -93,15 +96,15 @@ describe('MAuth', () => {
   it('replies with EACCES and an empty list when no requested service has keys', () => {
     const { auth, globalId } = adminSession()
     const outcome = ask(CLIENT_ADMIN, ticketRequest(auth, globalId, 0x08))
-    assert.equal(outcome.result, RESULT.EACCES)
+    assert.equal(outcome.result, AUTH_ERRNO.EACCES)
     const r = new Reader(outcome.payload)
-    assert.equal(decodeResponseHeader(r).status, RESULT.EACCES)
+    assert.equal(decodeResponseHeader(r).status, AUTH_ERRNO.EACCES)
     assert.equal(r.remaining, 5)
   })
 
   it("replies with EACCES to an authorizer with another's global id", () => {
     const { auth, globalId } = adminSession()
-    assert.equal(ask(CLIENT_ADMIN, ticketRequest(auth, globalId + 3n, 0x35)).result, RESULT.EACCES)
+    assert.equal(ask(CLIENT_ADMIN, ticketRequest(auth, globalId + 3n, 0x35)).result, AUTH_ERRNO.EACCES)
   })
 
   it('returns tickets only to a client that presents its own auth ticket', () => {
@@ -109,14 +112,18 @@ describe('MAuth', () => {
     const { globalId } = secrets
     for (const [service, ticket] of secrets.tickets) {
       const { result, refused } = ask(CLIENT_ADMIN, ticketRequest(ticket, globalId, 0x35))
-      assert.equal(result, service === ENTITY_TYPE.auth ? 0 : RESULT.EACCES, `ticket for service ${service}`)
+      assert.equal(
+        result,
+        service === ENTITY_TYPE.auth ? 0 : AUTH_ERRNO.EACCES,
+        `ticket for service ${service}`,
+      )
       assert.equal(refused?.kind, service === ENTITY_TYPE.auth ? undefined : 'BadAuthorizer')
     }
-    const auth = known(secrets.tickets.get(ENTITY_TYPE.auth), 'auth ticket')
-    assert.equal(ask(MGR_X, ticketRequest(auth, globalId, 0x35)).result, RESULT.EACCES)
+    const auth = expectDefined(secrets.tickets.get(ENTITY_TYPE.auth), 'auth ticket')
+    assert.equal(ask(MGR_X, ticketRequest(auth, globalId, 0x35)).result, AUTH_ERRNO.EACCES)
     const other = { ...identityOf(CLIENT_ADMIN), globalId: globalId + 1n }
     const asked = handleMAuth(other, AUTH_METHOD.cephx, ticketRequest(auth, globalId, 0x35), context)
-    assert.equal(asked.result, RESULT.EACCES)
+    assert.equal(asked.result, AUTH_ERRNO.EACCES)
   })
 
   it('refuses a ticket encrypted with the key that monitors share', () => {
@@ -129,7 +136,7 @@ describe('MAuth', () => {
         { now: context.now, entropy: context.entropy, label: 'shared', keyType: sessionKey.type },
       )
       const ticket = { ...info, sessionKey, ticket: buildTicketBlob({ ...info, sessionKey }) }
-      assert.equal(ask(CLIENT_ADMIN, ticketRequest(ticket, 4099n, 0x35)).result, RESULT.EACCES)
+      assert.equal(ask(CLIENT_ADMIN, ticketRequest(ticket, 4099n, 0x35)).result, AUTH_ERRNO.EACCES)
     }
   })
 
@@ -143,14 +150,14 @@ describe('MAuth', () => {
   })
 
   it('has no rotating keys for clients', () => {
-    assert.equal(ask(CLIENT_ADMIN, rotatingRequest).result, RESULT.EACCES)
+    assert.equal(ask(CLIENT_ADMIN, rotatingRequest).result, AUTH_ERRNO.EACCES)
   })
 
   describe('renews the auth ticket', () => {
     const { secrets, step } = authenticate(SERVER, credentialsOf(ENTRIES.ADMIN))
     const { identity } = doneReply(step.reply)
-    const old = known(secrets.tickets.get(ENTITY_TYPE.auth), 'auth ticket')
-    const challenge = known(identity.serverChallenge, 'the challenge of the handshake')
+    const old = expectDefined(secrets.tickets.get(ENTITY_TYPE.auth), 'auth ticket')
+    const challenge = expectDefined(identity.serverChallenge, 'the challenge of the handshake')
     const renewal = (shown: ServiceTicket['ticket'], otherKeys: number): Buffer =>
       encoded((w) => {
         w.u16(CEPHX_GET_AUTH_SESSION_KEY)
@@ -174,7 +181,7 @@ describe('MAuth', () => {
       const auth = readTicketReply(r, ENTRIES.ADMIN.auth.key, oldKeys)
       assert(E.isRight(auth))
       assert.equal(r.blob().length, 0)
-      const sessionKey = known(auth.right[0], 'an auth ticket').sessionKey
+      const sessionKey = expectDefined(auth.right[0], 'an auth ticket').sessionKey
       const others = readTicketReply(new Reader(r.blob()), sessionKey, new Map())
       assert(E.isRight(others))
       assert.equal(others.right.length, 3)
@@ -182,19 +189,22 @@ describe('MAuth', () => {
     })
 
     it('only for a client that presents it, on the connection that received the challenge', () => {
-      assert.equal(renew(identity, renewal(NO_TICKET, 0x35)).result, RESULT.EACCES)
-      assert.equal(renew({ ...identity, globalId: 4102n }, renewal(old.ticket, 0x35)).result, RESULT.EACCES)
+      assert.equal(renew(identity, renewal(NO_TICKET, 0x35)).result, AUTH_ERRNO.EACCES)
+      assert.equal(
+        renew({ ...identity, globalId: 4102n }, renewal(old.ticket, 0x35)).result,
+        AUTH_ERRNO.EACCES,
+      )
       assert.equal(
         renew({ ...identity, serverChallenge: 1n }, renewal(old.ticket, 0x35)).result,
-        RESULT.EACCES,
+        AUTH_ERRNO.EACCES,
       )
-      assert.equal(renew(identityOf(CLIENT_ADMIN), renewal(old.ticket, 0x35)).result, RESULT.EACCES)
+      assert.equal(renew(identityOf(CLIENT_ADMIN), renewal(old.ticket, 0x35)).result, AUTH_ERRNO.EACCES)
     })
   })
 
   it('replies with EPERM to a truncated request and EINVAL to an unknown one', () => {
-    assert.equal(ask(OSD_0, Buffer.from([4])).result, RESULT.EPERM)
-    assert.equal(ask(OSD_0, Buffer.from([0, 9])).result, RESULT.EINVAL)
+    assert.equal(ask(OSD_0, Buffer.from([4])).result, AUTH_ERRNO.EPERM)
+    assert.equal(ask(OSD_0, Buffer.from([0, 9])).result, AUTH_ERRNO.EINVAL)
   })
 
   it('replies with an empty payload under method none', () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { AUTH_METHOD, CON_MODE } from '../../../src/auth/contract.ts'
 import {
-  advertisedFor,
+  advertisedMethodsAndModes,
   type AuthOptions,
   DEFAULT_AUTH_OPTIONS,
   methodsForType,
@@ -40,8 +40,11 @@ describe('authentication options', () => {
   })
 
   it('advertise the cluster methods and modes only to monitors and managers', () => {
-    assert.deepEqual(advertisedFor(OPTIONS, ENTITY_TYPE.mgr), { methods: [2], modes: [secure, crc] })
-    assert.deepEqual(advertisedFor(OPTIONS, ENTITY_TYPE.osd), { methods: [1], modes: [crc] })
+    assert.deepEqual(advertisedMethodsAndModes(OPTIONS, ENTITY_TYPE.mgr), {
+      methods: [2],
+      modes: [secure, crc],
+    })
+    assert.deepEqual(advertisedMethodsAndModes(OPTIONS, ENTITY_TYPE.osd), { methods: [1], modes: [crc] })
   })
 
   it("let the peer's preference decide among the modes that are allowed", () => {

@@ -1,7 +1,7 @@
 /** What the operator is told about a refused client. What the client is told is tested in auth-server.test.ts. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { utimeOfMs } from '../../../src/codec/type/utime.ts'
 import { encoded } from '../../../src/codec/writer.ts'
@@ -45,7 +45,10 @@ const LATE = NOW + 6 * 72 * 3600_000
 const rotated = ((): AuthServer => {
   const { data } = SERVER.keys
   const rotating = rotateServices(data.rotating, SERVER.options, utimeOfMs(LATE), entropyFor('late'))
-  return { ...SERVER, keys: { ...SERVER.keys, data: { ...data, rotating: known(rotating, 'new keys') } } }
+  return {
+    ...SERVER,
+    keys: { ...SERVER.keys, data: { ...data, rotating: expectDefined(rotating, 'new keys') } },
+  }
 })()
 
 const refusedBy = (server: AuthServer, client: AuthClient, peerType: number): AuthStep['refused'] =>
@@ -98,7 +101,7 @@ describe('a refused client is reported to the operator', () => {
   })
 
   it('when its ticket has an unknown key or cannot be decrypted', () => {
-    const { ticket, ...rest } = known(reclaim().oldTicket, 'a ticket')
+    const { ticket, ...rest } = expectDefined(reclaim().oldTicket, 'a ticket')
     const shown = (changes: Partial<typeof ticket>): EntityCredentials =>
       reclaim({ oldTicket: { ...rest, ticket: { ...ticket, ...changes } } })
     assert.match(
@@ -153,7 +156,7 @@ describe('a refused client is reported to the operator', () => {
     assert.equal(start(client.request.payload.subarray(0, 9))?.why, 'truncated entity name or global_id')
     const first = startAuth(SERVER, { peerType: ENTITY_TYPE.client, ...client.request }, EVENT)
     const more = (payload: Buffer): AuthStep['refused'] =>
-      continueAuth(SERVER, known(first.attempt, 'an attempt'), payload, EVENT).refused
+      continueAuth(SERVER, expectDefined(first.attempt, 'an attempt'), payload, EVENT).refused
     assert.equal(more(Buffer.from([0]))?.why, 'truncated proof')
     assert.equal(more(Buffer.from([0, 1, 0]))?.why, 'malformed proof')
     assert.equal(more(Buffer.from([0, 2]))?.why, 'unexpected request 512 instead of a proof')
@@ -176,7 +179,7 @@ describe('a refused monitor is reported to the operator', () => {
   it('when its key is not the one that monitors share', () => {
     assert.match(String(why(monClient(OTHER_KEY))), /^invalid authorizer: /)
     const { secrets } = authenticate(SERVER, credentialsOf(ENTRIES.ADMIN))
-    const ticket = known(secrets.tickets.get(ENTITY_TYPE.mon), 'mon ticket')
+    const ticket = expectDefined(secrets.tickets.get(ENTITY_TYPE.mon), 'mon ticket')
     assert.equal(
       why(authorizerClient(ticket, secrets.globalId, BOTH, entropyFor('mon'))),
       'invalid authorizer: its ticket is sealed with key 2 of service mon, not with the key that all monitors share',
@@ -193,7 +196,7 @@ describe('a refused monitor is reported to the operator', () => {
     const more = client.more(moreReply(startAuth(SERVER, request, EVENT).reply).payload)
     assert(E.isRight(more))
     const second = startAuth(SERVER, request, { now: NOW, entropy: entropyFor('another event') })
-    const attempt = known(second.attempt, 'the second attempt')
+    const attempt = expectDefined(second.attempt, 'the second attempt')
     const { refused } = continueAuth(SERVER, attempt, more.right.payload, EVENT)
     assert.deepEqual(refused?.entityName, MON_ENTITY)
     assert.equal(refused.why, 'invalid authorizer: it answers a different challenge')
@@ -213,7 +216,7 @@ describe('a session whose tickets are not renewed is reported to the operator', 
   const ticketRequest = (services: number): Buffer =>
     encoded((w) => {
       w.u16(CEPHX_GET_PRINCIPAL_SESSION_KEY)
-      const auth = known(secrets.tickets.get(ENTITY_TYPE.auth), 'auth ticket')
+      const auth = expectDefined(secrets.tickets.get(ENTITY_TYPE.auth), 'auth ticket')
       w.raw(buildAuthorizer(auth, secrets.globalId, 1n, undefined))
       encodeServiceTicketRequest(w, services)
     })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { addSeconds, compareUtime, type Utime, utimeOfMs } from '../../../src/codec/type/utime.ts'
 import { generateKey } from '../../../src/auth/crypto-key.ts'
 import {
@@ -23,7 +23,7 @@ const expirations = ({ secrets }: RotatingSecrets): readonly (readonly [bigint, 
   [...secrets].map(([id, { expiration }]) => [id, expiration.sec - start.sec])
 
 const idAt = (secrets: RotatingSecrets, at: Utime): bigint =>
-  known(currentSecret(secrets, at, TTL), 'a current key').id
+  expectDefined(currentSecret(secrets, at, TTL), 'a current key').id
 
 describe('rotating secrets', () => {
   const first = rotate(NO_SECRETS, start)
@@ -60,9 +60,9 @@ describe('rotating secrets', () => {
   })
 
   it('never give a ticket a longer lifetime than the newest key has left', () => {
-    const secret = known(currentSecret(first, later(2.5 * TTL), TTL), 'a current key')
+    const secret = expectDefined(currentSecret(first, later(2.5 * TTL), TTL), 'a current key')
     assert.equal(secret.ttlSeconds, TTL / 2)
-    assert.equal(known(currentSecret(first, start, TTL), 'a current key').ttlSeconds, TTL)
+    assert.equal(expectDefined(currentSecret(first, start, TTL), 'a current key').ttlSeconds, TTL)
   })
 
   it('have no current key for a service without keys', () => {
@@ -79,8 +79,10 @@ describe('rotating secrets', () => {
           secrets = rotate(secrets, at)
           const list = [...secrets.secrets.values()].map(({ expiration }) => expiration)
           assert.equal(list.length, KEY_ROTATE_NUM)
-          assert(list.every((e, i) => i === 0 || compareUtime(e, known(list[i - 1], 'a predecessor')) > 0))
-          assert(compareUtime(known(list[1], 'the middle one'), at) > 0)
+          assert(
+            list.every((e, i) => i === 0 || compareUtime(e, expectDefined(list[i - 1], 'a predecessor')) > 0),
+          )
+          assert(compareUtime(expectDefined(list[1], 'the middle one'), at) > 0)
           assert.equal(rotate(secrets, at), secrets)
         }
       }),

@@ -4,31 +4,33 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { known } from '../../../src/base/assert.ts'
-import { extractBackup, isOfEngine } from '../../../src/backup/restore/engine-backup.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
+import { extractBackup, isEngineBackup } from '../../../src/backup/restore/engine-backup.ts'
 import { rightOf } from '../../../src/backup/errors.ts'
 import { readManifest } from '../../../src/backup/make/manifest.ts'
-import { cached, cacheDirectories } from '../../../src/node/cache-directory.ts'
+import { cachedPath, cacheDirectories } from '../../../src/node/cache-directory.ts'
 import { openKv } from '../../../src/node/open-kv.ts'
 import { rocksdbLibrary } from '../../../src/node/rocksdb.ts'
-import { FILES, keptNameOf, platformName } from '../../../src/node/rocksdb-file.ts'
+import { FILES, cacheNameOf, platformName } from '../../../src/node/rocksdb-file.ts'
 import { entriesOf } from '../../../tools/harness/store/entries.ts'
 import { right } from '../../../tools/harness/store/right.ts'
 
 describe('a backup in the format of Ceph 21', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'engine-'))
-  const backups = join(folder, 'backups')
+  const directory = mkdtempSync(join(tmpdir(), 'engine-'))
+  const backups = join(directory, 'backups')
 
   /** Makes a database in which `k` has each of the values in turn, and a backup with each. */
   const makeBackups = (values: readonly string[]): void => {
-    const file = known(FILES[platformName()], 'a library for this platform')
-    const library = koffi.load(known(cached(cacheDirectories('rocksdb'), keptNameOf(file)), 'the library'))
+    const file = expectDefined(FILES[platformName()], 'a library for this platform')
+    const library = koffi.load(
+      expectDefined(cachedPath(cacheDirectories('rocksdb'), cacheNameOf(file)), 'the library'),
+    )
     const call = (name: string, result: string, ...args: readonly string[]) =>
       library.func(`rocksdb_${name}`, result, [...args]) as (...values: unknown[]) => bigint
     const options = call('options_create', 'void *')()
     call('options_set_create_if_missing', 'void', 'void *', 'uint8_t')(options, 1)
     const error = Buffer.alloc(8)
-    const db = call('open', 'void *', 'void *', 'str', 'void *')(options, join(folder, 'db'), error)
+    const db = call('open', 'void *', 'void *', 'str', 'void *')(options, join(directory, 'db'), error)
     const engine = call('backup_engine_open', 'void *', 'void *', 'str', 'void *')(options, backups, error)
     const write = call('put', 'void', 'void *', 'void *', 'str', 'size_t', 'str', 'size_t', 'void *')
     const save = call('backup_engine_create_new_backup', 'void', 'void *', 'void *', 'void *')
@@ -45,10 +47,10 @@ describe('a backup in the format of Ceph 21', () => {
     await rocksdbLibrary()
     makeBackups(['first', 'second'])
   })
-  after(() => rmSync(folder, { recursive: true }))
+  after(() => rmSync(directory, { recursive: true }))
 
   const extract = (): ReturnType<ReturnType<typeof extractBackup>> =>
-    extractBackup(backups, join(folder, 'data'))()
+    extractBackup(backups, join(directory, 'data'))()
 
   it('is refused without the keyring of that backup', async () => {
     assert.deepEqual(await extract(), {
@@ -59,8 +61,8 @@ describe('a backup in the format of Ceph 21', () => {
 
   it('becomes a data directory with the newest version', async () => {
     writeFileSync(join(backups, 'keyring.2'), 'key')
-    assert.ok(isOfEngine(backups))
-    const path = join(folder, 'data')
+    assert.ok(isEngineBackup(backups))
+    const path = join(directory, 'data')
     assert.deepEqual(await extract(), { _tag: 'Right', right: path })
     assert.equal(readFileSync(join(path, 'keyring'), 'utf8'), 'key')
     assert.ok(Math.abs(Date.parse(rightOf(await readManifest(path)).made) - Date.now()) < 60_000)

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict'
 import { contentsOf } from '../../../src/backup/contents.ts'
 import { reconcile } from '../../../src/backup/file-systems.ts'
-import { epochOps, type History, historyOf, type Maps, mapsIn } from '../../../src/backup/history.ts'
-import { type Findings, guardsOf, heldOf, joinHistories } from '../../../src/backup/preflight.ts'
+import { epochOps, type History, historyOf, type OsdmapSource, mapsIn } from '../../../src/backup/history.ts'
+import { type Findings, guardsOf, heldBackOsds, joinHistories } from '../../../src/backup/preflight.ts'
 import { renewal } from '../../../src/backup/renew.ts'
 import { Replica } from '../../../src/backup/vault/replica.ts'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { osdIsUp } from '../../../src/map/osd-map/osd-map.ts'
 import { erase, put, putU64, transactionOf } from '../../../src/store/transaction.ts'
 import type { StoreView } from '../../../src/store/view.ts'
@@ -50,7 +50,7 @@ describe('after a restore', () => {
     quorum.until(() => quorum.isQuorum(0))
     quorum.wait(TICKS_MS)
   }
-  const join = (osds: readonly Maps[], acceptLoss = false, own = backup): History =>
+  const join = (osds: readonly OsdmapSource[], acceptLoss = false, own = backup): History =>
     joinHistories({ name: 'the backup', store: own }, osds, acceptLoss)
   const restore = (history: History, findings: Partial<Findings> = {}): void => {
     const order = { names: ['a'], further: [], later: [], isOfVault: false, nowMs: quorum.now }
@@ -59,13 +59,13 @@ describe('after a restore', () => {
       history,
       awaited: [],
       absent: new Map(),
-      held: heldOf(history),
+      held: heldBackOsds(history),
       fsMap: undefined,
       ...findings,
     })
     restart(backup.apply(transactionOf([...[...epochOps(history)].flat(), ...ops])))
   }
-  const onlyNewest = (): Maps => {
+  const onlyNewest = (): OsdmapSource => {
     const all = mapsIn(end, 'osd.0')
     return {
       ...all,
@@ -103,7 +103,7 @@ describe('after a restore', () => {
     const trim = [
       erase('osdmap', '1'),
       erase('osdmap', 'full_1'),
-      put('osdmap', 'full_2', known(end.get('osdmap', 'full_2'), 'map')),
+      put('osdmap', 'full_2', expectDefined(end.get('osdmap', 'full_2'), 'map')),
     ]
     essence.take([...trim, putU64('osdmap', 'first_committed', 2n)])
     assert.equal([...essence.store.keys('osdmap', 'full_')].length, 2)
@@ -131,9 +131,9 @@ describe('after a restore', () => {
 
   it('a gap persists across a further restore, until an OSD with the older maps fills it', () => {
     restore(join([onlyNewest()]))
-    assert.deepEqual(heldOf(join([], false, store())), [1])
+    assert.deepEqual(heldBackOsds(join([], false, store())), [1])
     const history = join([mapsIn(end, 'osd.0')], false, store())
-    assert.deepEqual([history.first, heldOf(history)], [1, []])
+    assert.deepEqual([history.first, heldBackOsds(history)], [1, []])
   })
 
   it('no osdmap is committed until every OSD has reported, across restarts (NoWait, OneConfirms)', () => {
@@ -250,13 +250,18 @@ describe('after a restore', () => {
     ok('fs new', { fs_name: 'home', metadata: 'meta', data: 'data' })
     const poolNames = new Map([...map().poolNames].map(([id, name]) => [id, `my ${name}`]))
     assert.match(
-      reconcile(known(contentsOf(backup).fsMap, 'fsmap'), { ...map(), poolNames }, [], []).notes.join(),
+      reconcile(
+        expectDefined(contentsOf(backup).fsMap, 'fsmap'),
+        { ...map(), poolNames },
+        [],
+        [],
+      ).notes.join(),
       /ceph fs new home 'my meta' 'my data' --force --recover/,
     )
   })
 
   it('the fsmap follows the pools and the ranks of running MDSs', () => {
-    const fsMapOf = (view: StoreView) => known(contentsOf(view).fsMap, 'fsmap')
+    const fsMapOf = (view: StoreView) => expectDefined(contentsOf(view).fsMap, 'fsmap')
     ok('fs new', { fs_name: 'home', metadata: 'meta', data: 'data' })
     assert.match(
       reconcile(fsMapOf(backup), map(), [], []).notes.join(),

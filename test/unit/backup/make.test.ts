@@ -16,7 +16,7 @@ import { join } from 'node:path'
 import { EMPTY_MON_MAP } from '../../../src/map/mon-map/mon-map.ts'
 import type { BackupRequest, BackupOutcome } from '../../../src/monitor/backup/state.ts'
 import { backUp } from '../../../src/backup/make/back-up.ts'
-import { backupName, backupsOf, keptOf } from '../../../src/backup/make/keep.ts'
+import { backupName, backupsOf, backupsToKeep } from '../../../src/backup/make/keep.ts'
 import { openKv } from '../../../src/node/open-kv.ts'
 import type { Kv } from '../../../src/store/kv.ts'
 import { combinedKey } from '../../../src/store/key.ts'
@@ -33,7 +33,7 @@ const HOUR = 60 * MINUTE
 describe('the backups to keep', () => {
   const everyHalfHour = Array.from({ length: 200 }, (_, i) => backupName('a', NOON - i * 30 * MINUTE))
   const kept = (last: number, hourly: number, daily: number): readonly string[] =>
-    keptOf(backupsOf('a', everyHalfHour), { last, hourly, daily }).map(({ name }) => name.slice(2, 18))
+    backupsToKeep(backupsOf('a', everyHalfHour), { last, hourly, daily }).map(({ name }) => name.slice(2, 18))
 
   it('are the newest ones, then one for each hour, then one for each day', () => {
     assert.deepEqual(kept(2, 3, 2), [
@@ -61,14 +61,14 @@ describe('the backups to keep', () => {
 })
 
 describe('a backup', () => {
-  let folder: string
+  let directory: string
   let kv: Kv
-  const target = (): string => join(folder, 'backups')
+  const target = (): string => join(directory, 'backups')
 
   const run = (changes: Partial<BackupRequest> = {}, now = NOON): Promise<BackupOutcome> => {
-    const options = testOptions({ mon_data: join(folder, 'data') })
+    const options = testOptions({ mon_data: join(directory, 'data') })
     const order = {
-      folder: target(),
+      directory: target(),
       make: { unlessSinceMs: Infinity },
       availMin: 0,
       keep: undefined,
@@ -80,14 +80,14 @@ describe('a backup', () => {
     right(kv.commit(transactionOf([put('p', key, bytes('x'))]), { sync: false }))
 
   beforeEach(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'backup-'))
-    mkdirSync(join(folder, 'data'))
-    for (const name of ['keyring', 'kv_backend']) writeFileSync(join(folder, 'data', name), name)
-    kv = await right(openKv(join(folder, 'data', 'store.db'), { create: true }))
+    directory = mkdtempSync(join(tmpdir(), 'backup-'))
+    mkdirSync(join(directory, 'data'))
+    for (const name of ['keyring', 'kv_backend']) writeFileSync(join(directory, 'data', name), name)
+    kv = await right(openKv(join(directory, 'data', 'store.db'), { create: true }))
   })
   afterEach(async () => {
     await kv.close()
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   it('of another cluster in the same directory is not removed', async () => {
@@ -180,14 +180,14 @@ describe('a backup', () => {
       full.failure ?? '',
       /backups: only \d+ % of the disk are free, and mon_backup_min_avail is 100/,
     )
-    writeFileSync(join(folder, 'file'), '')
-    const { failure } = await run({ folder: join(folder, 'file', 'x') })
+    writeFileSync(join(directory, 'file'), '')
+    const { failure } = await run({ directory: join(directory, 'file', 'x') })
     assert.match(failure ?? '', /file\/x: \(20\) Not a directory/)
     await kv.close()
     const closed = await run()
     assert.match(closed.failure ?? '', /is closed$/)
     assert.deepEqual(readdirSync(target()), [])
-    assert.ok(!existsSync(join(folder, 'file', 'x')))
-    assert.ok(E.isLeft(await kv.checkpoint(join(folder, 'x'))()))
+    assert.ok(!existsSync(join(directory, 'file', 'x')))
+    assert.ok(E.isLeft(await kv.checkpoint(join(directory, 'x'))()))
   })
 })

@@ -1,14 +1,19 @@
 /** The refusals that test/interop/daemons/recover.test.ts cannot show with three monitors on one machine. */
 import assert from 'node:assert/strict'
-import { type Consent, type Facts, type Fate, whyNot } from '../../../src/backup/recover/verdict.ts'
+import {
+  type Consent,
+  type RecoveryFacts,
+  type PeerStatus,
+  recoveryRefusal,
+} from '../../../src/backup/recover/verdict.ts'
 
-const DEAD: readonly Fate[] = ['a', 'b', 'c'].map((name) => ({ name, is: 'not running' }))
+const DEAD: readonly PeerStatus[] = ['a', 'b', 'c'].map((name) => ({ name, is: 'not running' }))
 
 const ALL = ['a', 'b', 'c', 'd']
 
-const refusal = (d: Fate, consent: Partial<Consent> = {}, epoch = 7): string => {
+const refusal = (d: PeerStatus, consent: Partial<Consent> = {}, epoch = 7): string => {
   const left = { atMs: 2, confirmedMs: 1, mayHaveWithdrawn: false }
-  const facts: Facts = {
+  const facts: RecoveryFacts = {
     name: 'e',
     version: 50n,
     osdmapEpoch: 7,
@@ -16,12 +21,12 @@ const refusal = (d: Fate, consent: Partial<Consent> = {}, epoch = 7): string => 
     others: [...DEAD, d],
     osdsEpoch: epoch,
   }
-  return whyNot(facts, { lost: [], acceptLoss: false, ...consent }) ?? 'none'
+  return recoveryRefusal(facts, { lost: [], acceptLoss: false, ...consent }) ?? 'none'
 }
 
 describe('the recovery of one of five monitors', () => {
   it('needs the name of a monitor whose machine is silent (OthersReturn)', () => {
-    const d: Fate = { name: 'd', is: 'silent' }
+    const d: PeerStatus = { name: 'd', is: 'silent' }
     assert.match(refusal(d, { acceptLoss: true }), /add --lost d$/)
     assert.match(refusal(d, { lost: ['x'] }), /^--lost x: the other monitors are/)
     assert.equal(refusal(d, { lost: ALL }), 'none')

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { chainsOf } from '../../../src/backup/vault/catalog.ts'
-import { Abandoned, ChainReader, ChainWriter } from '../../../src/backup/vault/chain.ts'
+import { AbandonedTimelineError, ChainReader, ChainWriter } from '../../../src/backup/vault/chain.ts'
 import { withLockObject } from '../../../src/backup/vault/lock-object.ts'
 import type { Place } from '../../../src/backup/vault/place.ts'
 import { FIRST_TIMELINE } from '../../../src/backup/timeline.ts'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { put } from '../../../src/store/transaction.ts'
 import { FSID } from '../../../tools/harness/service/context.ts'
 
@@ -66,14 +66,14 @@ describe('the chains of a vault', () => {
     for (let day = 0; day < 40; day++) {
       await writer.base(FSID, FIRST, [], markOf(day))
       await writer.add([put('kv', `day ${day}`, Buffer.alloc(1))], markOf(day))
-      await writer.tidy(FSID)
+      await writer.removeOldChains(FSID)
     }
     const names = [...objects.keys()]
     assert.equal(names.filter((name) => name.startsWith(OTHER)).length, 1)
     assert.equal(names.filter((name) => name.startsWith(FSID)).length, 2 * (3 + 28))
     assert.match(names[1] ?? '', /2026-01-10T/)
     const keys: string[] = []
-    await new ChainReader(place, [identity]).read(known(chains()[0], 'a chain'), (ops) =>
+    await new ChainReader(place, [identity]).read(expectDefined(chains()[0], 'a chain'), (ops) =>
       keys.push(...ops.map(({ key }) => key)),
     )
     assert.deepEqual(keys, ['day 39'])
@@ -83,7 +83,7 @@ describe('the chains of a vault', () => {
     await started().base(FSID, FIRST, [], markOf(0))
     for (let version = 1; version <= 6; version++)
       await started().base(FSID, [...FIRST, 'a'], [], markOf(0, version))
-    await started().tidy(FSID)
+    await started().removeOldChains(FSID)
     assert.equal(numbers(), '2/6 2/5 2/4 2/3 1/0')
   })
 
@@ -97,7 +97,7 @@ describe('the chains of a vault', () => {
   it('accept no abandoned timeline after a restart, even one that they never followed', async () => {
     await started().base(FSID, [...FIRST, 'a', 'b'], [], markOf(0))
     for (const lineage of [FIRST, [...FIRST, 'a']])
-      await assert.rejects(started().base(FSID, lineage, [], markOf(9)), Abandoned)
+      await assert.rejects(started().base(FSID, lineage, [], markOf(9)), AbandonedTimelineError)
     assert.equal(numbers(), '3/0')
   })
 

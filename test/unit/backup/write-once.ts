@@ -12,7 +12,7 @@ const kv = await right(openKv(join(data, 'store.db'), { create: false }))
 const setup = { options: testOptions({ mon_data: data }), kv, monmap: EMPTY_MON_MAP, keyring: new Map() }
 await backUp(
   setup,
-  { folder: join(target, 'backups'), make: { unlessSinceMs: 0 }, availMin: 0, keep: undefined },
+  { directory: join(target, 'backups'), make: { unlessSinceMs: 0 }, availMin: 0, keep: undefined },
   0,
 )
 await right(kv.close)

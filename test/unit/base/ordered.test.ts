@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { byBytes, sortable, withAll } from '../../../src/base/ordered.ts'
+import { byBytes, byteOrderKey, withAll } from '../../../src/base/ordered.ts'
 import { SharedMap } from '../../../src/base/shared-map.ts'
 import { wireBytes } from '../../../src/base/text.ts'
 
@@ -37,7 +37,7 @@ describe('the byte order of text', () => {
     for (const a of texts)
       for (const b of texts)
         assert.equal(
-          sortable(a) < sortable(b),
+          byteOrderKey(a) < byteOrderKey(b),
           byBytes(a, b) < 0,
           `${JSON.stringify(a)} and ${JSON.stringify(b)}`,
         )

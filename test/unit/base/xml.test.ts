@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { jsonFixed, JsonSections } from '../../../src/base/json.ts'
-import { xmlPieces } from '../../../src/base/xml.ts'
+import { xmlChunks } from '../../../src/base/xml.ts'
 
 const NAMES = {
   root: 'all',
   nameItems: (list: string, parent: string): string => `${parent}-${list}`,
 }
 
-const formatXml = (...args: Parameters<typeof xmlPieces>): string => [...xmlPieces(...args)].join('')
+const formatXml = (...args: Parameters<typeof xmlChunks>): string => [...xmlChunks(...args)].join('')
 
 describe('XML as Ceph prints it', () => {
   it('has an element for each field and for each item of a list, named by the caller', () => {

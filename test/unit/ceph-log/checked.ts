@@ -25,16 +25,16 @@ export const checked = async (
   logs: readonly (readonly string[])[],
   options: CheckOptions = {},
 ): Promise<Checked> => {
-  const folder = mkdtempSync(join(tmpdir(), 'check-logs-'))
+  const directory = mkdtempSync(join(tmpdir(), 'check-logs-'))
   try {
     const files = logs.map((lines, at) => {
-      const file = join(folder, `${at}.log`)
+      const file = join(directory, `${at}.log`)
       writeFileSync(file, `${lines.join('\n')}\n`)
       return file
     })
     const { code, text } = await checkedFiles(files, options)
-    return { code, text: text.replaceAll(`${folder}/`, '') }
+    return { code, text: text.replaceAll(`${directory}/`, '') }
   } finally {
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   }
 }

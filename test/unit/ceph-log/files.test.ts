@@ -38,13 +38,13 @@ const FORMS: Readonly<Record<string, (text: string) => Buffer>> = {
 
 describe('the files of check-logs', () => {
   const [a = [], b = []] = recordedLines('20.2.4').map((lines) => lines.slice(0, LINE_COUNT))
-  let folder: string
+  let directory: string
   let counts: string | undefined
 
   const written = (files: Readonly<Record<string, string | Buffer>>): readonly string[] =>
     Object.entries(files).map(([name, content]) => {
-      writeFileSync(join(folder, name), content)
-      return join(folder, name)
+      writeFileSync(join(directory, name), content)
+      return join(directory, name)
     })
 
   const countsIn = ({ code, text }: Checked): string | undefined => {
@@ -53,12 +53,12 @@ describe('the files of check-logs', () => {
   }
 
   beforeEach(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'check-logs-'))
+    directory = mkdtempSync(join(tmpdir(), 'check-logs-'))
     const plain = written({ a: textOf(a), b: textOf(b) })
     counts ??= countsIn(await checkedFiles(plain))
     for (const file of plain) rmSync(file)
   })
-  afterEach(() => rmSync(folder, { recursive: true }))
+  afterEach(() => rmSync(directory, { recursive: true }))
 
   for (const [title, encode] of Object.entries(FORMS))
     it(`may be ${title}`, async () => {
@@ -92,13 +92,13 @@ describe('the files of check-logs', () => {
   it('are found in a directory, beside the logs of other daemons', async () => {
     rotated()
     written({ 'ceph.audit.log': 'a line\n', 'ceph-osd.0.log.1.xz': Buffer.from('fd377a585a00', 'hex') })
-    mkdirSync(join(folder, 'mon.a'))
-    assert.equal(countsIn(await checkedFiles([folder])), counts)
+    mkdirSync(join(directory, 'mon.a'))
+    assert.equal(countsIn(await checkedFiles([directory])), counts)
   })
 
   it('are found in a directory by their lines, if they have other names', async () => {
     written({ 'first.txt': textOf(a), 'second.txt': textOf(b), notes: 'a line\n' })
-    const said = await checkedFiles([folder])
+    const said = await checkedFiles([directory])
     assert.equal(countsIn(said), counts)
     assert.match(said.text, /notes: no lines of a ceph-mon, left out/)
   })
@@ -106,7 +106,7 @@ describe('the files of check-logs', () => {
   it('are refused with a message that names the remedy', async () => {
     const packed = gzipSync(textOf(a))
     for (const [said, pattern] of [
-      [await checkedFiles([folder]), /has no log of a ceph-mon; name the files/],
+      [await checkedFiles([directory]), /has no log of a ceph-mon; name the files/],
       [await checkedFiles(written({ empty: '' })), /empty: empty; the monitors must log to files/],
       [await checkedFiles(written({ 'cut.gz': packed.subarray(0, -100) })), /cut\.gz: .* cut short .* zcat/],
       [await checkedFiles(written({ 'a.zst': Buffer.from('28b52ffd00', 'hex') })), /a\.zst: .* use unzstd/],

@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 
-const FOLDER = join(import.meta.dirname, '../../fixture/ceph-log')
+const DIRECTORY = join(import.meta.dirname, '../../fixture/ceph-log')
 
 // Only these are kept: other lines may have keys. Of reads that follow each other, one is enough.
 const KEPT =
@@ -13,14 +13,17 @@ export const recordLog = (version: string, name: string, text: string): void => 
   const lines = text.split('\n').filter((line) => KEPT.test(line))
   const isRead = (line = ''): boolean => line.includes(' is_readable = ')
   const kept = lines.filter((line, at) => !isRead(line) || !isRead(lines[at - 1]))
-  mkdirSync(join(FOLDER, version), { recursive: true })
-  writeFileSync(join(FOLDER, version, `mon.${name}.log.gz`), gzipSync(`${kept.join('\n')}\n`, { level: 9 }))
+  mkdirSync(join(DIRECTORY, version), { recursive: true })
+  writeFileSync(
+    join(DIRECTORY, version, `mon.${name}.log.gz`),
+    gzipSync(`${kept.join('\n')}\n`, { level: 9 }),
+  )
 }
 
-export const recordedVersions = (): readonly string[] => readdirSync(FOLDER).sort()
+export const recordedVersions = (): readonly string[] => readdirSync(DIRECTORY).sort()
 
 export const recordedFiles = (version: string): readonly string[] =>
-  ['a', 'b', 'c'].map((name) => join(FOLDER, version, `mon.${name}.log.gz`))
+  ['a', 'b', 'c'].map((name) => join(DIRECTORY, version, `mon.${name}.log.gz`))
 
 /** The lines of each monitor. */
 export const recordedLines = (version: string): readonly (readonly string[])[] =>

@@ -7,11 +7,11 @@ import { readKeyring } from '../../../src/client/keyring-file.ts'
 
 describe('a keyring file', () => {
   it('without a final newline is refused for that reason', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'keyring-'))
-    const path = join(folder, 'keyring')
+    const directory = mkdtempSync(join(tmpdir(), 'keyring-'))
+    const path = join(directory, 'keyring')
     writeFileSync(path, '[mon.]\nkey = AQAAAAAAAAAAABAAAAAAAAAAAAAAAAAAAAAAAA==')
     const read = readKeyring(path)
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
     assert.deepEqual(read, E.left(`${path}: the last line has no line end; add one if the file is complete`))
   })
 })

@@ -7,8 +7,8 @@ import { argumentsOf, type Environment } from '../../../src/client/find-conf.ts'
 import { loadOptions, type LoadedOptions } from '../../../src/client/load-options.ts'
 import { parseMonArguments } from '../../../src/client/mon-arguments.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'load-options-'))
-const confPath = join(folder, 'blue.conf')
+const directory = mkdtempSync(join(tmpdir(), 'load-options-'))
+const confPath = join(directory, 'blue.conf')
 
 const load = (argv: readonly string[], env: Environment = {}): E.Either<string, LoadedOptions> => {
   const args = parseMonArguments(argumentsOf(env, argv))
@@ -29,7 +29,7 @@ describe('loading options', () => {
     )
   })
   after(() => {
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   it('applies the file, then CEPH_ARGS, then the command line', () => {
@@ -55,15 +55,15 @@ describe('loading options', () => {
   })
 
   it('reads the file in the data directory when there is no other', () => {
-    writeFileSync(join(folder, 'config'), '[global]\nmon lease = 4\n')
-    const { options, confPath: path } = loaded(['-i', 'a', '--cluster', 'none', '--mon-data', folder], {
-      HOME: folder,
+    writeFileSync(join(directory, 'config'), '[global]\nmon lease = 4\n')
+    const { options, confPath: path } = loaded(['-i', 'a', '--cluster', 'none', '--mon-data', directory], {
+      HOME: directory,
     })
-    assert.deepEqual([options.float('mon_lease'), path], [4, join(folder, 'config')])
+    assert.deepEqual([options.float('mon_lease'), path], [4, join(directory, 'config')])
   })
 
   it('warns of old section names, which it ignores', () => {
-    const path = join(folder, 'old.conf')
+    const path = join(directory, 'old.conf')
     writeFileSync(path, '[global]\nmon lease = 5\n[osd3]\nhost = x\n[mon0]\nmon lease = 6\n[mon.a]\n[client]')
     const { options, warnings } = loaded(['-i', '0', '-c', path])
     assert.equal(options.float('mon_lease'), 5)
@@ -73,7 +73,7 @@ describe('loading options', () => {
   })
 
   it('takes the key from --keyfile', () => {
-    const path = join(folder, 'key')
+    const path = join(directory, 'key')
     writeFileSync(path, 'AQBDgAxkAAAAABAAu2XZlqkBhmtSRAlRzOTAgQ==\n')
     assert.equal(
       loaded(['-i', 'a', '-c', '/dev/null', '-K', path]).options.string('key'),
@@ -121,7 +121,7 @@ describe('loading options', () => {
   })
 
   it('stops at bad syntax', () => {
-    const bad = join(folder, 'bad.conf')
+    const bad = join(directory, 'bad.conf')
     writeFileSync(bad, '[global\n')
     const result = load(['-i', 'a', '-c', bad])
     assert.ok(E.isLeft(result))

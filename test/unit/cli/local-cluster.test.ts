@@ -14,12 +14,12 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { loadOptions } from '../../../src/client/load-options.ts'
-import { storeRemedy } from '../../../src/launch/make-daemons.ts'
+import { storeRemedy } from '../../../src/launch/create-daemons.ts'
 import { saveSettings } from '../../../src/launch/settings.ts'
 import {
   createCluster,
   findCluster,
-  settleCluster,
+  relocateCluster,
   socketProblem,
 } from '../../../src/launch/local-cluster.ts'
 
@@ -44,26 +44,26 @@ describe('a new cluster in a directory', () => {
   })
 
   it('leaves no files behind when it cannot be written completely', () => {
-    const folder = join(parent, 'half')
-    mkdirSync(join(folder, 'monmap'), { recursive: true })
-    assert.ok(E.isLeft(createCluster(folder, 1, 3300)))
-    assert.deepEqual(readdirSync(folder), ['monmap'])
+    const directory = join(parent, 'half')
+    mkdirSync(join(directory, 'monmap'), { recursive: true })
+    assert.ok(E.isLeft(createCluster(directory, 1, 3300)))
+    assert.deepEqual(readdirSync(directory), ['monmap'])
   })
 
   it('quotes non-ASCII values in ceph.conf: when it is new, moved, changed, or written by an earlier release', () => {
-    const [former, folder] = [join(parent, 'jürgen x'), join(parent, 'ø')]
-    const conf = join(folder, 'ceph.conf')
+    const [former, directory] = [join(parent, 'jürgen x'), join(parent, 'ø')]
+    const conf = join(directory, 'ceph.conf')
     const unquoted = (path: string) => readFileSync(path, 'utf8').match(/^[^"\n]*\P{ASCII}.*/gmu)
     assert.ok(E.isRight(createCluster(former, 1, 3300)))
     assert.equal(unquoted(join(former, 'ceph.conf')), null)
-    renameSync(former, folder)
-    const cluster = findCluster(folder)
+    renameSync(former, directory)
+    const cluster = findCluster(directory)
     assert.ok(E.isRight(cluster) && cluster.right !== undefined)
-    assert.deepEqual(settleCluster(cluster.right), E.right(former))
+    assert.deepEqual(relocateCluster(cluster.right), E.right(former))
     assert.equal(unquoted(conf), null)
     const text = readFileSync(conf, 'utf8')
     writeFileSync(conf, text.replaceAll('"', ''))
-    assert.deepEqual(settleCluster(cluster.right), E.right(undefined))
+    assert.deepEqual(relocateCluster(cluster.right), E.right(undefined))
     assert.equal(readFileSync(conf, 'utf8'), text)
     assert.ok(E.isRight(saveSettings(conf, [['crash_dir', '/"é" #1']])))
     assert.match(readFileSync(conf, 'utf8'), /^crash_dir = ".*"$/m)
@@ -72,7 +72,7 @@ describe('a new cluster in a directory', () => {
     const { options } = loaded.right
     assert.deepEqual(
       [options.string('mon_data'), options.string('crash_dir')],
-      [join(folder, 'mon.a'), '/"é" #1'],
+      [join(directory, 'mon.a'), '/"é" #1'],
     )
   })
 
@@ -105,15 +105,15 @@ describe('a new cluster in a directory', () => {
   })
 
   it('uses the data in its new location after it was moved', () => {
-    const [former, folder] = [join(parent, 'former'), join(parent, 'moved')]
+    const [former, directory] = [join(parent, 'former'), join(parent, 'moved')]
     assert.ok(E.isRight(createCluster(former, 1, 3300)))
-    renameSync(former, folder)
-    const cluster = findCluster(folder)
+    renameSync(former, directory)
+    const cluster = findCluster(directory)
     assert.ok(E.isRight(cluster) && cluster.right !== undefined)
-    assert.deepEqual(settleCluster(cluster.right), E.right(former))
-    const conf = readFileSync(join(folder, 'ceph.conf'), 'utf8')
+    assert.deepEqual(relocateCluster(cluster.right), E.right(former))
+    const conf = readFileSync(join(directory, 'ceph.conf'), 'utf8')
     assert.equal(conf.includes(former), false)
     assert.match(conf, /^mon data = \S+\/moved\/mon\.\$id$/m)
-    assert.deepEqual(settleCluster(cluster.right), E.right(undefined))
+    assert.deepEqual(relocateCluster(cluster.right), E.right(undefined))
   })
 })

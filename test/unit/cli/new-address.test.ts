@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { isLocalIp, newAddrs } from '../../../src/cli/new-address.ts'
 import { type EntityAddrvec, parseAddrvec, printAddrvec } from '../../../src/codec/type/entity-addr.ts'
 import { Options } from '../../../src/config/options.ts'
 
 const IDENTITY = { cluster: 'ceph', type: 'mon', id: 'a', host: 'h', pid: 1, home: '/' }
 const at = (ip: string, port = 3300): EntityAddrvec =>
-  known(parseAddrvec(`[v2:${ip}:${port},v1:${ip}:${port + 3489}]`), 'addresses')
+  expectDefined(parseAddrvec(`[v2:${ip}:${port},v1:${ip}:${port + 3489}]`), 'addresses')
 const OLD = '192.0.2.1'
 const [NEW, OTHER, PEER] = ['198.51.100.1', '198.51.100.9', '198.51.100.2']
 

@@ -9,24 +9,24 @@ const TRIED = [20, 22, 24, 26]
 const UNTRIED = 28
 
 describe('the options with which Node.js is started', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'node-options-'))
-  const node = join(folder, 'node')
+  const directory = mkdtempSync(join(tmpdir(), 'node-options-'))
+  const node = join(directory, 'node')
 
   before(() => {
-    mkdirSync(join(folder, 'bin'))
+    mkdirSync(join(directory, 'bin'))
     // The script reads the test's files instead of the kernel's.
-    const script = readFileSync('bin/ceph-mon', 'utf8').replace(/\/(proc|sys)\//g, `${folder}$&`)
-    writeFileSync(join(folder, 'bin/ceph-mon'), script, { mode: 0o755 })
-    mkdirSync(join(folder, 'dist/cli'), { recursive: true })
-    writeFileSync(join(folder, 'dist/cli/ceph-mon-main.cjs'), '')
+    const script = readFileSync('bin/ceph-mon', 'utf8').replace(/\/(proc|sys)\//g, `${directory}$&`)
+    writeFileSync(join(directory, 'bin/ceph-mon'), script, { mode: 0o755 })
+    mkdirSync(join(directory, 'dist/cli'), { recursive: true })
+    writeFileSync(join(directory, 'dist/cli/ceph-mon-main.cjs'), '')
   })
 
   afterEach(() => {
-    for (const name of ['proc', 'sys']) rmSync(join(folder, name), { recursive: true, force: true })
+    for (const name of ['proc', 'sys']) rmSync(join(directory, name), { recursive: true, force: true })
   })
 
   after(() => {
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   /** What `bin/ceph-mon` passes to a Node.js of this release, before the program. */
@@ -34,7 +34,7 @@ describe('the options with which Node.js is started', () => {
     const script = `#!/bin/sh\nif [ "$1" = --version ]; then echo v${major}.1.0; else echo "$@"; fi\n`
     writeFileSync(node, script, { mode: 0o755 })
     const env = { ...process.env, MONCLAVE_NODE: node, MONCLAVE_HEAP: heap, NODE_OPTIONS }
-    const { stdout } = spawnSync(join(folder, 'bin/ceph-mon'), ['--help'], { env, encoding: 'utf8' })
+    const { stdout } = spawnSync(join(directory, 'bin/ceph-mon'), ['--help'], { env, encoding: 'utf8' })
     const words = stdout.trim().split(' ')
     assert.equal(words.at(-1), '--help')
     return words.slice(0, -2)
@@ -67,8 +67,8 @@ describe('the options with which Node.js is started', () => {
           [`sys/fs/cgroup/${hardFile}`, hard],
           [`sys/fs/cgroup/${softFile}`, soft],
         ] as const) {
-          mkdirSync(dirname(join(folder, path)), { recursive: true })
-          writeFileSync(join(folder, path), `${text}\n`)
+          mkdirSync(dirname(join(directory, path)), { recursive: true })
+          writeFileSync(join(directory, path), `${text}\n`)
         }
         return /--max-old-space-size=(\d+)/.exec(optionsOf(24, 'normal', given).join(' '))?.[1]
       }

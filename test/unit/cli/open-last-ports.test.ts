@@ -11,16 +11,16 @@ import { dataDirectoryOf, openLastPorts } from '../../../src/cli/open-last-ports
 import { readLastPorts, writeLastPorts } from '../../../src/node/last-ports.ts'
 
 describe('the ports of a monitor’s previous process', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'last-ports-'))
-  const conf = join(folder, 'blue.conf')
+  const directory = mkdtempSync(join(tmpdir(), 'last-ports-'))
+  const conf = join(directory, 'blue.conf')
 
   before(() => {
-    const text = `[global]\nrun dir = ${folder}\n[mon]\nmon data = $run_dir/$cluster.$id\n[mon.b]\nmon data = /b\n`
+    const text = `[global]\nrun dir = ${directory}\n[mon]\nmon data = $run_dir/$cluster.$id\n[mon.b]\nmon data = /b\n`
     writeFileSync(conf, text)
-    mkdirSync(join(folder, 'blue.a'))
+    mkdirSync(join(directory, 'blue.a'))
   })
   after(() => {
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   for (const args of [
@@ -33,7 +33,7 @@ describe('the ports of a monitor’s previous process', () => {
     ['-i=a', `-c=${conf}`],
     ['-i', 'c', '-c', '/dev/null', '--default-mon-data=/d/$id'],
   ])
-    it(`are read from the data directory that the options specify: ${args.join(' ').replaceAll(folder, '')}`, () => {
+    it(`are read from the data directory that the options specify: ${args.join(' ').replaceAll(directory, '')}`, () => {
       const parsed = parseMonArguments(args)
       assert.ok(E.isRight(parsed))
       const loaded = loadOptions(parsed.right, {})
@@ -43,8 +43,8 @@ describe('the ports of a monitor’s previous process', () => {
 
   it('are opened when the monitor starts, but not for --mkfs or --version', async () => {
     const places = (await freePorts(2)).map((port) => ({ host: '127.0.0.1', port }))
-    assert.ok(E.isRight(writeLastPorts(join(folder, 'blue.a'), places)))
-    assert.deepEqual(readLastPorts(join(folder, 'blue.a')), places)
+    assert.ok(E.isRight(writeLastPorts(join(directory, 'blue.a'), places)))
+    assert.deepEqual(readLastPorts(join(directory, 'blue.a')), places)
     const args = ['-i', 'a', '-c', conf]
     assert.deepEqual(await openLastPorts([...args, '--mkfs'], {}), [])
     assert.deepEqual(await openLastPorts(['--version'], {}), [])
@@ -59,6 +59,6 @@ describe('the ports of a monitor’s previous process', () => {
   })
 
   it('are none when none were recorded', () => {
-    assert.deepEqual(readLastPorts(folder), [])
+    assert.deepEqual(readLastPorts(directory), [])
   })
 })

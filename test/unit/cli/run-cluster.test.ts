@@ -6,13 +6,13 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { until } from '../net/loopback.ts'
-import { freePort } from '../../../src/launch/cluster-place.ts'
+import { freePort } from '../../../src/launch/cluster-location.ts'
 
 describe('monclave run', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'run-cluster-'))
+  const directory = mkdtempSync(join(tmpdir(), 'run-cluster-'))
 
   after(() => {
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   /** Runs the program until `isEnough`, then interrupts it; returns its output and exit code. */
@@ -37,7 +37,7 @@ describe('monclave run', () => {
   }
 
   const isUp = (said: string): boolean => said.includes('Ctrl-C stops')
-  const dir = (name: string): readonly string[] => ['--dir', join(folder, name)]
+  const dir = (name: string): readonly string[] => ['--dir', join(directory, name)]
 
   it('starts a quorum that replies to commands, and stops it on Ctrl-C', async () => {
     const port = await freePort(3)
@@ -49,7 +49,7 @@ describe('monclave run', () => {
       }).stdout
       const [, page = ''] = /mon\.a {2}(http:\S+)/.exec(text) ?? []
       // The reply comes when the line is committed.
-      spawnSync(process.execPath, ['bin/monclave', 'ceph', '-d', join(folder, 'cluster'), 'log', 'a line'])
+      spawnSync(process.execPath, ['bin/monclave', 'ceph', '-d', join(directory, 'cluster'), 'log', 'a line'])
       metrics = await (await fetch(`${page}metrics`)).text()
     })
     assert.match(said, /quorum after .*services:\s+mon: 3 daemons, quorum a,b,c/s)
@@ -60,23 +60,23 @@ describe('monclave run', () => {
 
   it('gives each monitor its own file for the cluster log', () => {
     for (const name of ['ceph.log', 'ceph.b.log', 'ceph.c.log']) {
-      const lines = readFileSync(join(folder, 'cluster', name), 'utf8').split('\n')
+      const lines = readFileSync(join(directory, 'cluster', name), 'utf8').split('\n')
       assert.ok(lines.length > 1)
       assert.deepEqual(lines, [...new Set(lines)])
     }
   })
 
   it('starts a cluster in a moved directory, and suggests monclave ceph when Ceph’s client is missing', async () => {
-    renameSync(join(folder, 'cluster'), join(folder, 'moved'))
+    renameSync(join(directory, 'cluster'), join(directory, 'moved'))
     const { said, code } = await run(dir('moved'), isUp, undefined, { ...process.env, PATH: '' })
     assert.match(said, /^this cluster was moved from \S+\/cluster; /m)
     assert.match(said, /^ {2}\S+bin\/monclave ceph -s$/m)
     assert.equal(code, 0)
-    assert.equal(existsSync(join(folder, 'cluster')), false)
+    assert.equal(existsSync(join(directory, 'cluster')), false)
   })
 
   it('creates the data directories that an interrupted start left missing or incomplete', async () => {
-    const moved = join(folder, 'moved')
+    const moved = join(directory, 'moved')
     for (const name of ['mon.b', 'mon.c']) rmSync(join(moved, name), { recursive: true })
     mkdirSync(join(moved, 'mon.c', 'store.db.mkfs'), { recursive: true })
     const { said, code } = await run(dir('moved'), isUp)
@@ -85,7 +85,7 @@ describe('monclave run', () => {
   })
 
   it('prints nothing about a quorum when it is stopped before there is one', async () => {
-    const hasBegun = (): boolean => readdirSync(join(folder, 'moved')).includes('mon.a.pid')
+    const hasBegun = (): boolean => readdirSync(join(directory, 'moved')).includes('mon.a.pid')
     const { said, code } = await run(dir('moved'), hasBegun)
     assert.equal(said.trim(), 'stopping')
     assert.equal(code, 0)
@@ -100,6 +100,6 @@ describe('monclave run', () => {
     other.close()
     assert.match(said, new RegExp(`^port ${port + 1} is not available: .*in use.*; choose others: --port`))
     assert.equal(code, 1)
-    assert.equal(existsSync(join(folder, 'new')), false)
+    assert.equal(existsSync(join(directory, 'new')), false)
   })
 })

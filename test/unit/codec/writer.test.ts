@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { mock } from 'node:test'
-import { encoded, versionedPieces } from '../../../src/codec/writer.ts'
+import { encoded, versionedChunks } from '../../../src/codec/writer.ts'
 import { decoded } from '../../../tools/harness/decoded.ts'
 
 describe('the output of a writer', () => {
@@ -47,7 +47,7 @@ describe('the output of a writer', () => {
   })
 
   it('has the same envelope whether it is written in several chunks or in one', () => {
-    const pieces = versionedPieces(3, 1, [Buffer.from('ab'), Buffer.from('c')], 1)
+    const pieces = versionedChunks(3, 1, [Buffer.from('ab'), Buffer.from('c')], 1)
     const joined = Buffer.concat([...pieces, Buffer.from('d')])
     const whole = encoded((w) => {
       w.versioned(3, 1, () => void w.raw(Buffer.from('abcd')))

@@ -12,11 +12,11 @@ import { walk } from '../../../conformance/trace/walk.ts'
 
 const TRACES = join(import.meta.dirname, '../../../traces')
 const SUFFIX = '.trace.ndjson'
-const folders = readdirSync(TRACES, { withFileTypes: true }).filter((entry) => entry.isDirectory())
+const directories = readdirSync(TRACES, { withFileTypes: true }).filter((entry) => entry.isDirectory())
 
 describe('recorded traces', () => {
-  for (const { name: folder } of folders) {
-    const names = readdirSync(join(TRACES, folder))
+  for (const { name: directory } of directories) {
+    const names = readdirSync(join(TRACES, directory))
       .filter((file) => file.endsWith(SUFFIX))
       .map((file) => file.slice(0, -SUFFIX.length))
       .sort()
@@ -25,13 +25,13 @@ describe('recorded traces', () => {
 
     before(async () => {
       for (const name of names) {
-        const lines = await readTrace(join(TRACES, folder, name + SUFFIX))
+        const lines = await readTrace(join(TRACES, directory, name + SUFFIX))
         ok(E.isRight(lines), E.isLeft(lines) ? lines.left : '')
         perNode.push(lines.right)
       }
     })
 
-    it(`of ${folder} conform to the election specification`, () => {
+    it(`of ${directory} conform to the election specification`, () => {
       const report = walk(
         electionAdapter(rankOf),
         perNode.map((lines) => electionLines(lines, rankOf)),
@@ -40,7 +40,7 @@ describe('recorded traces', () => {
       ok(report.lineCount > 50)
     })
 
-    it(`of ${folder} conform to the Paxos specification`, () => {
+    it(`of ${directory} conform to the Paxos specification`, () => {
       const report = walk(paxosAdapter(rankOf, trimsOf(perNode)), perNode)
       equal(report.verdict, 'conforms', report.explanation.join('\n'))
       ok(report.lineCount > 200)

@@ -1,7 +1,7 @@
 import { deepEqual, equal } from 'node:assert/strict'
-import { NO_NAMES, unify, type Unified } from '../../../conformance/paxos/unify.ts'
+import { NO_NAMES, unify, type Comparison } from '../../../conformance/paxos/unify.ts'
 
-const NOTHING: Unified = { names: NO_NAMES, problems: [], fieldCount: 0 }
+const NOTHING: Comparison = { names: NO_NAMES, problems: [], fieldCount: 0 }
 
 describe('unify', () => {
   it('matches names of values one to one', () => {

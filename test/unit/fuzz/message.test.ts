@@ -96,15 +96,15 @@ describe('a monitor that is sent damaged messages', function () {
     const tid = fresh.state.mgrClient.commands.lastKey ?? 0n
     const messages = [...OF_ACTIVE_MGR.map((message) => encodeMessage(message, { tid })), ...RECORDED]
     const { state } = fresh
-    let answered = 0
+    let replied = 0
     fuzz('damaged messages by the active manager', 2000, (random) => {
       fresh.state = state
       fresh.forgetSent()
       fresh.receive(connection, damaged(random, random.chance(0.8) ? messages.slice(0, 3) : messages))
-      if (fresh.state.mgrClient.commands.size === 0) answered++
+      if (fresh.state.mgrClient.commands.size === 0) replied++
       assert.deepEqual(fresh.errors, [])
     })
-    assert.ok(answered > 100, `only ${answered} were answers`)
+    assert.ok(replied > 100, `only ${replied} were answers`)
   })
 
   it('by its leader does not crash', () => {

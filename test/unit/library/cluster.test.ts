@@ -182,10 +182,10 @@ linuxOnly('prctl, to resume the monitor').describe('a program that is killed', (
       stdio: ['ignore', 'pipe', 'inherit'],
     })
     const [line] = (await once(program.stdout, 'data')) as [Buffer]
-    const folder = dirname(line.toString().trim())
-    const before = existsSync(folder)
+    const directory = dirname(line.toString().trim())
+    const before = existsSync(directory)
     program.kill('SIGKILL')
-    await comesTrue(() => !existsSync(folder))
+    await comesTrue(() => !existsSync(directory))
     assert.equal(before, true)
   })
 })

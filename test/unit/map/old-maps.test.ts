@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { decodeFrom, Reader } from '../../../src/codec/reader.ts'
 import { decodeEntityAddr, entityAddr, printAddr } from '../../../src/codec/type/entity-addr.ts'
 import { decodeUtime } from '../../../src/codec/type/utime.ts'
@@ -61,7 +61,7 @@ describe('maps for Linux before 5.11', () => {
     const ours = oldOsdMapBytes({ ...map, epoch, modified })
     assert.deepEqual(ours.subarray(ENVELOPE_BYTES), theirs)
     // The envelope around both sections is the same but for its length.
-    assert.deepEqual(known(ours.subarray(0, 2), 'versions'), bytes.subarray(0, 2))
+    assert.deepEqual(expectDefined(ours.subarray(0, 2), 'versions'), bytes.subarray(0, 2))
   })
 
   it('give only the v1 address of an MDS, and no newer fields', () => {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { type EntityAuth, entryOf } from '../../../src/auth/entity-auth.ts'
 import { parseMonCap } from '../../../src/auth/cap/mon-cap-grammar.ts'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { type EntityName, ENTITY_TYPE, parseEntityName } from '../../../src/codec/type/entity-name.ts'
 import { CLOG, type LogEntry } from '../../../src/codec/type/log-entry.ts'
 import { POOL_OP } from '../../../src/message/pool-op.ts'
@@ -22,7 +22,7 @@ interface SessionChanges {
   readonly proved?: EntityAuth
 }
 
-const nameOf = (text: string): EntityName => known(parseEntityName(text), `the entity ${text}`)
+const nameOf = (text: string): EntityName => expectDefined(parseEntityName(text), `the entity ${text}`)
 
 const LINE: LogEntry = {
   name: nameOf('client.x'),
@@ -85,8 +85,8 @@ describe('a monitor that checks capabilities', () => {
 
   const command = (client: SimulatedClient, fields: Readonly<Record<string, unknown>>): number => {
     const tid = client.command(fields)
-    quorum.until(() => client.answers(tid).length > 0)
-    return known(client.answers(tid)[0], 'an answer').result
+    quorum.until(() => client.replies(tid).length > 0)
+    return expectDefined(client.replies(tid)[0], 'an answer').result
   }
 
   describe('serves a subscription to the config-key store', () => {
@@ -126,7 +126,7 @@ describe('a monitor that checks capabilities', () => {
     client.subscribe('no-such-map', 0n)
     quorum.wait(1000)
     const [kept] = [...quorum.mon(0).state.sessions.values()].slice(-1)
-    assert.deepEqual([...known(kept, 'the session').subscriptions.keys()], [])
+    assert.deepEqual([...expectDefined(kept, 'the session').subscriptions.keys()], [])
   })
 
   describe('uses only the arguments in a command’s signature', () => {
@@ -178,7 +178,7 @@ describe('a monitor that checks capabilities', () => {
     quorum.wait(1000)
     const { secrets } = quorum.mon(1).state.services.auth.keys
     const clients = entities.map((entity) => {
-      const proved = known(entryOf(secrets, nameOf(entity)), entity)
+      const proved = expectDefined(entryOf(secrets, nameOf(entity)), entity)
       return session(entity, 'allow r', { mon: 1, proved })
     })
     quorum.ask(0, { prefix: 'auth rm', entity: 'client.gone' })
@@ -247,13 +247,13 @@ describe('a monitor that checks capabilities', () => {
       ['mon r', { _tag: 'MGetConfig', name: nameOf('osd.7'), host: '', deviceClass: '' }, 'MConfig'],
       ['mon r', { _tag: 'MMonGetVersion', handle: 1n, what: 'osdmap' }, 'MMonGetVersionReply'],
     ]
-    for (const [need, message, answer] of ASKS)
+    for (const [need, message, reply] of ASKS)
       it(`${message._tag} only with ${need}`, () => {
         for (const mon of [0, 2]) {
           assert.deepEqual(tell(session('client.x', 'allow command fsid', { mon }), message), [])
           const [service = '', perms = ''] = need.split(' ')
           const may = session('client.x', `allow service ${service} ${perms}`, { mon })
-          assert.deepEqual(tell(may, message), [answer])
+          assert.deepEqual(tell(may, message), [reply])
         }
       })
 

@@ -36,7 +36,7 @@ describe('a single monitor', () => {
     for (let i = 0; i < 20; i++) {
       const client = quorum.client(0)
       const tid = client.setKey('a', `${i}`)
-      quorum.until(() => client.answers(tid).length > 0)
+      quorum.until(() => client.replies(tid).length > 0)
       const { lastCommitted } = quorum.mon(0).state.paxos.stored
       quorum.crash(0)
       const store = quorum.mon(0).disk.crash(quorum.random)

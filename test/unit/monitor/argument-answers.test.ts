@@ -12,18 +12,18 @@ describe('a monitor that gets arguments of other types than its commands have', 
   const client = quorum.client(0)
   const ask = (text: string, input?: Buffer): readonly [code: number, text: string, data: string] => {
     const tid = client.commandText(text, input)
-    quorum.until(() => client.answers(tid).length > 0)
-    const { result, text: said, data } = client.answers(tid)[0]!
+    quorum.until(() => client.replies(tid).length > 0)
+    const { result, text: said, data } = client.replies(tid)[0]!
     return [result, said, data.toString()]
   }
 
   it('replies as ceph-mon 16.2.15 did', () => {
     ask('{"prefix": "osd pool create", "pool": "typed", "pg_num": 1}')
-    const answers = ANSWERS.map(({ command }) => {
+    const replies = ANSWERS.map(({ command }) => {
       const [code, text] = ask(command)
       return { command, code, text }
     })
-    assert.deepEqual(answers, ANSWERS)
+    assert.deepEqual(replies, ANSWERS)
     assert.equal(ask('{"prefix": "osd pool ls"}')[2], 'typed\n')
   })
 

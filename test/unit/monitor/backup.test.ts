@@ -102,17 +102,17 @@ describe('commands for backups', () => {
     requestBackup(turn, 'backup', { _tag: 'AdminSocket', id: 1 })
     requestBackup(turn, 'cleanup', { _tag: 'AdminSocket', id: 2 })
     assert.deepEqual(orders(turn), ['one, keep'])
-    const answers = (): readonly unknown[] =>
+    const replies = (): readonly unknown[] =>
       turn.effects.flatMap((effect) =>
         effect._tag === 'AdminReply'
           ? [[effect.id, effect.code, `${effect.text}${effect.data.toString()}`]]
           : [],
       )
-    assert.deepEqual(answers(), [])
+    assert.deepEqual(replies(), [])
     backupEnded(turn, { ...OUTCOME, made: { path: '/b/1', bytes: 5 }, newestMs: START })
     assert.deepEqual(orders(turn), ['one, keep', 'no, clean'])
     backupEnded(turn, { ...OUTCOME, failure: '/b: gone' })
-    assert.deepEqual(answers(), [
+    assert.deepEqual(replies(), [
       [1, 0, '{\n    "path": "/b/1",\n    "bytes": 5\n}\n'],
       [2, -5, '/b: gone'],
     ])

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { itemsOf } from '../../../src/base/fifo.ts'
+import { fifoItems } from '../../../src/base/fifo.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 describe("a monitor's own lines for the cluster log", () => {
@@ -12,7 +12,7 @@ describe("a monitor's own lines for the cluster log", () => {
     quorum.wait(100)
     assert.equal(quorum.mon(0).state.logQueue.length, 10_000)
     quorum.ask(0, { prefix: 'osd set', key: 'noout' })
-    const audit = itemsOf(quorum.mon(0).state.logQueue).filter(({ msg }) => msg.includes('"osd set"'))
+    const audit = fifoItems(quorum.mon(0).state.logQueue).filter(({ msg }) => msg.includes('"osd set"'))
     assert.deepEqual(
       audit.map(({ msg }) => msg.split(': ').at(-1)),
       ['dispatch', 'finished'],

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { combinedKey } from '../../../src/store/key.ts'
 import { assertReplays, livesOf, Recording } from '../../../tools/replay/recording.ts'
 import { COLD_SETTINGS, evict } from './cold-keys.ts'
@@ -14,7 +14,7 @@ const started = (): SimulatedQuorum => {
   quorum.startAll()
   const client = quorum.client(0)
   const tids = KEYS.map((key) => client.setKey(key, `value of ${key}`))
-  quorum.until(() => tids.every((tid) => client.answers(tid).length > 0))
+  quorum.until(() => tids.every((tid) => client.replies(tid).length > 0))
   quorum.wait(1000)
   return quorum
 }
@@ -36,14 +36,14 @@ describe('clients whose data is not in memory', () => {
       const asked = KEYS.map((key) => {
         const client = quorum.client(index)
         const tid = client.getKey(key)
-        return () => client.answers(tid)[0]
+        return () => client.replies(tid)[0]
       })
       quorum.wait(100)
       quorum.startAll()
-      quorum.until(() => asked.every((answer) => answer() !== undefined))
+      quorum.until(() => asked.every((reply) => reply() !== undefined))
       assert.deepEqual(missed, new Set(['queue requests']))
       assert.deepEqual(
-        asked.map((answer) => known(answer(), 'an answer').data.toString()),
+        asked.map((reply) => expectDefined(reply(), 'an answer').data.toString()),
         KEYS.map((key) => `value of ${key}`),
       )
     })
@@ -84,10 +84,10 @@ describe('clients whose data is not in memory', () => {
     const destroy = client.command({ prefix: 'osd destroy-actual', id: 0, yes_i_really_mean_it: true })
     quorum.until(() => missed.size > 0)
     const tids = [destroy, client.setKey(key, 'new')]
-    quorum.until(() => tids.every((tid) => client.answers(tid).length > 0))
+    quorum.until(() => tids.every((tid) => client.replies(tid).length > 0))
     assert.deepEqual(missed, new Set(['queue requests']))
     assert.deepEqual(
-      tids.map((tid) => client.answers(tid)[0]?.result),
+      tids.map((tid) => client.replies(tid)[0]?.result),
       [0, 0],
     )
     assert.equal(quorum.ask(1, { prefix: 'config-key get', key }).data, 'new')

@@ -1,6 +1,6 @@
 /** Which monitor leads under each strategy: whole monitors with real scores, on simulated connections. */
 import assert from 'node:assert/strict'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { totalScore } from '../../../src/monitor/quorum/connection-tracker.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
@@ -35,7 +35,7 @@ const leaderOf = (quorum: SimulatedQuorum): number | undefined => quorum.leader(
 const settlesUnder = (quorum: SimulatedQuorum, ...leaders: readonly number[]): void => {
   const isWhole = (): boolean => quorum.isQuorum(...quorum.mons.keys())
   quorum.until(() => isWhole() && leaders.includes(leaderOf(quorum) ?? -1), LONG_MS)
-  const leader = known(leaderOf(quorum), 'a leader')
+  const leader = expectDefined(leaderOf(quorum), 'a leader')
   const isSettled = (): boolean => isWhole() && leaderOf(quorum) === leader
   const { epoch } = quorum.mon(leader).state.election
   quorum.wait(LONG_MS)

@@ -1,7 +1,7 @@
 /** A peon of Ceph sends a request again after an election, without the name of its sender. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { entityAddr, type EntityAddrvec } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE, type EntityNumber, parseEntityName } from '../../../src/codec/type/entity-name.ts'
 import { decodeMessage, encodeMessage, type Message } from '../../../src/message/message.ts'
@@ -37,7 +37,7 @@ const clusterWith = (keys: Readonly<Record<string, string>>) => {
   const added = Object.entries(keys).map(([entity, caps]) =>
     admin.command({ prefix: 'auth add', entity, caps: ['mon', caps] }),
   )
-  quorum.until(() => added.every((one) => admin.answers(one)[0]?.result === 0))
+  quorum.until(() => added.every((one) => admin.replies(one)[0]?.result === 0))
   const replies = new Map<bigint, Message | undefined>()
   quorum.watchers.push({
     sent: (_mon, m) => {
@@ -62,7 +62,7 @@ const clusterWith = (keys: Readonly<Record<string, string>>) => {
       entityName: parseEntityName(from.name ?? '') ?? { type: 0, id: '' },
     }
     const leader = quorum.mon(LEADER)
-    const connection = known(leader.peers.get(PEON), 'a connection')
+    const connection = expectDefined(leader.peers.get(PEON), 'a connection')
     quorum.happen(leader, {
       _tag: 'MessageReceived',
       connection,
@@ -156,7 +156,7 @@ describe('a daemon’s message that a peon of Ceph sends again without a name', 
   it('has its log lines kept if the key that they name has the sender’s capabilities', () => {
     const { forward, read } = clusterWith({ 'mgr.x': MGR.caps, 'client.a': WRITER })
     const entries = ['mgr.x', 'client.a'].map((name, i) => ({
-      name: known(parseEntityName(name), name),
+      name: expectDefined(parseEntityName(name), name),
       rank: MGR.src,
       addrs: [],
       stamp: { sec: 1, nsec: 0 },

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { known } from '../../../src/base/assert.ts'
-import { itemsOf } from '../../../src/base/fifo.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
+import { fifoItems } from '../../../src/base/fifo.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 describe('health in the cluster log', () => {
@@ -9,11 +9,11 @@ describe('health in the cluster log', () => {
     quorum.startAll()
     quorum.until(() => quorum.isQuorum(0, 1, 2))
     quorum.wait(10_000)
-    const leader = known(quorum.leader(), 'a leader')
+    const leader = expectDefined(quorum.leader(), 'a leader')
     const lines: string[] = []
     quorum.onStep = ({ index, state }, before) => {
       if (index !== leader.index) return
-      for (const { seq, msg } of itemsOf(state.logQueue))
+      for (const { seq, msg } of fifoItems(state.logQueue))
         if (seq > before.clusterLogSeq && msg.startsWith('Health check')) lines.push(msg)
     }
     const client = quorum.client(leader.index)

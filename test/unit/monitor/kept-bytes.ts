@@ -1,6 +1,6 @@
 /** Operations that do not grow a cluster's state. Run as a child process, this file measures the memory that monitors retain after them. */
 import assert from 'node:assert/strict'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { countUpOsds } from '../../../src/map/osd-map/osd-map.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
 import { StoreView } from '../../../src/store/view.ts'
@@ -26,8 +26,8 @@ const commands =
     const client = quorum.client(i % 2, { addrs: [{ ...adminPeer(1).socketAddr, nonce: i + 1 }] })
     for (const fields of all(i)) {
       const tid = client.command(fields)
-      quorum.until(() => client.answers(tid).length > 0)
-      const { result, text } = known(client.answers(tid)[0], 'an answer')
+      quorum.until(() => client.replies(tid).length > 0)
+      const { result, text } = expectDefined(client.replies(tid)[0], 'an answer')
       assert.equal(result, 0, text)
     }
     quorum.leave(client)
@@ -113,18 +113,18 @@ const statesAfter = (operation: Operation, count: number): MonitorState[] => {
 /** `bytes` is what is freed with the states, so it includes the caches whose keys are parts of them. */
 const measure = async (operation: Operation, count: number) => {
   const states = statesAfter(operation, count)
-  const answers = states.reduce((sum, state) => sum + state.answers.byId.size, 0)
+  const replies = states.reduce((sum, state) => sum + state.replies.byId.size, 0)
   const views = pinningViews(states)
   // Caches of the last result must not refer to these states.
   statesAfter(operation, 1)
   const before = await liveBytes()
   states.length = 0
-  return { bytes: before - (await liveBytes()), answers, views }
+  return { bytes: before - (await liveBytes()), answers: replies, views }
 }
 
 export type Measured = Awaited<ReturnType<typeof measure>>
 
 if (process.argv[1] === import.meta.filename)
   process.on('message', ([name, count]: readonly [string, number]) => {
-    void measure(known(OPERATIONS[name], name), count).then((measured) => process.send?.(measured))
+    void measure(expectDefined(OPERATIONS[name], name), count).then((measured) => process.send?.(measured))
   })

@@ -33,8 +33,8 @@ const write = (quorum: SimulatedQuorum, index: number, sizes: readonly number[])
   const tids = sizes.map((bytes, i) =>
     client.commandText(JSON.stringify({ prefix: 'config-key set', key: `k${i}` }), Buffer.alloc(bytes, 120)),
   )
-  quorum.until(() => tids.every((tid) => client.answers(tid).length > 0))
-  return tids.flatMap((tid) => client.answers(tid).map(({ result }) => result))
+  quorum.until(() => tids.every((tid) => client.replies(tid).length > 0))
+  return tids.flatMap((tid) => client.replies(tid).map(({ result }) => result))
 }
 
 /** From now on: the bytes of values in each message of Paxos of this kind. */

@@ -1,9 +1,9 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { osdLastStatSeq } from '../../../src/monitor/command/osd-last-stat-seq.ts'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
-import { findKnown, withArguments } from '../../../src/monitor/command/registry.ts'
+import { findKnownCommand, withArguments } from '../../../src/monitor/command/registry.ts'
 import { EMPTY_PG_MAP_DIGEST } from '../../../src/map/pg-map-digest/pg-map-digest.ts'
 import { INITIAL_MGRSTAT_STATE } from '../../../src/service/mgrstat/state.ts'
 import { parsedCommand } from '../../../tools/harness/service/command-of.ts'
@@ -15,26 +15,29 @@ describe('osd last-stat-seq', () => {
   // The command reads nothing else of the monitor's state.
   const state = { services: { mgrstat: { ...INITIAL_MGRSTAT_STATE, digest } } }
 
-  const answer = (id: number, format?: string): string | undefined => {
+  const reply = (id: number, format?: string): string | undefined => {
     const parsed = parsedCommand({
       prefix: 'osd last-stat-seq',
       id,
       ...(format === undefined ? {} : { format }),
     })
-    const command = withArguments(known(findKnown(parsed, RELEASE.pacific), 'the command'), parsed)
+    const command = withArguments(
+      expectDefined(findKnownCommand(parsed, RELEASE.pacific), 'the command'),
+      parsed,
+    )
     assert.ok(E.isRight(command))
     return replyOf(
       testContext({}),
-      osdLastStatSeq.answer(state as never, testContext({}), command.right, testSession()),
+      osdLastStatSeq.run(state as never, testContext({}), command.right, testSession()),
     ).data.toString()
   }
 
   it('returns the last number that the manager received from the OSD, or 0 for an unknown OSD', () => {
-    assert.equal(answer(1), '4294967299\n')
-    assert.equal(answer(2), '0\n')
+    assert.equal(reply(1), '4294967299\n')
+    assert.equal(reply(2), '0\n')
   })
 
   it('returns no data in JSON format, like Ceph', () => {
-    assert.equal(answer(1, 'json'), '')
+    assert.equal(reply(1, 'json'), '')
   })
 })

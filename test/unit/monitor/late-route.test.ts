@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { encodeMessage } from '../../../src/message/message.ts'
 import type { MRoute } from '../../../src/message/route.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
@@ -24,7 +24,7 @@ describe('replies that a deposed leader has routed to a peon before the peon res
     const [peon, client] = [quorum.mon(2), quorum.client(2)]
     for (let i = 0; i < 10; i++) client.setKey('second', 'never committed')
     quorum.until(() => peon.state.routed.size >= 10, 500)
-    const connection = known(peon.peers.get(0), 'the connection with the old leader')
+    const connection = expectDefined(peon.peers.get(0), 'the connection with the old leader')
     for (const message of late)
       quorum.happen(peon, {
         _tag: 'MessageReceived',

@@ -1,7 +1,7 @@
 /** What `monclave recover` reads to distinguish the survivor of the last quorum from a monitor that had left before. */
 import assert from 'node:assert/strict'
 import { acceptedOps } from '../../../src/backup/recover/recover.ts'
-import { type Fate, whyNot } from '../../../src/backup/recover/verdict.ts'
+import { type PeerStatus, recoveryRefusal } from '../../../src/backup/recover/verdict.ts'
 import { leftQuorum } from '../../../src/monitor/quorum/lost-majority.ts'
 import { isWithdrawn } from '../../../src/monitor/disk/state.ts'
 import { erase, transactionOf } from '../../../src/store/transaction.ts'
@@ -28,7 +28,7 @@ describe('a monitor that has lost its quorum', () => {
 // Titles name the must-fail models of spec/MonRecover.tla.
 describe('the survivor of three monitors', () => {
   let quorum: SimulatedQuorum
-  const others: readonly Fate[] = ['x', 'y'].map((name) => ({ name, is: 'not running' }))
+  const others: readonly PeerStatus[] = ['x', 'y'].map((name) => ({ name, is: 'not running' }))
   const loseAllBut = (index: number): void =>
     [0, 1, 2].filter((other) => other !== index).forEach((other) => quorum.crash(other))
   const verdictOf = (index: number, change = (store: StoreView) => store) => {
@@ -37,7 +37,7 @@ describe('the survivor of three monitors', () => {
     const facts = { name: 'z', version: 1n, osdmapEpoch: 1, osdsEpoch: 0, left, others }
     return {
       confirmedMs: left?.confirmedMs ?? 0,
-      refusal: whyNot(facts, { lost: ['x', 'y'], acceptLoss: false }) ?? 'none',
+      refusal: recoveryRefusal(facts, { lost: ['x', 'y'], acceptLoss: false }) ?? 'none',
     }
   }
 

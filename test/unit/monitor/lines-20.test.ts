@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict'
 import recorded from '../../fixture/service/lines-20.json' with { type: 'json' }
-import { type Answer, LineCluster } from './lines-20.ts'
+import { type Reply, LineCluster } from './lines-20.ts'
 
 interface Recorded {
   readonly line: string
@@ -75,18 +75,18 @@ const sameText = (expected: string, actual: string): boolean => {
 }
 
 // An empty list shows none of the keys of its items.
-const isShown = ({ keys }: Answer, path: string): boolean => {
+const isShown = ({ keys }: Reply, path: string): boolean => {
   const parent = path.slice(0, path.lastIndexOf('.'))
   return parent === '' || [...keys].some((key) => key.startsWith(`${parent}.`))
 }
 
-const isSame = ({ code, text, newKeys = [], goneKeys = [] }: Recorded, answer: Answer): boolean =>
+const isSame = ({ code, text, newKeys = [], goneKeys = [] }: Recorded, reply: Reply): boolean =>
   code === 'invalid'
-    ? answer.code === 'invalid'
-    : answer.code === code &&
-      sameText(text, answer.text) &&
-      newKeys.every((key) => answer.keys.has(key) || !isShown(answer, key)) &&
-      !goneKeys.some((key) => answer.keys.has(key))
+    ? reply.code === 'invalid'
+    : reply.code === code &&
+      sameText(text, reply.text) &&
+      newKeys.every((key) => reply.keys.has(key) || !isShown(reply, key)) &&
+      !goneKeys.some((key) => reply.keys.has(key))
 
 describe('a quorum of release 20', () => {
   it(`replies to ${recorded.length} commands like ceph-mon 20.2.4, except those listed with a reason`, () => {
@@ -96,8 +96,8 @@ describe('a quorum of release 20', () => {
       osd_pool_default_size: '1',
     })
     const different = (recorded as readonly Recorded[]).flatMap((one) => {
-      const answer = cluster.ask(one.line)
-      return isSame(one, answer) ? [] : [`${one.line}: ${answer.code} ${answer.text}`]
+      const reply = cluster.ask(one.line)
+      return isSame(one, reply) ? [] : [`${one.line}: ${reply.code} ${reply.text}`]
     })
     const isException = (line: string): boolean => EXCEPTIONS.some((start) => line.startsWith(start))
     assert.deepEqual(

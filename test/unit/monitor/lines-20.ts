@@ -1,6 +1,6 @@
 /** Command lines as operators type them, and the replies of a simulated cluster's monitors. */
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { commandOfWords } from '../../../src/client/command-words.ts'
 import { FEATURES_20 } from '../../../src/codec/type/feature.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
@@ -8,7 +8,7 @@ import { monCommands } from '../../../src/monitor/command/registry.ts'
 import { bootOf, peerOf } from '../../../tools/harness/service/osds.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
-export interface Answer {
+export interface Reply {
   /** 0, a negative errno, or `invalid` for a line that matches no command of the release. */
   readonly code: number | 'invalid'
   readonly text: string
@@ -65,7 +65,7 @@ export class LineCluster {
     this.ask('osd create')
     this.ask(`osd crush add osd.${osd} 1 root=default host=vm`)
     const peer = { ...peerOf(osd), features: FEATURES_20 }
-    const client = this.quorum.client(known(this.quorum.leader(), 'a leader').index, peer)
+    const client = this.quorum.client(expectDefined(this.quorum.leader(), 'a leader').index, peer)
     const metadata = new Map([
       ['hostname', 'vm'],
       ['ceph_release', 'tentacle'],
@@ -75,15 +75,15 @@ export class LineCluster {
     this.quorum.until(() => this.quorum.leader()?.state.services.osdmap.map.osds[osd]?.info.upFrom !== 0)
   }
 
-  ask(line: string): Answer {
+  ask(line: string): Reply {
     const [before = '', format] = line.split(' --format ')
     const command = commandOfWords(this.signatures, wordsOf(before))
     if (E.isLeft(command)) return { code: 'invalid', text: command.left, keys: new Set() }
-    const { index } = known(this.quorum.leader(), 'a leader')
+    const { index } = expectDefined(this.quorum.leader(), 'a leader')
     const client = this.quorum.client(index, { features: FEATURES_20 })
     const tid = client.command({ ...command.right, ...(format === undefined ? {} : { format }) })
-    this.quorum.until(() => client.answers(tid).length > 0, 60_000, `an answer to ${line}`)
-    const { result, text, data } = known(client.answers(tid)[0], 'an answer')
+    this.quorum.until(() => client.replies(tid).length > 0, 60_000, `an answer to ${line}`)
+    const { result, text, data } = expectDefined(client.replies(tid)[0], 'an answer')
     // A new monmap ends the quorum soon after the reply.
     if (line.startsWith('mon ')) this.quorum.wait(2000)
     this.quorum.until(() => this.quorum.leader() !== undefined)

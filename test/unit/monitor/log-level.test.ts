@@ -1,6 +1,6 @@
 /** The shell passes each step the highest log level that is written, so that the step can omit the other lines. */
 import assert from 'node:assert/strict'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import type { MonitorEffect } from '../../../src/monitor/effect.ts'
 import { step } from '../../../src/monitor/step.ts'
 import { Turn } from '../../../src/monitor/turn.ts'
@@ -15,7 +15,7 @@ const lifeWithWrite = (): Life => {
   quorum.until(() => quorum.isQuorum(0))
   quorum.client(0).setKey('key', 'value')
   quorum.wait(2000)
-  return known(lives[0], 'a process')
+  return expectDefined(lives[0], 'a process')
 }
 
 const levelsIn = (effects: readonly MonitorEffect[]): readonly number[] =>
@@ -43,7 +43,7 @@ describe('a step with a highest log level', () => {
 
   it('keeps all lines from the point at which it changes the options', () => {
     const { first, events } = lifeWithWrite()
-    const turn = new Turn(first, { ...known(events[0], 'an event'), logLevelMax: 5 })
+    const turn = new Turn(first, { ...expectDefined(events[0], 'an event'), logLevelMax: 5 })
     turn.log(10, 'before')
     const { options } = first.config.options.withAll('override', [['debug_mon', '20']])
     turn.state = { ...first, config: { ...first.config, options } }

@@ -9,7 +9,7 @@ import { calcClientServerChallenge } from '../../../src/auth/crypto.ts'
 import { CRYPTO_TYPE } from '../../../src/codec/type/crypto-type.ts'
 import { capsMapOf, keyMapOf } from '../../../src/auth/entity-auth.ts'
 import { keyringBytes } from '../auth/keyring-bytes.ts'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { ENTITY_TYPE, encodeEntityName } from '../../../src/codec/type/entity-name.ts'
 import { FEATURES_16 } from '../../../src/codec/type/feature.ts'
 import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
@@ -114,9 +114,9 @@ describe('a login over the legacy protocol', () => {
       const { state, rest } = open(recorded(name, 'c2s'), serverOf())
       assert(state.phase === 'OPEN')
       const [first, second, ...requests] = messagesOf(rest)
-      const [challenge] = say(known(first, 'the first MAuth'))
+      const [challenge] = say(expectDefined(first, 'the first MAuth'))
       assert(challenge?._tag === 'MAuthReply')
-      const { front, ...proven } = known(second, 'the second MAuth')
+      const { front, ...proven } = expectDefined(second, 'the second MAuth')
       const made = encoded((w) => {
         w.raw(front.subarray(0, PAYLOAD_AT))
         w.blob(proof(challenge.payload))
@@ -137,8 +137,8 @@ describe('a login over the legacy protocol', () => {
       const socketAddr = loopback(40_000)
       const shared = { num: 0n, socketAddr, lossy: true, incoming: true }
       const connection = monitor.connect({ type, addrs: [addr], features, identity, ...shared })
-      const answers = new ByteQueue()
-      answers.push(recorded(name, 's2c').subarray(BANNER_AND_REPLY_BYTES))
+      const replies = new ByteQueue()
+      replies.push(recorded(name, 's2c').subarray(BANNER_AND_REPLY_BYTES))
       monitor.forgetSent()
       const fsid = encoded((w) => encodeUuid(w, monitor.state.config.fsid))
       for (const request of requests) {
@@ -150,7 +150,7 @@ describe('a login over the legacy protocol', () => {
       const shape = ({ type, version, compat, tid }: RawMessage): string =>
         `${type} ${version}/${compat} ${tid}`
       // The first three were replies to the login.
-      const before = messagesOf(answers).slice(3)
+      const before = messagesOf(replies).slice(3)
       assert.deepEqual(
         monitor.sent.filter((sent) => sent.connection === connection).map(({ raw }) => shape(raw)),
         before.map(shape),
@@ -193,13 +193,13 @@ describe('a login over the legacy protocol', () => {
     fuzz('damaged logins', 2000, (random, run) => {
       const isProof = run % 2 === 0
       const payload = mutate(random, isProof ? proof(challenge) : hello())
-      const [answer] = say(
+      const [reply] = say(
         encodeMessage(
           { _tag: 'MAuth', version: 0n, protocol: isProof ? 2 : 0, payload, monmapEpoch: 0 },
           { tid: 0n },
         ),
       )
-      assert(answer?._tag === 'MAuthReply' || monitor.closed.length > 0)
+      assert(reply?._tag === 'MAuthReply' || monitor.closed.length > 0)
     })
     assert.deepEqual(monitor.errors, [])
   })
@@ -218,7 +218,7 @@ describe('a login over the legacy protocol', () => {
     const reports = Array.from({ length: 20 }, () => {
       const [pong] = say(ping)
       assert(pong?._tag === 'MPing')
-      return known(pong.report, 'a report')
+      return expectDefined(pong.report, 'a report')
     })
     assert.match(reports[0] ?? '', /"state": "leader"/)
     assert.match(reports[0] ?? '', /^ {4}"mon_status": \{\s+"name": /m)

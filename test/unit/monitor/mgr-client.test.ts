@@ -1,6 +1,6 @@
 /** The monitor as a client of the active manager. */
 import assert from 'node:assert/strict'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { byBytes } from '../../../src/base/ordered.ts'
 import { COUNTER_KIND } from '../../../src/codec/type/perf-counter-type.ts'
 import { UUID_ZERO } from '../../../src/codec/type/uuid.ts'
@@ -35,7 +35,7 @@ const replyOf = (result: number, text: string, data = NOTHING): Message => ({
 /** Path → value, of all counters that a session has declared. */
 const valuesOf = (reports: readonly MMgrReport[]): ReadonlyMap<string, bigint> => {
   const types = reports.flatMap(({ declared }) => declared).sort((a, b) => byBytes(a.path, b.path))
-  const r = new Reader(known(reports.at(-1), 'a report').values)
+  const r = new Reader(expectDefined(reports.at(-1), 'a report').values)
   const valueOf = (kind: number): bigint => {
     const value = r.u64()
     // An average has its number too, twice.
@@ -59,8 +59,8 @@ describe('the monitor as a client of the active manager', () => {
   beforeEach(() => begin())
 
   const outcome = (client: SimulatedClient, tid: bigint): readonly [number, string, string] | undefined => {
-    const [answer] = client.answers(tid)
-    return answer === undefined ? undefined : [answer.result, answer.text, answer.data.toString()]
+    const [reply] = client.replies(tid)
+    return reply === undefined ? undefined : [reply.result, reply.text, reply.data.toString()]
   }
 
   const ask = (): readonly [SimulatedClient, bigint] => {
@@ -261,7 +261,7 @@ describe('the monitor as a client of the active manager', () => {
       quorum.wait(11_000)
       const reports = managers.all('MMgrReport')
       assert.equal(reports.length, 3)
-      assert.ok(known(reports[0], 'a report').declared.length > 10)
+      assert.ok(expectDefined(reports[0], 'a report').declared.length > 10)
       assert.deepEqual(reports[1]?.declared, [])
       const values = valuesOf(reports)
       const { sessions, paxos } = quorum.mon(0).state
@@ -275,12 +275,12 @@ describe('the monitor as a client of the active manager', () => {
     it('only counters with at least the priority that the manager sets', () => {
       managers.activate('x', 4100n)
       managers.configure(5, 8)
-      const first = known(managers.all('MMgrReport')[0], 'a report')
+      const first = expectDefined(managers.all('MMgrReport')[0], 'a report')
       assert.ok(first.declared.length > 0)
       assert.ok(first.declared.every(({ priority }) => priority >= 8))
       managers.configure(5, 10)
       quorum.wait(5100)
-      const last = known(managers.all('MMgrReport').at(-1), 'a report')
+      const last = expectDefined(managers.all('MMgrReport').at(-1), 'a report')
       assert.deepEqual(
         last.undeclared,
         first.declared.map(({ path }) => path),

@@ -1,6 +1,6 @@
 /** Monitors whose machines have got other addresses while they were down. */
 import assert from 'node:assert/strict'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { type EntityAddrvec, printAddrvec } from '../../../src/codec/type/entity-addr.ts'
 import { replaceMon } from '../../../src/map/mon-map/edit.ts'
 import { monMapBytes } from '../../../src/map/mon-map/mon-map.ts'
@@ -31,7 +31,7 @@ const formed = (seed: number): SimulatedQuorum => {
 const afterMove = (quorum: SimulatedQuorum, moved: readonly number[]): ((index: number) => void) => {
   const stores = quorum.mons.map(({ state: { store, monmap } }) => {
     const old = moved.reduce((map, i) => {
-      const mon = known(map.mons.get(quorum.mon(i).name), 'a monitor')
+      const mon = expectDefined(map.mons.get(quorum.mon(i).name), 'a monitor')
       return replaceMon(map, { ...mon, publicAddrs: oldAddrsOf(i) })
     }, monmap)
     return store.apply(transactionOf([put('monmap', String(old.epoch), monMapBytes(old))]))

@@ -1,6 +1,6 @@
 /** librados passes on any number: only the `ceph` program checks the ranges of signatures. */
 import assert from 'node:assert/strict'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { encodeMessage } from '../../../src/message/message.ts'
 import type { Parameter } from '../../../src/service/command-signature.ts'
 import { FSID } from '../../../tools/harness/service/context.ts'
@@ -93,7 +93,8 @@ function* commands(): Generator<Command> {
     const variable = TEXT_NUMBERS.find(([one]) => one === prefix)?.[1]
     const names = parameters.find((parameter) => nameOf(parameter) === variable)?.get('strings')
     for (const name of names?.split('|') ?? [])
-      for (const val of TEXTS) yield { ...valid, [known(variable, 'the variable')]: name.split('@')[0], val }
+      for (const val of TEXTS)
+        yield { ...valid, [expectDefined(variable, 'the variable')]: name.split('@')[0], val }
   }
 }
 

@@ -3,7 +3,7 @@
  * The same faults are in spec/MonRequest.tla.
  */
 import assert from 'node:assert/strict'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { withNonce } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import type { SimulatedClient } from '../../../tools/harness/simulated/simulated-client.ts'
@@ -40,14 +40,14 @@ describe('a write that is sent again', () => {
     const client = at(quorum, 0)
     for (let i = 0; i < 1100; i++) {
       const tid = client.setKey('k', `${i}`)
-      quorum.until(() => client.answers(tid).length > 0)
+      quorum.until(() => client.replies(tid).length > 0)
     }
-    const memory = () => quorum.mon(0).state.answers
+    const memory = () => quorum.mon(0).state.replies
     const versions = [...memory().versions.keys()]
     quorum.wait(14 * 60_000)
     assert.equal(memory().byId.size, 1100)
     quorum.wait(2 * 60_000)
-    const recent = versions.filter((version) => version + 1000n > known(versions.at(-1), 'a version'))
+    const recent = versions.filter((version) => version + 1000n > expectDefined(versions.at(-1), 'a version'))
     assert.deepEqual([[...memory().versions.keys()], memory().byId.size], [recent, recent.length])
   })
 
@@ -62,8 +62,8 @@ describe('a write that is sent again', () => {
       quorum.until(() => valueOf(quorum) === 'old')
       overwrite(quorum)
       quorum.heal()
-      quorum.until(() => client.answers(tid).length > 0)
-      assert.equal(client.answers(tid)[0]?.result, 0)
+      quorum.until(() => client.replies(tid).length > 0)
+      assert.equal(client.replies(tid)[0]?.result, 0)
       assert.equal(valueOf(quorum), 'newer')
     })
 
@@ -74,7 +74,7 @@ describe('a write that is sent again', () => {
       overwrite(quorum)
       const again = at(quorum, 0)
       again.setKey('k', 'old', TID)
-      quorum.until(() => again.answers(TID).length > 0)
+      quorum.until(() => again.replies(TID).length > 0)
       assert.equal(valueOf(quorum), 'newer')
     })
 
@@ -88,7 +88,7 @@ describe('a write that is sent again', () => {
       quorum.until(() => quorum.isQuorum(0, 1, 2))
       const again = at(quorum, 2)
       again.setKey('k', 'old', TID)
-      quorum.until(() => again.answers(TID).length > 0)
+      quorum.until(() => again.replies(TID).length > 0)
       assert.equal(valueOf(quorum), 'newer')
     })
   }
@@ -100,7 +100,7 @@ describe('a write that is sent again', () => {
         type: ENTITY_TYPE.mgr,
         addrs: ADDRS,
         identity: {
-          ...known(adminPeer(0).identity, 'an identity'),
+          ...expectDefined(adminPeer(0).identity, 'an identity'),
           entityName: { type: ENTITY_TYPE.mgr, id: 'x' },
           globalId,
         },
@@ -108,7 +108,7 @@ describe('a write that is sent again', () => {
     const setBy = (client: SimulatedClient): string => {
       overwrite(quorum)
       client.setKey('k', 'old', TID)
-      quorum.until(() => client.answers(TID).length > 0)
+      quorum.until(() => client.replies(TID).length > 0)
       return valueOf(quorum)
     }
     assert.equal(setBy(manager(2, 4100n)), 'old')
@@ -120,16 +120,16 @@ describe('a write that is sent again', () => {
   it('gets the same reply as the first time', () => {
     const quorum = formed(4)
     const command = { prefix: 'osd pool create', pool: 'p', pg_num: 1 }
-    const answerAt = (mon: number) => {
+    const replyAt = (mon: number) => {
       const client = at(quorum, mon)
       client.command(command, TID)
-      quorum.until(() => client.answers(TID).length > 0)
-      const [{ result, text } = { result: 1, text: '' }] = client.answers(TID)
+      quorum.until(() => client.replies(TID).length > 0)
+      const [{ result, text } = { result: 1, text: '' }] = client.replies(TID)
       return { result, text }
     }
-    const first = answerAt(2)
+    const first = replyAt(2)
     assert.deepEqual(first, { result: 0, text: "pool 'p' created" })
-    for (const mon of [0, 1, 2]) assert.deepEqual(answerAt(mon), first)
+    for (const mon of [0, 1, 2]) assert.deepEqual(replyAt(mon), first)
   })
 
   it('while its value is being proposed waits for that proposal', () => {
@@ -145,7 +145,7 @@ describe('a write that is sent again', () => {
       send()
       quorum.wait(20)
     }
-    quorum.until(() => other.answers(TID).length > 0 && one.answers(TID).length > 0)
+    quorum.until(() => other.replies(TID).length > 0 && one.replies(TID).length > 0)
     assert.equal(valueOf(quorum), 'newer')
   })
 
@@ -154,7 +154,7 @@ describe('a write that is sent again', () => {
     const set = (client: SimulatedClient, tid: bigint): void => {
       overwrite(quorum)
       client.setKey('k', 'old', tid)
-      quorum.until(() => client.answers(tid).length > 0)
+      quorum.until(() => client.replies(tid).length > 0)
       assert.equal(valueOf(quorum), 'old')
     }
     set(at(quorum, 0), TID)
@@ -177,7 +177,7 @@ describe('a leader that has copied the versions that it missed', () => {
     assert.ok(quorum.log.some((line) => line.includes('store sync (recent)')))
     const again = at(quorum, 0)
     again.setKey('k', 'old', TID)
-    quorum.until(() => again.answers(TID).length > 0)
+    quorum.until(() => again.replies(TID).length > 0)
     assert.equal(valueOf(quorum), 'newer')
   })
 })

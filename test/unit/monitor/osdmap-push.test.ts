@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { osdIsUp } from '../../../src/map/osd-map/osd-map.ts'
-import { DOWN_OSDS_TOLD_MAX } from '../../../src/monitor/session/osdmap-push.ts'
+import { DOWN_OSDS_NOTIFIED_MAX } from '../../../src/monitor/session/osdmap-push.ts'
 import { addrOf, bootOf, peerOf } from '../../../tools/harness/service/osds.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
@@ -79,14 +79,14 @@ describe('a new osdmap', () => {
     assert.equal(client.all('MOSDMap').length, 0)
   })
 
-  for (const count of [3, 2 * DOWN_OSDS_TOLD_MAX])
+  for (const count of [3, 2 * DOWN_OSDS_NOTIFIED_MAX])
     it(`that marks all ${count} OSDs down is sent to some of them, or none would boot again`, () => {
       const { quorum, osds } = withOsds(count)
       quorum.ask(1, { prefix: 'osd down', ids: ['all'] })
       quorum.wait(1000)
       const { epoch } = quorum.mon(0).state.services.osdmap.map
       const told = osds.filter((osd) => osd.all('MOSDMap').at(-1)?.incrementals.has(epoch))
-      assert.equal(told.length, Math.min(count, DOWN_OSDS_TOLD_MAX))
+      assert.equal(told.length, Math.min(count, DOWN_OSDS_NOTIFIED_MAX))
     })
 
   for (const mon of [0, 1])
@@ -122,14 +122,14 @@ describe('a new osdmap', () => {
       quorum.until(() => osdIsUp(quorum.mon(mon).state.services.osdmap.map, 0))
       const { upFrom } = quorum.mon(0).state.services.osdmap.map.osds[0]?.info ?? { upFrom: 0 }
       quorum.wait(1000)
-      const answered = osd
+      const replied = osd
         .all('MOSDMap')
         .slice(before)
         .flatMap(({ incrementals }) => [...incrementals.keys()])
       // New maps are also shared with it, with the one before. The reply does not begin again with those that it has.
       assert.ok(
-        answered.includes(upFrom) && Math.min(...answered) >= epoch,
-        `up in ${upFrom}, gets ${answered.join()}`,
+        replied.includes(upFrom) && Math.min(...replied) >= epoch,
+        `up in ${upFrom}, gets ${replied.join()}`,
       )
     })
 })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { parseMonCap } from '../../../src/auth/cap/mon-cap-grammar.ts'
 import { FSID } from '../../../tools/harness/service/context.ts'
 import { adminPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
@@ -26,14 +26,14 @@ const ask = (
 ): readonly [code: number, text: string] => {
   const cap = parseMonCap(caps)
   assert.ok(E.isRight(cap))
-  const identity = { ...known(adminPeer(1).identity, 'an identity'), caps: cap.right }
+  const identity = { ...expectDefined(adminPeer(1).identity, 'an identity'), caps: cap.right }
   const client = quorum.client(0, { identity })
   const body = { fsid: FSID, cmd: [JSON.stringify(fields)], data: Buffer.alloc(0) }
   client.send(kind === 'MCommand' ? { _tag: kind, ...body } : { _tag: kind, version: 0n, ...body })
   quorum.until(() => client.received.length > 0)
-  const answer = client.received[0]?.message
-  assert.ok(answer?._tag === 'MMonCommandAck' || answer?._tag === 'MCommandReply')
-  return [answer.result, answer.text]
+  const reply = client.received[0]?.message
+  assert.ok(reply?._tag === 'MMonCommandAck' || reply?._tag === 'MCommandReply')
+  return [reply.result, reply.text]
 }
 
 const set = (who: string, name: string, value: string): Fields => ({ prefix: 'config set', who, name, value })
@@ -62,7 +62,7 @@ describe('a monitor’s options for file paths', () => {
     const quorum = alone()
     ask(quorum, set('mon', OPTION, '/x.log'))
     assert.equal(linesAbout(quorum).length, 1)
-    assert.match(known(linesAbout(quorum)[0], 'a line'), /ignored.*ceph\.conf or the command line/)
+    assert.match(expectDefined(linesAbout(quorum)[0], 'a line'), /ignored.*ceph\.conf or the command line/)
     ask(quorum, set('mon', 'mon_max_pg_per_osd', '300'))
     ask(quorum, set('osd', OPTION, '/y.log'))
     assert.equal(linesAbout(quorum).length, 1)

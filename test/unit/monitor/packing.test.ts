@@ -16,14 +16,17 @@ const started = (): SimulatedQuorum => {
 describe('a COMMIT that carries the lease instead of the value', () => {
   it('is not requested by the vote of an earlier version of Monclave', () => {
     const r = new Reader(Buffer.concat([Buffer.from('010119000000', 'hex'), Buffer.alloc(25)]))
-    assert.deepEqual([decodeLeaseNote(r).unpacks, r.failed], [false, false])
+    assert.deepEqual([decodeLeaseNote(r).supportsPackedLease, r.failed], [false, false])
   })
 
   it('is sent only to peons that have requested it', () => {
     const quorum = started()
     const leader = quorum.mon(0)
     const { lease } = leader.state
-    leader.state = { ...leader.state, lease: { ...lease, unpacking: withoutEntry(lease.unpacking, 2) } }
+    leader.state = {
+      ...leader.state,
+      lease: { ...lease, unpackingVoters: withoutEntry(lease.unpackingVoters, 2) },
+    }
     const commits = new Set<string>()
     quorum.onEffect = (_mon, effect) => {
       if (
@@ -46,9 +49,9 @@ describe('a COMMIT that carries the lease instead of the value', () => {
     const quorum = started()
     const { epoch } = quorum.mon(0).state.quorum
     quorum.ask(0, { prefix: 'config-key set', key: 'k', val: 'v' })
-    quorum.until(() => quorum.mon(1).state.lease.owedAck !== undefined)
+    quorum.until(() => quorum.mon(1).state.lease.deferredAck !== undefined)
     quorum.wait(60_000)
-    assert.equal(quorum.mon(1).state.lease.owedAck, undefined)
+    assert.equal(quorum.mon(1).state.lease.deferredAck, undefined)
     assert.equal(quorum.mon(0).state.quorum.epoch, epoch)
   })
 })

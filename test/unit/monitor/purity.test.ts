@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { memoize } from '../../../src/base/memo.ts'
-import { atOnce } from '../../../src/base/work.ts'
+import { lazyWork } from '../../../src/base/work.ts'
 import { step } from '../../../src/monitor/step.ts'
 import { largeMap } from '../../../tools/harness/simulated/large-cluster.ts'
 import { assertPure } from '../../../tools/harness/simulated/purity.ts'
@@ -25,7 +25,7 @@ describe('a step that is run twice', () => {
   for (const [what, value] of [
     ['a variable', () => calls++],
     ['a memo', () => Math.min(1, hits(step).count++)],
-    ['a generator in the state', () => atOnce(() => 1)],
+    ['a generator in the state', () => lazyWork(() => 1)],
   ] as const)
     it(`is found to depend on ${what}`, () => {
       const quorum = new SimulatedQuorum({ size: 1, seed: 1 })

@@ -6,8 +6,8 @@ import { generateKey } from '../../../src/auth/crypto-key.ts'
 import { capsMapOf, capsText, entryOf } from '../../../src/auth/entity-auth.ts'
 import { assignGlobalId } from '../../../src/auth/global-id.ts'
 import { addEntity, type RotatingByService } from '../../../src/auth/key-server-data.ts'
-import { known } from '../../../src/base/assert.ts'
-import { finished } from '../../../src/base/work.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
+import { finishWork } from '../../../src/base/work.ts'
 import { ENTITY_TYPE, type EntityName, printEntityName } from '../../../src/codec/type/entity-name.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
 import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
@@ -40,7 +40,7 @@ const authOps = (rotatingKeys: RotatingByService): readonly Op[] => {
     change: { op: 'setRotating', rotatingVersion: 1n, rotating: rotatingKeys },
   })
   return [
-    put('auth', '1', finished(authIncrementalsWork([...records, rotating]))),
+    put('auth', '1', finishWork(authIncrementalsWork([...records, rotating]))),
     putU64('auth', 'first_committed', 1n),
     putU64('auth', 'last_committed', 1n),
   ]
@@ -67,7 +67,10 @@ const rebuilt = (release: number, monmap: Partial<MonMap> = {}): SimulatedQuorum
 
 const capOf = (quorum: SimulatedQuorum, name: EntityName, service: string): string | undefined =>
   capsText(
-    known(entryOf(quorum.mon(0).state.services.auth.keys.secrets, name)?.caps.get(service), 'a capability'),
+    expectDefined(
+      entryOf(quorum.mon(0).state.services.auth.keys.secrets, name)?.caps.get(service),
+      'a capability',
+    ),
   )
 
 describe('monitors on a rebuilt store', () => {

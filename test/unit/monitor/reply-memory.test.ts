@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import {
-  ANSWER_BYTES_MAX,
-  answerOps,
+  REPLY_BYTES_MAX,
+  replyOps,
   REQUEST_PREFIX,
-  storedAnswers,
+  storedReplies,
   UNERASED_BYTES_MAX,
-  withAnswersIn,
+  withRepliesIn,
 } from '../../../src/monitor/commit/reply-memory.ts'
 import { transactionOf } from '../../../src/store/transaction.ts'
 import { StoreView } from '../../../src/store/view.ts'
@@ -13,12 +13,12 @@ import { StoreView } from '../../../src/store/view.ts'
 /** Commits one version for each size, with one reply; returns the versions in memory and in the store. */
 const remembered = (sizes: readonly number[]): readonly (readonly number[])[] => {
   let store = StoreView.empty
-  let memory = storedAnswers(store)
+  let memory = storedReplies(store)
   for (const [i, bytes] of sizes.entries()) {
     const version = BigInt(i + 1)
-    const ops = answerOps(memory, version, [{ id: version, code: 0, text: '', data: Buffer.alloc(bytes) }])
+    const ops = replyOps(memory, version, [{ id: version, code: 0, text: '', data: Buffer.alloc(bytes) }])
     store = store.apply(transactionOf(ops))
-    memory = withAnswersIn(memory, ops)
+    memory = withRepliesIn(memory, ops)
   }
   return [
     [...memory.versions.keys()].map(Number),
@@ -27,7 +27,7 @@ const remembered = (sizes: readonly number[]): readonly (readonly number[])[] =>
 }
 
 describe('remembered replies', () => {
-  const HALF = ANSWER_BYTES_MAX / 2
+  const HALF = REPLY_BYTES_MAX / 2
 
   it('are evicted oldest first when their bytes exceed the limit', () => {
     assert.deepEqual(remembered([HALF, HALF])[0], [1, 2])

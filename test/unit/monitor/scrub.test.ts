@@ -50,18 +50,18 @@ describe('mon scrub', () => {
 
   it("sends no empty key, which Ceph's monitors read as the start of the store, and replies as they expect", () => {
     const quorum = formed(3, { mon_scrub_max_keys: '1', monclave_strict_lease: 'false' })
-    const [asked, answers]: [MMonScrub[], MMonScrub[]] = [[], []]
+    const [asked, replies]: [MMonScrub[], MMonScrub[]] = [[], []]
     let repeat = (_message: MMonScrub): void => assert.fail('the peon was not asked')
     quorum.onStep = (mon, _before, event) => {
       if (event._tag !== 'MessageReceived' || event.message._tag !== 'MMonScrub') return
-      if (mon.index === 0) answers.push(event.message)
+      if (mon.index === 0) replies.push(event.message)
       if (mon.index !== 1) return
       asked.push(event.message)
       repeat = (message) => quorum.happen(mon, { ...event, message })
     }
     quorum.ask(0, { prefix: 'mon scrub' })
     quorum.until(() => asked.some(({ lastKey: [prefix] }) => prefix === 'mgrstat'))
-    assert.ok(answers.some(({ lastKey: [prefix, key] }) => prefix === 'mgr_command_descs' && key === ''))
+    assert.ok(replies.some(({ lastKey: [prefix, key] }) => prefix === 'mgr_command_descs' && key === ''))
     assert.deepEqual(
       asked.filter(({ lastKey: [, key] }) => key === '').map(({ lastKey }) => lastKey),
       [['', '']],
@@ -70,7 +70,7 @@ describe('mon scrub', () => {
     const version = quorum.mon(1).state.paxos.stored.lastCommitted
     repeat({ ...asked[0]!, version, lastKey: ['mgr_command_descs', ''] })
     quorum.wait(50)
-    assert.deepEqual(answers.at(-1)?.result, answers[0]?.result)
+    assert.deepEqual(replies.at(-1)?.result, replies[0]?.result)
   })
 
   it('reports a peon whose store differs', () => {

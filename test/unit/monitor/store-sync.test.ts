@@ -136,7 +136,7 @@ describe('a monitor that is behind', () => {
       return client.setKey(`meanwhile-${i}`, 'x')
     })
     rejoin(quorum)
-    for (const [i, client] of clients.entries()) assert.equal(client.answers(tids[i]!).length, 1)
+    for (const [i, client] of clients.entries()) assert.equal(client.replies(tids[i]!).length, 1)
   })
 
   it('completes its copy although the others commit more than a chunk of data during each chunk', () => {

@@ -10,8 +10,8 @@ describe('a command for a single monitor', () => {
   quorum.until(() => quorum.isQuorum(0, 1, 2))
   const ask = (client: SimulatedClient, prefix: string): { result: number; data: Buffer } => {
     const tid = client.command({ prefix })
-    quorum.until(() => client.answers(tid).length > 0)
-    return client.answers(tid)[0]!
+    quorum.until(() => client.replies(tid).length > 0)
+    return client.replies(tid)[0]!
   }
 
   it('is not recognized when it is sent to the cluster', () => {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import type { Socket } from 'node:net'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { portOf } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { BLOCKED_MAX } from '../../../src/net/limit.ts'
@@ -35,7 +35,8 @@ for (const mode of ['crc', 'secure'] satisfies readonly Mode[])
       peers.push(mon)
       return mon
     }
-    const newest = (mon: TestPeer): number => known(mon.of('ConnectionReady').at(-1), 'a peer').connection
+    const newest = (mon: TestPeer): number =>
+      expectDefined(mon.of('ConnectionReady').at(-1), 'a peer').connection
     const reader = async (mon: TestPeer): Promise<readonly [TestPeer, number]> => {
       const client = testPeer({ type: 'client', mode })
       peers.push(client)
@@ -44,7 +45,7 @@ for (const mode of ['crc', 'secure'] satisfies readonly Mode[])
       return [client, newest(mon)]
     }
     const deaf = async (mon: TestPeer, count: number): Promise<readonly number[]> => {
-      const port = portOf(known(mon.messenger.addrs[0], 'an address'))
+      const port = portOf(expectDefined(mon.messenger.addrs[0], 'an address'))
       const before = mon.of('ConnectionReady').length
       for (let i = 0; i < count; i++) sockets.push(await openRawSession(port, testAuthClient(mode)))
       await until(() => mon.of('ConnectionReady').length === before + count, 'all sessions')
@@ -62,7 +63,7 @@ for (const mode of ['crc', 'secure'] satisfies readonly Mode[])
       mon.messenger.close(connection, 'done')
       await until(() => client.of('ConnectionClosed').length === 1, 'the end')
       assert.deepEqual(
-        client.messages().map(({ front }, i) => front.equals(known(sent[i], 'a message').front)),
+        client.messages().map(({ front }, i) => front.equals(expectDefined(sent[i], 'a message').front)),
         sent.map(() => true),
       )
     })

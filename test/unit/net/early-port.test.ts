@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { connect } from 'node:net'
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { entityAddr } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { EarlyPort } from '../../../src/net/early-port.ts'
@@ -22,11 +22,11 @@ describe('an early port', () => {
 
   it('holds clients until a monitor takes over the port, which then serves them and later ones', async () => {
     const [port = 0] = await freePorts(1)
-    const early = known(await EarlyPort.open('127.0.0.1', port), 'the port')
+    const early = expectDefined(await EarlyPort.open('127.0.0.1', port), 'the port')
     const addrs = [entityAddr('msgr2', '127.0.0.1', port)]
     const [first, second, late] = [0, 1, 2].map(() => peer({ type: 'client' }))
     const dial = (client: TestPeer | undefined): void => {
-      const { messenger } = known(client, 'a client')
+      const { messenger } = expectDefined(client, 'a client')
       messenger.send(messenger.connectTo({ type: ENTITY_TYPE.mon, addrs }), testMessage('hello'))
     }
     dial(first)
@@ -34,14 +34,14 @@ describe('an early port', () => {
     await new Promise((resolve) => setTimeout(resolve, 50))
     assert.deepEqual([...(first?.events ?? []), ...(second?.events ?? [])], [])
     const mon = peer({ type: 'mon', num: 0n, addrs })
-    assert.ok(E.isRight(await mon.messenger.bind(known(addrs[0], 'an address'), early)()))
+    assert.ok(E.isRight(await mon.messenger.bind(expectDefined(addrs[0], 'an address'), early)()))
     dial(late)
     await until(() => mon.messages().length === 3, 'three messages')
   })
 
   it('hands over the connected clients with the data that they have sent, but none that has disconnected', async () => {
     const [port = 0] = await freePorts(1)
-    const early = known(await EarlyPort.open('127.0.0.1', port), 'the port')
+    const early = expectDefined(await EarlyPort.open('127.0.0.1', port), 'the port')
     const sockets = ['leaves', 'stays'].map((text) => {
       const socket = connect(port, '127.0.0.1')
       socket.write(text)
@@ -62,7 +62,7 @@ describe('an early port', () => {
 
   it('is free again after it is closed', async () => {
     const [port = 0] = await freePorts(1)
-    const early = known(await EarlyPort.open('127.0.0.1', port), 'the port')
+    const early = expectDefined(await EarlyPort.open('127.0.0.1', port), 'the port')
     assert.equal(await EarlyPort.open('127.0.0.1', port), undefined)
     const client = peer({ type: 'client' })
     client.messenger.connectTo({
@@ -71,7 +71,7 @@ describe('an early port', () => {
     })
     await new Promise((resolve) => setTimeout(resolve, 50))
     await early.close()
-    const again = known(await EarlyPort.open('127.0.0.1', port), 'the port, again')
+    const again = expectDefined(await EarlyPort.open('127.0.0.1', port), 'the port, again')
     await again.close()
   })
 })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { crc32c } from '../../../src/codec/crc32c.ts'
 import { portOf } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
@@ -39,7 +39,8 @@ describe('a large frame', () => {
     peers.push(peer)
     return peer
   }
-  const portOfPeer = ({ messenger }: TestPeer): number => portOf(known(messenger.addrs[0], 'an address'))
+  const portOfPeer = ({ messenger }: TestPeer): number =>
+    portOf(expectDefined(messenger.addrs[0], 'an address'))
   afterEach(() => Promise.all(peers.splice(0).map(({ messenger }) => messenger.shutdown()())))
 
   it("of a monitor is accepted beyond a client's limit", async () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import type { Socket } from 'node:net'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { portOf } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { HeldBytes, type Holder } from '../../../src/net/held-bytes.ts'
@@ -17,7 +17,8 @@ describe('limits of the messenger', () => {
     peers.push(peer)
     return peer
   }
-  const portOfPeer = ({ messenger }: TestPeer): number => portOf(known(messenger.addrs[0], 'an address'))
+  const portOfPeer = ({ messenger }: TestPeer): number =>
+    portOf(expectDefined(messenger.addrs[0], 'an address'))
   afterEach(async () => {
     await Promise.all(peers.map(({ messenger }) => messenger.shutdown()()))
     peers.length = 0

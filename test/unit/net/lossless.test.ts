@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { entityAddr, portOf, type EntityAddrvec } from '../../../src/codec/type/entity-addr.ts'
 import type { ConnectionId } from '../../../src/net/contract.ts'
@@ -19,7 +19,7 @@ const pair = async (mode: Mode, type: 'msgr2' | 'legacy' = 'msgr2'): Promise<Pai
   const addrs = [entityAddr(type, '127.0.0.1', 0)]
   const a = await listeningPeer({ type: 'mon', num: 0n, mode, addrs })
   const b = await listeningPeer({ type: 'mon', num: 1n, mode, addrs })
-  const port = ({ messenger }: TestPeer): number => portOf(known(messenger.addrs[0], 'an address'))
+  const port = ({ messenger }: TestPeer): number => portOf(expectDefined(messenger.addrs[0], 'an address'))
   // memcmp of the address compares the port in network order, which is the order of the number.
   return port(a) < port(b) ? { low: a, high: b } : { low: b, high: a }
 }
@@ -79,7 +79,7 @@ describe('lossless sessions', () => {
       await until(() => low.messages(out).length === 1, 'the answer')
       const nums = [low, high].map((peer) => peer.of('ConnectionReady')[0]?.peer.num)
       assert.deepEqual(new Set(nums), new Set([0n, 1n]))
-      assert.equal(known(low.of('ConnectionReady')[0], 'ready').peer.lossy, false)
+      assert.equal(expectDefined(low.of('ConnectionReady')[0], 'ready').peer.lossy, false)
       await end(monitors)
     })
 
@@ -177,7 +177,7 @@ describe('lossless sessions', () => {
     assert.equal(low.of('RemoteReset')[0]?.connection, out)
     low.messenger.send(out, testMessage('after'))
     await until(() => second.messages().length > 0, 'a message on the new session')
-    assert.equal(textOfMessage(known(second.messages().at(-1), 'a message')), 'after')
+    assert.equal(textOfMessage(expectDefined(second.messages().at(-1), 'a message')), 'after')
     assert.equal(second.messages().at(-1)?.seq, 1n)
     await end({ low, high: second })
   })
@@ -256,7 +256,7 @@ describe('lossless sessions over a network that breaks connections', () => {
   it('use a new socket when the peer acknowledges no keepalive, and lose nothing', async () => {
     const limits = { keepaliveMs: 100 }
     const behind = await listeningPeer({ type: 'mon', num: 1n, limits })
-    const relay = await startRelay(portOf(known(behind.messenger.addrs[0], 'an address')))
+    const relay = await startRelay(portOf(expectDefined(behind.messenger.addrs[0], 'an address')))
     behind.messenger.setAddrs([entityAddr('msgr2', '127.0.0.1', relay.port)])
     const front = await listeningPeer({ type: 'mon', num: 0n, limits })
     const out = front.messenger.connectTo({ type: MON, addrs: behind.messenger.addrs })
@@ -281,14 +281,16 @@ describe('lossless sessions over a network that breaks connections', () => {
         fc.array(fc.integer({ min: 1, max: 3000 }), { minLength: 1, maxLength: 6 }),
         async (cuts) => {
           const behind = await listeningPeer({ type: 'mon', num: 1n })
-          const relay = await startRelay(portOf(known(behind.messenger.addrs[0], 'an address')), [...cuts])
+          const relay = await startRelay(portOf(expectDefined(behind.messenger.addrs[0], 'an address')), [
+            ...cuts,
+          ])
           // The monitor behind the relay is known by the relay's address.
           behind.messenger.setAddrs([entityAddr('msgr2', '127.0.0.1', relay.port)])
           const front = await listeningPeer({ type: 'mon', num: 0n })
           const out = front.messenger.connectTo({ type: MON, addrs: behind.messenger.addrs })
           for (const text of numbered('f', 40)) front.messenger.send(out, testMessage(text))
           await until(() => behind.of('ConnectionReady').length > 0, 'a connection')
-          const back = known(behind.of('ConnectionReady')[0], 'ready').connection
+          const back = expectDefined(behind.of('ConnectionReady')[0], 'ready').connection
           for (const text of numbered('b', 40)) behind.messenger.send(back, testMessage(text))
           await until(
             () => behind.messages().length >= 40 && front.messages().length >= 40,

@@ -4,7 +4,7 @@ import { connect } from 'node:net'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { NO_KEY } from '../../../src/auth/crypto-key.ts'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { entityAddr, ipOf, portOf, printAddr } from '../../../src/codec/type/entity-addr.ts'
 import { startRelay } from './relay.ts'
@@ -38,7 +38,7 @@ describe('Messenger', () => {
   })
 
   const rawSocket = (peer: TestPeer): ReturnType<typeof connect> => {
-    const addr = known(peer.messenger.addrs[0], 'an address')
+    const addr = expectDefined(peer.messenger.addrs[0], 'an address')
     const socket = connect(portOf(addr), ipOf(addr))
     socket.on('error', () => undefined).resume()
     return socket
@@ -62,14 +62,14 @@ describe('Messenger', () => {
       )
       assert(mon.messages()[2]?.front.equals(big))
 
-      const ready = known(mon.of('ConnectionReady')[0], 'ConnectionReady')
+      const ready = expectDefined(mon.of('ConnectionReady')[0], 'ConnectionReady')
       assert.equal(ready.peer.lossy, true)
       assert.equal(ready.peer.num, -1n)
       assert.equal(ready.peer.type, ENTITY_TYPE.client)
       assert.equal(ready.peer.identity?.globalId, 4242n)
       mon.messenger.send(ready.connection, testMessage('reply'))
       await until(() => cli.messages(connection).length === 1, 'the reply')
-      assert.equal(known(cli.of('ConnectionReady')[0], 'ready').peer.lossy, true)
+      assert.equal(expectDefined(cli.of('ConnectionReady')[0], 'ready').peer.lossy, true)
     })
   }
 
@@ -92,7 +92,7 @@ describe('Messenger', () => {
     cli.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: mon.messenger.addrs })
     await until(() => mon.of('ConnectionReady').length === 1, 'the connection')
     const [ready] = mon.of('ConnectionReady')
-    assert.equal(printAddr(known(ready?.peer.addrs[0], 'an address')), '127.0.0.1:0/123')
+    assert.equal(printAddr(expectDefined(ready?.peer.addrs[0], 'an address')), '127.0.0.1:0/123')
   })
 
   it('announces its new rank to a client that is logging in while the rank changes', async () => {
@@ -123,7 +123,7 @@ describe('Messenger', () => {
   it('refuses a peer that intends to reach another address', async () => {
     const mon = await listen({ type: 'mon', num: 0n })
     const cli = client({ type: 'client' })
-    const port = portOf(known(mon.messenger.addrs[0], 'an address'))
+    const port = portOf(expectDefined(mon.messenger.addrs[0], 'an address'))
     const connection = cli.messenger.connectTo({
       type: ENTITY_TYPE.mon,
       addrs: [entityAddr('msgr2', '127.0.0.1', port, 5)],
@@ -214,7 +214,7 @@ describe('Messenger', () => {
 
   it('drops a lossy peer that does not read', async () => {
     const mon = await listen({ type: 'mon', num: 0n, limits: { unsentBytesMax: 1_000_000 } })
-    const relay = await startRelay(portOf(known(mon.messenger.addrs[0], 'an address')))
+    const relay = await startRelay(portOf(expectDefined(mon.messenger.addrs[0], 'an address')))
     const addrs = [entityAddr('msgr2', '127.0.0.1', relay.port)]
     const bound = mon.messenger.addrs
     mon.messenger.setAddrs([...bound, ...addrs])
@@ -222,7 +222,7 @@ describe('Messenger', () => {
     cli.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs })
     await until(() => cli.of('ConnectionReady').length === 1, 'the connection')
     relay.stall()
-    const { connection } = known(mon.of('ConnectionReady')[0], 'ready')
+    const { connection } = expectDefined(mon.of('ConnectionReady')[0], 'ready')
     for (let i = 0; i < 400 && mon.of('ConnectionClosed').length === 0; i++) {
       mon.messenger.send(connection, testMessage(Buffer.alloc(100_000)))
       await new Promise((resolve) => setImmediate(resolve))
@@ -285,7 +285,7 @@ describe('Messenger', () => {
   it('reports that an address is in use', async () => {
     const mon = await listen({ type: 'mon', num: 0n })
     const other = client({ type: 'mon' })
-    const bound = await other.messenger.bind(known(mon.messenger.addrs[0], 'an address'))()
+    const bound = await other.messenger.bind(expectDefined(mon.messenger.addrs[0], 'an address'))()
     assert(bound._tag === 'Left' && bound.left._tag === 'AddressInUse')
   })
 })

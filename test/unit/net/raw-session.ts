@@ -12,7 +12,7 @@ import { Attempt } from '../../../src/net/attempt.ts'
 import { Link } from '../../../src/net/link.ts'
 import { crcFramer } from '../../../src/net/msgr2/crc-framing.ts'
 import { encodeFrame, type Frame } from '../../../src/net/msgr2/frame.ts'
-import { ask, applyReply, type Opening } from '../../../src/net/msgr2/session-opening.ts'
+import { requestSession, applyReply, type Opening } from '../../../src/net/msgr2/session-opening.ts'
 import { connecting, newSession } from '../../../src/net/msgr2/session.ts'
 import type { WireFrame } from '../../../src/net/msgr2/wire-frame.ts'
 import { NET_LIMITS } from '../../../src/net/net-context.ts'
@@ -81,11 +81,11 @@ export const openRawSession = (
         askAuth: () => undefined,
         askAuthMore: () => undefined,
         learnAddr: () => undefined,
-        openSession: () => ask(session, opening).event,
+        openSession: () => requestSession(session, opening).event,
         validateSession: (_, frame) => {
-          const answer = applyReply(session, frame, opening)
-          session = { ...answer.session, lossy: true }
-          return answer.event
+          const reply = applyReply(session, frame, opening)
+          session = { ...reply.session, lossy: true }
+          return reply.event
         },
         adopt: () => {
           socket.removeAllListeners('data')

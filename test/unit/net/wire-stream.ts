@@ -60,31 +60,31 @@ interface Info {
 }
 
 const corpus = process.env['CEPH_OBJECT_CORPUS']
-const wireFolder = corpus === undefined ? undefined : join(corpus, 'wire')
+const wireDirectory = corpus === undefined ? undefined : join(corpus, 'wire')
 
 // Recordings of the legacy messenger, which has other frames.
 const LEGACY = /^v1-/
 
 /** Names of the recorded streams of msgr v2; empty without a corpus. */
 export const wireStreamNames = (): readonly string[] =>
-  wireFolder === undefined || !existsSync(wireFolder)
+  wireDirectory === undefined || !existsSync(wireDirectory)
     ? []
-    : readdirSync(wireFolder)
-        .filter((name) => !LEGACY.test(name) && existsSync(join(wireFolder, name, 'c2s.bin')))
+    : readdirSync(wireDirectory)
+        .filter((name) => !LEGACY.test(name) && existsSync(join(wireDirectory, name, 'c2s.bin')))
         .sort()
 
 /** Reads one stream to its end, or fails the test. `chunkBytes` splits the input. */
 export const readWireStream = (name: string, chunkBytes = Infinity): WireStream => {
-  assert(wireFolder !== undefined, 'CEPH_OBJECT_CORPUS is not set')
-  return readStreamFolder(join(wireFolder, name), name, chunkBytes)
+  assert(wireDirectory !== undefined, 'CEPH_OBJECT_CORPUS is not set')
+  return readStreamDirectory(join(wireDirectory, name), name, chunkBytes)
 }
 
 /** Like `readWireStream`, for a directory anywhere. */
-export const readStreamFolder = (folder: string, name: string, chunkBytes = Infinity): WireStream => {
-  const info = JSON.parse(readFileSync(join(folder, 'info.json'), 'utf8')) as Info
+export const readStreamDirectory = (directory: string, name: string, chunkBytes = Infinity): WireStream => {
+  const info = JSON.parse(readFileSync(join(directory, 'info.json'), 'utf8')) as Info
   const secret = hex(info.connection_secret_hex)
-  const s2cBytes = readFileSync(join(folder, 's2c.bin'))
-  const c2sBytes = readFileSync(join(folder, 'c2s.bin'))
+  const s2cBytes = readFileSync(join(directory, 's2c.bin'))
+  const c2sBytes = readFileSync(join(directory, 'c2s.bin'))
   const clear = clearSide('s2c', s2cBytes, chunkBytes)
   const done = clear.frames.find(({ frame }) => frame._tag === 'AUTH_DONE')?.frame
   const secure = done?._tag === 'AUTH_DONE' && done.mode === MODE_SECURE

@@ -16,11 +16,11 @@ const optionsWith = (entries: Readonly<Record<string, string>>): Options =>
     Options.of({ type: 'mon', id: 'a', cluster: 'ceph', host: 'h', pid: 1, home: '/' }),
   )
 
-const folder = (): string => mkdtempSync(join(tmpdir(), 'cluster-log-'))
+const directory = (): string => mkdtempSync(join(tmpdir(), 'cluster-log-'))
 
 describe('ClusterLogFile', () => {
   it('writes each channel to its file, lines in order', async () => {
-    const at = folder()
+    const at = directory()
     const options = optionsWith({
       mon_cluster_log_file: `default=${at}/$cluster.$channel.log cluster=${at}/main.log`,
     })
@@ -44,7 +44,7 @@ describe('ClusterLogFile', () => {
   })
 
   it('leaves out lines below the level of their channel', async () => {
-    const at = folder()
+    const at = directory()
     const options = optionsWith({
       mon_cluster_log_file: join(at, 'all.log'),
       mon_cluster_log_file_level: 'default=debug cluster=warn',
@@ -86,7 +86,7 @@ describe('ClusterLogFile', () => {
   })
 
   it('writes nothing when mon_cluster_log_to_file is false', async () => {
-    const at = folder()
+    const at = directory()
     const options = optionsWith({
       mon_cluster_log_to_file: 'false',
       mon_cluster_log_file: join(at, 'x.log'),

@@ -7,22 +7,22 @@ import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, wr
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { keepCompiled, keepWhenQuiet, runScript } from '../../../src/node/compiled-script.ts'
+import { saveCompiledCode, saveCodeWhenQuiet, runScript } from '../../../src/node/compiled-script.ts'
 
 describe('the compiled code of a script', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'script-'))
-  const path = join(folder, 'script.cjs')
+  const directory = mkdtempSync(join(tmpdir(), 'script-'))
+  const path = join(directory, 'script.cjs')
   const codePaths = (): readonly string[] =>
-    readdirSync(folder).flatMap((name) => (/[.]cjs[.]\d+$/.test(name) ? [join(folder, name)] : []))
-  const write = (answer: string): void =>
+    readdirSync(directory).flatMap((name) => (/[.]cjs[.]\d+$/.test(name) ? [join(directory, name)] : []))
+  const write = (reply: string): void =>
     writeFileSync(
       path,
-      `exports.answer = () => require('node:path').basename(__filename) + '${answer}'\n` +
+      `exports.answer = () => require('node:path').basename(__filename) + '${reply}'\n` +
         `exports.isPrime = (n) => { for (let i = 2; i * i <= n; i++) if (n % i === 0) return false; return n > 1 }\n`,
     )
-  const answer = (): unknown => {
-    const said = (runScript(path) as { readonly answer: () => unknown }).answer()
-    keepWhenQuiet()
+  const reply = (): unknown => {
+    const said = (runScript(path) as { readonly reply: () => unknown }).reply()
+    saveCodeWhenQuiet()
     return said
   }
   /** The test process may be busy, so this waits without a limit. */
@@ -30,24 +30,24 @@ describe('the compiled code of a script', () => {
     while (!isKept()) await sleep(50)
   }
 
-  after(() => rmSync(folder, { recursive: true }))
+  after(() => rmSync(directory, { recursive: true }))
 
   it('is stored beside the script, with the same permissions', async () => {
     write('1')
     chmodSync(path, 0o640)
-    assert.equal(answer(), 'script.cjs1')
+    assert.equal(reply(), 'script.cjs1')
     await kept(() => codePaths().length === 1)
     assert.equal(statSync(codePaths()[0]!).mode & 0o777, 0o640)
-    assert.equal(answer(), 'script.cjs1')
+    assert.equal(reply(), 'script.cjs1')
   })
 
   it('grows by the functions that a later run has called', async () => {
     const [codePath = ''] = codePaths()
     const { size } = statSync(codePath)
     assert.equal((runScript(path) as { readonly isPrime: (n: number) => boolean }).isPrime(91), false)
-    keepWhenQuiet()
+    saveCodeWhenQuiet()
     await kept(() => statSync(codePath).size > size)
-    assert.equal(answer(), 'script.cjs1')
+    assert.equal(reply(), 'script.cjs1')
   })
 
   it('is regenerated when it is damaged', async () => {
@@ -55,13 +55,13 @@ describe('the compiled code of a script', () => {
     const whole = readFileSync(codePath)
     const damaged = Buffer.from(whole.map((byte, at) => (at % 50 === 49 ? byte ^ 0xff : byte)))
     writeFileSync(codePath, damaged)
-    assert.equal(answer(), 'script.cjs1')
+    assert.equal(reply(), 'script.cjs1')
     await kept(() => !readFileSync(codePath).equals(damaged))
   })
 
   it('is not used for another script of the same length', () => {
     write('2')
-    assert.equal(answer(), 'script.cjs2')
+    assert.equal(reply(), 'script.cjs2')
   })
 
   for (const [other, property, value] of [
@@ -71,7 +71,7 @@ describe('the compiled code of a script', () => {
     it(`is not used by another ${other} of Node.js with the same V8`, () => {
       const runsAfterOneMore = (): number => {
         runScript(path)
-        keepCompiled()
+        saveCompiledCode()
         return readFileSync(codePaths()[0]!).readUInt32LE(4)
       }
       write(other)

@@ -8,7 +8,7 @@ import { writeCrash } from '../../../src/node/crash-dump.ts'
 const UUID = '59b9cebe-caae-4653-9c65-c861d9e195dd'
 
 it('a crash is written in the form that ceph-crash posts', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'crash-'))
+  const directory = mkdtempSync(join(tmpdir(), 'crash-'))
   let error: unknown
   try {
     invariant(false, 'epoch 3: expected 4')
@@ -17,12 +17,12 @@ it('a crash is written in the form that ceph-crash posts', async () => {
   }
   const timeMs = Date.UTC(2026, 0, 2, 3, 4, 5, 6)
   const facts = { entityName: 'mon.a', cephVersion: 'ceph version 16.2.15', timeMs, uuid: UUID }
-  const path = await writeCrash(folder, { error, ...facts, log: 'last line\n' })
+  const path = await writeCrash(directory, { error, ...facts, log: 'last line\n' })
   assert.equal(basename(path), `2026-01-02T03:04:05.006000Z_${UUID}`)
   assert.deepEqual(readdirSync(path).sort(), ['done', 'log', 'meta'])
   assert.equal(readFileSync(join(path, 'log'), 'utf8'), 'last line\n')
   const meta = JSON.parse(readFileSync(join(path, 'meta'), 'utf8')) as Readonly<Record<string, unknown>>
-  rmSync(folder, { recursive: true })
+  rmSync(directory, { recursive: true })
   assert.equal(meta['crash_id'], basename(path))
   assert.equal(meta['timestamp'], '2026-01-02T03:04:05.006000Z')
   assert.deepEqual(

@@ -7,16 +7,16 @@ import * as inMonitor from '../../../src/node/os/daemonize.ts'
 const { writePidFile } = inMonitor
 
 describe('the pid file', () => {
-  let folder: string
+  let directory: string
   before(() => {
-    folder = mkdtempSync(join(tmpdir(), 'pid-'))
+    directory = mkdtempSync(join(tmpdir(), 'pid-'))
   })
   after(() => {
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   it('is deleted when its process exits', () => {
-    const path = join(folder, 'mon.a.pid')
+    const path = join(directory, 'mon.a.pid')
     const remove = writePidFile(path)
     assert.equal(readFileSync(path, 'utf8'), `${process.pid}\n`)
     remove()
@@ -25,7 +25,7 @@ describe('the pid file', () => {
   })
 
   it('stays when the next process has written its own', () => {
-    const path = join(folder, 'mon.b.pid')
+    const path = join(directory, 'mon.b.pid')
     const remove = writePidFile(path)
     writeFileSync(path, '1\n')
     remove()
@@ -34,24 +34,24 @@ describe('the pid file', () => {
 })
 
 describe('the status that a daemon sends to its start script', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'daemonize-'))
-  after(() => rmSync(folder, { recursive: true }))
+  const directory = mkdtempSync(join(tmpdir(), 'daemonize-'))
+  after(() => rmSync(directory, { recursive: true }))
 
   it('is sent only once, although two scripts load the module and the descriptor is reused', async () => {
     // As in the built program: one copy is in the script that is started, another in the monitor's script.
     const again = '../../../src/node/os/daemonize.ts?again'
     const inMain = (await import(again)) as typeof inMonitor
-    assert.notEqual(inMain.reportEnd, inMonitor.reportEnd)
-    const word = openSync(join(folder, 'word'), 'w')
+    assert.notEqual(inMain.reportExit, inMonitor.reportExit)
+    const word = openSync(join(directory, 'word'), 'w')
     process.env['MONCLAVE_BACKGROUND'] = String(word)
-    inMonitor.giveBack()
+    inMonitor.requestForeground()
     // The lowest free descriptor comes first, and other tests of this process may have closed lower ones meanwhile.
-    const opened = [openSync(join(folder, 'other'), 'w')]
-    while ((opened.at(-1) ?? word) < word) opened.push(openSync(join(folder, 'other'), 'w'))
+    const opened = [openSync(join(directory, 'other'), 'w')]
+    while ((opened.at(-1) ?? word) < word) opened.push(openSync(join(directory, 'other'), 'w'))
     assert.equal(opened.at(-1), word)
-    inMain.reportEnd(7)
+    inMain.reportExit(7)
     for (const descriptor of opened) closeSync(descriptor)
-    const read = (name: string): string => readFileSync(join(folder, name), 'utf8')
+    const read = (name: string): string => readFileSync(join(directory, name), 'utf8')
     assert.deepEqual([read('word'), read('other')], ['no daemon', ''])
   })
 })

@@ -7,19 +7,19 @@ import { DiskMeter } from '../../../src/node/os/disk-usage.ts'
 import type { DiskUsage } from '../../../src/service/health/disk.ts'
 
 describe('DiskMeter', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'disk-usage-'))
+  const directory = mkdtempSync(join(tmpdir(), 'disk-usage-'))
   after(() => {
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   it('measures the size of the store and the space of its file system', async () => {
-    mkdirSync(join(folder, 'store.db'))
+    mkdirSync(join(directory, 'store.db'))
     for (const [name, bytes] of [
       ['1.sst', 100],
       ['2.log', 23],
     ] as const)
-      writeFileSync(join(folder, 'store.db', name), Buffer.alloc(bytes))
-    const disk = new DiskMeter(folder)
+      writeFileSync(join(directory, 'store.db', name), Buffer.alloc(bytes))
+    const disk = new DiskMeter(directory)
     const measured = async (): Promise<DiskUsage> => {
       const usage = await disk.measure()
       assert.ok(E.isRight(usage))
@@ -28,7 +28,7 @@ describe('DiskMeter', () => {
     const { storeBytes, availableBytes, totalBytes } = await measured()
     assert.equal(storeBytes, 123)
     assert.ok(availableBytes > 0 && availableBytes <= totalBytes)
-    writeFileSync(join(folder, 'store.db', '3.log'), Buffer.alloc(1000))
+    writeFileSync(join(directory, 'store.db', '3.log'), Buffer.alloc(1000))
     // The meter does not know yet that the store has changed.
     assert.equal((await measured()).storeBytes, 123)
     disk.storeChanged()
@@ -36,7 +36,7 @@ describe('DiskMeter', () => {
   })
 
   it('reports why a directory cannot be measured', async () => {
-    const usage = await new DiskMeter(join(folder, 'nowhere')).measure()
+    const usage = await new DiskMeter(join(directory, 'nowhere')).measure()
     assert.ok(E.isLeft(usage) && /ENOENT/.test(usage.left))
   })
 })

@@ -11,7 +11,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import { cacheDirectories } from '../../../src/node/cache-directory.ts'
-import { fetchJar, fetchUrl, keep } from '../../../src/node/download.ts'
+import { fetchJar, fetchUrl, saveInCache } from '../../../src/node/download.ts'
 import { progressOn } from '../../../src/node/fetch-rocksdb.ts'
 import { proxyFor } from '../../../src/node/proxy.ts'
 
@@ -40,7 +40,7 @@ describe('a download', () => {
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
     return (server.address() as AddressInfo).port
   }
-  const serve = (answer: RequestListener): Promise<number> => listen(createServer(answer))
+  const serve = (reply: RequestListener): Promise<number> => listen(createServer(reply))
 
   beforeEach(() => {
     for (const name of VARIABLES.flatMap((one) => [one, one.toLowerCase()]))
@@ -155,12 +155,12 @@ describe('a download', () => {
   })
 
   it('reads a repository in a directory, such as that of Maven', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'repository-'))
-    mkdirSync(join(folder, JAR, '..'), { recursive: true })
-    writeFileSync(join(folder, JAR), 'before the part after')
-    process.env['MVNW_REPOURL'] = pathToFileURL(folder).href
+    const directory = mkdtempSync(join(tmpdir(), 'repository-'))
+    mkdirSync(join(directory, JAR, '..'), { recursive: true })
+    writeFileSync(join(directory, JAR), 'before the part after')
+    process.env['MVNW_REPOURL'] = pathToFileURL(directory).href
     assert.deepEqual(await fetchJar(ARTIFACT, { offset: 7, length: 8 }), E.right(Buffer.from('the part')))
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   it('shows its progress also where there is no terminal, in a few lines', () => {
@@ -231,14 +231,14 @@ describe('the cache', () => {
   })
 
   it('can be read by every user, whatever the umask', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'cache-'))
+    const directory = mkdtempSync(join(tmpdir(), 'cache-'))
     const umask = process.umask(0o077)
-    await keep([join(folder, 'new', 'monclave')], 'thing', Buffer.from('x'))
+    await saveInCache([join(directory, 'new', 'monclave')], 'thing', Buffer.from('x'))
     process.umask(umask)
     const modes = ['new', 'new/monclave', 'new/monclave/thing'].map(
-      (name) => statSync(join(folder, name)).mode & 0o777,
+      (name) => statSync(join(directory, name)).mode & 0o777,
     )
     assert.deepEqual(modes, [0o755, 0o755, 0o644])
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 })

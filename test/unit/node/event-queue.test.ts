@@ -13,7 +13,7 @@ import {
   type UnstampedEvent,
   SLICE_MS,
 } from '../../../src/node/event-queue.ts'
-import { mustRead, type StoreMiss } from '../../../src/store/unread.ts'
+import { mustRead, type StoreMiss } from '../../../src/store/read-error.ts'
 
 const RANGE: StoreMiss = { _tag: 'StoreMiss', key: 'k', of: 'range' }
 
@@ -34,7 +34,7 @@ const setUp = (isStarted = true, nextMiss = () => RANGE) => {
     clockMs: () => 0,
     defer: setImmediate,
     onInternalError: (error) => mistakes.push(error),
-    readsWait: (wait) => {
+    setBlockingReads: (wait) => {
       waits = wait
     },
     load: (_miss, aheadBytes, done) => loads.push({ aheadBytes, done }),
@@ -69,7 +69,7 @@ describe('a queue that is scheduled', () => {
       clockMs: () => (handled.length * SLICE_MS) / 2,
       defer: (run) => deferred.push(run),
       onInternalError: assert.ifError,
-      readsWait: () => undefined,
+      setBlockingReads: () => undefined,
       load: () => assert.fail('nothing is read'),
     })
     queue.add({ _tag: 'Started' })
@@ -177,7 +177,7 @@ describe('an event that needs data that is not in memory', () => {
     const { queue, missing, handled, loaded } = setUp()
     missing.add(-1)
     queue.add({ _tag: 'TimerFired', timer: 'tick' })
-    queue.forgetTimer('tick')
+    queue.dropTimerEvent('tick')
     missing.clear()
     loaded()
     assert.deepEqual(handled, [])

@@ -7,8 +7,8 @@ import { Options } from '../../../src/config/options.ts'
 import { loggerOf, logTime } from '../../../src/node/log/logger.ts'
 import { linuxOnly } from '../../../tools/harness/linux-only.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'logger-'))
-const path = join(folder, 'mon.log')
+const directory = mkdtempSync(join(tmpdir(), 'logger-'))
+const path = join(directory, 'mon.log')
 
 const optionsWith = (settings: Record<string, string>): Options => {
   const identity = { cluster: 'ceph', type: 'mon', id: 'a', host: 'h', pid: 1, home: '/' }
@@ -24,7 +24,7 @@ describe('the log', () => {
     rmSync(path, { force: true })
   })
   after(() => {
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   it('writes lines as Ceph does: time, thread, level, text', async () => {

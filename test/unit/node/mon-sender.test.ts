@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { type Departure, MonSender, UNWRITTEN_BYTES_MAX } from '../../../src/node/mon-sender.ts'
+import { type Send, MonSender, UNWRITTEN_BYTES_MAX } from '../../../src/node/mon-sender.ts'
 
 const ordered = (write: number, durable = true, bytes = 100) => ({
   write,
@@ -10,7 +10,7 @@ const ordered = (write: number, durable = true, bytes = 100) => ({
 const newSender = (): {
   readonly sender: MonSender
   readonly sent: number[]
-  readonly message: (n: number) => Departure
+  readonly message: (n: number) => Send
 } => {
   const sent: number[] = []
   return { sender: new MonSender(), sent, message: (n) => () => void sent.push(n) }

@@ -11,14 +11,14 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { closeDirectory } from '../../../src/node/os/private-directory.ts'
+import { makeDirectoryPrivate } from '../../../src/node/os/private-directory.ts'
 import { linuxOnly } from '../../../tools/harness/linux-only.ts'
 
 const modeOf = (path: string): number => statSync(path).mode & 0o7777
 
 describe('a directory with keys in it', () => {
-  let folder: string
-  const at = (...names: readonly string[]): string => join(folder, ...names)
+  let directory: string
+  const at = (...names: readonly string[]): string => join(directory, ...names)
 
   const make = (path: string, mode: number): void => {
     writeFileSync(path, 'key')
@@ -26,7 +26,7 @@ describe('a directory with keys in it', () => {
   }
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'private-'))
+    directory = mkdtempSync(join(tmpdir(), 'private-'))
     for (const name of ['data', 'data/store.db', 'elsewhere']) {
       mkdirSync(at(name))
       chmodSync(at(name), 0o755)
@@ -39,11 +39,11 @@ describe('a directory with keys in it', () => {
     symlinkSync(at('elsewhere', 'file'), at('data', 'store.db', 'link'))
   })
   afterEach(() => {
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   it('is made private with all its files, and its former mode is reported', () => {
-    assert.deepEqual(closeDirectory(at('data')), { mode: 0o755, openCount: 3, problem: undefined })
+    assert.deepEqual(makeDirectoryPrivate(at('data')), { mode: 0o755, openCount: 3, problem: undefined })
     for (const [name, mode] of [
       ['data', 0o700],
       ['data/keyring', 0o600],
@@ -55,25 +55,31 @@ describe('a directory with keys in it', () => {
   })
 
   it('is not changed when it is already private', () => {
-    closeDirectory(at('data'))
-    assert.deepEqual(closeDirectory(at('data')), { mode: 0o700, openCount: 0, problem: undefined })
+    makeDirectoryPrivate(at('data'))
+    assert.deepEqual(makeDirectoryPrivate(at('data')), { mode: 0o700, openCount: 0, problem: undefined })
   })
 
   it('may be given as a symbolic link, but links inside it are not followed', () => {
     symlinkSync(at('data'), at('named'))
-    assert.equal(closeDirectory(at('named')).mode, 0o755)
+    assert.equal(makeDirectoryPrivate(at('named')).mode, 0o755)
     assert.equal(modeOf(at('data')), 0o700)
     assert.deepEqual([modeOf(at('elsewhere')), modeOf(at('elsewhere', 'file'))], [0o755, 0o644])
   })
 
   it('that does not exist is reported without throwing', () => {
-    assert.match(closeDirectory(at('nowhere')).problem ?? '', /nowhere: \(2\) No such file or directory/)
+    assert.match(
+      makeDirectoryPrivate(at('nowhere')).problem ?? '',
+      /nowhere: \(2\) No such file or directory/,
+    )
   })
 
   linuxOnly('/proc').it('whose mode cannot be changed is reported without throwing', function () {
     // Not even root changes the modes of the kernel's own files.
     const kernels = '/proc/self/attr'
     if (!existsSync(kernels)) this.skip()
-    assert.match(closeDirectory(kernels).problem ?? '', /^\/proc\/\d+\/attr: \(1\) Operation not permitted$/)
+    assert.match(
+      makeDirectoryPrivate(kernels).problem ?? '',
+      /^\/proc\/\d+\/attr: \(1\) Operation not permitted$/,
+    )
   })
 })

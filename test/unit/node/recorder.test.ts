@@ -11,7 +11,7 @@ import { awakeMs } from '../../../src/node/os/clock.ts'
 import { Recorder } from '../../../src/node/recorder.ts'
 import { adminPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
-import { assertFolderReplays } from '../../../tools/replay/chaos.ts'
+import { assertDirectoryReplays } from '../../../tools/replay/chaos.ts'
 import { parsed, replayed } from '../../../tools/replay/recording.ts'
 import { FSID } from '../../../tools/harness/service/context.ts'
 import { memoryKv } from '../../../tools/harness/store/memory-kv.ts'
@@ -29,8 +29,8 @@ const commandOf = (
 }
 
 /** A monitor without a quorum, at which a request of a megabyte waits; then steps of twice the recording's size. */
-const overfilled = async (folder: string) => {
-  const options = { monclave_recorder: folder, monclave_recorder_size: `${SIZE}` }
+const overfilled = async (directory: string) => {
+  const options = { monclave_recorder: directory, monclave_recorder_size: `${SIZE}` }
   const { state: first, disk } = new SimulatedQuorum({ size: 3, seed: 1, options }).mon(0)
   const log: string[] = []
   const recorder = new Recorder(first.config, memoryKv(disk.synced).disk, (line) => log.push(line))
@@ -56,30 +56,30 @@ const overfilled = async (folder: string) => {
 }
 
 describe('a recording whose snapshot is too large', () => {
-  let folder: string
+  let directory: string
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'recorder-'))
+    directory = mkdtempSync(join(tmpdir(), 'recorder-'))
   })
 
   afterEach(() => {
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   it('keeps the last file that can be replayed, and reports what to change', async () => {
-    const { recorder, log } = await overfilled(folder)
+    const { recorder, log } = await overfilled(directory)
     await recorder.close()
-    assert.ok(assertFolderReplays(folder, [], SIZE).stepCount > 20)
+    assert.ok(assertDirectoryReplays(directory, [], SIZE).stepCount > 20)
     assert.match(log.join('\n'), /pauses .*raise monclave_recorder_size/)
   })
 
   it('continues with a new snapshot when the monitor is smaller again', async () => {
-    const { recorder, happen, fill, stepCount } = await overfilled(folder)
+    const { recorder, happen, fill, stepCount } = await overfilled(directory)
     happen({ _tag: 'ConnectionClosed', connection: CLIENT, reason: '' })
     await fill(5, 30_000)
     await recorder.close()
-    assertFolderReplays(folder, [], SIZE)
-    const newest = readFileSync(join(folder, readdirSync(folder).sort().at(-1)!))
+    assertDirectoryReplays(directory, [], SIZE)
+    const newest = readFileSync(join(directory, readdirSync(directory).sort().at(-1)!))
     assert.equal(parsed(newest).head.firstStep + replayed([newest]).replayedCount, stepCount())
   })
 })

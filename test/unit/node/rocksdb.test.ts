@@ -6,8 +6,8 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { deflateRawSync } from 'node:zlib'
-import { cached } from '../../../src/node/cache-directory.ts'
-import { keep, sha256Of } from '../../../src/node/download.ts'
+import { cachedPath } from '../../../src/node/cache-directory.ts'
+import { saveInCache, sha256Of } from '../../../src/node/download.ts'
 import { fetchJarFile } from '../../../src/node/fetch-rocksdb.ts'
 import { keepFilesPrivate } from '../../../src/node/os/file-mode.ts'
 import { rocksdbLibrary } from '../../../src/node/rocksdb.ts'
@@ -23,11 +23,11 @@ describe('a file from a jar in a Maven repository', () => {
   const variables = ['MVNW_REPOURL', 'MONCLAVE_ROCKSDB'] as const
   const before = new Map(variables.map((name) => [name, process.env[name]]))
   let server: Server
-  let answer: RequestListener
+  let reply: RequestListener
 
   beforeEach(async () => {
     server = createServer((request, response) => {
-      answer(request, response)
+      reply(request, response)
     })
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
     process.env['MVNW_REPOURL'] = `http://127.0.0.1:${(server.address() as AddressInfo).port}/maven2/`
@@ -49,7 +49,7 @@ describe('a file from a jar in a Maven repository', () => {
 
   it('is fetched without the rest of the jar when the server supports range requests', async () => {
     let asked = ''
-    answer = ({ url, headers }, response) => {
+    reply = ({ url, headers }, response) => {
       asked = `${url ?? ''} ${headers.range ?? ''}`
       response.writeHead(206)
       response.end(JAR.subarray(FILE.offset, FILE.offset + FILE.length))
@@ -65,22 +65,22 @@ describe('a file from a jar in a Maven repository', () => {
   })
 
   it('is extracted when the server sends the whole jar', async () => {
-    answer = (_request, response) => response.end(JAR)
+    reply = (_request, response) => response.end(JAR)
     assert.deepEqual(await fetchJarFile(ARTIFACT, FILE), E.right(CONTENT))
   })
 
   it('is not used when its hash is wrong', async () => {
-    answer = (_request, response) => response.end(JAR)
+    reply = (_request, response) => response.end(JAR)
     assert.match(await whyNot({ ...FILE, sha256: 'f00' }), /sha256 is .*, expected f00; not used/)
   })
 
   it('is not used when it was truncated', async () => {
-    answer = (_request, response) => {
+    reply = (_request, response) => {
       response.writeHead(206, { 'content-length': FILE.length })
       response.write(DEFLATED.subarray(0, 20), () => response.destroy())
     }
     assert.match(await whyNot(), /thing-1\.2\.jar: aborted/)
-    answer = (_request, response) => {
+    reply = (_request, response) => {
       response.writeHead(206)
       response.end(DEFLATED.subarray(0, 20))
     }
@@ -88,7 +88,7 @@ describe('a file from a jar in a Maven repository', () => {
   })
 
   it('that cannot be fetched is reported with the address and the cause', async () => {
-    answer = (_request, response) => {
+    reply = (_request, response) => {
       response.writeHead(404)
       response.end()
     }
@@ -99,26 +99,26 @@ describe('a file from a jar in a Maven repository', () => {
   })
 
   it('is kept in the first directory that can be written', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'download-'))
-    const [unusable, usable] = [join(folder, 'file', 'cache'), join(folder, 'cache')]
-    writeFileSync(join(folder, 'file'), '')
-    assert.deepEqual(await keep([unusable, usable], 'thing', CONTENT), E.right(join(usable, 'thing')))
-    assert.equal(cached([unusable, usable], 'thing'), join(usable, 'thing'))
+    const directory = mkdtempSync(join(tmpdir(), 'download-'))
+    const [unusable, usable] = [join(directory, 'file', 'cache'), join(directory, 'cache')]
+    writeFileSync(join(directory, 'file'), '')
+    assert.deepEqual(await saveInCache([unusable, usable], 'thing', CONTENT), E.right(join(usable, 'thing')))
+    assert.equal(cachedPath([unusable, usable], 'thing'), join(usable, 'thing'))
     assert.deepEqual(readdirSync(usable), ['thing'])
     assert.deepEqual(readFileSync(join(usable, 'thing')), CONTENT)
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   it('is readable by other users, even when a monitor that keeps its files private has fetched it', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'download-'))
+    const directory = mkdtempSync(join(tmpdir(), 'download-'))
     const umask = process.umask(0o022)
     keepFilesPrivate()
-    await keep([join(folder, 'cache', 'rocksdb')], 'thing', CONTENT)
+    await saveInCache([join(directory, 'cache', 'rocksdb')], 'thing', CONTENT)
     process.umask(umask)
-    const modeOf = (...names: readonly string[]): number => statSync(join(folder, ...names)).mode & 0o777
+    const modeOf = (...names: readonly string[]): number => statSync(join(directory, ...names)).mode & 0o777
     const modes = [modeOf('cache'), modeOf('cache', 'rocksdb'), modeOf('cache', 'rocksdb', 'thing')]
     assert.deepEqual(modes, [0o755, 0o755, 0o644])
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   it('is not used in place of an unusable library that MONCLAVE_ROCKSDB names', async () => {

@@ -11,7 +11,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { cached, ignoredCopies, whyNotSavedIn } from '../../../src/node/cache-directory.ts'
+import { cachedPath, ignoredCopies, whyNotSavedIn } from '../../../src/node/cache-directory.ts'
 
 const OTHER_USER = 54_321
 
@@ -29,14 +29,14 @@ describe('a file in a cache', () => {
   afterEach(() => rmSync(top, { recursive: true }))
 
   it('is used when only its user can change it', () => {
-    assert.equal(cached([cache], 'library'), file)
+    assert.equal(cachedPath([cache], 'library'), file)
     assert.equal(whyNotSavedIn(join(cache, 'new')), undefined)
   })
 
   it('is ignored when others can write it or a directory above it', () => {
     for (const path of [file, cache, top]) {
       chmodSync(path, 0o777)
-      assert.equal(cached([cache], 'library'), undefined)
+      assert.equal(cachedPath([cache], 'library'), undefined)
       assert.deepEqual(ignoredCopies([cache], 'library'), [
         `${file} is not used: other users can write to ${path}`,
       ])
@@ -47,14 +47,14 @@ describe('a file in a cache', () => {
   it('is ignored when it is a link to a file that others can write', () => {
     symlinkSync(file, join(cache, 'link'))
     chmodSync(file, 0o666)
-    assert.equal(cached([cache], 'link'), undefined)
+    assert.equal(cachedPath([cache], 'link'), undefined)
   })
 
   // Only root can give a file away.
   if (process.geteuid?.() === 0)
     it('is neither used nor saved in a directory of another user', () => {
       chownSync(cache, OTHER_USER, OTHER_USER)
-      assert.equal(cached([cache], 'library'), undefined)
+      assert.equal(cachedPath([cache], 'library'), undefined)
       assert.equal(whyNotSavedIn(join(cache, 'new')), `${cache} belongs to user ${OTHER_USER}`)
     })
 })

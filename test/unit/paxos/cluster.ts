@@ -2,7 +2,7 @@
  * A simulated quorum: the production handlers, disks that lose what was not synced, and a network that delivers in
  * order on each connection and in any order between connections. Nothing happens by itself: each call is one step.
  */
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { epoch, rank, version, type Rank } from '../../../src/base/brand.ts'
 import type { PaxosEffect, StoreEffect } from '../../../src/paxos/effect.ts'
 import { messageEvent, timerEvent, type PaxosEvent, type Term } from '../../../src/paxos/event.ts'
@@ -81,7 +81,7 @@ export class Cluster {
   }
 
   node(r: Rank): Node {
-    return known(this.nodes[r], `node ${r}`)
+    return expectDefined(this.nodes[r], `node ${r}`)
   }
 
   /** Runs one event on one node. */
@@ -150,7 +150,7 @@ export class Cluster {
 
   /** The oldest unwritten write reaches the operating system. */
   write(node: Node): void {
-    const write = known(node.writes[node.written], 'a write')
+    const write = expectDefined(node.writes[node.written], 'a write')
     node.written++
     if (!write.durable && write.then !== undefined) this.feed(node, { ...write.then, now: this.now })
   }
@@ -170,12 +170,13 @@ export class Cluster {
 
   /** Delivers the oldest message of a connection. */
   deliver(key: string): void {
-    const queue = known(this.channels.get(key), key)
-    const message = known(queue.shift(), `a message in ${key}`)
+    const queue = expectDefined(this.channels.get(key), key)
+    const message = expectDefined(queue.shift(), `a message in ${key}`)
     if (queue.length === 0) this.channels.delete(key)
     const [from, to] = key.split('>').map(Number)
-    const node = this.node(rank(known(to, 'a receiver')))
-    if (node.up) this.feed(node, messageEvent(rank(known(from, 'a sender')), message, FEATURES, this.now))
+    const node = this.node(rank(expectDefined(to, 'a receiver')))
+    if (node.up)
+      this.feed(node, messageEvent(rank(expectDefined(from, 'a sender')), message, FEATURES, this.now))
   }
 
   /** Power is lost: of the writes not yet on disk the first `kept` survive. */
@@ -261,7 +262,7 @@ export class Cluster {
     for (const node of this.nodes) if (!node.up) this.restart(node)
     this.settle()
     const all = this.nodes.map((node) => node.rank)
-    this.elect(known(all[0], 'a monitor'), all)
+    this.elect(expectDefined(all[0], 'a monitor'), all)
     this.settle()
   }
 

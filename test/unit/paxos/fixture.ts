@@ -112,11 +112,11 @@ export const stored = (state: PaxosState): Pick<Stored, 'firstCommitted' | 'last
 /** Events that make A the active leader of all three, its store being `view`. */
 export const recovered = (view: StoreView): readonly PaxosEvent[] => {
   const last = version(view.u64(PAXOS_PREFIX, 'last_committed'))
-  const answer = { lastCommitted: last, firstCommitted: last === 0n ? last : version(1n), pn: pn(200n) }
+  const reply = { lastCommitted: last, firstCommitted: last === 0n ? last : version(1n), pn: pn(200n) }
   return [
     leads(),
-    heard(B, 2, answer),
-    heard(C, 2, answer),
+    heard(B, 2, reply),
+    heard(C, 2, reply),
     { _tag: 'RefreshDone', epoch: epoch(4), version: last, now: NOW },
   ]
 }

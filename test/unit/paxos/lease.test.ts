@@ -108,9 +108,9 @@ describe('a lease', () => {
     const [state, effects] = steps(view, [follows(B), lease(5n, NOW + 5000, NOW + 7)])
     assert.equal(state.mode, 'peon.active')
     assert.deepEqual(tags(effects), ['Send', 'StartTimer', 'Active', 'Readable'])
-    const [answer] = sent(effects)
+    const [reply] = sent(effects)
     assert.deepEqual(
-      [answer?.message.op, answer?.message.leaseTimestamp, answer?.message.featureMap, answer?.message.pn],
+      [reply?.message.op, reply?.message.leaseTimestamp, reply?.message.featureMap, reply?.message.pn],
       [PAXOS_OP.LEASE_ACK, utimeOfMs(NOW + 7), Buffer.from('features'), 0n],
     )
   })

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
-import { itemsOf } from '../../../src/base/fifo.ts'
+import { fifoItems } from '../../../src/base/fifo.ts'
 import {
-  answerOps,
-  answersAfterTick,
-  storedAnswers,
-  withAnswersIn,
+  replyOps,
+  repliesAfterTick,
+  storedReplies,
+  withRepliesIn,
 } from '../../../src/monitor/commit/reply-memory.ts'
-import { packAnswers, packLog, unpackAnswers, unpackLog } from '../../../src/replay/packed.ts'
+import { packReplies, packLog, unpackReplies, unpackLog } from '../../../src/replay/packed.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
@@ -18,20 +18,20 @@ const packedWithPauses = <A>(packing: Generator<Buffer, A>): readonly [A, pauses
 
 describe('the large parts of a snapshot', () => {
   it('remembered replies are packed in chunks, and are the same afterwards', () => {
-    let memory = storedAnswers(StoreView.empty)
+    let memory = storedReplies(StoreView.empty)
     for (let version = 7n; version < 2007n; version++) {
-      const answers = [1n, 2n, 3n].map((n) => ({
+      const replies = [1n, 2n, 3n].map((n) => ({
         id: (n << 100n) + version,
         code: -Number(n),
         text: `café ${version}`,
         data: Buffer.alloc(Number(n), 'x'),
       }))
-      memory = withAnswersIn(memory, answerOps(memory, version, answers))
+      memory = withRepliesIn(memory, replyOps(memory, version, replies))
     }
-    memory = answersAfterTick(memory, 5000)
-    const [packed, pauses] = packedWithPauses(packAnswers(memory))
+    memory = repliesAfterTick(memory, 5000)
+    const [packed, pauses] = packedWithPauses(packReplies(memory))
     assert.equal(pauses, 5)
-    const { byId, versions, ...sizes } = unpackAnswers(packed)
+    const { byId, versions, ...sizes } = unpackReplies(packed)
     assert.deepEqual([...byId], [...memory.byId])
     assert.deepEqual([...versions], [...memory.versions])
     assert.deepEqual(sizes, { bytes: memory.bytes, storedFrom: memory.storedFrom, ticks: memory.ticks })
@@ -47,6 +47,6 @@ describe('the large parts of a snapshot', () => {
     const { logQueue } = quorum.mon(0).state
     const [packed, pauses] = packedWithPauses(packLog(logQueue))
     assert.ok(logQueue.length >= 1000 && pauses > 2, `${logQueue.length} lines, ${pauses} pauses`)
-    assert.deepEqual(itemsOf(unpackLog(packed)), itemsOf(logQueue))
+    assert.deepEqual(fifoItems(unpackLog(packed)), fifoItems(logQueue))
   })
 })

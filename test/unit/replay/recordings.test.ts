@@ -17,8 +17,8 @@ const right = <A>(result: E.Either<string, A>): A =>
 describe('the recording', () => {
   for (const name of readdirSync(RECORDINGS).filter((entry) => entry !== 'README.md'))
     it(`${name} replays as expected`, () => {
-      const folder = join(RECORDINGS, name)
-      const lines = right(monitorsIn(folder)).flatMap((monitor) => {
+      const directory = join(RECORDINGS, name)
+      const lines = right(monitorsIn(directory)).flatMap((monitor) => {
         const { findings, replayedCount, stepCount } = right(replayFiles(monitor.paths))
         for (const finding of findings)
           if (finding._tag === 'Fails')
@@ -32,7 +32,7 @@ describe('the recording', () => {
             : [`only ${replayedCount} of ${stepCount} steps are replayed`]),
         ].map((line) => `mon.${monitor.name}: ${line}\n`)
       })
-      const path = join(folder, 'expected.txt')
+      const path = join(directory, 'expected.txt')
       if (process.env['REWRITE'] === '1') writeFileSync(path, lines.join(''))
       assert.equal(
         lines.join(''),

@@ -1,6 +1,6 @@
 /** Tests what a replay reports when the options or the code are not those of the recording. */
 import assert from 'node:assert/strict'
-import { invariant, known } from '../../../src/base/assert.ts'
+import { invariant, expectDefined } from '../../../src/base/assert.ts'
 import type { MonitorEvent } from '../../../src/monitor/event.ts'
 import { step } from '../../../src/monitor/step.ts'
 import { printFinding } from '../../../src/replay/describe.ts'
@@ -38,7 +38,7 @@ describe('the replay of a leader', () => {
     quorum.ask(0, { prefix: 'fsid' })
     quorum.ask(0, { prefix: 'config-key set', key: 'k', val: 'twelve bytes' })
     quorum.wait(20_000)
-    life = known(lives[0], 'the leader')
+    life = expectDefined(lives[0], 'the leader')
     files = new Recording(life, { stepsPerFile: STEPS_PER_FILE }).files()
     assert.ok(life.events.length > stepOf('config-key set') + 2 * STEPS_PER_FILE)
   })
@@ -107,7 +107,7 @@ describe('the replay of a leader', () => {
 
     before(() => {
       const recording = new Recording(life, { stepsPerFile: STEPS_PER_FILE })
-      const { now, bootMs, awakeMs, entropy } = known(life.events.at(-1), 'an event')
+      const { now, bootMs, awakeMs, entropy } = expectDefined(life.events.at(-1), 'an event')
       const event: MonitorEvent = { _tag: 'WriteDone', write: 9999, now, bootMs, awakeMs, entropy }
       assert.throws(() => recording.step(event), /write 9999 is done/)
       crashed = recording.files()

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { Tape } from '../../../src/replay/tape.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 import { memoryKv } from '../../../tools/harness/store/memory-kv.ts'
@@ -10,12 +10,12 @@ const writtenAfter = (bytes: number): number => {
   const quorum = new SimulatedQuorum({ size: 1, seed: 1 })
   const lives = livesOf(quorum)
   quorum.startAll()
-  const { first, store, events } = known(lives[0], 'a process')
+  const { first, store, events } = expectDefined(lives[0], 'a process')
   const tape = new Tape(memoryKv(store).disk, assert.ifError)
   const state = tape.start(first.config, first.monmap)
   tape.take()
   tape.expect(bytes)
-  tape.step(state, known(events[0], 'an event'))
+  tape.step(state, expectDefined(events[0], 'an event'))
   return tape.length
 }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { EMPTY_FIFO, type Fifo, itemsOf, pushed } from '../../../src/base/fifo.ts'
+import { EMPTY_FIFO, type Fifo, fifoItems, fifoPush } from '../../../src/base/fifo.ts'
 import { SharedMap } from '../../../src/base/shared-map.ts'
 import { Table } from '../../../src/base/table.ts'
 import { Reader } from '../../../src/codec/reader.ts'
@@ -55,7 +55,7 @@ describe('a recorded value', () => {
 
   it('may be a queue of a hundred thousand', () => {
     const items = Array.from({ length: 100_000 }, (_, i) => i)
-    assert.deepEqual(itemsOf(again(items.reduce<Fifo<number>>(pushed, EMPTY_FIFO))), items)
+    assert.deepEqual(fifoItems(again(items.reduce<Fifo<number>>(fifoPush, EMPTY_FIFO))), items)
   })
 
   it('is refused if it has a function or an object of an unknown class', () => {

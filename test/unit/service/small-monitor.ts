@@ -132,7 +132,7 @@ export class SmallMonitor {
     assert.notEqual(result._tag, 'RetryAfterCommit')
     assert.ok(result._tag !== 'NeedsJob')
     if (result._tag === 'RetryAfterCommit') return []
-    if (result._tag === 'Answered') return result.effects
+    if (result._tag === 'Replied') return result.effects
     this.commit({ ...pendings, ...result.pendings }, Object.keys(result.pendings) as ServiceName[])
     return [...result.effects, ...result.afterCommit]
   }
@@ -161,12 +161,12 @@ export class SmallMonitor {
       data: input,
     }
     const request: Request = { session, message, tid: 1n, command }
-    const answer = handler.query?.(this.context, request, command)
-    if (answer !== undefined) return replyOf(this.context, answer)
+    const response = handler.query?.(this.context, request, command)
+    if (response !== undefined) return replyOf(this.context, response)
     const pendings = this.freshPendings()
     assert.ok(handler.update !== undefined, `${command.prefix} has neither answer nor update`)
     const effects = this.finish(handler.update(this.context, pendings, request, command), pendings)
-    const reply = effects.find((effect) => effect._tag === 'CommandAnswer')
+    const reply = effects.find((effect) => effect._tag === 'CommandReply')
     assert.ok(reply !== undefined, `${command.prefix} was not answered`)
     return reply.reply
   }
@@ -175,7 +175,7 @@ export class SmallMonitor {
   message(name: Small, message: Message, session: Session = SESSION): readonly ServiceEffect[] {
     const request: Request = { session, message, tid: 1n, command: undefined }
     const query = SERVICES[name].preprocessQuery(this.context, request)
-    if (query._tag === 'Answered') return query.effects
+    if (query._tag === 'Replied') return query.effects
     const pendings = this.freshPendings()
     return this.finish(SERVICES[name].prepareUpdate(this.context, pendings, request), pendings)
   }

@@ -37,7 +37,7 @@ export const comparable = (
   data: step.data.replace(TIME, 'TIME').replace(NONCE, '"nonce":$1N'),
 })
 
-export const answerText = ({ code, text, data }: CommandReply): Pick<Step, 'code' | 'text' | 'data'> => ({
+export const replyText = ({ code, text, data }: CommandReply): Pick<Step, 'code' | 'text' | 'data'> => ({
   code,
   text,
   data: data.toString('utf8'),

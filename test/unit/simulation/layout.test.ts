@@ -3,13 +3,13 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { CRYPTO_TYPE } from '../../../src/codec/type/crypto-type.ts'
 import { unpackAddrs } from '../../../src/codec/type/packed-addrs.ts'
 import { simulatedKind, type SimulationOptions } from '../../../src/launch/simulated-kind.ts'
 import { osdMapOf } from '../../../src/map/osd-map/codec.ts'
 import type { OsdMap } from '../../../src/map/osd-map/osd-map.ts'
-import { countProblem, OSDS_MAX, OSDS_MIN } from '../../../src/simulation/layout.ts'
+import { osdCountError, OSDS_MAX, OSDS_MIN } from '../../../src/simulation/layout.ts'
 import { FIRST_MAP_FILE, PLAN_FILE, readPlan } from '../../../src/simulation/plan.ts'
 
 const DUMPS = join(import.meta.dirname, '../../fixture/whatif/16')
@@ -40,7 +40,7 @@ describe('a new simulation', () => {
   it('has a limited number of OSDs', () => {
     const counts = [OSDS_MIN - 1, OSDS_MIN, OSDS_MAX, OSDS_MAX + 1, NaN]
     assert.deepEqual(
-      counts.map((count) => countProblem(count) === undefined),
+      counts.map((count) => osdCountError(count) === undefined),
       [false, true, true, false, false],
     )
   })
@@ -49,7 +49,7 @@ describe('a new simulation', () => {
     const kind = kindOf({ like: DUMPS })
     assert.ok(E.isRight(kind))
     const original = mapOf(readFileSync(join(DUMPS, 'osdmap')))
-    const own = mapOf(known(kind.right.files?.get(FIRST_MAP_FILE), 'an osdmap'))
+    const own = mapOf(expectDefined(kind.right.files?.get(FIRST_MAP_FILE), 'an osdmap'))
     assert.deepEqual([own.crush, own.poolNames], [original.crush, original.poolNames])
     assert.deepEqual(
       own.osds

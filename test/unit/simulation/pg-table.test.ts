@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { CRUSH_ITEM_NONE } from '../../../src/map/crush/crush-map.ts'
 import { OSD_STATE, OSDMAP_FLAG, POOL_TYPE } from '../../../src/map/osd-map/constant.ts'
 import type { OsdMap } from '../../../src/map/osd-map/osd-map.ts'
@@ -13,7 +13,7 @@ import { evenSizes, type Pg, PgTable } from '../../../src/simulation/pg-table.ts
 const GIB = 2 ** 30
 const NONE = CRUSH_ITEM_NONE
 const first = generatedLayout(10).map
-const POOL = known(first.pools.get(1n), 'the pool')
+const POOL = expectDefined(first.pools.get(1n), 'the pool')
 
 const mapWith = (down: readonly number[], out: readonly number[] = [], pool: Partial<Pool> = {}): OsdMap => ({
   ...first,

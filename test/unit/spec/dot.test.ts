@@ -18,15 +18,15 @@ nodesep=0.35;
 `
 
 describe('a dumped state graph', () => {
-  let folder = ''
+  let directory = ''
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'monclave-dot-'))
+    directory = await mkdtemp(join(tmpdir(), 'monclave-dot-'))
   })
-  after(() => rm(folder, { recursive: true, force: true }))
+  after(() => rm(directory, { recursive: true, force: true }))
 
   for (const label of ['Inc', 'Inc(1)'])
     it(`is read with the label ${label}`, async () => {
-      const path = join(folder, 'graph.dot')
+      const path = join(directory, 'graph.dot')
       await writeFile(path, dump(label))
       deepEqual(await readStateGraph(path, formatState), {
         nodes: ['/\\ s = "a"\n/\\ x = 0', '/\\ s = "a"\n/\\ x = 1'],

@@ -19,8 +19,8 @@ const actionsBelow = (heading: string): readonly string[] => {
   return [...section.matchAll(/^\| `(\w+)`/gm)].map(([, name]) => name ?? '')
 }
 
-const tagsOf = (folder: 'election' | 'paxos'): readonly string[] =>
-  ({ election: electionMachine, paxos: paxosMachine })[folder].events
+const tagsOf = (directory: 'election' | 'paxos'): readonly string[] =>
+  ({ election: electionMachine, paxos: paxosMachine })[directory].events
 
 const missing = (names: readonly string[], from: readonly string[]): readonly string[] =>
   names.filter((name) => !from.includes(name)).sort()

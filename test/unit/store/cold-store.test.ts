@@ -4,14 +4,14 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { EventQueue } from '../../../src/node/event-queue.ts'
 import { openKv } from '../../../src/node/open-kv.ts'
-import { ANSWER_BYTES_MAX } from '../../../src/service/kv/keys.ts'
+import { REPLY_BYTES_MAX } from '../../../src/service/kv/keys.ts'
 import { describeStoreError, type Kv } from '../../../src/store/kv.ts'
 import { combinedKey } from '../../../src/store/key.ts'
 import { put, transactionOf } from '../../../src/store/transaction.ts'
-import { missOf, ReadError } from '../../../src/store/unread.ts'
+import { catchMiss, ReadError } from '../../../src/store/read-error.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { right } from '../../../tools/harness/store/right.ts'
 
@@ -22,8 +22,8 @@ const AHEAD_BYTES = 1 << 20
 const keyOf = (n: number): string => String(n).padStart(6, '0')
 
 describe('a store on disk', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'cold-store-'))
-  const path = join(folder, 'store.db')
+  const directory = mkdtempSync(join(tmpdir(), 'cold-store-'))
+  const path = join(directory, 'store.db')
   let kv: Kv
   let view: StoreView
 
@@ -40,7 +40,7 @@ describe('a store on disk', () => {
   beforeEach(async () => {
     kv = await right(openKv(path, { create: false }))
     view = StoreView.over(kv.disk)
-    kv.readsWait(false)
+    kv.setBlockingReads(false)
   })
 
   afterEach(async () => {
@@ -48,15 +48,15 @@ describe('a store on disk', () => {
   })
 
   after(() => {
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   /** The result of `read`, and how many loads it needed. */
   const loading = async <A>(read: () => A): Promise<{ readonly value: A; readonly loads: number }> => {
     for (let loads = 0; ; loads++) {
       const found: { readonly value: A }[] = []
-      const miss = missOf(() => found.push({ value: read() }))
-      if (miss === undefined) return { ...known(found[0], 'what was read'), loads }
+      const miss = catchMiss(() => found.push({ value: read() }))
+      if (miss === undefined) return { ...expectDefined(found[0], 'what was read'), loads }
       await right(kv.load(miss, AHEAD_BYTES))
     }
   }
@@ -111,14 +111,14 @@ describe('a store on disk', () => {
     const loadFrom = (n: number, bytes: number): Promise<void> =>
       right(kv.load({ _tag: 'StoreMiss', key: combinedKey('p', keyOf(n)), of: 'range' }, bytes))
     const isLoaded = (from: number, until: number): boolean =>
-      missOf(() => void [...view.range('p', keyOf(from), keyOf(until))]) === undefined
+      catchMiss(() => void [...view.range('p', keyOf(from), keyOf(until))]) === undefined
     await loadFrom(20, 10 * VALUE_BYTES)
     await loadFrom(10, AHEAD_BYTES)
     assert.deepEqual([isLoaded(10, 30), isLoaded(10, 32)], [true, false])
   })
 
   it('waits for the disk when it is told to', () => {
-    kv.readsWait(true)
+    kv.setBlockingReads(true)
     assert.equal([...view.range('p')].length, KEYS)
   })
 
@@ -131,11 +131,11 @@ describe('a store on disk', () => {
     }
     kv = await right(openKv(path, { create: false }))
     view = StoreView.over(kv.disk)
-    kv.readsWait(false)
+    kv.setBlockingReads(false)
     const loaded = await kv.load({ _tag: 'StoreMiss', key: `p\0${keyOf(8)}`, of: 'value' }, 0)()
     assert.ok(E.isLeft(loaded))
     assert.match(describeStoreError(loaded.left), /^the store at '.*' failed: Corruption/)
-    kv.readsWait(true)
+    kv.setBlockingReads(true)
     assert.throws(() => view.get('p', keyOf(8)), ReadError)
     assert.throws(() => [...view.range('p')], ReadError)
     assert.deepEqual(view.get('p', keyOf(20)), Buffer.alloc(VALUE_BYTES, 20))
@@ -148,8 +148,8 @@ describe('a store of several tables', () => {
   const TABLES_KEYS = 1300
   const TABLES_VALUE_BYTES = 60_000
   const PIECE_BYTES = 1_000_000
-  const folder = mkdtempSync(join(tmpdir(), 'many-tables-'))
-  const path = join(folder, 'store.db')
+  const directory = mkdtempSync(join(tmpdir(), 'many-tables-'))
+  const path = join(directory, 'store.db')
 
   before(async () => {
     const kv = await right(openKv(path, { create: true }))
@@ -164,18 +164,18 @@ describe('a store of several tables', () => {
   })
 
   after(() => {
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   // RocksDB's iterators that read only from memory stop at the end of a table and report success.
   it('is copied completely, in chunks that are loaded on demand', async () => {
     const kv = await right(openKv(path, { create: false }))
-    kv.readsWait(false)
+    kv.setBlockingReads(false)
     const view = StoreView.over(kv.disk)
     const copied: string[] = []
     for (let isEnd = false; !isEnd;) {
       const piece: string[] = []
-      const miss = missOf(() => {
+      const miss = catchMiss(() => {
         const last = copied.at(-1)
         for (const [prefix, key] of view.after(last === undefined ? undefined : ['p', last])) {
           if (prefix !== 'p') break
@@ -200,7 +200,7 @@ describe('a store of several tables', () => {
     const readToLimit = (): number => {
       let bytes = 0
       for (const [key, value] of view.range('p'))
-        if ((bytes += key.length + value.length) > ANSWER_BYTES_MAX) break
+        if ((bytes += key.length + value.length) > REPLY_BYTES_MAX) break
       return bytes
     }
     let hasWaited = false
@@ -214,9 +214,9 @@ describe('a store of several tables', () => {
           else resolve(readToLimit())
         },
         onInternalError: reject,
-        readsWait: (wait) => {
+        setBlockingReads: (wait) => {
           hasWaited ||= wait
-          kv.readsWait(wait)
+          kv.setBlockingReads(wait)
         },
         load: (miss, aheadBytes, done) =>
           void kv
@@ -226,7 +226,7 @@ describe('a store of several tables', () => {
       queue.add({ _tag: 'Started' })
       queue.add({ _tag: 'KeepaliveReceived', connection: 1 })
     })
-    assert.ok(bytes > ANSWER_BYTES_MAX)
+    assert.ok(bytes > REPLY_BYTES_MAX)
     assert.equal(hasWaited, false)
     await right(kv.close)
   })
@@ -236,7 +236,7 @@ describe('a store of several tables', () => {
     const view = StoreView.over(kv.disk)
     const read = (): readonly string[] => ['small', 'absent'].map((key) => String(view.get('q', key)))
     assert.deepEqual(read(), ['v', 'undefined'])
-    kv.readsWait(false)
+    kv.setBlockingReads(false)
     // The last keys are stored beside the small value, so they are not read.
     for (let n = 0; n < TABLES_KEYS - 100; n++) {
       await right(kv.load({ _tag: 'StoreMiss', key: combinedKey('p', keyOf(n)), of: 'value' }, 0))

@@ -20,15 +20,15 @@ describe('compactions that transactions ask for', () => {
       () => now,
       measures,
     )
-    compactions.ask('p', range('1', '19'))
-    compactions.ask('p', range('4', '49'))
+    compactions.request('p', range('1', '19'))
+    compactions.request('p', range('4', '49'))
     await setImmediate()
     now += 9 * TOOK_MS - 1
-    compactions.ask('q', range('5', '6'))
+    compactions.request('q', range('5', '6'))
     assert.deepEqual(made, ['1 to 19'])
     assert.deepEqual(measures, { waitingRanges: 2, mergedRanges: 0 })
     now += 1
-    compactions.ask('p', range('2', '29'))
+    compactions.request('p', range('2', '29'))
     await setImmediate()
     assert.deepEqual(made.slice(1), ['2 to 49', '5 to 6'])
     assert.deepEqual(measures, { waitingRanges: 0, mergedRanges: 1 })

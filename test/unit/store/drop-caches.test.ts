@@ -5,21 +5,21 @@ import { join } from 'node:path'
 import { rocksdbLibrary } from '../../../src/node/rocksdb.ts'
 import { openRocksKv } from '../../../src/store/rocks-kv.ts'
 import { put, transactionOf } from '../../../src/store/transaction.ts'
-import { missOf } from '../../../src/store/unread.ts'
+import { catchMiss } from '../../../src/store/read-error.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { until } from '../net/loopback.ts'
 import { right } from '../../../tools/harness/store/right.ts'
 
 describe('a store that drops its caches', () => {
   it('has a value neither in its memtable nor in its block cache, and caches it again', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'drop-caches-'))
+    const directory = mkdtempSync(join(tmpdir(), 'drop-caches-'))
     const library = await rocksdbLibrary()
     assert.ok(library._tag === 'Right')
-    const kv = await right(openRocksKv(library.right, folder, { create: true }))
+    const kv = await right(openRocksKv(library.right, directory, { create: true }))
     try {
       const [view, value] = [StoreView.over(kv.disk), Buffer.alloc(12 << 20, 7)]
-      const miss = () => missOf(() => view.get('p', 'k'))
-      kv.readsWait(false)
+      const miss = () => catchMiss(() => view.get('p', 'k'))
+      kv.setBlockingReads(false)
       await right(kv.commit(transactionOf([put('p', 'k', value)]), { sync: true }))
       for (const place of ['memtable', 'block cache']) {
         assert.ok(view.get('p', 'k')?.equals(value))
@@ -29,7 +29,7 @@ describe('a store that drops its caches', () => {
       }
     } finally {
       await right(kv.close)
-      rmSync(folder, { recursive: true })
+      rmSync(directory, { recursive: true })
     }
   })
 })

@@ -62,7 +62,7 @@ const blockedCalls = () => {
 }
 
 describe('a store with many readers', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'many-readers-'))
+  const directory = mkdtempSync(join(tmpdir(), 'many-readers-'))
   const counts = { running: 0, most: 0, all: 0 }
   const compactions = { running: 0, all: 0, atClose: 0 }
   let blocked: ReturnType<typeof blockedCalls>
@@ -106,7 +106,7 @@ describe('a store with many readers', () => {
     blocked = blockedCalls()
     Object.assign(counts, { running: 0, most: 0, all: 0 })
     Object.assign(compactions, { running: 0, all: 0, atClose: 0 })
-    kv = await right(openRocksKv(withSlowReads(library.right), join(folder, 'store.db'), { create: true }))
+    kv = await right(openRocksKv(withSlowReads(library.right), join(directory, 'store.db'), { create: true }))
   })
 
   afterEach(async () => {
@@ -116,7 +116,7 @@ describe('a store with many readers', () => {
   })
 
   after(() => {
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   const load = (key: string, isUrgent = false): Promise<Result> =>
@@ -166,7 +166,7 @@ describe('a store with many readers', () => {
     assert.equal(await closed, 0)
     assert.equal((await Promise.all(loads)).filter(E.isRight).length, READS_MAX)
     assert.equal(counts.all, READS_MAX)
-    assert.deepEqual(await compacted, E.left({ _tag: 'StoreClosed', path: join(folder, 'store.db') }))
+    assert.deepEqual(await compacted, E.left({ _tag: 'StoreClosed', path: join(directory, 'store.db') }))
   })
 
   it('closes only after a compaction that began at the same moment has finished', async () => {

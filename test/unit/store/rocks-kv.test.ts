@@ -20,23 +20,23 @@ import { viewContract } from './view-contract.ts'
 import { right } from '../../../tools/harness/store/right.ts'
 
 describe('rocks-kv', () => {
-  const folders: string[] = []
-  const folder = (): string => {
+  const directories: string[] = []
+  const directory = (): string => {
     const path = mkdtempSync(join(tmpdir(), 'rocks-kv-'))
-    folders.push(path)
+    directories.push(path)
     return join(path, 'store.db')
   }
   const open = (path: string, create = true): Promise<Kv> => right(openKv(path, { create }))
 
   after(() => {
-    for (const path of folders) rmSync(path, { recursive: true })
+    for (const path of directories) rmSync(path, { recursive: true })
   })
 
-  kvContract(() => open(folder()))
-  viewContract(() => open(folder()))
+  kvContract(() => open(directory()))
+  viewContract(() => open(directory()))
 
   it('reads a store of RocksDB 9.11.2, whose table has format_version 6', async () => {
-    const path = folder()
+    const path = directory()
     mkdirSync(path)
     assert.equal(spawnSync('tar', ['xzf', 'test/fixture/rocksdb-9.tar.gz', '-C', path]).status, 0)
     const kv = await open(path, false)
@@ -49,7 +49,7 @@ describe('rocks-kv', () => {
   })
 
   it('has the committed entries after it is closed and opened again', async () => {
-    const path = folder()
+    const path = directory()
     const first = await open(path)
     await right(first.commit(transactionOf([put('p', 'k', bytes('1'))]), { sync: false }))
     await right(first.close)
@@ -59,7 +59,7 @@ describe('rocks-kv', () => {
   })
 
   it('lists the keys of a prefix once, and updates the list with each commit', async () => {
-    const kv = await open(folder())
+    const kv = await open(directory())
     const prefixes = ['a', 'b', 'paxos']
     const commit = (ops: readonly Op[]): Promise<void> =>
       right(kv.commit(transactionOf(ops), { sync: false }))
@@ -87,14 +87,14 @@ describe('rocks-kv', () => {
   })
 
   it('writes a commit after a compaction that had nothing to write', async () => {
-    const kv = await open(folder())
+    const kv = await open(directory())
     await right(kv.compact)
     await right(kv.commit(transactionOf([put('p', 'k', bytes('1'))]), { sync: true }))
     await right(kv.close)
   })
 
   it('writes commits that are queued when it closes', async () => {
-    const path = folder()
+    const path = directory()
     const first = await open(path)
     const commits = Array.from({ length: 50 }, (_, i) =>
       right(first.commit(transactionOf([put('p', String(i), bytes('x'))]), { sync: false })),
@@ -107,13 +107,13 @@ describe('rocks-kv', () => {
   })
 
   it('reports a missing store when it may not create one', async () => {
-    const path = folder()
+    const path = directory()
     const result = await openKv(path, { create: false })()
     assert.ok(E.isLeft(result) && result.left._tag === 'StoreMissing')
   })
 
   it('reports a store that is already open', async () => {
-    const path = folder()
+    const path = directory()
     const first = await open(path)
     const result = await openKv(path, { create: false })()
     assert.ok(E.isLeft(result) && result.left._tag === 'StoreLocked', JSON.stringify(result))
@@ -121,7 +121,7 @@ describe('rocks-kv', () => {
   })
 
   it('does not report a lock that it cannot create as held by another process', async () => {
-    const path = folder()
+    const path = directory()
     await right((await open(path)).close)
     rmSync(join(path, 'LOCK'))
     mkdirSync(join(path, 'LOCK'))
@@ -144,7 +144,7 @@ describe('rocks-kv', () => {
           },
       })
     const errorAt = async (errno: string): Promise<string | undefined> => {
-      const opened = await openRocksKv({ ...library.right, open: failing(errno) }, folder(), {
+      const opened = await openRocksKv({ ...library.right, open: failing(errno) }, directory(), {
         create: true,
       })()
       return E.isLeft(opened) ? opened.left._tag : undefined
@@ -154,7 +154,7 @@ describe('rocks-kv', () => {
   })
 
   it('opens a store that an earlier version of the engine has written', async () => {
-    const path = folder()
+    const path = directory()
     cpSync('test/fixture/store/rocksdb-6.17', path, { recursive: true })
     const kv = await open(path, false)
     const entries = entriesOf(kv)

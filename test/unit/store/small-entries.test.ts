@@ -19,7 +19,7 @@ const VALUE = Buffer.alloc(50)
 const BLOCKS_MIN = (KEYS.length * VALUE.length) / 4096
 
 describe('a cold range of small entries', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'small-entries-'))
+  const directory = mkdtempSync(join(tmpdir(), 'small-entries-'))
   let calls = 0
   let kv: Kv
 
@@ -31,7 +31,9 @@ describe('a cold range of small entries', () => {
       calls++
       next.async(iterator, done)
     })
-    return right(openRocksKv({ ...library.right, iteratorNext }, join(folder, 'store.db'), { create: true }))
+    return right(
+      openRocksKv({ ...library.right, iteratorNext }, join(directory, 'store.db'), { create: true }),
+    )
   }
 
   before(async () => {
@@ -43,14 +45,14 @@ describe('a cold range of small entries', () => {
 
   beforeEach(async () => {
     kv = await open()
-    kv.readsWait(false)
+    kv.setBlockingReads(false)
     calls = 0
   })
 
   afterEach(() => right(kv.close))
 
   after(() => {
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   const assertOneCallForEachBlock = (): void =>

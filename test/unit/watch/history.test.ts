@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import type { Message } from '../../../src/message/message.ts'
-import { parseWord, wordOf } from '../../../src/watch/word.ts'
+import { parsePeerReport, peerReportOf } from '../../../src/watch/peer-report.ts'
 import { WatchedQuorum } from './watched-quorum.ts'
 
 describe('the history of a monitor', () => {
@@ -95,7 +95,7 @@ describe('the view of a monitor', () => {
     quorum.ask(0, { prefix: 'config-key set', key: 'a', val: 'b' })
     quorum.wait(1000)
     assert.equal(quorum.view(2).proposals[0]?.diskMs, undefined)
-    quorum.poller(2).ask()
+    quorum.poller(2).poll()
     const { proposals, elections, monitors } = quorum.view(2)
     assert.ok((proposals[0]?.diskMs ?? 0) > 0)
     assert.deepEqual(
@@ -107,7 +107,7 @@ describe('the view of a monitor', () => {
       assert.ok((commitMs ?? 0) > 0 && phase === (name === 'a' ? 'leader' : 'peon'), name)
     quorum.crash(0)
     quorum.until(() => quorum.isQuorum(1, 2))
-    quorum.poller(2).ask()
+    quorum.poller(2).poll()
     assert.deepEqual(
       quorum.view(2).links.map(({ reach }) => reach),
       ['down', 'down', 'up'],
@@ -123,7 +123,7 @@ describe('the view of a monitor', () => {
     quorum.until(() => quorum.mon(2).state.monConnections.size === 2)
     assert.equal(quorum.mon(2).state.quorum.ranks.length, 0)
     assert.equal(quorum.view(2).quorum.leader, null)
-    quorum.poller(2).ask()
+    quorum.poller(2).poll()
     const { quorum: seen, monitors } = quorum.view(2)
     assert.equal(seen.leader, 'a')
     assert.deepEqual(
@@ -135,12 +135,12 @@ describe('the view of a monitor', () => {
   it('shows another monitor as unreachable while it does not reply', () => {
     const quorum = new WatchedQuorum()
     quorum.mute.add(1)
-    quorum.poller(0).ask()
+    quorum.poller(0).poll()
     assert.equal(quorum.view(0).monitors[1]?.isAway, false)
     quorum.wait(4000)
     assert.equal(quorum.view(0).monitors[1]?.isAway, true)
     quorum.mute.clear()
-    quorum.poller(0).ask()
+    quorum.poller(0).poll()
     assert.equal(quorum.view(0).monitors[1]?.isAway, false)
   })
 })
@@ -158,16 +158,16 @@ describe('a poller', () => {
     })
     const [peer = 0] = monConnections.keys()
     const poller = quorum.poller(0)
-    assert.equal(poller.takes(client.connection, command('monclave seen'), 1n), false)
-    assert.equal(poller.takes(peer, command('mon_status'), 1n), false)
-    assert.equal(poller.takes(peer, command('monclave seen'), 1n), true)
+    assert.equal(poller.handleMessage(client.connection, command('monclave seen'), 1n), false)
+    assert.equal(poller.handleMessage(peer, command('mon_status'), 1n), false)
+    assert.equal(poller.handleMessage(peer, command('monclave seen'), 1n), true)
   })
 
   it('ignores replies that it cannot parse', () => {
     for (const text of ['', '{', 'null', '{"version":1}', `"${'x'.repeat(1 << 20)}"`])
-      assert.equal(parseWord(Buffer.from(text)), undefined)
+      assert.equal(parsePeerReport(Buffer.from(text)), undefined)
     const quorum = new WatchedQuorum()
-    const word = wordOf(quorum.mon(0).state, quorum.history(0))
-    assert.deepEqual(parseWord(Buffer.from(JSON.stringify(word)))?.elections, word.elections)
+    const word = peerReportOf(quorum.mon(0).state, quorum.history(0))
+    assert.deepEqual(parsePeerReport(Buffer.from(JSON.stringify(word)))?.elections, word.elections)
   })
 })

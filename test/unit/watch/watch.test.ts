@@ -9,7 +9,7 @@ import { isLocalName, parseWatchAddress } from '../../../src/watch/access.ts'
 import { Watch } from '../../../src/watch/watch.ts'
 import { WatchedQuorum } from './watched-quorum.ts'
 
-interface Answer {
+interface Reply {
   readonly status: number
   readonly headers: IncomingHttpHeaders
   readonly text: string
@@ -20,7 +20,7 @@ const ask = (
   path: string,
   headers: Readonly<Record<string, string>> = {},
   method = 'GET',
-): Promise<Answer> =>
+): Promise<Reply> =>
   new Promise((resolve, reject) => {
     request({ port, path, headers, method, agent: false }, (response) => {
       const chunks: Buffer[] = []

@@ -1,12 +1,12 @@
 /** A simulated quorum in which each monitor has a poller; requests and replies between pollers arrive at once. */
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { monOfAddrs, rankOfAddrs } from '../../../src/map/mon-map/rank.ts'
 import type { Message } from '../../../src/message/message.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
 import type { History } from '../../../src/watch/history.ts'
 import { PeerPoller } from '../../../src/watch/peer-poller.ts'
 import { viewOf, type Clocks } from '../../../src/watch/view.ts'
-import type { Proposal } from '../../../src/watch/word.ts'
+import type { Proposal } from '../../../src/watch/peer-report.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 import { stampAt } from '../../../tools/harness/simulated/stamp.ts'
 
@@ -35,7 +35,7 @@ export class WatchedQuorum extends SimulatedQuorum {
   }
 
   poller(index: number): PeerPoller {
-    return known(this.lookouts[index], `the poller of monitor ${index}`)
+    return expectDefined(this.lookouts[index], `the poller of monitor ${index}`)
   }
 
   history(index: number): History {
@@ -45,8 +45,14 @@ export class WatchedQuorum extends SimulatedQuorum {
   /** The page of a monitor. */
   view(index: number): ReturnType<typeof viewOf> {
     const { history } = this.poller(index)
-    const told = this.poller(index).told()
-    return viewOf({ state: this.mon(index).state, history, told, health: undefined, clocks: this.clocks })
+    const told = this.poller(index).replies()
+    return viewOf({
+      state: this.mon(index).state,
+      history,
+      replies: told,
+      health: undefined,
+      clocks: this.clocks,
+    })
   }
 
   get clocks(): Clocks {
@@ -63,7 +69,7 @@ export class WatchedQuorum extends SimulatedQuorum {
         const addrs =
           effect._tag === 'SendToMon'
             ? effect.addrs
-            : known(monConnections.get(effect.connection), 'a connection').addrs
+            : expectDefined(monConnections.get(effect.connection), 'a connection').addrs
         this.tell(index, rankOfAddrs(monmap, addrs), effect.message, effect.tid)
       },
     })
@@ -75,7 +81,7 @@ export class WatchedQuorum extends SimulatedQuorum {
     const name = this.mon(from).name
     for (const [connection, { addrs }] of state.monConnections)
       if (monOfAddrs(state.monmap, addrs)?.name === name) {
-        this.poller(to).takes(connection, message, tid)
+        this.poller(to).handleMessage(connection, message, tid)
         return
       }
   }

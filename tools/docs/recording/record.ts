@@ -31,14 +31,14 @@ const HOME = '/home/you/monclave'
 
 const Output = t.array(t.tuple([t.number, t.number, t.string]))
 
-const record = (folder: string): t.TypeOf<typeof Output> => {
-  const plan = { columns: COLUMNS, folders: [resolve('.'), folder], steps: STEPS }
+const record = (directory: string): t.TypeOf<typeof Output> => {
+  const plan = { columns: COLUMNS, folders: [resolve('.'), directory], steps: STEPS }
   const { status, stdout, stderr } = spawnSync(
     '/usr/bin/python3',
     [join(import.meta.dirname, 'terminals.py')],
     {
       input: JSON.stringify(plan),
-      env: { ...process.env, DIR: join(folder, 'cluster') },
+      env: { ...process.env, DIR: join(directory, 'cluster') },
       encoding: 'utf8',
       maxBuffer: 64 << 20,
     },
@@ -49,17 +49,17 @@ const record = (folder: string): t.TypeOf<typeof Output> => {
   return output.right
 }
 
-const folder = mkdtempSync(join(tmpdir(), 'recording-'))
+const directory = mkdtempSync(join(tmpdir(), 'recording-'))
 try {
-  const output = record(folder)
+  const output = record(directory)
   const shown = output.filter(([, terminal]) => terminal === 1)
   // After the prompt, this terminal waits for the cluster.
   const begin = shown[1]?.[0] ?? 0
   const pieces = shown.map(([at, , text]) => ({
     at: Math.max(0, at - begin),
-    text: text.replaceAll(folder, HOME),
+    text: text.replaceAll(directory, HOME),
   }))
   writeFileSync(PICTURE, recordingSvg(DESCRIPTION, [{ title: '~/monclave', height: 11, pieces }]))
 } finally {
-  rmSync(folder, { recursive: true, force: true })
+  rmSync(directory, { recursive: true, force: true })
 }

@@ -129,7 +129,7 @@ const newestOf = (ascending: readonly { readonly write: Write; readonly done: nu
 }
 
 /** Ids that two clients were given although they must be unique: those of connections and OSDs. */
-export const givenTwice = (lines: readonly Line[]): readonly string[] => {
+export const idsAssignedTwice = (lines: readonly Line[]): readonly string[] => {
   const given = lines.flatMap((line) => {
     if (line.op === 'login') return [`login ${line.id}`]
     return line.op === 'make' && line.kind === 'osd' ? [`osd ${line.result.trim()}`] : []

@@ -1,5 +1,5 @@
 /** One monitor as an immutable value, for which no time passes. Given one command at a time, it is the oracle of a history. */
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { encodeMessage } from '../../../src/message/message.ts'
 import type { Stamp } from '../../../src/monitor/event.ts'
 import { Jobs } from '../../../src/monitor/jobs.ts'
@@ -50,8 +50,11 @@ export const execute = (
         events.push({ _tag: 'TimerFired', timer: effect.timer })
       else if (effect._tag === 'Send') {
         const i = Number(effect.tid) - 1
-        outcomes[i] = outcomeIn(known(commands[i], 'a command'), effect.message)
+        outcomes[i] = outcomeIn(expectDefined(commands[i], 'a command'), effect.message)
       }
   }
-  return [{ ...monitor, state }, commands.map(({ prefix }, i) => known(outcomes[i], `a reply to ${prefix}`))]
+  return [
+    { ...monitor, state },
+    commands.map(({ prefix }, i) => expectDefined(outcomes[i], `a reply to ${prefix}`)),
+  ]
 }

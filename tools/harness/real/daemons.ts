@@ -45,21 +45,29 @@ export class Daemons {
     this.programsOf = programsOf
   }
 
-  private folderOf(kind: DaemonKind, id: string): string {
-    return join(this.cluster.folder, `${kind}.${id}`)
+  private directoryOf(kind: DaemonKind, id: string): string {
+    return join(this.cluster.directory, `${kind}.${id}`)
   }
 
   private argsOf(kind: DaemonKind, id: string, more: readonly string[]): readonly string[] {
     return [
-      ...['-c', this.cluster.conf, '-i', id, '--keyring', join(this.folderOf(kind, id), 'keyring'), ...more],
+      ...[
+        '-c',
+        this.cluster.conf,
+        '-i',
+        id,
+        '--keyring',
+        join(this.directoryOf(kind, id), 'keyring'),
+        ...more,
+      ],
     ]
   }
 
   /** Makes a daemon's directory, and its key unless it has one. */
   make(kind: DaemonKind, id: string): void {
-    const folder = this.folderOf(kind, id)
-    mkdirSync(folder, { recursive: true })
-    const keyring = join(folder, 'keyring')
+    const directory = this.directoryOf(kind, id)
+    mkdirSync(directory, { recursive: true })
+    const keyring = join(directory, 'keyring')
     this.cluster.ok(['auth', 'get-or-create', `${kind}.${id}`, ...CAPS[kind], '-o', keyring])
   }
 
@@ -70,7 +78,7 @@ export class Daemons {
     const uuid = randomUUID()
     const input = secrets === undefined ? [] : ['-i', '-']
     this.cluster.ok(['osd', 'new', uuid, id, ...input], secrets)
-    rmSync(this.folderOf('osd', id), { recursive: true, force: true })
+    rmSync(this.directoryOf('osd', id), { recursive: true, force: true })
     this.make('osd', id)
     const args = this.argsOf('osd', id, ['--mkfs', '--osd-uuid', uuid, ...options])
     execFileSync(...this.programsOf('osd', id)('ceph-osd', args), { stdio: 'ignore' })

@@ -90,10 +90,10 @@ const linksByPort = (): ReadonlyMap<number, string> =>
 
 const linksOf = ({ pidFile }: LinkedMonitor): readonly string[] => {
   try {
-    const folder = `/proc/${readFileSync(pidFile, 'utf8').trim()}/fd`
-    return readdirSync(folder).flatMap((fd) => {
+    const directory = `/proc/${readFileSync(pidFile, 'utf8').trim()}/fd`
+    return readdirSync(directory).flatMap((fd) => {
       try {
-        return [readlinkSync(`${folder}/${fd}`)]
+        return [readlinkSync(`${directory}/${fd}`)]
       } catch {
         return []
       }

@@ -44,10 +44,10 @@ export class Links {
   }
 
   /** Call it before the monitors are started. The cluster must have been made with `linkSettings`. */
-  static async open({ folder, names, addressOf }: QuorumCluster): Promise<Links> {
+  static async open({ directory, names, addressOf }: QuorumCluster): Promise<Links> {
     const monitors = names.map((name): LinkedMonitor => {
       const port = Number(addressOf(name).split(':')[1])
-      return { name, port, bindPort: port + BIND_OFFSET, pidFile: join(folder, `mon.${name}.pid`) }
+      return { name, port, bindPort: port + BIND_OFFSET, pidFile: join(directory, `mon.${name}.pid`) }
     })
     const program = join(import.meta.dirname, 'link-proxy.ts')
     const proxy = fork(program, [JSON.stringify(monitors)], { execArgv: ['--import=tsx'] })

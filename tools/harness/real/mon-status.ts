@@ -5,7 +5,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as J from 'fp-ts/lib/Json.js'
 import * as t from 'io-ts'
-import { askAdminSocket } from '../../../src/admin/client.ts'
+import { queryAdminSocket } from '../../../src/admin/client.ts'
 
 const MonStatus = t.intersection([
   t.type({ state: t.string, quorum: t.array(t.number), election_epoch: t.number }),
@@ -48,10 +48,10 @@ export const wholeQuorum = async (
  * text.
  */
 export const monStatus = async (adminSocket: string): Promise<MonStatus | undefined> => {
-  const answer = await askAdminSocket(adminSocket, { prefix: 'mon_status', format: 'json' })()
-  if (E.isLeft(answer)) return undefined
+  const reply = await queryAdminSocket(adminSocket, { prefix: 'mon_status', format: 'json' })()
+  if (E.isLeft(reply)) return undefined
   const status = pipe(
-    J.parse(answer.right.toString()),
+    J.parse(reply.right.toString()),
     E.chainW((json) => MonStatus.decode(json)),
   )
   return E.isRight(status) ? status.right : undefined

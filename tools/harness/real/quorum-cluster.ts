@@ -22,7 +22,7 @@ export type Implementation = 'ours' | 'real'
 export type MonitorProgram = Implementation | CephPrograms
 
 export interface QuorumCluster {
-  readonly folder: string
+  readonly directory: string
   readonly conf: string
   readonly names: readonly string[]
   /** Runs the stock client, which connects to any monitor. */
@@ -39,7 +39,7 @@ export interface QuorumCluster {
   /** Sends SIGKILL or another signal, to several monitors at once. After SIGKILL and SIGTERM it waits for their end. */
   readonly kill: (names: string | readonly string[], signal?: NodeJS.Signals) => void
   readonly log: (name: string) => string
-  readonly dataFolder: (name: string) => string
+  readonly dataDirectory: (name: string) => string
   readonly adminSocket: (name: string) => string
   /** The program of monitor `name`, or of `as` if given, and its arguments. */
   readonly program: (name: string, as?: MonitorProgram) => readonly [program: string, args: readonly string[]]
@@ -113,8 +113,8 @@ export const makeQuorum = (
   protocols: Protocols = 'v2',
   monmap = PACIFIC,
 ): QuorumCluster => {
-  const folder = mkdtempSync(join(tmpdir(), 'quorum-'))
-  const at = (name: string): string => join(folder, name)
+  const directory = mkdtempSync(join(tmpdir(), 'quorum-'))
+  const at = (name: string): string => join(directory, name)
   const names = NAMES.slice(0, implementations.length)
   const ipPort = (i: number): string => `127.0.0.1:${port + i}`
   const addr = (i: number): string =>
@@ -129,13 +129,13 @@ export const makeQuorum = (
       `fsid = ${fsid}`,
       `mon host = ${names.map((_, i) => addr(i)).join(' ')}`,
       `keyring = ${at('keyring')}`,
-      `run dir = ${folder}`,
-      `admin socket = ${folder}/$cluster-$name.asok`,
-      `log file = ${folder}/$name.log`,
-      `mon data = ${folder}/mon.$id`,
-      `crash dir = ${folder}/crash`,
-      `pid file = ${folder}/$name.pid`,
-      `mon cluster log file = ${folder}/$cluster.log`,
+      `run dir = ${directory}`,
+      `admin socket = ${directory}/$cluster-$name.asok`,
+      `log file = ${directory}/$name.log`,
+      `mon data = ${directory}/mon.$id`,
+      `crash dir = ${directory}/crash`,
+      `pid file = ${directory}/$name.pid`,
+      `mon cluster log file = ${directory}/$cluster.log`,
       // For the other daemons of the cluster.
       `ms bind msgr1 = ${protocols !== 'v2'}`,
       'setuser match path =',
@@ -197,7 +197,7 @@ export const makeQuorum = (
   }
   for (const name of names) mkfs(name, at('monmap'))
   return {
-    folder,
+    directory,
     conf: at('ceph.conf'),
     names,
     ceph,
@@ -223,7 +223,7 @@ export const makeQuorum = (
       if (signal === 'SIGKILL' || signal === 'SIGTERM') pids.forEach(waitForEnd)
     },
     log: (name) => readFileSync(at(`mon.${name}.log`), 'utf8'),
-    dataFolder: (name) => at(`mon.${name}`),
+    dataDirectory: (name) => at(`mon.${name}`),
     adminSocket,
     program,
     stop: ({ keep } = { keep: false }) => {
@@ -234,7 +234,7 @@ export const makeQuorum = (
         } catch {
           // It has ended already.
         }
-      if (!keep) rmSync(folder, { recursive: true, force: true })
+      if (!keep) rmSync(directory, { recursive: true, force: true })
     },
   }
 }

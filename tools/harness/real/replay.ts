@@ -138,9 +138,9 @@ export const replay = async (port: number, parts: readonly Buffer[]): Promise<re
   const dialogue = new Dialogue(port)
   const heard: string[] = []
   const hear = async (): Promise<boolean> => {
-    const answer = await dialogue.next()
-    heard.push(typeof answer === 'string' ? answer : describe(answer))
-    return typeof answer !== 'string' && answer._tag !== 'AUTH_DONE'
+    const reply = await dialogue.next()
+    heard.push(typeof reply === 'string' ? reply : describe(reply))
+    return typeof reply !== 'string' && reply._tag !== 'AUTH_DONE'
   }
   for (const part of parts) {
     dialogue.send(part)

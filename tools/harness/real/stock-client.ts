@@ -23,15 +23,15 @@ export const startStockClient = (): StockClient => {
   const child = spawn('/usr/bin/python3', [join(import.meta.dirname, 'stock-client.py')], {
     stdio: ['pipe', 'pipe', 'inherit'],
   })
-  const answers: AsyncIterator<string, undefined> = createInterface({ input: child.stdout })[
+  const replies: AsyncIterator<string, undefined> = createInterface({ input: child.stdout })[
     Symbol.asyncIterator
   ]()
   return {
     run: async (options, args, socket) => {
       child.stdin.write(`${JSON.stringify({ options, args, socket: socket ?? null })}\n`)
-      const answer: IteratorResult<string, undefined> = await answers.next()
-      if (answer.done === true) throw new Error(`the client ended at: ceph ${args.join(' ')}`)
-      return JSON.parse(answer.value) as CommandResult
+      const reply: IteratorResult<string, undefined> = await replies.next()
+      if (reply.done === true) throw new Error(`the client ended at: ceph ${args.join(' ')}`)
+      return JSON.parse(reply.value) as CommandResult
     },
     stop: () => {
       child.kill('SIGKILL')

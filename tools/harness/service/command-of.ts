@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { RELEASE } from '../../../src/codec/type/release.ts'
-import { findKnown, withArguments } from '../../../src/monitor/command/registry.ts'
+import { findKnownCommand, withArguments } from '../../../src/monitor/command/registry.ts'
 import type { ServiceCommand } from '../../../src/service/command.ts'
 import type { Command, CommandReply, ParsedCommand } from '../../../src/service/contract.ts'
 import type { Format } from '../../../src/service/format.ts'
@@ -28,7 +28,7 @@ export const commandOf = (
   release: number = RELEASE.pacific,
 ): E.Either<CommandReply, { readonly known: ServiceCommand; readonly command: Command }> => {
   const parsed = parsedCommand(json, input)
-  const known = findKnown(parsed, release)
+  const known = findKnownCommand(parsed, release)
   assert.ok(known?.service !== undefined, `no service answers ${parsed.prefix}`)
   return E.map((command: Command) => ({ known, command }))(withArguments(known, parsed))
 }

@@ -9,10 +9,10 @@ import type {
   ServicePendings,
 } from '../../../src/service/contract.ts'
 import { completed } from '../../../src/service/long-reply.ts'
-import { finishedOn } from '../../../src/store/long-range.ts'
+import { finishWorkOn } from '../../../src/store/long-range.ts'
 
 export const replyOf = ({ store }: Pick<Context, 'store'>, reply: Output): CommandReply =>
-  finishedOn(store, completed(reply))
+  finishWorkOn(store, completed(reply))
 
 export const pendingOps = <N extends ServiceName>(
   service: PaxosService<N>,
@@ -20,5 +20,5 @@ export const pendingOps = <N extends ServiceName>(
   pending: ServicePendings[N],
 ): readonly Op[] => {
   const ops = service.encodePending(context, pending)
-  return 'next' in ops ? finishedOn(context.store, ops) : ops
+  return 'next' in ops ? finishWorkOn(context.store, ops) : ops
 }

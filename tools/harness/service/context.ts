@@ -167,14 +167,14 @@ export class Harness<N extends ServiceName> {
     const reply = handler.query?.(this.context, request, command)
     if (reply !== undefined) return replyOf(this.context, reply)
     assert.ok(handler.update !== undefined, `${command.prefix} neither answers nor changes anything`)
-    return answerIn(this.update((context, pendings) => handler.update?.(context, pendings, request, command)))
+    return replyIn(this.update((context, pendings) => handler.update?.(context, pendings, request, command)))
   }
 
   /** Handles a message; the effects of replying to it, in order. */
   message(message: Message, session = testSession()): readonly ServiceEffect[] {
     const request = this.request(message, undefined, session)
-    const answer = this.service.preprocessQuery(this.context, request)
-    if (answer._tag === 'Answered') return answer.effects
+    const reply = this.service.preprocessQuery(this.context, request)
+    if (reply._tag === 'Replied') return reply.effects
     return this.update((context, pendings) => this.service.prepareUpdate(context, pendings, request))
   }
 
@@ -206,7 +206,7 @@ export class Harness<N extends ServiceName> {
       this.propose(result.pendings?.[name] ?? pending)
       return this.update(prepare)
     }
-    if (result._tag === 'Answered') return result.effects
+    if (result._tag === 'Replied') return result.effects
     this.changed = result.pendings
     this.propose(result.pendings[name] ?? pendings[name])
     return [...result.effects, ...result.afterCommit]
@@ -222,7 +222,7 @@ export class Harness<N extends ServiceName> {
   }
 }
 
-const answerIn = (effects: readonly ServiceEffect[]): CommandReply => {
-  for (const effect of effects) if (effect._tag === 'CommandAnswer') return effect.reply
+const replyIn = (effects: readonly ServiceEffect[]): CommandReply => {
+  for (const effect of effects) if (effect._tag === 'CommandReply') return effect.reply
   assert.fail('the command was not answered')
 }

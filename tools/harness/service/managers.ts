@@ -55,7 +55,7 @@ export class ManagedCluster {
 
   /** Texts for the cluster log and of refusals. */
   private apply(result: UpdateResult | undefined): readonly string[] {
-    assert.ok(result?._tag === 'Prepared' || result?._tag === 'Answered')
+    assert.ok(result?._tag === 'Prepared' || result?._tag === 'Replied')
     this.pending = result.pendings?.mgr ?? this.pending
     this.osdmap = result.pendings?.osdmap
     if (result._tag === 'Prepared') {
@@ -110,5 +110,5 @@ const textOf = (effect: ServiceEffect): readonly string[] => {
   if (effect._tag === 'Reply' && effect.message._tag === 'MMgrMap')
     return [`mgrmap ${effect.message.map.epoch}, active ${effect.message.map.activeGid}`]
   if (effect._tag === 'Refused') return [`refused: ${effect.refusal.why}`]
-  return effect._tag === 'CommandAnswer' ? [effect.reply.text] : []
+  return effect._tag === 'CommandReply' ? [effect.reply.text] : []
 }

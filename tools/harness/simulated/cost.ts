@@ -68,7 +68,7 @@ export const costOf = (kind: keyof typeof COMMANDS, options: Readonly<Record<str
     const costs = Array.from({ length: ROUNDS }, (_, i) => {
       cost = { ...NOTHING }
       const tid = client.command(COMMANDS[kind](i))
-      quorum.until(() => client.answers(tid).length > 0)
+      quorum.until(() => client.replies(tid).length > 0)
       quorum.wait(10)
       return cost
     })

@@ -54,7 +54,7 @@ export class SimulatedClient {
   }
 
   /** The replies to a command; more than one is a bug. */
-  answers(tid: bigint): readonly Of<'MMonCommandAck'>[] {
+  replies(tid: bigint): readonly Of<'MMonCommandAck'>[] {
     return this.received.flatMap(({ message, tid: of }) =>
       of === tid && message._tag === 'MMonCommandAck' ? [message] : [],
     )

@@ -3,7 +3,7 @@
  * writes durable too; of the writes after it, a crash keeps none, or a random prefix. A write that is torn counts as
  * lost, as RocksDB's checksums make it: test/long/store/power-failure.test.ts.
  */
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { memoryKv } from '../store/memory-kv.ts'
 import type { Transaction } from '../../../src/store/transaction.ts'
 import { StoreView } from '../../../src/store/view.ts'
@@ -77,7 +77,7 @@ export class SimulatedDisk {
 
   /** Completes the oldest write in progress. */
   complete(): DiskWrite {
-    const done = known(this.ordered.shift(), 'a write under way')
+    const done = expectDefined(this.ordered.shift(), 'a write under way')
     this.cached.push(done.transaction)
     void this.kv.commit(done.transaction, { sync: done.durable })()
     if (done.durable) this.sync()

@@ -1,6 +1,6 @@
 /** Active managers of a simulated quorum: the connections from its monitors, and the messages on them. */
 import assert from 'node:assert/strict'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { printAddrvec } from '../../../src/codec/type/entity-addr.ts'
 import { FEATURES_16 } from '../../../src/codec/type/feature.ts'
@@ -45,7 +45,7 @@ export class SimulatedManagers {
 
   /** Activates a manager by its beacons, and waits until the committed map names it on all monitors. */
   activate(name: string, gid: bigint): void {
-    const identity = { ...known(adminPeer(1).identity, 'an identity') }
+    const identity = { ...expectDefined(adminPeer(1).identity, 'an identity') }
     const peer = {
       type: ENTITY_TYPE.mgr,
       identity: { ...identity, entityName: { type: ENTITY_TYPE.mgr, id: name } },
@@ -62,7 +62,7 @@ export class SimulatedManagers {
 
   /** The newest connection of a monitor. */
   link(mon = 0): Link {
-    return known(
+    return expectDefined(
       this.links.findLast((link) => link.mon === mon),
       `a connection of monitor ${mon} to a manager`,
     )
@@ -92,7 +92,7 @@ export class SimulatedManagers {
   tid(link = this.link()): bigint {
     const commands = link.received.filter(({ message }) => message._tag === 'MMgrCommand')
     assert.equal(commands.length, 1)
-    return known(commands[0], 'a command').tid
+    return expectDefined(commands[0], 'a command').tid
   }
 
   /** The manager closes the connection. */

@@ -112,14 +112,14 @@ export const NOT_SIMULATED: ReadonlySet<MonitorEffect['_tag']> = new Set([
 /** Starts or restarts a timer. The returned function tells, once, whether the timer is still due. */
 export const startTimer = ({ timers, events }: SimulatedMon, timer: TimerName): (() => boolean) => {
   const own = {}
-  events?.forgetTimer(timer)
+  events?.dropTimerEvent(timer)
   timers.set(timer, own)
   return () => timers.get(timer) === own && timers.delete(timer)
 }
 
 export const stopTimer = ({ timers, events }: SimulatedMon, timer: TimerName): void => {
   timers.delete(timer)
-  events?.forgetTimer(timer)
+  events?.dropTimerEvent(timer)
 }
 
 /** Whether `members`, and no others, are in one quorum whose leader can write. */
@@ -189,7 +189,7 @@ export const eventsOf = (
     onInternalError: (error) => {
       throw error
     },
-    readsWait: (wait) => {
+    setBlockingReads: (wait) => {
       disk.wait = wait
     },
     load: (_miss, _bytes, done, event) => later(event, () => done(true)),

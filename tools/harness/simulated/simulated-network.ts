@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { type EntityAddrvec, sameAddr } from '../../../src/codec/type/entity-addr.ts'
 import { decodeMessage, encodeMessage, type Message } from '../../../src/message/message.ts'
 import type { RawMessage } from '../../../src/message/raw.ts'
@@ -41,12 +41,12 @@ export abstract class SimulatedNetwork {
   }
 
   mon(index: number): SimulatedMon {
-    return known(this.mons[index], `monitor ${index}`)
+    return expectDefined(this.mons[index], `monitor ${index}`)
   }
 
   /** Hands an event to a monitor at once, and runs its effects. */
   happen(mon: SimulatedMon, event: UnstampedEvent): void {
-    known(mon.events, 'a monitor that was started').add(event)
+    expectDefined(mon.events, 'a monitor that was started').add(event)
   }
 
   /** Loses the messages in flight between two monitors, which are not told. */

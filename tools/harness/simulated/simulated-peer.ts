@@ -1,6 +1,6 @@
 /** The peer at the other end of a simulated connection. */
 import { ALLOW_ALL } from '../../../src/auth/cap/mon-cap.ts'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { entityAddr, type EntityAddrvec } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { FEATURES_16 } from '../../../src/codec/type/feature.ts'
@@ -19,7 +19,7 @@ export const monPeer = (index: number): Peer => ({
   type: ENTITY_TYPE.mon,
   num: BigInt(index),
   addrs: addrsOf(index),
-  socketAddr: known(addrsOf(index)[0], 'an address'),
+  socketAddr: expectDefined(addrsOf(index)[0], 'an address'),
   features: FEATURES_16,
   lossy: false,
   incoming: true,

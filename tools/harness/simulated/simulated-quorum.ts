@@ -7,7 +7,7 @@
  */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { sameAddrvec } from '../../../src/codec/type/entity-addr.ts'
 import { decodeMessage, encodeMessage } from '../../../src/message/message.ts'
 import { type MonitorEffect, printLogText } from '../../../src/monitor/effect.ts'
@@ -229,9 +229,9 @@ export class SimulatedQuorum extends SimulatedNetwork {
   ): { code: number; data: string; text: string } {
     const client = this.client(index)
     const tid = client.command(fields)
-    this.until(() => client.answers(tid).length > 0, ms, `an answer to ${JSON.stringify(fields)}`)
-    const answer = known(client.answers(tid)[0], 'an answer')
-    return { code: answer.result, data: answer.data.toString(), text: answer.text }
+    this.until(() => client.replies(tid).length > 0, ms, `an answer to ${JSON.stringify(fields)}`)
+    const reply = expectDefined(client.replies(tid)[0], 'an answer')
+    return { code: reply.result, data: reply.data.toString(), text: reply.text }
   }
 
   describe(): string {

@@ -1,9 +1,9 @@
 /** A disk whose reads miss or fail. */
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import type { Disk } from '../../../src/store/disk.ts'
 import type { StoreError } from '../../../src/store/kv.ts'
-import { missOf, mustRead, type StoreMiss } from '../../../src/store/unread.ts'
+import { catchMiss, mustRead, type StoreMiss } from '../../../src/store/read-error.ts'
 
 /** `disk`, except that a read fails or misses when `faultOf` returns a fault for it. */
 export const faultyDisk = (
@@ -36,6 +36,6 @@ export const faultyDisk = (
 /** Reads again until nothing is missed. */
 export const untilRead = <A>(read: () => A): A => {
   const found: { readonly value: A }[] = []
-  while (missOf(() => found.push({ value: read() })) !== undefined);
-  return known(found[0], 'what was read').value
+  while (catchMiss(() => found.push({ value: read() })) !== undefined);
+  return expectDefined(found[0], 'what was read').value
 }

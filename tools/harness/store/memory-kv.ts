@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { combinedKey, splitKey } from '../../../src/store/key.ts'
 import type { Kv, StoreError } from '../../../src/store/kv.ts'
 import { StoreMeasures } from '../../../src/store/store-measures.ts'
-import { mustRead } from '../../../src/store/unread.ts'
+import { mustRead } from '../../../src/store/read-error.ts'
 import { StoreView } from '../../../src/store/view.ts'
 
 /** Combined keys with their values, from the first key that is not below `from`. */
@@ -41,7 +41,7 @@ export const memoryKv = (view: StoreView = StoreView.empty): Kv => {
         for (const [key, value] of entriesFrom(view, from)) yield { key, value: () => value }
       },
     },
-    readsWait: () => undefined,
+    setBlockingReads: () => undefined,
     readCounts,
     measures: new StoreMeasures(),
     load: () => later(() => undefined),

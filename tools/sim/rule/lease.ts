@@ -67,7 +67,7 @@ export class LeaseRules implements Watcher {
     for (const reader of isNews ? running : [mon]) this.noStaleRead(reader)
     if (lease !== before.lease) for (const reader of running) this.leaseIsBacked(reader)
     if (lease !== before.lease) this.promisesStay(mon)
-    if (lease.sent !== before.lease.sent) this.answersOnce(mon, before)
+    if (lease.sent !== before.lease.sent) this.repliesOnce(mon, before)
     if (effects.some(isAccept) || this.countsOwnAccept(mon, before)) this.mayAccept(mon)
     if (lease.rule !== before.lease.rule) this.ruleFitsMembers(mon)
     this.isCautious(mon, before)
@@ -155,7 +155,7 @@ export class LeaseRules implements Watcher {
   }
 
   /** A grant names a reply by its number, so a number must stand for one moment. Source: spec TakeLeaseAgain. */
-  private answersOnce({ name, state }: Monitor, before: MonitorState): void {
+  private repliesOnce({ name, state }: Monitor, before: MonitorState): void {
     const [last, next] = [before.lease.sent.at(-1), state.lease.sent.at(-1)]
     if (last === undefined || next === undefined || state.quorum.epoch !== before.quorum.epoch) return
     assert.ok(

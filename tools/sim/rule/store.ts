@@ -6,7 +6,7 @@
  * Source: spec/MCMonSync.tla WholeOrMarked, NothingAccepted, PromiseStays.
  */
 import assert from 'node:assert/strict'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { type MMonSync, SYNC_OP } from '../../../src/message/mon-sync.ts'
 import type { MonitorEffect } from '../../../src/monitor/effect.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
@@ -50,13 +50,13 @@ export class StoreRules implements Watcher {
     for (const [at, earlier] of former.stores) if (at <= version) this.stores.set(at, earlier)
     const first = store.u64('paxos', 'last_committed')
     this.stores.set(first, store)
-    this.agreement.chosen.set(first, known(store.get('paxos', `${first}`), 'the first value'))
+    this.agreement.chosen.set(first, expectDefined(store.get('paxos', `${first}`), 'the first value'))
   }
 
   readonly stepped = (mon: Monitor, before: MonitorState, effects: readonly MonitorEffect[]): void => {
     const { paxos, sync } = mon.state
     for (const effect of effects)
-      if (effect._tag === 'Send' && effect.message._tag === 'MMonSync') this.checkAnswer(mon, effect.message)
+      if (effect._tag === 'Send' && effect.message._tag === 'MMonSync') this.checkReply(mon, effect.message)
     const wasCopying = before.sync.requester !== undefined
     const isNewer = paxos.stored.lastCommitted !== before.paxos.stored.lastCommitted
     if (before.election.mode === 'down' || (wasCopying && (isNewer || sync.requester === undefined)))
@@ -76,7 +76,7 @@ export class StoreRules implements Watcher {
   }
 
   /** Source: spec/MonSync.tla SyncStart, TakeValue, SyncFinish. */
-  private checkAnswer({ name, state: { store, sync } }: Monitor, m: MMonSync): void {
+  private checkReply({ name, state: { store, sync } }: Monitor, m: MMonSync): void {
     const last = store.u64('paxos', 'last_committed')
     const beginsFull = m.op === SYNC_OP.COOKIE && sync.providers.get(m.cookie)?.full === true
     if (beginsFull || m.op === SYNC_OP.LAST_CHUNK)
@@ -103,7 +103,7 @@ export class StoreRules implements Watcher {
     for (const key of new Set([...own.keys(), ...due.keys()])) {
       if (key.startsWith('monmap ') && (isAhead || !due.has(key))) continue
       assert.ok(due.has(key), wrong(`has ${key}`))
-      assert.ok(own.get(key)?.equals(known(due.get(key), key)), wrong(`has not the right ${key}`))
+      assert.ok(own.get(key)?.equals(expectDefined(due.get(key), key)), wrong(`has not the right ${key}`))
     }
     if (store.has('paxos', `${last + 1n}`))
       assert.equal(
@@ -119,13 +119,13 @@ export class StoreRules implements Watcher {
   }
 
   private valueOf(version: bigint): Buffer {
-    return known(this.agreement.chosen.get(version), `the committed value of version ${version}`)
+    return expectDefined(this.agreement.chosen.get(version), `the committed value of version ${version}`)
   }
 
   private storeAt(version: bigint): StoreView {
     let at = version
     while (!this.stores.has(at)) at--
-    let store = known(this.stores.get(at), 'a store')
+    let store = expectDefined(this.stores.get(at), 'a store')
     while (at++ < version)
       this.stores.set(at, (store = store.apply(decoded(decodeTransaction, this.valueOf(at)))))
     return store

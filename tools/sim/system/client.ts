@@ -11,7 +11,7 @@ import { decodeMessage, encodeMessage, type Message } from '../../../src/message
 import type { ConnectionId, NetEvent } from '../../../src/net/contract.ts'
 import { Messenger } from '../../../src/net/messenger.ts'
 import { SimulatedMachine } from '../../harness/simulated/simulated-machine.ts'
-import type { Monitor, Surroundings } from './monitor.ts'
+import type { Monitor, MonitorEnvironment } from './monitor.ts'
 import { CLIENT_MACHINE } from './network.ts'
 import { Process } from './process.ts'
 
@@ -81,14 +81,14 @@ export class Session {
 export class Client {
   readonly messenger: Messenger
   readonly process: Process
-  private readonly around: Surroundings
+  private readonly around: MonitorEnvironment
   private readonly sessions = new Map<ConnectionId, Session>()
   private readonly latest = new Map<Monitor, Session>()
   private credentials: EntityCredentials
   private tid = 0n
 
   /** `nonce` tells monitors that a repeated request comes from the same client. */
-  constructor(around: Surroundings, entityName: EntityName, key: CryptoKey, nonce: number) {
+  constructor(around: MonitorEnvironment, entityName: EntityName, key: CryptoKey, nonce: number) {
     const { loop, network, random } = around
     const process = new Process(loop, new SimulatedMachine(CLIENT_MACHINE, 1, loop.now))
     const ignore = (): void => undefined

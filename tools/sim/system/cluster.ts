@@ -3,7 +3,7 @@
  * sockets, disks and clocks. A seed decides everything that varies, so a run can be repeated.
  */
 import assert from 'node:assert/strict'
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { Memo } from '../../../src/base/memo.ts'
 import type { EntityName } from '../../../src/codec/type/entity-name.ts'
 import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
@@ -22,7 +22,7 @@ import { Client, type CommandReply, type Fields } from './client.ts'
 import { Disk } from './disk.ts'
 import { ADMIN, firstKeyOf, mkfs } from './keys.ts'
 import { Loop } from './loop.ts'
-import { Monitor, type Surroundings, type Watcher } from './monitor.ts'
+import { Monitor, type MonitorEnvironment, type Watcher } from './monitor.ts'
 import { SimulatedNetwork } from './network.ts'
 import type { ClusterOptions } from './options.ts'
 
@@ -34,7 +34,7 @@ const WINDOW_BYTES = [4 << 20, 4 << 20, 64 << 10] as const
 const RECONNECT_MS = 100
 const DESCRIBED_LINES = 60
 
-export class Cluster implements Surroundings {
+export class Cluster implements MonitorEnvironment {
   readonly settings: ClusterOptions
   readonly limits: Limits
   readonly loop = new Loop(START_MS)
@@ -78,7 +78,7 @@ export class Cluster implements Surroundings {
   }
 
   mon(index: number): Monitor {
-    return known(this.mons[index], `monitor ${index}`)
+    return expectDefined(this.mons[index], `monitor ${index}`)
   }
 
   /** A new program with one of the keys of `--mkfs`. */
@@ -157,7 +157,7 @@ export class Cluster implements Surroundings {
     this.onLine(stamped)
   }
 
-  readonly logged: Surroundings['logged'] = ({ name }, subsystem, level, text) => {
+  readonly logged: MonitorEnvironment['logged'] = ({ name }, subsystem, level, text) => {
     this.coverage.logged(text)
     if (subsystem !== 'ms') this.note(text)
     else if (level <= 0) this.note(`mon.${name} ${text}`)

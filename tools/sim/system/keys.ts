@@ -1,5 +1,5 @@
 /** The keys of a simulated cluster, and the store that `ceph-mon --mkfs` creates with them. */
-import { known } from '../../../src/base/assert.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
 import { type CryptoKey, generateKey } from '../../../src/auth/crypto-key.ts'
 import { capsMapOf, entryOf, type KeyEntry, keyMapOf } from '../../../src/auth/entity-auth.ts'
 import { MON_ENTITY } from '../../../src/auth/key-server.ts'
@@ -36,6 +36,9 @@ export const mkfs = (monmap: MonMap): StoreView =>
 
 /** The key that `--mkfs` has put into this store. */
 export const firstKeyOf = (store: StoreView, name: EntityName): CryptoKey => {
-  const keyring = rightOf(parseKeyring(known(store.get('mkfs', 'keyring'), 'a keyring')), JSON.stringify)
-  return known(entryOf(keyring, name), `a key of ${printEntityName(name)}`).key
+  const keyring = rightOf(
+    parseKeyring(expectDefined(store.get('mkfs', 'keyring'), 'a keyring')),
+    JSON.stringify,
+  )
+  return expectDefined(entryOf(keyring, name), `a key of ${printEntityName(name)}`).key
 }

@@ -51,7 +51,7 @@ export interface Watcher {
 }
 
 /** What the monitors of a cluster share. */
-export interface Surroundings {
+export interface MonitorEnvironment {
   readonly settings: ClusterOptions
   readonly limits: Limits
   readonly loop: Loop
@@ -79,13 +79,13 @@ export class Monitor {
   isCreated = false
   /** Why its last process has ended by itself. */
   exited: string | undefined
-  private readonly around: Surroundings
+  private readonly around: MonitorEnvironment
   private process: Process | undefined
   private running: RunningMonitor | undefined
   private store: { readonly db: SimulatedDatabase; readonly kv: Kv } | undefined
   private steps = 0
 
-  constructor(around: Surroundings, index: number, machine: SimulatedMachine, disk: Disk) {
+  constructor(around: MonitorEnvironment, index: number, machine: SimulatedMachine, disk: Disk) {
     this.around = around
     this.index = index
     this.name = String.fromCharCode(97 + index)
@@ -146,7 +146,7 @@ export class Monitor {
   inspect<A>(read: () => A): A {
     const { store } = this
     if (store === undefined || store.db.isInspected) return read()
-    store.kv.readsWait(true)
+    store.kv.setBlockingReads(true)
     store.db.isInspected = true
     try {
       return read()
@@ -218,7 +218,7 @@ export class Monitor {
         if (error instanceof Error) loop.fail(error)
         return Promise.resolve()
       },
-      tellReady: () => undefined,
+      notifyReady: () => undefined,
       observer: this.observer(),
     }
   }

@@ -13,7 +13,7 @@ import { tellCommand } from '../tell-command.ts'
 export const abort = tellCommand({
   signature: 'abort',
   help: '',
-  answer: (turn) => {
+  run: (turn) => {
     if (!turn.state.config.options.bool('debug_asok_assert_abort')) return failed(ERRNO.EPERM, '')
     invariant(false, 'told to abort')
   },

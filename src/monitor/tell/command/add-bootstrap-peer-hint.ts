@@ -20,7 +20,7 @@ export const addBootstrapPeerHint = tellCommand({
   signature: 'add_bootstrap_peer_hint name=addr,type=CephIPAddr',
   help: 'add peer address as potential bootstrap peer for cluster bringup',
   audit: 'info',
-  answer: (turn, { args: { addr: text } }) => {
+  run: (turn, { args: { addr: text } }) => {
     const addr = parseAddr(text, 'any')
     return (
       whyNoHint(turn) ??

@@ -8,7 +8,7 @@ export const addBootstrapPeerHintv = tellCommand({
   signature: 'add_bootstrap_peer_hintv name=addrv,type=CephString',
   help: 'add peer address vector as potential bootstrap peer for cluster bringup',
   audit: 'info',
-  answer: (turn, { args: { addrv: text } }) => {
+  run: (turn, { args: { addrv: text } }) => {
     const addrs = parseAddrvec(text)
     return (
       whyNoHint(turn) ??

@@ -5,5 +5,5 @@ export const backupCleanup = tellCommand({
   signature: 'backup_cleanup',
   help: 'remove the backups of this monitor that mon_backup_keep_* do not keep',
   audit: 'info',
-  answer: () => ({ after: 'cleanup' }),
+  run: () => ({ after: 'cleanup' }),
 })

@@ -8,5 +8,5 @@ export const backup = tellCommand({
   signature: 'backup',
   help: 'make a backup of this monitor in mon_backup_path',
   audit: 'info',
-  answer: () => ({ after: 'backup' }),
+  run: () => ({ after: 'backup' }),
 })

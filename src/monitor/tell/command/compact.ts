@@ -9,7 +9,7 @@ export const compact = tellCommand({
   signature: 'compact',
   help: "cause compaction of monitor's leveldb/rocksdb storage",
   audit: 'info',
-  answer: (turn) => {
+  run: (turn) => {
     turn.emit({ _tag: 'Maintain', task: 'CompactStore' })
     return output('compacted rocksdb in 0 seconds\n')
   },

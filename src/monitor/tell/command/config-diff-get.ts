@@ -9,5 +9,5 @@ import { tellCommand } from '../tell-command.ts'
 export const configDiffGet = tellCommand({
   signature: 'config diff get name=var,type=CephString',
   help: 'dump diff get <field>: dump diff of current and default config setting <field>',
-  answer: ({ state }, command) => prettyOutput(command, diffOf(state, command)),
+  run: ({ state }, command) => prettyOutput(command, diffOf(state, command)),
 })

@@ -6,5 +6,5 @@ import { tellCommand } from '../tell-command.ts'
 export const configDiff = tellCommand({
   signature: 'config diff',
   help: 'dump diff of current config and default config',
-  answer: ({ state }, command) => prettyOutput(command, diffOf(state, command)),
+  run: ({ state }, command) => prettyOutput(command, diffOf(state, command)),
 })

@@ -8,7 +8,7 @@ import { tellCommand } from '../tell-command.ts'
 export const configGet = tellCommand({
   signature: 'config get name=var,type=CephString',
   help: 'config get <field>: get the config value',
-  answer: ({ state }, command) => {
+  run: ({ state }, command) => {
     const { var: name } = command.args
     return OPTIONS.has(name)
       ? prettyOutput(command, { [name]: optionsOf(state).text(name) }, 'config_get')

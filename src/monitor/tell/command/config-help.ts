@@ -9,7 +9,7 @@ import { tellCommand } from '../tell-command.ts'
 export const configHelp = tellCommand({
   signature: 'config help name=var,type=CephString,req=false',
   help: 'get config setting schema and descriptions',
-  answer: ({ state }, command) => {
+  run: ({ state }, command) => {
     const { var: name } = command.args
     const known = optionsIn(ownRelease(state).release)
     if (name === undefined) return prettyOutput(command, { options: [...known.values()].map(optionJson) })

@@ -10,7 +10,7 @@ export const configSet = tellCommand({
   signature: 'config set name=var,type=CephString name=val,type=CephString,n=N',
   help: 'config set <field> <val> [<val> ...]: set a config variable',
   changedOptions: ({ var: name }) => [name],
-  answer: (turn, command) => {
+  run: (turn, command) => {
     const { var: name, val } = command.args
     const { options } = turn.state.config
     const text = val.join(' ')

@@ -7,5 +7,5 @@ import { tellCommand } from '../tell-command.ts'
 export const configShow = tellCommand({
   signature: 'config show',
   help: 'dump current config settings',
-  answer: ({ state }, command) => prettyOutput(command, optionsOf(state).show(ownRelease(state).release)),
+  run: ({ state }, command) => prettyOutput(command, optionsOf(state).show(ownRelease(state).release)),
 })

@@ -10,7 +10,7 @@ export const configUnset = tellCommand({
   signature: 'config unset name=var,type=CephString',
   help: 'config unset <field>: unset a config variable',
   changedOptions: ({ var: name }) => [name],
-  answer: (turn, command) => {
+  run: (turn, command) => {
     const { var: name } = command.args
     if (!OPTIONS.has(name))
       return failed(ERRNO.EINVAL, `error unsetting '${name}': ${printErrno(ERRNO.EINVAL)}`)

@@ -13,7 +13,7 @@ export const connectionScoresDump = tellCommand({
   signature: 'connection scores dump',
   help: 'show the scores used in connectivity-based elections',
   audit: 'info',
-  answer: ({ state }, command) => {
+  run: ({ state }, command) => {
     const { rank, epoch, version, halfLife, reports } = state.tracker
     return prettyOutput(command, {
       rank,

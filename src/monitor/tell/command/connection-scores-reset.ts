@@ -7,7 +7,7 @@ export const connectionScoresReset = tellCommand({
   signature: 'connection scores reset',
   help: 'reset the scores used in connectivity-based elections',
   audit: 'info',
-  answer: (turn) => {
+  run: (turn) => {
     turn.update({ tracker: withoutScores(turn.state.tracker) })
     return done()
   },

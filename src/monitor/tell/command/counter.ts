@@ -13,12 +13,12 @@ export const counterDump = tellCommand({
   signature: 'counter dump',
   help: 'dump all labeled and non-labeled counters and their values',
   since: RELEASE.reef,
-  answer: ({ state }, command) => prettyOutput(command, labelledGroups(state, valuesOf(state))),
+  run: ({ state }, command) => prettyOutput(command, labelledGroups(state, valuesOf(state))),
 })
 
 export const counterSchema = tellCommand({
   signature: 'counter schema',
   help: 'dump all labeled and non-labeled counters schemas',
   since: RELEASE.reef,
-  answer: ({ state }, command) => prettyOutput(command, labelledGroups(state, schemaOf)),
+  run: ({ state }, command) => prettyOutput(command, labelledGroups(state, schemaOf)),
 })

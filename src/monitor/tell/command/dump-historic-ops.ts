@@ -7,19 +7,19 @@
 import { RELEASE } from '../../../codec/type/release.ts'
 import type { Command, CommandReply } from '../../../service/contract.ts'
 import { done, prettyOutput } from '../../../service/reply.ts'
-import { type DoneOp, msOf, youngOf } from '../../request/op-history.ts'
+import { type DoneOp, msOf, recentOps } from '../../request/op-history.ts'
 import { doneOpJson } from '../op-json.ts'
 import { tellCommand, type TellTurn } from '../tell-command.ts'
 
 type Order = (a: DoneOp, b: DoneOp) => number
 
-const answerInOrder =
+const historicOpsHandler =
   (order: Order) =>
   ({ state, now, steadyMs }: TellTurn, command: Command): CommandReply => {
     const { options } = state.config
     if (!options.bool('mon_enable_op_tracker')) return done(NOT_TRACKED)
     const keepMs = options.ms('mon_op_history_duration')
-    const kept = [...youngOf(state.opHistory.longest, steadyMs, keepMs)]
+    const kept = [...recentOps(state.opHistory.longest, steadyMs, keepMs)]
     return prettyOutput(command, {
       size: options.int('mon_op_history_size'),
       duration: keepMs / 1000,
@@ -31,7 +31,7 @@ export const dumpHistoricOps = tellCommand({
   signature: 'dump_historic_ops',
   help: 'show recent ops',
   audit: 'info',
-  answer: answerInOrder((a, b) => a.receivedMs - b.receivedMs),
+  run: historicOpsHandler((a, b) => a.receivedMs - b.receivedMs),
 })
 
 export const dumpHistoricOpsByDuration = tellCommand({
@@ -39,7 +39,7 @@ export const dumpHistoricOpsByDuration = tellCommand({
   help: 'show recent ops sorted by duration',
   since: RELEASE.squid,
   audit: 'info',
-  answer: answerInOrder((a, b) => msOf(b) - msOf(a)),
+  run: historicOpsHandler((a, b) => msOf(b) - msOf(a)),
 })
 
 /** Ceph's text has the same run of spaces. */

@@ -14,7 +14,7 @@ export const dumpHistoricSlowOps = tellCommand({
   signature: 'dump_historic_slow_ops',
   help: 'show recent slow ops',
   audit: 'info',
-  answer: ({ state, now, steadyMs }, command) => {
+  run: ({ state, now, steadyMs }, command) => {
     const { options } = state.config
     if (!options.bool('mon_enable_op_tracker')) return done(NOT_TRACKED)
     return prettyOutput(command, {

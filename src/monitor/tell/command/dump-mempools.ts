@@ -9,7 +9,7 @@ const EMPTY = { items: 0, bytes: 0 }
 export const dumpMempools = tellCommand({
   signature: 'dump_mempools',
   help: 'get mempool stats',
-  answer: ({ state }, command) =>
+  run: ({ state }, command) =>
     prettyOutput(command, {
       mempool: {
         by_pool: new Map(mempoolsOf(releaseOf(state)).map((pool) => [pool, EMPTY])),

@@ -13,7 +13,7 @@ export const getCommandDescriptions = (commands: (release: number) => readonly T
   tellCommand({
     signature: 'get_command_descriptions',
     help: 'list available commands',
-    answer: ({ state }, command) => {
+    run: ({ state }, command) => {
       const release = releaseOf(state)
       return prettyOutput(command, tellDescriptions(commands(release), release))
     },

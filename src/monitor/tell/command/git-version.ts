@@ -6,5 +6,5 @@ import { tellCommand } from '../tell-command.ts'
 export const gitVersion = tellCommand({
   signature: 'git_version',
   help: 'get git sha1',
-  answer: (turn, command) => prettyOutput(command, { git_version: ownRelease(turn.state).commit }),
+  run: (turn, command) => prettyOutput(command, { git_version: ownRelease(turn.state).commit }),
 })

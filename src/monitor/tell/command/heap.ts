@@ -8,5 +8,5 @@ export const heap = tellCommand({
     'heap name=heapcmd,type=CephChoices,strings=dump|start_profiler|stop_profiler|release|stats name=value,type=CephString,req=false',
   help: 'show heap usage info (available only if compiled with tcmalloc)',
   audit: 'info',
-  answer: () => failed(ERRNO.ENOTSUP, 'could not issue heap profiler command -- not using tcmalloc!'),
+  run: () => failed(ERRNO.ENOTSUP, 'could not issue heap profiler command -- not using tcmalloc!'),
 })

@@ -9,5 +9,5 @@ export const help = (commands: (release: number) => readonly TellCommand[]): Tel
   tellCommand({
     signature: 'help',
     help: 'list available commands',
-    answer: ({ state }, command) => prettyOutput(command, tellHelp(commands(releaseOf(state)))),
+    run: ({ state }, command) => prettyOutput(command, tellHelp(commands(releaseOf(state)))),
   })

@@ -18,7 +18,7 @@ export const injectargs = tellCommand({
   signature: 'injectargs name=injected_args,type=CephString,n=N',
   help: 'inject configuration arguments into running daemon',
   changedOptions: ({ injected_args: texts }) => parseInjected(texts).settings.map(({ name }) => name),
-  answer: (turn, command) => {
+  run: (turn, command) => {
     const { settings, leftovers } = parseInjected(command.args.injected_args)
     const before = turn.state.config.options
     const unparsed = leftovers.length === 0 ? '' : ` failed to parse arguments: ${leftovers.join(',')}\n`

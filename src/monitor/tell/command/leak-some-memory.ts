@@ -5,5 +5,5 @@ import { tellCommand } from '../tell-command.ts'
 export const leakSomeMemory = tellCommand({
   signature: 'leak_some_memory',
   help: '',
-  answer: () => done(),
+  run: () => done(),
 })

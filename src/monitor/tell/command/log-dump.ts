@@ -5,7 +5,7 @@ import { tellCommand } from '../tell-command.ts'
 export const logDump = tellCommand({
   signature: 'log dump',
   help: 'dump recent log entries to log file',
-  answer: (turn, command) => {
+  run: (turn, command) => {
     turn.emit({ _tag: 'Maintain', task: 'DumpLog' })
     return prettyOutput(command, {})
   },

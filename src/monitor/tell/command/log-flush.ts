@@ -7,5 +7,5 @@ import { tellCommand } from '../tell-command.ts'
 export const logFlush = tellCommand({
   signature: 'log flush',
   help: 'flush log entries to log file',
-  answer: (_turn, command) => prettyOutput(command, {}),
+  run: (_turn, command) => prettyOutput(command, {}),
 })

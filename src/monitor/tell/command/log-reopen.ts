@@ -5,7 +5,7 @@ import { tellCommand } from '../tell-command.ts'
 export const logReopen = tellCommand({
   signature: 'log reopen',
   help: 'reopen log file',
-  answer: (turn, command) => {
+  run: (turn, command) => {
     turn.emit({ _tag: 'Maintain', task: 'ReopenLog' })
     return prettyOutput(command, {})
   },

@@ -7,5 +7,5 @@ export const monStatus = tellCommand({
   signature: 'mon_status',
   help: 'report status of monitors',
   audit: 'debug',
-  answer: (turn, command) => prettyOutput(command, monStatusJson(turn.state, turn)),
+  run: (turn, command) => prettyOutput(command, monStatusJson(turn.state, turn)),
 })

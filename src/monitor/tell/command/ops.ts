@@ -1,5 +1,5 @@
 /** `ops`, or `dump_ops_in_flight`: requests that have no reply yet. */
-import { afterwards } from '../../../base/work.ts'
+import { mapWorkResult } from '../../../base/work.ts'
 import { RELEASE } from '../../../codec/type/release.ts'
 import { longReply, longStructured } from '../../../service/long-reply.ts'
 import { done } from '../../../service/reply.ts'
@@ -10,9 +10,9 @@ export const ops = tellCommand({
   signature: 'ops',
   help: 'show the ops currently in flight',
   audit: 'debug',
-  answer: ({ state, now, steadyMs }, command) => {
+  run: ({ state, now, steadyMs }, command) => {
     if (!state.config.options.bool('mon_enable_op_tracker')) return done()
-    const json = afterwards(opsInFlight(state, { now, steadyMs }), (found) => ({
+    const json = mapWorkResult(opsInFlight(state, { now, steadyMs }), (found) => ({
       ops: found,
       num_ops: found.length,
     }))

@@ -6,14 +6,14 @@ import { tellCommand } from '../tell-command.ts'
 export const perfDump = tellCommand({
   signature: 'perf dump name=logger,type=CephString,req=false name=counter,type=CephString,req=false',
   help: 'dump perfcounters value',
-  answer: ({ state }, command) => prettyOutput(command, perfGroups(state, valuesOf(state), command.args)),
+  run: ({ state }, command) => prettyOutput(command, perfGroups(state, valuesOf(state), command.args)),
 })
 
 const oldName = (signature: string) =>
   tellCommand({
     signature,
     help: '',
-    answer: ({ state }, command) => prettyOutput(command, perfGroups(state, valuesOf(state))),
+    run: ({ state }, command) => prettyOutput(command, perfGroups(state, valuesOf(state))),
   })
 
 export const perfDumpNumber = oldName('1')

@@ -7,7 +7,7 @@ export const perfHistogramDump = tellCommand({
   signature:
     'perf histogram dump name=logger,type=CephString,req=false name=counter,type=CephString,req=false',
   help: 'dump perf histogram values',
-  answer: ({ state }, command) =>
+  run: ({ state }, command) =>
     prettyOutput(
       command,
       perfGroups(state, () => undefined, command.args),

@@ -6,7 +6,7 @@ import { tellCommand } from '../tell-command.ts'
 export const perfHistogramSchema = tellCommand({
   signature: 'perf histogram schema',
   help: 'dump perf histogram schema',
-  answer: ({ state }, command) =>
+  run: ({ state }, command) =>
     prettyOutput(
       command,
       perfGroups(state, () => undefined),

@@ -10,7 +10,7 @@ import { tellCommand } from '../tell-command.ts'
 export const perfReset = tellCommand({
   signature: 'perf reset name=var,type=CephString',
   help: 'perf reset <name>: perf reset all or one perfcounter name',
-  answer: (turn, command) => {
+  run: (turn, command) => {
     const { var: group } = command.args
     return prettyOutput(
       command,

@@ -24,7 +24,7 @@ export const schemaOf = ({ kind, description, nick, priority, unit }: PerfCounte
 export const perfSchema = tellCommand({
   signature: 'perf schema',
   help: 'dump perfcounters schema',
-  answer: ({ state }, command) => prettyOutput(command, perfGroups(state, schemaOf)),
+  run: ({ state }, command) => prettyOutput(command, perfGroups(state, schemaOf)),
 })
 
 export const perfSchemaNumber = { ...perfSchema, signature: '2', help: '' }

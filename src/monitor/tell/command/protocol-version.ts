@@ -5,5 +5,5 @@ import { tellCommand } from '../tell-command.ts'
 export const protocolVersion = tellCommand({
   signature: '0',
   help: '',
-  answer: () => output('2'),
+  run: () => output('2'),
 })

@@ -6,7 +6,7 @@ export const quorumEnter = tellCommand({
   signature: 'quorum enter',
   help: 'force monitor back into quorum',
   audit: 'info',
-  answer: (turn) => {
+  run: (turn) => {
     turn.update({ participation: 'full' })
     turn.defer({ _tag: 'Bootstrap', reason: 'quorum enter' })
     return output('started responding to quorum, initiated new election\n')

@@ -11,7 +11,7 @@ export const quorumExit = tellCommand({
   signature: 'quorum exit',
   help: 'force monitor out of the quorum',
   audit: 'info',
-  answer: (turn) => {
+  run: (turn) => {
     if (turn.state.participation === 'full') {
       turn.update({ participation: 'leaving' })
       turn.defer({ _tag: 'Bootstrap', reason: 'quorum exit' })

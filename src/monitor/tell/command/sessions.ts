@@ -1,5 +1,5 @@
 /** `sessions`: the connected peers. */
-import { mapped } from '../../../base/work.ts'
+import { mapItems } from '../../../base/work.ts'
 import { longReply, longStructured } from '../../../service/long-reply.ts'
 import { releaseOf } from '../../context.ts'
 import { sessionJson } from '../../status/session-json.ts'
@@ -9,11 +9,11 @@ export const sessions = tellCommand({
   signature: 'sessions',
   help: 'list existing sessions',
   audit: 'debug',
-  answer: ({ state }, command) =>
+  run: ({ state }, command) =>
     longReply(
       longStructured(
         command,
-        mapped(state.sessions.values(), (session) => sessionJson(session, releaseOf(state))),
+        mapItems(state.sessions.values(), (session) => sessionJson(session, releaseOf(state))),
       ),
     ),
 })

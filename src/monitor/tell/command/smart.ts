@@ -12,5 +12,5 @@ export const smart = tellCommand({
   signature: 'smart name=devid,type=CephString,req=false',
   help: 'Query health metrics for underlying device',
   audit: 'info',
-  answer: () => output('{\n}\n'),
+  run: () => output('{\n}\n'),
 })

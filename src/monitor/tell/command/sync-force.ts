@@ -1,7 +1,7 @@
 /** `sync_force --yes-i-really-mean-it`: the next start copies the store anew from another monitor. Source: ceph src/mon/Monitor.cc Monitor::sync_force. */
 import { ERRNO } from '../../../service/errno.ts'
 import { failed, prettyOutput } from '../../../service/reply.ts'
-import { orderCopy } from '../../sync/drop.ts'
+import { forceCopyAtNextStart } from '../../sync/drop.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const syncForce = tellCommand({
@@ -9,7 +9,7 @@ export const syncForce = tellCommand({
     'sync_force name=validate,type=CephChoices,req=false,strings=--yes-i-really-mean-it,until=16 name=yes_i_really_mean_it,type=CephBool,req=false,since=17',
   help: 'force sync of and clear monitor store',
   audit: 'info',
-  answer: (turn, command) => {
+  run: (turn, command) => {
     const { validate, yes_i_really_mean_it: isSure = validate } = command.args
     if (isSure !== true)
       return failed(
@@ -17,7 +17,7 @@ export const syncForce = tellCommand({
         'are you SURE? this will mean the monitor store will be erased the next time the monitor is restarted.' +
           "  pass '--yes-i-really-mean-it' if you really do.",
       )
-    orderCopy(turn)
+    forceCopyAtNextStart(turn)
     return prettyOutput(command, {
       ret: 0,
       msg: 'forcing store sync the next time the monitor starts',

@@ -7,7 +7,7 @@ import { tellCommand } from '../tell-command.ts'
 export const version = tellCommand({
   signature: 'version',
   help: 'get ceph version',
-  answer: (turn, command) => {
+  run: (turn, command) => {
     const { version: short, release } = ownRelease(turn.state)
     return prettyOutput(command, { version: short, release: releaseName(release), release_type: 'stable' })
   },

@@ -2,14 +2,14 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { type CapsMap, entryOf, type KeyMap } from '../../../auth/entity-auth.ts'
 import { authOf } from '../../../auth/key-server.ts'
-import { finished } from '../../../base/work.ts'
+import { finishWork } from '../../../base/work.ts'
 import { type EntityName, printEntityName } from '../../../codec/type/entity-name.ts'
 import { serviceCommand } from '../../command.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed, prepared } from '../../reply.ts'
+import { replied, done, failed, prepared } from '../../reply.ts'
 import { checkedCaps, entityChange } from '../entity-args.ts'
-import { matchExisting, type WantedEntity } from '../entity-match.ts'
+import { matchExisting, type RequestedEntity } from '../entity-match.ts'
 import { givenKeyring } from '../given-key.ts'
 import { newKeyType } from '../key-type.ts'
 import { freshKey, keysOf } from '../keys.ts'
@@ -19,15 +19,15 @@ const invalid = (text: string): E.Either<CommandReply, never> => E.left(failed(E
 
 const keyringIn = (context: Context, input: Buffer): E.Either<CommandReply, KeyMap | undefined> => {
   if (input.length === 0) return E.right(undefined)
-  const keyring = finished(givenKeyring(context, input))
+  const keyring = finishWork(givenKeyring(context, input))
   return E.isLeft(keyring) ? invalid('error decoding keyring') : keyring
 }
 
-const wantedOf = (
+const requestedEntity = (
   name: EntityName,
   caps: CapsMap,
   keyring: KeyMap | undefined,
-): E.Either<CommandReply, WantedEntity> => {
+): E.Either<CommandReply, RequestedEntity> => {
   if (keyring === undefined) return E.right({ key: undefined, caps })
   const given = entryOf(keyring, name)
   if (given === undefined) return invalid(`key for ${printEntityName(name)} not found in provided keyring`)
@@ -53,10 +53,10 @@ export const authAdd = serviceCommand({
     if (E.isLeft(keyring)) return keyring
     const caps = checkedCaps(context, capsPairs)
     if (E.isLeft(caps)) return caps
-    const wanted = wantedOf(name, caps.right, keyring.right)
+    const wanted = requestedEntity(name, caps.right, keyring.right)
     if (E.isLeft(wanted)) return wanted
     const existing = authOf(keysOf(context), name)
-    if (existing !== undefined) return answered(request, matchExisting(name, existing, wanted.right))
+    if (existing !== undefined) return replied(request, matchExisting(name, existing, wanted.right))
     const { key = freshKey(context, name, keyType.right) } = wanted.right
     const entry = { name, auth: { key, caps: wanted.right.caps } }
     const reply = done(`added key for ${printEntityName(name)}`)

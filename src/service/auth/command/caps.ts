@@ -5,7 +5,7 @@ import { printEntityName } from '../../../codec/type/entity-name.ts'
 import { SINCE } from '../../../map/release-rule.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed, prepared } from '../../reply.ts'
+import { replied, done, failed, prepared } from '../../reply.ts'
 import { checkedCaps, entityChange } from '../entity-args.ts'
 import { keysOf, printEntityWithCaps } from '../keys.ts'
 import { withEntity } from '../state.ts'
@@ -22,7 +22,7 @@ export const authCaps = serviceCommand({
     const { entity: name, capsPairs } = change.right
     const existing = authOf(keysOf(context), name)
     if (existing === undefined)
-      return answered(request, failed(ERRNO.ENOENT, `couldn't find entry ${printEntityName(name)}`))
+      return replied(request, failed(ERRNO.ENOENT, `couldn't find entry ${printEntityName(name)}`))
     const caps = checkedCaps(context, capsPairs)
     if (E.isLeft(caps)) return caps
     const entry = { name, auth: { ...existing, caps: caps.right } }

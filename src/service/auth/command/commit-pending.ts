@@ -1,5 +1,5 @@
 /** `auth commit-pending <entity>`: the entity's pending key becomes its key without waiting for the first use. */
-import { pendingKeyOf, withPendingKeyUsed } from '../../../auth/entity-auth.ts'
+import { pendingKeyOf, withPendingKeyPromoted } from '../../../auth/entity-auth.ts'
 import { RELEASE } from '../../../codec/type/release.ts'
 import { serviceCommand } from '../../command.ts'
 import { done } from '../../reply.ts'
@@ -16,6 +16,6 @@ export const authCommitPending = serviceCommand({
     changePendingKey(context, pendings, request, args.entity, ({ auth }) =>
       pendingKeyOf(auth) === undefined
         ? { reply: done('no pending key') }
-        : { auth: withPendingKeyUsed(auth), reply: done() },
+        : { auth: withPendingKeyPromoted(auth), reply: done() },
     ),
 })

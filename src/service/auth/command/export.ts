@@ -2,13 +2,13 @@
 import { NO_KEY, printCryptoKey } from '../../../auth/crypto-key.ts'
 import { entryOf } from '../../../auth/entity-auth.ts'
 import { entriesInOrder } from '../../../auth/key-server-data.ts'
-import { afterwards, mapped } from '../../../base/work.ts'
+import { mapWorkResult, mapItems } from '../../../base/work.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { longFormatted } from '../../long-reply.ts'
 import { failed } from '../../reply.ts'
 import { queryEntity } from '../entity-args.ts'
-import { entityJson, keyringText, remark } from '../keys.ts'
+import { entityJson, keyringText, legacyStatusText } from '../keys.ts'
 
 export const authExport = serviceCommand({
   service: 'auth',
@@ -25,12 +25,12 @@ export const authExport = serviceCommand({
       const entries = name === undefined || auth === undefined ? entriesInOrder(secrets) : [{ name, auth }]
       return longFormatted(
         command,
-        mapped(entries, entityJson),
-        afterwards(
-          mapped(entries, (entry) => keyringText([entry])),
+        mapItems(entries, entityJson),
+        mapWorkResult(
+          mapItems(entries, (entry) => keyringText([entry])),
           (all) => all.join(''),
         ),
-        remark(
+        legacyStatusText(
           context,
           auth === undefined ? 'exported master keyring' : `export auth(key=${printCryptoKey(auth.key)})`,
         ),

@@ -12,7 +12,7 @@ import { SINCE } from '../../../map/release-rule.ts'
 import { serviceCommand } from '../../command.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed, prepared } from '../../reply.ts'
+import { replied, done, failed, prepared } from '../../reply.ts'
 import { checkedCaps, entityNamed } from '../entity-args.ts'
 import { differingCap } from '../entity-match.ts'
 import { newKeyType } from '../key-type.ts'
@@ -30,17 +30,17 @@ interface Grant {
 }
 
 // A grant is two arguments, or three when the third is `root_squash`. A single argument left at the end is ignored.
-const grantsOf = (words: readonly string[]): readonly Grant[] => {
-  const [path, flags, third] = words
+const grantsOf = (grantArgs: readonly string[]): readonly Grant[] => {
+  const [path, flags, third] = grantArgs
   if (path === undefined || flags === undefined) return []
   const rootSquash = third === 'root_squash'
-  return [{ path, flags, rootSquash }, ...grantsOf(words.slice(rootSquash ? 3 : 2))]
+  return [{ path, flags, rootSquash }, ...grantsOf(grantArgs.slice(rootSquash ? 3 : 2))]
 }
 
 // Differs (output): when `fs authorize` refuses permission flags such as `w`, `rs` or `rwpp`, the error message is that of
 // Ceph 16, whichever release the cluster runs.
 const flagsProblem = (flags: string, release: number): string | undefined => {
-  if (flags === '*' && release >= SINCE.freerMdsCaps) return undefined
+  if (flags === '*' && release >= SINCE.combinedMdsCaps) return undefined
   if (flags !== 'r' && !flags.startsWith('rw')) return "Permission flags must start with 'r' or 'rw'."
   const unknown = /[^ps]/.exec(flags.slice(2))
   return unknown === null ? undefined : `Unknown permission flag '${unknown[0]}'.`
@@ -49,13 +49,13 @@ const flagsProblem = (flags: string, release: number): string | undefined => {
 /** The clause that restricts a capability to the file system; empty for all file systems. */
 const restriction = ({ committed }: Context, filesystem: string): E.Either<CommandReply, string> => {
   if (filesystem === '*' || filesystem === 'all') return E.right('')
-  const known = [...committed.mdsmap.map.filesystems.values()].some(
+  const isExisting = [...committed.mdsmap.map.filesystems.values()].some(
     ({ mdsMap }) => mdsMap.fsName === filesystem,
   )
-  return known ? E.right(` fsname=${filesystem}`) : invalid(`filesystem ${filesystem} does not exist.`)
+  return isExisting ? E.right(` fsname=${filesystem}`) : invalid(`filesystem ${filesystem} does not exist.`)
 }
 
-const wantedCaps = (
+const requestedCaps = (
   context: Context,
   filesystem: string,
   grants: readonly Grant[],
@@ -86,7 +86,7 @@ const fsCapsOf = (caps: ReadonlyMap<string, string>): FsCaps => ({
   mds: caps.get('mds') ?? '',
 })
 
-const differs = (name: EntityName): CommandReply => {
+const capsDifferError = (name: EntityName): CommandReply => {
   const entity = printEntityName(name)
   return failed(
     ERRNO.EINVAL,
@@ -104,12 +104,12 @@ export const fsAuthorize = serviceCommand({
   module: 'auth',
   perms: 'rwx',
   update: (context, { auth: pending }, request, command) => {
-    const { filesystem, entity, caps: words } = command.args
+    const { filesystem, entity, caps: grantArgs } = command.args
     const name = entityNamed(entity)
     if (E.isLeft(name)) return name
     const keyType = newKeyType(context, command.args.key_type)
     if (E.isLeft(keyType)) return keyType
-    const caps = wantedCaps(context, filesystem, grantsOf(words))
+    const caps = requestedCaps(context, filesystem, grantsOf(grantArgs))
     if (E.isLeft(caps)) return caps
     const auth = authOf(keysOf(context), name.right)
     if (auth !== undefined && context.release >= SINCE.mergedFsCaps) {
@@ -118,7 +118,7 @@ export const fsAuthorize = serviceCommand({
       const all = checkedCaps(context, [...existing, ...Object.entries(added)].flat())
       if (E.isLeft(all)) return all
       if (differingCap(auth.caps, all.right) === undefined)
-        return answered(request, done(`no update for caps of ${printEntityName(name.right)}`))
+        return replied(request, done(`no update for caps of ${printEntityName(name.right)}`))
       const entry = { name: name.right, auth: { ...auth, caps: all.right } }
       const text = `updated caps for ${printEntityName(name.right)}`
       return prepared(
@@ -130,7 +130,7 @@ export const fsAuthorize = serviceCommand({
     if (auth !== undefined) {
       const same = differingCap(auth.caps, caps.right) === undefined
       const withoutPendingKey = { name: name.right, auth: { key: auth.key, caps: auth.caps } }
-      return answered(request, same ? printEntity(command, withoutPendingKey) : differs(name.right))
+      return replied(request, same ? printEntity(command, withoutPendingKey) : capsDifferError(name.right))
     }
     const key = freshKey(context, name.right, keyType.right)
     const entry = { name: name.right, auth: { key, caps: caps.right } }

@@ -5,7 +5,7 @@ import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
 import { queryEntity } from '../entity-args.ts'
-import { keysOf, printEntityWithCaps, remark } from '../keys.ts'
+import { keysOf, printEntityWithCaps, legacyStatusText } from '../keys.ts'
 
 export const authGet = serviceCommand({
   service: 'auth',
@@ -21,7 +21,7 @@ export const authGet = serviceCommand({
         return failed(ERRNO.ENOENT, `failed to find ${printEntityName(name)} in keyring`)
       return {
         ...printEntityWithCaps(command, { name, auth }),
-        text: remark(context, `exported keyring for ${printEntityName(name)}`),
+        text: legacyStatusText(context, `exported keyring for ${printEntityName(name)}`),
       }
     }),
 })

@@ -9,9 +9,9 @@ import { addEntity, entriesInOrder } from '../../../auth/key-server-data.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { CHANGES_MAX, tooMany, withLoaded } from '../../long-input.ts'
-import { answered, done, failed, prepared } from '../../reply.ts'
+import { replied, done, failed, prepared } from '../../reply.ts'
 import { givenKeyring } from '../given-key.ts'
-import { remark } from '../keys.ts'
+import { legacyStatusText } from '../keys.ts'
 import { withKeyChanges } from '../state.ts'
 
 export const authImport = serviceCommand({
@@ -21,17 +21,16 @@ export const authImport = serviceCommand({
   module: 'auth',
   perms: 'rwx',
   update: (context, { auth: pending }, request, { input }) => {
-    const refuse = (text: string): ReturnType<typeof answered> =>
-      answered(request, failed(ERRNO.EINVAL, text))
+    const refuse = (text: string): ReturnType<typeof replied> => replied(request, failed(ERRNO.EINVAL, text))
     if (input.length === 0) return refuse('auth import: no data supplied')
     return withLoaded(context, request, givenKeyring(context, input), (keyring) => {
       if (E.isLeft(keyring)) return refuse(`error decoding keyring ${keyring.left}: Malformed input`)
-      if (keyring.right.size > CHANGES_MAX) return answered(request, tooMany(keyring.right.size, 'entities'))
+      if (keyring.right.size > CHANGES_MAX) return replied(request, tooMany(keyring.right.size, 'entities'))
       const entries = entriesInOrder(keyring.right)
       if (entries.some(({ auth }) => auth.caps.size === 0)) return refuse('auth import: no caps supplied')
-      const imported = done(remark(context, 'imported keyring'))
+      const imported = done(legacyStatusText(context, 'imported keyring'))
       return entries.length === 0
-        ? answered(request, imported)
+        ? replied(request, imported)
         : prepared(request, { auth: withKeyChanges(pending, entries.map(addEntity)) }, imported)
     })
   },

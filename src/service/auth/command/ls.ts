@@ -3,13 +3,13 @@ import type { Json } from '../../../base/json.ts'
 import { printCryptoKey } from '../../../auth/crypto-key.ts'
 import type { KeyEntry } from '../../../auth/entity-auth.ts'
 import { entriesInOrder } from '../../../auth/key-server-data.ts'
-import { afterwards, mapped } from '../../../base/work.ts'
+import { mapWorkResult, mapItems } from '../../../base/work.ts'
 import { printEntityName } from '../../../codec/type/entity-name.ts'
 import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../command.ts'
 import { longReply, longStructured } from '../../long-reply.ts'
 import { output, wantsJson } from '../../reply.ts'
-import { capsTexts, entityJson, remark } from '../keys.ts'
+import { capsTexts, entityJson, legacyStatusText } from '../keys.ts'
 
 const entryText = ({ name, auth }: KeyEntry): string =>
   [
@@ -32,14 +32,16 @@ export const authLs = serviceCommand({
   query: (context, _request, command) => {
     const entries = entriesInOrder(context.committed.auth.keys.secrets)
     if (wantsJson(command)) {
-      const json = afterwards(mapped(entries, withoutPendingKey), (all) =>
+      const json = mapWorkResult(mapItems(entries, withoutPendingKey), (all) =>
         all.length === 0 ? {} : { auth_dump: all },
       )
       return longReply(longStructured(command, json))
     }
     const text = entries.length === 0 ? 'no installed auth entries!\n' : 'installed auth entries:\n'
     return longReply(
-      afterwards(mapped(entries, entryText), (all) => output(all.join(''), remark(context, text))),
+      mapWorkResult(mapItems(entries, entryText), (all) =>
+        output(all.join(''), legacyStatusText(context, text)),
+      ),
     )
   },
 })

@@ -5,9 +5,9 @@ import { deleteEntity } from '../../../auth/key-server-data.ts'
 import { printEntityName } from '../../../codec/type/entity-name.ts'
 import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../command.ts'
-import { answered, done, prepared } from '../../reply.ts'
+import { replied, done, prepared } from '../../reply.ts'
 import { entityNamed } from '../entity-args.ts'
-import { remark } from '../keys.ts'
+import { legacyStatusText } from '../keys.ts'
 import { withKeyChanges } from '../state.ts'
 
 export const authRm = serviceCommand({
@@ -20,12 +20,12 @@ export const authRm = serviceCommand({
     const entity = entityNamed(args.entity)
     if (E.isLeft(entity)) return entity
     if (entryOf(context.committed.auth.keys.secrets, entity.right) === undefined)
-      return answered(
+      return replied(
         request,
-        done(remark(context, `entity ${printEntityName(entity.right)} does not exist`)),
+        done(legacyStatusText(context, `entity ${printEntityName(entity.right)} does not exist`)),
       )
     const changed = withKeyChanges(pending, [deleteEntity(entity.right)])
-    return prepared(request, { auth: changed }, done(remark(context, 'updated')))
+    return prepared(request, { auth: changed }, done(legacyStatusText(context, 'updated')))
   },
 })
 

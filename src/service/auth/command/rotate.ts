@@ -4,7 +4,7 @@ import { authOf } from '../../../auth/key-server.ts'
 import { RELEASE } from '../../../codec/type/release.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, failed, prepared } from '../../reply.ts'
+import { replied, failed, prepared } from '../../reply.ts'
 import { entityNamed } from '../entity-args.ts'
 import { newKeyType } from '../key-type.ts'
 import { freshKey, keysOf, printEntityWithCaps } from '../keys.ts'
@@ -24,7 +24,7 @@ export const authRotate = serviceCommand({
     const keyType = newKeyType(context, command.args.key_type)
     if (E.isLeft(keyType)) return keyType
     const existing = authOf(keysOf(context), name.right)
-    if (existing === undefined) return answered(request, failed(ERRNO.ENOENT, 'entity does not exist'))
+    if (existing === undefined) return replied(request, failed(ERRNO.ENOENT, 'entity does not exist'))
     const key = freshKey(context, name.right, keyType.right)
     const entry = { name: name.right, auth: { ...existing, key } }
     return prepared(request, { auth: withEntity(pending, entry) }, printEntityWithCaps(command, entry))

@@ -5,7 +5,7 @@
  * The auth service keeps its keys: clients use its tickets to prove that they own their global ids.
  * Source: ceph src/mon/AuthMonitor.cc prepare_command; src/auth/cephx/CephxKeyServer.cc prepare_rotating_update (20).
  */
-import { known } from '../../../base/assert.ts'
+import { expectDefined } from '../../../base/assert.ts'
 import { rotateServices } from '../../../auth/key-server.ts'
 import { ENTITY_TYPE } from '../../../codec/type/entity-name.ts'
 import { RELEASE } from '../../../codec/type/release.ts'
@@ -14,7 +14,7 @@ import { serviceCommand } from '../../command.ts'
 import { changeMonmap } from '../../monmap/change.ts'
 import { ERRNO } from '../../errno.ts'
 import { ciphersOf, NO_CIPHERS } from '../../monmap/ciphers.ts'
-import { answered, done, failed } from '../../reply.ts'
+import { replied, done, failed } from '../../reply.ts'
 import { authOptions } from '../auth-options.ts'
 import { withKeyChanges } from '../state.ts'
 
@@ -29,9 +29,9 @@ export const authWipeRotatingServiceKeys = serviceCommand({
     const { keys, lastCommitted } = context.committed.auth
     const ciphers = ciphersOf(context)
     // A monmap without a cipher policy has no auth_epoch, so clients cannot be made to fetch new tickets.
-    if (ciphers === undefined) return answered(request, failed(ERRNO.EOPNOTSUPP, NO_CIPHERS))
+    if (ciphers === undefined) return replied(request, failed(ERRNO.EOPNOTSUPP, NO_CIPHERS))
     const kept = [...keys.rotating].filter(([service]) => service === ENTITY_TYPE.auth)
-    const rotating = known(
+    const rotating = expectDefined(
       rotateServices(
         new Map(kept),
         authOptions(context.options, ciphers),

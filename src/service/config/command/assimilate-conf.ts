@@ -7,14 +7,14 @@ import * as E from 'fp-ts/lib/Either.js'
 import { append } from '../../../base/append.ts'
 import { byBytes, sortedEntries } from '../../../base/ordered.ts'
 import { fileText } from '../../../base/text.ts'
-import { mapped, type Work } from '../../../base/work.ts'
+import { mapItems, type Work } from '../../../base/work.ts'
 import { confFileWork } from '../../../config/conf-file.ts'
 import { parseOptionValue, printOptionValue } from '../../../config/option-value.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { CHANGES_MAX, tooMany, withLoaded } from '../../long-input.ts'
-import { answered, failed, output } from '../../reply.ts'
+import { replied, failed, output } from '../../reply.ts'
 import { sectionNamed } from '../config-map.ts'
 import { findOption, hasFlag } from '../known-option.ts'
 import { prepareChanges } from '../prepare.ts'
@@ -28,14 +28,14 @@ export const configAssimilateConf = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { input }) =>
     withLoaded(context, request, sectionsOf(context, input), (sections) => {
-      if (E.isLeft(sections)) return answered(request, failed(ERRNO.EINVAL, sections.left))
+      if (E.isLeft(sections)) return replied(request, failed(ERRNO.EINVAL, sections.left))
       const { changes, rest } = assimilated(context, sections.right)
-      if (changes.size > CHANGES_MAX) return answered(request, tooMany(changes.size, 'new options'))
+      if (changes.size > CHANGES_MAX) return replied(request, tooMany(changes.size, 'new options'))
       return prepareChanges(context, pendings, request, changes, output(rest))
     }),
 })
 
-/** `text` is as in the file, and `value` is the result of `acceptable`. */
+/** `text` is as in the file, and `value` is the result of `storableValue`. */
 interface Setting {
   readonly name: string
   readonly text: string
@@ -50,10 +50,10 @@ function* sectionsOf(context: Context, input: Buffer): Work<E.Either<string, Sec
   if (E.isLeft(conf)) return conf
   const sections: Sections[number][] = []
   for (const [section, keys] of sortedEntries(conf.right, byBytes)) {
-    const settings = yield* mapped(sortedEntries(keys, byBytes), ([name, text]) => ({
+    const settings = yield* mapItems(sortedEntries(keys, byBytes), ([name, text]) => ({
       name,
       text,
-      value: acceptable(context, name, text),
+      value: storableValue(context, name, text),
     }))
     sections.push([section, settings])
   }
@@ -67,20 +67,20 @@ const assimilated = (
   const changes = new Map<string, string>()
   const rest: string[] = []
   for (const [section, settings] of sections) {
-    const left: string[] = []
+    const unstoredLines: string[] = []
     for (const { name, text, value } of settings) {
-      const known = sectionNamed(context.committed.config.map, section).find((have) => have.name === name)
-      if (value === undefined || (known !== undefined && known.value !== value))
-        left.push(`\t${name} = ${text}\n`)
-      else if (known === undefined) changes.set(`${section}/${name}`, value)
+      const stored = sectionNamed(context.committed.config.map, section).find((have) => have.name === name)
+      if (value === undefined || (stored !== undefined && stored.value !== value))
+        unstoredLines.push(`\t${name} = ${text}\n`)
+      else if (stored === undefined) changes.set(`${section}/${name}`, value)
     }
-    if (left.length > 0) append(rest, [`\n[${section}]\n`, ...left])
+    if (unstoredLines.length > 0) append(rest, [`\n[${section}]\n`, ...unstoredLines])
   }
   return { changes, rest: rest.join('') }
 }
 
 // The value in its stored form; undefined for an unknown option, and for one that only a daemon's own file may set.
-const acceptable = (context: Context, name: string, text: string): string | undefined => {
+const storableValue = (context: Context, name: string, text: string): string | undefined => {
   const option = findOption(context, name)
   if (option === undefined || hasFlag(option, 'no_mon_update') || hasFlag(option, 'cluster_create'))
     return undefined

@@ -1,13 +1,13 @@
 /** `config dump`. Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::preprocess_command. */
 import type { JsonRecord } from '../../../base/json.ts'
 import { byBytes, sortedEntries } from '../../../base/ordered.ts'
-import { mapped } from '../../../base/work.ts'
+import { mapItems } from '../../../base/work.ts'
 import { SINCE } from '../../../map/release-rule.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { longFormatted } from '../../long-reply.ts'
 import { type ConfigMap, type MaskedValue, printMask } from '../config-map.ts'
-import { findOption, isRuntime, strayOption } from '../known-option.ts'
+import { findOption, isRuntime, unknownOption } from '../known-option.ts'
 import { maskJson, printValues, type SectionRow } from '../print.ts'
 
 // The sections of these types are shown, in this order; others are not.
@@ -24,7 +24,7 @@ export const configDump = serviceCommand({
     const isIndented = context.release < SINCE.flatConfigDump
     return longFormatted(
       command,
-      mapped(rows, ([section, value]) => valueJson(context, section, value)),
+      mapItems(rows, ([section, value]) => valueJson(context, section, value)),
       printValues(
         context,
         rows.map(([section, value]) => [isIndented ? indented(section) : section, value]),
@@ -50,7 +50,7 @@ const indented = (section: string): string =>
   section === 'global' ? section : section.includes('.') ? `    ${section}` : `  ${section}`
 
 const valueJson = (context: Context, section: string, { name, value, mask }: MaskedValue): JsonRecord => {
-  const option = findOption(context, name) ?? strayOption(name)
+  const option = findOption(context, name) ?? unknownOption(name)
   return {
     section,
     name,

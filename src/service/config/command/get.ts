@@ -1,5 +1,5 @@
 /** `config get <who> [name]`. Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::preprocess_command. */
-import { finished } from '../../../base/work.ts'
+import { finishWork } from '../../../base/work.ts'
 import { parseEntityName, ENTITY_TYPE, type EntityName } from '../../../codec/type/entity-name.ts'
 import { defaultValue, printOptionValue } from '../../../config/option-value.ts'
 import { type Option, optionNameOf } from '../../../config/option.ts'
@@ -8,7 +8,7 @@ import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed, formatted, output } from '../../reply.ts'
 import { entityConfig, type EntityValue, NO_PLACE, placeOf } from '../entity-config.ts'
-import { findOption, hasFlag, isRuntime, strayOption } from '../known-option.ts'
+import { findOption, hasFlag, isRuntime, unknownOption } from '../known-option.ts'
 import { maskJson, printValues } from '../print.ts'
 import { specialOption } from './set.ts'
 
@@ -25,13 +25,13 @@ export const configGet = serviceCommand({
     const entity = parseEntityName(who) ?? parseEntityName(`${who}.`)
     if (entity === undefined) return failed(ERRNO.EINVAL, `unrecognized entity '${who}'`)
     const values = valuesOf(context, entity, who)
-    if (key !== undefined) return single(context, entity, values, optionNameOf(key))
+    if (key !== undefined) return singleValueReply(context, entity, values, optionNameOf(key))
     const rows = [...values.values()]
     return formatted(
       command,
       () => new Map(rows.map((row) => [row.name, rowJson(context, row)])),
       () =>
-        finished(
+        finishWork(
           printValues(
             context,
             rows.map((row) => [row.section, row]),
@@ -56,10 +56,10 @@ const rowJson = (context: Context, { value, section, mask, name }: EntityValue) 
   value,
   section,
   mask: maskJson(mask),
-  can_update_at_runtime: isRuntime(findOption(context, name) ?? strayOption(name)),
+  can_update_at_runtime: isRuntime(findOption(context, name) ?? unknownOption(name)),
 })
 
-const single = (
+const singleValueReply = (
   context: Context,
   entity: EntityName,
   values: ReadonlyMap<string, EntityValue>,

@@ -1,6 +1,6 @@
 /** `config log [num]`. Source: ceph src/mon/ConfigMonitor.cc; src/mon/ConfigMap.cc ConfigChangeSet::dump, print. */
 import type { JsonRecord } from '../../../base/json.ts'
-import { afterwards } from '../../../base/work.ts'
+import { mapWorkResult } from '../../../base/work.ts'
 import { printUtime } from '../../../codec/type/utime.ts'
 import type { StoreWork } from '../../../store/long-range.ts'
 import { serviceCommand } from '../../command.ts'
@@ -20,8 +20,8 @@ export const configLog = serviceCommand({
     const changesets = lastChangesets(context, command.args.num ?? NUM_DEFAULT)
     return longFormatted(
       command,
-      eachOf(changesets, changesetJson),
-      afterwards(eachOf(changesets, printChangeset), (texts) => texts.join('')),
+      mapChangesets(changesets, changesetJson),
+      mapWorkResult(mapChangesets(changesets, printChangeset), (texts) => texts.join('')),
     )
   },
 })
@@ -30,10 +30,10 @@ export const configLog = serviceCommand({
 const lastChangesets = ({ committed }: Context, num: number): StoreWork<readonly Changeset[]> => {
   const { lastCommitted } = committed.config
   const count = num < 0 || BigInt(num) > lastCommitted ? lastCommitted : BigInt(num)
-  return afterwards(loadChangesets(lastCommitted - count + 1n, lastCommitted), (all) => all.toReversed())
+  return mapWorkResult(loadChangesets(lastCommitted - count + 1n, lastCommitted), (all) => all.toReversed())
 }
 
-function* eachOf<A>(
+function* mapChangesets<A>(
   changesets: StoreWork<readonly Changeset[]>,
   show: (one: Changeset) => A,
 ): StoreWork<A[]> {

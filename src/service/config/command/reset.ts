@@ -3,11 +3,11 @@
  *
  * Source: ceph src/mon/ConfigMonitor.cc prepare_command.
  */
-import { finishedOn, type StoreWork } from '../../../store/long-range.ts'
+import { finishWorkOn, type StoreWork } from '../../../store/long-range.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { withLoaded } from '../../long-input.ts'
-import { answered, done, failed } from '../../reply.ts'
+import { replied, done, failed } from '../../reply.ts'
 import { changesetOf } from '../changeset.ts'
 import { prepareChanges } from '../prepare.ts'
 import type { ConfigChanges } from '../state.ts'
@@ -26,24 +26,29 @@ export const configReset = serviceCommand({
   update: (context, pendings, request, { args }) => {
     const version = BigInt(args.num)
     if (version < 0n || version > context.committed.config.lastCommitted)
-      return answered(request, failed(ERRNO.EINVAL, NO_SUCH_VERSION))
+      return replied(request, failed(ERRNO.EINVAL, NO_SUCH_VERSION))
     const last = context.committed.config.lastCommitted
-    return withLoaded(context, request, undone({ changes: new Map(), until: version }, last), (read) => {
-      // Versions may have been committed while the history was read.
-      const { changes } = finishedOn(context.store, undone(read, last))
-      return prepareChanges(context, pendings, request, changes, done(), `reset to ${version}`)
-    })
+    return withLoaded(
+      context,
+      request,
+      revertVersions({ changes: new Map(), until: version }, last),
+      (read) => {
+        // Versions may have been committed while the history was read.
+        const { changes } = finishWorkOn(context.store, revertVersions(read, last))
+        return prepareChanges(context, pendings, request, changes, done(), `reset to ${version}`)
+      },
+    )
   },
 })
 
 /** The changes that undo the versions up to `until`. */
-interface Undone {
+interface Reversal {
   readonly changes: ConfigChanges
   readonly until: bigint
 }
 
 /** The oldest version that has changed an option decides its value. */
-function* undone(before: Undone, last: bigint): StoreWork<Undone> {
+function* revertVersions(before: Reversal, last: bigint): StoreWork<Reversal> {
   const changes = new Map(before.changes)
   for (let version = before.until + 1n; version <= last; version++)
     for (const [key, value] of (yield* changesetOf(version)).diff)

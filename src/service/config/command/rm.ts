@@ -1,7 +1,7 @@
 /** `config rm <who> <name>`. Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::prepare_command. */
 import { optionNameOf } from '../../../config/option.ts'
 import { serviceCommand } from '../../command.ts'
-import { answered, done } from '../../reply.ts'
+import { replied, done } from '../../reply.ts'
 import {
   configKey,
   type ConfigMap,
@@ -9,7 +9,7 @@ import {
   parseTarget,
   printMask,
   sectionNamed,
-  typedTarget,
+  parseTrimmedTarget,
 } from '../config-map.ts'
 import { prepareChanges } from '../prepare.ts'
 import { unrecognizedTarget } from './set.ts'
@@ -28,8 +28,8 @@ export const configRm = serviceCommand({
     // A Ceph monitor before 20.2.3 may have stored the target without trimming its white space.
     const asWritten = parseTarget(who)
     const isStored = asWritten !== undefined && hasValue(context.committed.config.map, asWritten, name)
-    const target = isStored ? asWritten : typedTarget(who)
-    if (target === undefined) return answered(request, unrecognizedTarget(who))
+    const target = isStored ? asWritten : parseTrimmedTarget(who)
+    if (target === undefined) return replied(request, unrecognizedTarget(who))
     const changes = new Map([[configKey(target, name), undefined]])
     return prepareChanges(context, pendings, request, changes, done())
   },

@@ -1,13 +1,13 @@
 /** `config set <who> <name> <value> [--force]`. Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::prepare_command. */
 import * as E from 'fp-ts/lib/Either.js'
-import { MONITOR_PATH_OPTIONS, OWN_PATH_REMEDY } from '../../../config/guarded-option.ts'
+import { MONITOR_PATH_OPTIONS, PATH_OPTION_HINT } from '../../../config/guarded-option.ts'
 import { optionNameOf } from '../../../config/option.ts'
 import { OUT_OF_RANGE, parseOptionValue, printOptionValue } from '../../../config/option-value.ts'
 import { serviceCommand } from '../../command.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed } from '../../reply.ts'
-import { configKey, type ConfigTarget, typedTarget } from '../config-map.ts'
+import { replied, done, failed } from '../../reply.ts'
+import { configKey, type ConfigTarget, parseTrimmedTarget } from '../config-map.ts'
 import { findOption, hasFlag } from '../known-option.ts'
 import { prepareChanges } from '../prepare.ts'
 
@@ -22,8 +22,8 @@ export const configSet = serviceCommand({
     const name = optionNameOf(typed)
     const normalized = force === true ? E.right(value) : normalizedValue(context, name, value)
     if (E.isLeft(normalized)) return normalized
-    const target = typedTarget(who)
-    if (target === undefined) return answered(request, unrecognizedTarget(who))
+    const target = parseTrimmedTarget(who)
+    if (target === undefined) return replied(request, unrecognizedTarget(who))
     const changes = new Map([[configKey(target, name), normalized.right]])
     return prepareChanges(context, pendings, request, changes, done(noteFor(target, name)))
   },
@@ -33,7 +33,7 @@ export const configSet = serviceCommand({
 // daemons may use it.
 const noteFor = ({ section }: ConfigTarget, name: string): string =>
   MONITOR_PATH_OPTIONS.has(name) && /^(|global|mon|mon\..*)$/.test(section)
-    ? `${name} is stored, but ${OWN_PATH_REMEDY}`
+    ? `${name} is stored, but ${PATH_OPTION_HINT}`
     : ''
 
 export const unrecognizedTarget = (who: string): CommandReply =>

@@ -5,7 +5,7 @@ import { parseTimespan } from '../../../base/timespan.ts'
 import { addSeconds, UTIME_ZERO, utimeOfMs } from '../../../codec/type/utime.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed, prepared } from '../../reply.ts'
+import { replied, done, failed, prepared } from '../../reply.ts'
 import { gatherHealth } from '../gather.ts'
 
 export const healthMute = serviceCommand({
@@ -16,13 +16,13 @@ export const healthMute = serviceCommand({
   module: 'mon',
   perms: 'w',
   update: (context, pendings, request, { args: { code, ttl, sticky = false } }) => {
-    if (code === '') return answered(request, failed(ERRNO.EINVAL, 'must specify an alert code to mute'))
+    if (code === '') return replied(request, failed(ERRNO.EINVAL, 'must specify an alert code to mute'))
     const seconds = ttl === undefined ? E.right(undefined) : parseTimespan(ttl)
     if (E.isLeft(seconds))
-      return answered(request, failed(ERRNO.EINVAL, `invalid duration: ${ttl ?? ''} (${seconds.left})`))
+      return replied(request, failed(ERRNO.EINVAL, `invalid duration: ${ttl ?? ''} (${seconds.left})`))
     const check = gatherHealth(context).get(code)
     if (!sticky && check === undefined)
-      return answered(request, failed(ERRNO.ENOENT, `health alert ${code} is not currently raised`))
+      return replied(request, failed(ERRNO.ENOENT, `health alert ${code} is not currently raised`))
     const mute = {
       code,
       ttl: seconds.right === undefined ? UTIME_ZERO : addSeconds(utimeOfMs(context.now), seconds.right),

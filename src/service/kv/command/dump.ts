@@ -2,7 +2,7 @@
  * `config-key dump [prefix]`. The keys are read in several steps. Then the changes committed since the first step are applied, so the dump
  * shows one version.
  *
- * Limit: ANSWER_BYTES_MAX of keys and values, including binary values, which are not shown.
+ * Limit: REPLY_BYTES_MAX of keys and values, including binary values, which are not shown.
  * Source: ceph src/mon/KVMonitor.cc KVMonitor::preprocess_command.
  */
 import { byBytes, sortedEntries } from '../../../base/ordered.ts'
@@ -15,13 +15,13 @@ import { ERRNO } from '../../errno.ts'
 import { longReply } from '../../long-reply.ts'
 import { failed } from '../../reply.ts'
 import { changedBetween } from '../changed.ts'
-import { ANSWER_BYTES_MAX, answerBytesOf, keysFrom, listOutput } from '../keys.ts'
+import { REPLY_BYTES_MAX, replyBytesOf, keysFrom, listOutput } from '../keys.ts'
 import type { KvChanges } from '../state.ts'
 
 // A value is shown only if it consists of printable ASCII, tabs and newlines.
 const isText = (value: Buffer): boolean => /^[\t\n\x20-\x7e]*$/.test(value.toString('latin1'))
 
-const shown = (value: Buffer): string =>
+const printValue = (value: Buffer): string =>
   isText(value) ? textOf(value) : `<<< binary blob of length ${value.length} >>>`
 
 /** Undefined if the store no longer has the changes after `version`. */
@@ -33,22 +33,22 @@ const changedAfter = (store: StoreView, prefix: string, version: bigint): KvChan
     : changedBetween(store, prefix, [version + 1n, last]).changes
 }
 
-function* dumped(command: Command, prefix: string): StoreWork<CommandReply> {
+function* dumpKeys(command: Command, prefix: string): StoreWork<CommandReply> {
   const all = new Map<string, string>()
   const version = yield* readLater((store) => store.u64('kv', 'last_committed'))
   let bytes = 0
   const visit = (key: string, value: Buffer): boolean => {
-    all.set(key, shown(value))
-    bytes += answerBytesOf(key, value)
-    return bytes <= ANSWER_BYTES_MAX
+    all.set(key, printValue(value))
+    bytes += replyBytesOf(key, value)
+    return bytes <= REPLY_BYTES_MAX
   }
   yield* eachInRange((store, from) => keysFrom(store, prefix, from), visit)
-  if (bytes > ANSWER_BYTES_MAX) return tooMany(prefix)
+  if (bytes > REPLY_BYTES_MAX) return tooMany(prefix)
   const changes = yield* readLater((store) => changedAfter(store, prefix, version))
-  if (changes === undefined) return yield* dumped(command, prefix)
+  if (changes === undefined) return yield* dumpKeys(command, prefix)
   for (const [key, value] of changes)
     if (value === undefined) all.delete(key)
-    else all.set(key, shown(value))
+    else all.set(key, printValue(value))
   return yield* listOutput(command, changes.size === 0 ? all : new Map(sortedEntries(all, byBytes)))
 }
 
@@ -64,5 +64,5 @@ export const configKeyDump = serviceCommand({
   help: 'dump keys and values (with optional prefix)',
   module: 'config-key',
   perms: 'r',
-  query: (_context, _request, command) => longReply(dumped(command, command.args.key ?? '')),
+  query: (_context, _request, command) => longReply(dumpKeys(command, command.args.key ?? '')),
 })

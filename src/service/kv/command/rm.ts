@@ -2,8 +2,8 @@
 import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../command.ts'
 import { refuseStoreKey } from '../../config/login-option.ts'
-import { answered, done, prepared } from '../../reply.ts'
-import { NO_KEY } from '../keys.ts'
+import { replied, done, prepared } from '../../reply.ts'
+import { MISSING_KEY_ERROR } from '../keys.ts'
 import { withChanges } from '../state.ts'
 
 export const configKeyRm = serviceCommand({
@@ -13,9 +13,9 @@ export const configKeyRm = serviceCommand({
   module: 'config-key',
   perms: 'rw',
   update: (_context, pendings, request, { args: { key }, fields }) => {
-    if (!fields.has('key')) return answered(request, NO_KEY)
+    if (!fields.has('key')) return replied(request, MISSING_KEY_ERROR)
     const refusal = refuseStoreKey(request.session, key)
-    if (refusal !== undefined) return answered(request, refusal)
+    if (refusal !== undefined) return replied(request, refusal)
     return prepared(request, { kv: withChanges(pendings.kv, [[key, undefined]]) }, done('key deleted'))
   },
 })

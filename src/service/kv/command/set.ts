@@ -7,8 +7,8 @@ import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../command.ts'
 import { refuseStoreKey } from '../../config/login-option.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed, prepared } from '../../reply.ts'
-import { NO_KEY } from '../keys.ts'
+import { replied, done, failed, prepared } from '../../reply.ts'
+import { MISSING_KEY_ERROR } from '../keys.ts'
 import { withChanges } from '../state.ts'
 
 export const configKeySet = serviceCommand({
@@ -18,13 +18,13 @@ export const configKeySet = serviceCommand({
   module: 'config-key',
   perms: 'rw',
   update: (context, pendings, request, { args: { key, val }, fields, input }) => {
-    if (!fields.has('key')) return answered(request, NO_KEY)
+    if (!fields.has('key')) return replied(request, MISSING_KEY_ERROR)
     const refusal = refuseStoreKey(request.session, key)
-    if (refusal !== undefined) return answered(request, refusal)
+    if (refusal !== undefined) return replied(request, refusal)
     const value = val === undefined ? input : wireBytes(val)
     const bytesMax = context.options.int('mon_config_key_max_entry_size')
     if (value.length > bytesMax)
-      return answered(
+      return replied(
         request,
         failed(
           ERRNO.EFBIG,

@@ -5,7 +5,7 @@
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::preprocess_command.
  */
 import { append } from '../../../base/append.ts'
-import { afterwards, mapped } from '../../../base/work.ts'
+import { mapWorkResult, mapItems } from '../../../base/work.ts'
 import { CLOG, type LogEntry, type LogIndex, type LogSummary } from '../../../codec/type/log-entry.ts'
 import { compareUtime } from '../../../codec/type/utime.ts'
 import type { StoreWork } from '../../../store/long-range.ts'
@@ -39,7 +39,7 @@ export const logLast = serviceCommand({
     return longFormatted(
       command,
       printed(logEntryJson),
-      afterwards(
+      mapWorkResult(
         printed((entry) => `${printLogEntry(entry)}\n`),
         (all) => all.join(''),
       ),
@@ -57,13 +57,13 @@ function* printedLines<A>(
     summary.index === undefined || summary.tailByChannel.size > 0
       ? lastOf(channelOf(summary, channel), num, priority)
       : (yield* storedLines(summary.index, channel, num)).filter(({ prio }) => prio >= priority)
-  return yield* mapped(entries, print)
+  return yield* mapItems(entries, print)
 }
 
 function* storedLines({ bounds }: LogIndex, channel: string, num: number): StoreWork<readonly LogEntry[]> {
   if (channel !== CHANNEL_ALL) return yield* lastLines(channel, bounds.get(channel) ?? NO_LINES, num)
   const all: LogEntry[] = []
-  for (const [name, its] of bounds) append(all, yield* lastLines(name, its, num))
+  for (const [name, channelBounds] of bounds) append(all, yield* lastLines(name, channelBounds, num))
   return all.sort((a, b) => compareUtime(a.stamp, b.stamp)).slice(-num)
 }
 

@@ -45,15 +45,15 @@ export const fsCompat = filesystemCommand({
   },
 })
 
-type Changed = E.Either<Outcome, { readonly features: CompatFeatures; readonly text: string }>
+type FeatureChange = E.Either<Outcome, { readonly features: CompatFeatures; readonly text: string }>
 
-const remove = (features: CompatFeatures, id: bigint, kind: string): Changed =>
+const remove = (features: CompatFeatures, id: bigint, kind: string): FeatureChange =>
   E.right({
     features: withoutEntry(features, id),
     text: `${features.has(id) ? '' : 'already '}removed ${kind} feature ${id}`,
   })
 
-const add = (features: CompatFeatures, id: bigint, name: string, kind: string): Changed => {
+const add = (features: CompatFeatures, id: bigint, name: string, kind: string): FeatureChange => {
   if (name === '') return E.left(refused(ERRNO.EINVAL, 'adding a feature requires a feature string'))
   if (name.length > FEATURE_CHARS_MAX)
     return E.left(refused(ERRNO.EINVAL, `a feature string has at most ${FEATURE_CHARS_MAX} characters`))

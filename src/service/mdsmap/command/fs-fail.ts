@@ -6,7 +6,7 @@ import { MDSMAP_FLAG } from '../../../map/fs-map/mds-map.ts'
 import { withDaemonsFailed } from '../remove-daemon.ts'
 import { filesystemCommand, withFields } from '../fs-command.ts'
 import { changed } from '../outcome.ts'
-import { whyNotFailed } from '../risky-fail.ts'
+import { riskyFailRefusal } from '../risky-fail.ts'
 
 export const fsFail = filesystemCommand({
   signature:
@@ -16,7 +16,7 @@ export const fsFail = filesystemCommand({
   perms: 'rw',
   change: ({ context, pendings }, fs, { yes_i_really_mean_it: sure = false }) => {
     const { fsName, flags, mdsInfo } = fs.mdsMap
-    const refusal = whyNotFailed(context, mdsInfo.keys(), sure)
+    const refusal = riskyFailRefusal(context, mdsInfo.keys(), sure)
     if (refusal !== undefined) return refusal
     const closed = withFields(pendings, fs, { flags: flags | MDSMAP_FLAG.NOT_JOINABLE })
     return changed(

@@ -4,7 +4,7 @@ import { serviceCommand } from '../../command.ts'
 import type { ServicePendings } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { withFsMap } from '../fs-command.ts'
-import { changed, concluded, type Outcome, refused } from '../outcome.ts'
+import { changed, updateResultOf, type Outcome, refused } from '../outcome.ts'
 import { parseBool } from '../flag-text.ts'
 
 export const fsFlagSet = serviceCommand({
@@ -15,7 +15,7 @@ export const fsFlagSet = serviceCommand({
   module: 'fs',
   perms: 'rw',
   update: (_context, pendings, request, { args: { flag_name: name, val } }) =>
-    concluded(pendings, request, setFlag(pendings, name, val)),
+    updateResultOf(pendings, request, setFlag(pendings, name, val)),
 })
 
 const setFlag = (pendings: ServicePendings, name: string, value: string): Outcome => {

@@ -6,7 +6,7 @@
  * Source: ceph src/mon/FSCommands.cc FsNewHandler; src/mds/FSMap.cc FSMap::create_filesystem.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../../base/assert.ts'
+import { expectDefined } from '../../../base/assert.ts'
 import { byNumber, sortedEntries } from '../../../base/ordered.ts'
 import { utimeOfMs } from '../../../codec/type/utime.ts'
 import type { Filesystem, FsMap } from '../../../map/fs-map/fs-map.ts'
@@ -21,9 +21,9 @@ import type { ArgsOf } from '../../command-args.ts'
 import type { ServicePendings, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { type Change, withFsMap } from '../fs-command.ts'
-import { whyNoFsName } from '../fs-name.ts'
+import { fsNameRefusal } from '../fs-name.ts'
 import { setVariable } from '../fs-variable.ts'
-import { changed, concluded, type Outcome, refused, unchanged } from '../outcome.ts'
+import { changed, updateResultOf, type Outcome, refused, unchanged } from '../outcome.ts'
 import { checkPool, withMetadataOptions, withPoolTagged } from '../pool-use.ts'
 
 export const FILESYSTEMS_MAX = 256
@@ -32,7 +32,7 @@ const SIGNATURE =
   'fs new name=fs_name,type=CephString,goodchars=[A-Za-z0-9-_.] name=metadata,type=CephString name=data,type=CephString name=force,type=CephBool,req=false name=allow_dangerous_metadata_overlay,type=CephBool,req=false name=fscid,type=CephInt,range=0,req=false name=recover,type=CephBool,req=false name=yes_i_really_really_mean_it,type=CephBool,req=false,since=19 name=set,type=CephString,n=N,req=false,since=19'
 type Args = ArgsOf<typeof SIGNATURE>
 
-interface Wanted {
+interface NewFilesystem {
   readonly name: string
   readonly metadata: bigint
   readonly data: bigint
@@ -49,15 +49,15 @@ export const fsNew = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args }) => {
     const pools = poolsOf(context, args)
-    if (E.isLeft(pools)) return concluded(pendings, request, pools.left)
+    if (E.isLeft(pools)) return updateResultOf(pendings, request, pools.left)
     const { fs_name: name, fscid, recover = false } = args
-    const wanted: Wanted = { name, ...pools.right, fscid, recover }
-    const refusal = refusalOf(context, pendings.mdsmap.map, args, wanted) ?? pairsProblem(args.set)
-    if (refusal !== undefined) return concluded(pendings, request, refusal)
+    const requested: NewFilesystem = { name, ...pools.right, fscid, recover }
+    const refusal = refusalOf(context, pendings.mdsmap.map, args, requested) ?? pairsProblem(args.set)
+    if (refusal !== undefined) return updateResultOf(pendings, request, refusal)
     const change = { context, pendings, session: request.session }
-    const made = create(context, pendings, wanted, args)
-    const outcome = withVariables(change, made, args)
-    return concluded(pendings, request, recover ? outcome : withRanksAssigned(outcome, name))
+    const created = create(context, pendings, requested, args)
+    const outcome = withVariables(change, created, args)
+    return updateResultOf(pendings, request, recover ? outcome : withRanksAssigned(outcome, name))
   },
 })
 
@@ -78,10 +78,15 @@ const poolsOf = (
 }
 
 // Creating the same file system again is not an error.
-const refusalOf = (context: Context, map: FsMap, args: Args, wanted: Wanted): Outcome | undefined => {
-  const { name, metadata, data } = wanted
+const refusalOf = (
+  context: Context,
+  map: FsMap,
+  args: Args,
+  requested: NewFilesystem,
+): Outcome | undefined => {
+  const { name, metadata, data } = requested
   const { force = false } = args
-  const badName = whyNoFsName(name)
+  const badName = fsNameRefusal(name)
   if (badName !== undefined) return badName
   const same = filesystemNamed(map, name)
   if (same !== undefined)
@@ -94,24 +99,26 @@ const refusalOf = (context: Context, map: FsMap, args: Args, wanted: Wanted): Ou
       ERRNO.EINVAL,
       `pool '${args.metadata}' already contains some objects. Use an empty pool instead.`,
     )
-  return countRefusal(map) ?? overlayRefusal(context, map, args, wanted) ?? idRefusal(map, wanted, force)
+  return (
+    countRefusal(map) ?? overlayRefusal(context, map, args, requested) ?? idRefusal(map, requested, force)
+  )
 }
 
 /** Checks the trailing arguments of `fs new`, which are `set` and pairs of variable and value: `set max_mds 2`. */
-const pairsProblem = (words: readonly string[]): Outcome | undefined => {
-  if (words.length === 0) return undefined
-  if (words[0] !== 'set') return refused(ERRNO.EINVAL, 'invalid command')
-  return words.length % 2 === 0 || words.length < 2
-    ? refused(ERRNO.EINVAL, `incomplete list of key-val pairs provided ${words.length - 1}`)
+const pairsProblem = (setArgs: readonly string[]): Outcome | undefined => {
+  if (setArgs.length === 0) return undefined
+  if (setArgs[0] !== 'set') return refused(ERRNO.EINVAL, 'invalid command')
+  return setArgs.length % 2 === 0 || setArgs.length < 2
+    ? refused(ERRNO.EINVAL, `incomplete list of key-val pairs provided ${setArgs.length - 1}`)
     : undefined
 }
 
 /** The new file system with the given variables, each set as by `fs set`. */
-const withVariables = (change: Change, made: Outcome, args: Args): Outcome => {
-  const { fs_name: fsName, set: words, yes_i_really_really_mean_it: isSure = false } = args
-  let result = made
-  for (let at = 1; at < words.length && result.pendings !== undefined; at += 2) {
-    const [name = '', value = ''] = words.slice(at, at + 2)
+const withVariables = (change: Change, created: Outcome, args: Args): Outcome => {
+  const { fs_name: fsName, set: setArgs, yes_i_really_really_mean_it: isSure = false } = args
+  let result = created
+  for (let at = 1; at < setArgs.length && result.pendings !== undefined; at += 2) {
+    const [name = '', value = ''] = setArgs.slice(at, at + 2)
     const { pendings, reply, log = [] } = result
     const fs = filesystemNamed(pendings.mdsmap.map, fsName)
     if (fs === undefined) return result
@@ -138,7 +145,7 @@ const overlayRefusal = (
   { release }: Context,
   { filesystems }: FsMap,
   { allow_dangerous_metadata_overlay: isAllowed = false }: Args,
-  { name, metadata, data }: Wanted,
+  { name, metadata, data }: NewFilesystem,
 ): Outcome | undefined =>
   !isAllowed &&
   [...filesystems.values()].some(
@@ -154,7 +161,7 @@ const overlayRefusal = (
 
 const FSCID_MAX = 2 ** 30
 
-const idRefusal = ({ filesystems }: FsMap, { fscid }: Wanted, force: boolean): Outcome | undefined => {
+const idRefusal = ({ filesystems }: FsMap, { fscid }: NewFilesystem, force: boolean): Outcome | undefined => {
   if (fscid === undefined) return undefined
   if (!force) return refused(ERRNO.EINVAL, 'Pass --force to create a file system with a specific ID')
   if (fscid < 1 || fscid > FSCID_MAX)
@@ -167,10 +174,10 @@ const idRefusal = ({ filesystems }: FsMap, { fscid }: Wanted, force: boolean): O
 const create = (
   context: Context,
   pendings: ServicePendings,
-  wanted: Wanted,
+  requested: NewFilesystem,
   { force, allow_dangerous_metadata_overlay: overlay }: Args,
 ): Outcome => {
-  const { name, metadata, data } = wanted
+  const { name, metadata, data } = requested
   const permission = { force: force === true, overlay: overlay === true }
   const dataCheck = checkPool(context, data, 'default data', permission)
   if ('refusal' in dataCheck) return dataCheck.refusal
@@ -187,16 +194,16 @@ const create = (
     'metadata',
     name,
   )
-  const made = withNewFilesystem(context, pendings.mdsmap.map, wanted)
+  const created = withNewFilesystem(context, pendings.mdsmap.map, requested)
   const text = `${advice}new fs with metadata pool ${metadata} and data pool ${data}`
-  return changed(withFsMap(withMetadataOptions(context, tagged, metadata), made), text)
+  return changed(withFsMap(withMetadataOptions(context, tagged, metadata), created), text)
 }
 
 const withRanksAssigned = (outcome: Outcome, name: string, rank = 0): Outcome => {
   const { pendings, reply, log = [] } = outcome
   if (pendings === undefined) return outcome
   const { map } = pendings.mdsmap
-  const fs = known(filesystemNamed(map, name), 'the new file system')
+  const fs = expectDefined(filesystemNamed(map, name), 'the new file system')
   const standby = rank < fs.mdsMap.maxMds ? replacementFor(map, fs, rank) : undefined
   if (standby === undefined) return outcome
   const line = `daemon mds.${standby.name} assigned to filesystem ${name} as rank ${rank}`
@@ -207,7 +214,7 @@ const withRanksAssigned = (outcome: Outcome, name: string, rank = 0): Outcome =>
 const withNewFilesystem = (
   { now }: Context,
   map: FsMap,
-  { name, metadata, data, fscid = Number(map.nextFilesystemId), recover }: Wanted,
+  { name, metadata, data, fscid = Number(map.nextFilesystemId), recover }: NewFilesystem,
 ): FsMap => {
   const fs: Filesystem = {
     fscid,

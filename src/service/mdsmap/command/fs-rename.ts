@@ -13,8 +13,8 @@ import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { mayChangeFilesystem, visibleFsMap } from '../fs-access.ts'
 import type { Change } from '../fs-command.ts'
-import { whyNoFsName } from '../fs-name.ts'
-import { changed, concluded, type Outcome, refused, unchanged } from '../outcome.ts'
+import { fsNameRefusal } from '../fs-name.ts'
+import { changed, updateResultOf, type Outcome, refused, unchanged } from '../outcome.ts'
 import { withRenamed } from '../rename.ts'
 
 const SIGNATURE =
@@ -28,7 +28,7 @@ export const fsRename = serviceCommand({
   module: 'mds',
   perms: 'rw',
   update: (context, pendings, request, { args }) =>
-    concluded(pendings, request, rename({ context, pendings, session: request.session }, args)),
+    updateResultOf(pendings, request, rename({ context, pendings, session: request.session }, args)),
 })
 
 const rename = (
@@ -44,7 +44,7 @@ const rename = (
       : refused(ERRNO.ENOENT, `File system '${name}' does not exist`)
   if (!mayChangeFilesystem(session, name)) return refused(ERRNO.EPERM, `Permission denied: '${name}'`)
   if (isTaken) return refused(ERRNO.EINVAL, `Desired file system name '${newName}' already in use`)
-  const badName = whyNoFsName(newName)
+  const badName = fsNameRefusal(newName)
   if (badName !== undefined) return badName
   if (fs.mirrorInfo.mirrored)
     return refused(

@@ -34,8 +34,10 @@ export const fsReset = filesystemCommand({
         'this is a potentially destructive operation, only for use by experts in disaster recovery.' +
           '  Add --yes-i-really-mean-it if you are sure you wish to continue.',
       )
-    const left = withDaemonsFailed(context, pendings, fs.mdsMap.mdsInfo.keys())
-    return changed(withFsMap(left, withFilesystem(left.mdsmap.map, withOneRank(context, fs))))
+    const withoutDaemons = withDaemonsFailed(context, pendings, fs.mdsMap.mdsInfo.keys())
+    return changed(
+      withFsMap(withoutDaemons, withFilesystem(withoutDaemons.mdsmap.map, withOneRank(context, fs))),
+    )
   },
 })
 

@@ -6,7 +6,7 @@ import { withDaemonsFailed } from '../remove-daemon.ts'
 import { filesystemCommand, withFsMap } from '../fs-command.ts'
 import { changed, refused, unchanged } from '../outcome.ts'
 
-const SCHEDULES =
+const SNAP_SCHEDULE_NOTE =
   'If there are active snapshot schedules associated with this file-system, you might see EIO errors in the mgr logs or' +
   ' at the snap-schedule command-line due to the missing file-system. However, these errors are transient and will get' +
   ' auto-resolved.'
@@ -28,9 +28,9 @@ export const fsRm = filesystemCommand({
         'this is a DESTRUCTIVE operation and will make data in your filesystem permanently inaccessible.' +
           '  Add --yes-i-really-mean-it if you are sure you wish to continue.',
       )
-    const left = withDaemonsFailed(context, pendings, fs.mdsMap.mdsInfo.keys())
-    const text = context.release >= SINCE.snapScheduleRemark ? SCHEDULES : ''
-    return changed(withFsMap(left, withoutFilesystem(left.mdsmap.map, fs.fscid)), text)
+    const withoutDaemons = withDaemonsFailed(context, pendings, fs.mdsMap.mdsInfo.keys())
+    const text = context.release >= SINCE.snapScheduleWarning ? SNAP_SCHEDULE_NOTE : ''
+    return changed(withFsMap(withoutDaemons, withoutFilesystem(withoutDaemons.mdsmap.map, fs.fscid)), text)
   },
   missing: (name) => unchanged(`filesystem '${name}' does not exist`),
 })

@@ -14,7 +14,7 @@ import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { mayChangeFilesystem, visibleFsMap } from '../fs-access.ts'
 import { type Change, withFsMap } from '../fs-command.ts'
-import { changed, concluded, type Outcome, refused, unchanged } from '../outcome.ts'
+import { changed, updateResultOf, type Outcome, refused, unchanged } from '../outcome.ts'
 import { withRenamed } from '../rename.ts'
 
 const SIGNATURE =
@@ -31,7 +31,7 @@ export const fsSwap = serviceCommand({
   module: 'mds',
   perms: 'rw',
   update: (context, pendings, request, { args }) =>
-    concluded(pendings, request, swap({ context, pendings, session: request.session }, args)),
+    updateResultOf(pendings, request, swap({ context, pendings, session: request.session }, args)),
 })
 
 const swap = (change: Change, args: Args): Outcome => {
@@ -47,9 +47,9 @@ const swap = (change: Change, args: Args): Outcome => {
   const { fs1_name: name1, fs2_name: name2 } = args
   const map = visibleFsMap(pendings.mdsmap.map, session)
   const [one, other] = [filesystemNamed(map, name1), filesystemNamed(map, name2)]
-  if (one === undefined || other === undefined) return missing(name1, name2, one, other)
+  if (one === undefined || other === undefined) return notFoundRefusal(name1, name2, one, other)
 
-  const refusal = idProblem([one, other], args) ?? problem([one, other])
+  const refusal = idRefusal([one, other], args) ?? stateRefusal([one, other])
   if (refusal !== undefined) return refusal
   const renamed = withRenamed(context, withRenamed(context, pendings, one, name2), other, name1)
   const withIds = args.swap_fscids === 'yes'
@@ -62,7 +62,7 @@ const swap = (change: Change, args: Args): Outcome => {
   )
 }
 
-const missing = (
+const notFoundRefusal = (
   name1: string,
   name2: string,
   one: Filesystem | undefined,
@@ -75,7 +75,7 @@ const missing = (
       : `File system '${one === undefined ? name1 : name2}' doesn't exist on this Ceph cluster.`,
   )
 
-const idProblem = ([one, other]: Pair, { fs1_id: id1, fs2_id: id2 }: Args): Outcome | undefined => {
+const idRefusal = ([one, other]: Pair, { fs1_id: id1, fs2_id: id2 }: Args): Outcome | undefined => {
   const wrong = [...(id1 === one.fscid ? [] : [one]), ...(id2 === other.fscid ? [] : [other])]
   const [first] = wrong
   if (first === undefined) return undefined
@@ -89,9 +89,9 @@ const idProblem = ([one, other]: Pair, { fs1_id: id1, fs2_id: id2 }: Args): Outc
 }
 
 /** Why the pair cannot be swapped; the text names the file systems at fault. */
-const problem = (pair: Pair): Outcome | undefined => {
-  const names = (isOne: (fs: Filesystem) => boolean): readonly string[] =>
-    pair.filter(isOne).map(({ mdsMap }) => `'${mdsMap.fsName}'`)
+const stateRefusal = (pair: Pair): Outcome | undefined => {
+  const names = (matches: (fs: Filesystem) => boolean): readonly string[] =>
+    pair.filter(matches).map(({ mdsMap }) => `'${mdsMap.fsName}'`)
   const mirrored = names(({ mirrorInfo }) => mirrorInfo.mirrored)
   if (mirrored.length > 0)
     return refused(

@@ -8,7 +8,7 @@ import { daemonOfArg } from '../daemon-arg.ts'
 import { daemonCommand, mayChangeDaemon, PERMISSION_DENIED } from '../daemon-command.ts'
 import { withDaemonFailed } from '../remove-daemon.ts'
 import { changed, unchanged } from '../outcome.ts'
-import { whyNotFailed } from '../risky-fail.ts'
+import { riskyFailRefusal } from '../risky-fail.ts'
 import { printSender } from '../../sender.ts'
 
 export const mdsFail = daemonCommand({
@@ -26,7 +26,7 @@ export const mdsFail = daemonCommand({
       )
     const { gid, name } = found.right
     if (!mayChangeDaemon(change, found.right)) return PERMISSION_DENIED
-    const refusal = whyNotFailed(context, [gid], sure)
+    const refusal = riskyFailRefusal(context, [gid], sure)
     if (refusal !== undefined) return refusal
     return changed(withDaemonFailed(context, pendings, gid), `failed mds gid ${gid}`, [
       `daemon mds.${name} marked failed by ${printSender(session)}`,

@@ -4,7 +4,7 @@ import { byBigint } from '../../../base/ordered.ts'
 import type { FsMap } from '../../../map/fs-map/fs-map.ts'
 import { filesystemOfDaemon } from '../../../map/fs-map/fs-map-query.ts'
 import { MDS_STATE, type MdsInfo } from '../../../map/fs-map/mds-info.ts'
-import { followerOf, isDegraded } from '../../../map/fs-map/mds-map-query.ts'
+import { standbyReplayOf, isDegraded } from '../../../map/fs-map/mds-map-query.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { done, failed } from '../../reply.ts'
@@ -21,7 +21,7 @@ const printGids = (daemons: readonly MdsInfo[]): string =>
 const needsReplacement = (map: FsMap, info: MdsInfo, stopping: ReadonlySet<bigint>): boolean => {
   const fs = filesystemOfDaemon(map, info.gid)
   if (fs === undefined || info.state === MDS_STATE.STANDBY_REPLAY) return false
-  const follower = followerOf(fs.mdsMap, info.rank)
+  const follower = standbyReplayOf(fs.mdsMap, info.rank)
   return follower === undefined || stopping.has(follower.gid)
 }
 

@@ -6,7 +6,7 @@
 import { SINCE } from '../../../map/release-rule.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed, prepared } from '../../reply.ts'
+import { replied, done, failed, prepared } from '../../reply.ts'
 import { alwaysOnModules, withModules } from '../modules.ts'
 
 export const mgrModuleDisable = serviceCommand({
@@ -17,11 +17,11 @@ export const mgrModuleDisable = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args: { module } }) => {
     const { map } = pendings.mgr
-    if (module === '') return answered(request, failed(ERRNO.EINVAL, ''))
+    if (module === '') return replied(request, failed(ERRNO.EINVAL, ''))
     if (alwaysOnModules(map).has(module)) {
       const text = `module '${module}' cannot be disabled (always-on)`
       const hint = ", use 'ceph mgr module force disable' command to disable an always-on module"
-      return answered(
+      return replied(
         request,
         context.release >= SINCE.forceDisabledModules
           ? failed(ERRNO.EPERM, text + hint)

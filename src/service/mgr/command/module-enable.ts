@@ -7,7 +7,7 @@ import type { MgrMap } from '../../../map/mgr-map/mgr-map.ts'
 import { serviceCommand } from '../../command.ts'
 import type { CommandReply } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed, prepared } from '../../reply.ts'
+import { replied, done, failed, prepared } from '../../reply.ts'
 import { withMap } from '../fail-over.ts'
 import { alwaysOnModules } from '../modules.ts'
 
@@ -20,11 +20,11 @@ export const mgrModuleEnable = serviceCommand({
   perms: 'rw',
   update: (_context, pendings, request, { args: { module, force } }) => {
     const { map } = pendings.mgr
-    const refusal = whyNotEnabled(map, module, force === true)
+    const refusal = earlyReply(map, module, force === true)
     if (refusal !== undefined)
       return refusal.code === 0
         ? prepared(request, { mgr: pendings.mgr }, refusal)
-        : answered(request, refusal)
+        : replied(request, refusal)
     const forceDisabledModules = new Set(map.control?.forceDisabledModules)
     const change =
       map.control !== undefined && forceDisabledModules.delete(module)
@@ -35,7 +35,7 @@ export const mgrModuleEnable = serviceCommand({
 })
 
 /** The reply when `module` cannot be enabled or is enabled already. */
-const whyNotEnabled = (map: MgrMap, module: string, force: boolean): CommandReply | undefined => {
+const earlyReply = (map: MgrMap, module: string, force: boolean): CommandReply | undefined => {
   if (module === '') return failed(ERRNO.EINVAL, '')
   const isForcedOff = map.control?.forceDisabledModules.has(module) === true
   if (alwaysOnModules(map).has(module) && !isForcedOff)

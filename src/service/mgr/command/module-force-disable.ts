@@ -7,7 +7,7 @@ import { RELEASE } from '../../../codec/type/release.ts'
 import { NO_MGR_CONTROL } from '../../../map/mgr-map/mgr-map.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed, prepared } from '../../reply.ts'
+import { replied, done, failed, prepared } from '../../reply.ts'
 import { withMap } from '../fail-over.ts'
 import { alwaysOnModules } from '../modules.ts'
 
@@ -23,11 +23,11 @@ export const mgrModuleForceDisable = serviceCommand({
     const { map } = pendings.mgr
     const { control = NO_MGR_CONTROL } = map
     if (!alwaysOnModules(map).has(module))
-      return answered(request, failed(ERRNO.EINVAL, `Always-on module named "${module}" does not exist`))
+      return replied(request, failed(ERRNO.EINVAL, `Always-on module named "${module}" does not exist`))
     if (control.forceDisabledModules.has(module))
-      return answered(request, done(`module '${module}' is already disabled`))
+      return replied(request, done(`module '${module}' is already disabled`))
     if (!sure)
-      return answered(
+      return replied(
         request,
         failed(
           ERRNO.EPERM,

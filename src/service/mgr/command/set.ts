@@ -8,7 +8,7 @@ import { RELEASE } from '../../../codec/type/release.ts'
 import { MGR_FLAG, NO_MGR_CONTROL } from '../../../map/mgr-map/mgr-map.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed, prepared } from '../../reply.ts'
+import { replied, done, failed, prepared } from '../../reply.ts'
 import { dropActive, promoteStandby, promotionLog, withMap } from '../fail-over.ts'
 
 const VALUES: ReadonlyMap<string, boolean> = new Map([
@@ -28,10 +28,9 @@ export const mgrSet = serviceCommand({
   module: 'mgr',
   perms: 'rw',
   update: (context, pendings, request, { args: { var: name, val: value } }) => {
-    if (name !== 'down') return answered(request, failed(ERRNO.EINVAL, `unknown variable '${name}'`))
+    if (name !== 'down') return replied(request, failed(ERRNO.EINVAL, `unknown variable '${name}'`))
     const isDown = VALUES.get(value)
-    if (isDown === undefined)
-      return answered(request, failed(ERRNO.EINVAL, `'${value}' is not true or false`))
+    if (isDown === undefined) return replied(request, failed(ERRNO.EINVAL, `'${value}' is not true or false`))
     const { control = NO_MGR_CONTROL } = pendings.mgr.map
     const flags = isDown ? control.flags | MGR_FLAG.DOWN : control.flags & ~MGR_FLAG.DOWN
     const mgr = withMap(pendings.mgr, { control: { ...control, flags } })

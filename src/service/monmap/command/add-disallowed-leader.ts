@@ -1,7 +1,7 @@
 /** `mon add disallowed_leader <name>`. Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command. */
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed } from '../../reply.ts'
+import { replied, done, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
 import { leaderProblem } from '../disallowed-leader.ts'
 
@@ -15,10 +15,10 @@ export const monAddDisallowedLeader = serviceCommand({
   update: (_context, pendings, request, { args: { name } }) => {
     const { map } = pendings.monmap
     const problem = leaderProblem(map, name)
-    if (problem !== undefined) return answered(request, problem)
-    if (map.disallowedLeaders.has(name)) return answered(request, done(`mon.${name} is already disallowed`))
+    if (problem !== undefined) return replied(request, problem)
+    if (map.disallowedLeaders.has(name)) return replied(request, done(`mon.${name} is already disallowed`))
     if (map.disallowedLeaders.size === map.mons.size - 1)
-      return answered(request, failed(ERRNO.EINVAL, `mon.${name} is the only remaining allowed leader!`))
+      return replied(request, failed(ERRNO.EINVAL, `mon.${name} is the only remaining allowed leader!`))
     return changeMonmap(pendings, request, done(), (changed) => ({
       ...changed,
       disallowedLeaders: new Set(changed.disallowedLeaders).add(name),

@@ -19,7 +19,7 @@ import { monOfAddrs } from '../../../map/mon-map/rank.ts'
 import { serviceCommand } from '../../command.ts'
 import type { CommandReply } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed } from '../../reply.ts'
+import { replied, done, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
 import { notALocationText, parseLocation } from '../location.ts'
 import { memberProblem } from '../stretch.ts'
@@ -33,12 +33,12 @@ export const monAdd = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args: { name, addr: text, location } }) => {
     const addr = parseAddr(text)
-    if (addr === undefined) return answered(request, failed(ERRNO.EINVAL, `addr ${text}does not parse`))
+    if (addr === undefined) return replied(request, failed(ERRNO.EINVAL, `addr ${text}does not parse`))
     const crushLoc = parseLocation(location)
     if (location.length > 0 && crushLoc.size === 0)
-      return answered(request, failed(ERRNO.EINVAL, notALocationText(location)))
+      return replied(request, failed(ERRNO.EINVAL, notALocationText(location)))
     if (context.monmap.stretchModeEnabled && crushLoc.size === 0)
-      return answered(
+      return replied(
         request,
         failed(
           ERRNO.EINVAL,
@@ -47,11 +47,11 @@ export const monAdd = serviceCommand({
         ),
       )
     const addrs = addrsAt(addr)
-    const ended = existing(context.monmap, name, addrs)
-    if (ended !== undefined) return answered(request, ended)
+    const existingReply = replyIfExists(context.monmap, name, addrs)
+    if (existingReply !== undefined) return replied(request, existingReply)
     const added = { ...monInfo(name, addrs), crushLoc }
     const problem = memberProblem(context, addMon(context.monmap, added), name)
-    if (problem !== undefined) return answered(request, failed(ERRNO.EINVAL, problem))
+    if (problem !== undefined) return replied(request, failed(ERRNO.EINVAL, problem))
     const reply = done(
       context.release < RELEASE.tentacle
         ? `adding mon.${name} at ${printAddrvec(addrs)}`
@@ -72,7 +72,7 @@ const addrsAt = (addr: EntityAddr): EntityAddrvec => {
   ]
 }
 
-const existing = (map: MonMap, name: string, addrs: EntityAddrvec): CommandReply | undefined => {
+const replyIfExists = (map: MonMap, name: string, addrs: EntityAddrvec): CommandReply | undefined => {
   const known = map.mons.get(name)
   if (known !== undefined)
     return sameAddrvec(known.publicAddrs, addrs)

@@ -7,8 +7,8 @@ import * as E from 'fp-ts/lib/Either.js'
 import { RELEASE } from '../../../codec/type/release.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { unstretched } from '../../osdmap/stretch/disable.ts'
-import { answered, done, failed, prepared } from '../../reply.ts'
+import { withStretchModeDisabled } from '../../osdmap/stretch/disable.ts'
+import { replied, done, failed, prepared } from '../../reply.ts'
 import { withMonmap } from '../change.ts'
 
 export const monDisableStretchMode = serviceCommand({
@@ -22,9 +22,9 @@ export const monDisableStretchMode = serviceCommand({
   update: (context, pendings, request, { args }) => {
     const { crush_rule: rule = '', yes_i_really_mean_it: sure = false } = args
     if (!context.monmap.stretchModeEnabled)
-      return answered(request, failed(ERRNO.EINVAL, 'stretch mode is already disabled'))
+      return replied(request, failed(ERRNO.EINVAL, 'stretch mode is already disabled'))
     if (!sure)
-      return answered(
+      return replied(
         request,
         failed(
           ERRNO.EPERM,
@@ -32,7 +32,7 @@ export const monDisableStretchMode = serviceCommand({
             ' Pass --yes-i-really-mean-it if you really wish to continue.',
         ),
       )
-    const osdmap = unstretched(context, pendings.osdmap, rule)
+    const osdmap = withStretchModeDisabled(context, pendings.osdmap, rule)
     if (E.isLeft(osdmap)) return osdmap
     const monmap = withMonmap(pendings.monmap, (map) => ({
       ...map,

@@ -9,7 +9,7 @@ import { MON_FEATURE } from '../../../map/mon-map/mon-feature.ts'
 import { type MonInfo, MON_PORT } from '../../../map/mon-map/mon-map.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed } from '../../reply.ts'
+import { replied, done, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
 
 export const monEnableMsgr2 = serviceCommand({
@@ -20,10 +20,10 @@ export const monEnableMsgr2 = serviceCommand({
   perms: 'rw',
   update: ({ monmap, release }, pendings, request) => {
     if ((requiredMonFeatures(monmap) & MON_FEATURE.nautilus) === 0n)
-      return answered(request, failed(ERRNO.EACCES, 'all monitors must be running nautilus to enable v2'))
+      return replied(request, failed(ERRNO.EACCES, 'all monitors must be running nautilus to enable v2'))
     const changed = [...monmap.mons.values()].flatMap(withMsgr2)
     return changed.length === 0
-      ? answered(
+      ? replied(
           request,
           // The spelling is Ceph's.
           done(release >= RELEASE.reef ? 'all monitors have already enabled msrg2' : ''),

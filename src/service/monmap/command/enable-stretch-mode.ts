@@ -2,8 +2,8 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { poolProblem, stretched } from '../../osdmap/stretch/enable.ts'
-import { answered, done, failed, prepared } from '../../reply.ts'
+import { checkStretchablePools, withStretchModeEnabled } from '../../osdmap/stretch/enable.ts'
+import { replied, done, failed, prepared } from '../../reply.ts'
 import { noLeaderProblem, withMonmap } from '../change.ts'
 import { siteProblem, withTiebreaker } from '../stretch.ts'
 
@@ -18,13 +18,13 @@ export const monEnableStretchMode = serviceCommand({
     const { tiebreaker_mon: tiebreaker, new_crush_rule: rule, dividing_bucket: divider } = args
     const { monmap } = context
     if (monmap.stretchModeEnabled)
-      return answered(request, failed(ERRNO.EINVAL, 'stretch mode is already engaged'))
+      return replied(request, failed(ERRNO.EINVAL, 'stretch mode is already engaged'))
     const problem =
-      poolProblem(context, rule) ??
+      checkStretchablePools(context, rule) ??
       siteProblem(monmap, tiebreaker, divider) ??
       noLeaderProblem(withTiebreaker(monmap, tiebreaker))
-    if (problem !== undefined) return answered(request, problem)
-    const osdmap = stretched(context, pendings.osdmap, rule, divider)
+    if (problem !== undefined) return replied(request, problem)
+    const osdmap = withStretchModeEnabled(context, pendings.osdmap, rule, divider)
     if (E.isLeft(osdmap)) return osdmap
     const stretchedMonmap = withMonmap(pendings.monmap, (map) => ({
       ...withTiebreaker(map, tiebreaker),

@@ -1,11 +1,11 @@
 /** `mon feature set`: makes a feature persistent. Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command. */
-import { raisedTo } from '../../../map/mon-map/edit.ts'
+import { withRaisedRelease } from '../../../map/mon-map/edit.ts'
 import { monFeatureNames, monFeatureOfName } from '../../../map/mon-map/mon-feature.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed } from '../../reply.ts'
+import { replied, done, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
-import { isKnownToAll } from '../later-feature.ts'
+import { isSupportedByAll } from '../later-feature.ts'
 
 const print = (features: bigint): string => `mon_feature_t([${monFeatureNames(features).join(',')}])`
 
@@ -25,9 +25,9 @@ export const monFeatureSet = serviceCommand({
   ) => {
     const { monmap, quorum } = context
     const feature = monFeatureOfName(name)
-    if (feature === undefined) return answered(request, failed(ERRNO.ENOENT, `unknown feature '${name}'`))
+    if (feature === undefined) return replied(request, failed(ERRNO.ENOENT, `unknown feature '${name}'`))
     if (!sure)
-      return answered(
+      return replied(
         request,
         failed(
           ERRNO.EPERM,
@@ -35,8 +35,8 @@ export const monFeatureSet = serviceCommand({
             `'${print(feature)}' in the monmap.`,
         ),
       )
-    if ((quorum.monFeatures & feature) === 0n && !isKnownToAll(context, feature))
-      return answered(
+    if ((quorum.monFeatures & feature) === 0n && !isSupportedByAll(context, feature))
+      return replied(
         request,
         failed(
           ERRNO.EINVAL,
@@ -45,7 +45,7 @@ export const monFeatureSet = serviceCommand({
         ),
       )
     const reply = done(`setting feature '${print(feature)}'`)
-    if ((monmap.persistentFeatures & feature) !== 0n) return answered(request, reply)
-    return changeMonmap(pendings, request, reply, (map) => raisedTo(map, map.minMonRelease, feature))
+    if ((monmap.persistentFeatures & feature) !== 0n) return replied(request, reply)
+    return changeMonmap(pendings, request, reply, (map) => withRaisedRelease(map, map.minMonRelease, feature))
   },
 })

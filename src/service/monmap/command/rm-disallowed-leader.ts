@@ -1,6 +1,6 @@
 /** `mon rm disallowed_leader <name>`. Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command. */
 import { serviceCommand } from '../../command.ts'
-import { answered, done } from '../../reply.ts'
+import { replied, done } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
 import { leaderProblem } from '../disallowed-leader.ts'
 
@@ -17,8 +17,8 @@ export const monRmDisallowedLeader = serviceCommand({
     // too, so that the strategy can be changed afterwards.
     const isNeeded = map.mons.has(name) && map.ranks.every((other) => map.disallowedLeaders.has(other))
     const problem = isNeeded ? undefined : leaderProblem(map, name)
-    if (problem !== undefined) return answered(request, problem)
-    if (!map.disallowedLeaders.has(name)) return answered(request, done(`mon.${name} is already allowed`))
+    if (problem !== undefined) return replied(request, problem)
+    if (!map.disallowedLeaders.has(name)) return replied(request, done(`mon.${name} is already allowed`))
     return changeMonmap(pendings, request, done(), (changed) => ({
       ...changed,
       disallowedLeaders: new Set([...changed.disallowedLeaders].filter((other) => other !== name)),

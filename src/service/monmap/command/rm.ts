@@ -4,7 +4,7 @@ import { removeMon } from '../../../map/mon-map/edit.ts'
 import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed } from '../../reply.ts'
+import { replied, done, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
 
 export const monRm = serviceCommand({
@@ -16,11 +16,11 @@ export const monRm = serviceCommand({
   update: ({ monmap }, pendings, request, { args: { name } }) => {
     const mon = monmap.mons.get(name)
     if (mon === undefined)
-      return answered(request, done(`mon.${name} does not exist or has already been removed`))
+      return replied(request, done(`mon.${name} does not exist or has already been removed`))
     if (monmap.mons.size === 1)
-      return answered(request, failed(ERRNO.EINVAL, `error: refusing removal of last monitor ${name}`))
+      return replied(request, failed(ERRNO.EINVAL, `error: refusing removal of last monitor ${name}`))
     if (monmap.stretchModeEnabled && name === monmap.tiebreakerMon)
-      return answered(request, failed(ERRNO.EINVAL, "you cannot remove stretch mode's tiebreaker monitor"))
+      return replied(request, failed(ERRNO.EINVAL, "you cannot remove stretch mode's tiebreaker monitor"))
     const reply = done(
       `removing mon.${name} at ${printAddrvec(mon.publicAddrs)}, there will be ${monmap.mons.size - 1} monitors`,
     )

@@ -7,7 +7,7 @@ import { parseAddrvec, portOf, printAddr, withNonce } from '../../../codec/type/
 import { replaceMon } from '../../../map/mon-map/edit.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed } from '../../reply.ts'
+import { replied, done, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
 
 export const monSetAddrs = serviceCommand({
@@ -19,13 +19,13 @@ export const monSetAddrs = serviceCommand({
   absent: '',
   update: ({ monmap }, pendings, request, { args: { name, addrs: text } }) => {
     const mon = monmap.mons.get(name)
-    if (mon === undefined) return answered(request, failed(ERRNO.ENOENT, `mon.${name} does not exist`))
+    if (mon === undefined) return replied(request, failed(ERRNO.ENOENT, `mon.${name} does not exist`))
     const publicAddrs = parseAddrvec(text)?.map((addr) => withNonce(addr, 0))
     if (publicAddrs === undefined)
-      return answered(request, failed(ERRNO.EINVAL, `failed to parse addrs '${text}'`))
+      return replied(request, failed(ERRNO.EINVAL, `failed to parse addrs '${text}'`))
     const portless = publicAddrs.find((addr) => portOf(addr) === 0)
     if (portless !== undefined)
-      return answered(
+      return replied(
         request,
         failed(ERRNO.EINVAL, `monitor must bind to a non-zero port, not ${printAddr(portless)}`),
       )

@@ -8,7 +8,7 @@ import { RELEASE } from '../../../codec/type/release.ts'
 import type { CipherPolicy } from '../../../map/mon-map/cipher-policy.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO, printErrno } from '../../errno.ts'
-import { answered, done, failed } from '../../reply.ts'
+import { replied, done, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
 import { ciphersOf, NO_CIPHERS } from '../ciphers.ts'
 
@@ -31,12 +31,12 @@ export const monSetCipher = serviceCommand({
   since: RELEASE.squid,
   update: (context, pendings, request, { args }) => {
     const ciphers = ciphersOf(context)
-    if (ciphers === undefined) return answered(request, failed(ERRNO.EOPNOTSUPP, NO_CIPHERS))
+    if (ciphers === undefined) return replied(request, failed(ERRNO.EOPNOTSUPP, NO_CIPHERS))
     const types = cryptoTypesOf(args.value)
     const known = types.flatMap((type) => type ?? [])
     const change = known.length === types.length ? changeOf(args.name, known) : undefined
     return change === undefined
-      ? answered(request, failed(ERRNO.EINVAL, printErrno(ERRNO.EINVAL)))
+      ? replied(request, failed(ERRNO.EINVAL, printErrno(ERRNO.EINVAL)))
       : changeMonmap(pendings, request, done(), (map) => ({ ...map, ciphers: { ...ciphers, ...change } }))
   },
 })

@@ -6,7 +6,7 @@ import { ELECTION_STRATEGY } from '../../../map/mon-map/mon-map.ts'
 import { SINCE } from '../../../map/release-rule.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed } from '../../reply.ts'
+import { replied, done, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
 
 const STRATEGIES: ReadonlyMap<string, number> = new Map(Object.entries(ELECTION_STRATEGY))
@@ -19,11 +19,11 @@ export const monSetElectionStrategy = serviceCommand({
   perms: 'rw',
   update: ({ monmap, release }, pendings, request, { args: { strategy: name } }) => {
     const strategy = STRATEGIES.get(name)
-    if (strategy === undefined) return answered(request, failed(ERRNO.EINVAL, ''))
+    if (strategy === undefined) return replied(request, failed(ERRNO.EINVAL, ''))
     if (release >= SINCE.fixedStretchStrategy && strategy === monmap.strategy)
-      return answered(request, done(`You are already in ${name} election strategy`))
+      return replied(request, done(`You are already in ${name} election strategy`))
     if (release >= SINCE.fixedStretchStrategy && monmap.stretchModeEnabled)
-      return answered(
+      return replied(
         request,
         failed(
           ERRNO.EINVAL,

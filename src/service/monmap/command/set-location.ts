@@ -2,7 +2,7 @@
 import { replaceMon } from '../../../map/mon-map/edit.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed } from '../../reply.ts'
+import { replied, done, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
 import { notALocationText, parseLocation } from '../location.ts'
 import { memberProblem } from '../stretch.ts'
@@ -15,15 +15,15 @@ export const monSetLocation = serviceCommand({
   module: 'mon',
   perms: 'rw',
   absent: '',
-  update: (context, pendings, request, { args: { name, args: words } }) => {
+  update: (context, pendings, request, { args: { name, args: locationArgs } }) => {
     const { monmap } = context
     const mon = monmap.mons.get(name)
-    if (mon === undefined) return answered(request, failed(ERRNO.ENOENT, `mon.${name} does not exist`))
-    const crushLoc = parseLocation(words)
-    if (crushLoc.size === 0) return answered(request, failed(ERRNO.EINVAL, notALocationText(words)))
+    if (mon === undefined) return replied(request, failed(ERRNO.ENOENT, `mon.${name} does not exist`))
+    const crushLoc = parseLocation(locationArgs)
+    if (crushLoc.size === 0) return replied(request, failed(ERRNO.EINVAL, notALocationText(locationArgs)))
     const problem = memberProblem(context, replaceMon(monmap, { ...mon, crushLoc }), name)
     return problem === undefined
       ? changeMonmap(pendings, request, done(), (map) => replaceMon(map, { ...mon, crushLoc }))
-      : answered(request, failed(ERRNO.EINVAL, problem))
+      : replied(request, failed(ERRNO.EINVAL, problem))
   },
 })

@@ -6,14 +6,14 @@
  */
 import { NEWEST_RELEASE_FIELD } from '../../../codec/type/mon-metadata.ts'
 import { releaseName, releaseOfName, RELEASE } from '../../../codec/type/release.ts'
-import { raisedTo } from '../../../map/mon-map/edit.ts'
+import { withRaisedRelease } from '../../../map/mon-map/edit.ts'
 import { factsOfRelease } from '../../../map/release.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed } from '../../reply.ts'
+import { replied, done, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
-import { isWhole } from '../release.ts'
+import { isFullQuorum } from '../release.ts'
 
 export const monSetMinRelease = serviceCommand({
   service: 'monmap',
@@ -25,35 +25,35 @@ export const monSetMinRelease = serviceCommand({
   update: (context, pendings, request, { args: { release: name, yes_i_really_mean_it: sure = false } }) => {
     const release = releaseOfName(name, RELEASE.tentacle)
     if (release === undefined)
-      return answered(
+      return replied(
         request,
         failed(ERRNO.EINVAL, `unknown release '${name}': choose quincy, reef, squid or tentacle`),
       )
     if (release === context.release)
-      return answered(request, done(`the cluster is already at release ${name}`))
+      return replied(request, done(`the cluster is already at release ${name}`))
     if (release < context.release)
-      return answered(
+      return replied(
         request,
         failed(
           ERRNO.EPERM,
           `the cluster is at release ${releaseName(context.release)}, and cannot go back to ${name}`,
         ),
       )
-    const obstacle = obstacleTo(context, release)
-    if (obstacle !== undefined) return answered(request, failed(ERRNO.EPERM, obstacle))
-    if (!sure) return answered(request, failed(ERRNO.EPERM, warningOf(release)))
+    const error = upgradeError(context, release)
+    if (error !== undefined) return replied(request, failed(ERRNO.EPERM, error))
+    if (!sure) return replied(request, failed(ERRNO.EPERM, warningOf(release)))
     const { monFeatures } = factsOfRelease(release)
     const reply = done(`the cluster is now at release ${name}`)
-    return changeMonmap(pendings, request, reply, (map) => raisedTo(map, release, monFeatures))
+    return changeMonmap(pendings, request, reply, (map) => withRaisedRelease(map, release, monFeatures))
   },
 })
 
 /** An error text that names the monitors that are not in the quorum or are too old for `release`; undefined if there are none. */
-const obstacleTo = (context: Context, release: number): string | undefined => {
+const upgradeError = (context: Context, release: number): string | undefined => {
   const { monmap, quorum } = context
-  if (!isWhole(context)) {
-    const away = monmap.ranks.filter((_, rank) => !quorum.ranks.includes(rank))
-    return `not in quorum: ${away.map((name) => `mon.${name}`).join(', ')}; start or remove them first`
+  if (!isFullQuorum(context)) {
+    const outOfQuorum = monmap.ranks.filter((_, rank) => !quorum.ranks.includes(rank))
+    return `not in quorum: ${outOfQuorum.map((name) => `mon.${name}`).join(', ')}; start or remove them first`
   }
   const old = monmap.ranks.filter((_, rank) => newestOf(quorum.metadata.get(rank)) < release)
   return old.length === 0

@@ -3,7 +3,7 @@ import { byBytes } from '../../../base/ordered.ts'
 import { serviceCommand } from '../../command.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed } from '../../reply.ts'
+import { replied, done, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
 import { withTiebreaker } from '../stretch.ts'
 
@@ -18,7 +18,7 @@ export const monSetNewTiebreaker = serviceCommand({
     const problem = tiebreakerProblem(context, name)
     return problem === undefined
       ? changeMonmap(pendings, request, done(), (map) => withTiebreaker(map, name))
-      : answered(request, problem)
+      : replied(request, problem)
   },
 })
 

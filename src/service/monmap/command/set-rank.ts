@@ -2,7 +2,7 @@
 import { withRankOf } from '../../../map/mon-map/edit.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed } from '../../reply.ts'
+import { replied, done, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
 
 export const monSetRank = serviceCommand({
@@ -15,5 +15,5 @@ export const monSetRank = serviceCommand({
   update: ({ monmap }, pendings, request, { args: { name, rank } }) =>
     monmap.mons.has(name)
       ? changeMonmap(pendings, request, done(), (map) => withRankOf(map, name, rank))
-      : answered(request, failed(ERRNO.ENOENT, `mon.${name} does not exist in monmap`)),
+      : replied(request, failed(ERRNO.ENOENT, `mon.${name} does not exist in monmap`)),
 })

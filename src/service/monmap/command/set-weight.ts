@@ -2,7 +2,7 @@
 import { replaceMon } from '../../../map/mon-map/edit.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed } from '../../reply.ts'
+import { replied, done, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
 
 // Differs (refuses): `mon set-weight` refuses a weight outside the range 0 to 65535; Ceph keeps the lowest 16 bits of the weight.
@@ -17,9 +17,9 @@ export const monSetWeight = serviceCommand({
   absent: '',
   update: ({ monmap }, pendings, request, { args: { name, weight } }) => {
     const mon = monmap.mons.get(name)
-    if (mon === undefined) return answered(request, failed(ERRNO.ENOENT, `mon.${name} does not exist`))
+    if (mon === undefined) return replied(request, failed(ERRNO.ENOENT, `mon.${name} does not exist`))
     return weight < 0 || weight > WEIGHT_MAX
-      ? answered(request, failed(ERRNO.EINVAL, `weight ${weight} is not between 0 and ${WEIGHT_MAX}`))
+      ? replied(request, failed(ERRNO.EINVAL, `weight ${weight} is not between 0 and ${WEIGHT_MAX}`))
       : changeMonmap(pendings, request, done(), (map) => replaceMon(map, { ...mon, weight }))
   },
 })

@@ -1,7 +1,7 @@
 /** `nvme-gw listeners <pool> <group>`. */
 import { RELEASE } from '../../../codec/type/release.ts'
 import { serviceCommand } from '../../command.ts'
-import { emptyGroup } from '../group.ts'
+import { emptyGroupReply } from '../group.ts'
 
 export const nvmeGwListeners = serviceCommand({
   service: 'nvmeofgw',
@@ -10,5 +10,5 @@ export const nvmeGwListeners = serviceCommand({
   help: ' show all nvmeof gateways listeners within (pool, group)',
   module: 'mon',
   perms: 'r',
-  query: (context, _request, command) => emptyGroup(context, command),
+  query: (context, _request, command) => emptyGroupReply(context, command),
 })

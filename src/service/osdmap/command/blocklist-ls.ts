@@ -4,7 +4,7 @@
  */
 import type { Json } from '../../../base/json.ts'
 import { sortedEntries } from '../../../base/ordered.ts'
-import { afterwards, mapped, type Work } from '../../../base/work.ts'
+import { mapWorkResult, mapItems, type Work } from '../../../base/work.ts'
 import { type AddrKey, addrOfKey, byAddrKey } from '../../../codec/type/addr-key.ts'
 import { printAddr, printAddrNoType } from '../../../codec/type/entity-addr.ts'
 import { printUtime, type Utime } from '../../../codec/type/utime.ts'
@@ -12,28 +12,28 @@ import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Command, CommandReply } from '../../contract.ts'
 import { longReply, outputOf, withText } from '../../long-reply.ts'
-import { output, structuredPieces, wantsJson } from '../../reply.ts'
+import { output, structuredChunks, wantsJson } from '../../reply.ts'
 
 type Entries = readonly (readonly [AddrKey, until: Utime])[]
 
 const plainList = (entries: Entries): Work<CommandReply> =>
-  afterwards(
-    mapped(entries, ([key, until]) => `${printAddr(addrOfKey(key))} ${printUtime(until)}\n`),
+  mapWorkResult(
+    mapItems(entries, ([key, until]) => `${printAddr(addrOfKey(key))} ${printUtime(until)}\n`),
     (all) => output(all.join('')),
   )
 
-function* sections(command: Command, entries: Entries, ranges: Entries): Work<CommandReply> {
+function* structuredLists(command: Command, entries: Entries, ranges: Entries): Work<CommandReply> {
   const json = (list: Entries, name: string): Work<Json> =>
-    mapped(list, ([key, until]) => ({
+    mapItems(list, ([key, until]) => ({
       [name]: printAddrNoType(addrOfKey(key)),
       until: printUtime(until),
     }))
   const [first, second] = [yield* json(entries, 'addr'), yield* json(ranges, 'range')]
-  function* pieces(): Generator<string> {
-    yield* structuredPieces(command, first, 'blocklist')
-    yield* structuredPieces(command, second, 'range_blocklist')
+  function* chunks(): Generator<string> {
+    yield* structuredChunks(command, first, 'blocklist')
+    yield* structuredChunks(command, second, 'range_blocklist')
   }
-  return yield* outputOf(command, pieces())
+  return yield* outputOf(command, chunks())
 }
 
 // Differs (output): Ceph lists the blocklist in the order of a hash table.
@@ -48,7 +48,9 @@ export const blocklistLs = serviceCommand({
     const entries = sortedEntries(blocklist, byAddrKey)
     const ranges = sortedEntries(rangeBlocklist, byAddrKey)
     const text = `listed ${entries.length + ranges.length} entries`
-    const work = wantsJson(command) ? sections(command, entries, ranges) : plainList([...entries, ...ranges])
+    const work = wantsJson(command)
+      ? structuredLists(command, entries, ranges)
+      : plainList([...entries, ...ranges])
     return longReply(withText(work, text))
   },
 })

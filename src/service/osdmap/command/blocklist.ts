@@ -23,7 +23,7 @@ import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Request, ServicePendings, UpdateResult, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed, prepared } from '../../reply.ts'
+import { replied, done, failed, prepared } from '../../reply.ts'
 import { fence } from '../osd/fence.ts'
 import { withInc } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
@@ -92,9 +92,9 @@ const change = (
   { range, op, addr, expire }: Change,
 ): UpdateResult => {
   const target = targetOf(range, addr)
-  if (E.isLeft(target)) return answered(request, failed(ERRNO.EINVAL, target.left))
+  if (E.isLeft(target)) return replied(request, failed(ERRNO.EINVAL, target.left))
   if (op === 'rm') return remove(context, pendings, request, target.right)
-  if (op !== 'add') return answered(request, done())
+  if (op !== 'add') return replied(request, done())
   const seconds = expire ?? context.options.float('mon_osd_blocklist_default_expire')
   const until = addSeconds(utimeOfMs(context.now), seconds)
   const reply = `blocklisting ${printAddr(target.right.addr)} until ${printUtime(until)} (${printGeneral(seconds)} sec)`
@@ -122,7 +122,7 @@ const remove = (
   const key = addrKey(addr)
   const isListed = (isRange ? map.rangeBlocklist : map.blocklist).has(key)
   if (!isListed && !(isRange ? inc.newRangeBlocklist : inc.newBlocklist).has(key))
-    return answered(request, done(`${printAddr(addr)} isn't blocklisted`))
+    return replied(request, done(`${printAddr(addr)} isn't blocklisted`))
   const removal = isRange
     ? isListed
       ? { oldRangeBlocklist: [...inc.oldRangeBlocklist, key] }

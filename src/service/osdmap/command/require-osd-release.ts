@@ -5,7 +5,7 @@
  * features, so OSDs of release 16 get maps that they cannot verify.
  * Source:  ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl; replies recorded from 20.2.4.
  */
-import { afterwards } from '../../../base/work.ts'
+import { mapWorkResult } from '../../../base/work.ts'
 import { FEATURE } from '../../../codec/type/feature.ts'
 import type { StringMap } from '../../../codec/type/string-map.ts'
 import { countUpOsds, osdIsUp } from '../../../map/osd-map/osd-map.ts'
@@ -16,7 +16,7 @@ import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { withLoaded } from '../../long-input.ts'
-import { answered, done, failed, prepared } from '../../reply.ts'
+import { replied, done, failed, prepared } from '../../reply.ts'
 import { metadataOfOsd, metadataOfOsds, releaseOfMetadata } from '../osd/metadata.ts'
 import { withInc } from '../pending.ts'
 
@@ -31,12 +31,12 @@ const SERVER_FEATURES: ReadonlyMap<number, readonly [name: string, mask: bigint]
   [RELEASE.tentacle, ['SERVER_TENTACLE', FEATURE.SERVER_TENTACLE]],
 ])
 
-const NO_OSDS_UP =
+const NO_OSDS_UP_ERROR =
   'Not advisable to continue since no OSDs are up. Pass --yes-i-really-mean-it if you really wish to continue.'
-const VERY_OLD =
+const VERY_OLD_RELEASE_ERROR =
   "Not advisable to continue since current 'require_osd_release' refers to a very old Ceph release." +
   ' Pass --yes-i-really-mean-it if you really wish to continue.'
-const LOWERED = 'require_osd_release cannot be lowered once it has been set'
+const CANNOT_LOWER_ERROR = 'require_osd_release cannot be lowered once it has been set'
 
 export const osdRequireOsdRelease = serviceCommand({
   service: 'osdmap',
@@ -47,53 +47,61 @@ export const osdRequireOsdRelease = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args: { release: name, yes_i_really_mean_it: sure = false } }) => {
     const release = releaseOfName(name, context.release)
-    if (release === undefined) return answered(request, failed(ERRNO.EINVAL, `unrecognized release ${name}`))
-    if (release === context.committed.osdmap.map.requireOsdRelease && release >= oldestOf(context))
-      return answered(request, done())
-    const refusal = (context.release >= SINCE.osdReleaseWindow ? whyNot : whyNotReady)(context, release, sure)
-    if (refusal !== undefined) return answered(request, failed(ERRNO.EPERM, refusal))
+    if (release === undefined) return replied(request, failed(ERRNO.EINVAL, `unrecognized release ${name}`))
+    if (
+      release === context.committed.osdmap.map.requireOsdRelease &&
+      release >= oldestRequirableRelease(context)
+    )
+      return replied(request, done())
+    const refusal = (context.release >= SINCE.osdReleaseWindow ? checkReleaseWindow : checkClusterReady)(
+      context,
+      release,
+      sure,
+    )
+    if (refusal !== undefined) return replied(request, failed(ERRNO.EPERM, refusal))
     const osdmap = withInc(pendings.osdmap, { newRequireOsdRelease: release })
     const accepted = prepared(request, { osdmap }, done())
     if (context.release < SINCE.osdReleaseWindow) return accepted
     const { epoch } = context.committed.osdmap.map
-    const work = afterwards(metadataOfOsds(context, 'ceph_release'), (metadata) => ({ epoch, metadata }))
+    const work = mapWorkResult(metadataOfOsds(context, 'ceph_release'), (metadata) => ({ epoch, metadata }))
     return withLoaded(context, request, work, (read) => {
-      const older = whoIsOlder(context, read, release)
-      return older === undefined ? accepted : answered(request, failed(ERRNO.EPERM, older))
+      const older = checkOlderOsds(context, read, release)
+      return older === undefined ? accepted : replied(request, failed(ERRNO.EPERM, older))
     })
   },
 })
 
 /** How many releases before the cluster's own can be required. */
-const OLDER_MAX = 2
+const OLDER_RELEASES_MAX = 2
 
-const oldestOf = ({ release }: Context): number =>
-  release >= SINCE.osdReleaseWindow ? release - OLDER_MAX : RELEASE.unknown
+const oldestRequirableRelease = ({ release }: Context): number =>
+  release >= SINCE.osdReleaseWindow ? release - OLDER_RELEASES_MAX : RELEASE.unknown
 
-const whyNotReady = (context: Context, release: number, sure: boolean): string | undefined => {
+const checkClusterReady = (context: Context, release: number, sure: boolean): string | undefined => {
   const { map } = context.committed.osdmap
-  if (countUpOsds(map) === 0 && !sure) return NO_OSDS_UP
+  if (countUpOsds(map) === 0 && !sure) return NO_OSDS_UP_ERROR
   const feature = SERVER_FEATURES.get(release)
   if (feature === undefined) return 'not supported for this release yet'
   if (context.monmap.minMonRelease < release) return `not all mons are ${releaseName(release)}`
   const [featureName, mask] = feature
   if ((upOsdFeatures(map) & mask) !== mask && !sure)
     return `not all up OSDs have CEPH_FEATURE_${featureName} feature`
-  return release < map.requireOsdRelease ? LOWERED : undefined
+  return release < map.requireOsdRelease ? CANNOT_LOWER_ERROR : undefined
 }
 
-const whyNot = (context: Context, release: number, sure: boolean): string | undefined => {
+const checkReleaseWindow = (context: Context, release: number, sure: boolean): string | undefined => {
   const { map } = context.committed.osdmap
-  if (release < oldestOf(context)) return 'not supported for this release'
-  if (map.requireOsdRelease < oldestOf(context) - 1 && !sure && countUpOsds(map) > 0) return VERY_OLD
-  return whyNotReady(context, release, sure)
+  if (release < oldestRequirableRelease(context)) return 'not supported for this release'
+  if (map.requireOsdRelease < oldestRequirableRelease(context) - 1 && !sure && countUpOsds(map) > 0)
+    return VERY_OLD_RELEASE_ERROR
+  return checkClusterReady(context, release, sure)
 }
 
 /**
  * The error message that lists the up OSDs older than `release`, if there are any. `metadata` was read in `epoch` or later, so the
  * metadata of OSDs that have booted since then is read again.
  */
-const whoIsOlder = (
+const checkOlderOsds = (
   context: Context,
   { epoch, metadata }: { readonly epoch: number; readonly metadata: ReadonlyMap<number, StringMap> },
   release: number,
@@ -102,10 +110,10 @@ const whoIsOlder = (
   const older = map.osds.flatMap(({ info }, osd) => {
     if (!osdIsUp(map, osd)) return []
     const fields = info.upFrom > epoch ? metadataOfOsd(context, osd) : metadata.get(osd)
-    const its = (fields && releaseOfMetadata(fields)) ?? release
-    return its < release ? [[osd, its] as const] : []
+    const osdRelease = (fields && releaseOfMetadata(fields)) ?? release
+    return osdRelease < release ? [[osd, osdRelease] as const] : []
   })
   if (older.length === 0) return undefined
-  const list = older.map(([osd, its]) => `osd.${osd} (${releaseName(its)})`).join(', ')
+  const list = older.map(([osd, osdRelease]) => `osd.${osd} (${releaseName(osdRelease)})`).join(', ')
   return `these OSDs are up and older than ${releaseName(release)}: ${list}`
 }

@@ -7,7 +7,7 @@
 import { RELEASE } from '../../../codec/type/release.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, failed } from '../../reply.ts'
+import { replied, failed } from '../../reply.ts'
 
 export const osdSetAllowCrimson = serviceCommand({
   service: 'osdmap',
@@ -17,7 +17,7 @@ export const osdSetAllowCrimson = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (_context, _pendings, request) =>
-    answered(
+    replied(
       request,
       failed(
         ERRNO.EPERM,

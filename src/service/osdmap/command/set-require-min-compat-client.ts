@@ -5,7 +5,7 @@ import { releaseName, releaseOfName } from '../../../codec/type/release.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed, prepared } from '../../reply.ts'
+import { replied, done, failed, prepared } from '../../reply.ts'
 import { nextCrush, withInc } from '../pending.ts'
 import { projectedMap } from '../projected.ts'
 
@@ -19,12 +19,12 @@ export const osdSetRequireMinCompatClient = serviceCommand({
   update: (context, pendings, request, { args: { version, yes_i_really_mean_it: sure = false } }) => {
     const release = releaseOfName(version, context.release)
     if (release === undefined)
-      return answered(request, failed(ERRNO.EINVAL, `version ${version} is not recognized`))
+      return replied(request, failed(ERRNO.EINVAL, `version ${version} is not recognized`))
     const { map } = context.committed.osdmap
     const next = { ...projectedMap(map, pendings.osdmap.inc), crush: nextCrush(map, pendings.osdmap) }
     const needed = minCompatClient(next)
     if (release < needed)
-      return answered(
+      return replied(
         request,
         failed(
           ERRNO.EPERM,
@@ -34,7 +34,7 @@ export const osdSetRequireMinCompatClient = serviceCommand({
       )
     const old = sure ? [] : tooOldSessions(context, release)
     if (old.length > 0)
-      return answered(
+      return replied(
         request,
         failed(
           ERRNO.EPERM,

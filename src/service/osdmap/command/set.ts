@@ -6,7 +6,7 @@ import { upOsdFeatures } from '../../../map/osd-map/up-features.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context, Request, ServicePendings, UpdateResult } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, failed } from '../../reply.ts'
+import { replied, failed } from '../../reply.ts'
 import { changeFlag, flagNamed } from '../flag.ts'
 
 export const osdSet = serviceCommand({
@@ -20,7 +20,7 @@ export const osdSet = serviceCommand({
     if (key === 'pglog_hardlimit') return setHardlimit(context, pendings, request, sure)
     const flag = flagNamed(key, context)
     return flag === undefined
-      ? answered(request, failed(ERRNO.EINVAL, `unrecognized flag '${key}'`))
+      ? replied(request, failed(ERRNO.EINVAL, `unrecognized flag '${key}'`))
       : changeFlag(context, pendings, request, flag, true)
   },
 })
@@ -33,7 +33,7 @@ const setHardlimit = (
 ): UpdateResult => {
   const { map } = context.committed.osdmap
   if (countUpOsds(map) === 0 && !sure)
-    return answered(
+    return replied(
       request,
       failed(
         ERRNO.EPERM,
@@ -43,5 +43,5 @@ const setHardlimit = (
   const needed = FEATURE.OSD_PGLOG_HARDLIMIT
   return sure || (upOsdFeatures(map) & needed) === needed
     ? changeFlag(context, pendings, request, OSDMAP_FLAG.PGLOG_HARDLIMIT, true)
-    : answered(request, failed(ERRNO.EPERM, 'not all up OSDs have OSD_PGLOG_HARDLIMIT feature'))
+    : replied(request, failed(ERRNO.EPERM, 'not all up OSDs have OSD_PGLOG_HARDLIMIT feature'))
 }

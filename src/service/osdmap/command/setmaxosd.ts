@@ -2,7 +2,7 @@
 import { osdExists } from '../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed, prepared } from '../../reply.ts'
+import { replied, done, failed, prepared } from '../../reply.ts'
 import { withInc } from '../pending.ts'
 
 export const osdSetmaxosd = serviceCommand({
@@ -15,13 +15,13 @@ export const osdSetmaxosd = serviceCommand({
     const { map } = context.committed.osdmap
     const limit = context.options.int('mon_max_osd')
     if (newmax > limit)
-      return answered(
+      return replied(
         request,
         failed(ERRNO.ERANGE, `cannot set max_osd to ${newmax} which is > conf.mon_max_osd (${limit})`),
       )
     const used = [...map.osds.keys()].find((osd) => osd >= newmax && osdExists(map, osd))
     if (used !== undefined)
-      return answered(
+      return replied(
         request,
         failed(
           ERRNO.EBUSY,

@@ -1,7 +1,7 @@
 /** `osd unset <flag>`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, failed } from '../../reply.ts'
+import { replied, failed } from '../../reply.ts'
 import { changeFlag, flagNamed } from '../flag.ts'
 
 export const osdUnset = serviceCommand({
@@ -14,7 +14,7 @@ export const osdUnset = serviceCommand({
   update: (context, pendings, request, { args: { key } }) => {
     const flag = flagNamed(key, context)
     return flag === undefined
-      ? answered(request, failed(ERRNO.EINVAL, `unrecognized flag '${key}'`))
+      ? replied(request, failed(ERRNO.EINVAL, `unrecognized flag '${key}'`))
       : changeFlag(context, pendings, request, flag, false)
   },
 })

@@ -5,7 +5,7 @@
  * Source: ceph src/osd/OSDMap.cc OSDMap::summarize_mapping_stats.
  */
 import { jsonFloat, printGeneral } from '../../../base/json.ts'
-import { afterwards, type Work } from '../../../base/work.ts'
+import { mapWorkResult, type Work } from '../../../base/work.ts'
 import { pgKey } from '../../../codec/type/pg-key.ts'
 import { osdIds, osdIsIn, osdIsUp, type OsdMap } from '../../../map/osd-map/osd-map.ts'
 import { placementOf } from '../../../map/osd-map/placement.ts'
@@ -24,10 +24,10 @@ export const osdUtilization = serviceCommand({
     const { map } = committed.osdmap
     return oncePerMap(map, command, () =>
       longReply(
-        afterwards(pgsByOsd(map), (counts) => {
-          const found = utilizationOf(map, counts)
-          if (found === undefined) return output('')
-          const { average, deviation, expected, least, most } = found
+        mapWorkResult(pgsByOsd(map), (counts) => {
+          const utilization = utilizationOf(map, counts)
+          if (utilization === undefined) return output('')
+          const { average, deviation, expected, least, most } = utilization
           const line = (name: string, { osd, pgs }: Load): string =>
             `${name} osd.${osd} with ${pgs} pgs (${printShare(pgs, average)} * mean)\n`
           return formatted(
@@ -74,8 +74,8 @@ const utilizationOf = (map: OsdMap, counts: ReadonlyMap<number, number>): Utiliz
     .map((osd): Load => ({ osd, pgs: counts.get(osd) ?? 0 }))
   const [first] = loads
   if (first === undefined) return undefined
-  const wanted = [...map.pools.values()].reduce((sum, { pgNum, size }) => sum + pgNum * size, 0)
-  const average = Math.fround(wanted / loads.length)
+  const replicaCount = [...map.pools.values()].reduce((sum, { pgNum, size }) => sum + pgNum * size, 0)
+  const average = Math.fround(replicaCount / loads.length)
   const squares = loads.reduce((sum, { pgs }) => {
     const difference = Math.fround(pgs - average)
     return Math.fround(sum + Math.fround(difference * difference))

@@ -19,13 +19,13 @@ export const clientsTooOld = (
   crush: CrushMap,
 ): CommandReply | undefined => {
   const next = { ...projectedMap(committed.osdmap.map, inc), crush }
-  const promised = next.requireMinCompatClient
+  const minCompatSetting = next.requireMinCompatClient
   const needed = minCompatClient(next)
-  return promised !== RELEASE.unknown && needed > promised
+  return minCompatSetting !== RELEASE.unknown && needed > minCompatSetting
     ? failed(
         ERRNO.EINVAL,
         `new crush map requires client version ${releaseName(needed)} ` +
-          `but require_min_compat_client is ${releaseName(promised)}`,
+          `but require_min_compat_client is ${releaseName(minCompatSetting)}`,
       )
     : undefined
 }

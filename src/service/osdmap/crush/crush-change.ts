@@ -5,7 +5,7 @@ import { CrushDraft, type CrushEditError } from '../../../map/crush/draft.ts'
 import { whyNotStorable } from '../../../map/crush/storable.ts'
 import type { CommandReply, Request, ServicePendings, UpdateResult, Context } from '../../contract.ts'
 import { ERRNO, printErrno } from '../../errno.ts'
-import { answered, done, failed, prepared } from '../../reply.ts'
+import { replied, done, failed, prepared } from '../../reply.ts'
 import { nextCrush } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 
@@ -37,7 +37,7 @@ export const proposeCrush = (
   const refusal = draft.hasEmptyName() ? NAME_IS_EMPTY : refuseUnstorable(draft)
   return refusal === undefined
     ? prepared(request, { osdmap: withCrush(pendings.osdmap, draft) }, done(text))
-    : answered(request, refusal)
+    : replied(request, refusal)
 }
 
 export const missingItem = (name: string): CommandReply => failed(ERRNO.ENOENT, `item ${name} does not exist`)
@@ -54,4 +54,4 @@ export const proposeEdit = (
   edit: E.Either<CrushEditError, unknown>,
   text: string,
 ): UpdateResult =>
-  E.isLeft(edit) ? answered(request, crushFailure(edit.left)) : proposeCrush(request, pendings, draft, text)
+  E.isLeft(edit) ? replied(request, crushFailure(edit.left)) : proposeCrush(request, pendings, draft, text)

@@ -30,10 +30,10 @@ export const crushMapRefusal = (
 ): CommandReply | undefined => {
   if (crush.rules.some((rule, id) => rule !== undefined && rule.ruleset !== id))
     return failed(ERRNO.EINVAL, 'crush maps with ruleset != ruleid are no longer allowed')
-  const wrongRule = poolRuleFault(context.committed.osdmap.map, crush)
+  const ruleError = poolRuleFault(context.committed.osdmap.map, crush)
   return (
     clientsTooOld(context, pendings, crush) ??
-    (wrongRule === undefined ? undefined : failed(ERRNO.EINVAL, wrongRule)) ??
+    (ruleError === undefined ? undefined : failed(ERRNO.EINVAL, ruleError)) ??
     smokeTest(context, crush) ??
     refuseUnstorable(crush)
   )
@@ -63,6 +63,6 @@ const smokeTest = ({ options }: Context, crush: CrushMap): CommandReply | undefi
   // The option disables only this check. The others are cheap, and without them a bad map could stop every monitor.
   if (options.bool('mon_osd_crush_smoke_test') && !mapsInTime(crush))
     return failedWith(ERRNO.ETIMEDOUT, `timed out during smoke test (${seconds} seconds)`)
-  const endless = hierarchyFault(crush)
-  return endless === undefined ? undefined : failedWith(ERRNO.EUCLEAN, endless)
+  const hierarchyError = hierarchyFault(crush)
+  return hierarchyError === undefined ? undefined : failedWith(ERRNO.EUCLEAN, hierarchyError)
 }

@@ -19,7 +19,7 @@ export interface RuleStart {
 }
 
 /** Arguments of a simple rule; an omitted one is undefined or empty. */
-export interface RuleWords {
+export interface RuleArgs {
   readonly root?: string | undefined
   readonly type?: string | undefined
   readonly class?: string | undefined
@@ -33,19 +33,19 @@ export const refuseMoreRules = (draft: CrushDraft): CommandReply | undefined =>
     : failed(ERRNO.ENOSPC, 'the CRUSH map has as many rules as it can hold: remove one that no pool uses')
 
 /** The root, failure domain and mode that the arguments name. */
-export const ruleStart = (draft: CrushDraft, args: RuleWords): E.Either<CommandReply, RuleStart> => {
-  const { root: rootName = '', type: typeName = '', class: className = '', mode: asked = '' } = args
+export const ruleStart = (draft: CrushDraft, args: RuleArgs): E.Either<CommandReply, RuleStart> => {
+  const { root: rootName = '', type: typeName = '', class: className = '', mode: requestedMode = '' } = args
   const full = refuseMoreRules(draft)
   if (full !== undefined) return E.left(full)
   const root = draft.idOfName(rootName)
   if (root === undefined) return E.left(failed(ERRNO.ENOENT, `root item ${rootName} does not exist`))
   const type = typeName === '' ? 0 : [...draft.typeNames].find(([, known]) => known === typeName)?.[0]
   if (type === undefined) return E.left(failed(ERRNO.EINVAL, `unknown type ${typeName}`))
-  const taken = className === '' ? E.right(root) : shadowOf(draft, root, rootName, className)
-  if (E.isLeft(taken)) return taken
-  const mode = asked === '' ? 'firstn' : asked
+  const takeItem = className === '' ? E.right(root) : shadowOf(draft, root, rootName, className)
+  if (E.isLeft(takeItem)) return takeItem
+  const mode = requestedMode === '' ? 'firstn' : requestedMode
   return mode === 'firstn' || mode === 'indep'
-    ? E.right({ root: taken.right, failureDomain: type, mode })
+    ? E.right({ root: takeItem.right, failureDomain: type, mode })
     : E.left(failed(ERRNO.EINVAL, `unknown mode ${mode}`))
 }
 

@@ -9,21 +9,21 @@ interface ListedOsds {
   /** Whether the list is a wildcard for all OSDs, such as `any`. */
   readonly isAll: boolean
   /** An error message for each id that is not an OSD of the map. */
-  readonly complaints: readonly string[]
+  readonly errors: readonly string[]
 }
 
 export const listedOsds = (context: Context, ids: readonly string[]): ListedOsds => {
   const { map } = context.committed.osdmap
-  if (isEveryOsd(ids)) return { osds: osdIds(map), isAll: true, complaints: [] }
+  if (isEveryOsd(ids)) return { osds: osdIds(map), isAll: true, errors: [] }
   const osds: number[] = []
-  const complaints: string[] = []
+  const errors: string[] = []
   for (const id of ids) {
     const osd = readOsdId(id)
-    if (E.isLeft(osd)) complaints.push(`${osd.left}, unable to parse osd id:"${id}". `)
-    else if (!osdExists(map, osd.right)) complaints.push(`osd.${osd.right} does not exist. `)
+    if (E.isLeft(osd)) errors.push(`${osd.left}, unable to parse osd id:"${id}". `)
+    else if (!osdExists(map, osd.right)) errors.push(`osd.${osd.right} does not exist. `)
     else osds.push(osd.right)
   }
-  return { osds, isAll: false, complaints }
+  return { osds, isAll: false, errors }
 }
 
 /** `0,2,5`. */

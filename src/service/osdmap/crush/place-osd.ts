@@ -10,7 +10,7 @@ import { storedWeight } from '../../../map/crush/reweight.ts'
 import { osdExists } from '../../../map/osd-map/osd-map.ts'
 import type { Command, Context, Request, ServicePendings, UpdateResult } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed } from '../../reply.ts'
+import { replied, done, failed } from '../../reply.ts'
 import { crushDraft, crushFailure, proposeCrush } from './crush-change.ts'
 
 interface PlaceArgs {
@@ -20,7 +20,7 @@ interface PlaceArgs {
 }
 
 /** An OSD, its new location, and the map to edit. */
-interface Placing {
+interface PlacementEdit {
   readonly context: Context
   readonly pendings: ServicePendings
   readonly request: Request
@@ -28,45 +28,45 @@ interface Placing {
   readonly id: number
   readonly name: string
   /** The weight as the client gave it; `weight` is the stored form. */
-  readonly given: number
+  readonly givenWeight: number
   readonly weight: number
   readonly location: CrushLocation
 }
 
 /** An update that places an existing OSD; `missing` builds the error message for an unknown OSD. */
 export const placeOsd =
-  (place: (placing: Placing) => UpdateResult, missing = missingBeforeCrush) =>
+  (place: (edit: PlacementEdit) => UpdateResult, missing = missingOsdText) =>
   (
     context: Context,
     pendings: ServicePendings,
     request: Request,
-    { args: { id, weight: given, args } }: Command<PlaceArgs>,
+    { args: { id, weight: givenWeight, args } }: Command<PlaceArgs>,
   ): UpdateResult => {
     const name = `osd.${id}`
     if (!osdExists(context.committed.osdmap.map, id))
-      return answered(request, failed(ERRNO.ENOENT, missing(name)))
+      return replied(request, failed(ERRNO.ENOENT, missing(name)))
     const draft = crushDraft(context, pendings)
-    const weight = storedWeight(given)
+    const weight = storedWeight(givenWeight)
     const location = parseLocation(args)
-    return place({ context, pendings, request, draft, id, name, given, weight, location })
+    return place({ context, pendings, request, draft, id, name, givenWeight, weight, location })
   }
 
-const missingBeforeCrush = (name: string): string =>
+const missingOsdText = (name: string): string =>
   `${name} does not exist. Create it before updating the crush map`
 
-export const describePlacing = ({ id, name, given, location }: Placing): string =>
-  `item id ${id} name '${name}' weight ${printGeneral(given)} at location ${printCrushLocation(location)}`
+export const describePlacementEdit = ({ id, name, givenWeight, location }: PlacementEdit): string =>
+  `item id ${id} name '${name}' weight ${printGeneral(givenWeight)} at location ${printCrushLocation(location)}`
 
 /** Finishes `set` and `add`; `changed` is the edit's error, or whether the edit changed the map. */
-export const settle = (
-  placing: Placing,
+export const finishPlacementEdit = (
+  edit: PlacementEdit,
   action: string,
   changed: E.Either<CrushEditError, boolean>,
 ): UpdateResult => {
-  const { pendings, request, draft } = placing
-  if (E.isLeft(changed)) return answered(request, crushFailure(changed.left))
-  const text = `${action} ${describePlacing(placing)}`
+  const { pendings, request, draft } = edit
+  if (E.isLeft(changed)) return replied(request, crushFailure(changed.left))
+  const text = `${action} ${describePlacementEdit(edit)}`
   return changed.right || pendings.osdmap.crush !== undefined
     ? proposeCrush(request, pendings, draft, `${text} to crush map`)
-    : answered(request, done(`${text}: no change`))
+    : replied(request, done(`${text}: no change`))
 }

@@ -7,7 +7,7 @@ import { withEntry } from '../../../base/ordered.ts'
 import { removeItem, removeItemUnder } from '../../../map/crush/remove.ts'
 import type { Command, Context, Request, ServicePendings, UpdateResult } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed, prepared } from '../../reply.ts'
+import { replied, done, failed, prepared } from '../../reply.ts'
 import { withInc } from '../pending.ts'
 import { crushDraft, crushFailure, withCrush } from './crush-change.ts'
 
@@ -27,10 +27,10 @@ export const removeNamed =
   ): UpdateResult => {
     const draft = crushDraft(context, pendings)
     const id = draft.idOfName(name)
-    if (id === undefined) return answered(request, done(`device '${name}' does not appear in the crush map`))
+    if (id === undefined) return replied(request, done(`device '${name}' does not appear in the crush map`))
     const above = ancestor === undefined ? undefined : draft.idOfName(ancestor)
     if (ancestor !== undefined && above === undefined)
-      return answered(
+      return replied(
         request,
         failed(ERRNO.ENOENT, `ancestor item '${ancestor}' does not appear in the crush map`),
       )
@@ -39,7 +39,7 @@ export const removeNamed =
         ? removeItemUnder(draft, id, above, unlinkOnly)
         : removeItem(draft, id, unlinkOnly)
     if (E.isLeft(removed))
-      return answered(
+      return replied(
         request,
         removed.left === 'ENOENT'
           ? done(`item ${id} does not appear in that position`)

@@ -4,9 +4,9 @@ import { addSimpleRule, ANY_SIZE } from '../../../map/crush/rule-edit.ts'
 import { POOL_TYPE } from '../../../map/osd-map/constant.ts'
 import { SINCE } from '../../../map/release-rule.ts'
 import type { Command, Context, Request, ServicePendings } from '../../contract.ts'
-import { answered, done, prepared } from '../../reply.ts'
+import { replied, done, prepared } from '../../reply.ts'
 import { crushDraft, proposeCrush } from './crush-change.ts'
-import { ruleIdOfName, type RuleWords, ruleStart } from './crush-rule-start.ts'
+import { ruleIdOfName, type RuleArgs, ruleStart } from './crush-rule-start.ts'
 import type { CommandUpdate } from '../../command.ts'
 
 /** Adds the rule unless one with its name exists. */
@@ -14,11 +14,11 @@ export const addReplicatedRule = (
   context: Context,
   pendings: ServicePendings,
   request: Request,
-  { args }: Command<RuleWords & { readonly name: string }>,
+  { args }: Command<RuleArgs & { readonly name: string }>,
 ): CommandUpdate => {
   const { name } = args
   const exists = done(`rule ${name} already exists`)
-  if (ruleIdOfName(context.committed.osdmap.map.crush, name) !== undefined) return answered(request, exists)
+  if (ruleIdOfName(context.committed.osdmap.map.crush, name) !== undefined) return replied(request, exists)
   const draft = crushDraft(context, pendings)
   if (ruleIdOfName(draft, name) !== undefined) return prepared(request, { osdmap: pendings.osdmap }, exists)
   const start = ruleStart(draft, args)

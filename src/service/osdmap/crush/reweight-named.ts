@@ -3,7 +3,7 @@ import { printGeneral } from '../../../base/json.ts'
 import { reweightItem, reweightSubtree, storedWeight } from '../../../map/crush/reweight.ts'
 import type { Command, Context, Request, ServicePendings, UpdateResult } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, failed } from '../../reply.ts'
+import { replied, failed } from '../../reply.ts'
 import { crushDraft, proposeEdit } from './crush-change.ts'
 
 interface ReweightArgs {
@@ -29,9 +29,9 @@ export const reweightNamed =
     const draft = crushDraft(context, pendings)
     const id = draft.idOfName(name)
     if (id === undefined)
-      return answered(request, failed(ERRNO.ENOENT, `device '${name}' does not appear in the crush map`))
+      return replied(request, failed(ERRNO.ENOENT, `device '${name}' does not appear in the crush map`))
     if (id >= 0 !== (kind === 'device'))
-      return answered(request, failed(ERRNO.EINVAL, `device '${name}' is not a ${place} in the crush map`))
+      return replied(request, failed(ERRNO.EINVAL, `device '${name}' is not a ${place} in the crush map`))
     const weightSets = context.options.bool('osd_crush_update_weight_set')
     const changed = change(draft, id, storedWeight(weight), weightSets)
     const text = `reweighted ${noun} id ${id} name '${name}' to ${printGeneral(weight)} in crush map`

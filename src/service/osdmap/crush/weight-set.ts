@@ -6,7 +6,7 @@ import { createWeightSet, positionsOf, setWeightsInSet } from '../../../map/crus
 import { poolIdOfName } from '../../../map/osd-map/osd-map.ts'
 import type { CommandReply, Context, Request, ServicePendings, UpdateResult } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed } from '../../reply.ts'
+import { replied, done, failed } from '../../reply.ts'
 import { crushDraft, proposeCrush } from './crush-change.ts'
 
 /** Id of the pool called `name`, which is also the id of its weight set. */
@@ -16,7 +16,7 @@ export const poolOfSet = ({ committed }: Context, name: string): E.Either<Comman
 }
 
 /** Weight sets work only with straw2 buckets. Returns the error reply if the map has another kind; otherwise undefined. */
-export const noWeightSets = (draft: CrushDraft): CommandReply | undefined =>
+export const checkWeightSetSupport = (draft: CrushDraft): CommandReply | undefined =>
   draft.buckets.some((bucket) => bucket !== undefined && bucket.alg !== 'straw2')
     ? failed(ERRNO.EPERM, 'crush map contains one or more bucket(s) that are not straw2')
     : undefined
@@ -34,7 +34,7 @@ export const proposeWeightSet = (
   draft: CrushDraft,
   { set, positions, exists }: NewWeightSet,
 ): UpdateResult => {
-  if (draft.chooseArgs.has(set)) return answered(request, done(exists))
+  if (draft.chooseArgs.has(set)) return replied(request, done(exists))
   createWeightSet(draft, set, positions)
   return proposeCrush(request, pendings, draft)
 }
@@ -55,7 +55,7 @@ const INT_MIN = -0x8000_0000
 const INT_MAX = 0x7fff_ffff
 
 // Units: 1.0 is 0x10000; fractions are truncated. A value outside the range of a C int becomes INT_MIN.
-const stored = (weight: number): number => {
+const fixedPointWeight = (weight: number): number => {
   const units = Math.trunc(weight * 0x10000)
   return (units < INT_MIN || units > INT_MAX ? INT_MIN : units) >>> 0
 }
@@ -68,18 +68,18 @@ export const reweightInSet = (
   args: Map<number, ChooseArg>,
   { item, weight }: { readonly item: string; readonly weight: readonly number[] },
 ): UpdateResult => {
-  const refuse = (text: string): UpdateResult => answered(request, failed(ERRNO.ENOENT, text))
+  const refuse = (text: string): UpdateResult => replied(request, failed(ERRNO.ENOENT, text))
   const id = draft.idOfName(item)
   if (id === undefined) return refuse(`item '${item}' does not exist`)
   const missing = `item ${id} not found in crush map`
-  if (weight.length !== positionsOf(args)) return refuse(wrongCount(draft, weight.length) + missing)
-  if (draft.holdersOf(id).length === 0) return refuse(missing)
-  setWeightsInSet(draft, args, id, weight.map(stored))
+  if (weight.length !== positionsOf(args)) return refuse(wrongCountText(draft, weight.length) + missing)
+  if (draft.parentsOf(id).length === 0) return refuse(missing)
+  setWeightsInSet(draft, args, id, weight.map(fixedPointWeight))
   return proposeCrush(request, pendings, draft)
 }
 
 // Ceph repeats the message for every bucket.
-const wrongCount = ({ buckets }: CrushDraft, count: number): string =>
+const wrongCountText = ({ buckets }: CrushDraft, count: number): string =>
   buckets
     .flatMap((bucket) =>
       bucket === undefined ? [] : [`weight_set_positions != ${count} for bucket ${bucket.id}`],

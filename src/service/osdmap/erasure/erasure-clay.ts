@@ -6,7 +6,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { SINCE } from '../../../map/release-rule.ts'
 import type { ErasureCode, Plugin } from './erasure-code.ts'
-import { chunkComplaints, type Profile, type ProfileReader } from './profile-reader.ts'
+import { chunkCountErrors, type Profile, type ProfileReader } from './profile-reader.ts'
 
 interface Scalar {
   readonly techniques: readonly string[]
@@ -29,7 +29,7 @@ const SCALARS: ReadonlyMap<string, Scalar> = new Map([
 // The limit includes the chunks that pad the last layer.
 const CHUNKS_MAX = 254
 
-const given = (profile: Profile, name: string, fallback: string): string => {
+const fieldOr = (profile: Profile, name: string, fallback: string): string => {
   const value = profile.get(name) ?? ''
   return value === '' ? fallback : value
 }
@@ -37,27 +37,27 @@ const given = (profile: Profile, name: string, fallback: string): string => {
 export const clay: Plugin = (reader, load, release) => {
   const { profile } = reader
   const [k, m] = [reader.int('k', '4'), reader.int('m', '2')]
-  reader.complain(...chunkComplaints(k, m))
+  reader.addErrors(...chunkCountErrors(k, m))
   const d = reader.int('d', String(k + m - 1))
   const scalar = scalarProfile(reader)
-  if (scalar === undefined) return reader.refused()
-  const [least, blank] = release >= SINCE.clayRepairsFromMore ? [k + 1, ''] : [k, ' ']
-  if (d < least || d > k + m - 1)
-    reader.complain(`value of d ${d} must be within [${blank}${least},${k + m - 1}]`)
-  if (reader.hasComplaints) return reader.refused()
+  if (scalar === undefined) return reader.failure()
+  const [minD, blank] = release >= SINCE.clayDAboveK ? [k + 1, ''] : [k, ' ']
+  if (d < minD || d > k + m - 1)
+    reader.addErrors(`value of d ${d} must be within [${blank}${minD},${k + m - 1}]`)
+  if (reader.hasErrors) return reader.failure()
   const perLayer = d - k + 1
   const layers = Math.ceil((k + m) / perLayer)
-  const filling = layers * perLayer - (k + m)
-  if (k + m + filling > CHUNKS_MAX) return reader.refused()
+  const paddingChunks = layers * perLayer - (k + m)
+  if (k + m + paddingChunks > CHUNKS_MAX) return reader.failure()
   reader.readRule()
-  const whole = load(new Map([...scalar, ['k', String(k + filling)], ['m', String(m)]]))
-  if (E.isLeft(whole)) return whole
-  const pair = load(new Map([...scalar, ['k', '2'], ['m', '2']]))
-  if (E.isLeft(pair)) return pair
-  const alignment = alignmentOf(perLayer, layers, k, pair.right)
+  const layerCode = load(new Map([...scalar, ['k', String(k + paddingChunks)], ['m', String(m)]]))
+  if (E.isLeft(layerCode)) return layerCode
+  const pairCode = load(new Map([...scalar, ['k', '2'], ['m', '2']]))
+  if (E.isLeft(pairCode)) return pairCode
+  const alignment = alignmentOf(perLayer, layers, k, pairCode.right)
   if (alignment === 0) {
-    reader.complain(`k=${k} m=${m} d=${d} gives too many sub-chunks`)
-    return reader.refused()
+    reader.addErrors(`k=${k} m=${m} d=${d} gives too many sub-chunks`)
+    return reader.failure()
   }
   return E.right({
     profile,
@@ -69,15 +69,15 @@ export const clay: Plugin = (reader, load, release) => {
 
 /** The plugin that encodes the layers, and its technique; undefined after an error. */
 const scalarProfile = (reader: ProfileReader): Profile | undefined => {
-  const plugin = given(reader.profile, 'scalar_mds', 'jerasure')
+  const plugin = fieldOr(reader.profile, 'scalar_mds', 'jerasure')
   const scalar = SCALARS.get(plugin)
   if (scalar === undefined) {
-    reader.complain("scalar_mds is not currently supported, use one of 'jerasure', 'isa', 'shec'")
+    reader.addErrors("scalar_mds is not currently supported, use one of 'jerasure', 'isa', 'shec'")
     return undefined
   }
-  const technique = given(reader.profile, 'technique', scalar.techniques[0] ?? '')
+  const technique = fieldOr(reader.profile, 'technique', scalar.techniques[0] ?? '')
   if (!scalar.techniques.includes(technique)) {
-    reader.complain(`technique ${technique}is not currently supported, use one of${scalar.choice}`)
+    reader.addErrors(`technique ${technique}is not currently supported, use one of${scalar.choice}`)
     return undefined
   }
   return new Map([
@@ -93,8 +93,8 @@ const scalarProfile = (reader: ProfileReader): Profile | undefined => {
  *
  * Differs (safe): a clay erasure code profile whose sub-chunk count overflows 32 bits to 0 is refused; Ceph crashes.
  */
-const alignmentOf = (perLayer: number, layers: number, k: number, pair: ErasureCode): number => {
+const alignmentOf = (perLayer: number, layers: number, k: number, pairCode: ErasureCode): number => {
   let parts = 1
   for (let layer = 0; layer < layers; layer++) parts = Math.imul(parts, perLayer)
-  return Math.imul(Math.imul(parts, k), pair.chunkBytes(1)) >>> 0
+  return Math.imul(Math.imul(parts, k), pairCode.chunkBytes(1)) >>> 0
 }

@@ -36,10 +36,14 @@ export interface RuleStep {
   readonly count: number
 }
 
-type Loaded = E.Either<CommandReply, ErasureCode>
+type LoadResult = E.Either<CommandReply, ErasureCode>
 
 /** Reads a profile; `load` is for plugins that use other plugins. */
-export type Plugin = (reader: ProfileReader, load: (profile: Profile) => Loaded, release: number) => Loaded
+export type Plugin = (
+  reader: ProfileReader,
+  load: (profile: Profile) => LoadResult,
+  release: number,
+) => LoadResult
 
 const PLUGINS: ReadonlyMap<string, Plugin> = new Map([
   ['jerasure', jerasure],
@@ -60,15 +64,18 @@ export const isKnownPlugin = (name: string): boolean => PLUGINS.has(successorOf(
  *
  * Errors: the plugin's error message; an unknown plugin.
  */
-export const loadErasureCode = (asked: Profile, context: Pick<Context, 'options' | 'release'>): Loaded => {
-  const name = asked.get('plugin') ?? ''
+export const loadErasureCode = (
+  requested: Profile,
+  context: Pick<Context, 'options' | 'release'>,
+): LoadResult => {
+  const name = requested.get('plugin') ?? ''
   const plugin = PLUGINS.get(successorOf(name) ?? name)
   return plugin === undefined
     ? E.left(failed(ERRNO.EIO, noSuchPlugin(context.options.string('erasure_code_dir'), name)))
-    : plugin(new ProfileReader(asked), (profile) => loadErasureCode(profile, context), context.release)
+    : plugin(new ProfileReader(requested), (profile) => loadErasureCode(profile, context), context.release)
 }
 
-const noSuchPlugin = (folder: string, plugin: string): string => {
-  const file = `${folder}/libec_${plugin}.so`
+const noSuchPlugin = (directory: string, plugin: string): string => {
+  const file = `${directory}/libec_${plugin}.so`
   return `load dlopen(${file}): ${file}: cannot open shared object file: No such file or directory`
 }

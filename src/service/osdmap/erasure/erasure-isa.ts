@@ -2,12 +2,12 @@
 import { SINCE } from '../../../map/release-rule.ts'
 import { ERRNO } from '../../errno.ts'
 import type { Plugin } from './erasure-code.ts'
-import { codeOfTechnique, type Numbers, type Technique } from './technique.ts'
+import { codeOfTechnique, type NumericFields, type Technique } from './technique.ts'
 
 // EC_ISA_ADDRESS_ALIGNMENT.
 const ALIGNMENT_BYTES = 32
 
-const of = (numbers: Numbers, name: string): number => numbers.get(name) ?? 0
+const field = (numbers: NumericFields, name: string): number => numbers.get(name) ?? 0
 
 const base = {
   defaults: [
@@ -15,8 +15,8 @@ const base = {
     ['m', '3'],
   ],
   hasChunkAlignment: false,
-  chunkBytes: (numbers: Numbers, objectBytes: number) => {
-    const chunk = Math.ceil(objectBytes / of(numbers, 'k'))
+  chunkBytes: (numbers: NumericFields, objectBytes: number) => {
+    const chunk = Math.ceil(objectBytes / field(numbers, 'k'))
     return Math.ceil(chunk / ALIGNMENT_BYTES) * ALIGNMENT_BYTES
   },
 } as const
@@ -24,8 +24,8 @@ const base = {
 // Beyond these limits some losses cannot be repaired.
 const VANDERMONDE_MAX = { k: 32, m: 4, kWithFour: 21 } as const
 
-const vandermondeComplaints = (numbers: Numbers): readonly string[] => {
-  const [k, m] = [of(numbers, 'k'), of(numbers, 'm')]
+const vandermondeErrors = (numbers: NumericFields): readonly string[] => {
+  const [k, m] = [field(numbers, 'k'), field(numbers, 'm')]
   return [
     ...(k > VANDERMONDE_MAX.k ? [`Vandermonde: m=${m} should be less/equal than 32 : revert to k=32`] : []),
     ...(m > VANDERMONDE_MAX.m
@@ -38,18 +38,18 @@ const vandermondeComplaints = (numbers: Numbers): readonly string[] => {
 }
 
 const TECHNIQUES: ReadonlyMap<string, Technique> = new Map<string, Technique>([
-  ['reed_sol_van', { ...base, complaints: vandermondeComplaints }],
-  ['cauchy', { ...base, complaints: () => [] }],
+  ['reed_sol_van', { ...base, errors: vandermondeErrors }],
+  ['cauchy', { ...base, errors: () => [] }],
 ])
 
 const CODING_MAX = 32
 
 const withCodingLimit = (technique: Technique): Technique => ({
   ...technique,
-  complaints: (numbers) =>
-    of(numbers, 'm') > CODING_MAX
-      ? [`isa: m=${of(numbers, 'm')} should be less/equal than ${CODING_MAX} : revert to m=${CODING_MAX}`]
-      : technique.complaints(numbers),
+  errors: (numbers) =>
+    field(numbers, 'm') > CODING_MAX
+      ? [`isa: m=${field(numbers, 'm')} should be less/equal than ${CODING_MAX} : revert to m=${CODING_MAX}`]
+      : technique.errors(numbers),
 })
 
 export const isa: Plugin = (reader, _load, release) => {
@@ -58,8 +58,8 @@ export const isa: Plugin = (reader, _load, release) => {
   const technique = TECHNIQUES.get(name)
   if (technique !== undefined)
     return codeOfTechnique(reader, release >= SINCE.shardLimits ? withCodingLimit(technique) : technique)
-  reader.complain(
+  reader.addErrors(
     `technique=${name} is not a valid coding technique.  Choose one of the following: reed_sol_van,cauchy`,
   )
-  return reader.refused(ERRNO.ENOENT)
+  return reader.failure(ERRNO.ENOENT)
 }

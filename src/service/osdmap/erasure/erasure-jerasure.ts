@@ -5,22 +5,22 @@
  */
 import { ERRNO } from '../../errno.ts'
 import type { Plugin } from './erasure-code.ts'
-import { codeOfTechnique, type Numbers, type Technique } from './technique.ts'
+import { codeOfTechnique, type NumericFields, type Technique } from './technique.ts'
 
 // LARGEST_VECTOR_WORDSIZE and sizeof(int).
 const VECTOR_BYTES = 16
 const INT_BYTES = 4
 
-const of = (numbers: Numbers, name: string): number => numbers.get(name) ?? 0
+const field = (numbers: NumericFields, name: string): number => numbers.get(name) ?? 0
 
 const padded = (bytes: number, alignment: number): number => Math.ceil(bytes / alignment) * alignment
 
 /** A word consists of `w` packets of `packetBytes` bytes. */
 const chunkBytes =
-  (packetBytes: (numbers: Numbers) => number): Technique['chunkBytes'] =>
+  (packetBytes: (numbers: NumericFields) => number): Technique['chunkBytes'] =>
   (numbers, objectBytes, perChunk) => {
-    const k = of(numbers, 'k')
-    const word = of(numbers, 'w') * packetBytes(numbers)
+    const k = field(numbers, 'k')
+    const word = field(numbers, 'w') * packetBytes(numbers)
     if (perChunk) {
       const alignment = packetBytes(numbers) === 1 ? word * VECTOR_BYTES : padded(word, VECTOR_BYTES)
       return padded(Math.ceil(objectBytes / k), alignment)
@@ -36,49 +36,53 @@ const defaults = (k: number, m: number, w: number): readonly (readonly [string, 
 ]
 const PACKET = ['packetsize', '2048'] as const
 
-const wordComplaint = (who: string, end: string, numbers: Numbers): readonly string[] => {
-  const w = of(numbers, 'w')
-  return [8, 16, 32].includes(w) ? [] : [`${who}: w=${w} must be one of {8, 16, 32} : revert to ${end}`]
+const wordSizeErrors = (techniqueName: string, end: string, numbers: NumericFields): readonly string[] => {
+  const w = field(numbers, 'w')
+  return [8, 16, 32].includes(w)
+    ? []
+    : [`${techniqueName}: w=${w} must be one of {8, 16, 32} : revert to ${end}`]
 }
 
 const reedSolomon: Technique = {
   defaults: defaults(7, 3, 8),
   hasChunkAlignment: true,
-  complaints: (numbers) => wordComplaint('ReedSolomonVandermonde', '8', numbers),
+  errors: (numbers) => wordSizeErrors('ReedSolomonVandermonde', '8', numbers),
   chunkBytes: chunkBytes(() => 1),
 }
 
 const raid6: Technique = {
   defaults: defaults(7, 2, 8),
   hasChunkAlignment: false,
-  complaints: (numbers) => {
-    const m = of(numbers, 'm')
+  errors: (numbers) => {
+    const m = field(numbers, 'm')
     return [
       ...(m === 2 ? [] : [`ReedSolomonRAID6: m=${m} must be 2 for RAID6: revert to 2`]),
-      ...wordComplaint('ReedSolomonRAID6', '8 ', numbers),
+      ...wordSizeErrors('ReedSolomonRAID6', '8 ', numbers),
     ]
   },
   chunkBytes: chunkBytes(() => 1),
 }
 
-const packetBytes = (numbers: Numbers): number => of(numbers, 'packetsize')
+const packetBytes = (numbers: NumericFields): number => field(numbers, 'packetsize')
 
 // Differs (safe): invalid `w` and `packetsize` in a jerasure cauchy erasure code profile are refused; Ceph crashes.
 const WORD_MAX = 32
 
 // Each chunk needs its own value of a w-bit word: k + m in all. The precomputed matrices of cauchy_good for two coding chunks need
 // only k + 1. Source: jerasure src/cauchy.c cauchy_original_coding_matrix, cbest_max_k.
-const wordValuesNeeded = (numbers: Numbers, hasPrecomputed: boolean): number =>
-  of(numbers, 'k') + (hasPrecomputed && of(numbers, 'm') === 2 ? 1 : of(numbers, 'm'))
+const wordValuesNeeded = (numbers: NumericFields, hasPrecomputed: boolean): number =>
+  field(numbers, 'k') + (hasPrecomputed && field(numbers, 'm') === 2 ? 1 : field(numbers, 'm'))
 
 const cauchy = (hasPrecomputed: boolean): Technique => ({
   defaults: [...defaults(7, 3, 8), PACKET],
   hasChunkAlignment: true,
-  complaints: (numbers) => [
-    ...(of(numbers, 'w') >= 1 && of(numbers, 'w') <= WORD_MAX ? [] : [`w must be between 1 and ${WORD_MAX}`]),
+  errors: (numbers) => [
+    ...(field(numbers, 'w') >= 1 && field(numbers, 'w') <= WORD_MAX
+      ? []
+      : [`w must be between 1 and ${WORD_MAX}`]),
     ...(packetBytes(numbers) >= 1 ? [] : ['packetsize must be >= 1']),
-    ...(of(numbers, 'w') >= 1 && wordValuesNeeded(numbers, hasPrecomputed) > 2 ** of(numbers, 'w')
-      ? [`w=${of(numbers, 'w')} is too small for k=${of(numbers, 'k')} and m=${of(numbers, 'm')}`]
+    ...(field(numbers, 'w') >= 1 && wordValuesNeeded(numbers, hasPrecomputed) > 2 ** field(numbers, 'w')
+      ? [`w=${field(numbers, 'w')} is too small for k=${field(numbers, 'k')} and m=${field(numbers, 'm')}`]
       : []),
   ],
   chunkBytes: chunkBytes(packetBytes),
@@ -92,17 +96,17 @@ const isPrime = (n: number): boolean => {
 /** One of the liberation codes. `first` returns the errors that come before the others. */
 const liberation = (
   w: number,
-  wordComplaints: (w: number) => readonly string[],
-  first: (numbers: Numbers) => readonly string[] = () => [],
+  checkWordSize: (w: number) => readonly string[],
+  first: (numbers: NumericFields) => readonly string[] = () => [],
 ): Technique => ({
   defaults: [...defaults(2, 2, w), PACKET],
   hasChunkAlignment: false,
-  complaints: (numbers) => {
-    const [k, width, packet] = [of(numbers, 'k'), of(numbers, 'w'), packetBytes(numbers)]
+  errors: (numbers) => {
+    const [k, width, packet] = [field(numbers, 'k'), field(numbers, 'w'), packetBytes(numbers)]
     return [
       ...first(numbers),
       ...(k > width ? [`k=${k} must be less than or equal to w=${width}`] : []),
-      ...wordComplaints(width),
+      ...checkWordSize(width),
       ...(packet <= 0 ? [`packetsize=${packet} must be set`] : []),
       ...(packet % INT_BYTES === 0
         ? []
@@ -113,14 +117,14 @@ const liberation = (
 })
 
 // w=7 breaks the rule that w+1 is prime, but is accepted for compatibility with old data.
-const blaumRothWord = (w: number): readonly string[] =>
+const blaumRothWordErrors = (w: number): readonly string[] =>
   w === 7 || (w > 2 && isPrime(w + 1)) ? [] : [`w=${w} must be greater than two and w+1 must be prime`]
 
-const liberationWord = (w: number): readonly string[] =>
+const liberationWordErrors = (w: number): readonly string[] =>
   w > 2 && isPrime(w) ? [] : [`w=${w} must be greater than two and be prime`]
 
-const liber8tionFirst = (numbers: Numbers): readonly string[] => {
-  const [m, w] = [of(numbers, 'm'), of(numbers, 'w')]
+const liber8tionErrors = (numbers: NumericFields): readonly string[] => {
+  const [m, w] = [field(numbers, 'm'), field(numbers, 'w')]
   return [
     ...(m === 2 ? [] : [`liber8tion: m=${m} must be 2 for liber8tion: revert to 2`]),
     ...(w === 8 ? [] : [`liber8tion: w=${w} must be 8 for liber8tion: revert to 8`]),
@@ -132,9 +136,9 @@ const TECHNIQUES: ReadonlyMap<string, Technique> = new Map([
   ['reed_sol_r6_op', raid6],
   ['cauchy_orig', cauchy(false)],
   ['cauchy_good', cauchy(true)],
-  ['liberation', liberation(7, liberationWord)],
-  ['blaum_roth', liberation(7, blaumRothWord)],
-  ['liber8tion', liberation(8, () => [], liber8tionFirst)],
+  ['liberation', liberation(7, liberationWordErrors)],
+  ['blaum_roth', liberation(7, blaumRothWordErrors)],
+  ['liber8tion', liberation(8, () => [], liber8tionErrors)],
 ])
 
 export const jerasure: Plugin = (reader) => {
@@ -142,16 +146,16 @@ export const jerasure: Plugin = (reader) => {
   const technique = TECHNIQUES.get(name)
   if (technique !== undefined)
     return codeOfTechnique(reader, technique, (chunks) =>
-      mappingComplaints(reader.profile.get('mapping') ?? '', chunks),
+      mappingErrors(reader.profile.get('mapping') ?? '', chunks),
     )
-  reader.complain(
+  reader.addErrors(
     `technique=${name} is not a valid coding technique.  Choose one of the following: ${[...TECHNIQUES.keys()].join(', ')}`,
   )
-  return reader.refused(ERRNO.ENOENT)
+  return reader.failure(ERRNO.ENOENT)
 }
 
 /** The error if `mapping` is set and its length is not `chunks`. `repeated`: how many times the plugin has read the mapping. */
-export const mappingComplaints = (mapping: string, chunks: number, repeated = 1): readonly string[] => {
+export const mappingErrors = (mapping: string, chunks: number, repeated = 1): readonly string[] => {
   const mapped = mapping.length * repeated
   return mapped === 0 || mapped === chunks
     ? []

@@ -15,18 +15,18 @@ import { LRC_ERROR } from './lrc-error.ts'
 import { ruleStepsOf } from './lrc-rule-step.ts'
 import { CHUNKS_MAX, printProfile, type ProfileReader } from './profile-reader.ts'
 
-const LEFT_OUT = -1
-const GENERATED = ['mapping', 'layers', 'crush-steps'] as const
+const UNSET = -1
+const GENERATED_FIELDS = ['mapping', 'layers', 'crush-steps'] as const
 
 type Refused = E.Either<CommandReply, never>
 
 export const lrc: Plugin = (reader, load) => {
-  const made = readNumbers(reader)
-  if (E.isLeft(made)) return made
+  const defaultSteps = expandKml(reader)
+  if (E.isLeft(defaultSteps)) return defaultSteps
   const { profile } = reader
   reader.text('crush-root', 'default')
   reader.text('crush-device-class', '')
-  const steps = ruleStepsOf(reader, made.right)
+  const steps = ruleStepsOf(reader, defaultSteps.right)
   if (E.isLeft(steps)) return steps
   const layers = layersOf(reader)
   if (E.isLeft(layers)) return layers
@@ -43,10 +43,10 @@ export const lrc: Plugin = (reader, load) => {
       LRC_ERROR.MAPPING,
       `the 'mapping' profile is missing from ${printProfile(profile)}`,
     )
-  const wrong = checkLayers(reader, mapping, layers.right)
-  if (wrong !== undefined) return wrong
+  const layerError = checkLayers(reader, mapping, layers.right)
+  if (layerError !== undefined) return layerError
   // Fields that were generated from k, m and l are not stored in the profile.
-  if (!['', String(LEFT_OUT)].includes(profile.get('l') ?? '')) {
+  if (!['', String(UNSET)].includes(profile.get('l') ?? '')) {
     profile.delete('mapping')
     profile.delete('layers')
   }
@@ -63,8 +63,8 @@ export const lrc: Plugin = (reader, load) => {
 }
 
 const refused = (reader: ProfileReader, errno: number, text: string): Refused => {
-  reader.complain(text)
-  return reader.refused(errno)
+  reader.addErrors(text)
+  return reader.failure(errno)
 }
 
 const checkLayers = (
@@ -79,14 +79,14 @@ const checkLayers = (
       LRC_ERROR.LAYERS_COUNT,
       `layers parameter has 0 which is less than the minimum of one. ${text}`,
     )
-  const odd = layers.find(({ chunks }) => chunks.length !== mapping.length)
-  if (odd !== undefined)
+  const mismatchedLayer = layers.find(({ chunks }) => chunks.length !== mapping.length)
+  if (mismatchedLayer !== undefined)
     return refused(
       reader,
       LRC_ERROR.MAPPING_SIZE,
-      `the first element of the array at position 0 (starting from zero)  is the string '${odd.chunks} ` +
+      `the first element of the array at position 0 (starting from zero)  is the string '${mismatchedLayer.chunks} ` +
         `found in the layers parameter ${text}. It is expected to be ${mapping.length} characters long ` +
-        `but is ${odd.chunks.length} characters long instead `,
+        `but is ${mismatchedLayer.chunks.length} characters long instead `,
     )
   return mapping.length > CHUNKS_MAX
     ? refused(reader, ERRNO.EINVAL, `there must be <= ${CHUNKS_MAX} chunks`)
@@ -96,17 +96,17 @@ const checkLayers = (
 const DEFAULT_STEPS: readonly RuleStep[] = [{ isLeaf: true, type: 'host', count: 0 }]
 
 /** Generates `mapping` and `layers` from k, m and l if they are given, and returns the steps of the rule. */
-const readNumbers = (reader: ProfileReader): E.Either<CommandReply, readonly RuleStep[]> => {
+const expandKml = (reader: ProfileReader): E.Either<CommandReply, readonly RuleStep[]> => {
   const { profile } = reader
-  const numbers = ['k', 'm', 'l'].map((name) => reader.int(name, String(LEFT_OUT)))
-  if (numbers.every((number) => number === LEFT_OUT))
-    return reader.hasComplaints ? reader.refused() : E.right(DEFAULT_STEPS)
+  const numbers = ['k', 'm', 'l'].map((name) => reader.int(name, String(UNSET)))
+  if (numbers.every((number) => number === UNSET))
+    return reader.hasErrors ? reader.failure() : E.right(DEFAULT_STEPS)
   const [k = 0, m = 0, l = 0] = numbers
   const refuse = (errno: number, text: string): Refused =>
     refused(reader, errno, `${text} in ${printProfile(profile)}`)
-  if (numbers.includes(LEFT_OUT))
+  if (numbers.includes(UNSET))
     return refuse(LRC_ERROR.ALL_OR_NOTHING, 'All of k, m, l must be set or none of them')
-  const set = GENERATED.find((name) => profile.has(name))
+  const set = GENERATED_FIELDS.find((name) => profile.has(name))
   if (set !== undefined)
     return refuse(LRC_ERROR.GENERATED, `The ${set} parameter cannot be set when k, m, l are set`)
   if (l === 0 || (k + m) % l !== 0) return refuse(LRC_ERROR.K_M_MODULO, 'k + m must be a multiple of l')
@@ -116,7 +116,7 @@ const readNumbers = (reader: ProfileReader): E.Either<CommandReply, readonly Rul
   // Differs (safe): negative and huge numbers in an lrc erasure code profile are refused; Ceph crashes or exhausts memory.
   if (k < 0 || m < 0 || k + m + groups > CHUNKS_MAX)
     return refused(reader, ERRNO.EINVAL, `k, m and l must make <= ${CHUNKS_MAX} chunks`)
-  if (reader.hasComplaints) return reader.refused()
+  if (reader.hasErrors) return reader.failure()
   const shape = { k: k / groups, m: m / groups, l, groups: Math.max(0, groups) }
   profile.set('mapping', chunksOfAll(shape, '_'))
   profile.set('layers', generatedLayers(shape))

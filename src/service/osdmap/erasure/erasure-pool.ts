@@ -26,13 +26,13 @@ const U32_MAX = 0xffffffff
 export const erasureShape = (
   context: Context,
   pendings: ServicePendings,
-  { pool, erasure_code_profile: asked, rule = '' }: NewPoolRequest,
+  { pool, erasure_code_profile: requestedProfile, rule = '' }: NewPoolRequest,
 ): E.Either<CommandReply | { readonly first: OsdmapPending }, ErasureShape> => {
-  const profileName = profileNamed(asked)
+  const profileName = profileNamed(requestedProfile)
   const ruleName = rule !== '' ? rule : profileName === DEFAULT_PROFILE ? 'erasure-code' : pool
-  const made = erasureRule(context, pendings, ruleName, profileName)
-  if (E.isLeft(made)) return made
-  if (made.right.existed !== 'committed') return E.left({ first: made.right.osdmap })
+  const ruleResult = erasureRule(context, pendings, ruleName, profileName)
+  if (E.isLeft(ruleResult)) return ruleResult
+  if (ruleResult.right.existed !== 'committed') return E.left({ first: ruleResult.right.osdmap })
   if (context.committed.osdmap.map.stretchMode.enabled)
     return E.left(failed(ERRNO.EINVAL, 'prepare_pool_size: we are in stretch mode; cannot create EC pools!'))
   const loaded = erasureCodeOf(context, profileName)
@@ -40,8 +40,8 @@ export const erasureShape = (
   const { profile, dataChunks, codingChunks, chunkBytes } = loaded.right
   // Differs (safe): `osd pool create` refuses an erasure-coded pool whose profile has no coding chunks; Ceph crashes.
   if (codingChunks < 1) return E.left(failed(ERRNO.EINVAL, `profile ${profileName} has no coding chunks`))
-  const given = profile.get('stripe_unit')
-  const unit = given === undefined ? undefined : parseSize(given)
+  const stripeUnitText = profile.get('stripe_unit')
+  const unit = stripeUnitText === undefined ? undefined : parseSize(stripeUnitText)
   const unitBytes =
     unit !== undefined && E.isRight(unit)
       ? Number(unit.right)
@@ -51,7 +51,7 @@ export const erasureShape = (
     return E.left(failed(ERRNO.EINVAL, `stripe width ${stripeWidth} is not between 0 and ${U32_MAX}`))
   return E.right({
     profileName,
-    crushRule: made.right.id,
+    crushRule: ruleResult.right.id,
     size: dataChunks + codingChunks,
     minSize: dataChunks + Math.min(1, codingChunks - 1),
     stripeWidth,

@@ -9,9 +9,9 @@ import { classIdOfName } from '../../../map/crush/class-edit.ts'
 import { isMsrRule } from '../../../map/crush/crush-map.ts'
 import type { CrushDraft } from '../../../map/crush/draft.ts'
 import {
-  addChoosingRule,
+  addMultiStepRule,
   addSimpleRule,
-  addSpreadRule,
+  addMsrRule,
   ANY_SIZE,
   INDEP_SIZE_MIN,
   type RuleSizes,
@@ -73,13 +73,13 @@ export const erasureRule = (
   const sizes: RuleSizes =
     context.release >= SINCE.rulesForAnySize ? ANY_SIZE : [INDEP_SIZE_MIN, dataChunks + codingChunks]
   const id = addErasureRule(draft, name, code.right, sizes, context.release >= SINCE.msrRules)
-  return E.flatMap(id, (made): E.Either<CommandReply, NewRule> => {
-    const rule = draft.rules[made]
+  return E.flatMap(id, (ruleId): E.Either<CommandReply, NewRule> => {
+    const rule = draft.rules[ruleId]
     const refusal =
       refuseUnstorable(draft) ??
       (rule !== undefined && isMsrRule(rule) ? clientsTooOld(context, pendings, draft.done()) : undefined)
     return refusal === undefined
-      ? E.right({ id: made, osdmap: withCrush(osdmap, draft), existed: undefined })
+      ? E.right({ id: ruleId, osdmap: withCrush(osdmap, draft), existed: undefined })
       : E.left(refusal)
   })
 }
@@ -91,17 +91,18 @@ const addErasureRule = (
   sizes: RuleSizes,
   hasDomainCounts: boolean,
 ): E.Either<CommandReply, number> => {
-  const words = { root: profile.get('crush-root') ?? '', class: profile.get('crush-device-class') ?? '' }
+  const rootArgs = { root: profile.get('crush-root') ?? '', class: profile.get('crush-device-class') ?? '' }
   const shape = { name, poolType: POOL_TYPE.erasure, sizes }
   if (ruleSteps !== undefined) {
     const full = refuseMoreRules(draft)
     if (full !== undefined) return E.left(full)
-    const root = rootOf(draft, words)
+    const root = rootOf(draft, rootArgs)
     if (E.isLeft(root)) return root
-    const unheard = ruleSteps.find(({ type }) => typeIdOfName(draft, type) === undefined)
-    if (unheard !== undefined) return E.left(failed(ERRNO.EINVAL, `unknown crush type ${unheard.type}`))
+    const unknownTypeStep = ruleSteps.find(({ type }) => typeIdOfName(draft, type) === undefined)
+    if (unknownTypeStep !== undefined)
+      return E.left(failed(ERRNO.EINVAL, `unknown crush type ${unknownTypeStep.type}`))
     const choose = ruleSteps.map((step) => ({ ...step, type: typeIdOfName(draft, step.type) ?? 0 }))
-    return E.right(addChoosingRule(draft, { ...shape, root: root.right, choose }))
+    return E.right(addMultiStepRule(draft, { ...shape, root: root.right, choose }))
   }
   const type = profile.get('crush-failure-domain') ?? ''
   const [domains = 0, devicesInEach = 0] = DOMAIN_COUNTS.map((count) =>
@@ -111,10 +112,10 @@ const addErasureRule = (
     return E.left(
       failed(ERRNO.EINVAL, `${DOMAIN_COUNTS[0]} ${domains} must be >= 1 if ${DOMAIN_COUNTS[1]} specified`),
     )
-  const start = ruleStart(draft, { ...words, type, mode: 'indep' })
+  const start = ruleStart(draft, { ...rootArgs, type, mode: 'indep' })
   return E.map((rule: RuleStart) =>
     devicesInEach > 1
-      ? addSpreadRule(draft, { name, ...rule, domains, devicesInEach })
+      ? addMsrRule(draft, { name, ...rule, domains, devicesInEach })
       : addSimpleRule(draft, { ...shape, ...rule, count: Math.max(0, domains) }),
   )(start)
 }

@@ -19,13 +19,13 @@ export const shec: Plugin = (reader) => {
   const technique = profile.get('technique') ?? 'multiple'
   profile.set('technique', technique)
   if (technique !== 'single' && technique !== 'multiple') {
-    reader.complain(
+    reader.addErrors(
       `technique=${technique} is not a valid coding technique. Choose one of the following: single, multiple `,
     )
-    return reader.refused(ERRNO.ENOENT)
+    return reader.failure(ERRNO.ENOENT)
   }
   const chunks = chunksOf(profile)
-  if (chunks === undefined) return reader.refused()
+  if (chunks === undefined) return reader.failure()
   const word = numberOf(profile, 'w') ?? DEFAULTS.w
   const alignment = chunks.k * (WORD_SIZES.includes(word) ? word : DEFAULTS.w) * INT_BYTES
   reader.readRule()

@@ -19,8 +19,8 @@ export interface Layer {
 
 export const layersOf = (reader: ProfileReader): E.Either<CommandReply, readonly Layer[]> => {
   const refused = (errno: number, text: string): E.Either<CommandReply, never> => {
-    reader.complain(text)
-    return reader.refused(errno)
+    reader.addErrors(text)
+    return reader.failure(errno)
   }
   const text = reader.profile.get('layers')
   if (text === undefined)
@@ -38,15 +38,15 @@ export const layersOf = (reader: ProfileReader): E.Either<CommandReply, readonly
       )
     const [chunks, options = ''] = entry
     if (chunks === undefined) continue
-    const complaint = (which: string, value: SpiritJson, expected: string): string =>
+    const typeErrorText = (which: string, value: SpiritJson, expected: string): string =>
       `the ${which} element of the entry ${writeSpiritJson(value)} (first is zero) ${position} in ${text} ` +
       `is of type ${spiritType(value)} instead of ${expected}`
-    if (typeof chunks !== 'string') return refused(LRC_ERROR.STRING, complaint('first', chunks, 'string'))
+    if (typeof chunks !== 'string') return refused(LRC_ERROR.STRING, typeErrorText('first', chunks, 'string'))
     if (typeof options !== 'string' && !isObject(options))
-      return refused(LRC_ERROR.CONFIG_OPTIONS, complaint('second', options, 'string or object'))
+      return refused(LRC_ERROR.CONFIG_OPTIONS, typeErrorText('second', options, 'string or object'))
     const profile = typeof options === 'string' ? profileOfText(options) : profileOfObject(options)
     if (E.isLeft(profile)) return refused(ERRNO.EINVAL, profile.left)
-    layers.push({ chunks, profile: completed(profile.right, chunks) })
+    layers.push({ chunks, profile: withLayerDefaults(profile.right, chunks) })
   }
   return E.right(layers)
 }
@@ -59,15 +59,15 @@ export const listOf = (
 ): E.Either<CommandReply, readonly SpiritJson[]> => {
   const json = readSpiritJson(text)
   if (E.isRight(json) && isArray(json.right)) return E.right(json.right)
-  reader.complain(
+  reader.addErrors(
     E.isLeft(json)
       ? `failed to parse ${name}='${text}' at ${json.left}`
       : `${name}='${text}' must be a JSON array but is of type ${spiritType(json.right)} instead`,
   )
-  return reader.refused(E.isLeft(json) ? LRC_ERROR.PARSE_JSON : LRC_ERROR.ARRAY)
+  return reader.failure(E.isLeft(json) ? LRC_ERROR.PARSE_JSON : LRC_ERROR.ARRAY)
 }
 
-const completed = (profile: Profile, chunks: string): Profile => {
+const withLayerDefaults = (profile: Profile, chunks: string): Profile => {
   const count = (part: string): string => String(chunks.split(part).length - 1)
   return new Map([
     ['k', count('D')],

@@ -23,11 +23,11 @@ export const ruleStepsOf = (
   const steps: RuleStep[] = []
   for (const [position, entry] of list.right.entries()) {
     if (!isArray(entry)) {
-      reader.complain(
+      reader.addErrors(
         `element of the array ${text} must be a JSON array but ${writeSpiritJson(entry)} ` +
           `at position ${position} is of type ${spiritType(entry)} instead`,
       )
-      return reader.refused(LRC_ERROR.ARRAY)
+      return reader.failure(LRC_ERROR.ARRAY)
     }
     const step = ruleStepOf(reader, text, entry)
     if (E.isLeft(step)) return step
@@ -50,11 +50,11 @@ const ruleStepOf = (
   for (const [i, { type, name, errno }] of PARTS.entries()) {
     const value = entry[i]
     if (value === undefined || typeof value === type) continue
-    reader.complain(
+    reader.addErrors(
       `element ${i} of the array ${writeSpiritJson(entry)} found in ${text} must be a JSON ${name} ` +
         `but is of type ${spiritType(value)} instead`,
     )
-    return reader.refused(errno)
+    return reader.failure(errno)
   }
   const [op, type, count] = entry
   return E.right({

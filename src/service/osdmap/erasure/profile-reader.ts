@@ -24,10 +24,10 @@ const INT_BITS = 32
 
 export class ProfileReader {
   readonly profile: Map<string, string>
-  private readonly complaints: string[] = []
+  private readonly errors: string[] = []
 
-  constructor(asked: Profile) {
-    this.profile = new Map(asked)
+  constructor(requested: Profile) {
+    this.profile = new Map(requested)
   }
 
   text(name: string, fallback: string): string {
@@ -43,17 +43,17 @@ export class ProfileReader {
     if (E.isRight(number) && BigInt.asIntN(INT_BITS, number.right) === number.right)
       return Number(number.right)
     const why = E.isLeft(number) ? number.left : `The option value '${text}' seems to be invalid`
-    this.complain(`could not convert ${name}=${text} to int because ${why}, set to default ${fallback}`)
+    this.addErrors(`could not convert ${name}=${text} to int because ${why}, set to default ${fallback}`)
     return Number(fallback)
   }
 
   /** Records error messages. */
-  complain(...texts: readonly string[]): void {
-    append(this.complaints, texts)
+  addErrors(...texts: readonly string[]): void {
+    append(this.errors, texts)
   }
 
-  get hasComplaints(): boolean {
-    return this.complaints.length > 0
+  get hasErrors(): boolean {
+    return this.errors.length > 0
   }
 
   /** Reads the fields for the CRUSH rule, which all plugins share. */
@@ -64,14 +64,14 @@ export class ProfileReader {
   }
 
   /** Fails with the first line of the first error message. `errno` may be above the errno range. */
-  refused(errno: number = ERRNO.EINVAL): E.Either<CommandReply, never> {
-    const [line = ''] = (this.complaints[0] ?? printErrno(errno)).split('\n')
+  failure(errno: number = ERRNO.EINVAL): E.Either<CommandReply, never> {
+    const [line = ''] = (this.errors[0] ?? printErrno(errno)).split('\n')
     return E.left({ ...failed(ERRNO.EINVAL, line), code: -errno })
   }
 }
 
 /** Errors in the numbers of chunks, in the order in which Ceph checks them. Source: ErasureCode::sanity_check_k_m. */
-export const chunkComplaints = (data: number, coding: number): readonly string[] => [
+export const chunkCountErrors = (data: number, coding: number): readonly string[] => [
   ...(data < 2 ? [`k=${data} must be >= 2`] : []),
   ...(coding < 1 ? [`m=${coding} must be >= 1`] : []),
   ...(data + coding > CHUNKS_MAX ? [`k+m must be <= ${CHUNKS_MAX}`] : []),

@@ -15,7 +15,7 @@ export type SpiritJson =
 /** The value at the start of `text`, or its first syntax error: `line 1, column 2 : not an array`. */
 export const readSpiritJson = (text: string): E.Either<string, SpiritJson> => {
   const parser = new Parser(Buffer.from(text).toString('latin1'))
-  const value = parser.value(0) ?? parser.miss('not a value')
+  const value = parser.value(0) ?? parser.fail('not a value')
   return parser.failure === undefined ? E.right(value) : E.left(parser.failure)
 }
 
@@ -85,8 +85,8 @@ class Parser {
   }
 
   /** Records a syntax error at the current position. */
-  miss(reason: string): null {
-    this.take(/\s*/y)
+  fail(reason: string): null {
+    this.match(/\s*/y)
     const before = this.text.slice(0, this.at).split('\n')
     let column = 1
     for (const char of before.at(-1) ?? '')
@@ -95,15 +95,15 @@ class Parser {
     return null
   }
 
-  private take(pattern: RegExp): string | undefined {
+  private match(pattern: RegExp): string | undefined {
     pattern.lastIndex = this.at
     const found = pattern.exec(this.text)?.[0]
     this.at += found?.length ?? 0
     return found
   }
 
-  private takes(char: string): boolean {
-    this.take(/\s*/y)
+  private acceptChar(char: string): boolean {
+    this.match(/\s*/y)
     if (this.text[this.at] !== char) return false
     this.at += 1
     return true
@@ -114,23 +114,23 @@ class Parser {
     if (depth > DEPTH_MAX) return undefined
     const scalar = this.string() ?? this.number()
     if (scalar !== undefined) return scalar
-    if (this.takes('{')) return this.object(depth)
-    if (this.takes('[')) return this.array(depth)
-    const word = this.take(/true|false|null/y)
+    if (this.acceptChar('{')) return this.object(depth)
+    if (this.acceptChar('[')) return this.array(depth)
+    const word = this.match(/true|false|null/y)
     return word === undefined ? undefined : word === 'null' ? null : word === 'true'
   }
 
   private string(): string | undefined {
-    this.take(/\s*/y)
-    const found = this.take(/"(?:\\[^]|[^"\\])*"/y)
+    this.match(/\s*/y)
+    const found = this.match(/"(?:\\[^]|[^"\\])*"/y)
     return found === undefined ? undefined : unquoted(found)
   }
 
   private number(): number | bigint | undefined {
-    const real = this.take(/[+-]?(?:\d+\.\d*|\.\d+)(?:[eE][+-]?\d+)?/y)
+    const real = this.match(/[+-]?(?:\d+\.\d*|\.\d+)(?:[eE][+-]?\d+)?/y)
     if (real !== undefined) return Number(real)
     const from = this.at
-    const whole = this.take(/[+-]?\d+/y)
+    const whole = this.match(/[+-]?\d+/y)
     if (whole === undefined) return undefined
     const number = BigInt(whole.replace(/^\+/, ''))
     if (number >= INT64_MIN && number <= UINT64_MAX) return number
@@ -140,7 +140,7 @@ class Parser {
 
   private array(depth: number): readonly SpiritJson[] {
     const values = this.separated(() => this.value(depth + 1))
-    if (this.failure === undefined && !this.takes(']')) this.miss('not an array')
+    if (this.failure === undefined && !this.acceptChar(']')) this.fail('not an array')
     return values
   }
 
@@ -148,10 +148,10 @@ class Parser {
     const pairs = this.separated(() => {
       const name = this.string()
       if (name === undefined) return undefined
-      if (!this.takes(':')) this.miss('no colon in pair')
-      return [name, this.value(depth + 1) ?? this.miss('not a value')] as const
+      if (!this.acceptChar(':')) this.fail('no colon in pair')
+      return [name, this.value(depth + 1) ?? this.fail('not a value')] as const
     })
-    if (this.failure === undefined && !this.takes('}')) this.miss('not an object')
+    if (this.failure === undefined && !this.acceptChar('}')) this.fail('not an object')
     return new Map(pairs)
   }
 
@@ -160,7 +160,7 @@ class Parser {
     let item = next()
     if (item === undefined) return items
     items.push(item)
-    while (this.failure === undefined && this.takes(',')) {
+    while (this.failure === undefined && this.acceptChar(',')) {
       item = next()
       if (item !== undefined) items.push(item)
     }

@@ -2,10 +2,10 @@
 import * as E from 'fp-ts/lib/Either.js'
 import type { CommandReply } from '../../contract.ts'
 import type { ErasureCode } from './erasure-code.ts'
-import { chunkComplaints, type ProfileReader } from './profile-reader.ts'
+import { chunkCountErrors, type ProfileReader } from './profile-reader.ts'
 
 /** The numeric fields of a profile by name, as the plugin reads them. */
-export type Numbers = ReadonlyMap<string, number>
+export type NumericFields = ReadonlyMap<string, number>
 
 export interface Technique {
   /** Numeric fields with their defaults, in the order in which they are read. */
@@ -13,25 +13,25 @@ export interface Technique {
   /** Whether the technique supports `jerasure-per-chunk-alignment`. */
   readonly hasChunkAlignment: boolean
   /** Error messages in the order in which Ceph checks. */
-  readonly complaints: (numbers: Numbers) => readonly string[]
-  readonly chunkBytes: (numbers: Numbers, objectBytes: number, perChunk: boolean) => number
+  readonly errors: (numbers: NumericFields) => readonly string[]
+  readonly chunkBytes: (numbers: NumericFields, objectBytes: number, perChunk: boolean) => number
 }
 
-/** The erasure code of a profile with `technique`; `mappingComplaints` gets the number of chunks. */
+/** The erasure code of a profile with `technique`; `mappingErrors` gets the number of chunks. */
 export const codeOfTechnique = (
   reader: ProfileReader,
   technique: Technique,
-  mappingComplaints: (chunks: number) => readonly string[] = () => [],
+  mappingErrors: (chunks: number) => readonly string[] = () => [],
 ): E.Either<CommandReply, ErasureCode> => {
   const numbers = new Map(technique.defaults.map(([name, fallback]) => [name, reader.int(name, fallback)]))
   const dataChunks = numbers.get('k') ?? 0
   const codingChunks = numbers.get('m') ?? 0
-  reader.complain(
-    ...mappingComplaints(dataChunks + codingChunks),
-    ...chunkComplaints(dataChunks, codingChunks),
-    ...technique.complaints(numbers),
+  reader.addErrors(
+    ...mappingErrors(dataChunks + codingChunks),
+    ...chunkCountErrors(dataChunks, codingChunks),
+    ...technique.errors(numbers),
   )
-  if (reader.hasComplaints) return reader.refused()
+  if (reader.hasErrors) return reader.failure()
   const alignment = technique.hasChunkAlignment
     ? reader.text('jerasure-per-chunk-alignment', 'false')
     : 'false'

@@ -6,6 +6,6 @@ import type { MMonGetOSDMap } from '../../../message/mon-get-osd-map.ts'
 export const getOsdMap: MessageHandler<MMonGetOSDMap> = {
   query: (context, request, m) => {
     const message = mapsOfRanges(context, request.session, [m.fullFirst, m.fullLast], [m.incFirst, m.incLast])
-    return { _tag: 'Answered', effects: [{ _tag: 'Reply', request, message }] }
+    return { _tag: 'Replied', effects: [{ _tag: 'Reply', request, message }] }
   },
 }

@@ -32,14 +32,14 @@ export const isUpAtSender = (map: OsdMap, osd: number, { session }: Pick<Request
 export const isKnownSender = (map: OsdMap, osd: number, { session }: Pick<Request, 'session'>): boolean =>
   osdExists(map, osd) && sameLegacyAddrs(unpackAddrs(osdOf(map, osd).clientAddrs), session.addrs)
 
-type Answered = Extract<QueryResult, { readonly _tag: 'Answered' }>
+type Replied = Extract<QueryResult, { readonly _tag: 'Replied' }>
 
 /** Replies to the request with the maps from epoch `since` on. */
-export const answeredWithMaps = (
+export const repliedWithMaps = (
   request: Request,
   since: number,
   more: readonly ServiceEffect[] = [],
-): Answered => ({ _tag: 'Answered', effects: [...more, { _tag: 'SendOsdmaps', request, since }] })
+): Replied => ({ _tag: 'Replied', effects: [...more, { _tag: 'SendOsdmaps', request, since }] })
 
 /** Proposes; after the commit the sender gets the maps from `since` on. */
 export const proposedWithMaps = (
@@ -56,4 +56,4 @@ export const proposedWithMaps = (
 })
 
 /** Whether a message is about this cluster. */
-export const isOurs = (context: Context, fsid: string): boolean => fsid === context.fsid
+export const isOwnFsid = (context: Context, fsid: string): boolean => fsid === context.fsid

@@ -17,7 +17,7 @@ import type {
 } from '../../contract.ts'
 import { clusterLog } from '../../effects.ts'
 import { ERRNO, printErrno } from '../../errno.ts'
-import { answered, prepared } from '../../reply.ts'
+import { replied, prepared } from '../../reply.ts'
 import { withInc } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 import { isEveryOsd, readOsdId } from './osd-id.ts'
@@ -38,27 +38,27 @@ interface Outcome {
   /** The reply's text for this OSD. */
   readonly text: string
   /** Whether `text` is also part of the reply when the command is for all OSDs. */
-  readonly isNews: boolean
+  readonly isAlwaysReported: boolean
   readonly log?: string
   readonly errno?: number
 }
 
-interface Asked<Args> {
+interface OsdStepInput<Args> {
   readonly context: Context
   readonly request: Request
   readonly args: Args
   /** Whether the command has already changed an OSD earlier in the list. */
-  readonly isLater: boolean
+  readonly followsChange: boolean
 }
 
 interface Ids {
   readonly ids: readonly string[]
 }
 
-/** An update that applies `verb` to each listed OSD; `all` returns the OSDs that a wildcard such as `any` stands for. */
+/** An update that applies `action` to each listed OSD; `all` returns the OSDs that a wildcard such as `any` stands for. */
 export const forEachOsd =
   <Args extends Ids = Ids>(
-    verb: (pending: OsdmapPending, osd: number, asked: Asked<Args>) => Outcome,
+    action: (pending: OsdmapPending, osd: number, input: OsdStepInput<Args>) => Outcome,
     all: (map: OsdMap) => readonly number[] = osdIds,
   ) =>
   (context: Context, pendings: ServicePendings, request: Request, { args }: Command<Args>): UpdateResult => {
@@ -82,8 +82,8 @@ export const forEachOsd =
         texts.push(`osd.${osd.right} does not exist. `)
         continue
       }
-      const outcome = verb(pending, osd.right, { context, request, args, isLater: changed })
-      if (outcome.isNews || !isAll) texts.push(outcome.text)
+      const outcome = action(pending, osd.right, { context, request, args, followsChange: changed })
+      if (outcome.isAlwaysReported || !isAll) texts.push(outcome.text)
       if (outcome.errno !== undefined) code = -outcome.errno
       if (outcome.log !== undefined) effects.push(clusterLog('info', outcome.log))
       if (outcome.change !== undefined) changes.set(osd.right, outcome.change)
@@ -92,7 +92,7 @@ export const forEachOsd =
     }
     pending = withChanges(map, pending, changes)
     const reply = replyOf(code, texts.join(''))
-    return changed ? prepared(request, { osdmap: pending }, reply, { effects }) : answered(request, reply)
+    return changed ? prepared(request, { osdmap: pending }, reply, { effects }) : replied(request, reply)
   }
 
 const replyOf = (code: number, text: string): CommandReply => ({
@@ -109,18 +109,19 @@ const withChanges = (
 ): OsdmapPending => {
   if (changes.size === 0) return pending
   const { newState, newWeight, newXinfo } = pending.inc
-  const flipped: [number, number][] = []
-  const weighed: [number, number][] = []
-  const known: [number, OsdXinfo][] = []
+  const stateEntries: [number, number][] = []
+  const weightEntries: [number, number][] = []
+  const xinfoEntries: [number, OsdXinfo][] = []
   for (const [osd, { flips, weight, xinfo }] of changes) {
-    if (flips !== undefined) flipped.push([osd, (newState.get(osd) ?? 0) | flips])
-    if (weight !== undefined) weighed.push([osd, weight])
-    if (xinfo !== undefined) known.push([osd, { ...(newXinfo.get(osd) ?? osdOf(map, osd).xinfo), ...xinfo }])
+    if (flips !== undefined) stateEntries.push([osd, (newState.get(osd) ?? 0) | flips])
+    if (weight !== undefined) weightEntries.push([osd, weight])
+    if (xinfo !== undefined)
+      xinfoEntries.push([osd, { ...(newXinfo.get(osd) ?? osdOf(map, osd).xinfo), ...xinfo }])
   }
   return withInc(pending, {
-    newState: withEntries(newState, flipped),
-    newWeight: withEntries(newWeight, weighed),
-    newXinfo: withEntries(newXinfo, known),
+    newState: withEntries(newState, stateEntries),
+    newWeight: withEntries(newWeight, weightEntries),
+    newXinfo: withEntries(newXinfo, xinfoEntries),
   })
 }
 

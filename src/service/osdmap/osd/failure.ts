@@ -29,8 +29,8 @@ export const checkFailure = (
   if (((newState.get(target) ?? 0) & OSD_STATE.UP) !== 0) return { pending, effects: [] }
   const reports = [...(pending.notes.failures.get(target) ?? [])].filter(([osd]) => osdExists(map, osd))
   const level = context.options.string('mon_osd_reporter_subtree_level')
-  const places = new Set(reports.map(([osd]) => ancestorName(map.crush, osd, level) ?? `osd.${osd}`))
-  if (reports.length === 0 || places.size < context.options.int('mon_osd_min_down_reporters'))
+  const subtrees = new Set(reports.map(([osd]) => ancestorName(map.crush, osd, level) ?? `osd.${osd}`))
+  if (reports.length === 0 || subtrees.size < context.options.int('mon_osd_min_down_reporters'))
     return undefined
   // The failure counts from the time since which all reporters agree.
   const failedForSec = (context.steadyMs - Math.max(...reports.map(([, sinceMs]) => sinceMs))) / 1000
@@ -39,7 +39,7 @@ export const checkFailure = (
   if (failedForSec < graceSec) return undefined
   const text =
     `osd.${target} failed (${printLocation(map.crush, target)}) ` +
-    `(${places.size} reporters from different ${level} after ${failedForSec.toFixed(6)} >= grace ${printGeneral(graceSec)})`
+    `(${subtrees.size} reporters from different ${level} after ${failedForSec.toFixed(6)} >= grace ${printGeneral(graceSec)})`
   return {
     pending: withInc(pending, { newState: withEntry(newState, target, OSD_STATE.UP) }),
     effects: [clusterLog('info', text)],
@@ -57,9 +57,9 @@ const graceOf = (
   const grace = options.int('osd_heartbeat_grace')
   if (!options.bool('mon_osd_adjust_heartbeat_grace')) return grace
   const perSecond = Math.log(0.5) / options.int('mon_osd_laggy_halflife')
-  const slowness = ({ laggyIntervalSec, laggyProbability }: OsdXinfo, ageSec: number): number =>
+  const lagAllowance = ({ laggyIntervalSec, laggyProbability }: OsdXinfo, ageSec: number): number =>
     Math.exp(ageSec * perSecond) * laggyIntervalSec * laggyProbability
   const ageOf = ({ downStamp }: OsdXinfo): number => context.now / 1000 - downStamp.sec
-  const peers = reporters.reduce((sum, reporter) => sum + slowness(reporter, ageOf(reporter)), 0)
-  return grace + slowness(xinfo, failedForSec) + peers / Math.max(1, reporters.length)
+  const peers = reporters.reduce((sum, reporter) => sum + lagAllowance(reporter, ageOf(reporter)), 0)
+  return grace + lagAllowance(xinfo, failedForSec) + peers / Math.max(1, reporters.length)
 }

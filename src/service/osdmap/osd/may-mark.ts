@@ -37,14 +37,14 @@ export const canMarkUp = (map: OsdMap, osd: number): boolean => !isBanned(map, o
 export const canMarkIn = (map: OsdMap, osd: number): boolean => !isBanned(map, osd, 'NOIN')
 
 // Cached because, once no more OSDs may go down, every further failure report counts the same pending states.
-const counted = new Memo<Incremental['newState'], number>()
+const goingDownCache = new Memo<Incremental['newState'], number>()
 
 /** How many fewer OSDs will be up after `inc`. A caller that checks many OSDs calls this once, and adds the OSDs that it marks down. */
 export const countGoingDown = (map: OsdMap, { newState, newUpClient }: Incremental): number => {
   const count =
-    counted.get(newState) ??
+    goingDownCache.get(newState) ??
     [...newState].filter(([id, bits]) => (bits & OSD_STATE.UP) !== 0 && osdIsUp(map, id)).length
-  counted.set(newState, count)
+  goingDownCache.set(newState, count)
   return count - newUpClient.size
 }
 

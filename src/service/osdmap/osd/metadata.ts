@@ -8,7 +8,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import type { Json } from '../../../base/json.ts'
 import { byBytes, sortedEntries } from '../../../base/ordered.ts'
-import { afterwards, mapped } from '../../../base/work.ts'
+import { mapWorkResult, mapItems } from '../../../base/work.ts'
 import { decodeFrom, Reader } from '../../../codec/reader.ts'
 import { releaseOfName } from '../../../codec/type/release.ts'
 import { decodeStringMap, type StringMap } from '../../../codec/type/string-map.ts'
@@ -53,7 +53,7 @@ const someFieldsOf = (bytes: Buffer, names: readonly string[]): StringMap | unde
 }
 
 /** Each existing OSD, lowest id first, with the result of `read` for its metadata. A range is read faster than many keys. */
-function* eachStored<A>(
+function* readAllMetadata<A>(
   { committed }: Context,
   read: (bytes: Buffer) => A,
 ): StoreWork<readonly (readonly [osd: number, read: A | undefined])[]> {
@@ -62,7 +62,7 @@ function* eachStored<A>(
     (store, from) => store.range(PREFIX, from),
     (key, bytes) => found.set(key, read(bytes)),
   )
-  return yield* mapped(osdIds(committed.osdmap.map), (osd) => [osd, found.get(osd.toString())] as const)
+  return yield* mapItems(osdIds(committed.osdmap.map), (osd) => [osd, found.get(osd.toString())] as const)
 }
 
 /** OSD → the fields `names` of its metadata, for all OSDs that have metadata. */
@@ -70,8 +70,8 @@ export const metadataOfOsds = (
   context: Context,
   ...names: readonly string[]
 ): StoreWork<ReadonlyMap<number, StringMap>> =>
-  afterwards(
-    eachStored(context, (bytes) => someFieldsOf(bytes, names)),
+  mapWorkResult(
+    readAllMetadata(context, (bytes) => someFieldsOf(bytes, names)),
     (osds) => new Map(osds.filter((osd): osd is readonly [number, StringMap] => osd[1] !== undefined)),
   )
 
@@ -80,8 +80,8 @@ export const countOsdMetadata = (
   context: Context,
   property: string,
 ): StoreWork<ReadonlyMap<string, number>> =>
-  afterwards(
-    eachStored(context, (bytes) => someFieldsOf(bytes, [property])),
+  mapWorkResult(
+    readAllMetadata(context, (bytes) => someFieldsOf(bytes, [property])),
     (osds) => {
       const up = osds.filter(([osd]) => osdIsUp(context.committed.osdmap.map, osd))
       return new Map(
@@ -99,8 +99,8 @@ export const releaseOfMetadata = (fields: StringMap): number | undefined =>
 
 /** All existing OSDs with their metadata. */
 export function* osdMetadataList(context: Context): StoreWork<readonly Json[]> {
-  const osds = yield* eachStored(context, (bytes) => bytes)
-  return yield* mapped(osds, ([osd, bytes]) => osdMetadataJson(osd, bytes && fieldsOf(bytes)))
+  const osds = yield* readAllMetadata(context, (bytes) => bytes)
+  return yield* mapItems(osds, ([osd, bytes]) => osdMetadataJson(osd, bytes && fieldsOf(bytes)))
 }
 
 export const osdMetadataJson = (id: number, fields: StringMap | undefined): Json =>

@@ -13,7 +13,7 @@ import type {
   UpdateResult,
 } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, failed } from '../../reply.ts'
+import { replied, failed } from '../../reply.ts'
 import { crushDraft, withCrush } from '../crush/crush-change.ts'
 import { linesOrJson } from '../output.ts'
 import { withInc } from '../pending.ts'
@@ -71,10 +71,11 @@ export const withNewOsd = (
   deviceClass = '',
 ): OsdmapPending => {
   const { map } = context.committed.osdmap
-  const classed = deviceClass === '' ? pendings.osdmap : withClass(context, pendings, osd, deviceClass)
-  const { inc } = classed
+  const pendingWithClass =
+    deviceClass === '' ? pendings.osdmap : withClass(context, pendings, osd, deviceClass)
+  const { inc } = pendingWithClass
   const max = Math.max(map.osds.length, inc.newMaxOsd)
-  return withInc(classed, {
+  return withInc(pendingWithClass, {
     ...(max <= osd ? { newMaxOsd: osd + 1 } : {}),
     newWeight: withEntry(inc.newWeight, osd, OSD_WEIGHT_IN),
     newState: withEntry(inc.newState, osd, (inc.newState.get(osd) ?? 0) | OSD_STATE.NEW),
@@ -102,4 +103,4 @@ export const createdOsd = (command: Command, id: number): CommandReply =>
 
 /** The result of a request that `checkNewOsd` refuses. */
 export const refusedOsd = (request: Request, why: CommandReply | 'RetryAfterCommit'): UpdateResult =>
-  why === 'RetryAfterCommit' ? { _tag: 'RetryAfterCommit' } : answered(request, why)
+  why === 'RetryAfterCommit' ? { _tag: 'RetryAfterCommit' } : replied(request, why)

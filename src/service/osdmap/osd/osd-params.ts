@@ -17,7 +17,12 @@ import { failed } from '../../reply.ts'
 const Params = t.record(t.string, t.string)
 export type OsdParams = t.TypeOf<typeof Params>
 
-const KNOWN: readonly string[] = ['cephx_secret', 'cephx_lockbox_secret', 'dmcrypt_key', 'crush_device_class']
+const KNOWN_PARAMS: readonly string[] = [
+  'cephx_secret',
+  'cephx_lockbox_secret',
+  'dmcrypt_key',
+  'crush_device_class',
+]
 const NAME_CHARS_MAX = 40
 
 const malformed = (text: string): E.Either<CommandReply, never> =>
@@ -28,12 +33,12 @@ export const readOsdParams = (input: Buffer): E.Either<CommandReply, OsdParams> 
   const text = fileText(input)
   const start = text.trimStart().charAt(0)
   if (start === '') return malformed(': it is blank')
-  const params = start === '{' || start === '[' ? jsonParams(text) : E.right(wordsWithValues(text))
+  const params = start === '{' || start === '[' ? jsonParams(text) : E.right(parseKeyValueTokens(text))
   if (E.isLeft(params) || params.right['cephx_secret'] !== undefined) return params
-  const unknown = Object.keys(params.right).find((name) => !KNOWN.includes(name))
+  const unknown = Object.keys(params.right).find((name) => !KNOWN_PARAMS.includes(name))
   return unknown === undefined
     ? params
-    : malformed(`: ${shownName(unknown)} is not one of ${KNOWN.join(', ')}`)
+    : malformed(`: ${shownName(unknown)} is not one of ${KNOWN_PARAMS.join(', ')}`)
 }
 
 // Text that cannot be a name is not echoed in the reply: it may be a secret in the wrong place.
@@ -49,13 +54,13 @@ const jsonParams = (text: string): E.Either<CommandReply, OsdParams> => {
   return Params.is(json.right) && !Array.isArray(json.right) ? E.right(json.right) : malformed('')
 }
 
-const wordsWithValues = (text: string): OsdParams =>
+const parseKeyValueTokens = (text: string): OsdParams =>
   Object.fromEntries(
     text
       .split(/[\t\r\n ]+/)
-      .filter((word) => word !== '')
-      .map((word) => {
-        const [name = '', ...value] = word.split('=')
+      .filter((token) => token !== '')
+      .map((token) => {
+        const [name = '', ...value] = token.split('=')
         return [name, value.join('=')] as const
       }),
   )

@@ -72,14 +72,14 @@ export const addOsdSecrets = (
   uuid: string,
   { osdKey, lockbox }: OsdSecrets,
 ): E.Either<CommandReply, SecretChange> => {
-  const own = entryWith(context, osdName(id), osdKey, OSD_CAPS)
-  if (own === undefined) return E.left(failed(ERRNO.EINVAL, 'invalid cephx secret.'))
-  const box =
+  const osdEntry = entryWith(context, osdName(id), osdKey, OSD_CAPS)
+  if (osdEntry === undefined) return E.left(failed(ERRNO.EINVAL, 'invalid cephx secret.'))
+  const lockboxEntry =
     lockbox === undefined ? undefined : entryWith(context, lockboxName(uuid), lockbox.key, lockboxCaps(uuid))
-  if (lockbox !== undefined && box === undefined)
+  if (lockbox !== undefined && lockboxEntry === undefined)
     return E.left(failed(ERRNO.EINVAL, 'invalid cephx lockbox secret.'))
-  const entries = box === undefined ? [own] : [own, box]
-  const conflict = entries.map((entry) => differs(context, entry)).find((reply) => reply !== undefined)
+  const entries = lockboxEntry === undefined ? [osdEntry] : [osdEntry, lockboxEntry]
+  const conflict = entries.map((entry) => conflictReply(context, entry)).find((reply) => reply !== undefined)
   if (conflict !== undefined) return E.left(conflict)
   const stored = context.store.get(KV_PREFIX, diskKeyName(uuid))
   if (lockbox !== undefined && stored !== undefined && textOf(stored) !== lockbox.diskKey)
@@ -100,7 +100,7 @@ export const addOsdSecrets = (
   })
 }
 
-const differs = (context: Context, { name, auth }: KeyEntry): CommandReply | undefined => {
+const conflictReply = (context: Context, { name, auth }: KeyEntry): CommandReply | undefined => {
   const existing = entryOf(context.committed.auth.keys.secrets, name)
   const match = existing === undefined ? undefined : matchExisting(name, existing, auth)
   return match !== undefined && match.code < 0 ? match : undefined

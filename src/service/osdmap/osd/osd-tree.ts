@@ -3,8 +3,8 @@
  * Source: ceph src/osd/OSDMap.cc OSDMap::print_tree, src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
  */
 import { type Json, jsonFloat } from '../../../base/json.ts'
-import { longTable } from '../../../base/text-table.ts'
-import { mapped, type Work } from '../../../base/work.ts'
+import { printTableWork } from '../../../base/text-table.ts'
+import { mapItems, type Work } from '../../../base/work.ts'
 import { itemIdOfName } from '../../../map/crush/location.ts'
 import {
   crushTree,
@@ -57,7 +57,7 @@ type StateName = keyof typeof STATES
 const isStateName = (text: string): text is StateName => text in STATES
 
 /** The map of an epoch as a tree, whole or from a bucket on. The bucket is looked up in the newest map. */
-export const answerTree = (context: Context, command: Command<TreeArgs>, bucket?: string): Output => {
+export const treeReply = (context: Context, command: Command<TreeArgs>, bucket?: string): Output => {
   const { epoch, states } = command.args
   return withMapOfEpoch(context, epoch, (map) => {
     const root = bucket === undefined ? undefined : itemIdOfName(context.committed.osdmap.map.crush, bucket)
@@ -66,14 +66,18 @@ export const answerTree = (context: Context, command: Command<TreeArgs>, bucket?
     if (root !== undefined && root >= 0) return failed(ERRNO.EINVAL, `"${bucket}" is not a bucket`)
     const unknown = states.find((state) => !isStateName(state))
     if (unknown !== undefined) return failed(ERRNO.EINVAL, `unrecognized state '${unknown}'`)
-    const wanted = new Set(states.filter(isStateName))
-    return contradiction(wanted) ?? oncePerMap(map, command, () => showTree(command, map, root, wanted))
+    const stateFilter = new Set(states.filter(isStateName))
+    return (
+      checkStateFilter(stateFilter) ??
+      oncePerMap(map, command, () => showTree(command, map, root, stateFilter))
+    )
   })
 }
 
-const contradiction = (wanted: ReadonlySet<StateName>): CommandReply | undefined => {
-  if (wanted.has('in') && wanted.has('out')) return failed(ERRNO.EINVAL, "cannot specify both 'in' and 'out'")
-  const conditions = (['up', 'down', 'destroyed'] as const).filter((state) => wanted.has(state))
+const checkStateFilter = (stateFilter: ReadonlySet<StateName>): CommandReply | undefined => {
+  if (stateFilter.has('in') && stateFilter.has('out'))
+    return failed(ERRNO.EINVAL, "cannot specify both 'in' and 'out'")
+  const conditions = (['up', 'down', 'destroyed'] as const).filter((state) => stateFilter.has(state))
   return conditions.length > 1
     ? failed(ERRNO.EINVAL, "can specify only one of 'up', 'down' and 'destroyed'")
     : undefined
@@ -83,26 +87,28 @@ const showTree = (
   command: Command,
   map: OsdMap,
   root: number | undefined,
-  wanted: ReadonlySet<StateName>,
+  stateFilter: ReadonlySet<StateName>,
 ): Output => {
-  const showDevice = (osd: number): boolean => [...wanted].some((state) => STATES[state](map, osd))
+  const showDevice = (osd: number): boolean => [...stateFilter].some((state) => STATES[state](map, osd))
   const items = crushTree(map.crush, {
     ...(root === undefined ? {} : { root }),
-    ...(wanted.size === 0 ? {} : { showDevice }),
+    ...(stateFilter.size === 0 ? {} : { showDevice }),
   })
-  const shown = new Set(items.map((item) => item.id))
-  const strayIds = osdIds(map).filter((osd) => !shown.has(osd) && (wanted.size === 0 || showDevice(osd)))
+  const treeIds = new Set(items.map((item) => item.id))
+  const strayIds = osdIds(map).filter(
+    (osd) => !treeIds.has(osd) && (stateFilter.size === 0 || showDevice(osd)),
+  )
   const stray = root === undefined ? strayItems(strayIds) : []
   function* json(): Work<Json> {
-    const nodes = yield* mapped(items, (item) => itemJson(map, item))
+    const nodes = yield* mapItems(items, (item) => itemJson(map, item))
     return { nodes, ...(root === undefined ? { stray: stray.map((item) => itemJson(map, item)) } : {}) }
   }
-  const rows = mapped([...items, ...stray], (item) => [
+  const rows = mapItems([...items, ...stray], (item) => [
     ...itemCells(map.crush, item),
     itemName(map.crush, item),
     ...osdCells(map, item),
   ])
-  return longLines(command, json(), longTable([...ITEM_COLUMNS, NAME_COLUMN, ...OSD_COLUMNS], rows))
+  return longLines(command, json(), printTableWork([...ITEM_COLUMNS, NAME_COLUMN, ...OSD_COLUMNS], rows))
 }
 
 const OSD_COLUMNS = ['STATUS', 'REWEIGHT', 'PRI-AFF'].map(treeColumn)

@@ -10,7 +10,7 @@ import { OSD_STATE } from '../../../map/osd-map/constant.ts'
 import { osdExists, osdIsDestroyed, osdIsUp, osdOf } from '../../../map/osd-map/osd-map.ts'
 import type { CommandReply, Context, Request, ServicePendings, UpdateResult } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed, prepared } from '../../reply.ts'
+import { replied, done, failed, prepared } from '../../reply.ts'
 import { crushDraft, crushFailure, withCrush } from '../crush/crush-change.ts'
 import { withInc } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
@@ -75,7 +75,7 @@ export const purgeOsd = (
   const draft = crushDraft(context, pendings)
   const removed = removeItem(draft, id, false)
   if (E.isLeft(removed) && removed.left !== 'ENOENT')
-    return answered(request, crushFailure(removed.left, `error removing osd.${id} from crush`))
+    return replied(request, crushFailure(removed.left, `error removing osd.${id} from crush`))
   const isDestroyed = osdIsDestroyed(context.committed.osdmap.map, id)
   const { osdmap, auth, kv } = isDestroyed ? pendings : destroyOsd(context, pendings, id)
   const without = withCrush(withoutOsd(context, osdmap, id), draft)

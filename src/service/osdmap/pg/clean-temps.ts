@@ -15,7 +15,7 @@ import { osdIsUp, type OsdMap } from '../../../map/osd-map/osd-map.ts'
 import { mappedOsds, placementOf } from '../../../map/osd-map/placement.ts'
 import {
   actingOfPgTemp,
-  isOptimized,
+  hasEcOptimizations,
   mayBePrimary,
   pgTempOfActing,
 } from '../../../map/osd-map/shard-order.ts'
@@ -23,7 +23,7 @@ import {
 type Verdict = 'keep' | 'clear' | 'forget'
 
 // A mapping that this epoch adds need not be cleared: it is dropped from the incremental.
-const redundant = (isOld: boolean): Verdict => (isOld ? 'clear' : 'forget')
+const verdictForRedundant = (isOld: boolean): Verdict => (isOld ? 'clear' : 'forget')
 
 const validatePgTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osds: readonly number[]): Verdict => {
   const pool = next.pools.get(poolOfPgKey(pg))
@@ -31,10 +31,10 @@ const validatePgTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osds: readonly num
   if (pool === undefined || pgOfKey(pg).seed >= pool.pgNum || !osds.some((osd) => osdIsUp(next, osd)))
     return 'clear'
   const { up, upPrimary } = placementOf(next, pg)
-  const fits = isOptimized(pool) ? osds.length === pool.size : osds.length <= pool.size
+  const fits = hasEcOptimizations(pool) ? osds.length === pool.size : osds.length <= pool.size
   // A pg_temp equal to the up set is still needed if the up primary holds a shard that cannot be primary: it selects another primary.
   const isNeeded = !sameNumbers(up, actingOfPgTemp(pool, osds)) || !mayBePrimary(pool, up.indexOf(upPrimary))
-  return fits && isNeeded ? 'keep' : redundant(old.pgTemp.has(pg))
+  return fits && isNeeded ? 'keep' : verdictForRedundant(old.pgTemp.has(pg))
 }
 
 const validatePrimaryTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osd: number): Verdict => {
@@ -45,11 +45,13 @@ const validatePrimaryTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osd: number):
   const hasAffinity = up.some(
     (id) => (next.osds[id]?.primaryAffinity ?? PRIMARY_AFFINITY_DEFAULT) !== PRIMARY_AFFINITY_DEFAULT,
   )
-  const natural = hasAffinity ? upPrimary : mappedOsds(next, pg).mapped.find((id) => id !== CRUSH_ITEM_NONE)
-  return natural === actingPrimary ? redundant(old.primaryTemp.has(pg)) : 'keep'
+  const defaultPrimary = hasAffinity
+    ? upPrimary
+    : mappedOsds(next, pg).mapped.find((id) => id !== CRUSH_ITEM_NONE)
+  return defaultPrimary === actingPrimary ? verdictForRedundant(old.primaryTemp.has(pg)) : 'keep'
 }
 
-function* corrected<V>(
+function* correctedMappings<V>(
   changes: ReadonlyMap<PgKey, V>,
   next: ReadonlyMap<PgKey, V>,
   none: V,
@@ -66,30 +68,31 @@ function* corrected<V>(
   return result ?? changes
 }
 
-const NOBODY: readonly number[] = []
+const NO_OSDS: readonly number[] = []
 const NO_PRIMARY = -1
 
 /** `inc`, which turns `old` into `next`, changed to neither add nor keep temporary mappings that are not needed. */
 export function* withCleanTemps(old: OsdMap, next: OsdMap, inc: Incremental): Work<Incremental> {
   return {
     ...inc,
-    newPgTemp: yield* corrected(inc.newPgTemp, next.pgTemp, NOBODY, (pg, osds) =>
+    newPgTemp: yield* correctedMappings(inc.newPgTemp, next.pgTemp, NO_OSDS, (pg, osds) =>
       validatePgTemp(old, next, pg, osds),
     ),
-    newPrimaryTemp: yield* corrected(inc.newPrimaryTemp, next.primaryTemp, NO_PRIMARY, (pg, osd) =>
+    newPrimaryTemp: yield* correctedMappings(inc.newPrimaryTemp, next.primaryTemp, NO_PRIMARY, (pg, osd) =>
       validatePrimaryTemp(old, next, pg, osd),
     ),
   }
 }
 
 /** The new pg_temp of `pg`, given that an OSD of its old pg_temp is up again in `next`; undefined to leave it unchanged. */
-const primed = (old: OsdMap, next: OsdMap, pg: PgKey): readonly number[] | undefined => {
-  const served = placementOf(old, pg).acting
+const primedPgTemp = (old: OsdMap, next: OsdMap, pg: PgKey): readonly number[] | undefined => {
+  const oldActing = placementOf(old, pg).acting
   const pool = next.pools.get(poolOfPgKey(pg))
   // A PG that had fewer than min_size OSDs needs the OSD that comes back.
-  if (pool === undefined || served.filter((osd) => osdIsUp(old, osd)).length < pool.minSize) return undefined
+  if (pool === undefined || oldActing.filter((osd) => osdIsUp(old, osd)).length < pool.minSize)
+    return undefined
   const { up, acting } = placementOf(next, pg)
-  return sameNumbers(up, acting) || sameNumbers(up, served) ? NOBODY : pgTempOfActing(pool, served)
+  return sameNumbers(up, acting) || sameNumbers(up, oldActing) ? NO_OSDS : pgTempOfActing(pool, oldActing)
 }
 
 /**
@@ -103,8 +106,8 @@ export function* withPrimedTemps(old: OsdMap, next: OsdMap, inc: Incremental): W
   if (inc.newUpClient.size === 0) return inc
   const newPgTemp = new Map(inc.newPgTemp)
   for (const [pg, osds] of old.pgTemp) {
-    const isDue = osds.some((osd) => inc.newUpClient.has(osd)) && !newPgTemp.has(pg)
-    const mapping = isDue ? primed(old, next, pg) : undefined
+    const needsPriming = osds.some((osd) => inc.newUpClient.has(osd)) && !newPgTemp.has(pg)
+    const mapping = needsPriming ? primedPgTemp(old, next, pg) : undefined
     if (mapping !== undefined) newPgTemp.set(pg, mapping)
     yield 1
   }

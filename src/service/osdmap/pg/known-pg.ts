@@ -16,12 +16,12 @@ export interface KnownPg {
 
 /**
  * Parses a PG id. Errors: the reply for a text that does not name a PG of the map. Before release 18 each command had its own
- * message for a missing PG, which `unknown` builds.
+ * message for a missing PG, which `missingPgText` builds.
  */
 export const readPg = (
   { committed, release }: Pick<Context, 'committed' | 'release'>,
   text: string,
-  unknown: (name: string) => string = (name) => `pg ${name} does not exist`,
+  missingPgText: (name: string) => string = (name) => `pg ${name} does not exist`,
 ): E.Either<CommandReply, KnownPg> => {
   const key = parsePgKey(text)
   if (key === undefined) return E.left(failed(ERRNO.EINVAL, `invalid pgid '${text}'`))
@@ -32,14 +32,14 @@ export const readPg = (
     ? E.left(
         failed(
           ERRNO.ENOENT,
-          release < SINCE.uniformPgErrors ? unknown(name) : `pgid '${name}' does not exist`,
+          release < SINCE.uniformPgErrors ? missingPgText(name) : `pgid '${name}' does not exist`,
         ),
       )
     : E.right({ key, pool, name })
 }
 
 /** Why a PG of the pool cannot have `count` OSDs; undefined when it can. */
-export const refusedCount = (count: number, pool: Pool): string | undefined =>
+export const osdCountError = (count: number, pool: Pool): string | undefined =>
   count < pool.minSize
     ? `num of osds (${count}) < pool min size (${pool.minSize})`
     : count > pool.size

@@ -26,7 +26,7 @@ export const subscribePgCreates = (
   const { map } = osdmap
   if (session.sender.kind !== 'osd' || !osdIsUp(map, session.sender.id)) return undefined
   const osd = session.sender.id
-  const pgs = (groupsByPrimary(osdmap).get(osd) ?? [])
+  const pgs = (pgsByPrimary(osdmap).get(osd) ?? [])
     // The OSD has already received the PGs of earlier intervals.
     .filter(({ creating }) => BigInt(creating.history.sameIntervalSince) >= start)
     .map(({ pg, creating }) => ({
@@ -43,19 +43,19 @@ export const subscribePgCreates = (
   }
 }
 
-interface Group {
+interface CreatingEntry {
   readonly pg: PgToCreate['pg']
   readonly creating: CreatingPg
 }
 
-const cachedGroups = new Memo<OsdmapState, ReadonlyMap<number, readonly Group[]>>()
+const pgsByPrimaryCache = new Memo<OsdmapState, ReadonlyMap<number, readonly CreatingEntry[]>>()
 
 /** Computed once per epoch, because every OSD subscribes. */
-const groupsByPrimary = (state: OsdmapState): ReadonlyMap<number, readonly Group[]> => {
-  const kept = cachedGroups.get(state)
-  if (kept !== undefined) return kept
+const pgsByPrimary = (state: OsdmapState): ReadonlyMap<number, readonly CreatingEntry[]> => {
+  const cached = pgsByPrimaryCache.get(state)
+  if (cached !== undefined) return cached
   const { map, creatingPgs } = state
-  const byPrimary = new Map<number, Group[]>()
+  const byPrimary = new Map<number, CreatingEntry[]>()
   for (const [key, creating] of sortedEntries(creatingPgs.pgs, byPgKey)) {
     const { pool: poolId, seed } = pgOfKey(key)
     const pool = map.pools.get(poolId)
@@ -63,10 +63,10 @@ const groupsByPrimary = (state: OsdmapState): ReadonlyMap<number, readonly Group
     // The leader has stored each PG's acting set for this map, unless the PG has no history yet.
     const { acting, actingPrimary } = creating.history.epochCreated === 0 ? placementOf(map, key) : creating
     const shard = pool.type === POOL_TYPE.erasure ? acting.indexOf(actingPrimary) : -1
-    const groups = byPrimary.get(actingPrimary) ?? []
-    groups.push({ pg: { pool: poolId, seed, shard }, creating })
-    byPrimary.set(actingPrimary, groups)
+    const entries = byPrimary.get(actingPrimary) ?? []
+    entries.push({ pg: { pool: poolId, seed, shard }, creating })
+    byPrimary.set(actingPrimary, entries)
   }
-  cachedGroups.set(state, byPrimary)
+  pgsByPrimaryCache.set(state, byPrimary)
   return byPrimary
 }

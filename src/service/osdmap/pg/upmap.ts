@@ -9,7 +9,7 @@ import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
 import { RELEASE, releaseName } from '../../../codec/type/release.ts'
 import type { Command, CommandReply, Context, Request, ServicePendings } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { answered, done, failed, prepared } from '../../reply.ts'
+import { replied, done, failed, prepared } from '../../reply.ts'
 import { withInc } from '../pending.ts'
 import { type KnownPg, readPg } from './known-pg.ts'
 import type { CommandUpdate } from '../../command.ts'
@@ -22,7 +22,7 @@ interface Change {
   readonly text: string
 }
 
-interface Asked<Args> {
+interface UpmapInput<Args> {
   readonly map: OsdMap
   readonly inc: Incremental
   readonly pg: KnownPg
@@ -31,19 +31,21 @@ interface Asked<Args> {
 
 // OSDs of all releases that a cluster can require understand upmaps, so their features are not checked.
 /** The error reply while the cluster allows clients that do not understand this kind of upmap. */
-export const whyTooOld = (map: OsdMap, kind: Kind): CommandReply | undefined => {
+export const checkUpmapSupport = (map: OsdMap, kind: Kind): CommandReply | undefined => {
   const [release, feature] =
     kind === 'UpmapPrimaries' ? [RELEASE.reef, 'pg-upmap-primary'] : [RELEASE.luminous, 'pg-upmap']
-  const [now = '', needed = '', osds = ''] = [map.requireMinCompatClient, release, map.requireOsdRelease].map(
-    releaseName,
-  )
+  const [current = '', needed = '', osds = ''] = [
+    map.requireMinCompatClient,
+    release,
+    map.requireOsdRelease,
+  ].map(releaseName)
   // Maps are encoded for the oldest release that OSDs may have.
   if (kind === 'UpmapPrimaries' && map.requireOsdRelease < release)
     return failed(ERRNO.EPERM, `require_osd_release ${osds} < ${needed}, which is required for ${feature}`)
   return map.requireMinCompatClient < release
     ? failed(
         ERRNO.EPERM,
-        `min_compat_client ${now} < ${needed}, which is required for ${feature}. ` +
+        `min_compat_client ${current} < ${needed}, which is required for ${feature}. ` +
           `Try 'ceph osd set-require-min-compat-client ${needed}' before using the new interface`,
       )
     : undefined
@@ -54,19 +56,19 @@ export const invalidUpmap = (text: string): E.Either<CommandReply, never> =>
 export const absentOsd = (osd: number, remarks = ''): E.Either<CommandReply, never> =>
   E.left(failed(ERRNO.ENOENT, `${remarks}osd.${osd} does not exist`))
 
-export const NOTHING_VALID = 'no valid upmap items(pairs) is specified'
+export const NO_VALID_ITEMS_ERROR = 'no valid upmap items(pairs) is specified'
 
 /** An update of a PG's upmap; it waits while another change of that upmap is pending. */
 export const changeUpmap =
   <Args extends { readonly pgid: string }>(
     kind: Kind,
-    change: (asked: Asked<Args>) => E.Either<CommandReply, Change>,
+    change: (input: UpmapInput<Args>) => E.Either<CommandReply, Change>,
   ) =>
   (context: Context, pendings: ServicePendings, request: Request, { args }: Command<Args>): CommandUpdate => {
     const { map } = context.committed.osdmap
     const { inc } = pendings.osdmap
-    const tooOld = whyTooOld(map, kind)
-    if (tooOld !== undefined) return answered(request, tooOld)
+    const tooOld = checkUpmapSupport(map, kind)
+    if (tooOld !== undefined) return replied(request, tooOld)
     const pg = readPg(context, args.pgid)
     if (E.isLeft(pg)) return pg
     const { key } = pg.right

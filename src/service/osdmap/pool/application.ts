@@ -39,8 +39,8 @@ export const changeApplications = (
   const named = poolNamed(context.committed.osdmap.map, poolName)
   if (E.isLeft(named)) return named
   const { id, pool: committed } = named.right
-  const now = change(committed)
-  if (E.isLeft(now)) return now
+  const onCommitted = change(committed)
+  if (E.isLeft(onCommitted)) return onCommitted
   const pool = nextPool(context, pendings.osdmap, id)
   const next = change(pool)
   if (E.isLeft(next)) return next

@@ -62,10 +62,10 @@ const refuse = (errno: (typeof ERRNO)[keyof typeof ERRNO], text: string): Planne
 
 /** The pool that `request` describes, without its id; or the error reply. */
 export const planNewPool = (context: Context, request: NewPoolRequest): Planned<Pool> =>
-  plan(context, request, poolTypeAsked(context, request))
+  plan(context, request, requestedPoolType(context, request))
 
 /** The type that a request names, or the default one. */
-export const poolTypeAsked = (context: Context, { pool_type: type = '' }: NewPoolRequest): string =>
+export const requestedPoolType = (context: Context, { pool_type: type = '' }: NewPoolRequest): string =>
   type === '' ? context.options.string('osd_pool_default_type') : type
 
 export const missingRule = ({ committed }: Context, name = ''): Planned<never> | undefined =>
@@ -124,19 +124,19 @@ const planReplicated = (
       ERRNO.ENOENT,
       "No suitable CRUSH rule exists, check 'osd pool default crush *' config options",
     )
-  const sized = copies(context, args.size ?? 0)
+  const sized = replicaCounts(context, args.size ?? 0)
   if (E.isLeft(sized)) return sized
   const shape = { type: POOL_TYPE.replicated, ...sized.right, crushRule }
   return poolOf(context, args, counts.right, shape, expectedNumObjects)
 }
 
-const copies = (context: Context, asked: number): Planned<Pick<Pool, 'size' | 'minSize'>> => {
+const replicaCounts = (context: Context, requested: number): Planned<Pick<Pool, 'size' | 'minSize'>> => {
   const { committed, options } = context
   if (committed.osdmap.map.stretchMode.enabled)
     return E.map((size: number) => ({ size, minSize: options.int('mon_stretch_pool_min_size') }))(
-      stretchSize(context, asked),
+      stretchSize(context, requested),
     )
-  const size = asked === 0 ? options.int('osd_pool_default_size') : asked
+  const size = requested === 0 ? options.int('osd_pool_default_size') : requested
   return E.right({ size, minSize: defaultMinSize(options, size) })
 }
 
@@ -177,7 +177,7 @@ const poolOf = (
     ...poolDefaults(context, args.bulk ?? false),
     ...shape,
     expectedNumObjects: BigInt(expectedNumObjects),
-    ...groups(context, pgNum, pgpNum),
+    ...initialPgCounts(context, pgNum, pgpNum),
     pgAutoscaleMode: autoscaleMode(context, args.autoscale_mode),
     options: poolOptions(args),
     ...stretchFields(context.committed.osdmap.map, shape),
@@ -200,8 +200,8 @@ export const pgCounts = (context: Context, args: NewPoolRequest): Planned<PgCoun
   const { options } = context
   const pgNum = args.pg_num === undefined || args.pg_num === 0 ? defaultPgNum(context, args) : args.pg_num
   // pgp_num defaults to the requested pg_num.
-  const pgpAsked = args.pgp_num ?? args.pg_num ?? 0
-  const pgpNum = (pgpAsked === 0 ? options.int('osd_pool_default_pgp_num') : pgpAsked) || pgNum
+  const requestedPgpNum = args.pgp_num ?? args.pg_num ?? 0
+  const pgpNum = (requestedPgpNum === 0 ? options.int('osd_pool_default_pgp_num') : requestedPgpNum) || pgNum
   const pgNumMax = options.int('mon_max_pool_pg_num')
   if (pgNum < 0 || pgNum > pgNumMax)
     return refuse(
@@ -218,7 +218,7 @@ export const pgCounts = (context: Context, args: NewPoolRequest): Planned<PgCoun
 }
 
 // A big pool starts with fewer PGs and is split once they are created.
-const groups = (context: Context, pgNum: number, pgpNum: number) => {
+const initialPgCounts = (context: Context, pgNum: number, pgpNum: number) => {
   const max = context.options.int('mon_osd_max_initial_pgs')
   const initial = max > 0 ? Math.min(pgNum, Math.max(1, max)) : pgNum
   return {
@@ -235,8 +235,8 @@ const modeNumber = (name: string): number | undefined => {
   return mode < 0 ? undefined : mode
 }
 
-const autoscaleMode = (context: Context, asked = ''): number =>
-  modeNumber(asked) ?? modeNumber(context.options.string('osd_pool_default_pg_autoscale_mode')) ?? 0
+const autoscaleMode = (context: Context, requested = ''): number =>
+  modeNumber(requested) ?? modeNumber(context.options.string('osd_pool_default_pg_autoscale_mode')) ?? 0
 
 const MICRO = 1_000_000
 

@@ -10,12 +10,12 @@ import type { Context } from '../../contract.ts'
 import { metadataOfOsd } from '../osd/metadata.ts'
 
 // Other OSDs could join the pool later in any case, so checking a few PGs is as good as checking all.
-const GROUPS_MAX = 8
+const CHECKED_PGS_MAX = 8
 
 /** A text such as `osd.0 uses memstore` for the pool's first OSD that does not use bluestore; undefined when none is known. */
 export const otherObjectstore = (context: Context, poolId: bigint, pool: Pool): string | undefined => {
   const { map } = context.committed.osdmap
-  for (let seed = 0; seed < Math.min(GROUPS_MAX, pool.pgNum); seed++)
+  for (let seed = 0; seed < Math.min(CHECKED_PGS_MAX, pool.pgNum); seed++)
     for (const osd of placementOf(map, pgKey({ pool: poolId, seed })).up) {
       const store = metadataOfOsd(context, osd)?.get('osd_objectstore')
       if (store !== undefined && store !== 'bluestore') return `osd.${osd} uses ${store}`

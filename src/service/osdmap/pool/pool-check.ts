@@ -28,16 +28,19 @@ interface PoolShape {
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_pg_num.
  */
 export const checkPgNum = (context: Context, pool: PoolShape): CommandReply | undefined =>
-  context.release < SINCE.pgLimitByRule ? checkOfAll(context, pool) : checkOfRule(context, pool)
+  context.release < SINCE.pgLimitByRule ? checkPgNumOverall(context, pool) : checkPgNumByRule(context, pool)
 
 /** Whether a new pool certainly stays within mon_max_pg_per_osd together with the pools of the pending proposal. */
 export const fitsWithPending = (context: Context, { inc }: OsdmapPending, pool: Pool): boolean => {
   if (inc.newPoolNames.size === 0) return true
-  const copies = [pool, ...inc.newPools.values()].reduce((sum, one) => sum + one.pgNumTarget * one.size, 0)
-  return checkPgNum(context, { ...pool, id: undefined, pgNum: copies, size: 1 }) === undefined
+  const pgReplicas = [pool, ...inc.newPools.values()].reduce(
+    (sum, one) => sum + one.pgNumTarget * one.size,
+    0,
+  )
+  return checkPgNum(context, { ...pool, id: undefined, pgNum: pgReplicas, size: 1 }) === undefined
 }
 
-const checkOfRule = (
+const checkPgNumByRule = (
   { committed, options }: Context,
   { id, pgNum, size, crushRule }: PoolShape,
 ): CommandReply | undefined => {
@@ -58,7 +61,10 @@ const checkOfRule = (
   )
 }
 
-const checkOfAll = (context: Context, { id: pool, pgNum, size }: PoolShape): CommandReply | undefined => {
+const checkPgNumOverall = (
+  context: Context,
+  { id: pool, pgNum, size }: PoolShape,
+): CommandReply | undefined => {
   const { map } = context.committed.osdmap
   const perOsd = context.options.int('mon_max_pg_per_osd')
   const osds = Math.max(countInOsds(map), OSDS_MIN)

@@ -1,6 +1,6 @@
 /** Pool names in command arguments. */
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../../base/assert.ts'
+import { expectDefined } from '../../../base/assert.ts'
 import { type OsdMap, poolIdOfName } from '../../../map/osd-map/osd-map.ts'
 import type { Pool } from '../../../map/osd-map/pool.ts'
 import { SINCE } from '../../../map/release-rule.ts'
@@ -29,5 +29,5 @@ export const poolNamed = (map: OsdMap, name: string): E.Either<CommandReply, Nam
   const id = poolIdOfName(map, name)
   return id === undefined
     ? E.left(failed(ERRNO.ENOENT, `unrecognized pool '${name}'`))
-    : E.right({ id, name, pool: known(map.pools.get(id), `pool ${id}`) })
+    : E.right({ id, name, pool: expectDefined(map.pools.get(id), `pool ${id}`) })
 }

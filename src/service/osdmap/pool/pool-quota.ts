@@ -10,7 +10,7 @@ import type { LogLevel, Context } from '../../contract.ts'
 import { nextPool, withPool } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 
-interface QuotaNews {
+interface QuotaLogEntry {
   readonly level: LogLevel
   readonly text: string
 }
@@ -21,9 +21,9 @@ const QUOTA_FLAGS = POOL_FLAG.FULL_QUOTA | POOL_FLAG.FULL
 export const updatePoolQuotas = (
   context: Context,
   pending: OsdmapPending,
-): { readonly pending: OsdmapPending; readonly texts: readonly QuotaNews[] } => {
+): { readonly pending: OsdmapPending; readonly texts: readonly QuotaLogEntry[] } => {
   const { map } = context.committed.osdmap
-  const texts: QuotaNews[] = []
+  const texts: QuotaLogEntry[] = []
   let next = pending
   for (const [id, pool] of sortedEntries(map.pools, byBigint)) {
     const sums = context.committed.mgrstat.digest.poolSums.get(Number(id))?.stats

@@ -64,7 +64,7 @@ const minSize: PoolSetter = (pool, input) => {
       ERRNO.EPERM,
       'pool min size change is disabled; you must unset nosizechange flag for the pool first',
     )
-  const least = leastCopies(pool, input)
+  const least = lowestMinSize(pool, input)
   return withInteger(input, (n) =>
     n < least || n > pool.size
       ? invalid(`pool min_size must be between ${least} and size, which is set to ${pool.size}`)
@@ -80,20 +80,20 @@ const codeOfPool = (pool: Pool, context: Context): E.Either<CommandReply, Erasur
   )
 
 // An erasure coded pool needs at least as many chunks as hold the data.
-const leastCopies = (pool: Pool, { context }: Pick<PoolVariableInput, 'context'>): number => {
+const lowestMinSize = (pool: Pool, { context }: Pick<PoolVariableInput, 'context'>): number => {
   if (pool.type !== POOL_TYPE.erasure) return 1
   const code = codeOfPool(pool, context)
   return E.isRight(code) ? code.right.dataChunks : 1
 }
 
-const tooManyGroups = (max: number): ReturnType<PoolSetter> =>
+const pgNumRangeError = (max: number): ReturnType<PoolSetter> =>
   refuse(
     ERRNO.ERANGE,
     `'pg_num' must be greater than 0 and less than or equal to ${max}` +
       " (you may adjust 'mon max pool pg num' for higher values)",
   )
 
-const groupsMax = (input: PoolVariableInput): number => input.context.options.int('mon_max_pool_pg_num')
+const maxPoolPgNum = (input: PoolVariableInput): number => input.context.options.int('mon_max_pool_pg_num')
 
 const optionOf = (pool: Pool, name: string): number => {
   const option = pool.options.get(poolOptionKey(name) ?? -1)
@@ -109,8 +109,8 @@ const pgNum: PoolSetter = (pool, input) => {
     )
   return withInteger(input, (n) => {
     if (n === pool.pgNumTarget) return E.right(pool)
-    const max = groupsMax(input)
-    if (n <= 0 || n > max) return tooManyGroups(max)
+    const max = maxPoolPgNum(input)
+    if (n <= 0 || n > max) return pgNumRangeError(max)
     if (n > pool.pgNumTarget) {
       const refused = checkPgNum(input.context, { ...pool, id: input.poolId, pgNum: n })
       if (refused !== undefined) return E.left(refused)
@@ -136,8 +136,8 @@ const pgNum: PoolSetter = (pool, input) => {
 const pgNumActual: PoolSetter = (pool, input) =>
   withInteger(input, (n) => {
     if (n === pool.pgNum) return E.right(pool)
-    const max = groupsMax(input)
-    if (n < 0 || n > max) return tooManyGroups(max)
+    const max = maxPoolPgNum(input)
+    if (n < 0 || n > max) return pgNumRangeError(max)
     if (hasFlag(pool, POOL_FLAG.CREATING))
       return refuse(ERRNO.EBUSY, 'cannot adjust pg_num while initial PGs are being created')
     if (n > pool.pgNum) {
@@ -246,13 +246,13 @@ const allowEcOptimizations: PoolSetter = (pool, input) =>
   withBool(input, (isSet) => {
     if (pool.type !== POOL_TYPE.erasure)
       return invalid('allow_ec_optimizations can only be enabled for an erasure coded pool')
-    if (isSet) return optimized(pool, input.context)
+    if (isSet) return withEcOptimizations(pool, input.context)
     return hasFlag(pool, POOL_FLAG.EC_OPTIMIZATIONS)
       ? invalid('allow_ec_optimizations cannot be disabled once enabled')
       : E.right({ ...pool })
   })
 
-const optimized = (pool: Pool, context: Context): ReturnType<PoolSetter> => {
+const withEcOptimizations = (pool: Pool, context: Context): ReturnType<PoolSetter> => {
   const { map } = context.committed.osdmap
   if (map.requireOsdRelease < RELEASE.tentacle)
     return invalid('All OSDs must be upgraded to tentacle or later before setting allow_ec_optimizations')
@@ -271,7 +271,7 @@ const optimized = (pool: Pool, context: Context): ReturnType<PoolSetter> => {
 /** A new erasure coded pool, optimized if that is the default and the cluster and the pool support it. */
 export const optimizedByDefault = (pool: Pool, context: Context): Pool => {
   if (!context.options.bool('osd_pool_default_flag_ec_optimizations')) return pool
-  const change = optimized(pool, context)
+  const change = withEcOptimizations(pool, context)
   return E.isRight(change) ? change.right : pool
 }
 

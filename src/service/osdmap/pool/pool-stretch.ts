@@ -10,7 +10,7 @@ import { ruleIdOfName } from '../crush/crush-rule-start.ts'
 
 const SIZE_MAX = 10
 
-interface Words {
+interface StretchArgs {
   readonly crush_rule: string
   readonly size: number
   readonly min_size: number
@@ -19,7 +19,7 @@ interface Words {
 export const poolShape = (
   crush: CrushMap,
   { type, size: shards }: Pool,
-  { crush_rule: name, size, min_size: minSize }: Words,
+  { crush_rule: name, size, min_size: minSize }: StretchArgs,
 ): E.Either<CommandReply, Pick<Pool, 'crushRule' | 'size' | 'minSize'>> => {
   const invalid = (text: string) => E.left(failed(ERRNO.EINVAL, text))
   if (name === '') return invalid('crush_rule must be provided')

@@ -26,7 +26,7 @@ export const purgeReported = (context: Context, pending: OsdmapPending): OsdmapP
   for (const [pool, reported] of sortedEntries(context.committed.mgrstat.digest.purgedSnaps, byBigint)) {
     const queue = map.removedSnapsQueue.get(pool)
     if (queue === undefined || !map.pools.has(pool) || count >= limit) continue
-    const next = notYetNoted(context, pool, upTo(limit - count, reported))
+    const next = notYetRecorded(context, pool, firstRangesUpTo(limit - count, reported))
     const fresh = subtractSnaps(queue, subtractSnaps(queue, next))
     if (fresh.length === 0) continue
     purged.set(pool, fresh)
@@ -36,14 +36,16 @@ export const purgeReported = (context: Context, pending: OsdmapPending): OsdmapP
 }
 
 // The first ranges, until they have at least `limit` snapshots: ranges are not divided.
-const upTo = (limit: bigint, ranges: SnapIntervals): SnapIntervals => {
+const firstRangesUpTo = (limit: bigint, ranges: SnapIntervals): SnapIntervals => {
   let count = 0n
   const end = ranges.findIndex(([, length]) => (count += length) >= limit)
   return end < 0 ? ranges : ranges.slice(0, end + 1)
 }
 
 // The reported ranges before the first one that the store already records as purged; from there on the report is stale.
-const notYetNoted = (context: Context, pool: bigint, reported: SnapIntervals): SnapIntervals => {
-  const known = reported.findIndex(([start]) => purgedRangeOf(context.store, pool, start) !== undefined)
-  return known < 0 ? reported : known === 0 ? NO_SNAPS : reported.slice(0, known)
+const notYetRecorded = (context: Context, pool: bigint, reported: SnapIntervals): SnapIntervals => {
+  const firstRecorded = reported.findIndex(
+    ([start]) => purgedRangeOf(context.store, pool, start) !== undefined,
+  )
+  return firstRecorded < 0 ? reported : firstRecorded === 0 ? NO_SNAPS : reported.slice(0, firstRecorded)
 }

@@ -2,7 +2,7 @@
  * Rescales pool recovery priorities that were set when any number was allowed. OSDs expect -10 to 10.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::convert_pool_priorities.
  */
-import { known } from '../../../base/assert.ts'
+import { expectDefined } from '../../../base/assert.ts'
 import { withEntry, withoutEntry } from '../../../base/ordered.ts'
 import type { Pool } from '../../../map/osd-map/pool.ts'
 import { poolOptionKey } from '../../../map/osd-map/pool-option.ts'
@@ -10,7 +10,7 @@ import type { Context, ServicePendings, UpdateResult } from '../../contract.ts'
 import { nextPool, withPool } from '../pending.ts'
 
 export const PRIORITY_MAX = 10
-const KEY = known(poolOptionKey('recovery_priority'), 'the option recovery_priority')
+const KEY = expectDefined(poolOptionKey('recovery_priority'), 'the option recovery_priority')
 
 const priorityOf = ({ options }: Pool): number => Number(options.get(KEY)?.value ?? 0)
 

@@ -31,16 +31,16 @@ export const removePool = (
   const name = map.poolNames.get(id) ?? '<unknown>'
   const committed = map.pools.get(id)
   if (committed === undefined) return E.left(failed(ERRNO.ENOENT, `pool '${name}' does not exist`))
-  const refused = refusal(context, pendings, id, committed)
+  const refused = checkRemovable(context, pendings, id, committed)
   if (refused !== undefined) return E.left(refused)
   const changed = pending.inc.newPools.get(id)
   // A pending change may prevent the removal: check again when it is committed.
-  if (changed !== undefined && refusal(context, pendings, id, changed) !== undefined)
+  if (changed !== undefined && checkRemovable(context, pendings, id, changed) !== undefined)
     return E.left('RetryAfterCommit')
   if (pending.inc.oldPools.has(id)) return E.right(pending)
   if (context.options.ms('monclave_pool_trash') > 0 && trashUntilMs(id, name, committed) === undefined) {
     // The next tick would delete the pool from the trash, so the undo command in the reply would not work.
-    if (isCramped(committed))
+    if (isNearlyFull(committed))
       return E.left(
         failed(
           ERRNO.ENOSPC,
@@ -80,7 +80,7 @@ export const emptyTrash = (
     const name = map.poolNames.get(id) ?? ''
     const untilMs = trashUntilMs(id, name, pool)
     if (untilMs === undefined || inc.newPools.has(id) || inc.oldPools.has(id)) return []
-    return untilMs <= context.now || isCramped(pool) ? [{ id, name, untilMs }] : []
+    return untilMs <= context.now || isNearlyFull(pool) ? [{ id, name, untilMs }] : []
   })
   for (const { id, name, untilMs } of due.sort((a, b) => a.untilMs - b.untilMs)) {
     const removal = removePool(context, pendings, id, true)
@@ -90,10 +90,10 @@ export const emptyTrash = (
   return undefined
 }
 
-const CRAMPED = POOL_FLAG.NEARFULL | POOL_FLAG.BACKFILLFULL | POOL_FLAG.FULL
+const FULLNESS_FLAGS = POOL_FLAG.NEARFULL | POOL_FLAG.BACKFILLFULL | POOL_FLAG.FULL
 
-const isCramped = ({ flags }: Pool): boolean =>
-  (flags & CRAMPED) !== 0n && (flags & POOL_FLAG.FULL_QUOTA) === 0n
+const isNearlyFull = ({ flags }: Pool): boolean =>
+  (flags & FULLNESS_FLAGS) !== 0n && (flags & POOL_FLAG.FULL_QUOTA) === 0n
 
 /**
  * An erasure-coded pool may have its own CRUSH rule. From release 20 on, the rule is removed with the last pool that uses it.
@@ -116,7 +116,7 @@ const withoutRule = (
   return withCrush(pending, draft)
 }
 
-const refusal = (
+const checkRemovable = (
   context: Context,
   pendings: ServicePendings,
   id: bigint,

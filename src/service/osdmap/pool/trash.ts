@@ -12,15 +12,15 @@ import type { Context } from '../../contract.ts'
 import { nextPool, withInc, withPool } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 
-const TRASH = 'trash'
+const TRASH_APPLICATION = 'trash'
 /** Prefixed to the names of the pool's own applications, so that the managers of those applications ignore the pool. */
-const HIDDEN = 'trash.'
+const HIDDEN_PREFIX = 'trash.'
 
 export const trashName = (id: bigint, name: string): string => `.trash.${id}.${name}`
 
 /** When a pool in the trash is deleted; undefined for other pools. */
 export const trashUntilMs = (id: bigint, name: string, pool: Pool): number | undefined => {
-  const untilMs = Date.parse(pool.applicationMetadata.get(TRASH)?.get('until') ?? '')
+  const untilMs = Date.parse(pool.applicationMetadata.get(TRASH_APPLICATION)?.get('until') ?? '')
   return name.startsWith(trashName(id, '')) && !Number.isNaN(untilMs) ? untilMs : undefined
 }
 
@@ -33,19 +33,19 @@ export const intoTrash = (
   const pool = nextPool(context, pending, id)
   // Clients that have the pool open refer to it by id, so renaming does not stop them. The EIO flag makes their requests fail.
   const flag = context.release >= SINCE.poolEioFlag ? POOL_FLAG.EIO & ~pool.flags : 0n
-  const notes: StringMap = new Map([
+  const trashKeys: StringMap = new Map([
     ['until', new Date(context.now + context.options.ms('monclave_pool_trash')).toISOString()],
     ['pg_autoscale_mode', String(pool.pgAutoscaleMode)],
     ['eio', flag === 0n ? 'unchanged' : 'set'],
   ])
   const hidden = [...pool.applicationMetadata].map(
-    ([application, keys]) => [HIDDEN + application, keys] as const,
+    ([application, keys]) => [HIDDEN_PREFIX + application, keys] as const,
   )
   const trashed = {
     ...pool,
     flags: pool.flags | flag,
     pgAutoscaleMode: AUTOSCALE_MODES.indexOf('off'),
-    applicationMetadata: new Map([[TRASH, notes], ...hidden]),
+    applicationMetadata: new Map([[TRASH_APPLICATION, trashKeys], ...hidden]),
   }
   return withInc(withPool(pending, id, trashed), {
     newPoolNames: withEntry(pending.inc.newPoolNames, id, trashName(id, name)),
@@ -60,16 +60,16 @@ export const outOfTrash = (
   name: string,
 ): OsdmapPending => {
   const pool = nextPool(context, pending, id)
-  const notes = pool.applicationMetadata.get(TRASH)
-  if (notes === undefined || trashUntilMs(id, name, pool) === undefined) return pending
-  const own = [...pool.applicationMetadata].filter(([application]) => application !== TRASH)
+  const trashKeys = pool.applicationMetadata.get(TRASH_APPLICATION)
+  if (trashKeys === undefined || trashUntilMs(id, name, pool) === undefined) return pending
+  const own = [...pool.applicationMetadata].filter(([application]) => application !== TRASH_APPLICATION)
   return withPool(pending, id, {
     ...pool,
-    flags: notes.get('eio') === 'set' ? pool.flags & ~POOL_FLAG.EIO : pool.flags,
-    pgAutoscaleMode: Number(notes.get('pg_autoscale_mode')) & 0xff,
+    flags: trashKeys.get('eio') === 'set' ? pool.flags & ~POOL_FLAG.EIO : pool.flags,
+    pgAutoscaleMode: Number(trashKeys.get('pg_autoscale_mode')) & 0xff,
     applicationMetadata: new Map(
       own.map(([application, keys]) => [
-        application.startsWith(HIDDEN) ? application.slice(HIDDEN.length) : application,
+        application.startsWith(HIDDEN_PREFIX) ? application.slice(HIDDEN_PREFIX.length) : application,
         keys,
       ]),
     ),

@@ -17,7 +17,7 @@ import type { OsdmapPending } from '../state.ts'
  * Differs (safe): A refused `mon disable_stretch_mode` changes nothing. When Ceph refuses the rule it has already reset some
  * pools, and commits them with the next osdmap.
  */
-export const unstretched = (
+export const withStretchModeDisabled = (
   context: Context,
   pending: OsdmapPending,
   ruleName: string,

@@ -23,7 +23,10 @@ const SITE_COUNT = 2
 const refused = (text: string): CommandReply => failed(ERRNO.EINVAL, text)
 
 /** The error reply if the pools cannot be stretched; otherwise undefined. */
-export const poolProblem = ({ committed, options }: Context, rule: string): CommandReply | undefined => {
+export const checkStretchablePools = (
+  { committed, options }: Context,
+  rule: string,
+): CommandReply | undefined => {
   const { crush, pools, poolNames } = committed.osdmap.map
   const ruleId = ruleIdOfName(crush, rule)
   // Ceph prints the error number of its lookup.
@@ -53,7 +56,7 @@ export const areUneven = (one: number, other: number, delta: number): boolean =>
 export const percentOf = (fraction: number): string => `${Number((fraction * 100).toPrecision(6))}%`
 
 /** Stretches all pools over the two buckets of type `divider` with the CRUSH rule `rule`. */
-export const stretched = (
+export const withStretchModeEnabled = (
   context: Context,
   pending: OsdmapPending,
   rule: string,
@@ -72,7 +75,7 @@ export const stretched = (
     )
   const [one = 0, other = 0] = sites.map((id) => bucketOf(crush, id)?.weight ?? 0)
   const delta = weightDeltaMax(context)
-  const demand =
+  const requirementText =
     context.release >= SINCE.stretchWeightDelta
       ? `the difference to be no greater than ${percentOf(delta)}`
       : 'they be the same!'
@@ -80,7 +83,7 @@ export const stretched = (
     return E.left(
       refused(
         `the 2 ${divider}instances in the cluster have differing weights ${one} and ${other}` +
-          ` but stretch mode currently requires ${demand}`,
+          ` but stretch mode currently requires ${requirementText}`,
       ),
     )
   const shape = {

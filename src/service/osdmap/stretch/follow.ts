@@ -22,20 +22,20 @@ export const followSites = (context: Context, pendings: ServicePendings): Update
   const { stretchMode } = context.committed.osdmap.map
   if (!stretchMode.enabled || !context.monmap.stretchModeEnabled || pendings.monmap.isChanged)
     return undefined
-  const transition = next(context, pendings)
+  const transition = nextTransition(context, pendings)
   return transition === undefined
     ? undefined
     : { _tag: 'Prepared', pendings: transition, effects: [], afterCommit: [] }
 }
 
-const next = (context: Context, pendings: ServicePendings): Transition => {
+const nextTransition = (context: Context, pendings: ServicePendings): Transition => {
   const { degraded, recovering } = context.committed.osdmap.map.stretchMode
-  if (degraded === 0) return lostSite(context, pendings)
-  if (recovering === 0) return isBack(context) ? recoverSite(context, pendings) : undefined
+  if (degraded === 0) return checkSiteLoss(context, pendings)
+  if (recovering === 0) return isLostSiteBack(context) ? recoverSite(context, pendings) : undefined
   return hasRecovered(context, pendings) ? needBothSites(context, pendings) : undefined
 }
 
-const lostSite = (context: Context, pendings: ServicePendings): Transition => {
+const checkSiteLoss = (context: Context, pendings: ServicePendings): Transition => {
   const { committed, monmap } = context
   const { map } = committed.osdmap
   const tiebreaker = siteOfMon(map, monmap, monmap.tiebreakerMon)
@@ -61,7 +61,7 @@ const lostSite = (context: Context, pendings: ServicePendings): Transition => {
 }
 
 // Differs (safe): Recovery of a lost site waits until both sites have an OSD that is up. In Ceph the boot of any OSD can start it.
-const isBack = ({ committed, options }: Context): boolean => {
+const isLostSiteBack = ({ committed, options }: Context): boolean => {
   const { map } = committed.osdmap
   const osds = osdIds(map)
   const up = osds.filter((osd) => osdIsUp(map, osd))

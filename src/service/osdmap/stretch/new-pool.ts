@@ -23,12 +23,12 @@ export const stretchRule = ({ pools }: OsdMap): number | undefined => {
   return [...sortedEntries(counts, byNumber)].sort(([, a], [, b]) => b - a)[0]?.[0]
 }
 
-/** The size of a new pool, or the error reply if `asked` is neither mon_stretch_pool_size nor 0 (for the default). */
-export const stretchSize = ({ options }: Context, asked: number): E.Either<CommandReply, number> => {
+/** The size of a new pool, or the error reply if `requested` is neither mon_stretch_pool_size nor 0 (for the default). */
+export const stretchSize = ({ options }: Context, requested: number): E.Either<CommandReply, number> => {
   const size = options.int('mon_stretch_pool_size')
   // Ceph prints the number as a character.
-  const text = `prepare_pool_size: we are in stretch mode but size ${String.fromCharCode(asked)} does not match!`
-  return asked === 0 || asked === size ? E.right(size) : E.left(failed(ERRNO.EINVAL, text))
+  const text = `prepare_pool_size: we are in stretch mode but size ${String.fromCharCode(requested)} does not match!`
+  return requested === 0 || requested === size ? E.right(size) : E.left(failed(ERRNO.EINVAL, text))
 }
 
 /** Fields of a new pool that make its PGs require all sites that are available. */

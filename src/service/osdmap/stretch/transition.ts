@@ -11,7 +11,7 @@ import type { StretchMode } from '../../../map/osd-map/osd-map.ts'
 import { isStretchPool, type Pool } from '../../../map/osd-map/pool.ts'
 import type { Context, Request, ServicePendings, UpdateResult } from '../../contract.ts'
 import type { MonmapPending } from '../../monmap/state.ts'
-import { answered, done, prepared } from '../../reply.ts'
+import { replied, done, prepared } from '../../reply.ts'
 import { nextPool, withInc, withPool } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 import { deadSites } from './site.ts'
@@ -27,10 +27,10 @@ export const loseSite = (
   lost: readonly string[],
 ): Transition => {
   const { stretchMode } = context.committed.osdmap.map
-  const alone = { ...stretchMode, degraded: stretchMode.bucketCount - 1, recovering: 0 }
+  const degradedMode = { ...stretchMode, degraded: stretchMode.bucketCount - 1, recovering: 0 }
   return {
-    osdmap: withStretch(context, osdmap, alone, ({ minSize }) => ({
-      peeringCrushBucketCount: alone.degraded,
+    osdmap: withStretch(context, osdmap, degradedMode, ({ minSize }) => ({
+      peeringCrushBucketCount: degradedMode.degraded,
       peeringCrushMandatoryMember: remaining,
       minSize: Math.trunc(minSize / 2),
     })),
@@ -69,8 +69,8 @@ export const needBothSites = (context: Context, { osdmap, monmap }: ServicePendi
 }
 
 /** The reply to an operator who requests a transition. */
-export const answerTransition = (request: Request, transition: Transition, text: string): UpdateResult =>
-  transition === undefined ? answered(request, done(text)) : prepared(request, transition, done(text))
+export const transitionReply = (request: Request, transition: Transition, text: string): UpdateResult =>
+  transition === undefined ? replied(request, done(text)) : prepared(request, transition, done(text))
 
 const withMarkedDown = (
   { map }: MonmapPending,

@@ -5,7 +5,7 @@
  * commands that are refused or change nothing.
  * Source: ceph src/osd/OSDMap.cc OSDMap::Incremental::propagate_base_properties_to_tiers.
  */
-import { known } from '../../../base/assert.ts'
+import { expectDefined } from '../../../base/assert.ts'
 import { POOL_FLAG } from '../../../map/osd-map/constant.ts'
 import type { Incremental } from '../../../map/osd-map/incremental.ts'
 import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
@@ -14,20 +14,23 @@ import type { Pool } from '../../../map/osd-map/pool.ts'
 const SNAP_FLAGS = POOL_FLAG.SELFMANAGED_SNAPS | POOL_FLAG.POOL_SNAPS
 
 /** `inc` with the changes of every base pool copied to its tiers. */
-export const withTiersFollowing = (map: OsdMap, inc: Incremental): Incremental => {
+export const withTiersUpdated = (map: OsdMap, inc: Incremental): Incremental => {
   const newPools = new Map(inc.newPools)
   const newRemovedSnaps = new Map(inc.newRemovedSnaps)
   for (const [id, base] of inc.newPools)
     for (const tierId of base.tiers) {
-      const tier = known(newPools.get(tierId) ?? map.pools.get(tierId), `tier ${tierId} of pool ${id}`)
-      newPools.set(tierId, following(tier, base))
+      const tier = expectDefined(
+        newPools.get(tierId) ?? map.pools.get(tierId),
+        `tier ${tierId} of pool ${id}`,
+      )
+      newPools.set(tierId, withBaseProperties(tier, base))
       const removed = newRemovedSnaps.get(id)
       if (removed !== undefined) newRemovedSnaps.set(tierId, removed)
     }
   return { ...inc, newPools, newRemovedSnaps }
 }
 
-const following = (tier: Pool, base: Pool): Pool => ({
+const withBaseProperties = (tier: Pool, base: Pool): Pool => ({
   ...tier,
   snapSeq: base.snapSeq,
   snapEpoch: base.snapEpoch,

@@ -46,7 +46,7 @@ export const writes = (
     const startMs = quorum.now
     client.received.length = 0
     const tid = client.commandText('{"prefix":"config-key set","key":"k"}', Buffer.alloc(bytes, times.length))
-    quorum.until(() => client.answers(tid).length > 0, 60_000, 'the reply to a write')
+    quorum.until(() => client.replies(tid).length > 0, 60_000, 'the reply to a write')
     times.push(quorum.now - startMs)
     quorum.wait(pauseMs)
   }

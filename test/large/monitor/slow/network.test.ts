@@ -81,7 +81,7 @@ describe('without leases, because the round trip is too long', () => {
     const tid = client.getKey('k')
     quorum.wait(10)
     quorum.lose(0, 2)
-    quorum.until(() => client.answers(tid).length === 1, 7000)
+    quorum.until(() => client.replies(tid).length === 1, 7000)
   })
 })
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { ERRNO } from '../../../../src/service/errno.ts'
-import { ANSWER_BYTES_MAX } from '../../../../src/service/kv/keys.ts'
+import { REPLY_BYTES_MAX } from '../../../../src/service/kv/keys.ts'
 import { SmallMonitor } from '../../../unit/service/small-monitor.ts'
 
 const FSID = '01234567-89ab-cdef-0123-456789abcdef'
 const VALUE_BYTES = 60_000
-const COUNT = Math.ceil(ANSWER_BYTES_MAX / VALUE_BYTES)
+const COUNT = Math.ceil(REPLY_BYTES_MAX / VALUE_BYTES)
 
 describe('keys and values that are too large for one reply', () => {
   const context = new SmallMonitor(FSID)
@@ -30,9 +30,9 @@ describe('keys and values that are too large for one reply', () => {
   })
 
   it('are left out of a subscription, which reports the omission', () => {
-    const answer = context.subscribe('kv', { what: 'kv:', start: 0n, onetime: false })
-    const [message] = answer?.messages ?? []
+    const reply = context.subscribe('kv', { what: 'kv:', start: 0n, onetime: false })
+    const [message] = reply?.messages ?? []
     assert.ok(message?._tag === 'MKVData' && message.data.size === 0)
-    assert.match(answer?.lack ?? '', /left out/)
+    assert.match(reply?.omission ?? '', /left out/)
   })
 })

@@ -15,7 +15,7 @@ import {
   initialLeaseWorld,
   type LeaseBounds,
   leaseSuccessors,
-  seenWorld,
+  specStateOf,
 } from '../../../../conformance/lease/world.ts'
 import {
   initialReadWorld,
@@ -163,7 +163,7 @@ describe('leases and their specification have the same states and steps', functi
       const ofCode = withoutLoops(
         enumerate(
           initialLeaseWorld(bounds),
-          (world) => leaseText(seenWorld(world)),
+          (world) => leaseText(specStateOf(world)),
           (world) => leaseSuccessors(world, bounds),
           2 * ofSpec.size,
         ),

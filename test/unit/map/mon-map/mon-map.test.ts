@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { known } from '../../../../src/base/assert.ts'
+import { expectDefined } from '../../../../src/base/assert.ts'
 import { parseAddrvec } from '../../../../src/codec/type/entity-addr.ts'
 import {
   addMon,
@@ -72,7 +72,7 @@ describe('MonMap', () => {
   it('records when a monitor joined if it has that time for the other monitors', () => {
     const map = decoded(created)
     const joined = utimeOfMs(Date.UTC(2026, 10, 23))
-    const dated = replaceMon(map, { ...known(map.mons.get('a'), 'mon.a'), timeAdded: joined })
+    const dated = replaceMon(map, { ...expectDefined(map.mons.get('a'), 'mon.a'), timeAdded: joined })
     assert.deepEqual(addMon(dated, mon('z', 21000), joined).mons.get('z')?.timeAdded, joined)
     assert.equal(addMon(map, mon('z', 21000), joined).mons.get('z')?.timeAdded, undefined)
   })

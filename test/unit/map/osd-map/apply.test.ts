@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs'
 import * as E from 'fp-ts/lib/Either.js'
 import fc from 'fast-check'
 import { formatJson } from '../../../../src/base/json.ts'
-import { finished } from '../../../../src/base/work.ts'
+import { finishWork } from '../../../../src/base/work.ts'
 import { addrKey } from '../../../../src/codec/type/addr-key.ts'
 import { parseAddrvec } from '../../../../src/codec/type/entity-addr.ts'
 import { pgKey } from '../../../../src/codec/type/pg-key.ts'
@@ -69,8 +69,8 @@ describe('applying recorded incrementals', () => {
 
   it('gives a map that dumps as osdmaptool dumps it', () => {
     const map = right(osdMapOf(file('full.044.bin')))
-    assert.equal(formatJson(finished(osdMapDump(map)), true).trim(), file('dump.json').toString().trim())
-    assert.equal(finished(printOsdMap(map)), file('print.txt').toString())
+    assert.equal(formatJson(finishWork(osdMapDump(map)), true).trim(), file('dump.json').toString().trim())
+    assert.equal(finishWork(printOsdMap(map)), file('print.txt').toString())
   })
 })
 

@@ -1,6 +1,6 @@
 /** How long writes stop when a quorum with strict leases loses a monitor, and that no monitor serves outdated reads. */
 import assert from 'node:assert/strict'
-import { known } from '../../../../src/base/assert.ts'
+import { expectDefined } from '../../../../src/base/assert.ts'
 import { sameAddrvec } from '../../../../src/codec/type/entity-addr.ts'
 import { UTIME_ZERO } from '../../../../src/codec/type/utime.ts'
 import { encodeMessage } from '../../../../src/message/message.ts'
@@ -193,7 +193,7 @@ describe('with strict leases', () => {
       quorum.until(() => quorum.isQuorum(1, 2))
       quorum.wait(500)
       assert.deepEqual(
-        requests.map((tid) => client.answers(tid).length),
+        requests.map((tid) => client.replies(tid).length),
         [1, 1],
         `seed ${seed}\n${quorum.describe()}`,
       )
@@ -248,7 +248,7 @@ describe('with strict leases', () => {
       const client = quorum.client(0)
       const write = quorum.client(1)
       const tid = write.setKey('a', 'new')
-      const isWritten = (): boolean => write.answers(tid).length > 0
+      const isWritten = (): boolean => write.replies(tid).length > 0
       // Reads until another monitor acknowledges the write; later reads must wait.
       for (let tries = 0; !isWritten(); tries++) {
         assert.ok(tries < 6000, 'the write is not acknowledged within a minute')
@@ -257,7 +257,7 @@ describe('with strict leases', () => {
       }
       const late = client.getKey('a')
       quorum.wait(5000)
-      assert.deepEqual(client.answers(late), [])
+      assert.deepEqual(client.replies(late), [])
     }
   })
 
@@ -272,7 +272,7 @@ describe('with strict leases', () => {
       const tid = write.setKey('a', 'new')
       const reader = quorum.client(0)
       const reads: bigint[] = []
-      for (let tries = 0; write.answers(tid).length === 0; tries++) {
+      for (let tries = 0; write.replies(tid).length === 0; tries++) {
         assert.ok(tries < 6000, 'the write is not acknowledged within a minute')
         reads.push(reader.getKey('a'))
         quorum.wait(10)
@@ -280,10 +280,10 @@ describe('with strict leases', () => {
       const late = reader.getKey('a')
       quorum.wait(5000)
       assert.ok(
-        reads.filter((read) => reader.answers(read).length > 0).length > 10,
+        reads.filter((read) => reader.replies(read).length > 0).length > 10,
         'the old leader reads on',
       )
-      assert.deepEqual(reader.answers(late), [])
+      assert.deepEqual(reader.replies(late), [])
     }
   })
 
@@ -301,14 +301,14 @@ describe('with strict leases', () => {
       const write = quorum.client(1)
       const tid = write.setKey('a', 'new')
       let last = reader.getKey('a')
-      for (let tries = 0; write.answers(tid).length === 0; tries++) {
+      for (let tries = 0; write.replies(tid).length === 0; tries++) {
         assert.ok(tries < 6000, 'the write is not acknowledged within a minute')
         last = reader.getKey('a')
         quorum.wait(10)
       }
       const late = reader.getKey('a')
       quorum.wait(5000)
-      assert.deepEqual([...reader.answers(last), ...reader.answers(late)], [])
+      assert.deepEqual([...reader.replies(last), ...reader.replies(late)], [])
     }
   })
 
@@ -328,7 +328,7 @@ describe('with strict leases', () => {
     // The peon's process is stopped for longer than any lease. When it resumes, its timers have not fired yet.
     quorum.stop(2)
     quorum.wait(1500)
-    const connection = known(peon.peers.get(0), 'the connection with the leader')
+    const connection = expectDefined(peon.peers.get(0), 'the connection with the leader')
     for (const message of leases)
       quorum.happen(peon, {
         _tag: 'MessageReceived',
@@ -359,7 +359,7 @@ describe("under Ceph's lease rule", () => {
     const client = quorum.client(0)
     const tid = client.command({ prefix: 'config-key ls' })
     quorum.wait(5000)
-    assert.deepEqual(client.answers(tid), [])
+    assert.deepEqual(client.replies(tid), [])
   })
 
   it('a leader reads while a majority replies, and again when a silent majority is back', () => {
@@ -371,17 +371,17 @@ describe("under Ceph's lease rule", () => {
       quorum.wait(100)
       return tid
     }
-    for (const [silent, answers] of [
+    for (const [silent, replies] of [
       [[3, 4], 1],
       [[2, 3, 4], 0],
     ] as const) {
       for (const index of silent) quorum.stop(index)
       quorum.wait(5500)
       const tid = read()
-      assert.equal(client.answers(tid).length, answers, `${silent.length} are silent`)
+      assert.equal(client.replies(tid).length, replies, `${silent.length} are silent`)
       for (const index of silent) quorum.resume(index)
       quorum.wait(4000)
-      assert.equal(client.answers(tid).length, 1)
+      assert.equal(client.replies(tid).length, 1)
     }
     assert.equal(quorum.mon(0).state.quorum.epoch, epoch)
   })

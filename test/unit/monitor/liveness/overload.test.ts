@@ -4,7 +4,7 @@ import { entityClient } from '../../../../src/auth/cephx/client.ts'
 import { CON_MODE } from '../../../../src/auth/contract.ts'
 import { type CryptoKey, generateKey } from '../../../../src/auth/crypto-key.ts'
 import { entryOf } from '../../../../src/auth/entity-auth.ts'
-import { known } from '../../../../src/base/assert.ts'
+import { expectDefined } from '../../../../src/base/assert.ts'
 import { entityAddr } from '../../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../../src/codec/type/entity-name.ts'
 import { UTIME_ZERO } from '../../../../src/codec/type/utime.ts'
@@ -58,7 +58,7 @@ describe('in the detection of overload', () => {
   }
 
   it('a login counts with the right key, and not with a wrong one', () => {
-    const { key } = known(entryOf(monitor.state.services.auth.keys.secrets, ADMIN), 'client.admin')
+    const { key } = expectDefined(entryOf(monitor.state.services.auth.keys.secrets, ADMIN), 'client.admin')
     assert.equal(isCounted(logIn(key, 'AuthDone')), true)
     assert.equal(isCounted(logIn(generateKey(ENTROPY, 'another', UTIME_ZERO), 'AuthBadMethod')), false)
   })

@@ -94,7 +94,7 @@ describe('tracked requests', () => {
     assert.deepEqual(opsOf(quorum, 2, 'dump_historic_ops'), [])
     quorum.start(0)
     quorum.start(1)
-    quorum.until(() => client.answers(tid).length === 1)
+    quorum.until(() => client.replies(tid).length === 1)
     assert.deepEqual(opsOf(quorum, 2, 'ops'), [])
     const [done] = opsOf(quorum, 2, 'dump_historic_ops')
     assert.ok(done !== undefined && done.duration >= 2)

@@ -49,10 +49,10 @@ describe('recorded streams of the legacy protocol', () => {
     const server = serverOf({ addr: loopback(port), peerAddr: loopback(peerPort), globalSeq })
 
     it(`${name}: gets the same replies as from the real monitor, and is read to the last byte`, () => {
-      const { state, answers, rest } = open(recorded(name, 'c2s'), server)
+      const { state, answers: replies, rest } = open(recorded(name, 'c2s'), server)
       assert(state.phase === 'OPEN')
       assert.equal(printAddr(state.peer.addr), addr)
-      const said = Buffer.concat([serverBanner(server), ...answers])
+      const said = Buffer.concat([serverBanner(server), ...replies])
       assert.deepEqual(said, recorded(name, 's2c').subarray(0, BANNER_BYTES + REPLY_BYTES))
       assert.equal(unitsOf(rest).length, units[0])
     })

@@ -11,12 +11,12 @@ import { accept, type Accepting, type LegacyServer } from '../../../../src/net/m
 import { describeStreamError } from '../../../../src/net/msgr1/stream-error.ts'
 import { unitReader, type Unit } from '../../../../src/net/msgr1/unit.ts'
 
-const FOLDER = join(import.meta.dirname, '../../../fixture/msgr1')
+const DIRECTORY = join(import.meta.dirname, '../../../fixture/msgr1')
 
 export type RecordedName = 'kernel-client' | 'kernel-client-old' | 'osd-boot'
 
 export const recorded = (name: RecordedName, side: 'c2s' | 's2c'): Buffer =>
-  readFileSync(join(FOLDER, name, `${side}.bin`))
+  readFileSync(join(DIRECTORY, name, `${side}.bin`))
 
 export const loopback = (port: number): EntityAddr => entityAddr('legacy', '127.0.0.1', port)
 
@@ -38,7 +38,7 @@ interface Opened {
 /** Opens a connection with the bytes of the connecting side, chunk by chunk. */
 export const open = (bytes: Buffer, server: LegacyServer, chunkBytes = Infinity): Opened => {
   const queue = new ByteQueue()
-  const answers: Buffer[] = []
+  const replies: Buffer[] = []
   let state: Accepting = { phase: 'BANNER' }
   for (let at = 0; at < bytes.length; at += chunkBytes) {
     queue.push(bytes.subarray(at, at + chunkBytes))
@@ -47,10 +47,10 @@ export const open = (bytes: Buffer, server: LegacyServer, chunkBytes = Infinity)
       assert(E.isRight(progress), E.isLeft(progress) ? describeStreamError(progress.left) : '')
       if (progress.right === undefined) break
       state = progress.right.next
-      if (progress.right.answer !== undefined) answers.push(progress.right.answer)
+      if (progress.right.reply !== undefined) replies.push(progress.right.reply)
     }
   }
-  return { state, answers, rest: queue }
+  return { state, answers: replies, rest: queue }
 }
 
 /** All units of a stream; fails when bytes are left. */

@@ -128,7 +128,7 @@ describe('input from a hostile peer', () => {
   })
 
   it('never makes the handshake throw or continue forever', () => {
-    const answers: fc.Arbitrary<HandshakeEvent> = fc.oneof(
+    const replies: fc.Arbitrary<HandshakeEvent> = fc.oneof(
       frames.map(handshakeEventOf),
       record({
         type: fc.constant('BannerReceived' as const),
@@ -143,7 +143,7 @@ describe('input from a hostile peer', () => {
       }),
     )
     fc.assert(
-      fc.property(fc.constantFrom(...inputs), fc.array(answers, { maxLength: 60 }), (input, events) => {
+      fc.property(fc.constantFrom(...inputs), fc.array(replies, { maxLength: 60 }), (input, events) => {
         let [snapshot] = handshake.initial(input)
         let sent = 0
         for (const event of events) {

@@ -9,13 +9,18 @@ import {
   peerKey,
   type Verdict,
 } from '../../../../src/net/msgr2/session-table.ts'
-import { EMPTY_FIFO, itemsOf, pushed } from '../../../../src/base/fifo.ts'
+import { EMPTY_FIFO, fifoItems, fifoPush } from '../../../../src/base/fifo.ts'
 import { testMessage } from '../loopback.ts'
-import { newSession, type Own, type Session } from '../../../../src/net/msgr2/session.ts'
+import { newSession, type OwnIdent, type Session } from '../../../../src/net/msgr2/session.ts'
 
 const LOW = entityAddr('msgr2', '10.0.0.1', 3300)
 const HIGH = entityAddr('msgr2', '10.0.0.2', 3300)
-const own = (addr = LOW): Own => ({ addrs: [addr], num: 0n, featuresSupported: 0xfn, featuresRequired: 1n })
+const own = (addr = LOW): OwnIdent => ({
+  addrs: [addr],
+  num: 0n,
+  featuresSupported: 0xfn,
+  featuresRequired: 1n,
+})
 const FRESH = { globalSeq: 50n, cookie: 77n }
 
 const ident = (changes: Partial<ClientIdent> = {}): ClientIdent => ({
@@ -121,7 +126,7 @@ describe('CLIENT_IDENT', () => {
   it('in a race with our own attempt waits if the peer’s address is higher, and wins if it is lower', () => {
     const racing = session({ phase: 'CONNECTING', clientCookie: 3n, serverCookie: 0n, connectSeq: 0n })
     const lost = validateIdent(racing, ident(), own(LOW), FRESH)
-    assert(lost._tag === 'Correct' && lost.existing?.nudged === true)
+    assert(lost._tag === 'Correct' && lost.existing?.mustConnect === true)
     assert.deepEqual(lost.frame, { _tag: 'WAIT' })
     const won = validateIdent(racing, ident({ addrs: [LOW], target: HIGH }), own(HIGH), FRESH)
     assert.equal(accepted(won).session.clientCookie, 5n)
@@ -174,9 +179,9 @@ describe('SESSION_RECONNECT', () => {
 
   it('gets a reply with the last seq that we received, and drops messages that the peer has', () => {
     const messages = [1n, 2n, 3n].map((seq) => ({ ...testMessage('m'), seq }))
-    const sent = messages.reduce<Session['sent']>(pushed, EMPTY_FIFO)
+    const sent = messages.reduce<Session['sent']>(fifoPush, EMPTY_FIFO)
     const verdict = accepted(validateReconnect(session({ sent }), ask(), own()))
-    assert.deepEqual(itemsOf(verdict.session.sent), messages.slice(2))
+    assert.deepEqual(fifoItems(verdict.session.sent), messages.slice(2))
     assert.deepEqual(verdict.frame, { _tag: 'SESSION_RECONNECT_OK', messageSeq: 4n })
     assert.deepEqual(
       [verdict.session.phase, verdict.session.connectSeq, verdict.session.peerGlobalSeq],

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../../../src/base/assert.ts'
+import { expectDefined } from '../../../../src/base/assert.ts'
 import { entityAddr } from '../../../../src/codec/type/entity-addr.ts'
-import { EMPTY_FIFO, itemsOf, oldest, pushed, shifted, type Fifo } from '../../../../src/base/fifo.ts'
+import { EMPTY_FIFO, fifoItems, fifoPeek, fifoPush, fifoShift, type Fifo } from '../../../../src/base/fifo.ts'
 import {
   acknowledged,
   connecting,
@@ -19,7 +19,7 @@ import {
   socketLost,
   asReady,
   takeWaiting,
-  type Own,
+  type OwnIdent,
   type Session,
 } from '../../../../src/net/msgr2/session.ts'
 import { QUEUE_BYTES_MAX, QUEUE_MESSAGES_MAX } from '../../../../src/net/limit.ts'
@@ -28,7 +28,7 @@ import { NET_SIZES } from '../../../../src/net/net-context.ts'
 
 const US = entityAddr('msgr2', '10.0.0.1', 3300)
 const THEM = entityAddr('msgr2', '10.0.0.2', 3300)
-const OWN: Own = { addrs: [US], num: 0n, featuresSupported: 7n, featuresRequired: 1n }
+const OWN: OwnIdent = { addrs: [US], num: 0n, featuresSupported: 7n, featuresRequired: 1n }
 const fresh = newSession([THEM])
 
 const queued = (session: Session, count: number): Session => {
@@ -40,7 +40,7 @@ const queued = (session: Session, count: number): Session => {
   }
   return next
 }
-const sentSeqs = ({ sent }: Session): readonly bigint[] => itemsOf(sent).map(({ seq }) => seq)
+const sentSeqs = ({ sent }: Session): readonly bigint[] => fifoItems(sent).map(({ seq }) => seq)
 const established = (session: Session): Session => ({
   ...asReady(session),
   clientCookie: 5n,
@@ -56,13 +56,13 @@ describe('Fifo', () => {
         const model: number[] = []
         for (const act of all) {
           if (act === undefined) {
-            assert.equal(oldest(fifo), model.shift())
-            fifo = shifted(fifo)
+            assert.equal(fifoPeek(fifo), model.shift())
+            fifo = fifoShift(fifo)
           } else {
             model.push(act)
-            fifo = pushed(fifo, act)
+            fifo = fifoPush(fifo, act)
           }
-          assert.deepEqual([fifo.length, itemsOf(fifo), oldest(fifo)], [model.length, model, model[0]])
+          assert.deepEqual([fifo.length, fifoItems(fifo), fifoPeek(fifo)], [model.length, model, model[0]])
         }
       }),
     )
@@ -82,7 +82,7 @@ describe('a lossless session', () => {
   })
 
   it('drops messages that it has already received', () => {
-    const first = known(received(fresh, 1n), 'a new message')
+    const first = expectDefined(received(fresh, 1n), 'a new message')
     assert.equal(first.inSeq, 1n)
     assert.equal(received(first, 1n), undefined)
     assert.equal(received(first, 3n)?.inSeq, 3n)
@@ -163,7 +163,7 @@ describe('a lossless session', () => {
 
   it('goes to STANDBY when it has nothing to send, unless the peer was told to wait for it', () => {
     assert.equal(socketLost(established(fresh))[0].phase, 'STANDBY')
-    const [nudged, after] = socketLost({ ...connecting(fresh, 1n), nudged: true })
+    const [nudged, after] = socketLost({ ...connecting(fresh, 1n), mustConnect: true })
     assert.equal(nudged.phase, 'BACKOFF')
     assert.deepEqual(after, { _tag: 'Reconnect', afterMs: 200 })
     assert.equal(leaveStandby({ ...established(fresh), phase: 'STANDBY' }).connectSeq, 1n)

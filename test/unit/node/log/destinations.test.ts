@@ -46,8 +46,8 @@ const fieldsOf = (message = ''): Readonly<Record<string, string>> =>
   )
 
 linuxOnly('its socket addresses and flags').describe('log destinations', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'log-'))
-  const places = { syslog: join(folder, 'log'), journal: join(folder, 'journal') }
+  const directory = mkdtempSync(join(tmpdir(), 'log-'))
+  const places = { syslog: join(directory, 'log'), journal: join(directory, 'journal') }
   let syslog: UnixReceiver
   let journal: UnixReceiver
   let graylog: Socket
@@ -69,7 +69,7 @@ linuxOnly('its socket addresses and flags').describe('log destinations', () => {
   })
   after(() => {
     for (const one of [syslog, journal, graylog]) one.close()
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
 
   const logs = async (settings: Readonly<Record<string, string>>): Promise<void> => {
@@ -209,7 +209,7 @@ linuxOnly('its socket addresses and flags').describe('log destinations', () => {
   })
 
   it('may be missing: their lines are lost, and the monitor continues', async () => {
-    const missing = { syslog: join(folder, 'nowhere'), journal: join(folder, 'nowhere') }
+    const missing = { syslog: join(directory, 'nowhere'), journal: join(directory, 'nowhere') }
     const logger = loggerOf(optionsWith({ log_to_syslog: 'true', log_to_journald: 'true' }), missing)
     logger.log('mon', 0, 'lost')
     await logger.close()

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { parseCryptoKey } from '../../../../src/auth/crypto-key.ts'
 import { capsMapOf, keyMapOf } from '../../../../src/auth/entity-auth.ts'
-import { known } from '../../../../src/base/assert.ts'
+import { expectDefined } from '../../../../src/base/assert.ts'
 import { entityNameKey, parseEntityName } from '../../../../src/codec/type/entity-name.ts'
 import { INITIAL_FS_MAP } from '../../../../src/map/fs-map/fs-map.ts'
 import { EMPTY_MDS_MAP } from '../../../../src/map/fs-map/mds-map.ts'
@@ -48,9 +48,9 @@ const replay = (harness: Harness<'auth'>, name: string): void => {
 }
 
 const MON = {
-  name: known(parseEntityName('mon.'), 'a name'),
+  name: expectDefined(parseEntityName('mon.'), 'a name'),
   auth: {
-    key: known(parseCryptoKey('AQDVlwNrcUmoFxAAXOaWD5Zar27LsdlFLsNJSA=='), 'a key'),
+    key: expectDefined(parseCryptoKey('AQDVlwNrcUmoFxAAXOaWD5Zar27LsdlFLsNJSA=='), 'a key'),
     caps: capsMapOf({ mon: 'allow *' }),
   },
 }
@@ -66,7 +66,9 @@ describe('auth commands', () => {
     )
     assert(!added[0]?.equals(added[1] ?? Buffer.alloc(0)))
     assert.equal(new Set(keys).size, keys.length - 1)
-    assert(harness.state.keys.secrets.has(entityNameKey(known(parseEntityName('client.q'), 'a name'))))
+    assert(
+      harness.state.keys.secrets.has(entityNameKey(expectDefined(parseEntityName('client.q'), 'a name'))),
+    )
   })
 
   it('report success for the import of an empty keyring', () => {

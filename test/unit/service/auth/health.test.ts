@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { mock } from 'node:test'
-import { finished } from '../../../../src/base/work.ts'
+import { finishWork } from '../../../../src/base/work.ts'
 import { HEALTH } from '../../../../src/codec/type/health.ts'
 import { authHealth, reclaimHealth } from '../../../../src/service/auth/health.ts'
 import { authService } from '../../../../src/service/auth/service.ts'
@@ -19,7 +19,7 @@ describe('health of the auth service', () => {
 
   it('reports invalid capabilities with the message of a real monitor', () => {
     const { context } = importing(`[client.j1]\nkey = ${KEY}\ncaps mon = "garbage"\n`)
-    const check = finished(authHealth(context, NOTHING)).get('AUTH_BAD_CAPS')
+    const check = finishWork(authHealth(context, NOTHING)).get('AUTH_BAD_CAPS')
     assert.deepEqual(check, {
       severity: HEALTH.ERR,
       summary: '1 auth entities have invalid capabilities',
@@ -32,12 +32,12 @@ describe('health of the auth service', () => {
     const entity = (i: number): string =>
       `[osd.${i}]\nkey = ${KEY}\ncaps ${i === 7 ? 'mon' : 'osd'} = "allow class-read"\n`
     const { context } = importing(Array.from({ length: 30 }, (_, i) => entity(i)).join(''))
-    const first = finished(authHealth(context, NOTHING))
+    const first = finishWork(authHealth(context, NOTHING))
     assert.equal(first.get('AUTH_BAD_CAPS')?.count, 1n)
     // Node's types declare no prototype.
     const read = mock.method(Buffer.prototype as Buffer, 'toString')
     try {
-      assert.deepEqual(finished(authHealth(context, NOTHING)), first)
+      assert.deepEqual(finishWork(authHealth(context, NOTHING)), first)
       assert.equal(read.mock.callCount(), 0)
     } finally {
       read.mock.restore()
@@ -47,7 +47,7 @@ describe('health of the auth service', () => {
   it('takes pending changes into account', () => {
     const { context } = importing(`[client.j1]\nkey = ${KEY}\ncaps mon = "garbage"\n`)
     const change = { op: 'del', name: { type: 8, id: 'j1' }, auth: undefined as never } as const
-    assert.equal(finished(authHealth(context, { changes: [{ _tag: 'Keys', change }] })).size, 0)
+    assert.equal(finishWork(authHealth(context, { changes: [{ _tag: 'Keys', change }] })).size, 0)
   })
 
   it('reports that insecure global_id reclaim is allowed, and which clients use it', () => {

@@ -1,7 +1,7 @@
 /** Pending keys: entities have them from 17.2.6 on, and nothing that the leader writes may lose one. */
 import assert from 'node:assert/strict'
 import { pendingKeyOf } from '../../../../src/auth/entity-auth.ts'
-import { known } from '../../../../src/base/assert.ts'
+import { expectDefined } from '../../../../src/base/assert.ts'
 import { entityNameKey, parseEntityName } from '../../../../src/codec/type/entity-name.ts'
 import { RELEASE } from '../../../../src/codec/type/release.ts'
 import { authService } from '../../../../src/service/auth/service.ts'
@@ -10,7 +10,7 @@ import { putU64, transactionOf } from '../../../../src/store/transaction.ts'
 import { StoreView } from '../../../../src/store/view.ts'
 import { Harness } from '../../../../tools/harness/service/context.ts'
 
-const NAME = entityNameKey(known(parseEntityName('client.q1'), 'a name'))
+const NAME = entityNameKey(expectDefined(parseEntityName('client.q1'), 'a name'))
 
 for (const release of [RELEASE.quincy, RELEASE.reef, RELEASE.squid, RELEASE.tentacle])
   describe(`a pending key in a cluster of release ${release}`, () => {
@@ -23,7 +23,7 @@ for (const release of [RELEASE.quincy, RELEASE.reef, RELEASE.squid, RELEASE.tent
       return harness
     }
     const pendingIn = ({ state }: Harness<'auth'>): unknown =>
-      pendingKeyOf(known(state.keys.secrets.get(NAME), 'the entity').auth)
+      pendingKeyOf(expectDefined(state.keys.secrets.get(NAME), 'the entity').auth)
 
     it('is kept when the capabilities change', () => {
       const harness = withPendingKey()
@@ -41,7 +41,7 @@ for (const release of [RELEASE.quincy, RELEASE.reef, RELEASE.squid, RELEASE.tent
       const { store } = harness.context
       const latest = store.u64('auth', 'full_latest')
       assert.ok(latest > 3n, `a full copy after the pending key: ${latest}`)
-      const full = known(store.get('auth', `full_${latest}`), 'a full copy')
+      const full = expectDefined(store.get('auth', `full_${latest}`), 'a full copy')
       const copied = StoreView.empty.apply(
         transactionOf([...putFull('auth', latest, full), putU64('auth', 'last_committed', latest)]),
       )
@@ -50,12 +50,12 @@ for (const release of [RELEASE.quincy, RELEASE.reef, RELEASE.squid, RELEASE.tent
         authService.initial,
         'everything',
       )
-      assert.deepEqual(pendingKeyOf(known(state.keys.secrets.get(NAME), 'the entity').auth), before)
+      assert.deepEqual(pendingKeyOf(expectDefined(state.keys.secrets.get(NAME), 'the entity').auth), before)
     })
   })
 
 it('in release 17, an entity without a pending key has the encoding that 17.2.0 reads', () => {
   const harness = Harness.created(authService, { release: RELEASE.quincy })
   harness.command({ prefix: 'auth add', entity: 'client.q1' })
-  assert.equal(known(harness.state.keys.secrets.get(NAME), 'the entity').auth.pendingKey, undefined)
+  assert.equal(expectDefined(harness.state.keys.secrets.get(NAME), 'the entity').auth.pendingKey, undefined)
 })

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict'
 import { pendingKeyOf } from '../../../../src/auth/entity-auth.ts'
 import { usedKeysOf } from '../../../../src/auth/used-key.ts'
-import { known } from '../../../../src/base/assert.ts'
-import { finished } from '../../../../src/base/work.ts'
+import { expectDefined } from '../../../../src/base/assert.ts'
+import { finishWork } from '../../../../src/base/work.ts'
 import { CRYPTO_TYPE } from '../../../../src/codec/type/crypto-type.ts'
 import { ENTITY_TYPE, entityNameKey, parseEntityName } from '../../../../src/codec/type/entity-name.ts'
 import { RELEASE } from '../../../../src/codec/type/release.ts'
@@ -40,7 +40,7 @@ const clusterWith = (
   })
 
 const ENTITY = { prefix: 'auth get-or-create', entity: 'client.q1', caps: ['mon', 'allow r'] }
-const Q1 = known(parseEntityName('client.q1'), 'a name')
+const Q1 = expectDefined(parseEntityName('client.q1'), 'a name')
 
 const said = (harness: Harness<'auth'>, command: Readonly<Record<string, unknown>>): readonly unknown[] => {
   const { code, text } = harness.command(command)
@@ -94,7 +94,7 @@ describe('keys of a cluster of release 20', () => {
     assert.deepEqual(run('commit-pending'), [0, 'no pending key'])
     assert.deepEqual(run('clear-pending'), [0, ''])
     const auth = (): NonNullable<ReturnType<typeof harness.state.keys.secrets.get>>['auth'] =>
-      known(harness.state.keys.secrets.get(entityNameKey(Q1)), 'the entity').auth
+      expectDefined(harness.state.keys.secrets.get(entityNameKey(Q1)), 'the entity').auth
     const create = (entropy: number): string => {
       harness.context = { ...harness.context, entropy: Buffer.alloc(32, entropy) }
       return harness.command({ prefix: 'auth get-or-create-pending', entity: 'client.q1' }).data.toString()
@@ -107,16 +107,16 @@ describe('keys of a cluster of release 20', () => {
       json,
       /^\[\{"entity":"client.q1","key":"\S+","pending_key":"\S+","caps":\{"mon":"allow r"\}\}\]$/,
     )
-    const first = known(pendingKeyOf(auth()), 'a pending key')
+    const first = expectDefined(pendingKeyOf(auth()), 'a pending key')
     assert.deepEqual(run('commit-pending'), [0, ''])
     assert.deepEqual([auth().key, pendingKeyOf(auth())], [first, undefined])
     create(11)
-    const second = known(pendingKeyOf(auth()), 'a pending key')
+    const second = expectDefined(pendingKeyOf(auth()), 'a pending key')
     const used = usedKeysOf([{ name: Q1, key: second }])
     harness.message({ _tag: 'MMonUsedPendingKeys', version: 0n, used }, testSession(loggedIn('mon', '')))
     assert.deepEqual([auth().key, pendingKeyOf(auth())], [second, undefined])
     create(12)
-    const third = known(pendingKeyOf(auth()), 'a pending key')
+    const third = expectDefined(pendingKeyOf(auth()), 'a pending key')
     harness.context = { ...harness.context, usedPendingKeys: usedKeysOf([{ name: Q1, key: third }]) }
     harness.tick()
     assert.deepEqual(auth().key, third)
@@ -181,14 +181,14 @@ describe('health of keys in release 20', () => {
   const BOOTSTRAP = ['mds', 'mgr', 'osd', 'rbd', 'rbd-mirror', 'rgw'].map((what) => `bootstrap-${what}`)
 
   it('has no checks when all key types are secure', () => {
-    assert.equal(finished(authHealth(clusterWith(NEW_CIPHERS).context, NOTHING)).size, 0)
+    assert.equal(finishWork(authHealth(clusterWith(NEW_CIPHERS).context, NOTHING)).size, 0)
   })
 
   it('reports insecure key types that are allowed or in use', () => {
     const harness = clusterWith(UPGRADED_CIPHERS, { mon_auth_allow_insecure_key: 'true' })
     harness.command(ENTITY)
     harness.command({ ...ENTITY, entity: 'osd.0' })
-    const checks = finished(authHealth(harness.context, NOTHING))
+    const checks = finishWork(authHealth(harness.context, NOTHING))
     const shown = Object.fromEntries(
       [...checks].map(([code, { severity, summary, detail }]) => [code, [severity, summary, ...detail]]),
     )

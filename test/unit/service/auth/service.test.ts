@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../../../src/base/assert.ts'
-import { finished } from '../../../../src/base/work.ts'
+import { expectDefined } from '../../../../src/base/assert.ts'
+import { finishWork } from '../../../../src/base/work.ts'
 import { decodeWhole } from '../../../../src/codec/reader.ts'
 import { ENTITY_TYPE } from '../../../../src/codec/type/entity-name.ts'
 import { authFullWork } from '../../../../src/auth/auth-version.ts'
@@ -29,7 +29,7 @@ const namesOf = (ops: readonly Op[]): readonly string[] =>
 
 const preparedBy = (result: UpdateResult | undefined): AuthPending => {
   assert(result?._tag === 'Prepared')
-  return known(result.pendings.auth, 'a pending value')
+  return expectDefined(result.pendings.auth, 'a pending value')
 }
 
 const NO_PENDING = { auth: { changes: [] } } as unknown as ServicePendings
@@ -101,7 +101,7 @@ describe('the auth service', () => {
   it('reads the same state from the latest full copy and later versions as from all versions', () => {
     const { context, state } = grown(30)
     const anew = authService.updateFromPaxos(context, authService.initial, 'everything')
-    assert.deepEqual(finished(authFullWork(anew)), finished(authFullWork(state)))
+    assert.deepEqual(finishWork(authFullWork(anew)), finishWork(authFullWork(state)))
     assert.equal(anew.lastCommitted, 30n)
   })
 

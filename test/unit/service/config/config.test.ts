@@ -16,12 +16,9 @@ const dump = (context: SmallMonitor): readonly string[] => {
 }
 
 const subscribed = (context: SmallMonitor, start: bigint): unknown => {
-  const answer = context.subscribe('config', { what: 'config', start, onetime: false })
-  if (answer === undefined) return undefined
-  return [
-    answer.next,
-    ...answer.messages.map((m) => (m._tag === 'MConfig' ? Object.fromEntries(m.config) : m)),
-  ]
+  const reply = context.subscribe('config', { what: 'config', start, onetime: false })
+  if (reply === undefined) return undefined
+  return [reply.next, ...reply.messages.map((m) => (m._tag === 'MConfig' ? Object.fromEntries(m.config) : m))]
 }
 
 describe('config subscriptions', () => {

@@ -93,7 +93,7 @@ describe('daemons that run different versions of Ceph', () => {
       committed: { ...context.committed, osdmap: { ...context.committed.osdmap, map } },
     }
     const ticks = [versionsNow(large, UNCHECKED_VERSIONS)]
-    while (ticks.length < 10 && ticks.at(-1)?.look !== undefined)
+    while (ticks.length < 10 && ticks.at(-1)?.scan !== undefined)
       ticks.push(versionsNow(large, ticks.at(-1) ?? UNCHECKED_VERSIONS))
     assert.equal(ticks.length, 3)
     assert.deepEqual(

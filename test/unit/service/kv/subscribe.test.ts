@@ -11,12 +11,12 @@ const rm = (context: SmallMonitor, key: string): void =>
   void context.command({ prefix: 'config-key rm', key })
 
 const data = (context: SmallMonitor, what: string, start: bigint): unknown => {
-  const answer = context.subscribe('kv', { what, start, onetime: false })
-  if (answer === undefined) return undefined
-  const [message] = answer.messages
+  const reply = context.subscribe('kv', { what, start, onetime: false })
+  if (reply === undefined) return undefined
+  const [message] = reply.messages
   assert.ok(message?._tag === 'MKVData')
   const entries = [...message.data].map(([key, value]) => `${key}=${value?.toString() ?? '-'}`)
-  return [answer.next, message.version, message.prefix, message.incremental, entries]
+  return [reply.next, message.version, message.prefix, message.incremental, entries]
 }
 
 describe('kv: subscriptions', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { SmallMonitor } from '../small-monitor.ts'
-import { answerText, comparable, transcript } from '../transcript.ts'
+import { replyText, comparable, transcript } from '../transcript.ts'
 
 describe('config-key commands get the same replies as from ceph-mon 16.2.15', () => {
   const { fsid, steps } = transcript('kv')
@@ -9,6 +9,6 @@ describe('config-key commands get the same replies as from ceph-mon 16.2.15', ()
   for (const step of steps.filter(({ cmd }) => cmd['format'] !== 'xml'))
     it(JSON.stringify(step.cmd), () => {
       const reply = context.command(step.cmd, Buffer.from(step.input ?? ''))
-      assert.deepEqual(comparable(answerText(reply)), comparable(step))
+      assert.deepEqual(comparable(replyText(reply)), comparable(step))
     })
 })

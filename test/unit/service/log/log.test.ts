@@ -143,12 +143,12 @@ describe('the destinations of the cluster log', () => {
 
 describe('log- subscriptions', () => {
   const subscribed = (context: SmallMonitor, what: string, start: bigint): unknown => {
-    const answer = context.subscribe('logm', { what, start, onetime: false })
-    return answer === undefined
+    const reply = context.subscribe('logm', { what, start, onetime: false })
+    return reply === undefined
       ? undefined
       : [
-          answer.next,
-          ...answer.messages.map((m) => (m._tag === 'MLog' ? m.entries.map(({ msg }) => msg) : m._tag)),
+          reply.next,
+          ...reply.messages.map((m) => (m._tag === 'MLog' ? m.entries.map(({ msg }) => msg) : m._tag)),
         ]
   }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { utimeOfMs } from '../../../../src/codec/type/utime.ts'
 import { levelOfName } from '../../../../src/service/log/level.ts'
 import { SESSION, SmallMonitor } from '../small-monitor.ts'
-import { answerText, comparable, type Step, transcript } from '../transcript.ts'
+import { replyText, comparable, type Step, transcript } from '../transcript.ts'
 import { claimToShow } from '../../../../src/service/sender.ts'
 
 // Sends a line with a level as a daemon's message: the signature of the `log` command has no level.
@@ -30,6 +30,6 @@ describe('log commands get the same replies as from ceph-mon 16.2.15', () => {
       context.now += 1
       if (step.cmd['prefix'] === 'log' && typeof step.cmd['level'] === 'string') sendLine(context, step)
       else if (typeof step.cmd['level'] !== 'number')
-        assert.deepEqual(comparable(answerText(context.command(step.cmd))), comparable(step))
+        assert.deepEqual(comparable(replyText(context.command(step.cmd))), comparable(step))
     })
 })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { parseMonCap } from '../../../../src/auth/cap/mon-cap-grammar.ts'
-import { known } from '../../../../src/base/assert.ts'
+import { expectDefined } from '../../../../src/base/assert.ts'
 import { RELEASE } from '../../../../src/codec/type/release.ts'
 import { ENTITY_TYPE } from '../../../../src/codec/type/entity-name.ts'
 import { MDS_STATE } from '../../../../src/map/fs-map/mds-info.ts'
@@ -62,7 +62,7 @@ describe('file systems', () => {
         allow_dangerous_metadata_overlay: true,
       }).code
     cluster.change((map) => {
-      const first = known(map.filesystems.get(1), 'file system 1')
+      const first = expectDefined(map.filesystems.get(1), 'file system 1')
       const ids = Array.from({ length: FILESYSTEMS_MAX - 1 }, (_, i) => i + 1)
       return {
         ...map,

@@ -116,9 +116,9 @@ export class FsCluster {
     const reply = handler.query?.(this.context, request, command)
     if (reply !== undefined) return replyOf(this.context, reply)
     const effects = this.update((pendings) => handler.update?.(this.context, pendings, request, command))
-    const answer = effects.find((effect) => effect._tag === 'CommandAnswer')
-    assert.ok(answer, 'the command was not answered')
-    return answer.reply
+    const response = effects.find((effect) => effect._tag === 'CommandReply')
+    assert.ok(response, 'the command was not answered')
+    return response.reply
   }
 
   /** Runs a command that must succeed. */
@@ -130,9 +130,9 @@ export class FsCluster {
 
   message(message: Message, session: Session): readonly ServiceEffect[] {
     const request: Request = { session, message, tid: 1n, command: undefined }
-    const answer = mdsmapService.preprocessQuery(this.context, request)
-    return answer._tag === 'Answered'
-      ? answer.effects
+    const reply = mdsmapService.preprocessQuery(this.context, request)
+    return reply._tag === 'Replied'
+      ? reply.effects
       : this.update((pendings) => mdsmapService.prepareUpdate(this.context, pendings, request))
   }
 

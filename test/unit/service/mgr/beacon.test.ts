@@ -136,8 +136,8 @@ describe('mgr fail', () => {
 
   it('reports that there is no such manager, or no active one', () => {
     assert.equal(new ManagedCluster().command({ prefix: 'mgr fail' }), 'Currently no active mgr')
-    const answer = withTwo().command({ prefix: 'mgr fail', who: 'z' })
-    assert.equal(answer, "Daemon not found 'z', already failed?")
+    const reply = withTwo().command({ prefix: 'mgr fail', who: 'z' })
+    assert.equal(reply, "Daemon not found 'z', already failed?")
   })
 })
 

@@ -30,7 +30,7 @@ describe('a cluster without a manager', () => {
   it('raises MGR_DOWN when it has OSDs and the grace period of a new cluster is over', () => {
     const cluster = clusterOf(1)
     cluster.wait(GRACE_SEC * 1000)
-    assert.deepEqual([found(cluster), tick(cluster)], [[], 'Answered'])
+    assert.deepEqual([found(cluster), tick(cluster)], [[], 'Replied'])
     cluster.wait(1)
     assert.deepEqual([found(cluster), tick(cluster)], [[['MGR_DOWN', HEALTH.WARN]], 'Prepared'])
   })
@@ -38,14 +38,14 @@ describe('a cluster without a manager', () => {
   it('stays healthy while it has no OSDs', () => {
     const cluster = clusterOf(0)
     cluster.wait(10 * GRACE_SEC * 1000)
-    assert.deepEqual([found(cluster), tick(cluster)], [[], 'Answered'])
+    assert.deepEqual([found(cluster), tick(cluster)], [[], 'Replied'])
   })
 
   it('commits the health check only once', () => {
     const cluster = clusterOf(1)
     cluster.wait(GRACE_SEC * 1000 + 1)
     cluster.propose(cluster.service.createPending(cluster.context))
-    assert.equal(tick(cluster), 'Answered')
+    assert.equal(tick(cluster), 'Replied')
   })
 
   it('that had one before raises MGR_DOWN as an error after 60 seconds', () => {

@@ -1,6 +1,6 @@
 /** The tests count how often CRUSH maps a PG: the most expensive part of an epoch in a large cluster. */
 import assert from 'node:assert/strict'
-import { attempt } from '../../../../src/base/work.ts'
+import { runWithinBudget } from '../../../../src/base/work.ts'
 import { type PgKey, pgKey } from '../../../../src/codec/type/pg-key.ts'
 import { OSD_STATE, OSD_WEIGHT_IN } from '../../../../src/map/osd-map/constant.ts'
 import type { UpmapItems } from '../../../../src/map/osd-map/osd-map.ts'
@@ -60,7 +60,9 @@ describe('an epoch of a cluster with many upmaps and temporary mappings', () => 
     const ends: unknown[] = []
     while (ends.at(-1) === undefined)
       runs.push(
-        crushRuns(harness.state.map.crush, () => ends.push(attempt(work, harness.context.store, CHUNK - 1))),
+        crushRuns(harness.state.map.crush, () =>
+          ends.push(runWithinBudget(work, harness.context.store, CHUNK - 1)),
+        ),
       )
     assert.ok(Math.max(...runs) <= CHUNK && runs.reduce((a, b) => a + b) >= GROUPS, runs.join())
   })

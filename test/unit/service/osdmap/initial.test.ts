@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { mock } from 'node:test'
-import { attempt } from '../../../../src/base/work.ts'
+import { runWithinBudget } from '../../../../src/base/work.ts'
 import { Reader } from '../../../../src/codec/reader.ts'
 import { msOfUtime, utimeOfMs } from '../../../../src/codec/type/utime.ts'
 import { decodeOsdMap, osdMapBytes, osdMapCrc } from '../../../../src/map/osd-map/codec.ts'
@@ -107,7 +107,7 @@ describe('the first osdmap', () => {
     try {
       const pending = counted(() => osdmapService.createInitial(harness.context))
       const work = encodePending(harness.context, pending)
-      while (counted(() => attempt(work, store, 0)) === undefined);
+      while (counted(() => runWithinBudget(work, store, 0)) === undefined);
     } finally {
       envelopes.mock.restore()
     }

@@ -1,6 +1,6 @@
 /** Rules of releases 18 and 20 that need messages of OSDs, or options; test/interop/daemons/differential.test.ts has the others. */
 import assert from 'node:assert/strict'
-import { known } from '../../../../src/base/assert.ts'
+import { expectDefined } from '../../../../src/base/assert.ts'
 import { FEATURES_20 } from '../../../../src/codec/type/feature.ts'
 import { packAddrs } from '../../../../src/codec/type/packed-addrs.ts'
 import { pgKey } from '../../../../src/codec/type/pg-key.ts'
@@ -106,7 +106,8 @@ describe('the usage of a pool', () => {
       storeStats: { ...NO_STORE, dataStored: 1000n },
     }
     const stored = (release: number): bigint =>
-      poolUsage(map, EMPTY_PG_MAP_DIGEST, known(map.pools.get(1n), 'a pool'), stat, release).storedData
+      poolUsage(map, EMPTY_PG_MAP_DIGEST, expectDefined(map.pools.get(1n), 'a pool'), stat, release)
+        .storedData
     assert.deepEqual([RELEASE.reef, RELEASE.squid].map(stored), [1000n, 500n])
   })
 })
@@ -131,7 +132,7 @@ describe('an option with the mask host:h1', () => {
         messages,
         next,
         place = subscription.place,
-      } = known(subscribeConfig(context, sessionOf(0), subscription), 'a reply')
+      } = expectDefined(subscribeConfig(context, sessionOf(0), subscription), 'a reply')
       subscription = { ...subscription, start: next, place }
       return messages
     }

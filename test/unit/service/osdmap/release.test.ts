@@ -151,8 +151,8 @@ describe('a subscriber of release 16', () => {
   harness.command({ prefix: 'osd pool create', pool: 'p', pg_num: 1, size: 1 })
   const mapsFor = (features: bigint, start: bigint): MOSDMap => {
     const subscription = { what: 'osdmap', start, onetime: false }
-    const answer = osdmapService.subscribe?.(harness.context, testSession({ features }), subscription)
-    const [message] = answer?.messages ?? []
+    const reply = osdmapService.subscribe?.(harness.context, testSession({ features }), subscription)
+    const [message] = reply?.messages ?? []
     assert.ok(message?._tag === 'MOSDMap')
     return message
   }

@@ -264,7 +264,7 @@ describe('a new member of a stretched cluster', () => {
       message,
     )
     const logged =
-      result._tag === 'Answered' ? result.effects.find(({ _tag }) => _tag === 'ClusterLog') : undefined
+      result._tag === 'Replied' ? result.effects.find(({ _tag }) => _tag === 'ClusterLog') : undefined
     return logged?._tag === 'ClusterLog' ? logged.text : result._tag
   }
 
@@ -308,7 +308,7 @@ describe('a new member of a stretched cluster', () => {
       forceLoc: true,
     } as const
     const request = { session: testSession(), message, tid: 1n, command: undefined }
-    assert.equal(preprocessJoin(harness.context, request, message)._tag, 'Answered')
+    assert.equal(preprocessJoin(harness.context, request, message)._tag, 'Replied')
   })
 
   it('keeps its site: neither a new location nor a renamed bucket may leave it without one', () => {

@@ -69,16 +69,16 @@ export const stretch = (
   const pendings = { ...harness.otherPendings, osdmap } as ServicePendings
   const request = { session: testSession(), message: { _tag: 'MPing' } as never, tid: 1n, command }
   const result = known.update?.(harness.context, pendings, request, command)
-  assert.ok(result?._tag === 'Prepared' || result?._tag === 'Answered')
+  assert.ok(result?._tag === 'Prepared' || result?._tag === 'Replied')
   if (result._tag === 'Prepared') {
     if (result.pendings.monmap !== undefined) useMonMap(harness, result.pendings.monmap.map)
     if (result.pendings.osdmap !== undefined) harness.propose(result.pendings.osdmap)
   }
-  const answer = (result._tag === 'Prepared' ? result.afterCommit : result.effects).find(
-    (effect) => effect._tag === 'CommandAnswer',
+  const reply = (result._tag === 'Prepared' ? result.afterCommit : result.effects).find(
+    (effect) => effect._tag === 'CommandReply',
   )
-  assert.ok(answer !== undefined)
-  return answer.reply
+  assert.ok(reply !== undefined)
+  return reply.reply
 }
 
 export const ENABLE = {

@@ -8,7 +8,7 @@ import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
 describe('osd utilization', () => {
   const recorded = osdMapOf(fixture('service/osdmap/three-osds.osdmap'))
   assert.ok(E.isRight(recorded))
-  const answerFor = (map: OsdMap, format = 'plain'): string => {
+  const replyFor = (map: OsdMap, format = 'plain'): string => {
     const harness = freshOsdmap()
     const { committed } = harness.context
     harness.context = {
@@ -20,12 +20,12 @@ describe('osd utilization', () => {
 
   it('gives the same reply as a real monitor for the same map', () => {
     assert.equal(
-      answerFor(recorded.right),
+      replyFor(recorded.right),
       'avg 10\nstddev 4.89898 (expected baseline 2.58199)\n' +
         'min osd.0 with 4 pgs (0.4 * mean)\nmax osd.1 with 16 pgs (1.6 * mean)\n',
     )
     assert.equal(
-      answerFor(recorded.right, 'json'),
+      replyFor(recorded.right, 'json'),
       '{"avg_pgs":10,"std_dev":4.898979663848877,"expected_baseline_std_dev":2.5819888114929199,' +
         '"min_osd":0,"min_osd_pgs":4,"max_osd":1,"max_osd_pgs":16}',
     )
@@ -33,9 +33,9 @@ describe('osd utilization', () => {
 
   it('has no mean without pools, and is empty without OSDs', () => {
     assert.match(
-      answerFor({ ...recorded.right, pools: new Map() }),
+      replyFor({ ...recorded.right, pools: new Map() }),
       /^min osd\.0 with 0 pgs \(-nan \* mean\)$/m,
     )
-    assert.equal(answerFor({ ...recorded.right, osds: [] }), '')
+    assert.equal(replyFor({ ...recorded.right, osds: [] }), '')
   })
 })

@@ -9,7 +9,7 @@ import {
 import { serviceCommand } from '../../../command.ts'
 import type { UpdateResult } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed } from '../../../reply.ts'
+import { replied, done, failed } from '../../../reply.ts'
 import { crushDraft, crushFailure, proposeCrush } from '../crush-change.ts'
 
 export const crushAddBucket = serviceCommand({
@@ -21,8 +21,8 @@ export const crushAddBucket = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args: { name, type: typeName, args } }) => {
     const draft = crushDraft(context, pendings)
-    if (draft.idOfName(name) !== undefined) return answered(request, done(`bucket '${name}' already exists`))
-    const refuse = (text: string): UpdateResult => answered(request, failed(ERRNO.EINVAL, text))
+    if (draft.idOfName(name) !== undefined) return replied(request, done(`bucket '${name}' already exists`))
+    const refuse = (text: string): UpdateResult => replied(request, failed(ERRNO.EINVAL, text))
     const type = [...draft.typeNames].find(([, known]) => known === typeName)?.[0]
     if (type === undefined) return refuse(`type '${typeName}' does not exist`)
     if (type === 0) return refuse(`type '${typeName}' is for devices, not buckets`)
@@ -35,7 +35,7 @@ export const crushAddBucket = serviceCommand({
     const where = `location ${printCrushLocation(location)}`
     const moved = moveBucket(draft, id, location)
     return E.isLeft(moved)
-      ? answered(request, crushFailure(moved.left, `error moving bucket '${name}' to ${where}`))
+      ? replied(request, crushFailure(moved.left, `error moving bucket '${name}' to ${where}`))
       : proposeCrush(request, pendings, draft, `${added} to ${where}`)
   },
 })

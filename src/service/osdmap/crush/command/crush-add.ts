@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { insertItem, updateItem, weightAt } from '../../../../map/crush/edit.ts'
 import { serviceCommand } from '../../../command.ts'
-import { placeOsd, settle } from '../place-osd.ts'
+import { placeOsd, finishPlacementEdit } from '../place-osd.ts'
 
 export const crushAdd = serviceCommand({
   service: 'osdmap',
@@ -14,8 +14,8 @@ export const crushAdd = serviceCommand({
   update: placeOsd((placing) => {
     const { draft, id, weight, name, location } = placing
     if (weightAt(draft, id, location) !== undefined)
-      return settle(placing, 'set', updateItem(draft, id, weight, name, location))
+      return finishPlacementEdit(placing, 'set', updateItem(draft, id, weight, name, location))
     const inserted = insertItem(draft, id, weight, name, location)
-    return settle(placing, 'add', E.map(() => true)(inserted))
+    return finishPlacementEdit(placing, 'add', E.map(() => true)(inserted))
   }),
 })

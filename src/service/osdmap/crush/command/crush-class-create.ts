@@ -1,7 +1,7 @@
 /** `osd crush class create <class>`. */
 import { classIdOfName, createClass } from '../../../../map/crush/class-edit.ts'
 import { serviceCommand } from '../../../command.ts'
-import { answered, done } from '../../../reply.ts'
+import { replied, done } from '../../../reply.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 
 export const crushClassCreate = serviceCommand({
@@ -15,7 +15,7 @@ export const crushClassCreate = serviceCommand({
   update: (context, pendings, request, { args: { class: name } }) => {
     const draft = crushDraft(context, pendings)
     if (classIdOfName(draft, name) !== undefined)
-      return answered(request, done(`class '${name}' already exists`))
+      return replied(request, done(`class '${name}' already exists`))
     const id = createClass(draft, name)
     return proposeCrush(request, pendings, draft, `created class ${name} with id ${id} to crush map`)
   },

@@ -2,7 +2,7 @@
 import { classIdOfName, renameClass } from '../../../../map/crush/class-edit.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO, printErrno } from '../../../errno.ts'
-import { answered, done, failed } from '../../../reply.ts'
+import { replied, done, failed } from '../../../reply.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 
 export const crushClassRename = serviceCommand({
@@ -18,10 +18,10 @@ export const crushClassRename = serviceCommand({
     const source = classIdOfName(draft, srcname)
     const target = classIdOfName(draft, dstname)
     if (source === undefined && target !== undefined)
-      return answered(request, done(`already renamed to '${dstname}'`))
+      return replied(request, done(`already renamed to '${dstname}'`))
     const errno = source === undefined ? ERRNO.ENOENT : target === undefined ? undefined : ERRNO.EEXIST
     if (errno !== undefined)
-      return answered(
+      return replied(
         request,
         failed(errno, `fail to rename '${srcname}' to '${dstname}' : ${printErrno(errno)}`),
       )

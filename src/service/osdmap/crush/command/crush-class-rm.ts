@@ -5,7 +5,7 @@ import type { CrushDraft } from '../../../../map/crush/draft.ts'
 import { serviceCommand } from '../../../command.ts'
 import type { UpdateResult } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed } from '../../../reply.ts'
+import { replied, done, failed } from '../../../reply.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 
 export const crushClassRm = serviceCommand({
@@ -20,8 +20,8 @@ export const crushClassRm = serviceCommand({
     const { map } = context.committed.osdmap
     const draft = crushDraft(context, pendings)
     const id = classIdOfName(draft, name)
-    if (id === undefined) return answered(request, done())
-    const refuse = (text: string): UpdateResult => answered(request, failed(ERRNO.EBUSY, text))
+    if (id === undefined) return replied(request, done())
+    const refuse = (text: string): UpdateResult => replied(request, failed(ERRNO.EBUSY, text))
     const rules = rulesOfClass(draft, id).map((rule) => `'${rule}'`)
     if (rules.length > 0)
       return refuse(`class '${name}' still referenced by crush_rule(s): ${rules.join(',')}`)

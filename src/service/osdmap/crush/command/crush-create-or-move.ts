@@ -12,7 +12,7 @@ import {
 import { parentOf } from '../../../../map/crush/location.ts'
 import { osdExists } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
-import { answered, done } from '../../../reply.ts'
+import { replied, done } from '../../../reply.ts'
 import { crushFailure, proposeCrush } from '../crush-change.ts'
 import { placeOsd } from '../place-osd.ts'
 
@@ -45,14 +45,14 @@ export const crushCreateOrMove = serviceCommand({
       : undefined
   },
   update: placeOsd(
-    ({ context, pendings, request, draft, id, name, given, weight, location }) => {
+    ({ context, pendings, request, draft, id, name, givenWeight, weight, location }) => {
       const weightSets = context.options.bool('osd_crush_update_weight_set')
       const changed = createOrMoveItem(draft, id, weight, name, location, weightSets)
-      if (E.isLeft(changed)) return answered(request, crushFailure(changed.left))
-      const where = describe(name, given, location)
+      if (E.isLeft(changed)) return replied(request, crushFailure(changed.left))
+      const where = describe(name, givenWeight, location)
       return changed.right
         ? proposeCrush(request, pendings, draft, `create-or-move updating ${where}`)
-        : answered(request, done(`create-or-move updated ${where}`))
+        : replied(request, done(`create-or-move updated ${where}`))
     },
     (name) => `${name} does not exist.  create it before updating the crush map`,
   ),

@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { linkBucket, parseLocation, printCrushLocation, weightAt } from '../../../../map/crush/edit.ts'
 import { serviceCommand } from '../../../command.ts'
-import { answered, done } from '../../../reply.ts'
+import { replied, done } from '../../../reply.ts'
 import { crushDraft, crushFailure, missingItem, proposeCrush } from '../crush-change.ts'
 
 export const crushLink = serviceCommand({
@@ -16,13 +16,13 @@ export const crushLink = serviceCommand({
     const draft = crushDraft(context, pendings)
     const location = parseLocation(args)
     const id = draft.idOfName(name)
-    if (id === undefined) return answered(request, missingItem(name))
+    if (id === undefined) return replied(request, missingItem(name))
     const where = `item id ${id} name '${name}' to location ${printCrushLocation(location)}`
     if (weightAt(draft, id, location) !== undefined)
-      return answered(request, done(`no need to move ${where} in crush map`))
+      return replied(request, done(`no need to move ${where} in crush map`))
     const linked = linkBucket(draft, id, location)
     return E.isLeft(linked)
-      ? answered(request, crushFailure(linked.left, `cannot link ${where}`))
+      ? replied(request, crushFailure(linked.left, `cannot link ${where}`))
       : proposeCrush(request, pendings, draft, `linked ${where} in crush map`)
   },
 })

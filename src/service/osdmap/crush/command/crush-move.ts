@@ -9,7 +9,7 @@ import {
   weightAt,
 } from '../../../../map/crush/edit.ts'
 import { serviceCommand } from '../../../command.ts'
-import { answered, done } from '../../../reply.ts'
+import { replied, done } from '../../../reply.ts'
 import { crushDraft, missingItem, proposeEdit } from '../crush-change.ts'
 
 export const crushMove = serviceCommand({
@@ -23,10 +23,9 @@ export const crushMove = serviceCommand({
     const draft = crushDraft(context, pendings)
     const location = parseLocation(args)
     const id = draft.idOfName(name)
-    if (id === undefined) return answered(request, missingItem(name))
+    if (id === undefined) return replied(request, missingItem(name))
     const where = `item id ${id} name '${name}' to location ${printCrushLocation(location)} in crush map`
-    if (weightAt(draft, id, location) !== undefined)
-      return answered(request, done(`no need to move ${where}`))
+    if (weightAt(draft, id, location) !== undefined) return replied(request, done(`no need to move ${where}`))
     const weightSets = context.options.bool('osd_crush_update_weight_set')
     const moved: E.Either<CrushEditError, unknown> =
       id >= 0 ? createOrMoveItem(draft, id, 0, name, location, weightSets) : moveBucket(draft, id, location)

@@ -8,7 +8,7 @@
 import { isValidCrushName } from '../../../../map/crush/edit.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { monsAt } from '../../stretch/site.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 
@@ -31,18 +31,18 @@ export const crushRenameBucket = serviceCommand({
         { osdmap: pendings.osdmap },
         done(`${missing} and dstname = '${dstname}' already exists`),
       )
-    if (id === undefined) return answered(request, failed(ERRNO.ENOENT, missing))
-    if (isTaken) return answered(request, failed(ERRNO.EEXIST, `dstname = '${dstname}' already exists`))
+    if (id === undefined) return replied(request, failed(ERRNO.ENOENT, missing))
+    if (isTaken) return replied(request, failed(ERRNO.EEXIST, `dstname = '${dstname}' already exists`))
     if (!isValidCrushName(dstname))
-      return answered(request, failed(ERRNO.EINVAL, `dstname = '${dstname}' does not match [-_.0-9a-zA-Z]+`))
+      return replied(request, failed(ERRNO.EINVAL, `dstname = '${dstname}' does not match [-_.0-9a-zA-Z]+`))
     if (id >= 0)
-      return answered(
+      return replied(
         request,
         failed(ERRNO.ENOTDIR, `srcname = '${srcname}' is not a bucket because its id = ${id} is >= 0`),
       )
     const mons = monsAt(context, srcname)
     if (mons.length > 0)
-      return answered(
+      return replied(
         request,
         failed(ERRNO.EBUSY, `in stretch mode, '${srcname}' is in the location of mon.${mons.join(', mon.')}`),
       )

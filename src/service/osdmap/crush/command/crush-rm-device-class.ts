@@ -2,7 +2,7 @@
 import { removeDeviceClass } from '../../../../map/crush/class-edit.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, failed } from '../../../reply.ts'
+import { replied, failed } from '../../../reply.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 import { listedOsds, printOsds } from '../listed-osds.ts'
 
@@ -15,10 +15,10 @@ export const crushRmDeviceClass = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args: { ids } }) => {
     const draft = crushDraft(context, pendings)
-    const { osds, complaints } = listedOsds(context, ids)
-    const unreadable = complaints.find((text) => text.includes('unable to parse'))
-    if (unreadable !== undefined) return answered(request, failed(ERRNO.EINVAL, unreadable))
-    const texts = [...complaints]
+    const { osds, errors } = listedOsds(context, ids)
+    const parseError = errors.find((text) => text.includes('unable to parse'))
+    if (parseError !== undefined) return replied(request, failed(ERRNO.EINVAL, parseError))
+    const texts = [...errors]
     const updated = new Set<number>()
     for (const osd of osds)
       if (draft.deviceClasses.has(osd) && !updated.has(osd)) updated.add(osd)

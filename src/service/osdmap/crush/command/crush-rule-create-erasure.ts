@@ -1,8 +1,8 @@
 /** `osd crush rule create-erasure <name> [<profile>]`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import * as E from 'fp-ts/lib/Either.js'
 import { serviceCommand } from '../../../command.ts'
-import { answered, done, prepared } from '../../../reply.ts'
-import { normalised } from '../../erasure/command/erasure-code-profile-set.ts'
+import { replied, done, prepared } from '../../../reply.ts'
+import { normalisedProfile } from '../../erasure/command/erasure-code-profile-set.ts'
 import { defaultProfileFirst, profileNamed } from '../../erasure/default-profile.ts'
 import { erasureRule } from '../../erasure/erasure-rule.ts'
 
@@ -17,7 +17,7 @@ export const crushRuleCreateErasure = serviceCommand({
     const { name } = args
     const profile = profileNamed(args.profile)
     const first = defaultProfileFirst(context, pendings.osdmap, profile, (given) =>
-      normalised(context, given, true),
+      normalisedProfile(context, given, true),
     )
     if (E.isLeft(first)) return first
     if (first.right !== undefined) return first.right
@@ -25,6 +25,6 @@ export const crushRuleCreateErasure = serviceCommand({
     if (E.isLeft(rule)) return rule
     const { id, osdmap, existed } = rule.right
     if (existed === undefined) return prepared(request, { osdmap }, done(`created rule ${name} at ${id}`))
-    return answered(request, done(`rule ${name} already exists`))
+    return replied(request, done(`rule ${name} already exists`))
   },
 })

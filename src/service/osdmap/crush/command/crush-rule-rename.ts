@@ -1,7 +1,7 @@
 /** `osd crush rule rename <srcname> <dstname>`. */
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed } from '../../../reply.ts'
+import { replied, done, failed } from '../../../reply.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 import { ruleIdOfName } from '../crush-rule-start.ts'
 
@@ -14,24 +14,24 @@ export const crushRuleRename = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args: { srcname, dstname } }) => {
     if (srcname === '' || dstname === '')
-      return answered(
+      return replied(
         request,
         failed(ERRNO.EINVAL, 'must specify both source rule name and destination rule name'),
       )
     if (srcname === dstname)
-      return answered(request, done('destination rule name is equal to source rule name'))
+      return replied(request, done('destination rule name is equal to source rule name'))
     const draft = crushDraft(context, pendings)
     const source = ruleIdOfName(draft, srcname)
     const isTaken = ruleIdOfName(draft, dstname) !== undefined
     if (source === undefined)
-      return answered(
+      return replied(
         request,
         isTaken
           ? done(`already renamed to '${dstname}'`)
           : failed(ERRNO.ENOENT, `source rule name '${srcname}' does not exist`),
       )
     if (isTaken)
-      return answered(request, failed(ERRNO.EEXIST, `destination rule name '${dstname}' already exists`))
+      return replied(request, failed(ERRNO.EEXIST, `destination rule name '${dstname}' already exists`))
     draft.ruleNames.set(source, dstname)
     return proposeCrush(request, pendings, draft)
   },

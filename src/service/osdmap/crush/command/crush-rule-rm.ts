@@ -3,7 +3,7 @@ import { rebuildShadows } from '../../../../map/crush/shadow.ts'
 import { SINCE } from '../../../../map/release-rule.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 import { ruleIdOfName } from '../crush-rule-start.ts'
 
@@ -16,13 +16,13 @@ export const crushRuleRm = serviceCommand({
   update: (context, pendings, request, { args: { name } }) => {
     const { map } = context.committed.osdmap
     const missing = done(`rule ${name} does not exist`)
-    if (ruleIdOfName(map.crush, name) === undefined) return answered(request, missing)
+    if (ruleIdOfName(map.crush, name) === undefined) return replied(request, missing)
     const draft = crushDraft(context, pendings)
     const id = ruleIdOfName(draft, name)
     if (id === undefined) return prepared(request, { osdmap: pendings.osdmap }, missing)
     const ruleset = draft.rules[id]?.ruleset ?? id
     if ([...map.pools.values()].some((pool) => pool.crushRule === ruleset))
-      return answered(
+      return replied(
         request,
         failed(
           ERRNO.EBUSY,

@@ -1,7 +1,7 @@
 /** `osd crush set-all-straw-buckets-to-straw2`: the items keep their weights. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import { bucketWith, contentOf } from '../../../../map/crush/bucket.ts'
 import { serviceCommand } from '../../../command.ts'
-import { answered } from '../../../reply.ts'
+import { replied } from '../../../reply.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 import { clientsTooOld } from '../client-support.ts'
 
@@ -22,6 +22,6 @@ export const crushSetAllStrawBucketsToStraw2 = serviceCommand({
           draft.tunables.strawCalcVersion,
         )
     const refusal = clientsTooOld(context, pendings, draft.done())
-    return refusal === undefined ? proposeCrush(request, pendings, draft) : answered(request, refusal)
+    return refusal === undefined ? proposeCrush(request, pendings, draft) : replied(request, refusal)
   },
 })

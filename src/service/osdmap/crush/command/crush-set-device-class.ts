@@ -11,7 +11,7 @@ import { setDeviceClass } from '../../../../map/crush/class-edit.ts'
 import type { CrushDraft } from '../../../../map/crush/draft.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed } from '../../../reply.ts'
+import { replied, done, failed } from '../../../reply.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 import { listedOsds, printOsds } from '../listed-osds.ts'
 
@@ -31,40 +31,40 @@ export const crushSetDeviceClass = serviceCommand({
     if (osd === undefined || isAll || !crush.itemNames.has(osd) || osd >= crush.maxDevices) return undefined
     const old = crush.classNames.get(crush.deviceClasses.get(osd) ?? -1)
     if (old === undefined) return undefined
-    if (old !== name) return failed(ERRNO.EBUSY, alreadyBound(osd, old, name))
-    return done(`${alreadySet(osd, name)}${noChange(osd, name)}${wasSet([], name)}`)
+    if (old !== name) return failed(ERRNO.EBUSY, alreadyBoundText(osd, old, name))
+    return done(`${alreadySetText(osd, name)}${noChangeText(osd, name)}${classSetText([], name)}`)
   },
   update: (context, pendings, request, { args: { class: name, ids } }) => {
     const draft = crushDraft(context, pendings)
-    const { osds, isAll, complaints } = listedOsds(context, ids)
-    const texts = [...complaints]
+    const { osds, isAll, errors } = listedOsds(context, ids)
+    const texts = [...errors]
     const updated = new Set<number>()
     const bound = new Set<number>()
     for (const osd of osds) {
       const outcome = bindClass(draft, bound, osd, name)
-      if ('refusal' in outcome) return answered(request, failed(ERRNO.EBUSY, outcome.refusal))
+      if ('refusal' in outcome) return replied(request, failed(ERRNO.EBUSY, outcome.refusal))
       if (outcome.changed) updated.add(osd)
       else {
-        texts.push(alreadySet(osd, name))
-        if (!isAll) texts.push(noChange(osd, name))
+        texts.push(alreadySetText(osd, name))
+        if (!isAll) texts.push(noChangeText(osd, name))
       }
     }
     setDeviceClass(draft, [...bound], name)
-    texts.push(wasSet(updated, name))
+    texts.push(classSetText(updated, name))
     // As in Ceph, an unchanged map also gets a new version.
     return proposeCrush(request, pendings, draft, texts.join(''))
   },
 })
 
-const alreadySet = (osd: number, name: string): string => `osd.${osd} already set to class ${name}. `
+const alreadySetText = (osd: number, name: string): string => `osd.${osd} already set to class ${name}. `
 
-const noChange = (osd: number, name: string): string =>
+const noChangeText = (osd: number, name: string): string =>
   `set-device-class item id ${osd} name 'osd.${osd}' device_class '${name}': no change. `
 
-const wasSet = (osds: Iterable<number>, name: string): string =>
+const classSetText = (osds: Iterable<number>, name: string): string =>
   `set osd(s) ${printOsds(osds)} to class '${name}'`
 
-const alreadyBound = (osd: number, old: string, name: string): string =>
+const alreadyBoundText = (osd: number, old: string, name: string): string =>
   `osd.${osd} has already bound to class '${old}', can not reset class to '${name}'; ` +
   "use 'ceph osd crush rm-device-class <id>' to remove old class first"
 
@@ -79,7 +79,7 @@ const bindClass = (
   if (!draft.itemNames.has(osd)) draft.itemNames.set(osd, `osd.${osd}`)
   const old = draft.classNames.get(draft.deviceClasses.get(osd) ?? -1)
   if (old === name || bound.has(osd)) return { changed: false }
-  if (old !== undefined) return { refusal: alreadyBound(osd, old, name) }
+  if (old !== undefined) return { refusal: alreadyBoundText(osd, old, name) }
   bound.add(osd)
   return { changed: true }
 }

@@ -1,7 +1,7 @@
 /** `osd crush set-tunable straw_calc_version <0|1>`. */
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, failed } from '../../../reply.ts'
+import { replied, failed } from '../../../reply.ts'
 import { clientsTooOld } from '../client-support.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 
@@ -14,13 +14,13 @@ export const crushSetTunable = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args: { tunable, value } }) => {
     if (tunable !== 'straw_calc_version')
-      return answered(request, failed(ERRNO.EINVAL, `unrecognized tunable '${tunable}'`))
+      return replied(request, failed(ERRNO.EINVAL, `unrecognized tunable '${tunable}'`))
     if (value !== 0 && value !== 1)
-      return answered(request, failed(ERRNO.EINVAL, `value must be 0 or 1; got ${value}`))
+      return replied(request, failed(ERRNO.EINVAL, `value must be 0 or 1; got ${value}`))
     const draft = crushDraft(context, pendings)
     draft.tunables = { ...draft.tunables, strawCalcVersion: value }
     const refusal = clientsTooOld(context, pendings, draft.done())
-    if (refusal !== undefined) return answered(request, refusal)
+    if (refusal !== undefined) return replied(request, refusal)
     return proposeCrush(request, pendings, draft, `adjusted tunable ${tunable} to ${value}`)
   },
 })

@@ -2,8 +2,8 @@
 import { updateItem } from '../../../../map/crush/edit.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, failed } from '../../../reply.ts'
-import { describePlacing, placeOsd, settle } from '../place-osd.ts'
+import { replied, failed } from '../../../reply.ts'
+import { describePlacementEdit, placeOsd, finishPlacementEdit } from '../place-osd.ts'
 
 export const crushSet = serviceCommand({
   service: 'osdmap',
@@ -15,7 +15,10 @@ export const crushSet = serviceCommand({
   update: placeOsd((placing) => {
     const { context, request, draft, id, weight, name, location } = placing
     return context.committed.osdmap.map.crush.itemNames.has(id)
-      ? settle(placing, 'set', updateItem(draft, id, weight, name, location))
-      : answered(request, failed(ERRNO.ENOENT, `unable to set ${describePlacing(placing)}: does not exist`))
+      ? finishPlacementEdit(placing, 'set', updateItem(draft, id, weight, name, location))
+      : replied(
+          request,
+          failed(ERRNO.ENOENT, `unable to set ${describePlacementEdit(placing)}: does not exist`),
+        )
   }),
 })

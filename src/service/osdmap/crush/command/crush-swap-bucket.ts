@@ -5,10 +5,10 @@ import type { CrushDraft } from '../../../../map/crush/draft.ts'
 import { serviceCommand } from '../../../command.ts'
 import type { UpdateResult } from '../../../contract.ts'
 import { ERRNO, printErrno } from '../../../errno.ts'
-import { answered, failed } from '../../../reply.ts'
+import { replied, failed } from '../../../reply.ts'
 import { crushDraft, crushFailure, proposeCrush } from '../crush-change.ts'
 
-const PROCEED = 'pass --yes-i-really-mean-it to proceed anyway'
+const OVERRIDE_HINT = 'pass --yes-i-really-mean-it to proceed anyway'
 
 export const crushSwapBucket = serviceCommand({
   service: 'osdmap',
@@ -20,19 +20,22 @@ export const crushSwapBucket = serviceCommand({
   update: (context, pendings, request, { args: { source, dest, yes_i_really_mean_it: sure } }) => {
     const draft = crushDraft(context, pendings)
     const refuse = (errno: typeof ERRNO.ENOENT | typeof ERRNO.EPERM, text: string): UpdateResult =>
-      answered(request, failed(errno, text))
+      replied(request, failed(errno, text))
     const from = draft.idOfName(source)
     const to = draft.idOfName(dest)
     if (from === undefined) return refuse(ERRNO.ENOENT, `source item ${source} does not exist`)
     if (to === undefined) return refuse(ERRNO.ENOENT, `dest item ${dest} does not exist`)
     if (sure !== true && draft.parentOf(from) !== undefined)
-      return refuse(ERRNO.EPERM, `source item ${source} is not an orphan bucket; ${PROCEED}`)
+      return refuse(ERRNO.EPERM, `source item ${source} is not an orphan bucket; ${OVERRIDE_HINT}`)
     const algs = [algOf(draft, from), algOf(draft, to)] as const
     if (sure !== true && algs[0] !== algs[1])
-      return refuse(ERRNO.EPERM, `source bucket alg ${algs[0]} != dest bucket alg ${algs[1]}; ${PROCEED}`)
+      return refuse(
+        ERRNO.EPERM,
+        `source bucket alg ${algs[0]} != dest bucket alg ${algs[1]}; ${OVERRIDE_HINT}`,
+      )
     const swapped = swapBuckets(draft, from, to)
     return E.isLeft(swapped)
-      ? answered(
+      ? replied(
           request,
           crushFailure(swapped.left, `failed to swap bucket contents: ${printErrno(ERRNO[swapped.left])}`),
         )

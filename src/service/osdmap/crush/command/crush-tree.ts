@@ -1,8 +1,8 @@
 /** `osd crush tree [--show-shadow]`: buckets and devices with their weights. Source: ceph src/crush/CrushWrapper.cc dump_tree. */
 import type { Json } from '../../../../base/json.ts'
 import { byBigint, sortedEntries } from '../../../../base/ordered.ts'
-import { longTable } from '../../../../base/text-table.ts'
-import { afterwards, mapped } from '../../../../base/work.ts'
+import { printTableWork } from '../../../../base/text-table.ts'
+import { mapWorkResult, mapItems } from '../../../../base/work.ts'
 import type { CrushMap } from '../../../../map/crush/crush-map.ts'
 import {
   crushTree as treeOf,
@@ -28,18 +28,18 @@ export const crushTree = serviceCommand({
     const { crush, poolNames } = committed.osdmap.map
     const { shadow = false, show_shadow: showShadow = shadow } = command.args
     const items = treeOf(crush, { showShadow })
-    const shown = new Set(items.map((item) => item.id))
+    const treeIds = new Set(items.map((item) => item.id))
     const json = (item: TreeItem): Json =>
       new Map([...treeItemFields(crush, item, poolNames), ...treeItemChildren(item)])
-    const strayIds = [...crush.itemNames.keys()].filter((id) => id >= 0 && !shown.has(id))
+    const strayIds = [...crush.itemNames.keys()].filter((id) => id >= 0 && !treeIds.has(id))
     const stray = strayItems(strayIds.sort((a, b) => a - b))
     const sets = sortedEntries(crush.chooseArgs, byBigint).map(([set]) => set)
     return longFormatted(
       command,
-      afterwards(mapped(items, json), (nodes) => ({ nodes, stray: stray.map(json) })),
-      longTable(
+      mapWorkResult(mapItems(items, json), (nodes) => ({ nodes, stray: stray.map(json) })),
+      printTableWork(
         [...ITEM_COLUMNS, ...sets.map((set) => treeColumn(weightSetName(set, poolNames))), NAME_COLUMN],
-        mapped(items, (item) => [
+        mapItems(items, (item) => [
           ...itemCells(crush, item),
           ...weightSetCells(crush, item, sets),
           itemName(crush, item),

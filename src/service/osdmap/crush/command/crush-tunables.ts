@@ -2,7 +2,7 @@
 import { TUNABLES_PROFILES } from '../../../../map/crush/requirement.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, failed } from '../../../reply.ts'
+import { replied, failed } from '../../../reply.ts'
 import { clientsTooOld } from '../client-support.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 
@@ -29,12 +29,12 @@ export const crushTunables = serviceCommand({
   update: (context, pendings, request, { args: { profile } }) => {
     const tunables = TUNABLES_PROFILES.get(PROFILE_ALIASES.get(profile) ?? profile)
     if (tunables === undefined)
-      return answered(request, failed(ERRNO.EINVAL, `unrecognized profile '${profile}'`))
+      return replied(request, failed(ERRNO.EINVAL, `unrecognized profile '${profile}'`))
     const draft = crushDraft(context, pendings)
     const strawCalcVersion = STRAW_CALC_VERSIONS.get(profile) ?? draft.tunables.strawCalcVersion
     draft.tunables = { ...draft.tunables, ...tunables, strawCalcVersion }
     const refusal = clientsTooOld(context, pendings, draft.done())
-    if (refusal !== undefined) return answered(request, refusal)
+    if (refusal !== undefined) return replied(request, refusal)
     return proposeCrush(request, pendings, draft, `adjusted tunables profile to ${profile}`)
   },
 })

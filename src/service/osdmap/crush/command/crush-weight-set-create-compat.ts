@@ -1,9 +1,9 @@
 /** `osd crush weight-set create-compat`: weights for all pools that have no set of their own. */
 import { DEFAULT_CHOOSE_ARGS } from '../../../../map/crush/crush-map.ts'
 import { serviceCommand } from '../../../command.ts'
-import { answered } from '../../../reply.ts'
+import { replied } from '../../../reply.ts'
 import { crushDraft } from '../crush-change.ts'
-import { noWeightSets, proposeWeightSet } from '../weight-set.ts'
+import { checkWeightSetSupport, proposeWeightSet } from '../weight-set.ts'
 
 export const crushWeightSetCreateCompat = serviceCommand({
   service: 'osdmap',
@@ -13,13 +13,13 @@ export const crushWeightSetCreateCompat = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request) => {
     const draft = crushDraft(context, pendings)
-    const refusal = noWeightSets(draft)
+    const refusal = checkWeightSetSupport(draft)
     return refusal === undefined
       ? proposeWeightSet(request, pendings, draft, {
           set: DEFAULT_CHOOSE_ARGS,
           positions: 1,
           exists: 'compat weight-set already created',
         })
-      : answered(request, refusal)
+      : replied(request, refusal)
   },
 })

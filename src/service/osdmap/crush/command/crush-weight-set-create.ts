@@ -3,9 +3,9 @@ import * as E from 'fp-ts/lib/Either.js'
 import { RELEASE, releaseName } from '../../../../codec/type/release.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, failed } from '../../../reply.ts'
+import { replied, failed } from '../../../reply.ts'
 import { crushDraft } from '../crush-change.ts'
-import { noWeightSets, poolOfSet, proposeWeightSet } from '../weight-set.ts'
+import { checkWeightSetSupport, poolOfSet, proposeWeightSet } from '../weight-set.ts'
 
 // Differs (safe): CRUSH buckets can be changed safely while weight sets exist; Ceph's monitor can abort on such a change.
 export const crushWeightSetCreate = serviceCommand({
@@ -18,11 +18,11 @@ export const crushWeightSetCreate = serviceCommand({
   update: (context, pendings, request, { args: { pool: name, mode } }) => {
     const { map } = context.committed.osdmap
     const draft = crushDraft(context, pendings)
-    const refusal = noWeightSets(draft)
-    if (refusal !== undefined) return answered(request, refusal)
+    const refusal = checkWeightSetSupport(draft)
+    if (refusal !== undefined) return replied(request, refusal)
     const oldest = map.requireMinCompatClient
     if (oldest !== RELEASE.unknown && oldest < RELEASE.luminous)
-      return answered(
+      return replied(
         request,
         failed(
           ERRNO.EPERM,
@@ -33,7 +33,7 @@ export const crushWeightSetCreate = serviceCommand({
     const pool = poolOfSet(context, name)
     if (E.isLeft(pool)) return pool
     if (mode !== 'flat' && mode !== 'positional')
-      return answered(request, failed(ERRNO.EINVAL, `unrecognized weight-set mode '${mode}'`))
+      return replied(request, failed(ERRNO.EINVAL, `unrecognized weight-set mode '${mode}'`))
     return proposeWeightSet(request, pendings, draft, {
       set: pool.right,
       positions: mode === 'flat' ? 1 : (map.pools.get(pool.right)?.size ?? 1),

@@ -2,7 +2,7 @@
 import { DEFAULT_CHOOSE_ARGS } from '../../../../map/crush/crush-map.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, failed } from '../../../reply.ts'
+import { replied, failed } from '../../../reply.ts'
 import { crushDraft } from '../crush-change.ts'
 import { reweightInSet } from '../weight-set.ts'
 
@@ -17,7 +17,7 @@ export const crushWeightSetReweightCompat = serviceCommand({
     const draft = crushDraft(context, pendings)
     const set = draft.chooseArgs.get(DEFAULT_CHOOSE_ARGS)
     return set === undefined
-      ? answered(request, failed(ERRNO.ENOENT, 'no backward-compatible weight-set'))
+      ? replied(request, failed(ERRNO.ENOENT, 'no backward-compatible weight-set'))
       : reweightInSet(request, pendings, draft, set, args)
   },
 })

@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { positionsOf } from '../../../../map/crush/weight-set.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, failed } from '../../../reply.ts'
+import { replied, failed } from '../../../reply.ts'
 import { crushDraft } from '../crush-change.ts'
 import { poolOfSet, reweightInSet } from '../weight-set.ts'
 
@@ -20,10 +20,10 @@ export const crushWeightSetReweight = serviceCommand({
     const draft = crushDraft(context, pendings)
     const set = draft.chooseArgs.get(pool.right)
     if (set === undefined)
-      return answered(request, failed(ERRNO.ENOENT, `no weight-set for pool '${args.pool}'`))
+      return replied(request, failed(ERRNO.ENOENT, `no weight-set for pool '${args.pool}'`))
     const positions = positionsOf(set)
     return args.weight.length === positions
       ? reweightInSet(request, pendings, draft, set, args)
-      : answered(request, failed(ERRNO.EINVAL, `must specify exact ${positions} weight values`))
+      : replied(request, failed(ERRNO.EINVAL, `must specify exact ${positions} weight values`))
   },
 })

@@ -1,7 +1,7 @@
 /** `osd crush weight-set rm <pool>`. */
 import * as E from 'fp-ts/lib/Either.js'
 import { serviceCommand } from '../../../command.ts'
-import { answered } from '../../../reply.ts'
+import { replied } from '../../../reply.ts'
 import { poolOfSet, removeWeightSet } from '../weight-set.ts'
 
 export const crushWeightSetRm = serviceCommand({
@@ -13,7 +13,7 @@ export const crushWeightSetRm = serviceCommand({
   update: (context, pendings, request, { args }) => {
     const pool = poolOfSet(context, args.pool)
     return E.isLeft(pool)
-      ? answered(request, pool.left)
+      ? replied(request, pool.left)
       : removeWeightSet(context, pendings, request, pool.right)
   },
 })

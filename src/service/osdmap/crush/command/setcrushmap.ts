@@ -6,7 +6,7 @@ import type { OsdMap } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
 import type { CommandReply } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { crushMapRefusal, readCrushMap } from '../crush-input.ts'
 
 export const osdSetCrushMap = serviceCommand({
@@ -20,8 +20,9 @@ export const osdSetCrushMap = serviceCommand({
     const crush = readCrushMap(input)
     if (E.isLeft(crush)) return crush
     const outcome =
-      otherVersion(map, args.prior_version, crush.right) ?? crushMapRefusal(context, pendings, crush.right)
-    if (outcome !== undefined) return answered(request, outcome)
+      checkPriorVersion(map, args.prior_version, crush.right) ??
+      crushMapRefusal(context, pendings, crush.right)
+    if (outcome !== undefined) return replied(request, outcome)
     const osdmap = { ...pendings.osdmap, crush: crush.right }
     return prepared(request, { osdmap }, done(`${map.crushVersion + 1}`))
   },
@@ -34,7 +35,7 @@ export const crushSetMap = {
 }
 
 // The reply if prior_version is not the current version. That is no error if a client missed the reply and resends the same map.
-const otherVersion = (
+const checkPriorVersion = (
   { crush, crushVersion }: OsdMap,
   prior: number | undefined,
   proposed: CrushMap,

@@ -3,7 +3,7 @@ import { POOL_TYPE } from '../../../../map/osd-map/constant.ts'
 import type { Pool } from '../../../../map/osd-map/pool.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { withInc } from '../../pending.ts'
 
 const usersOf = (pools: ReadonlyMap<bigint, Pool>, profile: string): readonly bigint[] =>
@@ -23,12 +23,12 @@ export const erasureCodeProfileRm = serviceCommand({
     const { map } = context.committed.osdmap
     const users = usersOf(map.pools, name).map((id) => map.poolNames.get(id) ?? '')
     if (users.length > 0)
-      return answered(
+      return replied(
         request,
         failed(ERRNO.EBUSY, `${users.join(' ')} pool(s) are using the erasure code profile '${name}'`),
       )
     if (!map.erasureCodeProfiles.has(name))
-      return answered(request, done(`erasure-code-profile ${name} does not exist`))
+      return replied(request, done(`erasure-code-profile ${name} does not exist`))
     const osdmap = withInc(pendings.osdmap, { oldErasureCodeProfiles: [name] })
     return prepared(request, { osdmap }, done())
   },

@@ -8,9 +8,9 @@ import { SINCE } from '../../../../map/release-rule.ts'
 import { serviceCommand } from '../../../command.ts'
 import type { CommandReply, Context, ServiceEffect } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { type ErasureCode, loadErasureCode, successorOf } from '../erasure-code.ts'
-import { mappingComplaints } from '../erasure-jerasure.ts'
+import { mappingErrors } from '../erasure-jerasure.ts'
 import { DOMAIN_COUNTS } from '../erasure-rule.ts'
 import { DEFAULT_PROFILE_OPTION } from '../default-profile.ts'
 import { profileOfPairs, profileOfText } from '../erasure-profile.ts'
@@ -28,21 +28,21 @@ export const erasureCodeProfileSet = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args }) => {
     const { name, profile: pairs, force = false, yes_i_really_mean_it: sure = false } = args
-    const asked = askedProfile(context, pairs)
-    if (E.isLeft(asked)) return asked
-    const profile = E.flatMap(normalised(context, asked.right, force), (read) =>
+    const requested = requestedProfile(context, pairs)
+    if (E.isLeft(requested)) return requested
+    const profile = E.flatMap(normalisedProfile(context, requested.right, force), (read) =>
       isBlaumRothTooWide(read)
         ? invalid(`blaum_roth: m=${read.get('m')} must be at most 2`)
-        : withCountsRead(context, read),
+        : withValidatedCounts(context, read),
     )
     if (E.isLeft(profile)) return profile
     const existing = context.committed.osdmap.map.erasureCodeProfiles.get(name)
     if (existing !== undefined) {
-      const before = normalised(context, existing, force)
+      const before = normalisedProfile(context, existing, force)
       if (E.isLeft(before)) return before
-      if (printProfile(before.right) === printProfile(profile.right)) return answered(request, done())
+      if (printProfile(before.right) === printProfile(profile.right)) return replied(request, done())
       if (!force)
-        return answered(
+        return replied(
           request,
           failed(
             ERRNO.EPERM,
@@ -51,7 +51,7 @@ export const erasureCodeProfileSet = serviceCommand({
           ),
         )
       if (context.release >= SINCE.confirmedProfileOverride && !sure)
-        return answered(
+        return replied(
           request,
           failed(
             ERRNO.EPERM,
@@ -76,7 +76,7 @@ const oldPluginWarning = (name: string, profile: Profile): readonly ServiceEffec
 const JERASURE_DEFAULTS = [['technique', 'reed_sol_van']] as const
 
 /** The given pairs, merged over the default profile unless they name another plugin. */
-const askedProfile = (context: Context, pairs: readonly string[]): E.Either<CommandReply, Profile> => {
+const requestedProfile = (context: Context, pairs: readonly string[]): E.Either<CommandReply, Profile> => {
   const { crush } = context.committed.osdmap.map
   const preset = profileOfText(context.options.string(DEFAULT_PROFILE_OPTION))
   if (E.isLeft(preset)) return invalid(preset.left)
@@ -88,10 +88,10 @@ const askedProfile = (context: Context, pairs: readonly string[]): E.Either<Comm
       `property '${obsolete}' is no longer supported; try 'crush-${obsolete.slice('ruleset-'.length)}' instead`,
     )
   const plugin = given.get('plugin')
-  const isOther = plugin !== undefined && plugin !== base.get('plugin')
-  const newer =
+  const isOtherPlugin = plugin !== undefined && plugin !== base.get('plugin')
+  const pluginDefaults =
     context.release >= SINCE.newerProfileDefaults && plugin === 'jerasure' ? JERASURE_DEFAULTS : []
-  const profile = new Map([...(isOther ? newer : base), ...given])
+  const profile = new Map([...(isOtherPlugin ? pluginDefaults : base), ...given])
   const domain = profile.get('crush-failure-domain')
   if (domain !== undefined && ![...crush.typeNames.values()].includes(domain))
     return invalid(
@@ -103,15 +103,15 @@ const askedProfile = (context: Context, pairs: readonly string[]): E.Either<Comm
 }
 
 /** `profile` with its plugin's defaults. */
-export const normalised = (
+export const normalisedProfile = (
   context: Context,
   profile: Profile,
   force: boolean,
 ): E.Either<CommandReply, Profile> => {
   const code = loadErasureCode(profile, context)
   if (E.isLeft(code)) return code
-  const refused = repeatedComplaint(code.right) ?? stripeRefusal(context, code.right, force)
-  return refused === undefined ? E.right(withDomainCounts(context, code.right.profile)) : invalid(refused)
+  const error = doubledMappingError(code.right) ?? stripeUnitError(context, code.right, force)
+  return error === undefined ? E.right(withDomainCounts(context, code.right.profile)) : invalid(error)
 }
 
 const withDomainCounts = ({ release }: Context, profile: Profile): Profile =>
@@ -123,12 +123,12 @@ const withDomainCounts = ({ release }: Context, profile: Profile): Profile =>
  * Validates the shard and failure domain counts. Applied only to a new profile, so that a stored profile with a wrong count can be
  * replaced.
  */
-const withCountsRead = ({ release }: Context, profile: Profile): E.Either<CommandReply, Profile> => {
+const withValidatedCounts = ({ release }: Context, profile: Profile): E.Either<CommandReply, Profile> => {
   if (release < SINCE.msrRules) return E.right(profile)
   const reader = new ProfileReader(profile)
-  if (release >= SINCE.shardLimits) reader.complain(...shardComplaints(profile))
+  if (release >= SINCE.shardLimits) reader.addErrors(...shardCountErrors(profile))
   for (const name of DOMAIN_COUNTS.toReversed()) if (profile.has(name)) reader.int(name, '0')
-  return reader.hasComplaints ? reader.refused() : E.right(reader.profile)
+  return reader.hasErrors ? reader.failure() : E.right(reader.profile)
 }
 
 // Differs (safe): `osd erasure-code-profile set` refuses a blaum_roth profile with more than two coding chunks; Ceph crashes.
@@ -140,20 +140,20 @@ const isBlaumRothTooWide = (profile: Profile): boolean =>
 // A shard id is a signed byte. Source: ceph ErasureCode::sanity_check_k_m.
 const SHARDS_MAX = 127
 
-const shardComplaints = (profile: Profile): readonly string[] => {
+const shardCountErrors = (profile: Profile): readonly string[] => {
   const [k, m] = [Number(profile.get('k')), Number(profile.get('m'))]
   return k + m > SHARDS_MAX ? [`(k+m)=${k + m} must be <= ${SHARDS_MAX}`] : []
 }
 
 // In Ceph the plugin reads a new profile twice, and jerasure then counts `mapping` twice, so every `mapping` has the wrong length.
-const repeatedComplaint = ({ profile, dataChunks, codingChunks }: ErasureCode): string | undefined =>
+const doubledMappingError = ({ profile, dataChunks, codingChunks }: ErasureCode): string | undefined =>
   profile.get('plugin') === 'jerasure'
-    ? mappingComplaints(profile.get('mapping') ?? '', dataChunks + codingChunks, 2)[0]
+    ? mappingErrors(profile.get('mapping') ?? '', dataChunks + codingChunks, 2)[0]
     : undefined
 
 const UNIT_MULTIPLE_BYTES = 4096
 
-const stripeRefusal = (
+const stripeUnitError = (
   { release }: Context,
   { profile, dataChunks, chunkBytes }: ErasureCode,
   force: boolean,

@@ -10,7 +10,7 @@ import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../../command.ts'
 import type { UpdateResult } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, failed, prepared } from '../../../reply.ts'
+import { replied, failed, prepared } from '../../../reply.ts'
 import { checkNewOsd, createdOsd, freeOsdId, refusedOsd, withNewOsd } from '../new-osd.ts'
 
 export const osdCreate = serviceCommand({
@@ -22,16 +22,16 @@ export const osdCreate = serviceCommand({
   flags: COMMAND_FLAG.deprecated,
   update: (context, pendings, request, command) => {
     const { map } = context.committed.osdmap
-    const { uuid, id: asked } = command.args
-    const invalid = (text: string): UpdateResult => answered(request, failed(ERRNO.EINVAL, text))
-    if (asked !== undefined && asked < 0) return invalid(`invalid osd id value '${asked}'`)
+    const { uuid, id: requestedId } = command.args
+    const invalid = (text: string): UpdateResult => replied(request, failed(ERRNO.EINVAL, text))
+    if (requestedId !== undefined && requestedId < 0) return invalid(`invalid osd id value '${requestedId}'`)
     if (uuid !== undefined && !isUuid(uuid)) return invalid(`invalid uuid value '${uuid}'`)
-    const id = uuid === undefined ? undefined : asked
+    const id = uuid === undefined ? undefined : requestedId
     if (id !== undefined && osdIsDestroyed(map, id))
       return invalid('ceph osd create has been deprecated. Please use ceph osd new instead.')
     const existing = uuid === undefined ? E.right(undefined) : checkNewOsd(context, pendings, uuid, id, false)
     if (E.isLeft(existing)) return refusedOsd(request, existing.left)
-    if (existing.right !== undefined) return answered(request, createdOsd(command, existing.right))
+    if (existing.right !== undefined) return replied(request, createdOsd(command, existing.right))
     const osd = id ?? freeOsdId(map, pendings.osdmap)
     return prepared(request, { osdmap: withNewOsd(context, pendings, osd, uuid) }, createdOsd(command, osd))
   },

@@ -2,7 +2,7 @@
 import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
 import { osdIsDestroyed } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
-import { answered, done, prepared } from '../../../reply.ts'
+import { replied, done, prepared } from '../../../reply.ts'
 import { destroyOsd, NO_OSD_ID, removalRefusal } from '../remove-osd.ts'
 
 export const osdDestroyActual = serviceCommand({
@@ -16,10 +16,10 @@ export const osdDestroyActual = serviceCommand({
   update: (context, pendings, request, { args }) => {
     const { id } = args
     const refusal = removalRefusal(context, args)
-    if (refusal !== undefined) return answered(request, refusal)
+    if (refusal !== undefined) return replied(request, refusal)
     const reply = done(`destroyed osd.${id}`)
     return osdIsDestroyed(context.committed.osdmap.map, id)
-      ? answered(request, reply)
+      ? replied(request, reply)
       : prepared(request, destroyOsd(context, pendings, id), reply)
   },
 })

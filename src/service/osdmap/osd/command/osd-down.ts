@@ -24,7 +24,7 @@ export const osdDown = serviceCommand({
     return {
       ...(Object.keys(change).length === 0 ? {} : { change }),
       text: isUp ? `marked down osd.${osd}. ` : `osd.${osd} is already down. `,
-      isNews: isUp,
+      isAlwaysReported: isUp,
     }
   }),
 })

@@ -15,12 +15,12 @@ export const osdIn = serviceCommand({
   update: forEachOsd(
     (_, osd, { context }) => {
       const { map } = context.committed.osdmap
-      if (osdIsIn(map, osd)) return { text: `osd.${osd} is already in. `, isNews: false }
+      if (osdIsIn(map, osd)) return { text: `osd.${osd} is already in. `, isAlwaysReported: false }
       const { oldWeight } = osdOf(map, osd).xinfo
       return {
         change: oldWeight > 0 ? { weight: oldWeight, xinfo: { oldWeight: 0 } } : { weight: OSD_WEIGHT_IN },
         text: `marked in osd.${osd}. `,
-        isNews: true,
+        isAlwaysReported: true,
       }
     },
     (map) => osdIds(map).filter((osd) => osdIsOut(map, osd)),

@@ -1,5 +1,5 @@
 /** `osd info [<id>]`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
-import { mapped } from '../../../../base/work.ts'
+import { mapItems } from '../../../../base/work.ts'
 import { osdJson } from '../../../../map/osd-map/dump.ts'
 import { printOsd, printOsds } from '../../../../map/osd-map/dump-plain.ts'
 import { osdExists, osdIds } from '../../../../map/osd-map/osd-map.ts'
@@ -21,7 +21,7 @@ export const osdInfo = serviceCommand({
     if (id === undefined)
       return longLines(
         command,
-        mapped(osdIds(map), (osd) => osdJson(map, osd)),
+        mapItems(osdIds(map), (osd) => osdJson(map, osd)),
         printOsds(map),
       )
     return osdExists(map, id)

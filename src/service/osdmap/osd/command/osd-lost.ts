@@ -3,7 +3,7 @@ import { withEntry } from '../../../../base/ordered.ts'
 import { osdExists, osdIsUp, osdOf } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { withInc } from '../../pending.ts'
 import { missingOsd } from '../osd-weight.ts'
 
@@ -18,9 +18,9 @@ export const osdLost = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args: { id, yes_i_really_mean_it: sure } }) => {
     const { map } = context.committed.osdmap
-    if (sure !== true) return answered(request, failed(ERRNO.EPERM, WARNING))
-    if (!osdExists(map, id)) return answered(request, missingOsd(id))
-    if (osdIsUp(map, id)) return answered(request, failed(ERRNO.EBUSY, `osd.${id} is not down`))
+    if (sure !== true) return replied(request, failed(ERRNO.EPERM, WARNING))
+    if (!osdExists(map, id)) return replied(request, missingOsd(id))
+    if (osdIsUp(map, id)) return replied(request, failed(ERRNO.EBUSY, `osd.${id} is not down`))
     const epoch = osdOf(map, id).info.downAt
     const osdmap = withInc(pendings.osdmap, {
       newLost: withEntry(pendings.osdmap.inc.newLost, id, epoch),

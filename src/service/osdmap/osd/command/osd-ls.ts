@@ -3,7 +3,7 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
  */
-import { atOnce } from '../../../../base/work.ts'
+import { lazyWork } from '../../../../base/work.ts'
 import { osdIds } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
 import { longLines } from '../../../long-reply.ts'
@@ -20,8 +20,8 @@ export const osdLs = serviceCommand({
       const ids = osdIds(context.committed.osdmap.map)
       return longLines(
         command,
-        atOnce(() => ids),
-        atOnce(() => ids.join('\n')),
+        lazyWork(() => ids),
+        lazyWork(() => ids.join('\n')),
       )
     }),
 })

@@ -10,7 +10,7 @@ import { osdExists, osdIsDestroyed, osdOf } from '../../../../map/osd-map/osd-ma
 import { serviceCommand, type CommandUpdate } from '../../../command.ts'
 import type { Command, Context, Request, ServicePendings, UpdateResult } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, failed, prepared } from '../../../reply.ts'
+import { replied, failed, prepared } from '../../../reply.ts'
 import { withInc } from '../../pending.ts'
 import type { OsdmapPending } from '../../state.ts'
 import { checkNewOsd, createdOsd, freeOsdId, refusedOsd, withNewOsd } from '../new-osd.ts'
@@ -27,15 +27,15 @@ export const osdNew = serviceCommand({
     const { uuid, id } = command.args
     const params = readOsdParams(command.input)
     if (E.isLeft(params)) return params
-    const invalid = (text: string): UpdateResult => answered(request, failed(ERRNO.EINVAL, text))
+    const invalid = (text: string): UpdateResult => replied(request, failed(ERRNO.EINVAL, text))
     if (uuid === '') return invalid("requires the OSD's UUID to be specified.")
     if (!isUuid(uuid)) return invalid(`invalid UUID value '${uuid}'.`)
     if (id !== undefined && id < 0) return invalid('invalid OSD id; must be greater or equal than zero.')
-    return makeOsd({ context, pendings, request, command, uuid, params: params.right }, id)
+    return createOsd({ context, pendings, request, command, uuid, params: params.right }, id)
   },
 })
 
-interface Making {
+interface NewOsdRequest {
   readonly context: Context
   readonly pendings: ServicePendings
   readonly request: Request
@@ -44,15 +44,20 @@ interface Making {
   readonly params: OsdParams
 }
 
-const makeOsd = (making: Making, asked: number | undefined): CommandUpdate => {
-  const { context, pendings, request, command, uuid, params } = making
+const createOsd = (newOsd: NewOsdRequest, requestedId: number | undefined): CommandUpdate => {
+  const { context, pendings, request, command, uuid, params } = newOsd
   const { map } = context.committed.osdmap
-  const isReplacement = asked !== undefined && osdIsDestroyed(map, asked)
-  const existing = checkNewOsd(context, pendings, uuid, asked, isReplacement)
+  const isReplacement = requestedId !== undefined && osdIsDestroyed(map, requestedId)
+  const existing = checkNewOsd(context, pendings, uuid, requestedId, isReplacement)
   if (E.isLeft(existing)) return refusedOsd(request, existing.left)
-  if (existing.right === undefined && asked !== undefined && osdExists(map, asked) && !isReplacement)
-    return answered(request, failed(ERRNO.EINVAL, `OSD ${asked} has not yet been destroyed`))
-  const id = existing.right ?? asked ?? freeOsdId(map, pendings.osdmap)
+  if (
+    existing.right === undefined &&
+    requestedId !== undefined &&
+    osdExists(map, requestedId) &&
+    !isReplacement
+  )
+    return replied(request, failed(ERRNO.EINVAL, `OSD ${requestedId} has not yet been destroyed`))
+  const id = existing.right ?? requestedId ?? freeOsdId(map, pendings.osdmap)
   const secrets = secretsOf(params)
   if (E.isLeft(secrets)) return secrets
   const keys =
@@ -62,8 +67,8 @@ const makeOsd = (making: Making, asked: number | undefined): CommandUpdate => {
   if (E.isLeft(keys)) return keys
   if (existing.right !== undefined)
     return keys.right?.isNew === true
-      ? answered(request, failed(ERRNO.EEXIST, `osd.${id} exists but secrets do not match`))
-      : answered(request, createdOsd(command, id))
+      ? replied(request, failed(ERRNO.EEXIST, `osd.${id} exists but secrets do not match`))
+      : replied(request, createdOsd(command, id))
   const osdmap = isReplacement
     ? withReplacement(context, pendings.osdmap, id, uuid)
     : withNewOsd(context, pendings, id, uuid, params['crush_device_class'])

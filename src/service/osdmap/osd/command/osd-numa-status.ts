@@ -1,7 +1,7 @@
 /** `osd numa-status`: which NUMA node serves each OSD's network and storage. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
 import type { Json } from '../../../../base/json.ts'
-import { type Column, longTable } from '../../../../base/text-table.ts'
-import { mapped } from '../../../../base/work.ts'
+import { type Column, printTableWork } from '../../../../base/text-table.ts'
+import { mapItems } from '../../../../base/work.ts'
 import type { StringMap } from '../../../../codec/type/string-map.ts'
 import type { StoreWork } from '../../../../store/long-range.ts'
 import { serviceCommand } from '../../../command.ts'
@@ -17,9 +17,9 @@ export const osdNumaStatus = serviceCommand({
   query: (context, _request, command) => {
     const osds = metadataOfOsds(context, 'hostname', 'numa_node_cpus', ...NUMA_NUMBERS, ...NUMA_LISTS)
     function* rows<A>(show: (osd: number, fields: StringMap) => A): StoreWork<A[]> {
-      return yield* mapped(yield* osds, ([osd, fields]) => show(osd, fields))
+      return yield* mapItems(yield* osds, ([osd, fields]) => show(osd, fields))
     }
-    return longFormatted(command, rows(numaJson), longTable(NUMA_COLUMNS, rows(numaCells)))
+    return longFormatted(command, rows(numaJson), printTableWork(NUMA_COLUMNS, rows(numaCells)))
   },
 })
 

@@ -13,14 +13,14 @@ export const osdOut = serviceCommand({
   perms: 'rw',
   update: forEachOsd(({ notes }, osd, { context, request }) => {
     const { map } = context.committed.osdmap
-    if (osdIsOut(map, osd)) return { text: `osd.${osd} is already out. `, isNews: false }
+    if (osdIsOut(map, osd)) return { text: `osd.${osd} is already out. `, isAlwaysReported: false }
     const { weight } = osdOf(map, osd)
     const who = printSender(request.session)
     const downMs = context.steadyMs - (notes.downSinceMs.get(osd) ?? context.steadyMs)
     return {
       change: { weight: OSD_WEIGHT_OUT, ...(weight === 0 ? {} : { xinfo: { oldWeight: weight } }) },
       text: `marked out osd.${osd}. `,
-      isNews: true,
+      isAlwaysReported: true,
       log:
         `Client ${who} marked osd.${osd} out` +
         (osdIsUp(map, osd)

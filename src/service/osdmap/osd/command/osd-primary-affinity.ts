@@ -3,7 +3,7 @@ import { printGeneral } from '../../../../base/json.ts'
 import { withEntry } from '../../../../base/ordered.ts'
 import { PRIMARY_AFFINITY_DEFAULT } from '../../../../map/osd-map/constant.ts'
 import { serviceCommand } from '../../../command.ts'
-import { answered, done, prepared } from '../../../reply.ts'
+import { replied, done, prepared } from '../../../reply.ts'
 import { withInc } from '../../pending.ts'
 import { weightRefusal } from '../osd-weight.ts'
 
@@ -16,7 +16,7 @@ export const osdPrimaryAffinity = serviceCommand({
   update: (context, pendings, request, { args: { id, weight } }) => {
     const stored = Math.trunc(PRIMARY_AFFINITY_DEFAULT * weight)
     const refusal = weightRefusal(context, id, stored)
-    if (refusal !== undefined) return answered(request, refusal)
+    if (refusal !== undefined) return replied(request, refusal)
     const osdmap = withInc(pendings.osdmap, {
       newPrimaryAffinity: withEntry(pendings.osdmap.inc.newPrimaryAffinity, id, stored),
     })

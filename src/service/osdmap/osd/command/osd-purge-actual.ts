@@ -1,7 +1,7 @@
 /** `osd purge-actual <id>`: sent by the manager after `osd purge`. */
 import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../../command.ts'
-import { answered } from '../../../reply.ts'
+import { replied } from '../../../reply.ts'
 import { NO_OSD_ID, purgeOsd, removalRefusal } from '../remove-osd.ts'
 
 export const osdPurgeActual = serviceCommand({
@@ -14,6 +14,6 @@ export const osdPurgeActual = serviceCommand({
   absent: NO_OSD_ID,
   update: (context, pendings, request, { args }) => {
     const refusal = removalRefusal(context, args)
-    return refusal === undefined ? purgeOsd(context, pendings, request, args.id) : answered(request, refusal)
+    return refusal === undefined ? purgeOsd(context, pendings, request, args.id) : replied(request, refusal)
   },
 })

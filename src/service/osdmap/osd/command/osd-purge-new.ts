@@ -3,7 +3,7 @@ import { OSD_STATE } from '../../../../map/osd-map/constant.ts'
 import { osdOf } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, failed } from '../../../reply.ts'
+import { replied, failed } from '../../../reply.ts'
 import { NO_OSD_ID, purgeOsd, removalRefusal } from '../remove-osd.ts'
 
 export const osdPurgeNew = serviceCommand({
@@ -16,9 +16,9 @@ export const osdPurgeNew = serviceCommand({
   update: (context, pendings, request, { args }) => {
     const { id } = args
     const refusal = removalRefusal(context, args)
-    if (refusal !== undefined) return answered(request, refusal)
+    if (refusal !== undefined) return replied(request, refusal)
     return (osdOf(context.committed.osdmap.map, id).state & OSD_STATE.NEW) === 0
-      ? answered(request, failed(ERRNO.EPERM, `osd.${id} is not new`))
+      ? replied(request, failed(ERRNO.EPERM, `osd.${id} is not new`))
       : purgeOsd(context, pendings, request, id)
   },
 })

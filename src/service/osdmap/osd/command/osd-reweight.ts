@@ -2,7 +2,7 @@
 import { printGeneral } from '../../../../base/json.ts'
 import { OSD_WEIGHT_IN } from '../../../../map/osd-map/constant.ts'
 import { serviceCommand } from '../../../command.ts'
-import { answered, done, prepared } from '../../../reply.ts'
+import { replied, done, prepared } from '../../../reply.ts'
 import { withWeight } from '../each-osd.ts'
 import { weightRefusal } from '../osd-weight.ts'
 
@@ -15,7 +15,7 @@ export const osdReweight = serviceCommand({
   update: (context, pendings, request, { args: { id, weight } }) => {
     const stored = Math.trunc(OSD_WEIGHT_IN * weight)
     const refusal = weightRefusal(context, id, stored)
-    if (refusal !== undefined) return answered(request, refusal)
+    if (refusal !== undefined) return replied(request, refusal)
     const text = `reweighted osd.${id} to ${printGeneral(weight)} (${stored.toString(16)})`
     return prepared(request, { osdmap: withWeight(pendings.osdmap, id, stored) }, done(text))
   },

@@ -3,7 +3,7 @@ import * as t from 'io-ts'
 import { osdExists, type OsdMap } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { withInc } from '../../pending.ts'
 import { isStoredWeight } from '../osd-weight.ts'
 
@@ -16,7 +16,7 @@ export const osdReweightn = serviceCommand({
   update: (context, pendings, request, { args: { weights: text } }) => {
     const weights = parseWeights(context.committed.osdmap.map, text)
     if (typeof weights === 'string')
-      return answered(request, failed(ERRNO[weights], `unable to parse 'weights' value '${text}'`))
+      return replied(request, failed(ERRNO[weights], `unable to parse 'weights' value '${text}'`))
     const { newWeight } = pendings.osdmap.inc
     // Weights that are already pending take precedence.
     const osdmap = withInc(pendings.osdmap, { newWeight: new Map([...weights, ...newWeight]) })

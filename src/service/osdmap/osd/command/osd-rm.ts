@@ -14,17 +14,17 @@ export const osdRm = serviceCommand({
   module: 'osd',
   perms: 'rw',
   flags: COMMAND_FLAG.deprecated,
-  update: forEachOsd((pending, osd, { context, isLater }) =>
+  update: forEachOsd((pending, osd, { context, followsChange }) =>
     osdIsUp(context.committed.osdmap.map, osd)
       ? {
-          text: `${isLater ? ', ' : ''}osd.${osd} is still up; must be down before removal. `,
-          isNews: true,
+          text: `${followsChange ? ', ' : ''}osd.${osd} is still up; must be down before removal. `,
+          isAlwaysReported: true,
           errno: ERRNO.EBUSY,
         }
       : {
           pending: withoutOsd(context, pending, osd),
-          text: isLater ? `, osd.${osd}` : `removed osd.${osd}`,
-          isNews: true,
+          text: followsChange ? `, osd.${osd}` : `removed osd.${osd}`,
+          isAlwaysReported: true,
         },
   ),
 })

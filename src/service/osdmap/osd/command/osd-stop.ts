@@ -13,12 +13,12 @@ export const osdStop = serviceCommand({
   update: forEachOsd((_, osd, { context }) => {
     const { map } = context.committed.osdmap
     if ((osdOf(map, osd).state & OSD_STATE.STOP) !== 0)
-      return { text: `osd.${osd} is already stopped. `, isNews: false }
+      return { text: `osd.${osd} is already stopped. `, isAlwaysReported: false }
     const isDown = osdIsDown(map, osd)
     return {
       change: { flips: isDown ? OSD_STATE.STOP : OSD_STATE.UP | OSD_STATE.STOP },
       text: isDown ? `stop down osd.${osd}. ` : `stop osd.${osd}. `,
-      isNews: true,
+      isAlwaysReported: true,
     }
   }),
 })

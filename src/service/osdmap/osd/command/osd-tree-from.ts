@@ -1,6 +1,6 @@
 /** `osd tree-from [<epoch>] <bucket> [<states>…]`. */
 import { serviceCommand } from '../../../command.ts'
-import { answerTree } from '../osd-tree.ts'
+import { treeReply } from '../osd-tree.ts'
 
 export const osdTreeFrom = serviceCommand({
   service: 'osdmap',
@@ -9,5 +9,5 @@ export const osdTreeFrom = serviceCommand({
   help: 'print OSD tree in bucket',
   module: 'osd',
   perms: 'r',
-  query: (context, _request, command) => answerTree(context, command, command.args.bucket),
+  query: (context, _request, command) => treeReply(context, command, command.args.bucket),
 })

@@ -1,6 +1,6 @@
 /** `osd tree [<epoch>] [<states>…]`. */
 import { serviceCommand } from '../../../command.ts'
-import { answerTree } from '../osd-tree.ts'
+import { treeReply } from '../osd-tree.ts'
 
 export const osdTree = serviceCommand({
   service: 'osdmap',
@@ -9,5 +9,5 @@ export const osdTree = serviceCommand({
   help: 'print OSD tree',
   module: 'osd',
   perms: 'r',
-  query: (context, _request, command) => answerTree(context, command),
+  query: (context, _request, command) => treeReply(context, command),
 })

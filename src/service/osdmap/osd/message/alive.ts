@@ -5,7 +5,7 @@
 import { osdOf } from '../../../../map/osd-map/osd-map.ts'
 import { withUpThru } from '../up-thru.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
-import { answeredWithMaps, isUpAtSender, osdOfRequest, proposedWithMaps } from '../../message/sender.ts'
+import { repliedWithMaps, isUpAtSender, osdOfRequest, proposedWithMaps } from '../../message/sender.ts'
 import { ignored } from '../../../effects.ts'
 import type { MOSDAlive } from '../../../../message/osd-alive.ts'
 
@@ -14,7 +14,7 @@ export const osdAlive: MessageHandler<MOSDAlive> = {
     const { map } = context.committed.osdmap
     const osd = osdOfRequest(request)
     if (!isUpAtSender(map, osd, request)) return ignored(request)
-    return osdOf(map, osd).info.upThru >= m.want ? answeredWithMaps(request, Number(m.version)) : NEEDS_UPDATE
+    return osdOf(map, osd).info.upThru >= m.want ? repliedWithMaps(request, Number(m.version)) : NEEDS_UPDATE
   },
   update: (context, pendings, request, m) => {
     const osd = osdOfRequest(request)

@@ -5,7 +5,7 @@ import { osdIsUp, osdOf } from '../../../../map/osd-map/osd-map.ts'
 import { withBeacon } from '../../leader-notes.ts'
 import { withInc, withNotes } from '../../pending.ts'
 import type { MessageHandler } from '../../../message-handler.ts'
-import { answeredWithMaps, isUpAtSender, osdOfRequest } from '../../message/sender.ts'
+import { repliedWithMaps, isUpAtSender, osdOfRequest } from '../../message/sender.ts'
 import { ignored } from '../../../effects.ts'
 import type { MOSDBeacon } from '../../../../message/osd-beacon.ts'
 
@@ -14,7 +14,7 @@ export const osdBeacon: MessageHandler<MOSDBeacon> = {
     const { map } = context.committed.osdmap
     const osd = osdOfRequest(request)
     // The OSD may not know that it is marked down.
-    if (!osdIsUp(map, osd)) return answeredWithMaps(request, Number(m.version) + 1)
+    if (!osdIsUp(map, osd)) return repliedWithMaps(request, Number(m.version) + 1)
     if (!isUpAtSender(map, osd, request)) return ignored(request)
     const beacon = {
       atMs: context.steadyMs,
@@ -23,13 +23,13 @@ export const osdBeacon: MessageHandler<MOSDBeacon> = {
     }
     const pgs = m.pgs.filter(({ pool, seed }) => seed < (map.pools.get(pool)?.pgNum ?? 0))
     const notes = withBeacon(pendings.osdmap.notes, osd, beacon, pgs, m.minLastEpochClean)
-    const noted = withNotes(pendings.osdmap, notes)
+    const pendingWithNotes = withNotes(pendings.osdmap, notes)
     const done = [{ _tag: 'NoReply', request }] as const
     const { xinfo } = osdOf(map, osd)
     if (compareUtime(xinfo.lastPurgedSnapsScrub, m.lastPurgedSnapsScrub) >= 0)
-      return { _tag: 'Answered', effects: done, pendings: { osdmap: noted } }
-    const { newXinfo } = noted.inc
-    const osdmap = withInc(noted, {
+      return { _tag: 'Replied', effects: done, pendings: { osdmap: pendingWithNotes } }
+    const { newXinfo } = pendingWithNotes.inc
+    const osdmap = withInc(pendingWithNotes, {
       newXinfo: withEntry(newXinfo, osd, {
         ...(newXinfo.get(osd) ?? xinfo),
         lastPurgedSnapsScrub: m.lastPurgedSnapsScrub,

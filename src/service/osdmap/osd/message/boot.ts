@@ -19,7 +19,7 @@ import { RELEASE, releaseName } from '../../../../codec/type/release.ts'
 import { SINCE } from '../../../../map/release-rule.ts'
 import type { MOSDBoot } from '../../../../message/osd-boot.ts'
 import type { QueryResult, Request, ServicePendings, UpdateResult, Context } from '../../../contract.ts'
-import { clusterLog, ignored, notBelieved } from '../../../effects.ts'
+import { clusterLog, ignored, rejectedAsInvalid } from '../../../effects.ts'
 import { withChanges } from '../../../kv/state.ts'
 import { canMarkIn, canMarkUp } from '../may-mark.ts'
 import { releaseOfMetadata } from '../metadata.ts'
@@ -28,15 +28,15 @@ import { forkOf, HELD, isMarked } from '../../restored.ts'
 import type { OsdmapPending } from '../../state.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 import {
-  answeredWithMaps,
+  repliedWithMaps,
   isKnownSender,
-  isOurs,
+  isOwnFsid,
   osdOfRequest,
   proposedWithMaps,
   sameLegacyAddrs,
 } from '../../message/sender.ts'
 
-const REQUIRED: readonly FeatureName[] = [
+const REQUIRED_FEATURES: readonly FeatureName[] = [
   'SERVER_LUMINOUS',
   'SERVER_JEWEL',
   'SERVER_KRAKEN',
@@ -46,7 +46,7 @@ const REQUIRED: readonly FeatureName[] = [
 const has = (features: bigint, name: FeatureName): boolean => hasFeature(features, FEATURE[name])
 
 /** The feature that all OSDs of a release have. */
-const SERVER: ReadonlyMap<number, FeatureName> = new Map([
+const SERVER_FEATURES: ReadonlyMap<number, FeatureName> = new Map([
   [RELEASE.octopus, 'SERVER_OCTOPUS'],
   [RELEASE.pacific, 'SERVER_PACIFIC'],
   [RELEASE.quincy, 'SERVER_QUINCY'],
@@ -57,11 +57,12 @@ const SERVER: ReadonlyMap<number, FeatureName> = new Map([
 ])
 
 /** From release 17 on, an OSD may be this many releases older than the monitors, and this many newer than require_osd_release. */
-const OLDER_MAX = 2
+const OLDER_RELEASES_MAX = 2
 
 /** The feature without which no OSD boots in a cluster of `release`. Before release 17 it is one of REQUIRED. */
-const requiredOf = (release: number): readonly FeatureName[] => {
-  const feature = release < SINCE.osdReleaseWindow ? undefined : SERVER.get(release - OLDER_MAX)
+const requiredServerFeatures = (release: number): readonly FeatureName[] => {
+  const feature =
+    release < SINCE.osdReleaseWindow ? undefined : SERVER_FEATURES.get(release - OLDER_RELEASES_MAX)
   return feature === undefined ? [] : [feature]
 }
 
@@ -69,9 +70,13 @@ const requiredOf = (release: number): readonly FeatureName[] => {
 const tooNewFor = (release: number, { requireOsdRelease }: OsdMap, features: bigint): number | undefined =>
   release < SINCE.osdReleaseWindow
     ? undefined
-    : [release - 1, release].find((its) => {
-        const feature = SERVER.get(its)
-        return feature !== undefined && has(features, feature) && requireOsdRelease < its - OLDER_MAX
+    : [release - 1, release].find((candidate) => {
+        const feature = SERVER_FEATURES.get(candidate)
+        return (
+          feature !== undefined &&
+          has(features, feature) &&
+          requireOsdRelease < candidate - OLDER_RELEASES_MAX
+        )
       })
 
 const CRIMSON_REFUSAL =
@@ -93,7 +98,7 @@ const refusalOf = (
   return tooNew === undefined
     ? undefined
     : `disallowing boot of ${releaseName(tooNew)}+ OSD ${osd}` +
-        ` because require_osd_release < ${releaseName(tooNew - OLDER_MAX)}`
+        ` because require_osd_release < ${releaseName(tooNew - OLDER_RELEASES_MAX)}`
 }
 
 const whyTooOld = ({ requireOsdRelease }: OsdMap, metadata: MOSDBoot['metadata']): string | undefined => {
@@ -104,7 +109,9 @@ const whyTooOld = ({ requireOsdRelease }: OsdMap, metadata: MOSDBoot['metadata']
 }
 
 const whyDisallowed = (release: number, map: OsdMap, features: bigint): string | undefined => {
-  const missing = [...REQUIRED, ...requiredOf(release)].filter((name) => !has(features, name))
+  const missing = [...REQUIRED_FEATURES, ...requiredServerFeatures(release)].filter(
+    (name) => !has(features, name),
+  )
   if (missing.length > 0)
     return `because the osd lacks ${missing.map((name) => `CEPH_FEATURE_${name}`).join(';')}`
   const isPacific = release < SINCE.osdReleaseWindow
@@ -121,32 +128,32 @@ const whyDisallowed = (release: number, map: OsdMap, features: bigint): string |
 
 const nextEpoch = (m: MOSDBoot): number => m.superblock.currentEpoch + 1
 
-const diverged = (request: Request, { version }: MOSDBoot, fork: number): QueryResult => {
+const refuseDivergedOsd = (request: Request, { version }: MOSDBoot, fork: number): QueryResult => {
   const text = `osd.${osdOfRequest(request)} may not boot: its osdmap ${version} is of a timeline that was abandoned at epoch ${fork}; see ceph health detail`
-  return { _tag: 'Answered', effects: [clusterLog('warn', text), { _tag: 'NoReply', request }] }
+  return { _tag: 'Replied', effects: [clusterLog('warn', text), { _tag: 'NoReply', request }] }
 }
 
 const query = (context: Context, request: Request, m: MOSDBoot): QueryResult => {
   const { map } = context.committed.osdmap
   const osd = osdOfRequest(request)
   const { addrs } = request.session
-  if (!isOurs(context, m.superblock.clusterFsid)) return ignored(request)
+  if (!isOwnFsid(context, m.superblock.clusterFsid)) return ignored(request)
   if (m.superblock.whoami !== osd)
-    return notBelieved(request, `osd.${osd} boots with the data of osd.${m.superblock.whoami}`)
+    return rejectedAsInvalid(request, `osd.${osd} boots with the data of osd.${m.superblock.whoami}`)
   if (isMarked(context, `${HELD}${osd}`)) return ignored(request)
   const fork = forkOf(context, osd)
-  if (fork !== undefined) return m.version > fork.epoch ? diverged(request, m, fork.epoch) : NEEDS_UPDATE
+  if (fork !== undefined)
+    return m.version > fork.epoch ? refuseDivergedOsd(request, m, fork.epoch) : NEEDS_UPDATE
   if (addrs.length === 0 || addrs.every(isBlankAddr)) return ignored(request)
   const refusal = refusalOf(context, map, m, `osd.${osd} ${printAddrvec(addrs)}`)
   if (refusal !== undefined)
-    return { _tag: 'Answered', effects: [clusterLog('info', refusal), { _tag: 'NoReply', request }] }
-  if (isSameBoot(map, osd, request, m)) return answeredWithMaps(request, nextEpoch(m))
-  if (!osdExists(map, osd))
-    return canMarkUp(map, osd) ? NEEDS_UPDATE : answeredWithMaps(request, nextEpoch(m))
+    return { _tag: 'Replied', effects: [clusterLog('info', refusal), { _tag: 'NoReply', request }] }
+  if (isSameBoot(map, osd, request, m)) return repliedWithMaps(request, nextEpoch(m))
+  if (!osdExists(map, osd)) return canMarkUp(map, osd) ? NEEDS_UPDATE : repliedWithMaps(request, nextEpoch(m))
   const { uuid, info } = osdOf(map, osd)
   if (uuid !== UUID_ZERO && uuid !== m.superblock.osdFsid) return ignored(request)
-  const isOldNews = BigInt(info.upFrom) > m.version && isKnownSender(map, osd, request)
-  return isOldNews || !canMarkUp(map, osd) ? answeredWithMaps(request, nextEpoch(m)) : NEEDS_UPDATE
+  const isStaleMessage = BigInt(info.upFrom) > m.version && isKnownSender(map, osd, request)
+  return isStaleMessage || !canMarkUp(map, osd) ? repliedWithMaps(request, nextEpoch(m)) : NEEDS_UPDATE
 }
 
 const isSameBoot = (map: OsdMap, osd: number, request: Request, m: MOSDBoot): boolean =>
@@ -162,9 +169,9 @@ const update = (context: Context, pendings: ServicePendings, request: Request, m
   if (fork !== undefined)
     return { _tag: 'RetryAfterCommit', pendings: { kv: withChanges(pendings.kv, [[fork.key, undefined]]) } }
   // An OSD must be created before it boots, which raises max_osd.
-  if (osd >= map.osds.length) return notBelieved(request, `osd.${osd} boots, but was never created`)
-  if (isSameBoot(map, osd, request, m)) return answeredWithMaps(request, nextEpoch(m))
-  if (osdIsUp(map, osd)) return downFirst(pending, osd)
+  if (osd >= map.osds.length) return rejectedAsInvalid(request, `osd.${osd} boots, but was never created`)
+  if (isSameBoot(map, osd, request, m)) return repliedWithMaps(request, nextEpoch(m))
+  if (osdIsUp(map, osd)) return markDownFirst(pending, osd)
   if (pending.inc.newUpClient.has(osd)) return { _tag: 'RetryAfterCommit' }
   const booted = withBoot(context, pending, osd, request, m)
   const text = `osd.${osd} ${printAddrvec(request.session.addrs)} boot`
@@ -173,7 +180,7 @@ const update = (context: Context, pendings: ServicePendings, request: Request, m
 
 // The map has an earlier process of this OSD as up, so the OSD is marked down first. The message must be handled again after that
 // commit, because an OSD does not repeat it. Source: ceph src/osd/OSD.cc OSD::_send_boot.
-const downFirst = (pending: OsdmapPending, osd: number): UpdateResult => {
+const markDownFirst = (pending: OsdmapPending, osd: number): UpdateResult => {
   const { newState } = pending.inc
   const flips = (newState.get(osd) ?? 0) | OSD_STATE.UP
   return {
@@ -197,7 +204,7 @@ const withBoot = (
   const lost = superblock.newestMap === 0 && exists && slot.info.upFrom > slot.info.lostAt
   const clean = cleanInterval(slot.info, superblock)
   const xinfo = bootXinfo(context, inc.newXinfo.get(osd) ?? slot.xinfo, m)
-  const marked = marksIn(context, pending, osd)
+  const isMarkedIn = shouldMarkIn(context, pending, osd)
   const weight = xinfo.oldWeight > 0 ? xinfo.oldWeight : OSD_WEIGHT_IN
   return {
     ...withInc(pending, {
@@ -205,13 +212,13 @@ const withBoot = (
       newUpCluster: withEntry(inc.newUpCluster, osd, packAddrs(m.clusterAddrs)),
       newHbBackUp: withEntry(inc.newHbBackUp, osd, packAddrs(m.hbBackAddrs)),
       newHbFrontUp: withEntry(inc.newHbFrontUp, osd, packAddrs(m.hbFrontAddrs)),
-      newXinfo: withEntry(inc.newXinfo, osd, marked ? { ...xinfo, oldWeight: 0 } : xinfo),
+      newXinfo: withEntry(inc.newXinfo, osd, isMarkedIn ? { ...xinfo, oldWeight: 0 } : xinfo),
       ...(!exists || slot.uuid !== superblock.osdFsid
         ? { newUuid: withEntry(inc.newUuid, osd, superblock.osdFsid) }
         : {}),
       ...(lost ? { newLost: withEntry(inc.newLost, osd, map.epoch) } : {}),
       ...(clean ? { newLastCleanInterval: withEntry(inc.newLastCleanInterval, osd, clean) } : {}),
-      ...(marked ? { newWeight: withEntry(inc.newWeight, osd, weight) } : {}),
+      ...(isMarkedIn ? { newWeight: withEntry(inc.newWeight, osd, weight) } : {}),
     }),
     metadata: withEntry(
       pending.metadata,
@@ -242,8 +249,8 @@ const bootXinfo = (context: Context, xinfo: OsdXinfo, m: MOSDBoot): OsdXinfo => 
       laggyIntervalSec: Math.trunc(xinfo.laggyIntervalSec * (1 - weight)),
     }
   const maxSec = options.int('mon_osd_laggy_max_interval')
-  const awaySec = Math.floor(context.now / 1000) - xinfo.downStamp.sec
-  const intervalSec = maxSec > 0 ? Math.min(awaySec, maxSec) : awaySec
+  const downSec = Math.floor(context.now / 1000) - xinfo.downStamp.sec
+  const intervalSec = maxSec > 0 ? Math.min(downSec, maxSec) : downSec
   return {
     ...xinfo,
     features,
@@ -255,16 +262,16 @@ const bootXinfo = (context: Context, xinfo: OsdXinfo, m: MOSDBoot): OsdXinfo => 
   }
 }
 
-const marksIn = (context: Context, pending: OsdmapPending, osd: number): boolean => {
+const shouldMarkIn = (context: Context, pending: OsdmapPending, osd: number): boolean => {
   const { map } = context.committed.osdmap
   const { options } = context
   const committed = osdExists(map, osd) ? osdOf(map, osd).state : OSD_STATE.NEW
   const state = committed ^ (pending.inc.newState.get(osd) ?? 0)
-  const wanted =
+  const isAutoIn =
     (options.bool('mon_osd_auto_mark_auto_out_in') && (state & OSD_STATE.AUTOOUT) !== 0) ||
     (options.bool('mon_osd_auto_mark_new_in') && (state & OSD_STATE.NEW) !== 0) ||
     options.bool('mon_osd_auto_mark_in')
-  return wanted && canMarkIn(map, osd)
+  return isAutoIn && canMarkIn(map, osd)
 }
 
 export const osdBoot: MessageHandler<MOSDBoot> = { query, update }

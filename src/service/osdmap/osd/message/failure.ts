@@ -19,14 +19,14 @@ import { withFailureReport, withoutFailureReport } from '../../leader-notes.ts'
 import { canMarkDown, canMarkDownToo } from '../may-mark.ts'
 import { withInc, withNotes } from '../../pending.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
-import { answeredWithMaps, isKnownSender, isOurs, osdOfRequest } from '../../message/sender.ts'
+import { repliedWithMaps, isKnownSender, isOwnFsid, osdOfRequest } from '../../message/sender.ts'
 
 const isSet = (m: MOSDFailure, flag: number): boolean => (m.flags & flag) !== 0
 
 const query = (context: Context, request: Request, m: MOSDFailure): QueryResult => {
   const { map } = context.committed.osdmap
-  if (!isOurs(context, m.fsid)) return ignored(request)
-  const newerMaps = (): QueryResult => answeredWithMaps(request, m.epoch + 1, [])
+  if (!isOwnFsid(context, m.fsid)) return ignored(request)
+  const newerMaps = (): QueryResult => repliedWithMaps(request, m.epoch + 1, [])
   const reporter = osdOfRequest(request)
   const isFailed = isSet(m, OSD_FAILURE.FAILED)
   if (!isKnownSender(map, reporter, request) || (osdIsDown(map, reporter) && isFailed)) return newerMaps()
@@ -50,7 +50,7 @@ const update = (
   const { notes } = pendings.osdmap
   if (!isSet(m, OSD_FAILURE.FAILED))
     return {
-      _tag: 'Answered',
+      _tag: 'Replied',
       effects: [clusterLog('debug', `osd.${target} failure report canceled by osd.${reporter}`), done],
       pendings: { osdmap: withNotes(pendings.osdmap, withoutFailureReport(notes, target, reporter)) },
     }
@@ -58,16 +58,16 @@ const update = (
   const mayFail = canMarkDown(context.options, map, 0, target)
   const isAllowed = (): boolean => canMarkDownToo(context.options, map, pendings.osdmap.inc, target)
   if (mayFail && isSet(m, OSD_FAILURE.IMMEDIATE) && isAllowed())
-    return refusedConnection(context, pendings, request, target, reporter)
+    return markDownImmediately(context, pendings, request, target, reporter)
   const sinceMs = context.steadyMs - m.failedForSeconds * 1000
-  const noted = withNotes(pendings.osdmap, withFailureReport(notes, target, reporter, sinceMs))
+  const pendingWithNotes = withNotes(pendings.osdmap, withFailureReport(notes, target, reporter, sinceMs))
   const report = clusterLog('debug', `osd.${target} reported failed by osd.${reporter}`)
-  const failed = mayFail ? checkFailure(context, noted, target) : undefined
+  const failed = mayFail ? checkFailure(context, pendingWithNotes, target) : undefined
   return failed === undefined || !isAllowed()
     ? {
-        _tag: 'Answered',
+        _tag: 'Replied',
         effects: [report, { _tag: 'HoldReport', request, target }],
-        pendings: { osdmap: noted },
+        pendings: { osdmap: pendingWithNotes },
       }
     : {
         _tag: 'Prepared',
@@ -78,7 +78,7 @@ const update = (
 }
 
 // No process listens at the OSD's address: it is certainly down, and dead.
-const refusedConnection = (
+const markDownImmediately = (
   context: Context,
   pendings: ServicePendings,
   request: Request,

@@ -5,10 +5,10 @@
 import { withEntry } from '../../../../base/ordered.ts'
 import { OSD_STATE } from '../../../../map/osd-map/constant.ts'
 import { osdExists, osdOf } from '../../../../map/osd-map/osd-map.ts'
-import { ignored, notBelieved } from '../../../effects.ts'
+import { ignored, rejectedAsInvalid } from '../../../effects.ts'
 import { withInc } from '../../pending.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
-import { answeredWithMaps, isUpAtSender, osdOfRequest, proposedWithMaps } from '../../message/sender.ts'
+import { repliedWithMaps, isUpAtSender, osdOfRequest, proposedWithMaps } from '../../message/sender.ts'
 import type { MOSDFull } from '../../../../message/osd-full.ts'
 
 const MASK = OSD_STATE.NEARFULL | OSD_STATE.BACKFILLFULL | OSD_STATE.FULL
@@ -19,9 +19,10 @@ export const osdFull: MessageHandler<MOSDFull> = {
     const osd = osdOfRequest(request)
     if (!osdExists(map, osd)) return ignored(request)
     if (!isUpAtSender(map, osd, request)) return ignored(request)
-    if ((m.state & ~MASK) !== 0) return notBelieved(request, `it sent the unknown full state ${m.state}`)
+    if ((m.state & ~MASK) !== 0)
+      return rejectedAsInvalid(request, `it sent the unknown full state ${m.state}`)
     return (osdOf(map, osd).state & MASK) === m.state
-      ? answeredWithMaps(request, Number(m.version))
+      ? repliedWithMaps(request, Number(m.version))
       : NEEDS_UPDATE
   },
   update: (context, pendings, request, m) => {

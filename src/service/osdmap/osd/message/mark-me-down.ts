@@ -13,31 +13,31 @@ import { clusterLog, ignored } from '../../../effects.ts'
 import { canMarkDown, canMarkDownToo } from '../may-mark.ts'
 import { withInc } from '../../pending.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
-import { isOurs, osdOfRequest } from '../../message/sender.ts'
+import { isOwnFsid, osdOfRequest } from '../../message/sender.ts'
 import type { MOSDMarkMeDead } from '../../../../message/osd-mark-me-dead.ts'
 
 // The acknowledgement is the same message with `requestAck` cleared.
-const acknowledged = (request: Request, m: MOSDMarkMeDown): readonly ServiceEffect[] =>
+const ackEffects = (request: Request, m: MOSDMarkMeDown): readonly ServiceEffect[] =>
   m.requestAck
     ? [{ _tag: 'Reply', request, message: { ...m, version: 0n, requestAck: false, downAndDead: false } }]
     : [{ _tag: 'NoReply', request }]
 
 export const osdMarkMeDown: MessageHandler<MOSDMarkMeDown> = {
   query: (context, request, m) => {
-    const answered = { _tag: 'Answered', effects: acknowledged(request, m) } as const
-    if (!isOurs(context, m.fsid) || m.targetOsd !== osdOfRequest(request)) return answered
+    const replied = { _tag: 'Replied', effects: ackEffects(request, m) } as const
+    if (!isOwnFsid(context, m.fsid) || m.targetOsd !== osdOfRequest(request)) return replied
     const { map } = context.committed.osdmap
     const slot = map.osds[m.targetOsd] ?? NO_OSD
     if (!osdIsUp(map, m.targetOsd) || !sameAddrvec(unpackAddrs(slot.clientAddrs), m.targetAddrs))
-      return answered
-    return canMarkDown(context.options, map, 0, m.targetOsd) ? NEEDS_UPDATE : answered
+      return replied
+    return canMarkDown(context.options, map, 0, m.targetOsd) ? NEEDS_UPDATE : replied
   },
   update: (context, pendings, request, m) => {
     const { map } = context.committed.osdmap
     if (osdIsDown(map, m.targetOsd)) return ignored(request)
     const { inc } = pendings.osdmap
     if (!canMarkDownToo(context.options, map, inc, m.targetOsd))
-      return { _tag: 'Answered', effects: acknowledged(request, m) }
+      return { _tag: 'Replied', effects: ackEffects(request, m) }
     const { xinfo } = osdOf(map, m.targetOsd)
     const dead = m.downAndDead
       ? {
@@ -56,7 +56,7 @@ export const osdMarkMeDown: MessageHandler<MOSDMarkMeDown> = {
       _tag: 'Prepared',
       pendings: { osdmap },
       effects: [clusterLog('info', text)],
-      afterCommit: acknowledged(request, m),
+      afterCommit: ackEffects(request, m),
     }
   },
 }
@@ -64,7 +64,7 @@ export const osdMarkMeDown: MessageHandler<MOSDMarkMeDown> = {
 /** Marks an OSD dead whose process has exited and that is already down. Source: OSDMonitor::prepare_mark_me_dead. */
 export const osdMarkMeDead: MessageHandler<MOSDMarkMeDead> = {
   query: (context, request, m) => {
-    if (!isOurs(context, m.fsid) || m.targetOsd !== osdOfRequest(request)) return ignored(request)
+    if (!isOwnFsid(context, m.fsid) || m.targetOsd !== osdOfRequest(request)) return ignored(request)
     const { map } = context.committed.osdmap
     const isDown = map.osds[m.targetOsd] !== undefined && osdIsDown(map, m.targetOsd)
     return isDown ? NEEDS_UPDATE : ignored(request)

@@ -9,7 +9,7 @@ import { utimeOfMs } from '../../../../codec/type/utime.ts'
 import { POOL_FLAG } from '../../../../map/osd-map/constant.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import { newCreatingPg } from '../creating-pgs/creating-pgs.ts'
 import { readPg } from '../known-pg.ts'
@@ -29,11 +29,11 @@ export const osdForceCreatePg = serviceCommand({
     const { map, creatingPgs } = context.committed.osdmap
     const pg = readPg(context, pgid, (name) => `pg ${name} should not exist`)
     if (E.isLeft(pg)) return pg
-    if (sure !== true) return answered(request, failed(ERRNO.EPERM, WARNING))
+    if (sure !== true) return replied(request, failed(ERRNO.EPERM, WARNING))
     const { key, name } = pg.right
     const { forcedPgs } = pendings.osdmap
     if (creatingPgs.pgs.has(key) || forcedPgs.has(key))
-      return answered(request, done(`pg ${name} already creating`))
+      return replied(request, done(`pg ${name} already creating`))
     const forced = {
       ...pendings.osdmap,
       forcedPgs: withEntry(forcedPgs, key, newCreatingPg(map.epoch, utimeOfMs(context.now))),

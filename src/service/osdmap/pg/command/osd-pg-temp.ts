@@ -3,12 +3,12 @@ import * as E from 'fp-ts/lib/Either.js'
 import { withEntry } from '../../../../base/ordered.ts'
 import { RELEASE } from '../../../../codec/type/release.ts'
 import { osdExists } from '../../../../map/osd-map/osd-map.ts'
-import { isOptimized } from '../../../../map/osd-map/shard-order.ts'
+import { hasEcOptimizations } from '../../../../map/osd-map/shard-order.ts'
 import { serviceCommand, type ServiceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { withInc } from '../../pending.ts'
-import { readPg, refusedCount } from '../known-pg.ts'
+import { readPg, osdCountError } from '../known-pg.ts'
 
 export const osdPgTemp = serviceCommand({
   service: 'osdmap',
@@ -23,15 +23,15 @@ export const osdPgTemp = serviceCommand({
     const pg = readPg(context, pgid)
     if (E.isLeft(pg)) return pg
     const { key, pool, name } = pg.right
-    const stranger = osds.find((osd) => !osdExists(map, osd))
-    if (stranger !== undefined)
-      return answered(request, failed(ERRNO.ENOENT, `osd.${stranger} does not exist`))
-    const wrong = osds.length === 0 ? undefined : refusedCount(osds.length, pool)
-    if (wrong !== undefined) return answered(request, failed(ERRNO.EINVAL, wrong))
+    const unknownOsd = osds.find((osd) => !osdExists(map, osd))
+    if (unknownOsd !== undefined)
+      return replied(request, failed(ERRNO.ENOENT, `osd.${unknownOsd} does not exist`))
+    const countError = osds.length === 0 ? undefined : osdCountError(osds.length, pool)
+    if (countError !== undefined) return replied(request, failed(ERRNO.EINVAL, countError))
     // Differs (safe): in a pool with allow_ec_optimizations, `osd pg-temp` needs an OSD for each shard. Ceph accepts fewer,
     // and its daemons abort.
-    if (isOptimized(pool) && osds.length > 0 && osds.length < pool.size)
-      return answered(
+    if (hasEcOptimizations(pool) && osds.length > 0 && osds.length < pool.size)
+      return replied(
         request,
         failed(ERRNO.EINVAL, `${name} needs an osd for each of its ${pool.size} shards`),
       )

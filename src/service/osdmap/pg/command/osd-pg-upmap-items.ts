@@ -4,7 +4,7 @@ import { withEntry } from '../../../../base/ordered.ts'
 import { CRUSH_ITEM_NONE } from '../../../../map/crush/crush-map.ts'
 import { osdExists } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
-import { absentOsd, changeUpmap, invalidUpmap, NOTHING_VALID, type UpmapArgs } from '../upmap.ts'
+import { absentOsd, changeUpmap, invalidUpmap, NO_VALID_ITEMS_ERROR, type UpmapArgs } from '../upmap.ts'
 
 export const osdPgUpmapItems = serviceCommand({
   service: 'osdmap',
@@ -31,7 +31,7 @@ export const osdPgUpmapItems = serviceCommand({
       else items.push([from, to])
     }
     return items.length === 0
-      ? invalidUpmap(`${notes.join('')}${NOTHING_VALID}`)
+      ? invalidUpmap(`${notes.join('')}${NO_VALID_ITEMS_ERROR}`)
       : E.right({
           inc: { newPgUpmapItems: withEntry(inc.newPgUpmapItems, pg.key, items) },
           text:

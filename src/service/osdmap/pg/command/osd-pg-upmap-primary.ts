@@ -3,7 +3,7 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { known } from '../../../../base/assert.ts'
+import { expectDefined } from '../../../../base/assert.ts'
 import { withEntry } from '../../../../base/ordered.ts'
 import { RELEASE } from '../../../../codec/type/release.ts'
 import { allowsOsds } from '../../../../map/crush/verify-upmap.ts'
@@ -33,7 +33,7 @@ export const osdPgUpmapPrimary = serviceCommand({
     if (osd === actingPrimary) return invalidUpmap(`osd.${osd} is already primary for pg ${pg.name}`)
     const at = acting.indexOf(osd, 1)
     if (at < 0) return invalidUpmap(`osd.${osd} is not in acting set for pg ${pg.name}`)
-    const swapped = acting.with(at, known(acting[0], 'the first OSD')).with(0, osd)
+    const swapped = acting.with(at, expectDefined(acting[0], 'the first OSD')).with(0, osd)
     return allowsOsds(map.crush, pg.pool.crushRule, pg.pool.size, swapped)
       ? E.right({
           inc: { newPgUpmapPrimaries: withEntry(inc.newPgUpmapPrimaries, pg.key, osd) },

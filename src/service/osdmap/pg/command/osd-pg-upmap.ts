@@ -4,8 +4,8 @@ import { withEntry } from '../../../../base/ordered.ts'
 import { CRUSH_ITEM_NONE } from '../../../../map/crush/crush-map.ts'
 import { osdExists } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
-import { refusedCount } from '../known-pg.ts'
-import { absentOsd, changeUpmap, invalidUpmap, NOTHING_VALID, type UpmapArgs } from '../upmap.ts'
+import { osdCountError } from '../known-pg.ts'
+import { absentOsd, changeUpmap, invalidUpmap, NO_VALID_ITEMS_ERROR, type UpmapArgs } from '../upmap.ts'
 
 export const osdPgUpmap = serviceCommand({
   service: 'osdmap',
@@ -14,8 +14,8 @@ export const osdPgUpmap = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: changeUpmap<UpmapArgs>('Upmap', ({ map, inc, pg, args: { id: ids } }) => {
-    const wrong = refusedCount(ids.length, pg.pool)
-    if (wrong !== undefined) return invalidUpmap(wrong)
+    const countError = osdCountError(ids.length, pg.pool)
+    if (countError !== undefined) return invalidUpmap(countError)
     const osds: number[] = []
     const notes: string[] = []
     for (const osd of ids) {
@@ -24,7 +24,7 @@ export const osdPgUpmap = serviceCommand({
       else osds.push(osd)
     }
     return osds.length === 0
-      ? invalidUpmap(NOTHING_VALID)
+      ? invalidUpmap(NO_VALID_ITEMS_ERROR)
       : E.right({
           inc: { newPgUpmap: withEntry(inc.newPgUpmap, pg.key, osds) },
           text: `${notes.join('')}set ${pg.name} pg_upmap mapping to [${osds.join(',')}]`,

@@ -6,7 +6,7 @@ import { RELEASE, releaseName } from '../../../../codec/type/release.ts'
 import { SINCE } from '../../../../map/release-rule.ts'
 import { serviceCommand, type ServiceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { withInc } from '../../pending.ts'
 import { readPg } from '../known-pg.ts'
 
@@ -23,12 +23,12 @@ export const osdPrimaryTemp = serviceCommand({
     if (E.isLeft(pg)) return pg
     const { key, name } = pg.right
     // From release 18 on, `osd rm-primary-temp` removes the mapping.
-    const isEnd = osd === -1 && context.release < SINCE.rmPrimaryTemp
-    if (!isEnd && !osdExists(map, osd))
-      return answered(request, failed(ERRNO.ENOENT, `osd.${osd} does not exist`))
+    const isRemoval = osd === -1 && context.release < SINCE.rmPrimaryTemp
+    if (!isRemoval && !osdExists(map, osd))
+      return replied(request, failed(ERRNO.ENOENT, `osd.${osd} does not exist`))
     const oldest = map.requireMinCompatClient
     if (oldest !== 0 && oldest < RELEASE.firefly)
-      return answered(
+      return replied(
         request,
         failed(
           ERRNO.EPERM,

@@ -1,9 +1,9 @@
 /** `osd rm-pg-upmap-primary-all`. */
 import { RELEASE } from '../../../../codec/type/release.ts'
 import { serviceCommand } from '../../../command.ts'
-import { answered, done, prepared } from '../../../reply.ts'
+import { replied, done, prepared } from '../../../reply.ts'
 import { withInc } from '../../pending.ts'
-import { whyTooOld } from '../upmap.ts'
+import { checkUpmapSupport } from '../upmap.ts'
 
 export const osdRmPgUpmapPrimaryAll = serviceCommand({
   service: 'osdmap',
@@ -14,8 +14,8 @@ export const osdRmPgUpmapPrimaryAll = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request) => {
     const { map } = context.committed.osdmap
-    const tooOld = whyTooOld(map, 'UpmapPrimaries')
-    if (tooOld !== undefined) return answered(request, tooOld)
+    const tooOld = checkUpmapSupport(map, 'UpmapPrimaries')
+    if (tooOld !== undefined) return replied(request, tooOld)
     const oldPgUpmapPrimaries = new Set(map.pgUpmapPrimaries.keys())
     const osdmap = withInc(pendings.osdmap, { oldPgUpmapPrimaries, newPgUpmapPrimaries: new Map() })
     return prepared(request, { osdmap }, done('cleared all pg_upmap_primary mappings'))

@@ -3,12 +3,12 @@ import * as E from 'fp-ts/lib/Either.js'
 import { withEntry } from '../../../../base/ordered.ts'
 import { osdIds, osdIsUp } from '../../../../map/osd-map/osd-map.ts'
 import { placementOf } from '../../../../map/osd-map/placement.ts'
-import { ofPoolSize } from '../../../../map/osd-map/shard-order.ts'
+import { fitToPoolSize } from '../../../../map/osd-map/shard-order.ts'
 import { SINCE } from '../../../../map/release-rule.ts'
 import { serviceCommand } from '../../../command.ts'
 import type { UpdateResult } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { withInc } from '../../pending.ts'
 import { readPg } from '../known-pg.ts'
 
@@ -22,14 +22,14 @@ export const pgRepeer = serviceCommand({
     const { map } = context.committed.osdmap
     const pg = readPg(context, pgid, () => `pg '${pgid}' does not exist`)
     if (E.isLeft(pg)) return pg
-    const retry = (text: string): UpdateResult => answered(request, failed(ERRNO.EAGAIN, text))
+    const retry = (text: string): UpdateResult => replied(request, failed(ERRNO.EAGAIN, text))
     const { acting, actingPrimary: primary } = placementOf(map, pg.right.key)
     if (primary < 0) return retry('pg currently has no primary')
     const other = osdIds(map).find((osd) => osd !== primary && osdIsUp(map, osd))
     // A PG that is mapped to its primary alone returns to CRUSH's choice. If the primary is already alone, add another OSD.
     const osds = acting.length > 1 ? [primary] : other === undefined ? undefined : [primary, other]
     if (osds === undefined) return retry('not enough up OSDs in the cluster to force repeer')
-    const temp = context.release >= SINCE.paddedRepeer ? ofPoolSize(pg.right.pool, osds) : osds
+    const temp = context.release >= SINCE.paddedRepeer ? fitToPoolSize(pg.right.pool, osds) : osds
     const { newPgTemp } = pendings.osdmap.inc
     const osdmap = withInc(pendings.osdmap, { newPgTemp: withEntry(newPgTemp, pg.right.key, temp) })
     return prepared(request, { osdmap }, done())

@@ -5,7 +5,7 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::update_pending_pgs, scan_for_creating_pgs;
  *         src/osd/osd_types.cc PastIntervals::check_new_interval.
  */
-import { known } from '../../../../base/assert.ts'
+import { expectDefined } from '../../../../base/assert.ts'
 import { byBigint, sameNumbers, sortedEntries } from '../../../../base/ordered.ts'
 import type { Work } from '../../../../base/work.ts'
 import { pgKey, pgOfKey, type PgKey, poolOfPgKey } from '../../../../codec/type/pg-key.ts'
@@ -111,7 +111,7 @@ const nextInterval = (
   placement: Placement,
 ): CreatingPg => {
   const before = map.pools.get(poolOfPgKey(key))
-  const after = known(next.pools.get(poolOfPgKey(key)), 'the pool of a PG to be created')
+  const after = expectDefined(next.pools.get(poolOfPgKey(key)), 'the pool of a PG to be created')
   if (before === undefined) return pg
   const samePlacement =
     pg.actingPrimary === placement.actingPrimary &&

@@ -2,7 +2,7 @@
 import { withEntry } from '../../../../base/ordered.ts'
 import { printPgId } from '../../../../codec/type/pg.ts'
 import { pgKey } from '../../../../codec/type/pg-key.ts'
-import { ignored, notBelieved } from '../../../effects.ts'
+import { ignored, rejectedAsInvalid } from '../../../effects.ts'
 import type { MessageHandler } from '../../../message-handler.ts'
 import { isUpAtSender, osdOfRequest } from '../../message/sender.ts'
 import type { MOSDPGCreated } from '../../../../message/osd-pg-created.ts'
@@ -15,7 +15,7 @@ export const osdPgCreated: MessageHandler<MOSDPGCreated> = {
     if (!map.pools.has(m.pg.pool))
       return m.pg.pool <= BigInt(map.poolMax)
         ? ignored(request)
-        : notBelieved(request, `it created PG ${printPgId(m.pg)} of a pool that never existed`)
+        : rejectedAsInvalid(request, `it created PG ${printPgId(m.pg)} of a pool that never existed`)
     const createdPgs = withEntry(pendings.osdmap.createdPgs, pgKey(m.pg), true)
     return {
       _tag: 'Prepared',

@@ -10,7 +10,7 @@ import type { OsdMap } from '../../../../map/osd-map/osd-map.ts'
 import type { Pool } from '../../../../map/osd-map/pool.ts'
 import type { MOSDPGReadyToMerge } from '../../../../message/osd-pg-ready-to-merge.ts'
 import type { QueryResult, Request, ServicePendings, UpdateResult, Context } from '../../../contract.ts'
-import { ignored, notBelieved } from '../../../effects.ts'
+import { ignored, rejectedAsInvalid } from '../../../effects.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 import { proposedWithMaps } from '../../message/sender.ts'
@@ -21,14 +21,17 @@ const query = (context: Context, request: Request, m: MOSDPGReadyToMerge): Query
   if (pool === undefined)
     return m.pg.pool <= BigInt(map.poolMax)
       ? ignored(request)
-      : notBelieved(request, `it merges PG ${printPgId(m.pg)} of a pool that never existed`)
+      : rejectedAsInvalid(request, `it merges PG ${printPgId(m.pg)} of a pool that never existed`)
   if (pool.pgNum <= m.pg.seed) return ignored(request)
   if (pool.pgNum !== m.pg.seed + 1)
-    return notBelieved(request, `it merges PG ${printPgId(m.pg)}, which is not the last one of its pool`)
-  return isAwaited(pool, m) ? NEEDS_UPDATE : ignored(request)
+    return rejectedAsInvalid(
+      request,
+      `it merges PG ${printPgId(m.pg)}, which is not the last one of its pool`,
+    )
+  return isMergePending(pool, m) ? NEEDS_UPDATE : ignored(request)
 }
 
-const isAwaited = (pool: Pool, { pg }: MOSDPGReadyToMerge): boolean =>
+const isMergePending = (pool: Pool, { pg }: MOSDPGReadyToMerge): boolean =>
   pool.pgNum === pg.seed + 1 && pool.pgNumPending <= pg.seed
 
 const update = (
@@ -41,10 +44,10 @@ const update = (
   const { inc } = pendings.osdmap
   if (inc.oldPools.has(m.pg.pool)) return { _tag: 'RetryAfterCommit' }
   const pool = nextPool(context, pendings.osdmap, m.pg.pool)
-  if (!isAwaited(pool, m)) return { _tag: 'RetryAfterCommit' }
-  if (isOfFuture(map, m))
-    return notBelieved(request, `its PG ${printPgId(m.pg)} has an epoch after the newest, ${map.epoch}`)
-  const changed = m.ready ? merged(pool, m, inc.epoch) : { ...pool, pgNumPending: pool.pgNum }
+  if (!isMergePending(pool, m)) return { _tag: 'RetryAfterCommit' }
+  if (hasFutureEpoch(map, m))
+    return rejectedAsInvalid(request, `its PG ${printPgId(m.pg)} has an epoch after the newest, ${map.epoch}`)
+  const changed = m.ready ? poolAfterMerge(pool, m, inc.epoch) : { ...pool, pgNumPending: pool.pgNum }
   // Clients before Nautilus cannot tell from pg_num_pending that they must resend their operations.
   const osdmap = withPool(pendings.osdmap, m.pg.pool, {
     ...changed,
@@ -54,10 +57,10 @@ const update = (
 }
 
 // OSDs use these epochs as the merged PG's history.
-const isOfFuture = (map: OsdMap, m: MOSDPGReadyToMerge): boolean =>
+const hasFutureEpoch = (map: OsdMap, m: MOSDPGReadyToMerge): boolean =>
   Math.max(m.lastEpochStarted, m.lastEpochClean, m.sourceVersion.epoch, m.targetVersion.epoch) > map.epoch
 
-const merged = (pool: Pool, m: MOSDPGReadyToMerge, epoch: number): Pool => ({
+const poolAfterMerge = (pool: Pool, m: MOSDPGReadyToMerge, epoch: number): Pool => ({
   ...pool,
   pgNum: pool.pgNum - 1,
   lastChange: epoch,

@@ -2,7 +2,7 @@
  * A primary requests a pg_temp mapping: other OSDs serve the PG temporarily.
  * Source: ceph src/mon/OSDMonitor.cc preprocess_pgtemp, prepare_pgtemp.
  */
-import { known } from '../../../../base/assert.ts'
+import { expectDefined } from '../../../../base/assert.ts'
 import { withEntry } from '../../../../base/ordered.ts'
 import { pgKey } from '../../../../codec/type/pg-key.ts'
 import { CRUSH_ITEM_NONE } from '../../../../map/crush/crush-map.ts'
@@ -10,11 +10,11 @@ import type { OsdMap } from '../../../../map/osd-map/osd-map.ts'
 import { placementOf } from '../../../../map/osd-map/placement.ts'
 import { pgTempOfActing } from '../../../../map/osd-map/shard-order.ts'
 import type { MOSDPGTemp } from '../../../../message/osd-pg-temp.ts'
-import { ignored, notBelieved } from '../../../effects.ts'
+import { ignored, rejectedAsInvalid } from '../../../effects.ts'
 import { nextPool, withInc } from '../../pending.ts'
 import { withUpThru } from '../../osd/up-thru.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
-import { answeredWithMaps, isUpAtSender, osdOfRequest, proposedWithMaps } from '../../message/sender.ts'
+import { repliedWithMaps, isUpAtSender, osdOfRequest, proposedWithMaps } from '../../message/sender.ts'
 
 type Entry = MOSDPGTemp['pgTemp'][number]
 
@@ -22,11 +22,11 @@ type Entry = MOSDPGTemp['pgTemp'][number]
 const isCurrent = (map: OsdMap, osd: number, [pg]: Entry): boolean =>
   map.pools.has(pg.pool) && placementOf(map, pgKey(pg)).actingPrimary === osd
 
-const changes = (map: OsdMap, [pg, osds]: Entry): boolean => {
+const changesMapping = (map: OsdMap, [pg, osds]: Entry): boolean => {
   const key = pgKey(pg)
   const temp = map.pgTemp.get(key)
   if (osds.length === 0) return temp !== undefined || map.primaryTemp.has(key)
-  const pool = known(map.pools.get(pg.pool), 'the pool of a current PG')
+  const pool = expectDefined(map.pools.get(pg.pool), 'the pool of a current PG')
   return temp?.join() !== pgTempOfActing(pool, osds).join() || map.primaryTemp.has(key)
 }
 
@@ -39,11 +39,11 @@ export const osdPgTemp: MessageHandler<MOSDPGTemp> = {
     if (!isUpAtSender(map, osd, request)) return ignored(request)
     const unknown = m.pgTemp.flatMap(([, osds]) => osds).find((id) => !isKnown(map, id))
     if (unknown !== undefined)
-      return notBelieved(request, `it wants PGs to be served by osd.${unknown}, which does not exist`)
+      return rejectedAsInvalid(request, `it wants PGs to be served by osd.${unknown}, which does not exist`)
     if (m.forced) return NEEDS_UPDATE
     const current = m.pgTemp.filter((entry) => isCurrent(map, osd, entry))
-    if (current.some((entry) => changes(map, entry))) return NEEDS_UPDATE
-    return current.length === 0 ? ignored(request) : answeredWithMaps(request, m.mapEpoch)
+    if (current.some((entry) => changesMapping(map, entry))) return NEEDS_UPDATE
+    return current.length === 0 ? ignored(request) : repliedWithMaps(request, m.mapEpoch)
   },
   update: (context, pendings, request, m) => {
     const { map } = context.committed.osdmap

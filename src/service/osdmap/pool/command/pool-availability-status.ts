@@ -12,7 +12,7 @@ import type { PoolAvailability } from '../../../../codec/type/pool-availability.
 import { RELEASE } from '../../../../codec/type/release.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { TRACKING } from '../../../mgrstat/pool-availability.ts'
+import { TRACKING_OPTION } from '../../../mgrstat/pool-availability.ts'
 import { failed, formatted } from '../../../reply.ts'
 
 export const poolAvailabilityStatus = serviceCommand({
@@ -23,7 +23,7 @@ export const poolAvailabilityStatus = serviceCommand({
   module: 'osd',
   perms: 'r',
   query: ({ committed, options }, _request, command) => {
-    if (!options.bool(TRACKING))
+    if (!options.bool(TRACKING_OPTION))
       return failed(
         ERRNO.EOPNOTSUPP,
         'availability tracking is disabled; you can enable it by setting the config option' +
@@ -35,11 +35,11 @@ export const poolAvailabilityStatus = serviceCommand({
     )
     return formatted(
       command,
-      () => pools.map(([, one]) => availabilityJson(one)),
+      () => pools.map(([, availability]) => availabilityJson(availability)),
       () =>
         printTable(
           COLUMNS,
-          pools.map(([, one]) => cellsOf(one)),
+          pools.map(([, availability]) => cellsOf(availability)),
         ),
     )
   },
@@ -61,31 +61,31 @@ const meansOf = ({ uptimeSec, downtimeSec, failureCount }: PoolAvailability) => 
   return { mtbf, mttr, score: mtbf + mttr === 0n ? 1 : Number(mtbf) / Number(mtbf + mttr) }
 }
 
-const availabilityJson = (one: PoolAvailability): JsonRecord => {
-  const { mtbf, mttr, score } = meansOf(one)
+const availabilityJson = (availability: PoolAvailability): JsonRecord => {
+  const { mtbf, mttr, score } = meansOf(availability)
   return {
-    pool: one.name,
-    uptime: one.uptimeSec,
-    downtime: one.downtimeSec,
+    pool: availability.name,
+    uptime: availability.uptimeSec,
+    downtime: availability.downtimeSec,
     mtbf,
     mttr,
-    num_failures: one.failureCount,
+    num_failures: availability.failureCount,
     score: jsonFloat(score),
-    available: one.isAvailable,
+    available: availability.isAvailable,
   }
 }
 
-const cellsOf = (one: PoolAvailability): readonly string[] => {
-  const { mtbf, mttr, score } = meansOf(one)
+const cellsOf = (availability: PoolAvailability): readonly string[] => {
+  const { mtbf, mttr, score } = meansOf(availability)
   const span = (seconds: bigint): string => printTimespan(Number(seconds) * 1000)
   return [
-    one.name,
-    span(one.uptimeSec),
-    span(one.downtimeSec),
-    String(one.failureCount),
+    availability.name,
+    span(availability.uptimeSec),
+    span(availability.downtimeSec),
+    String(availability.failureCount),
     span(mtbf),
     span(mttr),
     printGeneral(score),
-    one.isAvailable ? '1' : '0',
+    availability.isAvailable ? '1' : '0',
   ]
 }

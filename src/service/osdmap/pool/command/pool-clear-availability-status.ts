@@ -9,8 +9,8 @@ import { withEntry } from '../../../../base/ordered.ts'
 import { RELEASE } from '../../../../codec/type/release.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { TRACKING, uncounted } from '../../../mgrstat/pool-availability.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { TRACKING_OPTION, initialAvailability } from '../../../mgrstat/pool-availability.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { poolNamed } from '../pool-name.ts'
 
 export const poolClearAvailabilityStatus = serviceCommand({
@@ -21,8 +21,8 @@ export const poolClearAvailabilityStatus = serviceCommand({
   module: 'osd',
   perms: 'r',
   update: ({ committed, now, options }, { mgrstat }, request, { args }) => {
-    if (!options.bool(TRACKING))
-      return answered(
+    if (!options.bool(TRACKING_OPTION))
+      return replied(
         request,
         failed(
           ERRNO.EOPNOTSUPP,
@@ -34,8 +34,8 @@ export const poolClearAvailabilityStatus = serviceCommand({
     if (E.isLeft(pool)) return pool
     const { id, name } = pool.right
     const before = mgrstat.poolAvailability
-    if (before?.has(id) !== true) return answered(request, done())
-    const poolAvailability = withEntry(before, id, { ...uncounted(now), name })
+    if (before?.has(id) !== true) return replied(request, done())
+    const poolAvailability = withEntry(before, id, { ...initialAvailability(now), name })
     return prepared(request, { mgrstat: { ...mgrstat, poolAvailability } }, done())
   },
 })

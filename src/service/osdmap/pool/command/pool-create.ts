@@ -4,7 +4,7 @@ import { poolTypeName } from '../../../../map/osd-map/constant.ts'
 import { serviceCommand, type CommandUpdate } from '../../../command.ts'
 import type { Context, Request, ServicePendings } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { defaultProfileFirst, profileNamed } from '../../erasure/default-profile.ts'
 import { erasureShape } from '../../erasure/erasure-pool.ts'
 import {
@@ -13,7 +13,7 @@ import {
   pgCounts,
   planErasure,
   planNewPool,
-  poolTypeAsked,
+  requestedPoolType,
   withNewPool,
 } from '../new-pool.ts'
 import { fitsWithPending } from '../pool-check.ts'
@@ -30,11 +30,11 @@ export const poolCreate = serviceCommand({
   update: (context, pendings, request, { args }) => {
     const { pool: name, yes_i_really_mean_it: sure } = args
     const reserved = reservedName(context.release, name, sure)
-    if (reserved !== undefined) return answered(request, reserved)
-    const typeName = poolTypeAsked(context, args)
+    if (reserved !== undefined) return replied(request, reserved)
+    const typeName = requestedPoolType(context, args)
     const existing = poolNamed(context.committed.osdmap.map, name)
     if (E.isRight(existing))
-      return answered(
+      return replied(
         request,
         poolTypeName(existing.right.pool.type) === typeName
           ? done(`pool '${name}' already exists`)
@@ -66,7 +66,7 @@ const createErasure = (
     const { left } = shape
     return 'first' in left
       ? { _tag: 'RetryAfterCommit', pendings: { osdmap: left.first } }
-      : answered(request, left)
+      : replied(request, left)
   }
   const pool = planErasure(context, args, counts.right, shape.right)
   if (E.isLeft(pool)) return pool

@@ -9,7 +9,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { RELEASE } from '../../../../codec/type/release.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import { poolNamed } from '../pool-name.ts'
 import { hasPoolSnaps, hasUnmanagedSnaps } from '../pool-snap.ts'
@@ -31,15 +31,15 @@ export const poolForceRemoveSnap = serviceCommand({
     if (E.isLeft(named)) return named
     const { id, pool } = named.right
     if (!hasPoolSnaps(pool) && !hasUnmanagedSnaps(pool))
-      return answered(request, failed(ERRNO.EINVAL, `pool ${args.pool} invalid snaps mode`))
+      return replied(request, failed(ERRNO.EINVAL, `pool ${args.pool} invalid snaps mode`))
     const last = Number(pool.snapSeq)
     const { lower_snapid_bound: lower = 1, upper_snapid_bound: upper = last, dry_run: isDry = false } = args
     if (lower > upper)
-      return answered(request, failed(ERRNO.ENOENT, "error, lower bound can't be higher than higher bound"))
+      return replied(request, failed(ERRNO.ENOENT, "error, lower bound can't be higher than higher bound"))
     const end = Math.min(upper, last)
     const count = Math.max(end - lower, 0)
     if (count > SNAPS_MAX)
-      return answered(request, failed(ERRNO.EINVAL, `at most ${SNAPS_MAX} snapshots can be removed at once`))
+      return replied(request, failed(ERRNO.EINVAL, `at most ${SNAPS_MAX} snapshots can be removed at once`))
     const snaps = Array.from({ length: count }, (_, i) => BigInt(lower + i))
     const isPurged = (snap: bigint): boolean => purgedRangeOf(context.store, id, snap) !== undefined
     const removed = snaps.filter((snap) => !isPurged(snap))
@@ -49,7 +49,7 @@ export const poolForceRemoveSnap = serviceCommand({
         purged.map((snap) => `snapids: ${snap} was already marked as purged. `).join('') +
         (removed.length === 0 ? 'no snapshots were removed' : `removed snapids: ${removed.join(',')}`),
     )
-    if (isDry || removed.length === 0) return answered(request, reply)
+    if (isDry || removed.length === 0) return replied(request, reply)
     const { osdmap } = pendings
     const next = { ...nextPool(context, osdmap, id), snapEpoch: osdmap.inc.epoch }
     const changed = withRemovedSnaps(withPool(osdmap, id, next), id, removed)

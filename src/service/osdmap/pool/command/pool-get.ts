@@ -12,7 +12,7 @@ import { poolNamed } from '../pool-name.ts'
 import { isVariableOf } from '../pool-variable.ts'
 
 /** A variable of a pool: fields of the JSON output, lines of the plain one. */
-interface Shown {
+interface VariableOutput {
   readonly json: readonly (readonly [string, Json])[]
   readonly plain: readonly string[]
 }
@@ -21,10 +21,10 @@ interface Variable {
   readonly name: string
   /** The variable applies only to cache tiers, or only to erasure coded pools. */
   readonly only?: 'tier' | 'erasure' | 'replicated'
-  readonly show: (pool: Pool, map: OsdMap) => Shown
+  readonly show: (pool: Pool, map: OsdMap) => VariableOutput
 }
 
-const shown = (name: string, json: Json, plain: string): Shown => ({
+const variableOutput = (name: string, json: Json, plain: string): VariableOutput => ({
   json: [[name, json]],
   plain: [`${name}: ${plain}`],
 })
@@ -32,7 +32,7 @@ const shown = (name: string, json: Json, plain: string): Shown => ({
 const integer = (name: string, of: (pool: Pool) => number | bigint, only?: 'tier' | 'erasure'): Variable => ({
   name,
   ...(only === undefined ? {} : { only }),
-  show: (pool) => shown(name, of(pool), of(pool).toString()),
+  show: (pool) => variableOutput(name, of(pool), of(pool).toString()),
 })
 
 const flag = (name: string, bit: bigint, only?: 'erasure'): Variable => ({
@@ -40,7 +40,7 @@ const flag = (name: string, bit: bigint, only?: 'erasure'): Variable => ({
   ...(only === undefined ? {} : { only }),
   show: (pool) => {
     const isSet = (pool.flags & bit) !== 0n
-    return shown(name, isSet, String(isSet))
+    return variableOutput(name, isSet, String(isSet))
   },
 })
 
@@ -69,11 +69,11 @@ const option = (name: string): Variable => ({
     if (value === undefined) return { json: [], plain: [] }
     if (name === 'csum_type') {
       const type = csumTypeName(Number(value.value))
-      return shown(name, type, type)
+      return variableOutput(name, type, type)
     }
     return value.type === 'double'
-      ? shown(name, jsonFloat(value.value), printGeneral(value.value))
-      : shown(name, value.value, value.value.toString())
+      ? variableOutput(name, jsonFloat(value.value), printGeneral(value.value))
+      : variableOutput(name, value.value, value.value.toString())
   },
 })
 
@@ -81,7 +81,7 @@ const crushRule: Variable = {
   name: 'crush_rule',
   show: (pool, map) => {
     const rule = map.crush.ruleNames.get(pool.crushRule) ?? pool.crushRule.toString()
-    return shown('crush_rule', rule, rule)
+    return variableOutput('crush_rule', rule, rule)
   },
 }
 
@@ -91,7 +91,7 @@ const hitSetFpp: Variable = {
   show: (pool) => {
     if (pool.hitSetParams.type !== 'bloom') return { json: [], plain: [] }
     const fpp = pool.hitSetParams.fppMicro / MICRO
-    return shown('hit_set_fpp', jsonFloat(fpp), printGeneral(fpp))
+    return variableOutput('hit_set_fpp', jsonFloat(fpp), printGeneral(fpp))
   },
 }
 
@@ -115,14 +115,14 @@ const VARIABLES: readonly Variable[] = [
   {
     name: 'hit_set_type',
     only: 'tier',
-    show: ({ hitSetParams: { type } }) => shown('hit_set_type', type, type),
+    show: ({ hitSetParams: { type } }) => variableOutput('hit_set_type', type, type),
   },
   integer('hit_set_period', (p) => p.hitSetPeriodSec, 'tier'),
   integer('hit_set_count', (p) => p.hitSetCount, 'tier'),
   hitSetFpp,
   {
     name: 'use_gmt_hitset',
-    show: ({ useGmtHitset }) => shown('use_gmt_hitset', useGmtHitset, useGmtHitset ? '1' : '0'),
+    show: ({ useGmtHitset }) => variableOutput('use_gmt_hitset', useGmtHitset, useGmtHitset ? '1' : '0'),
   },
   integer('target_max_objects', (p) => p.targetMaxObjects, 'tier'),
   integer('target_max_bytes', (p) => p.targetMaxBytes, 'tier'),
@@ -134,7 +134,7 @@ const VARIABLES: readonly Variable[] = [
   {
     name: 'erasure_code_profile',
     only: 'erasure',
-    show: ({ erasureCodeProfile: profile }) => shown('erasure_code_profile', profile, profile),
+    show: ({ erasureCodeProfile: profile }) => variableOutput('erasure_code_profile', profile, profile),
   },
   integer('min_read_recency_for_promote', (p) => p.minReadRecencyForPromote, 'tier'),
   integer('min_write_recency_for_promote', (p) => p.minWriteRecencyForPromote, 'tier'),
@@ -160,7 +160,7 @@ const VARIABLES: readonly Variable[] = [
     name: 'pg_autoscale_mode',
     show: (pool) => {
       const mode = autoscaleModeName(pool.pgAutoscaleMode)
-      return shown('pg_autoscale_mode', mode, mode)
+      return variableOutput('pg_autoscale_mode', mode, mode)
     },
   },
   option('pg_num_min'),
@@ -197,7 +197,9 @@ export const poolGet = serviceCommand({
     const { id, pool } = named.right
     const variables = VARIABLES.filter((v) => isVariableOf(context.release, v.name))
     const selected =
-      name === 'all' ? variables.filter((v) => applies(v, pool)) : one(variables, poolName, pool, name)
+      name === 'all'
+        ? variables.filter((v) => applies(v, pool))
+        : selectVariable(variables, poolName, pool, name)
     if ('code' in selected) return selected
     const parts = selected.map((variable) => variable.show(pool, map))
     return formatted(
@@ -208,7 +210,7 @@ export const poolGet = serviceCommand({
   },
 })
 
-const one = (
+const selectVariable = (
   variables: readonly Variable[],
   poolName: string,
   pool: Pool,

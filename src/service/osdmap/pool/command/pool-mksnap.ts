@@ -4,7 +4,7 @@ import { utimeOfMs } from '../../../../codec/type/utime.ts'
 import { isPoolInUse } from '../../../../map/fs-map/fs-map-query.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import { poolNamed } from '../pool-name.ts'
 import { addPoolSnap, hasUnmanagedSnaps, snapIdOfName } from '../pool-snap.ts'
@@ -20,14 +20,14 @@ export const poolMksnap = serviceCommand({
     if (E.isLeft(named)) return named
     const { id, pool: committed } = named.right
     if (hasUnmanagedSnaps(committed))
-      return answered(request, failed(ERRNO.EINVAL, `pool ${name} is in unmanaged snaps mode`))
+      return replied(request, failed(ERRNO.EINVAL, `pool ${name} is in unmanaged snaps mode`))
     const exists = done(`pool ${name} snap ${snap} already exists`)
-    if (snapIdOfName(committed, snap) !== undefined) return answered(request, exists)
-    if (committed.tierOf >= 0n) return answered(request, failed(ERRNO.EINVAL, `pool ${name} is a cache tier`))
+    if (snapIdOfName(committed, snap) !== undefined) return replied(request, exists)
+    if (committed.tierOf >= 0n) return replied(request, failed(ERRNO.EINVAL, `pool ${name} is a cache tier`))
     const pool = nextPool(context, pendings.osdmap, id)
     if (snapIdOfName(pool, snap) !== undefined) return prepared(request, { osdmap: pendings.osdmap }, exists)
     if (isPoolInUse(pendings.mdsmap.map, id))
-      return answered(request, failed(ERRNO.EOPNOTSUPP, `pool ${name} is in use by CephFS`))
+      return replied(request, failed(ERRNO.EOPNOTSUPP, `pool ${name} is in use by CephFS`))
     const changed = addPoolSnap(pool, snap, utimeOfMs(context.now), pendings.osdmap.inc.epoch)
     const osdmap = withPool(pendings.osdmap, id, changed)
     return prepared(request, { osdmap }, done(`created pool ${name} snap ${snap}`))

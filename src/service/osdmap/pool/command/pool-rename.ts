@@ -3,7 +3,7 @@ import { withEntry } from '../../../../base/ordered.ts'
 import { poolIdOfName } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO, printErrno } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { withInc } from '../../pending.ts'
 import { reservedName } from '../pool-name.ts'
 import { outOfTrash } from '../trash.ts'
@@ -18,24 +18,24 @@ export const poolRename = serviceCommand({
   update: (context, pendings, request, { args }) => {
     const { srcpool, destpool, yes_i_really_mean_it: sure } = args
     const reserved = reservedName(context.release, destpool, sure)
-    if (reserved !== undefined) return answered(request, reserved)
+    if (reserved !== undefined) return replied(request, reserved)
     const { map } = context.committed.osdmap
     const source = poolIdOfName(map, srcpool)
     const target = poolIdOfName(map, destpool)
     // A repeated request finds the pool already renamed.
     if (source === undefined && target !== undefined)
-      return answered(
+      return replied(
         request,
         done(`pool '${srcpool}' does not exist; pool '${destpool}' does -- assuming successful rename`),
       )
-    if (source === undefined) return answered(request, failed(ERRNO.ENOENT, `unrecognized pool '${srcpool}'`))
+    if (source === undefined) return replied(request, failed(ERRNO.ENOENT, `unrecognized pool '${srcpool}'`))
     if (target !== undefined)
-      return answered(request, failed(ERRNO.EEXIST, `pool '${destpool}' already exists`))
+      return replied(request, failed(ERRNO.EEXIST, `pool '${destpool}' already exists`))
     const { inc } = pendings.osdmap
     const taken = [...inc.newPoolNames].some(([id, name]) => name === destpool && id !== source)
     const errno = inc.oldPools.has(source) ? ERRNO.ENOENT : taken ? ERRNO.EEXIST : undefined
     if (errno !== undefined)
-      return answered(
+      return replied(
         request,
         failed(errno, `failed to rename pool '${srcpool}' to '${destpool}': ${printErrno(errno)}`),
       )

@@ -5,7 +5,7 @@ import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
 import { poolIdOfName } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { removePool } from '../remove-pool.ts'
 import { trashName } from '../trash.ts'
 
@@ -19,22 +19,20 @@ export const poolRm = serviceCommand({
   update: (context, pendings, request, { args }) => {
     const { pool: name, pool2 } = args
     const id = poolIdOfName(context.committed.osdmap.map, name)
-    if (id === undefined) return answered(request, done(`pool '${name}' does not exist`))
+    if (id === undefined) return replied(request, done(`pool '${name}' does not exist`))
     const sure = args.yes_i_really_really_mean_it ?? false
     if (pool2 !== name || !(sure || args.yes_i_really_really_mean_it_not_faking === true))
-      return answered(request, failed(ERRNO.EPERM, warning(name)))
+      return replied(request, failed(ERRNO.EPERM, warning(name)))
     const removal = removePool(context, pendings, id, sure)
     if (E.isRight(removal)) {
-      const kept = trashName(id, name)
+      const nameInTrash = trashName(id, name)
       const undo =
-        removal.right.inc.newPoolNames.get(id) === kept
-          ? ` to the trash; to undo that: ceph osd pool rename ${shellWord(kept)} ${shellWord(name)}`
+        removal.right.inc.newPoolNames.get(id) === nameInTrash
+          ? ` to the trash; to undo that: ceph osd pool rename ${shellWord(nameInTrash)} ${shellWord(name)}`
           : ''
       return prepared(request, { osdmap: removal.right }, done(`pool '${name}' removed${undo}`))
     }
-    return removal.left === 'RetryAfterCommit'
-      ? { _tag: 'RetryAfterCommit' }
-      : answered(request, removal.left)
+    return removal.left === 'RetryAfterCommit' ? { _tag: 'RetryAfterCommit' } : replied(request, removal.left)
   },
 })
 

@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { SINCE } from '../../../../map/release-rule.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import { poolNamed } from '../pool-name.ts'
 import { hasUnmanagedSnaps, removePoolSnap, snapIdOfName } from '../pool-snap.ts'
@@ -20,9 +20,9 @@ export const poolRmsnap = serviceCommand({
     if (E.isLeft(named)) return named
     const { id, pool: committed } = named.right
     if (hasUnmanagedSnaps(committed))
-      return answered(request, failed(ERRNO.EINVAL, `pool ${name} is in unmanaged snaps mode`))
+      return replied(request, failed(ERRNO.EINVAL, `pool ${name} is in unmanaged snaps mode`))
     if (snapIdOfName(committed, snap) === undefined)
-      return answered(request, done(`pool ${name} snap ${snap} does not exist`))
+      return replied(request, done(`pool ${name} snap ${snap} does not exist`))
     const { osdmap } = pendings
     const pool = nextPool(context, osdmap, id)
     const snapId = snapIdOfName(pool, snap)

@@ -4,7 +4,7 @@ import { parseSi, parseSize } from '../../../../config/parse-number.ts'
 import { SINCE } from '../../../../map/release-rule.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import { poolNamed } from '../pool-name.ts'
 
@@ -19,7 +19,7 @@ export const poolSetQuota = serviceCommand({
     const named = poolNamed(context.committed.osdmap.map, name)
     if (E.isLeft(named)) return named
     if (field !== 'max_objects' && field !== 'max_bytes')
-      return answered(
+      return replied(
         request,
         failed(ERRNO.EINVAL, `unrecognized field '${field}'; should be 'max_bytes' or 'max_objects'`),
       )
@@ -28,7 +28,7 @@ export const poolSetQuota = serviceCommand({
         ? parseSi(val, false)
         : parseSize(val, false, context.release >= SINCE.longSizeUnits)
     if (E.isLeft(value))
-      return answered(request, failed(ERRNO.EINVAL, `error parsing value '${val}': ${value.left}`))
+      return replied(request, failed(ERRNO.EINVAL, `error parsing value '${val}': ${value.left}`))
     const quota = field === 'max_objects' ? { quotaMaxObjects: value.right } : { quotaMaxBytes: value.right }
     const { id } = named.right
     const osdmap = withPool(pendings.osdmap, id, { ...nextPool(context, pendings.osdmap, id), ...quota })

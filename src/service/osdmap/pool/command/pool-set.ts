@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { poolOfPgKey } from '../../../../codec/type/pg-key.ts'
 import type { Pool } from '../../../../map/osd-map/pool.ts'
-import { isOptimized, pgTempOfActing } from '../../../../map/osd-map/shard-order.ts'
+import { hasEcOptimizations, pgTempOfActing } from '../../../../map/osd-map/shard-order.ts'
 import { serviceCommand } from '../../../command.ts'
 import type { CommandReply, Context } from '../../../contract.ts'
 import { done, prepared } from '../../../reply.ts'
@@ -42,11 +42,11 @@ export const poolSet = serviceCommand({
     // Setting pg_num to its current value proposes an epoch without changes.
     if (changed.right === pool) return prepared(request, { osdmap: pendings.osdmap }, done())
     const pending =
-      isOptimized(changed.right) && !isOptimized(pool)
+      hasEcOptimizations(changed.right) && !hasEcOptimizations(pool)
         ? withReorderedTemps(context, pendings.osdmap, poolId, changed.right)
         : pendings.osdmap
     const osdmap = withPool(pending, poolId, { ...changed.right, lastChange: epoch })
-    return prepared(request, { osdmap }, outcome(poolId, name, text))
+    return prepared(request, { osdmap }, successReply(poolId, name, text))
   },
 })
 
@@ -70,5 +70,5 @@ const setterOf = (name: string, release: number): PoolSetter => {
     : () => invalid(`unrecognized variable '${name}'`)
 }
 
-const outcome = (pool: bigint, name: string, text: string): CommandReply =>
+const successReply = (pool: bigint, name: string, text: string): CommandReply =>
   done(text === 'unset' ? `unset pool ${pool} ${name}` : `set pool ${pool} ${name} to ${text}`)

@@ -10,7 +10,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { RELEASE } from '../../../../codec/type/release.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import { bucketsOfType } from '../../stretch/enable.ts'
 import { poolNamed } from '../pool-name.ts'
@@ -28,7 +28,7 @@ export const poolStretchSet = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args }) => {
     const refuse = (errno: (typeof ERRNO)[keyof typeof ERRNO], text: string) =>
-      answered(request, failed(errno, text))
+      replied(request, failed(errno, text))
     const { map } = context.committed.osdmap
     const named = poolNamed(map, args.pool)
     if (E.isLeft(named)) return named

@@ -4,7 +4,7 @@ import { RELEASE } from '../../../../codec/type/release.ts'
 import { isStretchPool } from '../../../../map/osd-map/pool.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import { poolNamed } from '../pool-name.ts'
 import { poolShape } from '../pool-stretch.ts'
@@ -23,7 +23,7 @@ export const poolStretchUnset = serviceCommand({
     if (E.isLeft(named)) return named
     const pool = nextPool(context, pendings.osdmap, named.right.id)
     if (!isStretchPool(pool))
-      return answered(request, failed(ERRNO.ENOENT, `pool ${args.pool} is not a stretch pool`))
+      return replied(request, failed(ERRNO.ENOENT, `pool ${args.pool} is not a stretch pool`))
     const shape = poolShape(map.crush, pool, args)
     if (E.isLeft(shape)) return shape
     const osdmap = withPool(pendings.osdmap, named.right.id, {

@@ -14,7 +14,7 @@ import type { MessageHandler } from '../../../message-handler.ts'
 
 const BYTES_MAX = 1 << 20
 
-const answerTo = (context: Context, { start, last }: MMonGetPurgedSnaps) => {
+const purgedSnapsInRange = (context: Context, { start, last }: MMonGetPurgedSnaps) => {
   const purgedSnaps = new Map<number, ReadonlyMap<bigint, SnapIntervals>>()
   let bytes = 0
   for (const { epoch, snaps, size } of purgedEpochs(context.store, start, last)) {
@@ -32,8 +32,8 @@ export const getPurgedSnaps: MessageHandler<MMonGetPurgedSnaps> = {
       _tag: 'MMonGetPurgedSnapsReply',
       version: 0n,
       start: m.start,
-      ...answerTo(context, m),
+      ...purgedSnapsInRange(context, m),
     } as const
-    return { _tag: 'Answered', effects: [{ _tag: 'Reply', request, message }] }
+    return { _tag: 'Replied', effects: [{ _tag: 'Reply', request, message }] }
   },
 }

@@ -56,9 +56,9 @@ const reply = (
   message: { _tag: 'MPoolOpReply', version: 0n, fsid: context.fsid, code: -errno, epoch, response },
 })
 
-type Answered = Extract<QueryResult, { readonly _tag: 'Answered' }>
-const answered = (context: Context, request: Request, errno: number): Answered => ({
-  _tag: 'Answered',
+type Replied = Extract<QueryResult, { readonly _tag: 'Replied' }>
+const replied = (context: Context, request: Request, errno: number): Replied => ({
+  _tag: 'Replied',
   effects: [reply(context, request, errno)],
 })
 
@@ -98,18 +98,18 @@ const isAllowed = (
 const query = (context: Context, request: Request, m: MPoolOp): QueryResult => {
   const { map } = context.committed.osdmap
   const id = BigInt(m.pool)
-  if (!isAllowed(context, request, m, map.poolNames.get(id))) return answered(context, request, ERRNO.EPERM)
-  if (m.fsid !== context.fsid) return answered(context, request, ERRNO.EINVAL)
+  if (!isAllowed(context, request, m, map.poolNames.get(id))) return replied(context, request, ERRNO.EPERM)
+  if (m.fsid !== context.fsid) return replied(context, request, ERRNO.EINVAL)
   if (m.op === POOL_OP.CREATE)
-    return poolIdOfName(map, m.name) === undefined ? NEEDS_UPDATE : answered(context, request, 0)
+    return poolIdOfName(map, m.name) === undefined ? NEEDS_UPDATE : replied(context, request, 0)
   const pool = map.pools.get(id)
-  if (pool === undefined) return answered(context, request, m.op === POOL_OP.DELETE ? 0 : ERRNO.ENOENT)
-  const errno = settled(context, id, pool, m)
-  return errno === undefined ? NEEDS_UPDATE : answered(context, request, errno)
+  if (pool === undefined) return replied(context, request, m.op === POOL_OP.DELETE ? 0 : ERRNO.ENOENT)
+  const errno = immediateErrno(context, id, pool, m)
+  return errno === undefined ? NEEDS_UPDATE : replied(context, request, errno)
 }
 
 // The reply's error number when nothing needs to change; undefined when something does.
-const settled = (context: Context, id: bigint, pool: Pool, m: MPoolOp): number | undefined => {
+const immediateErrno = (context: Context, id: bigint, pool: Pool, m: MPoolOp): number | undefined => {
   const exists = snapIdOfName(pool, m.name) !== undefined
   switch (m.op) {
     case POOL_OP.CREATE_SNAP:
@@ -141,9 +141,9 @@ const update = (context: Context, pendings: ServicePendings, request: Request, m
   // The metadata servers allocate the snapshot ids of their pools.
   const isNewSnap = m.op === POOL_OP.CREATE_SNAP || m.op === POOL_OP.CREATE_UNMANAGED_SNAP
   if (isNewSnap && isPoolInUse(pendings.mdsmap.map, BigInt(m.pool)))
-    return answered(context, request, ERRNO.EOPNOTSUPP)
+    return replied(context, request, ERRNO.EOPNOTSUPP)
   const change = changeSnaps(context, pendings.osdmap, m)
-  if (typeof change === 'number') return answered(context, request, change)
+  if (typeof change === 'number') return replied(context, request, change)
   return proposed(context, request, change)
 }
 
@@ -161,7 +161,7 @@ const createPool = (
   m: MPoolOp,
 ): UpdateResult => {
   const planned = planNewPool(context, { pool: m.name })
-  if (E.isLeft(planned)) return answered(context, request, -planned.left.code)
+  if (E.isLeft(planned)) return replied(context, request, -planned.left.code)
   if (!fitsWithPending(context, pendings.osdmap, planned.right)) return { _tag: 'RetryAfterCommit' }
   return proposed(context, request, { pending: withNewPool(pendings.osdmap, context, m.name, planned.right) })
 }
@@ -176,7 +176,7 @@ const deletePool = (
   if (E.isRight(removal)) return proposed(context, request, { pending: removal.right })
   return removal.left === 'RetryAfterCommit'
     ? { _tag: 'RetryAfterCommit' }
-    : answered(context, request, -removal.left.code)
+    : replied(context, request, -removal.left.code)
 }
 
 const changeSnaps = (context: Context, pending: OsdmapPending, m: MPoolOp): Change | number => {
@@ -229,10 +229,10 @@ const removeUnmanaged = (
   if (pending.pseudoPurgedSnaps.get(id)?.has(snap) === true) return { pending }
   if (snap > pool.snapSeq) return ERRNO.ENOENT
   const changed = afterSnapRemoval(pool, inc.epoch, release)
-  const spent = new Set(pending.pseudoPurgedSnaps.get(id)).add(changed.snapSeq)
+  const usedUpIds = new Set(pending.pseudoPurgedSnaps.get(id)).add(changed.snapSeq)
   const removed = withRemovedSnaps(withPool(pending, id, changed), id, [snap])
   if (changed.snapSeq === pool.snapSeq) return { pending: removed }
-  return { pending: { ...removed, pseudoPurgedSnaps: withEntry(removed.pseudoPurgedSnaps, id, spent) } }
+  return { pending: { ...removed, pseudoPurgedSnaps: withEntry(removed.pseudoPurgedSnaps, id, usedUpIds) } }
 }
 
 export const poolOp: MessageHandler<MPoolOp> = { query, update }

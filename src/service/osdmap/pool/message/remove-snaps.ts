@@ -12,7 +12,7 @@ import { POOL_FLAG } from '../../../../map/osd-map/constant.ts'
 import type { OsdMap } from '../../../../map/osd-map/osd-map.ts'
 import type { MRemoveSnaps } from '../../../../message/remove-snaps.ts'
 import type { Request, ServiceEffect, Context } from '../../../contract.ts'
-import { notBelieved } from '../../../effects.ts'
+import { rejectedAsInvalid } from '../../../effects.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import { hasPoolSnaps } from '../pool-snap.ts'
 import { isRemovedSnap, withRemovedSnaps } from '../removed-snaps.ts'
@@ -21,11 +21,12 @@ import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 
 const SNAP_ID_MAX = 1n << 63n
 
-const whyNotBelieved = (map: OsdMap, { snaps }: MRemoveSnaps): string | undefined => {
+const validationError = (map: OsdMap, { snaps }: MRemoveSnaps): string | undefined => {
   for (const [pool, ids] of snaps) {
     if (pool < 1 || pool > map.poolMax) return `it removes snapshots of pool ${pool}, which never existed`
-    const wrong = ids.find((id) => id < 1n || id > SNAP_ID_MAX)
-    if (wrong !== undefined) return `it removes snapshot ${wrong} of pool ${pool}, but ids are 1 to 2^63`
+    const invalidId = ids.find((id) => id < 1n || id > SNAP_ID_MAX)
+    if (invalidId !== undefined)
+      return `it removes snapshot ${invalidId} of pool ${pool}, but ids are 1 to 2^63`
   }
   return undefined
 }
@@ -45,7 +46,7 @@ const leftToRemove = (context: Context, { snaps }: MRemoveSnaps): ReadonlyMap<bi
 }
 
 // Clients before Octopus do not wait for a reply.
-const confirmed = (request: Request, { snaps }: MRemoveSnaps): readonly ServiceEffect[] =>
+const ackEffects = (request: Request, { snaps }: MRemoveSnaps): readonly ServiceEffect[] =>
   (request.session.features & FEATURE.SERVER_OCTOPUS) === FEATURE.SERVER_OCTOPUS
     ? [{ _tag: 'Reply', request, message: { _tag: 'MRemoveSnaps', version: 0n, snaps } }]
     : [{ _tag: 'NoReply', request }]
@@ -71,10 +72,10 @@ const withoutSnaps = (
 
 export const removeSnaps: MessageHandler<MRemoveSnaps> = {
   query: (context, request, m) => {
-    const why = whyNotBelieved(context.committed.osdmap.map, m)
-    if (why !== undefined) return notBelieved(request, why)
+    const why = validationError(context.committed.osdmap.map, m)
+    if (why !== undefined) return rejectedAsInvalid(request, why)
     return leftToRemove(context, m).size === 0
-      ? { _tag: 'Answered', effects: confirmed(request, m) }
+      ? { _tag: 'Replied', effects: ackEffects(request, m) }
       : NEEDS_UPDATE
   },
   update: (context, pendings, request, m) => {
@@ -82,6 +83,6 @@ export const removeSnaps: MessageHandler<MRemoveSnaps> = {
       (pending, [id, ids]) => withoutSnaps(context, pending, id, ids),
       pendings.osdmap,
     )
-    return { _tag: 'Prepared', pendings: { osdmap }, effects: [], afterCommit: confirmed(request, m) }
+    return { _tag: 'Prepared', pendings: { osdmap }, effects: [], afterCommit: ackEffects(request, m) }
   },
 }

@@ -1,8 +1,8 @@
 /** `osd force_healthy_stretch_mode`: PGs require both sites again, even if they have not recovered. */
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, failed } from '../../../reply.ts'
-import { answerTransition, needBothSites } from '../transition.ts'
+import { replied, failed } from '../../../reply.ts'
+import { transitionReply, needBothSites } from '../transition.ts'
 
 const WARNING =
   'This command will require peering across multiple CRUSH buckets (probably two data centers or availability ' +
@@ -16,6 +16,6 @@ export const osdForceHealthyStretchMode = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args }) =>
     args.yes_i_really_mean_it === true
-      ? answerTransition(request, needBothSites(context, pendings), 'Triggering healthy stretch mode')
-      : answered(request, failed(ERRNO.EPERM, WARNING)),
+      ? transitionReply(request, needBothSites(context, pendings), 'Triggering healthy stretch mode')
+      : replied(request, failed(ERRNO.EPERM, WARNING)),
 })

@@ -1,8 +1,8 @@
 /** `osd force_recovery_stretch_mode`: PGs recover onto the site that was lost. */
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, failed } from '../../../reply.ts'
-import { answerTransition, recoverSite } from '../transition.ts'
+import { replied, failed } from '../../../reply.ts'
+import { transitionReply, recoverSite } from '../transition.ts'
 
 const WARNING =
   'This command will increase pool sizes to try and spread them across multiple CRUSH buckets (probably two data ' +
@@ -16,6 +16,6 @@ export const osdForceRecoveryStretchMode = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args }) =>
     args.yes_i_really_mean_it === true
-      ? answerTransition(request, recoverSite(context, pendings), 'Triggering recovery stretch mode')
-      : answered(request, failed(ERRNO.EPERM, WARNING)),
+      ? transitionReply(request, recoverSite(context, pendings), 'Triggering recovery stretch mode')
+      : replied(request, failed(ERRNO.EPERM, WARNING)),
 })

@@ -6,7 +6,7 @@ import type { Pool } from '../../../../map/osd-map/pool.ts'
 import { serviceCommand } from '../../../command.ts'
 import type { Context } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import { hitSetParams } from '../pool-setter-tier.ts'
 import { becomeTierReply, cacheModeNumber, objectsIn, withOpsResent, withPools } from '../tier.ts'
@@ -21,20 +21,20 @@ export const tierAddCache = serviceCommand({
   update: (context, pendings, request, { args: { pool, tierpool, size } }) =>
     withPools(context, request, [pool, tierpool], (base, tier) => {
       const { options } = context
-      const ended = becomeTierReply(context.committed.osdmap.map, pendings, base, tier)
-      if (ended !== undefined) return answered(request, ended)
+      const earlyReply = becomeTierReply(context.committed.osdmap.map, pendings, base, tier)
+      if (earlyReply !== undefined) return replied(request, earlyReply)
       if (objectsIn(context, tier.id) !== 0n)
-        return answered(request, failed(ERRNO.ENOTEMPTY, `tier pool '${tier.name}' is not empty`))
+        return replied(request, failed(ERRNO.ENOTEMPTY, `tier pool '${tier.name}' is not empty`))
       const modeName = options.string('osd_tier_default_cache_mode')
       const mode = cacheModeNumber(modeName)
       if (mode === undefined)
-        return answered(
+        return replied(
           request,
           failed(ERRNO.EINVAL, `osd tier cache default mode '${modeName}' is not a valid cache mode`),
         )
       const hitSet = defaultHitSet(context)
       if (hitSet === undefined)
-        return answered(
+        return replied(
           request,
           failed(
             ERRNO.EINVAL,

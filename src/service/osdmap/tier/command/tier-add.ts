@@ -3,7 +3,7 @@ import { POOL_TYPE } from '../../../../map/osd-map/constant.ts'
 import { serviceCommand } from '../../../command.ts'
 import type { CommandReply, Context } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import { becomeTierReply, isTierText, objectsIn, withPools } from '../tier.ts'
 import type { NamedPool } from '../../pool/pool-name.ts'
@@ -19,10 +19,10 @@ export const tierAdd = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args: { pool, tierpool, force_nonempty: force } }) =>
     withPools(context, request, [pool, tierpool], (base, tier) => {
-      const ended =
+      const earlyReply =
         becomeTierReply(context.committed.osdmap.map, pendings, base, tier) ??
-        unfitTier(context, tier, force === true)
-      if (ended !== undefined) return answered(request, ended)
+        checkTierPool(context, tier, force === true)
+      if (earlyReply !== undefined) return replied(request, earlyReply)
       const { osdmap } = pendings
       const nextBase = nextPool(context, osdmap, base.id)
       const nextTier = nextPool(context, osdmap, tier.id)
@@ -39,7 +39,7 @@ export const tierAdd = serviceCommand({
     }),
 })
 
-const unfitTier = (
+const checkTierPool = (
   context: Context,
   { id, name, pool }: NamedPool,
   force: boolean,

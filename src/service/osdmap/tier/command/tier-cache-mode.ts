@@ -3,14 +3,14 @@ import { CACHE_MODES, cacheModeName, POOL_FLAG } from '../../../../map/osd-map/c
 import { serviceCommand } from '../../../command.ts'
 import type { CommandReply, Context } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import type { NamedPool } from '../../pool/pool-name.ts'
 import { cacheModeNumber, withPools } from '../tier.ts'
 
 type Mode = (typeof CACHE_MODES)[number]
 
-const GONE: ReadonlySet<string> = new Set<Mode>(['forward', 'readforward'])
+const REMOVED_MODES: ReadonlySet<string> = new Set<Mode>(['forward', 'readforward'])
 const WELL_SUPPORTED: ReadonlySet<string> = new Set<Mode>(['writeback', 'none', 'proxy', 'readproxy'])
 
 /** Mode → the modes that it can change to while there are dirty objects. Modes not listed can change to any. */
@@ -33,16 +33,16 @@ export const tierCacheMode = serviceCommand({
     return withPools(context, request, [pool], (tier) => {
       const mode = cacheModeNumber(modeName)
       if (tier.pool.tierOf < 0n)
-        return answered(request, failed(ERRNO.EINVAL, `pool '${tier.name}' is not a tier`))
+        return replied(request, failed(ERRNO.EINVAL, `pool '${tier.name}' is not a tier`))
       if (mode === undefined)
-        return answered(request, failed(ERRNO.EINVAL, `'${modeName}' is not a valid cache mode`))
+        return replied(request, failed(ERRNO.EINVAL, `'${modeName}' is not a valid cache mode`))
       const refusal = modeRefusal(modeName, sure)
-      if (refusal !== undefined) return answered(request, refusal)
+      if (refusal !== undefined) return replied(request, refusal)
       const text = `set cache-mode for pool '${tier.name}' to ${modeName}`
       const next = nextPool(context, pendings.osdmap, tier.id)
-      if (tier.pool.cacheMode === mode && next.cacheMode === mode) return answered(request, done(text))
-      const impossible = transitionRefusal(context, tier, modeName)
-      if (impossible !== undefined) return answered(request, impossible)
+      if (tier.pool.cacheMode === mode && next.cacheMode === mode) return replied(request, done(text))
+      const transitionError = transitionRefusal(context, tier, modeName)
+      if (transitionError !== undefined) return replied(request, transitionError)
       const osdmap = withPool(pendings.osdmap, tier.id, {
         ...next,
         cacheMode: mode,
@@ -58,7 +58,7 @@ export const tierCacheMode = serviceCommand({
 })
 
 const modeRefusal = (mode: string, sure: boolean): CommandReply | undefined => {
-  if (GONE.has(mode)) return failed(ERRNO.EPERM, `'${mode}' is no longer a supported cache mode`)
+  if (REMOVED_MODES.has(mode)) return failed(ERRNO.EPERM, `'${mode}' is no longer a supported cache mode`)
   return WELL_SUPPORTED.has(mode) || sure
     ? undefined
     : failed(

@@ -1,7 +1,7 @@
 /** `osd tier rm-overlay`, `remove-overlay`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../../command.ts'
-import { answered, done, prepared } from '../../../reply.ts'
+import { replied, done, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import { removeTierRefusal, withOpsResent, withPools } from '../tier.ts'
 
@@ -14,9 +14,9 @@ export const tierRmOverlay = serviceCommand({
   update: (context, pendings, request, { args: { pool: name } }) =>
     withPools(context, request, [name], (base) => {
       const text = `there is now (or already was) no overlay for '${base.name}'`
-      if (base.pool.readTier < 0n) return answered(request, done(text))
+      if (base.pool.readTier < 0n) return replied(request, done(text))
       const refusal = removeTierRefusal(pendings, base, undefined)
-      if (refusal !== undefined) return answered(request, refusal)
+      if (refusal !== undefined) return replied(request, refusal)
       const { epoch } = pendings.osdmap.inc
       const pool = nextPool(context, pendings.osdmap, base.id)
       const tiers = new Set([pool.readTier, pool.writeTier].filter((id) => id >= 0n))

@@ -5,7 +5,7 @@ import type { Pool } from '../../../../map/osd-map/pool.ts'
 import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import { removeTierRefusal, withPools } from '../tier.ts'
 
@@ -18,11 +18,11 @@ export const tierRm = serviceCommand({
   update: (context, pendings, request, { args: { pool, tierpool } }) =>
     withPools(context, request, [pool, tierpool], (base, tier) => {
       const refusal = removeTierRefusal(pendings, base, tier)
-      if (refusal !== undefined) return answered(request, refusal)
+      if (refusal !== undefined) return replied(request, refusal)
       const text = `pool '${tier.name}' is now (or already was) not a tier of '${base.name}'`
-      if (!base.pool.tiers.has(tier.id)) return answered(request, done(text))
+      if (!base.pool.tiers.has(tier.id)) return replied(request, done(text))
       if (base.pool.readTier === tier.id)
-        return answered(
+        return replied(
           request,
           failed(
             ERRNO.EBUSY,

@@ -2,7 +2,7 @@
 import { serviceCommand } from '../../../command.ts'
 import type { CommandReply } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
-import { answered, done, failed, prepared } from '../../../reply.ts'
+import { replied, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import type { NamedPool } from '../../pool/pool-name.ts'
 import { withOpsResent, withPools } from '../tier.ts'
@@ -17,8 +17,8 @@ export const tierSetOverlay = serviceCommand({
     withPools(context, request, [pool, overlaypool], (base, overlay) => {
       const nameOf = (id: bigint): string => context.committed.osdmap.map.poolNames.get(id) ?? '<unknown>'
       const text = `overlay for '${base.name}' is now (or already was) '${overlay.name}'`
-      const ended = overlayReply(base, overlay, text, nameOf)
-      if (ended !== undefined) return answered(request, ended)
+      const earlyReply = overlayReply(base, overlay, text, nameOf)
+      if (earlyReply !== undefined) return replied(request, earlyReply)
       const { osdmap } = pendings
       const { epoch } = osdmap.inc
       const withBase = withPool(osdmap, base.id, {

@@ -4,32 +4,32 @@
  * The trace checker uses the production handlers; this check uses only TLC's graph. If a step begins in a state of the graph (after
  * its epochs are lowered, see rebase.ts), it must be an edge of the graph. Steps beyond the graph's bounds are counted but not checked.
  */
-import { baseOf, shift } from './rebase.ts'
+import { epochBaseOf, lowerEpochs } from './rebase.ts'
 import type { ElectionWorld, WorldBounds } from './world.ts'
 import { worldText } from './text.ts'
 import type { TextGraph } from '../graph/graph.ts'
 
-export interface Opinion {
+export interface GraphCheckResult {
   /** The number of steps that are edges of the graph. */
-  readonly agreedCount: number
+  readonly matchedCount: number
   /** The number of distinct edges among those steps. */
   readonly edgeCount: number
   /** The number of steps that begin or end in a state outside the bounds. */
-  readonly beyondCount: number
+  readonly outOfBoundsCount: number
   /** Descriptions of the steps that begin in a state of the graph but are not edges of it. */
-  readonly denied: readonly string[]
+  readonly missingEdges: readonly string[]
 }
 
 /** Returns a checker that takes one step at a time and accumulates the result. */
-export const secondOpinion = (graph: TextGraph, bounds: WorldBounds) => {
-  let agreedCount = 0
-  let beyondCount = 0
+export const graphChecker = (graph: TextGraph, bounds: WorldBounds) => {
+  let matchedCount = 0
+  let outOfBoundsCount = 0
   const edges = new Set<string>()
-  const denied: string[] = []
+  const missingEdges: string[] = []
 
   /** The graph's node for this world with the lowest fault count, or null when the world is outside the bounds. */
   const locate = (world: ElectionWorld): ElectionWorld | null => {
-    const rebased = shift(world, baseOf(world))
+    const rebased = lowerEpochs(world, epochBaseOf(world))
     for (let troubles = 0; troubles <= bounds.maxTroubles; troubles++) {
       const node = { ...rebased, troubles }
       if (graph.has(worldText(node))) return node
@@ -40,9 +40,9 @@ export const secondOpinion = (graph: TextGraph, bounds: WorldBounds) => {
   return {
     step: (before: ElectionWorld, action: string, after: ElectionWorld): void => {
       const from = locate(before)
-      const base = baseOf(before)
+      const base = epochBaseOf(before)
       const to: ElectionWorld = {
-        ...shift(after, base),
+        ...lowerEpochs(after, base),
         troubles: (from?.troubles ?? 0) + after.troubles - before.troubles,
       }
       const isWithin =
@@ -51,15 +51,15 @@ export const secondOpinion = (graph: TextGraph, bounds: WorldBounds) => {
         to.outbox.every((box) => box.filter(({ kind }) => kind === 'write').length <= bounds.maxWrites) &&
         to.net.every((queues) => queues.every((queue) => queue.length <= bounds.maxQueue))
       if (from === null || !isWithin) {
-        beyondCount++
+        outOfBoundsCount++
         return
       }
       const edge = `${action}\t${worldText(to)}`
       if (graph.get(worldText(from))?.has(edge) === true) {
-        agreedCount++
+        matchedCount++
         edges.add(`${worldText(from)}\t${edge}`)
-      } else denied.push(`from\n${worldText(from)}\nby ${edge.replace('\t', ' to\n')}`)
+      } else missingEdges.push(`from\n${worldText(from)}\nby ${edge.replace('\t', ' to\n')}`)
     },
-    opinion: (): Opinion => ({ agreedCount, edgeCount: edges.size, beyondCount, denied }),
+    result: (): GraphCheckResult => ({ matchedCount, edgeCount: edges.size, outOfBoundsCount, missingEdges }),
   }
 }

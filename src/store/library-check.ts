@@ -13,7 +13,7 @@ const SECTION_COUNT_OFFSET = 0x3c
  * Returns `path`, or an error if the file ends before its section header table does, which is the last part of a library. A name that
  * the dynamic loader has to look up, and a file that is not 64-bit ELF, are not checked.
  */
-export const wholeLibrary = (path: string): E.Either<Error, string> => {
+export const checkLibraryFile = (path: string): E.Either<Error, string> => {
   if (!existsSync(path)) return E.right(path)
   const fd = openSync(path, 'r')
   try {

@@ -12,7 +12,7 @@ import { lineText } from '../trace/walk.ts'
 
 const SPEC = join(import.meta.dirname, '../../spec')
 
-export interface PaxosOpinion {
+export interface TlcTraceResult {
   /** The length of the longest prefix of the `lineCount` lines that some behaviour matches. */
   readonly takenCount: number
   readonly lineCount: number
@@ -25,7 +25,7 @@ export interface PaxosOpinion {
 }
 
 /** The bounds are so large that they do not restrict a trace. */
-const CONFIG = (size: number): string => `CONSTANTS
+const configOf = (size: number): string => `CONSTANTS
   Size = ${size}
   MaxProposals = ${VALUES_MAX}
   MaxCrashes = ${VALUES_MAX}
@@ -61,19 +61,19 @@ const moduleOf = (lines: readonly PaxosLine[], elections: readonly string[]): st
  *
  * Errors: a message when the model checker cannot be run, or reports an error.
  */
-export const paxosOpinion = async (
+export const checkTraceWithTlc = async (
   taken: readonly TraceLine[],
   rankOf: ReadonlyMap<string, number>,
-): Promise<E.Either<string, PaxosOpinion>> => {
+): Promise<E.Either<string, TlcTraceResult>> => {
   const { lines, elections, beyond } = paxosLines(taken, rankOf)
-  const folder = await mkdtemp(join(tmpdir(), 'monclave-trace-'))
+  const directory = await mkdtemp(join(tmpdir(), 'monclave-trace-'))
   try {
     for (const module of ['MonPaxos.tla', 'TraceMonPaxos.tla'])
-      await copyFile(join(SPEC, module), join(folder, module))
-    await writeFile(join(folder, 'RealTrace.tla'), moduleOf(lines, elections))
-    await writeFile(join(folder, 'RealTrace.cfg'), CONFIG(rankOf.size))
+      await copyFile(join(SPEC, module), join(directory, module))
+    await writeFile(join(directory, 'RealTrace.tla'), moduleOf(lines, elections))
+    await writeFile(join(directory, 'RealTrace.cfg'), configOf(rankOf.size))
     const run = await runTlc({
-      module: join(folder, 'RealTrace.tla'),
+      module: join(directory, 'RealTrace.tla'),
       workerCount: 1,
       isSmall: true,
       countsActions: false,
@@ -93,6 +93,6 @@ export const paxosOpinion = async (
       elapsedMs,
     })
   } finally {
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   }
 }

@@ -5,13 +5,13 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { spawn } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import { cached, cacheDirectories } from './cache-directory.ts'
-import { keptNameOf, type JarFile } from './rocksdb-file.ts'
+import { cachedPath, cacheDirectories } from './cache-directory.ts'
+import { cacheNameOf, type JarFile } from './rocksdb-file.ts'
 
 const MONCLAVE = fileURLToPath(new URL('../../bin/monclave', import.meta.url))
 
 /** Errors: what was tried, and what the user can do. */
-export const fetchElsewhere = async (file: JarFile): Promise<E.Either<Error, string>> => {
+export const fetchInChild = async (file: JarFile): Promise<E.Either<Error, string>> => {
   const certificates = process.env['MONCLAVE_CA_CERTS'] ?? process.env['NODE_EXTRA_CA_CERTS']
   const env = { ...process.env, NODE_EXTRA_CA_CERTS: certificates }
   const args = [MONCLAVE, 'fetch', '--for-program']
@@ -24,6 +24,6 @@ export const fetchElsewhere = async (file: JarFile): Promise<E.Either<Error, str
     problem += message
   })
   await new Promise((resolve) => fetching.once('close', resolve))
-  const path = cached(cacheDirectories('rocksdb'), keptNameOf(file))
+  const path = cachedPath(cacheDirectories('rocksdb'), cacheNameOf(file))
   return path === undefined ? E.left(new Error(problem.trim())) : E.right(path)
 }

@@ -10,7 +10,7 @@ import type { MonitorState } from '../monitor/state.ts'
 import type { History } from './history.ts'
 
 /** Far more than a `PeerReport` needs with the limits of `History`. */
-const WORD_BYTES_MAX = 1 << 18
+const REPORT_BYTES_MAX = 1 << 18
 
 const MaybeMs = t.union([t.number, t.undefined])
 
@@ -73,14 +73,14 @@ export type Proposal = t.TypeOf<typeof Proposal>
 export type PeerReport = t.TypeOf<typeof PeerReport>
 
 /** Undefined for data that cannot be decoded, such as that of a peer of another version. */
-export const parseWord = (data: Buffer): PeerReport | undefined => {
-  if (data.length > WORD_BYTES_MAX) return undefined
+export const parsePeerReport = (data: Buffer): PeerReport | undefined => {
+  if (data.length > REPORT_BYTES_MAX) return undefined
   const json = E.tryCatch(() => JSON.parse(data.toString()) as unknown, String)
-  const word = E.isRight(json) ? PeerReport.decode(json.right) : json
-  return E.isRight(word) ? word.right : undefined
+  const report = E.isRight(json) ? PeerReport.decode(json.right) : json
+  return E.isRight(report) ? report.right : undefined
 }
 
-export const wordOf = (state: MonitorState, { elections, proposals }: History): PeerReport => {
+export const peerReportOf = (state: MonitorState, { elections, proposals }: History): PeerReport => {
   const { quorum, monmap, phase, paxos } = state
   return {
     version: ownMetadata(state).get('ceph_version_short') ?? '',

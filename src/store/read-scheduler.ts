@@ -8,27 +8,27 @@
  */
 const READS_MAX = 2
 
-type Kind = 'value' | 'walk'
+type ReadKind = 'value' | 'walk'
 
 interface Queue {
   running: number
   readonly waiting: (() => void)[]
 }
 
-export class ReadTurns {
-  private readonly queues: Readonly<Record<Kind, Queue>> = {
+export class ReadScheduler {
+  private readonly queues: Readonly<Record<ReadKind, Queue>> = {
     value: { running: 0, waiting: [] },
     walk: { running: 0, waiting: [] },
   }
   private readonly urgent: (() => void)[] = []
 
   /** Whether an urgent read is waiting; a walk should then release its thread early. */
-  get isWanted(): boolean {
+  get hasUrgentRead(): boolean {
     return this.urgent.length > 0
   }
 
   /** Calls `read` once a thread is free for it, and returns its result. `read` must not reject. */
-  take<A>(kind: Kind, isUrgent: boolean, read: () => Promise<A>): Promise<A> {
+  schedule<A>(kind: ReadKind, isUrgent: boolean, read: () => Promise<A>): Promise<A> {
     const queue = this.queues[kind]
     const waiting = isUrgent ? this.urgent : queue.waiting
     return new Promise((resolve) => {

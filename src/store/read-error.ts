@@ -43,7 +43,7 @@ const missIn = (error: unknown): StoreMiss | undefined =>
   error instanceof ReadError && error.why._tag === 'StoreMiss' ? error.why : undefined
 
 /** The miss that interrupted `run`; undefined when `run` completed. */
-export const missOf = (run: () => void): StoreMiss | undefined => {
+export const catchMiss = (run: () => void): StoreMiss | undefined => {
   try {
     run()
     return undefined
@@ -55,7 +55,7 @@ export const missOf = (run: () => void): StoreMiss | undefined => {
 }
 
 /** For code that catches errors: rethrows a miss, so that a caller can load the missing data. */
-export const passMiss = (error: unknown): void => {
+export const rethrowMiss = (error: unknown): void => {
   if (missIn(error) !== undefined) throw error
 }
 

@@ -8,7 +8,7 @@ const SIGCONT = 18
  * From now on Linux resumes this process when its parent exits, so that it can notice that. No effect on other systems.
  * Source: prctl(2).
  */
-export const wakeWhenLeft = (): void => {
+export const wakeOnParentExit = (): void => {
   if (process.platform !== 'linux') return
   const prctl: (option: number, signal: number) => number = koffi
     .load(null)

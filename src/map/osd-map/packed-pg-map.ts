@@ -9,7 +9,7 @@ import { encodePgKey, type PgKey } from '../../codec/type/pg-key.ts'
 import { encoded, type Writer } from '../../codec/writer.ts'
 
 /** The codec of the map's values. */
-export interface GroupValue<V> {
+export interface PgValueCodec<V> {
   /** If the value is an array, the size of one element in bytes; undefined if the value is a single i32. */
   readonly elementBytes: number | undefined
   readonly at: (bytes: Buffer, at: number) => V
@@ -19,9 +19,9 @@ export interface GroupValue<V> {
 interface Packed {
   readonly bytes: Buffer
   /** The keys in ascending order, as JavaScript numbers: pool × 2³² + seed. */
-  readonly numbers: Float64Array
+  readonly numericKeys: Float64Array
   /** The byte offset of each entry, followed by the end of the last entry. */
-  readonly starts: Uint32Array
+  readonly offsets: Uint32Array
 }
 
 const WORD_BYTES = 4
@@ -30,11 +30,11 @@ const [POOL_AT, SEED_AT, PREFERRED_AT] = [1, 9, 13]
 const SEEDS = 2 ** 32
 
 /** Extends Map so that `instanceof Map` holds, which the recorder tests, but must not be modified. Keys are iterated in ascending order. */
-export class PackedGroups<V> extends Map<PgKey, V> {
-  private readonly value: GroupValue<V>
+export class PackedPgMap<V> extends Map<PgKey, V> {
+  private readonly value: PgValueCodec<V>
   private readonly packed: Packed
 
-  private constructor(value: GroupValue<V>, packed: Packed) {
+  private constructor(value: PgValueCodec<V>, packed: Packed) {
     super()
     this.value = value
     this.packed = packed
@@ -44,28 +44,28 @@ export class PackedGroups<V> extends Map<PgKey, V> {
    * Copies and indexes the encoded map at the start of `bytes`. Undefined when the encoding is malformed or not canonical, or when a
    * key is not a safe integer.
    */
-  static of<V>(value: GroupValue<V>, bytes: Buffer): PackedGroups<V> | undefined {
+  static of<V>(value: PgValueCodec<V>, bytes: Buffer): PackedPgMap<V> | undefined {
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
     const count = bytes.length < WORD_BYTES ? Infinity : view.getUint32(0, true)
     if (count * PG_BYTES > bytes.length) return undefined
-    const [numbers, starts] = [new Float64Array(count), new Uint32Array(count + 1)]
+    const [numericKeys, offsets] = [new Float64Array(count), new Uint32Array(count + 1)]
     let at = WORD_BYTES
     let last = -1
     for (let entry = 0; entry < count; entry++) {
       if (at + PG_BYTES + WORD_BYTES > bytes.length) return undefined
-      const number = view.getUint32(at + POOL_AT, true) * SEEDS + view.getUint32(at + SEED_AT, true)
-      const isPlain =
+      const numericKey = view.getUint32(at + POOL_AT, true) * SEEDS + view.getUint32(at + SEED_AT, true)
+      const isCanonical =
         bytes[at] === 1 &&
         view.getUint32(at + POOL_AT + WORD_BYTES) === 0 &&
         view.getInt32(at + PREFERRED_AT) === -1
-      if (!isPlain || number <= last || number > Number.MAX_SAFE_INTEGER) return undefined
-      numbers[entry] = last = number
-      starts[entry] = at
+      if (!isCanonical || numericKey <= last || numericKey > Number.MAX_SAFE_INTEGER) return undefined
+      numericKeys[entry] = last = numericKey
+      offsets[entry] = at
       at += PG_BYTES + WORD_BYTES + (value.elementBytes ?? 0) * view.getUint32(at + PG_BYTES, true)
     }
     if (at > bytes.length) return undefined
-    starts[count] = at
-    return new PackedGroups(value, { bytes: Buffer.from(bytes.subarray(0, at)), numbers, starts })
+    offsets[count] = at
+    return new PackedPgMap(value, { bytes: Buffer.from(bytes.subarray(0, at)), numericKeys, offsets })
   }
 
   get bytes(): Buffer {
@@ -73,22 +73,22 @@ export class PackedGroups<V> extends Map<PgKey, V> {
   }
 
   override get size(): number {
-    return this.packed.numbers.length
+    return this.packed.numericKeys.length
   }
 
   override has(key: PgKey): boolean {
-    const number = Number(key)
-    return this.packed.numbers[this.placeOf(number)] === number
+    const numericKey = Number(key)
+    return this.packed.numericKeys[this.lowerBound(numericKey)] === numericKey
   }
 
   override get(key: PgKey): V | undefined {
-    const number = Number(key)
-    const entry = this.placeOf(number)
-    return this.packed.numbers[entry] === number ? this.valueAt(entry) : undefined
+    const numericKey = Number(key)
+    const entry = this.lowerBound(numericKey)
+    return this.packed.numericKeys[entry] === numericKey ? this.valueAt(entry) : undefined
   }
 
   /** A new map with `changes` set first and `removed` deleted afterwards. Undefined when a key is not a safe integer. */
-  updated(changes: ReadonlyMap<PgKey, V>, removed: readonly PgKey[]): PackedGroups<V> | undefined {
+  updated(changes: ReadonlyMap<PgKey, V>, removed: readonly PgKey[]): PackedPgMap<V> | undefined {
     const values = new Map<number, V | undefined>()
     changes.forEach((value, key) => values.set(Number(key), value))
     for (const key of removed) values.set(Number(key), undefined)
@@ -96,46 +96,46 @@ export class PackedGroups<V> extends Map<PgKey, V> {
     if ((changed.at(-1) ?? 0) > Number.MAX_SAFE_INTEGER) return undefined
     const old = this.packed
     const capacity = this.size + changes.size
-    const [numbers, starts] = [new Float64Array(capacity), new Uint32Array(capacity + 1)]
-    let [taken, count] = [0, 0]
-    const keepUntil = (w: Writer, end: number): void => {
-      if (end <= taken) return
-      const from = this.startOf(taken)
+    const [numericKeys, offsets] = [new Float64Array(capacity), new Uint32Array(capacity + 1)]
+    let [oldIndex, count] = [0, 0]
+    const copyUntil = (w: Writer, end: number): void => {
+      if (end <= oldIndex) return
+      const from = this.startOf(oldIndex)
       const shift = w.length - from
       w.raw(old.bytes.subarray(from, this.startOf(end)))
-      for (; taken < end; taken++) {
-        numbers[count] = old.numbers[taken] ?? 0
-        starts[count++] = this.startOf(taken) + shift
+      for (; oldIndex < end; oldIndex++) {
+        numericKeys[count] = old.numericKeys[oldIndex] ?? 0
+        offsets[count++] = this.startOf(oldIndex) + shift
       }
     }
     const bytes = encoded(
       (w) => {
         w.u32(0)
-        changed.forEach((number) => {
-          keepUntil(w, this.placeOf(number))
-          if (old.numbers[taken] === number) taken++
-          const value = values.get(number)
+        changed.forEach((numericKey) => {
+          copyUntil(w, this.lowerBound(numericKey))
+          if (old.numericKeys[oldIndex] === numericKey) oldIndex++
+          const value = values.get(numericKey)
           if (value === undefined) return
-          numbers[count] = number
-          starts[count++] = w.length
-          encodePgKey(w, keyOf(number))
+          numericKeys[count] = numericKey
+          offsets[count++] = w.length
+          encodePgKey(w, keyOf(numericKey))
           this.value.encode(w, value)
         })
-        keepUntil(w, this.size)
+        copyUntil(w, this.size)
       },
       old.bytes.length + changes.size * USUAL_ENTRY_BYTES,
     )
     bytes.writeUInt32LE(count)
-    starts[count] = bytes.length
-    return new PackedGroups(this.value, {
+    offsets[count] = bytes.length
+    return new PackedPgMap(this.value, {
       bytes,
-      numbers: numbers.subarray(0, count),
-      starts: starts.subarray(0, count + 1),
+      numericKeys: numericKeys.subarray(0, count),
+      offsets: offsets.subarray(0, count + 1),
     })
   }
 
   override *keys(): MapIterator<PgKey> {
-    for (const number of this.packed.numbers) yield keyOf(number)
+    for (const numericKey of this.packed.numericKeys) yield keyOf(numericKey)
   }
 
   override *values(): MapIterator<V> {
@@ -144,7 +144,7 @@ export class PackedGroups<V> extends Map<PgKey, V> {
 
   override *entries(): MapIterator<[PgKey, V]> {
     let entry = 0
-    for (const number of this.packed.numbers) yield [keyOf(number), this.valueAt(entry++)]
+    for (const numericKey of this.packed.numericKeys) yield [keyOf(numericKey), this.valueAt(entry++)]
   }
 
   override [Symbol.iterator](): MapIterator<[PgKey, V]> {
@@ -156,7 +156,7 @@ export class PackedGroups<V> extends Map<PgKey, V> {
   }
 
   private startOf(entry: number): number {
-    return this.packed.starts[entry] ?? 0
+    return this.packed.offsets[entry] ?? 0
   }
 
   private valueAt(entry: number): V {
@@ -164,12 +164,12 @@ export class PackedGroups<V> extends Map<PgKey, V> {
   }
 
   /** The index of the first entry whose key is not below `number`, by binary search. */
-  private placeOf(number: number): number {
-    const { numbers } = this.packed
+  private lowerBound(numericKey: number): number {
+    const { numericKeys } = this.packed
     let low = 0
-    for (let high = numbers.length; low < high;) {
+    for (let high = numericKeys.length; low < high;) {
       const middle = (low + high) >>> 1
-      if ((numbers[middle] ?? 0) < number) low = middle + 1
+      if ((numericKeys[middle] ?? 0) < numericKey) low = middle + 1
       else high = middle
     }
     return low
@@ -180,4 +180,4 @@ export class PackedGroups<V> extends Map<PgKey, V> {
 const USUAL_ENTRY_BYTES = PG_BYTES + 4 * WORD_BYTES
 
 // The cast is safe: the number was converted from a PgKey without loss.
-const keyOf = (number: number): PgKey => BigInt(number) as PgKey
+const keyOf = (numericKey: number): PgKey => BigInt(numericKey) as PgKey

@@ -11,10 +11,10 @@ export const PORT_MIN = 10_000
 const PORT_TRIES = 100
 
 /** Returns an error message if `directory`, or the ports from `port` on, cannot be used for a new cluster of `count` monitors. */
-export const badPlace = (directory: string, count: number, port: number): string | undefined =>
-  badNumbers(count, port) ?? badDirectory(directory)
+export const checkClusterLocation = (directory: string, count: number, port: number): string | undefined =>
+  checkNumbers(count, port) ?? checkDirectory(directory)
 
-const badNumbers = (count: number, port: number): string | undefined => {
+const checkNumbers = (count: number, port: number): string | undefined => {
   if (!Number.isInteger(count) || count < 1 || count > MONITORS_MAX)
     return `the number of monitors must be from 1 to ${MONITORS_MAX}`
   if (!Number.isInteger(port) || port < 1 || port + 2 * count > PORT_END)
@@ -22,7 +22,7 @@ const badNumbers = (count: number, port: number): string | undefined => {
   return undefined
 }
 
-const badDirectory = (directory: string): string | undefined => {
+const checkDirectory = (directory: string): string | undefined => {
   // These characters have a special meaning in ceph.conf and in lists of files.
   if (/[,;#$"\\\n]/.test(directory))
     return `${directory}: the name of a cluster's directory must not contain any of , ; # $ " \\`
@@ -35,7 +35,7 @@ const badDirectory = (directory: string): string | undefined => {
 }
 
 /** The first of `ports` that cannot be listened on now, and why. */
-export const takenPort = async (ports: readonly number[]): Promise<string | undefined> => {
+export const unavailablePort = async (ports: readonly number[]): Promise<string | undefined> => {
   for (const port of ports) {
     const problem = await portProblem(port)
     if (problem !== undefined) return `port ${port} is not available: ${describeSystemError(problem)}`
@@ -48,7 +48,7 @@ export const freePort = async (monitors: number): Promise<number> => {
   let port = PORT_MIN
   for (let tries = 0; tries < PORT_TRIES; tries++) {
     port = randomInt(PORT_MIN, PORT_END - 2 * monitors)
-    if ((await takenPort(portsOf(monitors, port).flat())) === undefined) break
+    if ((await unavailablePort(portsOf(monitors, port).flat())) === undefined) break
   }
   return port
 }

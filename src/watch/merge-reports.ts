@@ -1,15 +1,15 @@
 /** Merges what several monitors report about the same events. */
 import { byNumber } from '../base/ordered.ts'
 import { ELECTIONS_MAX, PROPOSALS_MAX } from './history.ts'
-import type { Election, Proposal } from './word.ts'
+import type { Election, Proposal } from './peer-report.ts'
 
 /** Groups the items of all reports by `numberOf`, the highest first; within a group the items keep the order of the reports. */
 const grouped = <A>(
-  accounts: readonly (readonly A[])[],
+  reports: readonly (readonly A[])[],
   numberOf: (item: A) => number,
 ): readonly (readonly [A, ...A[]])[] => {
   const groups = new Map<number, [A, ...A[]]>()
-  for (const item of accounts.flat()) {
+  for (const item of reports.flat()) {
     const same = groups.get(numberOf(item))
     if (same === undefined) groups.set(numberOf(item), [item])
     else same.push(item)
@@ -21,8 +21,8 @@ const grouped = <A>(
  * Each election as reported by a monitor that knows its cause. The shortest time without a quorum counts: the cluster had no
  * quorum only while no monitor was in one.
  */
-export const mergeElections = (accounts: readonly (readonly Election[])[]): readonly Election[] =>
-  grouped(accounts, ({ epoch }) => epoch)
+export const mergeElections = (reports: readonly (readonly Election[])[]): readonly Election[] =>
+  grouped(reports, ({ epoch }) => epoch)
     .slice(0, ELECTIONS_MAX)
     .map((same) => ({
       ...(same.find(({ isHearsay }) => !isHearsay) ?? same[0]),
@@ -30,8 +30,8 @@ export const mergeElections = (accounts: readonly (readonly Election[])[]): read
     }))
 
 /** Each proposal as reported by its leader, where that is known. */
-export const mergeProposals = (accounts: readonly (readonly Proposal[])[]): readonly Proposal[] =>
-  grouped(accounts, ({ version }) => version)
+export const mergeProposals = (reports: readonly (readonly Proposal[])[]): readonly Proposal[] =>
+  grouped(reports, ({ version }) => version)
     .slice(0, PROPOSALS_MAX)
     .map((same) => same.find(({ diskMs }) => diskMs !== undefined) ?? same[0])
 

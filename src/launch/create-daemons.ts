@@ -11,7 +11,7 @@ import { askQuorum } from '../client/ceph-command.ts'
 import { startDaemon, type CephPrograms } from './ceph-programs.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
-import { lastWords, type ProcessGroup } from './process-group.ts'
+import { exitLogLines, type ProcessGroup } from './process-group.ts'
 
 /** How an OSD keeps its data. */
 export interface OsdStore {
@@ -36,7 +36,7 @@ const CAPS: Readonly<Record<DaemonKind, readonly string[]>> = {
 export const isComplete = ({ keyring }: LocalDaemon): boolean => existsSync(keyring)
 
 /** Creates the store of an OSD that has none; this does not need the monitors. Errors: a message for the user. */
-export const makeStore = async (
+export const createOsdStore = async (
   programs: CephPrograms,
   cluster: ClusterFiles,
   group: ProcessGroup,
@@ -46,11 +46,11 @@ export const makeStore = async (
   if (existsSync(join(osd.directory, 'ready'))) return E.right(undefined)
   const uuid = systemError(() => {
     // Keeps the UUID, as the osdmap may already have the OSD under it.
-    const known = uuidOf(osd)
+    const osdUuid = uuidOf(osd)
     rmSync(osd.directory, { recursive: true, force: true })
     mkdirSync(osd.directory, { mode: DIRECTORY_MODE })
-    writeFileSync(uuidFile(osd), `${known}\n`)
-    return known
+    writeFileSync(uuidFile(osd), `${osdUuid}\n`)
+    return osdUuid
   })
   if (E.isLeft(uuid)) return E.left(`${osd.directory}: ${uuid.left}`)
   const size = kind === 'bluestore' ? '--bluestore-block-size' : '--memstore-device-bytes'
@@ -62,7 +62,7 @@ export const makeStore = async (
   return E.left(
     [
       `${osd.name} could not be created; from ${osd.log}:`,
-      ...lastWords(osd.log).map((line) => `  ${line}`),
+      ...exitLogLines(osd.log).map((line) => `  ${line}`),
       ...storeRemedy({ kind, bytes }),
     ].join('\n'),
   )
@@ -88,7 +88,7 @@ const uuidOf = (osd: LocalDaemon): string =>
  * Options for running a daemon, as opposed to creating it. An OSD writes its memstore to its directory only when it does not shut down
  * fast.
  */
-export const lastingOptions = ({ directory }: LocalDaemon): readonly string[] => {
+export const runOptions = ({ directory }: LocalDaemon): readonly string[] => {
   const kind = systemError(() => readFileSync(join(directory, 'type'), 'utf8').trim())
   return E.isRight(kind) && kind.right === 'memstore' ? ['-f', '--osd-fast-shutdown=false'] : ['-f']
 }
@@ -105,8 +105,10 @@ export const setPoolSize = async (
       ['mon', 'mon_allow_pool_size_one', 'true'],
       ['mon', 'mon_warn_on_pool_no_redundancy', 'false'],
     )
-  const said = await Promise.all(settings.map((words) => askQuorum(directory, ['config', 'set', ...words])))
-  return said.find(E.isLeft) ?? E.right(undefined)
+  const replies = await Promise.all(
+    settings.map((words) => askQuorum(directory, ['config', 'set', ...words])),
+  )
+  return replies.find(E.isLeft) ?? E.right(undefined)
 }
 
 /** Registers a new daemon with the monitors. Errors: a message for the user. */

@@ -3,7 +3,7 @@
  * `ceph tell`, no command may change an option that names a path, and changing one that decides who may log in needs the
  * right to change keys.
  */
-import { MONITOR_PATH_OPTIONS, OWN_PATH_REMEDY } from '../../config/guarded-option.ts'
+import { MONITOR_PATH_OPTIONS, PATH_OPTION_HINT } from '../../config/guarded-option.ts'
 import { OPTIONS } from '../../config/option.ts'
 import { refuseLoginOptions } from '../../service/config/login-option.ts'
 import type { Command, CommandReply, Session } from '../../service/contract.ts'
@@ -11,7 +11,7 @@ import { ERRNO, printErrno } from '../../service/errno.ts'
 import { failed } from '../../service/reply.ts'
 import type { TellCommand } from './tell-command.ts'
 
-export const refuseTold = (
+export const whyTellRefused = (
   session: Session,
   { changedOptions }: TellCommand,
   { args }: Command,
@@ -21,5 +21,5 @@ export const refuseTold = (
   const path = names.find((name) => MONITOR_PATH_OPTIONS.has(name) && OPTIONS.get(name)?.runtime === true)
   return path === undefined
     ? refuseLoginOptions(session, names)
-    : failed(ERRNO.EPERM, `error setting '${path}': ${printErrno(ERRNO.EPERM)}: ${OWN_PATH_REMEDY}`)
+    : failed(ERRNO.EPERM, `error setting '${path}': ${printErrno(ERRNO.EPERM)}: ${PATH_OPTION_HINT}`)
 }

@@ -6,7 +6,7 @@
  *
  * Source: ceph src/common/ceph_argparse.cc dashes_to_underscores, va_ceph_argparse_witharg.
  */
-export interface ArgumentWord {
+export interface SplitArgument {
   readonly name: string
   /** What follows the first `=`; undefined without one. */
   readonly inline: string | undefined
@@ -14,7 +14,7 @@ export interface ArgumentWord {
 
 const DASHES = 2
 
-export const argumentWord = (arg: string): ArgumentWord => {
+export const splitArgument = (arg: string): SplitArgument => {
   if (!arg.startsWith('-')) return { name: arg, inline: undefined }
   const at = arg.indexOf('=')
   const name = at < 0 ? arg : arg.slice(0, at)

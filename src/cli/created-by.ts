@@ -12,10 +12,10 @@ import { printUtimeZ, utimeOfMs } from '../codec/type/utime.ts'
 import { printVersion, type ReleaseFacts } from '../map/release.ts'
 import { systemError } from '../node/os/system-error.ts'
 
-export const MADE_BY_FILES = ['ceph_version_when_created', 'created_at'] as const
+export const CREATED_BY_FILES = ['ceph_version_when_created', 'created_at'] as const
 
 /** Name → text of the files for a directory that is created now. */
-export const madeByFiles = (facts: ReleaseFacts, nowMs: number): readonly (readonly [string, string])[] =>
+export const createdByFiles = (facts: ReleaseFacts, nowMs: number): readonly (readonly [string, string])[] =>
   facts.release < RELEASE.reef
     ? []
     : [
@@ -24,8 +24,8 @@ export const madeByFiles = (facts: ReleaseFacts, nowMs: number): readonly (reado
       ]
 
 /** Name and text of each of the files that exists in a directory. */
-export const readMadeBy = (directory: string): readonly (readonly [string, string])[] =>
-  MADE_BY_FILES.flatMap((name) => {
+export const readCreatedBy = (directory: string): readonly (readonly [string, string])[] =>
+  CREATED_BY_FILES.flatMap((name) => {
     const text = systemError(() => readFileSync(join(directory, name), 'utf8'))
     return E.isLeft(text) ? [] : [[name, text.right.trimEnd()] as const]
   })

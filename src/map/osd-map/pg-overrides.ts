@@ -1,6 +1,6 @@
 /**
  * The codecs of the per-PG tables that override CRUSH's placement: temporary mappings (pg_temp, primary_temp) and upmaps. A monitor
- * keeps large tables in encoded form; see `PackedGroups`. Other programs decode them to ordinary Maps.
+ * keeps large tables in encoded form; see `PackedPgMap`. Other programs decode them to ordinary Maps.
  */
 import { Memo } from '../../base/memo.ts'
 import type { Reader } from '../../codec/reader.ts'
@@ -8,11 +8,11 @@ import { decodePgKey, type PgKey } from '../../codec/type/pg-key.ts'
 import { encoded } from '../../codec/writer.ts'
 import { decodeItems, decodeOsdList, encodeByPg, encodeItems, encodeOsdList, putI32 } from './field-codec.ts'
 import type { OsdMap, UpmapItems } from './osd-map.ts'
-import { type GroupValue, PackedGroups } from './packed-groups.ts'
+import { type PgValueCodec, PackedPgMap } from './packed-pg-map.ts'
 
-type Exceptions<V> = ReadonlyMap<PgKey, V>
+type PgOverrides<V> = ReadonlyMap<PgKey, V>
 
-interface ExceptionValue<V> extends GroupValue<V> {
+interface OverrideCodec<V> extends PgValueCodec<V> {
   readonly decode: (r: Reader) => V
 }
 
@@ -22,21 +22,21 @@ const arrayAt = <A>(bytes: Buffer, at: number, elementBytes: number, element: (a
   return items
 }
 
-export const ONE_OSD: ExceptionValue<number> = {
+export const ONE_OSD: OverrideCodec<number> = {
   elementBytes: undefined,
   at: (bytes, at) => bytes.readInt32LE(at),
   decode: (r) => r.i32(),
   encode: putI32,
 }
 
-export const OSD_LIST: ExceptionValue<readonly number[]> = {
+export const OSD_LIST: OverrideCodec<readonly number[]> = {
   elementBytes: 4,
   at: (bytes, at) => arrayAt(bytes, at, 4, (osd) => bytes.readInt32LE(osd)),
   decode: decodeOsdList,
   encode: encodeOsdList,
 }
 
-export const OSD_PAIRS: ExceptionValue<UpmapItems> = {
+export const OSD_PAIRS: OverrideCodec<UpmapItems> = {
   elementBytes: 8,
   at: (bytes, at) =>
     arrayAt(bytes, at, 8, (pair) => [bytes.readInt32LE(pair), bytes.readInt32LE(pair + 4)] as const),
@@ -47,34 +47,34 @@ export const OSD_PAIRS: ExceptionValue<UpmapItems> = {
 /** The number of entries from which a table is packed. Smaller tables are cheap enough as ordinary Maps. */
 export const PACKED_SIZE_MIN = 256
 
-export type DecodeExceptions = <V>(r: Reader, value: ExceptionValue<V>) => Exceptions<V>
+export type DecodeOverrides = <V>(r: Reader, codec: OverrideCodec<V>) => PgOverrides<V>
 
-export const decodeExceptions: DecodeExceptions = (r, value) => r.map(decodePgKey, value.decode)
+export const decodeOverrides: DecodeOverrides = (r, codec) => r.map(decodePgKey, codec.decode)
 
-export const decodePackedExceptions: DecodeExceptions = (r, value) => {
-  const packed = PackedGroups.of(value, r.ahead())
-  if (packed === undefined || packed.size < PACKED_SIZE_MIN) return decodeExceptions(r, value)
+export const decodePackedOverrides: DecodeOverrides = (r, codec) => {
+  const packed = PackedPgMap.of(codec, r.peekRest())
+  if (packed === undefined || packed.size < PACKED_SIZE_MIN) return decodeOverrides(r, codec)
   r.skip(packed.bytes.length)
   return packed
 }
 
-const encodings = new Memo<Exceptions<unknown>, Buffer>()
+const encodings = new Memo<PgOverrides<unknown>, Buffer>()
 
-export const exceptionBytes = <V>(map: Exceptions<V>, value: ExceptionValue<V>): Buffer => {
-  if (map instanceof PackedGroups) return map.bytes
-  const bytes = encodings.get(map) ?? encoded((w) => encodeByPg(w, map, value.encode))
+export const overrideBytes = <V>(map: PgOverrides<V>, codec: OverrideCodec<V>): Buffer => {
+  if (map instanceof PackedPgMap) return map.bytes
+  const bytes = encodings.get(map) ?? encoded((w) => encodeByPg(w, map, codec.encode))
   encodings.set(map, bytes)
   return bytes
 }
 
-const packedIfLarge = <V>(map: Exceptions<V>, value: ExceptionValue<V>): Exceptions<V> => {
+const packedIfLarge = <V>(map: PgOverrides<V>, codec: OverrideCodec<V>): PgOverrides<V> => {
   const isLarge = map.size >= PACKED_SIZE_MIN
-  if (isLarge === map instanceof PackedGroups) return map
-  return isLarge ? (PackedGroups.of(value, exceptionBytes(map, value)) ?? map) : new Map(map)
+  if (isLarge === map instanceof PackedPgMap) return map
+  return isLarge ? (PackedPgMap.of(codec, overrideBytes(map, codec)) ?? map) : new Map(map)
 }
 
 /** The same osdmap with its large override tables packed, and its small ones as ordinary Maps. */
-export const withPackedExceptions = (map: OsdMap): OsdMap => ({
+export const withPackedOverrides = (map: OsdMap): OsdMap => ({
   ...map,
   pgTemp: packedIfLarge(map.pgTemp, OSD_LIST),
   primaryTemp: packedIfLarge(map.primaryTemp, ONE_OSD),

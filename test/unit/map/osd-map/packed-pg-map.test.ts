@@ -1,21 +1,21 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { known } from '../../../../src/base/assert.ts'
-import { byPgKey, type PgKey, pgKey, sortedGroups } from '../../../../src/codec/type/pg-key.ts'
+import { expectDefined } from '../../../../src/base/assert.ts'
+import { byPgKey, type PgKey, pgKey, sortedPgEntries } from '../../../../src/codec/type/pg-key.ts'
 import { decodeWhole } from '../../../../src/codec/reader.ts'
 import { encoded } from '../../../../src/codec/writer.ts'
 import { applyIncremental } from '../../../../src/map/osd-map/apply.ts'
 import { osdMapBytes, osdMapOf, packedOsdMapOf } from '../../../../src/map/osd-map/codec.ts'
 import {
-  decodeExceptions,
-  decodePackedExceptions,
+  decodeOverrides,
+  decodePackedOverrides,
   OSD_LIST,
   PACKED_SIZE_MIN,
-} from '../../../../src/map/osd-map/exceptions.ts'
+} from '../../../../src/map/osd-map/pg-overrides.ts'
 import { encodePgOsds } from '../../../../src/map/osd-map/field-codec.ts'
 import { emptyIncremental, type Incremental } from '../../../../src/map/osd-map/incremental.ts'
 import type { OsdMap } from '../../../../src/map/osd-map/osd-map.ts'
-import { PackedGroups } from '../../../../src/map/osd-map/packed-groups.ts'
+import { PackedPgMap } from '../../../../src/map/osd-map/packed-pg-map.ts'
 import { projectedMap } from '../../../../src/service/osdmap/projected.ts'
 import { largeMap } from '../../../../tools/harness/simulated/large-cluster.ts'
 import { Random } from '../../../../tools/harness/random.ts'
@@ -43,7 +43,7 @@ describe('a packed map of PGs', () => {
       },
     }
     const model = new Map<PgKey, readonly number[]>()
-    let packed = known(PackedGroups.of(counted, bytesOf(model)), 'an empty map')
+    let packed = expectDefined(PackedPgMap.of(counted, bytesOf(model)), 'an empty map')
     const group = (): PgKey =>
       pgKey({ pool: BigInt(random.below(3)), seed: random.pick([random.below(100), 2 ** 32 - 1]) })
     const groups = (): PgKey[] => Array.from({ length: random.pick([0, 1, 3, 100]) }, group)
@@ -54,7 +54,7 @@ describe('a packed map of PGs', () => {
       for (const [pg, osds] of changes) model.set(pg, osds)
       for (const pg of removed) model.delete(pg)
       Object.assign(counts, { read: 0, written: 0 })
-      packed = known(packed.updated(changes, removed), 'a packed map')
+      packed = expectDefined(packed.updated(changes, removed), 'a packed map')
       assert.deepEqual(counts, { read: 0, written: [...changes.keys()].filter((pg) => model.has(pg)).length })
       assert.deepEqual([packed.bytes, old.bytes], [bytesOf(model), oldBytes])
       const entries = [...model].sort(([a], [b]) => byPgKey(a, b))
@@ -71,8 +71,8 @@ describe('a packed map of PGs', () => {
   it('is decoded with the same entries or the same error as an ordinary one, whatever byte is wrong or missing', () => {
     const bytes = bytesOf(groupsOf(PACKED_SIZE_MIN, (seed) => [seed, 1]))
     const outcomes = (input: Buffer) =>
-      [decodePackedExceptions, decodeExceptions].map((decode) =>
-        E.map((map: Temps) => [[...map], map instanceof PackedGroups ? map.bytes : bytesOf(map)])(
+      [decodePackedOverrides, decodeOverrides].map((decode) =>
+        E.map((map: Temps) => [[...map], map instanceof PackedPgMap ? map.bytes : bytesOf(map)])(
           decodeWhole((r) => decode(r, OSD_LIST), input),
         ),
       )
@@ -97,7 +97,7 @@ describe('the upmaps and temporary mappings of a large osdmap', () => {
     pgUpmapPrimaries: groupsOf(MANY, (seed) => seed % 7),
   }
   const NAMES = ['pgTemp', 'primaryTemp', 'pgUpmap', 'pgUpmapItems', 'pgUpmapPrimaries'] as const
-  const packedNames = (map: OsdMap) => NAMES.filter((name) => map[name] instanceof PackedGroups)
+  const packedNames = (map: OsdMap) => NAMES.filter((name) => map[name] instanceof PackedPgMap)
   const incOf = (map: OsdMap, change: Partial<Incremental>): Incremental => ({
     ...emptyIncremental(map.fsid, map.epoch + 1, map.modified),
     ...change,
@@ -126,7 +126,7 @@ describe('the upmaps and temporary mappings of a large osdmap', () => {
       monitors = projectedMap(monitors, inc)
       others = right(applyIncremental(others, inc))
       assert.deepEqual(osdMapBytes(monitors), osdMapBytes(others))
-      assert.equal(monitors.pgTemp instanceof PackedGroups, isPacked)
+      assert.equal(monitors.pgTemp instanceof PackedPgMap, isPacked)
     }
   })
 
@@ -134,7 +134,7 @@ describe('the upmaps and temporary mappings of a large osdmap', () => {
     for (const last of [7n, 2n ** 32n]) {
       const keys = [1n, 2n, last].flatMap((pool) => [9, 10, 2 ** 31].map((seed) => pgKey({ pool, seed })))
       const entries = keys.map((pg, i) => [pg, i] as const)
-      assert.deepEqual([...sortedGroups(new Map(entries.toReversed()))], entries)
+      assert.deepEqual([...sortedPgEntries(new Map(entries.toReversed()))], entries)
     }
   })
 })

@@ -1,0 +1,31 @@
+/**
+ * Recordings store the names of fields and tags, so older ones have former names. A former name in these tables must not be used again
+ * for anything that is recorded.
+ */
+
+const FIELDS: ReadonlyMap<string, string> = new Map([
+  ['able', 'strictVoters'],
+  ['answeredMs', 'repliedMs'],
+  ['answers', 'replies'],
+  ['answersDue', 'repliesDue'],
+  ['asker', 'requester'],
+  ['demandedMs', 'leaseRequestedMs'],
+  ['hasTakenMonmap', 'hasAdoptedMonmap'],
+  ['isOrdered', 'isSyncForced'],
+  ['isUnanswered', 'hasProbeTimedOut'],
+  ['look', 'scan'],
+  ['lostAskedMs', 'lostProbedMs'],
+  ['owedAck', 'deferredAck'],
+  ['packedAnswers', 'packedReplies'],
+  ['soughtWhy', 'bootstrapReason'],
+  ['toldFeatures', 'reportedFeatures'],
+  ['toldMs', 'statusSentMs'],
+  ['unpacking', 'unpackingVoters'],
+  ['wantedMs', 'lastReadMs'],
+])
+
+const TAGS: ReadonlyMap<unknown, string> = new Map([['CommandAnswer', 'CommandReply']])
+
+/** A recorded field as the present code has it. */
+export const presentField = (name: string, value: unknown): readonly [name: string, value: unknown] =>
+  name === '_tag' ? [name, TAGS.get(value) ?? value] : [FIELDS.get(name) ?? name, value]

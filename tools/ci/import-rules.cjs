@@ -20,7 +20,7 @@ const PURE = [
 ]
 const PURE_PATHS = [
   `^src/(${PURE.join('|')})/`,
-  '^src/store/(changes|disk|key|long-range|transaction|unread|view)[.]ts$',
+  '^src/store/(changes|disk|key|long-range|transaction|read-error|view)[.]ts$',
 ]
 
 // What each directory may import besides itself and base/; node/ and the directories after it may import all of these.
@@ -47,7 +47,7 @@ const MAY_IMPORT = {
     'message',
     'map',
     'auth',
-    'store/(changes|key|long-range|transaction|unread|view)[.]ts',
+    'store/(changes|key|long-range|transaction|read-error|view)[.]ts',
     'config',
     'election',
     'paxos',
@@ -63,7 +63,7 @@ const MAY_IMPORT = {
     'message',
     'map',
     'auth',
-    'store/(disk|key|transaction|unread|view)[.]ts',
+    'store/(disk|key|transaction|read-error|view)[.]ts',
     'config',
     'paxos',
     'service',
@@ -79,7 +79,7 @@ const MAY_IMPORT = {
     'client/command-words[.]ts',
   ],
   admin: ['service/errno[.]ts'],
-  watch: ['codec', 'message', 'map', 'auth/refusal[.]ts', 'service', 'monitor', 'store/(kv|unread)[.]ts'],
+  watch: ['codec', 'message', 'map', 'auth/refusal[.]ts', 'service', 'monitor', 'store/(kv|read-error)[.]ts'],
 }
 
 // tools/build/build.mjs bundles these into dist/, so they are not installed with the package.

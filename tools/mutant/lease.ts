@@ -33,10 +33,10 @@ export const LEASES: MutantKind = {
     lease('AnswersAgain', 'note.number <= (lease.sent.at(-1)?.number ?? 0)', 'false'),
     lease(
       'FullLength',
-      'heard: number, leftMs }',
-      'heard: number, leftMs: lengthMs(turn.state.config.options) }',
+      'lastAckedNumber: number, leftMs }',
+      'lastAckedNumber: number, leftMs: lengthMs(turn.state.config.options) }',
     ),
-    rule('GrantFromLastAck', 'sent.find(({ number }) => number === heard)', 'sent.at(-1)'),
+    rule('GrantFromLastAck', 'sent.find(({ number }) => number === lastAckedNumber)', 'sent.at(-1)'),
     lease('OneAckProves', '2 * (lease.ackedBy.size + 1) > monmap.ranks.length', 'lease.ackedBy.size > 0'),
     lease('AcksAreKept', 'sent, ackedBy: new Map(),', 'sent, ackedBy: new Map([...lease.ackedBy].slice(1)),'),
     lease(
@@ -72,7 +72,7 @@ export const LEASES: MutantKind = {
       '  markUnreachable(turn, name, -Infinity)\n',
       '    turn.update({ lease: { ...turn.state.lease, readers: new Map() } })\n    markUnreachable(turn, name, -Infinity)\n',
     ),
-    lease('RestartForgets', 'noted > 0n ?', 'noted < 0n ?'),
+    lease('RestartForgets', 'strictEpoch > 0n ?', 'strictEpoch < 0n ?'),
     lease('ElectionForgetsRestart', '      unknownReadersUntilMs,\n', ''),
     lease(
       'LengthNotStored',
@@ -82,7 +82,7 @@ export const LEASES: MutantKind = {
     rule('WaitIgnoresDrift', '(lengthMs * (1 + drift)) / (1 - drift)', 'lengthMs'),
     rule('OnlyOwnClockDrifts', '(lengthMs * (1 + drift)) / (1 - drift)', 'lengthMs * (1 + drift)'),
     lease('SleepIsNotCounted', 'turn.bootMs', 'turn.awakeMs'),
-    lease('OldAcksCount', 'member === rank || lease.able.get(member) === outcome.epoch - 1', 'true'),
+    lease('OldAcksCount', 'member === rank || lease.strictVoters.get(member) === outcome.epoch - 1', 'true'),
     lease(
       'MixedIsShort',
       "lease.rule === 'ceph' ? turn.awakeMs + CEPH_CAUTION_MS",
@@ -91,7 +91,7 @@ export const LEASES: MutantKind = {
     detector('MixedIsFast', 'if (areStrict && (', 'if ((areStrict || true) && ('),
     detector('IdlePeonsAreSilent', 'areIdle ? 2 : 1', '1', 'liveness'),
     lease('DesertedLeaderReads', 'hasLostMajority(turn) ? Infinity : turn.now', 'turn.now'),
-    lease('UpgradeForgets', 'epoch > noted + 1n', 'false'),
-    lease('VoteHidesCaution', 'noteBytes({ ...NOTE, cautionMs: cautionMs(turn) })', 'noteBytes(NOTE)'),
+    lease('UpgradeForgets', 'epoch > strictEpoch + 1n', 'false'),
+    lease('VoteHidesCaution', 'noteBytes({ ...EMPTY_NOTE, cautionMs: cautionMs(turn) })', 'noteBytes(EMPTY_NOTE)'),
   ],
 }

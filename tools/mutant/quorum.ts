@@ -151,7 +151,7 @@ export const REQUESTS: MutantKind = {
   ],
   mutants: [
     once('PendingIgnored', 'if (prepared.has(id))', 'if (prepared.has(-1n))'),
-    once('AnswersForgotten', 'answers.byId.get(id)', 'answers.byId.get(-1n)'),
+    once('AnswersForgotten', 'replies.byId.get(id)', 'replies.byId.get(-1n)'),
     forward('OldForwardHandled', ' || !quorum.ranks.some((member) => member === from)', ''),
     forward('ForwardNotRepeated', '  sendUnsent(turn, 0n)\n', '', 'liveness'),
   ],

@@ -50,15 +50,19 @@ export const SYNCS: MutantKind = {
     drop('EndOfCopyNotSynced', "erase('mon_sync', key)),\n    true,", "erase('mon_sync', key)),\n    false,"),
     inFile('node/mon-sender.ts')('SentBeforeSync', 'holds: durable ||', 'holds:'),
     inFile('node/mon-sender.ts')('SentAfterFirstSync', 'this.pending.findLast(', 'this.pending.find('),
-    rocksKv('GroupSyncsIfAllAsk', 'group.some((one) => one.sync)', 'group.every((one) => one.sync)'),
-    rocksKv('GroupSyncsIfLastAsks', 'group.some((one) => one.sync)', 'group.at(-1)?.sync === true'),
+    rocksKv(
+      'GroupSyncsIfAllAsk',
+      'group.some((queued) => queued.sync)',
+      'group.every((queued) => queued.sync)',
+    ),
+    rocksKv('GroupSyncsIfLastAsks', 'group.some((queued) => queued.sync)', 'group.at(-1)?.sync === true'),
     inFile('store/rocks-db.ts')(
       'NeverSynced',
       'sync ? library.syncedWrite : library.plainWrite',
       'library.plainWrite',
     ),
     runtime('ShellIgnoresDurable', '{ sync: durable }', '{ sync: false }'),
-    runtime('ShellSendsAtOnce', '    else this.sender.post(depart)\n', '    else depart()\n'),
+    runtime('ShellSendsAtOnce', '    else this.sender.post(transmit)\n', '    else transmit()\n'),
   ],
 }
 
@@ -75,7 +79,7 @@ export const COPIES: MutantKind = {
     requester('ValuesNotApplied', 'valuesAfter(store, startVersion,', 'valuesAfter(store, lastVersion,'),
     provider('TrimIgnored', "|| phase === 'synchronizing' || trimmed", "|| phase === 'synchronizing'"),
     requester('KeepsAccepted', ', eraseUnaccepted(lastVersion)]', ']'),
-    requester('TakesPromise', "'last_pn', 'accepted_pn', ", "'last_pn', "),
+    requester('TakesPromise', "  'last_pn',\n  'accepted_pn',\n", "  'last_pn',\n"),
     drop('DropForgetsPromise', "  putU64(PAXOS_PREFIX, 'accepted_pn', acceptedPn),\n", ''),
     inFile('monitor/start.ts')('HalfCopyKept', '  dropHalfCopied(turn)\n', ''),
     requester('AbortedCopyKept', '  if (requester.full) dropStore(turn)\n', ''),
@@ -122,16 +126,16 @@ export const CACHES: MutantKind = {
   mutants: [
     small(
       'RangeStaysCached',
-      "op.type === 'eraseRange') this.found.clear()",
+      "op.type === 'eraseRange') this.cached.clear()",
       "op.type === 'eraseRange') continue",
     ),
-    small('ErasedStaysCached', 'else this.found.delete', "else if (op.type === 'put') this.found.delete"),
+    small('ErasedStaysCached', 'else this.cached.delete', "else if (op.type === 'put') this.cached.delete"),
     small(
       'LargeValueLeavesSmallOne',
-      'else this.found.delete',
-      "else if (op.type !== 'put' || op.value.length <= VALUE_BYTES_MAX) this.found.delete",
+      'else this.cached.delete',
+      "else if (op.type !== 'put' || op.value.length <= VALUE_BYTES_MAX) this.cached.delete",
     ),
-    names('WritesDuringListingLost', '    for (const op of written) change(names, op)\n', ''),
+    names('WritesDuringListingLost', '    for (const op of written) applyOp(names, op)\n', ''),
     names(
       'FirstListingIgnoresWrites',
       'this.listed.size + this.listings.size === 0',

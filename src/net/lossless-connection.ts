@@ -37,6 +37,9 @@ interface PeerIdent {
   readonly features: bigint
 }
 
+/** The message type of MMonProbe. */
+const MON_PROBE_TYPE = 67
+
 /** Ignores everything that arrives on a socket. */
 const DISCARDING_HANDLER: LinkHandler = {
   bannerReceived: () => undefined,
@@ -83,6 +86,7 @@ export class LosslessConnection implements Connection, LinkHandler {
   }
 
   send(message: RawMessage, canWait = false): void {
+    if (this.isRepeatedProbe(message)) return
     const queued = enqueue(this.session, message, this.net.limits)
     if (E.isLeft(queued)) {
       this.resetSession(queued.left)
@@ -91,6 +95,17 @@ export class LosslessConnection implements Connection, LinkHandler {
     this.session = queued.right
     if (this.session.phase === 'READY') this.sendWaiting(canWait)
     else this.connect()
+  }
+
+  /**
+   * Whether an equal probe still waits for a socket. If it were queued again, all probes of a network partition would arrive together when
+   * the partition ends, and each would get a reply with a monmap.
+   */
+  private isRepeatedProbe({ type, front }: RawMessage): boolean {
+    return (
+      type === MON_PROBE_TYPE &&
+      fifoItems(this.session.waiting).some((waiting) => waiting.type === type && waiting.front.equals(front))
+    )
   }
 
   sendKeepalive(): void {

@@ -156,7 +156,7 @@ export const listeningPeer = async (options: TestPeerOptions): Promise<TestPeer>
 export const testMessage = (text: string | Buffer, priority = 196): RawMessage => ({
   seq: 0n,
   tid: 0n,
-  type: 67,
+  type: 66,
   priority,
   version: 8,
   compat: 5,

@@ -6,6 +6,8 @@ import { entityAddr, portOf, type EntityAddrvec } from '../../../src/codec/type/
 import type { ConnectionId } from '../../../src/net/contract.ts'
 import { startRelay } from './relay.ts'
 import { listeningPeer, testMessage, textOfMessage, until, type Mode, type TestPeer } from './loopback.ts'
+import { MMonProbe } from '../../../src/message/mon-probe.ts'
+import type { RawMessage } from '../../../src/message/raw.ts'
 
 const MON = ENTITY_TYPE.mon
 
@@ -80,6 +82,19 @@ describe('lossless sessions', () => {
       const nums = [low, high].map((peer) => peer.of('ConnectionReady')[0]?.peer.num)
       assert.deepEqual(new Set(nums), new Set([0n, 1n]))
       assert.equal(expectDefined(low.of('ConnectionReady')[0], 'ready').peer.lossy, false)
+      await end(monitors)
+    })
+
+    it(`queue a probe only once while there is no socket, and other messages every time, ${mode}`, async () => {
+      const monitors = await pair(mode)
+      const { low, high } = monitors
+      const out = join(low, high)
+      const probe = (text: string): RawMessage => ({ ...testMessage(text), type: MMonProbe.type })
+      for (let round = 0; round < 3; round++)
+        for (const message of [probe('probe'), testMessage('other')]) low.messenger.send(out, message)
+      low.messenger.send(out, probe('changed probe'))
+      await until(() => texts(high).includes('changed probe'), 'the last message')
+      assert.deepEqual(texts(high), ['probe', 'other', 'other', 'other', 'changed probe'])
       await end(monitors)
     })
 

@@ -61,7 +61,12 @@ export type MonitorEffect =
   /** The rank that this monitor announces on new connections from now on; all open ones are dropped. */
   | { readonly _tag: 'SetRank'; readonly rank: number }
   /** Clients that ask for these addresses are served too; see quorum/move.ts. */
-  | { readonly _tag: 'SetFormerAddrs'; readonly addrs: EntityAddrvec }
+  | {
+      readonly _tag: 'SetFormerAddrs'
+      readonly addrs: EntityAddrvec
+      /** Those of `addrs` that are not to be bound. */
+      readonly leftToOthers?: EntityAddrvec
+    }
   /**
    * The release that this monitor acts as from now on, and the features that it advertises; connections to peer monitors are
    * reopened.

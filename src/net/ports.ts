@@ -51,10 +51,14 @@ export class Ports {
     return this.formerAddrs.some((former) => sameAddr(former, addr))
   }
 
-  /** Sets the former addresses and tries to listen on each. An address that this machine lacks is tried again at the next call. */
-  setFormer(addrs: EntityAddrvec): void {
+  /**
+   * Sets the former addresses and tries to listen on each, except those in `leftToOthers`. An address that this machine lacks is tried
+   * again at the next call.
+   */
+  setFormer(addrs: EntityAddrvec, leftToOthers: EntityAddrvec = []): void {
     this.formerAddrs = addrs
     const wanted = new Map(addrs.map((addr) => [printAddr(addr), addr]))
+    for (const addr of leftToOthers) wanted.delete(printAddr(addr))
     for (const [name, server] of this.former) {
       if (wanted.has(name) || server === undefined) continue
       server.close()

@@ -294,7 +294,8 @@ class Runtime {
 
   private updateIdentity(effect: Extract<MonitorEffect, { _tag: `Set${string}` }>): void {
     if (effect._tag === 'SetRank') this.messenger.setNum(BigInt(effect.rank))
-    else if (effect._tag === 'SetFormerAddrs') this.messenger.ports.setFormer(effect.addrs)
+    else if (effect._tag === 'SetFormerAddrs')
+      this.messenger.ports.setFormer(effect.addrs, effect.leftToOthers)
     else {
       this.messenger.setFeatures(effect.features)
       this.system.writeRelease(this.setup, effect.name)

@@ -15,7 +15,7 @@ import { moveMons } from '../../map/mon-map/edit.ts'
 import type { MonMap } from '../../map/mon-map/mon-map.ts'
 import { monOfAddrs } from '../../map/mon-map/rank.ts'
 import type { MMonProbe } from '../../message/mon-probe.ts'
-import { formerAddrs } from '../../service/monmap/moved.ts'
+import { formerAddrs, neighbourAddrs } from '../../service/monmap/moved.ts'
 import type { MonitorConfig, MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import type { Move } from './state.ts'
@@ -96,5 +96,6 @@ export const serveFormerAddrs = (turn: Turn<'quorum'>): void => {
   const addrs = formerAddrs(store, monmap, turn.now)
   if (addrs.length === 0 && !hasFormerAddrs) return
   turn.update({ hasFormerAddrs: addrs.length > 0 })
-  turn.emit({ _tag: 'SetFormerAddrs', addrs })
+  const leftToOthers = neighbourAddrs(store, turn.state.config.name, turn.now)
+  turn.emit({ _tag: 'SetFormerAddrs', addrs, ...(leftToOthers.length > 0 && { leftToOthers }) })
 }

@@ -12,7 +12,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { decodeFrom } from '../../codec/reader.ts'
-import { type EntityAddrvec, printAddrvec } from '../../codec/type/entity-addr.ts'
+import { type EntityAddrvec, ipOf, printAddrvec } from '../../codec/type/entity-addr.ts'
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 import { moveMons } from '../../map/mon-map/edit.ts'
 import { decodeMonMap, type MonMap } from '../../map/mon-map/mon-map.ts'
@@ -50,15 +50,29 @@ const readMoveRecord = (store: StoreView, now: number): MoveRecord | undefined =
     : undefined
 }
 
-/** The addresses that monitors had before they moved, and that no monitor has now. */
-export const formerAddrs = (store: StoreView, monmap: MonMap, now: number): EntityAddrvec =>
+const formerMonmaps = (store: StoreView, now: number): readonly MonMap[] =>
   (readMoveRecord(store, now)?.monmaps ?? []).slice(-MONMAPS_MAX).flatMap((epoch) => {
     const bytes = store.get('monmap', String(epoch))
     const old = bytes === undefined ? undefined : decodeFrom(decodeMonMap, bytes)
-    const mons = old !== undefined && E.isRight(old) ? [...old.right.mons.values()] : []
-    return mons.flatMap(({ publicAddrs }) =>
-      publicAddrs.filter((addr) => monOfAddr(monmap, addr) === undefined),
-    )
+    return old !== undefined && E.isRight(old) ? [old.right] : []
+  })
+
+/** The addresses that monitors had before they moved, and that no monitor has now. */
+export const formerAddrs = (store: StoreView, monmap: MonMap, now: number): EntityAddrvec =>
+  formerMonmaps(store, now)
+    .flatMap(({ mons }) => [...mons.values()].flatMap(({ publicAddrs }) => publicAddrs))
+    .filter((addr) => monOfAddr(monmap, addr) === undefined)
+
+/**
+ * The former addresses of other monitors that had the same IP address as monitor `name`. It must not bind them, or those monitors could
+ * not return to their ports. A client that knows such an address also knows that of `name`.
+ */
+export const neighbourAddrs = (store: StoreView, name: string, now: number): EntityAddrvec =>
+  formerMonmaps(store, now).flatMap(({ mons }) => {
+    const ownIps = mons.get(name)?.publicAddrs.map(ipOf) ?? []
+    return [...mons]
+      .flatMap(([other, { publicAddrs }]) => (other === name ? [] : publicAddrs))
+      .filter((addr) => ownIps.includes(ipOf(addr)))
   })
 
 const withMoveRecord = (pendings: ServicePendings, moved: MoveRecord): Pick<ServicePendings, 'kv'> => ({

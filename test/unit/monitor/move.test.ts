@@ -7,7 +7,7 @@ import { monMapBytes } from '../../../src/map/mon-map/mon-map.ts'
 import { encodeMessage } from '../../../src/message/message.ts'
 import { MOVED_NOTE } from '../../../src/monitor/quorum/move.ts'
 import { probeOf } from '../../../src/monitor/quorum/probe.ts'
-import { formerAddrs } from '../../../src/service/monmap/moved.ts'
+import { formerAddrs, neighbourAddrs } from '../../../src/service/monmap/moved.ts'
 import { put, transactionOf } from '../../../src/store/transaction.ts'
 import { FSID } from '../../../tools/harness/service/context.ts'
 import { addrsOf, monPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
@@ -110,6 +110,18 @@ describe('monitors that have moved', () => {
       printAddrvec(formerAddrs(store, monmap, quorum.now + days * DAY_MS))
     assert.equal(after(29), printAddrvec([...oldAddrsOf(0), ...oldAddrsOf(1)]))
     assert.equal(after(31), printAddrvec([]))
+  })
+
+  it("do not bind each other's former ports on a shared machine, so that each can move back", () => {
+    const quorum = formed(2)
+    ALL.forEach(afterMove(quorum, [0, 1]))
+    quorum.until(() => hasArrived(quorum))
+    const { store, config } = quorum.mon(0).state
+    assert.equal(
+      printAddrvec(neighbourAddrs(store, config.name, quorum.now)),
+      printAddrvec([...oldAddrsOf(1), ...addrsOf(2)]),
+    )
+    assert.deepEqual(neighbourAddrs(store, 'new', quorum.now), [])
   })
 
   it('listen nowhere else, whatever a client writes into their record', () => {

@@ -23,7 +23,7 @@ const CEPHS_ELECTION_MS = 5000
 const isAccept = (effect: MonitorEffect): boolean =>
   effect._tag === 'SendToMon' && effect.message._tag === 'MMonPaxos' && effect.message.op === PAXOS_OP.ACCEPT
 
-const isHastyElection = (effect: MonitorEffect): boolean =>
+const isFastElection = (effect: MonitorEffect): boolean =>
   effect._tag === 'StartTimer' && effect.timer === 'election' && effect.ms < CEPHS_ELECTION_MS
 
 const isRunning = ({ up, state }: Monitor): boolean => up && state.election.mode !== 'down'
@@ -41,7 +41,7 @@ export class LeaseRules implements Watcher {
   /** Name → the last time at which that monitor followed Ceph's rule. */
   private readonly cephsMs = new Map<string, number>()
   /** Name and epoch of a vote → from when that voter allows an election with short timers. */
-  private readonly hastyFromMs = new Map<string, number>()
+  private readonly fastTimeoutsFromMs = new Map<string, number>()
   /** Name → for whom that monitor has promised to wait, and until when by its own clock. */
   private readonly promises = new Map<string, MonitorState['lease']['readers']>()
 
@@ -71,13 +71,13 @@ export class LeaseRules implements Watcher {
     if (effects.some(isAccept) || this.countsOwnAccept(mon, before)) this.mayAccept(mon)
     if (lease.rule !== before.lease.rule) this.ruleFitsMembers(mon)
     this.isCautious(mon, before)
-    if (effects.some(isHastyElection)) this.votersAllowHaste(mon)
+    if (effects.some(isFastElection)) this.votersAllowFastTimeouts(mon)
   }
 
   readonly sent = ({ name, state, machine }: Monitor, message: Message): void => {
     if (message._tag !== 'MMonElection' || message.op !== ELECTION_OP.ACK) return
     const cautiousMs = (this.cephsMs.get(name) ?? -Infinity) + CAUTION_MS / machine.rate
-    this.hastyFromMs.set(
+    this.fastTimeoutsFromMs.set(
       `${name} ${message.epoch}`,
       state.config.options.bool('monclave_strict_lease') ? cautiousMs : Infinity,
     )
@@ -85,7 +85,8 @@ export class LeaseRules implements Watcher {
 
   /** For how long the strict rule lets a monitor read. */
   private readsForMs({ state, machine }: Monitor): number {
-    if (state.lease.rule !== 'strict') return 0
+    // A monitor that is shutting down handles no more events, and its monmap may no longer be the one that granted its lease.
+    if (state.lease.rule !== 'strict' || state.phase === 'shutdown') return 0
     return (state.lease.readUntilMs - machine.bootMs(this.cluster.now)) / machine.rate
   }
 
@@ -97,7 +98,7 @@ export class LeaseRules implements Watcher {
 
   /**
    * Whether a lease of Ceph's rule has outlasted an election at this monitor since `fromMs`. MonLease assumes that none does, but
-   * that rule cannot exclude it. `votersAllowHaste` shows that the election has taken Ceph's time.
+   * that rule cannot exclude it. `votersAllowFastTimeouts` shows that the election has taken Ceph's time.
    */
   hasOutlasted(index: number, fromMs: number): boolean {
     return (this.outlastingMs.get(index) ?? -Infinity) >= fromMs
@@ -194,10 +195,11 @@ export class LeaseRules implements Watcher {
     )
   }
 
-  private votersAllowHaste({ name, state: { election, monmap } }: Monitor): void {
+  private votersAllowFastTimeouts({ name, state: { election, monmap } }: Monitor): void {
     for (const voter of [...election.ackedMe.keys()].map((rank) => monmap.ranks[rank]))
       assert.ok(
-        this.cluster.now >= (this.hastyFromMs.get(`${String(voter)} ${election.epoch}`) ?? 0) - ROUNDING_MS,
+        this.cluster.now >=
+          (this.fastTimeoutsFromMs.get(`${String(voter)} ${election.epoch}`) ?? 0) - ROUNDING_MS,
         `CephLease: mon.${name} shortens an election in which mon.${String(voter)} needs Ceph's timers`,
       )
   }

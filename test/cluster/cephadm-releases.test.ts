@@ -14,7 +14,7 @@ for (const suite of ['trixie', 'forky'])
 
     it('bootstraps a cluster, adds a monitor and removes it', async function () {
       if (!existsSync(program)) {
-        console.log(`      needs ${program}: remove the folder of this suite, and run tools/ci/ceph-root again`)
+        console.log(`      needs ${program}: remove the directory of this suite, and run tools/ci/ceph-root again`)
         this.skip()
       }
       const machine = await CephadmMachine.start(cephadm)

@@ -257,8 +257,8 @@ describe('our ceph-mon, compared with the real one', () => {
   })
 
   for (const [program, data, what] of [
-    [REAL, 'ours', 'the real one runs on a folder that ours made'],
-    [OURS, 'real', 'ours runs on a folder that the real one made'],
+    [REAL, 'ours', 'the real one runs on a directory that ours made'],
+    [OURS, 'real', 'ours runs on a directory that the real one made'],
     [REAL, 'real', 'the real one runs on it again after ours'],
     [OURS, 'ours', 'ours runs on the other one after the real one'],
   ] as const)

@@ -82,7 +82,7 @@ interface SentMaps {
 }
 
 /** Cached replies by request, the least recently used first. */
-const replyCache = memoize((_: OsdmapState) => ({ answers: new Map<string, SentMaps>(), bytes: 0 }), 'inputs')
+const replyCache = memoize((_: OsdmapState) => ({ replies: new Map<string, SentMaps>(), bytes: 0 }), 'inputs')
 
 const bytesIn = (messages: readonly MOSDMap[]): number =>
   messages
@@ -92,7 +92,7 @@ const bytesIn = (messages: readonly MOSDMap[]): number =>
 // Thousands of subscribers need the same maps, after a commit or a power failure: they share one message, which is encoded once.
 const sharedMaps = (source: MapSource, mapRequest: MapRequest): SentMaps => {
   const cache = replyCache(source.context.committed.osdmap)
-  const { answers: replies } = cache
+  const { replies } = cache
   const requested = `${mapRequest.start} ${mapRequest.pause} ${source.lacking}`
   let reply = replies.get(requested)
   if (reply === undefined) {

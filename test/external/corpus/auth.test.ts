@@ -67,7 +67,7 @@ const TYPES: Readonly<Record<string, Reencode>> = {
 describe('auth types of the object corpus', () => {
   before(function () {
     if (!available) {
-      console.log('      skipped: CEPH_OBJECT_CORPUS names no folder with the object corpus')
+      console.log('      skipped: CEPH_OBJECT_CORPUS names no directory with the object corpus')
       this.skip()
     }
   })

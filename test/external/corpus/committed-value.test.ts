@@ -39,7 +39,7 @@ describe('values that monitors of 16.2.15 committed', () => {
 
   before(function () {
     if (directory !== undefined) return
-    console.log('      skipped: CEPH_OBJECT_CORPUS names no folder with recorded streams')
+    console.log('      skipped: CEPH_OBJECT_CORPUS names no directory with recorded streams')
     this.skip()
   })
 

@@ -16,7 +16,7 @@ describe('Ceph object corpus', function () {
 
   before(function () {
     if (available) return
-    console.log('      skipped: CEPH_OBJECT_CORPUS names no folder with the object corpus')
+    console.log('      skipped: CEPH_OBJECT_CORPUS names no directory with the object corpus')
     this.skip()
   })
 

@@ -66,7 +66,7 @@ describe('damaged messages', () => {
   it('from whole recorded streams never make the decoder throw or invent data', function () {
     const directory = wireDirectory()
     if (directory === undefined) {
-      console.log('      skipped: CEPH_OBJECT_CORPUS names no folder with recorded streams')
+      console.log('      skipped: CEPH_OBJECT_CORPUS names no directory with recorded streams')
       this.skip()
     }
     for (const { raw } of recordedMessages(directory)) assertSurvivesDamage(raw)

@@ -61,7 +61,7 @@ describe('recorded streams of 16.2.15', () => {
 
   before(function () {
     if (names.length === 0) {
-      console.log('      skipped: CEPH_OBJECT_CORPUS names no folder with recorded streams')
+      console.log('      skipped: CEPH_OBJECT_CORPUS names no directory with recorded streams')
       this.skip()
     }
   })

@@ -160,7 +160,7 @@ describe('recorded handshakes', () => {
 
     before(function () {
       if (names.length === 0) {
-        console.log('      skipped: CEPH_OBJECT_CORPUS names no folder with recorded streams')
+        console.log('      skipped: CEPH_OBJECT_CORPUS names no directory with recorded streams')
         this.skip()
       }
     })

@@ -13,7 +13,7 @@ describe('recorded beacons of a manager of 16.2.15', () => {
   before(function () {
     const directory = wireDirectory()
     if (directory === undefined) {
-      console.log('      skipped: CEPH_OBJECT_CORPUS names no folder with recorded streams')
+      console.log('      skipped: CEPH_OBJECT_CORPUS names no directory with recorded streams')
       this.skip()
     }
     messages = recordedMessages(directory)

@@ -52,7 +52,7 @@ describe('messages recorded from Ceph 16.2.15', () => {
 
   before(function () {
     if (directory !== undefined) return
-    console.log('      skipped: CEPH_OBJECT_CORPUS names no folder with recorded streams')
+    console.log('      skipped: CEPH_OBJECT_CORPUS names no directory with recorded streams')
     this.skip()
   })
 

@@ -15,7 +15,7 @@ describe('OSDMap epochs recorded from Ceph 16.2.15', () => {
 
     it(`${name}: ${epochs} incrementals give every full_crc, the last map and its dump`, function () {
       if (!existsSync(directory)) {
-        console.log('      skipped: CEPH_OBJECT_CORPUS names no folder with recorded osdmap sequences')
+        console.log('      skipped: CEPH_OBJECT_CORPUS names no directory with recorded osdmap sequences')
         this.skip()
       }
       const file = (path: string): Buffer => readFileSync(join(directory, path))

@@ -96,7 +96,7 @@ describe('the fields of MMonPaxos', function () {
 
   before(function () {
     if (corpus === undefined || !existsSync(join(corpus, 'wire'))) {
-      console.log('      skipped: CEPH_OBJECT_CORPUS names no folder with recorded streams')
+      console.log('      skipped: CEPH_OBJECT_CORPUS names no directory with recorded streams')
       this.skip()
     }
     const wire = join(corpus, 'wire')

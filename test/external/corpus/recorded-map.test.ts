@@ -41,7 +41,7 @@ describe('maps in messages recorded from Ceph 16.2.15', () => {
 
   before(function () {
     if (directory === undefined) {
-      console.log('      skipped: CEPH_OBJECT_CORPUS names no folder with recorded streams')
+      console.log('      skipped: CEPH_OBJECT_CORPUS names no directory with recorded streams')
       this.skip()
     }
     messages = recordedMessages(directory).flatMap(({ raw }) => {

@@ -94,6 +94,6 @@ describe('a program with a cluster in its threads', () => {
     it(`leaves no cluster directory behind after ${last}`, async () => {
       const { directory, ended } = await startProgram(last)
       await ended
-      await until(() => !existsSync(directory), 'the end of its folder')
+      await until(() => !existsSync(directory), 'the removal of its directory')
     })
 })

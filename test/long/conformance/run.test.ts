@@ -7,8 +7,12 @@ describe('the conformance check fails', () => {
     ['without the model checker', ['--simulated', '--seeds', '1'], /TLC needs Java/],
     ['without a run', ['--no-graph', '--simulated', '--seeds', '0'], /only 0 arrows/],
     ['with a count that is no number', ['--no-graph', '--simulated', '--seeds', 'x'], /--seeds is 'x'/],
-    ['with a folder that it would not read', ['--no-graph', '--simulated', 'traces'], /takes no directory/],
-    ['with a folder without traces', ['--no-graph', 'bin'], /bin has no events/],
+    [
+      'with a directory that it would not read',
+      ['--no-graph', '--simulated', 'traces'],
+      /takes no directory/,
+    ],
+    ['with a directory without traces', ['--no-graph', 'bin'], /bin has no events/],
   ] as const)
     it(when, () => {
       const { status, stdout } = spawnSync(

@@ -17,7 +17,7 @@ describe('the compiled code of a script', () => {
   const write = (reply: string): void =>
     writeFileSync(
       path,
-      `exports.answer = () => require('node:path').basename(__filename) + '${reply}'\n` +
+      `exports.reply = () => require('node:path').basename(__filename) + '${reply}'\n` +
         `exports.isPrime = (n) => { for (let i = 2; i * i <= n; i++) if (n % i === 0) return false; return n > 1 }\n`,
     )
   const reply = (): unknown => {

@@ -194,7 +194,7 @@ const OWN_OPTIONS: readonly Option[] = [
     type: 'float',
     level: 'advanced',
     default: '2',
-    desc: 'Seconds between keepalives to a monitor that sends nothing. If one is not answered, the connection is replaced.',
+    desc: 'Seconds between keepalives to a monitor that sends nothing. If a keepalive gets no reply, the connection is replaced.',
     min: '0.1',
     max: '60',
   },

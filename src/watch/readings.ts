@@ -104,7 +104,7 @@ const QUORUM: readonly Reading[] = [
   },
   {
     name: 'lease_remaining_seconds',
-    help: 'Remaining time in which this monitor may answer reads; usually 0 while there are no reads',
+    help: 'Remaining time in which this monitor may serve reads; usually 0 while there are no reads',
     kind: 'gauge',
     read: (input) => [[Math.max(0, leaseMs(input)) / 1000]],
   },
@@ -143,7 +143,7 @@ const PAXOS: readonly Reading[] = [
   },
   {
     name: 'paxos_timeouts_total',
-    help: 'Timeouts of Paxos',
+    help: 'Timeouts of Paxos, by the kind of message that was awaited',
     kind: 'counter',
     labels: ['awaited'],
     read: (input) =>
@@ -286,7 +286,7 @@ const PROCESS: readonly Reading[] = [
   },
   {
     name: 'start_time_seconds',
-    help: 'When the process started, since 1970',
+    help: 'Start time of the process, in seconds since 1970',
     kind: 'gauge',
     read: ({ state }) => [[state.config.startedMs / 1000]],
   },

@@ -134,7 +134,9 @@ const FROM = {
 const messageNeeds = (rule: MessageRule): string => {
   if (rule.checkedBy !== undefined) return `see ${rule.checkedBy}`
   if (rule.needs === undefined) return 'nothing'
-  return needText(rule.needs) + (rule.aboutEntity === undefined ? '' : '; nothing for the own entity')
+  return (
+    needText(rule.needs) + (rule.aboutEntity === undefined ? '' : '; nothing for the sender’s own entity')
+  )
 }
 
 const messages = groupedTable(

@@ -9,7 +9,7 @@ export const EFFECTS = new Map([
   ['accepts', 'Accepts what Ceph refuses'],
   ['output', 'Other results and output'],
   ['timing', 'Same result at another time'],
-  ['safe', 'Right where Ceph crashes, hangs, or loses or damages data'],
+  ['safe', 'Correct where Ceph crashes, hangs, or loses or damages data'],
 ])
 
 /** The sections of the page, by paths below src/. What an operator can notice comes first; a note is in the first that matches. */
@@ -92,7 +92,8 @@ const section = (title: string): string => {
 
 export const divergencePage = (): string => `# Differences from Ceph's monitor
 
-Every intended difference, by subject and by its effect; any other is a bug. What an operator can notice comes first.
+This page lists every intended difference, by subject and by effect; any other difference is a bug. The subjects that an operator is most
+likely to notice come first.
 [releases.md](releases.md#differences-within-a-release) covers point releases. \`make pages\` generates this page from notes in the source.
 
 ${SUBJECTS.map(([title]) => section(title)).join('\n\n')}

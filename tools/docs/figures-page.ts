@@ -26,9 +26,10 @@ export const BENCHMARKS: readonly Benchmark[] = [
     command: 'make bench',
     about:
       'Clients use librados. A write is a `config-key set`, acknowledged when a quorum has it on disk. Three monitors share one ' +
-      'machine and its disk. If `etcd` is in `PATH`, three members run likewise, with synced writes and default timeouts. They get as ' +
-      'many clients, by gRPC from Node.js, which retry after 0.1 s during faults. etcd commits with a majority, monitors with their ' +
-      "whole quorum; only the monitors' clients authenticate, and only their gaps include the member's return.",
+      'machine and its disk. If `etcd` is in `PATH`, three etcd members are measured in the same way, with synced writes and default ' +
+      'timeouts. They get the same number of clients, which use gRPC from Node.js and retry after 0.1 s during faults. etcd commits with ' +
+      "a majority, and monitors with their whole quorum. Only the monitors' clients authenticate, and only the monitors' pauses in " +
+      'writes include the time in which the failed member rejoins.',
     plot: 'figures.svg',
   },
   {
@@ -39,7 +40,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'Both quorums run at the same time. Each gets 5 writes a second, to keys, options, the log, health mutes and the maps; a tenth ' +
       'are values of 60 kB. There is a short session every 2 s and an election every 2 minutes, and tickets last 1 to 2 minutes. No ' +
       "OSD or manager runs. Figures for a period are means. Ceph's monitors may fill caches up to `mon_memory_target`. The plot is " +
-      '`.cache/bench/soak.svg`, converted with `rsvg-convert`. `make ci` ran on the same machine meanwhile.',
+      '`.cache/bench/soak.svg`, converted with `rsvg-convert`. The machine also runs `make ci` during the measurement.',
     plot: 'soak.png',
   },
   {
@@ -56,8 +57,8 @@ export const BENCHMARKS: readonly Benchmark[] = [
     command: 'make bench-disaster OSDS=10000 ARGS="--only ours"',
     about:
       'The two processors are the limit here, for the monitors and the simulated daemons together. The cluster has no pools. ' +
-      'Each OSD sends a beacon every 40 s. Times differ by up to a factor of two between runs. When every OSD is reported, simulated ones ' +
-      'fall so far behind in reading maps that their sessions may be [closed](protocol.md#limits).',
+      'Each OSD sends a beacon every 40 s. Times differ by up to a factor of two between runs. When every OSD is reported as ' +
+      'failed, the simulated OSDs fall so far behind in reading maps that their sessions may be [closed](protocol.md#limits).',
     shown: /until all|longest step|elections|memory/,
   },
 ]
@@ -68,6 +69,21 @@ const figuresOf = (name: string): Figures => {
   if (E.isLeft(figures)) throw new Error(`${FIGURES_FILE} has no figures of ${name}`)
   return figures.right
 }
+
+/** Labels that the benchmarks abbreviate for a terminal, and their text on the page. */
+const LABELS: readonly (readonly [label: string, text: string])[] = [
+  ['this monitor', 'Monclave'],
+  ['start until one leads all', 'time from the start until all are in the quorum'],
+  ["the leader's counts for one", "the leader's operations for one"],
+  ['no write is acknowledged for', 'pause in writes'],
+  ['beside etcd: writes, and the time without any', 'compared with etcd: writes, and pauses in writes'],
+  ['reported by 10 others', 'reported as failed by 10 others'],
+  ['elections, those after the quorum was whole', 'elections: total, and after the quorum was complete'],
+  ['were called for', 'were forced'],
+]
+
+const withFullLabels = (text: string): string =>
+  LABELS.reduce((result, [label, full]) => result.replaceAll(label, full), text)
 
 const measured = ({ date, machine }: Figures): string => `Measured on ${date}: ${machine}.`
 
@@ -98,7 +114,7 @@ const joined = (tables: readonly Table[]): Table => {
   ]
 }
 
-export const figuresChart = (): string => ratioChart(figuresOf('quorum').tables)
+export const figuresChart = (): string => withFullLabels(ratioChart(figuresOf('quorum').tables))
 
 const section = ({ name, title, command, about, plot, shown }: Benchmark): string => {
   const picture = plot === undefined ? '' : `\n\n![${title}](${plot})`
@@ -107,13 +123,16 @@ const section = ({ name, title, command, about, plot, shown }: Benchmark): strin
     shown === undefined
       ? figures.tables
       : [joined(figures.tables.filter(([head]) => shown.test(head?.[0] ?? '')))]
-  return `## ${title}\n\n${wrapped(about)}${picture}\n\n\`${command}\`. ${measured(figures)}\n\n${tables.map(markdownOf).join('\n\n')}`
+  const body = withFullLabels(tables.map(markdownOf).join('\n\n'))
+  return `## ${title}\n\n${wrapped(about)}${picture}\n\n\`${command}\`. ${measured(figures)}\n\n${body}`
 }
 
 export const figuresPage = (): string => `# Benchmarks
 
-Monclave's and Ceph's monitors, measured one after the other in one run on one machine, with the same options and the same clients. The
-last column compares rates, times and sizes; for writes of one client, the median latency. p50 and p99 are percentiles of the latency.
+Monclave's and Ceph's monitors are measured in one run on one machine, with the same options and the same clients. Unless a section says
+otherwise, they run one after the other. The column
+"Monclave is" says how many times better or worse Monclave is: it compares rates, times or sizes, and for the writes of one client the
+median latency. p50 and p99 are percentiles of the latency.
 \`make pages\` updates this page from the results of the last complete runs.
 \`make bench-map\`, \`bench-store\` and \`bench-steps\` measure osdmap epochs, a store of 1 GB and the longest steps.
 

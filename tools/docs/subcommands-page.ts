@@ -1,5 +1,6 @@
 /** Generates docs/subcommands.md from the definitions that `monclave --help` prints. */
 import type { Command } from 'commander'
+import { hostname } from 'node:os'
 import { code, table } from './markdown.ts'
 
 const HELP_CHARACTERS_MAX = 120
@@ -11,6 +12,10 @@ const subcommandsOf = (command: Command): readonly Command[] =>
   command.commands.flatMap((one) => [one, ...subcommandsOf(one)])
 
 const section = (command: Command): string => {
+  // The page must be the same on every machine.
+  for (const option of command.options)
+    if (option.long === '--name' && option.defaultValue === hostname())
+      option.default(hostname(), 'the host name')
   const help = command.configureHelp({ helpWidth: HELP_CHARACTERS_MAX }).helpInformation().trimEnd()
   return `## ${nameOf(command)}\n\n\`\`\`text\n${help}\n\`\`\``
 }

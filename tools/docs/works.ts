@@ -39,7 +39,7 @@ const works = (): readonly Work[] => [
     ],
   },
   {
-    part: 'beside real `ceph-mon`',
+    part: 'with Ceph’s `ceph-mon`',
     works: `one quorum with ${testedReleases()}, as peon or leader; interchangeable data directories`,
     shownBy: ['test/interop/mixed-quorum.test.ts', 'test/interop/daemons/newer-quorum.test.ts'],
   },
@@ -100,7 +100,7 @@ const works = (): readonly Work[] => [
   },
   {
     part: 'upgrades',
-    works: 'from real 16.2.15 monitors to 20.2.4, while running',
+    works: 'from Ceph’s monitors of 16.2.15 to those of 20.2.4, while the cluster runs',
     shownBy: ['test/interop/daemons/upgrade.test.ts'],
   },
 ]

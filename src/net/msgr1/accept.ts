@@ -10,8 +10,7 @@
  *                          u32 authorizer length, u8 flags; after the tag SEQ: u64 in_seq, to which the peer replies with its u64 in_seq
  *
  * Differs (refuses): Clients of Ceph before release 14 are refused. Refusing a msgr v1 connection also closes its socket. In Ceph the peer
- * may
- *          retry on the same socket, but only monitors do that with each other, and Monclave's monitors use msgr v2.
+ * may retry on the same socket, but only monitors do that with each other, and Monclave's monitors use msgr v2.
  * Source:  ceph src/msg/async/ProtocolV1.cc handle_connect_message_2, src/include/msgr.h ceph_msg_connect.
  */
 import * as E from 'fp-ts/lib/Either.js'

@@ -55,7 +55,8 @@ interface MapRequest {
  * wait forever. So its first message ends at the epoch in which it came up; the second shows that it is down, and it boots again.
  * The second is always sent: an OSD that already has the maps of the first drops it and requests nothing (OSD::handle_osd_map).
  *
- * Differs (safe): an OSD marked down before it learns that it is up boots again; with Ceph it may stay `booting` until restarted.
+ * Differs (safe): If an OSD is marked down before it has learned that it is up, it boots again. With Ceph's monitors it may stay
+ * `booting` until it is restarted.
  * Source: ceph src/osd/OSD.cc OSD::_committed_osd_maps.
  */
 const pauseFor = (map: OsdMap, { sender }: Session, start: bigint): number => {

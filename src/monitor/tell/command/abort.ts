@@ -1,8 +1,8 @@
 /**
  * `abort`, `assert`: fails an assertion if debug_asok_assert_abort allows it, to test how such a crash is reported.
  *
- * Differs (refuses): ceph-mon 16.2.15 crashes on the admin command `assert` even if debug_asok_assert_abort is off; this monitor then
- * refuses the command.
+ * Differs (refuses): The admin command `assert` is refused if debug_asok_assert_abort is off. ceph-mon 16.2.15 crashes on it even
+ * then.
  * Source: ceph src/common/ceph_context.cc CephContext::_do_command.
  */
 import { invariant } from '../../../base/assert.ts'

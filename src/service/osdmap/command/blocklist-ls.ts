@@ -36,7 +36,7 @@ function* structuredLists(command: Command, entries: Entries, ranges: Entries): 
   return yield* outputOf(command, chunks())
 }
 
-// Differs (output): Ceph lists the blocklist in the order of a hash table.
+// Differs (output): `osd blocklist ls` sorts the entries by address; Ceph lists them in the order of a hash table.
 export const blocklistLs = serviceCommand({
   service: 'osdmap',
   signature: 'osd blocklist ls',

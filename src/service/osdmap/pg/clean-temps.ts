@@ -99,8 +99,8 @@ const primedPgTemp = (old: OsdMap, next: OsdMap, pg: PgKey): readonly number[] |
  * `inc`, changed so that an OSD which comes back does not serve a PG only because a pg_temp still lists it. The OSD
  * has missed writes; the PG's primary requests it when needed (src/osd/PeeringState.cc Active::react(MNotifyRec)).
  *
- * Differs (timing): pg_temp is primed only when one of its OSDs comes up. Unless busy, Ceph also rewrites it when one goes down
- * or the PG moves, keeping the serving OSDs.
+ * Differs (timing): The monitor rewrites (primes) a pg_temp only when one of its OSDs comes up. Unless it is busy, Ceph's monitor
+ * also does so when one of the OSDs goes down or the PG moves, so that the same OSDs keep serving the PG.
  */
 export function* withPrimedTemps(old: OsdMap, next: OsdMap, inc: Incremental): Work<Incremental> {
   if (inc.newUpClient.size === 0) return inc

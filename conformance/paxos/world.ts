@@ -4,6 +4,9 @@
  * This value is called a world, and a step from one world to the next is called a move. Together they implement spec/MonPaxos.tla
  * with `stepPaxos` in place of its handlers: moves have the names of the spec's actions, the bounds are the spec's constants, and a
  * world has the same canonical text (text.ts) as the spec's state. So the graph of worlds can be compared with TLC's state graph.
+ *
+ * Unlike the mutable clusters of test/unit/paxos/cluster.ts and test/story/cluster.ts, a world has no clock and no other state that
+ * the spec lacks.
  */
 import { invariant, expectDefined } from '../../src/base/assert.ts'
 import { epoch, rank, version } from '../../src/base/brand.ts'

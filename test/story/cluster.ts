@@ -2,7 +2,8 @@
  * The monitors of a story: the production state machines of election and Paxos, with visible messages between them.
  *
  * Simpler than a real cluster in three things: a write is on disk at once, monitors do not probe (a story's `elect` says
- * that they have found each other), and time passes only when the story says so.
+ * that they have found each other), and time passes only when the story says so. The other two Paxos
+ * clusters in memory, test/unit/paxos/cluster.ts and conformance/paxos/world.ts, lose writes in a crash but run no elections.
  */
 import {
   messageEvent as electionMessageEvent,

@@ -2,27 +2,21 @@
  * A monitor, alone in its quorum, whose disk writes complete at once. Everything that a message causes, up to the committed maps and the
  * encoded replies, happens before `handle` returns. Its state is a value, so a test can restore it at no cost.
  */
-import assert from 'node:assert/strict'
 import type { AuthIdentity } from '../../../src/auth/contract.ts'
-import { unreachable } from '../../../src/base/assert.ts'
 import { decodeMessage, encodeMessage, type Message } from '../../../src/message/message.ts'
 import type { RawMessage } from '../../../src/message/raw.ts'
-import { printLogText } from '../../../src/monitor/effect.ts'
-import type { MonitorEvent, Stamp, TimerName } from '../../../src/monitor/event.ts'
-import { Jobs } from '../../../src/monitor/jobs.ts'
+import { type MonitorEffect, printLogText } from '../../../src/monitor/effect.ts'
+import type { TimerName } from '../../../src/monitor/event.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
 import type { Peer } from '../../../src/net/contract.ts'
+import type { UnstampedEvent } from '../../../src/node/event-queue.ts'
 import { printLogEntry } from '../../../src/service/log/print.ts'
+import { runUntilIdle } from '../../../tools/harness/simulated/run-until-idle.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 import { stampAt } from '../../../tools/harness/simulated/stamp.ts'
 
-type Unstamped<A> = A extends Stamp ? Omit<A, keyof Stamp> : never
-export type UnstampedEvent = Unstamped<MonitorEvent>
-
 /** Timers that fire at once. The others repeat, and never fire. */
 const IMMEDIATE: ReadonlySet<TimerName> = new Set(['propose', 'log'])
-const STEPS_MAX = 1000
-const NO_BACKUP = { made: undefined, newestMs: undefined, kept: 0, removed: 0, failure: 'there is no disk' }
 const FIRST_CONNECTION = 5000
 
 export interface Sent {
@@ -68,73 +62,32 @@ export class LoneMonitor {
     return true
   }
 
-  handle(first: UnstampedEvent): void {
-    const queue = [first]
-    for (let count = 0, next = queue.shift(); next !== undefined; next = queue.shift(), count++) {
-      assert.ok(count < STEPS_MAX, `more than ${STEPS_MAX} steps follow ${first._tag}`)
-      this.now += 1
-      const entropy = Buffer.alloc(32, this.now & 0xff)
-      const [state, effects] = new Jobs().runToCompletion(this.state, {
-        ...next,
-        ...stampAt(this.now),
-        entropy,
-      })
-      this.state = state
-      for (const effect of effects) {
-        switch (effect._tag) {
-          case 'Send':
-          case 'SendToMon': {
-            const raw = encodeMessage(effect.message, { tid: effect.tid })
-            const connection = effect._tag === 'Send' ? effect.connection : -1
-            this.sent.push({ connection, message: effect.message, raw })
-            break
-          }
-          case 'Admit':
-            this.admitted.push(effect.identity)
-            break
-          case 'CloseConnection':
-            this.closed.push(effect)
-            queue.push({ _tag: 'ConnectionClosed', connection: effect.connection, reason: effect.reason })
-            break
-          case 'Write':
-            queue.push({ _tag: 'WriteDone', write: effect.write })
-            break
-          case 'StartTimer':
-            if (IMMEDIATE.has(effect.timer)) queue.push({ _tag: 'TimerFired', timer: effect.timer })
-            break
-          case 'Log':
-            this.log.push(printLogText(effect.text))
-            if (effect.level < 0) this.errors.push(printLogText(effect.text))
-            break
-          case 'WriteClusterLog':
-            this.log.push(printLogEntry(effect.entry))
-            break
-          case 'Exit':
-            assert.fail(`the monitor wants to end: ${effect.reason}`)
-            break
-          case 'Maintain':
-            if (typeof effect.task === 'object') queue.push({ _tag: 'BackupEnded', outcome: NO_BACKUP })
-            break
-          case 'Yield':
-          case 'StartJob':
-          case 'SetRank':
-          case 'SetFormerAddrs':
-          case 'SetRelease':
-          case 'ConnectToMgr':
-          case 'Keepalive':
-          case 'StopTimer':
-          case 'AuthReplyReady':
-          case 'AdminReply':
-          case 'MeasureDisk':
-          case 'ReadAhead':
-          case 'ClusterLogSent':
-          case 'Trace':
-            break
-          default:
-            unreachable(effect)
-        }
-      }
+  /** Handles an event and all that it causes; each step takes a millisecond. */
+  handle(event: UnstampedEvent): void {
+    runUntilIdle(this.state, [event], {
+      nextStamp: () => {
+        this.now += 1
+        return { ...stampAt(this.now), entropy: Buffer.alloc(32, this.now & 0xff) }
+      },
+      fires: ({ timer }) => IMMEDIATE.has(timer),
+      onStep: (_, state, effects) => {
+        this.state = state
+        for (const effect of effects) this.record(effect)
+      },
+    })
+  }
+
+  private record(effect: MonitorEffect): void {
+    if (effect._tag === 'Send' || effect._tag === 'SendToMon') {
+      const raw = encodeMessage(effect.message, { tid: effect.tid })
+      const connection = effect._tag === 'Send' ? effect.connection : -1
+      this.sent.push({ connection, message: effect.message, raw })
     }
+    if (effect._tag === 'Admit') this.admitted.push(effect.identity)
+    if (effect._tag === 'CloseConnection') this.closed.push(effect)
+    if (effect._tag === 'WriteClusterLog') this.log.push(printLogEntry(effect.entry))
+    if (effect._tag === 'Log') this.log.push(printLogText(effect.text))
+    if (effect._tag === 'Log' && effect.level < 0) this.errors.push(printLogText(effect.text))
   }
 
   forgetSent(): void {

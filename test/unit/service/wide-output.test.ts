@@ -60,7 +60,7 @@ describe('as in Ceph,', () => {
   })
 
   it('the list of config-key ends with one line break in every format', () => {
-    const monitor = new SmallMonitor(FSID)
+    const monitor = new SmallMonitor('kv', FSID)
     for (const format of ['plain', 'json', 'json-pretty', 'xml', 'xml-pretty', 'html-pretty'])
       assert.match(monitor.command({ prefix: 'config-key ls', format }).data.toString(), /[^\n]\n$/, format)
   })
@@ -73,7 +73,7 @@ describe('as in Ceph,', () => {
   })
 
   it('`config set` refuses an empty address', () => {
-    const monitor = new SmallMonitor(FSID)
+    const monitor = new SmallMonitor('config', FSID)
     const set = (name: string, value: string): number =>
       monitor.command({ prefix: 'config set', who: 'osd', name, value }).code
     assert.deepEqual(
@@ -95,7 +95,7 @@ describe('as in Ceph,', () => {
     ['rbd_discard_granularity_bytes', '8K', undefined, '8K'],
   ] as const)
     it(`${name} = '${value}' is ${expected === undefined ? 'refused' : `'${expected}'`}, and '${forced}' by force`, () => {
-      const monitor = new SmallMonitor(FSID)
+      const monitor = new SmallMonitor('config', FSID)
       const stored = (force: boolean): string | undefined =>
         monitor.command({ prefix: 'config set', who: 'client', name, value, force }).code === 0
           ? monitor.command({ prefix: 'config get', who: 'client.a', key: name }).data.toString().trimEnd()

@@ -2,9 +2,9 @@
 import { expectDefined } from '../../../src/base/assert.ts'
 import { encodeMessage } from '../../../src/message/message.ts'
 import type { Stamp } from '../../../src/monitor/event.ts'
-import { Jobs } from '../../../src/monitor/jobs.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
 import type { UnstampedEvent } from '../../../src/node/event-queue.ts'
+import { runUntilIdle } from '../simulated/run-until-idle.ts'
 import { SimulatedQuorum } from '../simulated/simulated-quorum.ts'
 import { messageOf, outcomeIn } from './message.ts'
 import { type Fields, OPTIONS } from './workload.ts'
@@ -32,7 +32,6 @@ export const execute = (
   onStep?: (before: MonitorState, after: MonitorState) => void,
 ): readonly [SingleMonitor, readonly string[]] => {
   const { stamp, connection } = monitor
-  let { state } = monitor
   const outcomes: (string | undefined)[] = []
   const events = commands.map(messageOf).map((message, i): UnstampedEvent => ({
     _tag: 'MessageReceived',
@@ -40,19 +39,18 @@ export const execute = (
     message,
     raw: encodeMessage(message, { tid: BigInt(i + 1) }),
   }))
-  for (const event of events) {
-    const [next, effects] = new Jobs().runToCompletion(state, { ...event, ...stamp })
-    onStep?.(state, next)
-    state = next
-    for (const effect of effects)
-      if (effect._tag === 'Write') events.push({ _tag: 'WriteDone', write: effect.write })
-      else if (effect._tag === 'StartTimer' && effect.ms === 0)
-        events.push({ _tag: 'TimerFired', timer: effect.timer })
-      else if (effect._tag === 'Send') {
-        const i = Number(effect.tid) - 1
-        outcomes[i] = outcomeIn(expectDefined(commands[i], 'a command'), effect.message)
-      }
-  }
+  const state = runUntilIdle(monitor.state, events, {
+    nextStamp: () => stamp,
+    fires: ({ ms }) => ms === 0,
+    onStep: (before, after, effects) => {
+      onStep?.(before, after)
+      for (const effect of effects)
+        if (effect._tag === 'Send') {
+          const i = Number(effect.tid) - 1
+          outcomes[i] = outcomeIn(expectDefined(commands[i], 'a command'), effect.message)
+        }
+    },
+  })
   return [
     { ...monitor, state },
     commands.map(({ prefix }, i) => expectDefined(outcomes[i], `a reply to ${prefix}`)),

@@ -1,6 +1,6 @@
 /**
- * Drives a service through its record of functions, without a monitor. The context is built directly, and there is one
- * proposal at a time, which is committed at once.
+ * Drives services through their records of functions, without a monitor. The context is built directly, and there is one
+ * proposal at a time, which is committed at once. Tests that need sessions, jobs or Paxos use ../simulated/ instead.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
@@ -9,23 +9,26 @@ import { type EntityAddr, entityAddr } from '../../../src/codec/type/entity-addr
 import { Options } from '../../../src/config/options.ts'
 import { EMPTY_MON_MAP } from '../../../src/map/mon-map/mon-map.ts'
 import type { Message } from '../../../src/message/message.ts'
-import type {
-  Command,
-  CommandReply,
-  PaxosService,
-  Request,
-  ServiceEffect,
-  ServiceName,
-  ServicePendings,
-  ServiceStates,
-  Session,
-  Context,
+import {
+  type CommandReply,
+  type Context,
+  type PaxosService,
+  type Request,
+  SERVICE_ORDER,
+  type ServiceEffect,
+  type ServiceName,
+  type ServicePendings,
+  type ServiceStates,
+  type Session,
+  type SubscriptionReply,
+  type UpdateResult,
 } from '../../../src/service/contract.ts'
+import { SERVICES } from '../../../src/service/registry.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
 import { transactionOf, type Op } from '../../../src/store/transaction.ts'
 import { NO_CHANGES, withChanges } from '../../../src/store/changes.ts'
 import { StoreView } from '../../../src/store/view.ts'
-import { commandOf } from './command-of.ts'
+import { type CommandJson, commandOf } from './command-of.ts'
 import { pendingOps, replyOf } from './completed.ts'
 import { identified } from '../../../src/service/sender.ts'
 import { ENTITY_TYPE, type EntityTypeName } from '../../../src/codec/type/entity-name.ts'
@@ -106,22 +109,32 @@ export const testContext = (states: Partial<ServiceStates>, changes: Partial<Con
   ...changes,
 })
 
-/** One service of a monitor that is alone in its quorum. */
+/** One service of a monitor that is alone in its quorum, and the other services that are committed with it. */
 export class Harness<N extends ServiceName> {
   /** The lines that updates have logged before their commits. */
   readonly clusterLog: string[] = []
+  /** The service that receives messages, ticks and subscriptions. A command goes to the service that defines it. */
   readonly service: PaxosService<N>
   context: Context
-  /** Pending values of services that this one changes too. They are not committed. */
+  /** The sender of requests, unless a call names another. */
+  session = testSession()
+  /** Pending values of further services that updates change too. They are not committed. */
   otherPendings: Partial<ServicePendings> = {}
-  /** The pending values that the last update has changed, of any service. */
+  /** Whether the leader's in-memory state, such as the times of beacons, is carried from one pending value to the next. */
+  keepsLeaderState = false
+  /** The pending values that the last prepared update has changed, of any service. */
   changed: Partial<ServicePendings> = {}
   /** Operations of the last proposal. */
   ops: readonly Op[] = []
+  private readonly committedNames: readonly ServiceName[]
+  private lastPendings: Partial<ServicePendings> = {}
 
-  constructor(service: PaxosService<N>, context: Context) {
+  constructor(service: PaxosService<N>, context: Context, alsoCommitted: readonly ServiceName[] = []) {
     this.service = service
     this.context = context
+    this.committedNames = SERVICE_ORDER.filter(
+      (name) => name === service.name || alsoCommitted.includes(name),
+    )
   }
 
   /** A harness whose service has created and committed its first version. */
@@ -130,14 +143,24 @@ export class Harness<N extends ServiceName> {
     changes: Partial<Context> = {},
     others: Partial<ServiceStates> = {},
   ): Harness<N> {
-    const states = { ...others, [service.name]: service.initial } as Partial<ServiceStates>
-    const harness = new Harness(service, testContext(states, changes))
-    harness.propose(service.createInitial(harness.context))
+    const harness = new Harness(service, testContext(others, changes))
+    harness.createInitial()
     return harness
   }
 
   get state(): ServiceStates[N] {
     return this.context.committed[this.service.name]
+  }
+
+  /** The pending value with which the service's next update begins. */
+  get pending(): ServicePendings[N] {
+    return this.pendingOf(this.service.name)
+  }
+
+  /** Creates and commits the first version of each committed service. */
+  createInitial(): void {
+    for (const name of this.committedNames) this.setState(name, serviceOf(name).initial)
+    this.proposeAll(this.pendingsFrom((name) => serviceOf(name).createInitial(this.context)))
   }
 
   /** Lets time pass. */
@@ -147,82 +170,125 @@ export class Harness<N extends ServiceName> {
 
   /** Proposes and commits a pending value. */
   propose(pending: ServicePendings[N]): void {
-    this.commit(pendingOps(this.service, this.context, pending))
+    this.proposeAll({ [this.service.name]: pending })
   }
 
   /** Commits operations as if the leader had proposed them. */
   commit(ops: readonly Op[]): void {
     this.ops = ops
-    const stored = { ...this.context, store: this.context.store.apply(transactionOf(ops)) }
-    const state = this.service.updateFromPaxos(stored, this.state, withChanges(NO_CHANGES, ops))
-    this.context = { ...stored, committed: { ...stored.committed, [this.service.name]: state } }
+    this.context = { ...this.context, store: this.context.store.apply(transactionOf(ops)) }
+    const changes = withChanges(NO_CHANGES, ops)
+    for (const name of this.committedNames)
+      this.setState(
+        name,
+        serviceOf(name).updateFromPaxos(this.context, this.context.committed[name], changes),
+      )
   }
 
   /** Runs a command given as the JSON that clients send, commits its changes, and returns the reply. */
-  command(fields: Readonly<Record<string, unknown>>, input = ''): CommandReply {
-    const found = commandOf(fields, Buffer.from(input, 'latin1'), this.context.release)
-    if (E.isLeft(found)) return found.left
+  command(fields: CommandJson, input: Buffer | string = '', session = this.session): CommandReply {
+    for (const effect of this.commandEffects(fields, input, session))
+      if (effect._tag === 'CommandReply') return effect.reply
+    assert.fail(`${String(fields['prefix'])} got no reply`)
+  }
+
+  /** Like `command`, but returns all effects, in order. */
+  commandEffects(
+    fields: CommandJson,
+    input: Buffer | string = '',
+    session = this.session,
+  ): readonly ServiceEffect[] {
+    const { fsid, release } = this.context
+    const data = typeof input === 'string' ? Buffer.from(input, 'latin1') : input
+    const message: Message = { _tag: 'MMonCommand', version: 0n, fsid, cmd: [JSON.stringify(fields)], data }
+    const found = commandOf(fields, data, release)
+    const request: Request = {
+      session,
+      message,
+      tid: 1n,
+      command: E.isRight(found) ? found.right.command : undefined,
+    }
+    if (E.isLeft(found)) return [{ _tag: 'CommandReply', request, reply: found.left }]
     const { known: handler, command } = found.right
-    const request = this.request(undefined, command)
-    const reply = handler.query?.(this.context, request, command)
-    if (reply !== undefined) return replyOf(this.context, reply)
-    assert.ok(handler.update !== undefined, `${command.prefix} neither answers nor changes anything`)
-    return replyIn(this.update((context, pendings) => handler.update?.(context, pendings, request, command)))
+    const output = handler.query?.(this.context, request, command)
+    if (output !== undefined) return [{ _tag: 'CommandReply', request, reply: replyOf(this.context, output) }]
+    return this.update((pendings) => handler.update?.(this.context, pendings, request, command))
   }
 
   /** Handles a message; the effects of replying to it, in order. */
-  message(message: Message, session = testSession()): readonly ServiceEffect[] {
-    const request = this.request(message, undefined, session)
+  message(message: Message, session = this.session): readonly ServiceEffect[] {
+    const request: Request = { session, message, tid: 1n, command: undefined }
     const reply = this.service.preprocessQuery(this.context, request)
     if (reply._tag === 'Replied') return reply.effects
-    return this.update((context, pendings) => this.service.prepareUpdate(context, pendings, request))
+    return this.update((pendings) => this.service.prepareUpdate(this.context, pendings, request))
   }
 
   /** Runs the service's tick; returns its effects. */
   tick(): readonly ServiceEffect[] {
-    return this.update((context, pendings) => this.service.tick?.(context, pendings))
+    return this.update((pendings) => this.service.tick?.(this.context, pendings))
   }
 
   /** Tells the service that this monitor leads; returns its effects. */
   lead(): readonly ServiceEffect[] {
-    return this.update((context, pendings) => this.service.onActive?.(context, pendings))
+    return this.update((pendings) => this.service.onActive?.(this.context, pendings))
   }
 
-  private update(
-    prepare: (
-      context: Context,
-      pendings: ServicePendings,
-    ) => ReturnType<PaxosService<N>['prepareUpdate']> | undefined,
-  ): readonly ServiceEffect[] {
-    const { name } = this.service
-    const pending = this.service.createPending(this.context)
-    const pendings = { ...this.otherPendings, [name]: pending } as unknown as ServicePendings
-    const result = prepare(this.context, pendings)
-    assert.ok(result)
+  /** What the service sends to a subscriber of `what` that requests the versions from `start` on. */
+  subscribe(what: string, start = 0n, session = this.session): SubscriptionReply | undefined {
+    return this.service.subscribe?.(this.context, session, { what, start, onetime: false })
+  }
+
+  private update(prepare: (pendings: ServicePendings) => UpdateResult | undefined): readonly ServiceEffect[] {
+    // The pending values of services that the test leaves out are never read.
+    const pendings = {
+      ...this.otherPendings,
+      ...this.pendingsFrom((name) => this.pendingOf(name)),
+    } as ServicePendings
+    const result = prepare(pendings)
+    if (result === undefined) return []
     assert.ok(result._tag !== 'NeedsJob', 'an update that takes several steps needs a whole monitor')
     for (const effect of result.effects ?? [])
       if (effect._tag === 'ClusterLog') this.clusterLog.push(effect.text)
+    if (result._tag === 'Replied') {
+      this.lastPendings = { ...this.lastPendings, ...result.pendings }
+      return result.effects
+    }
     if (result._tag === 'RetryAfterCommit') {
-      this.propose(result.pendings?.[name] ?? pending)
+      this.proposeAll(result.pendings ?? pendings)
       return this.update(prepare)
     }
-    if (result._tag === 'Replied') return result.effects
     this.changed = result.pendings
-    this.propose(result.pendings[name] ?? pendings[name])
+    this.proposeAll(result.pendings)
     return [...result.effects, ...result.afterCommit]
   }
 
-  private request(
-    message: Message | undefined,
-    command: Command | undefined,
-    session = testSession(),
-  ): Request {
-    const ping: Message = { _tag: 'MPing' } as Message
-    return { session, message: message ?? ping, tid: 1n, command }
+  private proposeAll(pendings: Partial<ServicePendings>): void {
+    this.lastPendings = { ...this.lastPendings, ...pendings }
+    this.commit(
+      this.committedNames.flatMap((name) => {
+        const pending = pendings[name]
+        return pending === undefined ? [] : pendingOps(serviceOf(name), this.context, pending)
+      }),
+    )
+  }
+
+  private pendingOf<M extends ServiceName>(name: M): ServicePendings[M] {
+    return SERVICES[name].createPending(
+      this.context,
+      this.keepsLeaderState ? this.lastPendings[name] : undefined,
+    )
+  }
+
+  private pendingsFrom(
+    create: (name: ServiceName) => ServicePendings[ServiceName],
+  ): Partial<ServicePendings> {
+    return Object.fromEntries(this.committedNames.map((name) => [name, create(name)]))
+  }
+
+  private setState(name: ServiceName, state: ServiceStates[ServiceName]): void {
+    this.context = { ...this.context, committed: { ...this.context.committed, [name]: state } }
   }
 }
 
-const replyIn = (effects: readonly ServiceEffect[]): CommandReply => {
-  for (const effect of effects) if (effect._tag === 'CommandReply') return effect.reply
-  assert.fail('the command was not answered')
-}
+/** The service of that name, typed so that it accepts its own state and pending value. */
+const serviceOf = <N extends ServiceName>(name: N): PaxosService<N> => SERVICES[name]

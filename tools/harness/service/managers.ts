@@ -1,14 +1,12 @@
 /** The leader's mgr service with managers that send beacons; what it proposes is committed at once. */
-import assert from 'node:assert/strict'
 import { entityAddr } from '../../../src/codec/type/entity-addr.ts'
 import { emptyIncremental } from '../../../src/map/osd-map/incremental.ts'
 import type { MgrMap } from '../../../src/map/mgr-map/mgr-map.ts'
 import type { MMgrBeacon } from '../../../src/message/mgr-beacon.ts'
-import type { ServiceEffect, ServicePendings, UpdateResult } from '../../../src/service/contract.ts'
+import type { ServiceEffect } from '../../../src/service/contract.ts'
 import { mgrService } from '../../../src/service/mgr/service.ts'
-import type { MgrPending } from '../../../src/service/mgr/state.ts'
 import type { OsdmapPending } from '../../../src/service/osdmap/state.ts'
-import { goodCommand } from './command-of.ts'
+import type { CommandJson } from './command-of.ts'
 import { FSID, Harness, testOptions, testSession, loggedIn } from './context.ts'
 
 export const beaconOf = (name: string, gid: bigint, changes: Partial<MMgrBeacon> = {}): MMgrBeacon => ({
@@ -37,54 +35,39 @@ export const startedOf = (name: string, gid: bigint, changes: Partial<MMgrBeacon
     ...changes,
   })
 
+/** Each request returns the texts of its effects: lines of the cluster log, replies and refusals. */
 export class ManagedCluster {
   readonly harness: Harness<'mgr'>
-  /** Of the last proposal. */
-  osdmap: OsdmapPending | undefined
-  private pending: MgrPending
 
   constructor(options: Readonly<Record<string, string>> = {}) {
+    // The mgr service reads only these fields of the osdmap service's state and pending value.
     const osdmap = { map: { osds: [] } } as never
+    const pending = { inc: emptyIncremental(FSID, 7, { sec: 0, nsec: 0 }) } as OsdmapPending
     this.harness = Harness.created(mgrService, { options: testOptions(options) }, { osdmap })
-    this.pending = mgrService.createPending(this.harness.context)
+    this.harness.otherPendings = { osdmap: pending }
+    this.harness.keepsLeaderState = true
   }
 
   get map(): MgrMap {
     return this.harness.state.map
   }
 
-  /** Texts for the cluster log and of refusals. */
-  private apply(result: UpdateResult | undefined): readonly string[] {
-    assert.ok(result?._tag === 'Prepared' || result?._tag === 'Replied')
-    this.pending = result.pendings?.mgr ?? this.pending
-    this.osdmap = result.pendings?.osdmap
-    if (result._tag === 'Prepared') {
-      this.harness.propose(this.pending)
-      this.pending = mgrService.createPending(this.harness.context, this.pending)
-    }
-    return [...result.effects, ...(result._tag === 'Prepared' ? result.afterCommit : [])].flatMap(textOf)
-  }
-
-  private get pendings(): ServicePendings {
-    const osdmap = { inc: emptyIncremental(FSID, 7, { sec: 0, nsec: 0 }) }
-    return { mgr: this.pending, osdmap } as unknown as ServicePendings
+  /** The change of the osdmap in the last proposal. */
+  get osdmap(): OsdmapPending | undefined {
+    return this.harness.changed.osdmap
   }
 
   beacon(message: MMgrBeacon, sender = message.name): readonly string[] {
-    const session = testSession(loggedIn('mgr', sender))
-    const request = { session, message, tid: 1n, command: undefined }
-    return this.apply(mgrService.prepareUpdate(this.harness.context, this.pendings, request))
+    return this.harness.message(message, testSession(loggedIn('mgr', sender))).flatMap(textOf)
   }
 
   /** Commits another map. */
   change(map: MgrMap): void {
-    this.pending = { ...this.pending, map: { ...map, epoch: map.epoch + 1 } }
-    this.harness.propose(this.pending)
-    this.pending = mgrService.createPending(this.harness.context, this.pending)
+    this.harness.propose({ ...this.harness.pending, map: { ...map, epoch: map.epoch + 1 } })
   }
 
   tick(): readonly string[] {
-    return this.apply(mgrService.tick?.(this.harness.context, this.pendings))
+    return this.harness.tick().flatMap(textOf)
   }
 
   /** `seconds` pass in steps of mon_tick_interval; `beacons` arrive in each step. */
@@ -98,10 +81,8 @@ export class ManagedCluster {
     return texts
   }
 
-  command(fields: Readonly<Record<string, unknown>>): string {
-    const { known, command } = goodCommand(fields, this.harness.context.release)
-    const request = { session: testSession(), message: beaconOf('', 0n), tid: 1n, command }
-    return this.apply(known.update?.(this.harness.context, this.pendings, request, command)).join()
+  command(fields: CommandJson): string {
+    return this.harness.commandEffects(fields).flatMap(textOf).join()
   }
 }
 

@@ -8,29 +8,29 @@ const VALUE_BYTES = 60_000
 const COUNT = Math.ceil(REPLY_BYTES_MAX / VALUE_BYTES)
 
 describe('keys and values that are too large for one reply', () => {
-  const context = new SmallMonitor(FSID)
+  const monitor = new SmallMonitor('kv', FSID)
   before(() => {
     for (let n = 0; n < COUNT; n++)
-      context.command({ prefix: 'config-key set', key: `text/${n}` }, Buffer.alloc(VALUE_BYTES, 'x'))
+      monitor.command({ prefix: 'config-key set', key: `text/${n}` }, Buffer.alloc(VALUE_BYTES, 'x'))
     for (let n = 0; n < COUNT; n++)
-      context.command({ prefix: 'config-key set', key: `binary/${n}` }, Buffer.alloc(VALUE_BYTES))
+      monitor.command({ prefix: 'config-key set', key: `binary/${n}` }, Buffer.alloc(VALUE_BYTES))
   })
 
   it('make `config-key dump` fail unless a longer prefix is given', () => {
-    const all = context.command({ prefix: 'config-key dump' })
+    const all = monitor.command({ prefix: 'config-key dump' })
     assert.equal(all.code, -ERRNO.E2BIG)
     assert.match(all.text, /name a longer prefix/)
-    assert.equal(context.command({ prefix: 'config-key dump', key: 'text/1' }).code, 0)
+    assert.equal(monitor.command({ prefix: 'config-key dump', key: 'text/1' }).code, 0)
   })
 
   it('are measured by their stored size, not by their printed size', () => {
-    assert.equal(context.command({ prefix: 'config-key dump', key: 'binary/' }).code, -ERRNO.E2BIG)
-    const binary = context.command({ prefix: 'config-key dump', key: 'binary/0' })
+    assert.equal(monitor.command({ prefix: 'config-key dump', key: 'binary/' }).code, -ERRNO.E2BIG)
+    const binary = monitor.command({ prefix: 'config-key dump', key: 'binary/0' })
     assert.match(binary.data.toString(), /"binary\/0": "<<< binary blob of length 60000 >>>"/)
   })
 
   it('are left out of a subscription, which reports the omission', () => {
-    const reply = context.subscribe('kv', { what: 'kv:', start: 0n, onetime: false })
+    const reply = monitor.subscribe('kv:', 0n)
     const [message] = reply?.messages ?? []
     assert.ok(message?._tag === 'MKVData' && message.data.size === 0)
     assert.match(reply?.omission ?? '', /left out/)

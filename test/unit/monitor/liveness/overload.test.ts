@@ -14,7 +14,8 @@ import type { Peer } from '../../../../src/net/contract.ts'
 import { osdPeer } from '../../../../tools/harness/simulated/large-cluster.ts'
 import { adminPeer } from '../../../../tools/harness/simulated/simulated-peer.ts'
 import { stampAt } from '../../../../tools/harness/simulated/stamp.ts'
-import { LoneMonitor, type UnstampedEvent } from '../../fuzz/lone-monitor.ts'
+import type { UnstampedEvent } from '../../../../src/node/event-queue.ts'
+import { LoneMonitor } from '../../fuzz/lone-monitor.ts'
 
 const ENTROPY = Buffer.alloc(32, 9)
 const ADMIN = { type: ENTITY_TYPE.client, id: 'admin' }

@@ -4,69 +4,69 @@ import { SmallMonitor } from '../small-monitor.ts'
 
 const FSID = '01234567-89ab-cdef-0123-456789abcdef'
 
-const set = (context: SmallMonitor, who: string, name: string, value: string): void =>
-  void context.command({ prefix: 'config set', who, name, value })
+const set = (monitor: SmallMonitor<'config'>, who: string, name: string, value: string): void =>
+  void monitor.command({ prefix: 'config set', who, name, value })
 
-const put = (context: SmallMonitor, key: string, val: string): void =>
-  void context.command({ prefix: 'config-key set', key, val })
+const put = (monitor: SmallMonitor<'config'>, key: string, val: string): void =>
+  void monitor.command({ prefix: 'config-key set', key, val })
 
-const dump = (context: SmallMonitor): readonly string[] => {
-  const { data } = context.command({ prefix: 'config-key dump', key: 'config/', format: 'json' })
+const dump = (monitor: SmallMonitor<'config'>): readonly string[] => {
+  const { data } = monitor.command({ prefix: 'config-key dump', key: 'config/', format: 'json' })
   return Object.entries(JSON.parse(data.toString()) as Record<string, string>).map((entry) => entry.join('='))
 }
 
-const subscribed = (context: SmallMonitor, start: bigint): unknown => {
-  const reply = context.subscribe('config', { what: 'config', start, onetime: false })
+const subscribed = (monitor: SmallMonitor<'config'>, start: bigint): unknown => {
+  const reply = monitor.subscribe('config', start)
   if (reply === undefined) return undefined
   return [reply.next, ...reply.messages.map((m) => (m._tag === 'MConfig' ? Object.fromEntries(m.config) : m))]
 }
 
 describe('config subscriptions', () => {
   it('get a reply even when no option is set', () => {
-    assert.deepEqual(subscribed(new SmallMonitor(FSID), 0n), [2n, {}])
+    assert.deepEqual(subscribed(new SmallMonitor('config', FSID), 0n), [2n, {}])
   })
 
   it('get a message for a new version only when it changes their options', () => {
-    const context = new SmallMonitor(FSID)
-    set(context, 'client', 'rbd_cache', 'false')
-    assert.deepEqual(subscribed(context, 2n), [3n, { rbd_cache: 'false' }])
-    set(context, 'osd', 'osd_max_backfills', '3')
-    assert.deepEqual(subscribed(context, 3n), [4n])
-    assert.deepEqual(subscribed(context, 0n), [4n, { rbd_cache: 'false' }])
-    assert.equal(subscribed(context, 4n), undefined)
+    const monitor = new SmallMonitor('config', FSID)
+    set(monitor, 'client', 'rbd_cache', 'false')
+    assert.deepEqual(subscribed(monitor, 2n), [3n, { rbd_cache: 'false' }])
+    set(monitor, 'osd', 'osd_max_backfills', '3')
+    assert.deepEqual(subscribed(monitor, 3n), [4n])
+    assert.deepEqual(subscribed(monitor, 0n), [4n, { rbd_cache: 'false' }])
+    assert.equal(subscribed(monitor, 4n), undefined)
   })
 
   it('that missed versions get all their options again', () => {
-    const context = new SmallMonitor(FSID)
-    set(context, 'client', 'rbd_cache', 'false')
-    set(context, 'osd', 'osd_max_backfills', '3')
-    assert.deepEqual(subscribed(context, 2n), [4n, { rbd_cache: 'false' }])
+    const monitor = new SmallMonitor('config', FSID)
+    set(monitor, 'client', 'rbd_cache', 'false')
+    set(monitor, 'osd', 'osd_max_backfills', '3')
+    assert.deepEqual(subscribed(monitor, 2n), [4n, { rbd_cache: 'false' }])
   })
 })
 
 describe('options written as config-key entries', () => {
   it('take effect at once, without a new version of the configuration', () => {
-    const context = new SmallMonitor(FSID)
-    put(context, 'config/client/rbd_cache', 'false')
-    assert.deepEqual(subscribed(context, 0n), [2n, { rbd_cache: 'false' }])
-    assert.equal(subscribed(context, 2n), undefined)
-    context.command({ prefix: 'config-key rm', key: 'config/client/rbd_cache' })
-    assert.deepEqual(subscribed(context, 0n), [2n, {}])
+    const monitor = new SmallMonitor('config', FSID)
+    put(monitor, 'config/client/rbd_cache', 'false')
+    assert.deepEqual(subscribed(monitor, 0n), [2n, { rbd_cache: 'false' }])
+    assert.equal(subscribed(monitor, 2n), undefined)
+    monitor.command({ prefix: 'config-key rm', key: 'config/client/rbd_cache' })
+    assert.deepEqual(subscribed(monitor, 0n), [2n, {}])
   })
 
   it('reach subscribers with the next version, even when it changes the options of other daemons', () => {
-    const context = new SmallMonitor(FSID)
-    put(context, 'config/client/rbd_cache', 'false')
-    set(context, 'osd', 'osd_max_backfills', '3')
-    assert.deepEqual(subscribed(context, 2n), [3n, { rbd_cache: 'false' }])
+    const monitor = new SmallMonitor('config', FSID)
+    put(monitor, 'config/client/rbd_cache', 'false')
+    set(monitor, 'osd', 'osd_max_backfills', '3')
+    assert.deepEqual(subscribed(monitor, 2n), [3n, { rbd_cache: 'false' }])
   })
 })
 
 describe('MGetConfig', () => {
   it('returns the options for the entity, host and device class that it names', () => {
-    const context = new SmallMonitor(FSID)
-    set(context, 'osd/class:ssd', 'osd_max_backfills', '9')
-    const effects = context.message('config', {
+    const monitor = new SmallMonitor('config', FSID)
+    set(monitor, 'osd/class:ssd', 'osd_max_backfills', '9')
+    const effects = monitor.message({
       _tag: 'MGetConfig',
       name: { type: 4, id: '3' },
       host: 'nowhere',
@@ -81,7 +81,7 @@ describe('MGetConfig', () => {
 
 describe('config set', () => {
   it('waits for the commit of another change, so that each has its own version', () => {
-    const context = new SmallMonitor(FSID)
+    const monitor = new SmallMonitor('config', FSID)
     const pendings = {
       config: { changes: new Map([['osd/x', '1']]), description: '' },
       kv: { changes: new Map() },
@@ -92,35 +92,35 @@ describe('config set', () => {
       name: 'osd_max_backfills',
       value: '3',
     })
-    assert.deepEqual(known.update?.(context.context, pendings as never, {} as never, command), {
+    assert.deepEqual(known.update?.(monitor.context, pendings as never, {} as never, command), {
       _tag: 'RetryAfterCommit',
     })
   })
 
   it('with the current value creates no new version', () => {
-    const context = new SmallMonitor(FSID)
-    set(context, 'osd', 'osd_max_backfills', '3')
-    set(context, 'osd', 'osd_max_backfills', '3')
-    assert.equal(context.store.u64('config', 'last_committed'), 2n)
+    const monitor = new SmallMonitor('config', FSID)
+    set(monitor, 'osd', 'osd_max_backfills', '3')
+    set(monitor, 'osd', 'osd_max_backfills', '3')
+    assert.equal(monitor.context.store.u64('config', 'last_committed'), 2n)
   })
 })
 
 describe('the tick of config', () => {
   it('removes or repairs keys with an unknown section, no section, or an old option name', () => {
-    const context = new SmallMonitor(FSID)
-    put(context, 'config/bogus/rbd_cache', 'true')
-    put(context, 'config/osd_max_backfills', '4')
-    put(context, 'config/global/fsid', FSID)
-    put(context, 'config/mgr/mon_mgr_blacklist_interval', '5')
+    const monitor = new SmallMonitor('config', FSID)
+    put(monitor, 'config/bogus/rbd_cache', 'true')
+    put(monitor, 'config/osd_max_backfills', '4')
+    put(monitor, 'config/global/fsid', FSID)
+    put(monitor, 'config/mgr/mon_mgr_blacklist_interval', '5')
     // The database is read when it changes.
-    set(context, 'osd', 'osd_recovery_max_active', '2')
-    context.tick('config')
-    assert.deepEqual(dump(context), [
+    set(monitor, 'osd', 'osd_recovery_max_active', '2')
+    monitor.tick()
+    assert.deepEqual(dump(monitor), [
       'config/global/osd_max_backfills=4',
       'config/mgr/mon_mgr_blocklist_interval=5',
       'config/osd/osd_recovery_max_active=2',
     ])
-    assert.deepEqual(context.tick('config'), [])
-    assert.equal(context.store.u64('config', 'last_committed'), 3n)
+    assert.deepEqual(monitor.tick(), [])
+    assert.equal(monitor.context.store.u64('config', 'last_committed'), 3n)
   })
 })

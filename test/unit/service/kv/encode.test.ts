@@ -7,7 +7,7 @@ const FSID = '01234567-89ab-cdef-0123-456789abcdef'
 
 describe('a version of kv', () => {
   it('is written as the version counter, the delta, and the changed keys in order', () => {
-    const { context } = new SmallMonitor(FSID)
+    const { context } = new SmallMonitor('kv', FSID)
     const ops = pendingOps(kvService, context, {
       changes: new Map([
         ['b', undefined],

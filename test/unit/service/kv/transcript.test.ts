@@ -4,11 +4,11 @@ import { replyText, comparable, transcript } from '../transcript.ts'
 
 describe('config-key commands get the same replies as from ceph-mon 16.2.15', () => {
   const { fsid, steps } = transcript('kv')
-  const context = new SmallMonitor(fsid)
+  const monitor = new SmallMonitor('kv', fsid)
   // XML is not offered.
   for (const step of steps.filter(({ cmd }) => cmd['format'] !== 'xml'))
     it(JSON.stringify(step.cmd), () => {
-      const reply = context.command(step.cmd, Buffer.from(step.input ?? ''))
+      const reply = monitor.command(step.cmd, Buffer.from(step.input ?? ''))
       assert.deepEqual(comparable(replyText(reply)), comparable(step))
     })
 })

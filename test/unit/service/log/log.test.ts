@@ -21,31 +21,34 @@ const entry = (seq: number, fields: Partial<LogEntry> = {}): LogEntry => ({
 
 const mlog = (...entries: readonly LogEntry[]): MLog => ({ _tag: 'MLog', version: 0n, fsid: FSID, entries })
 
-const linesOf = (context: SmallMonitor, args: Readonly<Record<string, unknown>> = {}): readonly string[] =>
-  context
+const linesOf = (
+  monitor: SmallMonitor<'logm'>,
+  args: Readonly<Record<string, unknown>> = {},
+): readonly string[] =>
+  monitor
     .command({ prefix: 'log last', level: 'debug', ...args })
     .data.toString()
     .split('\n')
     .slice(0, -1)
     .map((line) => line.replace(/^.* : /, ''))
 
-const repliesOf = (context: SmallMonitor, message: Message): readonly unknown[] =>
-  context.message('logm', message).map((effect) => (effect._tag === 'Reply' ? effect.message : effect._tag))
+const repliesOf = (monitor: SmallMonitor<'logm'>, message: Message): readonly unknown[] =>
+  monitor.message(message).map((effect) => (effect._tag === 'Reply' ? effect.message : effect._tag))
 
 describe('MLog', () => {
   it('is acknowledged with its last sequence number once it is committed', () => {
-    const context = new SmallMonitor(FSID)
-    assert.deepEqual(repliesOf(context, mlog(entry(1), entry(2))), [
+    const monitor = new SmallMonitor('logm', FSID)
+    assert.deepEqual(repliesOf(monitor, mlog(entry(1), entry(2))), [
       { _tag: 'MLogAck', fsid: FSID, last: 2n, channel: '' },
     ])
-    assert.deepEqual(linesOf(context), ['cluster [INF] line 1', 'cluster [INF] line 2'])
+    assert.deepEqual(linesOf(monitor), ['cluster [INF] line 1', 'cluster [INF] line 2'])
   })
 
   it('adds only lines that the log does not have yet', () => {
-    const context = new SmallMonitor(FSID)
-    context.message('logm', mlog(entry(1), entry(2)))
-    context.message('logm', mlog(entry(2), entry(3), entry(3)))
-    assert.deepEqual(linesOf(context), [
+    const monitor = new SmallMonitor('logm', FSID)
+    monitor.message(mlog(entry(1), entry(2)))
+    monitor.message(mlog(entry(2), entry(3), entry(3)))
+    assert.deepEqual(linesOf(monitor), [
       'cluster [INF] line 1',
       'cluster [INF] line 2',
       'cluster [INF] line 3',
@@ -53,61 +56,61 @@ describe('MLog', () => {
   })
 
   it('without new lines gets no reply', () => {
-    const context = new SmallMonitor(FSID)
-    context.message('logm', mlog(entry(1)))
-    assert.deepEqual(repliesOf(context, mlog(entry(1))), ['NoReply'])
-    assert.deepEqual(repliesOf(context, mlog()), ['NoReply'])
+    const monitor = new SmallMonitor('logm', FSID)
+    monitor.message(mlog(entry(1)))
+    assert.deepEqual(repliesOf(monitor, mlog(entry(1))), ['NoReply'])
+    assert.deepEqual(repliesOf(monitor, mlog()), ['NoReply'])
   })
 
   it('of another cluster changes nothing', () => {
-    const context = new SmallMonitor(FSID)
+    const monitor = new SmallMonitor('logm', FSID)
     assert.deepEqual(
-      repliesOf(context, { ...mlog(entry(1)), fsid: '00000000-0000-0000-0000-000000000000' }),
+      repliesOf(monitor, { ...mlog(entry(1)), fsid: '00000000-0000-0000-0000-000000000000' }),
       ['NoReply'],
     )
-    assert.deepEqual(linesOf(context), [])
+    assert.deepEqual(linesOf(monitor), [])
   })
 
   it('adds lines only in the name of its sender, unless a monitor sends it', () => {
-    const context = new SmallMonitor(FSID)
+    const monitor = new SmallMonitor('logm', FSID)
     const foreign = entry(1, { name: { type: 1, id: 'a' }, channel: 'audit' })
-    assert.deepEqual(repliesOf(context, mlog(foreign)), ['NoReply'])
-    context.message('logm', mlog(foreign, entry(2)))
-    assert.deepEqual(linesOf(context), ['cluster [INF] line 2'])
-    assert.deepEqual(linesOf(context, { channel: 'audit' }), [])
-    context.message('logm', mlog(foreign), { ...SESSION, ...loggedIn('mon', '') })
-    assert.deepEqual(linesOf(context, { channel: 'audit' }), ['audit [INF] line 1'])
+    assert.deepEqual(repliesOf(monitor, mlog(foreign)), ['NoReply'])
+    monitor.message(mlog(foreign, entry(2)))
+    assert.deepEqual(linesOf(monitor), ['cluster [INF] line 2'])
+    assert.deepEqual(linesOf(monitor, { channel: 'audit' }), [])
+    monitor.message(mlog(foreign), { ...SESSION, ...loggedIn('mon', '') })
+    assert.deepEqual(linesOf(monitor, { channel: 'audit' }), ['audit [INF] line 1'])
   })
 
   it('adds no lines with an unknown level', () => {
-    const context = new SmallMonitor(FSID)
-    context.message('logm', mlog(entry(1, { prio: 77 }), entry(2)))
-    assert.deepEqual(linesOf(context), ['cluster [INF] line 2'])
+    const monitor = new SmallMonitor('logm', FSID)
+    monitor.message(mlog(entry(1, { prio: 77 }), entry(2)))
+    assert.deepEqual(linesOf(monitor), ['cluster [INF] line 2'])
   })
 
   it('adds lines in the order of their timestamps', () => {
-    const context = new SmallMonitor(FSID)
-    context.message('logm', mlog(entry(9), entry(4)))
-    assert.deepEqual(linesOf(context), ['cluster [INF] line 4', 'cluster [INF] line 9'])
+    const monitor = new SmallMonitor('logm', FSID)
+    monitor.message(mlog(entry(9), entry(4)))
+    assert.deepEqual(linesOf(monitor), ['cluster [INF] line 4', 'cluster [INF] line 9'])
   })
 })
 
 describe('the summary of the log', () => {
   it('keeps mon_log_max_summary lines of each channel', () => {
-    const context = new SmallMonitor(FSID)
-    for (let seq = 1; seq <= 60; seq++) context.message('logm', mlog(entry(seq)))
-    context.message('logm', mlog(entry(61, { channel: 'audit' })))
-    const lines = linesOf(context, { num: 1000 })
+    const monitor = new SmallMonitor('logm', FSID)
+    for (let seq = 1; seq <= 60; seq++) monitor.message(mlog(entry(seq)))
+    monitor.message(mlog(entry(61, { channel: 'audit' })))
+    const lines = linesOf(monitor, { num: 1000 })
     assert.deepEqual([lines.length, lines[0]], [50, 'cluster [INF] line 11'])
-    assert.deepEqual(linesOf(context, { num: 1000, channel: 'audit' }), ['audit [INF] line 61'])
+    assert.deepEqual(linesOf(monitor, { num: 1000, channel: 'audit' }), ['audit [INF] line 61'])
   })
 
   it('gives the lines of all channels in the order of their commits', () => {
-    const context = new SmallMonitor(FSID)
-    context.message('logm', mlog(entry(1, { channel: 'audit' })))
-    context.message('logm', mlog(entry(2)))
-    context.message('logm', mlog(entry(3, { channel: 'audit' })))
-    assert.deepEqual(linesOf(context, { channel: '*', num: 3 }), [
+    const monitor = new SmallMonitor('logm', FSID)
+    monitor.message(mlog(entry(1, { channel: 'audit' })))
+    monitor.message(mlog(entry(2)))
+    monitor.message(mlog(entry(3, { channel: 'audit' })))
+    assert.deepEqual(linesOf(monitor, { channel: '*', num: 3 }), [
       ' [INF] mkfs 01234567-89ab-cdef-0123-456789abcdef',
       'audit [INF] line 1',
       'cluster [INF] line 2',
@@ -116,9 +119,9 @@ describe('the summary of the log', () => {
   })
 
   it('is stashed one version late', () => {
-    const context = new SmallMonitor(FSID)
-    context.message('logm', mlog(entry(1)))
-    const { store } = context
+    const monitor = new SmallMonitor('logm', FSID)
+    monitor.message(mlog(entry(1)))
+    const { store } = monitor.context
     assert.deepEqual(
       [...store.range('logm')].map(([key]) => key),
       ['1', '2', 'first_committed', 'full_0', 'full_1', 'full_latest', 'last_committed'],
@@ -130,20 +133,20 @@ describe('the summary of the log', () => {
 
 describe('the destinations of the cluster log', () => {
   it('get every committed line', () => {
-    const context = new SmallMonitor(FSID)
-    context.effects.length = 0
+    const monitor = new SmallMonitor('logm', FSID)
+    monitor.effects.length = 0
     const lines = [entry(1), entry(2, { prio: CLOG.warn, channel: 'audit' })]
-    context.message('logm', mlog(...lines))
+    monitor.message(mlog(...lines))
     assert.deepEqual(
-      context.effects,
+      monitor.effects,
       lines.map((line) => ({ _tag: 'WriteClusterLog', entry: line })),
     )
   })
 })
 
 describe('log- subscriptions', () => {
-  const subscribed = (context: SmallMonitor, what: string, start: bigint): unknown => {
-    const reply = context.subscribe('logm', { what, start, onetime: false })
+  const subscribed = (monitor: SmallMonitor<'logm'>, what: string, start: bigint): unknown => {
+    const reply = monitor.subscribe(what, start)
     return reply === undefined
       ? undefined
       : [
@@ -153,27 +156,26 @@ describe('log- subscriptions', () => {
   }
 
   it('start with the newest version, or with the version that they ask for', () => {
-    const context = new SmallMonitor(FSID)
-    context.message('logm', mlog(entry(1), entry(2, { prio: CLOG.warn })))
-    assert.deepEqual(subscribed(context, 'log-info', 0n), [3n, ['line 1', 'line 2']])
-    assert.equal(subscribed(context, 'log-info', 3n), undefined)
-    assert.deepEqual(subscribed(context, 'log-info', 1n), [3n, [`mkfs ${FSID}`, 'line 1', 'line 2']])
+    const monitor = new SmallMonitor('logm', FSID)
+    monitor.message(mlog(entry(1), entry(2, { prio: CLOG.warn })))
+    assert.deepEqual(subscribed(monitor, 'log-info', 0n), [3n, ['line 1', 'line 2']])
+    assert.equal(subscribed(monitor, 'log-info', 3n), undefined)
+    assert.deepEqual(subscribed(monitor, 'log-info', 1n), [3n, [`mkfs ${FSID}`, 'line 1', 'line 2']])
   })
 
   it('get the versions that they lack in several messages when the lines are long', () => {
     const isPartial = (lineBytes: number): boolean | undefined => {
-      const context = new SmallMonitor(FSID)
-      for (let seq = 1; seq <= 40; seq++)
-        context.message('logm', mlog(entry(seq, { msg: 'x'.repeat(lineBytes) })))
-      return context.subscribe('logm', { what: 'log-info', start: 1n, onetime: false })?.isPartial
+      const monitor = new SmallMonitor('logm', FSID)
+      for (let seq = 1; seq <= 40; seq++) monitor.message(mlog(entry(seq, { msg: 'x'.repeat(lineBytes) })))
+      return monitor.subscribe('log-info', 1n)?.isPartial
     }
     assert.deepEqual([1000, 1_000_000].map(isPartial), [false, true])
   })
 
   it('leave out lines below their level, and send no message when no lines remain', () => {
-    const context = new SmallMonitor(FSID)
-    context.message('logm', mlog(entry(1), entry(2, { prio: CLOG.warn })))
-    assert.deepEqual(subscribed(context, 'log-warn', 2n), [3n, ['line 2']])
-    assert.deepEqual(subscribed(context, 'log-error', 2n), [3n])
+    const monitor = new SmallMonitor('logm', FSID)
+    monitor.message(mlog(entry(1), entry(2, { prio: CLOG.warn })))
+    assert.deepEqual(subscribed(monitor, 'log-warn', 2n), [3n, ['line 2']])
+    assert.deepEqual(subscribed(monitor, 'log-error', 2n), [3n])
   })
 })

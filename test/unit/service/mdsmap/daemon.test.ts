@@ -61,7 +61,7 @@ describe('a metadata server', () => {
     assert.ok(reply?._tag === 'MMDSBeacon')
     assert.deepEqual([reply.seq, reply.state, reply.version], [1n, BOOT, BigInt(cluster.map.epoch)])
     assert.equal(a.state, STANDBY)
-    const own = mapIn(cluster.subscribe('mdsmap', a.session)?.messages[0])
+    const own = mapIn(cluster.subscribe('mdsmap', 0n, a.session)?.messages[0])
     assert.deepEqual([...own.mdsInfo.keys()], [a.gid])
     assert.match(cluster.ok({ prefix: 'mds metadata', who: 'a' }), /"hostname": "h1"/)
   })

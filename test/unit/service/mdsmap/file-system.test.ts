@@ -97,26 +97,26 @@ describe('file systems', () => {
     cluster.newFilesystem('a')
     cluster.newFilesystem('b')
     const session = sessionWith('allow r fsname=b')
-    assert.match(cluster.command({ prefix: 'fs ls' }, session).data.toString(), /^name: b,[^\n]*\n$/)
-    assert.equal(cluster.command({ prefix: 'fs get', fs_name: 'a' }, session).code, -2)
-    assert.equal(cluster.command({ prefix: 'fs dump', epoch: 3 }, session).data.includes("'a'"), false)
-    const [user] = cluster.subscribe('fsmap.user', session)?.messages ?? []
+    assert.match(cluster.command({ prefix: 'fs ls' }, '', session).data.toString(), /^name: b,[^\n]*\n$/)
+    assert.equal(cluster.command({ prefix: 'fs get', fs_name: 'a' }, '', session).code, -2)
+    assert.equal(cluster.command({ prefix: 'fs dump', epoch: 3 }, '', session).data.includes("'a'"), false)
+    const [user] = cluster.subscribe('fsmap.user', 0n, session)?.messages ?? []
     assert.ok(user?._tag === 'MFSMapUser')
     assert.deepEqual([user.legacyClientFscid, user.filesystems], [-1, [{ fscid: 2, name: 'b' }]])
-    assert.equal(cluster.subscribe('mdsmap.1', session), undefined)
-    assert.equal(cluster.subscribe('mdsmap', session), undefined)
-    assert.notEqual(cluster.subscribe('mdsmap.2', session), undefined)
+    assert.equal(cluster.subscribe('mdsmap.1', 0n, session), undefined)
+    assert.equal(cluster.subscribe('mdsmap', 0n, session), undefined)
+    assert.notEqual(cluster.subscribe('mdsmap.2', 0n, session), undefined)
   })
 
   it('are changed only by keys that may write them', () => {
     const cluster = new FsCluster()
     cluster.newFilesystem('a')
     const change = { prefix: 'fs set', fs_name: 'a', var: 'max_mds', val: '2' }
-    const reader = cluster.command(change, sessionWith('allow r fsname=a'))
+    const reader = cluster.command(change, '', sessionWith('allow r fsname=a'))
     assert.deepEqual([reader.code, reader.text], [-1, "Permission denied: 'a'"])
-    const other = cluster.command(change, sessionWith('allow rw fsname=b'))
+    const other = cluster.command(change, '', sessionWith('allow rw fsname=b'))
     assert.deepEqual([other.code, other.text], [-2, "Filesystem not found: 'a'"])
-    assert.equal(cluster.command(change, sessionWith('allow rw fsname=a')).code, 0)
+    assert.equal(cluster.command(change, '', sessionWith('allow rw fsname=a')).code, 0)
   })
 
   it('allow several ranks beside old snapshots only when an MDS asks for it, not an operator', () => {
@@ -126,7 +126,7 @@ describe('file systems', () => {
     assert.equal(cluster.command(change).code, -1)
     const { identity } = sessionWith('allow profile mds')
     const mds = testSession({ identity: { ...identity, entityName: { type: ENTITY_TYPE.mds, id: 'x' } } })
-    assert.equal(cluster.command(change, mds).text, 'enabled multimds with snapshot')
+    assert.equal(cluster.command(change, '', mds).text, 'enabled multimds with snapshot')
   })
 
   it('refuse a new incompatible feature while a daemon follows one of their ranks', () => {
@@ -152,8 +152,8 @@ describe('file systems', () => {
     cluster.newFilesystem('b')
     const next = cluster.subscribe('mdsmap.1')?.next ?? 0n
     cluster.ok({ prefix: 'fs set', fs_name: 'b', var: 'max_mds', val: '2' })
-    assert.equal(cluster.subscribe('mdsmap.1', testSession(), next), undefined)
+    assert.equal(cluster.subscribe('mdsmap.1', next), undefined)
     cluster.ok({ prefix: 'fs set', fs_name: 'a', var: 'max_mds', val: '2' })
-    assert.notEqual(cluster.subscribe('mdsmap.1', testSession(), next), undefined)
+    assert.notEqual(cluster.subscribe('mdsmap.1', next), undefined)
   })
 })

@@ -33,7 +33,7 @@ describe('commands about file systems', () => {
     const differences = lines.flatMap((line) => {
       const { command, ...expected } = JSON.parse(line) as Exchange
       // Only an MDS sends this argument.
-      const { code, text, data } = cluster.command(command, 'confirm' in command ? MDS : testSession())
+      const { code, text, data } = cluster.command(command, '', 'confirm' in command ? MDS : testSession())
       const actual = comparable({ code, text, data: data.toString() })
       return actual === comparable(expected)
         ? []

@@ -1,5 +1,6 @@
 /**
- * A real quorum that writes traces: three processes that use sockets and keep their stores on disk.
+ * A real quorum that writes traces: three processes that use sockets and keep their stores on disk. The cluster is made by
+ * src/launch/, because tools/harness/real/quorum-cluster.ts needs Ceph's programs and `make check` must run without them.
  *
  * The scenario: the monitors start and form a quorum; a client writes, also through a peon; the leader is killed; the others
  * elect a new leader, and the client writes again; the killed monitor restarts and joins; the client writes once more.
@@ -19,6 +20,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../src/base/assert.ts'
 import {
   createCluster,
+  creationOptions,
   portsOf,
   type LocalCluster,
   type LocalMonitor,
@@ -97,25 +99,15 @@ class Quorum {
     this.cluster = cluster
   }
 
-  async mkfs(): Promise<void> {
-    const { conf, monmap, keyring } = this.cluster
-    for (const { name } of this.cluster.monitors)
-      await run(monitorProgram(), [
-        ...['--mkfs', '-i', name, '-c', conf, '--monmap', monmap, '--keyring', keyring],
-      ])
-  }
-
   start(monitor: LocalMonitor): void {
-    const trace = [
+    const options = [
+      ...['-f', '-i', monitor.name, '-c', this.cluster.conf, ...creationOptions(this.cluster)],
       ...['--monclave-trace', traceOf(this.cluster, monitor)],
       ...['--paxos-max-join-drift', String(JOIN_DRIFT_MAX)],
       ...['--paxos-min', String(VERSIONS_MIN), '--paxos-trim-min', String(TRIM_MIN)],
       ...['--paxos-propose-interval', '0.1', '--mon-sync-max-payload-keys', '1'],
     ]
-    const child = spawn(monitorProgram(), ['-f', '-i', monitor.name, '-c', this.cluster.conf, ...trace], {
-      stdio: 'ignore',
-    })
-    this.children.set(monitor.name, child)
+    this.children.set(monitor.name, spawn(monitorProgram(), options, { stdio: 'ignore' }))
   }
 
   startAll(): void {
@@ -349,7 +341,6 @@ export const runRealQuorum = async (scenario: Scenario = 'whole'): Promise<E.Eit
   const { monitors } = cluster.right
   const quorum = new Quorum(cluster.right)
   try {
-    await quorum.mkfs()
     const result = await runScenario(quorum, monitors, scenario)
     if (E.isLeft(result)) return E.left(`${quorum.story.join('; ')}; then ${result.left} (${directory})`)
     await sleep(SETTLE_MS)

@@ -15,6 +15,7 @@ import type { RawMessage } from '../../src/message/raw.ts'
 import { ACK_DELAY_MS } from '../../src/net/limit.ts'
 import { listeningPeer, testPeer, until, type Mode, type TestPeer } from '../unit/net/loopback.ts'
 import { firstPort } from './ports.ts'
+import { makeQuorum } from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph, startRealMon, type RealMon } from './real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
@@ -48,7 +49,9 @@ describe('the messenger and real 16.2.15 programs', () => {
       console.log('      skipped: ceph-mon is not installed')
       this.skip()
     }
-    mon = startRealMon(PORT)
+    mon = startRealMon(makeQuorum(PORT, ['real'], [], [], 'both'))
+    // Returns once there is a quorum that serves clients.
+    mon.ok(['mon', 'stat'])
     const keyring = parseKeyring(mon.keyring)
     assert(E.isRight(keyring))
     keys = new Map([...keyring.right.values()].map(({ name, auth }) => [printEntityName(name), auth.key]))
@@ -179,7 +182,8 @@ describe('a real monitor that connects to the messenger', () => {
   }
 
   it('opens one lossless session, and resumes it after its socket breaks', async () => {
-    const other = PORT + 4
+    // The messenger listens at the address of mon.b, which is not started.
+    const other = PORT + 3
     const own = await listeningPeer({
       type: 'mon',
       num: 1n,
@@ -191,7 +195,7 @@ describe('a real monitor that connects to the messenger', () => {
       },
     })
     const methods = ['cluster', 'service', 'client'].map((kind) => `auth ${kind} required = none`)
-    mon = startRealMon(PORT + 2, { settings: methods, other })
+    mon = startRealMon(makeQuorum(PORT + 2, ['real', 'real'], methods))
     await until(() => own.messages().length > 0, 'a probe', 20_000)
     const { connection, peer } = expectDefined(own.of('ConnectionReady')[0], 'ready')
     assert.deepEqual([peer.type, peer.num, peer.lossy, peer.incoming], [ENTITY_TYPE.mon, 0n, false, true])

@@ -1,6 +1,7 @@
 /**
  * A quorum on loopback for tests: each monitor is ours or Debian's own, started and stopped as scripts do it, with
- * v2-only addresses unless a test asks for others. All files are in one temporary directory.
+ * v2-only addresses unless a test asks for others. All files are in one temporary directory. Unlike src/launch/,
+ * it makes the keyring and the monmap with Ceph's own tools, and runs the monitors as daemons.
  *
  * `-m ADDRESS` does not make the stock client use that monitor: it reads the monmap there and then connects to any
  * monitor. Commands for one monitor are sent by stock-client.py, which connects until that monitor has the session.

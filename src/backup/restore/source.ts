@@ -7,17 +7,20 @@ import { entryOf } from '../../auth/entity-auth.ts'
 import { MON_ENTITY } from '../../auth/key-server.ts'
 import { readKeyring } from '../../client/keyring-file.ts'
 import { isKeyringRequired } from '../../client/mon-keyring.ts'
-import { STORE, writeStore } from '../../node/new-store.ts'
+import { STORE } from '../../node/new-store.ts'
 import { keyringPath } from '../../client/keyring-path.ts'
 import { msOfUtime } from '../../codec/type/utime.ts'
 import { UUID_ZERO } from '../../codec/type/uuid.ts'
-import { put } from '../../store/transaction.ts'
+import { describeStoreError } from '../../store/kv.ts'
+import { type Op, put, transactionOf } from '../../store/transaction.ts'
 import { StoreView } from '../../store/view.ts'
 import { checkedContents, contentsOf } from '../contents.ts'
 import { messageOf, rightOf } from '../errors.ts'
 import { DIRECTORY_MODE, FILE_MODE, type Owner } from '../files.ts'
 import { backupsIn, MANIFEST, type Manifest, readManifest, sha256Of } from '../make/manifest.ts'
 import type { Origin, CommandContext } from '../preflight.ts'
+import { inScope } from '../scope.ts'
+import { batchesOf } from '../vault/object.ts'
 import { type ReadVaultOptions, readVault } from '../vault/read.ts'
 
 export interface Source extends Origin {
@@ -115,14 +118,27 @@ export const directorySource = async (setting: CommandContext, given: string): P
   }
 }
 
+/** A commit copies its transaction in memory, so a large store is written in transactions of about this size. */
+const TRANSACTION_BYTES = 16 * 2 ** 20
+
+/** Creates a store. The caller syncs its files. */
+const writeInBatches = (path: string, ops: readonly Op[]): Promise<void> =>
+  inScope(async ({ open }) => {
+    const kv = await open(path, { create: true, readOnly: false })
+    for (const batch of batchesOf(ops, TRANSACTION_BYTES))
+      rightOf(await kv.commit(transactionOf(batch), { sync: false })(), describeStoreError)
+  })
+
 /** The vault is decrypted in memory; only `copyTo` writes its contents to the disk. */
 export const vaultSource = async ({ say }: CommandContext, opening: ReadVaultOptions): Promise<Source> => {
   const { store, osdmaps, mark, later, timelineAmbiguity } = await readVault(opening, say)
   if (timelineAmbiguity !== undefined) throw new Error(timelineAmbiguity)
   const copyTo = async (directory: string): Promise<void> => {
     await fs.mkdir(directory, { mode: DIRECTORY_MODE })
-    const ops = [...store.after(undefined)].map((entry) => put(...entry))
-    rightOf(await writeStore(join(directory, STORE), ops)())
+    await writeInBatches(
+      join(directory, STORE),
+      [...store.after(undefined)].map((entry) => put(...entry)),
+    )
     for (const [name, text] of Object.entries({ keyring: mark.keyring, kv_backend: 'rocksdb\n' }))
       await fs.writeFile(join(directory, name), text, { mode: FILE_MODE })
   }

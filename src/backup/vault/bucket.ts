@@ -46,29 +46,55 @@ const list = async (client: S3Client, Bucket: string, Prefix: string): Promise<r
 }
 
 /** The client retries until a reply begins, but not when its body breaks off. `clientFor` gets the number of bytes received. */
-const download = async (clientFor: (bytes: number) => S3Client, location: Location): Promise<Buffer> => {
-  const chunks: Uint8Array[] = []
+async function* download(
+  clientFor: (bytes: number) => S3Client,
+  location: Location,
+): AsyncIterable<Uint8Array> {
   let etag: string | undefined
-  let [received, furthest, failures] = [0, 0, 0]
+  let [received, failures] = [0, 0]
   for (;;) {
+    const receivedBefore = received
     const rest = received === 0 || etag === undefined ? {} : { Range: `bytes=${received}-`, IfMatch: etag }
     const reply = await clientFor(received).send(new GetObjectCommand({ ...location, ...rest }))
-    // A server may ignore the range, and send the whole object.
-    if (reply.ContentRange === undefined) chunks.length = received = 0
+    const body = reply.Body instanceof Readable ? reply.Body : Readable.from([])
+    if (received > 0 && reply.ETag !== etag) {
+      body.destroy()
+      throw new Error('it was replaced during the download')
+    }
     etag = reply.ETag
+    // A server may ignore the range, and send the whole object.
+    let position = reply.ContentRange === undefined ? 0 : received
     try {
-      for await (const chunk of reply.Body instanceof Readable ? reply.Body : []) {
+      for await (const chunk of body) {
         if (!(chunk instanceof Uint8Array)) throw new Error('the reply does not consist of bytes')
-        chunks.push(chunk)
-        received += chunk.length
+        const unseen = chunk.subarray(received - position)
+        position += chunk.length
+        received += unseen.length
+        if (unseen.length > 0) yield unseen
       }
-      return Buffer.concat(chunks)
+      return
     } catch (error) {
-      failures = received > furthest ? 1 : failures + 1
-      furthest = Math.max(furthest, received)
+      failures = received > receivedBefore ? 1 : failures + 1
       if (failures === SMALL.attempts) throw error
     }
   }
+}
+
+/** A small object as one buffer, and a large object as a stream. */
+const bodyOf = async (chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array | Readable> => {
+  const iterator = chunks[Symbol.asyncIterator]()
+  const head: Uint8Array[] = []
+  for (let bytes = 0; bytes <= SMALL_BYTES_MAX;) {
+    const next = await iterator.next()
+    if (next.done === true) return Buffer.concat(head)
+    head.push(next.value)
+    bytes += next.value.length
+  }
+  const all = async function* (): AsyncIterable<Uint8Array> {
+    yield* head
+    yield* { [Symbol.asyncIterator]: () => iterator }
+  }
+  return Readable.from(all())
 }
 
 /** Aborts one page of up to 1,000 uploads; the next call gets any others. */
@@ -103,9 +129,10 @@ export const bucketAt = async (where: string, env: NodeJS.ProcessEnv): Promise<P
     (error: unknown): never => {
       throw new Error(`cannot ${action} in bucket ${Bucket}: ${reasonOf(error)}`, { cause: error })
     }
-  const write = async (name: string, Body: Uint8Array): Promise<void> => {
+  const write: Place['write'] = async (name, bytes) => {
+    const Body = bytes instanceof Uint8Array ? bytes : await bodyOf(bytes)
     const upload = new Upload({
-      client: Body.length > SMALL_BYTES_MAX ? uploader : client,
+      client: Body instanceof Readable || Body.length > SMALL_BYTES_MAX ? uploader : client,
       params: { ...at(name), Body },
       partSize: PART_BYTES,
       queueSize: PARTS_AT_ONCE,
@@ -128,10 +155,13 @@ export const bucketAt = async (where: string, env: NodeJS.ProcessEnv): Promise<P
         (keys) => keys.map((key) => key.slice(prefix.length)),
         failed('list the objects'),
       ),
-    read: (name) =>
-      download((bytes) => (bytes > SMALL_BYTES_MAX ? downloader : client), at(name)).catch(
-        failed(`read ${name}`),
-      ),
+    async *read(name) {
+      try {
+        yield* download((bytes) => (bytes > SMALL_BYTES_MAX ? downloader : client), at(name))
+      } catch (error) {
+        failed(`read ${name}`)(error)
+      }
+    },
     write: (name, bytes) => write(name, bytes).catch(failed(`write ${name}`)),
     remove: async (name) => {
       await client.send(new DeleteObjectCommand(at(name))).catch(failed(`remove ${name}`))

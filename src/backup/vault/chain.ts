@@ -1,23 +1,19 @@
 /**
  * A vault stores chains of objects. A chain begins with a base, a full copy of the replica, and each later object has the changes since
- * the previous object. catalog.ts defines their names.
- *
- * Grammar: object = age (gzip (Transaction)); the keys under the prefix `vault` describe the object itself.
+ * the previous object. catalog.ts defines their names, and object.ts their contents.
  */
 import { Decrypter, Encrypter } from 'age-encryption'
 import * as E from 'fp-ts/lib/Either.js'
-import { promisify } from 'node:util'
-import { gunzipSync, gzip } from 'node:zlib'
-import { decodeWhole } from '../../codec/reader.ts'
+import { createHash } from 'node:crypto'
+import { Readable } from 'node:stream'
 import { backupsToKeep } from '../make/keep.ts'
-import { decodeTransaction, type Op, put, transactionBytes, transactionOf } from '../../store/transaction.ts'
+import type { Op } from '../../store/transaction.ts'
 import { expectDefined } from '../../base/assert.ts'
 import { rethrowWithPrefix, messageOf } from '../errors.ts'
 import { type Chain, chainName, chainsOf, objectName, timelineName, timelinesOf } from './catalog.ts'
+import { decodeObject, encodeObject, type Mark } from './object.ts'
 import type { Place } from './place.ts'
 
-const OWN = 'vault'
-const FORMAT = '1'
 const KEEP = { last: 3, hourly: 0, daily: 28 }
 /** A chain ends after this many objects, which a restore must all read, or after a day. */
 const OBJECTS_MAX = 5000
@@ -25,15 +21,6 @@ const DAY_MS = 86_400_000
 const READ_AT_ONCE = 16
 /** How often the writer lists its chain. */
 const LIST_MS = 30_000
-
-/** The state of the cluster after an object. */
-export interface Mark {
-  readonly atMs: number
-  /** The Paxos version. */
-  readonly version: bigint
-  /** Text of the keyring with the monitors' key. */
-  readonly keyring: string
-}
 
 /** The store belongs to a timeline that a restore or recovery has abandoned. */
 export class AbandonedTimelineError extends Error {}
@@ -68,17 +55,8 @@ export class ChainWriter {
     )
   }
 
-  /**
-   * Begins a new chain; returns its name. `announce` gets the size of its base before the upload. Rejects with Abandoned if the timeline
-   * was abandoned.
-   */
-  async base(
-    fsid: string,
-    lineage: readonly string[],
-    ops: readonly Op[],
-    mark: Mark,
-    announce?: (bytes: number) => void,
-  ): Promise<string> {
+  /** Begins a new chain; returns its name. Rejects with Abandoned if the timeline was abandoned. */
+  async base(fsid: string, lineage: readonly string[], ops: readonly Op[], mark: Mark): Promise<string> {
     this.chain = undefined
     const names = await this.place.list(fsid)
     const timelines = timelinesOf(names)
@@ -95,7 +73,7 @@ export class ChainWriter {
       [this.version, newest.version].some((had) => had > mark.version + 1n)
     let timeline = Math.max(current.number, newest?.timeline ?? 0)
     for (const id of added.length === 0 && isRolledBack ? [current.id] : added)
-      await this.store(timelineName(fsid, { number: ++timeline, id }), Buffer.alloc(0))
+      await this.store(timelineName(fsid, { number: ++timeline, id }), Readable.from([]))
     const name = chainName({
       fsid,
       timeline,
@@ -104,23 +82,16 @@ export class ChainWriter {
       madeMs: mark.atMs,
     })
     this.chain = { name, sinceMs: mark.atMs, length: 0 }
-    await this.add(ops, mark, announce)
+    await this.add(ops, mark)
     return name
   }
 
-  async add(ops: readonly Op[], mark: Mark, announce?: (bytes: number) => void): Promise<void> {
+  async add(ops: readonly Op[], mark: Mark): Promise<void> {
     const { chain } = this
     if (chain === undefined) throw new Error('the chain has no base')
     this.chain = undefined
     const name = objectName(chain.name, chain.length)
-    const own = Object.entries({ ...mark, name, format: FORMAT }).map(([key, value]) =>
-      put(OWN, key, Buffer.from(String(value))),
-    )
-    const bytes = await this.encrypter.encrypt(
-      await promisify(gzip)(transactionBytes(transactionOf([...own, ...ops]))),
-    )
-    announce?.(bytes.length)
-    await this.store(name, bytes)
+    await this.store(name, encodeObject(this.encrypter, name, ops, mark))
     this.version = mark.version
     if (chain.length === 0 || Math.abs(mark.atMs - this.listedMs) >= LIST_MS) {
       const missing = missingOf(chain.name, await this.place.list(chain.name), chain.length + 1)
@@ -131,11 +102,18 @@ export class ChainWriter {
   }
 
   /** An object that does not read back is removed: it would hide the good state before it. */
-  private async store(name: string, bytes: Uint8Array): Promise<void> {
-    await this.place.write(name, bytes)
+  private async store(name: string, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    const [written, read] = [createHash('sha256'), createHash('sha256')]
+    const hashed = async function* (): AsyncIterable<Uint8Array> {
+      for await (const chunk of chunks) {
+        written.update(chunk)
+        yield chunk
+      }
+    }
+    await this.place.write(name, hashed())
     try {
-      if (!(await this.place.read(name)).equals(bytes))
-        throw new Error(`${name} reads back with other contents`)
+      for await (const chunk of this.place.read(name)) read.update(chunk)
+      if (!read.digest().equals(written.digest())) throw new Error(`${name} reads back with other contents`)
     } catch (error) {
       await this.place.remove(name).catch(rethrowWithPrefix(messageOf(error)))
       throw error
@@ -171,55 +149,37 @@ export class ChainReader {
     for (const identity of identities) this.decrypter.addIdentity(identity)
   }
 
-  /** Calls `take` with the operations of each object, in order. */
+  /**
+   * Calls `take` with the operations of each object, in order, and with the number of objects so far. The base comes in several calls,
+   * while it is read. If this method rejects, the caller must discard the operations that it has received.
+   */
   async read({ name, objects }: Chain, take: (ops: readonly Op[], count: number) => void): Promise<Mark> {
     const missing = missingOf(name, objects, objects.length)
     if (missing !== undefined)
       throw new Error(`${missing} is missing: to go back to the state before it, move the later objects away`)
-    let mark: Mark | undefined
-    for (let at = 0; at < objects.length; at += READ_AT_ONCE) {
-      const read = await Promise.all(objects.slice(at, at + READ_AT_ONCE).map((one) => this.open(one)))
+    let mark = await this.open(expectDefined(objects[0], 'the base of a chain'), (ops) => take(ops, 1))
+    for (let at = 1; at < objects.length; at += READ_AT_ONCE) {
+      const read = await Promise.all(objects.slice(at, at + READ_AT_ONCE).map((one) => this.collect(one)))
       for (const [i, object] of read.entries()) {
         take(object.ops, at + i + 1)
         mark = object.mark
       }
     }
-    return expectDefined(mark, 'an object of a chain')
+    return mark
   }
 
   /** Reads only the last object. */
-  async end({ objects }: Chain): Promise<Mark> {
-    return (await this.open(expectDefined(objects.at(-1), 'an object of a chain'))).mark
+  end({ objects }: Chain): Promise<Mark> {
+    return this.open(expectDefined(objects.at(-1), 'an object of a chain'), () => undefined)
   }
 
-  private async open(name: string): ReturnType<typeof opened> {
-    return opened(this.decrypter, name, await this.place.read(name))
+  private async collect(name: string): Promise<{ readonly ops: readonly Op[]; readonly mark: Mark }> {
+    const batches: (readonly Op[])[] = []
+    const mark = await this.open(name, (ops) => batches.push(ops))
+    return { ops: batches.flat(), mark }
   }
-}
 
-const opened = async (
-  decrypter: Decrypter,
-  name: string,
-  bytes: Buffer,
-): Promise<{ ops: readonly Op[]; mark: Mark }> => {
-  const plain = await decrypter.decrypt(bytes).catch((error: unknown) => {
-    throw new Error(`${name} is damaged, or not for this key: ${E.toError(error).message}`)
-  })
-  const transaction = decodeWhole(decodeTransaction, gunzipSync(plain))
-  const ops = E.isRight(transaction) ? transaction.right.ops : []
-  const own = new Map(
-    ops.flatMap((op) =>
-      op.prefix === OWN && op.type === 'put' ? [[op.key, op.value.toString()] as const] : [],
-    ),
-  )
-  if (own.get('format') !== FORMAT)
-    throw new Error(`${name} has a format that this version of Monclave does not know`)
-  if (own.get('name') !== name)
-    throw new Error(`${name} was written as ${own.get('name') ?? 'another object'}`)
-  const mark = {
-    atMs: Number(own.get('atMs')),
-    version: BigInt(own.get('version') ?? 0),
-    keyring: own.get('keyring') ?? '',
+  private open(name: string, take: (ops: readonly Op[]) => void): Promise<Mark> {
+    return decodeObject(this.decrypter, name, this.place.read(name), take)
   }
-  return { ops: ops.filter(({ prefix }) => prefix !== OWN), mark }
 }

@@ -4,6 +4,7 @@
  * process, which reads the lock before each change. A write that is under way then goes to that process's own chain.
  */
 import { randomUUID } from 'node:crypto'
+import { text as readText } from 'node:stream/consumers'
 import type { Place } from './place.ts'
 
 const LOCK = '.lock'
@@ -13,7 +14,7 @@ class LockedError extends Error {}
 export const withLockObject = (place: Place, name: string): Place => {
   const own = `${name}\n${randomUUID()}\n`
   let wasTaken = false
-  const read = (): Promise<string> => place.read(LOCK).then(String)
+  const read = (): Promise<string> => readText(place.read(LOCK))
   const find = async (): Promise<string | undefined> =>
     (await place.list(LOCK)).includes(LOCK) ? read() : undefined
   const hold = async (): Promise<void> => {

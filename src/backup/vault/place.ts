@@ -1,6 +1,6 @@
 /** Where a vault is kept: a directory, or a path in an S3-compatible bucket. */
-import { closeSync, fstatSync, type Stats, statSync } from 'node:fs'
-import { readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { closeSync, createReadStream, fstatSync, type Stats, statSync } from 'node:fs'
+import { readdir, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DIRECTORY_MODE, FILE_MODE, makeDirectory, sync, tryLock } from '../files.ts'
 
@@ -9,9 +9,10 @@ export interface Place {
   readonly claim?: () => Promise<void>
   /** The names that begin with `start`. */
   readonly list: (start: string) => Promise<readonly string[]>
-  readonly read: (name: string) => Promise<Buffer>
+  /** The object in chunks. Reading begins with the iteration, which also throws the errors. */
+  readonly read: (name: string) => AsyncIterable<Uint8Array>
   /** When it resolves, the whole object survives a power failure; before that, nobody sees a part of it. */
-  readonly write: (name: string, bytes: Uint8Array) => Promise<void>
+  readonly write: (name: string, bytes: Uint8Array | AsyncIterable<Uint8Array>) => Promise<void>
   readonly remove: (name: string) => Promise<void>
   /** Discards the parts that interrupted writes have left of names that begin with `start`. No write may be under way. */
   readonly abortUploads?: (start: string) => Promise<void>
@@ -43,7 +44,9 @@ const directoryAt = (directory: string): Place => {
   return {
     claim: () => makeDirectory(directory, DIRECTORY_MODE).then(lock),
     list: async (start) => (await readdir(directory)).filter((name) => name.startsWith(start)),
-    read: (name) => readFile(join(directory, name)),
+    async *read(name) {
+      yield* createReadStream(join(directory, name))
+    },
     write: async (name, bytes) => {
       const found = statSync(path, { throwIfNoEntry: false })
       if (found === undefined)

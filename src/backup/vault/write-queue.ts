@@ -4,7 +4,7 @@
  * still written when no monitor is left.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Op } from '../../store/transaction.ts'
+import { type Op, transactionOf } from '../../store/transaction.ts'
 import { messageOf } from '../errors.ts'
 import { lineageOf } from '../timeline.ts'
 import { AbandonedTimelineError, type ChainWriter } from './chain.ts'
@@ -112,13 +112,10 @@ export class WriteQueue {
     await writer.abortUploads(fsid).catch((error: unknown) => {
       if (messageOf(error) !== this.abortFailure) say((this.abortFailure = messageOf(error)))
     })
-    const announce = (bytes: number): void => {
-      if (bytes >= LARGE_BASE_BYTES)
-        say(`writing a base of ${Math.round(bytes / 1e6)} MB, and reading it back`)
-    }
-    say(`wrote the base ${await writer.base(fsid, lineage, ops, mark, announce)}`)
-    writer
-      .removeOldChains(fsid)
-      .catch((error: unknown) => say(`old chains cannot be removed: ${messageOf(error)}`))
+    const bytes = Number(transactionOf(ops).bytes)
+    if (bytes >= LARGE_BASE_BYTES)
+      say(`writing a base of ${Math.round(bytes / 1e6)} MB before compression, and reading it back`)
+    say(`wrote the base ${await writer.base(fsid, lineage, ops, mark)}`)
+    writer.removeOldChains(fsid).catch((error: unknown) => say(`old chains cannot be removed: ${messageOf(error)}`))
   }
 }

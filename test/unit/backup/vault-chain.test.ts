@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { Readable } from 'node:stream'
 import { chainsOf } from '../../../src/backup/vault/catalog.ts'
 import { AbandonedTimelineError, ChainReader, ChainWriter } from '../../../src/backup/vault/chain.ts'
 import { withLockObject } from '../../../src/backup/vault/lock-object.ts'
@@ -8,6 +9,7 @@ import { FIRST_TIMELINE } from '../../../src/backup/timeline.ts'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { put } from '../../../src/store/transaction.ts'
 import { FSID } from '../../../tools/harness/service/context.ts'
+import { memoryPlace } from './memory-place.ts'
 
 const OTHER = '11111111-2222-4333-8444-555555555555'
 const DAY_MS = 86_400_000
@@ -16,12 +18,7 @@ const FIRST = [FIRST_TIMELINE]
 
 describe('the chains of a vault', () => {
   const objects = new Map<string, Buffer>()
-  const place: Place = {
-    list: (start) => Promise.resolve([...objects.keys()].filter((name) => name.startsWith(start))),
-    read: (name) => Promise.resolve(objects.get(name) ?? Buffer.alloc(0)),
-    write: (name, bytes) => Promise.resolve(void objects.set(name, Buffer.from(bytes))),
-    remove: (name) => Promise.resolve(void objects.delete(name)),
-  }
+  const place = memoryPlace(objects)
   let identity: string
   let recipient: string
   const started = (changes: Partial<Place> = {}): ChainWriter =>
@@ -109,7 +106,7 @@ describe('the chains of a vault', () => {
   it('count as written only when they read back and are listed', async () => {
     const base = (changes: Partial<Place>) => started(changes).base(FSID, FIRST, [], markOf(0))
     await assert.rejects(
-      base({ read: () => Promise.resolve(Buffer.from('<html>')) }),
+      base({ read: () => Readable.from(Buffer.from('<html>')) }),
       /reads back with other contents/,
     )
     assert.equal(objects.size, 0)

@@ -8,8 +8,10 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { createServer as createSecureServer } from 'node:https'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
 import { promisify } from 'node:util'
-import { placeAt } from '../../../src/backup/vault/place.ts'
+import { type Place, placeAt } from '../../../src/backup/vault/place.ts'
 
 type Reply = string | ((response: ServerResponse) => void)
 
@@ -24,6 +26,8 @@ const COMPLETED = '<CompleteMultipartUploadResult><ETag>e</ETag></CompleteMultip
 const stored: Reply = (response) => response.setHeader('etag', 'e').end()
 const denied: Reply = (response) =>
   response.writeHead(403).end('<Error><Code>AccessDenied</Code><Message>No way</Message></Error>')
+
+const read = async (place: Place): Promise<string> => String(await buffer(place.read('o')))
 
 describe('the location of a vault', () => {
   let root: string
@@ -102,6 +106,28 @@ describe('the location of a vault', () => {
     )
   })
 
+  it('gets a stream in parts, and never completes the upload of a stream that fails', async () => {
+    const place = await bucket()
+    const mebibytes = (count: number) => Array.from({ length: count }, () => Buffer.alloc(2 ** 20))
+    await place.write('o', Readable.from([]))
+    replies = [CREATED, stored, stored, COMPLETED]
+    await place.write('o', Readable.from(mebibytes(9)))
+    assert.deepEqual(methods(), ['PUT', 'POST', 'PUT', 'PUT', 'POST'])
+    const sizes = requests.slice(2, 4).map(({ headers }) => Number(headers['content-length']))
+    assert.deepEqual(new Set(sizes), new Set([PART_BYTES, 2 ** 20]))
+    requests = []
+    replies = [CREATED, stored, stored, stored, stored]
+    const failing = function* (): Generator<Buffer> {
+      yield* mebibytes(40)
+      throw new Error('no more')
+    }
+    await assert.rejects(place.write('o', Readable.from(failing())), /write o .*no more/)
+    assert.deepEqual(
+      methods().filter((method) => method !== 'PUT'),
+      ['POST', 'DELETE'],
+    )
+  })
+
   it('aborts an upload that fails, and reports that failure even if the abort fails too', async () => {
     const full: Reply = (response) => response.writeHead(403).end('<Error><Code>QuotaExceeded</Code></Error>')
     replies = [CREATED, full, full, denied]
@@ -128,7 +154,7 @@ describe('the location of a vault', () => {
           .end('<Error><Code>PermanentRedirect</Code></Error>'),
     ]
     const place = await bucket()
-    await place.read('o')
+    await read(place)
     await place.write('o', Buffer.alloc(2 * 2 ** 20))
     assert.deepEqual(
       requests.map(({ headers }) => headers.authorization?.split('/')[2]),
@@ -189,9 +215,9 @@ describe('the location of a vault', () => {
       )
     save('first')
     const place = await bucket(env)
-    await place.read('o')
+    await read(place)
     save('second')
-    await place.read('o')
+    await read(place)
     assert.deepEqual(
       requests.map(({ headers }) => /Credential=(\w+)/.exec(headers.authorization ?? '')?.[1]),
       ['first', 'second'],
@@ -221,7 +247,7 @@ describe('the location of a vault', () => {
       (response) => response.setHeader('content-length', 5).write('wh', () => response.destroy()),
       'whole',
     ]
-    assert.equal(String(await (await bucket()).read('o')), 'whole')
+    assert.equal(await read(await bucket()), 'whole')
   })
 
   it('resumes a download as long as it makes progress, and gives up after five attempts without progress', async () => {
@@ -237,16 +263,27 @@ describe('the location of a vault', () => {
         response.socket?.end()
       }
     replies = Array.from(text, (_, at) => from(at, 1))
-    assert.equal(String(await (await bucket()).read('o')), text)
+    assert.equal(await read(await bucket()), text)
     assert.deepEqual([requests[7]?.headers.range, requests[7]?.headers['if-match']], ['bytes=7-', 'e'])
     requests = []
     replies = Array.from(text, () => from(0, 1))
-    await assert.rejects((await bucket()).read('o'), /cannot read o/)
+    await assert.rejects(read(await bucket()), /cannot read o/)
     assert.equal(requests.length, 5)
+  })
+
+  it('does not join the parts of two versions of an object', async () => {
+    replies = [
+      (response) => {
+        response.writeHead(200, { etag: 'old', 'content-length': 5 }).write('wh')
+        response.socket?.end()
+      },
+      (response) => response.setHeader('etag', 'new').end('other'),
+    ]
+    await assert.rejects(read(await bucket()), /cannot read o .*replaced during the download/)
   })
 
   it('reports why the server refuses', async () => {
     replies = [denied]
-    await assert.rejects((await bucket()).read('o'), /cannot read o in bucket bucket: AccessDenied: No way/)
+    await assert.rejects(read(await bucket()), /cannot read o in bucket bucket: AccessDenied: No way/)
   })
 })

@@ -8,15 +8,11 @@ import { Replica } from '../../../src/backup/vault/replica.ts'
 import { Copy, UNWRITTEN_BYTES_MAX, WriteQueue } from '../../../src/backup/vault/write-queue.ts'
 import { put } from '../../../src/store/transaction.ts'
 import { FSID } from '../../../tools/harness/service/context.ts'
+import { memoryPlace } from './memory-place.ts'
 
 describe('the writes of a vault', () => {
   const objects = new Map<string, Buffer>()
-  const place: Place = {
-    list: (start) => Promise.resolve([...objects.keys()].filter((name) => name.startsWith(start))),
-    read: (name) => Promise.resolve(objects.get(name) ?? Buffer.alloc(0)),
-    write: (name, bytes) => Promise.resolve(void objects.set(name, Buffer.from(bytes))),
-    remove: (name) => Promise.resolve(void objects.delete(name)),
-  }
+  const place = memoryPlace(objects)
   let identity: string
   let copy: Copy
   let said: string[]

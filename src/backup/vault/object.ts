@@ -1,0 +1,173 @@
+/**
+ * Encodes and decodes one object of a vault as a stream. A base has the size of the store, so no step holds a whole object in memory.
+ *
+ * Grammar: object = age (gzip (Transaction)); the keys under the prefix `vault` describe the object itself.
+ */
+import type { Decrypter, Encrypter } from 'age-encryption'
+import * as E from 'fp-ts/lib/Either.js'
+import { pipeline, type Transform } from 'node:stream'
+import { ReadableStream } from 'node:stream/web'
+import { createGunzip, createGzip } from 'node:zlib'
+import { copyOf } from '../../base/unshared.ts'
+import { decodeWhole } from '../../codec/reader.ts'
+import { encoded } from '../../codec/writer.ts'
+import { ByteQueue } from '../../net/byte-queue.ts'
+import { decodeOp, encodeOp, type Op, put, transactionOf } from '../../store/transaction.ts'
+import { messageOf } from '../errors.ts'
+
+const METADATA_PREFIX = 'vault'
+const FORMAT = '1'
+/** Operations are encoded in batches of about this size. */
+const BATCH_BYTES = 2 ** 20
+const ZLIB_OPTIONS = { chunkSize: 2 ** 16 }
+
+// The layout of a Transaction; see store/transaction.ts.
+const VERSION = { current: 2, compatible: 1 }
+/** The two versions and the length that precede a Transaction, and each of its operations. */
+const ENVELOPE_BYTES = 6
+const LENGTH_OFFSET = 2
+const HEADER_BYTES = ENVELOPE_BYTES + 4
+const TRAILER_BYTES = 16
+const U32_MAX = 2 ** 32 - 1
+
+/** The state of the cluster after an object. */
+export interface Mark {
+  readonly atMs: number
+  /** The Paxos version. */
+  readonly version: bigint
+  /** Text of the keyring with the monitors' key. */
+  readonly keyring: string
+}
+
+type Chunks = AsyncIterable<Uint8Array>
+
+/** Splits operations, in order, into batches that each end with the operation that reaches `bytesMax`. */
+export function* batchesOf(ops: Iterable<Op>, bytesMax: number): Generator<readonly Op[]> {
+  let batch: Op[] = []
+  let bytes = 0
+  for (const op of ops) {
+    batch.push(op)
+    bytes += op.prefix.length + op.key.length + (op.type === 'put' ? op.value.length : 0)
+    if (bytes < bytesMax) continue
+    yield batch
+    batch = []
+    bytes = 0
+  }
+  if (batch.length > 0) yield batch
+}
+
+/** The pipeline's errors reach the reader of the result, because `pipeline` destroys `transform` with them. */
+const through = (chunks: Iterable<Uint8Array> | Chunks, transform: Transform): AsyncIterable<Buffer> =>
+  pipeline(chunks, transform, () => undefined)
+
+/** The bytes of `transactionBytes`, in chunks. `ops` must have no compactions, which `transactionOf` does not count. */
+function* transactionChunks(ops: readonly Op[]): Generator<Buffer> {
+  const { bytes, keys } = transactionOf(ops)
+  yield encoded((w) => {
+    w.u8(VERSION.current)
+    w.u8(VERSION.compatible)
+    // The length of a base above 4 GiB does not fit. `decodeOps` needs only the number of operations.
+    w.u32(Math.min(Number(bytes) - ENVELOPE_BYTES, U32_MAX))
+    w.u32(ops.length)
+  })
+  for (const batch of batchesOf(ops, BATCH_BYTES))
+    yield encoded((w) => {
+      for (const op of batch) encodeOp(w, op)
+    })
+  yield encoded((w) => {
+    w.u64(bytes)
+    w.u64(keys)
+  })
+}
+
+/** The encrypted bytes of the object `name`. Each chunk is computed when the previous chunks have been consumed. */
+export async function* encodeObject(
+  encrypter: Encrypter,
+  name: string,
+  ops: readonly Op[],
+  mark: Mark,
+): Chunks {
+  const metadata = Object.entries({ ...mark, name, format: FORMAT }).map(([key, value]) =>
+    put(METADATA_PREFIX, key, Buffer.from(String(value))),
+  )
+  const plain = transactionChunks([...metadata, ...ops.filter(({ type }) => type !== 'compact')])
+  yield* await encrypter.encrypt(ReadableStream.from(through(plain, createGzip(ZLIB_OPTIONS))))
+}
+
+/** Errors of `stored` are passed on as they are; all other errors mean that the object cannot be decrypted. */
+async function* plainChunks(decrypter: Decrypter, name: string, stored: Chunks): AsyncIterable<Buffer> {
+  let readError: unknown
+  const source = (async function* () {
+    try {
+      yield* stored
+    } catch (error) {
+      throw (readError = error)
+    }
+  })()
+  try {
+    yield* through(await decrypter.decrypt(ReadableStream.from(source)), createGunzip(ZLIB_OPTIONS))
+  } catch (error) {
+    if (error === readError) throw error
+    throw new Error(`${name} is damaged, or not for this key: ${messageOf(error)}`, { cause: error })
+  } finally {
+    // age-encryption 0.3.1 does not cancel its input when it rejects the header, and the file or connection would stay open.
+    source.return().catch(() => undefined)
+  }
+}
+
+/** Calls `take` with the operations that each chunk completes. False if the chunks are not exactly one Transaction. */
+const decodeOps = async (
+  chunks: AsyncIterable<Buffer>,
+  take: (ops: readonly Op[]) => void,
+): Promise<boolean> => {
+  const queue = new ByteQueue()
+  let remaining: number | undefined
+  for await (const chunk of chunks) {
+    queue.push(chunk)
+    if (remaining === undefined) {
+      if (queue.length < HEADER_BYTES) continue
+      const header = queue.take(HEADER_BYTES)
+      if (header.readUInt8(1) > VERSION.current) return false
+      remaining = header.readUInt32LE(ENVELOPE_BYTES)
+    }
+    const ops: Op[] = []
+    for (; remaining > 0 && queue.length >= ENVELOPE_BYTES; remaining--) {
+      const bytes = ENVELOPE_BYTES + queue.peek(ENVELOPE_BYTES).readUInt32LE(LENGTH_OFFSET)
+      if (queue.length < bytes) break
+      const op = decodeWhole(decodeOp, queue.take(bytes))
+      if (E.isLeft(op)) return false
+      // A decoded value is a view that would keep its whole chunk in memory.
+      ops.push(op.right.type === 'put' ? { ...op.right, value: copyOf(op.right.value) } : op.right)
+    }
+    if (ops.length > 0) take(ops)
+    if (remaining === 0 && queue.length > TRAILER_BYTES) return false
+  }
+  return remaining === 0 && queue.length === TRAILER_BYTES
+}
+
+/**
+ * Calls `take` with the operations of the object `name`, in batches, while it is read. Damage may show only at the end: if this
+ * function rejects, the caller must discard the operations that it has received.
+ */
+export const decodeObject = async (
+  decrypter: Decrypter,
+  name: string,
+  stored: Chunks,
+  take: (ops: readonly Op[]) => void,
+): Promise<Mark> => {
+  const metadata = new Map<string, string>()
+  const isTransaction = await decodeOps(plainChunks(decrypter, name, stored), (ops) => {
+    for (const op of ops)
+      if (op.prefix === METADATA_PREFIX && op.type === 'put') metadata.set(op.key, op.value.toString())
+    take(ops.filter(({ prefix }) => prefix !== METADATA_PREFIX))
+  })
+  if (!isTransaction || metadata.get('format') !== FORMAT)
+    throw new Error(`${name} has a format that this version of Monclave does not know`)
+  if (metadata.get('name') !== name)
+    throw new Error(`${name} was written as ${metadata.get('name') ?? 'another object'}`)
+  return {
+    atMs: Number(metadata.get('atMs')),
+    version: BigInt(metadata.get('version') ?? 0),
+    keyring: metadata.get('keyring') ?? '',
+  }
+}

@@ -86,7 +86,7 @@ export const DIFFERENCES: readonly Intended[] = [
   {
     file: 'monitor/tell/option-change.ts',
     pattern:
-      /^\w+ (config set|injectargs): (text|\S+ output): .*, Ceph .* = (''|&apos;&apos;) .*, release (18|20)/,
+      /^\w+ (config (un)?set|injectargs): (text|\S+ output): .*, Ceph .* = (''|&apos;&apos;) .*, release (18|20)/,
   },
   {
     file: 'service/osdmap/stretch/transition.ts',

@@ -112,7 +112,7 @@ export const DIFFERENCES: readonly Intended[] = [
   {
     file: 'service/mdsmap/reports.ts',
     pattern:
-      /(checks.MDS_(?!ALL_DOWN|UP_LESS|INSUFF)|code .*health warnings).*, with an election since an MDS warning/,
+      /(checks.MDS_(?!ALL_DOWN|UP_LESS|INSUFF)|code .*health warnings|^log of .*MDS health message cleared).*, with an election since an MDS warning/,
   },
   {
     file: 'service/osdmap/crush/command/crush-rule-ls-by-class.ts',

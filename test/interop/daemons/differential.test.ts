@@ -25,6 +25,16 @@ describe('the differential tester', () => {
     )
     assert.deepEqual(unlisted, [])
   })
+
+  it('excuses a difference only under the circumstance that causes it', () => {
+    const cases = [
+      [`tell config unset: text: ours "a = '1' ", Ceph "a = '' "`, ', release 20', ', release 16'],
+      ['log of ours: [INF] MDS health message cleared (mds.): a', ', with an election since an MDS warning', ''],
+    ] as const
+    const isExcused = (text: string): boolean => DIFFERENCES.some(({ pattern }) => pattern.test(text))
+    for (const [difference, cause, other] of cases)
+      assert.deepEqual([isExcused(difference + cause), isExcused(difference + other)], [true, false], difference)
+  })
 })
 
 const releases = cephReleases()

@@ -12,6 +12,7 @@ import { ENTITY_TYPE, type EntityName } from '../codec/type/entity-name.ts'
 import { FEATURES_16 } from '../codec/type/feature.ts'
 import { decodeMonMap, type MonMap } from '../map/mon-map/mon-map.ts'
 import { decodeMessage, encodeMessage, type Message } from '../message/message.ts'
+import { MMonMap } from '../message/mon-map.ts'
 import { Messenger } from '../net/messenger.ts'
 import type { NetEvent } from '../net/contract.ts'
 import type { NetLimits } from '../net/net-context.ts'
@@ -81,6 +82,7 @@ const exchange =
       const messenger = clientMessenger(target, (event) => {
         const reply = replyIn(event, replyOf)
         if (reply !== undefined) finish(reply)
+        else if (isRedirect(event)) send()
       })
       const timer = setTimeout(() => finish(E.left('no answer in time')), target.timeoutMs)
       const finish = (reply: E.Either<string, A>): void => {
@@ -90,7 +92,8 @@ const exchange =
           .then(() => resolve(reply))
       }
       const connection = messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: target.addrs })
-      messenger.send(connection, encodeMessage(message, { tid: TID }))
+      const send = (): void => void messenger.send(connection, encodeMessage(message, { tid: TID }))
+      send()
     })
 
 /** The messenger of a client; `onEvent` gets the events of its connections to monitors. */
@@ -125,6 +128,10 @@ export const clientMessenger = (
     // Monitors may be configured to send no data checksums.
     limits: { optionalCrcs: { data: true }, ...limits },
   })
+
+/** A monmap in reply to a command requires the command to be sent again; see monitor/request/forwarded-sender.ts. */
+const isRedirect = (event: NetEvent): boolean =>
+  event._tag === 'MessageReceived' && event.message.type === MMonMap.type && event.message.tid === TID
 
 const replyIn = <A>(
   event: NetEvent,

@@ -189,7 +189,11 @@ export class MonSession {
     const message = decoded.right
     // The reply to MMonGetMap has no tid, so it goes to the oldest request: MMonGetMap is a client's first request.
     const request = this.sent.get(raw.tid) ?? this.sent.values().next().value
-    const isTaken = request?.take(message, raw.tid) === true
-    if (!isTaken) this.host.onMessage(message)
+    if (request?.take(message, raw.tid) === true) return
+    if (message._tag === 'MMonMap' && raw.tid !== 0n) {
+      // This monmap is a redirect, which requires the request to be sent again; see monitor/request/forwarded-sender.ts.
+      const redirected = this.sent.get(raw.tid)
+      if (redirected !== undefined) this.messenger.send(this.connection, redirected.raw)
+    } else this.host.onMessage(message)
   }
 }

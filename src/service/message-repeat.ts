@@ -73,6 +73,11 @@ const REPETITIONS: { readonly [T in ReceivedTag]: Repetition } = {
   MRoute: on('election', 'src/mon/Monitor.cc Monitor::resend_routed_requests'),
 }
 
+const repeatOf = (tag: string): Repeat | undefined =>
+  Object.hasOwn(REPETITIONS, tag) ? REPETITIONS[tag as ReceivedTag].when : undefined
+
 /** Whether a message may be lost: its sender soon sends it again, with newer content. */
-export const mayBeLost = (tag: string): boolean =>
-  Object.hasOwn(REPETITIONS, tag) && REPETITIONS[tag as ReceivedTag].when === 'timer'
+export const mayBeLost = (tag: string): boolean => repeatOf(tag) === 'timer'
+
+/** Whether the sender of a message that has had no effect sends it again when it connects to another monitor. */
+export const isRepeatedInNewSession = (tag: string): boolean => repeatOf(tag) === 'session'

@@ -19,8 +19,6 @@ export type Sender =
   | { readonly kind: 'mon'; readonly rank: number }
   | { readonly kind: 'osd'; readonly id: number }
   | { readonly kind: 'mds' | 'mgr'; readonly name: string }
-  /** It presents itself as a daemon, and the peon has not passed on its name: see monitor/request/forwarded-sender.ts. */
-  | { readonly kind: 'unknown' }
 
 declare const claim: unique symbol
 
@@ -36,10 +34,8 @@ export const claimOf = ({ type, num }: EntityNumber): Claim => ({ type, num }) a
 export const claimToShow = (claimed: Claim): EntityNumber => claimed as unknown as EntityNumber
 
 interface SessionIdentity extends Omit<AuthIdentity, 'entityName'> {
-  /** Undefined when the peon has not passed it on. */
+  /** Undefined when a peon of Ceph has omitted it; see monitor/request/forwarded-sender.ts. Such a sender is a client. */
   readonly entityName: EntityName | undefined
-  /** Only without a name: the keys that the sender may have. Empty when there are too many. */
-  readonly candidates?: readonly EntityName[]
 }
 
 /** The client that sent a request. A forwarded request has the session of the original client, not of the peon. */
@@ -68,7 +64,7 @@ export const MON_IDENTITY: AuthIdentity = {
 }
 
 /** Who a peer is that has proved the key of `name`. */
-export const senderOf = ({ type, num }: EntityNumber, name: EntityName): Sender => {
+const senderOf = ({ type, num }: EntityNumber, name: EntityName): Sender => {
   if (name.type === type) {
     // All monitors share one key, and are trusted with their rank.
     if (type === ENTITY_TYPE.mon && name.id === '') return { kind: 'mon', rank: Number(num) }
@@ -92,10 +88,6 @@ export const identified = <I extends AuthIdentity>(
 /** The name of an MDS or a manager; undefined for other senders. */
 export const daemonNameOf = ({ sender }: Session): string | undefined =>
   sender.kind === 'mds' || sender.kind === 'mgr' ? sender.name : undefined
-
-/** The name of the session's key, or the names that it may have. */
-export const possibleNames = ({ identity }: Session): readonly EntityName[] =>
-  identity.entityName === undefined ? (identity.candidates ?? []) : [identity.entityName]
 
 /** How Ceph encodes an unknown name. */
 export const NO_NAME: EntityName = { type: 0, id: '' }

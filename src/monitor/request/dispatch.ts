@@ -16,6 +16,7 @@ import { handleProbe } from '../quorum/bootstrap.ts'
 import { handleCommand, resumeCommand } from '../command/command.ts'
 import { handleElection } from '../quorum/election-message.ts'
 import { handleForward, handleRoute } from './forward.ts'
+import { endIfNameless } from './forwarded-sender.ts'
 import { handlePaxos } from '../commit/paxos.ts'
 import { noteRequest } from '../liveness/overload.ts'
 import { notePingReply } from '../quorum/lost-majority.ts'
@@ -38,7 +39,6 @@ import { handleTimecheck } from '../quorum/timecheck.ts'
 import type { Owner } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { printSender } from '../../service/sender.ts'
-import { mayBeLost } from '../../service/message-repeat.ts'
 
 /** Dispatches a new or resumed request. `session.id` of a routed or own request is negative. */
 export const dispatch = (turn: Turn<Owner>, request: Request): void => {
@@ -51,11 +51,7 @@ export const dispatch = (turn: Turn<Owner>, request: Request): void => {
     turn.log(1, `dropping unexpected ${message._tag} from ${printSender(session)}`)
     return
   }
-  if (session.sender.kind === 'unknown' && rule.from !== 'anybody' && mayBeLost(message._tag)) {
-    // The daemon soon repeats it, and the peon then passes on the name.
-    runServiceEffects(turn, [{ _tag: 'NoReply', request }])
-    return
-  }
+  if (endIfNameless(turn, request)) return
   const why = messageRefusal(rule, request)
   if (why !== undefined) {
     drop(turn, request, `${message._tag} -- dropping: ${why}`)

@@ -160,7 +160,7 @@ export const handleForward = (
   const id = turn.state.nextRoutedSession
   const session: Session = {
     id,
-    ...forwardedSender(turn.state, m, globalId, caps.right),
+    ...forwardedSender(m, globalId, caps.right),
     addrs: m.clientAddrs,
     socketAddr: m.clientSocketAddr,
     features: m.conFeatures === 0n ? FEATURES_16 : m.conFeatures,

@@ -1,30 +1,32 @@
 /**
- * Who sent a forwarded request. The peon passes on the name of the sender's key and its capabilities for monitors, but a peon of
- * Ceph leaves out the name when it sends a request again after an election. The name then stays unknown. The candidates for it are
- * the keys with exactly these capabilities.
+ * Who sent a forwarded request. A peon passes on the name of the sender's key and its capabilities for monitors, but a peon of Ceph
+ * omits the name when it forwards a request again after an election. Everything else in the MForward is only claimed by the sender, and
+ * many keys have the same capabilities. So the leader does not guess the name: it makes the sender repeat the request.
  *
- * An OSD repeats most of its messages only in its next session, so they cannot be dropped. Such a sender counts as the OSD that it
- * claims to be if that OSD's key is a candidate.
+ * Ceph's clients and daemons repeat most messages only in a new session (service/message-repeat.ts), and they open one when their monitor
+ * is missing from a monmap that they receive. So the reply is a redirect: the current monmap without that peon. The next monitor sends
+ * the complete monmap, and handles the repeated request under the sender's name. Monclave's own clients repeat the request at once.
  *
- * Limits: CANDIDATES_MAX candidates, and COPIES_BYTES_MAX for one copy of the request for each of them; see once.ts.
- * Source: ceph src/mon/Monitor.cc Monitor::resend_routed_requests.
+ * Differs (safe): When a `ceph-mon` peon forwards a request again after an election, Ceph's leader handles it without the sender's name.
+ *          This monitor instead makes the sender connect to another monitor and repeat the request there.
+ * Source: ceph src/mon/Monitor.cc Monitor::resend_routed_requests; src/mon/MonClient.cc MonClient::handle_monmap.
  */
-import type { MonCap } from '../../auth/cap/mon-cap.ts'
-import { AUTH_METHOD } from '../../auth/contract.ts'
-import { capsText, type EntityAuth, type KeyMap } from '../../auth/entity-auth.ts'
-import { authOf, type KeyServer, MON_ENTITY } from '../../auth/key-server.ts'
-import { memoize } from '../../base/memo.ts'
-import { ENTITY_TYPE, type EntityName, entityNameKey } from '../../codec/type/entity-name.ts'
+import { ALLOW_ALL, type MonCap } from '../../auth/cap/mon-cap.ts'
+import { MON_ENTITY } from '../../auth/key-server.ts'
+import { expectDefined } from '../../base/assert.ts'
+import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
+import { FEATURE, hasFeature } from '../../codec/type/feature.ts'
+import { removeMon } from '../../map/mon-map/edit.ts'
+import { monMapBytesFor } from '../../map/mon-map/mon-map.ts'
 import type { MForward } from '../../message/forward.ts'
-import { authOptions } from '../../service/auth/auth-options.ts'
-import { claimOf, identified, NO_NAME, type Sender, senderOf, type Session } from '../../service/sender.ts'
-import type { MonitorState } from '../state.ts'
-
-const CANDIDATES_MAX = 64
-const COPIES_BYTES_MAX = 1 << 20
+import type { Request, ServiceEffect } from '../../service/contract.ts'
+import { isRepeatedInNewSession } from '../../service/message-repeat.ts'
+import { claimOf, identified, NO_NAME, type Session } from '../../service/sender.ts'
+import { rankOfConnection } from '../quorum/peer.ts'
+import type { Turn } from '../turn.ts'
+import { runServiceEffects } from './service-effect.ts'
 
 export const forwardedSender = (
-  state: MonitorState,
   m: MForward,
   globalId: bigint,
   caps: MonCap,
@@ -32,51 +34,51 @@ export const forwardedSender = (
   const claimed = { type: m.clientType, num: m.embedded.src.num }
   const login = { globalId, globalIdStatus: 'NONE', caps } as const
   if (m.entityName.type !== NO_NAME.type) return identified(claimed, { entityName: m.entityName, ...login })
-  // A peon forwards no request of another monitor, so this one is its own.
-  if (claimed.type === ENTITY_TYPE.mon) return identified(claimed, { entityName: MON_ENTITY, ...login })
-  const nameless = (sender: Sender, candidates: readonly EntityName[]) => ({
-    sender,
+  // The peon's own request. A client with these capabilities gains nothing by this claim, because it may read the key `mon.`.
+  if (claimed.type === ENTITY_TYPE.mon && m.clientCaps === ALLOW_ALL.text)
+    return identified(claimed, { entityName: MON_ENTITY, ...login })
+  return {
+    sender: { kind: 'client' },
     claimed: claimOf(claimed),
-    identity: { entityName: undefined, candidates, ...login },
-  })
-  const keys = { data: state.services.auth.keys, keyring: state.config.keyring }
-  const osd = { type: ENTITY_TYPE.osd, id: claimed.num.toString() }
-  if (
-    claimed.type === ENTITY_TYPE.osd &&
-    (monCapsOf(authOf(keys, osd)) === m.clientCaps || needsNoKeys(state))
-  )
-    return nameless(senderOf(claimed, osd), [osd])
-  return nameless({ kind: claimed.type === ENTITY_TYPE.client ? 'client' : 'unknown' }, candidatesOf(keys, m))
-}
-
-const needsNoKeys = ({ config }: MonitorState): boolean =>
-  authOptions(config.options, undefined).clusterMethods.includes(AUTH_METHOD.none)
-
-const monCapsOf = (auth: EntityAuth | undefined): string | undefined => {
-  const caps = auth?.caps.get('mon')
-  return caps === undefined ? undefined : capsText(caps)
-}
-
-const namesByCaps = memoize((keys: KeyMap) => {
-  const names = new Map<string | undefined, EntityName[]>()
-  for (const { name, auth } of keys.values()) {
-    const caps = monCapsOf(auth)
-    const same = names.get(caps)
-    if (same === undefined) names.set(caps, [name])
-    else same.push(name)
+    identity: { entityName: undefined, ...login },
   }
-  return names
-})
+}
 
-const candidatesOf = (
-  { data, keyring }: KeyServer,
-  { clientCaps, embedded }: MForward,
-): readonly EntityName[] => {
-  const committed = namesByCaps(data.secrets).get(clientCaps) ?? []
-  const local = (namesByCaps(keyring).get(clientCaps) ?? []).filter(
-    (name) => !data.secrets.has(entityNameKey(name)),
+/**
+ * Whether the request is handled without a name, because a redirect would not bring it back: an MDS repeats MRemoveSnaps only with a new
+ * osdmap, and Linux keeps its session after any monmap. `osd blocklist` is the only command of Linux, which lacks the feature
+ * SERVER_OCTOPUS. A false claim gains nothing here: the capabilities alone decide, and no reply is looked up or remembered.
+ * Source: linux net/ceph/mon_client.c ceph_monc_handle_map, ceph_monc_blocklist_add.
+ */
+const runsWithoutName = ({ message, session }: Request): boolean =>
+  message._tag === 'MRemoveSnaps' ||
+  (message._tag === 'MMonCommand' &&
+    !hasFeature(session.features, FEATURE.SERVER_OCTOPUS) &&
+    message.cmd.some((text) => /"osd bl(?:ock|ack)list"/.test(text)))
+
+const redirect = (turn: Turn, request: Request): ServiceEffect => {
+  const { monmap, routeBack } = turn.state
+  const { connection } = expectDefined(routeBack.get(request.session.id), 'the route of a forwarded request')
+  const peon = expectDefined(
+    monmap.ranks[rankOfConnection(turn, connection)],
+    'the peon that forwarded a request',
   )
-  const count = committed.length + local.length
-  const bytes = embedded.message.front.length + embedded.message.data.length
-  return count > CANDIDATES_MAX || count * bytes > COPIES_BYTES_MAX ? [] : [...committed, ...local]
+  const monmapBytes = monMapBytesFor(removeMon(monmap, peon), request.session.features)
+  return { _tag: 'Reply', request, message: { _tag: 'MMonMap', monmapBytes } }
+}
+
+/**
+ * Ends a request whose sender has no name, with a redirect if that brings it back. Beacons and reports come again on a timer. An
+ * OSD sends MOSDMarkMeDown and MOSDMarkMeDead only once, but also stops or restarts without a reply. False if the request must be handled.
+ */
+export const endIfNameless = (turn: Turn<'request'>, request: Request): boolean => {
+  if (request.session.identity.entityName !== undefined || runsWithoutName(request)) return false
+  const { _tag } = request.message
+  const isRedirected = isRepeatedInNewSession(_tag)
+  turn.log(
+    1,
+    `forwarded ${_tag} has no sender's name: ${isRedirected ? 'redirecting its sender' : 'dropping it'}`,
+  )
+  runServiceEffects(turn, [isRedirected ? redirect(turn, request) : { _tag: 'NoReply', request }])
+  return true
 }

@@ -7,8 +7,7 @@
  * address of a client has a random nonce, which every monitor sees. Daemons may have the same nonce after a restart, so they
  * are recognized by their global id, which a peon of Ceph does not pass on.
  *
- * The name of the sender's key is part of a request's identity, so that nobody gets the reply to another. A request without a name
- * (forwarded-sender.ts) is looked up and remembered under each name that has the same capabilities.
+ * The name of the sender's key is part of a request's identity, so that no entity gets the reply to another entity's request.
  *
  * Differs (safe): when a client or a peon sends a write again after an election or a lost connection, Ceph executes it again, which may
  * undo later writes of other clients. This monitor executes it once, and repeats the reply.
@@ -19,29 +18,26 @@
 import { recordedResult } from '../../auth/entropy.ts'
 import { fingerprint } from '../../auth/fingerprint.ts'
 import { Memo } from '../../base/memo.ts'
-import { type EntityName, printEntityName } from '../../codec/type/entity-name.ts'
+import { printEntityName } from '../../codec/type/entity-name.ts'
 import type { RememberedReply } from '../../codec/type/remembered-reply.ts'
 import type { Request, ServiceEffect, Session } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { repliesAfterTick } from '../commit/reply-memory.ts'
 import type { Turn } from '../turn.ts'
-import { possibleNames } from '../../service/sender.ts'
 
 // A write is looked up when it arrives, and its identity is needed again when it is prepared.
-const identities = new Memo<Request, readonly bigint[]>('inputs')
+const identities = new Memo<Request, bigint>('inputs')
 
-/**
- * One for each name that the sender may have. None for a request that may be carried out again: one that changes nothing, or whose
- * sender does not number it.
- */
-const identitiesOf = ({ entropy }: Turn, request: Request): readonly bigint[] => {
+/** Undefined for a request that may be executed again: it is not a write, has no tid, or its sender cannot be recognized. */
+const identityOf = ({ entropy }: Turn, request: Request): bigint | undefined => {
   const content = writeIn(request)
   const from = content === undefined ? undefined : processOf(request.session)
-  if (content === undefined || from === undefined || request.tid === 0n) return []
+  const name = request.session.identity.entityName
+  if (content === undefined || from === undefined || name === undefined || request.tid === 0n)
+    return undefined
   const numbered = `${from} ${request.tid}`
-  const identityAs = (name: EntityName): bigint =>
-    recordedResult(entropy, numbered, () => fingerprint([printEntityName(name), numbered, ...content]))
-  return identities.get(request) ?? identities.set(request, possibleNames(request.session).map(identityAs))
+  const compute = (): bigint => fingerprint([printEntityName(name), numbered, ...content])
+  return identities.get(request) ?? identities.set(request, recordedResult(entropy, numbered, compute))
 }
 
 export const isWrite = ({ message, definition }: Request): boolean =>
@@ -78,13 +74,11 @@ const processOf = ({ sender, addrs, identity }: Session): string | undefined => 
  */
 export const earlierOutcome = (turn: Turn, request: Request): ServiceEffect | 'Pending' | undefined => {
   const { replies, prepared, paxos } = turn.state
-  for (const id of identitiesOf(turn, request)) {
-    const known = replies.byId.get(id)
-    if (known !== undefined)
-      return known.version > paxos.stored.lastCommitted ? 'Pending' : effectOf(turn, request, known)
-    if (prepared.has(id)) return 'Pending'
-  }
-  return undefined
+  const id = identityOf(turn, request)
+  if (id === undefined) return undefined
+  const known = replies.byId.get(id)
+  if (known === undefined) return prepared.has(id) ? 'Pending' : undefined
+  return known.version > paxos.stored.lastCommitted ? 'Pending' : effectOf(turn, request, known)
 }
 
 const effectOf = (turn: Turn, request: Request, { code, text, data }: RememberedReply): ServiceEffect => {
@@ -112,9 +106,8 @@ const NOTHING = Buffer.alloc(0)
 export const repliesIn = (turn: Turn, effects: readonly ServiceEffect[]): readonly RememberedReply[] =>
   effects.flatMap((effect) => {
     const outcome = outcomeOf(effect)
-    return outcome === undefined
-      ? []
-      : identitiesOf(turn, outcome.request).map((id) => ({ ...outcome.reply, id }))
+    const id = outcome && identityOf(turn, outcome.request)
+    return outcome === undefined || id === undefined ? [] : [{ ...outcome.reply, id }]
   })
 
 interface Outcome {

@@ -14,7 +14,6 @@ import { ignored } from '../effects.ts'
 import { LEVEL_NAMES } from './level.ts'
 import { withLogEntry } from './state.ts'
 import { entryKey, entryKeys } from './summary.ts'
-import { possibleNames } from '../sender.ts'
 
 /**
  * The lines that the log does not have yet. Also drops lines with an unknown level, because Ceph's monitors abort when they write such a
@@ -22,12 +21,13 @@ import { possibleNames } from '../sender.ts'
  */
 const newEntries = (context: Context, { session }: Request, { entries }: MLog): readonly LogEntry[] => {
   const known = entryKeys(context.committed.logm.summary)
-  const names = new Set(possibleNames(session).map(entityNameKey))
+  const { entityName } = session.identity
+  const ownName = entityName && entityNameKey(entityName)
   const isFromMon = session.sender.kind === 'mon'
   return entries.filter(
     (entry) =>
       LEVEL_NAMES.has(entry.prio) &&
-      (isFromMon || names.has(entityNameKey(entry.name))) &&
+      (isFromMon || entityNameKey(entry.name) === ownName) &&
       !known.has(entryKey(entry)),
   )
 }

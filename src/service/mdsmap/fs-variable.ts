@@ -18,7 +18,7 @@ import { withDaemonsFailed } from './remove-daemon.ts'
 import { type Change, withFields } from './fs-command.ts'
 import { changed, type Outcome, refused, unchanged } from './outcome.ts'
 import { parseBool } from './flag-text.ts'
-import { possibleNames, type Session } from '../sender.ts'
+import type { Session } from '../sender.ts'
 
 interface VariableInput extends Change {
   readonly fs: Filesystem
@@ -133,10 +133,7 @@ const allowNewSnaps = bool((input, isOn) =>
   ),
 )
 
-const hasMdsKey = (session: Session): boolean => {
-  const names = possibleNames(session)
-  return names.length > 0 && names.every(({ type }) => type === ENTITY_TYPE.mds)
-}
+const hasMdsKey = ({ identity }: Session): boolean => identity.entityName?.type === ENTITY_TYPE.mds
 
 // Ceph recognizes an MDS by an argument that only an MDS sends, and that no signature has.
 const allowMultimdsSnaps = bool((input, isOn) =>

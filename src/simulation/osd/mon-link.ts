@@ -24,7 +24,7 @@ import { decodeFrom, Reader } from '../../codec/reader.ts'
 import { BLANK_ADDR, type EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import { ENTITY_TYPE, type EntityName } from '../../codec/type/entity-name.ts'
 import { FEATURES_16 } from '../../codec/type/feature.ts'
-import { decodeMonMap } from '../../map/mon-map/mon-map.ts'
+import { decodeMonMap, type MonMap } from '../../map/mon-map/mon-map.ts'
 import { encodeMessage, type Message } from '../../message/message.ts'
 import type { ConnectionId, NetError, NetEvent } from '../../net/contract.ts'
 import { fastestGcm } from '../../node/os/openssl-gcm.ts'
@@ -105,6 +105,7 @@ export class MonLink {
   private active: ConnectionId | undefined
   private queuedMessages: Message[] = []
   private readonly commands = new Map<bigint, Command>()
+  private monmap: MonMap | undefined
   private lastTid = 0n
   private tickets: ReadonlyMap<number, ServiceTicket> = new Map()
   /** When the link logs in again, for new tickets and rotating keys. */
@@ -351,8 +352,12 @@ export class MonLink {
     if (message._tag === 'MMonMap') {
       const monmap = decodeFrom(decodeMonMap, message.monmapBytes)
       invariant(E.isRight(monmap), 'the monmap cannot be decoded')
+      const { epoch, ranks } = monmap.right
+      // The same epoch with fewer monitors is a redirect; see monitor/request/forwarded-sender.ts.
+      if (epoch === this.monmap?.epoch && ranks.length < this.monmap.ranks.length) return this.reopen()
+      this.monmap = monmap.right
       this.fsid = monmap.right.fsid
-      this.subscriptions.got('monmap', BigInt(monmap.right.epoch))
+      this.subscriptions.got('monmap', BigInt(epoch))
     }
     this.host.received(message)
   }

@@ -4,14 +4,18 @@ import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { entityAddr, type EntityAddrvec } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE, type EntityNumber, parseEntityName } from '../../../src/codec/type/entity-name.ts'
+import { FEATURES_16 } from '../../../src/codec/type/feature.ts'
+import { decodeMonMap } from '../../../src/map/mon-map/mon-map.ts'
 import { decodeMessage, encodeMessage, type Message } from '../../../src/message/message.ts'
 import { POOL_OP } from '../../../src/message/pool-op.ts'
 import { messageOf } from '../../../tools/harness/contract/message.ts'
 import { type Fields, OPTIONS, POOL_OP_PREFIX } from '../../../tools/harness/contract/workload.ts'
+import { decoded } from '../../../tools/harness/decoded.ts'
 import { FSID } from '../../../tools/harness/service/context.ts'
 import { beaconOf } from '../../../tools/harness/service/managers.ts'
 import { addrOf, bootOf } from '../../../tools/harness/service/osds.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
+import { KERNEL_FEATURES } from '../net/legacy-session.ts'
 
 const LEADER = 0
 const PEON = 1
@@ -23,6 +27,7 @@ interface From {
   readonly caps: string
   readonly src?: EntityNumber
   readonly addrs?: EntityAddrvec
+  readonly features?: bigint
 }
 
 const resultOf = (reply: Message | undefined): number | undefined =>
@@ -58,7 +63,7 @@ const clusterWith = (keys: Readonly<Record<string, string>>) => {
       clientSocketAddr: entityAddr('none', '10.0.0.9', 0),
       clientCaps: from.caps,
       embedded: { src, message: encodeMessage(request, { tid: 1n }) },
-      conFeatures: 0n,
+      conFeatures: from.features ?? FEATURES_16,
       entityName: parseEntityName(from.name ?? '') ?? { type: 0, id: '' },
     }
     const leader = quorum.mon(LEADER)
@@ -78,100 +83,95 @@ const clusterWith = (keys: Readonly<Record<string, string>>) => {
   return { quorum, forward, read }
 }
 
+/** Whether the reply is a monmap with only the leader, which makes the sender leave the peon and repeat its request. */
+const isRedirect = (reply: Message | undefined): boolean =>
+  reply?._tag === 'MMonMap' && decoded(decodeMonMap, reply.monmapBytes).ranks.join() === 'a'
+
 describe('a write that a peon of Ceph sends again without a name', () => {
   const A = { name: 'client.a', caps: WRITER }
   const NAMELESS = { caps: WRITER }
-  const KEYS = { 'client.a': WRITER, 'client.b': WRITER, 'client.c': 'allow *' }
+  const KEYS = { 'client.a': WRITER, 'client.b': WRITER }
+  const WRITE = messageOf({ prefix: 'config-key set', key: 'k', val: 'old' })
+  const GET = { prefix: 'config-key get', key: 'k' }
 
-  /** Whether the same write of `second` runs after that of `first`. */
-  const runsAgain = (
-    first: From,
-    second: From,
-    keys: Readonly<Record<string, string>> = KEYS,
-    val = 'old',
-  ) => {
-    const { quorum, forward, read } = clusterWith(keys)
-    const write = messageOf({ prefix: 'config-key set', key: 'k', val })
-    assert.equal(resultOf(forward(first, write)), 0)
+  it('does not run, and runs when its sender repeats it with its name', () => {
+    const { forward, read } = clusterWith(KEYS)
+    assert.ok(isRedirect(forward(NAMELESS, WRITE)))
+    assert.equal(read(GET), '')
+    assert.equal(resultOf(forward(A, WRITE)), 0)
+    assert.equal(read(GET), 'old')
+  })
+
+  it('gets no remembered reply, which only the same name gets, even among keys with the same capabilities', () => {
+    const { quorum, forward, read } = clusterWith(KEYS)
+    assert.equal(resultOf(forward(A, WRITE)), 0)
     quorum.ask(LEADER, { prefix: 'config-key set', key: 'k', val: 'newer' })
-    assert.equal(resultOf(forward(second, write)), 0)
-    return read({ prefix: 'config-key get', key: 'k' }) !== 'newer'
-  }
-
-  it('runs once, whichever copy comes first', () => {
-    assert.equal(runsAgain(A, NAMELESS), false)
-    assert.equal(runsAgain(NAMELESS, A), false)
-    assert.equal(runsAgain(NAMELESS, NAMELESS), false)
+    assert.ok(isRedirect(forward(NAMELESS, WRITE)))
+    assert.equal(resultOf(forward(A, WRITE)), 0)
+    assert.equal(read(GET), 'newer')
+    assert.equal(resultOf(forward({ ...A, name: 'client.b' }, WRITE)), 0)
+    assert.equal(read(GET), 'old')
   })
 
-  it('is not mistaken for a write by a key with other capabilities, nor is a named write mistaken for one of another name', () => {
-    assert.equal(runsAgain(A, { caps: 'allow *' }), true)
-    assert.equal(runsAgain(NAMELESS, { name: 'client.c', caps: 'allow *' }), true)
-    assert.equal(runsAgain(A, { ...A, name: 'client.b' }), true)
-  })
-
-  it('is recognized as long as at most 64 keys have its capabilities, and one copy of it per key totals at most 1 MiB', () => {
-    const alike = (count: number) => ({
-      'client.a': WRITER,
-      ...Object.fromEntries(Array.from({ length: count - 1 }, (_, i) => [`client.${i}`, WRITER])),
-    })
-    assert.equal(runsAgain(A, NAMELESS, alike(64), 'x'.repeat(16_000)), false)
-    assert.equal(runsAgain(A, NAMELESS, alike(64), 'x'.repeat(17_000)), true)
-    assert.equal(runsAgain(A, NAMELESS, alike(65)), true)
-  })
-
-  it('may create an RBD snapshot, which the peon has allowed', () => {
+  it('creates no RBD snapshot, which needs the capabilities of a name for OSDs', () => {
     const { quorum, forward } = clusterWith({ 'client.a': 'profile rbd' })
     quorum.ask(LEADER, { prefix: 'osd pool create', pool: 'p', pg_num: 1 })
     const snap = messageOf({ prefix: POOL_OP_PREFIX, op: POOL_OP.CREATE_UNMANAGED_SNAP, pool: 1, snapId: 0 })
-    const codes = [{ name: 'client.a' }, {}].map((name) => {
-      const reply = forward({ ...name, caps: 'profile rbd' }, snap)
-      return reply?._tag === 'MPoolOpReply' && Math.abs(reply.code)
-    })
-    assert.deepEqual(codes, [1, 0])
+    for (const features of [FEATURES_16, KERNEL_FEATURES])
+      assert.ok(isRedirect(forward({ caps: 'profile rbd', features }, snap)))
+  })
+
+  it('runs with the capabilities alone if it is a kernel’s `osd blocklist`, because a kernel would not repeat it', () => {
+    const { forward, read } = clusterWith({})
+    const block = messageOf({ prefix: 'osd blocklist', blocklistop: 'add', addr: '10.0.0.1:0/5' })
+    const kernel = { caps: 'profile rbd', features: KERNEL_FEATURES }
+    assert.ok(isRedirect(forward({ ...kernel, features: FEATURES_16 }, block)))
+    assert.ok(isRedirect(forward({ ...kernel, caps: WRITER }, WRITE)))
+    assert.equal(resultOf(forward({ ...kernel, caps: 'allow r' }, block)), -13)
+    assert.equal(resultOf(forward(kernel, block)), 0)
+    assert.match(read({ prefix: 'osd blocklist ls' }), /^10.0.0.1:0\/5 /)
+    assert.match(read({ prefix: 'log last', channel: 'audit' }), /entity='' .*blocklist.*finished/)
   })
 })
 
 describe('a daemon’s message that a peon of Ceph sends again without a name', () => {
-  const OSD = { src: { type: ENTITY_TYPE.osd, num: 0n }, addrs: [addrOf(0, 0)] }
+  const OSD = { src: { type: ENTITY_TYPE.osd, num: 0n }, addrs: [addrOf(0, 0)], caps: 'allow profile osd' }
   const MGR = { src: { type: ENTITY_TYPE.mgr, num: 4100n }, caps: 'allow profile mgr' }
+  const logOf = (name: string, rank: EntityNumber, msg: string): Message => {
+    const stamp = { sec: 1, nsec: 0 }
+    const entry = { name: expectDefined(parseEntityName(name), name), rank, addrs: [], stamp, prio: 1, msg }
+    return { _tag: 'MLog', version: 0n, fsid: FSID, entries: [{ ...entry, seq: 1n, channel: 'cluster' }] }
+  }
 
-  it('counts as an OSD’s message only if it has the capabilities of that OSD’s key', () => {
-    const { quorum, forward, read } = clusterWith({ 'osd.0': 'allow profile osd', 'client.a': 'allow rwx' })
+  it('does not count as that of the OSD that it claims to be, until that OSD repeats it', () => {
+    const { quorum, forward, read } = clusterWith({ 'osd.0': OSD.caps, 'osd.1': OSD.caps })
     quorum.ask(LEADER, { prefix: 'osd create' })
-    forward({ ...OSD, caps: 'allow rwx' }, bootOf(0))
+    const reply = forward(OSD, bootOf(0))
+    forward({ ...OSD, name: 'osd.1' }, bootOf(0))
     assert.match(read({ prefix: 'osd dump' }), /^osd.0 down/m)
-    forward({ ...OSD, caps: 'allow profile osd' }, bootOf(0))
+    assert.ok(isRedirect(reply))
+    forward({ ...OSD, name: 'osd.0' }, bootOf(0))
     assert.match(read({ prefix: 'osd dump' }), /^osd.0 up/m)
   })
 
-  it('does not get the private keys of the OSD that it claims to be, nor its name in the audit log', () => {
-    const { forward, read } = clusterWith({ 'osd.0': 'allow profile osd' })
-    const write = messageOf({ prefix: 'config-key set', key: 'daemon-private/osd.0/k', val: 'v' })
-    assert.equal(resultOf(forward({ ...OSD, caps: 'allow profile osd' }, write)), -13)
-    forward({ ...OSD, caps: 'allow profile osd' }, messageOf({ prefix: 'osd set', key: 'noout' }))
-    assert.match(read({ prefix: 'log last', channel: 'audit' }), /from='osd.0 ' entity='' .*noout/)
+  it('adds no line to the log under the name of a key with the same capabilities', () => {
+    const { forward, read } = clusterWith({ 'mgr.x': MGR.caps, 'mgr.y': MGR.caps })
+    const reply = forward(MGR, logOf('mgr.x', MGR.src, 'a line'))
+    assert.doesNotMatch(read({ prefix: 'log last' }), /a line/)
+    assert.ok(isRedirect(reply))
   })
 
-  it('has its log lines kept if the key that they name has the sender’s capabilities', () => {
-    const { forward, read } = clusterWith({ 'mgr.x': MGR.caps, 'client.a': WRITER })
-    const entries = ['mgr.x', 'client.a'].map((name, i) => ({
-      name: expectDefined(parseEntityName(name), name),
-      rank: MGR.src,
-      addrs: [],
-      stamp: { sec: 1, nsec: 0 },
-      seq: BigInt(i),
-      prio: 1,
-      msg: `a line of ${name}`,
-      channel: 'cluster',
-    }))
-    assert.equal(forward(MGR, { _tag: 'MLog', version: 0n, fsid: FSID, entries })?._tag, 'MLogAck')
-    assert.deepEqual(read({ prefix: 'log last' }).match(/a line of .*/g), ['a line of mgr.x'])
+  it('is the peon’s own only with the capabilities of a monitor', () => {
+    const { forward, read } = clusterWith({ 'client.a': WRITER })
+    const src = { type: ENTITY_TYPE.mon, num: 1n }
+    assert.ok(isRedirect(forward({ src, caps: WRITER }, logOf('mon.b', src, 'a line of a client'))))
+    assert.equal(forward({ src, caps: 'allow *' }, logOf('mon.b', src, 'a line of mon.b'))?._tag, 'MLogAck')
+    assert.deepEqual(read({ prefix: 'log last' }).match(/a line of .*/g), ['a line of mon.b'])
   })
 
   it('is dropped without a refusal in the log if it is a beacon, which the daemon repeats', () => {
     const { quorum, forward } = clusterWith({ 'mgr.x': MGR.caps })
-    forward(MGR, beaconOf('x', 4100n))
+    assert.equal(forward(MGR, beaconOf('x', 4100n)), undefined)
     assert.deepEqual(
       quorum.log.filter((line) => line.includes('refused')),
       [],

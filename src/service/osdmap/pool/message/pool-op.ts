@@ -84,9 +84,7 @@ const isAllowed = (
   const args = new Map(poolName === undefined ? [] : [['poolname', poolName]])
   if (mayDo(session, POOL_OP_NEEDS.unmanagedSnap, args)) return true
   const { entityName } = session.identity
-  // A Ceph peon that forwards the request without the entity name has already made this check.
-  // Source: ceph src/mon/OSDMonitor.cc preprocess_pool_op.
-  if (entityName === undefined) return true
+  if (entityName === undefined) return false
   const caps = capsOf(keysOf(context), entityName, 'osd')
   const text = caps === undefined ? undefined : capsText(caps)
   return (

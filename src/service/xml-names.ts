@@ -98,7 +98,7 @@ const ROOTS = table(`
 const ITEMS = table(`
   active_clients → client
   addrvec → addr
-  always_on_modules, always_on_modules/*, available_modules, disabled_modules, enabled_modules, modules → module
+  always_on_modules, always_on_modules/*, available_modules, disabled_modules, enabled_modules, force_disabled_modules, modules → module
   auth, auth_dump → auth_entities
   blocklist, range_blocklist → entry
   auth/caps → cap

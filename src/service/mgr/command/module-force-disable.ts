@@ -25,7 +25,7 @@ export const mgrModuleForceDisable = serviceCommand({
     if (!alwaysOnModules(map).has(module))
       return replied(request, failed(ERRNO.EINVAL, `Always-on module named "${module}" does not exist`))
     if (control.forceDisabledModules.has(module))
-      return replied(request, done(`module '${module}' is already disabled`))
+      return replied(request, done(`Module "${module}" is already disabled`))
     if (!sure)
       return replied(
         request,

@@ -1,6 +1,8 @@
 /** Managers and modules that an operator disables. */
 import assert from 'node:assert/strict'
 import { RELEASE } from '../../../../src/codec/type/release.ts'
+import { goodCommand } from '../../../../tools/harness/service/command-of.ts'
+import { testSession } from '../../../../tools/harness/service/context.ts'
 import { beaconOf, ManagedCluster, startedOf } from '../../../../tools/harness/service/managers.ts'
 
 const tentacle = (): ManagedCluster => {
@@ -40,7 +42,18 @@ describe('a module that is always on', () => {
     assert.match(cluster.command(force), /run again with --yes-i-really-mean-it/)
     cluster.command({ ...force, yes_i_really_mean_it: true })
     assert.deepEqual(disabled(), ['balancer'])
+    assert.equal(cluster.command(force), 'Module "balancer" is already disabled')
     cluster.command({ prefix: 'mgr module enable', module: 'balancer', force: true })
     assert.deepEqual(disabled(), [])
+  })
+
+  it('is listed as a `module` in XML while it is disabled by force', () => {
+    const cluster = tentacle()
+    cluster.command({ prefix: 'mgr module force disable', module: 'balancer', yes_i_really_mean_it: true })
+    const { known, command } = goodCommand({ prefix: 'mgr module ls', format: 'xml' }, RELEASE.tentacle)
+    const request = { session: testSession(), message: beaconOf('', 0n), tid: 1n, command }
+    const reply = known.query?.(cluster.harness.context, request, command)
+    assert.ok(reply !== undefined && 'data' in reply)
+    assert.match(reply.data.toString(), /<force_disabled_modules><module>balancer<\/module>/)
   })
 })

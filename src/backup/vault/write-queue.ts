@@ -116,6 +116,8 @@ export class WriteQueue {
     if (bytes >= LARGE_BASE_BYTES)
       say(`writing a base of ${Math.round(bytes / 1e6)} MB before compression, and reading it back`)
     say(`wrote the base ${await writer.base(fsid, lineage, ops, mark)}`)
-    writer.removeOldChains(fsid).catch((error: unknown) => say(`old chains cannot be removed: ${messageOf(error)}`))
+    writer
+      .removeOldChains(fsid)
+      .catch((error: unknown) => say(`old chains cannot be removed: ${messageOf(error)}`))
   }
 }

@@ -24,7 +24,8 @@ const NOT_OBSERVED = '(not observed, change may require restart) '
  *
  * Differs (timing): For some options, `config set` and `injectargs` reply "not observed, change may require restart" as in Ceph,
  *          but this monitor applies the change at once.
- * Differs (output): `config set` and `injectargs` for one monitor reply with the option's new value; Ceph 18 and 20 print `''`.
+ * Differs (output): `config set`, `config unset` and `injectargs` for one monitor reply with the option's new value; Ceph 18 and 20
+ *          print `''`.
  * Source: ceph src/common/config_obs_mgr.h ObserverMgr::for_each_change; src/common/config_values.cc set_value.
  */
 export const changeText = (before: Options, after: Options, name: string): string => {

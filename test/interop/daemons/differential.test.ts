@@ -29,11 +29,19 @@ describe('the differential tester', () => {
   it('excuses a difference only under the circumstance that causes it', () => {
     const cases = [
       [`tell config unset: text: ours "a = '1' ", Ceph "a = '' "`, ', release 20', ', release 16'],
-      ['log of ours: [INF] MDS health message cleared (mds.): a', ', with an election since an MDS warning', ''],
+      [
+        'log of ours: [INF] MDS health message cleared (mds.): a',
+        ', with an election since an MDS warning',
+        '',
+      ],
     ] as const
     const isExcused = (text: string): boolean => DIFFERENCES.some(({ pattern }) => pattern.test(text))
     for (const [difference, cause, other] of cases)
-      assert.deepEqual([isExcused(difference + cause), isExcused(difference + other)], [true, false], difference)
+      assert.deepEqual(
+        [isExcused(difference + cause), isExcused(difference + other)],
+        [true, false],
+        difference,
+      )
   })
 })
 

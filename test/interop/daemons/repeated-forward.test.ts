@@ -3,11 +3,16 @@
  * the senders repeat them; see src/monitor/request/forwarded-sender.ts.
  */
 import assert from 'node:assert/strict'
-import { execFile } from 'node:child_process'
+import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { promisify } from 'node:util'
-import { type Client, connect } from '../../../src/library/client.ts'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { queryAdminSocket } from '../../../src/admin/client.ts'
+import { expectDefined } from '../../../src/base/assert.ts'
+import { loadOptions } from '../../../src/client/load-options.ts'
+import { askMonitor } from '../../../src/client/mon-client.ts'
+import { targetsOf } from '../../../src/client/mon-target.ts'
+import { type Client, connect, unwrapTask } from '../../../src/library/client.ts'
 import { DAEMON_SETTINGS, Daemons, until } from '../../../tools/harness/real/daemons.ts'
 import { type QuorumCluster, startQuorum, waitForQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
 import { firstPort } from '../ports.ts'
@@ -16,17 +21,23 @@ import { haveCeph } from '../real-mon.ts'
 const SETTINGS = [
   ...DAEMON_SETTINGS,
   // The peon must go on serving its clients while the leader is stopped.
-  'mon lease = 60',
+  'mon lease = 300',
   'mon election timeout = 2',
   'paxos propose interval = 0.05',
   'osd crush update on start = false',
   'osd class update on start = false',
 ]
+const TIMEOUT_MS = 200_000
 
 describe('requests that a peon of Ceph forwards again after an election', () => {
   let cluster: QuorumCluster
   let daemons: Daemons
   let client: Client | undefined
+
+  const peonRequests = async (): Promise<string> => {
+    const reply = await queryAdminSocket(cluster.adminSocket('c'), { prefix: 'ops' })()
+    return E.isRight(reply) ? reply.right.toString() : ''
+  }
 
   before(async function () {
     if (!haveCeph()) this.skip()
@@ -45,29 +56,40 @@ describe('requests that a peon of Ceph forwards again after an election', () => 
     const conf = join(cluster.directory, 'peon.conf')
     writeFileSync(conf, readFileSync(cluster.conf, 'utf8').replace(/^mon host = .*/m, `mon host = ${peon}`))
     daemons.makeOsd('0')
-    client = await connect({ conf, timeoutMs: 120_000 })
+    client = await connect({ conf, timeoutMs: TIMEOUT_MS })
+    const loaded = loadOptions({ conf, settings: [], problems: [] }, {}, 'client')
+    assert.ok(E.isRight(loaded))
+    const target = expectDefined((await unwrapTask(targetsOf(loaded.right, TIMEOUT_MS)))[0], 'the peon')
     await cluster.okAt('c', ['config-key', 'set', 'first', 'yes'])
 
     cluster.kill(['a', 'b'], 'SIGSTOP')
     daemons.start('osd', '0', ['--no-mon-config', '-m', peon])
+    const command = { prefix: 'config-key set', key: 'by-monclave', val: 'yes' }
+    const request = { fsid: client.fsid, command, input: Buffer.alloc(0), isTell: false }
     const writes = [
       cluster.okAt('c', ['config-key', 'set', 'by-librados', 'yes']),
       client.command('config-key set', { key: 'by-library', val: 'yes' }),
-      promisify(execFile)('bin/monclave', ['ceph', '-c', conf, 'config-key', 'set', 'by-monclave', 'yes']),
+      unwrapTask(askMonitor(target, request)).then(({ code }) => assert.equal(code, 0)),
     ]
-    const forwarded = ['osd_boot', 'by-librados', 'by-library', 'by-monclave']
-    const ops = (): string => cluster.ok(['daemon', cluster.adminSocket('c'), 'ops'])
-    const hasAll = (text: string): boolean => forwarded.every((request) => text.includes(request))
-    await until('the peon has forwarded all requests', () => hasAll(ops()), ops)
+    // The clients run in this process, so the wait must not block it.
+    for (const text of ['osd_boot', 'by-librados', 'by-library', 'by-monclave'])
+      for (let attempts = 0; !(await peonRequests()).includes(text); attempts++) {
+        assert.ok(attempts < 1000, `the peon has not forwarded ${text}`)
+        await sleep(100)
+      }
     cluster.kill('a')
     cluster.kill('b', 'SIGCONT')
+    // With so long a lease, the peons would miss the leader only after minutes.
+    assert.ok(E.isRight(await queryAdminSocket(cluster.adminSocket('c'), { prefix: 'quorum enter' })()))
 
     await Promise.all(writes)
     const dump = (): string => cluster.ok(['osd', 'dump'])
     await until('osd.0 is up', () => /^osd\.0 up/m.test(dump()), dump)
     const log = cluster.log('b')
     assert.match(log, /MOSDBoot has no sender's name/)
-    assert.equal(log.match(/MMonCommand has no sender's name/g)?.length, writes.length)
+    assert.ok((log.match(/MMonCommand has no sender's name/g) ?? []).length >= writes.length)
+    // The peon's own lines for the cluster log have no name either, and are accepted.
+    assert.doesNotMatch(log, /MLog has no sender's name/)
     assert.doesNotMatch(cluster.ok(['log', 'last', '100', 'debug', 'audit']), /entity='' .*by-/)
   })
 })

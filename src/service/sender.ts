@@ -14,7 +14,7 @@ import {
 } from '../codec/type/entity-name.ts'
 
 /** A daemon has the key of that daemon and presents itself as that daemon. Everybody else is a client, whatever the key. */
-export type Sender =
+type Sender =
   | { readonly kind: 'client' }
   | { readonly kind: 'mon'; readonly rank: number }
   | { readonly kind: 'osd'; readonly id: number }

@@ -92,7 +92,7 @@ const exchange =
           .then(() => resolve(reply))
       }
       const connection = messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: target.addrs })
-      const send = (): void => void messenger.send(connection, encodeMessage(message, { tid: TID }))
+      const send = (): void => messenger.send(connection, encodeMessage(message, { tid: TID }))
       send()
     })
 

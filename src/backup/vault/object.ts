@@ -101,7 +101,8 @@ async function* plainChunks(decrypter: Decrypter, name: string, stored: Chunks):
     try {
       yield* stored
     } catch (error) {
-      throw (readError = error)
+      readError = error
+      throw error
     }
   })()
   try {

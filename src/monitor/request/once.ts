@@ -77,8 +77,10 @@ export const earlierOutcome = (turn: Turn, request: Request): ServiceEffect | 'P
   const id = identityOf(turn, request)
   if (id === undefined) return undefined
   const known = replies.byId.get(id)
-  if (known === undefined) return prepared.has(id) ? 'Pending' : undefined
-  return known.version > paxos.stored.lastCommitted ? 'Pending' : effectOf(turn, request, known)
+  if (known !== undefined)
+    return known.version > paxos.stored.lastCommitted ? 'Pending' : effectOf(turn, request, known)
+  if (prepared.has(id)) return 'Pending'
+  return undefined
 }
 
 const effectOf = (turn: Turn, request: Request, { code, text, data }: RememberedReply): ServiceEffect => {

@@ -354,7 +354,10 @@ export class MonLink {
       invariant(E.isRight(monmap), 'the monmap cannot be decoded')
       const { epoch, ranks } = monmap.right
       // The same epoch with fewer monitors is a redirect; see monitor/request/forwarded-sender.ts.
-      if (epoch === this.monmap?.epoch && ranks.length < this.monmap.ranks.length) return this.reopen()
+      if (epoch === this.monmap?.epoch && ranks.length < this.monmap.ranks.length) {
+        this.reopen()
+        return
+      }
       this.monmap = monmap.right
       this.fsid = monmap.right.fsid
       this.subscriptions.got('monmap', BigInt(epoch))

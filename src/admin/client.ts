@@ -22,12 +22,12 @@ export const queryAdminSocket = (
       new Promise<Buffer>((resolve, reject) => {
         const chunks: Buffer[] = []
         const socket = connect(path, () => socket.write(`${JSON.stringify(request)}\0`))
-        socket.setTimeout(REPLY_TIMEOUT_MS, () => socket.destroy(new Error('no answer in time')))
+        socket.setTimeout(REPLY_TIMEOUT_MS, () => socket.destroy(new Error('no reply in time')))
         socket.on('data', (chunk) => chunks.push(chunk))
         socket.once('error', reject)
         socket.once('close', () => {
           const reply = extractReplyPayload(Buffer.concat(chunks))
-          if (reply === undefined) reject(new Error('closed before the answer was complete'))
+          if (reply === undefined) reject(new Error('closed before the reply was complete'))
           else resolve(reply)
         })
       }),

@@ -18,13 +18,13 @@ export interface AdminRequest {
   readonly prefix: string
   /** Empty if the client did not send it. */
   readonly format: string
-  /** All members but prefix and format. */
+  /** All JSON members except `prefix` and `format`. */
   readonly args: ReadonlyMap<string, unknown>
   /** The whole request as received. */
   readonly text: string
 }
 
-/** `code` is 0 or a negative errno. */
+/** The result of an admin command; `code` is 0 or a negative errno. */
 export interface AdminReply {
   readonly code: number
   readonly text: string
@@ -48,7 +48,7 @@ export const extractRequest = (received: Buffer): RequestBytes => {
   return end < 0 ? { _tag: 'Incomplete' } : { _tag: 'Complete', text: textOf(received.subarray(0, end)) }
 }
 
-// Only the last of the four bytes is read. An unknown value becomes a prefix that no command has.
+// Converts a legacy request to JSON. Only the last of its four bytes is read; an unknown number gives a prefix that matches no command.
 const extractLegacyRequest = (received: Buffer): RequestBytes => {
   const commandNumber = received[LEGACY_BYTES - 1]
   if (commandNumber === undefined) return { _tag: 'Incomplete' }
@@ -74,7 +74,7 @@ const parseObject = (text: string): Record<string, unknown> | undefined => {
   }
 }
 
-/** The reply to an invalid request: EINVAL with `text`. */
+/** Returns the reply to an invalid request: EINVAL with `text`. */
 const invalidRequestReply = (text: string): AdminReply => ({
   code: -ERRNO.EINVAL,
   text,
@@ -90,7 +90,7 @@ export const encodeAdminReply = (reply: AdminReply): Buffer => {
   return Buffer.concat([length, errorText, reply.data])
 }
 
-/** The payload of a complete reply; undefined while bytes are missing. */
+/** Returns the payload of a complete reply; undefined while bytes are missing. */
 export const extractReplyPayload = (received: Buffer): Buffer | undefined => {
   if (received.length < 4) return undefined
   const end = 4 + received.readUInt32BE(0)

@@ -23,9 +23,9 @@ export interface AdminSocket {
   readonly close: TE.TaskEither<AdminError, void>
 }
 
-/** Maximum number of concurrent connections; further ones are refused. */
+/** Maximum number of concurrent connections; further connections are refused. */
 const CONNECTIONS_MAX = 64
-/** A client that sends nothing is dropped after this time. */
+/** Idle timeout for a client that has not yet sent a complete request. */
 const REQUEST_TIMEOUT_MS = 30_000
 
 /**

@@ -38,7 +38,7 @@ const macOf = (secret: Buffer, usage: number, encrypted: Buffer): Buffer =>
     .digest()
     .subarray(0, MAC_BYTES)
 
-/** The ciphertext, 40 bytes longer than `plaintext`; `confounder` is 16 unpredictable bytes. */
+/** Encrypts `plaintext`; the ciphertext is 40 bytes longer. `confounder` must be 16 unpredictable bytes. */
 export const encryptAes256k = (
   secret: Buffer,
   usage: number,
@@ -72,7 +72,8 @@ export const decryptAes256k = (secret: Buffer, usage: number, ciphertext: Buffer
   return text.subarray(CONFOUNDER_BYTES, encrypted.length)
 }
 
-// The last block was truncated. Decrypting the block before it gives the missing bytes: its plaintext was padded with zeros.
+// Undoes the ciphertext stealing. The bytes missing from the truncated last block are recovered by decrypting the preceding block,
+// whose plaintext was padded with zeros.
 const restoreFullBlocks = (key: Buffer, encrypted: Buffer): Buffer => {
   const missing = -encrypted.length & (BLOCK_BYTES - 1)
   if (missing === 0) return swapLastTwoBlocks(encrypted)

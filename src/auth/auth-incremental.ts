@@ -25,7 +25,7 @@ export type AuthChange =
   | { readonly _tag: 'GlobalId'; readonly maxGlobalId: bigint }
   | { readonly _tag: 'Keys'; readonly change: KeyServerIncremental }
 
-/** The record of a change. */
+/** Converts a change to the record that is committed. */
 export const incrementalOf = (change: AuthChange): AuthIncremental =>
   change._tag === 'GlobalId'
     ? change
@@ -35,7 +35,7 @@ export const incrementalOf = (change: AuthChange): AuthIncremental =>
         data: encoded((w) => encodeKeyServerIncremental(w, change.change)),
       }
 
-/** The change that a record carries. */
+/** Decodes the key server change in the data of an AuthData record. */
 export const keyServerIncrementalOf = (data: Buffer): ReturnType<typeof decodeFrom<KeyServerIncremental>> =>
   decodeFrom(decodeKeyServerIncremental, data)
 

@@ -107,7 +107,7 @@ interface Exchange {
 /**
  * Handles an AUTH_REQUEST.
  *
- * Errors: as AuthBadMethod: EOPNOTSUPP for a method or modes that are not allowed, EACCES for a malformed
+ * Errors: AuthBadMethod with EOPNOTSUPP for a method or modes that are not allowed, EACCES for a malformed
  *         payload, and for an authorizer that is invalid or not from a monitor. AuthDrop while there are no committed keys or
  *         global ids: the peer retries, perhaps with another monitor.
  */
@@ -332,8 +332,8 @@ const startAuthorizer = (exchange: Exchange, payload: Buffer): AuthStep => {
 const badAuthorizer = (what: string): Refusal =>
   refusal('BadAuthorizer', AUTH_ERRNO.EACCES, `invalid authorizer: ${what}`)
 
-// Monitors' tickets are sealed under the key that all monitors share, not under a rotating key: monitors must
-// authenticate before there is a quorum.
+// Looks up the key that all monitors share. Monitors' tickets are sealed under this key instead of a rotating key, because monitors
+// must authenticate before there is a quorum.
 const sharedSecretOf =
   ({ keys, options }: AuthServer): SecretLookup =>
   (serviceId, secretId) => {

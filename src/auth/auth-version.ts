@@ -36,7 +36,7 @@ export interface AuthVersion {
 
 export const NO_AUTH_VERSION: AuthVersion = { keys: EMPTY_KEY_SERVER_DATA, maxGlobalId: 0n }
 
-/** auth/N. */
+/** Encodes the store value auth/N. */
 export function* authIncrementalsWork(incrementals: readonly AuthIncremental[]): Work<Buffer> {
   const w = new Writer()
   w.u8(VALUE_VERSION)
@@ -51,7 +51,7 @@ export const decodeAuthIncrementals = (r: Reader): readonly AuthIncremental[] =>
   return incrementals
 }
 
-/** auth/full_N. */
+/** Encodes the store value auth/full_N. */
 export function* authFullWork({ keys, maxGlobalId }: AuthVersion): Work<Buffer> {
   const w = new Writer()
   w.u8(VALUE_VERSION)
@@ -65,7 +65,7 @@ export const decodeAuthFull = (r: Reader): AuthVersion => {
   return { maxGlobalId: r.u64(), keys: decodeKeyServerData(r) }
 }
 
-/** `state` after applying the `values` of auth/`first` and the following versions. Version 1 replaces the whole state. */
+/** Applies `values`, the consecutive auth versions starting at `first`, to `state`. Version 1 replaces the whole state. */
 export const applyAuthVersions = (
   state: AuthVersion,
   first: bigint,

@@ -28,7 +28,7 @@ export interface AuthIdentity {
   readonly entityName: EntityName
   readonly globalId: bigint
   readonly globalIdStatus: GlobalIdStatus
-  /** The challenge that cephx sent; a client that renews its auth ticket on this connection computes its proof from it again. */
+  /** The challenge that cephx sent; a client that renews its auth ticket on this connection reuses the challenge for its proof. */
   readonly serverChallenge?: bigint
   /** The entity's record when it proved its key; `key` is the proven key. Absent when no entity key was required. */
   readonly proved?: EntityAuth
@@ -37,8 +37,8 @@ export interface AuthIdentity {
 }
 
 /**
- * The entity type that determines a connection's mode and limits. A peer may claim any type when it connects; the claim counts only if its
- * entity name has the same type. Otherwise the peer is treated as a client.
+ * Returns the entity type that determines a connection's mode and limits. A peer may claim any type when it connects; the claim counts only
+ * if its entity name has the same type. Otherwise the peer is treated as a client.
  */
 export const provenType = (claimed: number, name: EntityName | undefined): number =>
   name?.type === claimed ? claimed : ENTITY_TYPE.client
@@ -57,7 +57,7 @@ export type AuthReply =
       readonly connectionSecret: Buffer
       readonly identity: AuthIdentity
     }
-  /** `result` is a negative errno. */
+  /** Authentication is refused; `result` is a negative errno. */
   | {
       readonly _tag: 'AuthBadMethod'
       readonly method: number
@@ -65,7 +65,7 @@ export type AuthReply =
       readonly allowedMethods: readonly number[]
       readonly allowedModes: readonly number[]
     }
-  /** Close the socket without a frame. */
+  /** Close the socket without sending a frame. */
   | { readonly _tag: 'AuthDrop'; readonly reason: string }
 
 /** Why authentication failed, as seen by the client side. */

@@ -10,7 +10,7 @@ import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '../codec/type/
 import { encoded, type Writer } from '../codec/writer.ts'
 import { entropyBytes, recordedResult } from './entropy.ts'
 
-/** AES-128. */
+/** The key length of AES-128. */
 export const AES_KEY_BYTES = 16
 const AES256K_KEY_BYTES = 32
 
@@ -50,13 +50,13 @@ const secretBytes = (type: number): number => {
 }
 
 /**
- * Whether `key` can encrypt.
+ * Returns whether `key` can encrypt.
  *
  * Differs (refuses): a cephx key of type "none", which does not encrypt, cannot be used to authenticate.
  */
 export const isUsableKey = ({ type, secret }: CryptoKey): boolean => secret.length >= secretBytes(type)
 
-/** A fresh key. `label` must be unique within the event, as in `entropyBytes`. */
+/** Generates a new key. `label` must be unique within the event, as in `entropyBytes`. */
 export const generateKey = (
   entropy: Buffer,
   label: string,
@@ -69,7 +69,7 @@ export const generateKey = (
     secret: entropyBytes(entropy, label, secretBytes(type)),
   }))
 
-/** The base64 text of keyrings and of `auth get-key`. */
+/** Prints `key` in base64, the form used in keyrings and by `auth get-key`. */
 export const printCryptoKey = (key: CryptoKey): string =>
   encoded((w) => encodeCryptoKey(w, key)).toString('base64')
 

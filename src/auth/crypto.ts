@@ -56,7 +56,7 @@ export interface UnsealError {
 
 const unsealable = (what: string): E.Either<UnsealError, never> => E.left({ _tag: 'Unsealable', what })
 
-/** The ciphertext of what `body` writes. An unusable key fails an assertion. */
+/** Wraps the output of `body` in an envelope and encrypts it. An unusable key fails an assertion. */
 export const seal = (key: CryptoKey, usage: Usage, body: (w: Writer) => void): Buffer => {
   invariant(isUsableKey(key), `crypto key of type ${key.type} cannot encrypt`)
   const plaintext = envelope(body)
@@ -77,7 +77,8 @@ const encryptAes = (secret: Buffer, plaintext: Buffer): Buffer => {
   return Buffer.concat([cipher.update(plaintext), cipher.final()])
 }
 
-// Ceph uses random bytes as the confounder. This value is also unpredictable without the secret, and differs for different plaintexts.
+// Derives the confounder from the secret and the plaintext, where Ceph uses random bytes. The result is still unpredictable without the
+// secret, and differs for different plaintexts.
 const confounderOf = ({ secret }: CryptoKey, usage: Usage, plaintext: Buffer): Buffer =>
   createHmac('sha256', secret)
     .update(Buffer.of(usage))
@@ -105,7 +106,7 @@ export const unseal = <A>(
   return r.failed ? unsealable('malformed plaintext') : E.right(value)
 }
 
-// The padding is removed without a check: the sender of a ciphertext must not learn whether its padding was wrong.
+// Decrypts, and strips the padding without validating it: the sender of a ciphertext must not learn whether its padding was wrong.
 const decryptAes = (secret: Buffer, ciphertext: Buffer): Buffer | undefined => {
   if (ciphertext.length === 0 || ciphertext.length % AES_BLOCK_BYTES !== 0) return undefined
   const decipher = createDecipheriv(AES_CIPHER, secret.subarray(0, AES_KEY_BYTES), CEPH_AES_IV)
@@ -115,7 +116,7 @@ const decryptAes = (secret: Buffer, ciphertext: Buffer): Buffer | undefined => {
   return plain.subarray(0, plain.length - padding)
 }
 
-/** u32 length, ciphertext. */
+/** Writes a sealed blob: u32 length, ciphertext. */
 export const writeSealedBlob = (w: Writer, key: CryptoKey, usage: Usage, body: (w: Writer) => void): void =>
   w.blob(seal(key, usage, body))
 
@@ -127,7 +128,7 @@ export const readSealedBlob = <A>(
   decode: (r: Reader) => A,
 ): E.Either<UnsealError, A> => unseal(key, usage, r.blob(), decode)
 
-/** u32 length, u32 length, ciphertext. */
+/** Writes a boxed blob: u32 length, u32 length, ciphertext. */
 export const writeBoxedBlob = (w: Writer, key: CryptoKey, usage: Usage, body: (w: Writer) => void): void =>
   w.blob(encoded((inner) => writeSealedBlob(inner, key, usage, body)))
 
@@ -140,7 +141,7 @@ export const readBoxedBlob = <A>(
 ): E.Either<UnsealError, A> => readSealedBlob(new Reader(r.blob()), key, usage, decode)
 
 /**
- * The proof that a client knows its key: both challenges encrypted or hashed with the key, xor-folded into one u64.
+ * Computes the proof that a client knows its key: both challenges encrypted or hashed with the key, xor-folded into one u64.
  *
  * Shape:  type aes: the challenges as a sealed blob, u32 length included; type aes256k: their HMAC-SHA256. The bytes are
  *         read as little-endian u64 words; an incomplete last word is left out.
@@ -164,7 +165,7 @@ const proofBytes = ({ type, secret }: CryptoKey, challenges: CephxChallengeBlob)
     : encoded((w) => w.blob(encryptAes(secret, envelope(body))))
 }
 
-/** Whether two proofs are equal, compared in constant time. */
+/** Returns whether two proofs are equal, compared in constant time. */
 export const sameProof = (a: bigint, b: bigint): boolean => {
   const [left, right] = [Buffer.alloc(8), Buffer.alloc(8)]
   left.writeBigUInt64LE(a)

@@ -23,18 +23,18 @@ export interface EntityAuth {
   readonly pendingKey?: CryptoKey
 }
 
-/** The key that becomes an entity's key when it is first used; undefined if there is none. */
+/** Returns the key that becomes an entity's key when it is first used; undefined if there is none. */
 export const pendingKeyOf = ({ pendingKey }: EntityAuth): CryptoKey | undefined =>
   pendingKey === undefined || pendingKey.secret.length === 0 ? undefined : pendingKey
 
-/** `auth` with its pending key promoted to be the active key. */
+/** Returns `auth` with its pending key promoted to be the active key. */
 export const withPendingKeyPromoted = (auth: EntityAuth): EntityAuth => ({
   ...auth,
   key: pendingKeyOf(auth) ?? auth.key,
   pendingKey: NO_KEY,
 })
 
-/** Whether `key` is the entity's active key or its pending key. */
+/** Returns whether `key` is the entity's active key or its pending key. */
 export const isKeyOf = (auth: EntityAuth, key: CryptoKey): boolean =>
   sameKey(auth.key, key) || (auth.pendingKey !== undefined && sameKey(auth.pendingKey, key))
 
@@ -82,15 +82,15 @@ export const decodeEntityAuth = (r: Reader): EntityAuth => {
   return structV >= 3 ? { ...auth, pendingKey: decodeCryptoKey(r) } : auth
 }
 
-/** The stored form of a capability's text. */
+/** Encodes a capability's text in its stored form. */
 export const capsBytes = (text: string): Buffer => encoded((w) => w.string(text))
 
-/** The text of a stored capability; undefined when the bytes are not an encoded string. */
+/** Returns the text of a stored capability; undefined when the bytes are not an encoded string. */
 export const capsText = (bytes: Buffer): string | undefined => {
   const decoded = decodeFrom((r) => r.string(), bytes)
   return decoded._tag === 'Right' ? decoded.right : undefined
 }
 
-/** Capabilities from texts by service name. */
+/** Builds a `CapsMap` from capability texts, keyed by service name. */
 export const capsMapOf = (texts: Readonly<Record<string, string>>): CapsMap =>
   new Map(Object.entries(texts).map(([service, text]) => [service, capsBytes(text)]))

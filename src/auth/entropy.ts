@@ -1,4 +1,4 @@
-/** Random bytes for the deterministic core: each event carries 32 random bytes, and its handlers derive all others from them. */
+/** Random bytes for the deterministic core: each event carries 32 random bytes, and its handlers derive any further bytes from these 32. */
 import { createHmac } from 'node:crypto'
 import { memoize } from '../base/memo.ts'
 
@@ -21,11 +21,11 @@ export interface Entropy extends Buffer {
 export const recordedResult = <A>({ tap }: Entropy, label: string, compute: () => A): A =>
   tap === undefined ? compute() : tap(label, compute)
 
-/** The extract step of HKDF. It is memoized because one event derives bytes up to ten times. */
+/** Performs the extract step of HKDF. Memoized because one event derives bytes up to ten times. */
 const extractKey = memoize((entropy: Buffer) => createHmac(HASH, NO_SALT).update(entropy).digest())
 
 /**
- * `count` bytes for the purpose that `label` names.
+ * Derives `count` bytes for the purpose that `label` identifies.
  *
  * Shape: HKDF-SHA256 with `entropy` as key material and `label` as info: distinct labels give independent bytes,
  *        the same label the same bytes. A handler therefore uses a distinct label for each draw. Node.js's own hkdfSync is
@@ -47,7 +47,7 @@ export const entropyBytes = (entropy: Buffer, label: string, count: number): Buf
 export const publicBytes = (entropy: Buffer, label: string, count: number): Buffer =>
   recordedResult(entropy, label, () => entropyBytes(entropy, label, count))
 
-/** A public u64 drawn from `entropy`; never 0, which Ceph's protocols read as "none". */
+/** Derives a non-secret u64 from `entropy`. The result is never 0, which means "none" in Ceph's protocols. */
 export const entropyU64 = (entropy: Buffer, label: string): bigint => {
   const value = publicBytes(entropy, label, 8).readBigUInt64LE()
   return value === 0n ? 1n : value

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 
 const BITS = 128
 
-/** The last 128 bits of the SHA-256 hash of `parts`, each preceded by its length. */
+/** Returns the last 128 bits of the SHA-256 hash of `parts`, each preceded by its length. */
 export const fingerprint = (parts: readonly (string | Buffer)[]): bigint => {
   const hash = createHash('sha256')
   for (const part of parts) hash.update(`${Buffer.byteLength(part)}:`).update(part)

@@ -1,5 +1,5 @@
 /**
- * Global ids: the id that a client keeps across reconnects. Each monitor assigns them independently: all share the
+ * Global ids: the id that a client keeps across reconnects. Monitors assign ids independently: they share the
  * committed maximum, and each assigns only ids that equal its rank modulo the number of monitors.
  *
  * Source: ceph src/mon/AuthMonitor.cc _assign_global_id, _should_increase_max_global_id.
@@ -17,14 +17,14 @@ export interface GlobalIds {
 
 export const NO_GLOBAL_IDS: GlobalIds = { lastAllocated: 0n, max: 0n }
 
-/** The state after a new maximum was committed. A monitor that just started continues from this maximum. */
+/** Returns the state after a new maximum was committed. A monitor that just started continues from this maximum. */
 export const withCommittedMax = (ids: GlobalIds, max: bigint): GlobalIds => ({
   lastAllocated: ids.lastAllocated === 0n ? max : ids.lastAllocated,
   max,
 })
 
 /**
- * The next id, and the state after assigning it; undefined when no id is left below the maximum or this monitor is not
+ * Returns the next id, and the state after assigning it; undefined when no id is left below the maximum or this monitor is not
  * in the monmap.
  *
  * Shape: last + 1, rounded up to a multiple of the number of monitors, plus the rank.
@@ -40,6 +40,6 @@ export const assignGlobalId = (
   return id < ids.max ? { id, ids: { ...ids, lastAllocated: id } } : undefined
 }
 
-/** Whether fewer than half of `prealloc` ids remain. */
+/** Returns whether fewer than half of `prealloc` ids remain. */
 export const shouldIncreaseMax = (ids: GlobalIds, prealloc: bigint): boolean =>
   ids.max < prealloc || ids.lastAllocated + 1n >= ids.max - prealloc / 2n

@@ -28,7 +28,7 @@ const STANDARD_CLIENTS: readonly (readonly [id: string, caps: Readonly<Record<st
 
 const clientName = (id: string): EntityName => ({ type: ENTITY_TYPE.client, id })
 
-/** `client.admin` and the bootstrap clients, with fresh keys. */
+/** Creates the entries for `client.admin` and the bootstrap clients, with new keys. */
 const standardEntries = (now: Utime, entropy: Buffer, keyType: number): readonly KeyEntry[] =>
   STANDARD_CLIENTS.map(([id, caps]) => ({
     name: clientName(id),
@@ -36,12 +36,12 @@ const standardEntries = (now: Utime, entropy: Buffer, keyType: number): readonly
   }))
 
 /**
- * The changes of auth version 1. `keyring` is the mkfs keyring, undefined when no method needs keys. `keyType` is the type
+ * Returns the changes of auth version 1. `keyring` is the mkfs keyring, undefined when no method needs keys. `keyType` is the type
  * of the new keys for standard entities that the keyring lacks.
  *
  * Shape: entities in name order; an entity without capabilities is left out.
  * Differs (safe): when a new cluster imports the keyring given to `--mkfs`, an entity without capabilities is skipped and the others are
- * imported. Ceph also loses all entities that follow it.
+ * imported. Ceph also loses all entities after the skipped one.
  */
 export const initialChanges = (
   keyring: KeyMap | undefined,
@@ -62,7 +62,7 @@ export const initialChanges = (
   ]
 }
 
-/** The keyring without the monitors' own key, which stays in the data directory. */
+/** Returns the keyring without the monitors' own key, which stays in the data directory. */
 export const withoutMonKey = (keyring: KeyMap): KeyMap => {
   const monKey = entityNameKey({ type: ENTITY_TYPE.mon, id: '' })
   return new Map([...keyring].filter(([key]) => key !== monKey))

@@ -52,21 +52,21 @@ const INCREMENTAL_OP = { nop: 0, add: 1, del: 2, setRotating: 3 } as const
 
 export type KeyServerIncremental =
   | { readonly op: 'nop' | 'add'; readonly name: EntityName; readonly auth: EntityAuth }
-  /** `auth` has no effect; it is kept so that the record encodes to the same bytes. */
+  /** Removes an entity. `auth` has no effect; it is kept so that the record encodes to the same bytes. */
   | { readonly op: 'del'; readonly name: EntityName; readonly auth: EntityAuth }
   | { readonly op: 'setRotating'; readonly rotatingVersion: bigint; readonly rotating: RotatingByService }
 
-/** The incremental that adds or replaces `entry`. */
+/** Returns the incremental that adds or replaces `entry`. */
 export const addEntity = (entry: KeyEntry): KeyServerIncremental => ({ op: 'add', ...entry })
 
-/** The incremental that removes `name`. */
+/** Returns the incremental that removes `name`. */
 export const deleteEntity = (name: EntityName): KeyServerIncremental => ({
   op: 'del',
   name,
   auth: { key: NO_KEY, caps: new Map() },
 })
 
-/** The state after applying `incrementals` in order; the caller sets the version. */
+/** Returns the state after applying `incrementals` in order; the caller sets the version. */
 export const applyKeyServerIncrementals = (
   data: KeyServerData,
   incrementals: Iterable<KeyServerIncremental>,
@@ -106,7 +106,7 @@ export function* convertKeyServerData(data: KeyServerData, hasPendingKey: boolea
   return { ...data, secrets }
 }
 
-/** Entities in the order of Ceph's std::map. */
+/** Returns the entities in the order of Ceph's std::map. */
 export const entriesInOrder = (map: KeyMap): readonly KeyEntry[] =>
   sortedEntries(map, byBytes).map(([, entry]) => entry)
 
@@ -120,7 +120,7 @@ const decodeKeyEntry = (r: Reader): KeyEntry => ({
   auth: decodeEntityAuth(r),
 })
 
-/** map EntityName → EntityAuth. */
+/** Encodes a map of EntityName → EntityAuth. */
 export function* writeKeyMap(w: Writer, map: KeyMap): Work<void> {
   const entries = entriesInOrder(map)
   yield entries.length

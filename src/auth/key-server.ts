@@ -34,8 +34,8 @@ const ROTATING_SERVICES: readonly number[] = [
 ]
 
 /**
- * The key with which monitors authenticate each other. `auth rotate mon.` puts a new one among the committed keys, where it takes
- * precedence over the one in the keyring file.
+ * Returns the key with which monitors authenticate each other. `auth rotate mon.` commits a new key, which takes
+ * precedence over the key in the keyring file.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::handle_auth_request (20).
  */
@@ -45,13 +45,13 @@ export const monKeyOf = (server: KeyServer, { isMonKeyCommitted }: AuthOptions):
 export const authOf = (server: KeyServer, name: EntityName): EntityAuth | undefined =>
   entryOf(server.data.secrets, name) ?? entryOf(server.keyring, name)
 
-/** The stored capability of `name` for `service` (`mon`, `osd`, …), empty when it has none; undefined for an unknown entity. */
+/** Returns the stored capability of `name` for `service` (`mon`, `osd`, …), empty when it has none; undefined for an unknown entity. */
 export const capsOf = (server: KeyServer, name: EntityName, service: string): Buffer | undefined => {
   const auth = authOf(server, name)
   return auth === undefined ? undefined : (auth.caps.get(service) ?? Buffer.alloc(0))
 }
 
-/** The capability in a ticket for `serviceId`; empty for monitors, which look capabilities up themselves. */
+/** Returns the capability in a ticket for `serviceId`; empty for monitors, which look capabilities up themselves. */
 export const ticketCapsOf = (
   server: KeyServer,
   name: EntityName,
@@ -62,7 +62,7 @@ export const ticketCapsOf = (
   return caps === undefined ? undefined : { allowAll: false, caps }
 }
 
-/** The rotating key that a ticket names; Left says why it is missing. */
+/** Looks up a service's rotating key by the secret id in a ticket. A Left explains why the key is missing. */
 export const serviceSecretById = (
   server: KeyServer,
   serviceId: number,
@@ -83,7 +83,7 @@ export const serviceSecretById = (
 const ttlOf = (options: AuthOptions, serviceId: number): number =>
   serviceId === ENTITY_TYPE.auth ? options.monTicketTtlSeconds : options.serviceTicketTtlSeconds
 
-/** The rotating key for a new ticket; undefined for a service without keys. */
+/** Returns the rotating key for a new ticket; undefined for a service without keys. */
 export const currentServiceSecret = (
   server: KeyServer,
   options: AuthOptions,
@@ -95,7 +95,7 @@ export const currentServiceSecret = (
 }
 
 /**
- * The rotating keys after every rotation that is due; undefined when no rotation is due.
+ * Returns the rotating keys after every rotation that is due; undefined when no rotation is due.
  *
  * Source: ceph src/auth/cephx/CephxKeyServer.cc KeyServer::prepare_rotating_update.
  */

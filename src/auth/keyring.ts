@@ -38,7 +38,7 @@ interface KeyringError {
 
 const keyringError = (what: string): E.Either<KeyringError, never> => E.left({ _tag: 'BadKeyring', what })
 
-/** The entities of a keyring file: binary when it can be read as such, else text. */
+/** Parses a keyring file: as binary if that succeeds, otherwise as text. */
 export function* keyringWork(bytes: Buffer): Work<E.Either<KeyringError, KeyMap>> {
   const binary = decodeFrom(decodeBinary, bytes)
   return E.isRight(binary) ? binary : yield* parseText(fileText(bytes))
@@ -51,7 +51,7 @@ const decodeBinary = (r: Reader): KeyMap => {
   return decodeKeyMap(r)
 }
 
-/** The text of `keyring`, as ceph-authtool writes it. */
+/** Prints `keyring` in the format of ceph-authtool. */
 export const printKeyring = (keyring: KeyMap): string =>
   entriesInOrder(keyring)
     .map(
@@ -82,7 +82,7 @@ interface Section {
   readonly name: EntityName
   readonly key: CryptoKey
   readonly pendingKey: CryptoKey | undefined
-  /** Grows as the lines are read. */
+  /** Capabilities by service name; mutated as the lines are parsed. */
   readonly caps: Map<string, Buffer>
   /** True once the section has a key or a capability; other sections are left out of the keyring. */
   readonly isSet: boolean
@@ -90,7 +90,7 @@ interface Section {
 
 const NEW_SECTION = { key: NO_KEY, pendingKey: undefined, isSet: false }
 
-// Lines before the first heading, and those of [global], belong to no entity.
+// The section being parsed. 'nobody' applies before the first heading and in [global], where lines belong to no entity.
 type CurrentSection = Section | 'nobody'
 
 function* parseText(text: string): Work<E.Either<KeyringError, KeyMap>> {

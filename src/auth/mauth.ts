@@ -80,7 +80,7 @@ export const handleMAuth = (
   return errorOutcome('Malformed', AUTH_ERRNO.EINVAL, `unknown request ${requestType}`)
 }
 
-// The session already has a global id. It must prove this id with its auth ticket, like a client that reconnects.
+// Issues a new auth ticket. The session must prove its existing global id with its old auth ticket, like a client that reconnects.
 const renewAuthTicket = (identity: AuthIdentity, payload: Buffer, context: MAuthContext): MAuthOutcome => {
   const { entityName, globalId, serverChallenge } = identity
   if (serverChallenge === undefined)
@@ -96,8 +96,8 @@ const renewAuthTicket = (identity: AuthIdentity, payload: Buffer, context: MAuth
     : { result: 0, payload: granted.right.payload }
 }
 
-// Service tickets are issued only in exchange for the session's own auth ticket. A ticket for another service is not accepted, because that
-// service also has the key that seals it.
+// Issues service tickets, but only in exchange for the session's own auth ticket. A ticket for another service is not accepted, because
+// that service also has the key that seals it.
 const issueServiceTickets = (identity: AuthIdentity, r: Reader, context: MAuthContext): MAuthOutcome => {
   const opened = openAuthorizer(
     r,

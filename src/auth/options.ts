@@ -28,7 +28,7 @@ export interface AuthOptions {
   readonly loginCiphers: ReadonlySet<number>
   /** Type of new rotating keys. */
   readonly serviceCipher: number
-  /** Whether the committed keys may include the shared key `mon.`; otherwise it is only in their keyring files. */
+  /** Whether the committed keys may include the shared key `mon.`; otherwise that key is only in the monitors' keyring files. */
   readonly isMonKeyCommitted: boolean
 }
 
@@ -57,7 +57,7 @@ const parseNameList = (names: ReadonlyMap<string, number>, text: string): readon
 /** Parses a list such as `cephx, none` into method numbers; unknown names, and `gss`, which is not supported, are left out. */
 export const parseAuthMethods = (text: string): readonly number[] => parseNameList(METHODS, text)
 
-/** The name of a mode, such as `secure`; the number itself for an unknown mode. */
+/** Returns the name of a mode, such as `secure`; the number itself for an unknown mode. */
 export const printConMode = (mode: number): string =>
   Object.entries(CON_MODE).find(([, number]) => number === mode)?.[0] ?? String(mode)
 
@@ -67,11 +67,13 @@ export const parseConModes = (text: string): readonly number[] => parseNameList(
 const CLUSTER_TYPES: readonly number[] = [ENTITY_TYPE.mon, ENTITY_TYPE.osd, ENTITY_TYPE.mds, ENTITY_TYPE.mgr]
 const MON_TYPES: readonly number[] = [ENTITY_TYPE.mon, ENTITY_TYPE.mgr]
 
-/** Methods for an entity or peer of `type`: auth_cluster_required for daemons, auth_service_required for all others. */
+/** Returns the allowed methods for an entity or peer of `type`: auth_cluster_required for daemons, auth_service_required for all others. */
 export const methodsForType = (options: AuthOptions, type: number): readonly number[] =>
   CLUSTER_TYPES.includes(type) ? options.clusterMethods : options.serviceMethods
 
-/** What AUTH_BAD_METHOD lists for a peer of `peerType`: unlike in `methodsForType`, only mon and mgr are cluster peers. */
+/**
+ * Returns the methods and modes that AUTH_BAD_METHOD lists for `peerType`. Unlike in `methodsForType`, only mon and mgr are cluster peers.
+ */
 export const advertisedMethodsAndModes = (
   options: AuthOptions,
   peerType: number,
@@ -80,7 +82,7 @@ export const advertisedMethodsAndModes = (
     ? { methods: options.clusterMethods, modes: options.monClusterModes }
     : { methods: options.serviceMethods, modes: options.monServiceModes }
 
-/** The first mode that the peer prefers and we allow; method none has no key, hence only crc. */
+/** Picks the first of the peer's preferred modes that we allow. Method none has no key, so it allows only crc. */
 export const pickConMode = (
   options: AuthOptions,
   peerType: number,

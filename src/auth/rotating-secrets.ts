@@ -1,6 +1,6 @@
 /**
  * RotatingSecrets: the keys of one service. Three keys exist at a time: the previous one for tickets still in use, the
- * current one for new tickets, the next one so that daemons have it before it is needed.
+ * current one for new tickets, and the next one, which daemons fetch before it is needed.
  *
  * Grammar: ExpiringCryptoKey = u8 1, CryptoKey, utime expiration
  *          RotatingSecrets   = u8 1, map u64 id → ExpiringCryptoKey, u64 max id
@@ -54,7 +54,7 @@ export const decodeRotatingSecrets = (r: Reader): RotatingSecrets => {
 const oldestFirst = (rotating: RotatingSecrets): readonly (readonly [bigint, ExpiringCryptoKey])[] =>
   sortedEntries(rotating.secrets, byBigint)
 
-/** Whether a rotation is due: there are fewer than three keys, or the current (middle) key has expired. */
+/** Returns whether a rotation is due: there are fewer than three keys, or the current (middle) key has expired. */
 const needsNewSecret = (rotating: RotatingSecrets, now: Utime): boolean => {
   const current = oldestFirst(rotating)[1]
   return (
@@ -65,7 +65,7 @@ const needsNewSecret = (rotating: RotatingSecrets, now: Utime): boolean => {
 }
 
 /**
- * The secrets after all rotations that are due; the same value if no rotation is due. `generate` gives a fresh key for an
+ * Returns the secrets after all rotations that are due; the same value if no rotation is due. `generate` gives a fresh key for an
  * id. The first key expires after one ttl. Each later key expires one ttl after its predecessor or after now + ttl, whichever is later.
  */
 export const rotateSecrets = (
@@ -104,7 +104,7 @@ export interface ServiceSecret {
   readonly ttlSeconds: number
 }
 
-/** The key for new tickets: the second oldest, or its successor if the second oldest has expired; undefined without keys. */
+/** Returns the key for new tickets: the second oldest, or its successor if the second oldest has expired; undefined without keys. */
 export const currentSecret = (
   rotating: RotatingSecrets,
   now: Utime,

@@ -15,7 +15,7 @@ interface UsedKey {
   readonly key: CryptoKey
 }
 
-/** Indexed by `entityNameKey`. */
+/** The keys that entities have logged in with, indexed by `entityNameKey`. */
 export type UsedKeys = ReadonlyMap<string, UsedKey>
 
 export const usedKeysOf = (used: Iterable<UsedKey>): UsedKeys =>
@@ -26,11 +26,11 @@ const isPending = (auth: EntityAuth | undefined, key: CryptoKey): auth is Entity
   return pending !== undefined && sameKey(pending, key)
 }
 
-/** The keys in `used` that are still pending in `secrets`. */
+/** Returns the keys in `used` that are still pending in `secrets`. */
 export const stillPending = (secrets: KeyMap, used: UsedKeys): readonly UsedKey[] =>
   [...used.values()].filter(({ name, key }) => isPending(entryOf(secrets, name), key))
 
-/** The changes that promote the pending keys in `used` to active keys. */
+/** Returns the changes that promote the pending keys in `used` to active keys. */
 export const promotions = (secrets: KeyMap, used: UsedKeys): readonly KeyServerIncremental[] =>
   [...used.values()].flatMap(({ name, key }) => {
     const auth = entryOf(secrets, name)

@@ -1,4 +1,4 @@
-/** `list.push(...items)` for any number of items: as arguments, more than about 120,000 overflow the stack. */
+/** Appends any number of items to `list`. `list.push(...items)` overflows the stack above about 120,000 items. */
 export const append = <A>(list: A[], items: Iterable<A>): void => {
   for (const item of items) list.push(item)
 }

@@ -8,7 +8,7 @@ class AssertionError extends Error {
   override readonly name = 'AssertionError'
 }
 
-/** Throws unless `condition` holds. `message` names the thing, its value and what was expected. */
+/** Throws unless `condition` holds. `message` should state what was checked, its value and the expected value. */
 export function invariant(condition: boolean, message: string): asserts condition {
   if (!condition) throw new AssertionError(message)
 }

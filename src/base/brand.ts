@@ -18,7 +18,7 @@ export type Version = Branded<bigint, 'Version'>
 /** Paxos proposal number, u64: round × 100 + rank. */
 export type ProposalNumber = Branded<bigint, 'ProposalNumber'>
 
-/** Ranks above this cannot own proposal numbers (pn % 100 is the owner). */
+/** The highest possible rank, because a proposal number encodes its owner's rank as pn % 100. */
 export const RANK_MAX = 99
 const U32_MAX = 0xffff_ffff
 const U64_MAX = 0xffff_ffff_ffff_ffffn

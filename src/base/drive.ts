@@ -84,8 +84,8 @@ const isFinal = (snapshot: { readonly status: string }): boolean => snapshot.sta
 const PASCAL_CASE = /^[A-Z]/
 
 /**
- * The types of a machine, for `setup({ types: machineTypes<{ context: …; events: …; input: … }>() })`. There is no
- * value: xstate reads the type only.
+ * Declares the types of a machine, as in `setup({ types: machineTypes<{ context: …; events: …; input: … }>() })`. The returned
+ * value is a dummy: xstate uses only its type.
  */
 export const machineTypes = <Types extends object>(): Types => ({}) as Types
 
@@ -99,7 +99,7 @@ export const drive = <Machine extends AnyStateMachine>(machine: Machine): Drive<
   type Step = readonly [SnapshotFrom<Machine>, readonly EffectOf<Machine>[]]
   let effects: EffectOf<Machine>[] = []
 
-  // Guards and actions receive `self` and `system`. An actor that does nothing provides them: an actor of `machine`
+  // Guards and actions receive `self` and `system`. A no-op actor provides both, because an actor of `machine`
   // would evaluate the machine's context without its input.
   const self = createActor(fromTransition((state: null) => state, null))
   const scope: Scope = {

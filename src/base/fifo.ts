@@ -19,10 +19,10 @@ export const fifoPush = <A>({ length, front, back }: Fifo<A>, item: A): Fifo<A> 
     ? { length: 1, front: { head: item, tail: undefined }, back: undefined }
     : { length: length + 1, front, back: { head: item, tail: back } }
 
-/** The oldest item; undefined when there is none. */
+/** Returns the oldest item; undefined when there is none. */
 export const fifoPeek = <A>({ front }: Fifo<A>): A | undefined => front?.head
 
-/** The queue without its oldest item; an empty queue stays empty. */
+/** Returns the queue without its oldest item; an empty queue stays empty. */
 export const fifoShift = <A>({ length, front, back }: Fifo<A>): Fifo<A> => {
   if (front === undefined) return EMPTY_FIFO
   if (front.tail !== undefined || back === undefined) return { length: length - 1, front: front.tail, back }

@@ -1,6 +1,6 @@
 /**
  * A JSON value as Ceph's TableFormatter prints it: one row, with a column for each plain value. A column is named after the
- * value's field and its sections, innermost first, and numbered among those of the same name: `mons:monmap:name[1]`.
+ * value's field and its sections, innermost first, and numbered among the columns of the same name: `mons:monmap:name[1]`.
  *
  * Source: ceph src/common/Formatter.cc TableFormatter.
  * Differs (output): In the formats `table` and `table-kv`, Ceph names some columns after the section that follows the value;
@@ -31,7 +31,7 @@ const columnsOf = (value: Json, { root, nameItems }: XmlNames): Generator<Column
   return visit(root, value, '', '')
 }
 
-/** The number of characters, counted as code points: a surrogate pair counts once. */
+/** Returns the number of characters, counted as code points: a surrogate pair counts once. */
 const widthOf = (text: string): number => text.length - (text.match(/[^\0-\uffff]/gu)?.length ?? 0)
 
 type PrintCell = (column: Column, width: number) => string
@@ -58,7 +58,7 @@ export function* tableChunks(value: Json, names: XmlNames): Generator<string> {
     )
 }
 
-/** The same columns as `key::name="value"`, in one line. */
+/** Yields the table's columns on a single line, each as `key::name="value"`. */
 export const keyValueChunks = (value: Json, names: XmlNames): Generator<string> =>
   rowChunks(columnsOf(value, names), '', ({ name, text }) => `key::${name}="${text}" `)
 

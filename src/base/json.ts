@@ -42,16 +42,16 @@ type JsonObject = ReadonlyMap<string, Json> | JsonRecord
 const DIGITS_FLOAT = 17
 
 /**
- * A double as dump_float prints it: 17 significant digits, no trailing zeros.
+ * Formats a double like Ceph's dump_float: 17 significant digits, no trailing zeros.
  * Source: ceph src/common/Formatter.cc JSONFormatter::add_value.
  */
 export const jsonFloat = (value: number): JsonNumber => new JsonNumber(printGeneral(value, DIGITS_FLOAT))
 
-/** A double as printf's %.nf prints it; Ceph's dump_format_unquoted("%lf") has six decimals. */
+/** Formats a double like printf's %.nf. The default of six decimals matches Ceph's dump_format_unquoted("%lf"). */
 export const jsonFixed = (value: number, decimals = 6): JsonNumber => new JsonNumber(value.toFixed(decimals))
 
 /**
- * `value` as C's %.*g prints it; six digits is what a C++ stream does by default.
+ * Formats `value` like C's %.*g. The default of six digits matches a C++ stream.
  *
  * Shape: at most `digits` significant digits, no trailing zeros, an exponent of two or more digits below 1e-4 and
  *        from 1e`digits` on.
@@ -77,7 +77,7 @@ export const printGeneral = (value: number, digits = 6): string => {
 /** The maximum number of fraction digits that toExponential accepts. */
 const EXACT_DIGITS = 100
 
-/** Whether `value` is exactly halfway after `digits` digits, of which the last is even: C then rounds down, and JavaScript up. */
+/** Returns whether `value` is exactly halfway after `digits` digits, of which the last is even: C then rounds down, and JavaScript up. */
 const isTieAfterEven = (value: number, digits: number): boolean =>
   /[02468]\.?5e/.test(value.toExponential(digits)) &&
   /^50*e/.test(
@@ -87,7 +87,7 @@ const isTieAfterEven = (value: number, digits: number): boolean =>
   )
 
 /**
- * The text of `value`. Compact has no spaces at all; pretty indents by four and ends in a newline.
+ * Formats `value` as JSON. Compact output has no white space; pretty output is indented by four spaces and ends in a newline.
  * Source: ceph src/common/Formatter.cc JSONFormatter.
  */
 export const formatJson = (value: Json, pretty = false): string =>
@@ -126,7 +126,7 @@ function* valueChunks(value: Json, newline: string | undefined): Generator<strin
   yield `${count === 0 ? '' : (newline ?? '')}${isArray(value) ? ']' : '}'}`
 }
 
-// `newline` is the line break and indentation of the enclosing section, undefined for compact text.
+// Prints one value. `newline` is the line break and indentation of the enclosing section, undefined for compact text.
 const printValue = (value: Json, newline: string | undefined): string => {
   if (typeof value === 'string') return printString(value)
   if (typeof value === 'number') {
@@ -157,7 +157,7 @@ const printValue = (value: Json, newline: string | undefined): string => {
   return section('{', items, '}', newline)
 }
 
-// Array.isArray does not narrow a readonly array out of a union.
+// Narrows to an array; Array.isArray does not narrow a readonly array out of a union.
 const isArray = (value: readonly Json[] | JsonSections | JsonFields | JsonObject): value is readonly Json[] =>
   Array.isArray(value)
 
@@ -179,7 +179,8 @@ const ESCAPES: ReadonlyMap<string, string> = new Map([
   ['\n', '\\n'],
 ])
 
-// As in Ceph, only quotes, backslashes and control characters are escaped, and only in values: field names are printed verbatim.
+// Prints a quoted string. As in Ceph, only quotes, backslashes and control characters are escaped, and only in values: field names are
+// printed verbatim.
 const printString = (text: string): string =>
   // eslint-disable-next-line no-control-regex -- the pattern is meant to match control characters
   `"${text.replace(/["\\\x00-\x1f\x7f]/g, (c) => ESCAPES.get(c) ?? `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`)}"`

@@ -116,7 +116,7 @@ const ESCAPED: Readonly<Record<string, string>> = {
   '"': '"',
 }
 
-// An unknown escape sequence is dropped.
+// Replaces escape sequences with their characters; an unknown escape sequence is dropped.
 const unescaped = (text: string): string =>
   text.replace(ESCAPE, (_all, byte?: string, unit?: string, char?: string) => {
     const code = byte ?? unit

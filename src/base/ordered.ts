@@ -9,7 +9,7 @@ export type Compare<A> = (a: A, b: A) => number
 export const byNumber: Compare<number> = (a, b) => a - b
 export const byBigint: Compare<bigint> = (a, b) => (a < b ? -1 : a > b ? 1 : 0)
 
-// From this code unit on, text sorts differently in UTF-16 and in UTF-8.
+// The first surrogate. At and above this code unit, text sorts differently in UTF-16 and in UTF-8.
 const SURROGATES = 0xd800
 
 export const byBytes: Compare<string> = (a, b) => {
@@ -23,14 +23,14 @@ export const byBytes: Compare<string> = (a, b) => {
 
 const NOT_ASCII = /[\x80-\uffff]/
 
-/** A sort key for `text`: comparing such keys with `<` gives the order of `byBytes`, but is much faster. */
+/** Returns a sort key for `text`: comparing such keys with `<` gives the order of `byBytes`, but is much faster. */
 export const byteOrderKey = (text: string): string =>
   NOT_ASCII.test(text) ? wireBytes(text).toString('latin1') : text
 
 /** Compares with `<`; for the keys that `byteOrderKey` returns. */
 export const byCodeUnits: Compare<string> = (a, b) => (a < b ? -1 : a === b ? 0 : 1)
 
-/** The entries of a map, sorted by key. */
+/** Returns the entries of a map, sorted by key. */
 export const sortedEntries = <K, V>(
   map: ReadonlyMap<K, V>,
   compare: Compare<K>,
@@ -54,18 +54,18 @@ export const firstNotBefore = <A extends object>(
   return low
 }
 
-/** Whether two lists have the same numbers in the same order. */
+/** Returns whether two lists have the same numbers in the same order. */
 export const sameNumbers = (a: readonly number[], b: readonly number[]): boolean =>
   a.length === b.length && a.every((one, i) => one === b[i])
 
-/** Whether two maps have the same keys with the same values, in any order. */
+/** Returns whether two maps have the same keys with the same values, in any order. */
 export const sameEntries = <K, V>(a: ReadonlyMap<K, V>, b: ReadonlyMap<K, V>): boolean =>
   a.size === b.size && [...a].every(([key, value]) => b.get(key) === value)
 
-/** From this size on, a changed map shares the data of the old one instead of copying it. */
+/** The minimum size at which an updated map shares data with the original map instead of copying it. */
 const SHARED_SIZE_MIN = 64
 
-/** `map` with `key` set. A new key comes last. */
+/** Returns `map` with `key` set. A new key comes last in iteration order. */
 export const withEntry = <K extends SharedKey, V>(
   map: ReadonlyMap<K, V>,
   key: K,
@@ -75,7 +75,7 @@ export const withEntry = <K extends SharedKey, V>(
   return map.size < SHARED_SIZE_MIN ? new Map(map).set(key, value) : SharedMap.of(map).with(key, value)
 }
 
-/** A copy of `map` with all `entries` set, for many changes at once. Returns `map` itself if `entries` is empty. */
+/** Returns a copy of `map` with all `entries` set, for many changes at once. If `entries` is empty, the result is `map` itself. */
 export const withEntries = <K extends SharedKey, V>(
   map: ReadonlyMap<K, V>,
   entries: readonly (readonly [K, V])[],
@@ -87,8 +87,8 @@ export const withEntries = <K extends SharedKey, V>(
 }
 
 /**
- * `map` with all `entries` set, at a cost proportional to their number: a few are set one by one with structural sharing, and for many the
- * map is copied once.
+ * Returns `map` with all `entries` set, at a cost proportional to their number: a few are set one by one with structural sharing, and for
+ * many the map is copied once.
  */
 export const withAll = <K extends SharedKey, V>(
   map: ReadonlyMap<K, V>,
@@ -98,7 +98,7 @@ export const withAll = <K extends SharedKey, V>(
     ? withEntries(map, entries)
     : entries.reduce((all, [key, value]) => withEntry(all, key, value), map)
 
-/** `map` without `key`; the same map if it has no such key. */
+/** Returns `map` without `key`; the same map if it has no such key. */
 export const withoutEntry = <K extends SharedKey, V>(map: ReadonlyMap<K, V>, key: K): ReadonlyMap<K, V> => {
   if (!map.has(key)) return map
   if (map instanceof SharedMap) return map.without(key)
@@ -108,11 +108,11 @@ export const withoutEntry = <K extends SharedKey, V>(map: ReadonlyMap<K, V>, key
   return copy
 }
 
-/** Copying this many entries of a map takes as long as one change with structural sharing. */
+/** The number of map entries that can be copied in the time of one change with structural sharing. */
 const COPIES_PER_CHANGE = 16
 
 /**
- * `map` after `changes`, in which the value undefined removes a key. The cost is proportional to the number of changes. Returns `map`
+ * Applies `changes` to a copy of `map`; the value undefined removes a key. The cost is proportional to the number of changes. Returns `map`
  * itself if there are none.
  */
 export const withChangedEntries = <K extends SharedKey, V>(

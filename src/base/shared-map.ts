@@ -4,7 +4,7 @@
  */
 import { BTree } from './btree.ts'
 
-/** Keys of one map are all of the same type. */
+/** The allowed key types. All keys of one map must have the same type. */
 export type SharedKey = string | number | bigint
 
 type Tree<K extends SharedKey, V> = InstanceType<typeof BTree<K, V>>
@@ -59,7 +59,7 @@ export class SharedMap<K extends SharedKey, V> implements ReadonlyMap<K, V> {
     return new SharedMap(places, items)
   }
 
-  /** The same map if it has no such key. */
+  /** Returns the map without `key`; the same map if the key is absent. */
   without(key: K): SharedMap<K, V> {
     const place = this.places.get(key)
     if (place === undefined) return this
@@ -90,6 +90,6 @@ export class SharedMap<K extends SharedKey, V> implements ReadonlyMap<K, V> {
   }
 }
 
-/** Whether a value is a Map or a SharedMap. */
+/** Returns whether a value is a Map or a SharedMap. */
 export const isMap = (value: unknown): value is ReadonlyMap<unknown, unknown> =>
   value instanceof Map || value instanceof SharedMap

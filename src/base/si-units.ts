@@ -1,5 +1,5 @@
 /**
- * Numbers with units, as Ceph prints them: three significant digits at most, a blank before a unit of bytes.
+ * Numbers with units, as Ceph prints them: three significant digits at most, and a space before a byte unit.
  *
  * Source: ceph src/include/types.h format_u, byte_u_t, si_u_t.
  */
@@ -28,8 +28,8 @@ const printScaled = (value: bigint, base: number, units: readonly string[], sepa
   return `${quotient.toFixed(0)}${unit}`
 }
 
-/** `1.5 MiB`. */
+/** Prints a size with a binary unit, such as `1.5 MiB`. */
 export const printBytes = (bytes: bigint): string => printScaled(bytes, 1024, BYTE_UNITS, ' ')
 
-/** `1.5k`. */
+/** Prints a count with an SI suffix, such as `1.5k`. */
 export const printCount = (count: bigint): string => printScaled(count, 1000, SI_UNITS, '')

@@ -35,7 +35,7 @@ export class Table<K extends number | bigint, V> implements ReadonlyMap<K, V> {
     return this.tree.size
   }
 
-  /** Undefined in an empty table. */
+  /** The smallest key; undefined if the table is empty. */
   get firstKey(): K | undefined {
     return this.tree.minKey()
   }
@@ -58,7 +58,7 @@ export class Table<K extends number | bigint, V> implements ReadonlyMap<K, V> {
     return new Table(tree)
   }
 
-  /** The same table if it has no such key. */
+  /** Returns the table without `key`; the same table if the key is absent. */
   without(key: K): Table<K, V> {
     if (!this.tree.has(key)) return this
     const tree = this.tree.clone()
@@ -66,14 +66,14 @@ export class Table<K extends number | bigint, V> implements ReadonlyMap<K, V> {
     return new Table(tree)
   }
 
-  /** The table with all of `keys` removed. */
+  /** Returns the table with all of `keys` removed. */
   withoutAll(keys: Iterable<K>): Table<K, V> {
     const tree = this.tree.clone()
     for (const key of keys) tree.delete(key)
     return new Table(tree)
   }
 
-  /** The table of the entries that satisfy `keep`. When many entries are removed, this is faster than `withoutAll`. */
+  /** Returns the table of the entries that satisfy `keep`. When many entries are removed, this is faster than `withoutAll`. */
   filter(keep: (value: V, key: K) => boolean): Table<K, V> {
     return new Table(this.tree.filter((key, value) => keep(value, key), true))
   }
@@ -82,12 +82,12 @@ export class Table<K extends number | bigint, V> implements ReadonlyMap<K, V> {
     return this.tree.entries() as MapIterator<[K, V]>
   }
 
-  /** The keys in ascending order, starting at `first` if it is given. */
+  /** Returns the keys in ascending order, starting at `first` if it is given. */
   keys(first?: K): MapIterator<K> {
     return this.tree.keys(first) as MapIterator<K>
   }
 
-  /** The values in key order, starting at the key `first` if it is given. */
+  /** Returns the values in key order, starting at the key `first` if it is given. */
   values(first?: K): MapIterator<V> {
     return this.tree.values(first) as MapIterator<V>
   }

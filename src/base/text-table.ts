@@ -19,7 +19,7 @@ type Rows = readonly (readonly string[])[]
 
 const SEPARATOR = '  '
 
-// Widths are counted in bytes, as Ceph does.
+// Returns the width of `text`, counted in bytes as in Ceph.
 const widthOf = (text: string): number => Buffer.byteLength(text)
 
 const padded = (text: string, width: number, align: Align): string => {
@@ -28,7 +28,7 @@ const padded = (text: string, width: number, align: Align): string => {
   return align === 'left' ? text.padEnd(length) : text.padStart(length)
 }
 
-/** The table's lines, each with a line end; a row has one cell per column. */
+/** Prints the table; every line ends in a newline. Each row must have one cell per column. */
 export const printTable = (columns: readonly Column[], rows: Rows): string =>
   finishWork(tableOf(columns, rows))
 

@@ -14,7 +14,7 @@ const CODE_MIN = [0, 0, 0x80, 0x800, 0x1_0000]
 const CODE_MAX = 0x10_ffff
 const INVALID = -1
 
-/** Text of `bytes`; never fails. */
+/** Decodes `bytes` as UTF-8, escaping invalid bytes; never fails. */
 export const textOf = (bytes: Buffer): string => {
   if (isUtf8(bytes)) return bytes.toString('utf8')
   const out = Buffer.allocUnsafe(2 * bytes.length)
@@ -38,7 +38,7 @@ export const textOf = (bytes: Buffer): string => {
   return out.toString('utf16le', 0, end)
 }
 
-/** The items of a list in an option's value. Source: ceph src/common/str_list.cc get_str_list. */
+/** Splits an option's value into list items. Source: ceph src/common/str_list.cc get_str_list. */
 export const listOf = (text: string): readonly string[] =>
   text.split(/[;,=\s]+/).filter((item) => item !== '')
 
@@ -70,7 +70,7 @@ export const fileText = (bytes: Buffer): string => {
 const sequenceBytes = (first: number): number =>
   first < 0x80 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : UTF8_BYTES_MAX
 
-/** The code point of the UTF-8 sequence at `at`, or INVALID. */
+/** Returns the code point of the UTF-8 sequence at `at`, or INVALID. */
 const codeOf = (bytes: Buffer, at: number, length: number): number => {
   const first = bytes[at] ?? 0
   if (length === 1) return first
@@ -85,7 +85,7 @@ const codeOf = (bytes: Buffer, at: number, length: number): number => {
   return code < (CODE_MIN[length] ?? 0) || code > CODE_MAX || isSurrogate ? INVALID : code
 }
 
-/** The bytes of `text`; inverse of `textOf`. A lone surrogate outside the escapes becomes U+FFFD. */
+/** Returns the bytes of `text`; inverse of `textOf`. A lone surrogate outside the escapes becomes U+FFFD. */
 export const wireBytes = (text: string): Buffer => {
   if (text.isWellFormed()) return Buffer.from(text, 'utf8')
   const out = Buffer.allocUnsafe(UTF8_BYTES_MAX * text.length)
@@ -99,17 +99,17 @@ export const wireBytes = (text: string): Buffer => {
   return Buffer.from(out.subarray(0, end))
 }
 
-/** The number of bytes in `wireBytes(text)`. */
+/** Returns the number of bytes in `wireBytes(text)`. */
 export const wireLength = (text: string): number =>
   text.isWellFormed() ? Buffer.byteLength(text, 'utf8') : wireBytes(text).length
 
-// C0, DEL, C1, and the separators that some readers take for the end of a line.
+// C0, DEL, C1, and the separators that some programs treat as a line break.
 // eslint-disable-next-line no-control-regex -- the pattern is meant to match control characters
 const CONTROL = /[\u0000-\u001f\u007f-\u009f\u2028\u2029]/g
 
 /**
- * `text` as one line of a log, at most `charsMax` characters of it: text from a peer must not look like another line, nor
- * control a terminal. A control character is escaped, such as `\x0a`.
+ * Sanitizes `text` for a log line: truncates it to `charsMax` characters and escapes control characters, as in `\x0a`. Text from a peer
+ * must not be able to forge a log line or control a terminal.
  */
 export const oneLine = (text: string, charsMax: number): string => {
   const truncated =
@@ -117,7 +117,7 @@ export const oneLine = (text: string, charsMax: number): string => {
   return truncated.replace(CONTROL, (char) => `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}`)
 }
 
-/** Index, from `start` on, of the first character of `chars` that no backslash escapes; -1 if there is none. */
+/** Returns the index of the first unescaped occurrence of any of `chars`, at or after `start`; -1 if there is none. */
 export const indexOfUnescaped = (text: string, chars: string, start = 0): number => {
   for (let at = start; at < text.length; at++) {
     const char = text.charAt(at)

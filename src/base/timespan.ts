@@ -5,7 +5,7 @@ import { printGeneral } from './json.ts'
 const SEC = 1000
 
 /**
- * `5m`, `3h`, …: one unit, rounded down. A time below two seconds has six significant digits.
+ * Prints a duration in a single unit, rounded down, such as `5m` or `3h`. A time below two seconds has six significant digits.
  *
  * Source: ceph src/common/ceph_time.cc timespan_str.
  */

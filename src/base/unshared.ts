@@ -5,7 +5,7 @@
  */
 const EMPTY = Buffer.alloc(0)
 
-/** A copy of `bytes` that is not allocated from Buffer's pool. */
+/** Returns a copy of `bytes` that is not allocated from Buffer's pool. */
 export const copyOf = (bytes: Buffer): Buffer => {
   if (bytes.length === 0) return EMPTY
   const copy = Buffer.allocUnsafeSlow(bytes.length)
@@ -13,6 +13,6 @@ export const copyOf = (bytes: Buffer): Buffer => {
   return copy
 }
 
-/** A copy of `bytes`, or `bytes` itself if it covers at least half of its backing memory. */
+/** Returns a copy of `bytes`, or `bytes` itself if it covers at least half of its backing memory. */
 export const unshared = (bytes: Buffer): Buffer =>
   2 * bytes.length < bytes.buffer.byteLength ? copyOf(bytes) : bytes

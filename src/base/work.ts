@@ -12,7 +12,7 @@ export type AnyRead = ReadOf<never>
 /** The number of items that one step processes before it leaves the rest to the scheduler. */
 export const STEP_ITEMS_MAX = 256
 
-/** The number of items that a value of this size counts as: one, plus one for every 4 KiB. */
+/** Returns the number of items that a value of this size counts as: one, plus one for every 4 KiB. */
 export const itemsInBytes = (bytes: number): number => 1 + (bytes >>> 12)
 
 /** Runs `work` and returns its result. Returns undefined once more than `itemsMax` items were processed; `work` can then be resumed. */
@@ -53,7 +53,7 @@ export function* mapItems<A, B>(items: Iterable<A>, transform: (item: A) => B): 
   return results
 }
 
-/** `work`, with `transform` applied to its result. */
+/** Runs `work` and applies `transform` to its result. */
 export function* mapWorkResult<A, B, Read extends AnyRead = never>(
   work: Work<A, Read>,
   transform: (result: A) => B,

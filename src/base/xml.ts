@@ -1,7 +1,7 @@
 /**
  * A JSON value as Ceph's XMLFormatter prints it: each field an element, no header, no attributes.
  *
- * JSON has no names for the elements of a list, nor for the outermost value: `nameItems` and `root` give them.
+ * JSON has no names for the elements of a list, nor for the outermost value: `nameItems` and `root` supply these names.
  *
  * Source: ceph src/common/Formatter.cc XMLFormatter, src/common/escape.cc xml_stream_escaper.
  */
@@ -24,15 +24,16 @@ const xmlLeaf: PrintLeaf = (name, value) => `<${elementName(name)}>${textOf(valu
 /** Source: ceph src/common/HTMLFormatter.cc HTMLFormatter::dump_template. */
 const htmlLeaf: PrintLeaf = (name, value) => `<li>${name}: ${withStreamPrecision(textOf(value), value)}</li>`
 
-// A C++ stream prints a float with six significant digits. A number with six decimals is kept: Ceph has already formatted it as text.
+// Rounds a float to six significant digits, as a C++ stream does. A number with six decimals is kept: Ceph has already formatted it as
+// text.
 const withStreamPrecision = (text: string, value: Json): string =>
   value instanceof JsonNumber && !/^-?\d+\.\d{6}$/.test(text) ? printGeneral(Number(text)) : text
 
-/** Yields the XML text in chunks. Compact XML has no line breaks; pretty indents by one blank, and ends in an empty line. */
+/** Yields the XML text in chunks. Compact XML has no line breaks; pretty XML is indented by one space and ends in an empty line. */
 export const xmlChunks = (value: Json, names: XmlNames, isPretty = false): Generator<string> =>
   elementChunks(value, names, isPretty, xmlLeaf)
 
-/** Sections as in XML, with plain values as items of an HTML list. */
+/** Yields HTML in chunks: sections as in XML, and plain values as list items. */
 export const htmlChunks = (value: Json, names: XmlNames, isPretty = false): Generator<string> =>
   elementChunks(value, names, isPretty, htmlLeaf)
 
@@ -57,10 +58,10 @@ function* elementChunks(
   yield lineEnd
 }
 
-// Spaces become underscores, except in the two names of the monmap that end in a space.
+// Converts a field name to an element name. Spaces become underscores, except in the two names of the monmap that end in a space.
 const elementName = (name: string): string => (name.endsWith(' ') ? name : name.replaceAll(' ', '_'))
 
-/** Names and values within a section; undefined for a plain value. */
+/** Returns the names and values within a section; undefined for a plain value. */
 export const fieldsOf = (
   name: string,
   value: Json,
@@ -84,7 +85,7 @@ function* namedItems(items: readonly Json[], nameOf: (item: Json) => string): Ge
 
 const isList = (value: object): value is readonly Json[] => Array.isArray(value)
 
-/** A plain value without escapes. */
+/** Prints a plain value without escaping it. */
 export const plainText = (value: Json): string => (typeof value === 'string' ? value : formatJson(value))
 
 const textOf = (value: Json): string => (typeof value === 'string' ? escaped(value) : formatJson(value))

@@ -11,7 +11,7 @@ export type DecodeError =
   | { readonly _tag: 'TrailingBytes'; readonly at: number; readonly have: number }
   | { readonly _tag: 'BadValue'; readonly at: number; readonly what: string }
 
-/** One line for a log or an error reply. */
+/** Describes the error in one line, for a log or an error reply. */
 export const describeDecodeError = (error: DecodeError): string => {
   switch (error._tag) {
     case 'Truncated':

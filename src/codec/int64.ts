@@ -13,7 +13,7 @@ export const readU64 = (bytes: Buffer, at: number): bigint => {
 
 const U64_MAX = 2n ** 64n - 1n
 
-/** Errors: lets Buffer throw its RangeError for a number that does not fit. */
+/** Writes a little-endian u64. Throws Buffer's RangeError if `n` is out of range. */
 export const writeU64 = (bytes: Buffer, at: number, n: bigint): void => {
   if (n < 0n || n > U64_MAX) bytes.writeBigUInt64LE(n, at)
   scratch.setBigUint64(0, n, true)

@@ -98,7 +98,7 @@ export class Reader {
   }
   readonly bool = (): boolean => this.u8() !== 0
 
-  /** `count` raw bytes: a view of the input, not a copy. */
+  /** Reads `count` raw bytes; returns a view of the input, not a copy. */
   raw(count: number): Buffer {
     const at = this.take(count)
     return at < 0 ? EMPTY_BUFFER : this.bytes.subarray(at, at + count)
@@ -112,7 +112,7 @@ export class Reader {
     return at < 0 ? undefined : this.bytes.toString('latin1', at, at + length)
   }
 
-  /** A view of the remaining bytes in the current envelope, without consuming them. */
+  /** Returns a view of the remaining bytes in the current envelope, without consuming them. */
   peekRest(): Buffer {
     return this.failure === undefined ? this.bytes.subarray(this.at, this.end) : EMPTY_BUFFER
   }
@@ -139,10 +139,10 @@ export class Reader {
     return this.raw(this.remaining)
   }
 
-  /** u32 length, then that many bytes: a view of the input. Ceph's bufferlist. */
+  /** Reads a Ceph bufferlist: u32 length, then the bytes. Returns a view of the input. */
   readonly blob = (): Buffer => this.raw(this.u32())
 
-  /** u32 length, then text; see base/text.ts for bytes that are not UTF-8. */
+  /** Reads a u32 length, then the text; see base/text.ts for bytes that are not UTF-8. */
   readonly string = (): string => {
     const length = this.u32()
     const at = this.take(length)
@@ -151,7 +151,7 @@ export class Reader {
     return text.includes('\ufffd') ? textOf(this.bytes.subarray(at, at + length)) : text
   }
 
-  /** u32 count, checked against the remaining bytes at `bytesMin` per element. */
+  /** Reads a u32 element count, and fails if fewer than `bytesMin` bytes per element remain. */
   count(bytesMin = 1): number {
     const count = this.u32()
     if (count * bytesMin > this.remaining) {
@@ -161,7 +161,7 @@ export class Reader {
     return count
   }
 
-  /** u32 count, then elements: Ceph's vector, list, deque and set. */
+  /** Reads a u32 count, then the elements: Ceph's vector, list, deque and set. */
   array<A>(item: (r: Reader) => A): A[] {
     const count = this.count()
     // Preallocate short arrays: V8 reserves at least 17 slots for an array that grows, and a cluster map has tens of thousands of them.
@@ -175,7 +175,7 @@ export class Reader {
     return new Set(this.array(item))
   }
 
-  /** u32 count, then a key and a value per entry. */
+  /** Reads a u32 count, then a key and a value per entry. */
   map<K, V>(key: (r: Reader) => K, value: (r: Reader) => V): Map<K, V> {
     const out = new Map<K, V>()
     for (let left = this.count(); left > 0 && this.failure === undefined; left--) {
@@ -185,13 +185,13 @@ export class Reader {
     return out
   }
 
-  /** u8 present, then the value when it is 1. */
+  /** Reads a u8 presence flag, then the value if the flag is set. */
   optional<A>(item: (r: Reader) => A): A | undefined {
     return this.bool() ? item(this) : undefined
   }
 
   /**
-   * Versioned envelope: u8 struct_v, u8 struct_compat, u32 length, body. Bytes that `body` leaves unread are from a newer
+   * Reads a versioned envelope: u8 struct_v, u8 struct_compat, u32 length, body. Bytes that `body` leaves unread are from a newer
    * writer and are skipped.
    *
    * Errors: Incompatible when struct_compat > `supported`; Truncated when the length exceeds what is left, or
@@ -214,7 +214,7 @@ export class Reader {
     return value
   }
 
-  /** The value, or the first failure. Leftover bytes are not an error: Ceph's decoders ignore them too. */
+  /** Finishes decoding: returns `value`, or the first failure. Leftover bytes are not an error: Ceph's decoders ignore them too. */
   done<A>(value: A): E.Either<DecodeError, A> {
     return this.failure === undefined ? E.right(value) : E.left(this.failure)
   }

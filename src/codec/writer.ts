@@ -70,13 +70,13 @@ export class Writer {
     write(this.bytes, at)
   }
 
-  /** One byte per character; no character may be above 255. */
+  /** Writes one byte per character; no character may be above 255. */
   readonly latin1 = (text: string): void => {
     const at = this.grow(text.length)
     this.bytes.write(text, at, 'latin1')
   }
 
-  /** u32 length, then the bytes: Ceph's bufferlist. */
+  /** Writes a u32 length, then the bytes: Ceph's bufferlist. */
   readonly blob = (bytes: Buffer): void => {
     this.u32(bytes.length)
     this.raw(bytes)
@@ -95,7 +95,7 @@ export class Writer {
     this.bytes.write(text, at, 'utf8')
   }
 
-  /** The fast path for ASCII text. For any other text, it writes nothing and returns false. */
+  /** Writes `text` if it is ASCII, as a fast path. For any other text, writes nothing and returns false. */
   private tryWriteAscii(text: string): boolean {
     const start = this.at
     this.u32(text.length)
@@ -107,18 +107,18 @@ export class Writer {
     return codes <= ASCII_MAX
   }
 
-  /** u32 count, then elements in the order given: Ceph's vector, list and deque. */
+  /** Writes a u32 count, then the elements in the order given: Ceph's vector, list and deque. */
   array<A>(items: Iterable<A> & { readonly length: number }, item: (w: Writer, a: A) => void): void {
     this.u32(items.length)
     for (const a of items) item(this, a)
   }
 
-  /** u32 count, then elements in `compare` order: std::set. */
+  /** Writes a u32 count, then the elements in `compare` order: std::set. */
   set<A>(items: ReadonlySet<A>, compare: Compare<A>, item: (w: Writer, a: A) => void): void {
     this.array([...items].sort(compare), item)
   }
 
-  /** u32 count, then key and value in `compare` order of the keys: std::map. */
+  /** Writes a u32 count, then each key and value in `compare` order of the keys: std::map. */
   map<K, V>(
     map: ReadonlyMap<K, V>,
     compare: Compare<K>,
@@ -132,13 +132,13 @@ export class Writer {
     }
   }
 
-  /** u8 present, then the value. */
+  /** Writes a u8 presence flag, then the value if it is defined. */
   optional<A>(value: A | undefined, item: (w: Writer, a: A) => void): void {
     this.bool(value !== undefined)
     if (value !== undefined) item(this, value)
   }
 
-  /** Versioned envelope; the length is filled in after `body` has run. Source: ceph src/include/encoding.h ENCODE_START. */
+  /** Writes a versioned envelope; the length is filled in after `body` has run. Source: ceph src/include/encoding.h ENCODE_START. */
   versioned(structV: number, compat: number, body: () => void): void {
     this.u8(structV)
     this.u8(compat)
@@ -178,7 +178,7 @@ export class Writer {
 // eslint-disable-next-line no-restricted-syntax -- empty buffers
 const spareWriters: Writer[] = []
 
-/** The bytes that `write` produces; `capacity` is their number, if known. */
+/** Runs `write` and returns the bytes that it wrote. `capacity` is the expected size, if known. */
 export const encoded = (write: (w: Writer) => void, capacity?: number): Buffer => {
   const w = (capacity === undefined ? spareWriters.pop() : undefined) ?? new Writer(capacity)
   write(w)

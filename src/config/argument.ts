@@ -28,7 +28,7 @@ const BOOLEAN = /^(true|false|1|0)$/
 const DEFAULT_PREFIX = 'default_'
 const NEGATION_PREFIX = 'no_'
 
-/** The option that `arg` sets; `next` is the following argument. Undefined when `arg` names no option. */
+/** Parses `arg` as an option setting; `next` is the following argument. Returns undefined if `arg` is not a known option. */
 export const findSetting = (arg: string, next: string | undefined): FoundSetting | undefined => {
   const { name, inline } = splitArgument(arg)
   return name.startsWith('--') ? settingOf(name.slice('--'.length), inline, next) : undefined

@@ -30,7 +30,7 @@ interface Line {
   readonly number: number
 }
 
-/** The sections of `text`; a Left is Ceph's error message. */
+/** Parses the text of a ceph.conf; a Left contains Ceph's error message. */
 export const parseConfFile = (text: string): E.Either<string, ConfFile> => finishWork(confFileWork(text))
 
 export function* confFileWork(text: string): Work<E.Either<string, ConfFile>> {
@@ -60,7 +60,7 @@ export function* confFileWork(text: string): Work<E.Either<string, ConfFile>> {
 const OLD_SECTION = /^(mds|mon|osd)[^.]/
 
 /**
- * Ceph's warning about sections such as `[mon0]`, which are ignored; undefined when there are none.
+ * Returns Ceph's warning about sections such as `[mon0]`, which are ignored; undefined when there are none.
  * Source: ceph src/common/ConfUtils.cc ConfFile::check_old_style_section_names.
  */
 export const oldSectionWarning = (conf: ConfFile): string | undefined => {
@@ -70,7 +70,7 @@ export const oldSectionWarning = (conf: ConfFile): string | undefined => {
     : `ERROR! old-style section name(s) found: ${names.join(', ')}. Please use the new style section names that include a period.`
 }
 
-/** The values for a daemon: for each key, the value in the first of `sections` that has it. */
+/** Returns the values for a daemon: for each key, the value in the first of `sections` that defines the key. */
 export const confValues = (conf: ConfFile, sections: readonly string[]): ReadonlyMap<string, string> =>
   new Map([...sections].reverse().flatMap((name) => [...(conf.get(name) ?? [])]))
 

@@ -5,11 +5,11 @@
 
 /** The daemon's identity, for variables that are not options. */
 export interface Identity {
-  /** `ceph` unless the command line or the name of the configuration file says otherwise. */
+  /** The cluster name: `ceph`, unless the command line or the name of the configuration file specifies another. */
   readonly cluster: string
-  /** `mon`. */
+  /** The entity type, such as `mon`. */
   readonly type: string
-  /** `a` of `mon.a`. */
+  /** The entity id, such as `a` in `mon.a`. */
   readonly id: string
   /** Short host name. */
   readonly host: string
@@ -23,7 +23,7 @@ const DEPTH_MAX = 32
 const VARIABLE = /\$(?:\{([a-z_]+)\}|([a-z_]+))/g
 
 /**
- * `text` with its variables replaced. `lookup` gives another option's unexpanded text, undefined when there is no
+ * Replaces the variables in `text`. `lookup` gives another option's unexpanded text, undefined when there is no
  * such option: the variable then stays as it is, as does a circular reference to an option that is being expanded.
  */
 export const expand = (

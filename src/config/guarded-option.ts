@@ -5,7 +5,7 @@
  */
 
 /**
- * Options that name a file or directory, a program to run or code to load, for a monitor of Monclave or Ceph. A monitor takes
+ * Options that specify a file or directory, a program to run or code to load, for a Monclave or Ceph monitor. A monitor reads
  * them only from its own `ceph.conf`, command line or admin socket: otherwise a client with write access to the database
  * could write, read and run files with the permissions of the monitor's user.
  */
@@ -31,7 +31,7 @@ export const MONITOR_PATH_OPTIONS: ReadonlySet<string> = new Set([
   'setuser_match_path',
   'tmp_dir',
   'tmp_file_template',
-  // This option has `wal_dir` and `db_log_dir` among its settings.
+  // This option can set `wal_dir` and `db_log_dir`.
   'mon_rocksdb_options',
   // Programs and code. The names of plugins become part of a path.
   'crush_location_hook',

@@ -25,7 +25,7 @@ const DEBUG_LEVEL_MAX = 99
 export const OUT_OF_RANGE = `value must be in range [0, ${DEBUG_LEVEL_MAX}]`
 const BLANK_UUID = '00000000-0000-0000-0000-000000000000'
 
-/** `text` as a value of `option`; a Left has Ceph's error message, which is empty for addresses and uuids. */
+/** Parses and validates `text` as a value of `option`. A Left contains Ceph's error message, which is empty for addresses and uuids. */
 export const parseOptionValue = (option: Option, text: string): E.Either<string, OptionValue> => {
   const normalized = OPTION_RULES.get(option.name)?.(text) ?? { text }
   if (normalized.error !== undefined) return E.left(normalized.error)
@@ -66,7 +66,8 @@ const parseUuid = (text: string): E.Either<string, OptionValue> => {
   return E.right([first, ...groups].join('-').toLowerCase())
 }
 
-// An address without a type prefix is a msgr v2 address. Source: ceph src/msg/msg_types.h entity_addr_t::TYPE_DEFAULT.
+// Parses and normalizes an address; without a type prefix it is a msgr v2 address.
+// Source: ceph src/msg/msg_types.h entity_addr_t::TYPE_DEFAULT.
 const parseAddrValue = (text: string): E.Either<string, OptionValue> => {
   if (text === '' || text === '-') return E.right('-')
   const addr = parseAddr(text)
@@ -82,7 +83,7 @@ const parseAddrvecValue = (text: string): E.Either<string, OptionValue> => {
 // A number, or two with a slash before the second; what follows is ignored, as by C's sscanf.
 const DEBUG_LEVELS = /^\s*([+-]?\d+)(?:\/\s*([+-]?\d+))?/
 
-// A single N sets both the log level and the gather level, which applies to the lines kept in memory for a crash.
+// Parses `N` or `N/M`. A single N sets both the log level and the gather level, which applies to the lines kept in memory for a crash.
 const parseDebugLevel = (text: string): E.Either<string, OptionValue> => {
   const [, log, gather] = DEBUG_LEVELS.exec(text) ?? []
   if (log === undefined) return E.left('value must take the form N or N/M, where N and M are integers')
@@ -109,11 +110,11 @@ const validated = (option: Option, value: OptionValue): E.Either<string, OptionV
 const isNumeric = (value: OptionValue): value is bigint | number =>
   typeof value === 'bigint' || typeof value === 'number'
 
-// The schema has limits as text; they are parsed according to the option's type.
+// Parses a limit, which the schema stores as text, according to the option's type.
 const limitOf = (option: Option, text: string): bigint | number =>
   option.type === 'float' ? Number(text) : BigInt(text)
 
-/** The schema's default for a daemon. It is parsed, but not validated against the option's limits. */
+/** Returns the schema's default for a daemon. It is parsed, but not validated against the option's limits. */
 export const defaultValue = (option: Option): OptionValue => {
   const text = option.daemonDefault ?? option.default
   if (text === undefined) return zeroValueOf(option)
@@ -144,7 +145,7 @@ const zeroValueOf = (option: Option): OptionValue => {
   }
 }
 
-/** The text that Ceph prints for a value: floats with six decimals. Source: ceph src/common/options.cc printer. */
+/** Prints a value like Ceph, with six decimals for floats. Source: ceph src/common/options.cc printer. */
 export const printOptionValue = (value: OptionValue): string => {
   if (typeof value !== 'number') return String(value)
   if (!Number.isFinite(value)) return String(value).toLowerCase().replace('infinity', 'inf')
@@ -152,7 +153,7 @@ export const printOptionValue = (value: OptionValue): string => {
   return Math.abs(value) < 1e21 ? value.toFixed(6) : `${BigInt(value)}.000000`
 }
 
-/** The JSON that `config diff` prints. Source: ceph src/common/options.cc Option::dump_value. */
+/** Returns the JSON that `config diff` prints. Source: ceph src/common/options.cc Option::dump_value. */
 export const optionValueJson = (option: Option, value: OptionValue): Json => {
   if (typeof value === 'number') return jsonFloat(value)
   const isNumber = option.type === 'int' || option.type === 'uint' || option.type === 'bool'

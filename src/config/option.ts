@@ -1,5 +1,5 @@
 /**
- * The schema of Ceph's options: names, types, defaults and limits, without descriptions. options.json has the schema of 16.2.15, and
+ * The schema of Ceph's options: names, types, defaults and limits, without descriptions. options.json contains the schema of 16.2.15, and
  * newer-options.json the changes of later releases. Both are captured from running monitors; see tools/capture/option-table.ts and
  * newer-options.ts.
  */
@@ -13,7 +13,7 @@ import ignored from './without-effect.json' with { type: 'json' }
 type OptionType =
   'bool' | 'int' | 'uint' | 'str' | 'float' | 'size' | 'secs' | 'millisecs' | 'addr' | 'addrvec' | 'uuid'
 
-/** int, uint, size, secs and millisecs are bigint; float is number; str, addr, addrvec and uuid are their text. */
+/** A parsed value: bigint for int, uint, size, secs and millisecs; number for float; string for str, addr, addrvec and uuid. */
 export type OptionValue = bigint | number | boolean | string
 
 export interface Option {
@@ -47,7 +47,7 @@ interface SchemaChange {
   readonly rows: readonly Option[]
 }
 
-/** Options that Ceph's monitor reads and this one does not; test/unit/config/inventory.test.ts checks the list. */
+/** Options that Ceph's monitor uses and Monclave ignores; test/unit/config/inventory.test.ts checks the list. */
 export const IGNORED_OPTIONS: ReadonlySet<string> = new Set(ignored)
 
 const withIgnoredNote = (row: Option): Option =>
@@ -63,14 +63,14 @@ const CHANGES = Object.entries(changes as Readonly<Record<string, SchemaChange>>
   }),
 )
 
-/** Options that Ceph has from release 21 on. Monclave has them whatever the cluster's release. */
+/** Options that Ceph added in release 21. Monclave supports them regardless of the cluster's release. */
 const BACKUP_OPTIONS: readonly Option[] = [
   {
     name: 'mon_backup_interval',
     type: 'secs',
     level: 'advanced',
     default: '0',
-    desc: 'Make a backup of the data directory at this interval; 0 to disable.',
+    desc: 'Back up the data directory at this interval; 0 to disable.',
     seeAlso: ['mon_backup_path'],
     runtime: true,
     observed: true,
@@ -80,7 +80,7 @@ const BACKUP_OPTIONS: readonly Option[] = [
     type: 'str',
     level: 'advanced',
     default: '/var/backups/ceph/mon/$cluster-$id',
-    desc: 'Directory for the backups of this monitor, best on another disk or machine.',
+    desc: 'Directory for the backups of this monitor, preferably on another disk or machine.',
     runtime: true,
     observed: true,
   },
@@ -91,7 +91,7 @@ const BACKUP_OPTIONS: readonly Option[] = [
     default: '10',
     min: '0',
     max: '100',
-    desc: 'Make no backup when the free space of the disk for backups is at or below this percentage.',
+    desc: 'Skip the backup when the free space on the backup disk is at or below this percentage.',
     runtime: true,
     observed: true,
   },
@@ -118,7 +118,7 @@ const BACKUP_OPTIONS: readonly Option[] = [
     type: 'uint',
     level: 'advanced',
     default: '5',
-    desc: 'How many of the older backups to keep, one an hour.',
+    desc: 'How many older backups to keep, one per hour.',
     runtime: true,
     observed: true,
   },
@@ -127,7 +127,7 @@ const BACKUP_OPTIONS: readonly Option[] = [
     type: 'uint',
     level: 'advanced',
     default: '7',
-    desc: 'How many of the backups that are still older to keep, one a day.',
+    desc: 'How many even older backups to keep, one per day.',
     runtime: true,
     observed: true,
   },
@@ -158,7 +158,7 @@ const OWN_OPTIONS: readonly Option[] = [
     type: 'bool',
     level: 'advanced',
     default: 'true',
-    desc: "Use Monclave's own rule for leases, if all monitors of the quorum are Monclave's and have this option; otherwise Ceph's rule.",
+    desc: "Use the strict lease protocol if all monitors in the quorum run Monclave and enable this option; otherwise use Ceph's lease protocol.",
     seeAlso: ['monclave_lease', 'monclave_clock_drift'],
   },
   {
@@ -252,7 +252,7 @@ const OWN_OPTIONS: readonly Option[] = [
     type: 'bool',
     level: 'advanced',
     default: 'false',
-    desc: "Use the key of mon. in the keyring file, even if `auth rotate` has made another one; as ceph-mon's --use-mon-keyring.",
+    desc: "Use the key of mon. in the keyring file, even if `auth rotate` has created a newer key; like ceph-mon's --use-mon-keyring.",
   },
   {
     name: 'monclave_allow_cut_off',
@@ -289,7 +289,7 @@ const OWN_OPTIONS: readonly Option[] = [
     type: 'str',
     level: 'advanced',
     default: '',
-    desc: 'PORT (on loopback) or IP:PORT of the metrics and the live page; empty to disable.',
+    desc: 'PORT (on loopback) or IP:PORT of the metrics and the status page; empty to disable.',
     seeAlso: ['monclave_metrics_token'],
   },
   {
@@ -297,7 +297,7 @@ const OWN_OPTIONS: readonly Option[] = [
     type: 'str',
     level: 'advanced',
     default: '',
-    desc: 'Password for the metrics and the live page; required if other machines can reach them.',
+    desc: 'Password for the metrics and the status page; required if other machines can reach them.',
   },
 ]
 
@@ -319,7 +319,7 @@ export const OPTIONS: ReadonlyMap<string, Option> = new Map([
 
 /**
  * Options of release 20 that were backported to release 19 in versions 19.2.1 to 19.2.6. Source: ceph doc/releases/squid.rst and the pull
- * requests that it names.
+ * requests that it links to.
  */
 const BACKPORTED_TO_SQUID: ReadonlySet<string> = new Set([
   'mon_fsmap_prune_threshold',
@@ -329,7 +329,7 @@ const BACKPORTED_TO_SQUID: ReadonlySet<string> = new Set([
   'mon_auth_emergency_allowed_ciphers',
 ])
 
-/** The changes up to `release`. Those of release 17 were not recorded: its options are nearly those of release 18. */
+/** Returns the schema changes up to `release`. The changes of release 17 were not recorded: its options are nearly those of release 18. */
 const changesUntil = (release: number): readonly SchemaChange[] => {
   const recorded = release === RELEASE.quincy ? RELEASE.reef : release
   return CHANGES.filter(({ release: since }) => since <= recorded)
@@ -351,9 +351,9 @@ export const optionsIn = memoizeByValue((release: number): ReadonlyMap<string, O
   return table
 })
 
-/** The option `name`; asserts that it exists. */
+/** Looks up the option `name`, and asserts that it exists. */
 export const optionNamed = (name: string): Option =>
   expectDefined(OPTIONS.get(name), `an option named ${name}`)
 
-/** The option's name as in the schema, with underscores for blanks. Source: ceph src/common/ConfUtils.cc normalize_key_name. */
+/** Normalizes an option name by replacing white space with underscores. Source: ceph src/common/ConfUtils.cc normalize_key_name. */
 export const optionNameOf = (text: string): string => text.trim().replace(/\s+/g, '_')

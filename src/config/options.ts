@@ -33,7 +33,7 @@ type LevelValues = ReadonlyMap<Level, OptionValue>
 
 const MS_PER_SECOND = 1000
 
-/** Defaults are parsed on first use, because a monitor needs few of them. */
+/** Returns an option's built-in default. Defaults are parsed on first use, because a monitor needs few of them. */
 const builtInDefault = memoizeByValue((name: string): OptionValue => defaultValue(optionNamed(name)))
 
 export class Options implements OptionsView {
@@ -48,7 +48,7 @@ export class Options implements OptionsView {
     this.values = values
   }
 
-  /** All options at their defaults, except for `values`. */
+  /** Creates an instance with all options at their defaults, except for `values`. */
   static of(identity: Identity, values: Options['values'] = new Map()): Options {
     return new Options(identity, values)
   }
@@ -57,7 +57,7 @@ export class Options implements OptionsView {
     return new Options(identity, this.values)
   }
 
-  /** A copy with `name` set on `level`. `schema` has the options of a release, whose types and limits may have changed. */
+  /** Returns a copy with `name` set on `level`. `schema` contains the options of a release, whose types and limits may have changed. */
   with(level: Level, name: string, text: string, schema = OPTIONS): E.Either<OptionError, Options> {
     const option = schema.get(name) ?? OPTIONS.get(name)
     if (option === undefined) return E.left({ _tag: 'UnknownOption', name })
@@ -89,7 +89,7 @@ export class Options implements OptionsView {
     return { options: new Options(this.identity, values), errors }
   }
 
-  /** A copy with run-time overrides, such as those of injectargs and `config set`. */
+  /** Returns a copy with run-time overrides, such as those of injectargs and `config set`. */
   withOverrides(entries: ReadonlyMap<string, string>): E.Either<OptionError, Options> {
     return [...entries].reduce<E.Either<OptionError, Options>>(
       (options, [name, text]) => E.flatMap(options, (o) => o.withRuntimeChange(name, text)),
@@ -97,7 +97,7 @@ export class Options implements OptionsView {
     )
   }
 
-  /** As `with`, but an option that is only read at the start may not change its value. */
+  /** Like `with`, but fails if the value of a startup-only option would change. */
   withRuntimeChange(
     name: string,
     text: string,
@@ -113,12 +113,12 @@ export class Options implements OptionsView {
     )
   }
 
-  /** The value that was given at run time; undefined when none was. */
+  /** Returns the run-time override of `name`, if any. */
   override(name: string): OptionValue | undefined {
     return this.values.get(name)?.get('override')
   }
 
-  /** A copy without the value of `name` on `level`. */
+  /** Returns a copy without the value of `name` on `level`. */
   without(level: Level, name: string): Options {
     const levels = withoutEntry(this.values.get(name) ?? new Map<Level, OptionValue>(), level)
     return new Options(
@@ -127,7 +127,7 @@ export class Options implements OptionsView {
     )
   }
 
-  /** A copy whose level `mon` is exactly `entries`: what the config database holds for this daemon. */
+  /** Returns a copy whose level `mon` is exactly `entries`: what the config database holds for this daemon. */
   withMonValues(entries: ReadonlyMap<string, string>): {
     readonly options: Options
     readonly errors: readonly OptionError[]
@@ -142,7 +142,7 @@ export class Options implements OptionsView {
     return cleared.withAll('mon', allowedEntries)
   }
 
-  /** The value in force, expanded. */
+  /** Returns the effective value, with its variables expanded. */
   value(name: string): OptionValue {
     const memo = this.memo.get(name)
     if (memo !== undefined) return memo
@@ -152,7 +152,7 @@ export class Options implements OptionsView {
     return value
   }
 
-  /** The value in force as Ceph prints it: `5.000000`, `true`. */
+  /** Returns the effective value as Ceph prints it: `5.000000`, `true`. */
   text(name: string): string {
     return printOptionValue(this.value(name))
   }
@@ -183,18 +183,18 @@ export class Options implements OptionsView {
     return expand(text, this.identity, (name) => this.lookup(name), optionStack)
   }
 
-  /** The level that the value in force comes from. */
+  /** Returns the level that the effective value comes from. */
   levelOf(name: string): Level {
     const levels = this.values.get(name)
     return LEVELS.findLast((level) => levels?.has(level)) ?? 'default'
   }
 
-  /** The names of the options that were set on any level, in byte order. */
+  /** Returns the names of the options that were set on any level, in byte order. */
   changed(): readonly string[] {
     return [...this.values.keys()].sort(byBytes)
   }
 
-  /** Every option that was set, in byte order, with its text on each level that it is set on. */
+  /** Returns every option that was set, in byte order, with its text on each level that it is set on. */
   levelTexts(): ReadonlyMap<string, ReadonlyMap<Level, string>> {
     return new Map(
       this.changed().map((name) => [
@@ -204,12 +204,12 @@ export class Options implements OptionsView {
     )
   }
 
-  /** Every option's default as text. */
+  /** Returns every option's default as text. */
   defaultTexts(): ReadonlyMap<string, string> {
     return new Map([...OPTIONS.keys()].map((name) => [name, printOptionValue(this.defaultOf(name))]))
   }
 
-  /** `config diff`: each option whose value is not the default's, level by level. `notFinite` replaces `inf` and `nan`. */
+  /** Builds the output of `config diff`: each changed option, level by level. `notFinite` replaces `inf` and `nan`. */
   diff(names = this.changed(), notFinite?: Json): Json {
     const options = names.map((name): [string, Json] => {
       const option = optionNamed(name)
@@ -225,7 +225,7 @@ export class Options implements OptionsView {
     return { diff: new Map(options) }
   }
 
-  /** `config show`: the text of every option that `release` has, after the daemon's name and cluster. */
+  /** Builds the output of `config show`: the daemon's name and cluster, then the value of every option in `release`. */
   show(release: number = RELEASE.pacific): ReadonlyMap<string, string> {
     const { type, id, cluster } = this.identity
     const names = [...optionsIn(release).keys()].sort(byBytes)

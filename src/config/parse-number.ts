@@ -10,7 +10,7 @@ const INT64_MIN = -(1n << 63n)
 const INT64_MAX = (1n << 63n) - 1n
 const INT32_MAX = (1n << 31n) - 1n
 
-/** A signed 64-bit decimal integer. */
+/** Parses a signed 64-bit decimal integer. */
 export const parseInteger = (text: string): Parsed<bigint> => {
   const match = /^\s*([+-]?\d+)$/.exec(text)
   if (match === null) return E.left(`Expected option value to be integer, got '${text}'`)
@@ -29,7 +29,7 @@ const SI_EXPONENT: ReadonlyMap<string, number> = new Map([
   ['E', 18],
 ])
 
-/** A number with an SI suffix: K is 1000. Unsigned options take no negative number. */
+/** Parses an integer with an optional SI suffix (K is 1000). A negative number is rejected unless `signed` is set. */
 export const parseSi = (text: string, signed: boolean): Parsed<bigint> => {
   if (text === '') return E.left('strict_sistrtoll: value not specified')
   const suffix = /^[0-9+-]*$/.test(text) ? undefined : text.slice(-1)
@@ -54,7 +54,7 @@ const IEC_SHIFT: ReadonlyMap<string, bigint> = new Map([
 ])
 
 /**
- * A size in bytes: K, Ki and KiB are 1024. It has 64 bits, and may be negative only if it is signed.
+ * Parses a 64-bit size in bytes; K, Ki and KiB all mean 1024. A negative size is rejected unless `signed` is set.
  * Differs (accepts): whatever the cluster's release, size options accept both `4GiB`, which Ceph accepts since 19.2.3, and `4Gx`, which
  * Ceph accepted before that version.
  * Differs (output): the error message for a size with an invalid unit is that of Ceph 16, whatever the cluster's release.
@@ -117,7 +117,7 @@ export const parseBool = (text: string): Parsed<boolean> => {
 }
 
 /**
- * The number at the start of `text`, as C++'s stoull reads it. A unit is ignored.
+ * Parses the number at the start of `text`, like C++'s stoull. A unit is ignored.
  * Differs (accepts): options in milliseconds are read as Ceph 18 reads them. Ceph 16 refuses text after the number, and every value of
  * an option that has a minimum.
  */
@@ -145,7 +145,7 @@ const SECONDS_PER_UNIT: ReadonlyMap<string, bigint> = new Map(
   ).flatMap(([names, seconds]) => names.map((name) => [name, seconds] as const)),
 )
 
-/** A length of time in seconds: `90`, `1h 30m`. */
+/** Parses a duration such as `90` or `1h 30m` into seconds. */
 export const parseSeconds = (text: string): Parsed<bigint> => {
   let rest = text.trimStart()
   let sum = 0n

@@ -6,11 +6,11 @@ import type { Options } from './options.ts'
 
 const releaseOptionsMemo = new Memo<Options, { readonly release: number; readonly options: Options }>()
 
-/** `options` with the defaults of `release`. */
+/** Returns `options` with the defaults of `release`. */
 export const optionsOfRelease = (options: Options, release: number): Options => {
   const cached = releaseOptionsMemo.get(options)
   if (cached?.release === release) return cached.options
-  // A default from the command line, as in `--default-log-to-file`, stays.
+  // A default from the command line, as in `--default-log-to-file`, is kept.
   const defaults = changedDefaults(release).filter(
     ([name]) => options.values.get(name)?.has('default') !== true,
   )
@@ -20,8 +20,8 @@ export const optionsOfRelease = (options: Options, release: number): Options => 
 }
 
 /**
- * Since release 18, Ceph sets two options at startup: `host` to the host name if it is empty, and the default of `rbd_qos_exclude_ops` to
- * its normalized form.
+ * Sets the two options that Ceph sets at startup since release 18: `host` to the host name if it is empty, and the default of
+ * `rbd_qos_exclude_ops` to its normalized form.
  * Source: `config diff` of ceph-mon 18.2.7.
  */
 export const withStartValues = (options: Options, release: number): Options => {

@@ -1,4 +1,4 @@
-/** Options as pure code reads them: by Ceph's name, already parsed. An unknown name is a programmer error and asserts. */
+/** Options as pure code reads them: by Ceph's name, already parsed. An unknown name fails an assertion. */
 export interface OptionsView {
   readonly int: (name: string) => number
   readonly float: (name: string) => number

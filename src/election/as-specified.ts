@@ -1,4 +1,6 @@
-/** Makes the compiler compare the statechart with the generated transitions. Its error names each one as `mode -event-> mode`. */
+/**
+ * Makes the compiler compare the statechart with the generated transitions. A compile error lists each difference as `mode -event-> mode`.
+ */
 import type { ELECTION_TRANSITIONS, ElectionAction } from './transitions.ts'
 
 type Generated = typeof ELECTION_TRANSITIONS

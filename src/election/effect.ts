@@ -26,7 +26,7 @@ interface SendAck {
   readonly epoch: Epoch
 }
 
-/** Sent only to the members of the quorum. The message also carries the command table. */
+/** Announces the victory to a member of the new quorum. The message also carries the command table. */
 export interface SendVictory {
   readonly _tag: 'SendVictory'
   readonly to: Rank
@@ -37,7 +37,7 @@ export interface SendVictory {
   readonly release: number
 }
 
-/** Replaces a running timer. `normal`: mon_election_timeout; `deferred`: one second more. */
+/** Starts the election timer, replacing a running timer. `normal`: mon_election_timeout; `deferred`: one second more. */
 interface StartElectionTimer {
   readonly _tag: 'StartElectionTimer'
   readonly kind: 'normal' | 'deferred'
@@ -56,7 +56,7 @@ interface JoinElection {
   readonly _tag: 'JoinElection'
 }
 
-/** Source: ceph src/mon/Monitor.cc Monitor::win_election. */
+/** This monitor becomes the leader. Source: ceph src/mon/Monitor.cc Monitor::win_election. */
 export interface WinElection {
   readonly _tag: 'WinElection'
   readonly epoch: Epoch
@@ -67,7 +67,7 @@ export interface WinElection {
   readonly metadata: ReadonlyMap<Rank, ReadonlyMap<string, string>>
 }
 
-/** Source: ceph src/mon/Monitor.cc Monitor::lose_election. */
+/** This monitor becomes a peon. Source: ceph src/mon/Monitor.cc Monitor::lose_election. */
 export interface LoseElection {
   readonly _tag: 'LoseElection'
   readonly epoch: Epoch

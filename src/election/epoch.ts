@@ -3,24 +3,24 @@
  */
 import { epoch, type Epoch } from '../base/brand.ts'
 
-/** Whether an election runs in this epoch. */
+/** Returns whether an election runs in this epoch. */
 export const isElecting = (of: Epoch): boolean => of % 2 === 1
 
 /**
- * The epoch with which a process begins after reading `persisted`.
+ * Returns the epoch with which a process begins after reading `persisted`.
  *
  * Shape:  0 → 1; an odd epoch (the restart interrupted an election) → the next even one; even → itself.
- * Source: ceph src/mon/ElectionLogic.cc ElectionLogic::init; spec/MonElection.tla InitialEpoch.
+ * Source: ceph src/mon/ElectionLogic.cc ElectionLogic::init; `InitialEpoch` in spec/MonElection.tla.
  */
 export const initialEpoch = (persisted: Epoch): Epoch =>
   persisted === 0 ? epoch(1) : isElecting(persisted) ? epoch(persisted + 1) : persisted
 
 /**
- * The epoch of a new candidacy, when the last epoch seen is `seen`.
+ * Returns the epoch of a new candidacy, when the last epoch seen is `seen`.
  *
  * Shape:  odd and greater than `seen`; 0 → 1. An odd epoch is followed by the next odd epoch, so that no monitor becomes a
  *         candidate twice in one epoch.
- * Source: ceph src/mon/ElectionLogic.cc ElectionLogic::start; spec/MonElection.tla CandidateEpoch.
+ * Source: ceph src/mon/ElectionLogic.cc ElectionLogic::start; `CandidateEpoch` in spec/MonElection.tla.
  */
 export const candidateEpoch = (seen: Epoch): Epoch => {
   const initial = initialEpoch(seen)

@@ -38,12 +38,12 @@ export interface Bootstrap {
   readonly _tag: 'Bootstrap'
   readonly rank: Rank
   readonly size: number
-  /** What this monitor's votes report about it from now on; absent when that has not changed. */
+  /** The `PeerInfo` that this monitor sends with its votes from now on; absent if unchanged. */
   readonly self?: PeerInfo
 }
 
 /**
- * Probing has found a quorum to join, or enough monitors for a new one.
+ * Probing has found a quorum to join, or enough monitors to form a new quorum.
  * Source: ceph src/mon/Monitor.cc Monitor::start_election.
  */
 interface StartElection extends Scored {
@@ -51,7 +51,7 @@ interface StartElection extends Scored {
 }
 
 /**
- * The monmap holds this monitor alone.
+ * This monitor is the only one in the monmap.
  * Source: ceph src/mon/Monitor.cc Monitor::win_standalone_election.
  */
 interface StandaloneVictory {
@@ -113,5 +113,5 @@ interface Events {
   readonly EpochPersisted: EpochPersisted
 }
 
-/** A new action of the specification compiles once it has an event here and transitions in machine.ts. */
+/** Any event. When the specification gains an action, compilation fails until its event is added here and its transitions in machine.ts. */
 export type ElectionEvent = Events[ElectionAction]

@@ -20,7 +20,7 @@ import type { ElectionContext, PeerInfo } from './state.ts'
 
 const EMPTY_PEER_INFO: PeerInfo = { connectionFeatures: 0n, monFeatures: 0n, release: 0, metadata: new Map() }
 
-/** A monitor that has not started. */
+/** The context of a monitor that has not started. */
 export const DOWN: ElectionContext = {
   rank: 0 as Rank,
   size: 0,
@@ -90,7 +90,7 @@ export const joinEpoch = (context: ElectionContext, propose: ReceivePropose): El
     : joined
 }
 
-/** Waits in the current epoch: no monitor would vote for this one, and it does not vote for the proposer. */
+/** Waits in the current epoch: no peer would vote for this monitor, and this monitor does not vote for the proposer. */
 export const wait = (context: ElectionContext): ElectionContext => ({
   ...context,
   ackedMe: new Map([[context.rank, context.self]]),
@@ -101,7 +101,7 @@ export const wait = (context: ElectionContext): ElectionContext => ({
  *
  * Differs (safe): The very first election epoch, 1, is stored before it is used. Ceph only tests that its store is writable, so
  *          a monitor that votes in epoch 1 and restarts can vote in that epoch again.
- * Source: ceph src/mon/ElectionLogic.cc ElectionLogic::start; spec/MonElection.tla mutant `FirstEpochNotStored`, which violates
+ * Source: ceph src/mon/ElectionLogic.cc ElectionLogic::start; mutant `FirstEpochNotStored` in spec/MonElection.tla, which violates
  *         `SentIsStored`.
  */
 export const stand = (context: ElectionContext, seen: Epoch, scores: Scores): ElectionContext => ({
@@ -111,7 +111,7 @@ export const stand = (context: ElectionContext, seen: Epoch, scores: Scores): El
   ackedMe: new Map([[context.rank, context.self]]),
 })
 
-/** The epoch that the next candidacy must exceed; 0 when none was ever stored. */
+/** Returns the epoch that the next candidacy must exceed; 0 when none was ever stored. */
 export const seenEpoch = (context: ElectionContext): Epoch => context.storedEpoch
 
 /** Votes for the sender. Source: ceph src/mon/ElectionLogic.cc ElectionLogic::defer. */
@@ -135,7 +135,7 @@ const infoOf = (context: ElectionContext, member: Rank): PeerInfo =>
   expectDefined(context.ackedMe.get(member), `the vote of rank ${member}`)
 
 /**
- * What this monitor announces when it wins; called before `lead`.
+ * Builds the victory announcement; called before `lead`.
  *
  * Shape:  features are those that every member has, the release is the oldest, the epoch is the even one after ours.
  * Source: ceph src/mon/Elector.cc Elector::message_victory.
@@ -156,7 +156,7 @@ export const victoryOf = (context: ElectionContext): Omit<WinElection, '_tag'> =
 
 const ALL_BITS = 0xffff_ffff_ffff_ffffn
 
-/** Leads the quorum of the monitors that voted for this one. Source: ceph src/mon/ElectionLogic.cc declare_victory. */
+/** Leads the quorum of the monitors that voted for this monitor. Source: ceph src/mon/ElectionLogic.cc declare_victory. */
 export const lead = (context: ElectionContext): ElectionContext => {
   const { epoch: won, quorum } = victoryOf(context)
   return { ...bumpEpoch(context, won), ...NO_CANDIDACY, leader: context.rank, quorum }
@@ -178,7 +178,7 @@ export const leadAlone = (context: ElectionContext): ElectionContext => {
   }
 }
 
-/** What a monitor announces when it wins alone; called after `leadAlone`. Source: Monitor::win_standalone_election. */
+/** Builds the announcement of a standalone victory; called after `leadAlone`. Source: Monitor::win_standalone_election. */
 export const victoryAlone = ({ epoch: won, rank, self }: ElectionContext): Omit<WinElection, '_tag'> => ({
   epoch: won,
   quorum: [rank],
@@ -196,7 +196,7 @@ export const follow = (context: ElectionContext, victory: ReceiveVictory): Elect
   quorum: [...victory.quorum].sort(byNumber),
 })
 
-/** The contents of `LoseElection`. */
+/** Returns the contents of `LoseElection`. */
 export const defeatOf = ({ from, ...victory }: ReceiveVictory): Omit<LoseElection, '_tag'> => ({
   epoch: victory.epoch,
   leader: from,
@@ -207,7 +207,7 @@ export const defeatOf = ({ from, ...victory }: ReceiveVictory): Omit<LoseElectio
   commandBytes: victory.commandBytes,
 })
 
-/** The epoch of `event` is on disk. */
+/** Records that the epoch of `event` is on disk. */
 export const notePersisted = (context: ElectionContext, event: EpochPersisted): ElectionContext => {
   invariant(
     context.persistedEpoch < event.epoch && event.epoch <= context.storedEpoch,

@@ -19,20 +19,20 @@ import { ELECTION_TRANSITIONS } from './transitions.ts'
 
 type Tag = ElectionEvent['_tag']
 type Of<T extends Tag> = Extract<ElectionEvent, { readonly _tag: T }>
-/** xstate dispatches on `type`; the event itself is carried along. */
+/** An election event wrapped for xstate, which dispatches on `type`. */
 type Wrapped = { readonly [T in Tag]: { readonly type: T; readonly of: Of<T> } }[Tag]
 interface Scope {
   readonly context: ElectionContext
   readonly event: Wrapped
 }
 
-/** The event in `Scope`; the chart guarantees that it has this tag. */
+/** Returns the event in `Scope`; the chart guarantees that it has this tag. */
 const eventAs = <T extends Tag>({ event }: Scope, tag: T): Of<T> => {
   invariant(event.type === tag, `the statechart expects ${tag}, not ${event.type}`)
   return event.of as Of<T>
 }
 
-/** This monitor's scores, which the event carries. */
+/** Returns this monitor's current scores, which the event carries. */
 const scoresNow = ({ event }: Scope): Scores => {
   invariant('scores' in event.of, `${event.type} has no scores`)
   return event.of.scores
@@ -144,7 +144,7 @@ const CANDIDACY = ['JoinElection', persistEpoch, 'sendProposals', startTimer] as
 const VOTE = [sendAck, startDeferredTimer] as const
 const JOIN = ['joinEpoch', 'JoinElection', persistEpoch] as const
 
-/** For a proposal with a new epoch, when this monitor has not voted in it and does not vote for the sender. */
+/** Transitions for a proposal with a new epoch, when this monitor has not voted in it and does not vote for the sender. */
 const STAND_OR_WAIT = [
   { guard: 'newSenderLoses', target: 'candidate', actions: ['standAfterPropose', ...CANDIDACY] },
   { guard: 'proposeIsNew', target: 'candidate', actions: [...JOIN, 'wait', startTimer] },
@@ -241,7 +241,7 @@ const STATES = {
   peon: { on: STABLE },
 } as const
 
-/** The chart itself, for the tests and the drawings. */
+/** The statechart, exported for tests and diagrams. */
 export const electionMachine = machineSetup.createMachine({
   id: 'election',
   context: then.DOWN,
@@ -258,10 +258,10 @@ const snapshotOf = new Map(
   ]),
 )
 
-/** A process that is not running. */
+/** The election state of a process that is not running. */
 export const DOWN_ELECTION: ElectionState = { mode: 'down', ...then.DOWN }
 
-/** Drives the chart by one event; see step.ts. */
+/** Advances the statechart by one event; see step.ts. */
 export const nextElection = (
   state: ElectionState,
   event: ElectionEvent,

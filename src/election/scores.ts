@@ -1,9 +1,9 @@
 /**
- * Which monitor is the better leader. The scores express the strategy: in `classic` all are equal, in `disallow` some
- * monitors may not lead, and in `connectivity` each monitor has its own scores, from what it knows of the connections.
+ * Decides which monitor is the better leader. The scores express the strategy: in `classic` all are equal, in `disallow` some
+ * monitors may not lead, and in `connectivity` each monitor has its own scores, based on its connection reports.
  *
  * Source: ceph src/mon/ElectionLogic.cc propose_classic_handler, propose_disallow_handler,
- *         propose_connectivity_handler; spec/MonElection.tla MayLead, Beats, Prefers.
+ *         propose_connectivity_handler; `MayLead`, `Beats` and `Prefers` in spec/MonElection.tla.
  */
 import type { Rank } from '../base/brand.ts'
 
@@ -12,28 +12,28 @@ export type Scores = readonly number[]
 
 export const MAY_NOT_LEAD = -1
 
-/** Equal scores for `size` monitors. */
+/** Returns equal scores for `size` monitors. */
 export const equalScores = (size: number): Scores => Array.from({ length: size }, () => 0)
 
-/** The score of `rank`; 0 when there is none. */
+/** Returns the score of `rank`; 0 when there is none. */
 const scoreOf = (scores: Scores, rank: Rank): number => scores[rank] ?? 0
 
 export const mayLead = (scores: Scores, rank: Rank): boolean => scoreOf(scores, rank) > MAY_NOT_LEAD
 
-/** Whether `rank` is better than `other` by one monitor's scores; with equal scores the lower rank is better. */
+/** Returns whether `rank` is better than `other` by one monitor's scores; with equal scores the lower rank is better. */
 export const beats = (scores: Scores, rank: Rank, other: Rank): boolean => {
   const difference = scoreOf(scores, rank) - scoreOf(scores, other)
   return difference > 0 || (difference === 0 && rank < other)
 }
 
 /**
- * Whether `rank` is better than `other` by the scores of two monitors.
+ * Returns whether `rank` is better than `other` by the scores of two monitors.
  *
  * Differs (safe): When two monitors disagree which of two candidates is better connected, the lower rank wins. Ceph's monitors
  *          use only their own scores: if two candidates each rate themselves as better connected, neither votes for the other, and
  *          no election ends while their scores differ. In such a conflict with a Ceph monitor, this monitor yields if it has the
  *          higher rank.
- * Source: spec/MonElection.tla mutant `OwnScoresDecide`.
+ * Source: mutant `OwnScoresDecide` in spec/MonElection.tla.
  */
 export const prefers = (mine: Scores, theirs: Scores, rank: Rank, other: Rank): boolean => {
   const isBetter = beats(mine, rank, other)

@@ -1,5 +1,5 @@
 /**
- * What a monitor knows about elections.
+ * A monitor's election state.
  *
  * The modes are the monitor's states of the same names. Ceph's `electing` is two modes here, `candidate` and `deferring`,
  * which Ceph distinguishes by `electing_me`. For an election, synchronizing is the same as probing.
@@ -8,7 +8,7 @@ import type { Epoch, Rank } from '../base/brand.ts'
 import type { Scores } from './scores.ts'
 import type { ELECTION_TRANSITIONS } from './transitions.ts'
 
-/** `down` is a process that is not running: before its first start, and after a crash or a shutdown. */
+/** The modes of the statechart. `down` means that the process is not running: before its first start, and after a crash or a shutdown. */
 type ElectionMode = keyof typeof ELECTION_TRANSITIONS
 
 /** What a voter reports about itself; a quorum has the features that all its members have. */
@@ -23,7 +23,7 @@ export interface PeerInfo {
 }
 
 /**
- * The election's state beside its mode.
+ * The election's state apart from its mode.
  *
  * Source: ceph src/mon/ElectionLogic.h, class ElectionLogic; src/mon/Elector.h `peer_info`; spec/MonElection.tla.
  */
@@ -45,7 +45,7 @@ export interface ElectionContext {
   readonly leaderAcked: Rank | null
   /** The scores in that candidate's proposal; else empty. */
   readonly leaderScores: Scores
-  /** The monitors that voted for this one, itself included, while it is a candidate. */
+  /** The monitors that voted for this monitor, itself included, while it is a candidate. */
   readonly ackedMe: ReadonlyMap<Rank, PeerInfo>
   /** The elected leader, in the modes leader and peon. */
   readonly leader: Rank | null

@@ -2,7 +2,7 @@
  * The one entry point of the election: `(state, event) → [state', effects]`.
  *
  * The best monitor that can reach a majority leads; the events carry the scores that decide which one is best (scores.ts).
- * machine.ts has the modes as a statechart, handler.ts the changes of the context. Nothing here uses a clock, a store or a
+ * machine.ts defines the modes as a statechart, and handler.ts the updates of the context. Nothing here uses a clock, a store or a
  * socket.
  */
 import type { ElectionEffect } from './effect.ts'

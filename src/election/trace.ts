@@ -10,11 +10,11 @@ import type { ElectionState } from './state.ts'
 
 type Fields = TraceStep['before']
 
-/** Scores as a trace shows them; omitted when all are 0, as in the classic strategy. */
+/** Returns the trace field for `scores`, or no field if all scores are 0, as in the classic strategy. */
 const scoresField = (name: string, scores: Scores): Fields =>
   scores.some((score) => score !== 0) ? { [name]: scores } : {}
 
-/** The state as a trace shows it. */
+/** Projects the state onto the fields that a trace records. */
 export const projectElection = (state: ElectionState): Fields => ({
   mode: state.mode,
   rank: state.rank,
@@ -30,7 +30,7 @@ export const projectElection = (state: ElectionState): Fields => ({
   ...scoresField('leaderScores', state.leaderScores),
 })
 
-/** The fields of an event that the specification models. */
+/** Returns the fields of an event that the specification models. */
 export const argsOf = (event: ElectionEvent): Fields => {
   switch (event._tag) {
     case 'Restart':
@@ -65,7 +65,7 @@ export const argsOf = (event: ElectionEvent): Fields => {
   }
 }
 
-/** What an effect writes or sends, as a trace shows it. */
+/** Returns the trace representation of an effect's write or message. */
 export const outOf = (effect: ElectionEffect): readonly Fields[] => {
   switch (effect._tag) {
     case 'PersistEpoch':
@@ -91,7 +91,7 @@ export const outOf = (effect: ElectionEffect): readonly Fields[] => {
 const RECEIVED = ['ReceivePropose', 'ReceiveAck', 'ReceiveVictory']
 
 /**
- * The trace line of one step, or null when the step had no effect.
+ * Returns the trace line of one step, or null when the step had no effect.
  *
  * A received message always has a line, even when it is ignored: otherwise it would seem to be in flight for ever.
  */
@@ -116,7 +116,7 @@ export const electionTraceStep = (
 }
 
 /**
- * The trace line of a message that was refused before the election saw it, for example because of its monmap or its
+ * Returns the trace line of a message that was refused before the election saw it, for example because of its monmap or its
  * strategy; null for an event that is not a message. For the election the message is lost.
  */
 export const electionDropStep = (event: ElectionEvent, state: ElectionState): TraceStep | null => {

@@ -11,7 +11,7 @@ import { PRIORITY } from './raw.ts'
 export interface MAuth {
   readonly _tag: 'MAuth'
   readonly version: bigint
-  /** 2 cephx. */
+  /** The authentication method; 2 is cephx. */
   readonly protocol: number
   readonly payload: Buffer
   readonly monmapEpoch: number
@@ -38,6 +38,8 @@ export const MAuth = messageCodec<MAuth>({
 })
 
 /**
+ * The reply to an MAuth.
+ *
  * Grammar: u32 protocol, i32 result, u64 global id, blob payload, string text.
  * Source: ceph src/messages/MAuthReply.h.
  */

@@ -40,7 +40,7 @@ type CodecFields<M extends { readonly _tag: string }> = Pick<
 const NO_DATA = Buffer.alloc(0)
 
 /**
- * A codec with defaults for the missing fields: `compat` and `oldest` are `version`, there is no data segment, and the
+ * Creates a codec, with defaults for the missing fields: `compat` and `oldest` are `version`, there is no data segment, and the
  * priority is the default for messages that a monitor sends.
  *
  * Source: ceph src/msg/Message.cc Message::encode (compat), src/ceph_mon.cc (default send priority).

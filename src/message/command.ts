@@ -61,7 +61,7 @@ export const MCommand = messageCodec<MCommand>({
   data: (m) => m.data,
 })
 
-/** Grammar: i32 result, string text; data is the output. Source: ceph src/messages/MCommandReply.h. */
+/** The reply to an MCommand. Grammar: i32 result, string text; data is the output. Source: ceph src/messages/MCommandReply.h. */
 export interface MCommandReply extends ReplyFields {
   readonly _tag: 'MCommandReply'
 }

@@ -18,7 +18,7 @@ interface FsInfo {
 export interface MFSMapUser {
   readonly _tag: 'MFSMapUser'
   readonly epoch: number
-  /** Default file system for clients that do not name one; -1 if there is no default. */
+  /** Default file system for clients that do not specify one; -1 if there is no default. */
   readonly legacyClientFscid: number
   /** Sorted by fscid. */
   readonly filesystems: readonly FsInfo[]

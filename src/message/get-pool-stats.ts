@@ -36,8 +36,9 @@ export const MGetPoolStats = messageCodec<MGetPoolStats>({
 })
 
 /**
- * Grammar: paxos prefix, uuid fsid, map string → pool_stat_t, bool per pool. Source: ceph
- *          src/messages/MGetPoolStatsReply.h.
+ * The reply to an MGetPoolStats.
+ *
+ * Grammar: paxos prefix, uuid fsid, map string → pool_stat_t, bool per pool. Source: ceph src/messages/MGetPoolStatsReply.h.
  */
 export interface MGetPoolStatsReply {
   readonly _tag: 'MGetPoolStatsReply'

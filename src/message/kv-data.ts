@@ -11,7 +11,7 @@ export interface MKVData {
   readonly _tag: 'MKVData'
   readonly version: bigint
   readonly prefix: string
-  /** False: `data` has all keys under the prefix; true: only the changed ones. */
+  /** Whether `data` contains only the changed keys instead of all keys under the prefix. */
   readonly incremental: boolean
   /** A key without a value was removed. */
   readonly data: ReadonlyMap<string, Buffer | undefined>

@@ -30,10 +30,10 @@ const EMPTY_MIDDLE = Buffer.alloc(0)
 const VERSION_FIRST = 1
 
 /**
- * The message in `raw`; buffers in it are views of the input. Bytes after the last field, from a newer sender, are ignored.
+ * Decodes `raw`; buffers in the result are views of the input. Bytes after the last field, from a newer sender, are ignored.
  *
  * Errors: Incompatible when the message's compat version is newer than our version; BadValue when the
- *         sender's version is older than any that we read; otherwise what is wrong with the fields.
+ *         sender's version is older than any that we read; otherwise the error from decoding the fields.
  * Source: ceph src/msg/Message.cc decode_message.
  */
 export const decodeMessage = (raw: RawMessage): E.Either<DecodeError, Message> => {
@@ -49,7 +49,7 @@ export const decodeMessage = (raw: RawMessage): E.Either<DecodeError, Message> =
   return r.done(codec.decode(r, { version, data: raw.data }))
 }
 
-/** `message` as the messenger sends it; `tid` is the request's transaction id in a reply, and 0 otherwise. */
+/** Encodes `message` for the messenger; `tid` is the request's transaction id in a reply, and 0 otherwise. */
 export const encodeMessage = (message: Message, { tid }: { readonly tid: bigint }): RawMessage => {
   if (message._tag === 'UnknownMessage') return { ...message.raw, seq: 0n, tid }
   const codec = expectDefined(BY_NAME.get(message._tag), `a codec of ${message._tag}`)

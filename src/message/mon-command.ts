@@ -39,6 +39,8 @@ export const MMonCommand = messageCodec<MMonCommand>({
 })
 
 /**
+ * The reply to an MMonCommand.
+ *
  * Grammar: paxos prefix, i32 result, string text, array of string (the command, repeated); data is the output.
  * Source: ceph src/messages/MMonCommandAck.h.
  */

@@ -25,7 +25,7 @@ export const MMonGetVersion = messageCodec<MMonGetVersion>({
   },
 })
 
-/** Grammar: u64 handle, u64 version, u64 oldest. Source: ceph src/messages/MMonGetVersionReply.h. */
+/** The reply to an MMonGetVersion. Grammar: u64 handle, u64 version, u64 oldest. Source: ceph src/messages/MMonGetVersionReply.h. */
 export interface MMonGetVersionReply {
   readonly _tag: 'MMonGetVersionReply'
   readonly handle: bigint

@@ -22,7 +22,7 @@ export interface MMonMgrReport {
   /** An encoded ServiceMap; empty when it has not changed. */
   readonly serviceMapBytes: Buffer
   readonly progressEvents: ProgressEvents
-  /** 0 from a manager that does not send it. */
+  /** The manager's global id; 0 before message version 3. */
   readonly gid: bigint
   /** An encoded PGMapDigest. */
   readonly digestBytes: Buffer

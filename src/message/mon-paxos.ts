@@ -24,7 +24,7 @@ export type PaxosOp = (typeof PAXOS_OP)[keyof typeof PAXOS_OP]
 
 /**
  * A step of Paxos. The operation determines which fields are used; the others are 0 or empty. The Paxos code itself also
- * works with this type: `paxos/message.ts` says which operation fills in which fields.
+ * works with this type: `paxos/message.ts` lists which operation fills in which fields.
  *
  * Grammar: u32 epoch, i32 op, u64 first committed, u64 last committed, u64 pn from, u64 pn, u64 uncommitted pn,
  *          utime lease, utime sent, u64 latest version, blob latest value, map u64 → blob values, blob feature map.
@@ -47,7 +47,7 @@ export interface MMonPaxos {
   readonly sentTimestamp: Utime
   /** Obsolete: always 0. */
   readonly latestVersion: bigint
-  /** Obsolete and empty in Ceph. Between Monclave's monitors, it carries the encoded LeaseNote of the strict lease. */
+  /** Obsolete and empty in Ceph. Between Monclave's monitors, it carries the encoded LeaseNote of the strict lease protocol. */
   readonly latestValue: Buffer
   /** Version → encoded transaction. */
   readonly values: ReadonlyMap<Version, Buffer>

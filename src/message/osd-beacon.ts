@@ -18,7 +18,7 @@ export interface MOSDBeacon {
   readonly pgs: readonly PgId[]
   readonly minLastEpochClean: number
   readonly lastPurgedSnapsScrub: Utime
-  /** 0 from an OSD that does not send it. */
+  /** The interval between beacons; 0 before message version 3. */
   readonly reportIntervalSeconds: number
 }
 

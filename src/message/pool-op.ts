@@ -63,6 +63,8 @@ export const MPoolOp = messageCodec<MPoolOp>({
 })
 
 /**
+ * The reply to an MPoolOp.
+ *
  * Grammar: paxos prefix, uuid fsid, u32 code, u32 epoch, optional blob. Source: ceph src/messages/MPoolOpReply.h.
  */
 export interface MPoolOpReply {

@@ -36,6 +36,8 @@ export const MStatfs = messageCodec<MStatfs>({
 })
 
 /**
+ * The reply to an MStatfs.
+ *
  * Grammar: uuid fsid, u64 version, u64 kb, u64 kb used, u64 kb available, u64 objects.
  * Source: ceph src/messages/MStatfsReply.h; src/include/ceph_fs.h ceph_statfs.
  */

@@ -14,7 +14,7 @@ import type { PaxosStep } from './effect.ts'
 import { startTimer } from './timer.ts'
 import { putValue, transactionIn, withFirstCommitted } from './value.ts'
 
-// The writes that accept a value: the value itself, its version and its proposal number.
+// Returns the writes that accept a value: the value itself, its version and its proposal number.
 const acceptOps = (stored: Stored, { value, pn }: Accepted): readonly Op[] => {
   const next = version(stored.lastCommitted + 1n)
   return [
@@ -30,7 +30,7 @@ const acceptOps = (stored: Stored, { value, pn }: Accepted): readonly Op[] => {
  * BEGIN is sent before the leader's own write, so that all disks work at the same time. The leader counts itself as having
  * accepted only when its write is done (`BeginWritten`).
  *
- * Source: ceph src/mon/Paxos.cc Paxos::begin; spec Begin.
+ * Source: ceph src/mon/Paxos.cc Paxos::begin; `Begin` in spec/MonPaxos.tla.
  */
 export const begin = (
   state: PaxosState,
@@ -68,12 +68,11 @@ export const begin = (
 /**
  * Proposes a new value of this monitor. The very first value also sets `paxos/first_committed`.
  *
- * Differs (safe): If a cluster's first Paxos value is proposed again after an election, it keeps its bytes. Ceph prepends `first_committed`
- * once
- *          more, so that version 1 can have different bytes on different monitors.
+ * Differs (safe): If a cluster's first Paxos value is proposed again after an election, it keeps its bytes.
+ *          Ceph prepends `first_committed` once more, so that version 1 can have different bytes on different monitors.
  *
  * Pre:    `isProposable`.
- * Source: ceph src/mon/Paxos.cc Paxos::propose_pending; spec Propose.
+ * Source: ceph src/mon/Paxos.cc Paxos::propose_pending; `Propose` in spec/MonPaxos.tla.
  */
 export const propose = (
   state: PaxosState,
@@ -89,7 +88,7 @@ export const propose = (
   )
 }
 
-/** The leader's own write is done: it has accepted too. Source: spec BeginWritten. */
+/** Counts the leader as having accepted, now that its own write is done. Source: `BeginWritten` in spec/MonPaxos.tla. */
 export const beginWritten = (
   state: PaxosState,
   event: Extract<PaxosEvent, { _tag: 'BeginWritten' }>,
@@ -99,13 +98,13 @@ export const beginWritten = (
 }
 
 /**
- * The leader proposes a value. A peon that has promised a higher number in the meantime ignores it.
+ * Handles the leader's BEGIN on a peon. A peon that has promised a higher proposal number in the meantime ignores the message.
  *
  * Post:   the value is on disk before ACCEPT is sent; the lease is cancelled, so this peon serves no reads with an older
  *         version once the value may be committed.
  * Errors: bootstraps on a value that is not a valid transaction, a number above the promise, or a version other than the
  *         next one: a correct leader sends none of these.
- * Source: ceph src/mon/Paxos.cc Paxos::handle_begin (which asserts the last two); spec HandleBegin.
+ * Source: ceph src/mon/Paxos.cc Paxos::handle_begin (which asserts the last two); `HandleBegin` in spec/MonPaxos.tla.
  */
 export const handleBegin = (
   state: PaxosState,

@@ -20,7 +20,7 @@ import { startTimer } from './timer.ts'
  * Differs (output): A leader stores its new Paxos proposal number as `last_pn` and as `accepted_pn`; Ceph's writes only `last_pn`.
  *          That is safe for Ceph, whose leader writes a value before it sends it. This monitor sends first, so the promise
  *          itself must survive a crash.
- * Source: ceph src/mon/Paxos.cc Paxos::collect; spec Collect, mutant PromiseNotStored.
+ * Source: ceph src/mon/Paxos.cc Paxos::collect; `Collect` and mutant `PromiseNotStored` in spec/MonPaxos.tla.
  */
 export const collect = (
   state: PaxosState,
@@ -59,7 +59,7 @@ export const collect = (
   ]
 }
 
-// Committed values that the leader lacks, and the accepted one unless the leader has already committed that version.
+// Returns the committed values that the leader lacks, plus the accepted value unless the leader has already committed that version.
 const valuesFor = (
   state: PaxosState,
   leaderLastCommitted: Version,
@@ -74,12 +74,12 @@ const valuesFor = (
 }
 
 /**
- * The leader's COLLECT. The peon promises to accept nothing under a smaller number, and replies with the values it has.
+ * Handles the leader's COLLECT. The peon promises to accept nothing under a smaller proposal number, and replies with its values.
  *
  * The uncommitted value is sent with the number under which it was accepted, not the one just promised.
  *
  * Post:   the promise is on disk before LAST is sent.
- * Source: ceph src/mon/Paxos.cc Paxos::handle_collect; spec HandleCollect.
+ * Source: ceph src/mon/Paxos.cc Paxos::handle_collect; `HandleCollect` in spec/MonPaxos.tla.
  */
 export const handleCollect = (
   state: PaxosState,

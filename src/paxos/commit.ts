@@ -23,7 +23,7 @@ const proposingOf = (state: PaxosState): Proposing => {
  *
  * A majority is not enough: a member that has not accepted may still serve reads under its lease.
  *
- * Source: ceph src/mon/Paxos.cc Paxos::handle_accept, Paxos::commit_start; spec Accepted, mutant P5.
+ * Source: ceph src/mon/Paxos.cc Paxos::handle_accept, Paxos::commit_start; `Accepted` and mutant `P5` in spec/MonPaxos.tla.
  */
 export const commitIfEveryone = (
   state: PaxosState,
@@ -55,9 +55,9 @@ export const commitIfEveryone = (
 }
 
 /**
- * A peon has accepted: the value is on its disk.
+ * Handles a peon's ACCEPT, which means that the value is on the peon's disk.
  *
- * Source: ceph src/mon/Paxos.cc Paxos::handle_accept; spec HandleAccept.
+ * Source: ceph src/mon/Paxos.cc Paxos::handle_accept; `HandleAccept` in spec/MonPaxos.tla.
  */
 export const handleAccept = (
   state: PaxosState,
@@ -69,7 +69,7 @@ export const handleAccept = (
 }
 
 /**
- * Makes the committed version the last one, and sends it to the peons.
+ * Advances `lastCommitted` to the newly committed version, and sends COMMIT to the peons.
  *
  * Shape:  the caller sets the mode.
  * Source: ceph src/mon/Paxos.cc Paxos::commit_finish.
@@ -93,7 +93,10 @@ export const exposeCommit = (state: PaxosState, now: number): PaxosStep => {
   return [next, sendToPeers(next, PAXOS_OP.COMMIT, now, { lastCommitted, pn: stored.acceptedPn, values })]
 }
 
-/** The leader's commit is in the store: services re-read it. Source: Paxos::commit_finish; spec CommitWritten. */
+/**
+ * Handles the completion of the leader's commit write: the services must now re-read the store.
+ * Source: ceph src/mon/Paxos.cc Paxos::commit_finish; `CommitWritten` in spec/MonPaxos.tla.
+ */
 export const commitWritten = (
   state: PaxosState,
   event: Extract<PaxosEvent, { _tag: 'CommitWritten' }>,
@@ -108,11 +111,11 @@ export const commitWritten = (
 }
 
 /**
- * Services have re-read the store: clients get their replies, the lease is extended, and the leader is active.
+ * Finishes the round after the services have re-read the store: replies to clients, extends the lease, and makes the leader active.
  *
  * Clients get their replies first, so a client that reads afterwards sees what was committed.
  *
- * Source: ceph src/mon/Paxos.cc Paxos::commit_proposal, Paxos::finish_round; spec RefreshDone.
+ * Source: ceph src/mon/Paxos.cc Paxos::commit_proposal, Paxos::finish_round; `RefreshDone` in spec/MonPaxos.tla.
  */
 export const refreshDone = (
   state: PaxosState,
@@ -136,9 +139,9 @@ export const refreshDone = (
 }
 
 /**
- * The leader sends committed values: the one just accepted, or all that this peon lacks.
+ * Handles the leader's COMMIT, which carries either the value just accepted or all values that this peon lacks.
  *
- * Source: ceph src/mon/Paxos.cc Paxos::handle_commit; spec HandleCommit.
+ * Source: ceph src/mon/Paxos.cc Paxos::handle_commit; `HandleCommit` in spec/MonPaxos.tla.
  */
 export const handleCommit = (
   state: PaxosState,

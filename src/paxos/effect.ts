@@ -43,7 +43,7 @@ export type PaxosEffect =
     }
   /** The proposed value is committed: clients may get their replies. */
   | { readonly _tag: 'ProposalCommitted'; readonly version: Version }
-  /** The proposal was cut off by an election; whether a later quorum commits it is unknown. */
+  /** The proposal was interrupted by an election; whether a later quorum commits it is unknown. */
   | { readonly _tag: 'ProposalAbandoned'; readonly version: Version }
   /** The mode is active: requests that wait for it can be retried. */
   | { readonly _tag: 'Active' }

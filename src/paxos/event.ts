@@ -70,13 +70,13 @@ interface Payloads {
 
 export type PaxosEventTag = PaxosAction | 'Shutdown'
 
-/** A new action of the specification compiles once it has a payload here and a handler in step.ts. */
+/** Any event. When the specification gains an action, compilation fails until its payload is added here and its handler in step.ts. */
 export type PaxosEvent = { [Tag in PaxosEventTag]: { readonly _tag: Tag } & Payloads[Tag] }[PaxosEventTag]
 
 /** The timers Paxos starts; each fires as the event `${Name}Timeout`. */
 export type PaxosTimer = 'collect' | 'accept' | 'leaseAck' | 'leaseRenew' | 'lease'
 
-/** The event of a timer that fired. */
+/** Creates the event for a timer that has fired. */
 export const timerEvent = (timer: PaxosTimer, now: number): PaxosEvent => {
   switch (timer) {
     case 'collect':
@@ -92,7 +92,7 @@ export const timerEvent = (timer: PaxosTimer, now: number): PaxosEvent => {
   }
 }
 
-/** The event of a message that arrived. `featureMap` is this monitor's own, encoded; only a LEASE needs it. */
+/** Creates the event for a received message. `featureMap` is this monitor's encoded FeatureMap; only a LEASE needs it. */
 export const messageEvent = (
   from: Rank,
   message: PaxosMessage,

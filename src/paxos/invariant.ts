@@ -12,7 +12,7 @@ const PROPOSING_MODES: ReadonlySet<string> = new Set([
   'leader.writing-previous',
 ])
 
-/** Throws when `state` is inconsistent; called at the end of every step. Source: spec TypeOK and the monitor's part of S7. */
+/** Throws when `state` is inconsistent; called at the end of every step. Source: `TypeOK` and S7 in spec/README.md. */
 export const checkPaxosState = (state: PaxosState): void => {
   const { mode, stored, term, collecting, proposing, leaseAckedBy } = state
   const leads = mode.startsWith('leader.')

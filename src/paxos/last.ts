@@ -26,7 +26,7 @@ const collectingOf = (state: PaxosState): Collecting => {
 }
 
 // Sends each peon that is known to be behind the values it lacks. As in Ceph this happens at every reply, so a slow peon
-// gets them twice.
+// receives the values twice.
 const catchUp = (state: PaxosState, now: number, log: PaxosLog): E.Either<string, readonly PaxosEffect[]> => {
   const { stored } = state
   const effects: PaxosEffect[] = []
@@ -44,7 +44,7 @@ const catchUp = (state: PaxosState, now: number, log: PaxosLog): E.Either<string
   return E.right(effects)
 }
 
-// The value reported in `message`, if an earlier quorum may have committed it: it is for the next version, and no value
+// Returns the value reported in `message`, if an earlier quorum may have committed it: it is for the next version, and no value
 // known here was accepted under a higher number.
 const adoptedValue = (state: PaxosState, message: PaxosMessage): Collecting['uncommitted'] => {
   const { uncommitted } = collectingOf(state)
@@ -92,7 +92,7 @@ const countReply = (
   ]
 }
 
-// Checks a peer's reply before it is used; returns what is wrong with it.
+// Validates a peon's LAST; returns an error message, or undefined if the reply is valid.
 const whyInvalid = (state: PaxosState, { from, message }: LastEvent): string | undefined => {
   if (message.firstCommitted > state.stored.lastCommitted + 1n)
     return `mon.${from} has trimmed past ${state.stored.lastCommitted.toString()}`
@@ -103,14 +103,14 @@ const whyInvalid = (state: PaxosState, { from, message }: LastEvent): string | u
 }
 
 /**
- * A peon's reply to COLLECT.
+ * Handles LAST, a peon's reply to COLLECT.
  *
  * Stores the committed values that this leader lacks, and sends those that peons lack. If the peon has promised a higher
  * number than ours, the collection starts again with a number above it. A reply with a lower number belongs to an earlier
  * collection and is not counted. When the whole quorum has replied, the leader proposes again the value that may have
  * been committed; without such a value the round ends.
  *
- * Source: ceph src/mon/Paxos.cc Paxos::handle_last; spec HandleLast.
+ * Source: ceph src/mon/Paxos.cc Paxos::handle_last; `HandleLast` in spec/MonPaxos.tla.
  */
 export const handleLast = (state: PaxosState, event: LastEvent, context: PaxosContext): PaxosStep => {
   const { from, message, now } = event

@@ -10,12 +10,12 @@ import type { PaxosContext, PaxosOptions, PaxosState } from './state.ts'
 import { armedTimers, startTimer } from './timer.ts'
 
 /**
- * Gives a new lease to the whole quorum, this leader included.
+ * Grants a new lease to the whole quorum, this leader included.
  *
- * A `leaseAck` timer that runs is not restarted: leases are renewed more often than it fires, so a silent peon would never
- * be noticed.
+ * A running `leaseAck` timer is not restarted. Leases are renewed more often than the timer fires, so otherwise an unresponsive peon
+ * would never be noticed.
  *
- * Source: ceph src/mon/Paxos.cc Paxos::extend_lease; spec ExtendLease.
+ * Source: ceph src/mon/Paxos.cc Paxos::extend_lease; `ExtendLease` in spec/MonPaxos.tla.
  */
 export const extendLease = (state: PaxosState, now: number, options: PaxosOptions): PaxosStep => {
   const { firstCommitted, lastCommitted } = state.stored
@@ -37,7 +37,7 @@ export const extendLease = (state: PaxosState, now: number, options: PaxosOption
   ]
 }
 
-/** Renews the lease. Source: ceph src/mon/Paxos.cc Paxos::lease_renew_timeout; spec LeaseRenewTimeout. */
+/** Renews the lease. Source: ceph src/mon/Paxos.cc Paxos::lease_renew_timeout; `LeaseRenewTimeout` in spec/MonPaxos.tla. */
 export const leaseRenewTimeout = (
   state: PaxosState,
   { now }: Extract<PaxosEvent, { _tag: 'LeaseRenewTimeout' }>,
@@ -50,14 +50,14 @@ export const leaseRenewTimeout = (
 }
 
 /**
- * A lease from the leader. It is valid only if this peon has the same last committed version, and has not accepted the next one
- * since. In that case the LEASE is a duplicate after a connection reset, and that version may be committed by now.
+ * Handles the leader's LEASE. The lease is ignored unless this peon has the same last committed version. It is also ignored if the peon
+ * has accepted the next version: the LEASE is then a duplicate after a connection reset, and the next version may be committed by now.
  *
  * The lease ends at a time on the leader's clock: the peon's clock plus a length would extend it by the time in transit.
  *
  * Differs (safe): A peon that has accepted a new value ignores a lease that is delivered again after a connection reset. Ceph's peon
  *          would serve reads with the old value.
- * Source: ceph src/mon/Paxos.cc Paxos::handle_lease; spec HandleLease.
+ * Source: ceph src/mon/Paxos.cc Paxos::handle_lease; `HandleLease` in spec/MonPaxos.tla.
  */
 export const handleLease = (
   state: PaxosState,
@@ -92,9 +92,9 @@ export const handleLease = (
 }
 
 /**
- * A peon has acknowledged the lease. When all have, the `leaseAck` timer stops.
+ * Handles a peon's LEASE_ACK. When all peons have acknowledged the lease, the `leaseAck` timer stops.
  *
- * Source: ceph src/mon/Paxos.cc Paxos::handle_lease_ack; spec HandleLeaseAck.
+ * Source: ceph src/mon/Paxos.cc Paxos::handle_lease_ack; `HandleLeaseAck` in spec/MonPaxos.tla.
  */
 export const handleLeaseAck = (
   state: PaxosState,

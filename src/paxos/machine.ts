@@ -1,6 +1,6 @@
 /**
  * The modes of Paxos as a statechart, built from the generated transitions.ts. It decides which events a mode expects and which
- * mode follows. Where the specification has several targets, the handler names one of them.
+ * mode follows. Where the specification has several targets, the handler selects one.
  */
 import { createMachine } from 'xstate'
 import { drive, machineTypes } from '../base/drive.ts'
@@ -11,10 +11,10 @@ import { PAXOS_TRANSITIONS } from './transitions.ts'
 
 type Targets = Readonly<Partial<Record<PaxosEventTag, readonly PaxosMode[]>>>
 
-/** The generated transitions, and those that no model takes. */
+/** The generated transitions, plus the transitions that occur in no model. */
 const TRANSITIONS: Readonly<Record<PaxosMode, Targets>> = {
   ...PAXOS_TRANSITIONS,
-  // Only a leader of another implementation sends a peon with a lease a BEGIN that does not fit.
+  // An active peon stays active after a mismatched BEGIN, which only a leader of another implementation would send.
   'peon.active': {
     ...PAXOS_TRANSITIONS['peon.active'],
     HandleBegin: [...PAXOS_TRANSITIONS['peon.active'].HandleBegin, 'peon.active'],
@@ -42,7 +42,7 @@ const nodeOf = (mode: PaxosMode): object => ({
   ),
 })
 
-/** The mode `leader.active` is the state `active` inside `leader`. */
+/** Builds the compound state of a role: the mode `leader.active` is the state `active` inside `leader`. */
 const roleOf = (role: string): object => {
   const inner = MODES.filter((mode) => mode.startsWith(`${role}.`))
   const states = Object.fromEntries(inner.map((mode) => [mode.slice(role.length + 1), nodeOf(mode)]))
@@ -81,15 +81,15 @@ const transition = (mode: PaxosMode, event: ModeEvent): PaxosMode => {
   )
 }
 
-/** Whether `mode` has a transition for `tag`; an event without a transition is late or unexpected. */
+/** Returns whether `mode` has a transition for `tag`; an event without a transition is late or unexpected. */
 export const expects = (mode: PaxosMode, tag: PaxosEventTag): boolean =>
   tag === 'Shutdown' || tag in TRANSITIONS[mode]
 
-// Transitions depend only on these keys, and every Paxos message looks one up.
+// Caches the next mode by mode, event and target, because every Paxos message needs this lookup.
 const cache: Partial<Record<PaxosMode, Partial<Record<PaxosEventTag, Record<string, PaxosMode>>>>> = {}
 
 /**
- * The mode after event `tag`: `to`, or else the only target, or else the same mode.
+ * Returns the mode after event `tag`: `to`, or else the only target, or else the same mode.
  *
  * Errors: asserts when the chart has no such transition.
  */

@@ -23,7 +23,7 @@ export interface PaxosMessage extends MMonPaxos {
   readonly op: PaxosOp
 }
 
-/** Whether a peer's message has a known Paxos operation. */
+/** Returns whether a peer's message has a known Paxos operation. */
 export const isPaxosMessage = (message: MMonPaxos): message is PaxosMessage =>
   message.op >= PAXOS_OP.COLLECT && message.op <= PAXOS_OP.LEASE_ACK
 
@@ -31,7 +31,7 @@ const EMPTY_BYTES: Buffer = Buffer.alloc(0)
 const NO_VERSION: Version = version(0n)
 export const NO_PN: ProposalNumber = proposalNumber(0n)
 
-/** A message of `op` with every optional field zero. Units: `nowMs` milliseconds since 1970. */
+/** Creates a message for `op`; fields that are not given are zero. `nowMs` is in milliseconds since 1970. */
 export const paxosMessage = (
   epoch: Epoch,
   op: PaxosOp,

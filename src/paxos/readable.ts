@@ -1,22 +1,22 @@
 /**
  * When a monitor may serve reads from its committed state, and when it may propose.
  *
- * Under Ceph's rule, a lease ends at a time on the leader's clock. A peon compares that with its own clock, so a read can be stale by as much
- * as the clocks differ (mon_clock_drift_allowed). Ceph accepts the same risk and measures the skew.
+ * In Ceph's lease protocol, a lease ends at a time on the leader's clock. A peon compares that with its own clock, so a read can be stale
+ * by as much as the clocks differ (mon_clock_drift_allowed). Ceph accepts the same risk and measures the skew.
  */
 import type { Version } from '../base/brand.ts'
 import type { PaxosState } from './state.ts'
 
-/** Whether the lease is still valid; a quorum of one needs none. Source: ceph src/mon/Paxos.cc Paxos::is_lease_valid. */
+/** Returns whether the lease is still valid; a quorum of one needs none. Source: ceph src/mon/Paxos.cc Paxos::is_lease_valid. */
 const isLeaseValid = (state: PaxosState, now: number): boolean =>
   state.term.quorum.length === 1 || now < state.leaseExpireMs
 
 /**
- * Whether version `atLeast` or a newer one can be read here.
+ * Returns whether version `atLeast` or a newer one can be read here.
  *
- * Not in `updating-previous`, `writing-previous` and `refresh`: there a client may already have read a newer version from
- * another monitor.
- * Source: ceph src/mon/Paxos.cc Paxos::is_readable; spec Readable.
+ * Reads are not allowed in the modes `updating-previous`, `writing-previous` and `refresh`, in which a client may already have read a
+ * newer version from another monitor.
+ * Source: ceph src/mon/Paxos.cc Paxos::is_readable; `Readable` in spec/MonPaxos.tla.
  */
 export const isReadable = (state: PaxosState, now: number, atLeast: Version | 0n = 0n): boolean => {
   switch (state.mode) {
@@ -39,9 +39,9 @@ export const isReadable = (state: PaxosState, now: number, atLeast: Version | 0n
   }
 }
 
-/** Whether services may change their pending values. Source: ceph src/mon/Paxos.cc Paxos::is_writeable. */
+/** Returns whether services may change their pending values. Source: ceph src/mon/Paxos.cc Paxos::is_writeable. */
 export const isWriteable = (state: PaxosState, now: number): boolean =>
   isProposable(state) && isLeaseValid(state, now)
 
-/** Whether `Propose` is allowed: the leader is active. The lease does not matter. Source: Paxos::trigger_propose. */
+/** Returns whether `Propose` is allowed: the leader is active. The lease does not matter. Source: Paxos::trigger_propose. */
 export const isProposable = (state: PaxosState): boolean => state.mode === 'leader.active'

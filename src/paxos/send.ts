@@ -6,11 +6,11 @@ import type { PaxosEffect } from './effect.ts'
 import { paxosMessage, type PaxosMessage } from './message.ts'
 import type { PaxosOptions, PaxosState } from './state.ts'
 
-/** The quorum without this monitor, ascending. */
+/** Returns the quorum without this monitor, ascending. */
 export const peersOf = (state: PaxosState): readonly Rank[] =>
   state.term.quorum.filter((rank) => rank !== state.term.rank)
 
-/** One message of the current epoch to `to`. */
+/** Returns the effect that sends one message to `to`, in the current epoch. */
 export const send = (
   state: PaxosState,
   to: Rank,
@@ -19,7 +19,7 @@ export const send = (
   fields: Parameters<typeof paxosMessage>[3],
 ): PaxosEffect => ({ _tag: 'Send', to, message: paxosMessage(state.term.epoch, op, now, fields) })
 
-/** The same message to every other member of the quorum, in order of rank; one object, so that it is encoded once. */
+/** Returns effects that send a message to all other quorum members, in rank order. They share one message object, encoded only once. */
 export const sendToPeers = (
   state: PaxosState,
   op: PaxosOp,
@@ -30,12 +30,14 @@ export const sendToPeers = (
   return peersOf(state).map((to) => ({ _tag: 'Send', to, message }))
 }
 
-/** A set of ranks in canonical form. */
+/** Sorts and deduplicates ranks. */
 const sortedRanks = (ranks: readonly Rank[]): readonly Rank[] => [...new Set(ranks)].sort(byNumber)
 
 export const withRank = (ranks: readonly Rank[], rank: Rank): readonly Rank[] => sortedRanks([...ranks, rank])
 
-/** The warning about a message with a timestamp in the future. Source: ceph src/mon/Paxos.cc Paxos::warn_on_future_time. */
+/**
+ * Returns a warning effect if the message's timestamp is too far in the future. Source: ceph src/mon/Paxos.cc Paxos::warn_on_future_time.
+ */
 export const futureTimestamp = (
   from: Rank,
   message: PaxosMessage,

@@ -10,7 +10,7 @@ import type { PaxosLog, PaxosState, Stored } from './state.ts'
 import { firstCommittedAfter, putLastCommitted, putValue, transactionIn } from './value.ts'
 
 /**
- * The committed values after `peerLastCommitted`.
+ * Returns the committed values after `peerLastCommitted`.
  *
  * Shape:  ascending versions; those already trimmed are left out.
  * Source: ceph src/mon/Paxos.cc Paxos::share_state.
@@ -37,7 +37,7 @@ interface StoredState {
   readonly effects: readonly PaxosEffect[]
 }
 
-// The new committed versions in a message, up to the first gap. The message may also repeat old versions, and may hold
+// Returns the new committed versions in a message, up to the first gap. The message may also repeat old versions, and may hold
 // one value that is accepted but not committed.
 const newVersions = (stored: Stored, message: PaxosMessage): readonly Version[] => {
   const run: Version[] = []
@@ -55,9 +55,9 @@ const newVersions = (stored: Stored, message: PaxosMessage): readonly Version[] 
  *
  * Shape:  lastCommitted becomes the last new version before a gap; an accepted value up to that version is dropped from
  *         `stored` and from the leader's `collecting`.
- * Errors: a sentence when a value is not a valid transaction.
- * Differs (safe): A monitor stores a peer's committed Paxos values only up to the first missing version; Ceph also writes the values after
- * a gap.
+ * Errors: an error message if a value is not a valid transaction.
+ * Differs (safe): A monitor stores a peer's committed Paxos values only up to the first missing version;
+ *          Ceph also writes the values after a gap.
  * Source:  ceph src/mon/Paxos.cc Paxos::store_state.
  */
 export const storeState = (

@@ -42,7 +42,7 @@ export interface Stored {
   readonly accepted: Accepted | undefined
 }
 
-/** The leader's first phase. */
+/** The leader's state during the first phase. */
 export interface Collecting {
   /** Peons that accepted the current number, ascending. */
   readonly lasts: readonly Rank[]
@@ -57,7 +57,7 @@ export interface Peer {
   readonly lastCommitted: Version
 }
 
-/** The leader's second phase. */
+/** The leader's state during the second phase. */
 export interface Proposing {
   readonly value: Buffer
   /** Quorum members whose disk has the value, ascending; the leader's own rank is added when its write is done. */
@@ -127,7 +127,7 @@ export interface PaxosContext {
   readonly options: PaxosOptions
 }
 
-/** The log in a store view. */
+/** Creates a `PaxosLog` that reads from `view`. */
 export const paxosLog = (view: StoreView): PaxosLog => ({
   read: (v) => view.get(PAXOS_PREFIX, v.toString()),
 })
@@ -135,7 +135,7 @@ export const paxosLog = (view: StoreView): PaxosLog => ({
 /** The term of a monitor in no quorum. */
 export const NO_TERM: Term = { epoch: epoch(0), rank: rank(0), leader: rank(0), quorum: [], monCount: 0 }
 
-// Ceph before 0.61.5 stored an accepted value without its proposal number; the promised number is the best guess.
+// Loads the accepted value, if any. Ceph before 0.61.5 did not store its proposal number; the promised number is then the best guess.
 const loadAccepted = (view: StoreView, next: Version, storedPn: ProposalNumber): Accepted | undefined => {
   const value = view.get(PAXOS_PREFIX, next.toString())
   if (value === undefined) return undefined
@@ -145,7 +145,7 @@ const loadAccepted = (view: StoreView, next: Version, storedPn: ProposalNumber):
 }
 
 /**
- * The state of a monitor that has just opened its store (or has finished a store sync).
+ * Loads the Paxos state from the store, at startup or after a store sync.
  *
  * Shape:  mode `electing`, no lease.
  * Differs (output): A monitor that opens its store counts `last_pn` and the number of an accepted value as promised, besides

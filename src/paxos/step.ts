@@ -81,7 +81,7 @@ const handle = (state: PaxosState, event: PaxosEvent, context: PaxosContext): Pa
   }
 }
 
-// Only messages of the current epoch and from the quorum are handled; a peon handles only its leader's.
+// Returns false for a message from another epoch or from outside the quorum. A peon accepts messages only from its leader.
 const isFromCurrentTerm = (state: PaxosState, event: PaxosEvent): boolean => {
   if (!('message' in event)) return true
   const { term, mode } = state
@@ -102,7 +102,8 @@ const TIMER_OF = {
 const isArmed = (state: PaxosState, event: PaxosEvent): boolean =>
   !(event._tag in TIMER_OF) || armedTimers(state).includes(TIMER_OF[event._tag as keyof typeof TIMER_OF])
 
-// Events that this monitor issues itself. If such an event arrives at the wrong time, that is an internal error, not a late event.
+// Returns whether this monitor issued the event itself. If such an event arrives at the wrong time, that is an internal error, not a late
+// event.
 const isOwnCommand = ({ _tag }: PaxosEvent): boolean =>
   _tag === 'LeaderInit' || _tag === 'PeonInit' || _tag === 'Propose'
 
@@ -112,7 +113,7 @@ const isOwnCommand = ({ _tag }: PaxosEvent): boolean =>
  * Shape:  a late event (of another epoch, of a timer that was stopped, the completion of an abandoned write) changes
  *         nothing. Callers pass another `check` only for states of Ceph's monitor, which differ from ours.
  * Errors: asserts when a command arrives in a mode that does not expect it, or when the next state is inconsistent.
- * Source: ceph src/mon/Paxos.cc Paxos::dispatch; spec Next.
+ * Source: ceph src/mon/Paxos.cc Paxos::dispatch; `Next` in spec/MonPaxos.tla.
  */
 export const stepPaxos = (
   state: PaxosState,

@@ -26,13 +26,13 @@ const checkedTerm = (term: Term): Term => {
 }
 
 /**
- * This monitor leads. In a quorum of one it is active at once, unless its store holds an accepted value: it proposes that
- * again first. In a larger quorum recovery starts.
+ * Starts a term as the leader. In a quorum of one, the leader is active at once, unless it must first propose again an accepted value
+ * from its store. In a larger quorum, recovery starts.
  *
  * Differs (output): A leader that is alone in its quorum and finds an uncommitted Paxos value in its store proposes it again. Ceph
  *          drops the value, which is safe because its commits are synced. This monitor's commits are not always synced: after a crash
  *          the uncommitted value may be all that is left of a write that was acknowledged to a client.
- * Source: ceph src/mon/Paxos.cc Paxos::leader_init; spec LeaderInit.
+ * Source: ceph src/mon/Paxos.cc Paxos::leader_init; `LeaderInit` in spec/MonPaxos.tla.
  */
 export const leaderInit = (
   state: PaxosState,
@@ -60,9 +60,9 @@ export const leaderInit = (
 }
 
 /**
- * This monitor is a peon. It waits for its leader until the `lease` timer fires.
+ * Starts a term as a peon, which waits for its leader until the `lease` timer fires.
  *
- * Source: ceph src/mon/Paxos.cc Paxos::peon_init; spec PeonInit.
+ * Source: ceph src/mon/Paxos.cc Paxos::peon_init; `PeonInit` in spec/MonPaxos.tla.
  */
 export const peonInit = (
   state: PaxosState,
@@ -76,7 +76,7 @@ export const peonInit = (
   ]
 }
 
-// Decides the value in flight when the quorum ends. A commit that is in the store counts, even if `CommitWritten` has not
+// Settles the proposal in flight when the quorum ends. A commit that is in the store counts, even if `CommitWritten` has not
 // arrived: Ceph flushes the store at this point and lets the commit finish. A value that was only proposed is left to the
 // next quorum.
 const settleProposal = (state: PaxosState, now: number): PaxosStep => {
@@ -125,11 +125,11 @@ const leave = (state: PaxosState, tag: 'Restart' | 'Shutdown', now: number): Pax
 /**
  * Leaves the quorum, for a bootstrap or an election.
  *
- * Source: ceph src/mon/Paxos.cc Paxos::restart, src/mon/Monitor.cc wait_for_paxos_write; spec Restart.
+ * Source: ceph src/mon/Paxos.cc Paxos::restart, src/mon/Monitor.cc wait_for_paxos_write; `Restart` in spec/MonPaxos.tla.
  */
 export const restart = (state: PaxosState, { now }: Extract<PaxosEvent, { _tag: 'Restart' }>): PaxosStep =>
   leave(state, 'Restart', now)
 
-/** The last event. Source: ceph src/mon/Paxos.cc Paxos::shutdown. */
+/** Shuts Paxos down; this is the last event. Source: ceph src/mon/Paxos.cc Paxos::shutdown. */
 export const shutdown = (state: PaxosState, { now }: Extract<PaxosEvent, { _tag: 'Shutdown' }>): PaxosStep =>
   leave(state, 'Shutdown', now)

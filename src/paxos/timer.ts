@@ -1,6 +1,6 @@
 /**
- * The state alone decides which timers run, so no handler has to stop one: each step compares the timers armed before it
- * with those armed after it.
+ * The timers of Paxos. The state alone determines which timers run, so no handler has to stop a timer: each step compares the timers
+ * that are armed before and after the step.
  */
 import type { Rank } from '../base/brand.ts'
 import type { PaxosEffect } from './effect.ts'
@@ -11,9 +11,9 @@ export const sameRanks = (a: readonly Rank[], b: readonly Rank[]): boolean =>
   a.length === b.length && a.every((rank, i) => rank === b[i])
 
 /**
- * The timers that run in `state`, in alphabetical order.
+ * Returns the timers that run in `state`, in alphabetical order.
  *
- * Source: ceph src/mon/Paxos.cc, where each is started and cancelled; spec Armed.
+ * Source: ceph src/mon/Paxos.cc, where each is started and cancelled; `Armed` in spec/MonPaxos.tla.
  */
 export const armedTimers = (state: PaxosState): readonly PaxosTimer[] => {
   const alone = state.term.quorum.length === 1
@@ -39,7 +39,7 @@ export const armedTimers = (state: PaxosState): readonly PaxosTimer[] => {
   }
 }
 
-/** How long `timer` runs. Units: milliseconds. */
+/** Returns the duration of `timer` in milliseconds. */
 export const timerMs = (timer: PaxosTimer, options: PaxosOptions): number => {
   switch (timer) {
     case 'collect':
@@ -59,7 +59,7 @@ export const startTimer = (timer: PaxosTimer, options: PaxosOptions): PaxosEffec
   ms: timerMs(timer, options),
 })
 
-/** Effects that stop the timers armed in `before` and not in `after`. */
+/** Returns the effects that stop the timers armed in `before` and not in `after`. */
 export const stoppedTimers = (before: PaxosState, after: PaxosState): readonly PaxosEffect[] => {
   const still = armedTimers(after)
   return armedTimers(before)

@@ -15,10 +15,10 @@ import { PAXOS_PREFIX, type PaxosState } from './state.ts'
 
 type Fields = TraceStep['before']
 
-/** Names a value by length and checksum: equal names mean equal bytes, unless checksums collide. */
+/** Identifies a value by its length and checksum. Equal results mean equal bytes, unless the checksums collide. */
 export const valueName = (value: Buffer): string => `${value.length}:${crc32c(CRC_SEED, value)}`
 
-/** The state as a trace shows it. */
+/** Projects the state onto the fields that a trace records. */
 export const projectPaxos = ({ mode, stored, term, ...state }: PaxosState): Fields => ({
   mode,
   rank: term.rank,
@@ -60,7 +60,7 @@ const messageFields = (message: PaxosMessage): Fields => ({
   values: [...message.values].map(([v, value]) => [v.toString(), valueName(value)]),
 })
 
-/** The fields of an event that the specification models. */
+/** Returns the fields of an event that the specification models. */
 export const argsOf = (event: PaxosEvent): Fields => {
   switch (event._tag) {
     case 'LeaderInit':
@@ -99,7 +99,7 @@ export const argsOf = (event: PaxosEvent): Fields => {
 
 const VERSION_KEY = /^[0-9]+$/
 
-// Paxos's own keys of a write: its numbers, and its values by name.
+// Returns the `paxos` keys that `ops` write: numbers as decimal text, and values as length and checksum.
 const writtenKeys = (ops: readonly Op[]): Fields =>
   Object.fromEntries(
     ops.flatMap((op) => {
@@ -108,7 +108,7 @@ const writtenKeys = (ops: readonly Op[]): Fields =>
     }),
   )
 
-/** What an effect writes, sends or promises to clients, as a trace shows it. */
+/** Returns the trace representation of an effect's write, message or commit notification. */
 export const outOf = (effect: PaxosEffect): readonly Fields[] => {
   switch (effect._tag) {
     case 'Store':
@@ -131,10 +131,10 @@ export const outOf = (effect: PaxosEffect): readonly Fields[] => {
   }
 }
 
-/** Changes to the store that Paxos did not make: another monitor's store is copied into it, or it is emptied for that. */
+/** Changes to the store that Paxos did not make: a store sync has replaced the store, or has cleared it in preparation. */
 export type StoreAction = 'StoreReplaced' | 'StoreDropped'
 
-/** The trace line of such a change; null when it leaves the state of Paxos as it was. */
+/** Returns the trace line of a `StoreAction`; null if the Paxos state is unchanged. */
 export const storeStep = (action: StoreAction, before: PaxosState, after: PaxosState): TraceStep | null => {
   const [was, is] = [projectPaxos(before), projectPaxos(after)]
   if (JSON.stringify(was) === JSON.stringify(is)) return null
@@ -142,7 +142,7 @@ export const storeStep = (action: StoreAction, before: PaxosState, after: PaxosS
 }
 
 /**
- * The trace line of one step, or null when the step had no effect.
+ * Returns the trace line of one step, or null when the step had no effect.
  *
  * A received message always has a line, even when it is ignored: otherwise it would seem to be in flight for ever.
  */

@@ -3,18 +3,18 @@ import { version } from '../base/brand.ts'
 import { erase, putU64, type Op } from '../store/transaction.ts'
 import { PAXOS_PREFIX, type PaxosOptions, type PaxosState } from './state.ts'
 
-/** Whether there are enough old versions to trim. Source: ceph src/mon/Paxos.h Paxos::should_trim. */
+/** Returns whether there are enough old versions to trim. Source: ceph src/mon/Paxos.h Paxos::should_trim. */
 export const shouldTrim = ({ stored }: PaxosState, options: PaxosOptions): boolean =>
   stored.lastCommitted - stored.firstCommitted > options.versionsMin + options.trimMin
 
 /**
- * Operations to append to the next proposal; none while there is nothing to trim.
+ * Returns the trim operations to append to the next proposal; none while there is nothing to trim.
  *
- * At most one proposal at a time may carry them: call this again only when that one is committed or abandoned.
+ * At most one proposal at a time may carry them: call this again only after that proposal is committed or abandoned.
  *
  * Shape:  erases first … end − 1, sets `first_committed` to end = min(last − versionsMin, first + trimMax), and has
  *         every store compact the range (Ceph's mon_compact_on_trim, on by default).
- * Source: ceph src/mon/Paxos.cc Paxos::trim; spec Trim.
+ * Source: ceph src/mon/Paxos.cc Paxos::trim; `Trim` in spec/MonSync.tla.
  */
 export const trimOps = (state: PaxosState, options: PaxosOptions): readonly Op[] => {
   if (!shouldTrim(state, options)) return []

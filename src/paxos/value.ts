@@ -18,12 +18,12 @@ import {
 } from '../store/transaction.ts'
 import { PAXOS_PREFIX } from './state.ts'
 
-/** The transaction in a value. Errors: the decoder's error; a peer can send a malformed value. */
+/** Decodes the transaction in a value. Returns a Left for a malformed value, which a peer may send. */
 export const transactionIn = memoize((value: Buffer): E.Either<DecodeError, Transaction> =>
   decodeWhole(decodeTransaction, value),
 )
 
-/** The transaction in a value that was checked when it was accepted. Errors: asserts when it does not decode. */
+/** Decodes a value that was already validated when it was accepted; a malformed value fails an assertion. */
 export const acceptedTransaction = (value: Buffer): Transaction => {
   const transaction = transactionIn(value)
   invariant(
@@ -34,7 +34,7 @@ export const acceptedTransaction = (value: Buffer): Transaction => {
 }
 
 /**
- * The very first value, with `paxos/first_committed = 1` prepended to its operations.
+ * Returns the very first value, with `paxos/first_committed = 1` prepended to its operations.
  *
  * Source: ceph src/mon/Paxos.cc Paxos::begin, "initial base case".
  */
@@ -50,7 +50,7 @@ export const putValue = (v: Version, value: Buffer): Op => put(PAXOS_PREFIX, v.t
 
 export const putLastCommitted = (v: Version): Op => putU64(PAXOS_PREFIX, 'last_committed', v)
 
-/** The first committed version after `ops`, which may trim old versions. */
+/** Returns the first committed version after `ops`, which may trim old versions. */
 export const firstCommittedAfter = (ops: readonly Op[], before: Version): Version =>
   ops.reduce(
     (first, op) =>

@@ -31,7 +31,7 @@ export const extractNewest =
     return newest === undefined ? E.left(NO_COMPLETE_BACKUP) : E.map(() => newest)(extracted)
   }
 
-const NO_COMPLETE_BACKUP = new Error('it has no whole backup')
+const NO_COMPLETE_BACKUP = new Error('it has no complete backup')
 
 const newestBackup = ({ backupEngine }: RocksdbLibrary, engine: Pointer): EngineBackup | undefined => {
   const list = backupEngine.list(engine)
@@ -44,7 +44,7 @@ const newestBackup = ({ backupEngine }: RocksdbLibrary, engine: Pointer): Engine
   return newest
 }
 
-/** The engine compares the checksum of each file that it copies. */
+/** Restores the newest backup to `path`. The engine verifies the checksum of each file that it copies. */
 const extract = async (
   library: RocksdbLibrary,
   engine: Pointer,

@@ -9,7 +9,7 @@ export type Changes = 'everything' | ReadonlyMap<string, Keys>
 
 export const NO_CHANGES: Changes = new Map()
 
-/** `changes` plus the keys that `ops` change. */
+/** Returns `changes` plus the keys that `ops` change. */
 export const withChanges = (changes: Changes, ops: readonly Op[]): Changes => {
   if (changes === 'everything') return changes
   const next = new Map(changes)
@@ -28,7 +28,7 @@ export const withChanges = (changes: Changes, ops: readonly Op[]): Changes => {
   return next
 }
 
-/** Whether a key of `prefix` that begins with `start` may have changed. */
+/** Returns whether a key of `prefix` that begins with `start` may have changed. */
 export const touches = (changes: Changes, prefix: string, start = ''): boolean => {
   if (changes === 'everything') return true
   const keys = changes.get(prefix)

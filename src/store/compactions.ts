@@ -13,7 +13,7 @@ export type KeyRange = readonly [from: Buffer, until: Buffer]
 export class Compactions {
   private readonly compact: (range: KeyRange) => Promise<unknown>
   private readonly awakeMs: () => number
-  /** What is to be compacted next, by prefix. */
+  /** The ranges that are waiting to be compacted, by prefix. */
   private readonly requested = new Map<string, KeyRange>()
   private running: Promise<void> | undefined
   private pausedUntilMs = -Infinity

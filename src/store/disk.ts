@@ -10,6 +10,6 @@ export interface Disk {
 
 export interface DiskEntry {
   readonly key: string
-  /** Must be called before the next entry is read. */
+  /** Reads the value; must be called before the next entry is read. */
   readonly value: () => Buffer
 }

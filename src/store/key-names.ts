@@ -27,7 +27,7 @@ export class KeyNames {
   private readonly listed = new Map<string, Names>()
   private readonly listings = new Map<string, Listing>()
 
-  /** Combined keys in byte order; undefined when they are not listed yet. */
+  /** Returns the combined keys of `prefix` in byte order; undefined if they are not listed yet. */
   of(prefix: string): Iterable<string> | undefined {
     return this.listed.get(prefix)?.keys()
   }

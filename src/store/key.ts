@@ -3,7 +3,7 @@
  * Source: ceph src/mon/MonitorDBStore.h, src/kv/KeyValueDB.h combine_strings.
  */
 
-/** `prefix \0 key` as text; see base/text.ts for keys that are not UTF-8. */
+/** Returns `prefix \0 key` as text; see base/text.ts for keys that are not UTF-8. */
 export const combinedKey = (prefix: string, key: string): string => `${prefix}\0${key}`
 
 /** Inverse of `combinedKey`; a text without byte 0 is a key without prefix. */
@@ -12,7 +12,7 @@ export const splitKey = (combined: string): readonly [prefix: string, key: strin
   return at < 0 ? ['', combined] : [combined.slice(0, at), combined.slice(at + 1)]
 }
 
-/** A u64 value of the store: 8 bytes little endian. */
+/** Encodes a u64 as a store value: 8 bytes, little endian. */
 export const storedU64 = (n: bigint): Buffer => {
   const bytes = Buffer.alloc(8)
   bytes.writeBigUInt64LE(n)

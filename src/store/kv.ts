@@ -11,7 +11,7 @@ export type StoreError =
   /** Another process has the store open. */
   | { readonly _tag: 'StoreLocked'; readonly path: string; readonly cause: Error }
   | { readonly _tag: 'StoreFailed'; readonly path: string; readonly cause: Error }
-  /** Used after close. */
+  /** The store was used after it had been closed. */
   | { readonly _tag: 'StoreClosed'; readonly path: string }
 
 /** Counts of non-blocking reads: those served from memory, and those whose value had to be loaded from the disk first. */
@@ -32,7 +32,7 @@ export interface Kv {
   readonly load: (miss: StoreMiss, bytes: number, isUrgent?: boolean) => TE.TaskEither<StoreError, void>
   /**
    * Applies a transaction atomically. Transactions take effect in the order in which their tasks are run, and the store
-   * never has a later one without the earlier ones. With `sync` the task completes only when this transaction, and so every
+   * never contains a transaction without its predecessors. With `sync` the task completes only when this transaction, and so every
    * earlier one, is on disk. Without it a crash of the machine can lose the transaction, and for the first few milliseconds
    * so can a crash of the process.
    */
@@ -53,7 +53,7 @@ export interface Kv {
   readonly close: TE.TaskEither<StoreError, void>
 }
 
-/** One line for a log or for the operator who started the daemon. */
+/** Describes the error in one line, for a log or for the operator who started the daemon. */
 export const describeStoreError = (error: StoreError): string => {
   switch (error._tag) {
     case 'StoreMissing':

@@ -25,7 +25,7 @@ export const checkLibraryFile = (path: string): E.Either<Error, string> => {
     const { size } = fstatSync(fd)
     return size >= end
       ? E.right(path)
-      : E.left(new Error(`${path} is cut short, at ${size} of ${end} bytes: delete it`))
+      : E.left(new Error(`${path} is truncated, at ${size} of ${end} bytes: delete it`))
   } finally {
     closeSync(fd)
   }

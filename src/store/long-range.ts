@@ -1,4 +1,4 @@
-/** Reads thousands of entries in chunks, each chunk from the state that the store has at that time. */
+/** Reads thousands of entries in chunks, each chunk from the store's state at the time of that read. */
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../base/assert.ts'
 import { runWithinBudget, itemsInBytes, type ReadOf, STEP_ITEMS_MAX, type Work } from '../base/work.ts'
@@ -12,7 +12,9 @@ export type StoreWork<A> = Work<A, ReadOf<StoreView>>
 export const finishWorkOn = <A>(store: StoreView, work: StoreWork<A>): A =>
   expectDefined(runWithinBudget(work, store, Infinity), 'the result of unlimited work').value
 
-/** The result of `read` on the current store. After a cache miss `read` is called again; any other failure aborts the work. */
+/**
+ * Runs `read` on the current store and returns its result. After a cache miss `read` is called again; any other failure aborts the work.
+ */
 export function* readLater<A>(read: (store: StoreView) => A): StoreWork<A> {
   let outcome: E.Either<unknown, A> | undefined
   yield (store) => {

@@ -23,14 +23,14 @@ export class ReadError extends Error {
   }
 }
 
-/** The result of a read. Throws a ReadError when the read failed. */
+/** Unwraps the result of a read. Throws a ReadError if the read failed. */
 export const mustRead = <A>(result: E.Either<StoreError | StoreMiss, A>): A => {
   if (E.isRight(result)) return result.right
   const why = result.left
   throw why._tag === 'StoreMiss' ? withoutStack(() => new ReadError(why)) : new ReadError(why)
 }
 
-/** Misses are common and their stack is never used; recording it takes longer than reading a value. */
+/** Creates an error without a stack trace. Misses are common, and capturing their unused stack takes longer than reading a value. */
 const withoutStack = (make: () => ReadError): ReadError => {
   const limit = Error.stackTraceLimit
   Error.stackTraceLimit = 0
@@ -42,7 +42,7 @@ const withoutStack = (make: () => ReadError): ReadError => {
 const missIn = (error: unknown): StoreMiss | undefined =>
   error instanceof ReadError && error.why._tag === 'StoreMiss' ? error.why : undefined
 
-/** The miss that interrupted `run`; undefined when `run` completed. */
+/** Calls `run` and returns the miss that interrupted it; undefined if `run` completed. */
 export const catchMiss = (run: () => void): StoreMiss | undefined => {
   try {
     run()
@@ -59,7 +59,7 @@ export const rethrowMiss = (error: unknown): void => {
   if (missIn(error) !== undefined) throw error
 }
 
-/** For reads outside a step: the result of `run`, or that of `fail` when a read in `run` failed. */
+/** Returns the result of `run`, or the result of `fail` if a read in `run` failed. Meant for reads outside a step. */
 export const orReadError = async <A>(
   run: () => Promise<A>,
   fail: (error: ReadError) => A | Promise<A>,

@@ -14,7 +14,7 @@ export class Cursor {
     this.iterator = iterator
   }
 
-  /** The key at this position; undefined after the last one. */
+  /** Returns the key at this position; undefined after the last one. */
   key(): E.Either<Error, Buffer | undefined> {
     const { library, iterator, length } = this
     return library.iteratorValid(iterator) !== 0
@@ -22,7 +22,7 @@ export class Cursor {
       : iteratorEnd(library, iterator)
   }
 
-  /** The value of the key at this position. */
+  /** Returns the value of the key at this position. */
   value(): Buffer {
     return this.copyOf(this.library.iteratorValue(this.iterator, this.length))
   }
@@ -32,7 +32,10 @@ export class Cursor {
     return this.length[0] ?? 0
   }
 
-  /** Small entries are copied into Buffer's shared pool: a separate allocation for each would dominate the cost of reading. */
+  /**
+   * Copies a key or value out of RocksDB's memory. Small copies use Buffer's shared pool: a separate allocation for each would dominate the
+   * cost of reading.
+   */
   private copyOf(memory: Pointer): Buffer {
     const bytes = Buffer.allocUnsafe(this.length[0] ?? 0)
     if (bytes.length > 0) this.library.copy(bytes, memory, bytes.length)
@@ -48,7 +51,7 @@ export class Cursor {
   }
 }
 
-/** Why the iterator has stopped: an error, or undefined at the end of the entries. */
+/** Returns the error that stopped the iterator, or undefined if the iterator reached the end. */
 const iteratorEnd = (library: RocksdbLibrary, iterator: Pointer): E.Either<Error, undefined> =>
   callSync(library, (error) => {
     library.iteratorError(iterator, error)

@@ -41,8 +41,8 @@ const TURN_CALLS_MAX = 256
 
 /**
  * The default of mon_rocksdb_options, and a table format that every release of Ceph from 16 on can read: by default RocksDB
- * 7 writes checksums that Ceph 16 does not support. Of those that it supports, xxHash64 is the fastest: the library built for Java
- * computes crc32c without the processor's instructions for it.
+ * 7 writes checksums that Ceph 16 does not support. Of the checksums that Ceph 16 supports, xxHash64 is the fastest: the library built for
+ * Java computes crc32c without the processor's instructions for it.
  */
 const OPTIONS = [
   `write_buffer_size=${STORE_LIMITS.memtableBytes}`,
@@ -132,7 +132,9 @@ class RocksDb {
     this.cache = cache
   }
 
-  /** Errors: `isIncomplete` when the read needs the disk and `wait` is false; any other error is a failure of the store. */
+  /**
+   * Reads a value. If the read needs the disk and `wait` is false, the error satisfies `isIncomplete`; any other error is a store failure.
+   */
   get(key: Buffer, wait: boolean): E.Either<Error, Buffer | undefined> {
     return this.find(key, wait, (slice) => {
       const length: Out<number> = [0]
@@ -140,7 +142,7 @@ class RocksDb {
     })
   }
 
-  /** Errors: as `get`. */
+  /** Checks whether `key` exists. Fails in the same cases as `get`. */
   has(key: Buffer, wait: boolean): E.Either<Error, boolean> {
     return E.map((found: true | undefined) => found === true)(this.find(key, wait, () => true))
   }
@@ -159,7 +161,7 @@ class RocksDb {
   }
 
   /**
-   * A snapshot of the entries from `from` on, in byte order. The caller must close it. It waits for the disk: a
+   * Opens a cursor at `from`, over a snapshot of the entries in byte order. The caller must close it. The cursor waits for the disk: a
    * cache-only iterator can mistake the end of an SST file for the end of the store, without reporting an incomplete read.
    */
   cursor(from: Buffer): Cursor {
@@ -361,10 +363,10 @@ const addToBatch = (library: RocksdbLibrary, batch: Pointer, op: BatchOp): void 
     library.batchDeleteRange(batch, op.from, op.from.length, op.until, op.until.length)
 }
 
-/** Whether a read has failed only because it did not wait for the disk. */
+/** Returns whether a read has failed only because it did not wait for the disk. */
 export const isIncomplete = ({ message }: Error): boolean => message.startsWith('Result incomplete')
 
-/** The bytes at `memory`, which RocksDB owns. */
+/** Copies the bytes at `memory`, which RocksDB owns. */
 const copyOf = (memory: Pointer, [length]: Out<number>): Buffer => {
   const bytes = koffi.decode(memory, 'uint8_t', length) as Uint8Array
   return Buffer.from(bytes.buffer, bytes.byteOffset, length)

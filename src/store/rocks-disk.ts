@@ -18,7 +18,7 @@ interface RocksDisk extends Disk {
   readonly readCounts: ReadCounts
 }
 
-/** `closed` returns an error once the store is closed; `failure` turns an error of RocksDB into a StoreError. */
+/** Creates the `Disk` for `db`. `closed` returns an error once the store is closed; `failure` converts a RocksDB error to a StoreError. */
 export const rocksDisk = (
   db: Database,
   { ranges, names, small }: StoreCaches,

@@ -69,7 +69,7 @@ export const openRocksKv = (
     : TE.left({ _tag: 'StoreMissing', path })
 
 /**
- * Matches RocksDB's errors for a lock that is held, by another process or by this one. Other failures name the file LOCK too: a directory
+ * Matches RocksDB's errors for a lock that is held, by another process or by this one. Other errors mention the file LOCK too: a directory
  * that is not writable, or NFS without locks. Source: fcntl(2) F_SETLK; rocksdb env/fs_posix.cc PosixFileSystem::LockFile.
  */
 const LOCK_HELD_ERROR =
@@ -226,7 +226,8 @@ const batchOps = (op: Op): readonly BatchOp[] => {
 
 const combinedBytes = (prefix: string, key: string): Buffer => wireBytes(combinedKey(prefix, key))
 
-// The compaction of a whole prefix ends at the prefix followed by byte 1, which is greater than all of its keys.
+// Returns the key range to compact. The range of a whole prefix ends at the prefix followed by byte 1, which is greater than all of its
+// keys.
 const compactRange = (op: Op & { readonly type: 'compact' }): KeyRange =>
   op.key === '' && op.endKey === ''
     ? [combinedBytes(op.prefix, ''), wireBytes(`${op.prefix}\x01`)]

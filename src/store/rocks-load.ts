@@ -12,7 +12,7 @@ import type { SmallValues } from './small-values.ts'
 import type { Transaction } from './transaction.ts'
 import type { StoreMiss } from './read-error.ts'
 
-/** A smaller span is accounted as this many bytes, which limits the number of spans. */
+/** The minimum size that a span is accounted with, which limits the number of spans. */
 const SPAN_BYTES_MIN = 32 << 10
 
 interface Span {
@@ -49,7 +49,7 @@ export class LoadedRanges {
     return this.loads.get(textOf(from), isUrgent, () => load(from))
   }
 
-  /** The loaded span that includes the entry after `key`. */
+  /** Returns the loaded span that includes the entry after `key`. */
   private spanOf(key: Buffer): Span | undefined {
     const includes = ({ from, last }: Span): boolean =>
       from.compare(key) <= 0 && (last === undefined || key.compare(last) < 0)
@@ -57,14 +57,14 @@ export class LoadedRanges {
     return this.recent
   }
 
-  /** Whether the first entry from `key` on, or the one after `key`, can be read without waiting. */
+  /** Returns whether the first entry from `key` on, or the one after `key`, can be read without waiting. */
   has(key: Buffer, which: 'from' | 'after'): boolean {
     return (
       this.spanOf(key) !== undefined || (which === 'from' && this.spans.some(({ last }) => last?.equals(key)))
     )
   }
 
-  /** The beginning of the first loaded span after `key`; a load from `key` on may end there. */
+  /** Returns the beginning of the first loaded span after `key`; a load from `key` on may end there. */
   nextAfter(key: Buffer): Buffer | undefined {
     let next: Buffer | undefined
     for (const { from } of this.spans)

@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import koffi from 'koffi'
 import type { ErrorOut, RocksdbLibrary } from './rocksdb-library.ts'
 
-/** After this time, a call that koffi has refused is tried again. */
+/** The delay before retrying a call that koffi has refused. */
 const RETRY_DELAY_MS = 5
 
 /** Calls a function on this thread; `run` passes it the output parameter for the error. */
@@ -39,10 +39,12 @@ export const callAsync = <A>(
     call()
   })
 
-/** Whether koffi refused a call because of its limit on asynchronous calls. Source: koffi src/koffi/src/call.cc TranslateAsyncCall. */
+/**
+ * Returns whether koffi refused a call because of its limit on asynchronous calls. Source: koffi src/koffi/src/call.cc TranslateAsyncCall.
+ */
 const isRefused = ({ message }: Error): boolean => message === 'Too many asynchronous calls are running'
 
-/** `result`, or the error that the RocksDB function has stored in its output parameter. Frees the error's text. */
+/** Returns `result`, or the error that the RocksDB function has stored in its output parameter. Frees the error's text. */
 export const resultOrError = <A>(
   library: RocksdbLibrary,
   [text]: ErrorOut,

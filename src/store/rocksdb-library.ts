@@ -25,7 +25,7 @@ export interface RocksdbLibrary {
   /** Writes to `changed` the options `base` with the changes in `text`, in RocksDB's notation. */
   readonly optionsFromText: (base: Pointer, text: string, changed: Pointer, error: ErrorOut) => void
   readonly open: KoffiFunc<(options: Pointer, path: string, error: ErrorOut) => Pointer | null>
-  /** Writes nothing, and works while another process has the database open. */
+  /** Opens a database read-only; this works while another process has the database open. */
   readonly openReadOnly: KoffiFunc<
     (options: Pointer, path: string, failIfLogged: number, error: ErrorOut) => Pointer | null
   >
@@ -36,11 +36,11 @@ export interface RocksdbLibrary {
   readonly backgroundFlush: Pointer
   /** Adds a block cache with one shard to `options`. The caller must destroy the returned handle. */
   readonly addCache: (options: Pointer, bytes: number) => Pointer
-  /** Evicts what does not fit any more. */
+  /** Resizes the cache, evicting entries that no longer fit. */
   readonly cacheSetCapacity: (cache: Pointer, bytes: number) => void
   readonly cacheDestroy: (cache: Pointer) => void
   readonly flushWal: KoffiFunc<(db: Pointer, sync: number, error: ErrorOut) => void>
-  /** Compacts all keys when both ends are null. The buffers of the ends are read while it runs. */
+  /** Compacts a key range, or all keys if both bounds are null. RocksDB reads the bounds' buffers during the whole call. */
   readonly compactRange: KoffiFunc<
     (db: Pointer, from: Buffer | null, fromBytes: number, until: Buffer | null, untilBytes: number) => void
   >
@@ -61,13 +61,13 @@ export interface RocksdbLibrary {
   readonly plainWrite: Pointer
   readonly syncedWrite: Pointer
   readonly plainRead: Pointer
-  /** A read with these options fails as incomplete when it needs the disk. */
+  /** Options for a cache-only read, which fails as incomplete if it needs the disk. */
   readonly cachedRead: Pointer
-  /** Null without an error when there is no such key; else a slice, which the caller must destroy. */
+  /** Looks up a key. Returns a slice, which the caller must destroy, or null without an error if the key does not exist. */
   readonly getPinned: KoffiFunc<
     (db: Pointer, options: Pointer, key: Buffer, keyBytes: number, error: ErrorOut) => Pointer | null
   >
-  /** The value belongs to the slice, and is valid until the slice is destroyed. */
+  /** Returns the slice's value, which is valid until the slice is destroyed. */
   readonly sliceValue: (slice: Pointer, bytes: Out<number>) => Pointer
   readonly sliceDestroy: (slice: Pointer) => void
   readonly batchCreate: () => Pointer
@@ -94,7 +94,7 @@ export interface RocksdbLibrary {
   readonly iteratorSeek: KoffiFunc<(iterator: Pointer, key: Buffer, keyBytes: number) => void>
   readonly iteratorNext: KoffiFunc<(iterator: Pointer) => void>
   readonly iteratorValid: (iterator: Pointer) => number
-  /** Key and value belong to the iterator, and are valid until it moves. */
+  /** Return the current key and value. Their memory belongs to the iterator, and is valid until the iterator moves. */
   readonly iteratorKey: (iterator: Pointer, bytes: SizeOut) => Pointer
   readonly iteratorValue: (iterator: Pointer, bytes: SizeOut) => Pointer
   readonly iteratorError: (iterator: Pointer, error: ErrorOut) => void
@@ -108,7 +108,7 @@ interface BackupEngine {
   readonly list: (engine: Pointer) => Pointer
   readonly listCount: (list: Pointer) => number
   readonly listId: (list: Pointer, index: number) => number
-  /** In seconds since 1970. */
+  /** Returns a backup's creation time, in seconds since 1970. */
   readonly listTime: (list: Pointer, index: number) => bigint | number
   readonly listDestroy: (list: Pointer) => void
   readonly restoreOptions: () => Pointer
@@ -119,15 +119,15 @@ interface BackupEngine {
   >
 }
 
-/** Opening a store may write SST files, and so needs more stack than the 128 KiB of koffi's asynchronous calls. */
+/** The stack size of koffi's asynchronous calls. Opening a store may write SST files, which needs more than the default of 128 KiB. */
 const ASYNC_STACK_BYTES = 1 << 20
 
 koffi.config({ async_stack_size: ASYNC_STACK_BYTES })
 
-/** A library is loaded once and stays loaded: its threads may outlive a closed store. */
+/** Loaded libraries by path. A library is never unloaded, because its threads may outlive a closed store. */
 const loadedLibraries = new Map<string, RocksdbLibrary>()
 
-/** Loads the library at `path`, or the one that the system finds by that name. Errors: why it cannot be used. */
+/** Loads the library at `path`, or the one that the system finds by that name. A Left explains why the library cannot be used. */
 export const loadRocksdb = (path: string): E.Either<Error, RocksdbLibrary> => {
   const cached = loadedLibraries.get(path)
   if (cached !== undefined) return E.right(cached)

@@ -21,7 +21,7 @@ export class SmallValues {
   /** By combined key, the most recently read last. */
   private readonly cached = new Map<string, CachedValue>()
 
-  /** The value on disk at `key`; calls `read` when it is not cached. */
+  /** Returns the value on disk at `key`; calls `read` when it is not cached. */
   get(key: string, read: () => E.Either<Error, Buffer | undefined>): E.Either<Error, Buffer | undefined> {
     const cached = this.cached.get(key)
     if (cached === undefined) return E.map((value: Buffer | undefined) => this.keep(key, { value }))(read())

@@ -13,7 +13,7 @@ export class LatencyCounter {
 export class StoreMeasures {
   /** Reads of one key, from memory or from disk. */
   readonly get = new LatencyCounter()
-  /** Writes that are not synced, and those that are. One write may have several transactions. */
+  /** Unsynced and synced writes. One write may contain several transactions. */
   readonly submit = new LatencyCounter()
   readonly submitSync = new LatencyCounter()
   /** Finished compactions, of the whole store or of a range. */

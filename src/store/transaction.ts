@@ -21,7 +21,10 @@ export type Op =
   /** Erases key ≤ k < endKey. */
   | { readonly type: 'eraseRange'; readonly prefix: string; readonly key: string; readonly endKey: string }
 
-/** `bytes` and `keys` are counters that the creator of the transaction computes, and are part of the encoding; see `transactionOf`. */
+/**
+ * A list of operations. `bytes` and `keys` are counters that the creator of the transaction computes, and are part of the encoding; see
+ * `transactionOf`.
+ */
 export interface Transaction {
   readonly ops: readonly Op[]
   readonly bytes: bigint
@@ -42,7 +45,7 @@ export const eraseRange = (prefix: string, key: string, endKey: string): Op => (
   endKey,
 })
 
-/** The encoded length of an op; BYTES_PER_OP is the type, four lengths and the 6-byte envelope. */
+/** Returns the encoded length of an op; BYTES_PER_OP is the type, four lengths and the 6-byte envelope. */
 const bytesOfOp = (op: Op): number =>
   BYTES_PER_OP +
   wireLength(op.prefix) +
@@ -50,7 +53,7 @@ const bytesOfOp = (op: Op): number =>
   (op.type === 'put' ? op.value.length : 0) +
   ('endKey' in op ? wireLength(op.endKey) : 0)
 
-/** A transaction of `ops`, with `bytes` and `keys` computed as in Ceph. */
+/** Creates a transaction from `ops`, with `bytes` and `keys` computed as in Ceph. */
 export const transactionOf = (ops: readonly Op[]): Transaction => ({
   ops,
   bytes: BigInt(bytesOfOps(ops.filter(isCounted))),
@@ -61,7 +64,7 @@ const isCounted = ({ type }: Op): boolean => type !== 'compact'
 
 const bytesOfOps = (ops: readonly Op[]): number => ops.reduce((sum, op) => sum + bytesOfOp(op), BYTES_BASE)
 
-/** `b`'s ops after `a`'s; the counters are summed, base included, as Ceph does. */
+/** Concatenates two transactions. As in Ceph, their counters are summed, so the base size is counted twice. */
 export const appendTransaction = (a: Transaction, b: Transaction): Transaction => ({
   ops: [...a.ops, ...b.ops],
   bytes: a.bytes + b.bytes,

@@ -15,7 +15,7 @@ import type { Disk, DiskEntry } from './disk.ts'
 import { combinedKey, splitKey, u64Of } from './key.ts'
 import type { Op, Transaction } from './transaction.ts'
 
-/** The writes held in memory, indexed by the `sortable` form of the combined keys. */
+/** The writes held in memory, indexed by the `byteOrderKey` of the combined keys. */
 type Tree = InstanceType<typeof BTree<string, WrittenEntry>>
 
 /** The result of the last write to a key; the value is undefined when the key was erased. */
@@ -71,17 +71,17 @@ export class StoreView {
     return !this.isErased(combined) && this.disk?.has(combined) === true
   }
 
-  /** A u64 value, 0 when absent. */
+  /** Reads a u64 value; 0 if the key is absent. */
   u64(prefix: string, key: string): bigint {
     return u64Of(this.get(prefix, key))
   }
 
-  /** Entries of `prefix` with from ≤ key (and < until), in byte order. */
+  /** Yields the entries of `prefix` with from ≤ key (and < until), in byte order. */
   *range(prefix: string, from = '', until?: string): Generator<readonly [key: string, value: Buffer]> {
     for (const { key, value } of this.between(prefix, from, until)) yield [splitKey(key)[1], value()]
   }
 
-  /** Keys of `prefix` that start with `start`, in byte order. No value is copied. */
+  /** Yields the keys of `prefix` that start with `start`, in byte order. No value is copied. */
   *keys(prefix: string, start = ''): Generator<string> {
     const all = start === '' ? this.disk?.keys?.(prefix) : undefined
     for (const { key: combined } of this.between(prefix, start, undefined, all && withoutValues(all))) {
@@ -91,7 +91,7 @@ export class StoreView {
     }
   }
 
-  /** All entries after `prefix`/`key` (from the beginning when undefined), across prefixes. */
+  /** Yields all entries after `prefix`/`key` (from the beginning when undefined), across prefixes. */
   *after(
     position: readonly [prefix: string, key: string] | undefined,
   ): Generator<readonly [prefix: string, key: string, value: Buffer]> {
@@ -103,7 +103,7 @@ export class StoreView {
     }
   }
 
-  /** The view after `transaction`; without a disk the old view stays valid. */
+  /** Returns the view after `transaction`; without a disk the old view stays valid. */
   apply(transaction: Transaction): StoreView {
     const next = this.tree.clone()
     if (this.disk === undefined) {
@@ -127,7 +127,7 @@ export class StoreView {
     return new StoreView(next, this.disk, [...this.unflushed, { keys, erased }])
   }
 
-  /** The view without its oldest transaction, which is on disk now. */
+  /** Returns the view without its oldest transaction, which is on disk now. */
   flushed(): StoreView {
     const [oldest, ...rest] = this.unflushed
     if (oldest === undefined) return this
@@ -160,7 +160,7 @@ export class StoreView {
     }
   }
 
-  /** The entries of the tree and of the disk, merged in order; the tree's entry replaces the disk's. */
+  /** Yields the in-memory and on-disk entries, merged in key order. For equal keys, the in-memory entry wins. */
   private *entries(from: string, onDisk = this.disk?.entries(from)): Generator<DiskEntry> {
     const written = this.tree.values(byteOrderKey(from))
     let next = written.next()

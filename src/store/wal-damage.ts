@@ -7,6 +7,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** RocksDB's first report of corruption in the store at `path`, which has just been opened. Errors: throws when its log cannot be read. */
+/** Returns RocksDB's first corruption report for the newly opened store at `path`. Throws if the LOG file cannot be read. */
 export const walDamage = (path: string): string | undefined =>
   /\/(\d+\.log: dropping \d+ bytes; .*)/.exec(readFileSync(join(path, 'LOG'), 'utf8'))?.[1]

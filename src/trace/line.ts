@@ -49,7 +49,10 @@ const PACKED_ACTIONS = new Map([
 class SequenceChecker {
   private readonly last = new Map<string, { readonly seq: bigint; readonly action: string }>()
 
-  /** An error if the line's message is out of order. Steps without a message, and messages without a sequence number, are always valid. */
+  /**
+   * Returns an error if the line's message is out of order. Steps without a message, and messages without a sequence number, are always
+   * valid.
+   */
   orderError({ received, action }: TraceLine): string | undefined {
     if (received === undefined || received.seq === '0') return undefined
     const session = `${received.connection}.${received.session}`
@@ -67,7 +70,7 @@ class SequenceChecker {
 }
 
 /**
- * All lines of one monitor's trace.
+ * Parses all lines of one monitor's trace.
  *
  * Errors: the first line that is malformed, whose counter does not continue, or whose message arrived after a later one of
  *         its session. Each process counts from 0. A last line that was truncated by a crash is skipped.

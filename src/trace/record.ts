@@ -1,7 +1,7 @@
 /**
- * Lines of a trace: what each handler did, one JSON object a line, for the conformance check.
+ * Lines of a trace: what each handler did, one JSON object per line, for the conformance check.
  *
- * A line is created at the end of a handler, before any await, and must be written before the messages that it names are sent.
+ * A line is created at the end of a handler, before any await, and must be written before the messages that it lists are sent.
  * So when a message is received, its sender's line exists. Lines have no timestamps. The counter `n` orders the lines of one
  * process; between processes, a message is received after it was sent. `received` identifies a message on its connection.
  *
@@ -25,7 +25,7 @@ export interface TraceStep {
   readonly machine: 'election' | 'paxos'
   /** Tag of the event, which is the name of the spec's action. */
   readonly action: string
-  /** The fields of the event that the spec models. A received message names its sender in `from`. */
+  /** The fields of the event that the spec models. For a received message, `from` is the sender. */
   readonly args: Readonly<Record<string, Json>>
   /** The received message that this step handles. */
   readonly received?: MessageId
@@ -36,7 +36,7 @@ export interface TraceStep {
 }
 
 /**
- * One line, with its newline.
+ * Formats one trace line, including its newline.
  *
  * Shape:  `n` counts the lines of one process from 0; `node` is the monitor's name.
  */

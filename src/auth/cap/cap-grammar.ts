@@ -35,10 +35,10 @@ export const rwxa: Parser<number> = alt(
   map(inOrder(bit('r'), bit('w'), bit('x')), (bits) => bits.reduce((sum, b) => sum | b, 0)),
 )
 
-/** `name`, and the equals sign or spaces before its value. */
+/** Matches `name`, followed by the equals sign or spaces that precede its value. */
 export const keyword = (name: string): Parser<unknown> => seq(lit(name), alt(lit('='), spaces))
 
-/** ` network 10.0.0.0/8`, or nothing. */
+/** Parses an optional network restriction, such as ` network 10.0.0.0/8`. */
 export const optionalNetwork: Parser<string | undefined> = opt(
   after(seq(spaces, lit('network'), spaces), networkWord),
 )
@@ -54,7 +54,7 @@ export type Constraints = ReadonlyMap<string, StringConstraint>
 const constraint = (match: StringConstraint['match'], operator: Parser<unknown>): Parser<StringConstraint> =>
   map(after(operator, str), (value) => ({ match, value }))
 
-/** `k=v k2 prefix v2 k3 regex v3`; of several constraints on one key, the first applies. */
+/** Parses constraints such as `k=v k2 prefix v2 k3 regex v3`. If a key has several constraints, the first applies. */
 export const constraints = (equals: Parser<unknown>): Parser<Constraints> => {
   const pair = seq(
     str,
@@ -67,7 +67,7 @@ export const constraints = (equals: Parser<unknown>): Parser<Constraints> => {
   return map(sepBy(pair, spaces), (pairs) => new Map(pairs.toReversed()))
 }
 
-/** Grants separated by `,` or `;`. */
+/** Parses a list of grants separated by `,` or `;`. */
 export const grantList = <A>(grant: Parser<A>): Parser<readonly A[]> => {
   const blanks = chars(/ */y)
   return sepBy(grant, seq(blanks, alt(lit(';'), lit(',')), blanks))

@@ -8,7 +8,7 @@ import { type EntityAddr, ipOf } from '../../codec/type/entity-addr.ts'
 
 const NETWORK = /^([^/]*)\/ *\+?(\d+)$/
 
-/** Whether `address` is in `network`; false for an invalid network. */
+/** Returns whether `address` is in `network`; false for an invalid network. */
 export const networkContains = (network: string, address: EntityAddr): boolean => {
   const [, base = '', bits = ''] = NETWORK.exec(network) ?? []
   const family = isIPv4(base) ? 'ipv4' : isIPv6(base) ? 'ipv6' : undefined

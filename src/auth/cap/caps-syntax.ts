@@ -1,5 +1,5 @@
 /**
- * Validates capabilities. Those for monitors are parsed in full. Those for OSDs, metadata servers and managers are only
+ * Validates capabilities. Monitor capabilities are parsed in full. OSD, MDS and manager capabilities are only
  * checked for syntax, since these daemons enforce them.
  *
  * Source: ceph src/mon/AuthMonitor.cc valid_caps.
@@ -10,7 +10,7 @@ import { checkMgrCap } from './mgr-cap-grammar.ts'
 import { parseMonCap } from './mon-cap-grammar.ts'
 import { checkOsdCap } from './osd-cap-grammar.ts'
 
-/** Undefined if `text` is a valid capability for `service`, else Ceph's error message. */
+/** Returns Ceph's error message if `text` is not a valid capability for `service`, otherwise undefined. */
 export const capsSyntaxError = (
   service: string,
   text: string,

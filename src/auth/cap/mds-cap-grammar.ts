@@ -45,7 +45,7 @@ const capWith = (restrictions: Parser<unknown>): Parser<unknown> =>
 const strictCap = capWith(match)
 const relaxedCap = capWith(seq(fs, opt(path), opt(rootSquash), opt(uid), gids))
 
-/** Undefined for a valid capability, else Ceph's error message. */
+/** Returns Ceph's error message for an invalid capability, otherwise undefined. */
 export const checkMdsCap = (text: string, allowsAnyRestrictions = false): string | undefined => {
   if (text === 'allow') return undefined
   const parsed = parsePhrase(allowsAnyRestrictions ? relaxedCap : strictCap, text)

@@ -67,7 +67,7 @@ const profileError = ({ name, keys }: Profile): string => {
   return key === undefined ? '' : `profile '${name}' does not recognize key '${key}'`
 }
 
-/** Undefined for a valid capability, else Ceph's error message. */
+/** Returns Ceph's error message for an invalid capability, otherwise undefined. */
 export const checkMgrCap = (text: string): string | undefined => {
   const parsed = parseWhole(cap, text)
   if (parsed._tag === 'Stopped') {

@@ -54,7 +54,7 @@ const commandGrant: Parser<MonCapGrant> = map(
   }),
 )
 
-// `fields` without those that are undefined.
+// Returns a copy of `fields` without its undefined properties.
 const definedFields = <A extends object>(fields: A): { [K in keyof A]?: Exclude<A[K], undefined> } =>
   // The cast is safe: the result type describes exactly the removal of undefined fields.
   Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as {
@@ -68,7 +68,7 @@ const grant: Parser<MonCapGrant> = map(
 
 const cap = grantList(grant)
 
-/** The capability, or Ceph's error message, which says where parsing stopped. */
+/** Parses a monitor capability. A Left contains Ceph's error message, which shows where parsing stopped. */
 export const parseMonCap = (text: string): E.Either<string, MonCap> => {
   const parsed = parseWhole(cap, text)
   if (parsed._tag === 'Parsed') return E.right({ text, grants: parsed.value })

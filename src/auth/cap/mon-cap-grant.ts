@@ -1,7 +1,7 @@
 /** The parts of a monitor capability. Source: ceph src/mon/MonCap.h. */
 import type { Constraints } from './cap-grammar.ts'
 
-/** One grant; of service, profile and command at most one is set. */
+/** One grant. At most one of `service`, `profile` and `command` is set. */
 export interface MonCapGrant {
   readonly service?: string
   readonly profile?: string

@@ -2,7 +2,7 @@
  * The grants of each profile of monitor capabilities.
  *
  * Differs (refuses): a key with an MDS, RGW or RBD bootstrap profile cannot use `auth get-or-create` to request capabilities for
- * services that the profile does not name, and a key with an RBD or RADOS client profile cannot blocklist a whole host. Ceph allows both.
+ * services that the profile does not list, and a key with an RBD or RADOS client profile cannot blocklist a whole host. Ceph allows both.
  * Differs (accepts): whatever the cluster's release, a key with the profile `osd` may remove recovery and mClock options with
  *          `config rm`, and a key with the profile `mgr` may run `heap` and `dump_mempools`, because daemons may be newer than the
  *          cluster. Ceph 16 refuses these commands.
@@ -48,7 +48,7 @@ const FENCE_OPTIONS = { expire: ANYTHING }
 const BLOCKLIST_ADD = exactCommand('osd blocklist', { blocklistop: equal('add'), ...FENCE }, FENCE_OPTIONS)
 const BLACKLIST_ADD = exactCommand('osd blacklist', { blacklistop: equal('add'), ...FENCE }, FENCE_OPTIONS)
 
-// Allows `auth get-or-create`, but refuses capabilities for services that the constraints do not name.
+// Allows `auth get-or-create`, but refuses capabilities for services that the constraints do not list.
 const getOrCreate = (constraints: Args, optional: Args = {}): MonCapGrant =>
   exactCommand('auth get-or-create', constraints, optional)
 
@@ -153,7 +153,7 @@ const PROFILES: ReadonlyMap<string, readonly MonCapGrant[]> = new Map([
 /** The profiles that grant something; `rbd` represents all profiles whose name starts with rbd. */
 export const PROFILE_NAMES: readonly string[] = [...PROFILES.keys(), 'rbd']
 
-// The grants that clients of an RBD image need. Every profile whose name starts with rbd has them in addition to its own grants.
+// The grants that clients of an RBD image need. Every profile whose name starts with rbd includes these grants.
 const RBD_COMMON_GRANTS: readonly MonCapGrant[] = [...READ_PGS, BLOCKLIST_ADD, BLACKLIST_ADD]
 
 const DAEMON_PROFILES: readonly string[] = ['osd', 'mds', 'mon', 'mgr']
@@ -164,7 +164,7 @@ const privateConfigKeyGrants = (entity: EntityName): readonly MonCapGrant[] =>
     command(`config-key ${verb}`, { key: prefix(`daemon-private/${printEntityName(entity)}/`) }),
   )
 
-/** The grants of `profile` for `entity`, whose name determines its private config keys; empty for an unknown profile. */
+/** Returns the grants of `profile` for `entity`, whose name determines its private config keys; empty for an unknown profile. */
 export const expandProfile = (profile: string, entity: EntityName | undefined): readonly MonCapGrant[] => [
   ...(profile.startsWith('rbd') ? RBD_COMMON_GRANTS : []),
   ...(PROFILES.get(profile) ?? []),

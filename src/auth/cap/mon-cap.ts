@@ -48,7 +48,7 @@ interface AccessRequest {
 }
 
 /**
- * Whether `cap` allows the operation that `request` describes. The bits of all matching grants are combined.
+ * Returns whether `cap` allows the operation that `request` describes. The bits of all matching grants are combined.
  *
  * Source: ceph src/mon/MonCap.cc MonCap::is_capable.
  */
@@ -67,13 +67,14 @@ export const isCapable = (cap: MonCap, request: AccessRequest): boolean => {
   return false
 }
 
-// Grants inside a profile have no networks; the network of the profile's own grant was already checked.
+// Returns the permission bits that `grant` gives for `request`. The caller has checked the grant's network; the grants inside a profile
+// have no network.
 const allowedBy = (grant: MonCapGrant, request: AccessRequest): number => {
   if (grant.profile !== undefined)
     return expandProfile(grant.profile, request.entity).reduce((bits, g) => bits | allowedBy(g, request), 0)
   if (grant.service !== undefined) return grant.service === request.service ? grant.allow : 0
   if (grant.command !== undefined) return commandAllowed(grant, request) ? CAP_ALL : 0
-  // The config-key store holds secrets: only `allow *` and grants that name it give access to it.
+  // The config-key store holds secrets: only `allow *` and explicit grants give access to it.
   return request.service === 'config-key' ? 0 : grant.allow
 }
 
@@ -110,13 +111,15 @@ const satisfies = (constraint: StringConstraint, value: string): boolean => {
   }
 }
 
-/** File systems that `cap` is limited to; empty if any grant has no `fsName`. Source: ceph src/mon/MonCap.h allowed_fs_names. */
+/**
+ * Returns the file systems that `cap` is limited to; empty if any grant has no `fsName`. Source: ceph src/mon/MonCap.h allowed_fs_names.
+ */
 export const allowedFsNames = (cap: MonCap): readonly string[] => {
   const names = cap.grants.flatMap((grant) => grant.fsName ?? [])
   return names.length === cap.grants.length ? names : []
 }
 
-/** Whether `cap` allows any of `bits` on the file system `fsName`. Source: ceph src/mon/MonCap.h fs_name_capable. */
+/** Returns whether `cap` allows any of `bits` on the file system `fsName`. Source: ceph src/mon/MonCap.h fs_name_capable. */
 export const isFsNameCapable = (
   cap: MonCap,
   entity: EntityName | undefined,
@@ -137,7 +140,7 @@ export const isFsNameCapable = (
 
 export const encodeMonCap = (w: Writer, cap: MonCap): void => w.versioned(4, 4, () => w.string(cap.text))
 
-/** A text that does not parse gives an empty capability, as in Ceph. */
+/** Decodes a capability. As in Ceph, text that does not parse gives an empty capability. */
 export const decodeMonCap = (r: Reader): MonCap =>
   r.versioned(4, () => {
     const parsed = parseMonCap(r.string())

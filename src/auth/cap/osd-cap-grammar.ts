@@ -26,7 +26,7 @@ const poolTag = seq(
 )
 
 /**
- * The objects that a grant covers: in the pool named `pool`, all objects of all pools (`isAll`), or, if neither is set, a subset selected
+ * The objects that a grant covers: objects in the pool `pool`, all objects of all pools (`isAll`), or, if neither is set, a subset selected
  * by tag, namespace or object prefix.
  */
 interface Match {
@@ -100,7 +100,7 @@ const grant: Parser<OsdGrant> = map(
 
 const cap = sepBy(grant, alt(lit(';'), lit(',')))
 
-/** The grants of a capability, or Ceph's error message. */
+/** Parses a capability into its grants; a Left contains Ceph's error message. */
 export const parseOsdCap = (text: string): E.Either<string, readonly OsdGrant[]> => {
   const parsed = parsePhrase(cap, text)
   return parsed._tag === 'Parsed'
@@ -108,7 +108,7 @@ export const parseOsdCap = (text: string): E.Either<string, readonly OsdGrant[]>
     : E.left(`osd capability parse failed, stopped at '${parsed.rest}' of '${text}'`)
 }
 
-/** Undefined for a valid capability, else Ceph's error message. */
+/** Returns Ceph's error message for an invalid capability, otherwise undefined. */
 export const checkOsdCap = (text: string): string | undefined => {
   const parsed = parseOsdCap(text)
   return E.isLeft(parsed) ? parsed.left : undefined

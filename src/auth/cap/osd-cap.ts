@@ -1,11 +1,11 @@
-/** Which pools an OSD capability allows its owner to write: the only part of it that monitors use. */
+/** Checks which pools an OSD capability grants write access to. Monitors use no other part of an OSD capability. */
 import * as E from 'fp-ts/lib/Either.js'
 import type { EntityAddr } from '../../codec/type/entity-addr.ts'
 import { networkContains } from './cap-network.ts'
 import { parseOsdCap } from './osd-cap-grammar.ts'
 
 /**
- * Whether `cap` allows its owner to write to `pool` from `address`; for an undefined `pool`, whether to all pools.
+ * Returns whether `cap` allows its owner to write to `pool` from `address`. An undefined `pool` means all pools.
  * With `acceptsPartialGrant`, a grant for some objects of every pool counts too.
  *
  * Source: ceph src/mon/OSDMonitor.cc is_osd_writable.

@@ -12,7 +12,7 @@ export const lit =
   (text, at) =>
     text.startsWith(word, at) ? [word, at + word.length] : undefined
 
-/** One or more characters of a set, given as a regular expression. It must be sticky, or it would search the whole text. */
+/** Matches `pattern` at the current position. The pattern must be sticky (flag y), or it would search the rest of the text. */
 export const chars = (pattern: RegExp): Parser<string> => {
   invariant(pattern.sticky, `${pattern.source} has no flag y`)
   return (text, at) => {
@@ -63,7 +63,7 @@ export const seq =
     return [values as Values<P>, at]
   }
 
-/** The result of the first parser that matches. */
+/** Returns the result of the first parser that matches. */
 export const alt =
   <A>(...parsers: readonly Parser<A>[]): Parser<A> =>
   (text, at) => {
@@ -77,7 +77,7 @@ export const alt =
 export const opt = <A>(parser: Parser<A>): Parser<A | undefined> =>
   alt<A | undefined>(parser, pure(undefined))
 
-/** Repeats `parser` as often as it matches; at least `least` times. */
+/** Repeats `parser` as often as it matches; fails if it matches fewer than `least` times. */
 const many =
   <A>(parser: Parser<A>, least = 0): Parser<readonly A[]> =>
   (text, start) => {
@@ -90,14 +90,14 @@ const many =
     return values.length >= least ? [values, at] : undefined
   }
 
-/** One or more matches of `parser`, separated by `separator`; a trailing separator is not consumed. */
+/** Matches `parser` one or more times, separated by `separator`; a trailing separator is not consumed. */
 export const sepBy = <A>(parser: Parser<A>, separator: Parser<unknown>): Parser<readonly A[]> =>
   map(seq(parser, many(map(seq(separator, parser), ([, value]) => value))), ([first, rest]) => [
     first,
     ...rest,
   ])
 
-/** Any subset of `parsers` in their order, at least one of them. */
+/** Matches any non-empty subset of `parsers`, in the given order. */
 export const inOrder =
   <A>(...parsers: readonly Parser<A>[]): Parser<readonly A[]> =>
   (text, start) => {

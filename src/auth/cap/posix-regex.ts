@@ -1,5 +1,5 @@
 /**
- * Whether a text matches a POSIX extended regular expression, as capabilities use them.
+ * A matcher for the POSIX extended regular expressions that capabilities use.
  *
  * The expression is compiled to the steps of a nondeterministic automaton (NFA), and the matcher follows all paths through it at once,
  * byte by byte. There is no backtracking: for any expression, the work is linear in the length of the text.
@@ -24,12 +24,12 @@ type Step =
   | { readonly _tag: 'Begin' | 'End' }
   | { readonly _tag: 'Go'; readonly to: readonly number[] }
 
-/** A sequence of steps has matched when the position after its last step is reached. */
+/** A compiled expression. It matches when execution reaches the position after its last step. */
 type Steps = readonly Step[]
 
 type Bounds = readonly [least: number, most: number]
 
-/** Whether all of `text` matches `pattern`; an invalid pattern matches nothing. */
+/** Returns whether all of `text` matches `pattern`; an invalid pattern matches nothing. */
 export const matchesPosixExtended = (pattern: string, text: string): boolean => {
   const bytes = Buffer.from(text)
   // Latin-1 maps each byte to one character.
@@ -61,7 +61,7 @@ const runAutomaton = (steps: Steps, text: Uint8Array): boolean => {
 
 const go = (...to: readonly number[]): Step => ({ _tag: 'Go', to })
 
-/** A step that consumes one byte in `ranges`, which lists the first and last character of each range: 'AZaz' means [A-Za-z]. */
+/** Returns a step that consumes one byte in `ranges`, which lists the first and last character of each range: 'AZaz' means [A-Za-z]. */
 const take = (ranges: string, negated = false): Step => {
   const bytes = new Uint8Array(256).fill(negated ? 1 : 0)
   for (let i = 0; i < ranges.length; i += 2)
@@ -100,7 +100,7 @@ const CLASSES: ReadonlyMap<string, string> = new Map([
 
 const BRACKET_ITEM = /\[:([a-z]+):\]|([^])-(\[:[a-z]+:\]|[^])|[^]/g
 
-// A backslash is an ordinary character here; so is a dash at the beginning or at the end.
+// Compiles a bracket expression. Inside the brackets, a backslash and a leading or trailing dash are ordinary characters.
 const bracket = (negation: string, items: string): Step | undefined => {
   const ranges = [...items.matchAll(BRACKET_ITEM)].map(
     ({ 0: item, 1: name, 2: first = item, 3: last = item, index }) => {
@@ -149,7 +149,7 @@ const stepsOf = ({ before, sequence }: Group): Steps => {
   return before === undefined ? last : [go(1, before.length + 2), ...before, go(last.length + 1), ...last]
 }
 
-/** The steps of `expression`; undefined when it is invalid or too large. */
+/** Compiles `expression` to steps; returns undefined if it is invalid or too large. */
 const compile = (expression: string): Steps | undefined => {
   if (expression.length > STEPS_MAX) return undefined
   const outer: Group[] = []

@@ -1,6 +1,6 @@
 /**
- * Whether a capability for OSDs or managers consists only of `rbd` profiles. It is parsed with the tokens and separators
- * of the daemon's own grammar, so that both see the same grants.
+ * Checks that an OSD or manager capability consists only of `rbd` profiles. The check uses the tokens and separators
+ * of the daemon's own grammar, so that the monitor and the daemon see the same grants.
  *
  * Grammar: caps    = profile { ( "," | ";" ) profile }
  *          profile = "profile" ( "=" | spaces ) rbd… [ pool ] [ namespace ], the last two each as key and str

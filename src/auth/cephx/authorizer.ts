@@ -71,7 +71,7 @@ export const writeAuthorizeReply = (w: Writer, opened: OpenedAuthorizer, connect
     encodeAuthorizeReply(body, { noncePlusOne: plusOne(opened.authorize.nonce), connectionSecret }),
   )
 
-/** Encodes an authorizer for `ticket`. `serverChallenge` is undefined in the first round, before the server has sent one. */
+/** Encodes an authorizer for `ticket`. `serverChallenge` is undefined in the first round, before the server has sent a challenge. */
 export const buildAuthorizer = (
   ticket: Pick<ServiceTicket, 'serviceId' | 'sessionKey' | 'ticket'>,
   globalId: bigint,

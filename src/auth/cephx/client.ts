@@ -45,7 +45,7 @@ const malformed = (what: string): E.Either<AuthFailure, never> => E.left({ _tag:
 const unexpectedMore = (): E.Either<AuthFailure, never> => malformed('unexpected AUTH_REPLY_MORE')
 const unexpectedDone = (): E.Either<AuthFailure, never> => malformed('unexpected AUTH_DONE')
 
-/** Whether the connection secret has the length that the mode requires: 64 bytes in secure mode, 0 in crc mode. */
+/** Returns whether the connection secret has the length that the mode requires: 64 bytes in secure mode, 0 in crc mode. */
 const isSecretFor = (mode: number, secret: Buffer): boolean =>
   secret.length === (mode === CON_MODE.secure ? CONNECTION_SECRET_BYTES : 0)
 
@@ -54,9 +54,9 @@ const isSecretFor = (mode: number, secret: Buffer): boolean =>
 export interface EntityCredentials {
   readonly entityName: EntityName
   readonly key: CryptoKey
-  /** From an earlier connection; 0 to request a new one. */
+  /** The global id of an earlier connection; 0 to request a new id. */
   readonly globalId: bigint
-  /** The auth service's ticket of that connection, which proves that the id is ours. */
+  /** The auth service's ticket from the earlier connection, which proves that the id is ours. */
   readonly oldTicket: ServiceTicket | undefined
   /** Bit mask of the services whose tickets are requested during the handshake; 0x20, the auth service, requests only the auth ticket. */
   readonly wantedServices: number
@@ -64,7 +64,7 @@ export interface EntityCredentials {
 
 /** What an authenticated entity holds besides the connection's secrets. */
 export interface EntitySecrets extends AuthSecrets {
-  /** By service, including the auth service. */
+  /** Tickets by service id, including the auth service. */
   readonly tickets: ReadonlyMap<number, ServiceTicket>
 }
 
@@ -76,7 +76,7 @@ interface EntityClient extends AuthClient {
   readonly done: (done: Parameters<AuthClient['done']>[0]) => E.Either<AuthFailure, EntitySecrets>
 }
 
-/** Authenticates an entity to a monitor. `modes` in order of preference; `entropy` is 32 fresh random bytes. */
+/** Authenticates an entity to a monitor. `modes` is in order of preference; `entropy` is 32 fresh random bytes. */
 export const entityClient = (
   credentials: EntityCredentials,
   modes: readonly number[],
@@ -216,7 +216,7 @@ export const monAuthorizerClient = (
 
 /**
  * Authenticates a monitor to a daemon of another service, with a ticket that it creates itself and seals under that
- * service's current key. Undefined while the service has no key.
+ * service's current key. Returns undefined if the service has no key yet.
  */
 export const serviceAuthorizerClient = (
   server: KeyServer,

@@ -31,7 +31,7 @@ export const AUTH_MODE = { authorizer: 1, authorizerMax: 9, mon: 10, monMax: 19 
 /** Secret id of a ticket that is sealed under the service's own key instead of a rotating one. */
 export const SECRET_ID_SHARED = 0xffff_ffff_ffff_ffffn
 
-/** CephXServerChallenge, and CephXAuthorizeChallenge, which has the same encoding. */
+/** Encodes a CephXServerChallenge or a CephXAuthorizeChallenge; both have the same encoding. */
 export const encodeServerChallenge = (w: Writer, challenge: bigint): void => {
   w.u8(1)
   w.u64(challenge)
@@ -80,7 +80,7 @@ export const decodeTicketBlob = (r: Reader): CephxTicketBlob => {
 }
 
 export interface CephxAuthenticate {
-  /** A client that sends version 3 always includes its old ticket if it has one; an older client may leave it out. */
+  /** The struct version. A client that sends version 3 always includes its old ticket if it has one; an older client may leave it out. */
   readonly structV: number
   readonly clientChallenge: bigint
   readonly key: bigint
@@ -125,7 +125,7 @@ export const decodeChallengeBlob = (r: Reader): CephxChallengeBlob => ({
   clientChallenge: r.u64(),
 })
 
-/** CephXServiceTicketRequest: the bit mask of the requested services. */
+/** Encodes a CephXServiceTicketRequest; `keys` is the bit mask of the requested services. */
 export const encodeServiceTicketRequest = (w: Writer, keys: number): void => {
   w.u8(1)
   w.u32(keys)
@@ -192,7 +192,7 @@ export const decodeAuthorize = (r: Reader): CephxAuthorize => {
 
 export interface CephxAuthorizeReply {
   readonly noncePlusOne: bigint
-  /** Empty in crc mode; then it is not written. */
+  /** Empty in crc mode, in which case the field is not encoded. */
   readonly connectionSecret: Buffer
 }
 
@@ -210,5 +210,5 @@ export const decodeAuthorizeReply = (r: Reader): CephxAuthorizeReply => {
 
 const U64_MAX = 0xffff_ffff_ffff_ffffn
 
-/** A nonce or challenge plus one; wraps to 0 after the largest u64. */
+/** Adds one to a nonce or challenge; wraps to 0 after the largest u64. */
 export const plusOne = (n: bigint): bigint => (n + 1n) & U64_MAX

@@ -71,7 +71,7 @@ interface CephxGrant {
   readonly sessionKey: CryptoKey
   readonly connectionSecret: Buffer
   readonly globalIdStatus: GlobalIdStatus
-  /** The authenticated entity. If the client proved the pending key, that is now its `key`. */
+  /** The authenticated entity. If the client proved the pending key, the pending key is now in `key`. */
   readonly entity: EntityAuth
   readonly caps: MonCap
 }
@@ -176,7 +176,7 @@ const verifyOldTicket = (
       )
 }
 
-/** The session key of the ticket that proves the claimed id; else what is wrong with the ticket. */
+/** Returns the session key of the ticket that proves the claimed id. A Left describes what is wrong with the ticket. */
 const sessionKeyOfOldTicket = (
   claim: CephxClaim,
   { oldTicket }: CephxAuthenticate,
@@ -242,7 +242,7 @@ const writeGrant = (
 }
 
 /**
- * Tickets for every service in `keys` that has rotating keys, for the holder of an auth ticket. The auth ticket itself is
+ * Issues tickets to the holder of an auth ticket, for each service in the mask `keys` that has rotating keys. The auth ticket itself is
  * issued only when a client proves its entity's key.
  *
  * Differs (safe): when a client requests a ticket for a service that has no rotating keys while it authenticates, the reply omits that

@@ -48,8 +48,8 @@ interface IssueParams {
 }
 
 /**
- * A ticket for `serviceId` in the name of `parent`'s principal, with that principal's capabilities; undefined if the
- * service has no key or the principal is unknown. Both the principal and the service support its session key's type.
+ * Creates a ticket for `serviceId` on behalf of `parent`'s principal, with that principal's capabilities. Returns undefined if the
+ * service has no key or the principal is unknown. The session key has a type that both the principal and the service support.
  */
 export const buildSessionAuthInfo = (
   server: KeyServer,
@@ -93,7 +93,7 @@ export const sessionAuthInfo = (
   validity: addSeconds(UTIME_ZERO, serviceKey.ttlSeconds),
 })
 
-/** The ticket, sealed for its service. */
+/** Seals the ticket under its service's key. */
 export const buildTicketBlob = (info: SessionAuthInfo): CephxTicketBlob => ({
   secretId: info.secretId,
   blob: seal(info.serviceSecret, USAGE.serviceTicketInfo, (w) => encodeServiceTicketInfo(w, info)),

@@ -10,7 +10,10 @@ import type { EntityAddr } from './entity-addr.ts'
 declare const brand: unique symbol
 export type AddrKey = string & { readonly [brand]: 'AddrKey' }
 
-/** Shape: hex of u32 type LE, u32 nonce LE, sockaddr. Source: ceph src/msg/msg_types.h operator< of entity_addr_t. */
+/**
+ * Returns the map key of `addr`: the hex of u32 type LE, u32 nonce LE, sockaddr.
+ * Source: ceph src/msg/msg_types.h operator< of entity_addr_t.
+ */
 export const addrKey = (addr: EntityAddr): AddrKey =>
   encoded((w) => {
     w.u32(addr.type)
@@ -26,5 +29,5 @@ export const addrOfKey = (key: AddrKey): EntityAddr => {
   return { type: r.u32(), nonce: r.u32(), sockaddr: r.rest() }
 }
 
-/** Order of the keys: hex text sorts as the bytes do. */
+/** Compares two keys; hex text sorts in the same order as the bytes. */
 export const byAddrKey = (a: AddrKey, b: AddrKey): number => (a < b ? -1 : a > b ? 1 : 0)

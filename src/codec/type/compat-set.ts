@@ -21,7 +21,7 @@ export const EMPTY_COMPAT_SET: CompatSet = { compat: new Map(), roCompat: new Ma
 
 const ID_MAX = 63n
 
-/** Ids outside 1 to 63 are refused; the mask is skipped, as it adds nothing to the ids. */
+/** Decodes one class of features. Ids outside 1 to 63 are rejected; the mask is skipped because it is redundant. */
 const decodeFeatures = (r: Reader): CompatFeatures => {
   r.u64()
   return r.map((item) => {
@@ -41,7 +41,7 @@ const encodeFeatures = (w: Writer, features: CompatFeatures): void => {
   )
 }
 
-/** The bit mask that has the bit of each feature id set. */
+/** Returns the bit mask that has the bit of each feature id set. */
 export const compatMask = (features: CompatFeatures): bigint =>
   [...features.keys()].reduce((mask, id) => mask | (1n << id), 0n)
 
@@ -57,15 +57,18 @@ export const encodeCompatSet = (w: Writer, set: CompatSet): void => {
   encodeFeatures(w, set.incompat)
 }
 
-/** Whether a program with the features `own` may read data with the features `other`: it must support all incompatible features. */
+/**
+ * Returns whether a program with the features `supported` may read data with the features `required`: the program must support all
+ * incompatible features.
+ */
 export const isReadableBy = (other: CompatSet, own: CompatSet): boolean =>
   [...other.incompat.keys()].every((id) => own.incompat.has(id))
 
-/** Whether a program with the features `own` may also modify data with the features `other`. */
+/** Returns whether a program with the features `supported` may also modify data with the features `required`. */
 export const isWriteableBy = (other: CompatSet, own: CompatSet): boolean =>
   isReadableBy(other, own) && [...other.roCompat.keys()].every((id) => own.roCompat.has(id))
 
-/** The features of `other` that `own` lacks, as `compat={},rocompat={},incompat={ID=NAME,…}`. */
+/** Prints the features in `required` that `supported` lacks, as `compat={},rocompat={},incompat={ID=NAME,…}`. */
 export const unsupportedFeatures = (other: CompatSet, own: CompatSet): string => {
   const printMissing = (theirs: CompatFeatures, ours: CompatFeatures): string =>
     sortedEntries(theirs, byBigint)

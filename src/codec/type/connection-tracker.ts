@@ -25,7 +25,7 @@ export interface ConnectionTracker {
   readonly rank: number
   readonly epoch: number
   readonly version: bigint
-  /** In seconds. */
+  /** Half-life of the connection scores, in seconds. */
   readonly halfLife: number
   readonly reports: ReadonlyMap<number, ConnectionReport>
 }

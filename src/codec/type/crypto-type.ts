@@ -10,13 +10,13 @@ const NAMES: ReadonlyMap<number, string> = new Map(
 )
 const TYPES: ReadonlyMap<string, number> = new Map(Object.entries(CRYPTO_TYPE))
 
-/** `aes256k` for 2; an unknown number as decimal text. */
+/** Returns the name of a cipher type, such as `aes256k`; for an unknown type, its number as text. */
 export const cryptoTypeName = (type: number): string => NAMES.get(type) ?? String(type)
 
 /** Inverse of `cryptoTypeName`; undefined for an unknown name. */
 export const cryptoTypeOfName = (name: string): number | undefined => TYPES.get(name)
 
-/** The types that `text` names, separated by commas or blanks; undefined in place of an unknown name. */
+/** Parses a list of cipher names, separated by commas or spaces. An unknown name gives an undefined element. */
 export const cryptoTypesOf = (text: string): readonly (number | undefined)[] =>
   text
     .split(/[;,= \t]+/)

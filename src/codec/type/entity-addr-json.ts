@@ -18,16 +18,16 @@ const TYPE_NAMES: ReadonlyMap<number, string> = new Map([
   [ADDR_TYPE.cidr, 'cidr'],
 ])
 
-/** `{type, addr, nonce}`. */
+/** Dumps an address as `{type, addr, nonce}`. */
 export const addrJson = (addr: EntityAddr): JsonRecord => ({
   type: TYPE_NAMES.get(addr.type) ?? '???',
   addr: printSockaddr(addr),
   nonce: addr.nonce,
 })
 
-/** `{addrvec: [{type, addr, nonce}, …]}`. */
+/** Dumps an address vector as `{addrvec: [{type, addr, nonce}, …]}`. */
 export const addrvecJson = (addrs: EntityAddrvec): JsonRecord => ({ addrvec: addrs.map(addrJson) })
 
-/** The single address that releases before Nautilus show: the v1 address, or else the first address, as `ip:port/nonce`. */
+/** Returns the single address that releases before Nautilus show: the v1 address, or else the first address, as `ip:port/nonce`. */
 export const legacyAddrText = (addrs: EntityAddrvec): string =>
   printAddrNoType(legacyAddr(addrs) ?? addrs[0] ?? BLANK_ADDR)

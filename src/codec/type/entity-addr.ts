@@ -13,7 +13,7 @@ import { copyOf } from '../../base/unshared.ts'
 import type { Reader } from '../reader.ts'
 import { encoded, type Writer } from '../writer.ts'
 
-/** `cidr` is a range of addresses, whose nonce is the length of the prefix. */
+/** Address types. `cidr` denotes an address range, whose nonce is the prefix length. */
 export const ADDR_TYPE = { none: 0, legacy: 1, msgr2: 2, any: 3, cidr: 4 } as const
 export type AddrType = 'none' | 'legacy' | 'msgr2' | 'any'
 
@@ -24,7 +24,7 @@ const SOCKADDR_IN6_BYTES = 28
 const LEGACY_SOCKADDR_BYTES = 128
 export const LEGACY_ADDR_BYTES = 8 + LEGACY_SOCKADDR_BYTES
 
-/** `sockaddr` is the address as on the wire after its length: u16 LE family, then the family's bytes. */
+/** An entity_addr_t. `sockaddr` holds the wire bytes that follow the length field: u16 LE family, then the family's bytes. */
 export interface EntityAddr {
   readonly type: number
   readonly nonce: number
@@ -56,7 +56,7 @@ const decodeLegacy = (r: Reader): EntityAddr => {
   return { type: ADDR_TYPE.legacy, nonce, sockaddr }
 }
 
-/** Grammar: u32 type, always 0; u32 nonce, sockaddr_storage with its family big endian. LEGACY_ADDR_BYTES in all. */
+/** Decodes a legacy address of LEGACY_ADDR_BYTES: u32 type (always 0), u32 nonce, sockaddr_storage with a big-endian family. */
 export const decodeLegacyAddr = (r: Reader): EntityAddr => {
   r.u8()
   return decodeLegacy(r)
@@ -90,11 +90,11 @@ export const encodeEntityAddrvec = (w: Writer, addrs: EntityAddrvec): void => {
   w.array(addrs, encodeEntityAddr)
 }
 
-/** The single address that peers older than Nautilus expect for a daemon; blank if it has no v1 address. */
+/** Encodes the single address that peers older than Nautilus expect for a daemon; blank if it has no v1 address. */
 export const encodeOnlyLegacyAddr = (w: Writer, addrs: EntityAddrvec): void =>
   encodeEntityAddr(w, legacyAddr(addrs) ?? BLANK_ADDR)
 
-/** An address of `ip` (IPv4 or IPv6 text). An ip that is neither is a programmer error and asserts. */
+/** Creates an address from an IPv4 or IPv6 string. Any other string fails an assertion. */
 export const entityAddr = (type: AddrType, ip: string, port: number, nonce = 0): EntityAddr => ({
   type: ADDR_TYPE[type],
   nonce,
@@ -123,7 +123,7 @@ const sockaddrIn6 = (ip: string, port: number): Buffer => {
   return bytes
 }
 
-// ::ffff:1.2.3.4 ends in an IPv4 address: two groups.
+// Rewrites a trailing IPv4 address, as in ::ffff:1.2.3.4, as two hexadecimal groups.
 const expandIpv4Tail = (ip: string): string =>
   ip.replace(/(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})$/, (_, a, b, c, d) => {
     const group = (hi: unknown, lo: unknown): string => (Number(hi) * 256 + Number(lo)).toString(16)
@@ -137,7 +137,7 @@ export const isBlankAddr = (addr: EntityAddr): boolean => {
   return family !== AF_INET && family !== AF_INET6
 }
 
-/** Whether the IP is missing or all zeros, as for a monitor that has not reported its address yet. */
+/** Returns whether the IP is missing or all zeros, as for a monitor that has not reported its address yet. */
 export const isBlankIp = (addr: EntityAddr): boolean => /^(0\.0\.0\.0|::)?$/.test(ipOf(addr))
 
 export const portOf = (addr: EntityAddr): number =>
@@ -150,7 +150,7 @@ export const withType = (addr: EntityAddr, type: AddrType): EntityAddr => ({
 
 export const withNonce = (addr: EntityAddr, nonce: number): EntityAddr => ({ ...addr, nonce })
 
-/** The same ip at another port; a blank address stays as it is. */
+/** Returns `addr` with another port; a blank address is returned unchanged. */
 export const withPort = (addr: EntityAddr, port: number): EntityAddr => {
   if (isBlankAddr(addr) || addr.sockaddr.length < 4) return addr
   const sockaddr = copyOf(addr.sockaddr)
@@ -158,7 +158,7 @@ export const withPort = (addr: EntityAddr, port: number): EntityAddr => {
   return { ...addr, sockaddr }
 }
 
-/** The ip as text, without brackets; `:` style for IPv6, empty for a blank address. */
+/** Returns the IP address as text, without brackets; empty for a blank address. */
 export const ipOf = (addr: EntityAddr): string => {
   const family = familyOf(addr)
   if (family === AF_INET && addr.sockaddr.length >= 8) {
@@ -179,30 +179,30 @@ const TYPE_PREFIX: ReadonlyMap<number, string> = new Map([
   [ADDR_TYPE.cidr, 'cidr:'],
 ])
 
-/** `ip:port`. Source: ceph src/msg/msg_types.cc operator<< of sockaddr. */
+/** Prints `ip:port`. Source: ceph src/msg/msg_types.cc operator<< of sockaddr. */
 export const printSockaddr = (addr: EntityAddr): string => {
   const ip = ipOf(addr)
   if (ip === '') return `(unrecognized address family ${familyOf(addr)})`
   return `${ip.includes(':') ? `[${ip}]` : ip}:${portOf(addr)}`
 }
 
-/** `ip:port/nonce` without the type. */
+/** Prints `ip:port/nonce`, without the type. */
 export const printAddrNoType = (addr: EntityAddr): string => `${printSockaddr(addr)}/${addr.nonce}`
 
-/** `v2:127.0.0.1:3300/0`; no prefix for type any; `-` for no address. */
+/** Prints an address as `v2:127.0.0.1:3300/0`. Type any has no prefix, and type none is printed as `-`. */
 export const printAddr = (addr: EntityAddr): string =>
   addr.type === ADDR_TYPE.none ? '-' : `${TYPE_PREFIX.get(addr.type) ?? '???:'}${printAddrNoType(addr)}`
 
 /**
- * One address without brackets, several as `[v2:…,v1:…]`, none as an empty text. Source: ceph src/msg/msg_types.h
- * operator<<.
+ * Prints a single address without brackets, several as `[v2:…,v1:…]`, and an empty vector as an empty string.
+ * Source: ceph src/msg/msg_types.h operator<<.
  */
 export const printAddrvec = (addrs: EntityAddrvec): string =>
   addrs.length < 2 ? addrs.map(printAddr).join('') : `[${addrs.map(printAddr).join(',')}]`
 
 /**
- * `[v2:1.2.3.4:3300/0,v1:1.2.3.4:6789/0]`, `v2:1.2.3.4:3300`, `1.2.3.4:3300`; undefined for a malformed text. Brackets around a
- * single IPv6 address belong to that address and do not denote a vector.
+ * Parses `[v2:1.2.3.4:3300/0,v1:1.2.3.4:6789/0]`, `v2:1.2.3.4:3300` or `1.2.3.4:3300`; returns undefined for malformed text. Brackets
+ * around a single IPv6 address belong to that address and do not denote a vector.
  */
 export const parseAddrvec = (text: string, defaultType: AddrType = 'msgr2'): EntityAddrvec | undefined => {
   const isVector = text.startsWith('[') && text.endsWith(']') && parseAddr(text) === undefined
@@ -215,7 +215,7 @@ export const parseAddrvec = (text: string, defaultType: AddrType = 'msgr2'): Ent
 const ADDR =
   /^(?:(v1|v2|any):)?(?:(?:\[([0-9a-fA-F:.]+)\]|([0-9.]+))(?::(\d{1,5}))?|([0-9a-fA-F]*:[0-9a-fA-F:.]*))(?:\/(\d{1,10}))?$/
 
-/** One address: `v2:ip:port/nonce`, type, port and nonce may be left out. */
+/** Parses one address of the form `v2:ip:port/nonce`; type, port and nonce are optional. */
 export const parseAddr = (text: string, defaultType: AddrType = 'msgr2'): EntityAddr | undefined => {
   const match = ADDR.exec(text)
   if (match === null) return undefined
@@ -236,7 +236,7 @@ export const sameAddr = (a: EntityAddr, b: EntityAddr): boolean =>
 export const sameAddrvec = (a: EntityAddrvec, b: EntityAddrvec): boolean =>
   a.length === b.length && a.every((addr, i) => b[i] !== undefined && sameAddr(addr, b[i]))
 
-/** The order that sorts maps keyed by address and resolves connection races: memcmp of type LE, nonce LE, sockaddr. */
+/** Compares addresses like memcmp of type LE, nonce LE, sockaddr. This order sorts maps and resolves connection races. */
 export const compareAddr = (a: EntityAddr, b: EntityAddr): number => nativeBytes(a).compare(nativeBytes(b))
 
 const nativeBytes = (addr: EntityAddr): Buffer =>

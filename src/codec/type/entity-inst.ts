@@ -9,7 +9,7 @@ interface EntityInst {
   readonly addr: EntityAddr
 }
 
-/** Written to fields that exist only for old readers. */
+/** A placeholder for fields that exist only for old decoders. */
 export const BLANK_INST: EntityInst = { name: { type: 0, num: 0n }, addr: BLANK_ADDR }
 
 export const decodeEntityInst = (r: Reader): EntityInst => ({

@@ -14,10 +14,10 @@ const TYPE_NAMES: ReadonlyMap<number, EntityTypeName> = new Map(
 
 const TYPE_NUMBERS: ReadonlyMap<string, number> = new Map(Object.entries(ENTITY_TYPE))
 
-/** `mon`, `osd`, …; `unknown` for any other number. */
+/** Returns the name of an entity type, such as `mon` or `osd`; `unknown` for an unknown type. */
 export const entityTypeName = (type: number): EntityTypeName | 'unknown' => TYPE_NAMES.get(type) ?? 'unknown'
 
-/** Grammar: u32 type, string id. Source: ceph src/common/entity_name.h. */
+/** A name such as `client.admin`. Grammar: u32 type, string id. Source: ceph src/common/entity_name.h. */
 export interface EntityName {
   readonly type: number
   readonly id: string
@@ -30,7 +30,7 @@ export const encodeEntityName = (w: Writer, name: EntityName): void => {
   w.string(name.id)
 }
 
-/** `client.admin`; `mon.` for a monitor's shared name, whose id is empty. */
+/** Prints a name such as `client.admin`. The monitors' shared name has an empty id and is printed as `mon.`. */
 export const printEntityName = (name: EntityName): string => `${entityTypeName(name.type)}.${name.id}`
 
 /** Inverse of `printEntityName`; undefined when there is no dot or the type is unknown. */
@@ -41,10 +41,10 @@ export const parseEntityName = (text: string): EntityName | undefined => {
   return type === undefined ? undefined : { type, id: text.slice(dot + 1) }
 }
 
-/** A map key for `name` that sorts like a std::map keyed by EntityName: by type, then by the bytes of the id. */
+/** Returns a map key for `name` that sorts like a std::map keyed by EntityName: by type, then by the bytes of the id. */
 export const entityNameKey = (name: EntityName): string => `${String(name.type).padStart(3, '0')}.${name.id}`
 
-/** Grammar: u8 type, i64 number; -1 is "new". Source: ceph src/msg/msg_types.h entity_name_t. */
+/** A name such as `osd.3`. Grammar: u8 type, i64 number; -1 is "new". Source: ceph src/msg/msg_types.h entity_name_t. */
 export interface EntityNumber {
   readonly type: number
   readonly num: bigint
@@ -57,6 +57,6 @@ export const encodeEntityNumber = (w: Writer, name: EntityNumber): void => {
   w.i64(name.num)
 }
 
-/** `osd.3`; `client.?` while the number is not known. */
+/** Prints a name such as `osd.3`, or `client.?` while the number is not known. */
 export const printEntityNumber = (name: EntityNumber): string =>
   `${entityTypeName(name.type)}.${name.num < 0n ? '?' : name.num}`

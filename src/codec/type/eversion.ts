@@ -16,5 +16,5 @@ export const encodeEversion = (w: Writer, v: Eversion): void => {
   w.u32(v.epoch)
 }
 
-/** `12'345`: epoch, then version. */
+/** Prints the epoch and the version, as in `12'345`. */
 export const printEversion = (v: Eversion): string => `${v.epoch}'${v.version}`

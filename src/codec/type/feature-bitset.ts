@@ -11,7 +11,7 @@ export type FeatureBitset = ReadonlySet<number>
 
 const BITS_PER_WORD = 64
 const BYTES_PER_WORD = 8
-// Room for 8192 features, far more than any release has.
+// Maximum encoded size: enough for 8192 features, far more than any release has.
 const BYTES_MAX = 1024
 
 export const decodeFeatureBitset = (r: Reader): FeatureBitset => {

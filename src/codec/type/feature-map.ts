@@ -29,7 +29,7 @@ export const encodeFeatureMap = (w: Writer, map: FeatureMap): void =>
     ),
   )
 
-/** Counts one more session of `type` with `features`, or one less. */
+/** Increments or decrements the number of sessions of `type` with `features`. */
 export const countSession = (
   map: FeatureMap,
   type: number,

@@ -103,17 +103,17 @@ export const MON_REQUIRED_FEATURES =
   FEATURE.SERVER_PACIFIC |
   FEATURE.CEPHX_V2
 
-/** True when `features` has all of `mask`. */
+/** Returns whether `features` contains all bits of `mask`. */
 export const hasFeature = (features: bigint, mask: bigint): boolean => (features & mask) === mask
 
 /**
- * Whether a peer needs maps in the encoding from before Nautilus: Linux before 5.11 does. Other programs of that age are not
+ * Returns whether a peer needs maps in the encoding from before Nautilus: Linux before 5.11 does. Other clients that old are not
  * supported.
  */
 export const readsOldMaps = (features: bigint): boolean => !hasFeature(features, FEATURE.SERVER_NAUTILUS)
 
 /**
- * The features on which the encoding of an OSDMap depends: maps are encoded with these and no others, so that all
+ * The features on which the encoding of an OSDMap depends: maps are encoded with these features only, so that all
  * monitors and OSDs write the same bytes.
  * Source: ceph src/osd/OSDMap.h OSDMap::SIGNIFICANT_FEATURES.
  */
@@ -146,7 +146,7 @@ const CLIENT_FEATURES_BY_RELEASE: readonly (readonly [release: number, adds: big
 ]
 
 /**
- * The newest release whose features a client has in full, as `ceph features` shows it; RELEASE.unknown if the client lacks the
+ * Returns the newest release whose features a client has in full, as `ceph features` shows it; RELEASE.unknown if the client lacks the
  * features of the oldest release. Releases newer than the cluster's own are not considered.
  * Source: ceph src/common/ceph_strings.cc ceph_release_from_features.
  */
@@ -156,7 +156,7 @@ export const releaseOfFeatures = (features: bigint, clusterRelease: number): num
   return candidates[missing + 1]?.[0] ?? RELEASE.unknown
 }
 
-/** The features that a client must have to count as `release`. Source: ceph src/common/ceph_strings.cc ceph_release_features. */
+/** Returns the features that a client must have to count as `release`. Source: ceph src/common/ceph_strings.cc ceph_release_features. */
 export const featuresOfRelease = (release: number): bigint =>
   CLIENT_FEATURES_BY_RELEASE.reduce(
     (mask, [since, adds]) => (since <= Math.max(release, RELEASE.argonaut) ? mask | adds : mask),
@@ -164,7 +164,7 @@ export const featuresOfRelease = (release: number): bigint =>
   )
 
 /**
- * The features that a monitor with a fresh map requires of a peer of `entityType`.
+ * Returns the features that a monitor with a fresh map requires of a peer of `entityType`.
  *
  * Source: ceph src/mon/Monitor.cc (messenger policies), src/mon/OSDMonitor.cc update_msgr_features; recorded streams.
  */

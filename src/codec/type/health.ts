@@ -20,11 +20,11 @@ export interface HealthCheck {
   readonly severity: number
   readonly summary: string
   readonly detail: readonly string[]
-  /** How many things are affected. */
+  /** The number of affected items. */
   readonly count: bigint
 }
 
-/** Indexed by the check's code: `MON_DOWN`, `OSDMAP_FLAGS`, … */
+/** Health checks, indexed by their code: `MON_DOWN`, `OSDMAP_FLAGS`, … */
 export type HealthCheckMap = ReadonlyMap<string, HealthCheck>
 
 export interface HealthMute {
@@ -39,7 +39,7 @@ export interface HealthMute {
 
 export const NO_HEALTH_CHECKS: HealthCheckMap = new Map()
 
-/** `HEALTH_WARN` for 1. */
+/** Returns the name of a severity, such as `HEALTH_WARN`. */
 export const healthStatusName = (severity: number): string =>
   severity === HEALTH.ERR ? 'HEALTH_ERR' : severity === HEALTH.WARN ? 'HEALTH_WARN' : 'HEALTH_OK'
 

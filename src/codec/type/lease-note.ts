@@ -8,11 +8,11 @@
 import type { Reader } from '../reader.ts'
 import type { Writer } from '../writer.ts'
 
-/** Units: milliseconds where the name says so; durations, never times of day. */
+/** The strict lease data of one message. Fields that end in `Ms` are durations in milliseconds, not timestamps. */
 export interface LeaseNote {
   /**
    * Sequence number of the lease, counted from 1 in a leader's term. The LEASE_ACK repeats it, and so does the LEASE that then grants
-   * the lease. 0 marks a LEASE sent by Paxos itself, which only signals that the strict lease rule applies.
+   * the lease. 0 marks a LEASE sent by Paxos itself, which only signals that the strict lease protocol applies.
    */
   readonly number: number
   /** In a LEASE that grants the lease: number of the last lease for which the leader has the receiver's acknowledgement; else 0. */
@@ -25,7 +25,7 @@ export interface LeaseNote {
   readonly nextMs: number
   /** In a LEASE_ACK: the sender needs the lease to serve reads. */
   readonly isWanted: boolean
-  /** For how much longer Ceph's timers apply, because a monitor that follows Ceph's rule was in the quorum recently. */
+  /** For how much longer Ceph's timers apply, because a monitor that uses Ceph's lease protocol was in the quorum recently. */
   readonly cautionMs: number
   /** In an election's ACK: the sender understands a COMMIT that carries a LEASE. */
   readonly supportsPackedLease: boolean

@@ -69,7 +69,7 @@ const LOG_ENTRY_V = 5
 const LOG_SUMMARY_V = 3
 const LOG_SUMMARY_V_INDEX = 4
 
-/** Entries of version 4, without a channel of their own, are refused: no supported peer writes them. */
+/** Decodes a LogEntry. Versions below 5 are rejected: no supported peer writes them. */
 export const decodeLogEntry = (r: Reader): LogEntry =>
   r.versioned(LOG_ENTRY_V, (structV) => {
     if (structV < LOG_ENTRY_V) r.bad(`unsupported LogEntry version ${structV}`)

@@ -25,7 +25,7 @@ export interface MessageHeader {
 }
 
 export const MESSAGE_HEADER_BYTES = 53
-/** For the crcs of all parts of such a message. */
+/** The seed of all crcs in a legacy message. */
 export const MESSAGE_CRC_SEED = 0
 const CRC_BYTES = 4
 
@@ -48,7 +48,7 @@ export const encodeMessageHeader = (w: Writer, header: MessageHeader): void => {
   w.u32(crc32c(MESSAGE_CRC_SEED, bytes))
 }
 
-/** Skips the crc; `isHeaderIntact` checks it. */
+/** Decodes a header without verifying its crc; see `isHeaderIntact`. */
 export const decodeMessageHeader = (r: Reader): MessageHeader => {
   const head = { seq: r.u64(), tid: r.u64(), type: r.u16(), priority: r.u16(), version: r.u16() }
   const lengths = { frontBytes: r.u32(), middleBytes: r.u32(), dataBytes: r.u32() }
@@ -60,7 +60,7 @@ export const decodeMessageHeader = (r: Reader): MessageHeader => {
   return { ...head, ...lengths, src, compat }
 }
 
-/** Whether the crc of a header of MESSAGE_HEADER_BYTES is correct. */
+/** Returns whether the crc of a header of MESSAGE_HEADER_BYTES is correct. */
 export const isHeaderIntact = (bytes: Buffer): boolean => {
   const end = MESSAGE_HEADER_BYTES - CRC_BYTES
   return crc32c(MESSAGE_CRC_SEED, bytes.subarray(0, end)) === bytes.readUInt32LE(end)

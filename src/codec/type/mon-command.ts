@@ -70,7 +70,7 @@ export const decodeCommandTable = (r: Reader): readonly MonCommand[] =>
     return texts.map((text) => ({ ...text, flags: structV >= 2 ? r.u64() : 0n }))
   })
 
-/** The table is truncated to 65535 entries, because its count is a u16. */
+/** Encodes the command table. It is truncated to 65535 entries, because its count is a u16. */
 export const encodeCommandTable = (w: Writer, commands: readonly MonCommand[]): void =>
   w.versioned(2, 1, () => {
     const table = commands.slice(0, COUNT_MAX)

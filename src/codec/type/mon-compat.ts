@@ -40,14 +40,14 @@ const REQUIRED_MON_FEATURES: ReadonlyMap<bigint, bigint> = new Map([
 /** The store features that this monitor supports. */
 export const SUPPORTED_COMPAT: CompatSet = { compat: new Map(), roCompat: new Map(), incompat: INCOMPAT }
 
-/** What mkfs writes; the rest is added with the features of the first quorum. */
+/** The store features that mkfs writes. The others are added according to the features of the first quorum. */
 export const INITIAL_COMPAT: CompatSet = {
   ...SUPPORTED_COMPAT,
   incompat: new Map([...INCOMPAT].filter(([id]) => INITIAL_FEATURE_IDS.has(id))),
 }
 
 /**
- * The features of a store whose monmap requires `monFeatures`. Older programs refuse to open such a store.
+ * Returns the features of a store whose monmap requires `monFeatures`. Older programs refuse to open such a store.
  * Source: ceph src/mon/Monitor.cc Monitor::apply_monmap_to_compatset_features.
  */
 export const compatOfMonFeatures = (monFeatures: bigint): CompatSet => ({

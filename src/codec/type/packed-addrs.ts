@@ -8,7 +8,7 @@ import { encoded, type Writer } from '../writer.ts'
 import { decodeEntityAddrvec, encodeEntityAddrvec, type EntityAddrvec } from './entity-addr.ts'
 
 declare const brand: unique symbol
-/** Shape: the bytes of an entity_addrvec_t, one character per byte. Equal addresses are equal strings. */
+/** The bytes of an entity_addrvec_t, one character per byte. Equal addresses are equal strings. */
 export type PackedAddrs = string & { readonly [brand]: 'PackedAddrs' }
 
 export const packAddrs = (addrs: EntityAddrvec): PackedAddrs =>
@@ -26,7 +26,7 @@ export const unpackAddrs = (packed: PackedAddrs): EntityAddrvec => {
 
 export const NO_ADDRS = packAddrs([])
 
-/** An addrvec in Ceph's usual encoding is used without decoding it; other encodings are decoded and packed. */
+/** Reads an addrvec in packed form. Ceph's usual encoding is taken over unchanged; other encodings are decoded and then packed. */
 export const decodePackedAddrs = (r: Reader): PackedAddrs =>
   (r.latin1(packedLength) as PackedAddrs | undefined) ?? packAddrs(decodeEntityAddrvec(r))
 
@@ -39,7 +39,7 @@ export const decodePackedAddrsArray = (r: Reader): readonly PackedAddrs[] => {
   return ends.map((end, i) => text.slice(ends[i - 1] ?? COUNT_BYTES, end) as PackedAddrs)
 }
 
-/** The end offset of each element; undefined unless all are encoded as `packAddrs` would write them. */
+/** Returns the end offset of each element; undefined unless all are encoded as `packAddrs` would write them. */
 const endsOfArray = (bytes: Buffer): readonly number[] | undefined => {
   if (bytes.length < COUNT_BYTES) return undefined
   const ends: number[] = []
@@ -63,7 +63,7 @@ const SOCKADDR_AT = 19
 /** Bytes that the length covers before the sockaddr. */
 const FIELDS_BYTES = 12
 
-// The length in bytes of the entity_addrvec_t at `from`, if `packAddrs` would encode it in the same way; otherwise 0.
+// Returns the length in bytes of the entity_addrvec_t at `from`, if `packAddrs` would encode it in the same way; otherwise 0.
 const packedLength = (bytes: Buffer, from: number, end: number): number => {
   if (from + ADDRVEC_HEADER_BYTES > end || bytes[from] !== ADDRVEC_MARKER) return 0
   let at = from + ADDRVEC_HEADER_BYTES

@@ -11,7 +11,7 @@ import type { Writer } from '../writer.ts'
 export const COUNTER_KIND = { time: 1, u64: 2, average: 4, counter: 8, histogram: 16 } as const
 export const COUNTER_UNIT = { bytes: 0, none: 1 } as const
 
-/** A manager that requests a priority, such as `useful`, gets the counters of that priority and above. */
+/** Counter priorities. A manager that requests a priority, such as `useful`, gets the counters of that priority and above. */
 export const COUNTER_PRIORITY = { useful: 5, interesting: 8, critical: 10 } as const
 
 export interface PerfCounterType {

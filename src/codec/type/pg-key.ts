@@ -11,7 +11,7 @@ export type PgKey = bigint & { readonly [brand]: 'PgKey' }
 const SEED_BITS = 32n
 const SEED_MASK = 0xffff_ffffn
 
-/** Shape: pool × 2³² + seed. */
+/** Returns the map key of `pg`: pool × 2³² + seed. */
 export const pgKey = (pg: PgId): PgKey => ((pg.pool << SEED_BITS) | BigInt(pg.seed)) as PgKey
 
 /** Inverse of `pgKey`. */
@@ -22,7 +22,7 @@ export const byPgKey = (a: PgKey, b: PgKey): number => byBigint(a, b)
 
 const U64_END = 1n << 64n
 
-/** The keys in ascending order. A typed array is sorted without a callback for each comparison, in a tenth of the time. */
+/** Returns the keys in ascending order. A typed array is sorted without a callback for each comparison, in a tenth of the time. */
 export const sortedPgKeys = (keys: Iterable<PgKey>): Iterable<PgKey> => {
   const all = [...keys]
   if (all.some((key) => key >= U64_END || key < 0n)) return all.sort(byPgKey)
@@ -30,7 +30,7 @@ export const sortedPgKeys = (keys: Iterable<PgKey>): Iterable<PgKey> => {
   return new BigUint64Array(all).sort() as Iterable<bigint> as Iterable<PgKey>
 }
 
-/** The entries of a map sorted by PG id. */
+/** Yields the entries of a map, sorted by PG id. */
 export function* sortedPgEntries<V>(map: ReadonlyMap<PgKey, V>): Generator<readonly [PgKey, V]> {
   for (const key of sortedPgKeys(map.keys())) yield [key, expectDefined(map.get(key), 'the value of a key')]
 }
@@ -38,7 +38,7 @@ export function* sortedPgEntries<V>(map: ReadonlyMap<PgKey, V>): Generator<reado
 export const decodePgKey = (r: Reader): PgKey => pgKey(decodePgId(r))
 export const encodePgKey = (w: Writer, key: PgKey): void => encodePgId(w, pgOfKey(key))
 
-/** `3.1f`. */
+/** Prints the key as a PG id, such as `3.1f`. */
 export const printPgKey = (key: PgKey): string => printPgId(pgOfKey(key))
 
 /** Inverse of `printPgKey`; undefined for a malformed text. Source: ceph src/osd/osd_types.cc pg_t::parse. */

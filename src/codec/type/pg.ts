@@ -45,5 +45,5 @@ export const encodeShardPgId = (w: Writer, pg: ShardPgId): void =>
     w.i8(pg.shard)
   })
 
-/** `3.1f`: pool in decimal, seed in hexadecimal. */
+/** Prints a PG id such as `3.1f`: pool in decimal, seed in hexadecimal. */
 export const printPgId = (pg: PgId): string => `${pg.pool}.${pg.seed.toString(16)}`

@@ -23,7 +23,7 @@ export interface PoolAvailability {
   readonly isAvailable: boolean
 }
 
-/** Indexed by pool id. */
+/** The availability of each pool, indexed by pool id. */
 export type PoolAvailabilities = ReadonlyMap<bigint, PoolAvailability>
 
 const decodePoolAvailability = (r: Reader): PoolAvailability =>

@@ -47,10 +47,10 @@ export const RELEASE = {
   unchanged: 0xff,
 } as const
 
-/** `pacific` for 16; `unknown` for a number that has no name. */
+/** Returns the name of a release, such as `pacific` for 16; `unknown` for a number that has no name. */
 export const releaseName = (release: number): string => NAMES[release] ?? 'unknown'
 
-/** Inverse of `releaseName`; undefined for an unknown name, or one of a release after `newest`. */
+/** Inverse of `releaseName`; undefined for an unknown name, or for a release newer than `newest`. */
 export const releaseOfName = (name: string, newest: number = RELEASE.umbrella): number | undefined => {
   const release = (NAMES as readonly string[]).indexOf(name)
   return release < 1 || release > newest ? undefined : release

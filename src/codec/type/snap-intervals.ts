@@ -22,7 +22,7 @@ export const encodeSnapIntervals = (w: Writer, set: SnapIntervals): void =>
     out.u64(length)
   })
 
-/** Everything in `a` or `b`. */
+/** Returns the union of `a` and `b`. */
 export const unionSnaps = (a: SnapIntervals, b: SnapIntervals): SnapIntervals => {
   const out: SnapInterval[] = []
   let end = 0n
@@ -38,11 +38,11 @@ export const unionSnaps = (a: SnapIntervals, b: SnapIntervals): SnapIntervals =>
 
 const endOf = (interval: SnapInterval): bigint => interval[0] + interval[1]
 
-/** The index of the first interval that contains `snap` or a later snapshot; the length of the set if there is none. */
+/** Returns the index of the first interval that contains `snap` or a later snapshot; the length of the set if there is none. */
 const firstIntervalFrom = (set: SnapIntervals, snap: bigint): number =>
   firstNotBefore(set, (interval) => endOf(interval) <= snap)
 
-/** Everything in `a` that is not in `b`. Both sets may come from a peer, and may be unsorted. */
+/** Returns the snapshots in `a` that are not in `b`. Both sets may come from a peer, and may be unsorted. */
 export const subtractSnaps = (a: SnapIntervals, b: SnapIntervals): SnapIntervals => {
   const cuts = unionSnaps(b, NO_SNAPS)
   const out: SnapInterval[] = []
@@ -59,7 +59,7 @@ export const subtractSnaps = (a: SnapIntervals, b: SnapIntervals): SnapIntervals
   return out
 }
 
-/** True when all of `part` is in `whole`. */
+/** Returns whether `part` is a subset of `whole`. */
 export const containsSnaps = (whole: SnapIntervals, part: SnapIntervals): boolean =>
   subtractSnaps(part, whole).length === 0
 
@@ -68,9 +68,9 @@ export const hasSnap = (set: SnapIntervals, snap: bigint): boolean => {
   return interval !== undefined && interval[0] <= snap
 }
 
-/** Number of snapshots in the set. */
+/** Counts the snapshots in the set. */
 export const countSnaps = (set: SnapIntervals): bigint => set.reduce((sum, [, length]) => sum + length, 0n)
 
-/** `[1~3,8~1]`, in hex as Ceph prints snapids. */
+/** Prints the set like Ceph, in hexadecimal: `[1~3,8~1]`. */
 export const printSnapIntervals = (set: SnapIntervals): string =>
   `[${set.map(([start, length]) => `${start.toString(16)}~${length.toString(16)}`).join(',')}]`

@@ -16,7 +16,7 @@ export const encodeUtime = (w: Writer, t: Utime): void => {
   w.u32(t.nsec)
 }
 
-/** From milliseconds since 1970, fractions kept to the nanosecond. */
+/** Converts milliseconds since 1970 to a `Utime`, with nanosecond precision. */
 export const utimeOfMs = (ms: number): Utime => {
   const sec = Math.floor(ms / 1000)
   return { sec, nsec: Math.min(999_999_999, Math.max(0, Math.round((ms - sec * 1000) * 1e6))) }
@@ -27,7 +27,7 @@ export const msOfUtime = (t: Utime): number => t.sec * 1000 + t.nsec / 1e6
 const NSEC_PER_SEC = 1_000_000_000
 const SEC_MAX = 0xffff_ffff
 
-/** `t` plus `seconds`, truncated to the nanosecond. Source: ceph src/include/utime.h operator+=. */
+/** Adds `seconds` to `t`, truncated to the nanosecond. Source: ceph src/include/utime.h operator+=. */
 export const addSeconds = (t: Utime, seconds: number): Utime => {
   const whole = Math.trunc(seconds)
   const nsec = t.nsec + Math.trunc((seconds - whole) * NSEC_PER_SEC)
@@ -41,7 +41,7 @@ export const addSeconds = (t: Utime, seconds: number): Utime => {
 export const compareUtime = (a: Utime, b: Utime): number => a.sec - b.sec || a.nsec - b.nsec
 
 /**
- * As Ceph prints it: `2024-05-01T12:34:56.123456+0000`; a value under ten years is treated as a duration and
+ * Prints a time like Ceph: `2024-05-01T12:34:56.123456+0000`; a value under ten years is treated as a duration and
  * printed as seconds with six decimals.
  * Source: ceph src/include/utime.h utime_t::gmtime, localtime (the zone printed here is always UTC).
  */
@@ -51,9 +51,9 @@ export const printUtime = (t: Utime): string => {
   return `${new Date(t.sec * 1000).toISOString().slice(0, 19)}.${micros}+0000`
 }
 
-/** `2026-12-17T06:00:17:063240+0000`, as Ceph prints newer fields of maps. Source: ceph src/common/ceph_time.cc operator<<. */
+/** Prints `2026-12-17T06:00:17:063240+0000`, as Ceph prints newer fields of maps. Source: ceph src/common/ceph_time.cc operator<<. */
 export const printUtimeColon = (t: Utime): string =>
   `${new Date(t.sec * 1000).toISOString().slice(0, 19)}:${String(Math.trunc(t.nsec / 1000)).padStart(6, '0')}+0000`
 
-/** As `printUtime`, with `Z` for the zone. Source: ceph src/include/utime.h utime_t::gmtime. */
+/** Like `printUtime`, but with `Z` for the zone. Source: ceph src/include/utime.h utime_t::gmtime. */
 export const printUtimeZ = (t: Utime): string => printUtime(t).replace(/\+0000$/, 'Z')

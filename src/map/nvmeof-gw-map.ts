@@ -19,7 +19,7 @@ const STRUCT_V = 3
 const FEATURES_BYTES = 16
 export const BEACON_DIFF = 1n
 
-/** Three empty maps, an empty struct and one more empty map. */
+/** The encoding of `gateways` when there are none: three empty maps, an empty struct and one more empty map. */
 const NO_GATEWAYS = encoded((w) => {
   w.u32(0)
   w.u32(0)
@@ -30,7 +30,10 @@ const NO_GATEWAYS = encoded((w) => {
 
 export const EMPTY_NVMEOF_GW_MAP: NvmeofGwMap = { epoch: 0, gateways: NO_GATEWAYS, features: 0n }
 
-/** Tests the count of gateway groups with which the bytes begin. The rest is ignored: a group's other entries outlive its last gateway. */
+/**
+ * Whether the map contains gateways. Only the leading count of gateway groups is read, because a group's other entries remain after its
+ * last gateway is deleted.
+ */
 export const hasGateways = ({ gateways }: NvmeofGwMap): boolean =>
   gateways.subarray(0, 4).some((byte) => byte !== 0)
 

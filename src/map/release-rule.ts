@@ -3,7 +3,7 @@
  * and arguments of a release are marked in their definitions instead; see service/offered.ts.
  *
  * `make differential` checks releases 16, 18 and 20 against Ceph. An entry is listed under 17 or 19 only if Ceph's source or
- * change log of that release is known to have it.
+ * change log of that release is known to contain the behaviour.
  */
 import { RELEASE } from '../codec/type/release.ts'
 
@@ -23,7 +23,7 @@ export const SINCE = {
   rulesForAnySize: RELEASE.quincy,
   /** The cluster log is stored by channel, and the first line, from mkfs, is in the channel `cluster`. */
   logByChannel: RELEASE.quincy,
-  /** The health check OSD_UNREACHABLE. */
+  /** The health check OSD_UNREACHABLE exists. */
   unreachableOsdCheck: RELEASE.quincy,
   /** Entities have a pending key. */
   pendingKeys: RELEASE.quincy,
@@ -39,13 +39,13 @@ export const SINCE = {
   upKeepsMaxMds: RELEASE.reef,
   /** `osd dump` shows read balance scores, upmap primaries and `allow_crimson`. */
   readBalance: RELEASE.reef,
-  /** The error message for a CRUSH rule that is in use has the word `rule`, not `ruleset`. */
+  /** The error message for a CRUSH rule that is in use uses the word `rule`, not `ruleset`. */
   ruleInUseText: RELEASE.reef,
-  /** An autoscaled pool begins with one PG. */
+  /** An autoscaled pool starts with one PG. */
   autoscaledFromOnePg: RELEASE.reef,
   /** mon_max_pg_per_osd counts the OSDs and pools of one CRUSH rule. */
   pgLimitByRule: RELEASE.reef,
-  /** `osd primary-temp` no longer takes -1. */
+  /** `osd primary-temp` no longer accepts -1. */
   rmPrimaryTemp: RELEASE.reef,
   /** All commands have the same errors for a bad PG id. */
   uniformPgErrors: RELEASE.reef,
@@ -69,7 +69,7 @@ export const SINCE = {
   flatConfigDump: RELEASE.reef,
   /** The tiebreaker ignores election proposals from a site that is down. */
   tiebreakerIgnoresLostSite: RELEASE.reef,
-  /** The error message for a CRUSH rule that does not match the pool's type names the rule. */
+  /** When a CRUSH rule does not match the pool's type, the error message includes the rule. */
   ruleTypeText: RELEASE.reef,
   /** The structured output of `health` ends with one line break. */
   healthEndsLine: RELEASE.reef,
@@ -99,7 +99,7 @@ export const SINCE = {
   starWritesObjects: RELEASE.squid,
   /** In stretch mode, a health check reports monitors with an unknown location. */
   monLocationCheck: RELEASE.squid,
-  /** The health check MON_NETSPLIT. */
+  /** The health check MON_NETSPLIT exists. */
   netsplitCheck: RELEASE.squid,
   /** The election strategy cannot be changed in stretch mode. */
   fixedStretchStrategy: RELEASE.squid,

@@ -20,7 +20,9 @@ import type { MonMap } from './mon-map/mon-map.ts'
 
 export interface ReleaseFacts {
   readonly release: number
-  /** Tools and managers parse the version, in the output of `ceph version` and in the metadata of monitors. */
+  /**
+   * The Ceph version that the monitor reports. Tools and managers parse it in the output of `ceph version` and in the metadata of monitors.
+   */
   readonly version: string
   readonly commit: string
   readonly build: string
@@ -30,7 +32,7 @@ export interface ReleaseFacts {
   readonly connectionFeatures: bigint
 }
 
-/** Oldest first. */
+/** The supported releases, oldest first. */
 const RELEASES: readonly ReleaseFacts[] = [
   {
     release: RELEASE.pacific,
@@ -100,7 +102,7 @@ export const RELEASE_NAMES: readonly string[] = RELEASES.flatMap(({ release }) =
   release <= NEWEST_TESTED_RELEASE ? [releaseName(release)] : [],
 )
 
-/** `ceph version 16.2.15 (618f…) pacific (stable)`. */
+/** Formats a version line, such as `ceph version 16.2.15 (618f…) pacific (stable)`. */
 export const printVersion = ({ version, commit, release, build }: ReleaseFacts): string =>
   `ceph version ${version} (${commit}) ${releaseName(release)} (${build})`
 
@@ -109,13 +111,13 @@ interface ReleaseOptions {
   readonly string: (name: string) => string
 }
 
-/** The release that the option monclave_release names. */
+/** The release that the option monclave_release specifies. */
 const configuredRelease = (options: ReleaseOptions): number | undefined =>
   releaseOfName(options.string('monclave_release'))
 
 /**
- * The release of a cluster: the one in its monmap or, before the first monmap is committed, the one that the options name if
- * that is newer. A monitor never acts as an older release than the monmap's, and as a newer one only when monclave_release names it.
+ * The release of a cluster: the monmap's release or, before the first monmap is committed, monclave_release if that is newer.
+ * A monitor never acts as a release older than the monmap's, and acts as a newer release only if monclave_release specifies it.
  */
 export const releaseOfCluster = (monmap: MonMap, options: ReleaseOptions): number =>
   // Called for every request, so the option is read only when it matters.
@@ -123,12 +125,12 @@ export const releaseOfCluster = (monmap: MonMap, options: ReleaseOptions): numbe
     ? monmap.minMonRelease
     : Math.max(monmap.minMonRelease, configuredRelease(options) ?? RELEASE.pacific)
 
-/** The release that a monitor offers to act as: the cluster's, or a newer one that the options name. */
+/** The release that a monitor advertises: the cluster's release, or monclave_release if that is newer. */
 export const offeredRelease = (monmap: MonMap, options: ReleaseOptions): number =>
   Math.max(releaseOfCluster(monmap, options), configuredRelease(options) ?? RELEASE.unknown)
 
 /**
- * Features that came with a later version of a release, 19.2.6 and 20.2.4, so that not every monitor of the release has them.
+ * Features that were added in point releases (19.2.6 and 20.2.4), so not every monitor of a release has them.
  * Source: ceph doc/releases/squid.rst, tentacle.rst.
  */
 const POINT_RELEASE_FEATURES = MON_FEATURE.cephxAes256k | MON_FEATURE.nvmeofBeaconDiff
@@ -143,9 +145,9 @@ export const newMonFeatures = ({ ciphers, persistentFeatures }: MonMap, release:
   (ciphers === undefined ? 0n : MON_FEATURE.cephxAes256k)
 
 /**
- * The monitor features that a monitor offers to support. The monmap makes every feature persistent that all members offer, and
+ * The monitor features that a monitor advertises. The monmap makes every feature persistent that all members offer, and
  * then excludes monitors that lack it. So a monitor offers only the features that the cluster already has, unless monclave_release
- * names the cluster's release or a newer one.
+ * specifies the cluster's release or a newer one.
  */
 export const offeredMonFeatures = (monmap: MonMap, options: ReleaseOptions): bigint => {
   const release = offeredRelease(monmap, options)

@@ -16,7 +16,7 @@ import {
   treeNode,
 } from './crush-map.ts'
 
-/** The items of a bucket, and at the same positions their weights. */
+/** The items of a bucket and their weights, as parallel arrays. */
 export interface BucketContent {
   readonly items: readonly number[]
   readonly weights: readonly number[]
@@ -33,7 +33,7 @@ export const contentOf = (bucket: CrushBucket): BucketContent => ({
 type BucketHeader = Pick<CrushBucket, 'id' | 'type' | 'hash' | 'weight'>
 
 /**
- * A bucket with the algorithm `alg`. The caller passes the bucket's weight, because Ceph adjusts it and does not recompute it.
+ * Builds a bucket with the algorithm `alg`. The caller passes the total weight, because Ceph adjusts that weight incrementally.
  * Shape: a uniform bucket uses the weight of its first item for all items.
  */
 export const bucketWith = (
@@ -106,7 +106,7 @@ const nodeWeightsOf = (weights: readonly number[]): readonly number[] => {
 }
 
 /**
- * Lengths of straws: 1.0 for the lightest item; for a heavier item, the length depends on the weight of the lighter
+ * Computes the straw lengths: 1.0 for the lightest item; for a heavier item, the length depends on the weight of the lighter
  * items. Version 0 of the calculation handles equal weights separately.
  * Units: 16.16 fixed point.
  */

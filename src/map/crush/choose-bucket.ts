@@ -13,7 +13,7 @@ const itemAt = (bucket: CrushBucket, index: number): number =>
   bucket.items[index] ?? expectDefined<number>(undefined, `item ${index} of bucket ${bucket.id}`)
 
 /**
- * The item that `bucket`, which must not be empty, picks for input `x` and replica number `r`. `arg` replaces the weights and ids
+ * Picks an item of `bucket`, which must not be empty, for input `x` and replica number `r`. `arg` replaces the weights and ids
  * of a straw2 bucket; `position` selects the row of its weight set.
  */
 export const chooseFromBucket = (
@@ -71,7 +71,7 @@ const chooseFromTree = (bucket: BucketOf<'tree'>, x: number, r: number): number 
   return itemAt(bucket, node >> 1)
 }
 
-// `weight` times `hash` / 2³², rounded down. Multiplying each half of the hash separately keeps the products exact in a
+// Returns `weight` × `hash` / 2³², rounded down. Multiplying each half of the hash separately keeps the products exact in a
 // double.
 const scaleByHash = (weight: number, hash: number): number => {
   const low = Math.floor(((hash & 0xffff) * weight) / 0x10000)
@@ -101,7 +101,7 @@ export const straw2Draw = (x: number, id: number, r: number, weight: number): nu
 // eslint-disable-next-line no-restricted-syntax -- written before each read
 let hashes = new Uint16Array(0x100)
 
-// Picks the first of the longest straws, which are distributed exponentially and scaled by weight; see `straw2Draw`.
+// Picks the item with the longest straw, or the first such item in a tie; see `straw2Draw`.
 const chooseByStraw2 = (
   bucket: BucketOf<'straw2'>,
   x: number,
@@ -125,7 +125,7 @@ const chooseByStraw2 = (
   for (let i = 0; i < count; i++) {
     const weight = weights[i] ?? 0
     if (weight === 0) continue
-    // Truncation rounds a negative quotient up, so it exceeds an integer exactly when the quotient does.
+    // Truncation rounds a negative quotient up, so the truncated value exceeds `bestDraw` exactly when the quotient does.
     const quotient = (logarithms[hashed[i] ?? 0] ?? 0) / weight
     if (quotient > bestDraw) {
       best = i

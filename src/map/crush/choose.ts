@@ -38,16 +38,16 @@ export interface Witness {
   readonly onOutTest: (device: number) => void
 }
 
-/** How many more items may be examined; negative once the mapping has been aborted. */
+/** The number of items that a mapping may still examine; negative once the mapping has been aborted. */
 interface Effort {
   left: number
 }
 
-/** Counts examined items against the limit; true when the limit is exceeded. */
+/** Deducts the examined items from `effort`, and returns whether the limit is exceeded. */
 export const exceedsEffort = ({ effort }: ChooseContext, items = 0): boolean =>
   effort !== undefined && (effort.left -= items + 1) < 0
 
-/** Whether a device is out for input `x`. A device with a weight below 1.0 keeps only that share of the inputs. */
+/** Whether a device is out for input `x`. A device with a weight below 1.0 accepts only that fraction of the inputs. */
 export const isOut = ({ weights, x, witness }: ChooseContext, device: number): boolean => {
   witness?.onOutTest(device)
   const weight = weights[device] ?? 0
@@ -203,7 +203,7 @@ export const chooseIndep = (context: ChooseContext, call: IndepCall, outpos: num
   }
 }
 
-// The item for one position: undefined to try again, CRUSH_ITEM_NONE when another try cannot help.
+// Chooses the item for one position. Returns undefined if the caller should retry, and CRUSH_ITEM_NONE if a retry cannot help.
 const placeShard = (
   context: ChooseContext,
   call: IndepCall,

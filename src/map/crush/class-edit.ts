@@ -5,7 +5,7 @@ import { rebuildShadows } from './shadow.ts'
 export const classIdOfName = (draft: CrushDraft, name: string): number | undefined =>
   [...draft.classNames].find(([, known]) => known === name)?.[0]
 
-/** The id of the class called `name`, which is created if it does not exist. */
+/** Creates the class `name` unless it exists, and returns its id. */
 export const createClass = (draft: CrushDraft, name: string): number => {
   const existing = classIdOfName(draft, name)
   if (existing !== undefined) return existing

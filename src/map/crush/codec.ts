@@ -79,7 +79,7 @@ const decodeSlots = <A>(r: Reader, count: number, slot: (r: Reader) => A | undef
   return out
 }
 
-// Like `Reader.array`, for a count that was read earlier.
+// Decodes an array of numbers like `Reader.array`, but for a count that was read earlier.
 const decodeNumbers = (r: Reader, count: number, item: () => number): number[] => {
   if (count * BYTES_PER_WEIGHT > r.remaining) {
     r.fail({ _tag: 'TooManyElements', at: r.offset, count, have: r.remaining })
@@ -146,7 +146,7 @@ const decodeRule = (r: Reader): CrushRule | undefined => {
   return { ...mask, steps }
 }
 
-// Old versions wrote 64-bit keys: the upper half decodes as an empty name, and the real name follows.
+// Decodes a map from ids to names. Old Ceph versions wrote 64-bit keys: the upper half decodes as an empty name, and the real name follows.
 const decodeNames = (r: Reader): Map<number, string> =>
   r.map(r.i32, (item) => {
     const name = item.string()
@@ -303,5 +303,5 @@ const encodeChooseArgs = (w: Writer, args: ReadonlyMap<number, ChooseArg>): void
   })
 }
 
-/** Bytes of a whole map, as `ceph osd getcrushmap` returns them. */
+/** Encodes a map in the format of `ceph osd getcrushmap`. */
 export const crushMapBytes = (map: CrushMap): Buffer => encoded((w) => encodeCrushMap(w, map))

@@ -27,7 +27,7 @@ const ROOT_ID = -1
 const BUCKET_SLOTS_INITIAL = 8
 
 /**
- * `failureDomain` is the bucket type over which the replicated rule spreads replicas: `osd_crush_chooseleaf_type`,
+ * Creates the default map. `failureDomain` is the bucket type over which the replicated rule spreads replicas: `osd_crush_chooseleaf_type`,
  * by default 1, host; with 0 the rule chooses devices directly.
  */
 export const defaultCrushMap = (failureDomain = 1, [minSize, maxSize]: RuleSizes = [1, 10]): CrushMap => ({

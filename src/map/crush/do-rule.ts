@@ -13,7 +13,7 @@ import {
 } from './crush-map.ts'
 import { runMsrRule } from './msr-rule.ts'
 
-/** The weight set of pool `pool`: its own, else the default one; undefined to use the buckets' weights. */
+/** The weight set of pool `pool`: the pool's own set, or else the default set. Undefined means that the buckets' weights apply. */
 export const chooseArgsOf = (map: CrushMap, pool: bigint): ReadonlyMap<number, ChooseArg> | undefined =>
   map.chooseArgs.get(pool) ?? map.chooseArgs.get(DEFAULT_CHOOSE_ARGS)
 
@@ -48,7 +48,7 @@ const CHOOSE_OPS: ReadonlySet<number> = new Set([
 ])
 
 /**
- * Up to `resultMax` devices that rule `ruleId` chooses for input `x`.
+ * Returns up to `resultMax` devices that rule `ruleId` chooses for input `x`.
  *
  * Shape: the result of a firstn rule has no holes; for indep rules a hole is CRUSH_ITEM_NONE. `weights` are the devices'
  *        16.16 in/out weights, by id.
@@ -69,7 +69,7 @@ export const runRule = (input: MappingInput, ruleId: number, resultMax: number):
   const { map } = input
   const { tunables } = map
   let settings: Settings = {
-    // The tunable counts retries.
+    // `choose_total_tries` counts only the retries, so the first try is added.
     chooseTries: tunables.chooseTotalTries + 1,
     leafTries: 0,
     localRetries: tunables.chooseLocalTries,
@@ -115,8 +115,8 @@ const applySetting = (settings: Settings, { op, arg1 }: CrushRuleStep): Settings
   }
 }
 
-// Chooses below every item of the working set; the results together are the next working set. It runs for every placement,
-// so objects are written out field by field: spreading them would take a third of the total time.
+// Chooses below every item of the working set; the results together are the next working set. This function runs for every
+// placement, so objects are written out field by field: an object spread would take a third of the total time.
 const chooseStep = (
   { map, x, weights, chooseArgs, effort, witness }: MappingInput,
   settings: Settings,

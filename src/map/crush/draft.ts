@@ -61,7 +61,7 @@ export class CrushDraft {
     this.chooseArgs = new Map([...map.chooseArgs].map(([id, args]) => [id, new Map(args)]))
   }
 
-  /** Recomputes the sums in weight sets, once after many weight changes. */
+  /** Recomputes the sums in weight sets, if a weight has changed since the last call. */
   recomputeWeightSets(): void {
     if (this.hasStaleWeightSets) recomputeWeightSets(this)
     this.hasStaleWeightSets = false
@@ -92,7 +92,10 @@ export class CrushDraft {
     this.ruleNames.delete(id)
   }
 
-  /** An empty name cannot be encoded: a decoder would read it as the upper half of a 64-bit key. */
+  /**
+   * Whether an item, rule or class has an empty name. Such a name cannot be encoded: a decoder would read it as the upper half of a 64-bit
+   * key.
+   */
   hasEmptyName(): boolean {
     return [this.itemNames, this.ruleNames, this.classNames].some((names) => [...names.values()].includes(''))
   }
@@ -149,7 +152,7 @@ export class CrushDraft {
     return -1 - slot
   }
 
-  /** Creates a bucket with this id, without weight sets. If `previous` equals the new bucket, that object is reused. */
+  /** Creates a bucket with this id, without weight sets. If `previous` equals the new bucket, `previous` is reused. */
   putBucket(id: number, type: number, alg: BucketAlg, content: BucketContent, previous?: CrushBucket): void {
     while (-1 - id >= this.buckets.length) this.grow()
     const head = { id, type, hash: CRUSH_HASH_RJENKINS1, weight: content.weights.reduce(sum, 0) }
@@ -222,7 +225,7 @@ export class CrushDraft {
 
   /**
    * Sets the weight of an item in one bucket, and updates the sums in the buckets above. With `weightSets`, the weight is
-   * also set in the bucket's weight sets. False when the bucket does not hold the item.
+   * also set in the bucket's weight sets. Returns false if the bucket does not contain the item.
    */
   setWeight(bucketId: number, item: number, weight: number, weightSets: boolean): boolean {
     if (!this.setWeightInside(bucketId, item, weight, weightSets)) return false

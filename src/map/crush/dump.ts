@@ -130,7 +130,7 @@ export const crushTunablesJson = (map: CrushMap, release: number): JsonRecord =>
   }
 }
 
-/** Weight sets and ids that replace the buckets' own, by pool id. */
+/** The JSON of `choose_args`: the weight sets and ids that override those of the buckets, by pool id. */
 export const chooseArgsJson = (map: CrushMap): Json =>
   new Map(
     sortedEntries(map.chooseArgs, byBigint).map(([id, args]) => [

@@ -34,7 +34,7 @@ export const parseLocation = (args: readonly string[]): CrushLocation => {
   return location
 }
 
-/** `{host=a,root=default}`. */
+/** Formats a location as `{host=a,root=default}`. */
 export const printCrushLocation = (location: CrushLocation): string =>
   `{${sortedEntries(location, byBytes)
     .map(([type, name]) => `${type}=${name}`)
@@ -123,7 +123,7 @@ export const createOrMoveItem = (
   return E.map(() => true)(insertItem(draft, item, currentWeight, name, location, weightSets))
 }
 
-/** Puts an item at `location` with `weight`; true when anything changed. */
+/** Puts an item at `location` with `weight`. Returns whether anything changed. */
 export const updateItem = (
   draft: CrushDraft,
   item: number,

@@ -29,7 +29,7 @@ const mix = (p: number, q: number, s: number): void => {
   outC = c
 }
 
-/** crush_hash32_2. */
+/** Hashes two integers, like Ceph's crush_hash32_2. */
 export const hash2 = (a: number, b: number): number => {
   mix(a, b, SEED ^ a ^ b)
   const [a1, b1] = [outA, outB]
@@ -38,7 +38,7 @@ export const hash2 = (a: number, b: number): number => {
   return outC >>> 0
 }
 
-/** crush_hash32_3. */
+/** Hashes three integers, like Ceph's crush_hash32_3. */
 export const hash3 = (a: number, b: number, c: number): number => {
   mix(a, b, SEED ^ a ^ b ^ c)
   const a1 = outA
@@ -119,7 +119,7 @@ export const hashEach = (first: number, ids: readonly number[], third: number, o
   }
 }
 
-/** crush_hash32_4. */
+/** Hashes four integers, like Ceph's crush_hash32_4. */
 export const hash4 = (a: number, b: number, c: number, d: number): number => {
   mix(a, b, SEED ^ a ^ b ^ c ^ d)
   const a1 = outA
@@ -139,7 +139,7 @@ export const hash4 = (a: number, b: number, c: number, d: number): number => {
 const GOLDEN_RATIO = 0x9e3779b9
 const BLOCK_BYTES = 12
 
-/** ceph_str_hash_rjenkins: hash of an object's name. */
+/** Hashes an object name, like Ceph's ceph_str_hash_rjenkins. */
 export const hashBytes = (bytes: Buffer): number => {
   let a = GOLDEN_RATIO
   let b = GOLDEN_RATIO
@@ -159,7 +159,7 @@ export const hashBytes = (bytes: Buffer): number => {
   return outC >>> 0
 }
 
-/** ceph_str_hash_linux: the object hash of pools that were created before rjenkins became the default. */
+/** Hashes an object name like Ceph's ceph_str_hash_linux, for pools that were created before rjenkins became the default. */
 export const hashBytesLinux = (bytes: Buffer): number => {
   let hash = 0
   for (const byte of bytes) hash = Math.imul(hash + (byte << 4) + (byte >> 4), 11)

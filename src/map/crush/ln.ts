@@ -10,7 +10,7 @@ const TWO_44 = 2 ** 44
 const TWO_48 = 2 ** 48
 const STEPS = 128
 
-// 2⁴⁸ / (1 + k / 128), rounded up; the dividend is 2⁵⁵, too long for a division of doubles to be exact.
+// 2⁴⁸ / (1 + k / 128), rounded up; the dividend is 2⁵⁵, too large for a division of doubles to be exact.
 const RECIPROCALS = Float64Array.from({ length: STEPS + 1 }, (_, k) => {
   const divisor = BigInt(STEPS + k)
   return Number(((1n << 55n) + divisor - 1n) / divisor)
@@ -66,7 +66,7 @@ const computeLn = (u: number): number => {
   const x = (u + 1) << shift
   const k = (x >> 8) - STEPS
   const reciprocal = entryAt(RECIPROCALS, k)
-  // x × reciprocal / 2⁴⁸ without leaving the integers that a double holds exactly.
+  // Computes x × reciprocal / 2⁴⁸ in two parts, so that all intermediate values are exact in a double.
   const high = Math.floor(reciprocal / TWO_24)
   const low = reciprocal - high * TWO_24
   const scaled = Math.floor((x * high + Math.floor((x * low) / TWO_24)) / TWO_24)
@@ -78,7 +78,7 @@ const computeLn = (u: number): number => {
 // eslint-disable-next-line no-restricted-syntax -- a constant in CRUSH's innermost loop
 let table: Float64Array | undefined
 
-/** crush_ln(u) - 2⁴⁸ for u from 0 to 0xffff; never positive. */
+/** Returns the table of crush_ln(u) - 2⁴⁸ for u from 0 to 0xffff. No entry is positive. */
 export const crushLnTable = (): Float64Array => {
   if (table === undefined) {
     table = new Float64Array(0x10000)

@@ -6,7 +6,7 @@ import { memoize } from '../../base/memo.ts'
 import { byBytes } from '../../base/ordered.ts'
 import { bucketOf, type CrushBucket, type CrushMap, RULE_OP } from './crush-map.ts'
 
-/** Shadow buckets hold one device class of a real bucket; their names are `host~ssd`. */
+/** Whether an item is a shadow bucket: a copy of a bucket with only the devices of one class, with a name such as `host~ssd`. */
 export const isShadowItem = (map: CrushMap, id: number): boolean =>
   map.itemNames.get(id)?.includes('~') ?? false
 
@@ -19,7 +19,7 @@ interface LocationIndex {
   readonly devicesByRoots: Map<string, ReadonlySet<number>>
 }
 
-// Cached for each map, because a change of the whole cluster looks up the location of every OSD.
+// Builds the index of a map. The result is cached, because a cluster-wide change looks up the location of every OSD.
 const indexOf = memoize((map: CrushMap): LocationIndex => {
   const parents = new Map<number, CrushBucket>()
   for (const bucket of map.buckets)
@@ -62,7 +62,7 @@ const printPath = (map: CrushMap, bucket: CrushBucket): string => {
 export const locationMap = (map: CrushMap, id: number): ReadonlyMap<string, string> =>
   new Map([...locationOf(map, id)].reverse().sort(([a], [b]) => byBytes(a, b)))
 
-/** The name of the bucket of type `typeName` above `id`; of the highest one if there are several. */
+/** The name of the bucket of type `typeName` above `id`. If there are several such buckets, the highest is used. */
 export const ancestorName = (map: CrushMap, id: number, typeName: string): string | undefined => {
   let name: string | undefined
   for (let at = parentOf(map, id); at !== undefined; at = parentOf(map, at.id))

@@ -5,7 +5,7 @@
  * Such a rule consists of a few settings, then blocks of take, choosemsr steps and emit. The first step of a block divides
  * the block's result positions into one range per domain; each following step divides these ranges further, down to single
  * devices. Each pass visits all positions that are still empty; when the chosen device is out, the position stays empty until the
- * next pass. An item that is chosen for a range is reserved for it: the other ranges of that step must choose other items.
+ * next pass. A chosen item is reserved for its range: the other ranges of that step must choose other items.
  *
  * Source: ceph src/crush/mapper.c crush_msr_do_rule, crush_msr_choose.
  */
@@ -42,7 +42,7 @@ const blocksOf = (steps: readonly CrushRuleStep[]): readonly Block[] | undefined
   return blocks
 }
 
-/** The state while one block is filled. */
+/** The working state for filling the result positions of one block. */
 interface BlockState {
   readonly context: ChooseContext
   readonly steps: readonly CrushRuleStep[]
@@ -141,8 +141,8 @@ const fill = (
     taken[position] = item
     if (filledBelow === 0) unused.push(position)
   }
-  // Release the items that yielded no device. They were reserved until now so that no other subrange chose them: an OSD that is out
-  // then moves as little data as possible.
+  // Release the items that yielded no device. They were reserved until now so that no other subrange chose them, which minimizes the
+  // data movement when an OSD is marked out.
   for (const position of unused) taken[position] = CRUSH_ITEM_UNDEF
   return filled
 }

@@ -11,7 +11,7 @@ import {
   RULE_OP,
 } from './crush-map.ts'
 
-/** Features that successive releases introduced; `minRequiredVersion` names these releases. */
+/** The CRUSH features that a map uses. `minRequiredVersion` maps them to the releases that introduced them. */
 interface CrushRequirement {
   readonly tunables: boolean
   readonly tunables2: boolean
@@ -30,7 +30,7 @@ interface CrushRequirement {
 const hasStep = (rule: CrushRule, ops: readonly number[]): boolean =>
   rule.steps.some(({ op }) => ops.includes(op))
 
-/** Whether a rule uses indep steps or sets numbers of tries. */
+/** Whether a rule uses indep steps or sets a retry count. */
 const isV2Rule = (rule: CrushRule): boolean =>
   hasStep(rule, [
     RULE_OP.choose_indep,

@@ -1,5 +1,5 @@
 /**
- * Changes the weights of items, and the weights of buckets, which are sums.
+ * Changes the weights of items, and updates the weights of the buckets above them.
  *
  * Source: ceph src/crush/CrushWrapper.cc adjust_item_weight, adjust_subtree_weight, reweight.
  */

@@ -9,7 +9,7 @@ interface SimpleRule {
   /** The CRUSH type over which replicas are spread; 0 for devices. */
   readonly failureDomain: number
   readonly mode: 'firstn' | 'indep'
-  /** POOL_TYPE. */
+  /** One of POOL_TYPE. */
   readonly poolType: number
   /** Number of failure domains; 0 or undefined for as many as the pool's size. */
   readonly count?: number
@@ -20,10 +20,10 @@ interface SimpleRule {
 /** The minimum and maximum number of replicas or chunks that a rule is for. */
 export type RuleSizes = readonly [min: number, max: number]
 
-/** The sizes in the mask of a rule since release 17: rules are for pools of any size. */
+/** The size range that every rule has since release 17, in which rules apply to pools of any size. */
 export const ANY_SIZE: RuleSizes = [1, 100]
 
-// An indep rule is for erasure coded pools, which are wider and harder to map.
+// The default pool sizes by rule mode. An indep rule is for erasure-coded pools, which are wider and harder to map.
 const DEFAULT_SIZES = { firstn: [1, 10], indep: [3, 20] } as const
 export const INDEP_SIZE_MIN = DEFAULT_SIZES.indep[0]
 const INDEP_TRIES = [
@@ -35,7 +35,7 @@ const INDEP_TRIES = [
 export const addSimpleRule = (draft: CrushDraft, rule: SimpleRule): number =>
   addRule(draft, rule.name, (id) => ruleOf(rule, id))
 
-/** CRUSH_MAX_RULES of ceph src/crush/crush.h. */
+/** The maximum number of rules in a map. Source: ceph src/crush/crush.h CRUSH_MAX_RULES. */
 const RULES_MAX = 256
 
 /** Whether the map can hold one more rule. */

@@ -10,7 +10,7 @@ import { bucketOf, type ChooseArg, type CrushBucket, type CrushMap, isMsrRule, R
 
 type MapInputs = Pick<ChooseContext, 'map' | 'weights' | 'chooseArgs'>
 
-/** Whether the changed bucket chooses `item` too. */
+/** Returns whether the changed bucket, like the old bucket, chooses `item` for input `x` and replica number `r`. */
 type ChoiceCheck = (x: number, r: number, item: number) => boolean
 
 const ALWAYS: ChoiceCheck = () => true
@@ -24,8 +24,8 @@ const plainWeights = (bucket: CrushBucket, arg: ChooseArg | undefined): readonly
     ? undefined
     : (arg?.weightSet[0] ?? bucket.itemWeights)
 
-// An item's straw depends only on that item's weight, and never gets shorter when the weight rises. So the chosen item still wins if
-// its weight has not fallen, and if every item whose weight has risen still has a shorter straw.
+// Creates the `ChoiceCheck` for a bucket. An item's straw depends only on that item's weight, and never gets shorter when the weight
+// rises. So the chosen item still wins if its weight has not fallen, and every item whose weight has risen still has a shorter straw.
 const choiceCheckOf = (old: MapInputs, next: MapInputs, bucket: CrushBucket): ChoiceCheck => {
   const changed = bucketOf(next.map, bucket.id)
   const [oldArg, arg] = [old, next].map(({ chooseArgs }) => chooseArgs?.get(-1 - bucket.id))

@@ -1,5 +1,5 @@
 /**
- * Shadow trees: for every device class a copy of the hierarchy with only the devices of that class, so that a rule can take
+ * Shadow trees: each device class has a copy of the hierarchy with only the devices of that class, so that a rule can take
  * `default~ssd`. They are rebuilt after every change; a copy that existed before keeps its id.
  *
  * Differs (output): the shadow buckets of device classes get weights for all positions of a weight set; in Ceph, only for the last

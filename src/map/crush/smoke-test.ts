@@ -20,7 +20,7 @@ import { runRule } from './do-rule.ts'
 import { isShadowItem } from './location.ts'
 import { ANY_SIZE } from './rule-edit.ts'
 
-/** An error message about the first invalid bucket, name, class or weight set; undefined when all are valid. */
+/** Returns an error message about the first invalid bucket, name, class or weight set; undefined when all are valid. */
 export const crushFault = (map: CrushMap): string | undefined => {
   for (const [index, bucket] of map.buckets.entries()) {
     const fault = bucket === undefined ? undefined : bucketFault(map, index, bucket)
@@ -46,7 +46,7 @@ const bucketFault = (map: CrushMap, index: number, bucket: CrushBucket): string 
     : `the weights of bucket ${id} do not add up`
 }
 
-/** Far above `mon_max_osd`; commands iterate over all ids. */
+/** The maximum number of device ids, far above `mon_max_osd`. A limit is needed because commands iterate over all ids. */
 const DEVICES_MAX = 100_000
 const TYPE_MAX = 0xffff
 const CLASS_ID_MAX = 0x7fff_fffe
@@ -85,7 +85,7 @@ interface SubtreeSize {
 const DEVICE: SubtreeSize = { paths: 1, levels: 0 }
 const UNBOUNDED: SubtreeSize = { paths: Infinity, levels: Infinity }
 
-/** An error message when the hierarchy has a cycle, or is too deep or too large. The map must have passed `crushFault`. */
+/** Returns an error message if the hierarchy has a cycle, or is too deep or too large. The map must have passed `crushFault`. */
 export const hierarchyFault = ({ buckets }: CrushMap): string | undefined => {
   const sizes = new Map<number, SubtreeSize>()
   const ancestors = new Set<number>()
@@ -143,7 +143,7 @@ const USUAL_SIZE_MAX = 10
 const sizesOf = ({ minSize, maxSize }: CrushRule): ReadonlySet<number> =>
   new Set([minSize, maxSize === ANY_SIZE[1] ? USUAL_SIZE_MAX : maxSize])
 
-/** Whether every rule maps within the limits. The map must have passed `crushFault`. */
+/** Whether every rule maps the test inputs within the limits on retries and work. The map must have passed `crushFault`. */
 export const mapsInTime = (map: CrushMap): boolean => {
   if (triesOf(map).some((tries) => tries > TRIES_MAX)) return false
   const weights: number[] = []

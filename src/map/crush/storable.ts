@@ -9,8 +9,8 @@ const rangeError = (what: string, number: number, min: number, max: number): str
     : undefined
 
 /**
- * Why the map cannot be encoded; undefined if it can. The map is encoded only when it is proposed, and a failure at that point would also
- * hit the proposal's other changes.
+ * Returns the reason why the map cannot be encoded, or undefined if it can. This is checked early because the map is encoded only when
+ * it is proposed, and a failure at that point would also affect the proposal's other changes.
  */
 export const whyNotStorable = ({
   buckets,

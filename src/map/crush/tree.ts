@@ -18,7 +18,7 @@ export interface TreeItem {
 }
 
 interface TreeOptions {
-  /** Where to begin, instead of at all roots. */
+  /** The item at which the traversal starts; by default, it starts at every root. */
   readonly root?: number
   readonly showShadow?: boolean
   /** Which devices to show; buckets without any shown device are left out. */
@@ -88,11 +88,11 @@ const shownChildren = (
 /** Names of pools, for the weight sets that belong to one. */
 type WeightSetNames = ReadonlyMap<bigint, string>
 
-/** `(compat)`, the pool's name or its id. */
+/** The display name of a weight set: `(compat)` for the default set, otherwise the pool's name or id. */
 export const weightSetName = (id: bigint, names: WeightSetNames): string =>
   id === DEFAULT_CHOOSE_ARGS ? '(compat)' : (names.get(id) ?? id.toString())
 
-/** Weights of an item in each weight set that has any for its bucket. */
+/** Returns an item's weights in each weight set that covers the item's parent bucket. */
 export const weightSetsOf = (
   map: CrushMap,
   item: TreeItem,
@@ -106,7 +106,7 @@ export const weightSetsOf = (
   })
 }
 
-/** Fields of an item in JSON, up to its children. Source: CrushTreeDumper::dump_item_fields. */
+/** The JSON fields of an item that precede `children`. Source: CrushTreeDumper::dump_item_fields. */
 export const treeItemFields = (
   map: CrushMap,
   item: TreeItem,
@@ -142,6 +142,9 @@ const weightSetsJson = (map: CrushMap, item: TreeItem, names: WeightSetNames): J
 export const treeItemChildren = (item: TreeItem): readonly (readonly [string, Json])[] =>
   item.id < 0 ? [['children', item.children]] : []
 
-/** A weight in a table: five decimals, a bare 0, `-` for a negative one. Source: ceph src/include/types.h weightf_t. */
+/**
+ * Formats a weight for a table: with five decimals, but `0` for zero and `-` for a negative weight. Source: ceph src/include/types.h
+ * weightf_t.
+ */
 export const printWeight = (weight: number): string =>
   weight < -0.01 ? '-' : weight < 0.000001 ? '0' : Math.fround(weight).toFixed(5)

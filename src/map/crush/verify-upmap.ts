@@ -16,7 +16,7 @@ export const haveWeights = (map: CrushMap, ruleId: number, osds: readonly number
   return osds.every((osd) => (weights.get(osd) ?? 0) !== 0)
 }
 
-/** False when the rule does not exist, or when the OSDs are not in the roots and failure domains that it would choose. */
+/** Whether the rule exists, and the OSDs are in roots and failure domains that the rule could choose. */
 export const allowsOsds = (
   map: CrushMap,
   ruleId: number,
@@ -39,7 +39,7 @@ interface Subtree {
   readonly domains: Map<number, ReadonlyMap<number, number>>
 }
 
-// Cached for each map and root, because a cluster may have an upmap for every PG.
+// The subtrees by map and root. They are cached because a cluster may have an upmap for every PG.
 const cachedSubtrees = new Memo<CrushMap, Map<number, Subtree>>()
 
 const subtreeOf = (map: CrushMap, root: number): Subtree => {

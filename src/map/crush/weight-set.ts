@@ -1,5 +1,5 @@
 /**
- * Weight sets: weights that replace the buckets' own when one pool is mapped, or all pools without a set of their own. A
+ * Weight sets: alternative weights that override the CRUSH weights, either for one pool or for all pools without their own set. A
  * bucket's weight in a set is the sum of its items' weights, position by position.
  *
  * Differs (output): after each change of a CRUSH weight or of the hierarchy, every bucket has weights in each weight set, and their
@@ -11,7 +11,7 @@
  */
 import { type ChooseArg, type CrushBucket, itemWeight } from './crush-map.ts'
 
-/** The parts of a CRUSH map that are used here; only the sets are changed. */
+/** The parts of a CRUSH map that are used here; only the weight sets are modified. */
 interface Hierarchy {
   readonly buckets: readonly (CrushBucket | undefined)[]
   readonly parentsOf: (item: number) => readonly CrushBucket[]

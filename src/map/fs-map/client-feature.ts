@@ -6,7 +6,7 @@ import type { FeatureBitset } from '../../codec/type/feature-bitset.ts'
 
 const RESERVED = 'reserved'
 
-/** The index in the list is the bit number. */
+/** The feature names, indexed by bit number. */
 const CLIENT_FEATURES: readonly string[] = [
   ...Array.from({ length: 5 }, () => RESERVED),
   'jewel',

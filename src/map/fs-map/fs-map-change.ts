@@ -35,7 +35,7 @@ export const withMdsMap = (map: FsMap, fscid: number, change: Partial<MdsMap>): 
   return withFilesystem(map, { ...fs, mdsMap: { ...fs.mdsMap, ...change } })
 }
 
-/** `map` with fields of one daemon replaced, wherever it is. */
+/** `map` with fields of one daemon replaced, whether the daemon is a standby or belongs to a file system. */
 export const withDaemon = (map: FsMap, gid: bigint, change: Partial<MdsInfo>): FsMap => {
   const info = { ...expectDefined(daemonOf(map, gid), `MDS ${gid}`), ...change }
   const fs = filesystemOfDaemon(map, gid)
@@ -44,7 +44,7 @@ export const withDaemon = (map: FsMap, gid: bigint, change: Partial<MdsInfo>): F
     : withMdsMap(map, fs.fscid, { mdsInfo: withEntry(fs.mdsMap.mdsInfo, gid, info) })
 }
 
-/** `map` with a daemon that serves no file system. */
+/** `map` with a standby daemon added or replaced. */
 export const withStandby = (map: FsMap, info: MdsInfo): FsMap => ({
   ...map,
   mdsRoles: withEntry(map.mdsRoles, info.gid, FSCID_NONE),
@@ -102,7 +102,7 @@ export const assignStandbyReplay = (map: FsMap, gid: bigint, fscid: number, rank
 
 /**
  * Removes a daemon from the map. Its rank becomes failed, or is removed when the daemon was still creating it. The rank's
- * next daemon waits for osdmap epoch `blocklistEpoch`, in which the old daemon is blocklisted; 0 when that is not needed.
+ * next daemon waits for osdmap epoch `blocklistEpoch`, in which the old daemon is blocklisted; 0 means that there is no wait.
  * With `mayStop`, a rank that was starting is stopped again.
  *
  * Differs (output): when an MDS is removed without being blocklisted, the file system keeps its last_failure_osd_epoch; Ceph resets that
@@ -133,7 +133,7 @@ export const withoutDaemon = (map: FsMap, gid: bigint, blocklistEpoch: number, m
   })
 }
 
-/** Like withoutDaemon, but no daemon may take over the rank until it is repaired. */
+/** Removes a daemon and marks its rank damaged, so that no daemon takes over the rank until the rank is repaired. */
 export const withDamagedRank = (map: FsMap, gid: bigint, blocklistEpoch: number): FsMap => {
   const { fscid, mdsMap } = expectDefined(filesystemOfDaemon(map, gid), `file system of MDS ${gid}`)
   const { rank } = expectDefined(mdsMap.mdsInfo.get(gid), `MDS ${gid}`)

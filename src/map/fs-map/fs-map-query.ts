@@ -30,7 +30,7 @@ export const daemonNamed = (map: FsMap, name: string): MdsInfo | undefined =>
   allDaemons(map).find((info) => info.name === name)
 
 /**
- * Whether a daemon with more compat features may join the file system, because no other daemon would have to support them.
+ * Whether a daemon with more compat features may join the file system. It may if no other daemon would have to support these features.
  * Source: ceph src/mds/FSMap.h is_upgradeable.
  */
 const isUpgradeable = ({ mdsMap }: Filesystem): boolean =>
@@ -39,8 +39,8 @@ const isUpgradeable = ({ mdsMap }: Filesystem): boolean =>
   (!hasFlag(mdsMap, MDSMAP_FLAG.ALLOW_STANDBY_REPLAY) && (mdsMap.in.size === 1 || mdsMap.up.size === 0))
 
 /**
- * A standby daemon that can serve `fs`: one whose mds_join_fs names it, else one without mds_join_fs, else any other if `fs` allows
- * that.
+ * Finds a standby daemon that can serve `fs`. In order of preference: a daemon whose mds_join_fs is `fs`, a daemon without mds_join_fs,
+ * or, if `fs` allows it, a daemon that prefers another file system.
  */
 export const availableStandby = ({ standbyDaemons }: FsMap, fs: Filesystem): MdsInfo | undefined => {
   const { compat } = fs.mdsMap

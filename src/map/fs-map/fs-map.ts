@@ -27,12 +27,12 @@ export interface Filesystem {
 export interface FsMap {
   readonly epoch: number
   readonly nextFilesystemId: bigint
-  /** The file system for clients that name none; -1 when there is no such default. */
+  /** The file system for clients that do not specify one; -1 if there is no default. */
   readonly legacyClientFscid: number
   readonly defaultCompat: CompatSet
   readonly enableMultiple: boolean
   readonly everEnabledMultiple: boolean
-  /** By fscid. */
+  /** The file systems, by fscid. */
   readonly filesystems: ReadonlyMap<number, Filesystem>
   /** gid → the file system that the daemon serves; -1 for a standby. */
   readonly mdsRoles: ReadonlyMap<bigint, number>

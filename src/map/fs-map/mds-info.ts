@@ -57,7 +57,7 @@ const STATE_NAMES: ReadonlyMap<number, string> = new Map([
   [MDS_STATE.STOPPING, 'up:stopping'],
 ])
 
-/** `up:active` for 13. Source: ceph src/common/ceph_strings.cc ceph_mds_state_name. */
+/** The name of a state, such as `up:active`. Source: ceph src/common/ceph_strings.cc ceph_mds_state_name. */
 export const mdsStateName = (state: number): string => STATE_NAMES.get(state) ?? '???'
 
 export const MDS_RANK_NONE = -1
@@ -73,7 +73,7 @@ export interface MdsInfo {
   readonly state: number
   readonly stateSeq: bigint
   readonly addrs: EntityAddrvec
-  /** Zero while beacons arrive in time. */
+  /** When the daemon was marked laggy; zero while its beacons arrive in time. */
   readonly laggySince: Utime
   readonly exportTargets: ReadonlySet<number>
   readonly mdsFeatures: bigint

@@ -35,7 +35,7 @@ export interface MdsMap {
   readonly epoch: number
   readonly enabled: boolean
   readonly fsName: string
-  /** MDSMAP_FLAG. */
+  /** Bits of MDSMAP_FLAG. */
   readonly flags: number
   readonly lastFailure: number
   readonly lastFailureOsdEpoch: number
@@ -61,7 +61,7 @@ export interface MdsMap {
   readonly damaged: ReadonlySet<number>
   /** Rank → gid. */
   readonly up: ReadonlyMap<number, bigint>
-  /** By gid. */
+  /** The file system's daemons, by gid. */
   readonly mdsInfo: ReadonlyMap<bigint, MdsInfo>
   readonly everAllowedFeatures: number
   readonly explicitlyAllowedFeatures: number
@@ -250,6 +250,6 @@ const encodeExtras = (w: Writer, { balRankMask, maxXattrSize, quiesceDb }: MdsMa
 
 export const mdsMapBytes = (map: MdsMap): Buffer => encoded((w) => encodeMdsMap(w, map))
 
-/** The map for a peer with these features. */
+/** Encodes the map for a peer with these features. */
 export const mdsMapBytesFor = (map: MdsMap, features: bigint): Buffer =>
   encoded((w) => encodeMdsMap(w, map, readsOldMaps(features) ? encodeOldMdsInfo : encodeMdsInfo))

@@ -52,19 +52,19 @@ export interface MgrMap {
   readonly activeMgrFeatures: bigint
   readonly lastFailureOsdEpoch: number
   readonly clients: readonly MgrClientAddrs[]
-  /** Exists since release 18. Before release 20, a map has it only if an operator has switched something off. */
+  /** The operator's settings, since release 18. Before release 20, they are present only if the operator has disabled something. */
   readonly control?: MgrControl
 }
 
 /** The settings with which an operator disables all managers, or single always-on modules. */
 export interface MgrControl {
-  /** See MGR_FLAG. */
+  /** Bits of MGR_FLAG. */
   readonly flags: bigint
-  /** Always-on modules that are disabled nevertheless. */
+  /** Always-on modules that the operator has force-disabled. */
   readonly forceDisabledModules: ReadonlySet<string>
 }
 
-/** Source: ceph src/mon/MgrMap.h. */
+/** Flags of the mgrmap. Source: ceph src/mon/MgrMap.h. */
 export const MGR_FLAG = { DOWN: 1n } as const
 
 export const NO_MGR_CONTROL: MgrControl = { flags: 0n, forceDisabledModules: new Set() }
@@ -151,7 +151,7 @@ export const initialMgrMap = (
     release,
   )
 
-/** `map` with all fields that a map of `release` has. */
+/** Returns `map` with defaults for the fields that `release` requires and `map` lacks. */
 export const mgrMapOfRelease = (map: MgrMap, release: number): MgrMap =>
   release >= SINCE.mgrControlStored && map.control === undefined ? { ...map, control: NO_MGR_CONTROL } : map
 

@@ -30,7 +30,7 @@ export const MODULE_OPTION_LEVELS = ['basic', 'advanced', 'dev', 'unknown'] as c
 
 export interface ModuleOption {
   readonly name: string
-  /** Option::type_t, Option::level_t. */
+  /** `type` is an index into MODULE_OPTION_TYPES, and `level` an index into MODULE_OPTION_LEVELS. */
   readonly type: number
   readonly level: number
   readonly flags: number

@@ -9,7 +9,7 @@ import type { Reader } from '../../codec/reader.ts'
 import { CRYPTO_TYPE } from '../../codec/type/crypto-type.ts'
 import type { Writer } from '../../codec/writer.ts'
 
-/** Each type is one of CRYPTO_TYPE. */
+/** The key types that a cluster uses; each is one of CRYPTO_TYPE. */
 export interface CipherPolicy {
   /** Increases when all service keys are replaced. */
   readonly authEpoch: number

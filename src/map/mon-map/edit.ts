@@ -43,7 +43,7 @@ const recordsTimeAdded = ({ ciphers, mons }: MonMap): boolean =>
   ciphers !== undefined || [...mons.values()].some(({ timeAdded }) => timeAdded !== undefined)
 
 /**
- * Adds `mon`, which joins at `now`. Its name and addresses must be new; asserts otherwise. A monitor with the tiebreaker's name is
+ * Adds `mon`, which joins at `now`. Throws if its name or an address is already in the map. A monitor with the tiebreaker's name is
  * disallowed as leader.
  */
 export const addMon = (map: MonMap, mon: MonInfo, now = UTIME_ZERO): MonMap => {
@@ -63,7 +63,7 @@ export const addMon = (map: MonMap, mon: MonInfo, now = UTIME_ZERO): MonMap => {
   }
 }
 
-/** Removes monitor `name` and adds its rank to the removed ranks; asserts when it is not in the map. */
+/** Removes monitor `name` and adds its rank to the removed ranks; throws if the monitor is not in the map. */
 export const removeMon = (map: MonMap, name: string): MonMap => {
   const rank = rankOfName(map, name)
   invariant(map.mons.has(name), `mon.${name} is not in the monmap`)
@@ -78,8 +78,8 @@ export const removeMon = (map: MonMap, name: string): MonMap => {
 }
 
 /**
- * The map with only the monitors `names`, for recovery after the others are lost. If all of them are disallowed as leaders, all but the
- * tiebreaker are allowed again, because no quorum could form to change that.
+ * Removes all monitors except `names`, for recovery after the others are lost. If all remaining monitors are disallowed as leaders, all but
+ * the tiebreaker are allowed again, because otherwise no quorum could form.
  */
 export const withOnlyMons = (map: MonMap, names: readonly string[]): MonMap => {
   const reduced = {

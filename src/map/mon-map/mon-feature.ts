@@ -46,7 +46,7 @@ export const monFeatureNames = (features: bigint): readonly string[] =>
 export const monFeatureBits = (features: bigint): readonly bigint[] =>
   Array.from({ length: 64 }, (_, i) => 1n << BigInt(i)).filter((bit) => (features & bit) !== 0n)
 
-/** `kraken(1)`, as `--with-value` prints it. */
+/** Formats a feature as `--with-value` prints it, such as `kraken(1)`. */
 export const monFeatureNameWithValue = (bit: bigint): string => `${NAMES.get(bit) ?? 'unknown'}(${bit})`
 
 /** The feature called `name`; undefined for an unknown name. */

@@ -60,7 +60,7 @@ export interface MonMap {
   readonly stretchModeEnabled: boolean
   readonly tiebreakerMon: string
   readonly stretchMarkedDownMons: ReadonlySet<string>
-  /** Exists since 19.2.6 and 20.2.4. A map that was decoded without it is also encoded without it. */
+  /** The cephx key types, since 19.2.6 and 20.2.4. A map that was decoded without this field is also encoded without it. */
   readonly ciphers?: CipherPolicy
 }
 
@@ -161,7 +161,10 @@ export const encodeMonMap = (w: Writer, map: MonMap): void =>
     if (map.ciphers !== undefined) encodeCipherPolicy(w, map.ciphers)
   })
 
-/** Grammar: u16 1, uuid fsid, u32 epoch, array of { entity_name_t, entity_addr_t } by rank, utime × 2. */
+/**
+ * Encodes the map in version 1, for peers with `readsOldMaps`.
+ * Grammar: u16 1, uuid fsid, u32 epoch, array of { entity_name_t, entity_addr_t } by rank, utime × 2.
+ */
 const encodeOldMonMap = (w: Writer, map: MonMap): void => {
   w.u16(1)
   encodeUuid(w, map.fsid)
@@ -177,10 +180,10 @@ const encodeOldMonMap = (w: Writer, map: MonMap): void => {
 // The encodings are cached, because every client gets the map twice when it connects.
 const oldMonMapBytes = encodedOnce(encodeOldMonMap)
 
-/** The bytes that are sent, stored, and compared in probes. */
+/** Encodes the map. These bytes are sent to peers, stored, and compared in probes. */
 export const monMapBytes = encodedOnce(encodeMonMap)
 
-/** The map for a peer with these features. */
+/** Encodes the map for a peer with these features. */
 export const monMapBytesFor = (map: MonMap, features: bigint): Buffer =>
   readsOldMaps(features) ? oldMonMapBytes(map) : monMapBytes(map)
 

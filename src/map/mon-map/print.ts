@@ -74,7 +74,7 @@ const ciphersJson = ({ authEpoch, service, allowed, preferred }: CipherPolicy): 
   }
 }
 
-/** `e1: 3 mons at {a=…,b=…,c=…}`, as in `ceph mon stat`. */
+/** Formats the summary line of `ceph mon stat`, such as `e1: 3 mons at {a=…,b=…,c=…}`. */
 export const printMonMapSummary = (map: MonMap): string => {
   const mons = sortedEntries(map.mons, byBytes).map(
     ([name, mon]) => `${name}=${printAddrvec(mon.publicAddrs)}`,

@@ -33,13 +33,13 @@ export const monOfAddrs = (map: MonMap, addrs: EntityAddrvec): MonInfo | undefin
 export const monOfAddr = (map: MonMap, addr: EntityAddr): MonInfo | undefined =>
   [...map.mons.values()].find((mon) => mon.publicAddrs.some((own) => sameAddr(own, addr)))
 
-/** Rank of the monitor that has any of `addrs`, -1 when none has. */
+/** Rank of the monitor that has any of `addrs`; -1 if there is no such monitor. */
 export const rankOfAddrs = (map: MonMap, addrs: EntityAddrvec): number => {
   const mon = monOfAddrs(map, addrs)
   return mon === undefined ? -1 : rankOfName(map, mon.name)
 }
 
-/** Addresses of the monitor at `rank`; asserts when the map has no such rank. */
+/** Addresses of the monitor at `rank`; throws if the map has no such rank. */
 export const addrsOfRank = (map: MonMap, rank: number): EntityAddrvec =>
   expectDefined(monOfRank(map, rank), `rank ${rank} in the monmap`).publicAddrs
 

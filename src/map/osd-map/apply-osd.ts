@@ -17,7 +17,7 @@ type OsdPart = Pick<OsdMap, 'osds' | 'hasPrimaryAffinity'>
 /** A mutable copy of an OSD, in the map that is being built. */
 type MutableOsd = { -readonly [Field in keyof Osd]: Osd[Field] }
 
-// Copying field by field is several times faster than an object spread, and an epoch may change every OSD.
+// Copies an OSD. Copying field by field is several times faster than an object spread, and an epoch may change every OSD.
 const copyOf = (osd: Osd): MutableOsd => ({
   state: osd.state,
   weight: osd.weight,
@@ -86,7 +86,10 @@ interface AppliedIncremental {
 // fills in the other fields. With this cache it gets the same OSD objects each time, so their cached encoding stays valid.
 const lastApplied = new Memo<OsdMap['osds'], AppliedIncremental>()
 
-/** The OSDs after `inc`; `map` already has the epoch and time of `inc`. Errors: BadValue for an OSD at or above max_osd. */
+/**
+ * Returns the OSDs after `inc` is applied; `map` must already have the epoch and time of `inc`. Errors: BadValue for an OSD at or above
+ * max_osd.
+ */
 export const applyOsdChanges = (map: OsdMap, inc: Incremental): E.Either<DecodeError, OsdPart> => {
   const { osds, hasPrimaryAffinity: hadPrimaryAffinity } = map
   const last = lastApplied.get(osds)
@@ -151,7 +154,7 @@ const touchesOsds = (inc: Incremental): boolean =>
     inc.newUuid,
   ].some((changes) => changes.size > 0)
 
-// A non-zero weight marks an OSD in: it exists, and no old weight is left to restore.
+// Sets an OSD's weight. A non-zero weight marks the OSD in, which also sets EXISTS and clears the saved old weight.
 const setWeight = (osd: MutableOsd, weight: number): void => {
   osd.weight = weight
   if (weight === OSD_WEIGHT_OUT) return

@@ -28,9 +28,9 @@ import type { OsdMap } from './osd-map.ts'
 import { PackedPgMap } from './packed-pg-map.ts'
 
 /**
- * `map` after `inc`, whose epoch must be the next one (asserts otherwise).
+ * Applies `inc` to `map`. Throws unless `inc` is for the next epoch.
  *
- * Errors: BadValue when the incremental belongs to another cluster, names an OSD at or above max_osd, or purges snapshots
+ * Errors: BadValue when the incremental belongs to another cluster, refers to an OSD at or above max_osd, or purges snapshots
  *         that are not queued; decoding errors when its full map or CRUSH map is malformed.
  */
 export const applyIncremental = (
@@ -174,7 +174,7 @@ const applyReleases = (map: OsdMap, inc: Incremental): Partial<OsdMap> => {
 
 const changedTime = (newTime: Utime, previous: Utime): Utime =>
   newTime.sec === 0 && newTime.nsec === 0 ? previous : newTime
-// Ratios have single precision on the wire, and are printed like that.
+// Returns the new ratio in single precision, as on the wire. A negative ratio means that the previous ratio stays.
 const changedRatio = (ratio: number, previous: number): number => (ratio >= 0 ? Math.fround(ratio) : previous)
 
 const applyRest = (map: OsdMap, inc: Incremental) => ({
@@ -193,14 +193,14 @@ const applyRest = (map: OsdMap, inc: Incremental) => ({
   stretchMode: inc.changeStretchMode ? inc.newStretchMode : map.stretchMode,
 })
 
-// Removal comes first here, so that one incremental can replace a profile.
+// Applies the changes of erasure-code profiles. Removals come first, so that one incremental can replace a profile.
 const withProfiles = (map: OsdMap, inc: Incremental): OsdMap['erasureCodeProfiles'] =>
   updated(
     updated<string, StringMap>(map.erasureCodeProfiles, new Map(), inc.oldErasureCodeProfiles),
     inc.newErasureCodeProfiles,
   )
 
-// An address that is already on the blocklist keeps its expiry time.
+// Applies the changes of a blocklist. An address that is already on the blocklist keeps its expiry time.
 const withBlocklist = <K, V>(
   list: ReadonlyMap<K, V>,
   added: ReadonlyMap<K, V>,
@@ -232,7 +232,7 @@ export const decodedOnce = <A>(decode: (bytes: Buffer) => A): ((bytes: Buffer) =
 
 const crushOf = decodedOnce((bytes) => decodeFrom(decodeCrushMap, bytes))
 
-// Applied last, because the flags of device classes that no longer exist are deleted.
+// Applies the new CRUSH map. This step comes last, because it deletes the flags of device classes that no longer exist.
 const applyCrush = (map: OsdMap, inc: Incremental): E.Either<DecodeError, OsdMap> => {
   if (inc.crush.length === 0) return E.right(map)
   return E.map((crush: CrushMap) => ({

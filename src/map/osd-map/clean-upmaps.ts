@@ -12,7 +12,7 @@ import type { OsdMap, UpmapItems } from './osd-map.ts'
 import { hasSameCrushInputs, mappedOsds } from './placement.ts'
 import type { Pool } from './pool.ts'
 
-/** Amends `inc`, which turns `old` into `next`, so that it adds no invalid or redundant upmaps, and removes those that exist. */
+/** Amends `inc`, which turns `old` into `next`, so that it adds no invalid or redundant upmaps, and removes existing ones. */
 export function* withCleanUpmaps(old: OsdMap, next: OsdMap, inc: Incremental): Work<Incremental> {
   const newPgUpmap = new Map(inc.newPgUpmap)
   const oldPgUpmap = new Set(inc.oldPgUpmap)
@@ -55,8 +55,8 @@ const pgsToValidate = (old: OsdMap, next: OsdMap, inc: Incremental): Iterable<Pg
 }
 
 /**
- * Amends `inc` so that it removes each pg_upmap_primary whose OSD CRUSH does not choose or already chooses first, or whose PG loses
- * its other upmaps. If a PG with an upmap takes part in a merge, all upmap primaries of its pool are removed.
+ * Amends `inc` so that it removes obsolete pg_upmap_primary entries: CRUSH does not choose the OSD or already puts it first, or the
+ * PG loses its other upmaps. If a PG with an upmap takes part in a merge, all upmap primaries of its pool are removed.
  */
 export function* withCleanPrimaries(old: OsdMap, next: OsdMap, inc: Incremental): Work<Incremental> {
   if (next.pgUpmapPrimaries.size === 0) return inc
@@ -82,7 +82,7 @@ export function* withCleanPrimaries(old: OsdMap, next: OsdMap, inc: Incremental)
   return { ...inc, newPgUpmapPrimaries, oldPgUpmapPrimaries }
 }
 
-/** Whether the PG is gone, or takes part in a merge. */
+/** Whether the PG no longer exists, or takes part in a merge. */
 const isMerging = (map: OsdMap, pg: PgKey): boolean => {
   const { pool: id, seed } = pgOfKey(pg)
   const pool = map.pools.get(id)

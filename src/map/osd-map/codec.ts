@@ -44,8 +44,8 @@ const CRC_BYTES = 4
 const NO_ELEMENTS = Buffer.alloc(4)
 
 /**
- * The bytes of `map` with their checksum, by default encoded with the features that all monitors and OSDs use. The bytes for
- * a peer that lacks some of these features have another checksum.
+ * Encodes `map` and appends the checksum, by default with the features that all monitors and OSDs use. The encoding for a peer that
+ * lacks some of these features has a different checksum.
  */
 export const osdMapBytes = (map: OsdMap, features = mapFeaturesOf(map.requireOsdRelease)): Buffer => {
   const chunks = osdMapChunks(map, features)
@@ -53,7 +53,7 @@ export const osdMapBytes = (map: OsdMap, features = mapFeaturesOf(map.requireOsd
   return Buffer.concat([...chunks, crc])
 }
 
-/** The checksum that `osdMapBytes` ends with, without joining the bytes. */
+/** Computes the checksum that `osdMapBytes` appends, without concatenating the encoded chunks. */
 export const osdMapChecksum = (map: OsdMap): number =>
   crcOfChunks(osdMapChunks(map, mapFeaturesOf(map.requireOsdRelease)))
 
@@ -64,7 +64,7 @@ const crcOfChunks = (chunks: readonly Buffer[]): number =>
 const osdMapChunks = (map: OsdMap, features: bigint): readonly Buffer[] => {
   const columns = osdColumns(map.osds)
   const peerForm = formOfFeatures(features)
-  // Existing upmap primaries are encoded for every client: one that did not see them would use the wrong primary.
+  // Existing upmap primaries are encoded for every client, because a client without them would use the wrong primary.
   const form = { ...peerForm, hasUpmapPrimaries: peerForm.hasUpmapPrimaries || map.pgUpmapPrimaries.size > 0 }
   const clientV = form.hasUpmapPrimaries ? CLIENT_V_REEF : CLIENT_V
   const sections = [
@@ -74,7 +74,7 @@ const osdMapChunks = (map: OsdMap, features: bigint): readonly Buffer[] => {
   return versionedChunks(8, 7, sections, CRC_BYTES)
 }
 
-/** The checksum at the end of a full map's bytes: `full_crc` of the incremental that leads to it. */
+/** The checksum at the end of a full map's bytes: the `full_crc` of the incremental that produces this map. */
 export const osdMapCrc = (bytes: Buffer): number => bytes.readUInt32LE(bytes.length - CRC_BYTES)
 
 /**
@@ -115,7 +115,7 @@ const osdSectionVersion = (map: OsdMap): number => {
 
 type Columns = readonly ColumnBytes[]
 
-// An encoded vector: its length, then one element for each OSD.
+// Encodes a per-OSD vector: its length, then one element for each OSD.
 const vector = (map: OsdMap, columns: Columns, name: ColumnName): readonly Buffer[] => [
   encoded((w) => void w.u32(map.osds.length)),
   ...columns.map((run) => run[name]),
@@ -172,7 +172,7 @@ const osdSection = (map: OsdMap, columns: Columns): readonly Buffer[] => [
   }),
 ]
 
-// Cached, because after a power failure the blocklist has an entry for each CephFS or RBD client.
+// Encodes the blocklist. The result is cached, because after a power failure the blocklist has an entry for each CephFS or RBD client.
 const blocklistBytes = encodedOnce(field.encodeBlocklist)
 
 const encodeRest = (w: Writer, map: OsdMap): void => {
@@ -197,7 +197,7 @@ const encodeStretchMode = (w: Writer, stretch: StretchMode): void => {
   w.i32(stretch.bucket)
 }
 
-/** Length and bytes of a CRUSH map, which changes rarely and is part of every full map. */
+/** Encodes a CRUSH map with a length prefix. The result is cached, because the CRUSH map rarely changes and is part of every full map. */
 export const crushChunks = memoize((crush: CrushMap): readonly Buffer[] => {
   const bytes = crushMapBytes(crush)
   return [encoded((w) => void w.u32(bytes.length)), bytes]
@@ -363,7 +363,7 @@ const joinSections = (r: Reader, client: ClientSection, rest: OsdSection): OsdMa
   }
 }
 
-// Maps of these releases always have these flags, whatever is stored.
+// Adds the flags that require_osd_release implies, whatever is stored, and removes the legacy flags that it replaces.
 const flagsOfRelease = (flags: number, release: number): number => {
   const limit = release >= RELEASE.nautilus ? flags | OSDMAP_FLAG.PGLOG_HARDLIMIT : flags
   if (release < RELEASE.luminous) return limit

@@ -20,7 +20,7 @@ export const OSD_STATE = {
 /** Weight of an OSD that is in, 1.0 as 16.16 fixed point; out is 0. */
 export const OSD_WEIGHT_IN = 0x10000
 export const OSD_WEIGHT_OUT = 0
-/** Affinity of an OSD that has none set. */
+/** The default primary affinity: 1.0 as 16.16 fixed point. */
 export const PRIMARY_AFFINITY_DEFAULT = 0x10000
 
 /** Flags of the whole map. */
@@ -65,7 +65,7 @@ export const OSDMAP_SEMIHIDDEN_FLAGS =
 export const OSDMAP_LEGACY_REQUIRE_FLAGS =
   OSDMAP_FLAG.REQUIRE_JEWEL | OSDMAP_FLAG.REQUIRE_KRAKEN | OSDMAP_FLAG.REQUIRE_LUMINOUS
 
-// In the order in which Ceph prints them. NEARFULL and FULL are not printed.
+// The flag names, in the order in which Ceph prints them. NEARFULL and FULL are not printed.
 const FLAG_NAMES: readonly (readonly [number, string])[] = [
   [OSDMAP_FLAG.PAUSERD, 'pauserd'],
   [OSDMAP_FLAG.PAUSEWR, 'pausewr'],
@@ -95,7 +95,7 @@ const FLAG_NAMES: readonly (readonly [number, string])[] = [
 export const osdMapFlagNames = (flags: number): readonly string[] =>
   FLAG_NAMES.filter(([flag]) => (flags & flag) !== 0).map(([, name]) => name)
 
-// Sorted by name.
+// The state bits with their lowercase names, sorted by name.
 const STATE_NAMES = Object.entries(OSD_STATE)
   .map(([name, bit]) => ({ name: name.toLowerCase(), bit }))
   .sort((a, b) => (a.name < b.name ? -1 : 1))
@@ -106,7 +106,7 @@ export const osdStateNames = (state: number): readonly string[] =>
 
 export const POOL_TYPE = { replicated: 1, erasure: 3 } as const
 
-/** `replicated`, `erasure`; `???` for an unknown number. */
+/** The name of a pool type: `replicated`, `erasure`, or `???` for an unknown type. */
 export const poolTypeName = (type: number): string =>
   type === POOL_TYPE.replicated ? 'replicated' : type === POOL_TYPE.erasure ? 'erasure' : '???'
 

@@ -25,7 +25,7 @@ export function* printOsdMap(map: OsdMap, release: number = RELEASE.pacific): Wo
   return `${head.join('\n')}${yield* printOsds(map)}\n${yield* placementLines(map)}`
 }
 
-/** A line for each OSD. */
+/** Prints one line for each OSD. */
 export const printOsds = (map: OsdMap): Work<string> => printEach(osdIds(map), (id) => printOsd(map, id))
 
 function* printEach<A>(items: Iterable<A>, print: (item: A) => string): Work<string> {
@@ -99,7 +99,7 @@ const printInfo = (info: OsdInfo): string =>
   ` last_clean_interval [${info.lastCleanBegin},${info.lastCleanEnd})` +
   (info.lostAt === 0 ? '' : ` lost_at ${info.lostAt}`)
 
-/** The line of one OSD. */
+/** Prints an OSD's line in `ceph osd dump`. */
 export const printOsd = (map: OsdMap, id: number): string => {
   const osd = osdOf(map, id)
   const affinity =

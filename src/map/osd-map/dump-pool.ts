@@ -1,4 +1,4 @@
-/** A pool as `ceph osd dump` shows it, in JSON and in a line. Source: ceph src/osd/osd_types.cc pg_pool_t::dump, operator<<. */
+/** A pool as `ceph osd dump` shows it, as JSON and as a line of text. Source: ceph src/osd/osd_types.cc pg_pool_t::dump, operator<<. */
 import { type Json, type JsonRecord, printGeneral } from '../../base/json.ts'
 import { byBigint, byBytes, sortedEntries } from '../../base/ordered.ts'
 import { printSnapIntervals } from '../../codec/type/snap-intervals.ts'
@@ -48,7 +48,7 @@ export const poolJson = (
   pg_num_target: pool.pgNumTarget,
   pg_num_pending: pool.pgNumPending,
   last_pg_merge_meta: pgMergeMetaJson(pool.lastPgMergeMeta),
-  // These four are strings in Ceph too.
+  // Ceph also prints the next four epochs as strings.
   last_change: String(pool.lastChange),
   last_force_op_resend: String(pool.lastForceOpResend),
   last_force_op_resend_prenautilus: String(pool.lastForceOpResendPrenautilus),
@@ -116,7 +116,7 @@ const cachingJson = (pool: Pool): JsonRecord => ({
 })
 
 const GRADE_ONE = 1_000_000
-// Keeps a mistyped hit_set_count from exhausting memory.
+// The maximum length of the grade table, so that a mistyped hit_set_count cannot exhaust memory.
 const GRADES_MAX = 10_000
 
 /** Weight of each hit set, newest first, in millionths. Source: ceph src/osd/osd_types.h pg_pool_t::calc_grade_table. */
@@ -143,7 +143,7 @@ const objectHashName = (hash: number): string =>
 // The text with a leading space if the condition holds; otherwise the empty string.
 const when = (condition: boolean, text: string): string => (condition ? ` ${text}` : '')
 
-/** What follows `pool 1 'name' ` in `ceph osd dump`. */
+/** Prints a pool's settings: the text after `pool 1 'name' ` in `ceph osd dump`. */
 export const printPool = (pool: Pool): string => {
   const type = poolTypeName(pool.type)
   const resends = [

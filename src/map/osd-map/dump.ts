@@ -69,7 +69,7 @@ export function* osdMapDump(map: OsdMap, release: number = RELEASE.pacific): Wor
 /** A 16.16 weight as a fraction. */
 export const weightFraction = (weight: number): number => weight / OSD_WEIGHT_IN
 
-/** One OSD of the dump. */
+/** The JSON of one OSD in the dump. */
 export const osdJson = (map: OsdMap, id: number): JsonRecord => {
   const osd = osdOf(map, id)
   const clientAddrs = unpackAddrs(osd.clientAddrs)
@@ -133,7 +133,7 @@ function* placementJson(map: OsdMap, release: number): Work<JsonRecord> {
       pgid: printPgKey(pg),
       osds,
     })),
-    // Strings and numbers alternate: Ceph opens no object for each entry.
+    // A flat array in which PG ids and OSD ids alternate, because Ceph does not wrap the entries in objects.
     primary_temp: [...sortedPgEntries(map.primaryTemp)].flatMap(([pg, osd]): Json[] => [printPgKey(pg), osd]),
   }
 }
@@ -143,7 +143,7 @@ const blocklistJson = (list: ReadonlyMap<AddrKey, Utime>): ReadonlyMap<string, J
     sortedEntries(list, byAddrKey).map(([addr, until]) => [printAddr(addrOfKey(addr)), printUtime(until)]),
   )
 
-/** Profiles by name, their keys sorted. */
+/** The JSON of the erasure-code profiles, with names and keys sorted. */
 const erasureCodeProfilesJson = (profiles: ReadonlyMap<string, StringMap>): ReadonlyMap<string, Json> =>
   new Map(
     sortedEntries(profiles, byBytes).map(

@@ -28,21 +28,21 @@ export const putU32 = (w: Writer, n: number): void => void w.u32(n)
 export const putI64 = (w: Writer, n: bigint): void => void w.i64(n)
 export const putString = (w: Writer, text: string): void => void w.string(text)
 
-/** map i32 → value, by OSD id, CRUSH item or device class. */
+/** Encodes a map whose keys are i32 ids of OSDs, CRUSH items or device classes. */
 export const encodeById = <V>(
   w: Writer,
   map: ReadonlyMap<number, V>,
   value: (w: Writer, v: V) => void,
 ): void => w.map(map, byNumber, putI32, value)
 
-/** map i64 → value, by pool. */
+/** Encodes a map whose keys are i64 pool ids. */
 export const encodeByPool = <V>(
   w: Writer,
   map: ReadonlyMap<bigint, V>,
   value: (w: Writer, v: V) => void,
 ): void => w.map(map, byBigint, putI64, value)
 
-/** map pg_t → value. */
+/** Encodes a map whose keys are PGs (pg_t). */
 export const encodeByPg = <V>(
   w: Writer,
   map: ReadonlyMap<PgKey, V>,

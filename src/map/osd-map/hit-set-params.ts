@@ -54,7 +54,7 @@ export const hitSetParamsJson = (params: HitSetParams): JsonRecord =>
       }
     : { type: params.type }
 
-/** `bloom{false_positive_probability: 0.05, target_size: 0, seed: 0}`. */
+/** Formats the parameters, such as `bloom{false_positive_probability: 0.05, target_size: 0, seed: 0}`. */
 export const printHitSetParams = (params: HitSetParams): string =>
   params.type === 'bloom'
     ? `bloom{false_positive_probability: ${printGeneral(params.fppMicro / MICRO)}, ` +

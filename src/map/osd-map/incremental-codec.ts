@@ -4,7 +4,7 @@
  * Grammar: versioned 8/7 { client section versioned 8/1, osd section versioned 9/1, u32 inc_crc, u32 full_crc };
  *          client section is 9/1 with the features of release 18;
  *          osd section is 10/1 when stretch mode changes and 11/1 when the range blocklist does.
- *          inc_crc is crc32c from seed 0xffffffff over everything before it and, continued, the full_crc after it;
+ *          inc_crc is crc32c from seed 0xffffffff over all other bytes, including full_crc;
  *          full_crc is the checksum of the full map that results.
  * Source: ceph src/osd/OSDMap.cc OSDMap::Incremental::encode, decode. Sections older than Nautilus are refused.
  */
@@ -29,7 +29,7 @@ const OSD_V_STRETCH = 10
 const OSD_V_RANGE_BLOCKLIST = 11
 const CRC_BYTES = 4
 
-/** The bytes of `inc`. `fullCrc` is the checksum of the map it leads to: see `osdMapCrc`. */
+/** Encodes `inc`. `fullCrc` is the checksum of the resulting full map; see `osdMapCrc`. */
 export const incrementalBytes = (inc: Incremental, fullCrc: number): Buffer => {
   const form = formOfFeatures(inc.encodeFeatures)
   const bytes = encoded((w) =>
@@ -51,7 +51,7 @@ const crcOf = (bytes: Buffer): number => {
   return crc32c(crc32c(CRC_SEED, bytes.subarray(0, crcAt)), bytes.subarray(crcAt + CRC_BYTES))
 }
 
-/** Checksum of the full map that an incremental's bytes lead to. */
+/** Reads the checksum of the resulting full map from an encoded incremental. */
 export const fullCrcOf = (bytes: Buffer): number => bytes.readUInt32LE(bytes.length - CRC_BYTES)
 
 /**

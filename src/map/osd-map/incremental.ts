@@ -14,7 +14,7 @@ import type { OsdXinfo } from './osd-info.ts'
 import { NO_STRETCH_MODE, type StretchMode, type UpmapItems } from './osd-map.ts'
 import type { Pool } from './pool.ts'
 
-/** Maps are keyed by OSD id, pool id or PG; `old…` fields name what is removed. */
+/** An incremental osdmap. Its Maps are keyed by OSD id, pool id or PG; the `old…` fields list what is removed. */
 export interface Incremental {
   readonly fsid: string
   /** The epoch of the resulting map. */

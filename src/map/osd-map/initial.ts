@@ -12,9 +12,9 @@ import { emptyOsdMap, type OsdMap } from './osd-map.ts'
 
 /** Options that affect the first map; the defaults are Ceph's. */
 interface InitialOsdMapOptions {
-  /** The cluster's release, and the oldest one that its OSDs may have. */
+  /** The cluster's release, which also becomes require_osd_release. */
   readonly release: number
-  /** osd_crush_chooseleaf_type. */
+  /** The CRUSH type over which the default rule spreads replicas (osd_crush_chooseleaf_type). */
   readonly failureDomain: number
   readonly fullRatio: number
   readonly backfillfullRatio: number
@@ -37,7 +37,7 @@ export const INITIAL_OSD_MAP_OPTIONS: InitialOsdMapOptions = {
   ]),
 }
 
-/** Epoch 1: the content of `seed`, the map that was passed to mkfs, or else no OSDs, no pools and the default CRUSH map. */
+/** Creates epoch 1 from `seed`, the map that was passed to mkfs. Without a seed, it has no OSDs, no pools and the default CRUSH map. */
 export const initialOsdMap = (
   fsid: string,
   now: Utime,

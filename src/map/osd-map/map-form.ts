@@ -31,8 +31,8 @@ export interface MapForm {
 }
 
 export const formOfFeatures = (features: bigint): MapForm => ({
-  // In release 16 this bit has another meaning. Peers of that release are recognized by their other bits, which maps are never encoded
-  // with.
+  // In release 16 the SERVER_REEF bit has another meaning. Peers of that release are recognized by their other bits, which maps are never
+  // encoded with.
   hasUpmapPrimaries: (features & SERVER_REEF) !== 0n && (features & ~mapFeaturesOf(RELEASE.tentacle)) === 0n,
   hasNonprimaryShards: (features & SERVER_TENTACLE) !== 0n,
 })

@@ -17,7 +17,7 @@ import { encodeOldPool } from './pool.ts'
 
 const CLIENT_V = 6
 
-// Cached, because all such clients need the newest map and never an older one.
+// Encodes a map for old kernels. The result is cached, because all these clients need the same, newest map.
 export const oldOsdMapBytes = encodedOnce((w, map: OsdMap) => encodeOldOsdMap(w, map))
 
 const encodeOldOsdMap = (w: Writer, map: OsdMap): void =>

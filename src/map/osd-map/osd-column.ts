@@ -16,7 +16,7 @@ const RUN_LENGTH = 128
 const encodeAddrs = (run: readonly Osd[], of: (osd: Osd) => PackedAddrs): Buffer =>
   Buffer.from(run.map(of).join(''), 'latin1')
 
-// One element of `size` bytes for each OSD.
+// Encodes one element of `size` bytes for each OSD.
 const encodeElements = (
   run: readonly Osd[],
   size: number,
@@ -60,7 +60,7 @@ interface Run {
   readonly bytes: ColumnBytes
 }
 
-// Keyed by the first OSD of a run: the bytes are freed together with the last map that contains this object.
+// The encoded runs, keyed by the first OSD of each run: the bytes are freed together with the last map that contains this object.
 const cachedRuns = new Memo<Osd, Run>()
 
 // Maps a changed array of OSDs to the array that it was copied from, until the changed array is encoded.
@@ -72,7 +72,7 @@ export const recordChangedCopy = (osds: readonly Osd[], next: readonly Osd[]): v
   originals.set(next, originals.get(osds) ?? osds)
 }
 
-/** The elements of each vector, without its length, as consecutive chunks. */
+/** Encodes the columns of `osds`, without length prefixes, and returns one entry for each run. */
 export const osdColumns = (osds: readonly Osd[]): readonly ColumnBytes[] => {
   const chunks: ColumnBytes[] = []
   const before = originals.get(osds)

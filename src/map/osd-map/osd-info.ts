@@ -11,7 +11,7 @@ import type { Reader } from '../../codec/reader.ts'
 import { decodeUtime, type Utime, UTIME_ZERO } from '../../codec/type/utime.ts'
 import type { Writer } from '../../codec/writer.ts'
 
-/** osd_info_t. All fields are osdmap epochs. */
+/** The up and down history of an OSD (osd_info_t). All fields are osdmap epochs. */
 export interface OsdInfo {
   /** The last interval that ended with a clean shutdown: [begin, end). */
   readonly lastCleanBegin: number
@@ -67,7 +67,7 @@ export const encodeOsdInfo = (w: Writer, info: OsdInfo): void => {
 
 export interface OsdXinfo {
   readonly downStamp: Utime
-  /** 0 to 1, a float32: how likely the OSD was only slow when it was marked down. */
+  /** The probability, as a float32, that the OSD is merely slow when it is marked down. */
   readonly laggyProbability: number
   readonly laggyIntervalSec: number
   readonly features: bigint
@@ -87,10 +87,10 @@ export const NO_OSD_XINFO: OsdXinfo = {
   deadEpoch: 0,
 }
 
-// Ceph multiplies by float(0xffffffff), which is 2^32.
+// The scale of an encoded probability. Ceph multiplies by float(0xffffffff), which is 2^32.
 const PROBABILITY_ONE = 2 ** 32
 
-// Single precision, truncated to an integer and to 32 bits, as Ceph's code does on x86: 1.0 becomes 0.
+// Converts a probability to a u32 in single precision, and truncates it as Ceph does on x86, where 1.0 becomes 0.
 const probabilityWord = (probability: number): number =>
   Math.trunc(Math.fround(Math.fround(probability) * PROBABILITY_ONE)) % PROBABILITY_ONE
 

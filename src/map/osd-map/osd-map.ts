@@ -18,9 +18,9 @@ import { NO_OSD_INFO, NO_OSD_XINFO, type OsdInfo, type OsdXinfo } from './osd-in
 import type { Pool } from './pool.ts'
 
 export interface Osd {
-  /** OSD_STATE. */
+  /** Bits of OSD_STATE. */
   readonly state: number
-  /** 16.16 fixed point; 0 is out. */
+  /** The in/out weight in 16.16 fixed point; 0 means out. */
   readonly weight: number
   readonly primaryAffinity: number
   readonly uuid: string
@@ -46,7 +46,7 @@ export const NO_OSD: Osd = {
   hbFrontAddrs: NO_ADDRS,
 }
 
-/** A cluster of two sites and a tiebreaker. */
+/** The state of stretch mode, in which a cluster spans two sites and has a tiebreaker monitor. */
 export interface StretchMode {
   readonly enabled: boolean
   readonly bucketCount: number
@@ -76,11 +76,11 @@ export interface OsdMap {
   readonly poolNames: ReadonlyMap<bigint, string>
   /** The highest pool id that has been allocated. */
   readonly poolMax: number
-  /** OSDMAP_FLAG. */
+  /** Bits of OSDMAP_FLAG. */
   readonly flags: number
   /** By OSD id; the length is max_osd. */
   readonly osds: readonly Osd[]
-  /** Whether any affinity was ever set; before that, none is encoded. */
+  /** Whether a primary affinity was ever set. Until then, the vector of affinities is encoded as empty. */
   readonly hasPrimaryAffinity: boolean
   readonly pgTemp: ReadonlyMap<PgKey, readonly number[]>
   readonly primaryTemp: ReadonlyMap<PgKey, number>
@@ -104,7 +104,7 @@ export interface OsdMap {
   readonly nearfullRatio: number
   readonly fullRatio: number
   readonly backfillfullRatio: number
-  /** Release numbers. */
+  /** This and the next field are release numbers; see RELEASE. */
   readonly requireMinCompatClient: number
   readonly requireOsdRelease: number
   readonly removedSnapsQueue: ReadonlyMap<bigint, SnapIntervals>
@@ -114,7 +114,7 @@ export interface OsdMap {
   readonly stretchMode: StretchMode
 }
 
-/** A map as constructed, before the first epoch: ratios are 0 until they are set. */
+/** Creates an empty map of epoch 0. Its full ratios are 0. */
 export const emptyOsdMap = (crush: CrushMap): OsdMap => ({
   fsid: UUID_ZERO,
   epoch: 0,
@@ -153,7 +153,7 @@ export const emptyOsdMap = (crush: CrushMap): OsdMap => ({
   stretchMode: NO_STRETCH_MODE,
 })
 
-/** The record of an OSD; asserts that the id is below max_osd. */
+/** The record of an OSD; throws unless the id is below max_osd. */
 export const osdOf = (map: OsdMap, osd: number): Osd =>
   map.osds[osd] ?? expectDefined<Osd>(undefined, `osd.${osd} below max_osd ${map.osds.length}`)
 
@@ -188,7 +188,7 @@ interface OsdCounts {
   readonly in: number
 }
 
-// Cached for each array of OSDs: a change to an OSD creates a new array, but most epochs change none.
+// The OSD counts, cached for each array of OSDs: a change to an OSD creates a new array, but most epochs change none.
 const cachedCounts = new Memo<OsdMap['osds'], OsdCounts>()
 
 const countsOf = (map: OsdMap): OsdCounts => {

@@ -1,6 +1,6 @@
 /**
  * A Map with PGs as keys that is kept in its encoded form. A large cluster has tens of thousands of temporary mappings and
- * upmaps. As objects, they would be copied for each epoch that changes one, encoded for its checksum, and visited by every
+ * upmaps. As objects, they would be copied for each epoch that changes an entry, encoded for its checksum, and visited by every
  * garbage collection.
  *
  * Grammar: map pg_t → value, as in codec/type/pg.ts.
@@ -29,7 +29,7 @@ const PG_BYTES = 17
 const [POOL_AT, SEED_AT, PREFERRED_AT] = [1, 9, 13]
 const SEEDS = 2 ** 32
 
-/** Extends Map so that `instanceof Map` holds, which the recorder tests, but must not be modified. Keys are iterated in ascending order. */
+/** An immutable map of PGs. It extends Map because the recorder tests `instanceof Map`. Keys are iterated in ascending order. */
 export class PackedPgMap<V> extends Map<PgKey, V> {
   private readonly value: PgValueCodec<V>
   private readonly packed: Packed
@@ -163,7 +163,7 @@ export class PackedPgMap<V> extends Map<PgKey, V> {
     return this.value.at(this.packed.bytes, this.startOf(entry) + PG_BYTES)
   }
 
-  /** The index of the first entry whose key is not below `number`, by binary search. */
+  /** The index of the first entry whose key is not below `numericKey`, found by binary search. */
   private lowerBound(numericKey: number): number {
     const { numericKeys } = this.packed
     let low = 0
@@ -179,5 +179,5 @@ export class PackedPgMap<V> extends Map<PgKey, V> {
 /** The size of an entry for a PG with three OSDs. */
 const USUAL_ENTRY_BYTES = PG_BYTES + 4 * WORD_BYTES
 
-// The cast is safe: the number was converted from a PgKey without loss.
+// Converts a numeric key back to a PgKey. The cast is safe: the number was converted from a PgKey without loss.
 const keyOf = (numericKey: number): PgKey => BigInt(numericKey) as PgKey

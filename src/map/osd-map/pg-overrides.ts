@@ -44,7 +44,7 @@ export const OSD_PAIRS: OverrideCodec<UpmapItems> = {
   encode: encodeItems,
 }
 
-/** The number of entries from which a table is packed. Smaller tables are cheap enough as ordinary Maps. */
+/** The minimum number of entries for a table to be packed. Smaller tables are cheap enough as ordinary Maps. */
 export const PACKED_SIZE_MIN = 256
 
 export type DecodeOverrides = <V>(r: Reader, codec: OverrideCodec<V>) => PgOverrides<V>

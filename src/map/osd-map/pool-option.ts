@@ -118,7 +118,7 @@ const SORTED_NAMES = POOL_OPTIONS.map(([name], key) => [name, key] as const).sor
   a < b ? -1 : 1,
 )
 
-/** ` name value` for each option that is set, by name, as `ceph osd dump` appends them to a pool's line. */
+/** Prints ` name value` for each option that is set, sorted by name, as `ceph osd dump` appends them to a pool's line. */
 export const printPoolOptions = (options: PoolOptions, printDouble: (value: number) => string): string =>
   SORTED_NAMES.map(([name, key]) => {
     const option = options.get(key)

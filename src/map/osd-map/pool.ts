@@ -30,7 +30,7 @@ import {
 } from './pool-option.ts'
 
 export interface Pool {
-  /** POOL_TYPE. */
+  /** One of POOL_TYPE. */
   readonly type: number
   /** The number of replicas or shards. `minSize` is how many of them I/O requires. */
   readonly size: number
@@ -56,17 +56,17 @@ export interface Pool {
   readonly snaps: ReadonlyMap<bigint, PoolSnap>
   readonly removedSnaps: SnapIntervals
   readonly auid: bigint
-  /** POOL_FLAG. */
+  /** Bits of POOL_FLAG. */
   readonly flags: bigint
   readonly quotaMaxBytes: bigint
   readonly quotaMaxObjects: bigint
-  /** Pools that are tiers of this one. */
+  /** The ids of this pool's cache tiers. */
   readonly tiers: ReadonlySet<bigint>
   /** This and the next two fields are pool ids; -1 for none. */
   readonly tierOf: bigint
   readonly readTier: bigint
   readonly writeTier: bigint
-  /** CACHE_MODES. */
+  /** An index into CACHE_MODES. */
   readonly cacheMode: number
   readonly properties: StringMap
   readonly hitSetParams: HitSetParams
@@ -75,7 +75,7 @@ export interface Pool {
   readonly useGmtHitset: boolean
   readonly minReadRecencyForPromote: number
   readonly minWriteRecencyForPromote: number
-  /** Percent by which each older hit set counts less. */
+  /** The percentage by which a hit set's weight decays from one period to the next. */
   readonly hitSetGradeDecayRate: number
   readonly hitSetSearchLastN: number
   readonly stripeWidth: number
@@ -94,7 +94,7 @@ export interface Pool {
   /** Application → its keys and values. */
   readonly applicationMetadata: ReadonlyMap<string, StringMap>
   readonly createTime: Utime
-  /** Stretch mode; a count of 0 means that the pool is not a stretch pool. */
+  /** This and the next three fields are for stretch mode; a count of 0 means that the pool is not a stretch pool. */
   readonly peeringCrushBucketCount: number
   readonly peeringCrushBucketTarget: number
   readonly peeringCrushBucketBarrier: number
@@ -103,7 +103,7 @@ export interface Pool {
   readonly nonprimaryShards: bigint
 }
 
-/** pg_pool_t as constructed: nothing set. */
+/** A pool with the defaults of pg_pool_t's constructor. */
 export const EMPTY_POOL: Pool = {
   type: 0,
   size: 0,

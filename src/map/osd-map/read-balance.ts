@@ -31,10 +31,10 @@ export type ReadBalance =
   | {
       readonly _tag: 'Scored'
       readonly type: 'Fair distribution' | 'OSD size aware'
-      /** The score now, and the score without temporary primaries. */
+      /** `acting` is the current score, and `stable` the score without temporary primaries. */
       readonly acting: number
       readonly stable: number
-      /** Further fields in JSON. */
+      /** Additional fields for the JSON output. */
       readonly details: JsonRecord
       /** Why the scores may be inaccurate; usually empty. */
       readonly warning: string
@@ -173,7 +173,7 @@ const balanceByCount = (
       `pool ${id} has some PGs where all OSDs are with primary_affinity 0` +
         ` (at least pg ${printPgKey(distribution.zeroAffinityPg)}), read balance score may not be reliable`,
     )
-  // NaN if none of the rule's OSDs has a weight.
+  // The total weight is NaN if none of the rule's OSDs has a weight.
   if (!(totals.weight > 0)) return undefined
   const average = f32(pool.pgNum / osds)
   const rawStable = roundToHundredths(f32(totals.mostPrimaries / average))
@@ -232,7 +232,7 @@ const balanceByLoad = (
     return unscored(
       `ERROR: pool ${id} has invalid read_ratio ${readRatio} - Can't calculate size-optimal read balancer score`,
     )
-  // A primary reads and writes, the others only write.
+  // A primary serves reads and writes; the other replicas serve only writes.
   const writes = PERCENT - readRatio
   const average = Math.floor((pgNum * ((size - 1) * writes + PERCENT)) / pgCounts.size)
   const mostLoaded = (counts: ReadonlyMap<number, number>): OsdLoad =>
@@ -272,7 +272,7 @@ const balanceByLoad = (
   }
 }
 
-/** The last field of a pool in JSON. */
+/** The `read_balance` field in a pool's JSON. */
 export const readBalanceJson = (balance: ReadBalance, release: number): JsonRecord => {
   if (balance._tag === 'Unscored') return { error_message: balance.why, score_acting: 0, score_stable: 0 }
   const { type, acting, stable, details, warning } = balance
@@ -285,7 +285,7 @@ export const readBalanceJson = (balance: ReadBalance, release: number): JsonReco
   }
 }
 
-/** Text after a pool's line: the score, and a separate line for an error or a warning. */
+/** Prints the end of a pool's line in `osd dump`: the score, and a separate line for an error or a warning. */
 export const printReadBalance = (balance: ReadBalance): string =>
   balance._tag === 'Unscored'
     ? `\n ERROR: ${balance.why}`

@@ -174,7 +174,7 @@ const pingJson = (name: string, { average, min, max, last }: PingTimes): JsonRec
   }
 }
 
-/** `Mon Dec 21 19:18:05 2026`. */
+/** Formats a Unix time like ctime(3), but in UTC: `Mon Dec 21 19:18:05 2026`. */
 const clockText = (seconds: number): string => {
   const [weekday = '', day = '', month = '', year = '', time = ''] = new Date(seconds * 1000)
     .toUTCString()

@@ -20,7 +20,7 @@ export interface PerfStat {
   readonly applyMs: number
 }
 
-/** Ping times to one peer, microseconds over 1, 5 and 15 minutes. */
+/** The ping times to one peer, in microseconds, over the last 1, 5 and 15 minutes. */
 export interface HeartbeatTimes {
   readonly lastUpdateSec: number
   readonly back: PingTimes

@@ -1,5 +1,5 @@
 /**
- * The PG statistics that the manager reports to the monitors. They contain only sums, no single PGs.
+ * The PG statistics that the manager reports to the monitors. They contain only totals, not individual PGs.
  *
  * Grammar: versioned 4/1 or 5/1, fields in the order of `decodePgMapDigest`; pg_count = i32 acting, up_not_acting, primary.
  * Source: ceph src/mon/PGMap.h, PGMap.cc PGMapDigest. Versions before 4 (Nautilus) are refused.

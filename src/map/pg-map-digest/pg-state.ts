@@ -1,7 +1,7 @@
 /** States of a placement group as text. Source: ceph src/osd/osd_types.h PG_STATE_*, osd_types.cc pg_state_string. */
 import { expectDefined } from '../../base/assert.ts'
 
-// In the order in which they appear in a state's text.
+// The state bits and their names, in the order in which they appear in a state's text.
 const NAMES: readonly (readonly [bit: number, name: string])[] = [
   [17, 'stale'],
   [0, 'creating'],
@@ -38,7 +38,7 @@ const NAMES: readonly (readonly [bit: number, name: string])[] = [
   [34, 'wait'],
 ]
 
-/** `active+clean`; `unknown` for no state at all. */
+/** Formats a PG state, such as `active+clean`; `unknown` if no bit is set. */
 export const pgStateName = (state: bigint): string => {
   const names = NAMES.filter(([bit]) => (state & (1n << BigInt(bit))) !== 0n).map(([, name]) => name)
   return names.length === 0 ? 'unknown' : names.join('+')

@@ -1,5 +1,5 @@
 /**
- * For each PG of a pool, an epoch in which the PG was clean. Every beacon changes some dozens of up to 65,536
+ * For each PG of a pool, an epoch in which the PG was clean. Every beacon changes a few dozen of up to 65,536
  * entries, so the table is kept in chunks, and a change copies only the chunks that it touches.
  */
 const CHUNK_LENGTH = 64
@@ -7,7 +7,7 @@ const CHUNK_LENGTH = 64
 /** Indexed by PG seed / CHUNK_LENGTH: the epochs of that chunk's PGs; 0 for a PG without a report. */
 export type CleanEpochs = readonly (readonly number[] | undefined)[]
 
-/** The table after a report that the PGs with `seeds` were clean in `epoch`. Another OSD may already have reported a newer epoch. */
+/** Records that the PGs with `seeds` were clean in `epoch`. A newer epoch that another OSD has reported is kept. */
 export const withCleanPgs = (epochs: CleanEpochs, seeds: readonly number[], epoch: number): CleanEpochs => {
   const chunks = epochs.slice()
   // The chunks that this call has already copied, and may therefore modify.

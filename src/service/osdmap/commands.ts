@@ -1,4 +1,4 @@
-/** Commands about the osdmap as a whole, in Ceph's order. */
+/** The commands that apply to the osdmap as a whole, in Ceph's order. */
 import type { ServiceCommand } from '../command.ts'
 import { blacklistClear, blocklistClear } from './command/blocklist-clear.ts'
 import { blacklistLs, blocklistLs } from './command/blocklist-ls.ts'

@@ -115,7 +115,7 @@ function* withCrushBytes(inc: Incremental, { crush }: OsdmapPending): Work<Incre
   return { ...inc, crush: crushMapBytes(crush) }
 }
 
-// A state change of 0 would be read as UP.
+// Drops state changes of 0, which a reader would interpret as toggling UP.
 const withoutEmptyStates = (inc: Incremental): Incremental => ({
   ...inc,
   newState: new Map([...inc.newState].filter(([, bits]) => bits !== 0)),
@@ -135,7 +135,7 @@ const stampChanges = (map: OsdMap, inc: Incremental): Incremental => {
   }
 }
 
-// A pool keeps its CREATING flag until its last PG is created.
+// Clears the CREATING flag of each pool whose last PG has been created.
 const clearCreatingFlags = (draft: OsdMap, creating: CreatingPgs, inc: Incremental): Incremental => {
   const newPools = new Map(inc.newPools)
   for (const [id, pool] of draft.pools) {
@@ -151,7 +151,7 @@ const withMinCompatClient = (draft: OsdMap, inc: Incremental): Incremental =>
     ? { ...inc, newRequireMinCompatClient: minCompatClient(draft) }
     : inc
 
-// Keys that releases before Octopus wrote; '`' follows '_', so each range covers one prefix.
+// Erases the snapshot keys of releases before Octopus, with the first Octopus map. '`' follows '_', so each range covers one prefix.
 const firstOctopusOps = (map: OsdMap, draft: OsdMap): readonly Op[] =>
   map.requireOsdRelease < RELEASE.octopus && draft.requireOsdRelease >= RELEASE.octopus
     ? [

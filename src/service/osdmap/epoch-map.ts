@@ -15,7 +15,10 @@ const CACHED_REPLIES_MAX = 8
 
 const cachedReplies = memoize((_: OsdMap) => new Map<string, readonly [CommandReply, items: number]>())
 
-/** The reply that `make` builds from `map` alone; for a command without arguments it is cached per map, format and `release`. */
+/**
+ * Returns the reply of `make`, which must depend only on `map`. For a command without arguments, the reply is cached per map, format and
+ * `release`.
+ */
 export const oncePerMap = (map: OsdMap, command: Command, make: () => Output, release = 0): Output => {
   if (command.fields.size > 0) return make()
   const key = `${map.epoch} ${release} ${command.prefix} ${command.format}`

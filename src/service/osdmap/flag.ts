@@ -23,7 +23,7 @@ const FLAGS: ReadonlyMap<string, number> = new Map([
   ['nosnaptrim', OSDMAP_FLAG.NOSNAPTRIM],
 ])
 
-/** Undefined for a name that is not a flag in this release. */
+/** Returns the bits of the flag `name`; undefined if this release has no such flag. */
 export const flagNamed = (name: string, { release }: Context): number | undefined =>
   name === 'noautoscale' && release >= SINCE.noAutoscaleFlag ? OSDMAP_FLAG.NOAUTOSCALE : FLAGS.get(name)
 

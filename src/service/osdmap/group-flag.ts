@@ -21,7 +21,7 @@ const FLAGS: ReadonlyMap<string, number> = new Map([
   ['noout', OSD_STATE.NOOUT],
 ])
 
-// Errors: the first name that is not a flag.
+// Parses comma-separated flag names. On failure, returns the first name that is not a flag.
 const readFlags = (text: string): E.Either<string, number> => {
   let flags = 0
   for (const name of text.split(',')) {
@@ -67,7 +67,7 @@ const readTargets = (map: OsdMap, who: readonly string[]): Targets => {
   return { osds, items, classes, text }
 }
 
-// `newState` holds the bits to flip: a bit that already has the wanted value must not be in it.
+// Sets or clears flags of one OSD. `newState` holds the bits to toggle, so it must omit bits that already have the target value.
 const withOsdFlags = (
   map: OsdMap,
   inc: Incremental,
@@ -86,7 +86,8 @@ const withOsdFlags = (
   }
 }
 
-// Flags of the committed map are kept even if an earlier command in the same epoch removed them, as in Ceph.
+// Sets or clears flags of CRUSH items or device classes. Flags of the committed map are kept even if an earlier command in the same epoch
+// removed them, as in Ceph.
 const withGroupFlags = (
   old: ReadonlyMap<number, number>,
   next: ReadonlyMap<number, number>,
@@ -102,7 +103,7 @@ const withGroupFlags = (
   return result
 }
 
-/** Sets or unsets flags for the OSDs, CRUSH items and device classes that `who` names. */
+/** Sets or unsets flags for the OSDs, CRUSH items and device classes listed in `who`. */
 export const changeFlags = (
   context: Context,
   pendings: ServicePendings,

@@ -15,7 +15,7 @@ import { osdExists, osdIsDown, osdIsIn, osdIsOut, type OsdMap, osdOf } from '../
 
 type Check = readonly [code: string, check: HealthCheck]
 
-/** OSD_<TYPE>_DOWN for each bucket type, the highest first; OSD_DOWN; OSD_ORPHAN. */
+/** Runs the checks OSD_<TYPE>_DOWN for each bucket type, highest first, then OSD_DOWN and OSD_ORPHAN. */
 export const checkDownOsds = (map: OsdMap): readonly Check[] => {
   const candidates: number[] = []
   map.osds.forEach(({ state }, osd) => {
@@ -30,7 +30,7 @@ interface DownItems {
   readonly downBuckets: ReadonlySet<number>
 }
 
-// Climbs from each down OSD as long as everything below the bucket is down.
+// Finds the down OSDs and buckets: walks up from each down OSD until it reaches a bucket that contains an up OSD.
 const findDown = (map: OsdMap, candidates: readonly number[]): DownItems => {
   const downOsds = new Set<number>()
   const downBuckets = new Set<number>()

@@ -30,7 +30,10 @@ export const checkOfRelease = (context: Context, map: OsdMap): HealthCheckMap =>
       : []),
   ])
 
-/** Newest first. OSDs of release 16 appear to have the feature of release 18, but not that of 17, so 18 requires both. */
+/**
+ * The OSD features that identify each release, newest first. OSDs of release 16 appear to have the feature of release 18, but not that of
+ * 17, so 18 requires both.
+ */
 const RELEASE_FEATURES: readonly (readonly [release: number, features: bigint])[] = [
   [RELEASE.umbrella, FEATURE.SERVER_UMBRELLA],
   [RELEASE.tentacle, FEATURE.SERVER_TENTACLE],
@@ -72,7 +75,7 @@ const unevenSites = (context: Context, { crush, stretchMode }: OsdMap): readonly
       )
 }
 
-// Cached per OSD object, because an epoch shares most of these objects with the previous epoch.
+// The results of the public_network check, cached per OSD object because an epoch shares most of these objects with the previous epoch.
 const networkChecks = new Memo<Osd, { readonly networks: string; readonly isOutside: boolean }>()
 
 const unreachableOsds = (networks: string, map: OsdMap): readonly Check[] => {

@@ -46,7 +46,7 @@ export const checkOsdMapHealth = (options: OptionsView, map: OsdMap): HealthChec
     ...checkStretchMode(options, map),
   ])
 
-/** `count` defaults to the number of details. */
+/** Creates a health check. `count` defaults to the number of details. */
 const healthCheck = (
   severity: HealthSeverity,
   summary: string,
@@ -112,7 +112,7 @@ const FULL_STATES = [
   ['OSD_NEARFULL', 'nearfull', 'near full', WARN, OSD_STATE.NEARFULL],
 ] as const
 
-// An OSD that is up and in is counted in its worst state only. Source: OSDMap::get_full_osd_counts.
+// Reports full, backfillfull and nearfull OSDs that are up and in, each only in its worst state. Source: OSDMap::get_full_osd_counts.
 const checkFullOsds = (map: OsdMap): readonly Check[] =>
   FULL_STATES.flatMap(([code, adjective, stateText, severity, bit], i): readonly Check[] => {
     const worse = FULL_STATES.slice(0, i).reduce((bits, state) => bits | state[4], 0)
@@ -142,7 +142,7 @@ const WARN_FLAGS =
   OSDMAP_FLAG.NOSNAPTRIM |
   OSDMAP_FLAG.NOREBALANCE
 
-// The count is the length of the flags' text, as in Ceph, because clients compare counts.
+// Reports the map's warning flags. The count is the length of the flags' text, as in Ceph, because clients compare counts.
 const checkMapFlags = (map: OsdMap): readonly Check[] => {
   const text = osdMapFlagNames(map.flags & WARN_FLAGS).join(',')
   return text === '' ? [] : [['OSDMAP_FLAGS', healthCheck(WARN, `${text} flag(s) set`, [], text.length)]]
@@ -190,7 +190,7 @@ const checkTunables = (options: OptionsView, map: OsdMap): readonly Check[] => {
   return checks
 }
 
-// Source: ceph src/osd/osd_types.h pg_pool_t::cache_mode_requires_hit_set.
+// The cache modes that need a hit set. Source: ceph src/osd/osd_types.h pg_pool_t::cache_mode_requires_hit_set.
 const MODES_WITH_HIT_SET: ReadonlySet<string> = new Set(['writeback', 'readforward', 'readproxy'])
 
 const checkCachePools = (options: OptionsView, map: OsdMap): readonly Check[] => {

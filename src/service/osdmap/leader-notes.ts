@@ -1,6 +1,6 @@
 /**
- * What the leader records about OSDs without committing it: failure reports, beacons, and the epochs in which PGs
- * were clean. A new leader starts without notes, except for `FormerNotes` if it has led before.
+ * The leader's in-memory state about OSDs, which is never committed: failure reports, beacons, and the epochs in which PGs were clean.
+ * A new leader starts with an empty state, except for `FormerNotes` if it has led before.
  *
  * Source: ceph src/mon/OSDMonitor.h failure_info, last_osd_report, down_pending_out, osd_epochs, LastEpochClean.
  */
@@ -17,7 +17,7 @@ interface BeaconNote {
 export interface LeaderNotes {
   /** When this monitor became leader. */
   readonly sinceMs: number
-  /** The map for which these notes were last updated; undefined before the first update. */
+  /** The map for which this state was last updated; undefined before the first update. */
   readonly map: OsdMap | undefined
   /** Failed OSD → reporting OSD → time (on the `steadyMs` clock) since which the failed OSD has not replied. */
   readonly failures: ReadonlyMap<number, ReadonlyMap<number, number>>
@@ -26,13 +26,13 @@ export interface LeaderNotes {
   readonly osdEpochs: ReadonlyMap<number, number>
   /** OSD that is in and down → when this leader first saw it down. */
   readonly downSinceMs: ReadonlyMap<number, number>
-  /** By pool. */
+  /** By pool: an epoch in which each PG was clean. */
   readonly cleanEpochs: ReadonlyMap<bigint, CleanEpochs>
   /** When this leader first saw PGs recover onto a lost site; undefined when there is no such recovery. */
   readonly recoveringSinceMs: number | undefined
 }
 
-/** The notes that a monitor keeps from an earlier term as leader. They are lower bounds, so they stay valid however old they are. */
+/** The in-memory state that a monitor keeps from an earlier term as leader. These epochs are lower bounds, so they never become invalid. */
 export type FormerNotes = Pick<LeaderNotes, 'osdEpochs' | 'cleanEpochs'>
 
 export const newLeaderNotes = (steadyMs: number): LeaderNotes => ({
@@ -60,7 +60,7 @@ const onlyKeys = <V>(map: ReadonlyMap<number, V>, keep: (key: number) => boolean
   return kept
 }
 
-/** The notes updated for a new map: obsolete entries are removed, and new down OSDs and recoveries get a start time. */
+/** Updates the in-memory state for a new map: obsolete entries are removed, and new down OSDs and recoveries get a start time. */
 export const notesForMap = (notes: LeaderNotes, map: OsdMap, steadyMs: number): LeaderNotes => {
   // Most commits do not change the osdmap, and then they cost nothing here.
   if (notes.map === map) return notes

@@ -3,15 +3,15 @@ import type { Json } from '../../base/json.ts'
 import type { Command, CommandReply } from '../contract.ts'
 import { formatted, jsonOutput, lines, output, structured, wantsJson } from '../reply.ts'
 
-/** JSON or plain text, both passed through `lines`. */
+/** Replies with JSON or plain text, and passes either through `lines`. */
 export const linesOutput = (command: Command, json: () => Json, plain: () => string): CommandReply =>
   output(lines(wantsJson(command) ? structured(command, json()) : plain()))
 
-/** JSON unchanged, or plain text passed through `lines`. */
+/** Replies with JSON or plain text, and passes only the plain text through `lines`. */
 export const linesOrJson = (command: Command, json: () => Json, plain: () => string): CommandReply =>
   wantsJson(command) ? jsonOutput(command, json()) : output(lines(plain()))
 
-/** JSON followed by `end`, or plain text unchanged. */
+/** Replies with JSON followed by `end`, or with the plain text unchanged. */
 export const formattedWithEnd = (
   command: Command,
   json: () => Json,
@@ -19,11 +19,11 @@ export const formattedWithEnd = (
   end: string,
 ): CommandReply => output(wantsJson(command) ? structured(command, json()) + end : plain())
 
-/** Structured output even for the plain format, for which it is indented JSON; then `end`. */
+/** Replies with structured output followed by `end`. The plain format gives indented JSON. */
 export const alwaysJson = (command: Command, value: Json, end = ''): CommandReply =>
   output(structured(command, value, { defaultFormat: 'json-pretty' }) + end)
 
-/** Names, one per line. */
+/** Replies with a list of names: a JSON array, or one name per line. */
 export const namesOutput = (command: Command, names: readonly string[]): CommandReply =>
   formatted(
     command,

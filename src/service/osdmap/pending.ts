@@ -15,13 +15,13 @@ import type { Context } from '../contract.ts'
 import { type FormerNotes, type LeaderNotes, newLeaderNotes, notesForMap } from './leader-notes.ts'
 import type { OsdmapPending } from './state.ts'
 
-/** A ratio option; a value above 1 is a percentage. */
+/** Reads a ratio option; a value above 1 is a percentage. */
 export const ratioOption = (options: OptionsView, name: string): number => {
   const ratio = options.float(name)
   return ratio > 1 ? ratio / 100 : ratio
 }
 
-/** An incremental without changes, except that ratios missing in the map are set from the options. */
+/** Creates an empty pending change. It only sets the full ratios that the map lacks, from the options. */
 export const createPending = (context: Context, previous?: OsdmapPending): OsdmapPending => {
   const { map } = context.committed.osdmap
   const empty = emptyIncremental(context.fsid, map.epoch + 1, UTIME_ZERO)
@@ -51,15 +51,13 @@ export const withInc = (pending: OsdmapPending, change: Partial<Incremental>): O
   inc: { ...pending.inc, ...change },
 })
 
-/** `pending` with its notes replaced; this alone needs no proposal. */
+/** `pending` with the leader's in-memory state replaced. This change alone needs no proposal. */
 export const withNotes = (pending: OsdmapPending, notes: LeaderNotes): OsdmapPending => ({
   ...pending,
   notes,
 })
 
-/**
- * The first pending value of a leader that has led before. It reuses its notes, so that frequent elections do not block osdmap trimming.
- */
+/** Restores the in-memory state from an earlier term as leader, so that frequent elections do not block osdmap trimming. */
 export const withFormerNotes = (
   { committed, steadyMs }: Context,
   pending: OsdmapPending,
@@ -72,7 +70,7 @@ export const withFormerNotes = (
         notesForMap({ ...newLeaderNotes(steadyMs), ...former }, committed.osdmap.map, steadyMs),
       )
 
-/** The pool `id` as it will be in the next epoch; asserts that it exists. */
+/** The pool `id` as it will be in the next epoch; throws if the pool does not exist. */
 export const nextPool = (context: Context, pending: OsdmapPending, id: bigint): Pool =>
   expectDefined(pending.inc.newPools.get(id) ?? context.committed.osdmap.map.pools.get(id), `pool ${id}`)
 

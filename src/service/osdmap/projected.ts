@@ -1,4 +1,4 @@
-/** The map that a pending incremental leads to. */
+/** Computes the map that results from a pending incremental. */
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../../base/assert.ts'
 import { Memo } from '../../base/memo.ts'
@@ -50,7 +50,7 @@ export const noteProposed = (map: OsdMap, inc: Incremental, bytes: Buffer, next:
   lastProposed.set(map, { bytes, rest: incrementalBytes({ ...inc, ...NO_LARGE_CHANGES }, 0), parts })
 }
 
-/** The leader's own proposal, if `bytes` are its incremental: the large parts need not be rebuilt. */
+/** Returns the leader's cached proposal if its incremental equals `bytes`, so that the map's large parts need not be rebuilt. */
 export const proposedAfter = (map: OsdMap, bytes: Buffer): Proposed | undefined => {
   const proposed = lastProposed.get(map)
   return proposed?.bytes.equals(bytes) === true ? proposed : undefined
@@ -58,7 +58,7 @@ export const proposedAfter = (map: OsdMap, bytes: Buffer): Proposed | undefined 
 
 const fullMapOf = decodedOnce(packedOsdMapOf)
 
-/** `map` with `inc` applied; asserts success, because only monitors create these incrementals. */
+/** Applies `inc` to `map`. A failure is a bug and throws, because only monitors create these incrementals. */
 export const projectedMap = (map: OsdMap, inc: Incremental): OsdMap => {
   const next = applyIncremental(map, inc, fullMapOf)
   invariant(E.isRight(next), `pending incremental ${inc.epoch} does not apply to osdmap ${map.epoch}`)

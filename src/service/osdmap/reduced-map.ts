@@ -11,7 +11,7 @@ import { fullCrcOf, incrementalBytes, incrementalOf } from '../../map/osd-map/in
 import { mapFeaturesOf } from '../../map/osd-map/map-form.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 
-/** Returns the same bytes when the map uses none of the lacking features. `like`: see `packedOsdMapOf`. */
+/** Re-encodes a full map without the features `lacking`, if it uses any. Unchanged parts are shared with `like`; see `packedOsdMapOf`. */
 export const fullWithout = (bytes: Buffer, lacking: bigint, like?: OsdMap): Buffer => {
   if (lacking === 0n) return bytes
   const map = packedOsdMapOf(bytes, like)

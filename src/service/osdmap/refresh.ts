@@ -1,7 +1,7 @@
 /**
  * Updates the committed state from the store: loads the newest full map if one is needed, then applies incrementals one by one.
  *
- * The crc of every map is computed and compared with the one that the leader wrote; a difference means that the
+ * The crc of every map is computed and compared with the crc that the leader wrote; a difference means that the
  * leader encodes the map differently, and its full map replaces ours.
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::update_from_paxos.
@@ -42,9 +42,7 @@ export const updateFromPaxos = (context: Pick<Context, 'store'>, state: OsdmapSt
   }
 }
 
-/**
- * What each monitor writes to its own store after a refresh, outside Paxos: the epoch of its newest full map.
- */
+/** Returns the write that each monitor makes to its own store after a refresh, outside Paxos: the epoch of its newest full map. */
 export const localOps = (context: Context): readonly Op[] => {
   const { lastCommitted } = context.committed.osdmap
   return lastCommitted > context.store.u64('osdmap', 'full_latest')
@@ -63,10 +61,13 @@ const loadFull = (store: StoreView, epoch: number, like: OsdMap): OsdMap =>
     `osdmap full_${epoch}`,
   )
 
-/** In a large cluster, applying more incrementals takes longer than decoding a full map. */
+/**
+ * The most incrementals that are applied in one refresh. In a large cluster, applying more incrementals takes longer than decoding a full
+ * map.
+ */
 const APPLIED_INCREMENTALS_MAX = 2
 
-// The current map when a few incrementals in the store lead from it to the last; otherwise the newest full map in the store.
+// Chooses the map to apply incrementals to: the current map if it is only a few epochs behind, otherwise the newest stored full map.
 const startingMap = (
   store: StoreView,
   map: OsdMap,

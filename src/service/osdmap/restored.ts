@@ -1,8 +1,8 @@
 /**
- * The marks that `monclave restore` and `recover` leave for the monitor, as config-keys that an operator can list and remove.
+ * The markers that `monclave restore` and `recover` leave for the monitor. They are config-keys, so an operator can list and remove them.
  *
  *   monclave/unconfirmed          no new osdmap is committed: its epoch could be that of a different map that only OSDs have
- *   monclave/unconfirmed/osd.N    this OSD has not yet reported an epoch that the store has
+ *   monclave/unconfirmed/osd.N    this OSD has not yet reported an epoch that the store contains
  *   monclave/absent/osd.N         like unconfirmed/osd.N, but new osdmaps do not wait for this OSD. The value is the last epoch of
  *                                 the old timeline. The OSD gets no maps until it reports that epoch or an earlier one: a later
  *                                 epoch did not come from this store.
@@ -40,7 +40,7 @@ export const isMarked = ({ store, monmap }: Stored, key: string): boolean =>
 
 const epochAt = (store: StoreView, key: string): number => Number(store.get(KV_PREFIX, key)?.toString())
 
-/** The mark of an OSD that may have maps of the abandoned timeline, and the last epoch that both timelines share. */
+/** If an OSD may have maps of the abandoned timeline, returns its marker key and the last epoch that both timelines share. */
 export const forkOf = (
   stored: Stored,
   osd: number | bigint,
@@ -60,7 +60,10 @@ const isAbsent = (stored: Stored, { sender }: Peer): boolean =>
 export const getsNoMaps = (stored: Stored, peer: Peer): boolean =>
   isAbsent(stored, peer) || (peer.sender.kind === 'osd' && isMarked(stored, `${HELD}${peer.sender.id}`))
 
-/** An OSD that is far behind requests maps before it boots. An absent OSD must report its own epoch first, so it is shown only epoch 1. */
+/**
+ * The range of epochs to advertise to a peer. An OSD that is far behind requests maps before it boots; an absent OSD must report its own
+ * epoch first, so it is shown only epoch 1.
+ */
 export const epochsShownTo = (stored: Stored, peer: Peer, epochs: Committed): Committed =>
   isAbsent(stored, peer) ? { firstCommitted: 1n, lastCommitted: 1n } : epochs
 
@@ -71,15 +74,18 @@ export const markedOsds = (store: StoreView, kind: string, max: number): readonl
   return osds
 }
 
-/** The marks of an OSD, which are removed together with the OSD: a new OSD with the same id may be created before the next tick. */
+/**
+ * The marker keys of an OSD. They are removed together with the OSD, because a new OSD with the same id may be created before the next
+ * tick.
+ */
 export const marksOf = (stored: Stored, osd: number): readonly string[] =>
   [AWAITED, ABSENT, HELD].map((kind) => `${kind}${osd}`).filter((key) => isMarked(stored, key))
 
-/** OSDs whose newer maps the operator has given up. */
+/** The OSDs in monclave_accept_older_osdmap, whose newer maps the operator has agreed to discard. */
 export const acceptedOsds = (options: OptionsView): ReadonlySet<ReturnType<typeof parseOsdId>> =>
   new Set(listOf(options.string('monclave_accept_older_osdmap')).map(parseOsdId))
 
-/** On the leader, at each tick: removes the keys that are no longer needed. Source: spec/MonRestore.tla Override. */
+/** On the leader, at each tick: removes the markers that are no longer needed. See `Override` in spec/MonRestore.tla. */
 export const releaseMarks = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
   const { store, monmap, committed, options } = context
   if (monmap.epoch < RESTORED_EPOCH_MIN) return undefined
@@ -87,7 +93,7 @@ export const releaseMarks = (context: Context, pendings: ServicePendings): Updat
   const isWaiting = isMarked(context, UNCONFIRMED)
   const accepted = acceptedOsds(options)
   const awaited = markedOsds(store, AWAITED, PER_TICK_MAX)
-  // An OSD that was never up has no map, and reports nothing before it gets one. It may have the id of a removed OSD.
+  // An OSD that was never up has no map, and reports nothing until it gets a map. It may have the id of a removed OSD.
   const isGone = (osd: number): boolean =>
     !osdExists(map, osd) || osdIsDestroyed(map, osd) || osdOf(map, osd).info.upFrom === 0
   // Maps are trimmed only after all PGs were clean.
@@ -145,7 +151,7 @@ export const restoredHealth = (context: Context): readonly Check[] => {
   return [
     ...check('MON_OSDMAP_UNCONFIRMED', AWAITED, NOT_CONFIRMED, [
       'Start these OSDs, or restart them if they were held back. Until then the osdmap is not changed: they may have a newer one, and would delete the pools that this one lacks.',
-      `To go on without them, and lose what only they know: ceph config-key rm ${UNCONFIRMED}`,
+      `To continue without them, and lose the osdmaps that only they have: ceph config-key rm ${UNCONFIRMED}`,
     ]),
     ...check(
       'MON_OSDMAP_FORKED',
@@ -153,7 +159,7 @@ export const restoredHealth = (context: Context): readonly Check[] => {
       'OSDs may have osdmaps of the timeline that a restore has abandoned',
       [
         `Start these OSDs, or purge them if they are lost. Each boots unless newest_map of ceph daemon osd.N status is above ceph config-key get ${ABSENT}N.`,
-        'Otherwise it stays down, as it would delete the pools that only it knows. Export them with ceph-objectstore-tool.',
+        'Otherwise it stays down, as it would delete the pools that exist only in its osdmap. Export them with ceph-objectstore-tool.',
         `To let it boot anyway, or if it waits in the state preboot: ceph config-key rm ${ABSENT}N, and restart it.`,
       ],
     ),

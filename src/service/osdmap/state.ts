@@ -29,13 +29,13 @@ export interface OsdmapPending {
   readonly createdPgs: ReadonlyMap<PgKey, true>
   /** PGs to create again at an operator's request. */
   readonly forcedPgs: ReadonlyMap<PgKey, CreatingPg>
-  /** Pool → ids that removals of snapshots used up and that never named a snapshot. */
+  /** Pool → the ids that snapshot removals consumed and that belong to no snapshot. */
   readonly pseudoPurgedSnaps: ReadonlyMap<bigint, ReadonlySet<bigint>>
-  /** Kept by the leader only; never proposed. */
+  /** The leader's in-memory state, which is never proposed. */
   readonly notes: LeaderNotes
 }
 
-/** Before anything is committed. */
+/** The state before anything is committed. */
 export const INITIAL_OSDMAP_STATE: OsdmapState = {
   _service: 'osdmap',
   firstCommitted: 0n,

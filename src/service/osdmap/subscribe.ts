@@ -1,5 +1,5 @@
 /**
- * Maps for subscribers.
+ * Builds the messages that deliver osdmaps to subscribers.
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_osdmap_sub, send_incremental, build_incremental.
  */
@@ -17,7 +17,7 @@ import { getsNoMaps } from './restored.ts'
 import type { OsdmapState } from './state.ts'
 import { fullMapBytes, incrementalMapBytes, storedMap } from './version.ts'
 
-/** `osdmap`: from epoch `start` on, 0 for the newest full map. */
+/** Serves a subscription to `osdmap` with the maps from epoch `start` on, or with the newest full map if `start` is 0. */
 export const subscribeOsdmap = (
   context: Context,
   session: Session,
@@ -51,7 +51,9 @@ interface MapRequest {
 }
 
 /**
- * An OSD that boots looks only at the last map of a message. If it was marked up and down again within one message, it would
+ * Returns the epoch at which the first message to a booting OSD must end; 0 if there is no such epoch.
+ *
+ * A booting OSD looks only at the last map of a message. If it was marked up and down again within one message, it would
  * wait forever. So its first message ends at the epoch in which it came up; the second shows that it is down, and it boots again.
  * The second is always sent: an OSD that already has the maps of the first drops it and requests nothing (OSD::handle_osd_map).
  *
@@ -90,7 +92,8 @@ const bytesIn = (messages: readonly MOSDMap[]): number =>
     .flatMap(({ fulls, incrementals }) => [...fulls.values(), ...incrementals.values()])
     .reduce((sum, { length }) => sum + length, 0)
 
-// Thousands of subscribers need the same maps, after a commit or a power failure: they share one message, which is encoded once.
+// Returns the messages for a request, from the cache if possible. After a commit or a power failure, thousands of subscribers need the
+// same maps, so they share one message, which is encoded once.
 const sharedMaps = (source: MapSource, mapRequest: MapRequest): SentMaps => {
   const cache = replyCache(source.context.committed.osdmap)
   const { replies } = cache
@@ -145,8 +148,8 @@ const latestFull = (source: MapSource): MOSDMap => {
 }
 
 /**
- * One message of at most osd_map_message_max incrementals from `start` on, and a second one after a pause. If `start` is already
- * trimmed, the oldest full map is sent before them.
+ * Builds one message of at most osd_map_message_max incrementals from `start` on, and a second if the first ends at `pause`. If `start` is
+ * already trimmed, the oldest full map is sent before them.
  */
 const mapsFrom = (source: MapSource, { start, pause }: MapRequest): readonly MOSDMap[] => {
   const { context } = source
@@ -170,9 +173,9 @@ const mapsFrom = (source: MapSource, { start, pause }: MapRequest): readonly MOS
 }
 
 /**
- * An epoch whose incremental is missing is sent as a full map. The message ends early with the epoch that reaches
- * osd_map_message_max_bytes, but never after just one epoch: a new epoch is pushed together with the previous one
- * (monitor/session/osdmap-push.ts).
+ * Builds the message for the epochs `from` to `to`. An epoch whose incremental is missing is sent as a full map. The message ends early
+ * with the epoch that reaches osd_map_message_max_bytes, but never after just one epoch: a new epoch is pushed together with the previous
+ * one (monitor/session/osdmap-push.ts).
  */
 const incrementalMessage = (source: MapSource, from: number, to: number): MOSDMap => {
   const incrementals = new Map<number, Buffer>()
@@ -188,7 +191,10 @@ const incrementalMessage = (source: MapSource, from: number, to: number): MOSDMa
   return mapMessage(source.context, { incrementals, fulls })
 }
 
-/** Ranges of full maps and incrementals, cut to osd_map_message_max maps. Source: OSDMonitor::preprocess_get_osdmap. */
+/**
+ * Builds a message with the requested ranges of full maps and incrementals, limited to osd_map_message_max maps. Source:
+ * OSDMonitor::preprocess_get_osdmap.
+ */
 export const mapsOfRanges = (
   context: Context,
   { features }: Session,
@@ -220,7 +226,7 @@ export const mapsOfRanges = (
     }
     return maps
   }
-  // A pruned map counts with all the maps from which it is rebuilt.
+  // Against the byte limit, a pruned map counts once for each map that is read to rebuild it.
   const weightOf = (epoch: number): number => 1 + (storedMap(context.store, epoch)?.incrementals.length ?? 0)
   const fulls = collect(full, (epoch) => fullOf(source, epoch), weightOf)
   return mapMessage(context, {

@@ -39,7 +39,10 @@ interface Progress {
 
 type Step = (context: Context, progress: Progress) => Progress
 
-/** Proposes when anything but the notes changed, or when there are full maps to prune. */
+/**
+ * Runs the periodic steps. Proposes if anything other than the leader's in-memory state (beacons, failure reports, down times) has changed,
+ * or if there are full maps to prune.
+ */
 export const tick = (context: Context, pendings: ServicePendings): UpdateResult => {
   const before = pendings.osdmap
   const emptied = emptyTrash(context, pendings)
@@ -54,7 +57,7 @@ export const tick = (context: Context, pendings: ServicePendings): UpdateResult 
 
 const MS = 1000
 
-// No OSD is marked down until this monitor has been leader for as long as an OSD may be silent.
+// Marks down the OSDs whose beacons have stopped, but only once this monitor has been leader for mon_osd_report_timeout.
 const markSilentDown: Step = (context, { pending, effects }) => {
   const { options, steadyMs } = context
   const { map } = context.committed.osdmap
@@ -104,7 +107,7 @@ const markFailedDown: Step = (context, { pending: before, effects }) => {
   let pending = before
   let goingDown = countGoingDown(map, before.inc)
   for (const [target, reports] of before.notes.failures) {
-    // The reports about an OSD that must not be marked down yet are kept, because they are not repeated.
+    // The reports about an OSD that must not be marked down yet are kept, because OSDs do not resend them.
     if (!canMarkDown(options, map, goingDown, target)) continue
     const failed = checkFailure(context, pending, target)
     if (failed !== undefined) {
@@ -156,7 +159,7 @@ const markLongDownOut: Step = (context, { pending, effects }) => {
   }
 }
 
-// Undefined when the OSD is never marked out.
+// Returns how many seconds an OSD may be down before it is marked out; undefined if it is never marked out.
 const outAfterSec = (context: Context, map: OsdMap, osd: number, downSec: number): number | undefined => {
   const { options } = context
   const option = osdIsDestroyed(map, osd) ? 'mon_osd_destroyed_out_interval' : 'mon_osd_down_out_interval'
@@ -168,8 +171,8 @@ const outAfterSec = (context: Context, map: OsdMap, osd: number, downSec: number
   return configured + decay * laggyIntervalSec * laggyProbability
 }
 
-// A rack that is down as a whole usually comes back as a whole: moving all its data would gain nothing. The result for a
-// bucket is cached, because it is needed for every OSD below the bucket.
+// Returns a test of whether an OSD is in a subtree of type mon_osd_down_out_subtree_limit or higher that is entirely down. Such a
+// subtree usually comes back as a whole, so moving its data would gain nothing. The result is cached for each bucket.
 const subtreeCheck = (context: Context, map: OsdMap): ((osd: number) => boolean) => {
   const { crush } = map
   const limit = context.options.string('mon_osd_down_out_subtree_limit')

@@ -1,8 +1,8 @@
 /**
  * MON_OSDMAP_NOT_TRIMMED: the store keeps far more osdmaps than it must. They fill the disk until the cause that the check
- * names is removed.
+ * reports is removed.
  *
- * Differs (output): The health check `MON_OSDMAP_NOT_TRIMMED` says why old osdmaps are kept; Ceph's `MON_DISK_BIG` gives no cause.
+ * Differs (output): The health check `MON_OSDMAP_NOT_TRIMMED` reports why old osdmaps are kept; Ceph's `MON_DISK_BIG` gives no cause.
  */
 import { byBigint, sortedEntries } from '../../base/ordered.ts'
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
@@ -67,7 +67,7 @@ const creatingPools = ({ committed }: Facts, map: OsdMap): readonly string[] => 
   )
 }
 
-/** A new leader has no clean epoch for a PG until the PG's OSDs have sent a beacon. */
+/** Describes the pools with unreported PGs. A new leader has no clean epoch for a PG until the PG's OSDs have sent a beacon. */
 const unreportedPgs = (notes: LeaderNotes, map: OsdMap): readonly string[] =>
   sortedEntries(map.pools, byBigint).flatMap(([pool, { pgNum }]) => {
     const count = countUnreported(notes.cleanEpochs.get(pool) ?? [], pgNum)
@@ -78,7 +78,7 @@ const unreportedPgs = (notes: LeaderNotes, map: OsdMap): readonly string[] =>
         ]
   })
 
-/** OSDs that need epochs before `trimEpoch`, the oldest first. A new leader has no beacon from an OSD that is down. */
+/** Describes the OSDs that need epochs before `trimEpoch`, the oldest first. A new leader has no beacon from an OSD that is down. */
 const osdsBehind = (notes: LeaderNotes, map: OsdMap, trimEpoch: number): readonly string[] => {
   const epochOf = (osd: number): number =>
     notes.osdEpochs.get(osd) ??

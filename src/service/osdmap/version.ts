@@ -16,14 +16,14 @@ export const incrementalMapBytes = (store: StoreView, epoch: number): Buffer | u
 const storedFull = (store: StoreView, epoch: number): Buffer | undefined =>
   store.get('osdmap', `full_${epoch}`)
 
-/** What the store has of an epoch: its full map or, if that was pruned, an earlier one and the incrementals since. */
+/** The stored data for an epoch: its full map or, if that was pruned, an earlier full map and the following incrementals. */
 export interface StoredMap {
   readonly full: Buffer
   readonly incrementals: readonly Buffer[]
 }
 
 /**
- * Undefined if the epoch never existed or is trimmed. No map after the last pinned one is pruned.
+ * Reads the stored data for an epoch; undefined if the epoch never existed or is trimmed. No map after the last pinned epoch is pruned.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::get_full_from_pinned_map.
  */
 export const storedMap = (store: StoreView, epoch: number): StoredMap | undefined => {
@@ -40,7 +40,7 @@ export const storedMap = (store: StoreView, epoch: number): StoredMap | undefine
   }
 }
 
-/** `like`: a map of another epoch; see `packedOsdMapOf`. */
+/** Decodes the full map and applies the incrementals. Unchanged parts are shared with `like`, another epoch's map; see `packedOsdMapOf`. */
 export function* mapOf({ full, incrementals }: StoredMap, like?: OsdMap): Work<OsdMap> {
   const start = packedOsdMapOf(full, like)
   invariant(E.isRight(start), 'a full osdmap in the store cannot be decoded')

@@ -1,5 +1,5 @@
 /**
- * `osd require-osd-release <release>`. From release 17 on a cluster may require its own release and the two before it.
+ * `osd require-osd-release <release>`. From release 17 on a cluster may require its own release or either of the two previous releases.
  *
  * Differs (refuses): from release 17 on, `osd require-osd-release` is always refused while an older OSD is up. Ceph checks only
  * features, so OSDs of release 16 get maps that they cannot verify.
@@ -98,7 +98,7 @@ const checkReleaseWindow = (context: Context, release: number, sure: boolean): s
 }
 
 /**
- * The error message that lists the up OSDs older than `release`, if there are any. `metadata` was read in `epoch` or later, so the
+ * Returns an error message that lists the up OSDs older than `release`, if there are any. `metadata` was read in `epoch` or later, so the
  * metadata of OSDs that have booted since then is read again.
  */
 const checkOlderOsds = (

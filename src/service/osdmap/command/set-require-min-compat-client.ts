@@ -49,7 +49,7 @@ export const osdSetRequireMinCompatClient = serviceCommand({
 
 const CLIENT_TYPES = ['client', 'mds', 'mgr'] as const
 
-// Connected clients that lack features of the release, counted by type and features.
+// Describes the connected clients that lack features of the release, with one line for each type and feature set.
 const tooOldSessions = (context: Context, release: number): readonly string[] => {
   const needed = featuresOfRelease(release)
   const sessions = [...context.sessions]

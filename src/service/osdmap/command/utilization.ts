@@ -67,7 +67,7 @@ interface Utilization {
   readonly most: Load
 }
 
-/** Undefined when no OSD is up and in. */
+/** Computes the distribution statistics from the PG count of each OSD. Returns undefined if no OSD is up and in. */
 const utilizationOf = (map: OsdMap, counts: ReadonlyMap<number, number>): Utilization | undefined => {
   const loads = osdIds(map)
     .filter((osd) => osdIsUp(map, osd) && osdIsIn(map, osd))
@@ -100,6 +100,6 @@ function* pgsByOsd(map: OsdMap): Work<ReadonlyMap<number, number>> {
   return counts
 }
 
-// Ceph prints 0/0 as a negative NaN.
+// Formats a PG count as a multiple of the average. Ceph prints 0/0 as `-nan`.
 const printShare = (pgs: number, average: number): string =>
   average === 0 ? '-nan' : printGeneral(Math.fround(pgs / average))

@@ -9,7 +9,7 @@ import { replied, done, failed, prepared } from '../../reply.ts'
 import { nextCrush } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 
-/** The CRUSH map of the next epoch, to be edited. */
+/** Creates an editable copy of the next epoch's CRUSH map. */
 export const crushDraft = (context: Context, pendings: ServicePendings): CrushDraft =>
   new CrushDraft(nextCrush(context.committed.osdmap.map, pendings.osdmap))
 

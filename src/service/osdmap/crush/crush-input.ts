@@ -13,7 +13,7 @@ import { failed } from '../../reply.ts'
 import { clientsTooOld } from './client-support.ts'
 import { refuseUnstorable } from './crush-change.ts'
 
-/** Bytes that follow the map are ignored. */
+/** Decodes a CRUSH map, or returns the error reply. Bytes after the map are ignored. */
 export const readCrushMap = (input: Buffer): E.Either<CommandReply, CrushMap> =>
   E.mapLeft((error: DecodeError) =>
     failed(
@@ -39,6 +39,7 @@ export const crushMapRefusal = (
   )
 }
 
+// Returns an error message if a pool's rule is missing or does not fit the pool.
 // Source: ceph src/osd/OSDMap.cc OSDMap::validate_crush_rules.
 const poolRuleFault = ({ pools }: OsdMap, { rules }: CrushMap): string | undefined => {
   for (const [id, { crushRule, type, size }] of sortedEntries(pools, byBigint)) {
@@ -60,7 +61,7 @@ const smokeTest = ({ options }: Context, crush: CrushMap): CommandReply | undefi
   const fault = crushFault(crush)
   if (fault !== undefined) return failedWith(ERRNO.EUCLEAN, fault)
   const seconds = Math.trunc(options.float('mon_lease'))
-  // The option disables only this check. The others are cheap, and without them a bad map could stop every monitor.
+  // The option disables only this check. The other checks are cheap, and without them a bad map could stop every monitor.
   if (options.bool('mon_osd_crush_smoke_test') && !mapsInTime(crush))
     return failedWith(ERRNO.ETIMEDOUT, `timed out during smoke test (${seconds} seconds)`)
   const hierarchyError = hierarchyFault(crush)

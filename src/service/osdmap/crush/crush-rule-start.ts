@@ -18,7 +18,7 @@ export interface RuleStart {
   readonly mode: 'firstn' | 'indep'
 }
 
-/** Arguments of a simple rule; an omitted one is undefined or empty. */
+/** Arguments of a simple rule; an omitted argument is undefined or empty. */
 export interface RuleArgs {
   readonly root?: string | undefined
   readonly type?: string | undefined
@@ -32,7 +32,7 @@ export const refuseMoreRules = (draft: CrushDraft): CommandReply | undefined =>
     ? undefined
     : failed(ERRNO.ENOSPC, 'the CRUSH map has as many rules as it can hold: remove one that no pool uses')
 
-/** The root, failure domain and mode that the arguments name. */
+/** Resolves the root, failure domain and mode that the arguments specify, or returns the error reply. */
 export const ruleStart = (draft: CrushDraft, args: RuleArgs): E.Either<CommandReply, RuleStart> => {
   const { root: rootName = '', type: typeName = '', class: className = '', mode: requestedMode = '' } = args
   const full = refuseMoreRules(draft)

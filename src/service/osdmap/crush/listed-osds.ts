@@ -1,4 +1,4 @@
-/** The OSDs that a command about device classes lists. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
+/** Parses the list of OSDs in a device class command. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import * as E from 'fp-ts/lib/Either.js'
 import { osdExists, osdIds } from '../../../map/osd-map/osd-map.ts'
 import type { Context } from '../../contract.ts'
@@ -26,5 +26,5 @@ export const listedOsds = (context: Context, ids: readonly string[]): ListedOsds
   return { osds, isAll: false, errors }
 }
 
-/** `0,2,5`. */
+/** Formats OSD ids as a sorted list, such as `0,2,5`. */
 export const printOsds = (ids: Iterable<number>): string => [...ids].sort((a, b) => a - b).join(',')

@@ -33,7 +33,7 @@ interface PlacementEdit {
   readonly location: CrushLocation
 }
 
-/** An update that places an existing OSD; `missing` builds the error message for an unknown OSD. */
+/** Creates the update handler of a command that places an existing OSD; `missing` builds the error message for an unknown OSD. */
 export const placeOsd =
   (place: (edit: PlacementEdit) => UpdateResult, missing = missingOsdText) =>
   (

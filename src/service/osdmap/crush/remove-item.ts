@@ -16,7 +16,7 @@ interface RemoveArgs {
   readonly ancestor: string | undefined
 }
 
-/** With `unlinkOnly` a bucket is removed from its parent but not deleted. */
+/** Creates the update handler of `rm` or `unlink`. With `unlinkOnly`, a bucket is removed from its parent but not deleted. */
 export const removeNamed =
   (unlinkOnly: boolean) =>
   (

@@ -9,7 +9,7 @@ import { crushDraft, proposeCrush } from './crush-change.ts'
 import { ruleIdOfName, type RuleArgs, ruleStart } from './crush-rule-start.ts'
 import type { CommandUpdate } from '../../command.ts'
 
-/** Adds the rule unless one with its name exists. */
+/** Adds the rule unless a rule with that name exists. */
 export const addReplicatedRule = (
   context: Context,
   pendings: ServicePendings,

@@ -16,7 +16,7 @@ const KINDS = {
   bucket: { change: reweightSubtree, noun: 'subtree', place: 'subtree' },
 } as const
 
-/** Sets the weight of a device, or of all devices below a bucket. */
+/** Creates the update handler that sets the weight of a device, or of all devices below a bucket. */
 export const reweightNamed =
   (kind: keyof typeof KINDS) =>
   (

@@ -21,7 +21,7 @@ export const itemCells = (crush: CrushMap, item: TreeItem): readonly string[] =>
 
 const INDENT = '    '
 
-/** `root default`, indented by its depth. */
+/** Formats an item's type and name, such as `root default`, indented by the item's depth. */
 export const itemName = (crush: CrushMap, { id, depth }: TreeItem): string => {
   const name =
     id >= 0

@@ -15,7 +15,7 @@ export const poolOfSet = ({ committed }: Context, name: string): E.Either<Comman
   return id === undefined ? E.left(failed(ERRNO.ENOENT, `pool '${name}' not found`)) : E.right(id)
 }
 
-/** Weight sets work only with straw2 buckets. Returns the error reply if the map has another kind; otherwise undefined. */
+/** Returns an error reply if the map contains a bucket that is not straw2, because weight sets work only with straw2. */
 export const checkWeightSetSupport = (draft: CrushDraft): CommandReply | undefined =>
   draft.buckets.some((bucket) => bucket !== undefined && bucket.alg !== 'straw2')
     ? failed(ERRNO.EPERM, 'crush map contains one or more bucket(s) that are not straw2')
@@ -54,7 +54,7 @@ export const removeWeightSet = (
 const INT_MIN = -0x8000_0000
 const INT_MAX = 0x7fff_ffff
 
-// Units: 1.0 is 0x10000; fractions are truncated. A value outside the range of a C int becomes INT_MIN.
+// Converts a weight to 16.16 fixed point, with truncation. A value outside the range of a C int becomes INT_MIN.
 const fixedPointWeight = (weight: number): number => {
   const units = Math.trunc(weight * 0x10000)
   return (units < INT_MIN || units > INT_MAX ? INT_MIN : units) >>> 0
@@ -78,7 +78,7 @@ export const reweightInSet = (
   return proposeCrush(request, pendings, draft)
 }
 
-// Ceph repeats the message for every bucket.
+// The error message for a wrong number of weights. Ceph repeats it for every bucket.
 const wrongCountText = ({ buckets }: CrushDraft, count: number): string =>
   buckets
     .flatMap((bucket) =>

@@ -1,4 +1,4 @@
-/** The erasure code profile of pools and rules that name none. */
+/** The erasure code profile of pools and rules that do not specify one. */
 import * as E from 'fp-ts/lib/Either.js'
 import type { CommandReply, Context, UpdateResult } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
@@ -18,8 +18,8 @@ export const DEFAULT_PROFILE_OPTION = 'osd_pool_default_erasure_code_profile'
 type Retry = Extract<UpdateResult, { readonly _tag: 'RetryAfterCommit' }>
 
 /**
- * What must be committed before a pool or rule can use the profile `name`: the default profile, if it was removed, is created
- * again. Undefined when there is nothing to do.
+ * Recreates the default profile if `name` refers to it and it has been removed. Returns the result that commits the profile and then
+ * retries the command, or undefined if there is nothing to do.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl, `osd pool create` and `osd crush rule create-erasure`.
  */
 export const defaultProfileFirst = (

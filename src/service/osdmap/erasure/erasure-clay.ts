@@ -26,7 +26,7 @@ const SCALARS: ReadonlyMap<string, Scalar> = new Map([
   ['shec', { techniques: ['single', 'multiple'], choice: "'single','multiple'" }],
 ])
 
-// The limit includes the chunks that pad the last layer.
+// The maximum number of chunks, including the chunks that pad the last layer.
 const CHUNKS_MAX = 254
 
 const fieldOr = (profile: Profile, name: string, fallback: string): string => {
@@ -67,7 +67,7 @@ export const clay: Plugin = (reader, load, release) => {
   })
 }
 
-/** The plugin that encodes the layers, and its technique; undefined after an error. */
+/** Returns the profile of the plugin that encodes the layers; undefined after an error. */
 const scalarProfile = (reader: ProfileReader): Profile | undefined => {
   const plugin = fieldOr(reader.profile, 'scalar_mds', 'jerasure')
   const scalar = SCALARS.get(plugin)

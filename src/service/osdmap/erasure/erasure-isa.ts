@@ -4,7 +4,7 @@ import { ERRNO } from '../../errno.ts'
 import type { Plugin } from './erasure-code.ts'
 import { codeOfTechnique, type NumericFields, type Technique } from './technique.ts'
 
-// EC_ISA_ADDRESS_ALIGNMENT.
+// The alignment of chunks: Ceph's EC_ISA_ADDRESS_ALIGNMENT.
 const ALIGNMENT_BYTES = 32
 
 const field = (numbers: NumericFields, name: string): number => numbers.get(name) ?? 0
@@ -21,7 +21,7 @@ const base = {
   },
 } as const
 
-// Beyond these limits some losses cannot be repaired.
+// The limits of the Vandermonde matrix. Beyond them, some combinations of lost chunks cannot be recovered.
 const VANDERMONDE_MAX = { k: 32, m: 4, kWithFour: 21 } as const
 
 const vandermondeErrors = (numbers: NumericFields): readonly string[] => {

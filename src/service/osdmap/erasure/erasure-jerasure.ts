@@ -7,7 +7,7 @@ import { ERRNO } from '../../errno.ts'
 import type { Plugin } from './erasure-code.ts'
 import { codeOfTechnique, type NumericFields, type Technique } from './technique.ts'
 
-// LARGEST_VECTOR_WORDSIZE and sizeof(int).
+// The units of chunk alignment: Ceph's LARGEST_VECTOR_WORDSIZE and sizeof(int).
 const VECTOR_BYTES = 16
 const INT_BYTES = 4
 
@@ -15,7 +15,7 @@ const field = (numbers: NumericFields, name: string): number => numbers.get(name
 
 const padded = (bytes: number, alignment: number): number => Math.ceil(bytes / alignment) * alignment
 
-/** A word consists of `w` packets of `packetBytes` bytes. */
+/** Creates a technique's function for the chunk size. A word consists of `w` packets of `packetBytes` bytes. */
 const chunkBytes =
   (packetBytes: (numbers: NumericFields) => number): Technique['chunkBytes'] =>
   (numbers, objectBytes, perChunk) => {
@@ -68,8 +68,8 @@ const packetBytes = (numbers: NumericFields): number => field(numbers, 'packetsi
 // Differs (safe): invalid `w` and `packetsize` in a jerasure cauchy erasure code profile are refused; Ceph crashes.
 const WORD_MAX = 32
 
-// Each chunk needs its own value of a w-bit word: k + m in all. The precomputed matrices of cauchy_good for two coding chunks need
-// only k + 1. Source: jerasure src/cauchy.c cauchy_original_coding_matrix, cbest_max_k.
+// Returns how many distinct values of a w-bit word the code needs: k + m, one for each chunk. The precomputed matrices of cauchy_good
+// for two coding chunks need only k + 1. Source: jerasure src/cauchy.c cauchy_original_coding_matrix, cbest_max_k.
 const wordValuesNeeded = (numbers: NumericFields, hasPrecomputed: boolean): number =>
   field(numbers, 'k') + (hasPrecomputed && field(numbers, 'm') === 2 ? 1 : field(numbers, 'm'))
 
@@ -93,7 +93,7 @@ const isPrime = (n: number): boolean => {
   return n > 1
 }
 
-/** One of the liberation codes. `first` returns the errors that come before the others. */
+/** Creates a technique of the liberation family. `first` returns the errors that are reported before the common ones. */
 const liberation = (
   w: number,
   checkWordSize: (w: number) => readonly string[],

@@ -134,7 +134,7 @@ interface Shape {
 const chunksOfAll = ({ k, m, groups }: Shape, coding: string): string =>
   Array.from({ length: groups }, () => `${'D'.repeat(k)}${coding.repeat(m)}_`).join('')
 
-// One layer over all chunks, then one for each group.
+// Generates the `layers` field: one layer over all chunks, then one layer for each group.
 const generatedLayers = (shape: Shape): string => {
   const groups = Array.from({ length: shape.groups }, (_, i) => i)
   const layerOf = (group: number): string =>

@@ -22,7 +22,7 @@ export interface ErasureShape {
 
 const U32_MAX = 0xffffffff
 
-/** The shape of the pool, or `first`: the change that creates the pool's CRUSH rule and must be committed first. */
+/** Returns the pool's settings, an error reply, or `first`: a change that creates the pool's CRUSH rule and must be committed first. */
 export const erasureShape = (
   context: Context,
   pendings: ServicePendings,

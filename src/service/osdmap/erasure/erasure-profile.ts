@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { Profile } from './profile-reader.ts'
 import { readSpiritJson, type SpiritJson, spiritType } from './spirit-json.ts'
 
-/** `['k=2', 'm=1', 'flag']` as a map; a key without `=` has the empty value. */
+/** Parses pairs such as `['k=2', 'm=1', 'flag']`; a key without `=` has the empty value. */
 export const profileOfPairs = (pairs: readonly string[]): Profile =>
   new Map(
     pairs.map((pair) => {
@@ -13,7 +13,7 @@ export const profileOfPairs = (pairs: readonly string[]): Profile =>
   )
 
 /**
- * The profile in `text`: pairs such as `plugin=jerasure k=2`, or a JSON object.
+ * Parses the profile in `text`: pairs such as `plugin=jerasure k=2`, or a JSON object.
  *
  * Differs (safe): an erasure code profile in JSON with a non-string value is refused; Ceph crashes.
  * Source: ceph src/common/str_map.cc get_json_str_map.

@@ -50,7 +50,7 @@ interface NewRule {
   readonly existed: 'committed' | 'pending' | undefined
 }
 
-/** The rule `name`, created from the profile if it does not exist. */
+/** Returns the rule `name`, and creates it from the profile if it does not exist. */
 export const erasureRule = (
   context: Context,
   pendings: ServicePendings,
@@ -120,13 +120,13 @@ const addErasureRule = (
   )(start)
 }
 
-/** How many failure domains, and how many OSDs in each; from release 19 on. */
+/** The profile keys for the number of failure domains and the number of OSDs in each, since release 19. */
 export const DOMAIN_COUNTS = ['crush-num-failure-domains', 'crush-osds-per-failure-domain'] as const
 
 const typeIdOfName = ({ typeNames }: CrushDraft, name: string): number | undefined =>
   [...typeNames].find(([, known]) => known === name)?.[0]
 
-// The lrc plugin has its own error messages for a missing root or class.
+// Resolves the root of an lrc rule. That plugin has its own error messages for a missing root or class.
 const rootOf = (
   draft: CrushDraft,
   { root, class: className }: { readonly root: string; readonly class: string },

@@ -42,7 +42,7 @@ const numberOf = (profile: Profile, name: string): number | undefined => {
   return E.isRight(number) ? Number(number.right) : undefined
 }
 
-// Either all three numbers are given or none; undefined for invalid numbers.
+// Reads k, m and c, which must be given together or not at all. Returns undefined if they are invalid.
 const chunksOf = (profile: Profile): { readonly k: number; readonly m: number } | undefined => {
   if (['k', 'm', 'c'].every((name) => !profile.has(name))) return DEFAULTS
   const [k, m, c] = ['k', 'm', 'c'].map((name) => numberOf(profile, name))

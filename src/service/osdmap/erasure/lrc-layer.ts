@@ -1,5 +1,5 @@
 /**
- * `layers` of an lrc profile: `[["DDc_", "plugin=isa"], …]`, each with the roles of all chunks and its own profile.
+ * Parses the `layers` field of an lrc profile: `[["DDc_", "plugin=isa"], …]`, each with the roles of all chunks and its own profile.
  *
  * Source: ceph src/erasure-code/lrc/ErasureCodeLrc.cc layers_description, layers_parse, layers_init.
  */
@@ -12,7 +12,7 @@ import { printProfile, type Profile, type ProfileReader } from './profile-reader
 import { isArray, readSpiritJson, type SpiritJson, spiritType, writeSpiritJson } from './spirit-json.ts'
 
 export interface Layer {
-  /** A character for each chunk: `D` is an input of this layer, `c` is computed by it, any other is not used. */
+  /** A character for each chunk: `D` is an input of this layer, `c` is an output; any other character means unused. */
   readonly chunks: string
   readonly profile: Profile
 }

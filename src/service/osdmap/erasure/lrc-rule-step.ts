@@ -1,5 +1,5 @@
 /**
- * `crush-steps` of an lrc profile: `[["choose", "rack", 2], ["chooseleaf", "host", 4]]`.
+ * Parses the `crush-steps` field of an lrc profile: `[["choose", "rack", 2], ["chooseleaf", "host", 4]]`.
  *
  * Source: ceph src/erasure-code/lrc/ErasureCodeLrc.cc parse_rule, parse_rule_step.
  */
@@ -11,7 +11,7 @@ import { listOf } from './lrc-layer.ts'
 import type { ProfileReader } from './profile-reader.ts'
 import { isArray, type SpiritJson, spiritType, writeSpiritJson } from './spirit-json.ts'
 
-/** The steps that the profile names, or `otherwise`. */
+/** Returns the steps that the profile specifies, or `otherwise` if it has none. */
 export const ruleStepsOf = (
   reader: ProfileReader,
   otherwise: readonly RuleStep[],

@@ -1,6 +1,6 @@
 /**
  * Reads a profile as a plugin does: an omitted field gets its default, which is stored in the profile. A plugin continues
- * after most errors; the client gets the first one.
+ * after most errors; the client gets the first error.
  *
  * Source: ceph src/erasure-code/ErasureCode.cc ErasureCode::to_int, to_string, to_bool, init.
  */
@@ -13,7 +13,7 @@ import { failed } from '../../reply.ts'
 
 export type Profile = ReadonlyMap<string, string>
 
-/** `{k=2,m=1}`. */
+/** Formats a profile, such as `{k=2,m=1}`. */
 export const printProfile = (profile: Profile): string =>
   `{${[...profile]
     .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -77,5 +77,5 @@ export const chunkCountErrors = (data: number, coding: number): readonly string[
   ...(data + coding > CHUNKS_MAX ? [`k+m must be <= ${CHUNKS_MAX}`] : []),
 ]
 
-/** A CRUSH rule stores the number of chunks in a byte. */
+/** The maximum number of chunks, because a CRUSH rule stores the number of chunks in a byte. */
 export const CHUNKS_MAX = 255

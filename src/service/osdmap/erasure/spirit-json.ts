@@ -8,11 +8,11 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { byBytes, sortedEntries } from '../../../base/ordered.ts'
 
-/** An integer is a bigint; a number with a decimal point is a number. */
+/** A parsed JSON value. An integer is a bigint; a number with a decimal point is a number. */
 export type SpiritJson =
   string | bigint | number | boolean | null | readonly SpiritJson[] | ReadonlyMap<string, SpiritJson>
 
-/** The value at the start of `text`, or its first syntax error: `line 1, column 2 : not an array`. */
+/** Parses the value at the start of `text`, or returns the first syntax error: `line 1, column 2 : not an array`. */
 export const readSpiritJson = (text: string): E.Either<string, SpiritJson> => {
   const parser = new Parser(Buffer.from(text).toString('latin1'))
   const value = parser.value(0) ?? parser.fail('not a value')

@@ -12,7 +12,7 @@ export interface Technique {
   readonly defaults: readonly (readonly [name: string, text: string])[]
   /** Whether the technique supports `jerasure-per-chunk-alignment`. */
   readonly hasChunkAlignment: boolean
-  /** Error messages in the order in which Ceph checks. */
+  /** Validates the fields, and returns the error messages in Ceph's order. */
   readonly errors: (numbers: NumericFields) => readonly string[]
   readonly chunkBytes: (numbers: NumericFields, objectBytes: number, perChunk: boolean) => number
 }

@@ -11,7 +11,7 @@ export const osdOfRequest = ({ session: { sender } }: Pick<Request, 'session'>):
   return sender.id
 }
 
-/** Like entity_addrvec_t::legacy_equals: equal, or one of them is only the other's v1 address. */
+/** Whether two address vectors are equal, or one consists of just the other's v1 address. Source: entity_addrvec_t::legacy_equals. */
 export const sameLegacyAddrs = (a: EntityAddrvec, b: EntityAddrvec): boolean => {
   if (sameAddrvec(a, b)) return true
   const [onlyA] = a.length === 1 ? a : []
@@ -41,7 +41,7 @@ export const repliedWithMaps = (
   more: readonly ServiceEffect[] = [],
 ): Replied => ({ _tag: 'Replied', effects: [...more, { _tag: 'SendOsdmaps', request, since }] })
 
-/** Proposes; after the commit the sender gets the maps from `since` on. */
+/** Proposes the pending changes; after the commit the sender gets the maps from `since` on. */
 export const proposedWithMaps = (
   request: Request,
   pendings: Extract<UpdateResult, { readonly _tag: 'Prepared' }>['pendings'],
@@ -55,5 +55,5 @@ export const proposedWithMaps = (
   afterCommit: [...more, { _tag: 'SendOsdmaps', request, since }],
 })
 
-/** Whether a message is about this cluster. */
+/** Whether `fsid` is this cluster's fsid. */
 export const isOwnFsid = (context: Context, fsid: string): boolean => fsid === context.fsid

@@ -55,7 +55,7 @@ interface Ids {
   readonly ids: readonly string[]
 }
 
-/** An update that applies `action` to each listed OSD; `all` returns the OSDs that a wildcard such as `any` stands for. */
+/** Creates an update handler that applies `action` to each listed OSD; `all` returns the OSDs that a wildcard such as `any` stands for. */
 export const forEachOsd =
   <Args extends Ids = Ids>(
     action: (pending: OsdmapPending, osd: number, input: OsdStepInput<Args>) => Outcome,
@@ -101,7 +101,7 @@ const replyOf = (code: number, text: string): CommandReply => ({
   data: Buffer.alloc(0),
 })
 
-// Each map of the incremental is written once, because a command may be about all OSDs.
+// Applies all changes in one batch. Each Map of the incremental is copied only once, because a command may affect all OSDs.
 const withChanges = (
   map: OsdMap,
   pending: OsdmapPending,

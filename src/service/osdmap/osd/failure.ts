@@ -1,5 +1,5 @@
 /**
- * When failure reports suffice to mark an OSD down: enough reporters in different subtrees, for long enough.
+ * Decides whether failure reports suffice to mark an OSD down: enough OSDs in different subtrees must report it for long enough.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_failure, get_grace_time.
  */
 import { withEntry } from '../../../base/ordered.ts'
@@ -18,7 +18,7 @@ interface Failure {
   readonly effects: readonly ServiceEffect[]
 }
 
-/** Marks the OSD down; undefined while the reports do not suffice. */
+/** Marks the OSD down if the reports suffice; otherwise returns undefined. */
 export const checkFailure = (
   context: Context,
   pending: OsdmapPending,
@@ -32,7 +32,7 @@ export const checkFailure = (
   const subtrees = new Set(reports.map(([osd]) => ancestorName(map.crush, osd, level) ?? `osd.${osd}`))
   if (reports.length === 0 || subtrees.size < context.options.int('mon_osd_min_down_reporters'))
     return undefined
-  // The failure counts from the time since which all reporters agree.
+  // The duration is measured from the latest failure time that any reporter gave.
   const failedForSec = (context.steadyMs - Math.max(...reports.map(([, sinceMs]) => sinceMs))) / 1000
   const reporters = reports.map(([osd]) => osdOf(map, osd).xinfo)
   const graceSec = graceOf(context, osdOf(map, target).xinfo, reporters, failedForSec)

@@ -18,7 +18,7 @@ import {
 
 type Ban = 'NOUP' | 'NODOWN' | 'NOIN' | 'NOOUT'
 
-/** A ban holds for the whole map, for a device class, for a bucket above the OSD, or for the OSD alone. */
+/** Whether the flag is set on the whole map, on the OSD's device class, on a bucket above the OSD, or on the OSD itself. */
 const isBanned = (map: OsdMap, osd: number, ban: Ban): boolean => {
   if ((map.flags & OSDMAP_FLAG[ban]) !== 0) return true
   const bit = OSD_STATE[ban]
@@ -27,7 +27,7 @@ const isBanned = (map: OsdMap, osd: number, ban: Ban): boolean => {
   if (deviceClass !== undefined && ((map.deviceClassFlags.get(deviceClass) ?? 0) & bit) !== 0) return true
   if (((map.crushNodeFlags.get(osd) ?? 0) & bit) !== 0) return true
   if (map.crushNodeFlags.size === 0) return false
-  // Of nested buckets of one type only the nearest counts, as with Ceph 16.2.15 and 18.2.7.
+  // If buckets of the same type are nested, only the nearest counts, as in Ceph 16.2.15 and 18.2.7.
   return [...locationMap(map.crush, osd).values()].some(
     (name) => ((map.crushNodeFlags.get(itemIdOfName(map.crush, name) ?? 0) ?? 0) & bit) !== 0,
   )
@@ -36,7 +36,8 @@ const isBanned = (map: OsdMap, osd: number, ban: Ban): boolean => {
 export const canMarkUp = (map: OsdMap, osd: number): boolean => !isBanned(map, osd, 'NOUP')
 export const canMarkIn = (map: OsdMap, osd: number): boolean => !isBanned(map, osd, 'NOIN')
 
-// Cached because, once no more OSDs may go down, every further failure report counts the same pending states.
+// The number of OSDs that each `newState` marks down. It is cached because, once no more OSDs may go down, every further failure report
+// counts the same pending states.
 const goingDownCache = new Memo<Incremental['newState'], number>()
 
 /** How many fewer OSDs will be up after `inc`. A caller that checks many OSDs calls this once, and adds the OSDs that it marks down. */
@@ -57,7 +58,7 @@ export const countGoingOut = (map: OsdMap, { newWeight }: Incremental): number =
   return count
 }
 
-/** Also requires that enough OSDs stay up when `goingDown` others go down. */
+/** Whether the OSD may be marked down: `nodown` does not apply, and enough OSDs stay up when `goingDown` others go down. */
 export const canMarkDown = (options: OptionsView, map: OsdMap, goingDown: number, osd: number): boolean => {
   if (isBanned(map, osd, 'NODOWN')) return false
   const count = countOsds(map)
@@ -69,7 +70,7 @@ export const canMarkDownToo = (options: OptionsView, map: OsdMap, inc: Increment
   canMarkDown(options, map, inc.newState.size, osd) ||
   canMarkDown(options, map, countGoingDown(map, inc), osd)
 
-/** Also requires that enough OSDs stay in when `goingOut` others go out. */
+/** Whether the OSD may be marked out: `noout` does not apply, and enough OSDs stay in when `goingOut` others go out. */
 export const canMarkOut = (options: OptionsView, map: OsdMap, goingOut: number, osd: number): boolean => {
   if (isBanned(map, osd, 'NOOUT')) return false
   const count = countOsds(map)

@@ -40,7 +40,7 @@ export function* storedMetadata(
   for (const [osd, bytes] of store.range(PREFIX, key)) yield [osd, () => someFieldsOf(bytes, names)]
 }
 
-// Skipping a field is much faster than decoding it.
+// Decodes only the fields in `names`, because skipping a field is much faster than decoding it.
 const someFieldsOf = (bytes: Buffer, names: readonly string[]): StringMap | undefined => {
   const fields = new Map<string, string>()
   const r = new Reader(bytes)
@@ -52,7 +52,7 @@ const someFieldsOf = (bytes: Buffer, names: readonly string[]): StringMap | unde
   return r.failed ? undefined : fields
 }
 
-/** Each existing OSD, lowest id first, with the result of `read` for its metadata. A range is read faster than many keys. */
+/** Applies `read` to the metadata of each existing OSD, lowest id first. One range scan is faster than a lookup for each OSD. */
 function* readAllMetadata<A>(
   { committed }: Context,
   read: (bytes: Buffer) => A,

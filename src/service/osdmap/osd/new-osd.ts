@@ -25,7 +25,7 @@ const osdOfUuid = (map: OsdMap, uuid: string): number | undefined => {
   return osd < 0 ? undefined : osd
 }
 
-/** Left: why the OSD cannot be created now. Right: the id of the OSD if it already exists, or undefined if it can be created. */
+/** Checks whether an OSD can be created now. On success, returns its id if it already exists, and otherwise undefined. */
 export const checkNewOsd = (
   context: Context,
   pendings: ServicePendings,
@@ -60,9 +60,7 @@ export const freeOsdId = (map: OsdMap, pending: OsdmapPending): number => {
   return inc.newMaxOsd < 0 ? map.osds.length : inc.newMaxOsd
 }
 
-/**
- * `pending` with a new OSD. Setting its weight creates it; its state only marks it as new.
- */
+/** Adds a new OSD to the pending change. Setting the weight creates the OSD; the state change only marks it as new. */
 export const withNewOsd = (
   context: Context,
   pendings: ServicePendings,
@@ -83,7 +81,7 @@ export const withNewOsd = (
   })
 }
 
-// An OSD that already has a class keeps it: the request may be a repeated one.
+// Sets a new OSD's device class. An existing class is kept, because the request may be a retry.
 const withClass = (context: Context, pendings: ServicePendings, osd: number, name: string): OsdmapPending => {
   const draft = crushDraft(context, pendings)
   draft.maxDevices = Math.max(draft.maxDevices, osd + 1)

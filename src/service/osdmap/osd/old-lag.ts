@@ -11,7 +11,7 @@ import type { Incremental } from '../../../map/osd-map/incremental.ts'
 import type { OsdXinfo } from '../../../map/osd-map/osd-info.ts'
 import { osdIsUp, osdOf, type OsdMap } from '../../../map/osd-map/osd-map.ts'
 
-/** After so many half-lives without a failure, an OSD is no longer considered laggy. */
+/** After this many half-lives without a failure, an OSD is no longer considered laggy. */
 const HALF_LIVES = 48
 
 /** `inc`, changed to also reset the laggy statistics of each OSD that it marks down long after its last failure. */

@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { parseInteger } from '../../../config/parse-number.ts'
 
-/** `3` or `osd.3`. Errors: Ceph's error message. */
+/** Parses `3` or `osd.3`. On failure, returns Ceph's error message. */
 export const readOsdId = (text: string): E.Either<string, number> => {
   const digits = text.startsWith('osd.') ? text.slice('osd.'.length) : text
   if (/^[-+]/.test(digits)) return E.left(`expected numerical value, got: ${digits}`)

@@ -41,7 +41,7 @@ export const readOsdParams = (input: Buffer): E.Either<CommandReply, OsdParams> 
     : malformed(`: ${shownName(unknown)} is not one of ${KNOWN_PARAMS.join(', ')}`)
 }
 
-// Text that cannot be a name is not echoed in the reply: it may be a secret in the wrong place.
+// Quotes a name for the error reply. Text that cannot be a name is not echoed, because it may be a misplaced secret.
 const shownName = (name: string): string =>
   name.length <= NAME_CHARS_MAX && /^[a-z_]+$/.test(name) ? `'${name}'` : 'its first word'
 

@@ -58,7 +58,7 @@ const entryWith = (
   return key === undefined ? undefined : { name, auth: { key, caps } }
 }
 
-/** `isNew` is false when all keys already exist with the same values. */
+/** The pending changes that add an OSD's keys. `isNew` is false when all keys already exist with the same values. */
 interface SecretChange {
   readonly isNew: boolean
   readonly pendings: Pick<ServicePendings, 'auth' | 'kv'>
@@ -106,7 +106,7 @@ const conflictReply = (context: Context, { name, auth }: KeyEntry): CommandReply
   return match !== undefined && match.code < 0 ? match : undefined
 }
 
-/** Removes all keys of the OSD, and the marks that a restore has left for it. */
+/** Removes all keys of the OSD, and the marker config-keys that a restore has left for it. */
 export const removeOsdSecrets = (
   context: Context,
   pendings: ServicePendings,

@@ -56,7 +56,7 @@ type StateName = keyof typeof STATES
 
 const isStateName = (text: string): text is StateName => text in STATES
 
-/** The map of an epoch as a tree, whole or from a bucket on. The bucket is looked up in the newest map. */
+/** Replies with an epoch's CRUSH tree, or with the subtree of `bucket`. The bucket is looked up in the newest map. */
 export const treeReply = (context: Context, command: Command<TreeArgs>, bucket?: string): Output => {
   const { epoch, states } = command.args
   return withMapOfEpoch(context, epoch, (map) => {

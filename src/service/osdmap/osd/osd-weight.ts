@@ -4,7 +4,7 @@ import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
 
-// A weight must fit a C int, because in Ceph a larger one becomes negative.
+// Whether a weight fits a C int. In Ceph, a larger weight becomes negative.
 export const isStoredWeight = (stored: number): boolean => stored >= 0 && stored <= 0x7fff_ffff
 
 export const missingOsd = (id: number): CommandReply => failed(ERRNO.ENOENT, `osd.${id} does not exist`)

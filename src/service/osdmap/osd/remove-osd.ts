@@ -1,5 +1,5 @@
 /**
- * Removes OSDs. A destroyed OSD keeps its id and its place in CRUSH for a replacement; a purged one keeps nothing.
+ * Removes OSDs. A destroyed OSD keeps its id and CRUSH location for a replacement; a purged OSD keeps nothing.
  * Source: ceph src/mon/OSDMonitor.cc prepare_command_osd_remove, prepare_command_osd_destroy, prepare_command_osd_purge.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -65,7 +65,7 @@ export const destroyOsd = (
   }
 }
 
-/** Removes the OSD, its keys and its place in CRUSH. */
+/** Removes the OSD, its keys and its CRUSH entry. */
 export const purgeOsd = (
   context: Context,
   pendings: ServicePendings,

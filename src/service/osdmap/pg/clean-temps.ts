@@ -22,7 +22,7 @@ import {
 
 type Verdict = 'keep' | 'clear' | 'forget'
 
-// A mapping that this epoch adds need not be cleared: it is dropped from the incremental.
+// Decides how to remove a redundant mapping: a committed mapping is cleared, and a new mapping is dropped from the incremental.
 const verdictForRedundant = (isOld: boolean): Verdict => (isOld ? 'clear' : 'forget')
 
 const validatePgTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osds: readonly number[]): Verdict => {
@@ -97,7 +97,7 @@ const primedPgTemp = (old: OsdMap, next: OsdMap, pg: PgKey): readonly number[] |
 
 /**
  * `inc`, changed so that an OSD which comes back does not serve a PG only because a pg_temp still lists it. The OSD
- * has missed writes; the PG's primary requests it when needed (src/osd/PeeringState.cc Active::react(MNotifyRec)).
+ * has missed writes; the PG's primary requests a new pg_temp when it needs the OSD (src/osd/PeeringState.cc Active::react(MNotifyRec)).
  *
  * Differs (timing): The monitor rewrites (primes) a pg_temp only when one of its OSDs comes up. Unless it is busy, Ceph's monitor
  * also does so when one of the OSDs goes down or the PG moves, so that the same OSDs keep serving the PG.

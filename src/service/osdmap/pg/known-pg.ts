@@ -15,7 +15,7 @@ export interface KnownPg {
 }
 
 /**
- * Parses a PG id. Errors: the reply for a text that does not name a PG of the map. Before release 18 each command had its own
+ * Parses a PG id, or returns an error reply if the map has no such PG. Before release 18 each command had its own
  * message for a missing PG, which `missingPgText` builds.
  */
 export const readPg = (

@@ -50,7 +50,7 @@ interface CreatingEntry {
 
 const pgsByPrimaryCache = new Memo<OsdmapState, ReadonlyMap<number, readonly CreatingEntry[]>>()
 
-/** Computed once per epoch, because every OSD subscribes. */
+/** Groups the PGs to be created by acting primary. The result is cached per epoch, because every OSD subscribes. */
 const pgsByPrimary = (state: OsdmapState): ReadonlyMap<number, readonly CreatingEntry[]> => {
   const cached = pgsByPrimaryCache.get(state)
   if (cached !== undefined) return cached

@@ -58,7 +58,7 @@ export const absentOsd = (osd: number, remarks = ''): E.Either<CommandReply, nev
 
 export const NO_VALID_ITEMS_ERROR = 'no valid upmap items(pairs) is specified'
 
-/** An update of a PG's upmap; it waits while another change of that upmap is pending. */
+/** Creates the update handler of a command that changes a PG's upmap. The command waits while another change of that upmap is pending. */
 export const changeUpmap =
   <Args extends { readonly pgid: string }>(
     kind: Kind,

@@ -17,7 +17,7 @@ export const APPLICATIONS_MAX = 4
 export const KEYS_MAX = 64
 export const TEXT_LENGTH_MAX = 128
 
-/** The new metadata and the reply's text; or the whole reply: an error, or success when there is nothing to change. */
+/** Right: the new metadata and the reply's text. Left: an immediate reply, which is an error, or success if there is nothing to change. */
 type ApplicationChange = E.Either<
   CommandReply,
   { readonly apps: Pool['applicationMetadata']; readonly text: string }
@@ -28,7 +28,7 @@ export const refuseApplication = (
   text: string,
 ): ApplicationChange => E.left(failed(errno, text))
 
-/** The committed pool decides whether there is anything to do; the change is applied to the pending pool. */
+/** Applies `change` to the pending pool. It is tried on the committed pool first, to find out whether there is anything to do. */
 export const changeApplications = (
   context: Context,
   pendings: ServicePendings,

@@ -1,5 +1,5 @@
 /**
- * New pools.
+ * Validates the settings of a new pool, and builds the pool.
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_new_pool.
  */
@@ -64,7 +64,7 @@ const refuse = (errno: (typeof ERRNO)[keyof typeof ERRNO], text: string): Planne
 export const planNewPool = (context: Context, request: NewPoolRequest): Planned<Pool> =>
   plan(context, request, requestedPoolType(context, request))
 
-/** The type that a request names, or the default one. */
+/** The pool type that a request specifies, or else the default type. */
 export const requestedPoolType = (context: Context, { pool_type: type = '' }: NewPoolRequest): string =>
   type === '' ? context.options.string('osd_pool_default_type') : type
 
@@ -74,7 +74,7 @@ export const missingRule = ({ committed }: Context, name = ''): Planned<never> |
     : refuse(ERRNO.ENOENT, `specified rule ${name} doesn't exist`)
 
 const plan = (context: Context, args: NewPoolRequest, typeName: string): Planned<Pool> => {
-  // Only a command can name the profile.
+  // Only a command can specify the profile.
   if (typeName === 'erasure')
     return refuse(ERRNO.ENOTSUP, 'an erasure coded pool must be created with `osd pool create`')
   if (typeName !== 'replicated') return refuse(ERRNO.EINVAL, `unknown pool type '${typeName}'`)
@@ -89,7 +89,7 @@ const plan = (context: Context, args: NewPoolRequest, typeName: string): Planned
 }
 
 /**
- * The rule and the expected number of objects. The command line tool sends them one argument too early when the pool is
+ * Reads the rule and the expected number of objects. The `ceph` CLI shifts both by one argument when the pool is
  * replicated, since it does not know that a replicated pool has no erasure code profile.
  */
 const namedRule = (
@@ -140,7 +140,7 @@ const replicaCounts = (context: Context, requested: number): Planned<Pick<Pool, 
   return E.right({ size, minSize: defaultMinSize(options, size) })
 }
 
-/** An erasure coded pool whose CRUSH rule exists. */
+/** Builds an erasure-coded pool. Its CRUSH rule must already exist. */
 export const planErasure = (
   context: Context,
   args: NewPoolRequest,
@@ -189,7 +189,7 @@ interface PgCounts {
   readonly pgpNum: number
 }
 
-/** Since release 18, an autoscaled pool starts with one PG. */
+/** The default pg_num of a new pool. Since release 18, an autoscaled pool starts with one PG. */
 const defaultPgNum = (context: Context, { autoscale_mode: mode }: NewPoolRequest): number =>
   context.release >= SINCE.autoscaledFromOnePg && autoscaleModeName(autoscaleMode(context, mode)) === 'on'
     ? 1
@@ -217,7 +217,7 @@ export const pgCounts = (context: Context, args: NewPoolRequest): Planned<PgCoun
     : E.right({ pgNum, pgpNum })
 }
 
-// A big pool starts with fewer PGs and is split once they are created.
+// The PG counts that a pool is created with. A large pool starts with fewer PGs and is split once they are created.
 const initialPgCounts = (context: Context, pgNum: number, pgpNum: number) => {
   const max = context.options.int('mon_osd_max_initial_pgs')
   const initial = max > 0 ? Math.min(pgNum, Math.max(1, max)) : pgNum
@@ -265,7 +265,7 @@ const poolDefaults = (context: Context, bulk: boolean): Pool => {
   }
 }
 
-// CEPH_STR_HASH_RJENKINS.
+// The object hash of new pools: Ceph's CEPH_STR_HASH_RJENKINS.
 const RJENKINS = 2
 
 const poolOptions = (args: NewPoolRequest): PoolOptions => {

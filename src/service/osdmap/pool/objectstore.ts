@@ -1,5 +1,6 @@
 /**
- * In an erasure coded pool with overwrites, scrubbing finds damage only if the OSDs keep checksums, as bluestore does.
+ * Checks whether a pool is stored on BlueStore. In an erasure-coded pool with overwrites, scrubbing finds damage only if the OSDs keep
+ * checksums, as bluestore does.
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::is_pool_currently_all_bluestore.
  */
@@ -9,7 +10,7 @@ import type { Pool } from '../../../map/osd-map/pool.ts'
 import type { Context } from '../../contract.ts'
 import { metadataOfOsd } from '../osd/metadata.ts'
 
-// Other OSDs could join the pool later in any case, so checking a few PGs is as good as checking all.
+// The number of PGs that are checked. Other OSDs could join the pool later in any case, so checking a few PGs is as good as checking all.
 const CHECKED_PGS_MAX = 8
 
 /** A text such as `osd.0 uses memstore` for the pool's first OSD that does not use bluestore; undefined when none is known. */

@@ -10,7 +10,7 @@ import { failed } from '../../reply.ts'
 import type { Pool } from '../../../map/osd-map/pool.ts'
 import type { OsdmapPending } from '../state.ts'
 
-// A cluster is assumed to get at least this many OSDs.
+// The PG limit assumes at least this many OSDs, even if the cluster has fewer so far.
 const OSDS_MIN = 3
 
 interface PoolShape {
@@ -106,14 +106,17 @@ export const checkRuleFits = (
   return undefined
 }
 
-/** osd_pool_default_min_size, or half of the copies rounded up. Source: ceph src/common/config.h get_osd_pool_default_min_size. */
+/**
+ * The default min_size: osd_pool_default_min_size, or else half of `size`, rounded up. Source: ceph src/common/config.h
+ * get_osd_pool_default_min_size.
+ */
 export const defaultMinSize = (options: OptionsView, size: number): number => {
   const configured = options.int('osd_pool_default_min_size')
   return configured === 0 ? size - Math.trunc(size / 2) : Math.min(configured, size)
 }
 
 /**
- * The rule for new replicated pools: osd_pool_default_crush_rule, or the first one for replicated pools.
+ * The rule for new replicated pools: osd_pool_default_crush_rule, or else the first replicated rule.
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::get_osd_pool_default_crush_replicated_ruleset.
  */
 export const defaultReplicatedRule = (context: Context): number | undefined => {

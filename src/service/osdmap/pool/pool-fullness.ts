@@ -8,7 +8,7 @@ import type { Incremental } from '../../../map/osd-map/incremental.ts'
 import { osdIds, osdIsIn, osdIsUp, osdOf, type OsdMap } from '../../../map/osd-map/osd-map.ts'
 import type { Pool } from '../../../map/osd-map/pool.ts'
 
-/** Fullest first. */
+/** Each full state of an OSD with the matching pool flag, fullest first. */
 const LEVELS = [
   [OSD_STATE.FULL, POOL_FLAG.FULL],
   [OSD_STATE.BACKFILLFULL, POOL_FLAG.BACKFILLFULL],

@@ -24,7 +24,7 @@ export const reservedName = (release: number, name: string, sure = false): Comma
     ? done('pool names beginning with . are not allowed')
     : undefined
 
-/** The pool called `name`, or the reply that it does not exist. */
+/** Returns the pool called `name`, or an ENOENT reply. */
 export const poolNamed = (map: OsdMap, name: string): E.Either<CommandReply, NamedPool> => {
   const id = poolIdOfName(map, name)
   return id === undefined

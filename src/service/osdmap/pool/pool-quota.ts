@@ -1,5 +1,5 @@
 /**
- * Pools that reach their quota are marked full until they are below it again.
+ * Pools that reach their quota are marked full until their usage drops below the quota.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::update_pools_status.
  */
 import { byBigint, sortedEntries } from '../../../base/ordered.ts'

@@ -1,5 +1,5 @@
 /**
- * Options of a pool. Only options that are set are stored: 0 or `unset` removes one.
+ * Options of a pool. Only options that are set are stored: 0 or `unset` removes an option.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_pool_set.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -29,7 +29,7 @@ type Checked = E.Either<CommandReply, PoolVariableInput>
 const COMPRESSION_MODES: ReadonlySet<string> = new Set(['force', 'aggressive', 'passive', 'none'])
 const COMPRESSION_ALGORITHMS: ReadonlySet<string> = new Set(['none', 'snappy', 'zlib', 'zstd', 'lz4'])
 const BIAS_MAX = 1000
-// Percent.
+// read_ratio is a percentage.
 const READ_RATIO_MAX = 100
 
 const check = (pool: Pool, input: PoolVariableInput): Checked => {

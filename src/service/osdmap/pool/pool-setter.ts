@@ -79,7 +79,7 @@ const codeOfPool = (pool: Pool, context: Context): E.Either<CommandReply, Erasur
     context,
   )
 
-// An erasure coded pool needs at least as many chunks as hold the data.
+// The lowest valid min_size: 1, or for an erasure-coded pool the number of data chunks.
 const lowestMinSize = (pool: Pool, { context }: Pick<PoolVariableInput, 'context'>): number => {
   if (pool.type !== POOL_TYPE.erasure) return 1
   const code = codeOfPool(pool, context)
@@ -100,7 +100,7 @@ const optionOf = (pool: Pool, name: string): number => {
   return option?.type === 'int' ? Number(option.value) : 0
 }
 
-// Only the target is set; the manager moves the actual number towards it. pgp_num changes too if both targets were equal.
+// Sets the target pg_num; the manager moves the actual value towards the target. pgp_num changes too if both targets were equal.
 const pgNum: PoolSetter = (pool, input) => {
   if (hasFlag(pool, POOL_FLAG.NOPGCHANGE))
     return refuse(
@@ -124,7 +124,7 @@ const pgNum: PoolSetter = (pool, input) => {
     const least = optionOf(pool, 'pg_num_min')
     const most = optionOf(pool, 'pg_num_max')
     if (least !== 0 && n < least) return invalid(`specified pg_num ${n} < pg_num_min ${least}`)
-    // Ceph's message has the wrong sign too.
+    // The `<` in this message is wrong, but matches Ceph.
     if (most !== 0 && n > most) return invalid(`specified pg_num ${n} < pg_num_max ${most}`)
     const pgpNumTarget = pool.pgNumTarget === pool.pgpNumTarget ? n : pool.pgpNumTarget
     return E.right({ ...pool, pgNumTarget: n, pgpNumTarget })
@@ -235,7 +235,7 @@ const allowEcOverwrites: PoolSetter = (pool, input) => {
 
 const OPTIMIZED_CHUNK_BYTES = 4096
 
-// Source: ceph src/erasure-code, the uses of FLAG_EC_PLUGIN_OPTIMIZED_SUPPORTED.
+// Whether a profile supports allow_ec_optimizations. Source: ceph src/erasure-code, the uses of FLAG_EC_PLUGIN_OPTIMIZED_SUPPORTED.
 const supportsOptimizations = (profile: Profile): boolean => {
   const name = profile.get('plugin') ?? ''
   const plugin = successorOf(name) ?? name
@@ -268,7 +268,7 @@ const withEcOptimizations = (pool: Pool, context: Context): ReturnType<PoolSette
   return E.right({ ...pool, flags: pool.flags | POOL_FLAG.EC_OPTIMIZATIONS, nonprimaryShards })
 }
 
-/** A new erasure coded pool, optimized if that is the default and the cluster and the pool support it. */
+/** Enables allow_ec_optimizations on a new pool, if that is the configured default and both the cluster and the pool support it. */
 export const optimizedByDefault = (pool: Pool, context: Context): Pool => {
   if (!context.options.bool('osd_pool_default_flag_ec_optimizations')) return pool
   const change = withEcOptimizations(pool, context)

@@ -15,7 +15,7 @@ export interface PoolVariableInput {
   readonly poolName: string
   readonly name: string
   readonly text: string
-  /** --yes-i-really-mean-it. */
+  /** Whether --yes-i-really-mean-it was given. */
   readonly sure: boolean
   /** The epoch in which the change takes effect. */
   readonly epoch: number
@@ -49,7 +49,7 @@ const IEC_VARIABLES: ReadonlySet<string> = new Set([
   'csum_min_block',
 ])
 
-/** Counts and sizes may have a unit, and be negative; `float` is not used for them. */
+/** Parses a variable's value as an integer and as a float. Counts and sizes may have a unit or be negative, and are integers only. */
 export const readInput = (
   release: number,
   name: string,

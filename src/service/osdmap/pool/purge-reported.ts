@@ -35,14 +35,14 @@ export const purgeReported = (context: Context, pending: OsdmapPending): OsdmapP
   return purged.size === 0 ? pending : withInc(pending, { newPurgedSnaps: purged })
 }
 
-// The first ranges, until they have at least `limit` snapshots: ranges are not divided.
+// Returns the leading ranges that together contain at least `limit` snapshots. No range is split.
 const firstRangesUpTo = (limit: bigint, ranges: SnapIntervals): SnapIntervals => {
   let count = 0n
   const end = ranges.findIndex(([, length]) => (count += length) >= limit)
   return end < 0 ? ranges : ranges.slice(0, end + 1)
 }
 
-// The reported ranges before the first one that the store already records as purged; from there on the report is stale.
+// The reported ranges before the first range that the store already records as purged; from there on the report is stale.
 const notYetRecorded = (context: Context, pool: bigint, reported: SnapIntervals): SnapIntervals => {
   const firstRecorded = reported.findIndex(
     ([start]) => purgedRangeOf(context.store, pool, start) !== undefined,

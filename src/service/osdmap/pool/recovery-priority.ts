@@ -32,7 +32,7 @@ export const scalePriorities = (
     const priority = priorityOf(pool)
     const furthest = priority < 0 ? -lowest : highest
     if (priority === 0 || furthest === PRIORITY_MAX) continue
-    // Ceph calculates with single precision and cuts off the fraction.
+    // Ceph calculates in single precision and truncates the result.
     const value = BigInt(Math.trunc(Math.fround(Math.fround(priority / furthest) * PRIORITY_MAX)))
     const options =
       value === 0n ? withoutEntry(pool.options, KEY) : withEntry(pool.options, KEY, { type: 'int', value })

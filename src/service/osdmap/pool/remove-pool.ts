@@ -45,7 +45,7 @@ export const removePool = (
         failed(
           ERRNO.ENOSPC,
           `pool '${name}' cannot go into the trash, because its OSDs are nearly full; ` +
-            "to delete it for good: 'ceph config set mon monclave_pool_trash 0', then this command again",
+            "to delete it permanently, run 'ceph config set mon monclave_pool_trash 0' and repeat this command",
         ),
       )
     if (pending.inc.newPoolNames.size > 0) return E.left('RetryAfterCommit')
@@ -95,9 +95,7 @@ const FULLNESS_FLAGS = POOL_FLAG.NEARFULL | POOL_FLAG.BACKFILLFULL | POOL_FLAG.F
 const isNearlyFull = ({ flags }: Pool): boolean =>
   (flags & FULLNESS_FLAGS) !== 0n && (flags & POOL_FLAG.FULL_QUOTA) === 0n
 
-/**
- * An erasure-coded pool may have its own CRUSH rule. From release 20 on, the rule is removed with the last pool that uses it.
- */
+/** From release 20 on, removes the CRUSH rule of a deleted erasure-coded pool, unless another pool uses the rule. */
 const withoutRule = (
   context: Context,
   pending: OsdmapPending,

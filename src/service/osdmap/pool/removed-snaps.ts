@@ -6,7 +6,7 @@ import { withInc } from '../pending.ts'
 import { purgedRangeOf } from './snap-key.ts'
 import type { OsdmapPending } from '../state.ts'
 
-/** Source: ceph src/mon/OSDMonitor.cc OSDMonitor::_is_removed_snap. */
+/** Whether a snapshot is queued for removal or already purged. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::_is_removed_snap. */
 export const isRemovedSnap = (context: Context, pool: bigint, snap: bigint): boolean =>
   hasSnap(context.committed.osdmap.map.removedSnapsQueue.get(pool) ?? NO_SNAPS, snap) ||
   purgedRangeOf(context.store, pool, snap) !== undefined

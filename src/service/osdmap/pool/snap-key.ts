@@ -25,7 +25,7 @@ const purgedEpochKey = (epoch: number): string => `${EPOCH_KEY}${hex(epoch, 8)}`
 
 const purgedSnapKey = (pool: bigint, last: bigint): string => `purged_snap_${pool}_${hex(last, 16)}`
 
-/** Each epoch from `start` to `last` in which snapshots were purged, by pool, and the size of the record in bytes. */
+/** Yields each epoch from `start` to `last` in which snapshots were purged, with those snapshots by pool and the record's size in bytes. */
 export function* purgedEpochs(
   store: StoreView,
   start: number,
@@ -42,7 +42,7 @@ export function* purgedEpochs(
   }
 }
 
-/** [begin, end). */
+/** The purged snapshot ids in [begin, end). */
 interface PurgedRange {
   readonly begin: bigint
   readonly end: bigint

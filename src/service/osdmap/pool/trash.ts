@@ -1,7 +1,7 @@
 /**
- * The trash for pools (monclave_pool_trash). OSDs delete a pool's data as soon as their map lacks it, so a pool in the trash stays
- * in the map under another name, and `osd pool rename` restores it. Everything needed to restore it is stored in the pool's
- * application `trash`, which Ceph's monitors keep like any other.
+ * The trash for pools (monclave_pool_trash). OSDs delete a pool's data as soon as the pool is missing from their map, so a pool in the
+ * trash stays in the map under another name, and `osd pool rename` restores it. Everything needed to restore it is stored in the pool's
+ * application `trash`, which Ceph's monitors preserve like any other application.
  */
 import { withEntry } from '../../../base/ordered.ts'
 import type { StringMap } from '../../../codec/type/string-map.ts'
@@ -52,7 +52,7 @@ export const intoTrash = (
   })
 }
 
-/** `pending` with the pool as it was before it was moved to the trash, if it is there. */
+/** If the pool is in the trash, restores its previous settings; otherwise returns `pending` unchanged. */
 export const outOfTrash = (
   context: Context,
   pending: OsdmapPending,

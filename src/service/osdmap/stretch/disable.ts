@@ -12,7 +12,7 @@ import { defaultMinSize, defaultReplicatedRule } from '../pool/pool-check.ts'
 import type { OsdmapPending } from '../state.ts'
 
 /**
- * Gives all pools the default size and the CRUSH rule `ruleName`, or the default rule if it is empty.
+ * Gives all pools the default size and the CRUSH rule `ruleName`, or the default rule if `ruleName` is empty.
  *
  * Differs (safe): A refused `mon disable_stretch_mode` changes nothing. When Ceph refuses the rule it has already reset some
  * pools, and commits them with the next osdmap.
@@ -34,7 +34,7 @@ export const withStretchModeDisabled = (
   if (crushRule === undefined)
     return invalid(
       isDefault
-        ? 'there is no default crush rule: name a replicated one'
+        ? 'there is no default crush rule: specify a replicated rule'
         : `unrecognized crush rule ${ruleName}`,
     )
   if (crush.rules[crushRule]?.type !== POOL_TYPE.replicated)

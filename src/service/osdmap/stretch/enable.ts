@@ -17,7 +17,7 @@ import { nextPool, withInc, withPool } from '../pending.ts'
 import { defaultMinSize } from '../pool/pool-check.ts'
 import type { OsdmapPending } from '../state.ts'
 
-/** Number of sites of a stretched cluster, without the tiebreaker's. */
+/** The number of sites in a stretch cluster, not counting the tiebreaker's site. */
 const SITE_COUNT = 2
 
 const refused = (text: string): CommandReply => failed(ERRNO.EINVAL, text)
@@ -46,7 +46,7 @@ export const checkStretchablePools = (
   return undefined
 }
 
-/** By how much the weights of the sites may differ, as a fraction of the smaller one. */
+/** By how much the weights of the sites may differ, as a fraction of the smaller weight. */
 export const weightDeltaMax = ({ release, options }: Context): number =>
   release >= SINCE.stretchWeightDelta ? options.float('mon_stretch_max_bucket_weight_delta') : 0
 

@@ -17,7 +17,7 @@ import type { Context, ServicePendings, UpdateResult } from '../../contract.ts'
 import { deadSites, liveSites, siteOfMon, siteOfOsd, sitesWithoutMons } from './site.ts'
 import { loseSite, needBothSites, recoverSite, type Transition } from './transition.ts'
 
-/** Moves a stretched cluster to its next state when the conditions for it are met. */
+/** Moves a stretched cluster to its next state when the conditions for that state are met. */
 export const followSites = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
   const { stretchMode } = context.committed.osdmap.map
   if (!stretchMode.enabled || !context.monmap.stretchModeEnabled || pendings.monmap.isChanged)

@@ -10,11 +10,11 @@ import type { MonMap } from '../../../map/mon-map/mon-map.ts'
 import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
 import type { Context } from '../../contract.ts'
 
-/** Name of the bucket type that divides the cluster: `datacenter`. */
+/** Name of the bucket type that divides the cluster, such as `datacenter`. */
 export const dividerOf = ({ crush, stretchMode }: OsdMap): string =>
   crush.typeNames.get(stretchMode.bucket) ?? ''
 
-/** The site of a monitor; undefined when its location names none. */
+/** The site of a monitor; undefined if its location specifies no site. */
 export const siteOfMon = (osdMap: OsdMap, monMap: MonMap, name: string): string | undefined =>
   monMap.mons.get(name)?.crushLoc.get(dividerOf(osdMap))
 
@@ -78,7 +78,7 @@ export const deadSites = (context: Context): ReadonlyMap<string, readonly string
 }
 
 /**
- * Whether monitor `name` may serve an OSD. Only monitors of the OSD's own site may, so that it gets the decisions of that
+ * Whether monitor `name` may serve an OSD. Only monitors of the OSD's own site may, so that the OSD follows the decisions of that
  * site. An OSD without a site is served by monitors whose site is not in the CRUSH map.
  *
  * Differs (accepts): An OSD whose site has no monitor in the monmap is served by every monitor. In Ceph all monitors disconnect it.

@@ -19,7 +19,7 @@ import { deadSites } from './site.ts'
 /** The pending changes; undefined when the current state does not allow the transition. */
 export type Transition = Partial<Pick<ServicePendings, 'osdmap' | 'monmap'>> | undefined
 
-/** The site of bucket `remaining` continues without the other site, whose monitors `lost` cannot become leader. */
+/** Enters degraded stretch mode: the site `remaining` continues alone, and the other site's monitors `lost` cannot become leader. */
 export const loseSite = (
   context: Context,
   { osdmap, monmap }: ServicePendings,
@@ -41,7 +41,7 @@ export const loseSite = (
 }
 
 /**
- * PGs recover onto the site that was lost.
+ * Enters recovery stretch mode, in which PGs recover onto the site that was lost.
  * Differs (safe): Ceph crashes when recovery of a lost site starts while a site has no monitor in the quorum; this monitor
  * waits.
  */
@@ -52,7 +52,7 @@ export const recoverSite = (context: Context, { osdmap }: ServicePendings): Tran
   return { osdmap: withStretch(context, osdmap, { ...stretchMode, recovering: 1 }, () => ({})) }
 }
 
-/** PGs require both sites again; undefined unless a recovery is under way. */
+/** Enters healthy stretch mode, in which PGs require both sites again. Returns undefined unless a recovery is under way. */
 export const needBothSites = (context: Context, { osdmap, monmap }: ServicePendings): Transition => {
   const { stretchMode } = context.committed.osdmap.map
   if (!stretchMode.enabled || stretchMode.degraded === 0 || stretchMode.recovering === 0) return undefined

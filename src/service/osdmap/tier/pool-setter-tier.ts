@@ -70,7 +70,7 @@ const integer =
   (pool, input) =>
     withInteger(input, (n) => E.right(set(pool, n >>> 0)))
 
-// Ceph's parse error for these variables has `int`, not `integer`.
+// Creates a setter for the variables whose parse error in Ceph uses the word "int", not "integer".
 const shortInteger =
   (set: (pool: Pool, n: bigint) => Pool): PoolSetter =>
   (pool, { text, integer: n }) =>

@@ -1,5 +1,5 @@
 /**
- * Shared code of the commands about cache tiers. A cache tier is a pool in front of another one.
+ * Shared code of the cache tier commands. A cache tier is a pool that caches another pool.
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::_check_become_tier, _check_remove_tier.
  */
@@ -20,7 +20,7 @@ export const cacheModeNumber = (name: string): number | undefined => {
   return mode < 0 ? undefined : mode
 }
 
-/** Calls `run` with the pools called `names`, or replies which one does not exist. */
+/** Calls `run` with the pools called `names`, or replies with an error if a pool does not exist. */
 export const withPools = (
   context: Context,
   request: Request,

@@ -1,4 +1,4 @@
-/** `osd crush class rm <class>`: refused while a rule or an erasure code profile uses it. */
+/** `osd crush class rm <class>`: refused while a rule or an erasure code profile uses the class. */
 import { classIdOfName, removeDeviceClass } from '../../../../map/crush/class-edit.ts'
 import { RULE_OP } from '../../../../map/crush/crush-map.ts'
 import type { CrushDraft } from '../../../../map/crush/draft.ts'

@@ -1,4 +1,4 @@
-/** `osd crush rule rm <name>`: refused while a pool uses it. */
+/** `osd crush rule rm <name>`: refused while a pool uses the rule. */
 import { rebuildShadows } from '../../../../map/crush/shadow.ts'
 import { SINCE } from '../../../../map/release-rule.ts'
 import { serviceCommand } from '../../../command.ts'

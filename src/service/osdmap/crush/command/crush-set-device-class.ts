@@ -1,5 +1,5 @@
 /**
- * `osd crush set-device-class <class> <id>…`: only for OSDs that have no class or already have this one.
+ * `osd crush set-device-class <class> <id>…`: only for OSDs that have no class or already have this class.
  *
  * Every OSD sends this command for itself when it starts, and treats EBUSY as success.
  *
@@ -68,7 +68,7 @@ const alreadyBoundText = (osd: number, old: string, name: string): string =>
   `osd.${osd} has already bound to class '${old}', can not reset class to '${name}'; ` +
   "use 'ceph osd crush rm-device-class <id>' to remove old class first"
 
-/** Adds the OSD to `bound` if it is to get the class. */
+/** Adds the OSD to `bound` if it has no class yet. Returns a refusal if it has a different class. */
 const bindClass = (
   draft: CrushDraft,
   bound: Set<number>,

@@ -1,4 +1,7 @@
-/** `osd crush swap-bucket <source> <dest>`: each gets the other's items and name. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
+/**
+ * `osd crush swap-bucket <source> <dest>`: exchanges the items and names of two buckets. Source: ceph src/mon/OSDMonitor.cc
+ * OSDMonitor::prepare_command_impl.
+ */
 import * as E from 'fp-ts/lib/Either.js'
 import { swapBuckets } from '../../../../map/crush/swap.ts'
 import type { CrushDraft } from '../../../../map/crush/draft.ts'

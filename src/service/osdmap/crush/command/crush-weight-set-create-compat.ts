@@ -1,4 +1,4 @@
-/** `osd crush weight-set create-compat`: weights for all pools that have no set of their own. */
+/** `osd crush weight-set create-compat`: creates the weight set for all pools that have no set of their own. */
 import { DEFAULT_CHOOSE_ARGS } from '../../../../map/crush/crush-map.ts'
 import { serviceCommand } from '../../../command.ts'
 import { replied } from '../../../reply.ts'

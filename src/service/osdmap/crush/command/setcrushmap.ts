@@ -34,7 +34,7 @@ export const crushSetMap = {
   help: 'set crush map from input file',
 }
 
-// The reply if prior_version is not the current version. That is no error if a client missed the reply and resends the same map.
+// Returns a reply if prior_version is not the current version: success if a client resends the map that was just set, else an error.
 const checkPriorVersion = (
   { crush, crushVersion }: OsdMap,
   prior: number | undefined,

@@ -72,10 +72,11 @@ const oldPluginWarning = (name: string, profile: Profile): readonly ServiceEffec
   return [{ _tag: 'Log', level: 0, text }]
 }
 
-// Before release 20 these fields come from the default profile; since then the default profile uses another plugin.
+// The defaults of a jerasure profile. Before release 20 these fields come from the default profile; since then the default profile uses
+// another plugin.
 const JERASURE_DEFAULTS = [['technique', 'reed_sol_van']] as const
 
-/** The given pairs, merged over the default profile unless they name another plugin. */
+/** Builds a profile from the given pairs, merged over the default profile unless they specify another plugin. */
 const requestedProfile = (context: Context, pairs: readonly string[]): E.Either<CommandReply, Profile> => {
   const { crush } = context.committed.osdmap.map
   const preset = profileOfText(context.options.string(DEFAULT_PROFILE_OPTION))
@@ -102,7 +103,7 @@ const requestedProfile = (context: Context, pairs: readonly string[]): E.Either<
     : invalid(`erasure-code-profile ${printProfile(profile)} must contain a plugin entry`)
 }
 
-/** `profile` with its plugin's defaults. */
+/** Validates `profile` and fills in its plugin's defaults. */
 export const normalisedProfile = (
   context: Context,
   profile: Profile,
@@ -137,7 +138,7 @@ const isBlaumRothTooWide = (profile: Profile): boolean =>
   profile.get('technique') === 'blaum_roth' &&
   Number(profile.get('m')) > 2
 
-// A shard id is a signed byte. Source: ceph ErasureCode::sanity_check_k_m.
+// The maximum number of shards, because a shard id is a signed byte. Source: ceph ErasureCode::sanity_check_k_m.
 const SHARDS_MAX = 127
 
 const shardCountErrors = (profile: Profile): readonly string[] => {
@@ -145,7 +146,7 @@ const shardCountErrors = (profile: Profile): readonly string[] => {
   return k + m > SHARDS_MAX ? [`(k+m)=${k + m} must be <= ${SHARDS_MAX}`] : []
 }
 
-// In Ceph the plugin reads a new profile twice, and jerasure then counts `mapping` twice, so every `mapping` has the wrong length.
+// Reproduces Ceph's error for a jerasure profile with `mapping`: the plugin reads a new profile twice, which doubles the mapping's length.
 const doubledMappingError = ({ profile, dataChunks, codingChunks }: ErasureCode): string | undefined =>
   profile.get('plugin') === 'jerasure'
     ? mappingErrors(profile.get('mapping') ?? '', dataChunks + codingChunks, 2)[0]

@@ -1,4 +1,4 @@
-/** `osd find <id>`: addresses of an OSD and its place in the CRUSH map. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
+/** `osd find <id>`: addresses of an OSD and its CRUSH location. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
 import type { Json } from '../../../../base/json.ts'
 import { addrvecJson } from '../../../../codec/type/entity-addr-json.ts'
 import { unpackAddrs } from '../../../../codec/type/packed-addrs.ts'

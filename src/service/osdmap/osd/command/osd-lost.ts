@@ -1,4 +1,4 @@
-/** `osd lost <id>`: PGs no longer wait for data that only that OSD has. */
+/** `osd lost <id>`: marks an OSD lost, so that PGs stop waiting for data that only this OSD holds. */
 import { withEntry } from '../../../../base/ordered.ts'
 import { osdExists, osdIsUp, osdOf } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'

@@ -54,7 +54,7 @@ const numaJson = (osd: number, fields: StringMap): Json =>
     ...cpusJson(fields.get('numa_node_cpus')),
   ])
 
-// `0-3,8` as numbers.
+// Expands a CPU list such as `0-3,8` into a JSON field with an array of numbers.
 const cpusJson = (text: string | undefined): readonly (readonly [string, Json])[] => {
   if (text === undefined) return []
   const cpus = text.split(',').flatMap((part) => {

@@ -25,5 +25,5 @@ export const osdPrimaryAffinity = serviceCommand({
   },
 })
 
-// Ceph tries to print the number in hex, but prints the flags of its stream around the decimal number instead.
+// Formats an affinity as Ceph does. Ceph intends hexadecimal, but prints the flags of its stream around the decimal number instead.
 const printAffinity = (stored: number): string => `8${stored}2`

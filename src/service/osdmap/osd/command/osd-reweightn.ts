@@ -1,4 +1,7 @@
-/** `osd reweightn <weights>`: stored weights by OSD id, as JSON. Source: ceph src/mon/OSDMonitor.cc parse_reweights. */
+/**
+ * `osd reweightn <weights>`: sets 16.16 fixed-point weights from a JSON object keyed by OSD id. Source: ceph src/mon/OSDMonitor.cc
+ * parse_reweights.
+ */
 import * as t from 'io-ts'
 import { osdExists, type OsdMap } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
@@ -26,7 +29,7 @@ export const osdReweightn = serviceCommand({
 
 const Weights = t.UnknownRecord
 
-// Python's single quotes are read as double quotes.
+// Parses the weights, or returns an errno name. Python-style single quotes are accepted in place of double quotes.
 const parseWeights = (map: OsdMap, text: string): ReadonlyMap<number, number> | 'EINVAL' | 'ENOENT' => {
   const json = parsedJson(text.replaceAll("'", '"'))
   if (!Weights.is(json) || Array.isArray(json)) return 'EINVAL'

@@ -1,7 +1,7 @@
 /**
  * An OSD has started and requests to be marked up.
  *
- * Differs (refuses): an OSD cannot boot if its metadata names an older release than the map requires. Ceph checks only features,
+ * Differs (refuses): an OSD cannot boot if its metadata reports an older release than the map requires. Ceph checks only features,
  * and OSDs of release 16 appear to have those of a newer release.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_boot, prepare_boot.
  */
@@ -59,14 +59,14 @@ const SERVER_FEATURES: ReadonlyMap<number, FeatureName> = new Map([
 /** From release 17 on, an OSD may be this many releases older than the monitors, and this many newer than require_osd_release. */
 const OLDER_RELEASES_MAX = 2
 
-/** The feature without which no OSD boots in a cluster of `release`. Before release 17 it is one of REQUIRED. */
+/** The feature without which no OSD boots in a cluster of `release`. Before release 17, REQUIRED_FEATURES covers it. */
 const requiredServerFeatures = (release: number): readonly FeatureName[] => {
   const feature =
     release < SINCE.osdReleaseWindow ? undefined : SERVER_FEATURES.get(release - OLDER_RELEASES_MAX)
   return feature === undefined ? [] : [feature]
 }
 
-/** The older of `release - 1` and `release` whose feature the OSD has and that is too far ahead of require_osd_release, if any. */
+/** Returns `release - 1`, or else `release`, if the OSD has that release's feature and is too far ahead of require_osd_release. */
 const tooNewFor = (release: number, { requireOsdRelease }: OsdMap, features: bigint): number | undefined =>
   release < SINCE.osdReleaseWindow
     ? undefined
@@ -129,7 +129,7 @@ const whyDisallowed = (release: number, map: OsdMap, features: bigint): string |
 const nextEpoch = (m: MOSDBoot): number => m.superblock.currentEpoch + 1
 
 const refuseDivergedOsd = (request: Request, { version }: MOSDBoot, fork: number): QueryResult => {
-  const text = `osd.${osdOfRequest(request)} may not boot: its osdmap ${version} is of a timeline that was abandoned at epoch ${fork}; see ceph health detail`
+  const text = `osd.${osdOfRequest(request)} may not boot: its osdmap ${version} belongs to a timeline that was abandoned at epoch ${fork}; see ceph health detail`
   return { _tag: 'Replied', effects: [clusterLog('warn', text), { _tag: 'NoReply', request }] }
 }
 
@@ -178,7 +178,7 @@ const update = (context: Context, pendings: ServicePendings, request: Request, m
   return proposedWithMaps(request, { osdmap: booted }, nextEpoch(m), [], [clusterLog('info', text)])
 }
 
-// The map has an earlier process of this OSD as up, so the OSD is marked down first. The message must be handled again after that
+// Marks the OSD down, because the map still lists its previous process as up. The boot message must be handled again after that
 // commit, because an OSD does not repeat it. Source: ceph src/osd/OSD.cc OSD::_send_boot.
 const markDownFirst = (pending: OsdmapPending, osd: number): UpdateResult => {
   const { newState } = pending.inc
@@ -236,7 +236,8 @@ const cleanInterval = (
     ? [mounted, cleanThru]
     : undefined
 
-// An OSD that boots again without a restart was only laggy: the longer it was down, the longer its grace period becomes.
+// Updates the laggy statistics at boot. An OSD that boots again without a restart was only laggy: the longer it was down, the longer
+// its grace period becomes.
 const bootXinfo = (context: Context, xinfo: OsdXinfo, m: MOSDBoot): OsdXinfo => {
   const { options } = context
   const weight = options.float('mon_osd_laggy_weight')

@@ -77,7 +77,7 @@ const update = (
       }
 }
 
-// No process listens at the OSD's address: it is certainly down, and dead.
+// Marks the OSD down and dead without a grace period, because the reporter found no process listening at the OSD's address.
 const markDownImmediately = (
   context: Context,
   pendings: ServicePendings,

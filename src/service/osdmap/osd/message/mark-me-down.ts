@@ -16,7 +16,7 @@ import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 import { isOwnFsid, osdOfRequest } from '../../message/sender.ts'
 import type { MOSDMarkMeDead } from '../../../../message/osd-mark-me-dead.ts'
 
-// The acknowledgement is the same message with `requestAck` cleared.
+// Returns the effects that acknowledge the message, if requested. The acknowledgement is the same message with `requestAck` cleared.
 const ackEffects = (request: Request, m: MOSDMarkMeDown): readonly ServiceEffect[] =>
   m.requestAck
     ? [{ _tag: 'Reply', request, message: { ...m, version: 0n, requestAck: false, downAndDead: false } }]
@@ -61,7 +61,7 @@ export const osdMarkMeDown: MessageHandler<MOSDMarkMeDown> = {
   },
 }
 
-/** Marks an OSD dead whose process has exited and that is already down. Source: OSDMonitor::prepare_mark_me_dead. */
+/** Marks an OSD as dead, at its own request, when it is already down. Source: OSDMonitor::prepare_mark_me_dead. */
 export const osdMarkMeDead: MessageHandler<MOSDMarkMeDead> = {
   query: (context, request, m) => {
     if (!isOwnFsid(context, m.fsid) || m.targetOsd !== osdOfRequest(request)) return ignored(request)

@@ -1,6 +1,6 @@
 /**
  * PGs that no OSD has reported as created yet, and pools whose PGs are still queued for creation
- * (creating_pgs_t). Stored at `osd_pg_creating/creating`, whole, with every osdmap proposal.
+ * (creating_pgs_t). Every osdmap proposal rewrites the whole value at `osd_pg_creating/creating`.
  *
  * Grammar: versioned 3/1 { u32 last_scan_epoch, map pg_t → pg_create_info, set i64 created_pools,
  *          map i64 → { u32 created, utime modified, u64 start, u64 end } }
@@ -32,7 +32,7 @@ export interface CreatingPg {
   readonly pastIntervals: PastIntervals
 }
 
-/** A PG to be created that no map has placed yet. */
+/** Creates the entry of a PG that is to be created and has no placement yet. */
 export const newCreatingPg = (createEpoch: number, createStamp: Utime): CreatingPg => ({
   createEpoch,
   createStamp,

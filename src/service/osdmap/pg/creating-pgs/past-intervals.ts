@@ -15,10 +15,10 @@ export interface PgShard {
   readonly shard: number
 }
 
-/** Sorted by OSD, then shard, without duplicates. */
+/** A set of PG shards, sorted by OSD and then by shard. */
 type PgShards = readonly PgShard[]
 
-/** Epochs, both inclusive. */
+/** An interval from epoch `first` to epoch `last`, both inclusive, and its acting set. */
 interface PastInterval {
   readonly first: number
   readonly last: number
@@ -86,7 +86,7 @@ const includes = (shards: PgShards, shard: PgShard): boolean => shards.some((s) 
 
 /**
  * Adds an interval to `past`. An interval in which nothing can have been written only adds participants. An earlier interval
- * is dropped when its OSDs include all OSDs of the new one.
+ * is dropped when its OSDs include all OSDs of the new interval.
  */
 export const addPastInterval = (
   past: PastIntervals,

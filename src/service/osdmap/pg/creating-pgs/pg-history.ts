@@ -35,7 +35,7 @@ export interface PgHistory {
   readonly lastIntervalStarted: number
   readonly lastIntervalClean: number
   readonly epochPoolCreated: number
-  /** Nanoseconds. */
+  /** An upper bound on how long the prior interval stays readable, in nanoseconds. */
   readonly priorReadableUntilUb: bigint
 }
 

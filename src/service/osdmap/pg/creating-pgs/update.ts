@@ -67,6 +67,7 @@ const scan = ({ creating, created, inc, map }: CreatingPgsChange): CreatingPgs =
   return { lastScanEpoch: map.epoch, pgs: new Map(pgs), queue, createdPools }
 }
 
+// Moves queued PGs to the list of PGs being created, until that list has `max` entries.
 // The current epoch counts as the epoch of creation, so that OSDs need no history from before it.
 const drainQueue = (creating: CreatingPgs, epoch: number, max: number): CreatingPgs => {
   const pgs = new Map(creating.pgs)
@@ -97,7 +98,7 @@ function* followPlacement(creating: CreatingPgs, change: CreatingPgsChange): Wor
   return { ...creating, pgs }
 }
 
-// Splits and merges of PGs that are not created yet count as changes of the whole pool.
+// Whether a pool change starts a new interval. Splits and merges of PGs that are not created yet count as changes of the whole pool.
 const poolChanged = (before: Pool, after: Pool): boolean =>
   before.size !== after.size ||
   before.minSize !== after.minSize ||

@@ -56,7 +56,7 @@ const update = (
   return proposedWithMaps(request, { osdmap }, Number(m.version))
 }
 
-// OSDs use these epochs as the merged PG's history.
+// Whether the message contains an epoch after the newest map. OSDs would use such an epoch in the merged PG's history.
 const hasFutureEpoch = (map: OsdMap, m: MOSDPGReadyToMerge): boolean =>
   Math.max(m.lastEpochStarted, m.lastEpochClean, m.sourceVersion.epoch, m.targetVersion.epoch) > map.epoch
 

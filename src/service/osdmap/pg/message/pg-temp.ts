@@ -18,7 +18,7 @@ import { repliedWithMaps, isUpAtSender, osdOfRequest, proposedWithMaps } from '.
 
 type Entry = MOSDPGTemp['pgTemp'][number]
 
-// Whether an entry comes from the PG's current primary; an entry from another OSD is about a past interval.
+// Whether an entry comes from the PG's current primary; an entry from another OSD belongs to a past interval.
 const isCurrent = (map: OsdMap, osd: number, [pg]: Entry): boolean =>
   map.pools.has(pg.pool) && placementOf(map, pgKey(pg)).actingPrimary === osd
 
@@ -39,7 +39,7 @@ export const osdPgTemp: MessageHandler<MOSDPGTemp> = {
     if (!isUpAtSender(map, osd, request)) return ignored(request)
     const unknown = m.pgTemp.flatMap(([, osds]) => osds).find((id) => !isKnown(map, id))
     if (unknown !== undefined)
-      return rejectedAsInvalid(request, `it wants PGs to be served by osd.${unknown}, which does not exist`)
+      return rejectedAsInvalid(request, `its pg_temp request contains osd.${unknown}, which does not exist`)
     if (m.forced) return NEEDS_UPDATE
     const current = m.pgTemp.filter((entry) => isCurrent(map, osd, entry))
     if (current.some((entry) => changesMapping(map, entry))) return NEEDS_UPDATE
@@ -58,7 +58,7 @@ export const osdPgTemp: MessageHandler<MOSDPGTemp> = {
         newPrimaryTemp = withEntry(newPrimaryTemp, key, -1)
     }
     const changed = withInc(pendings.osdmap, { newPgTemp, newPrimaryTemp })
-    // Also confirms that the OSD is up, so that it need not ask for that separately.
+    // Also advances the OSD's up_thru, which saves the OSD a separate request.
     const osdmap = withUpThru(context, changed, osd, m.mapEpoch)
     return proposedWithMaps(request, { osdmap }, m.mapEpoch)
   },

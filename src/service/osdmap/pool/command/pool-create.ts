@@ -49,7 +49,7 @@ export const poolCreate = serviceCommand({
   },
 })
 
-/** If the default profile or the pool's CRUSH rule does not exist, it is created and committed first. */
+/** Creates an erasure-coded pool. If the default profile or the pool's CRUSH rule does not exist, it is created and committed first. */
 const createErasure = (
   context: Context,
   pendings: ServicePendings,

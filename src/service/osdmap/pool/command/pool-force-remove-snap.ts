@@ -1,6 +1,6 @@
 /**
- * `osd pool force-remove-snap`: makes OSDs trim again the snapshots in [lower, upper) that are not recorded as purged, for
- * snapshots that clients have forgotten.
+ * `osd pool force-remove-snap`: makes OSDs re-trim the snapshots in [lower, upper) that are not recorded as purged. This cleans up
+ * snapshots that clients have lost track of.
  *
  * Limits: SNAPS_MAX snapshots at once. Ceph has no limit.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.

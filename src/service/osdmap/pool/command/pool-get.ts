@@ -11,7 +11,7 @@ import { failed, formatted } from '../../../reply.ts'
 import { poolNamed } from '../pool-name.ts'
 import { isVariableOf } from '../pool-variable.ts'
 
-/** A variable of a pool: fields of the JSON output, lines of the plain one. */
+/** The output for one pool variable: its JSON fields and its lines of plain text. */
 interface VariableOutput {
   readonly json: readonly (readonly [string, Json])[]
   readonly plain: readonly string[]
@@ -19,7 +19,7 @@ interface VariableOutput {
 
 interface Variable {
   readonly name: string
-  /** The variable applies only to cache tiers, or only to erasure coded pools. */
+  /** If set, the variable applies only to this kind of pool. */
   readonly only?: 'tier' | 'erasure' | 'replicated'
   readonly show: (pool: Pool, map: OsdMap) => VariableOutput
 }
@@ -95,7 +95,7 @@ const hitSetFpp: Variable = {
   },
 }
 
-// In the order in which `all` shows them. Options follow in the order of their keys; the newest options and the flag
+// The variables, in the order in which `all` shows them. Options follow in the order of their keys; the newest options and the flag
 // bulk come between and after them.
 const VARIABLES: readonly Variable[] = [
   integer('size', (p) => p.size),

@@ -22,7 +22,7 @@ const purgedSnapsInRange = (context: Context, { start, last }: MMonGetPurgedSnap
     bytes += size
     if (bytes > BYTES_MAX) return { last: epoch, purgedSnaps }
   }
-  // Not below `start - 1`: the OSD would drop the reply and wait for another.
+  // `last` must not be below `start - 1`, or the OSD would drop the reply and wait for another.
   return { last: Math.max(start - 1, Math.min(last, context.committed.osdmap.map.epoch)), purgedSnaps }
 }
 

@@ -1,5 +1,5 @@
 /**
- * Requests of librados to create and delete pools and snapshots.
+ * Requests from librados to create and delete pools and snapshots.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_pool_op, prepare_pool_op, enforce_pool_op_caps.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -106,7 +106,7 @@ const query = (context: Context, request: Request, m: MPoolOp): QueryResult => {
   return errno === undefined ? NEEDS_UPDATE : replied(context, request, errno)
 }
 
-// The reply's error number when nothing needs to change; undefined when something does.
+// Returns the errno (0 for success) if the request needs no change to the map; otherwise undefined.
 const immediateErrno = (context: Context, id: bigint, pool: Pool, m: MPoolOp): number | undefined => {
   const exists = snapIdOfName(pool, m.name) !== undefined
   switch (m.op) {
@@ -213,7 +213,8 @@ const changeSnaps = (context: Context, pending: OsdmapPending, m: MPoolOp): Chan
   }
 }
 
-// The removal may use up an id that never named a snapshot; recording it as purged keeps the purged ids contiguous.
+// Removes an unmanaged snapshot. This may consume an id that belongs to no snapshot; that id is recorded as purged, to keep the purged
+// ids contiguous.
 const removeUnmanaged = (
   { release }: Context,
   pending: OsdmapPending,

@@ -45,7 +45,7 @@ const leftToRemove = (context: Context, { snaps }: MRemoveSnaps): ReadonlyMap<bi
   return left
 }
 
-// Clients before Octopus do not wait for a reply.
+// Returns the effects that acknowledge the message. Senders before Octopus do not expect a reply.
 const ackEffects = (request: Request, { snaps }: MRemoveSnaps): readonly ServiceEffect[] =>
   (request.session.features & FEATURE.SERVER_OCTOPUS) === FEATURE.SERVER_OCTOPUS
     ? [{ _tag: 'Reply', request, message: { _tag: 'MRemoveSnaps', version: 0n, snaps } }]

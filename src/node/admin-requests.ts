@@ -12,7 +12,7 @@ import { replyIntoFile } from './output-file.ts'
 import type { MonitorSetup } from './setup.ts'
 import { describeSystemError } from './os/system-error.ts'
 
-/** Before the umask is applied: every user who can write to the socket can send commands. */
+/** The socket's mode before the umask is applied. Every user who can write to the socket can send commands. */
 const SOCKET_MODE = 0o777
 
 export class AdminRequests {
@@ -21,8 +21,8 @@ export class AdminRequests {
   private nextId = 1
 
   /**
-   * A failure is only logged, as the monitor works without its admin socket. `cutOff` handles the request that concerns only
-   * the network.
+   * Opens the admin socket. A failure is only logged, as the monitor works without the socket. `cutOff` handles `monclave cut off`, which
+   * affects only the messenger and so bypasses the core.
    */
   async listen(
     { options, logger }: Pick<MonitorSetup, 'options' | 'logger'>,

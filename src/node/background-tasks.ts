@@ -1,4 +1,4 @@
-/** Work that the core requests and does not wait for: backups, compactions, dumping and reopening the log, measuring disk usage. */
+/** Tasks that the core requests without waiting for them: backups, compactions, dumping and reopening the log, measuring disk usage. */
 import * as E from 'fp-ts/lib/Either.js'
 import type { BackgroundTask } from '../monitor/effect.ts'
 import { backUp } from '../backup/make/back-up.ts'

@@ -8,7 +8,7 @@ import { homedir } from 'node:os'
 import { dirname, isAbsolute, join } from 'node:path'
 import { whyUntrusted } from './trusted-path.ts'
 
-/** Where root saves files, for all users. */
+/** The machine-wide cache, in which root saves files for all users. */
 const MACHINE_CACHE = '/var/cache/monclave'
 const PACKAGE_CACHE = join(import.meta.dirname, '..', '..', '.cache')
 const ROOT = 0
@@ -30,9 +30,9 @@ const thisUser = (): CacheUser => {
 }
 
 /**
- * Directories that may have a downloaded file. New files are saved in the first one that can be written: `$XDG_CACHE_HOME/monclave`
- * where that variable is set; for root the machine's cache, which every user can read; else the user's own. The last one is
- * that of the package.
+ * Returns the directories that may contain a downloaded file. New files are saved in the first writable directory:
+ * `$XDG_CACHE_HOME/monclave` if that variable is set; for root the machine-wide cache, which every user can read; otherwise the user's own
+ * cache. The package's cache comes last.
  *
  * Source: the XDG base directory specification, which says that a relative path must be ignored.
  */
@@ -49,13 +49,13 @@ export const cacheDirectories = (
   ]
 }
 
-/** Whoever can change the package's own cache can also change its programs. */
+/** The package's own cache is always trusted, because anyone who can change it can also change the package's programs. */
 const isInPackageCache = (path: string): boolean => path.startsWith(`${PACKAGE_CACHE}/`)
 
 const whyNotUsed = (path: string): string | undefined =>
   isInPackageCache(path) ? undefined : whyUntrusted(path)
 
-/** Why no file may be saved in `directory`, which need not exist yet; undefined when one may. */
+/** Returns the reason why no file may be saved in `directory`, which need not exist yet; undefined if saving is allowed. */
 export const whyNotSavedIn = (directory: string): string | undefined => {
   if (isInPackageCache(directory)) return undefined
   const parent = dirname(directory)
@@ -65,11 +65,11 @@ export const whyNotSavedIn = (directory: string): string | undefined => {
 const copiesOf = (directories: readonly string[], file: string): readonly string[] =>
   directories.map((directory) => join(directory, file)).filter((path) => existsSync(path))
 
-/** The path of a file in the cache; undefined when it is not there, or only where another user can change it. */
+/** Returns the path of a cached file; undefined if the file is missing or another user can change every copy of it. */
 export const cachedPath = (directories: readonly string[], file: string): string | undefined =>
   copiesOf(directories, file).find((path) => whyNotUsed(path) === undefined)
 
-/** A warning for each copy of a file that `cachedPath` ignores. */
+/** Returns a warning for each copy of a file that `cachedPath` ignores. */
 export const ignoredCopies = (directories: readonly string[], file: string): readonly string[] =>
   copiesOf(directories, file).flatMap((path) => {
     const why = whyNotUsed(path)

@@ -1,6 +1,5 @@
 /**
- * Loads a CommonJS script together with the code that V8 compiled in earlier runs, so that a start does not compile it
- * again.
+ * Loads a CommonJS script together with the code that V8 compiled in earlier runs, so that the script is not compiled again at startup.
  *
  * The compiled code is in a file beside the script, one for each release and set of flags of V8:
  *
@@ -37,7 +36,7 @@ import { isTrustedUser } from './trusted-path.ts'
 const HEADER_BYTES = 8
 const RUNS_AT = 4
 const RUNS_MAX = 4
-/** The compiled code is saved when the process has had little to do for this long. */
+/** The compiled code is saved when the process has been nearly idle for this long. */
 const QUIET_MS = 1000
 const QUIET_LOAD_MAX = 0.2
 const DIRECTORY_MODE = 0o755
@@ -47,7 +46,7 @@ const ROOT = 0
 
 const codePathOf = (path: string): string => `${path}.${cachedDataVersionTag()}`
 
-/** The name in a user's cache, which serves all installations. An upgrade in the same place replaces the file. */
+/** Returns the file name in a user's cache, which all installations share. An in-place upgrade replaces the file. */
 const userCacheNameOf = (path: string): string =>
   `${crc32c(CRC_SEED, Buffer.from(path)).toString(16)}-${basename(codePathOf(path))}`
 
@@ -63,8 +62,8 @@ export const saveCompiledCode = (): void => {
 }
 
 /**
- * Calls `saveCompiledCode` as soon as the process has little to do, at the latest when it exits. Call this when the process has
- * begun the work that later processes should start faster.
+ * Calls `saveCompiledCode` as soon as the process is nearly idle, or at the latest when it exits. Call this function once the process has
+ * started the work whose startup time matters.
  */
 export const saveCodeWhenQuiet = (): void => {
   if (pendingSave === undefined) return
@@ -89,8 +88,8 @@ export const runScript = (path: string): unknown => {
   const run = script.runInThisContext() as (...scope: readonly unknown[]) => void
   const module: { exports: unknown } = { exports: {} }
   run(module.exports, createRequire(path), module, path, dirname(path))
-  // With `--setuser`, the process has dropped root by the time it is quiet, and root must not run code saved by another user. So root saves
-  // now.
+  // Root saves the code immediately: with `--setuser`, the process has dropped its privileges by the time it is idle, and root must not run
+  // code saved by another user.
   if (!isCompiled && process.geteuid?.() === ROOT) saveCode(path, isBeside, bytes, script, 0)
   return module.exports
 }
@@ -101,8 +100,8 @@ interface CachedCode {
 }
 
 /**
- * Code fits only the build of Node.js that compiled it, which V8 does not always check: 20.19.0 and 20.20.2 have the same tag, and
- * the second crashes on the code of the first.
+ * Identifies the build of Node.js. Compiled code is valid only for the build that compiled it, which V8 does not always check: 20.19.0 and
+ * 20.20.2 have the same tag, and 20.20.2 crashes on code from 20.19.0.
  */
 const nodeBuild = (): Buffer => Buffer.from(`${process.version} ${statSync(process.execPath).size}`)
 
@@ -127,8 +126,8 @@ const codeInUserCache = (path: string, script: Buffer): CachedCode | undefined =
 }
 
 /**
- * The compiled code next to the script. It is ignored if its owner is neither the script's nor a trusted user, or if more users can write
- * it than the script.
+ * Reads the compiled code next to the script. The file is ignored if its owner is neither the script's owner nor a trusted user, or if it
+ * is writable by more users than the script.
  */
 const codeBeside = (path: string, script: Buffer): CachedCode | undefined => {
   const codePath = codePathOf(path)
@@ -152,7 +151,7 @@ const whenQuiet = (run: () => void): void => {
   }, QUIET_MS).unref()
 }
 
-/** Errors: thrown. Once a process has become another user, it may no longer write where it could at its start. */
+/** Writes the compiled code atomically. Throws on failure, for example if the process has lost write access by switching users. */
 const writeCode = (codePath: string, mode: number, bytes: Buffer, script: Script, runs: number): void => {
   accessSync(dirname(codePath), constants.W_OK)
   const code = script.createCachedData()
@@ -171,7 +170,7 @@ const writeCode = (codePath: string, mode: number, bytes: Buffer, script: Script
   }
 }
 
-/** The first directory of the user's cache that exists or can be created, and that only this user can write. */
+/** Returns the first directory of the user's cache that exists or can be created, and that only this user can write to. */
 const userCacheDirectory = (): string | undefined =>
   cacheDirectories('code').find((directory) => {
     if (whyNotSavedIn(directory) !== undefined) return false
@@ -179,7 +178,7 @@ const userCacheDirectory = (): string | undefined =>
     return isWritable(directory) && whyNotSavedIn(directory) === undefined
   })
 
-/** Errors are ignored: the next start then merely takes as long as this one. */
+/** Saves the compiled code next to the script or in the user's cache. Errors are ignored: they only make the next startup slower. */
 const saveCode = (path: string, isBeside: boolean, bytes: Buffer, script: Script, runs: number): void => {
   E.tryCatch(() => {
     const directory = isBeside ? undefined : userCacheDirectory()

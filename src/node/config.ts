@@ -1,4 +1,4 @@
-/** Builds the configuration that the core receives once, at the start. */
+/** Builds the configuration that the core receives once, at startup. */
 import { MONITOR_LIMITS } from '../monitor/limits.ts'
 import type { MonitorConfig } from '../monitor/state.ts'
 import type { MonitorSetup } from './setup.ts'
@@ -20,6 +20,6 @@ export const configOf = (
   metadata,
   ...startOfClocks(),
   trace,
-  // Recordings contain this configuration. The default limits are left out, so that a replay uses those of the code that runs it.
+  // Recordings contain this configuration. The default limits are omitted, so that a replay uses the defaults of the replaying code.
   ...(limits.monitor === MONITOR_LIMITS ? {} : { limits: limits.monitor }),
 })

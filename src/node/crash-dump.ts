@@ -20,7 +20,7 @@ import { MONCLAVE_VERSION } from './version.ts'
 
 const DIRECTORY_MODE = 0o700
 const FILE_MODE = 0o600
-/** A disk that caused the crash may also hang. */
+/** The timeout for writing a report, because the disk that caused the crash may also hang. */
 const WRITE_MS = 5000
 
 interface Crash {
@@ -75,9 +75,9 @@ const metaOf = ({ error, entityName, cephVersion, timeMs }: Crash, id: string, t
   }
 }
 
-/** Writes the directory, and returns its path. Errors: rejects when `crashDir` cannot be written. */
+/** Writes the crash report directory and returns its path. Rejects if `crashDir` is not writable. */
 export const writeCrash = async (crashDir: string, crash: Crash): Promise<string> => {
-  // With microseconds, as the manager's module expects.
+  // The manager's crash module expects a timestamp with microseconds.
   const timestamp = new Date(crash.timeMs).toISOString().replace('Z', '000Z')
   const id = `${timestamp}_${crash.uuid}`
   const directory = join(crashDir, id)
@@ -90,7 +90,7 @@ export const writeCrash = async (crashDir: string, crash: Crash): Promise<string
   return directory
 }
 
-/** Why `writeCrash` failed. Without Ceph's packages, nothing has created the directory, and its parent belongs to root. */
+/** Explains why `writeCrash` failed. Without Ceph's packages, the crash directory does not exist and its parent belongs to root. */
 const describeCrashProblem = (crashDir: string, cause: unknown): string => {
   const isRefused = cause instanceof Error && 'code' in cause && cause.code === 'EACCES'
   const remedy = `; for the next one, run as root: install -d -o ${process.geteuid?.() ?? ''} ${shellWord(crashDir)}`
@@ -103,7 +103,7 @@ export const logInternalError = (logger: MonitorSetup['logger'], error: unknown)
   logger.dump()
 }
 
-/** Writes the crash report, and logs where it is or why there is none. */
+/** Writes the crash report, and logs its path or the reason why it could not be written. */
 export const reportCrash = async (
   { logger, options }: Pick<MonitorSetup, 'logger' | 'options'>,
   cephVersion: string,

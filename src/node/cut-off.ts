@@ -1,8 +1,8 @@
 /**
- * `monclave cut off` at the admin socket: this monitor drops all messages to and from the named monitors, until the next
- * such command. A command without names ends the partition. Tests use it to partition a quorum without privileges over the network.
+ * `monclave cut off` on the admin socket: this monitor drops all messages to and from the specified monitors, until the next such command.
+ * A command without names ends the partition. Tests use the command to partition a quorum without network privileges.
  *
- * A monitor does so only when its own `ceph.conf` or command line sets monclave_allow_cut_off. Ceph has no such command, and
+ * The command is allowed only if the monitor's own `ceph.conf` or command line sets monclave_allow_cut_off. Ceph has no such command, and
  * `ceph tell` does not accept it.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -17,7 +17,7 @@ export const CUT_OFF = 'monclave cut off'
 
 const Names = t.readonlyArray(t.string)
 
-/** Carries out the request with `cut`. `options` are those with which the monitor was started. */
+/** Validates the request and passes the peers' addresses to `cut`. `options` are the monitor's startup options. */
 export const cutOff = (
   options: Options,
   { mons }: MonMap,

@@ -1,10 +1,10 @@
 /**
- * Downloads files that the project needs and that no npm package has: from a Maven repository, on first use, into a cache.
+ * Downloads required files that no npm package provides. They are fetched from a Maven repository on first use, and cached.
  * The caller verifies the file against a pinned hash.
  *
- * MVNW_REPOURL names a repository to use instead of Maven Central, and MVNW_USERNAME and MVNW_PASSWORD log in to it, as for
- * Maven's own wrapper. The URL may also contain the password, or name a directory (file:). If the user has named no repository,
- * the `mvn` program is tried when Maven Central cannot be read: its settings may name a mirror.
+ * MVNW_REPOURL specifies a repository to use instead of Maven Central, and MVNW_USERNAME and MVNW_PASSWORD are its credentials, as for
+ * Maven's own wrapper. The URL may also contain the password, or point to a directory (file:). If the user has specified no repository and
+ * Maven Central is unreachable, the `mvn` program is tried, because its settings may define a mirror.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { execFile } from 'node:child_process'
@@ -26,7 +26,7 @@ export interface Artifact {
   readonly version: string
 }
 
-/** A byte range of a file, from `offset` on. */
+/** A byte range of a file, starting at `offset`. */
 export interface ByteRange {
   readonly offset: number
   readonly length: number
@@ -54,9 +54,9 @@ export const jarUrl = (artifact: Artifact, repository = MAVEN_CENTRAL): string =
   ].join('/')
 
 /**
- * The artifact's jar, or a part of it.
+ * Downloads the artifact's jar, or a byte range of the jar.
  *
- * Errors: a line for each way that was tried and why it did not work.
+ * Errors: one line per failed download method, with the reason.
  */
 export const fetchJar = async (
   artifact: Artifact,
@@ -76,7 +76,7 @@ export const fetchJar = async (
   )(copied)
 }
 
-/** The repository's URL with the user name and password from the environment, unless it already contains credentials. */
+/** Returns the repository's URL with the user name and password from the environment, unless the URL already contains credentials. */
 const withLogin = (repository: string): string => {
   const username = process.env['MVNW_USERNAME'] ?? ''
   if (username === '' || !URL.canParse(repository)) return repository
@@ -117,7 +117,7 @@ const copyWithMaven = async (artifact: Artifact): Promise<E.Either<string, Buffe
 const isMissing = (problem: unknown): boolean =>
   problem instanceof Error && 'code' in problem && problem.code === 'ENOENT'
 
-/** The content of `url`, or a part of it. Errors: the URL, without a password, and why it could not be read. */
+/** Downloads the content of `url`, or a byte range of it. Errors: the URL, without a password, and why it could not be read. */
 export const fetchUrl = async (
   url: string,
   part?: ByteRange,
@@ -127,8 +127,7 @@ export const fetchUrl = async (
   const parsedUrl = new URL(url)
   try {
     if (parsedUrl.protocol === 'file:') return E.right(partOf(await readFile(fileURLToPath(parsedUrl)), part))
-    if (!/^https?:$/.test(parsedUrl.protocol))
-      return E.left(`${withoutLogin(url)}: not a URL of HTTP or a file`)
+    if (!/^https?:$/.test(parsedUrl.protocol)) return E.left(`${withoutLogin(url)}: not an HTTP or file URL`)
     const range = part === undefined ? {} : { range: `bytes=${part.offset}-${part.offset + part.length - 1}` }
     const signal = AbortSignal.timeout(FETCH_MS_MAX)
     const response = await httpGet(parsedUrl, { 'accept-encoding': 'identity', ...range }, signal)
@@ -161,10 +160,10 @@ const contentOf = async (response: IncomingMessage, onProgress?: Progress): Prom
   return Buffer.concat(chunks)
 }
 
-/** A URL as messages show it. Everything up to the last @ may be a name and a password, whose / and @ were not encoded. */
+/** Strips the credentials from a URL for use in messages. They extend to the last @, as they may contain an unencoded / or @. */
 const withoutLogin = (url: string): string => url.replace(/^([a-z]+:\/\/).*@/i, '$1')
 
-/** The error of a program or a connection that did not work, in one line. */
+/** Formats the error of a failed program or connection as one line. */
 const describeError = (problem: unknown): string => {
   if (!(problem instanceof Error)) return String(problem)
   // A server with several addresses has an error for each, and the message is empty.
@@ -175,8 +174,8 @@ const describeError = (problem: unknown): string => {
 export const sha256Of = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex')
 
 /**
- * Saves a file in the first directory that this user can write and no other can change; returns its path. Every user can read it,
- * whatever the umask: root may download it for a monitor with a user of its own. Errors: why no directory can be used.
+ * Saves a file in the first directory that only this user can write to, and returns the file's path. The file is world-readable regardless
+ * of the umask, because root may download it for a monitor that runs as another user. Errors: why no directory can be used.
  */
 export const saveInCache = async (
   directories: readonly string[],

@@ -1,10 +1,10 @@
-/** Caches encodings: a message sent to several peers in a row is encoded once, and so is a large message, whenever it is sent. */
+/** Caches encodings: a message sent to several peers in a row is encoded only once. A large message is encoded only once in any case. */
 import { encodeMessage, type Message } from '../message/message.ts'
 import type { RawMessage } from '../message/raw.ts'
 import { BULK_BYTES_MIN } from '../net/outgoing.ts'
 
 export class Encoder {
-  /** Services send the same message object to all subscribers of the same maps. */
+  /** The encodings of large messages. Services send the same message object to all subscribers of the same maps. */
   private readonly large = new WeakMap<Message, RawMessage>()
   private last: { readonly message: Message; readonly raw: RawMessage } | undefined
 

@@ -1,6 +1,5 @@
 /**
- * Random bytes for events, drawn in bulk: most events use none, and a system call for each costs as much as handling a
- * message.
+ * Random bytes for events, generated in bulk: most events use none, and one system call per event would cost as much as handling a message.
  */
 
 const ENTROPY_BYTES = 32
@@ -14,7 +13,7 @@ export class EntropyPool {
     this.randomBytes = randomBytes
   }
 
-  /** 32 random bytes that were never returned before. */
+  /** Returns 32 fresh random bytes. */
   next(): Buffer {
     if (this.drawn.length === 0) this.drawn = this.randomBytes(DRAWN_BYTES)
     const next = this.drawn.subarray(0, ENTROPY_BYTES)

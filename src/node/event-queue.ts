@@ -1,12 +1,12 @@
 /**
- * Passes events to the pure core, one at a time, and keeps those that wait for the disk.
+ * Passes events to the pure core, one at a time, and queues the events that wait for the disk.
  *
  * A step reads the store from memory only. Missing data is loaded while other events are handled, so a slow disk stops
- * neither heartbeats nor elections. Then the event is handled again, as if it had arrived only now. Events of the same lane,
- * such as the messages of one connection, keep their order and wait behind it.
+ * neither heartbeats nor elections. Then the event is handled again, as if it had just arrived. Events of the same lane, such as the
+ * messages of one connection, keep their order and wait behind the blocked event.
  *
- * It is also the scheduler of monitor/run-queue.ts. Work that an event defers to later steps runs right after it, while the lease
- * that the event has seen is still valid. After SLICE_MS the rest waits until sockets and timers have been served.
+ * This class also schedules the work of monitor/run-queue.ts. Work that an event defers to later steps runs right after the event, while
+ * the lease that the event saw is still valid. After SLICE_MS the remaining work waits until sockets and timers have been served.
  *
  * Limits: An event reads from the disk directly, and all other events wait, when the cache does not retain the data that it needs:
  * - after MISSES_MAX misses, counting those in ranges and those of values that were already loaded for this event;
@@ -22,7 +22,9 @@ import { catchMiss, type StoreMiss } from '../store/read-error.ts'
 export const SLICE_MS = 10
 export const MISSES_MAX = 64
 export const VALUES_MAX = 4096
-/** A compaction may cause a second miss. A third shows that the cache does not keep the event's values, however few they are. */
+/**
+ * How often one event may load the same value. A compaction may cause a second miss; a third shows that the cache cannot retain the values.
+ */
 export const LOADS_PER_VALUE_MAX = 2
 export const LANE_EVENTS_MAX = 256
 export const LANE_BYTES_MAX = 32 << 20
@@ -48,20 +50,20 @@ export const EVENT_LIMITS: EventLimits = {
 
 export const BACKLOG_SLICE_MS_MAX = 200
 /**
- * The request queue gets twice the time that sockets and timers have just used. With a fixed slice, a busy monitor would read more requests
- * than it ever replies to.
+ * Returns the time slice for the request queue: twice the time that sockets and timers have just used. With a fixed slice, a busy monitor
+ * would read requests faster than it replies to them.
  */
 const backlogSliceMs = (othersMs: number): number =>
   Math.min(Math.max(SLICE_MS, 2 * othersMs), BACKLOG_SLICE_MS_MAX)
 
-/** An event without its stamp, which it gets when it is handled. */
+/** An event without its `Stamp` (clock readings and entropy), which is added when the event is handled. */
 type Unstamped<A> = A extends unknown ? Omit<A, keyof Stamp> : never
 export type UnstampedEvent = Unstamped<MonitorEvent>
 
 /** The cache misses and loads of one event so far. */
 interface LoadHistory {
   readonly misses: number
-  /** The key of each load of a value; the first miss of each value is not among `misses`. */
+  /** The key of each value that was loaded, once per load. The first miss of each value is not counted in `misses`. */
   readonly values: readonly string[]
   /** Total size of the ranges read. */
   readonly rangeBytes: number
@@ -80,11 +82,11 @@ export interface EventQueueOptions {
   readonly clockMs: () => number
   /** Calls `run` after other events have had their turn. */
   readonly defer: (run: () => void) => void
-  /** Called with each error that `handle` throws, except misses. */
+  /** Called with each error that `handle` throws, except cache misses. */
   readonly onInternalError: (error: unknown) => void
   /** Sets whether reads of the store wait for the disk from now on. */
   readonly setBlockingReads: (wait: boolean) => void
-  /** Loads the data that a read has missed; in a range, `aheadBytes` of it. `event` waits for it. */
+  /** Loads the data that a read has missed, with `aheadBytes` of read-ahead for a range. `event` is the event that waits for the data. */
   readonly load: (
     miss: StoreMiss,
     aheadBytes: number,
@@ -99,7 +101,7 @@ export class EventQueue {
   private readonly queue: (() => void)[] = []
   /** Waiting events by lane; data is being loaded for the first event of each lane. */
   private readonly lanes = new Map<string, UnstampedEvent[]>()
-  /** Events before `Started`, which reads the data that the others need; undefined after `Started`. */
+  /** Events queued before `Started`, which reads the data that the other events need; undefined after `Started`. */
   private early: UnstampedEvent[] | undefined = []
   /** The runnables for which a Resume event is pending. */
   private readonly scheduled = new Set<Runnable>()
@@ -122,7 +124,7 @@ export class EventQueue {
     } else early.push(event)
   }
 
-  /** Runs the effect Yield. */
+  /** Runs the `Yield` effect: schedules a `Resume` event for `runnable`. */
   schedule(runnable: Runnable): void {
     if (this.scheduled.has(runnable)) return
     this.scheduled.add(runnable)
@@ -162,7 +164,7 @@ export class EventQueue {
     })
   }
 
-  /** Called when the timer is stopped or restarted: if it has fired and its event still waits, the event is dropped. */
+  /** Drops the event of a timer that has fired but has not been handled yet. Called when the timer is stopped or restarted. */
   dropTimerEvent(timer: TimerName): void {
     this.lanes.delete(timerLane(timer))
   }
@@ -181,7 +183,7 @@ export class EventQueue {
     }
   }
 
-  /** False when the event lacks data, which is then being loaded. */
+  /** Handles the event. On a cache miss, starts loading the missing data and returns false. */
   private tryHandle(lane: string, event: UnstampedEvent, history: LoadHistory): boolean {
     const { handle, setBlockingReads, load } = this.options
     const { misses, values, rangeBytes, aheadBytes } = history

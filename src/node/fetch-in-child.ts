@@ -1,6 +1,6 @@
 /**
- * Downloads the RocksDB library in a child process. So the monitor's program needs no code for downloads, and the child gets the
- * user's certificates, which Node.js reads only when it starts and which `bin/ceph-mon` does not pass on.
+ * Downloads the RocksDB library in a child process. This keeps the download code out of the monitor, and lets the child use the user's CA
+ * certificates, which Node.js reads only at startup and which `bin/ceph-mon` does not pass on.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { spawn } from 'node:child_process'
@@ -10,7 +10,7 @@ import { cacheNameOf, type JarFile } from './rocksdb-file.ts'
 
 const MONCLAVE = fileURLToPath(new URL('../../bin/monclave', import.meta.url))
 
-/** Errors: what was tried, and what the user can do. */
+/** Runs `monclave fetch` and returns the library's path. Errors: what was tried, and what the user can do. */
 export const fetchInChild = async (file: JarFile): Promise<E.Either<Error, string>> => {
   const certificates = process.env['MONCLAVE_CA_CERTS'] ?? process.env['NODE_EXTRA_CA_CERTS']
   const env = { ...process.env, NODE_EXTRA_CA_CERTS: certificates }

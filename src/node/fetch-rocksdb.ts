@@ -1,7 +1,7 @@
 /**
- * Fetches the RocksDB library from Maven Central, whose `rocksdbjni` has the official build for every platform. Of that
- * jar's 68 MB, only the file for this platform is kept, and only that file is downloaded if the server supports ranges: its
- * position in the jar is as fixed as its hash.
+ * Fetches the RocksDB library from Maven Central, whose `rocksdbjni` jar contains the official build for every platform. Of the jar's 68
+ * MB, only the file for this platform is kept. If the server supports range requests, only that file is downloaded: its offset in the jar
+ * is pinned, like its hash.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { inflateRawSync } from 'node:zlib'
@@ -35,16 +35,16 @@ const withRemedy = (why: string, file: JarFile): string =>
 ${why.replace(/^/gm, '  ')}
 Do one of these:
   - behind a proxy: set HTTPS_PROXY=http://PROXY:PORT
-  - name a mirror of Maven Central: MVNW_REPOURL=URL, with MVNW_USERNAME and MVNW_PASSWORD if it needs them
+  - use a mirror of Maven Central: MVNW_REPOURL=URL, with MVNW_USERNAME and MVNW_PASSWORD if it needs them
   - run 'monclave fetch' on another machine of this kind, and copy ${cacheNameOf(file)}
     from its ~/.cache/monclave (for root: /var/cache/monclave) to the same directory here
-  - take ${file.name} out of ${jarUrl(JAR)}, and name it: ${LIBRARY_VARIABLE_HINT}`
+  - take ${file.name} out of ${jarUrl(JAR)}, and set ${LIBRARY_VARIABLE_HINT}`
 
 const MEGABYTE = 1e6
 /** Without a terminal, progress is printed in this many lines. */
 const PARTS = 4
 
-/** Reports progress on a terminal in one line, which each call overwrites; elsewhere, such as in CI, in a few lines. */
+/** Returns a progress reporter. On a terminal it overwrites one line; elsewhere, such as in CI, it prints a few lines. */
 export const progressOn = (
   stream: Pick<NodeJS.WriteStream, 'write'> & { readonly isTTY?: boolean | undefined },
 ): Progress => {
@@ -58,7 +58,7 @@ export const progressOn = (
   }
 }
 
-/** Errors: why the file cannot be fetched, or that it is not the one that `file` describes. */
+/** Downloads one file of a jar, inflates it and verifies its hash. Errors: a failed download or a hash mismatch. */
 export const fetchJarFile = async (
   artifact: Artifact,
   file: JarFile,

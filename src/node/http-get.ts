@@ -1,5 +1,5 @@
 /**
- * GET over HTTP and HTTPS, through the user's proxy if there is one. The `fetch` of Node.js supports no proxies before releases
+ * Sends GET requests over HTTP and HTTPS, through the user's proxy if there is one. The built-in `fetch` supports no proxies before Node.js
  * 22.21 and 24.5, and refuses URLs with a password.
  */
 import { HttpProxyAgent } from 'http-proxy-agent'
@@ -11,7 +11,7 @@ import { proxyFor } from './proxy.ts'
 type Headers = Readonly<Record<string, string>>
 
 const REDIRECTS_MAX = 5
-/** A server or proxy that is silent for this long times out. */
+/** A request times out when the server or proxy sends nothing for this long. */
 const SILENCE_MS_MAX = 30_000
 const REDIRECTS: readonly (number | undefined)[] = [301, 302, 303, 307, 308]
 
@@ -36,7 +36,7 @@ export const httpGet = async (url: URL, headers: Headers, signal: AbortSignal): 
   }
 }
 
-/** Credentials in a URL, for the header of basic authentication. */
+/** Returns the Authorization header (basic authentication) for the credentials in a URL; undefined if there are none. */
 const basicOf = ({ username, password }: URL): string | undefined =>
   username === '' && password === ''
     ? undefined
@@ -52,15 +52,15 @@ const getOnce = (url: URL, headers: Headers, signal: AbortSignal): Promise<Incom
     const [get, Agent] = url.protocol === 'https:' ? [getSecure, HttpsProxyAgent] : [getPlain, HttpProxyAgent]
     const limits = { signal, timeout: SILENCE_MS_MAX }
     const agent = proxy === undefined ? false : new Agent(proxy, limits)
-    // Until a tunnel is open, errors are those of the proxy. Plain HTTP has no tunnel, and so no status here.
+    // Until the tunnel is open, errors are attributed to the proxy. Plain HTTP uses no tunnel, and so has no CONNECT status.
     let errorSource = proxy === undefined ? '' : `the proxy ${proxy.host}`
     // Maven Central has refused requests without a User-Agent (github.com/clearlydefined/crawler/pull/453).
     const request = get(url, { ...limits, agent, headers: { 'user-agent': 'monclave', ...headers } }, resolve)
       .once('proxyConnect', ({ statusCode = 200 }: { statusCode?: number }) => {
         if (statusCode === 200) errorSource = ''
-        else reject(new Error(`${errorSource} answers HTTP ${statusCode}`))
+        else reject(new Error(`${errorSource} returned HTTP ${statusCode}`))
       })
-      .once('timeout', () => request.destroy(new Error(`no answer for ${SILENCE_MS_MAX / 1000} s`)))
+      .once('timeout', () => request.destroy(new Error(`no response for ${SILENCE_MS_MAX / 1000} s`)))
       .on('error', (error) =>
         reject(errorSource === '' ? error : new Error(`${errorSource}: ${error.message}`)),
       )

@@ -1,6 +1,6 @@
 /**
- * `last_ports` in the data directory: the addresses on which the monitor last listened, a line `IP PORT` for each. The
- * monitor's next process listens on them before it reads anything else. See cli/open-last-ports.ts.
+ * `last_ports` in the data directory: the addresses on which the monitor last listened, one line `IP PORT` per address. After a restart,
+ * the monitor listens on them before it reads anything else. See cli/open-last-ports.ts.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -16,7 +16,7 @@ const FILE_MODE = 0o600
 
 const pathIn = (directory: string): string => join(directory, 'last_ports')
 
-/** Empty when the file cannot be read. */
+/** Returns the saved endpoints; an empty list if the file cannot be read. */
 export const readLastPorts = (directory: string): readonly Endpoint[] =>
   E.match(
     () => [],
@@ -24,7 +24,7 @@ export const readLastPorts = (directory: string): readonly Endpoint[] =>
       [...text.matchAll(/^(\S+) (\d+)$/gm)].map(([, host = '', port]) => ({ host, port: Number(port) })),
   )(systemError(() => readFileSync(pathIn(directory), 'latin1')))
 
-/** Writes the file if it has changed. Errors: why that failed; the only effect is that the next start listens later. */
+/** Writes the file if its content has changed. Errors: the system error; the monitor then only starts to listen later after a restart. */
 export const writeLastPorts = (directory: string, endpoints: readonly Endpoint[]): E.Either<string, void> => {
   const text = endpoints.map(({ host, port }) => `${host} ${port}\n`).join('')
   const isSame = E.getOrElse(() => '')(systemError(() => readFileSync(pathIn(directory), 'latin1'))) === text

@@ -1,6 +1,6 @@
 /**
- * The limits, cache sizes, chunk sizes and windows of a monitor as one value, and how they depend on each other. With one of these
- * relations broken, a message could never be delivered. Production has LIMITS; the simulator draws small ones (tools/sim/limits.ts).
+ * The limits, cache sizes, chunk sizes and windows of a monitor in one object, and the constraints between them. If a constraint is
+ * violated, some message could never be delivered. Production uses LIMITS; the simulator picks small random limits (tools/sim/limits.ts).
  */
 import { invariant } from '../base/assert.ts'
 import { MONITOR_LIMITS, type MonitorLimits } from '../monitor/limits.ts'
@@ -16,9 +16,9 @@ export interface Limits {
   readonly store: StoreLimits
   readonly events: EventLimits
   readonly unwrittenBytesMax: number
-  /** Not enforced by this value, but the others must have room for it: the longest output of a command. */
+  /** The size of the longest command output. It is enforced elsewhere; here the other limits must leave room for it. */
   readonly outputBytes: number
-  /** Not enforced either: the room that is left for the other fields of a message. */
+  /** The space reserved for the remaining fields of a message. It is used only to check the constraints. */
   readonly marginBytes: number
 }
 
@@ -42,7 +42,7 @@ const relationsOf = ({ monitor, net, store, events, outputBytes }: Limits): read
     // Earlier versions of Monclave accept no larger frames from monitors than from clients.
     ["a value fits a client's frame", value, frame],
     ['shared values and an accepted one fit a queue', ack + Math.max(share, value) + value, queue],
-    ['a chunk of a store copy fits a queue', ack + monitor.chunkBytesMax + news + 2 * value, queue],
+    ['a chunk of a store sync fits a queue', ack + monitor.chunkBytesMax + news + 2 * value, queue],
     ['a forwarded request fits a queue', ack + frame, queue],
     ['a routed reply fits a queue', ack + outputBytes, queue],
     ['a reply fits the unsent bytes of a client', outputBytes, net.unsentBytesMax],
@@ -54,10 +54,10 @@ const relationsOf = ({ monitor, net, store, events, outputBytes }: Limits): read
   ]
 }
 
-/** Describes the first relation that `limits` violate. */
+/** Describes the first constraint that `limits` violate; undefined if all hold. */
 export const brokenRelation = (limits: Limits): string | undefined => {
   const broken = relationsOf(limits).find(([, bytes, limit]) => bytes + limits.marginBytes > limit)
-  return broken && `the limits violate that ${broken[0]}: ${broken[1]} of ${broken[2]} bytes`
+  return broken && `the limits violate the constraint '${broken[0]}': ${broken[1]} of ${broken[2]} bytes`
 }
 
 export const assertLimitRelations = (limits: Limits): void => {

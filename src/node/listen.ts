@@ -1,4 +1,4 @@
-/** Makes a monitor listen on each of its addresses, with the protocol that the address names. */
+/** Binds a monitor to each of its addresses, with the protocol that the address specifies. */
 import * as E from 'fp-ts/lib/Either.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import {
@@ -24,12 +24,12 @@ interface ListenSetup extends Pick<MonitorSetup, 'bindAddrs' | 'earlyPorts' | 'o
   readonly logger: Pick<Logger, 'error'>
 }
 
-/** See net/msgr1/upgrade.ts. */
+/** The warning for a monitor without a v2 address. See net/msgr1/upgrade.ts. */
 const V1_ONLY =
   "this monitor has only a v1 address, so it cannot form a quorum with Ceph's own monitors; if there are any, run " +
   "'ceph mon enable-msgr2' before you replace one"
 
-/** Errors: a message for the user. Closes those of `earlyPorts` that are not in `bindAddrs`. */
+/** Binds to `bindAddrs`, with retries, and closes the `earlyPorts` that are not among them. Errors: a message for the user. */
 export const listenOn = (
   messenger: Pick<Messenger, 'bind'>,
   setup: ListenSetup,
@@ -43,7 +43,8 @@ export const listenOn = (
     if (v2 === undefined && monmap.ranks.length > 1) logger.error(V1_ONLY)
     const listenAddrs = addrs.filter(({ type }) => type === v2?.type || type === v1?.type)
     for (const early of earlyPorts) if (!listenAddrs.some(isAt(early))) await early.close()
-    // At a boot, the address may appear after the monitor has started. Source: ceph src/msg/async/AsyncMessenger.cc Processor::bind.
+    // Binding is retried because, during boot, the address may appear after the monitor has started. Source: ceph
+    // src/msg/async/AsyncMessenger.cc Processor::bind.
     const [attemptsMax, seconds] = [options.int('ms_bind_retry_count'), options.int('ms_bind_retry_delay')]
     for (const addr of listenAddrs) {
       const bind = messenger.bind(

@@ -1,4 +1,4 @@
-/** Collects the performance counters of Ceph's monitors that lie outside the core: messages, the store, the process. */
+/** Collects the Ceph performance counters that are measured outside the core: for the messenger, the store and the process. */
 import { performance } from 'node:perf_hooks'
 import type { Average } from '../monitor/tell/counter-type.ts'
 import type { Tally } from '../monitor/tell/tally.ts'
@@ -7,7 +7,7 @@ import { type StoreMeasures, LatencyCounter } from '../store/store-measures.ts'
 import type { Step } from '../watch/history.ts'
 import type { UnstampedEvent } from './event-queue.ts'
 
-/** Whether the reply to this event may show counters. */
+/** Whether handling this event may output performance counters. */
 export const showsCounters = (unstamped: UnstampedEvent): boolean =>
   unstamped._tag === 'AdminRequest' ||
   (unstamped._tag === 'TimerFired' && unstamped.timer === 'mgrReport') ||
@@ -25,7 +25,7 @@ export class Measurements {
     this.store = store
   }
 
-  /** Times the steps that refresh from Paxos: the core has no clock that runs during a step. */
+  /** Records the duration of a step that refreshed from Paxos. The core cannot measure it, as its clock does not advance during a step. */
   follow({ before, after, event, endedAwakeMs }: Step): void {
     if (before.counters['paxos.refresh'] !== after.counters['paxos.refresh'])
       this.refresh.add(endedAwakeMs - event.awakeMs)

@@ -1,28 +1,31 @@
 /**
- * Decides, once a second, when a monitor releases memory: when it is idle after it has grown, and when it is near a limit. If a
- * release leaves it near the limit, that is a shortage, which raises a health warning and throttles clients.
+ * Decides, once per second, whether the monitor should release memory: when it is idle after its usage has grown, or when it is near a
+ * limit. Usage that stays near the limit after a release is a shortage, which raises a health warning and throttles clients.
  */
 import type { MemoryShortage } from '../service/health/memory.ts'
 
 export const CHECK_MS = 1000
 const MIB = 1 << 20
 
-/** The highest load that counts as idle, as a share of one processor. */
+/** The highest load that counts as idle, as a fraction of one CPU. */
 const IDLE_LOAD_MAX = 0.03
 const IDLE_CHECKS = 10
-/** Checks between two releases of memory, unless memory grows near a limit. */
+/** The minimum number of checks between two releases of memory, unless usage grows near a limit. */
 const PAUSE_CHECKS = 60
-/** A busy monitor empties its block cache this often: it would fill with blocks of tables that compaction has deleted. */
+/**
+ * A busy monitor empties its block cache once per this many checks; otherwise the cache fills with blocks of tables that compaction has
+ * deleted.
+ */
 const CACHE_CHECKS = 300
-/** Growth since the last release that is worth another one. */
+/** The growth factors since the last release that trigger another release: when idle, and near a limit. */
 const IDLE_GROWTH = 1.25
 const NEAR_GROWTH = 1.1
-/** Shares of the limit at which a shortage begins and ends. */
+/** The fractions of the limit at which a shortage begins and ends. */
 const SHORTAGE_BEGIN_SHARE = 0.8
 const SHORTAGE_END_SHARE = 0.7
 /**
- * A monitor exits when this many releases in a row leave it above monclave_memory_limit. It throttles its clients after the first, and
- * the other monitors theirs a tick later.
+ * A monitor exits when its usage is still above monclave_memory_limit after this many consecutive releases. It throttles its clients after
+ * the first such release, and the other monitors throttle their clients one tick later.
  */
 const RELEASES_ABOVE_MAX = 3
 
@@ -38,7 +41,7 @@ const RELEASE: readonly (readonly MemoryAction[])[] = [
 
 export interface MemorySample {
   readonly bytes: number
-  /** The share of a processor that was used since the last check. */
+  /** The fraction of one CPU that was used since the last check. */
   readonly load: number
   /** The limits of `monclave_memory_limit` and of the cgroup; Infinity without such a limit. */
   readonly optionBytes: number
@@ -48,7 +51,7 @@ export interface MemorySample {
   readonly heapLimitBytes: number
 }
 
-/** The limit of which the largest share is used. */
+/** Returns the limit that is closest to being reached, with the current usage. */
 const nearestLimit = (sample: MemorySample): MemoryShortage => {
   const { bytes, optionBytes, cgroupBytes, heapBytes, heapLimitBytes } = sample
   const limitBytes = Math.min(optionBytes, cgroupBytes)
@@ -62,7 +65,7 @@ export class MemoryPolicy {
   private checks = 0
   private idleChecks = 0
   private checksSinceRelease = Infinity
-  /** The lowest use since the last release. */
+  /** The lowest memory usage since the last release. */
   private leastBytes = 0
   private releasesAbove = 0
 

@@ -1,5 +1,5 @@
 /**
- * The facts about its machine that a monitor sends to the others: `ceph mon metadata`.
+ * Collects the host metadata that a monitor sends to its peers, and that `ceph mon metadata` shows.
  * Source: ceph src/common/util.cc collect_sys_info, src/mon/Monitor.cc collect_metadata.
  */
 import { readFileSync } from 'node:fs'
@@ -7,20 +7,20 @@ import { arch, cpus, hostname, release, type, version } from 'node:os'
 import { byBytes, sortedEntries } from '../base/ordered.ts'
 import { printAddrvec, type EntityAddrvec } from '../codec/type/entity-addr.ts'
 
-// Names of uname's machine field for those of Node.
+// Maps Node's architecture names to the machine names of uname.
 const MACHINE: ReadonlyMap<string, string> = new Map([
   ['x64', 'x86_64'],
   ['arm64', 'aarch64'],
 ])
 
-/** Facts in byte order of their names. Unknown ones are left out. */
+/** Returns the metadata sorted by key, in byte order. Unknown values are omitted. */
 export const hostMetadata = (addrs: EntityAddrvec): ReadonlyMap<string, string> => {
   const memory = keysOf('/proc/meminfo', /^(\w+):\s+(\d+) kB$/gm)
   const distro = osRelease()
   const facts: readonly (readonly [string, string | undefined])[] = [
     ['addrs', printAddrvec(addrs)],
     ['arch', MACHINE.get(arch()) ?? arch()],
-    // Ceph's tests of upgrades let a daemon claim a version. Source: ceph src/common/version.cc ceph_version_to_str.
+    // Ceph's upgrade tests override a daemon's version with this variable. Source: ceph src/common/version.cc ceph_version_to_str.
     ['ceph_version_short', process.env['ceph_debug_version_for_testing']],
     ['compression_algorithms', 'none'],
     ['cpu', cpus()[0]?.model],

@@ -1,4 +1,4 @@
-/** A monitor's messenger, with the clock, randomness and network of its system. */
+/** Creates a monitor's messenger, with the clock, random source and network of the given `System`. */
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { requiredFeaturesOf } from '../codec/type/feature.ts'
 import { ownRelease } from '../monitor/release.ts'

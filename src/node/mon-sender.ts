@@ -1,9 +1,9 @@
 /**
- * Orders sends after writes: a message to a peer monitor is sent only when every durable write that was ordered before it is
- * on disk. Messages keep their order.
+ * Orders sends after writes: a message to a peer monitor is sent only when every durable write that was issued before it is on disk.
+ * Messages keep their order.
  *
- * Messages also wait while more than UNWRITTEN_BYTES_MAX are not written yet, durable or not: when this monitor copies the store
- * of a peer, it requests more data only as fast as it can write it.
+ * Messages also wait while more than UNWRITTEN_BYTES_MAX are not written yet, durable or not. Thus, during a store sync, this monitor
+ * requests data only as fast as it can write.
  */
 import type { Message } from '../message/message.ts'
 import { PAXOS_OP } from '../message/mon-paxos.ts'
@@ -20,7 +20,7 @@ export const canWait = (message: Message): boolean =>
 
 export const UNWRITTEN_BYTES_MAX = 4 << 20
 
-/** A Write among the monitor's effects. */
+/** The fields of a `Write` effect that the sender needs. */
 interface OrderedWrite {
   readonly write: number
   readonly durable: boolean
@@ -29,9 +29,9 @@ interface OrderedWrite {
 
 export class MonSender {
   private readonly unwrittenBytesMax: number
-  /** Unfinished writes, ascending; messages wait for those with `holds`. */
+  /** Unfinished writes, in ascending order. Messages wait for the writes that have `holds` set. */
   private pending: { readonly write: number; readonly bytes: number; readonly holds: boolean }[] = []
-  /** Messages that wait, each for a write and all before it. */
+  /** Held messages. Each waits for the write `after` and all earlier writes. */
   private held: { readonly after: number; readonly send: Send }[] = []
 
   constructor(unwrittenBytesMax = UNWRITTEN_BYTES_MAX) {
@@ -44,7 +44,7 @@ export class MonSender {
     this.pending.push({ write, bytes, holds: durable || unwritten > this.unwrittenBytesMax })
   }
 
-  /** Sends now, or when the writes ordered so far that hold messages are done. */
+  /** Sends immediately, or once all pending writes that hold back messages have completed. */
   post(send: Send): void {
     const after = this.pending.findLast(({ holds }) => holds)?.write
     if (after === undefined) send()

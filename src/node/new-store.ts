@@ -1,4 +1,4 @@
-/** Creating the store of a data directory outside a running monitor, as `--mkfs`, `restore` and `recover` do. */
+/** Creates the store of a data directory outside a running monitor, for `--mkfs`, `restore` and `recover`. */
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { dirname } from 'node:path'
@@ -25,7 +25,7 @@ export const identityOps = (fsid: string): readonly Op[] => [
   put('monitor', 'cluster_uuid', Buffer.from(`${fsid}\n`)),
 ]
 
-/** Creates a store at `path` with these operations, and closes it. Errors: a message. */
+/** Creates a store at `path`, commits `ops` and closes the store. Errors: a message for the user. */
 export const writeStore = (path: string, ops: readonly Op[]): TE.TaskEither<string, void> =>
   pipe(
     openKv(path, { create: true }),

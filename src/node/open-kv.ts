@@ -12,12 +12,12 @@ const withRemedy = (error: StoreError): StoreError =>
     ? {
         ...error,
         cause: new Error(
-          `${error.cause.message} If a newer RocksDB wrote it, name such a library: ${LIBRARY_VARIABLE_HINT}`,
+          `${error.cause.message} If a newer RocksDB wrote the store, specify that version's library: ${LIBRARY_VARIABLE_HINT}`,
         ),
       }
     : error
 
-/** Errors: those of openRocksKv; when there is no library, StoreFailed with the reason. */
+/** Loads the library and opens the store. Errors: as for `openRocksKv`, or `StoreFailed` with the reason if no library is available. */
 export const openKv = (path: string, options: OpenOptions): TE.TaskEither<StoreError, Kv> =>
   pipe(
     rocksdbLibrary,

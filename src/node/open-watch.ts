@@ -1,4 +1,4 @@
-/** The monitor's HTTP server for metrics and the live page, if `monclave_metrics_addr` is set; else none of its code is loaded. */
+/** Starts the monitor's HTTP server for metrics and the status page. Its code is loaded only if `monclave_metrics_addr` is set. */
 import * as E from 'fp-ts/lib/Either.js'
 import type { MonitorState } from '../monitor/state.ts'
 import type { PeerPoller } from '../watch/peer-poller.ts'
@@ -10,7 +10,7 @@ import type { MonitorSetup } from './setup.ts'
 /** How much to read ahead when a value that the page needs is not in memory. */
 const AHEAD_BYTES = 4096
 
-/** A failure is only logged, as the monitor works without this server. */
+/** Starts the server if it is configured. A failure is only logged, as the monitor works without this server. */
 export const openWatch = async (
   { options, logger, kv }: MonitorSetup,
   state: () => MonitorState,
@@ -32,7 +32,7 @@ export const openWatch = async (
     warn: (text) => logger.log('mon', 0, `metrics and page: ${text}`),
   })()
   if (E.isLeft(watch)) {
-    logger.error(`metrics and live page are disabled: ${watch.left}; continuing without it`)
+    logger.error(`metrics and status page are disabled: ${watch.left}; continuing without them`)
     return undefined
   }
   logger.log('mon', 0, `metrics and page on port ${watch.right.port} of monclave_metrics_addr ${address}`)

@@ -13,10 +13,10 @@ import { ERRNO } from '../service/errno.ts'
 import { failed } from '../service/reply.ts'
 import { describeSystemError } from './os/system-error.ts'
 
-/** The output may show secrets. */
+/** The file is private, because the output may contain secrets. */
 const FILE_MODE = 0o600
 
-/** Runs the command only when the file could be opened. */
+/** Opens the output file, runs the command and writes its output to the file. The command is not run if the file cannot be opened. */
 export const replyIntoFile = async (
   options: OptionsView,
   { requestedPath, format }: { readonly requestedPath: string; readonly format: string },

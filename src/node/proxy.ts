@@ -1,6 +1,6 @@
 /**
- * The proxy for a URL, from the variables that curl and other programs use: HTTPS_PROXY or HTTP_PROXY, by the protocol of
- * the URL, else ALL_PROXY; each also in lower case, which wins. NO_PROXY lists the hosts that need none.
+ * Selects the proxy for a URL from the variables that curl and other programs use: HTTPS_PROXY or HTTP_PROXY, depending on the URL's
+ * protocol, otherwise ALL_PROXY. The lower-case variants take precedence. NO_PROXY lists the hosts that are reached directly.
  */
 import { BlockList, isIP } from 'node:net'
 
@@ -13,14 +13,17 @@ const DEFAULT_PORTS: Readonly<Record<string, string>> = { 'http:': '80', 'https:
 
 const portOfUrl = ({ port, protocol }: URL): string => (port === '' ? (DEFAULT_PORTS[protocol] ?? '') : port)
 
-/** Errors: the variable whose value is not a URL of a proxy. The value may have a password, so it is not in the text. */
+/**
+ * Returns the proxy's URL, undefined for a direct connection, or an error message if the variable is not a proxy URL. The message omits the
+ * value, which may contain a password.
+ */
 export const proxyFor = (url: URL, env: Environment): URL | string | undefined => {
   if (isDirect(url, valueOf(env, 'NO_PROXY') ?? '')) return undefined
   const names = [url.protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY', 'ALL_PROXY']
   const name = names.find((one) => valueOf(env, one) !== undefined)
   const value = name === undefined ? undefined : valueOf(env, name)
   if (name === undefined || value === undefined) return undefined
-  // Often given without a protocol, as proxy:3128.
+  // A proxy is often specified without a protocol, as in proxy:3128.
   const text = value.includes('://') ? value : `http://${value}`
   const proxy = URL.canParse(text) ? new URL(text) : undefined
   return proxy !== undefined && proxy.protocol in DEFAULT_PORTS

@@ -1,6 +1,6 @@
 /**
- * The files of one monitor in the directory of a recording. They are written in the background, so that a slow disk holds up no
- * step, and only the monitor's user can read them.
+ * Writes one monitor's files in the recording directory. They are written in the background, so that a slow disk delays no step, and only
+ * the monitor's user can read them.
  *
  * Limits: `bytesMax` bytes in FILES_MAX files, of which the oldest are removed first; at most BACKLOG_BYTES_MAX wait for the disk.
  */
@@ -20,7 +20,7 @@ interface RecordingFile {
 }
 
 export class RecorderFiles {
-  /** The size of the newest file, including what waits for the disk. */
+  /** The size of the newest file, including queued writes. */
   currentBytes = 0
   private readonly directory: string
   private readonly name: string
@@ -28,7 +28,7 @@ export class RecorderFiles {
   private readonly onProblem: (why: string) => void
   /** Oldest first. */
   private files: RecordingFile[] = []
-  /** Undefined after a problem, until the next file. */
+  /** The open file; undefined after an error, until the next file is started. */
   private handle: FileHandle | undefined
   private backlogBytes = 0
   private done: Promise<void> = Promise.resolve()
@@ -53,7 +53,10 @@ export class RecorderFiles {
     })
   }
 
-  /** After a problem, nothing may be appended until the next file has begun. `onWritten`: the memory of `parts` is free again. */
+  /**
+   * Appends to the current file. After an error, nothing may be appended until the next file is started. `onWritten` is called when the
+   * memory of `parts` may be reused.
+   */
   append(parts: readonly Buffer[], onWritten?: () => void): void {
     const length = parts.reduce((sum, part) => sum + part.length, 0)
     this.currentBytes += length
@@ -72,7 +75,7 @@ export class RecorderFiles {
     }
   }
 
-  /** Resolves when all that was appended is written. */
+  /** Closes the file; resolves when all appended data has been written. */
   close(): Promise<void> {
     this.enqueue(() => this.closeFile())
     return this.done
@@ -83,7 +86,7 @@ export class RecorderFiles {
       this.onProblem(
         `${describeSystemError(error)}: check the directory, or set monclave_recorder to another`,
       )
-      // The problem is reported already.
+      // The error has already been reported.
       await this.closeFile().catch(() => undefined)
     })
   }

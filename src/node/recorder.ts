@@ -3,7 +3,7 @@
  * An error of the recorder never stops the monitor: it is logged, and the recording continues in a new file after PAUSE_MS.
  * A file is never deleted to make room for steps that cannot be replayed without it.
  *
- * Limits: a step is passed to the system within FLUSH_MS, so a killed process loses the steps of that time.
+ * Limits: a step is written to the file within FLUSH_MS, so a killed process loses at most the steps of that interval.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { Writer } from '../codec/writer.ts'
@@ -35,8 +35,9 @@ const RETRY_MS_FIRST = 1000
 /** Space reserved for the headers of files whose snapshots are abandoned. */
 const HEADERS_BYTES = 16 << 10
 /**
- * The snapshot of a file may take this share of the recording's size, and at most PART_BYTES_MAX, because a replay reads a file at
- * once. With its steps it may take twice as much, so that the file before it stays until the snapshot is complete.
+ * The snapshot at the start of a file may use this fraction of the recording's size limit, and at most PART_BYTES_MAX, because a replay
+ * reads a whole file into memory. Including its steps, a file may be twice as large, so that the previous file is kept until the snapshot
+ * is complete.
  */
 const PART_SHARE = 1 / 5
 const PART_BYTES_MAX = 256 << 20
@@ -62,14 +63,14 @@ export class Recorder {
   private retryAtMs: number | undefined
   /** Frames that have not been passed to `files` yet. */
   private unsent = new Writer()
-  /** A buffer to reuse for `unsent`. A new buffer would live so long that only a full garbage collection frees it. */
+  /** A buffer to reuse for `unsent`. Newly allocated buffers would live long enough to be freed only by a full garbage collection. */
   private spare: Writer | undefined
-  /** The state with which the current file begins, until it is written. */
+  /** The state snapshot with which the current file begins; undefined once the snapshot is written. */
   private snapshot:
     { readonly chunks: Iterator<Buffer, void>; readonly frames: Buffer[]; bytes: number } | undefined
   private pausedUntilMs: number | undefined
   private timer: NodeJS.Timeout | undefined
-  /** The rate limiter of compression: the time, by `awakeMs`, up to which the budget is used by the bytes recorded so far. */
+  /** The compression rate limiter: the time (on the `awakeMs` clock) up to which the bytes recorded so far have used the budget. */
   private deflatedUntilMs = -Infinity
 
   constructor(config: MonitorConfig, disk: Disk, log: Recorder['log'], jobs?: Jobs) {
@@ -85,18 +86,18 @@ export class Recorder {
     )
   }
 
-  /** Like `initialMonitor`, and starts the recording. */
+  /** Starts the recording and returns the initial state, like `initialMonitor`. */
   start(monmap: MonMap): MonitorState {
     this.beginFile()
     return this.tape.start(this.config, monmap)
   }
 
-  /** Like the core's `step`, and records the step. */
+  /** Runs the core's `step` and records it. */
   readonly step = (state: MonitorState, event: MonitorEvent): StepResult => {
     if (this.tape.length >= BLOCK_BYTES_MAX) {
       this.endBlock()
       if (this.unsent.length >= Math.min(UNSENT_BYTES_MAX, this.partBytes / 2)) this.flush()
-      // However busy the monitor is, its steps do not outgrow the snapshot.
+      // Advancing the snapshot with each block keeps the steps from outgrowing it, however busy the monitor is.
       for (let i = 0; i < CHUNKS_PER_BLOCK; i++) this.addSnapshotChunk()
     }
     if (this.isRotationDue(event) && this.snapshot === undefined && isBetweenJobs(state)) this.rotate(state)
@@ -104,7 +105,7 @@ export class Recorder {
     return this.tape.step(state, event)
   }
 
-  /** Announces a message before its step, so that large messages do not make a file much longer than it should be. */
+  /** Accounts for a message's size before its step runs, so that large messages do not push a file far beyond its size limit. */
   expect({ front, data }: RawMessage): void {
     this.tape.expect(front.length + data.length)
   }
@@ -142,13 +143,16 @@ export class Recorder {
     this.continueSnapshot()
   }
 
-  /** Adds one chunk in each turn of the event loop: a snapshot of a large cluster takes seconds. */
+  /** Adds one snapshot chunk per iteration of the event loop, because a snapshot of a large cluster takes seconds. */
   private continueSnapshot(): void {
     this.addSnapshotChunk()
     if (this.snapshot !== undefined) setImmediate(() => this.continueSnapshot())
   }
 
-  /** The chunks are written only when all exist: an abandoned snapshot must not cause earlier files to be deleted. */
+  /**
+   * Encodes the next chunk of the snapshot. The chunks are written only when all exist: an abandoned snapshot must not cause earlier files
+   * to be deleted.
+   */
   private addSnapshotChunk(): void {
     const { snapshot } = this
     if (snapshot === undefined) return
@@ -203,7 +207,7 @@ export class Recorder {
         "no new file could begin with the monitor's state: raise monclave_recorder_size",
         this.retryMs,
       )
-    // These steps wait for their snapshot.
+    // The steps are held until the snapshot of their file is complete.
     else this.timer = setTimeout(() => this.flush(), FLUSH_MS)
   }
 

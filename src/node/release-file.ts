@@ -1,6 +1,6 @@
 /**
- * `min_mon_release` in the data directory: the name of the release that last ran on it. A real ceph-mon reads it before it opens
- * the store, and refuses a directory that is more than two releases old.
+ * `min_mon_release` in the data directory: the name of the release that last used the directory. Ceph's ceph-mon reads the file before it
+ * opens the store, and refuses a directory that is more than two releases old.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::write_min_mon_release; src/ceph_mon.cc.
  */

@@ -1,9 +1,12 @@
-/** The RocksDB file for this machine: its position in the jar with the files of all platforms, and its name in the cache. */
+/** Describes the RocksDB library for each platform: its position in the multi-platform jar, and its name in the cache. */
 import { readFileSync } from 'node:fs'
 import { cachedPath, cacheDirectories } from './cache-directory.ts'
 import type { Artifact, ByteRange } from './download.ts'
 
-/** Tables of format_version 6, the default of RocksDB 9, need at least 8.6. Source: rocksdb HISTORY.md, 9.0.0. */
+/**
+ * The RocksDB version to download. Tables of format_version 6, the default of RocksDB 9, need at least 8.6. Source: rocksdb HISTORY.md,
+ * 9.0.0.
+ */
 export const VERSION = '8.11.4'
 /** The RocksDB version that earlier versions of Monclave have downloaded. */
 const FORMER_VERSION = '7.10.2'
@@ -73,14 +76,14 @@ export const hasRocksdb = (): boolean => {
   )
 }
 
-/** The path of the former library, if it is in the cache. */
+/** Returns the path of the previous RocksDB version's library, if it is in the cache. */
 export const formerLibrary = ({ name }: JarFile): string | undefined =>
   cachedPath(cacheDirectories('rocksdb'), `${FORMER_VERSION}-${name}`)
 
 /** The file's name in the cache. */
 export const cacheNameOf = ({ name }: JarFile): string => `${VERSION}-${name}`
 
-/** This platform's key in FILES. Linux has two C libraries; the files that this process has loaded show which one it uses. */
+/** Returns this platform's key in FILES. On Linux, the files that this process has mapped show whether it uses musl or glibc. */
 export const platformName = (): string => {
   const name = `${process.platform}-${process.arch}`
   const isMusl = process.platform === 'linux' && readFileSync('/proc/self/maps').includes('/ld-musl-')

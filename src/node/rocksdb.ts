@@ -1,13 +1,13 @@
 /**
- * Finds the RocksDB library that the store uses, the first time by fetching it.
+ * Finds the RocksDB library that the store uses, and downloads it on first use.
  *
- * Order: the file named by MONCLAVE_ROCKSDB; the cache; Maven Central.
+ * Search order: the file specified by MONCLAVE_ROCKSDB; the cache; Maven Central.
  *
- * It is not part of the package, because each platform needs another file of 3 to 5 MB, and no package of npm can be a
- * dependency instead: `rocksdb-native` is the only one whose files export RocksDB's C interface, and it contains RocksDB 10 for
- * all platforms, in 60 MB.
+ * The library is not part of the package, because each platform needs a different file of 3 to 5 MB. No npm package is suitable as a
+ * dependency: `rocksdb-native` is the only one whose files export RocksDB's C interface, and it contains RocksDB 10 for all platforms, in
+ * 60 MB.
  *
- * The system's own library is used only when it is named. A later version may write files that Ceph cannot read, and
+ * The system's own library is used only if MONCLAVE_ROCKSDB points to it. A later version may write files that Ceph cannot read, and
  * Debian's 7.8 is built with assertions, one of which aborts the process when the disk is full.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -49,12 +49,13 @@ export const rocksdbFrom =
     return E.flatMap(loadRocksdb)(await fetch(file))
   }
 
-/** The library of a program or a monitor; another process fetches it if necessary. */
+/** Loads the library for a program or a monitor; a child process downloads it if necessary. */
 export const rocksdbLibrary = rocksdbFrom(async (file) => {
-  // An upgraded monitor must start without network access. `monclave fetch` gets the current version.
+  // The previous version is used if it is cached, as an upgraded monitor must start without network access. `monclave fetch` gets the
+  // current one.
   const former = formerLibrary(file)
   if (former !== undefined && E.isRight(loadRocksdb(former))) return E.right(former)
-  // Loaded only when needed: otherwise every start would wait for it.
+  // Imported lazily, to keep startup fast.
   const { fetchInChild } = await import('./fetch-in-child.ts')
   return fetchInChild(file)
 })

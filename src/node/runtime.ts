@@ -1,6 +1,6 @@
 /**
- * The shell: the only part of the monitor that deals with the clock, the disk, the network and the operator. It stamps
- * events, passes them to `step` one at a time, and runs the effects in order.
+ * The imperative shell around the pure core: the only part of the monitor that deals with the clock, the disk, the network and the
+ * operator. It adds clock readings and entropy to events, passes them to `step` one at a time, and runs the effects in order.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type * as TE from 'fp-ts/lib/TaskEither.js'
@@ -190,7 +190,7 @@ class Runtime {
     this.messenger.close(connection, why)
   }
 
-  /** Queues an event; events that effects cause are handled after the effects. */
+  /** Queues an event. An event that an effect posts is handled after all effects of the current step. */
   private post(unstamped: UnstampedEvent): void {
     if (showsCounters(unstamped)) this.events.add({ _tag: 'Measured', measured: this.measurements.tally() })
     this.events.add(unstamped)
@@ -302,7 +302,7 @@ class Runtime {
     }
   }
 
-  /** Ignores read errors: they are reported when the data is needed. */
+  /** Prefetches a range. Read errors are ignored: they are reported when the data is needed. */
   private readAhead({ prefix, key, bytes }: Extract<MonitorEffect, { _tag: 'ReadAhead' }>): void {
     void this.setup.kv.load({ _tag: 'StoreMiss', key: combinedKey(prefix, key), of: 'range' }, bytes)()
   }
@@ -381,7 +381,7 @@ class Runtime {
     this.timers.stopAll()
     const recorded = this.recorder?.close()
     await this.messenger.shutdown()()
-    // The connections may have used up all file descriptors.
+    // The crash report is written after the messenger has shut down, because the connections may have used up all file descriptors.
     if (code !== 0) await this.system.reportCrash(this.setup, printVersion(ownRelease(this.state)), error)
     await this.admin.close()
     await this.watch?.close()

@@ -1,9 +1,9 @@
 /**
- * A monitor that runs as a systemd service (Type=notify) notifies systemd when it is ready, of its status, and when it stops;
- * with WatchdogSec also that it is still alive. Without NOTIFY_SOCKET in the environment it does none of this.
+ * Notifies systemd (Type=notify) when the monitor is ready, when its status changes and when it stops; with WatchdogSec it also sends
+ * keep-alive pings. Does nothing unless NOTIFY_SOCKET is set in the environment.
  *
  * A monitor is ready when it listens, with or without a quorum: the first monitors of a cluster wait for the others, which
- * may be on machines that start later, and that is not an error. Their status shows it.
+ * may be on machines that start later, and that is not an error. The status line shows whether there is a quorum.
  *
  * Source: systemd sd_notify(3), sd_watchdog_enabled(3).
  */
@@ -27,16 +27,16 @@ export interface ServiceManager {
   /** Reports the monitor's status, if that has changed. */
   readonly stepped: (before: ReportedState, after: ReportedState) => void
   readonly stopping: () => void
-  /** Sends the last report. */
+  /** Sends the final status. */
   readonly ended: (reason: string) => void
 }
 
-/** How often process `pid` reports that it is alive, in milliseconds; undefined when systemd does not expect that. */
+/** Returns the watchdog ping interval of process `pid`, in milliseconds; undefined if systemd expects no pings. */
 export const watchdogIntervalMs = (env: Environment, pid: number): number | undefined => {
   const microseconds = Number(env['WATCHDOG_USEC'])
   const isOther = Number(env['WATCHDOG_PID'] ?? pid) !== pid
   const isDue = microseconds > 0 && microseconds < INFINITY_USEC && !isOther
-  // Twice as often as required.
+  // Pings are sent twice as often as required.
   return isDue ? Math.min(microseconds / 2000, TIMER_MS_MAX) : undefined
 }
 
@@ -50,8 +50,8 @@ export const describeStatus = (state: ReportedState): string => {
 }
 
 /**
- * Notifies the service manager that started this process, if there is one, that the monitor is ready. `reportError` is called with the
- * first of consecutive failures to reach the service manager.
+ * Notifies the service manager that started this process, if there is one, that the monitor is ready. `reportError` is called only for the
+ * first in a series of failures to reach the service manager.
  */
 export const notifyReady = (
   env: Environment,

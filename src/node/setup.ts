@@ -17,13 +17,13 @@ export interface MonitorSetup {
   /** The content of `kv`. */
   readonly store: StoreView
   readonly monmap: MonMap
-  /** Where others reach this monitor. */
+  /** The public addresses of this monitor. */
   readonly addrs: EntityAddrvec
-  /** The old addresses that the monmap still has, if this machine has moved. */
+  /** The old addresses that the monmap still contains, if this monitor's address has changed. */
   readonly movedFrom?: EntityAddrvec | undefined
-  /** Addresses at which other monitors of this cluster may be, besides those in the monmap. */
+  /** Addresses at which other monitors of this cluster may be found, besides the addresses in the monmap. */
   readonly hosts: readonly EntityAddrvec[]
-  /** The CRUSH location that the command line gives to this monitor. */
+  /** This monitor's CRUSH location, from the command line. */
   readonly location?: ReadonlyMap<string, string>
   /** Where this monitor listens; the same as `addrs` unless `public_bind_addr` is set. */
   readonly bindAddrs: EntityAddrvec
@@ -31,9 +31,9 @@ export interface MonitorSetup {
   readonly keyring: KeyMap
   readonly metadata: ReadonlyMap<string, string>
   readonly logger: Logger
-  /** Without it, a start repeats the last lines of the cluster log. */
+  /** Tracks which cluster log lines have been written. Without it, the last lines are repeated at startup. */
   readonly logPosition?: LogPosition
-  /** Ports that are already open; the runtime closes those that are not among `bindAddrs`. */
+  /** Ports that are already open; the runtime closes each port that is not among `bindAddrs`. */
   readonly earlyPorts?: readonly EarlyPort[]
 }
 

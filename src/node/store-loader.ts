@@ -1,4 +1,4 @@
-/** Loads the data that events have missed: data for which commits or leases wait comes first. */
+/** Loads store data after a cache miss. Data that commits or leases are waiting for is loaded first. */
 import * as E from 'fp-ts/lib/Either.js'
 import { isUrgent } from '../monitor/run-queue.ts'
 import type { MonitorState } from '../monitor/state.ts'
@@ -6,13 +6,13 @@ import { splitKey } from '../store/key.ts'
 import type { Kv } from '../store/kv.ts'
 import type { EventQueueOptions, UnstampedEvent } from './event-queue.ts'
 
-/** An urgent load that takes this long is logged. It is half of the time after which a silent monitor is replaced by default. */
+/** An urgent load that takes this long is logged. This is half the default timeout after which an unresponsive monitor is replaced. */
 export const SLOW_MS = 500
 
 type State = Pick<MonitorState, 'monConnections' | 'encodingJob'>
 
 const delaysQuorum = (event: UnstampedEvent, { monConnections, encodingJob }: State): boolean => {
-  // A monitor that copies the store is not a member of the quorum.
+  // A monitor that is syncing its store is not a member of the quorum.
   if (event._tag === 'MessageReceived' && event.message._tag === 'MMonSync') return false
   if ('connection' in event) return monConnections.has(event.connection)
   if (event._tag === 'Resume') return isUrgent(event.runnable, encodingJob)
@@ -30,7 +30,7 @@ interface StoreLoaderOptions {
   readonly load: Kv['load']
   readonly state: () => State
   readonly clockMs: () => number
-  /** Gets a line for each urgent load that was slow: it explains an election that seems to have no cause. */
+  /** Logs each slow urgent load, to explain elections that seem to have no cause. */
   readonly log: (text: string) => void
 }
 

@@ -1,6 +1,6 @@
 /**
- * Everything that the runtime needs of its machine, besides the store and the log. A monitor runs on NODE_SYSTEM; the simulator
- * (tools/sim) runs the same runtime on a system of its own.
+ * The runtime's interface to the machine, apart from the store and the log. A real monitor uses NODE_SYSTEM; the simulator (tools/sim) runs
+ * the same runtime on a simulated `System`.
  */
 import { randomBytes } from 'node:crypto'
 import type { Message } from '../message/message.ts'

@@ -1,14 +1,14 @@
 /**
  * One-shot timers by name, for a shell that turns each firing into an event.
  *
- * After a long step, Node.js runs the timers that have expired meanwhile before it reads the sockets, which may hold the message
- * that a timer waits for. So a timer that has expired fires only once the sockets have been read, and that message can still
- * stop it: otherwise a busy monitor would wrongly conclude that its peers are silent.
+ * After a long step, Node.js runs the expired timers before it reads the sockets, which may hold the message that a timer waits for. An
+ * expired timer therefore fires only after the sockets have been read, so that such a message can still cancel it. Otherwise a busy monitor
+ * would wrongly conclude that its peers are unresponsive.
  */
 import { type Cancel, NODE_SCHEDULER } from '../net/system.ts'
 
 export interface Timers<Name extends string> {
-  /** Starts timer `name`, and stops the one of that name that still runs. */
+  /** Starts the timer `name`, replacing a running timer of the same name. */
   readonly start: (name: Name, ms: number) => void
   readonly stop: (name: Name) => void
   readonly stopAll: () => void
@@ -17,7 +17,7 @@ export interface Timers<Name extends string> {
 /** The limit of setTimeout and setInterval; a longer wait would fire at once. */
 export const TIMER_MS_MAX = 0x7fff_ffff
 
-/** Timers that call `onFired` with their name. They keep the process alive, as an idle monitor must not exit. */
+/** Creates timers that call `onFired` with their name. They keep the process alive, as an idle monitor must not exit. */
 export const timers = <Name extends string>(
   onFired: (name: Name) => void,
   { after, defer } = NODE_SCHEDULER,
@@ -46,7 +46,7 @@ export const timers = <Name extends string>(
   }
 }
 
-/** Waits for `work`, but no longer than `ms`. */
+/** Waits for `work`, but no longer than `ms`; returns false on a timeout. */
 export const isDoneWithin = (
   work: Promise<unknown>,
   ms: number,

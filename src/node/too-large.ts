@@ -10,7 +10,7 @@ import { MMonCommand } from '../message/mon-command.ts'
 import type { RawMessage } from '../message/raw.ts'
 import { ERRNO } from '../service/errno.ts'
 
-/** Undefined for a message that has no reply with an errno. */
+/** Builds the `EFBIG` reply; undefined for a message type whose reply cannot carry an errno. */
 export const tooLargeReply = ({ type, tid }: RawMessage, why: string): RawMessage | undefined => {
   const fields = { result: -ERRNO.EFBIG, text: `${why}: send less at once`, data: Buffer.alloc(0) }
   if (type === MMonCommand.type)

@@ -24,7 +24,7 @@ const POLL_MS = 10
 
 /**
  * The script of the worker thread that writes the trace. For each message it stores the number of bytes written, or a negative errno. A
- * call in libuv's pool cannot be awaited within a step.
+ * worker is used because a step cannot wait synchronously for a call in libuv's thread pool.
  */
 const THREAD = `
 const { parentPort, workerData: { file, result } } = require('node:worker_threads')
@@ -38,17 +38,17 @@ parentPort.on('message', (bytes) => {
 })`
 
 /**
- * Appends to `path`; an empty path means no trace.
+ * Opens the trace file at `path` for appending; an empty path disables the trace.
  *
- * Only the monitor's user can read the file, even if it existed before and others could.
+ * The file is made private to the monitor's user, even if it already existed with wider permissions.
  *
- * A line is passed to the system before the messages of its event are sent, so that it survives when the process is killed. While
- * writes take longer than WAIT_MS, the monitor does not wait, and the trace is written like a log.
+ * A line is written before the messages of its event are sent, so that the line survives if the process is killed. While writes take longer
+ * than WAIT_MS, the monitor does not wait for them, and lines are buffered as for a log.
  */
 export const openTrace = (path: string, node: string, report: (text: string) => void): TraceFile => {
   if (path === '') return NO_TRACE
   const file = openSync(path, 'a', MODE)
-  // Fails when the file belongs to another user and this one may only write to it.
+  // A failure is ignored: it occurs when the file belongs to another user and is merely writable by this user.
   systemError(() => makePrivate(file))
   const result = new Int32Array(new SharedArrayBuffer(4))
   const thread = new Worker(THREAD, { eval: true, execArgv: [], workerData: { file, result } })

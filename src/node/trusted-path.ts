@@ -1,4 +1,4 @@
-/** Whether only this user and root can change a file, so that its code may run. tools/package/header.sh has the same rule. */
+/** Checks that only this user and root can change a file, so that it is safe to execute. tools/package/header.sh applies the same rule. */
 import * as E from 'fp-ts/lib/Either.js'
 import { constants, lstatSync, readlinkSync, realpathSync, statSync, type Stats } from 'node:fs'
 import { dirname, resolve } from 'node:path'
@@ -7,11 +7,11 @@ const ROOT = 0
 /** In a directory with this bit, such as /tmp, only the owner of an entry can replace it. */
 const STICKY = 0o1000
 
-/** In a user namespace, root's files have another id: that of the owner of `/`. */
+/** Trusts root, the current user and the owner of `/`, which is the id that root's files have in a user namespace. */
 export const isTrustedUser = (uid: number): boolean =>
   uid === ROOT || uid === process.geteuid?.() || uid === statSync('/').uid
 
-/** Where each user has a group of their own, with the same id, the usual umask lets that group write. */
+/** Whether `gid` is the user's private group (gid equals uid). On systems with such groups, the usual umask grants them write access. */
 const isOwnGroup = (gid: number): boolean => gid === process.getegid?.() && gid === process.geteuid?.()
 
 const isOpen = (stats: Stats): boolean =>
@@ -19,7 +19,7 @@ const isOpen = (stats: Stats): boolean =>
   ((stats.mode & constants.S_IWOTH) !== 0 ||
     ((stats.mode & constants.S_IWGRP) !== 0 && !isOwnGroup(stats.gid)))
 
-/** Looks at each directory from `/` on, and at the target of each link: whoever can change one can replace the file. */
+/** Checks each directory from `/` down, and the target of each link: anyone who can change one of them can replace the file. */
 const firstProblem = (path: string): string | undefined => {
   const parent = dirname(path)
   const above = parent === path ? undefined : firstProblem(parent)
@@ -30,7 +30,7 @@ const firstProblem = (path: string): string | undefined => {
   return isOpen(stats) ? `other users can write to ${path}` : undefined
 }
 
-/** Why another user could change `path`, or why it cannot be examined; undefined when none can. */
+/** Returns why another user could change `path`, or why the path cannot be examined; undefined if the path is trusted. */
 export const whyUntrusted = (path: string): string | undefined =>
   // Windows has no such owners and modes.
   process.geteuid === undefined ? undefined : E.toUnion(E.tryCatch(() => firstProblem(resolve(path)), String))

@@ -1,4 +1,4 @@
-/** Measures the process for memory-policy.ts, and runs its actions. */
+/** Samples the process's memory usage for memory-policy.ts, and runs the actions that the policy returns. */
 import { getHeapStatistics } from 'node:v8'
 import * as E from 'fp-ts/lib/Either.js'
 import { describeStoreError } from '../store/kv.ts'
@@ -8,10 +8,13 @@ import { cgroupLimitBytes } from './os/cgroup-limit.ts'
 import { privateBytes, startCollection, trimAllocator } from './os/process-memory.ts'
 import type { MonitorSetup } from './setup.ts'
 
-/** The cgroup's limit is read once in this many checks: it rarely changes, and takes several files to read. */
+/** The cgroup's limit is read once per this many checks: it rarely changes, and reading it involves several files. */
 const CGROUP_CHECKS = 10
 
-/** V8 aborts the process when its old objects reach their limit, and the limit that it reports includes the space for young ones. */
+/**
+ * The usable fraction of the reported heap limit. V8 aborts when the old generation is full, but the reported limit includes the young
+ * generation.
+ */
 const HEAP_USABLE = 0.75
 
 const heapUse = (): Pick<MemorySample, 'heapBytes' | 'heapLimitBytes'> => {
@@ -26,7 +29,7 @@ const processorMs = (): number => {
   return (user + system) / 1000
 }
 
-/** Returns a function that stops the measurements. */
+/** Starts the periodic memory check; returns a function that stops it. */
 export const watchMemory = (
   { options, kv, logger }: MonitorSetup,
   post: (event: UnstampedEvent) => void,
@@ -40,7 +43,7 @@ export const watchMemory = (
     Collect: startCollection,
     Trim: trimAllocator,
   }
-  // While the disk hangs, further calls would occupy all threads of libuv's pool.
+  // Each action runs only once at a time: if the disk hangs, more calls would occupy all threads of libuv's pool.
   const running = new Set<keyof typeof tasks>()
   let [checks, cgroupBytes, usedMs] = [0, Infinity, processorMs()]
   const timer = setInterval(() => {

@@ -7,7 +7,7 @@ import type { Need, Session } from './contract.ts'
 
 export const READ_MON: Need = { service: 'mon', perms: 'r' }
 
-/** Whether the capabilities of `session` meet the need. `args` are the command's arguments; see capability-args.ts. */
+/** Whether the capabilities of `session` grant the required permission. `args` are the command's arguments; see capability-args.ts. */
 export const mayDo = (
   { identity, socketAddr }: Session,
   { service, perms, command }: Need,

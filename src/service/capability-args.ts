@@ -1,6 +1,6 @@
 /**
- * Arguments of a command in the form that capabilities are matched against: text, with lists joined by spaces. The list
- * `caps`, which alternates service and text, becomes one argument `caps_<service>` for each service.
+ * Converts a command's arguments to the form that capabilities are matched against: text, with lists joined by spaces. The list `caps`,
+ * which alternates service and text, becomes one argument `caps_<service>` for each service.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::_generate_command_map.
  */

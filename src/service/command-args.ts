@@ -12,7 +12,7 @@
  * A missing required string is read as empty. As in Ceph, choices, ranges and `goodchars` are checked by the `ceph` program and
  * not here; each command checks its own values.
  *
- * Errors: -EINVAL that names the first argument of a wrong type, or the first missing required one that is not text.
+ * Errors: -EINVAL, reporting the first argument of a wrong type or the first missing required argument that is not a string.
  * Source: ceph src/common/cmdparse.h cmd_getval, bad_cmd_get.
  * Differs (accepts): the types of all arguments are checked before a command runs; Ceph checks each argument when it reads it.
  * Unlike in Ceph 16.2.15, the JSON numbers 60 and 60.0 are interchangeable.
@@ -92,7 +92,7 @@ const choiceParser =
   (value: unknown): boolean | undefined =>
     isFlagGiven(word, value) ?? (typeof value === 'string' ? false : undefined)
 
-/** The decoded argument; undefined when `value` does not have the parameter's type. */
+/** Decodes an argument; undefined if `value` does not match the parameter's type. */
 const valueOf = (parameter: Parameter, value: unknown): unknown => {
   const parse = parserOf(parameter)
   if (!parameter.has('n')) return parse(value)
@@ -103,7 +103,7 @@ const valueOf = (parameter: Parameter, value: unknown): unknown => {
   return items.includes(undefined) ? undefined : items
 }
 
-/** The value of a missing parameter; undefined when the parameter must be given. */
+/** Returns the default for a missing parameter; undefined if the parameter is required. */
 const valueIfMissing = (parameter: Parameter): { readonly value: unknown } | undefined => {
   if (parameter.has('n')) return { value: [] }
   if ((parameter.get('req') ?? 'true') !== 'true') return { value: undefined }
@@ -111,7 +111,7 @@ const valueIfMissing = (parameter: Parameter): { readonly value: unknown } | und
   return type === 'CephBool' || PARSERS.has(type) ? undefined : { value: '' }
 }
 
-/** Decodes `fields` to the `ArgsOf` a signature with these parameters. */
+/** Decodes `fields` into typed arguments (see `ArgsOf`) according to `parameters`. */
 export const decodeArguments = (
   parameters: readonly Parameter[],
   fields: ReadonlyMap<string, unknown>,

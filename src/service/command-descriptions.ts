@@ -1,6 +1,6 @@
 /**
- * The reply to get_command_descriptions. The `ceph` program checks the user's command line against it before it sends a
- * command.
+ * Builds the reply to get_command_descriptions. The `ceph` program checks the user's command line against these descriptions before it
+ * sends a command.
  *
  * Source: ceph src/common/cmdparse.cc dump_cmd_to_json, dump_cmddesc_to_json; src/mon/Monitor.cc
  * get_cmds_as_json; src/common/admin_socket.cc GetdescsHook.
@@ -22,7 +22,7 @@ interface ClientSupport {
   readonly knowsPositional?: boolean
 }
 
-/** Numbered descriptions of `commands`, as a monitor of `release` writes them for a client. */
+/** Returns the numbered descriptions of `commands`, as a monitor of `release` sends them to a client. */
 export const commandDescriptions = (
   commands: readonly MonCommand[],
   release: number,
@@ -44,7 +44,7 @@ type TellDescription = Pick<MonCommand, 'signature' | 'help'>
 export const tellDescriptions = (commands: readonly TellDescription[], release: number): Json =>
   numbered(commands.map(({ signature, help }) => ({ sig: signatureJson(signature, release), help })))
 
-/** What `help` prints: the literal words of each command that has a help text. */
+/** Returns the output of `help`: the prefix and help text of each command that has a help text. */
 export const tellHelp = (commands: readonly TellDescription[]): Json =>
   new Map(
     commands

@@ -1,5 +1,5 @@
 /**
- * The JSON of a command, parsed and checked.
+ * Parses and validates the JSON of a command.
  *
  * Limits: COMMAND_BYTES_MAX of JSON (large input is sent separately, as data). JSON nested deeper than COMMAND_DEPTH_MAX is
  * refused before it is parsed, because it would overflow the stack of a recursive parser.
@@ -21,7 +21,7 @@ const COMMAND_DEPTH_MAX = 64
 
 const JsonObject = t.UnknownRecord
 
-/** How deep brackets nest outside strings. */
+/** Returns the maximum nesting depth of brackets outside strings. */
 const jsonDepth = (text: string): number => {
   let depth = 0
   let deepest = 0
@@ -46,7 +46,7 @@ const parseJson = (text: string): E.Either<CommandReply, unknown> => {
   return E.mapLeft(() => failed(ERRNO.EINVAL, 'unparseable JSON ' + text))(readJson(text))
 }
 
-/** The error message for a JSON value that no argument can have; undefined for a valid value. */
+/** Returns the error message for a JSON value that is not a valid argument; undefined for a valid value. */
 const valueProblem = (value: unknown): string | undefined => {
   if (!Array.isArray(value)) return typeof value === 'object' ? 'JSON array/object not allowed ' : undefined
   const types = new Set(value.map((item) => typeof item))

@@ -11,7 +11,7 @@ interface HasSignature extends Offered {
 }
 
 interface Arguments {
-  /** Includes the parameters of other releases: a handler sees them as omitted arguments. */
+  /** Includes the parameters of other releases, which a handler sees as omitted arguments. */
   readonly parameters: readonly Parameter[]
   readonly names: ReadonlySet<string>
 }
@@ -22,7 +22,7 @@ interface Entry<C> {
   readonly command: C
   /** The command as our sources define it, with the parameters of all releases. */
   readonly source: C
-  /** Parsed when the command is first used: parsing hundreds of signatures would slow down the start. */
+  /** Parsed on the command's first use: parsing hundreds of signatures would slow down startup. */
   arguments?: Arguments
 }
 
@@ -52,7 +52,7 @@ export class CommandRegistry<C extends HasSignature> {
   private readonly entries = new Map<string, Entry<C>>()
   private readonly tables = new Map<number, Table<C>>()
 
-  /** `order` has the prefixes in the order of Ceph's table. */
+  /** `order` lists the prefixes in the order of Ceph's command table. */
   constructor(sources: readonly C[], order = sources.map(({ signature }) => prefixOf(signature))) {
     this.sources = sources
     this.order = order
@@ -62,7 +62,7 @@ export class CommandRegistry<C extends HasSignature> {
     return this.tableOf(release).commands
   }
 
-  /** The command that matches a request. `osd crush set` has two signatures: the first that has all the given fields is used. */
+  /** Finds the command that matches a request. `osd crush set` has two signatures: the first that accepts all the given fields is used. */
   find({ prefix, fields }: ParsedCommand, release: number): C | undefined {
     const entries = this.tableOf(release).byPrefix.get(prefix) ?? []
     const fits = (entry: Entry<C>): boolean =>
@@ -70,7 +70,7 @@ export class CommandRegistry<C extends HasSignature> {
     return ((entries.length > 1 ? entries.find(fits) : undefined) ?? entries.at(-1))?.command
   }
 
-  /** The command of a signature that `find` has found. */
+  /** Returns the command for a signature that `find` returned earlier. */
   get(signature: string): C | undefined {
     return this.entries.get(signature)?.command
   }
@@ -79,7 +79,7 @@ export class CommandRegistry<C extends HasSignature> {
     return this.parametersOf(command).some((one) => isRequired(one) && !fields.has(nameOf(one)))
   }
 
-  /** `parsed` with its arguments decoded by the command's signature, or the error reply when they do not fit. */
+  /** Returns `parsed` with its arguments decoded by the command's signature, or an error reply if they do not match. */
   withArguments(command: C, parsed: ParsedCommand): E.Either<CommandReply, Command> {
     const args = decodeArguments(this.parametersOf(command), parsed.fields)
     return E.isRight(args)

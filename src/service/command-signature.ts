@@ -1,13 +1,13 @@
 /**
- * The compact text form of a command: literal words, then parameters.
+ * Parses command signatures. A signature consists of literal words followed by parameters:
  *
  *   osd pool get name=pool,type=CephPoolname name=var,type=CephChoices,strings=size|min_size
  *
  * Keys of a parameter: name, type, req (`false`: may be left out), n (`N`: a list), strings (choices), range
  * (`min` or `min|max`), goodchars, positional (`false`: only as `--name`).
  *
- * Not in Ceph: since and until, the first and last release that have the parameter, and `strings=a|b@18`, a choice `b` that
- * exists since release 18. These annotations exist only in our sources; `signatureAt` gives the text of one release. A parameter that
+ * Monclave adds annotations: since and until, the first and last release that have the parameter, and `strings=a|b@18`, a choice `b` that
+ * exists since release 18. These annotations exist only in our sources; `signatureAt` returns the text for one release. A parameter that
  * changed in another way is listed twice.
  *
  * Source: ceph src/common/cmdparse.cc.
@@ -37,17 +37,17 @@ const parseParameter = (word: string): Parameter =>
     }),
   )
 
-// Some of Ceph's signatures end in a space, which must not produce an empty token.
+// Splits a signature into tokens. Some of Ceph's signatures end in a space, which must not produce an empty token.
 const wordsOf = (command: string): readonly string[] => command.trimEnd().split(' ')
 
-/** The prefix of `command`, a signature in its text form. */
+/** Returns the prefix of `command`, a signature in text form. */
 export const prefixOf = (command: string): string => {
   const words = wordsOf(command)
   const first = words.findIndex(isParameter)
   return words.slice(0, first < 0 ? words.length : first).join(' ')
 }
 
-/** The parts of `command`, a signature in its text form. */
+/** Parses `command`, a signature in text form. */
 export const parseSignature = (command: string): Signature => {
   const parts = wordsOf(command).map((word) => (isParameter(word) ? parseParameter(word) : word))
   return {

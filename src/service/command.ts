@@ -29,13 +29,13 @@ export interface CommandSource<S extends string> extends Offered {
   readonly help: string
   /** The service for which the client needs a capability. */
   readonly module: string
-  /** Letters of `rwx`, all of which the capability must have. */
+  /** The required permissions: a subset of `rwx`. */
   readonly perms: string
   /** See COMMAND_FLAG. */
   readonly flags?: bigint
-  /** Ceph's error text when a required argument is missing; without it, a missing string argument is read as empty. */
+  /** Ceph's error text for a missing required argument. If this field is not set, a missing string argument is read as empty. */
   readonly absent?: string
-  /** Replies from committed state, on any monitor; undefined when the leader must prepare an update. */
+  /** Replies from committed state, on any monitor; returns undefined if the leader must prepare an update. */
   readonly query?: (context: Context, request: Request, command: Command<ArgsOf<S>>) => Output | undefined
   /** Changes pending values, on the leader. */
   readonly update?: (

@@ -8,6 +8,6 @@
 /** The command-line spelling of the flag named `name`: `--yes-i-really-mean-it` for `yes_i_really_mean_it`. */
 export const wordOfFlag = (name: string): string => `--${name.replaceAll('_', '-')}`
 
-/** Whether `value` sets the flag that is spelled `word`; undefined if `value` is neither that string nor a boolean. */
+/** Whether `value` sets the flag with this `spelling`; undefined if `value` is neither that string nor a boolean. */
 export const isFlagGiven = (word: string, value: unknown): boolean | undefined =>
   value === word ? true : typeof value === 'boolean' ? value : undefined

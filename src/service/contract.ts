@@ -2,7 +2,7 @@
  * A PaxosService is a cluster map or table that is stored under its own prefix, changes only through Paxos, and answers
  * queries about itself.
  *
- * Life of a change, in Ceph's terms:
+ * The life cycle of a change, in Ceph's terms:
  *   1. preprocessQuery  on any monitor, from committed state: replies, or returns that the leader must change something;
  *   2. prepareUpdate    on the leader: changes the pending value;
  *   3. encodePending    when the proposal is made: pending value → operations of one Paxos transaction;
@@ -67,7 +67,7 @@ export interface ServiceStates {
   readonly nvmeofgw: NvmeofgwState
 }
 
-/** What the leader has prepared on top of the committed state. */
+/** The changes that the leader has prepared on top of the committed state. */
 export interface ServicePendings {
   readonly mdsmap: MdsmapPending
   readonly monmap: MonmapPending
@@ -101,7 +101,7 @@ export const SERVICE_ORDER: readonly ServiceName[] = [
 
 const BEFORE_TENTACLE = SERVICE_ORDER.filter((name) => name !== 'nvmeofgw')
 
-/** The services of a cluster of `release`; the others are never written to its store. */
+/** Returns the services that exist in a cluster of `release`; other services are never written to its store. */
 export const servicesOf = (release: number): readonly ServiceName[] =>
   release >= RELEASE.tentacle ? SERVICE_ORDER : BEFORE_TENTACLE
 
@@ -114,19 +114,19 @@ export interface QuorumView {
   readonly conFeatures: bigint
   readonly monFeatures: bigint
   readonly minRelease: number
-  /** When this quorum formed, by `steadyMs`. */
+  /** When this quorum formed, on the `steadyMs` clock. */
   readonly sinceMs: number
-  /** Metadata that each member sent with its ACK; the leader has that of all members, a peon only its own. */
+  /** The metadata that each member sent with its election ACK. The leader has every member's metadata, a peon only its own. */
   readonly metadata: ReadonlyMap<number, ReadonlyMap<string, string>>
 }
 
 /** Everything that a service may read besides its own pending value. It does not change during a call. */
 export interface Context {
-  /** The time of day, in milliseconds since 1970: for what is stored, sent or shown. */
+  /** Wall-clock time, in milliseconds since 1970: for timestamps that are stored, sent or shown. */
   readonly now: number
   /** A monotonic clock of this process, in milliseconds: for timeouts and ages. */
   readonly steadyMs: number
-  /** 32 random bytes of this event; derive more with entropyBytes. */
+  /** 32 random bytes for this event; `entropyBytes` derives more. */
   readonly entropy: Buffer
   readonly options: OptionsView
   readonly store: StoreView
@@ -139,15 +139,15 @@ export interface Context {
   }
   readonly quorum: QuorumView
   readonly committed: ServiceStates
-  /** This monitor's own keyring, which has the key of `mon.`. */
+  /** This monitor's own keyring, which contains the key of `mon.`. */
   readonly monKeyring: KeyMap
   /** The global ids that this monitor may still assign. */
   readonly globalIds: GlobalIds
   /** Pending keys that entities have logged in with at this monitor. */
   readonly usedPendingKeys: UsedKeys
-  /** The monmap in force; before the first commit it is the monmap given to mkfs. */
+  /** The current monmap; before the first commit, the monmap given to mkfs. */
   readonly monmap: MonMap
-  /** The cluster's release, one of RELEASE; values, defaults and replies are those of this release. See map/release.ts. */
+  /** The cluster's release, one of RELEASE. It determines encodings, defaults and replies. See map/release.ts. */
   readonly release: number
   /** Disk usage of this monitor's data directory; undefined until measured. */
   readonly disk: DiskUsage | undefined
@@ -165,12 +165,12 @@ export interface Context {
     /** The largest skew that raises no warning. */
     readonly allowed: number
   }
-  /** On the leader: OSDs with a newer osdmap than its own. */
+  /** On the leader: the OSDs whose osdmap is newer than the leader's. */
   readonly osdsAhead: OsdsAhead
   readonly load: Load
   readonly otherQuorum: OtherQuorum
   readonly slowDisks: SlowDisks
-  /** Name → actual addresses, for the monitors whose addresses differ from those in the monmap. */
+  /** Name → actual addresses, for each monitor whose addresses differ from its monmap entry. */
   readonly moves: ReadonlyMap<string, EntityAddrvec>
 }
 
@@ -180,23 +180,23 @@ export type { Session }
 export interface Need {
   /** The service that the capability is for: `osd`, `mon`, `config-key`, … */
   readonly service: string
-  /** Letters of `rwx`, all of which are needed. */
+  /** The required permissions: a subset of `rwx`. */
   readonly perms: string
-  /** A grant that names this command is enough. */
+  /** If set, a grant for this specific command is also sufficient. */
   readonly command?: string
 }
 
 /** A command as received, before it is looked up. */
 export interface ParsedCommand {
   readonly prefix: string
-  /** All fields of the command but prefix and format, as parsed from its JSON. */
+  /** All fields of the command except prefix and format, as parsed from its JSON. */
   readonly fields: ReadonlyMap<string, unknown>
   /** Names of received fields that the signature lacks; `text` still contains them. */
   readonly ignoredFields?: readonly string[]
   readonly format: Format
   /** The format name as the client sent it; absent when the client sent none. */
   readonly formatName?: string
-  /** What the client sent on its standard input (`-i`). */
+  /** The input data that the client sent with the command (`-i`). */
   readonly input: Buffer
   /** The command as it arrived, for the audit log. */
   readonly text: string
@@ -218,7 +218,7 @@ export interface Request {
   readonly definition?: ServiceCommand
   /** The encoded message as it arrived, for forwarding to the leader. */
   readonly raw?: RawMessage
-  /** When the request arrived, by `steadyMs`. */
+  /** When the request arrived, on the `steadyMs` clock. */
   readonly receivedMs?: number
   /**
    * The number of the first quorum confirmation round that begins after the request arrived (see monitor/lease/confirm.ts); absent for the
@@ -254,7 +254,7 @@ export type ServiceEffect =
   | { readonly _tag: 'CommandReply'; readonly request: Request; readonly reply: CommandReply }
   /** Completes the request with a command's reply once its long output has been built. Only a query may return this effect. */
   | { readonly _tag: 'LongReply'; readonly request: Request; readonly reply: LongReply }
-  /** Replies to the request with a message; the tid is the request's. */
+  /** Replies to the request with a message that carries the request's tid. */
   | { readonly _tag: 'Reply'; readonly request: Request; readonly message: Message }
   /** Completes the request without a reply, so that a peon that forwarded it can drop it. */
   | { readonly _tag: 'NoReply'; readonly request: Request }
@@ -262,14 +262,14 @@ export type ServiceEffect =
   | { readonly _tag: 'HoldReport'; readonly request: Request; readonly target: number }
   /** Sends the osdmaps after `since` to the requesting session (through its peon when the request was forwarded). */
   | { readonly _tag: 'SendOsdmaps'; readonly request: Request; readonly since: number }
-  /** A line for the cluster log, in the name of this monitor. */
+  /** Adds a line from this monitor to the cluster log. */
   | {
       readonly _tag: 'ClusterLog'
       readonly channel: 'cluster' | 'audit'
       readonly level: LogLevel
       readonly text: string
     }
-  /** A line for this monitor's own log. */
+  /** Writes a line to this monitor's own log. */
   | { readonly _tag: 'Log'; readonly level: number; readonly text: string }
   /** Writes a committed line of the cluster log to the destinations that the options select. */
   | {
@@ -293,9 +293,9 @@ export type UpdateResult =
       readonly _tag: 'Prepared'
       /** The pending values that changed; a service may change another's (config writes through kv). */
       readonly pendings: Partial<ServicePendings>
-      /** Run at once. */
+      /** Effects that run immediately. */
       readonly effects: readonly ServiceEffect[]
-      /** Run when the proposal that carries the change is committed. */
+      /** Effects that run when the proposal with this change is committed. */
       readonly afterCommit: readonly ServiceEffect[]
     }
   /**
@@ -307,26 +307,28 @@ export type UpdateResult =
       readonly effects: readonly ServiceEffect[]
       readonly pendings?: Partial<ServicePendings>
     }
-  /** Cannot be prepared yet: dispatched again after the next commit. `pendings`, if given, are proposed in that commit. */
+  /**
+   * The request cannot be prepared yet, and is dispatched again after the next commit. `pendings`, if given, are proposed in that commit.
+   */
   | {
       readonly _tag: 'RetryAfterCommit'
       readonly pendings?: Partial<ServicePendings>
       readonly effects?: readonly ServiceEffect[]
     }
-  /** Dispatched again with the result of `work`. */
+  /** Runs `work` as a background job, and then dispatches the request again with the result. */
   | { readonly _tag: 'NeedsJob'; readonly work: StoreWork<unknown>; readonly pendings?: never }
 
-/** What a subscriber gets now, and the next start of its subscription. */
+/** The messages to send to a subscriber now, and the version at which its subscription continues. */
 export interface SubscriptionReply {
   readonly messages: readonly Message[]
   readonly next: bigint
-  /** A log message that describes what is missing from the reply. */
+  /** A log message that describes what was omitted from the reply. */
   readonly omission?: string
   /** The reply's size in work items, if more than one; see base/work.ts. */
   readonly items?: number
-  /** Versions from `next` on are committed too, and follow in later steps. */
+  /** True if more versions, starting at `next`, are already committed; they are sent in later steps. */
   readonly isPartial?: boolean
-  /** The subscription's next `place`. */
+  /** The new value of `Subscription.place`. */
   readonly place?: string
 }
 
@@ -346,38 +348,44 @@ export interface PaxosService<N extends ServiceName> {
   readonly name: N
   /** State before anything is committed. */
   readonly initial: ServiceStates[N]
-  /** The store prefixes that `updateFromPaxos` depends on: without a change there, it would find nothing new. */
+  /** The store prefixes that `updateFromPaxos` depends on; it is called only when one of them changes. */
   readonly reads: readonly string[]
   /**
-   * Reads what is newer than `state` from the store; returns `state` itself when nothing is. On every monitor, after each
-   * commit that changes one of `reads`.
+   * Reads newer versions from the store; returns `state` itself if there are none. Runs on every monitor, after each commit that changes a
+   * prefix in `reads`.
    */
   readonly updateFromPaxos: (context: Context, state: ServiceStates[N], changes: Changes) => ServiceStates[N]
-  /** Effects of a new state, on every monitor. `context.committed` has the new state, `before` is the old one. */
+  /** Returns the effects of a state change, on every monitor. `context.committed` is the new state, `before` the old state. */
   readonly afterRefresh?: (context: Context, before: ServiceStates[N]) => readonly ServiceEffect[]
   /** The first pending value of a new cluster. */
   readonly createInitial: (context: Context) => ServicePendings[N]
-  /** `previous` is the last pending value; it holds the in-memory state that a leader keeps across commits. */
+  /**
+   * Creates an empty pending value. `previous` is the last pending value, which holds the in-memory state that a leader keeps across
+   * commits.
+   */
   readonly createPending: (context: Context, previous?: ServicePendings[N]) => ServicePendings[N]
   /** Operations of the proposal in the order that Ceph writes them, or the work that produces them; see service/encode.ts. */
   readonly encodePending: (context: Context, pending: ServicePendings[N]) => Encoding
   readonly preprocessQuery: (context: Context, request: Request) => QueryResult
   readonly prepareUpdate: (context: Context, pendings: ServicePendings, request: Request) => UpdateResult
-  /** Leader only, every mon_tick_interval, when writeable. */
+  /** Called on the leader every mon_tick_interval, while it is writeable. */
   readonly tick?: (context: Context, pendings: ServicePendings) => UpdateResult | undefined
-  /** The committed map in one line; a leader logs it when it becomes active and after each new version. */
+  /** Summarizes the committed map in one line, which a leader logs when it becomes active and after each new version. */
   readonly describe?: (context: Context) => string
-  /** Leader only, once when it becomes active after an election. */
+  /** Called on the leader once, when it becomes active after an election. */
   readonly onActive?: (context: Context, pendings: ServicePendings) => UpdateResult | undefined
-  /** Leader only, each time a proposal with a new version of this service is committed. */
+  /** Called on the leader each time a new version of this service is committed. */
   readonly onCommit?: (context: Context, pendings: ServicePendings) => UpdateResult | undefined
-  /** Versions below this may be erased; 0 for none. */
+  /** Returns the version below which old versions may be trimmed; 0 for no trimming. */
   readonly trimTo?: (context: Context, pending?: ServicePendings[N]) => bigint
-  /** Keys besides `N` and `full_N` that a trim of version N erases, and other ops (a kept full map). */
+  /** Returns additional operations for a trim: erasing keys other than `N` and `full_N`, or writing a full map that must be kept. */
   readonly trimExtra?: (context: Context, from: bigint, to: bigint) => readonly Op[]
-  /** Local writes of this monitor after `updateFromPaxos` has changed the state; they are not proposed. */
+  /** Returns this monitor's local writes after `updateFromPaxos` has changed the state; they are not proposed. */
   readonly localOps?: (context: Context) => readonly Op[]
-  /** Subscriptions served here and all capabilities that each needs. A key is an exact name, or a prefix ending in `:` or `.`. */
+  /**
+   * The subscriptions that this service serves, with the capabilities that each requires. A key is an exact name, or a prefix ending in `:`
+   * or `.`.
+   */
   readonly subscriptions?: ReadonlyMap<string, readonly Need[]>
   /** The messages for a subscriber; undefined when there is nothing to send yet. */
   readonly subscribe?: (

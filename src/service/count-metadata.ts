@@ -1,7 +1,7 @@
 /** Counts daemons by their value of a metadata property. Source: ceph src/mon/Monitor.cc count_metadata. */
 import { byBytes, sortedEntries } from '../base/ordered.ts'
 
-/** Value → count, in order of the values; daemons without the property count as `unknown`. */
+/** Returns pairs of value and count, sorted by value; daemons without the property count as `unknown`. */
 export const countMetadata = (
   daemons: Iterable<ReadonlyMap<string, string>>,
   property: string,

@@ -2,7 +2,7 @@
 import { refusal, AUTH_ERRNO } from '../auth/refusal.ts'
 import type { LogLevel, QueryResult, Request, ServiceEffect, UpdateResult } from './contract.ts'
 
-/** A line for the cluster log, in the name of this monitor. */
+/** Returns the effect that adds a line from this monitor to the cluster log. */
 export const clusterLog = (level: LogLevel, text: string): ServiceEffect => ({
   _tag: 'ClusterLog',
   channel: 'cluster',

@@ -1,6 +1,6 @@
 /**
- * Operations that every service's proposal is made of, in the order in which Ceph writes them: the version, then
- * last_committed, then first_committed when there is none yet.
+ * The store operations common to all services' proposals, in the order in which Ceph writes them: the version, then last_committed, then
+ * first_committed if it is not set yet.
  *
  * Source: ceph src/mon/PaxosService.h put_version, put_last_committed, put_version_full, put_version_latest_full.
  */
@@ -10,13 +10,13 @@ import { RELEASE } from '../codec/type/release.ts'
 import { put, putU64, type Op } from '../store/transaction.ts'
 import type { ServiceName, Context } from './contract.ts'
 
-/** `<service>/last_committed`, and first_committed with the first version ever. */
+/** Writes `<service>/last_committed`, and also first_committed for the service's first version. */
 export const putLastCommitted = (context: Context, service: ServiceName, version: bigint): readonly Op[] => [
   putU64(service, 'last_committed', version),
   ...(context.committed[service].firstCommitted === 0n ? [putU64(service, 'first_committed', version)] : []),
 ]
 
-/** `<service>/<version>` = bytes, then the counters. */
+/** Writes `bytes` to `<service>/<version>`, and then updates the version counters. */
 export const putVersion = (
   context: Context,
   service: ServiceName,
@@ -24,13 +24,13 @@ export const putVersion = (
   bytes: Buffer,
 ): readonly Op[] => [put(service, version.toString(), bytes), ...putLastCommitted(context, service, version)]
 
-/** `<service>/full_<version>` and full_latest. */
+/** Writes `<service>/full_<version>` and full_latest. */
 export const putFull = (service: ServiceName, version: bigint, bytes: Buffer): readonly Op[] => [
   put(service, `full_${version}`, bytes),
   putU64(service, 'full_latest', version),
 ]
 
-/** `health/<service>`: the service's health checks of its own map. Source: PaxosService::encode_health. */
+/** Writes the service's health checks to `health/<service>`. Source: PaxosService::encode_health. */
 export const putHealth = (service: ServiceName, checks: HealthCheckMap): Op =>
   put(
     'health',

@@ -83,10 +83,10 @@ const TEXT: ReadonlyMap<number, string> = new Map([
 
 const NAMES = new Map<number, string>(Object.entries(ERRNO).map(([name, number]) => [number, name]))
 
-/** `EINVAL` for 22 or -22; the number itself when it has no name here. */
+/** Returns an errno's name, such as `EINVAL` for 22 or -22; the number itself if the errno is not listed here. */
 export const errnoName = (code: number): string => NAMES.get(Math.abs(code)) ?? `${Math.abs(code)}`
 
-/** `(22) Invalid argument` for 22 or -22. Source: ceph src/common/errno.cc cpp_strerror. */
+/** Formats an errno, such as `(22) Invalid argument` for 22 or -22. Source: ceph src/common/errno.cc cpp_strerror. */
 export const printErrno = (code: number): string => {
   const errno = Math.abs(code)
   return `(${errno}) ${TEXT.get(errno) ?? `Unknown error ${errno}`}`

@@ -1,20 +1,23 @@
 /**
- * Longer beacon timeouts while the leader is under load. Beacons wait in the same queues as all other messages. A leader that mistook
- * its own backlog for missing beacons would mark the daemons down, their boot messages would delay further beacons, and so on.
+ * Extends beacon timeouts while the leader is under load. Beacons wait in the same queues as all other messages. A leader that mistook its
+ * own backlog for missing beacons would mark the daemons down, their boot messages would delay further beacons, and so on.
  *
  * Differs (timing): While more than a thousand requests wait at the leader, the beacon timeouts of managers, metadata servers and OSDs
  *          are five minutes longer. For OSDs this also applies during a sustained rate of over twenty logins or boots a second.
  *          Failure reports from other OSDs are handled as usual.
  */
 
-/** `overload`: see monitor/liveness/overload.ts. `behind`: more than WAITING_MAX requests wait. */
+/** The leader's load. For `overload`, see monitor/liveness/overload.ts; `behind` means that more than WAITING_MAX requests are queued. */
 export type Load = 'usual' | 'overload' | 'behind'
 
 export const WAITING_MAX = 1000
 const EXTRA_MS = 300_000
 
-/** Extra time for OSDs, whose peers report a failure long before the beacon timeout. */
+/** Returns the extra beacon grace for OSDs. It applies under any load, as their peers report a failure long before the beacon timeout. */
 export const extraForOsdsMs = (load: Load): number => (load === 'usual' ? 0 : EXTRA_MS)
 
-/** Extra time for daemons whose failure is detected only by missing beacons. Many logins alone must not delay their failover. */
+/**
+ * Returns the extra beacon grace for daemons whose failure is detected only by missing beacons. Many logins alone must not delay their
+ * failover.
+ */
 export const extraForOthersMs = (load: Load): number => (load === 'behind' ? EXTRA_MS : 0)

@@ -1,6 +1,6 @@
 /**
- * Input that grows with the cluster: a keyring or a ceph.conf may have a section for each OSD. The leader reads it in a job,
- * and changes nothing until it has read all of it.
+ * Handles command input that grows with the cluster: a keyring or a ceph.conf may have a section for each OSD. The leader parses the input
+ * in a background job, and changes nothing until all of it is parsed.
  *
  * Differs (refuses): `auth import` and `config assimilate-conf` refuse an input file with more than 20,000 entities or new options
  * with `E2BIG`.
@@ -11,7 +11,10 @@ import type { CommandReply, Context, Request, UpdateResult } from './contract.ts
 import { ERRNO } from './errno.ts'
 import { failed } from './reply.ts'
 
-/** Each monitor applies a commit in one step, which must not block the monitor long enough to cause an election. */
+/**
+ * The maximum number of changes per input file. Each monitor applies a commit in one step, which must not block it long enough to cause an
+ * election.
+ */
 export const CHANGES_MAX = 20_000
 
 export const tooMany = (count: number, what: string): CommandReply =>

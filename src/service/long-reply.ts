@@ -1,6 +1,6 @@
 /**
- * Output that grows with the cluster: `osd dump` has 25 MB for 10,000 OSDs, and takes a second. Such output is built by a job
- * (monitor/request/job.ts) from the state at the time of the command. The job may read the store only through store/long-range.ts.
+ * Builds output that grows with the cluster: `osd dump` is 25 MB for 10,000 OSDs, and takes a second. Such output is built by a background
+ * job (monitor/request/job.ts) from the state at the time of the command. The job may read the store only through store/long-range.ts.
  *
  * Limits: structured output has at most OUTPUT_BYTES_MAX.
  * Differs (safe): Structured output of more than 120 MiB, such as `report` of 10,000 OSDs in the format `table`, is refused with
@@ -15,7 +15,7 @@ import { ERRNO } from './errno.ts'
 import { failed, lines, output, structuredChunks, wantsJson } from './reply.ts'
 
 const CHUNK_CHARS = 1 << 15
-/** With more than UNSENT_BYTES_MAX of net/limit.ts a client would lose its connection, and resend the command forever. */
+/** The output size limit. Above UNSENT_BYTES_MAX of net/limit.ts, a client would lose its connection and resend the command forever. */
 export const OUTPUT_BYTES_MAX = 120 << 20
 
 export const longReply = (work: StoreWork<CommandReply>): LongReply => ({ work })
@@ -24,7 +24,7 @@ export function* completed(reply: Output): StoreWork<CommandReply> {
   return 'work' in reply ? yield* reply.work : reply
 }
 
-/** Structured output of the result of `work`, followed by `end`; indented JSON unless the command requests another format. */
+/** Formats the result of `work`, followed by `end`: as indented JSON unless the command requests another format. */
 export function* longStructured(
   command: ParsedCommand,
   work: StoreWork<Json>,
@@ -33,15 +33,15 @@ export function* longStructured(
   return yield* outputOf(command, structuredChunks(command, yield* work), end)
 }
 
-/** Structured output of `value`, passed through `lines`. */
+/** Formats `value` in the requested structured format, with line ends normalized as by `lines`. */
 export const streamedOutput = (command: ParsedCommand, value: Json): Work<CommandReply> =>
   outputOf(command, lineChunks(structuredChunks(command, value)))
 
-/** `reply` with a text for the user's stderr, unless it has failed. */
+/** Adds a status text (for the user's stderr) to the reply that `work` produces, unless the reply is an error. */
 export const withText = (work: StoreWork<CommandReply>, text: string): StoreWork<CommandReply> =>
   mapWorkResult(work, (reply) => (reply.code === 0 ? { ...reply, text } : reply))
 
-/** The output that consists of `fragments` and `end`. */
+/** Joins `fragments` and `end` into a reply; returns an error reply if the output exceeds OUTPUT_BYTES_MAX. */
 export function* outputOf(command: ParsedCommand, fragments: Iterable<string>, end = ''): Work<CommandReply> {
   const chunks: Buffer[] = []
   let [text, bytes] = ['', 0]
@@ -64,7 +64,7 @@ const tooLong = ({ prefix, format }: ParsedCommand): CommandReply =>
     `the output of '${prefix}' in the format ${format} has more than ${OUTPUT_BYTES_MAX >> 20} MiB: ${format === 'json' ? 'ask for a part of it' : 'use the format json'}`,
   )
 
-/** As `lines`, for a text in chunks. */
+/** Normalizes line ends like `lines`, for a text in chunks. */
 function* lineChunks(fragments: Iterable<string>): Generator<string> {
   let isLineOpen = false
   for (const fragment of fragments) {
@@ -75,7 +75,7 @@ function* lineChunks(fragments: Iterable<string>): Generator<string> {
   if (isLineOpen) yield '\n'
 }
 
-/** JSON or plain text, both passed through `lines`. Only the work for the requested format is done. */
+/** Builds a long reply in JSON or plain text, with line ends normalized as by `lines`. Only the work for the requested format is done. */
 export const longLines = (
   command: ParsedCommand,
   json: StoreWork<Json>,
@@ -93,7 +93,7 @@ function* linesOf(
   return yield* streamedOutput(command, yield* json)
 }
 
-/** JSON when the client asked for a format, else the plain text. */
+/** Builds a long reply: structured output if the client requested a format, otherwise plain text. */
 export const longFormatted = (
   command: ParsedCommand,
   json: StoreWork<Json>,

@@ -13,17 +13,17 @@ import type { Need, Request, ServiceName } from './contract.ts'
 
 export interface MessageRule {
   /**
-   * The allowed sender: any authenticated peer; a peer monitor, which has proved the monitors' shared key; a daemon of
-   * that type, under its own name; or the active manager, over the connection that this monitor has made to it.
+   * The allowed sender: any authenticated peer; a peer monitor, authenticated with the monitors' shared key; a daemon of that type, under
+   * its own name; or the active manager, over the connection that this monitor has opened to it.
    */
   readonly from: 'anybody' | 'mon' | 'osd' | 'mds' | 'mgr' | 'active mgr'
-  /** Absent for messages that need no capability, and for those that are checked by their content. */
+  /** The required capability. Absent for messages that need none, and for messages that are checked by their content. */
   readonly needs?: Need
   /** What is checked instead of `needs`; that check also replies to a refused request. */
   readonly checkedBy?: 'each subscription' | 'the command' | 'the operation'
   /** The entity that the message is about; the sender needs no capability for its own entity. */
   readonly aboutEntity?: (message: Message) => EntityName | undefined
-  /** The service that handles it; absent for messages that the monitor handles itself. */
+  /** The service that handles the message; absent for messages that the monitor handles itself. */
   readonly service?: ServiceName
 }
 
@@ -36,7 +36,7 @@ const MDS: MessageRule = { from: 'mds', needs: need('mds', 'x'), service: 'mdsma
 const ACTIVE_MGR: MessageRule = { from: 'active mgr' }
 const READ_PG: MessageRule = { from: 'anybody', needs: need('pg', 'r'), service: 'mgrstat' }
 
-/** A monitor never accepts a message type that is missing here; it only sends those types. */
+/** The rule for each accepted message type. Types that are not listed here are only sent by a monitor, never accepted. */
 const RULES = {
   MPing: EVERYBODY,
   MMonGetMap: EVERYBODY,
@@ -103,7 +103,7 @@ export type ReceivedTag = keyof typeof RULES
 
 export const MESSAGE_RULES: { readonly [T in Message['_tag']]?: MessageRule } = RULES
 
-/** Why `request` must not be handled; undefined when it may. */
+/** Returns why `request` must not be handled; undefined if it is allowed. */
 export const messageRefusal = (rule: MessageRule, { session, message }: Request): string | undefined => {
   // The connection to the active manager has no session, so no sender is of that kind.
   if (rule.from !== 'anybody' && rule.from !== session.sender.kind)

@@ -1,4 +1,6 @@
-/** How a service handles messages that are not commands: one handler for each message type, which receives the message with that type. */
+/**
+ * Dispatches the non-command messages of a service: each message type has one handler, which receives the message with its precise type.
+ */
 import type { Message } from '../message/message.ts'
 import type {
   Context,
@@ -23,7 +25,10 @@ export type MessageHandlers = { readonly [M in Message as M['_tag']]?: MessageHa
 
 export const NEEDS_UPDATE: QueryResult = { _tag: 'NeedsUpdate' }
 
-/** The two entry points of a service. A message without a handler gets no reply, and a peon that forwarded it drops it. */
+/**
+ * Builds a service's two entry points from its handlers. A message without a handler gets no reply, and the peon that forwarded it drops
+ * it.
+ */
 export const dispatchMessages = (
   handlers: MessageHandlers,
 ): Pick<PaxosService<ServiceName>, 'preprocessQuery' | 'prepareUpdate'> => {

@@ -1,4 +1,4 @@
-/** Which releases of Ceph have a command, or a parameter of one. */
+/** Describes which Ceph releases support a command or a command's parameter. */
 import { RELEASE } from '../codec/type/release.ts'
 
 /** An inclusive range of releases, as values of RELEASE; a missing bound means no limit. */

@@ -1,4 +1,4 @@
-/** All services of a monitor, by store prefix. The only list of them. */
+/** The single list of all services of a monitor, keyed by store prefix. */
 import { authService } from './auth/service.ts'
 import { configService } from './config/service.ts'
 import type { PaxosService, ServiceName, ServiceStates } from './contract.ts'

@@ -17,10 +17,10 @@ import { xmlNames } from './xml-names.ts'
 
 const NO_DATA = Buffer.alloc(0)
 
-/** Success with a text for the user's stderr. */
+/** Builds a success reply with a status text for the user's stderr. */
 export const done = (text = ''): CommandReply => ({ code: 0, text, data: NO_DATA })
 
-/** Success with output. */
+/** Builds a success reply with output data. */
 export const output = (data: Buffer | string, text = ''): CommandReply => ({
   code: 0,
   text,
@@ -28,7 +28,7 @@ export const output = (data: Buffer | string, text = ''): CommandReply => ({
 })
 
 /**
- * Failure: an errno (positive here, negative in the reply) and an error message.
+ * Builds an error reply from an errno (positive here, negative in the reply) and a message.
  * Differs (output): command replies leave out the incidental text that Ceph's libraries and plugins add, such as `load: jerasure`,
  * `[buffer:2]` and `stoull`.
  * Differs (output): some failed commands have a descriptive error message where Ceph's is empty, or is only the errno's text.
@@ -45,11 +45,11 @@ export const failed = (
 
 export const wantsJson = (command: ParsedCommand): boolean => command.format !== 'plain'
 
-/** JSON when the client asked for a format, else the plain text. */
+/** Builds a reply with structured output if the client requested a format, otherwise with plain text. */
 export const formatted = (command: ParsedCommand, json: () => Json, plain: () => string): CommandReply =>
   wantsJson(command) ? jsonOutput(command, json()) : output(plain())
 
-/** `value` in the requested format, or in `defaultFormat` when none was requested. `root` is the name of the XML root element. */
+/** Formats `value` in the requested format, or in `defaultFormat` if none was requested. `root` is the name of the XML root element. */
 export const structured = (
   command: ParsedCommand,
   value: Json,
@@ -63,7 +63,7 @@ export const structured = (
   return [...structuredChunks(command, value, root)].join('')
 }
 
-/** The text of `structured` in chunks; indented JSON when no format was requested. */
+/** Formats `value` in the requested format, in chunks; as indented JSON if no format was requested. */
 export const structuredChunks = (command: ParsedCommand, value: Json, root?: string): Generator<string> => {
   const { format } = command
   switch (format) {
@@ -84,13 +84,13 @@ export const structuredChunks = (command: ParsedCommand, value: Json, root?: str
   }
 }
 
-/** Structured output; indented JSON when no format was requested. */
+/** Builds a reply with structured output; indented JSON if no format was requested. */
 export const prettyOutput = (command: ParsedCommand, value: Json, root?: string): CommandReply =>
   output(
     structured(command, value, { defaultFormat: 'json-pretty', ...(root === undefined ? {} : { root }) }),
   )
 
-/** Structured output; compact JSON when no format was requested. */
+/** Builds a reply with structured output; compact JSON if no format was requested. */
 export const jsonOutput = (command: ParsedCommand, value: Json): CommandReply =>
   output(structured(command, value))
 
@@ -104,7 +104,7 @@ export const lines = (text: string): string => {
   return full === '' || full.endsWith('\n') ? full : `${full}\n`
 }
 
-/** `reply` with its output passed through `lines`. */
+/** Returns `reply` with its output normalized by `lines`. */
 export const streamed = (reply: CommandReply): CommandReply => ({
   ...reply,
   data: Buffer.from(lines(reply.data.toString('latin1')), 'latin1'),
@@ -113,13 +113,13 @@ export const streamed = (reply: CommandReply): CommandReply => ({
 export const replyEffect = (request: Request, reply: Output): ServiceEffect =>
   'work' in reply ? { _tag: 'LongReply', request, reply } : { _tag: 'CommandReply', request, reply }
 
-/** An update that turns out to change nothing. */
+/** Returns the result of an update that changes nothing: `reply` is sent without a proposal. */
 export const replied = (request: Request, reply: CommandReply): UpdateResult => ({
   _tag: 'Replied',
   effects: [replyEffect(request, reply)],
 })
 
-/** An update that is proposed; the client gets `reply` once it is committed. */
+/** Returns the result of an update that proposes `pendings`; the client gets `reply` after the commit. */
 export const prepared = (
   request: Request,
   pendings: Partial<ServicePendings>,

@@ -7,7 +7,7 @@
 import { parseAddr } from '../codec/type/entity-addr.ts'
 import { parseSignature, type Parameter } from './command-signature.ts'
 
-/** What is wrong with `args` for `command`; undefined when they fit. The text may be empty, as in Ceph. */
+/** Returns the error text if `args` do not match the signature `command`, otherwise undefined. The text may be empty, as in Ceph. */
 export const commandProblem = (command: string, args: ReadonlyMap<string, unknown>): string | undefined => {
   for (const parameter of parseSignature(command).parameters) {
     const problem = parameterProblem(parameter, args)

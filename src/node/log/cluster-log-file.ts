@@ -1,6 +1,6 @@
 /**
- * The cluster log's files, one or more by channel. Lines are collected for GATHER_MS and written together, in order, since
- * each command causes several. When a file cannot be written, only its lines are lost.
+ * Writes the cluster log's files; the path may differ per channel. Lines are buffered for GATHER_MS and written together, in order, since
+ * each command produces several lines. If a file cannot be written, only the lines for that file are lost.
  *
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::update_from_paxos.
  */
@@ -34,7 +34,9 @@ export class ClusterLogFile {
     this.reportError = reportError
   }
 
-  /** Queues one line, truncated and escaped as in a monitor's own log, for the file of its channel, unless the options exclude it. */
+  /**
+   * Queues one line for its channel's file, unless the options exclude the line. It is truncated and escaped as in the monitor's own log.
+   */
   write({ channel, level, line }: ClusterLogLine): void {
     const options = this.options()
     const paths = options.string('mon_cluster_log_file')
@@ -49,7 +51,7 @@ export class ClusterLogFile {
     this.current.writer.write(path, `${oneLine(line, LINE_CHARS_MAX)}\n`)
   }
 
-  /** Resolves when everything queued so far is in its file, or reported as lost. */
+  /** Resolves when all queued lines have been written or reported as lost. */
   async close(): Promise<void> {
     await this.current?.writer.end()
   }

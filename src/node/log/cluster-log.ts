@@ -1,6 +1,6 @@
 /**
  * Writes the cluster log's lines to the configured outputs: files, stderr (where each line begins with its channel), syslog,
- * journald and Graylog. Most options may differ by channel.
+ * journald and Graylog. Most options may differ per channel.
  *
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::update_from_paxos, src/common/LogClient.cc LogChannel::do_log,
  *         src/common/LogEntry.cc LogEntry::log_to_syslog, Graylog.cc, Journald.cc.
@@ -20,7 +20,7 @@ import type { LogPosition } from './log-position.ts'
 import { LINE_CHARS_MAX, type Logger } from './logger.ts'
 import { Receivers, type SOCKET_PATHS } from './receivers.ts'
 
-// Source: syslog(3). An unknown name stands for `user`.
+// The syslog facilities, indexed by number. An unknown name defaults to `user`. Source: syslog(3).
 const FACILITIES =
   'kern user mail daemon auth syslog lpr news uucp cron authpriv ftp - - - - local0 local1 local2 local3 local4 local5 local6 local7'.split(
     ' ',
@@ -132,7 +132,7 @@ export class ClusterLog {
       short_message: messageOf(entry),
       timestamp: entry.stamp.sec + entry.stamp.nsec / 1e9,
       name: printEntityName(entry.name),
-      // Two JSON objects, as from Ceph.
+      // Ceph sends `_who` as two concatenated JSON objects; this does the same.
       _who: JSON.stringify(rank) + JSON.stringify(addrvecJson(entry.addrs)),
       _seq: entry.seq,
       _prio: PRIORITY_NAMES[level],

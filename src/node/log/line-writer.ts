@@ -1,8 +1,8 @@
 /**
- * The writer of all diagnostic output. Lines are written in order, and wait in memory while their output is slow or blocked, so that
- * it never stops the monitor. Every line that is dropped is counted and reported.
+ * Writes all diagnostic output. Lines are written in order, and are buffered in memory while their output is slow or blocked, so that
+ * logging never stalls the monitor. Every dropped line is counted and reported.
  *
- * A writer has at most one operation in libuv's pool: see os/thread-pool.ts.
+ * A writer has at most one operation in libuv's thread pool: see os/thread-pool.ts.
  *
  * Differs (timing): A log file or other log output that blocks does not stop the monitor; the oldest waiting lines are dropped and counted.
  * Limits: Up to WAITING_CHARS_MAX characters wait, and as many are being written. Beyond that the oldest waiting lines are dropped, as
@@ -16,16 +16,16 @@ export const WAITING_CHARS_MAX = 8 << 20
 /** How long `flush` and `end` wait. */
 const FLUSH_MS = 3000
 const RETRY_MS_MAX = 100
-/** The most targets with unreported losses. Clients choose the channels of the cluster log, and so the number of its files. */
+/** The maximum number of targets with unreported losses. Clients choose the cluster log's channels, and thus the number of its files. */
 const LOSSES_MAX = 64
 const NEWLINE = 0x0a
 
-/** The number of bytes that were accepted, 0 while the output is full; or why they cannot be written. */
+/** The number of bytes written (0 if the write would block), or an error message. */
 export type Written = E.Either<string, number>
 
 export interface Output {
   readonly write: (bytes: Buffer, target: string) => Written | Promise<Written>
-  /** Each line is written alone. */
+  /** Each line is written as a separate datagram. */
   readonly isDatagram?: true
   /** How long lines are collected before a write. */
   readonly gatherMs?: number
@@ -39,7 +39,7 @@ interface Chunk {
 
 let droppedTotal = 0
 
-/** Lines that all writers of this process have dropped. */
+/** Returns the number of lines that all writers of this process have dropped. */
 export const droppedLines = (): number => droppedTotal
 
 export class LineWriter {
@@ -57,13 +57,13 @@ export class LineWriter {
   private gathering: NodeJS.Timeout | undefined
   private state: 'idle' | 'writing' | 'abandoned' = 'idle'
 
-  /** `report` may write to this writer. */
+  /** `report` receives error messages, and may itself write to this writer. */
   constructor(output: Output, report: (text: string) => void) {
     this.output = output
     this.report = report
   }
 
-  /** `target` is a path, or the output's name in reports. An empty text only opens a file. */
+  /** Queues a text. `target` is a path, or the output's name in error messages. An empty text only opens the file. */
   write(target: string, text: string): void {
     if (this.state === 'abandoned') return
     this.waiting.push({ target, text })
@@ -77,13 +77,13 @@ export class LineWriter {
     else this.gathering ??= setTimeout(() => this.start(), this.output.gatherMs)
   }
 
-  /** False if lines still wait after FLUSH_MS. */
+  /** Waits until the queued lines are written; returns false on a timeout. */
   async flush(): Promise<boolean> {
     this.start()
     return this.state !== 'writing' || isDoneWithin(this.drained, FLUSH_MS)
   }
 
-  /** Flushes, and reports all losses. A writer that is still blocked then is abandoned, and takes no more lines. */
+  /** Flushes, and reports all losses. If the output is still blocked, the writer is abandoned and accepts no more lines. */
   async end(): Promise<void> {
     if (!(await this.flush())) {
       const { current, batch, waiting } = this
@@ -104,7 +104,7 @@ export class LineWriter {
     this.drained = this.drain()
   }
 
-  /** Runs without a pause for as long as the output accepts lines synchronously. */
+  /** Writes the queued lines, without yielding as long as the output accepts them synchronously. */
   private async drain(): Promise<void> {
     let retryMs = 1
     for (let next = this.next(); next !== undefined; next = this.next()) {
@@ -145,7 +145,7 @@ export class LineWriter {
     return (this.current = { target, rest: Buffer.from(target === this.torn ? `\n${text}` : text) })
   }
 
-  /** Empty lines do not count. */
+  /** Counts the non-empty lines in `bytes`. */
   private linesIn(bytes: Buffer): number {
     return this.output.isDatagram ? 1 : (bytes.toString('latin1').match(/[^\n]\n/g)?.length ?? 0)
   }

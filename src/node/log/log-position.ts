@@ -1,7 +1,7 @@
 /**
  * `external_log_to` in the data directory: the last version of the cluster log whose lines this monitor has written to its files and
- * receivers. A start reads versions from the store again, and must not repeat their lines. After a crash, the lines of the last two seconds
- * are repeated.
+ * receivers. At startup the monitor reads versions from the store again, and must not repeat their lines. After a crash, the lines of the
+ * last two seconds are repeated.
  *
  * Differs (output): A restarted monitor does not write lines of the cluster log to its files again, whichever release it acts as; Ceph 16
  * repeats the lines since its last log summary.
@@ -18,14 +18,14 @@ import type { StoreView } from '../../store/view.ts'
 import { systemError } from '../os/system-error.ts'
 
 const FILE_MODE = 0o600
-/** A version is saved this long after its lines were queued, so that they are in their files first. */
+/** The delay between queueing a version's lines and saving the version, so that the lines reach their files first. */
 const SAVE_MS = 1000
 
 export class LogPosition {
   private readonly path: string
-  /** The store's last version at the start. */
+  /** The store's last log version at startup. */
   private readonly startVersion: bigint
-  /** The lines up to `startVersion` that were not written before; undefined if that is not known. */
+  /** The keys of the entries up to `startVersion` that have not been written yet; undefined if unknown. */
   private readonly unwritten: ReadonlySet<string> | undefined
   private version: bigint | undefined
   private timer: NodeJS.Timeout | undefined
@@ -39,14 +39,14 @@ export class LogPosition {
     this.unwritten = /^\d+\n?$/.test(text) ? keysAfter(store, BigInt(text), this.startVersion) : undefined
   }
 
-  /** Whether `entry` must be written. `version` is the last version that the monitor has read. */
+  /** Records the position and returns whether `entry` must be written. `version` is the last version that the monitor has read. */
   admit(entry: LogEntry, version: bigint): boolean {
     this.version = version
     if (this.timer === undefined) this.saveLater(version)
     return version !== this.startVersion || (this.unwritten?.has(entryKey(entry)) ?? true)
   }
 
-  /** To be called when all lines are in their files. */
+  /** Saves the final position. Call this after all lines have been written. */
   async close(): Promise<void> {
     this.isClosed = true
     clearTimeout(this.timer)
@@ -54,7 +54,7 @@ export class LogPosition {
     if (this.version !== undefined) await this.save(this.version)
   }
 
-  // One write at a time: while the disk hangs, further ones would occupy all threads of libuv's pool.
+  // Schedules a save. Only one write runs at a time: if the disk hangs, more writes would occupy all threads of libuv's pool.
   private saveLater(version: bigint): void {
     const next = (): void => {
       this.timer = undefined
@@ -64,13 +64,15 @@ export class LogPosition {
       this.timer = setTimeout(() => void (this.saving = this.save(version).then(next)), SAVE_MS).unref()
   }
 
-  /** The only effect of a failure is that the next start repeats lines. */
+  /** Writes the position. Errors are ignored: they only cause lines to be repeated after a restart. */
   private save(version: bigint): Promise<void> {
     return writeFile(this.path, `${version}\n`, { mode: FILE_MODE }).catch(() => undefined)
   }
 }
 
-/** A start reads only the versions after the last full summary. */
+/**
+ * Returns the keys of the entries after version `written`. Versions up to the last full summary are skipped, as startup does not read them.
+ */
 const keysAfter = (store: StoreView, written: bigint, last: bigint): ReadonlySet<string> => {
   const full = store.u64('logm', 'full_latest')
   const keys = new Set<string>()

@@ -1,7 +1,7 @@
 /**
- * The monitor's own log, in the format of Ceph's daemons: each line with time, thread and level, to each of its outputs that
- * the options name: the log file, stderr, syslog, journald and Graylog. Lines that are not written may still be gathered: the last lines up to a subsystem's second debug
- * level are kept in memory, for `log dump` and for the log of a process that ends with a failed assertion.
+ * The monitor's own log, in the format of Ceph's daemons. Each line carries time, thread and level, and goes to the configured outputs: the
+ * log file, stderr, syslog, journald and Graylog. The last lines up to a subsystem's second debug level are also gathered in memory, for
+ * `log dump` and for the log of a process that exits on a failed assertion.
  *
  * Levels: -1 is an error, and shown to the user who started the daemon; 0 is always written; N is written when the first
  * number of debug_<subsystem> is at least N, and gathered when the second is.
@@ -33,11 +33,11 @@ export interface Logger {
   readonly reopen: () => void
   /** Writes the gathered lines into the log. */
   readonly dump: () => void
-  /** The gathered lines. */
+  /** Returns the gathered lines. */
   readonly recent: () => string
-  /** Writes a text to stderr unchanged, in order with the log's own lines there. */
+  /** Writes a text to stderr unchanged, keeping its order relative to the log lines on stderr. */
   readonly toStderr: (text: string) => void
-  /** Waits until the lines so far are in the file and on stderr, or for a few seconds. */
+  /** Waits, at most a few seconds, until all lines logged so far have been written to the file and to stderr. */
   readonly flush: () => Promise<void>
   /** Stops writing to stderr, as the daemon is now in the background. */
   readonly detach: () => void
@@ -55,7 +55,7 @@ interface Entry {
 export const LINE_CHARS_MAX = 4096
 
 const MODE = 0o644
-// A thread id as in Ceph's lines; this monitor has one thread, with the process id as its name.
+// The thread id in each line, as in Ceph. This monitor has one thread, and prints the process id instead.
 const THREAD = process.pid.toString(16).padStart(12, '0')
 
 /** Formats milliseconds since 1970 as `2026-11-23T00:00:00.000+0000`. */
@@ -73,7 +73,7 @@ export const printFields = (fields: Readonly<Record<string, unknown>>): string =
 const print = ({ time, level, text }: Entry): string =>
   `${logTime(time)} ${THREAD} ${String(level).padStart(2)} ${text}`
 
-/** A logger that follows `options`. If the file cannot be opened, that is reported on stderr and the monitor continues. */
+/** Creates a logger. If the log file cannot be opened, the error is reported on stderr and the monitor continues. */
 export const loggerOf = (initial: Options, socketPaths?: typeof SOCKET_PATHS): Logger => {
   // An error of one output is logged to all others, and to stderr in any case.
   const report = (text: string): void => {
@@ -147,7 +147,7 @@ export const loggerOf = (initial: Options, socketPaths?: typeof SOCKET_PATHS): L
 
 const SYSLOG_USER_INFO = (1 << 3) | 6
 
-/** Journald's severity of a level. */
+/** Maps a log level to journald's severity. */
 const severityOf = (level: number): number =>
   level < 0 ? 3 : level === 0 ? 4 : level < 5 ? 5 : level < 10 ? 6 : 7
 
@@ -221,7 +221,7 @@ const sinkOf = (initial: Options, report: (text: string) => void): Sink => {
     toStderr,
     write: (line, isError) => {
       file?.writer.write(file.path, line)
-      // An empty line ends the entry before it.
+      // An empty line belongs to the preceding entry, and gets no prefix.
       const prefix = line === '\n' ? '' : options.string('log_stderr_prefix')
       if (options.bool('log_to_stderr') || (isError && options.bool('err_to_stderr')))
         toStderr(`${prefix}${line}`)

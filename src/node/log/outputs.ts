@@ -1,4 +1,4 @@
-/** Stderr and files as outputs of a LineWriter. Every call is made in libuv's pool, as any may wait for a disk or a reader. */
+/** Stderr and files as outputs of a LineWriter. All calls run in libuv's thread pool, as they may block on a disk or a reader. */
 import * as E from 'fp-ts/lib/Either.js'
 import { constants, write } from 'node:fs'
 import { type FileHandle, open, stat } from 'node:fs/promises'
@@ -14,7 +14,7 @@ const failure = (error: unknown): Written =>
     ? E.right(0)
     : E.left(describeSystemError(error))
 
-/** A write to stderr may block or fail with EAGAIN: any process that shares the descriptor can change its mode. */
+/** Writes to stderr. A write to stderr may block or fail with EAGAIN: any process that shares the descriptor can change its mode. */
 export const STDERR_OUTPUT: Output = {
   write: (bytes) =>
     new Promise((resolve) => {
@@ -22,7 +22,7 @@ export const STDERR_OUTPUT: Output = {
     }),
 }
 
-/** A file that exists keeps its mode. */
+/** Opens a log file for appending. An existing file keeps its mode. */
 const openLog = async (path: string, mode: number): Promise<FileHandle> => {
   const isNew = await stat(path).then(
     () => false,
@@ -30,12 +30,12 @@ const openLog = async (path: string, mode: number): Promise<FileHandle> => {
   )
   const file = await open(path, APPEND, mode)
   const shared = sharedMode(mode)
-  // On a file system without modes the log is written all the same.
+  // Errors are ignored, so that logging works on file systems without permissions.
   if (isNew && shared !== undefined) await file.chmod(shared).catch(() => undefined)
   return file
 }
 
-/** One file, which stays open. A file that cannot be opened is tried again at each write. */
+/** Writes to one file, which stays open. If opening fails, it is retried at each write. */
 export class FileOutput implements Output {
   private readonly mode: number
   private file: FileHandle | undefined
@@ -55,7 +55,7 @@ export class FileOutput implements Output {
     }
   }
 
-  /** The next write opens the path again. */
+  /** Makes the next write reopen the path. */
   reopen(): void {
     this.isStale = true
   }
@@ -68,7 +68,7 @@ export class FileOutput implements Output {
   }
 }
 
-/** Opens the file for each write, so that there may be any number of files. */
+/** Appends to a file, opening and closing it for each write, so that any number of files can be used. */
 export const appendTo = async (path: string, mode: number, bytes: Buffer): Promise<Written> => {
   try {
     const file = await open(path, APPEND, mode)

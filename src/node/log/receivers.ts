@@ -2,7 +2,7 @@
  * The programs that may receive log lines: syslog, journald, and Graylog at one or more addresses.
  *
  * Grammar: syslog    `<PRIORITY>Dec  1 12:00:00 ceph-mon: TEXT`, in local time
- *          journald  `FIELD=VALUE` lines, a value without line ends
+ *          journald  `FIELD=VALUE` lines; a value contains no newlines
  *          Graylog   GELF 1.1: JSON, compressed
  * Source: glibc misc/syslog.c; systemd's "Native Journal Protocol"; Graylog's "GELF via UDP".
  */
@@ -35,7 +35,7 @@ export class Receivers {
     this.socketPaths = socketPaths
   }
 
-  /** `priority` combines the facility and the severity, as in syslog(3). */
+  /** Sends a line to syslog. `priority` combines the facility and the severity, as in syslog(3). */
   syslog(priority: number, text: string): void {
     const [, month, day = '', , clock] = new Date().toString().split(' ')
     const time = `${month} ${day.replace(/^0/, ' ')} ${clock}`

@@ -6,8 +6,9 @@ const readText = (path: string): string | undefined =>
   O.toUndefined(O.tryCatch(() => readFileSync(path, 'latin1')))
 
 /**
- * The limit in bytes; without a limit, 0 or a number larger than any memory. With cgroup v1, `process.constrainedMemory()` also takes the
- * soft limit, which a process may exceed. A container sees its own cgroup at the root.
+ * Returns the limit in bytes; without a limit, 0 or a number larger than any memory size. With cgroup v1 the files are read directly,
+ * because `process.constrainedMemory()` also considers the soft limit, which a process may exceed. A container sees its own cgroup at the
+ * root.
  *
  * Source: Linux Documentation/admin-guide/cgroup-v1/memory.rst, "Soft limits".
  */

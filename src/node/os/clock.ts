@@ -1,13 +1,13 @@
-/** The one place that reads the clocks. */
+/** All reads of the system's clocks go through this module. */
 import koffi from 'koffi'
 
-/** The time of day, in milliseconds since 1970. It may be set at any time: durations are measured by `awakeMs`. */
+/** Wall-clock time, in milliseconds since 1970. It may jump at any time, so durations are measured with `awakeMs`. */
 export const now = (): number => Date.now()
 
 /** Milliseconds on a monotonic clock that stops while the machine sleeps. */
 export const awakeMs = (): number => performance.now()
 
-/** The time of day now, and when `awakeMs` was 0. */
+/** Returns the current wall-clock time, and the wall-clock time at which `awakeMs` was 0. */
 export const startOfClocks = (): { readonly startedMs: number; readonly awakeOriginMs: number } => {
   const startedMs = now()
   return { startedMs, awakeOriginMs: startedMs - awakeMs() }
@@ -29,7 +29,9 @@ const openClock = (clock: number): (() => number) => {
   }
 }
 
-/** Loaded on first use: the store configures koffi, which is impossible once koffi has loaded a library. */
+/**
+ * Returns a reader for a Linux clock. libc is loaded on first use, because the store must configure koffi before koffi loads any library.
+ */
 const linuxClock = (clock: number): (() => number) => {
   if (process.platform !== 'linux') return awakeMs
   let read: (() => number) | undefined
@@ -37,7 +39,8 @@ const linuxClock = (clock: number): (() => number) => {
 }
 
 /**
- * Milliseconds on a monotonic clock that keeps running while the machine sleeps. On systems other than Linux, the clock of Node.js does so.
+ * Milliseconds on a monotonic clock that keeps running while the machine sleeps. Outside Linux, Node's own monotonic clock behaves this
+ * way.
  */
 export const bootMs = linuxClock(CLOCK_BOOTTIME)
 

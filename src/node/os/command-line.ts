@@ -11,8 +11,8 @@ import { systemError } from './system-error.ts'
 const ARG_START = 45
 
 /**
- * Shows `program` and the last `argumentCount` arguments. Node.js has its own copy of them. A process that has changed its user may not
- * do this. Where it is not possible, the command line stays as it is.
+ * Sets the visible command line to `program` and the last `argumentCount` arguments. Node.js keeps its own copy of the arguments. If the
+ * change is not possible, as after the process has switched users, the command line stays unchanged.
  */
 export const showCommandLine = (program: string, argumentCount: number): void =>
   void systemError(() => {

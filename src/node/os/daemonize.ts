@@ -15,7 +15,9 @@ import { openShared } from './file-mode.ts'
 import { redirectStderr } from './redirect-stderr.ts'
 import { systemError } from './system-error.ts'
 
-/** True in the background process until it has sent its status; the environment variable holds the file descriptor for that. */
+/**
+ * True in the background process until it has sent its status. The environment variable holds the file descriptor to send the status to.
+ */
 export const isBackground = (env: Readonly<Record<string, string | undefined>>): boolean =>
   env['MONCLAVE_BACKGROUND'] !== undefined
 
@@ -33,8 +35,8 @@ export const requestForeground = (): void => sendStatus('no daemon')
 /** Reports the exit code to the script, if it is still waiting. */
 export const reportExit = (code: number): void => sendStatus(`${code}`)
 
-// The environment records whether the status was sent, as the start script and the monitor's script each have a copy of this
-// module. Afterwards the descriptor may belong to another file.
+// Sends the status at most once, because afterwards the descriptor may belong to another file. The environment records whether the status
+// was sent, as the start script and the monitor's script each have a copy of this module.
 const sendStatus = (status: string): void => {
   if (!isBackground(process.env)) return
   const fd = Number(process.env['MONCLAVE_BACKGROUND'])
@@ -45,8 +47,8 @@ const sendStatus = (status: string): void => {
 }
 
 /**
- * Writes the process id to `path`; the returned function removes the file, unless the next process has written its own there by
- * then. An empty path means no file.
+ * Writes the process id to `path`. The returned function removes the file, unless another process has overwritten it in the meantime. An
+ * empty path disables the pid file.
  */
 export const writePidFile = (path: string): (() => void) => {
   if (path === '') return () => undefined

@@ -1,6 +1,6 @@
 /**
- * Sends datagrams synchronously, to another program's UNIX socket or by UDP. Node.js does not support such sockets, and sends by UDP
- * only asynchronously, so libc is called.
+ * Sends datagrams synchronously, to another program's UNIX socket or over UDP. This calls libc, because Node.js does not support UNIX
+ * datagram sockets and sends UDP only asynchronously.
  *
  * Source: unix(7), ip(7), sendto(2) of Linux.
  */
@@ -10,7 +10,7 @@ import { printErrno } from '../../service/errno.ts'
 
 const AF_UNIX = 1
 const SOCK_DGRAM_CLOEXEC = 0o2_000_002
-/** A reader that hangs must not block the sender, and one that has closed its socket must not kill it by a signal. */
+/** MSG_DONTWAIT | MSG_NOSIGNAL: a hung reader must not block the sender, and a closed socket must not raise a signal. */
 const DONTWAIT_NOSIGNAL = 0x40 | 0x4000
 /** Path length in sockaddr_un, without the final 0. */
 const PATH_BYTES_MAX = 107
@@ -28,7 +28,7 @@ interface Sockets {
   readonly close: (fd: number) => number
 }
 
-/** Loaded on first use: the store configures koffi, which is impossible once koffi has loaded a library. */
+/** libc's socket functions. They are loaded on first use, because the store must configure koffi before koffi loads any library. */
 let sockets: Sockets | undefined
 
 const load = (): Sockets => {
@@ -44,7 +44,7 @@ const load = (): Sockets => {
 export const unixAddress = (path: string): E.Either<string, Buffer> => {
   const name = Buffer.from(path.replace(/^@/, '\0'))
   if (!/^[/@]./.test(path) || name.length > PATH_BYTES_MAX)
-    return E.left(`${path} is not a valid address of a socket`)
+    return E.left(`${path} is not a valid socket address`)
   const family = Buffer.alloc(2)
   family.writeUInt16LE(AF_UNIX)
   return E.right(Buffer.concat([family, name]))

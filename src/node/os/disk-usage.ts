@@ -1,11 +1,11 @@
-/** How full the disk of the data directory is. Source: ceph src/kv/RocksDBStore.cc RocksDBStore::get_estimated_size. */
+/** Measures the disk usage of the data directory. Source: ceph src/kv/RocksDBStore.cc RocksDBStore::get_estimated_size. */
 import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import type { DiskUsage } from '../../service/health/disk.ts'
 
-// `node:fs/promises` takes 4 ms of every start to load.
+// Avoids `node:fs/promises`, whose loading adds 4 ms to every startup.
 const [readdir, stat, statfs] = [promisify(fs.readdir), promisify(fs.stat), promisify(fs.statfs)]
 
 /** Measures the store's files only after the store has changed, as an idle monitor also requests the usage every few seconds. */
@@ -22,7 +22,7 @@ export class DiskMeter {
     this.changes++
   }
 
-  /** Errors: why the directory cannot be read. */
+  /** Returns the file system's size and free space, and the store's size. Errors: why the directory cannot be read. */
   readonly measure: TE.TaskEither<string, DiskUsage> = TE.tryCatch(
     async () => {
       const { blocks, bavail, bsize } = await statfs(this.monData)
@@ -47,7 +47,7 @@ const directoryBytes = async (directory: string): Promise<number> => {
   return sizes.reduce((sum, bytes) => sum + bytes, 0)
 }
 
-// The store may have removed the file meanwhile.
+// Returns the size of a file; 0 if the store has removed the file in the meantime.
 const fileBytes = async (path: string): Promise<number> => {
   try {
     return (await stat(path)).size

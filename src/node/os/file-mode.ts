@@ -12,19 +12,19 @@ const PRIVATE_UMASK = 0o077
 let inherited: number | undefined
 
 /**
- * From now on only the process's own user may read what it writes. A monitor in a thread of another program cannot change that
- * program's umask; its data directory as a whole is inaccessible to others.
+ * Sets a umask that makes all new files private to the process's user. A monitor in a worker thread cannot change the host program's umask;
+ * in that case its whole data directory is inaccessible to others.
  */
 export const keepFilesPrivate = (): void => {
   const before = systemError(() => process.umask(PRIVATE_UMASK))
   if (E.isRight(before)) inherited = before.right
 }
 
-/** The mode to set on a file that others may read; undefined when the system applies the right umask itself. */
+/** Returns the mode to set on a file that others may read; undefined if the inherited umask is still in effect. */
 export const sharedMode = (mode: number): number | undefined =>
   inherited === undefined ? undefined : mode & ~inherited
 
-/** Opens a file that others may read; one that exists keeps its mode. */
+/** Opens a file that others may read, for writing. An existing file keeps its mode. */
 export const openShared = (path: string, mode: number): number => {
   const isNew = !existsSync(path)
   const file = openSync(path, 'w', mode)

@@ -49,10 +49,13 @@ const loadEvp = (): Evp => {
   }
 }
 
-/** For a length that OpenSSL reports and nobody needs. Not from the pool, so that it is aligned. */
+/** Receives the output length that OpenSSL reports, which is unused. Allocated outside Node's buffer pool, so that it is aligned. */
 const WRITTEN = Buffer.allocUnsafeSlow(4)
 
-/** A context of OpenSSL, which returns to `idle` after each run. The number of contexts is the peak number of concurrent runs. */
+/**
+ * An OpenSSL cipher context, which returns to the `idle` pool after each operation. The pool grows to the peak number of concurrent
+ * operations.
+ */
 class Context implements GcmRun {
   private readonly evp: Evp
   private readonly idle: Context[]
@@ -114,8 +117,8 @@ const gcmOf = (evp: Evp): Gcm => {
 let fastest: Gcm | undefined
 
 /**
- * Uses OpenSSL directly, or `node:crypto` if this Node.js does not export OpenSSL's functions. Must not be called before the store has
- * configured koffi.
+ * Returns an AES-GCM implementation that calls OpenSSL directly, or `node:crypto` if this Node.js does not export OpenSSL's functions. Must
+ * not be called before the store has configured koffi.
  */
 export const fastestGcm = (): Gcm => {
   try {

@@ -19,9 +19,9 @@ import { systemError } from './system-error.ts'
 interface RestrictedDirectory {
   /** The directory's permissions before the change. */
   readonly mode: number
-  /** How many files and directories in it were open to others. */
+  /** The number of files and directories inside the directory that were accessible to others. */
   readonly openCount: number
-  /** Why one of them, or the directory itself, is still open to others. */
+  /** Why an entry, or the directory itself, is still accessible to others. */
   readonly problem: string | undefined
 }
 
@@ -34,7 +34,7 @@ const NOTHING: RestrictedDirectory = { mode: 0, openCount: 0, problem: undefined
 
 export const isOpenToOthers = (mode: number): boolean => (mode & OTHERS) !== 0
 
-/** Removes all permissions of group and others from a file or directory, by its descriptor. Anything else keeps its mode. */
+/** Removes all permissions of group and others from an open file or directory. Other file types keep their mode. */
 export const makePrivate = (file: number): void => {
   const stats = fstatSync(file)
   if (isOpenToOthers(stats.mode) && (stats.isFile() || stats.isDirectory()))

@@ -12,7 +12,7 @@ import type { Options } from '../../config/options.ts'
 import { describeSystemError } from './system-error.ts'
 
 interface Account {
-  /** 0: not changed. */
+  /** 0 means that the id is not changed. */
   readonly uid: number
   readonly gid: number
   readonly home?: string
@@ -59,7 +59,7 @@ const withGroup = (account: Account, group: string): E.Either<string, Account> =
     : E.right({ ...account, gid: Number(gid) })
 }
 
-// Node.js has no getpwnam; `getent` queries the same sources.
+// Looks up a user or group with `getent`, because Node.js has no getpwnam.
 const entryOf = (database: 'passwd' | 'group', key: string): readonly string[] | undefined => {
   try {
     return execFileSync('getent', [database, key], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] })

@@ -1,9 +1,12 @@
-/** How much memory this process uses, and how it returns unused memory to the system without a long pause. */
+/** Measures this process's memory usage, and returns unused memory to the system without a long pause. */
 import { readFileSync } from 'node:fs'
 import * as O from 'fp-ts/lib/Option.js'
 import koffi from 'koffi'
 
-/** The resident anonymous memory: it excludes the program's own file and libraries, which processes share. Source: proc_pid_status(5). */
+/**
+ * Returns the resident anonymous memory, which excludes the shared mappings of the executable and its libraries. Source:
+ * proc_pid_status(5).
+ */
 export const privateBytes = (): number => {
   // Other systems lack the file, and it cannot be opened while all file descriptors are in use.
   const status = O.toUndefined(O.tryCatch(() => readFileSync('/proc/self/status', 'latin1')))
@@ -13,11 +16,14 @@ export const privateBytes = (): number => {
     : 1024 * Number(kib)
 }
 
-/** Undefined if this process lacks the function, as musl lacks `malloc_trim`. */
+/** Looks up a native function; undefined if this process lacks it, as musl lacks `malloc_trim`. */
 const nativeFunction = (name: string, result: string, args: string[]) =>
   O.toUndefined(O.tryCatch(() => koffi.load(null).func(name, result, args)))
 
-/** Node.js exports V8's functions for addons: its doc/api/addons.md, "Linking to libraries included with Node.js". */
+/**
+ * Binds the native functions. Node.js exports V8's functions for addons: its doc/api/addons.md, "Linking to libraries included with
+ * Node.js".
+ */
 const loadNative = () => ({
   isolate: nativeFunction('_ZN2v87Isolate10GetCurrentEv', 'void *', []),
   pressure: nativeFunction('_ZN2v87Isolate26MemoryPressureNotificationENS_19MemoryPressureLevelE', 'void', [

@@ -5,7 +5,7 @@ import koffi from 'koffi'
 const STDERR = 2
 
 /**
- * From now on all that this process writes to stderr, also when it crashes, is appended to the file at `path`.
+ * Appends all further stderr output of this process, including crash output, to the file at `path`.
  *
  * Errors: throws when the file cannot be opened. Source: dup2(2).
  */

@@ -15,7 +15,10 @@ const LIMIT = Int32Array.of(KERNEL_UNSENT_BYTES_MAX)
 
 let setsockopt: ((...args: readonly [number, number, number, Int32Array, number]) => number) | undefined
 
-/** Node.js offers neither the option nor the descriptor. A kernel that refuses the option keeps its default. */
+/**
+ * Sets TCP_NOTSENT_LOWAT through libc, as Node.js exposes neither this option nor the descriptor. If the kernel refuses the option, its
+ * default applies.
+ */
 export const limitSendQueue = (
   socket: Socket & { readonly _handle?: { readonly fd?: number } | null },
 ): void => {

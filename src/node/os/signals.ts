@@ -8,7 +8,7 @@ interface SignalHandlers {
   readonly onReopen: () => void
 }
 
-/** Installs the handlers; the returned function removes them. At a second request to stop, the process exits at once. */
+/** Installs the handlers; the returned function removes them. On a second SIGTERM or SIGINT, the process exits immediately. */
 export const handleSignals = (handlers: SignalHandlers): (() => void) => {
   let isStopping = false
   const stop = (signal: NodeJS.Signals): void => {

@@ -2,13 +2,13 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { ERRNO, printErrno } from '../../service/errno.ts'
 
-/** The result of `run`, or the system's error as `(2) No such file or directory`. */
+/** Calls `run` and returns its result, or the thrown system error formatted like `(2) No such file or directory`. */
 export const systemError = <A>(run: () => A): E.Either<string, A> => E.tryCatch(run, describeSystemError)
 
-/** Linux and macOS number their errors alike up to ERANGE, except for Linux's EAGAIN. Source: sys/errno.h of both. */
+/** Whether an errno means the same on Linux and macOS: all up to ERANGE, except Linux's EAGAIN. Source: sys/errno.h of both. */
 const isCommon = (errno: number): boolean => errno <= ERRNO.ERANGE && errno !== ERRNO.EAGAIN
 
-/** The error in Ceph's wording if its errno is the same as on Linux; else the message of Node.js. */
+/** Formats the error in Ceph's wording if its errno is the same as on Linux; otherwise returns Node's message. */
 export const errnoText = (
   { errno, message }: { readonly errno: number; readonly message: string },
   platform: NodeJS.Platform,

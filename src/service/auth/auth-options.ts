@@ -10,7 +10,7 @@ import { ciphersOf } from '../monmap/ciphers.ts'
 const ONLY_AES: ReadonlySet<number> = new Set([CRYPTO_TYPE.aes])
 
 /**
- * The authentication methods required of one kind of peer, as text. The legacy option `auth_supported` overrides all three options.
+ * Returns the authentication methods required of one kind of peer, as text. The legacy option `auth_supported` overrides all three options.
  * Source: ceph src/auth/AuthRegistry.cc AuthRegistry::_refresh_config, src/mon/Monitor.cc Monitor::Monitor.
  */
 export const requiredMethods = (

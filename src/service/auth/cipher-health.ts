@@ -20,7 +20,7 @@ import { isWeak, type KeyFindings } from './key-findings.ts'
 
 type Finding = readonly [code: string, HealthCheck]
 
-/** A health check with the lines `detail`; no check when there are no lines. */
+/** Returns a health check with the lines `detail`, or no check if `detail` is empty. */
 const checkWithDetail = (
   code: string,
   severity: HealthSeverity,
@@ -91,7 +91,8 @@ export const cipherHealth = (
   ])
 }
 
-// The auth service's own keys are skipped: rotation soon replaces them, and a cracked one is worth little to an attacker.
+// Returns a detail line for each service with weak rotating keys. The auth service's own keys are skipped: rotation soon replaces them, and
+// a cracked key is worth little to an attacker.
 const weakRotating = (rotating: RotatingByService): readonly string[] =>
   sortedEntries(rotating, byNumber).flatMap(([service, secrets]) => {
     const type = service === ENTITY_TYPE.auth ? undefined : weakTypeOf(secrets)

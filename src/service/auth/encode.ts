@@ -1,5 +1,5 @@
 /**
- * The proposal of the auth service.
+ * Encodes the auth service's pending value as a Paxos proposal.
  *
  * Source: ceph src/mon/AuthMonitor.cc encode_pending, encode_full.
  */
@@ -34,7 +34,7 @@ export function* encodePending(context: Context, given: AuthPending): StoreWork<
   const pending = yield* withNarrowedCaps(context, yield* withFirstKeys(context, given))
   const { lastCommitted, maxGlobalId, keys } = context.committed.auth
   const hasPendingKeys = context.release >= SINCE.pendingKeys
-  // Pending keys came with 17.2.6. In release 17 records keep their encoding, so that monitors before 17.2.6 can still read them.
+  // Pending keys were added in 17.2.6. In release 17, records keep their encoding, so that monitors before 17.2.6 can still read them.
   const keepsEncoding = context.release === SINCE.pendingKeys
   const inStoredEncoding = (change: AuthChange): AuthChange =>
     change._tag === 'Keys' && !keepsEncoding

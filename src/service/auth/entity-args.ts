@@ -13,7 +13,7 @@ import { ERRNO } from '../errno.ts'
 import { failed } from '../reply.ts'
 import { capsOfPairs } from './keys.ts'
 
-/** Parses the entity name `text` and runs a query about it; `run` receives undefined when the command names no entity. */
+/** Parses the entity name `text` and passes it to `run`, which receives undefined if the command specifies no entity. */
 export const queryEntity = (text: string, run: (entity: EntityName | undefined) => Output): Output => {
   if (text === '') return run(undefined)
   const entity = parseEntityName(text)
@@ -25,7 +25,7 @@ interface EntityChange {
   readonly capsPairs: readonly string[]
 }
 
-/** Arguments of a command that gives an entity capabilities. */
+/** The arguments of a command that grants capabilities to an entity. */
 export interface EntityArgs {
   readonly entity: string
   readonly caps: readonly string[]
@@ -33,7 +33,7 @@ export interface EntityArgs {
   readonly key_type?: string | undefined
 }
 
-/** Checks that the capabilities come in pairs, but not the capabilities themselves. */
+/** Parses the entity name and checks that the capabilities come in pairs. The capabilities themselves are not validated. */
 export const entityChange = ({
   entity: text,
   caps: capsPairs,
@@ -43,7 +43,7 @@ export const entityChange = ({
     : E.left(failed(ERRNO.EINVAL, 'bad capabilities request; odd number of arguments'))
 
 /**
- * The entity that a command changes.
+ * Parses the name of the entity that a command changes.
  *
  * Differs (refuses): `fs authorize` refuses an empty entity name with EINVAL.
  */
@@ -54,7 +54,7 @@ export const entityNamed = (text: string): E.Either<CommandReply, EntityName> =>
     : E.right(entity)
 }
 
-/** The capabilities of `pairs`, or the error of the first invalid one. */
+/** Validates and encodes the capabilities in `pairs`; returns the error for the first invalid capability. */
 export const checkedCaps = (context: Context, pairs: readonly string[]): E.Either<CommandReply, CapsMap> => {
   const validatesAll = context.options.bool('mon_auth_validate_all_caps')
   for (let i = 0; i + 1 < pairs.length; i += 2) {

@@ -12,12 +12,12 @@ import { ERRNO } from '../errno.ts'
 import { done, failed } from '../reply.ts'
 
 export interface RequestedEntity {
-  /** Undefined when any key will do. */
+  /** Undefined if any key is acceptable. */
   readonly key: CryptoKey | undefined
   readonly caps: CapsMap
 }
 
-/** Success without text when `existing` matches, else an error that says what differs. */
+/** Returns success without text if `existing` matches the request, otherwise an error that describes the difference. */
 export const matchExisting = (
   name: EntityName,
   existing: EntityAuth,
@@ -33,7 +33,7 @@ export const matchExisting = (
     : failed(ERRNO.EINVAL, `${entity} exists but cap ${other} does not match`)
 }
 
-/** The first service, by name, whose wanted capability differs from the existing one. */
+/** Returns the first service, in name order, whose requested capability differs from the existing capability. */
 export const differingCap = (existing: CapsMap, wanted: CapsMap): string | undefined =>
   sortedEntries(wanted, byBytes).find(
     ([service, bytes]) => existing.get(service)?.equals(bytes) !== true,

@@ -1,6 +1,6 @@
 /**
- * The first proposal of the auth service. The keyring of mkfs may have a key for each daemon, so it is read while the proposal is
- * encoded, in several steps.
+ * Builds the first proposal of the auth service. The mkfs keyring may contain a key for each daemon, so it is parsed in several steps,
+ * while the proposal is encoded.
  *
  * Differs (output): the bootstrap keys of a new cluster use the monmap's preferred cipher. Ceph 20.2.4 always creates them with
  *          type aes256k, which older clients cannot use.
@@ -24,7 +24,7 @@ export const createInitial = ({ store }: Context): AuthPending => ({
   mkfsKeyring: store.get('mkfs', 'keyring') ?? Buffer.alloc(0),
 })
 
-/** `pending`, with its `mkfsKeyring` (if any) replaced by the changes that create the cluster's first keys. */
+/** Returns `pending` with its `mkfsKeyring` (if any) replaced by the changes that create the cluster's first keys. */
 export function* withFirstKeys(context: Context, pending: AuthPending): StoreWork<AuthPending> {
   if (pending.mkfsKeyring === undefined) return pending
   const ciphers = ciphersOf(context)

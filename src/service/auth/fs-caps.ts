@@ -1,6 +1,6 @@
 /**
- * Adds access to a file system to the capabilities that an entity has, as `fs authorize` does since release 19. A grant for the
- * same path replaces the older one.
+ * Adds access to a file system to an entity's existing capabilities, as `fs authorize` does since release 19. A new grant replaces an
+ * existing grant for the same path.
  *
  * Differs (safe): `fs authorize` on an existing entity leaves its other grants unchanged, and allows object writes if any path is
  * writable. Ceph fails on or loses the parts of a capability that it does not recognize, such as pools; drops leading slashes; widens
@@ -15,7 +15,7 @@ export interface FsCaps {
   readonly mds: string
 }
 
-// Grants are separated by commas or semicolons, which quoted values may contain.
+// Splits capabilities into grants, at commas or semicolons outside quoted values.
 const grantsIn = (caps: string): readonly string[] =>
   (caps.match(/(?:"[^"]*"|'[^']*'|[^,;"'])+/g) ?? [])
     .map((grant) => grant.trim())
@@ -47,7 +47,7 @@ const withGrantReplaced = (
   return at < 0 ? [...grants, grant] : grants.with(at, grant)
 }
 
-/** `existing` with the grants of `wanted`, which are all for one file system. */
+/** Returns `existing` merged with the grants of `requested`, which are all for one file system. */
 export const withFsCaps = (existing: FsCaps, wanted: FsCaps): FsCaps => {
   let mds = grantsIn(existing.mds)
   for (const grant of grantsIn(wanted.mds)) {

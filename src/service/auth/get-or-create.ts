@@ -1,5 +1,5 @@
 /**
- * Returns an existing entity when its capabilities are the requested ones; creates a missing entity with a fresh key.
+ * Returns an existing entity if its capabilities match the request; creates a missing entity with a new key.
  *
  * Source: ceph src/mon/AuthMonitor.cc prepare_command, "auth get-or-create".
  * Differs (timing): concurrent `auth get-or-create` commands for the same new entity all return its key. Ceph replies to the later
@@ -45,7 +45,8 @@ export const getOrCreate = (
   return prepared(request, { auth: withEntity(pendings.auth, entry) }, print(entry))
 }
 
-// A client without READ_KEYS may not get the key of an entity that has more capabilities than it asks for.
+// Returns a service for which the entity has a capability that was not requested. A client without READ_KEYS may not get the key of such an
+// entity.
 const unrequestedCap = ({ session }: Request, existing: CapsMap, wanted: CapsMap): string | undefined =>
   mayDo(session, READ_KEYS) ? undefined : [...existing.keys()].find((service) => !wanted.has(service))
 

@@ -1,6 +1,6 @@
 /**
- * Keys that a client supplies. The Ceph programs of a cluster without a cipher policy cannot read the newer key types: one such
- * key makes a whole keyring unreadable for them.
+ * Parses keys that a client supplies. In a cluster without a cipher policy, Ceph's programs cannot read the newer key types, and a single
+ * such key makes a whole keyring unreadable for them.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { type CryptoKey, parseCryptoKey } from '../../auth/crypto-key.ts'
@@ -16,8 +16,8 @@ const isSupportedType = (context: Context, { type }: CryptoKey): boolean =>
   type !== CRYPTO_TYPE.aes256k || ciphersOf(context) !== undefined
 
 /**
- * The key in `text`, which may contain line breaks because it comes from a file or a program's output; undefined when it is not a valid
- * key in this cluster.
+ * Parses the key in `text`, which may contain line breaks because it comes from a file or a program's output. Returns undefined if the key
+ * is not valid in this cluster.
  *
  * Source: ceph src/common/armor.c ceph_unarmor.
  */
@@ -26,7 +26,7 @@ export const givenKey = (context: Context, text: string): CryptoKey | undefined 
   return key !== undefined && isSupportedType(context, key) ? key : undefined
 }
 
-/** The entities of a keyring that came with a command, or an error message. */
+/** Parses the keyring that was sent with a command; returns its entities or an error message. */
 export function* givenKeyring(context: Context, input: Buffer): Work<E.Either<string, KeyMap>> {
   const keyring = yield* keyringWork(input)
   if (E.isLeft(keyring)) return E.left(keyring.left.what)

@@ -1,5 +1,5 @@
 /**
- * Health checks of the cluster's keys, and of the way in which clients reclaim their global ids.
+ * Health checks for the cluster's keys and for insecure global id reclaim.
  *
  * Source: ceph src/mon/AuthMonitor.cc encode_pending; src/mon/HealthMonitor.cc check_member_health.
  */
@@ -14,7 +14,7 @@ import { findingsOf, type KeyFindings } from './key-findings.ts'
 import { type AuthPending, keyChanges } from './state.ts'
 import { printSender } from '../sender.ts'
 
-/** The health checks of the keys once `pending` is committed. */
+/** Computes the key health checks that apply once `pending` is committed. */
 export function* authHealth(context: Context, pending: AuthPending): Work<HealthCheckMap> {
   const findings = yield* findingsOf(context, pending)
   const policy = ciphersOf(context)

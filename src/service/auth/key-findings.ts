@@ -64,7 +64,7 @@ function* cachedFindings(
   return findingsCache.set(of, { inputs, findings: isCurrent ? cached.findings : yield* work }).findings
 }
 
-/** The findings once `pending` is committed. */
+/** Returns the findings that apply once `pending` is committed. */
 export function* findingsOf(context: Context, pending: AuthPending): Work<KeyFindings> {
   const inputs = findingInputsOf(context)
   // The items are counted here, because the count must not depend on whether the findings are cached.
@@ -73,7 +73,7 @@ export function* findingsOf(context: Context, pending: AuthPending): Work<KeyFin
   return yield* cachedFindings(pending, inputs, findAfter(inputs, committed, keyChanges(pending)))
 }
 
-/** Caches the findings of `pending` as those of the committed keys. Called when `pending` has been committed. */
+/** Caches the findings of `pending` under the committed keys. Called when `pending` has been committed. */
 export const keepFindings = (context: Context, pending: AuthPending): void => {
   const cached = findingsCache.get(pending)
   const { secrets } = context.committed.auth.keys
@@ -101,7 +101,7 @@ function* findAfter(
 ): Work<KeyFindings> {
   const badCaps = before.badCaps.clone()
   const [weakClients, weakServices] = [before.weakClients.clone(), before.weakServices.clone()]
-  // Thousands of daemons have the same capabilities.
+  // Parse results are cached, because thousands of daemons have the same capabilities.
   const parsed = new Map<string, string | undefined>()
   const problemsOf = ({ name, auth }: KeyEntry): readonly string[] =>
     [...auth.caps].flatMap(([service, bytes]) => {

@@ -1,5 +1,5 @@
 /**
- * The type of a key that a command creates: the one that the command names, else the one that the monmap prefers.
+ * Chooses the type of a new key: the type that the command specifies, otherwise the monmap's preferred type.
  *
  * Errors: EINVAL for a type that is unknown, not allowed for login, or too weak for this cluster.
  * Source: ceph src/mon/AuthMonitor.cc AuthMonitor::get_cipher_type (20).

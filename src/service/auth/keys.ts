@@ -25,25 +25,25 @@ export const keysOf = (context: Context): KeyServer => ({
   keyring: context.monKeyring,
 })
 
-/** Text that `auth` commands return beside their output; empty since release 18. */
+/** Returns the status text that `auth` commands print besides their output; empty since release 18. */
 export const legacyStatusText = ({ release }: Context, text: string): string =>
   release >= SINCE.quietAuthCommands ? '' : text
 
-/** Capabilities in service order: name and text. */
+/** Returns the capabilities as pairs of service and text, sorted by service. */
 export const capsTexts = (caps: CapsMap): readonly (readonly [service: string, text: string])[] =>
   sortedEntries(caps, byBytes).map(([service, bytes]) => [service, capsText(bytes) ?? ''])
 
-/** `[service, text, service, text, …]` of a command as stored capabilities; the last entry of a service wins. */
+/** Converts a command's `[service, text, service, text, …]` to stored capabilities. The last entry for a service wins. */
 export const capsOfPairs = (pairs: readonly string[]): CapsMap =>
   new Map(
     pairs.flatMap((service, i) => (i % 2 === 0 ? [[service, capsBytes(pairs[i + 1] ?? '')] as const] : [])),
   )
 
-/** A fresh key for `name`. */
+/** Generates a new key for `name`. */
 export const freshKey = ({ entropy, now }: Context, name: EntityName, type: number): CryptoKey =>
   generateKey(entropy, `key of ${printEntityName(name)}`, utimeOfMs(now), type)
 
-/** `{"key": …}`. Source: ceph src/auth/Crypto.cc CryptoKey::encode_formatted. */
+/** Formats a key as `{"key": …}`. Source: ceph src/auth/Crypto.cc CryptoKey::encode_formatted. */
 export const keyJson = (auth: EntityAuth): Json => ({ key: printCryptoKey(auth.key) })
 
 export const entityJson = ({ name, auth }: KeyEntry): Json => ({
@@ -58,10 +58,10 @@ const pendingKeyText = (auth: EntityAuth): string | undefined => {
   return key === undefined ? undefined : printCryptoKey(key)
 }
 
-/** A keyring of `entries` as text. */
+/** Formats `entries` as a keyring file. */
 export const keyringText = (entries: readonly KeyEntry[]): string => printKeyring(keyMapOf(entries))
 
-/** An entity as a keyring, or as JSON. */
+/** Prints an entity and its capabilities as a keyring, or as JSON. */
 export const printEntityWithCaps = (command: Command, entry: KeyEntry): CommandReply =>
   formatted(
     command,
@@ -69,7 +69,7 @@ export const printEntityWithCaps = (command: Command, entry: KeyEntry): CommandR
     () => keyringText([entry]),
   )
 
-/** The reply of commands that may create an entity: a keyring without capabilities, or JSON with them. */
+/** Builds the reply for commands that may create an entity: a keyring without capabilities, or JSON including the capabilities. */
 export const printEntity = (command: Command, entry: KeyEntry): CommandReply =>
   formatted(
     command,

@@ -1,5 +1,5 @@
 /**
- * Commands about an entity's pending key: a second key, which replaces the entity's active key when it is first used.
+ * Shared code of the commands for an entity's pending key: a second key, which replaces the active key when it is first used.
  *
  * Source: ceph src/mon/AuthMonitor.cc prepare_command, "auth get-or-create-pending" and the like.
  */
@@ -15,7 +15,7 @@ import { keysOf } from './keys.ts'
 import { withEntity } from './state.ts'
 import type { CommandUpdate } from '../command.ts'
 
-/** The changed entity, if it changes, and the reply. */
+/** The reply, and the updated entity if the command changes it. */
 interface Outcome {
   readonly auth?: EntityAuth
   readonly reply: CommandReply

@@ -1,6 +1,6 @@
 /**
- * The keys in a store that `ceph-monstore-tool rebuild` has created. `ceph-objectstore-tool` gives each OSD the monitor capability
- * `allow rwx`, with which the OSD can read every key, and relies on the first monitor to narrow that capability.
+ * Narrows the capabilities in a store that `ceph-monstore-tool rebuild` has created. `ceph-objectstore-tool` gives each OSD the monitor
+ * capability `allow rwx`, with which the OSD can read every key, and relies on the first monitor to narrow that capability.
  *
  * Ceph recognizes such a store by the missing auth/format_version. We recognize it by its maximum global id of 0 instead: the first
  * commit of any monitor sets that value, and it is available without reading the store.
@@ -16,7 +16,7 @@ import { type AuthPending, withChanges, withKeyChanges } from './state.ts'
 
 const BOOTSTRAP_IDS: readonly string[] = ['bootstrap-osd', 'bootstrap-mds']
 
-/** The profile that replaces an entity's monitor capability; undefined if the capability stays. */
+/** Returns the profile that replaces an entity's monitor capability; undefined if the capability is kept. */
 const profileOf = ({ name: { type, id }, auth }: KeyEntry): string | undefined => {
   const cap = auth.caps.get('mon')
   if (cap === undefined) return undefined
@@ -25,7 +25,9 @@ const profileOf = ({ name: { type, id }, auth }: KeyEntry): string | undefined =
   return isDaemon && capsText(cap) === 'allow rwx' ? entityTypeName(type) : undefined
 }
 
-/** Returns `pending`. In the first proposal on a rebuilt store, the changes that narrow capabilities are prepended to it. */
+/**
+ * Prepends the changes that narrow capabilities to `pending` in the first proposal on a rebuilt store; otherwise returns `pending` as is.
+ */
 export function* withNarrowedCaps({ committed }: Context, pending: AuthPending): Work<AuthPending> {
   const { secrets } = committed.auth.keys
   if (committed.auth.maxGlobalId > 0n || secrets.size === 0) return pending

@@ -51,7 +51,7 @@ import {
 import { dispatchMessages } from '../message-handler.ts'
 import type { MAuth } from '../../message/auth.ts'
 
-/** `state` updated from the store; the same object when nothing is new. */
+/** Returns `state` updated from the store; the same object if nothing has changed. */
 export const updateFromPaxos = ({ store }: Pick<Context, 'store'>, state: AuthState): AuthState => {
   const lastCommitted = store.u64('auth', 'last_committed')
   const firstCommitted = store.u64('auth', 'first_committed')
@@ -90,7 +90,10 @@ const withVersionsUpTo = (store: Context['store'], base: AuthVersion, last: bigi
   return next.right
 }
 
-/** A leader's previous pending value is committed when the keys have changed since it was encoded. */
+/**
+ * Creates an empty pending value. If the keys have changed since `previous` was encoded, it has been committed, and its findings are
+ * reused.
+ */
 const createPending = (context: Context, previous?: AuthPending): AuthPending => {
   if (previous !== undefined) keepFindings(context, previous)
   // A new object, because findings are cached by the identity of the value.
@@ -101,7 +104,7 @@ const createPending = (context: Context, previous?: AuthPending): AuthPending =>
 
 const prealloc = (context: Context): bigint => BigInt(context.options.int('mon_globalid_prealloc'))
 
-// Several monitors may request more ids before the increase is committed; one increase is enough for all.
+// Raises the maximum global id, at most once per proposal: several monitors may request more ids before the increase is committed.
 const increaseMax = (context: Context, pending: AuthPending): AuthPending =>
   pending.changes.some((c) => c._tag === 'GlobalId')
     ? pending
@@ -118,7 +121,7 @@ const rotate = (context: Context, pending: AuthPending): AuthPending => {
   return withKeyChanges(pending, [change])
 }
 
-/** Each pending key that was used becomes the key of its entity. */
+/** Promotes each pending key that has been used to be its entity's active key. */
 const promote = (context: Context, pending: AuthPending, used: UsedKeys): AuthPending => {
   const keys = applyKeyServerIncrementals(context.committed.auth.keys, keyChanges(pending))
   const changes = promotions(keys.secrets, used)
@@ -135,10 +138,13 @@ const maintain = (context: Context, { auth }: ServicePendings): UpdateResult | u
   return pending === auth ? renewHealth(context, auth) : prepared(pending)
 }
 
-/** With more keys than this, the first health check runs while a proposal is encoded, which can be a background job, not in the tick. */
+/** With more keys than this, the first health check runs not in the tick but while a proposal is encoded, which can be a background job. */
 const TICK_KEYS_MAX = 2000
 
-/** Proposes a version if the monmap or an option has outdated the stored health checks. Source: AuthMonitor::check_health (20). */
+/**
+ * Proposes a version if a change of the monmap or an option has made the stored health checks stale. Source: AuthMonitor::check_health
+ * (20).
+ */
 const renewHealth = (context: Context, pending: AuthPending): UpdateResult | undefined => {
   if (context.release < SINCE.cipherChecks && context.monmap.ciphers === undefined) return undefined
   if (context.committed.auth.keys.secrets.size > TICK_KEYS_MAX) {

@@ -5,16 +5,17 @@ import type { KeyEntry } from '../../auth/entity-auth.ts'
 import { addEntity, type KeyServerIncremental } from '../../auth/key-server-data.ts'
 import type { Committed } from '../committed.ts'
 
-/** All keys, and the maximum of the global ids, as of `lastCommitted`. */
+/** All keys and the maximum global id, at version `lastCommitted`. */
 export type AuthState = Committed & AuthVersion
 
 export interface AuthPending {
-  /** In the order in which they are committed. */
+  /** The changes, in commit order. */
   readonly changes: readonly AuthChange[]
   /** Set only in a new cluster: the keyring from which the first changes are created. They precede `changes`. */
   readonly mkfsKeyring?: Buffer
   /**
-   * In a cluster with many keys: mon_auth_validate_all_caps and the monmap epoch when this leader last proposed the keys' health checks.
+   * Set only in a cluster with many keys: the value of mon_auth_validate_all_caps and the monmap epoch at the time when this leader last
+   * proposed the key health checks.
    */
   readonly checkedUnder?: string | undefined
 }
@@ -30,13 +31,13 @@ export const withChanges = (pending: AuthPending, changes: readonly AuthChange[]
 export const keyChanges = ({ changes }: AuthPending): readonly KeyServerIncremental[] =>
   changes.flatMap((c) => (c._tag === 'Keys' ? c.change : []))
 
-/** `pending` with more changes of keys. */
+/** Returns `pending` with the key changes appended. */
 export const withKeyChanges = (pending: AuthPending, changes: readonly KeyServerIncremental[]): AuthPending =>
   withChanges(
     pending,
     changes.map((change) => ({ _tag: 'Keys', change })),
   )
 
-/** `pending` with `entry` added; it replaces an existing entry of the entity. */
+/** Returns `pending` with `entry` added, replacing any existing entry for the entity. */
 export const withEntity = (pending: AuthPending, entry: KeyEntry): AuthPending =>
   withKeyChanges(pending, [addEntity(entry)])

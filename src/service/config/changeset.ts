@@ -1,5 +1,5 @@
 /**
- * History of the configuration database: what each version changed, from what to what.
+ * The history of the configuration database: the old and new values of each version.
  *
  * Keys: config-history/N/ = utime, string description; config-history/N/-KEY = old value; /+KEY = new value.
  * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::encode_pending_to_kvmon, load_changeset.
@@ -23,18 +23,18 @@ export interface Changeset {
   readonly version: bigint
   readonly stamp: Utime
   readonly description: string
-  /** By key. */
+  /** The old and new value of each changed key. */
   readonly diff: ReadonlyMap<string, ChangedValue>
 }
 
-/** The changesets of the versions `from` to `last`, oldest first: the store reads ahead only in this direction. */
+/** Loads the changesets of the versions `from` to `last`, oldest first, because the store reads ahead only in this direction. */
 export function* loadChangesets(from: bigint, last: bigint): StoreWork<readonly Changeset[]> {
   const changesets: Changeset[] = []
   for (let version = from; version <= last; version++) changesets.push(yield* changesetOf(version))
   return changesets
 }
 
-/** What a version changed; nothing if it has no history. */
+/** Loads the changeset of a version; it is empty if the version has no history. */
 export function* changesetOf(version: bigint): StoreWork<Changeset> {
   const prefix = `${HISTORY_PREFIX}${version}/`
   const diff = new Map<string, ChangedValue>()
@@ -57,7 +57,7 @@ const decodeHead = (bytes: Buffer): Pick<Changeset, 'stamp' | 'description'> => 
   return { stamp: decodeUtime(r), description: r.string() }
 }
 
-/** Entries of the config-key store for version `version`: the new values and their history. */
+/** Returns the config-key entries to write for `version`: the new values and their history. */
 export const changesetEntries = (
   version: bigint,
   stamp: Utime,

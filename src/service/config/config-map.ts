@@ -1,5 +1,5 @@
 /**
- * The configuration database as a value: sections of options. An option may be limited to some hosts or device classes.
+ * The in-memory form of the configuration database: sections of options. An option may be limited to some hosts or device classes.
  *
  * A key is `[section/][mask/…]option`: `global/mon_lease`, `osd.3/debug_ms`, `osd/class:ssd/osd_max_backfills`,
  * `mgr/mgr/balancer/active`. Source: ceph src/mon/ConfigMap.h, ConfigMap.cc.
@@ -28,7 +28,7 @@ export interface MaskedValue {
 /** Sorted by option name, then by key. */
 export type Section = readonly MaskedValue[]
 
-/** The sections of `byType` and `byId` are not sorted. */
+/** All sections of the database. The sections of `byType` and `byId` are not sorted. */
 export interface ConfigMap {
   readonly global: Section
   /** `osd` → its section. */
@@ -39,7 +39,7 @@ export interface ConfigMap {
 
 export const EMPTY_CONFIG_MAP: ConfigMap = { global: [], byType: new Map(), byId: new Map() }
 
-/** The entities that a value is for; `section` is empty when only masks were given. */
+/** The entities to which a value applies; `section` is empty if only masks were given. */
 export interface ConfigTarget {
   readonly section: string
   readonly mask: OptionMask
@@ -47,7 +47,7 @@ export interface ConfigTarget {
 
 const TYPES: ReadonlySet<string> = new Set(Object.keys(ENTITY_TYPE))
 
-/** `osd/class:ssd`, `host:a`, `client.admin`; undefined when a part is neither a mask nor an entity. */
+/** Parses a target such as `osd/class:ssd`, `host:a` or `client.admin`; undefined if a part is neither a mask nor an entity. */
 export const parseTarget = (who: string): ConfigTarget | undefined => {
   let section = ''
   let mask = NO_MASK
@@ -78,7 +78,7 @@ export const parseTrimmedTarget = (who: string): ConfigTarget | undefined =>
 const withMask = (mask: OptionMask, type: string, value: string): OptionMask =>
   type === 'class' ? { ...mask, deviceClass: value } : { ...mask, locationType: type, locationValue: value }
 
-/** `rack:r1/class:hdd`; empty for no mask. */
+/** Formats a mask, such as `rack:r1/class:hdd`; empty for no mask. */
 export const printMask = ({ locationType, locationValue, deviceClass }: OptionMask): string =>
   [
     ...(locationType === '' ? [] : [`${locationType}:${locationValue}`]),
@@ -89,7 +89,7 @@ export const printMask = ({ locationType, locationValue, deviceClass }: OptionMa
 export const configKey = ({ section, mask }: ConfigTarget, name: string): string =>
   [section === '' ? 'global' : section, printMask(mask), name].filter((part) => part !== '').join('/')
 
-/** A key's target and option. The options of the manager's modules have slashes in their names. */
+/** Splits a key into target and option name. The names of manager module options contain slashes. */
 export const splitConfigKey = (key: string): readonly [who: string, name: string] => {
   const last = key.lastIndexOf('/')
   const mgr = key.indexOf('/mgr/')
@@ -100,7 +100,7 @@ export const splitConfigKey = (key: string): readonly [who: string, name: string
 const byNameAndKey = (a: MaskedValue, b: MaskedValue): number =>
   byBytes(a.name, b.name) || byBytes(a.key, b.key)
 
-/** Builds the map from entries that name their section; it does not validate them. */
+/** Builds the map from pairs of section and value, without validating them. */
 export const configMapOf = (entries: Iterable<readonly [section: string, value: MaskedValue]>): ConfigMap => {
   const [byType, byId] = [new Map<string, MaskedValue[]>(), new Map<string, MaskedValue[]>()]
   for (const [section, value] of entries) {
@@ -115,11 +115,14 @@ export const configMapOf = (entries: Iterable<readonly [section: string, value: 
   return { global, byType, byId }
 }
 
-/** A section by its name. */
+/** Returns the section called `name`; empty if it does not exist. */
 export const sectionNamed = (map: ConfigMap, name: string): Section =>
   name === 'global' ? map.global : (map.byType.get(name) ?? map.byId.get(name) ?? [])
 
-/** `map` with `value` set in `section`, or with its key removed if `isSet` is false. A section can be large: one value per host. */
+/**
+ * Returns `map` with `value` set in `section`, or with its key removed if `isSet` is false. Uses binary search, as a section may have a
+ * value per host.
+ */
 export const withValue = (map: ConfigMap, section: string, value: MaskedValue, isSet: boolean): ConfigMap => {
   const before = sectionNamed(map, section)
   const at = firstNotBefore(before, (one) => byNameAndKey(one, value) < 0)

@@ -1,6 +1,6 @@
 /**
- * The options of one entity: from the global section, then its type's section, then its own. Within a section a value for
- * a nearer CRUSH bucket wins over one for a farther bucket, and both win over one for a device class.
+ * Resolves an entity's options: from the global section, then its type's section, then its own section. Within a section, a value for a
+ * nearer CRUSH bucket overrides a value for a farther bucket, and both override a value for a device class.
  *
  * Source: ceph src/mon/ConfigMap.cc ConfigMap::generate_entity_map, MaskedOption::get_precision.
  */
@@ -30,7 +30,7 @@ export interface EntityValue extends MaskedValue {
   readonly section: string
 }
 
-/** Option name → value, sorted by name. */
+/** Returns the entity's effective values by option name, sorted by name. */
 export const entityConfig = (
   map: ConfigMap,
   crush: CrushMap,
@@ -42,7 +42,7 @@ export const entityConfig = (
   for (const [section, values] of sectionsOf(map, name))
     for (const value of values) {
       if (!matches(value.mask, place)) continue
-      // The last value taken excludes less precise values of the same name that follow directly, even in the next section.
+      // The last accepted value overrides less precise values of the same option that directly follow it, even in the next section.
       if (previous?.name !== value.name) previous = undefined
       if (previous !== undefined && precision(previous.mask, crush) < precision(value.mask, crush)) continue
       config.set(value.name, { ...value, section })
@@ -67,7 +67,10 @@ const sectionsOf = (
   return sections
 }
 
-/** A lookup hashes its whole key, so looking up every prefix of a name takes quadratic time. Longer names scan the sections. */
+/**
+ * The longest name whose prefixes are looked up, which takes quadratic time as each lookup hashes its key. For longer names the sections
+ * are scanned.
+ */
 const LOOKED_UP_LENGTH_MAX = 1024
 
 /** The sections that may apply, shortest first: client.a and client.a.b for client.a.b. */
@@ -84,7 +87,7 @@ const matches = (mask: OptionMask, { location, deviceClass }: EntityPlace): bool
   (mask.deviceClass === '' || mask.deviceClass === deviceClass) &&
   (mask.locationType === '' || location.get(mask.locationType) === mask.locationValue)
 
-// A smaller number is more precise: first the CRUSH types by their id, then device classes, then no mask.
+// Ranks a mask; a smaller number is more precise: first the CRUSH types by id, then device classes, then no mask.
 const precision = (mask: OptionMask, crush: CrushMap): number => {
   if (mask.locationType !== '')
     for (const [id, type] of crush.typeNames) if (type === mask.locationType) return id
@@ -101,7 +104,7 @@ export const placeOf = (crush: CrushMap, item: string, osd?: number): EntityPlac
   }
 }
 
-/** Options of an entity as MConfig carries them. */
+/** Returns an entity's options in the form of an MConfig message. */
 export const configFor = (
   { committed }: Pick<Context, 'committed'>,
   name: EntityName,

@@ -1,6 +1,6 @@
 /**
  * The options that a new cluster starts with, as if its operator had run `config set` right after the first quorum.
- * The leader that created the first values of all services sets them; if it fails before that, the next leader does.
+ * The leader that created the initial values of all services sets these options; if it fails first, the next leader does.
  *
  * Differs (refuses): a new cluster starts with auth_allow_insecure_global_id_reclaim set to false. Ceph leaves that setting to
  * deployment tools.
@@ -11,8 +11,8 @@ import { pendingsWith } from './prepare.ts'
 import type { ConfigChanges } from './state.ts'
 
 /**
- * With this value a client can reclaim its old global id only with its old ticket. The default needs no ticket, for the
- * sake of clients from before 2021, and so lets an attacker take the id of another client (CVE-2021-20288).
+ * With this value a client can reclaim its old global id only with its old ticket. The default requires no ticket, to support clients from
+ * before 2021, and so lets an attacker take over another client's id (CVE-2021-20288).
  */
 const FIRST_OPTIONS: ConfigChanges = new Map([['mon/auth_allow_insecure_global_id_reclaim', 'false']])
 

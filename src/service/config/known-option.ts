@@ -28,7 +28,7 @@ const NOT_AT_RUNTIME = 0x4 | 0x8 | 0x10
 export const findOption = (context: Context, name: string): Option | undefined =>
   optionsIn(context.release).get(name) ?? findModuleOption(context.committed.mgr.map.availableModules, name)
 
-/** Names of the modules' options, in order. */
+/** Returns the names of all manager module options, sorted. */
 export const moduleOptionNames = (context: Context): readonly string[] =>
   context.committed.mgr.map.availableModules
     .flatMap((module) => [...module.options.values()].map((option) => `mgr/${module.name}/${option.name}`))
@@ -49,7 +49,7 @@ const optionOfModule = (name: string, option: ModuleOption): Option => {
     type: MODULE_OPTION_TYPES[option.type] ?? 'str',
     level: MODULE_OPTION_LEVELS[option.level] ?? 'unknown',
   }
-  // A module may report a text that is not a value of the type; it is ignored.
+  // Parses a value that the module reported; text that is invalid for the option's type is ignored.
   const value = (text: string): OptionValue | undefined => {
     const parsed = text === '' ? undefined : parseOptionValue(bare, text)
     return parsed !== undefined && E.isRight(parsed) ? parsed.right : undefined
@@ -73,7 +73,7 @@ const optionOfModule = (name: string, option: ModuleOption): Option => {
 const isNumeric = (value: OptionValue | undefined): value is bigint | number =>
   typeof value === 'bigint' || typeof value === 'number'
 
-/** The option assumed for an unknown name. */
+/** Returns a placeholder definition for an unknown option. */
 export const unknownOption = (name: string): Option => ({ name, type: 'str', level: 'unknown' })
 
 export const hasFlag = (option: Option, flag: string): boolean => option.flags?.includes(flag) === true

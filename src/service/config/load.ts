@@ -45,7 +45,7 @@ const CHANGED_KEYS_MAX = 5000
 
 type LoadedConfig = Pick<ConfigState, 'map' | 'current' | 'cleanup' | 'release'>
 
-/** The database after `changes` of the store. It may have a section for each OSD, so usually only the changed keys are read. */
+/** Returns the database after the store's `changes`. It may have a section for each OSD, so usually only the changed keys are read. */
 export const loadConfig = (context: Context, before: LoadedConfig, changes: Changes): LoadedConfig => {
   const keys = changes === 'everything' ? 'all' : (changes.get(KV_PREFIX) ?? [])
   if (
@@ -107,7 +107,7 @@ const parseEntry = (context: Context, key: string, value: string): ParsedEntry =
   return { entry: [section, { key, name, value: normalized(option, value), mask: target.mask }], cleanup }
 }
 
-// `--force` stores any text, such as a debug level without its in-memory level (`5` for `5/5`).
+// Normalizes a stored value. `--force` stores any text, such as a debug level without its in-memory level (`5` for `5/5`).
 const normalized = (option: Option, text: string): string => {
   if (option.subsystem !== true) return OPTION_RULES.get(option.name)?.(text).text ?? text
   const value = parseOptionValue(option, text)

@@ -1,6 +1,6 @@
 /**
- * Only clients that may change keys may change the options that decide who may log in. The capability `allow rw` is
- * enough to write the configuration database, but not to change keys.
+ * Restricts changes of the options that control who may log in to clients that may also change keys. The capability `allow rw` is enough to
+ * write the configuration database, but not to change keys.
  *
  * Differs (refuses): changing an option that decides who may log in, such as auth_client_required, needs the capability to change
  * keys (`allow service auth rwx`). In Ceph, write access to the configuration is enough.
@@ -16,7 +16,7 @@ import { CONFIG_PREFIX } from './load.ts'
 /** The capability that `auth caps` and `auth add` require. */
 const CHANGE_KEYS: Need = { service: 'auth', perms: 'rwx' }
 
-/** The EACCES reply if `session` may not change the options `names`; undefined when it may. */
+/** Returns an EACCES reply if `session` may not change the options `names`; otherwise undefined. */
 export const refuseLoginOptions = (session: Session, names: Iterable<string>): CommandReply | undefined => {
   const name = [...names].find((one) => LOGIN_OPTIONS.has(one))
   return name === undefined || mayDo(session, CHANGE_KEYS)

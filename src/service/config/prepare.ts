@@ -1,6 +1,5 @@
 /**
- * Proposes changes of the database: the values go into the kv service's pending value, so that both services commit
- * together.
+ * Proposes changes to the configuration database. The values go into the kv service's pending value, so that both services commit together.
  *
  * Differs (timing): Concurrent `config set` or `config rm` commands for different options are committed together, each as its own version;
  *          Ceph commits one at a time.
@@ -18,8 +17,8 @@ import { refuseConfigKeys } from './login-option.ts'
 import type { ConfigChanges, ConfigPending } from './state.ts'
 
 /**
- * Many commands can arrive at once, because each OSD stores its measured IOPS at its first start. Source: ceph src/osd/OSD.cc
- * maybe_override_max_osd_capacity_for_qos.
+ * The maximum number of versions in one proposal. Many commands can arrive at once, because each OSD stores its measured IOPS on its first
+ * start. Source: ceph src/osd/OSD.cc maybe_override_max_osd_capacity_for_qos.
  */
 const VERSIONS_MAX = 1000
 
@@ -27,7 +26,10 @@ const VERSIONS_MAX = 1000
 const effectiveChanges = (current: ReadonlyMap<string, string>, changes: ConfigChanges): ConfigChanges =>
   new Map([...changes].filter(([key, value]) => current.get(key) !== value))
 
-/** The pending values of config and kv with `changes` added; undefined if nothing changes. Pre: no key of `changes` is already pending. */
+/**
+ * Returns the pending values of config and kv with `changes` added; undefined if nothing changes. No key of `changes` may already be
+ * pending.
+ */
 export const pendingsWith = (
   context: Context,
   pendings: ServicePendings,
@@ -46,7 +48,7 @@ export const pendingsWith = (
 
 /**
  * Whether `changes` may be added to the pending proposal. Commands with several changes or with a description need a proposal without
- * earlier changes, because they derive theirs from the whole committed database.
+ * earlier changes, because they compute their changes from the whole committed database.
  */
 const mayJoin = (pending: ConfigPending, changes: ConfigChanges, description: string): boolean =>
   pending.versionCount === 0 ||
@@ -56,7 +58,7 @@ const mayJoin = (pending: ConfigPending, changes: ConfigChanges, description: st
     ![...changes.keys()].some((key) => pending.changes.has(key)))
 
 /**
- * Sends `reply` after the commit, or at once when nothing changes. A version holds one command's changes.
+ * Prepares `changes` as one new version. Sends `reply` after the commit, or immediately if nothing changes.
  *
  * Errors: -EACCES for an option that the client may not change.
  */

@@ -1,4 +1,4 @@
-/** Values of the configuration database as a table and as JSON. Source: ceph src/mon/ConfigMap.cc OptionMask::dump. */
+/** Formats values of the configuration database as a table and as JSON. Source: ceph src/mon/ConfigMap.cc OptionMask::dump. */
 import type { JsonRecord } from '../../base/json.ts'
 import { type Column, printTableWork } from '../../base/text-table.ts'
 import { mapItems, type Work } from '../../base/work.ts'
@@ -13,7 +13,7 @@ const COLUMNS: readonly Column[] = ['WHO', 'MASK', 'LEVEL', 'OPTION', 'VALUE', '
   align: 'left',
 }))
 
-/** One line per value; `RO` marks options that a running daemon does not read again. */
+/** Prints one line per value; `RO` marks options that cannot be changed at runtime. */
 export const printValues = (context: Context, rows: readonly SectionRow[]): Work<string> =>
   printTableWork(
     COLUMNS,

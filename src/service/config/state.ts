@@ -2,12 +2,12 @@
 import type { Committed } from '../committed.ts'
 import { EMPTY_CONFIG_MAP, type ConfigMap } from './config-map.ts'
 
-/** Key below `config/` (`osd/class:ssd/NAME`) to its new value, undefined to remove it. */
+/** Maps a key below `config/` (`osd/class:ssd/NAME`) to its new value, or to undefined for a removal. */
 export type ConfigChanges = ReadonlyMap<string, string | undefined>
 
 export interface ConfigState extends Committed {
   readonly map: ConfigMap
-  /** The map of `previousVersion`, to notify only sessions whose own options changed; undefined: notify every session. */
+  /** The map at `previousVersion`, used to notify only the sessions whose options changed. If undefined, every session is notified. */
   readonly previousMap: ConfigMap | undefined
   readonly previousVersion: bigint
   /** The release whose option table was used to build the map. */

@@ -1,5 +1,5 @@
 /**
- * `config`: the options of the session's own entity, sent once at the start and then after every change.
+ * The `config` subscription: sends the options of the session's own entity, initially and after every change.
  *
  * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::check_sub, refresh_config, handle_get_config.
  */
@@ -35,7 +35,10 @@ export const subscribeConfig = (
   }
 }
 
-/** An OSD is located by its own name once it is in the CRUSH map: the location of a host does not include the host. */
+/**
+ * Returns the session's CRUSH location. An OSD in the CRUSH map is looked up by its own name, because a host's location excludes the host
+ * itself.
+ */
 const placeOfSession = ({ committed }: Context, { sender, hostname = '' }: Session): EntityPlace => {
   const { crush } = committed.osdmap.map
   if (sender.kind !== 'osd') return placeOf(crush, hostname)
@@ -43,7 +46,7 @@ const placeOfSession = ({ committed }: Context, { sender, hostname = '' }: Sessi
   return placeOf(crush, itemIdOfName(crush, name) === undefined ? hostname : name, sender.id)
 }
 
-/** MGetConfig: a single request for the options of the entity, host and device class that the message names. */
+/** Handles MGetConfig: a one-time request for the options of the entity, host and device class that the message specifies. */
 export const handleGetConfig = (context: Context, request: Request, message: MGetConfig): QueryResult => {
   const { crush } = context.committed.osdmap.map
   const place = { ...placeOf(crush, message.host), deviceClass: message.deviceClass }

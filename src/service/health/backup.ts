@@ -1,5 +1,5 @@
 /**
- * The health check of a monitor that should make backups and has no recent one.
+ * MON_BACKUP_LATE: a monitor with scheduled backups has no recent backup.
  *
  * Differs (output): A monitor whose scheduled backups fail or are late raises a health warning. Ceph 21 only counts failures.
  */
@@ -8,7 +8,7 @@ import type { Context } from '../contract.ts'
 
 /** The status of a monitor's own backups; times in ms since 1970. */
 export interface BackupHealth {
-  /** When the newest backup was made. */
+  /** When the newest backup was created. */
   readonly newestMs: number | undefined
   /** When this process last started a backup. */
   readonly triedMs: number | undefined
@@ -19,7 +19,7 @@ export interface BackupHealth {
 /** A backup is late when it is this many intervals old. */
 const INTERVALS_MAX = 2
 
-/** In whole seconds: `2026-12-21T22:17:26Z`. */
+/** Formats a time with whole seconds: `2026-12-21T22:17:26Z`. */
 const printTime = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+/, '')
 
 export const backupHealth = ({

@@ -33,7 +33,7 @@ const warn = (code: string, summary: string, detail: readonly string[], count: n
   { severity: HEALTH.WARN, summary, detail, count: BigInt(count) },
 ]
 
-// Monitors of a new cluster get time to join.
+// MON_DOWN. It is not raised in a new cluster, so that the monitors have time to join.
 const monDown = (context: Context): readonly Check[] => {
   const { monmap, quorum, now, options } = context
   if (now <= msOfUtime(monmap.created) + options.ms('mon_down_mkfs_grace')) return []
@@ -66,7 +66,7 @@ const isWithinGrace = (
   )
 }
 
-/** In a stretch cluster each monitor has a location, which must exist in the CRUSH map unless it is the tiebreaker's. */
+/** Checks that each monitor's location in a stretch cluster exists in the CRUSH map. The tiebreaker is exempt. */
 const unknownLocations = ({ monmap, committed, release }: Context): readonly Check[] => {
   if (release < SINCE.monLocationCheck || !monmap.stretchModeEnabled) return []
   const { crush } = committed.osdmap.map
@@ -92,7 +92,7 @@ const clockSkew = ({ monmap, clocks }: Context): readonly Check[] => {
   return [warn('MON_CLOCK_SKEW', summary, detail, detail.length)]
 }
 
-/** Units: seconds. Source: ceph src/mon/Monitor.cc Monitor::timecheck_status. */
+/** Formats a clock skew and its limit, both in seconds. Source: ceph src/mon/Monitor.cc Monitor::timecheck_status. */
 export const describeSkew = (skew: number, allowed: number): string =>
   `clock skew ${printGeneral(skew)}s > max ${printGeneral(allowed)}s`
 

@@ -1,5 +1,5 @@
 /**
- * The health service's own keys: health/quorum, health/leader, health/mutes.
+ * Encodes and decodes the health service's own keys: health/quorum, health/leader, health/mutes.
  *
  * Grammar: quorum = map i32 rank → health_check_map_t; leader = health_check_map_t;
  *          mutes = map string → health_mute_t

@@ -17,7 +17,7 @@ export interface DiskUsage {
 
 type Check = readonly [code: string, check: HealthCheck]
 
-/** MON_DISK_CRIT or MON_DISK_LOW; MON_DISK_BIG. Nothing before the disk has been measured. */
+/** Raises MON_DISK_CRIT or MON_DISK_LOW, and MON_DISK_BIG. Returns no checks until the disk has been measured. */
 export const diskHealth = ({ disk, options, self }: Context): readonly Check[] => {
   if (disk === undefined) return []
   const check = (code: string, severity: HealthSeverity, what: string, detail: string): Check => [
@@ -32,7 +32,7 @@ export const diskHealth = ({ disk, options, self }: Context): readonly Check[] =
   const checks: Check[] = []
   const percent = availablePercent(disk)
   if (isEnough(disk, options.int('monclave_data_avail_enough'))) {
-    // A small part of a large disk is still enough.
+    // No check: even a small percentage of a large disk is enough space.
   } else if (percent <= options.int('mon_data_avail_crit'))
     checks.push(check('MON_DISK_CRIT', HEALTH.ERR, 'very low on available space', `has ${percent}% avail`))
   else if (percent <= options.int('mon_data_avail_warn'))

@@ -1,6 +1,6 @@
 /**
- * All health checks in the store: each service writes its own with its map, the health service writes the rest. So all
- * monitors report the same.
+ * Gathers all health checks from the store, so that all monitors report the same health. Each service writes its own checks with its map,
+ * and the health service writes the rest.
  *
  * Source: ceph src/mon/HealthMonitor.cc gather_all_health_checks.
  */

@@ -12,14 +12,14 @@ export interface LogLine {
   readonly text: string
 }
 
-/** The last logged state of a check, and when it was logged, by `steadyMs`. */
+/** The last logged state of a check, and when it was logged, on the `steadyMs` clock. */
 interface LoggedCheck {
   readonly severity: number
   readonly summary: string
   readonly atMs: number
 }
 
-/** By code; empty on a new leader. */
+/** The logged checks by code; empty on a new leader. */
 export type LoggedChecks = ReadonlyMap<string, LoggedCheck>
 
 export interface Logged {
@@ -27,7 +27,7 @@ export interface Logged {
   readonly logged: LoggedChecks
 }
 
-/** A check is not logged twice within `periodMs`, unless its severity changes. */
+/** The current time and the rate limit: a check is not logged twice within `periodMs`, unless its severity changes. */
 export interface LogTime {
   readonly steadyMs: number
   readonly periodMs: number
@@ -37,7 +37,7 @@ export interface LogTime {
 const levelOfSeverity = (severity: number): LogLevel =>
   severity === HEALTH.ERR ? 'error' : severity === HEALTH.WARN ? 'warn' : 'info'
 
-/** Lines for a service's checks that change from `before` to `after`. Details are not logged. */
+/** Returns the log lines for the change of a service's checks from `before` to `after`. Details are not logged. */
 export const logChange = (
   logged: LoggedChecks,
   before: HealthCheckMap,
@@ -70,7 +70,7 @@ const clearedText = (code: string, summary: string): string =>
       ? 'OSD flags cleared'
       : `Health check cleared: ${code} (was: ${summary})`
 
-/** Lines for changes that followed another too soon to be logged at once, after `periodMs` has passed. */
+/** Returns the log lines for changes that the rate limit suppressed earlier, once `periodMs` has passed. */
 export const logDelayed = (
   logged: LoggedChecks,
   currentChecks: HealthCheckMap,
@@ -91,8 +91,8 @@ export const logDelayed = (
 export const HEALTHY_AGAIN: LogLine = { level: 'info', text: 'Cluster is now healthy' }
 
 /**
- * Lines for the overall health; with details when it is not OK and the summary differs from `loggedBefore`. The caller
- * passes the returned summary as `loggedBefore` next time.
+ * Returns the log lines for the overall health, with details if the health is not OK and the summary differs from `loggedBefore`. The
+ * caller passes the returned summary as `loggedBefore` next time.
  */
 export const logOverall = (
   health: Health,

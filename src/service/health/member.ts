@@ -1,5 +1,5 @@
 /**
- * A monitor's health checks of itself. Each monitor sends them to the leader, which merges the checks of all monitors.
+ * The health checks that each monitor runs on itself. It sends the results to the leader, which merges the checks of all monitors.
  *
  * Source: ceph src/mon/HealthMonitor.cc check_member_health, encode_pending.
  */

@@ -35,6 +35,8 @@ export const memoryHealth = ({
   return [[CODE, { severity: HEALTH.WARN, summary, detail, count: 1n }]]
 }
 
-/** Whether any of `ranks` reports MON_MEMORY_LOW. A write uses memory on all monitors, whichever of them has the client's session. */
+/**
+ * Whether any of `ranks` reports MON_MEMORY_LOW. All ranks matter, because a write uses memory on every monitor, not only on the client's.
+ */
 export const isAnyLowOnMemory = ({ quorumChecks }: HealthState, ranks: readonly number[]): boolean =>
   ranks.some((rank) => quorumChecks.get(rank)?.has(CODE) === true)

@@ -9,7 +9,7 @@ import type { HealthCheck, HealthCheckMap, HealthMute } from '../../codec/type/h
 
 export type Mutes = ReadonlyMap<string, HealthMute>
 
-/** The remaining mutes (`mutes` itself when nothing changed), and a line for the cluster log for each cleared mute. */
+/** Returns the remaining mutes (`mutes` itself if nothing changed), and a cluster log line for each cleared mute. */
 export const checkMutes = (
   mutes: Mutes,
   checks: HealthCheckMap,

@@ -9,7 +9,7 @@ import { ELECTION_STRATEGY } from '../../map/mon-map/mon-map.ts'
 import { SINCE } from '../../map/release-rule.ts'
 import type { Context } from '../contract.ts'
 
-/** `RANK-RANK`, lower rank first → when the two monitors were first seen disconnected, by `steadyMs`. */
+/** Maps `RANK-RANK` (lower rank first) to the time when the two monitors were first seen disconnected, on the `steadyMs` clock. */
 export type Netsplits = ReadonlyMap<string, number>
 
 type Pair = readonly [lower: number, higher: number]
@@ -17,7 +17,7 @@ const keyOf = (pair: Pair): string => pair.join('-')
 
 const MONITORS_MIN = 3
 
-/** The pairs that are disconnected now; `before` itself when the pairs are the same. */
+/** Returns the pairs that are currently disconnected; `before` itself if the pairs have not changed. */
 export const netsplitsNow = (context: Context, before: Netsplits): Netsplits => {
   const now = new Map(
     disconnectedPairs(context).map((pair) => [keyOf(pair), before.get(keyOf(pair)) ?? context.steadyMs]),
@@ -41,7 +41,10 @@ const disconnectedPairs = ({ connections, monmap, quorum, release }: Context): r
   )
 }
 
-/** Netsplits older than mon_netsplit_grace_period. When two locations are fully disconnected, the check names them instead. */
+/**
+ * Reports netsplits older than mon_netsplit_grace_period. If two locations are fully disconnected, the check lists the locations instead of
+ * monitors.
+ */
 export const netsplitHealth = (
   context: Context,
   netsplits: Netsplits,

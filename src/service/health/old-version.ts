@@ -14,7 +14,7 @@ import { warnsOfFilestore } from './filestore.ts'
 
 /** The longest interval between checks; versions rarely change. */
 const CHECK_MS = 300_000
-/** Checks per mon_warn_older_version_delay, so that a short delay is not exceeded by much. */
+/** The number of checks per mon_warn_older_version_delay, so that a short delay is not exceeded by much. */
 const CHECKS_PER_DELAY = 10
 /** The number of OSDs whose metadata is read after each tick. */
 const OSDS_PER_TICK = 500
@@ -30,10 +30,13 @@ interface OsdScan {
 }
 
 export interface Versions {
-  /** When the last scan of all daemons was completed, by `steadyMs`. */
+  /** When the last scan of all daemons was completed, on the `steadyMs` clock. */
   readonly checkedMs: number
   readonly scan?: OsdScan
-  /** When the versions were last seen to be the same, or first seen at all; undefined while all are the same. */
+  /**
+   * Since when the versions have differed: the time of the last scan that found them equal, or of the first scan. Undefined while they are
+   * equal.
+   */
   readonly mixedSinceMs?: number | undefined
   /** Older version → its daemons. */
   readonly older: DaemonsByVersion
@@ -47,14 +50,14 @@ const NEW_SCAN: OsdScan = { from: '', osds: new Map(), filestores: 0 }
 const isCheckEnabled = (context: Context): boolean =>
   context.options.bool('mon_warn_on_older_version') || warnsOfFilestore(context)
 
-/** Whether `versionsNow` has anything to do. */
+/** Whether `updateVersions` has anything to do. */
 export const areVersionsDue = (context: Context, before: Versions): boolean => {
   if (!isCheckEnabled(context)) return before.checkedMs !== 0 || before.scan !== undefined
   const everyMs = Math.min(CHECK_MS, context.options.ms('mon_warn_older_version_delay') / CHECKS_PER_DELAY)
   return before.scan !== undefined || context.steadyMs - before.checkedMs >= everyMs
 }
 
-/** The versions now; `before` itself when it is recent enough. */
+/** Advances the scan of the daemons' versions; returns `before` itself if no scan is due. */
 export const versionsNow = (context: Context, before: Versions): Versions => {
   if (!areVersionsDue(context, before)) return before
   if (!isCheckEnabled(context)) return UNCHECKED_VERSIONS

@@ -101,7 +101,7 @@ const prepared = (pending: HealthPending): UpdateResult => ({
   afterCommit: [],
 })
 
-/** The checks that each quorum member last reported, and this monitor's current checks of itself. */
+/** Returns the checks that each quorum member last reported, with this monitor's own checks recomputed. */
 const liveMembers = (
   context: Context,
   checks: ReadonlyMap<number, HealthCheckMap>,
@@ -113,7 +113,7 @@ const liveMembers = (
   return sameChecks(live.get(self.rank) ?? NO_HEALTH_CHECKS, own) ? live : withEntry(live, self.rank, own)
 }
 
-/** Runs the checks again; undefined when nothing changed. */
+/** Runs the checks again; returns undefined if nothing changed. */
 const refreshChecks = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
   const { health: pending, osdmap } = pendings
   const { versions } = pending
@@ -145,7 +145,7 @@ const refreshChecks = (context: Context, pendings: ServicePendings): UpdateResul
 }
 
 /**
- * A new leader runs the checks at once, and logs the overall health after the result is committed. The only monitor of a
+ * Runs the checks on a new leader immediately, and logs the overall health after the result is committed. The monitor of a single-monitor
  * cluster waits for its tick and does not log. In a new cluster the checks are not run yet.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::win_election.

@@ -1,4 +1,4 @@
-/** MON_SPLIT: monitors that `monclave recover` or `restore` has removed serve as a quorum of their own. */
+/** MON_SPLIT: monitors that `monclave recover` or `restore` has removed are running as a separate quorum. */
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 import type { Context } from '../contract.ts'
 

@@ -17,9 +17,9 @@ export interface HealthPending {
   readonly quorumChecks: ReadonlyMap<number, HealthCheckMap>
   readonly leaderChecks: HealthCheckMap
   readonly mutes: ReadonlyMap<string, HealthMute>
-  /** Not proposed. */
+  /** The leader's in-memory record of disconnected monitor pairs; not proposed. */
   readonly netsplits: Netsplits
-  /** Not proposed. */
+  /** The leader's in-memory record of the daemons' versions; not proposed. */
   readonly versions: Versions
 }
 

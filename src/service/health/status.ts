@@ -16,7 +16,7 @@ import {
   healthStatusName,
 } from '../../codec/type/health.ts'
 
-/** Checks of the same code are joined: the worst severity, the summed count, all details. */
+/** Merges checks with the same code: the result has the worst severity, the sum of the counts and all details. */
 export const mergeHealth = (maps: Iterable<HealthCheckMap>): HealthCheckMap => {
   const merged = new Map<string, HealthCheck>()
   for (const map of maps)
@@ -52,11 +52,11 @@ export const overallHealth = (health: Health): number =>
 
 const detailJson = ({ detail }: HealthCheck): Json => detail.map((message) => ({ message }))
 
-/** `{status, checks, mutes}` of `health -f json`. */
+/** Builds the `{status, checks, mutes}` object of `health -f json`. */
 export const healthJson = (health: Health, detail: boolean): JsonRecord =>
   healthJsonWith(health, detail ? detailJson : undefined)
 
-// Cached, because a check may have a line for each key or OSD, and may stay the same for months.
+// Formats a check's details as JSON. Cached, because a check may have a line for each key or OSD, and may stay the same for months.
 const printedDetails = memoize((check: HealthCheck): Json => preformattedJson(detailJson(check)))
 
 /** The text of `health detail -f json`. */
@@ -100,7 +100,7 @@ const printMute = (code: string, mute: HealthMute, now: number): string => {
   return left === undefined ? code : `${code}(${left === '' ? '0s' : left})`
 }
 
-/** `(MUTED ttl 5m, STICKY) `; as in Ceph, ` ttl ` is missing for a mute that has just expired. */
+/** Formats a mute like `(MUTED ttl 5m, STICKY) `. As in Ceph, ` ttl ` is missing for a mute that has just expired. */
 const printMuted = (mute: HealthMute, now: number): string => {
   const left = timeLeft(mute, now)
   const ttl = left === undefined ? '' : left === '' ? '0s' : ` ttl ${left}`
@@ -108,7 +108,7 @@ const printMuted = (mute: HealthMute, now: number): string => {
 }
 
 /**
- * `HEALTH_WARN a; b (muted: C)`, without a newline.
+ * Formats the health like `HEALTH_WARN a; b (muted: C)`, without a newline.
  *
  * `first` separates the status from the summaries, `between` separates the summaries.
  */
@@ -127,7 +127,7 @@ const SEVERITY_MARK: ReadonlyMap<number, string> = new Map([
   [HEALTH.OK, 'OK'],
 ])
 
-/** Lines of `health detail` after the first. */
+/** Prints the lines of `health detail` that follow the status line. */
 export const printHealthDetail = (health: Health, now: number): string => {
   const lines = [...health.checks].flatMap(([code, check]) => {
     const mute = health.mutes.get(code)

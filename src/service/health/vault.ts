@@ -6,8 +6,8 @@ import type { Context } from '../contract.ts'
 import { KV_PREFIX } from '../kv/state.ts'
 
 /**
- * The prefix of the config-keys to which vaults report; the vault's name follows it. The value is a time in ISO 8601, preceded by
- * `VAULT_STARTED` until the vault has written its first base.
+ * The prefix of the config-keys to which vaults report; the vault's name follows the prefix. The value is a time in ISO 8601, preceded by
+ * `VAULT_STARTED` until the vault has written its first base snapshot.
  */
 export const VAULT_KEYS = 'monclave/vault/'
 export const VAULT_STARTED = 'started '

@@ -1,4 +1,4 @@
-/** Changes that versions of the config-key store made. */
+/** Reads the changes that a range of versions made to the config-key store. */
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../../base/assert.ts'
 import { itemsInBytes } from '../../base/work.ts'
@@ -16,8 +16,8 @@ interface Changed {
 }
 
 /**
- * The changes below `prefix` in the versions `from` to `last`, all of which must be in the store. Reading stops after the version
- * that reaches `itemsMax`.
+ * Reads the changes below `prefix` in the versions `from` to `last`, all of which must be in the store. Reading stops after the version in
+ * which the item count reaches `itemsMax`.
  */
 export const changedBetween = (
   store: StoreView,

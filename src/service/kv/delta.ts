@@ -1,5 +1,5 @@
 /**
- * What one version changed: the value of kv/N.
+ * Encodes and decodes the value of kv/N: the changes of one version.
  *
  * Grammar: map string → optional blob. Source: ceph src/mon/KVMonitor.cc KVMonitor::encode_pending.
  */

@@ -1,4 +1,4 @@
-/** The config-key entries in the store. */
+/** Reads and prints the config-key entries of the store. */
 import type { StoreView } from '../../store/view.ts'
 import type { CommandReply, Command } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
@@ -12,14 +12,14 @@ import type { Work } from '../../base/work.ts'
 export const MISSING_KEY_ERROR: CommandReply = failed(ERRNO.EINVAL, 'must specify a key')
 
 /**
- * The maximum size of the stored keys and values in one reply. Printed as JSON a text may be twice as long, and a client
- * that is 64 MiB behind in reading loses its connection. Ceph has no such limit.
+ * The maximum size of the stored keys and values in one reply. JSON escaping may double the size, and a client with 64 MiB of unread data
+ * loses its connection. Ceph has no such limit.
  */
 export const REPLY_BYTES_MAX = 30 << 20
-/** Added to the size of every key and value: a hundred thousand small keys take a second to read. */
+/** The overhead counted for each entry, because a hundred thousand small keys take a second to read. */
 const BYTES_PER_KEY = 256
 
-/** Keys that start with `prefix`, and their values, in byte order, beginning at the key `from`. */
+/** Iterates over the entries whose keys start with `prefix`, in byte order, beginning at the key `from`. */
 export function* keysFrom(
   store: StoreView,
   prefix: string,
@@ -34,7 +34,7 @@ export function* keysFrom(
 /** The size of an entry, as it counts towards REPLY_BYTES_MAX. */
 export const replyBytesOf = (key: string, value: Buffer): number => BYTES_PER_KEY + key.length + value.length
 
-/** All keys that start with `prefix`, and their values. Undefined when they exceed REPLY_BYTES_MAX; reading stops there. */
+/** Reads all entries whose keys start with `prefix`. Stops and returns undefined if they exceed REPLY_BYTES_MAX. */
 export const readEntries = (store: StoreView, prefix: string): ReadonlyMap<string, Buffer> | undefined => {
   const entries = new Map<string, Buffer>()
   let bytes = 0
@@ -46,7 +46,7 @@ export const readEntries = (store: StoreView, prefix: string): ReadonlyMap<strin
   return entries
 }
 
-/** Output of config-key's lists: indented JSON when no format was requested, and one newline at the end of every form. */
+/** Formats the output of config-key listings: indented JSON if no format was requested. Every format ends with exactly one newline. */
 export const listOutput = (command: Command, value: Json): Work<CommandReply> =>
   outputOf(
     command,

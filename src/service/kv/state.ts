@@ -2,13 +2,13 @@
 import { withAll } from '../../base/ordered.ts'
 import type { Committed } from '../committed.ts'
 
-/** Store prefix of the keys; it is not the service's name. */
+/** The store prefix of the config-keys, which differs from the service's name. */
 export const KV_PREFIX = 'mon_config_key'
 
-/** The state has only version numbers; keys and values are read from the store. */
+/** The state contains only version numbers; keys and values are read from the store. */
 export type KvState = Committed
 
-/** Key to its new value, undefined to remove it. */
+/** Maps a key to its new value, or to undefined for a removal. */
 export type KvChanges = ReadonlyMap<string, Buffer | undefined>
 
 export interface KvPending {
@@ -17,7 +17,7 @@ export interface KvPending {
 
 export const INITIAL_KV_STATE: KvState = { firstCommitted: 0n, lastCommitted: 0n }
 
-/** `pending` with more changes; later ones win. */
+/** Returns `pending` with `changes` added; a later change of a key overrides an earlier change. */
 export const withChanges = (
   pending: KvPending,
   changes: Iterable<readonly [key: string, value: Buffer | undefined]>,

@@ -1,5 +1,5 @@
 /**
- * `kv:<prefix>`: everything under the prefix first, then what each new version changed there.
+ * The `kv:<prefix>` subscription: sends all entries under the prefix first, and then the changes of each new version.
  *
  * Differs (refuses): a `kv:PREFIX` subscription, such as a manager's, receives no keys if the keys and values under the prefix exceed
  * 30 MiB, and the monitor logs that. Ceph has no such limit.

@@ -1,6 +1,5 @@
 /**
- * Options of the cluster log that may differ by channel: `default=/a/$channel.log cluster=/b.log`, or one value for
- * all channels.
+ * Parses cluster log options that may differ per channel: `default=/a/$channel.log cluster=/b.log`, or one value for all channels.
  *
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::update_log_channels; src/common/str_map.cc get_conf_str_map_helper.
  */
@@ -9,7 +8,7 @@ import type { LogLevel } from '../contract.ts'
 const DEFAULT_CHANNEL = 'default'
 const CHANNEL_VARIABLE = '$channel'
 
-/** The value of `setting` for `channel`; empty when it has none. */
+/** Returns the value for `channel` in an option's text; empty if there is none. */
 export const channelSetting = (setting: string, channel: string): string => {
   const tokens = setting.split(/[,;\s]+/).filter((word) => word !== '')
   const [only = ''] = tokens

@@ -25,7 +25,7 @@ export const encodePending = (context: Context, pending: LogPending): readonly O
     : encodeWithSummary(context, entries)
 }
 
-// The lines of all senders are sorted by time; lines with the same time stay in the order of arrival.
+// Sorts the lines of all senders by time; lines with the same time stay in the order of arrival.
 const byTime = (entries: readonly LogEntry[]): readonly LogEntry[] =>
   [...entries].sort((a, b) => compareUtime(a.stamp, b.stamp))
 

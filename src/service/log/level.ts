@@ -12,7 +12,7 @@ const LEVELS: ReadonlyMap<string, number> = new Map([
   ['err', CLOG.error],
 ])
 
-/** Number of a level's name, in any case; undefined for an unknown name. */
+/** Returns the number of a level from its case-insensitive name; undefined for an unknown name. */
 export const levelOfName = (name: string): number | undefined => LEVELS.get(name.toLowerCase())
 
 const MARKS: ReadonlyMap<number, string> = new Map([
@@ -26,7 +26,7 @@ const MARKS: ReadonlyMap<number, string> = new Map([
 /** The label of a level in a log line, such as `[WRN]`. */
 export const levelMark = (priority: number): string => MARKS.get(priority) ?? '[???]'
 
-/** Level number → the name that filters the log file. */
+/** Maps a level's number to the name that the log file's filter uses. */
 export const LEVEL_NAMES: ReadonlyMap<number, LogLevel> = new Map([
   [CLOG.debug, 'debug'],
   [CLOG.info, 'info'],

@@ -1,5 +1,5 @@
 /**
- * Lines in the store, from release 17 on: each has its own key with a number that counts up per channel.
+ * Cluster log lines in the store. From release 17 on, each line has its own key, with a sequence number per channel.
  *
  * Keys:   logm/CHANNEL/NUMBER = LogEntry, the number in 8 hexadecimal digits.
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::generate_logentry_key, encode_pending, preprocess_command.
@@ -15,7 +15,7 @@ const DIGITS = 8
 export const lineKey = (channel: string, number: bigint): string =>
   `${channel}/${number.toString(16).padStart(DIGITS, '0')}`
 
-/** The last `count` lines of a channel, oldest first. Lines that are trimmed before their chunk is read are missing. */
+/** Reads the last `count` lines of a channel, oldest first. Lines that are trimmed while the read is in progress are omitted. */
 export function* lastLines(
   channel: string,
   { first, end }: LogBounds,

@@ -1,4 +1,4 @@
-/** Lines of the cluster log as text and as JSON. Source: ceph src/common/LogEntry.h operator<<, LogEntry::dump. */
+/** Formats lines of the cluster log as text and as JSON. Source: ceph src/common/LogEntry.h operator<<, LogEntry::dump. */
 import type { JsonRecord } from '../../base/json.ts'
 import { addrvecJson } from '../../codec/type/entity-addr-json.ts'
 import { printEntityName, printEntityNumber } from '../../codec/type/entity-name.ts'
@@ -6,7 +6,7 @@ import { printUtime } from '../../codec/type/utime.ts'
 import type { LogEntry } from '../../codec/type/log-entry.ts'
 import { levelMark } from './level.ts'
 
-/** `2024-05-01T12:34:56.123456+0000 mon.a (mon.0) 7 : cluster [INF] text`. */
+/** Formats an entry like `2024-05-01T12:34:56.123456+0000 mon.a (mon.0) 7 : cluster [INF] text`. */
 export const printLogEntry = (e: LogEntry): string =>
   `${printUtime(e.stamp)} ${printEntityName(e.name)} (${printEntityNumber(e.rank)}) ${e.seq} : ` +
   `${e.channel} ${levelMark(e.prio)} ${e.msg}`

@@ -6,22 +6,22 @@ import type { Committed } from '../committed.ts'
 import { entryKey } from './summary.ts'
 
 export interface LogState extends Committed {
-  /** The summary as of version `lastCommitted`. */
+  /** The summary at version `lastCommitted`. */
   readonly summary: LogSummary
   /** Lines that the last refresh added, for the log file. */
   readonly fresh: readonly LogEntry[]
 }
 
 export interface LogPending {
-  /** In the order of arrival. */
+  /** The pending entries, in the order of arrival. */
   readonly entries: Fifo<LogEntry>
-  /** The keys of these entries. */
+  /** The `entryKey` of each pending entry. */
   readonly keys: ReadonlyMap<string, true>
 }
 
 export const NO_LOG_PENDING: LogPending = { entries: EMPTY_FIFO, keys: new Map() }
 
-/** `pending` with one more line at the end. */
+/** Returns `pending` with `entry` appended. */
 export const withLogEntry = ({ entries, keys }: LogPending, entry: LogEntry): LogPending => ({
   entries: fifoPush(entries, entry),
   keys: withEntry(keys, entryKey(entry), true),

@@ -1,5 +1,5 @@
 /**
- * `log-info` and the other levels: lines of that level and above, as they are committed.
+ * The subscriptions `log-info`, `log-warn` and so on: send the lines of that level and above, as they are committed.
  *
  * Differs (timing): A subscriber to the cluster log, such as `ceph -w`, that is many versions behind receives them in several
  * messages. Ceph sends them all in one message.
@@ -64,7 +64,7 @@ const sharedChunk = (context: Context, level: number, from: bigint): Chunk => {
   return chunk
 }
 
-/** Reads versions starting at `from`, up to and including the one with which the item count reaches STEP_ITEMS_MAX. */
+/** Reads versions starting at `from`, and stops after the version in which the item count reaches STEP_ITEMS_MAX. */
 const chunkFrom = ({ committed, store, fsid }: Context, level: number, from: bigint): Chunk => {
   const entries: LogEntry[] = []
   let items = 0

@@ -1,6 +1,6 @@
 /**
- * The newest lines of each channel, for `log last` and to recognize lines that arrive twice. From release 17 on the lines
- * are in the store, and the summary has only their numbers and keys.
+ * The log summary holds the newest lines of each channel, for `log last` and to detect duplicates. From release 17 on the lines are in the
+ * store, and the summary contains only their numbers and keys.
  *
  * Source: ceph src/common/LogEntry.h LogSummary; src/mon/LogMonitor.cc LogMonitor::update_from_paxos.
  */
@@ -8,7 +8,7 @@ import { memoize } from '../../base/memo.ts'
 import type { LogBounds, LogEntry, LogEntryKey, LogIndex, LogSummary } from '../../codec/type/log-entry.ts'
 import type { LogValue } from './value.ts'
 
-/** Equal for two copies of one line. Source: LogEntryKey: sender, time, sequence number. */
+/** Returns a key that identifies a line, for detecting duplicates: sender, time and sequence number, as in Ceph's LogEntryKey. */
 export const entryKey = ({ rank, stamp, seq }: LogEntryKey): string =>
   `${rank.type}.${rank.num} ${stamp.sec}.${stamp.nsec} ${seq}`
 
@@ -16,7 +16,7 @@ export const entryKey = ({ rank, stamp, seq }: LogEntryKey): string =>
 export const NO_LINES: LogBounds = { first: 0n, end: 0n }
 const NO_INDEX: LogIndex = { bounds: new Map(), recentKeys: [] }
 
-/** `summary` with the lines of one more version, keeping only the newest `tailMax` lines. */
+/** Returns `summary` with the lines of one more version added, keeping only the newest `tailMax` lines. */
 export const withVersion = (
   summary: LogSummary,
   { entries, keptFrom }: LogValue,

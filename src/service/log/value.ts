@@ -1,5 +1,5 @@
 /**
- * What one version of the log adds: the value of logm/N.
+ * Encodes and decodes the value of logm/N: the lines that one version adds to the log.
  *
  * Grammar: u8 1, LogEntry… to the end; from release 17 on u8 2, array of LogEntry, map string channel → u64 number of the
  *          first line that is kept, for the channels whose oldest lines this version erases.
@@ -43,7 +43,7 @@ const decodeLogValue = (r: Reader): LogValue => {
   return { entries }
 }
 
-/** The lines that a committed version added. */
+/** Reads the lines that a committed version added. */
 export const logValueOf = (store: StoreView, version: bigint): LogValue => {
   const bytes = store.get('logm', version.toString())
   invariant(bytes !== undefined, `log version ${version} is committed, but missing in the store`)

@@ -1,8 +1,7 @@
 /**
- * Validates an MDS daemon's beacon. A beacon that breaks a rule changes nothing.
+ * Validates an MDS daemon's beacon. An invalid beacon changes nothing.
  *
- * Limits: NAME_CHARS_MAX of a name, DAEMONS_MAX daemons, METRICS_MAX health reports, BYTES_MAX of each part that is
- *         stored.
+ * Limits: NAME_CHARS_MAX characters per name, DAEMONS_MAX daemons, METRICS_MAX health reports, BYTES_MAX for each stored part.
  * Differs (refuses): an invalid MDS beacon, such as one in the name of another MDS, is logged and ignored.
  */
 import { portOf } from '../../codec/type/entity-addr.ts'
@@ -25,7 +24,7 @@ const BYTES_MAX = { metadata: 1 << 16, health: 1 << 18, compat: 1 << 13 } as con
 
 const STATES: ReadonlySet<number> = new Set(Object.values(MDS_STATE))
 
-/** Why the beacon `m` is invalid; undefined when it is valid. */
+/** Returns why the beacon `m` is invalid; undefined if it is valid. */
 export const beaconError = (
   context: Context,
   map: FsMap,

@@ -1,9 +1,9 @@
 /**
- * Every few seconds an MDS daemon reports that it is alive, and its current or requested state. The first beacon makes it
- * a standby. The reply repeats the beacon's sequence number; without replies the daemon considers itself disconnected. A
- * daemon whose state is refused gets a map that does not contain it, and restarts.
+ * Handles MDS beacons. Every few seconds an MDS daemon reports that it is alive, with its current or requested state. Its first beacon
+ * makes it a standby. The reply echoes the beacon's sequence number; without replies the daemon considers itself disconnected. If the
+ * requested state is refused, the daemon gets a map in which it does not appear, and restarts.
  *
- * A requested state counts only when the daemon has seen the latest map of its file system; otherwise it is outdated.
+ * A requested state is considered only if the daemon has seen the latest map of its file system.
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::preprocess_beacon, prepare_beacon, _updated.
  */
 import { withEntry } from '../../base/ordered.ts'
@@ -55,7 +55,7 @@ export const prepareBeacon = (
   const info = daemonOf(context.committed.mdsmap.map, m.globalId)
   const next = daemonOf(pendings.mdsmap.map, m.globalId)
   if (next === undefined) return m.state === MDS_STATE.BOOT ? boot(received) : sendNullMap(received, pendings)
-  // The daemon is added by the pending proposal.
+  // The daemon is only in the pending map so far; wait for the commit.
   if (info === undefined) return ignored(request)
   return handleKnownDaemon(received, info, next)
 }
@@ -78,7 +78,7 @@ const handleKnownDaemon = (received: ReceivedBeacon, info: MdsInfo, next: MdsInf
     : update(received, next)
 }
 
-/** The epoch of the latest map that concerns a daemon. */
+/** Returns the epoch of the latest map that is relevant to a daemon. */
 const epochFor = (map: FsMap, gid: bigint): number =>
   filesystemOfDaemon(map, gid)?.mdsMap.epoch ?? map.standbyEpochs.get(gid) ?? map.epoch
 
@@ -108,7 +108,7 @@ const beaconReply = ({ context, m }: ReceivedBeacon, epoch: number): MMDSBeacon 
   ...{ compat: EMPTY_COMPAT_SET, health: [], sysInfo: new Map() },
 })
 
-// The largest epoch: newer than any that the daemon may have.
+// The maximum epoch, so that the daemon accepts the empty map as newer than its own.
 const NULL_EPOCH = 0xffff_ffff
 
 /** Sends a daemon an empty map, which means that the daemon is not, or no longer, in the FSMap. */
@@ -128,7 +128,7 @@ const sendNullMap = (
 const evict = (received: ReceivedBeacon): UpdateResult =>
   sendNullMap(received, withDaemonFailed(received.context, received.pendings, received.m.globalId))
 
-/** Proposes the changes in `after`. The daemon gets its reply after the commit, and after the new map that its subscription sends. */
+/** Proposes the changes in `after`. The daemon gets its reply after the commit, following the new map from its subscription. */
 const proposeAndAck = (
   received: ReceivedBeacon,
   after: ServicePendings,
@@ -182,7 +182,7 @@ const boot = (received: ReceivedBeacon): UpdateResult => {
   )
 }
 
-// A daemon older than 16.2.5 does not report its compat set.
+// Whether the daemon's compat set has changed. A daemon older than 16.2.5 reports none.
 const hasOtherCompat = ({ compat }: MMDSBeacon, info: MdsInfo): boolean =>
   compat.incompat.size > 0 &&
   !encoded((w) => encodeCompatSet(w, compat)).equals(encoded((w) => encodeCompatSet(w, info.compat)))
@@ -206,7 +206,7 @@ const update = (received: ReceivedBeacon, info: MdsInfo): UpdateResult => {
   )
   const change: StateChange = changeState(received.context, present, info, m)
   if (change._tag === 'Refused') return evict(received)
-  // Differs (output): the cluster log line "MDS health message cleared" has the daemon's name. Ceph prints its rank, or `?`.
+  // Differs (output): the cluster log line "MDS health message cleared" shows the daemon's name. Ceph prints its rank, or `?`.
   const effects = [
     ...cleared.map((old) => clusterLog('info', `MDS health message cleared (mds.${m.name}): ${old.message}`)),
     ...change.log.map((text) => clusterLog('info', text)),

@@ -1,4 +1,4 @@
-/** Sets of features as JSON and as text. Source: ceph src/include/CompatSet.h. */
+/** Formats compat sets as JSON and as text. Source: ceph src/include/CompatSet.h. */
 import type { JsonRecord } from '../../base/json.ts'
 import { byBigint, sortedEntries } from '../../base/ordered.ts'
 import { type CompatFeatures, compatMask, type CompatSet } from '../../codec/type/compat-set.ts'
@@ -18,11 +18,11 @@ const printFeatures = (set: CompatFeatures): string =>
     .map(([id, name]) => `${id}=${name}`)
     .join(',')}}`
 
-/** `compat={…},rocompat={…},incompat={…}`. */
+/** Formats a compat set as `compat={…},rocompat={…},incompat={…}`. */
 export const printCompat = ({ compat, roCompat, incompat }: CompatSet): string =>
   `compat=${printFeatures(compat)},rocompat=${printFeatures(roCompat)},incompat=${printFeatures(incompat)}`
 
-/** `{c=[1],r=[1],i=[7ff]}`: only the bits; the lowest one is always set. */
+/** Formats a compat set as bit masks, such as `{c=[1],r=[1],i=[7ff]}`. The lowest bit is always set. */
 export const printCompatMasks = ({ compat, roCompat, incompat }: CompatSet): string => {
   const mask = (features: CompatFeatures): string => `[${(compatMask(features) | 1n).toString(16)}]`
   return `{c=${mask(compat)},r=${mask(roCompat)},i=${mask(incompat)}}`

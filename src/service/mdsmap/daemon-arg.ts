@@ -1,5 +1,5 @@
 /**
- * A daemon or a rank as commands name it: `0`, `cephfs:0` or `1:0` for a rank, a global id, or a daemon's name.
+ * Parses a command argument that identifies a rank (`0`, `cephfs:0` or `1:0`) or a daemon (by rank, global id or name).
  *
  * Source: ceph src/mds/FSMap.cc FSMap::parse_role; src/mon/MDSMonitor.cc MDSMonitor::gid_from_arg.
  */
@@ -36,7 +36,7 @@ const filesystemOf = (map: FsMap, text: string): Filesystem | undefined => {
   return (E.isRight(id) ? map.filesystems.get(Number(id.right)) : undefined) ?? filesystemNamed(map, text)
 }
 
-/** The daemon, or the error text when there is none: empty when it was named by a number. */
+/** Looks up a daemon; if there is none, returns the error text, which is empty if the argument is a number. */
 export const daemonOfArg = (map: FsMap, text: string): E.Either<string, MdsInfo> => {
   const role = roleOf(map, text)
   const holder = E.isRight(role) ? daemonOfRank(role.right.fs.mdsMap, role.right.rank) : undefined

@@ -1,4 +1,4 @@
-/** Commands that change a daemon or its rank; the session's key must allow changes to the daemon's file system. */
+/** Defines commands that change a daemon or its rank. The session's capabilities must allow changes to the daemon's file system. */
 import type { FsMap } from '../../map/fs-map/fs-map.ts'
 import { filesystemOfDaemon } from '../../map/fs-map/fs-map-query.ts'
 import type { MdsInfo } from '../../map/fs-map/mds-info.ts'
@@ -9,7 +9,7 @@ import { mayChangeFilesystem, visibleFsMap } from './fs-access.ts'
 import type { Change } from './fs-command.ts'
 import { updateResultOf, type Outcome, refused } from './outcome.ts'
 
-/** The input of such a command; `map` has only what the session's key allows it to see. */
+/** The input of a daemon command; `map` contains only what the session's capabilities allow it to see. */
 export interface DaemonChange extends Change {
   readonly map: FsMap
 }

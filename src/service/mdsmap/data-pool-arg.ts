@@ -1,4 +1,4 @@
-/** A data pool as `fs add_data_pool` and `fs rm_data_pool` take it: by name, else by id. */
+/** Resolves the pool argument of `fs add_data_pool` and `fs rm_data_pool`: first as a name, then as an id. */
 import * as E from 'fp-ts/lib/Either.js'
 import { parseInteger } from '../../config/parse-number.ts'
 import { poolIdOfName } from '../../map/osd-map/osd-map.ts'

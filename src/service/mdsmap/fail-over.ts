@@ -1,7 +1,7 @@
 /**
  * Replaces MDS daemons that have stopped sending beacons or have failed.
  *
- * No daemon is replaced unless some daemon sent a beacon recently: when none did, the fault is likely this monitor's.
+ * No daemon is replaced unless some daemon sent a beacon recently: if all are silent, the fault is probably in this monitor.
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::tick, drop_mds, maybe_promote_standby.
  */
 import { byBigint, byNumber } from '../../base/ordered.ts'
@@ -18,8 +18,8 @@ import { withFsMap } from './fs-command.ts'
 import { mapOf, overFilesystems, withLogLine, type Progress, type Step } from './progress.ts'
 
 /**
- * The beacon timeout. A daemon's beacons may go to a monitor outside the quorum, so the timeout is longer while a
- * monitor is missing or the quorum is new.
+ * Returns the beacon timeout. A daemon's beacons may go to a monitor outside the quorum, so the timeout is longer while a monitor is
+ * missing or the quorum is new.
  */
 const timeoutMsOf = ({ steadyMs, options, quorum, monmap }: Context): number => {
   const graceMs = 1000 * options.float('mds_beacon_grace')
@@ -72,7 +72,7 @@ const dropTimedOut = (context: Context, progress: Progress, gid: bigint): Progre
       )
 }
 
-/** Fails a daemon, and gives its rank to another. A daemon that holds a rank stays while no other can take it. */
+/** Fails a daemon and gives its rank to a standby. A daemon that holds a rank is kept if no standby can take over. */
 export const replace = (
   context: Context,
   progress: Progress,

@@ -1,5 +1,5 @@
 /**
- * Flags of a file system by name, as releases from 18 on show them.
+ * Formats a file system's flags by name, as releases from 18 on show them.
  *
  * Source: ceph src/mds/MDSMap.cc dump_flags_state, print_flags.
  */
@@ -7,7 +7,7 @@ import { MDSMAP_FLAG } from '../../map/fs-map/mds-map.ts'
 import * as E from 'fp-ts/lib/Either.js'
 import { parseInteger } from '../../config/parse-number.ts'
 
-/** Name → whether the flag is set. */
+/** Maps each flag's name to whether it is set. */
 export const flagsState = (flags: number): Readonly<Record<string, boolean>> => {
   const has = (flag: number): boolean => (flags & flag) !== 0
   return {
@@ -21,7 +21,7 @@ export const flagsState = (flags: number): Readonly<Record<string, boolean>> => 
   }
 }
 
-/** ` joinable allow_snaps`: the flags that are set, each after a space. */
+/** Prints the flags that are set, each after a space: ` joinable allow_snaps`. */
 export const printFlags = (flags: number): string =>
   Object.entries(flagsState(flags))
     .map(([name, isSet]) => (isSet ? ` ${name}` : ''))

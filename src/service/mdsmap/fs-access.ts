@@ -1,5 +1,6 @@
 /**
- * A key that names file systems (`mon 'allow r fsname=a'`) can see only those, and change only those that it may write.
+ * Access control per file system. A client whose capabilities list file systems (`mon 'allow r fsname=a'`) can see only the listed file
+ * systems, and needs write permission to change one.
  *
  * Differs (safe): a client whose capabilities hide the default file system receives an FSMap without a default. With Ceph such a
  * client waits forever.
@@ -11,7 +12,7 @@ import type { FsMap } from '../../map/fs-map/fs-map.ts'
 import { FSCID_NONE } from '../../map/fs-map/mds-info.ts'
 import type { Session } from '../contract.ts'
 
-/** The map without the file systems that the session's key does not name, and without their daemons. */
+/** Returns the map without the file systems that the session's capabilities do not list, and without their daemons. */
 export const visibleFsMap = (map: FsMap, { identity }: Session): FsMap => {
   const names = allowedFsNames(identity.caps)
   if (names.length === 0) return map

@@ -1,9 +1,9 @@
 /**
- * Commands that change one file system. The session's key must allow it to see and to change this file system.
+ * Defines commands that change one file system. The session's capabilities must allow it to see and to change that file system.
  *
  * Differs (output): `fs` and `mds` commands treat a file system that the client's capabilities hide as nonexistent. Ceph replies with
- *          EPERM or EINVAL, shows the file system in `mds stat` and `mds last-seen`, and can abort when the client names an MDS. When
- *          such a client names a standby daemon, this monitor replies with EPERM, and Ceph treats the daemon as nonexistent.
+ * EPERM or EINVAL, shows the file system in `mds stat` and `mds last-seen`, and can abort when the client specifies an MDS. When such a
+ * client specifies a standby daemon, this monitor replies with EPERM, and Ceph treats the daemon as nonexistent.
  * Source: ceph src/mon/FSCommands.cc FileSystemCommandHandler::is_op_allowed.
  */
 import type { Filesystem, FsMap } from '../../map/fs-map/fs-map.ts'
@@ -66,7 +66,7 @@ export const withFsMap = (pendings: ServicePendings, map: FsMap): ServicePending
   mdsmap: { ...pendings.mdsmap, map },
 })
 
-/** `pendings` with fields of one file system's map replaced. */
+/** Returns `pendings` with fields of one file system's MDSMap replaced. */
 export const withFields = (
   pendings: ServicePendings,
   { fscid }: Filesystem,

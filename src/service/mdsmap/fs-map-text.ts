@@ -1,4 +1,4 @@
-/** The FSMap and its file systems as JSON and as text. Source: ceph src/mds/FSMap.cc dump, print. */
+/** Formats the FSMap and its file systems as JSON and as text. Source: ceph src/mds/FSMap.cc dump, print. */
 import type { Json, JsonRecord } from '../../base/json.ts'
 import { byBigint, byBytes, sortedEntries } from '../../base/ordered.ts'
 import { printUtimeColon, UTIME_ZERO } from '../../codec/type/utime.ts'

@@ -1,5 +1,5 @@
 /**
- * Valid names of file systems.
+ * Validates file system names.
  *
  * Differs (refuses): `fs new` and `fs rename` accept only names of up to 128 letters, digits, `-`, `_` and `.`. Ceph leaves the check to
  * the client, and accepts any name from a client that does not check it.
@@ -10,7 +10,7 @@ import { type Outcome, refused } from './outcome.ts'
 const NAME_CHARS_MAX = 128
 const NAME = /^[A-Za-z0-9_.-]+$/
 
-/** The refusal of an invalid name; undefined for a valid name. */
+/** Returns the refusal for an invalid name; undefined for a valid name. */
 export const fsNameRefusal = (name: string): Outcome | undefined => {
   if (name === '') return refused(ERRNO.EINVAL, 'Filesystem name may not be empty')
   return name.length > NAME_CHARS_MAX || !NAME.test(name)

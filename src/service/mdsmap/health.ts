@@ -16,7 +16,7 @@ import {
   type HealthSeverity,
 } from '../../codec/type/health.ts'
 
-/** One line of detail; findings with the same code are merged into one check. */
+/** One detail line of a health check; findings with the same code are merged into one check. */
 export interface Finding {
   readonly code: string
   readonly severity: number
@@ -137,7 +137,7 @@ const mergeFindings = (findings: readonly Finding[]): HealthCheckMap => {
   return new Map([...new Set(findings.map(({ code }) => code))].map((code) => [code, checkOf(code)]))
 }
 
-/** `reported` has the findings that the daemons reported. */
+/** Returns the health checks of all file systems, merged with the findings that the daemons have `reported`. */
 export const fsHealth = (map: FsMap, reported: readonly Finding[] = []): HealthCheckMap =>
   mergeFindings([
     ...reported,

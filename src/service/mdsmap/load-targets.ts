@@ -1,7 +1,7 @@
 /**
  * MMDSLoadTargets: an active MDS reports the ranks to which it exports load.
  *
- * Differs (refuses): an MDS's report of its export targets is logged and ignored if it names a rank that does not exist.
+ * Differs (refuses): an MDS's report of its export targets is logged and ignored if it contains a rank that does not exist.
  * Source: ceph src/mon/MDSMonitor.cc preprocess_offload_targets, prepare_offload_targets.
  */
 import { withDaemon } from '../../map/fs-map/fs-map-change.ts'
@@ -29,7 +29,7 @@ export const prepareLoadTargets = (
     return rejectedAsInvalid(request, `its load targets have the global id of mds.${name}`)
   const unknownRank = [...m.targets].find((rank) => !fs.mdsMap.in.has(rank))
   if (unknownRank !== undefined)
-    return rejectedAsInvalid(request, `its load targets name rank ${unknownRank}, which does not exist`)
+    return rejectedAsInvalid(request, `its load targets include rank ${unknownRank}, which does not exist`)
   const isSame =
     m.targets.size === info.exportTargets.size && [...m.targets].every((rank) => info.exportTargets.has(rank))
   if (isSame) return { _tag: 'Replied', effects: [noReply] }

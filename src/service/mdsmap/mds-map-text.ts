@@ -1,4 +1,4 @@
-/** The map of one file system, and a daemon in it, as JSON and as text. Source: ceph src/mds/MDSMap.cc dump, print. */
+/** Formats a file system's MDSMap and its daemons as JSON and as text. Source: ceph src/mds/MDSMap.cc dump, print. */
 import type { JsonRecord } from '../../base/json.ts'
 import { byBigint, byNumber, sortedEntries } from '../../base/ordered.ts'
 import { legacyAddr, printAddrNoType, printAddrvec } from '../../codec/type/entity-addr.ts'
@@ -79,7 +79,7 @@ export const mdsMapJson = (map: MdsMap, release: number): JsonRecord => {
   }
 }
 
-/** `[mds.a{0:4107} state up:active seq 2 addr […] compat {…}]`. */
+/** Formats a daemon like `[mds.a{0:4107} state up:active seq 2 addr […] compat {…}]`. */
 export const printMdsInfo = (info: MdsInfo): string =>
   [
     `[mds.${info.name}{${info.rank}:${info.gid}} state ${mdsStateName(info.state)} seq ${info.stateSeq}`,
@@ -90,7 +90,7 @@ export const printMdsInfo = (info: MdsInfo): string =>
     ` addr ${printAddrvec(info.addrs)} compat ${printCompatMasks(info.compat)}]`,
   ].join('')
 
-// The holder of a rank comes before its standby-replay daemon, which has no incarnation because it never held a rank.
+// Orders daemons by rank. A rank's holder precedes its standby-replay daemon, which has no incarnation because it never held a rank.
 const byRank = (a: MdsInfo, b: MdsInfo): number =>
   a.rank - b.rank || ((a.inc - 1) >>> 0) - ((b.inc - 1) >>> 0) || byBigint(a.gid, b.gid)
 

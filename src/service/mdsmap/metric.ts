@@ -1,4 +1,4 @@
-/** The health reports of MDS daemons, as findings. Source: ceph src/messages/MMDSBeacon.h mds_metric_name, mds_metric_summary. */
+/** Converts the health reports of MDS daemons to findings. Source: ceph src/messages/MMDSBeacon.h mds_metric_name, mds_metric_summary. */
 import { allDaemons } from '../../map/fs-map/fs-map-query.ts'
 import type { FsMap } from '../../map/fs-map/fs-map.ts'
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
@@ -29,7 +29,7 @@ const METRICS: ReadonlyMap<number, readonly [code: string, summary: string]> = n
   [16, ['MDS_ESTIMATED_REPLAY_TIME', '%num% estimated journal replay time']],
 ])
 const UNKNOWN = ['???', '???'] as const
-/** Daemons report this only in tests. */
+/** A metric type that daemons report only in tests. */
 const DUMMY = 17
 
 export const reportedFindings = (map: FsMap, { health }: MdsReports): readonly Finding[] =>

@@ -1,5 +1,5 @@
 /**
- * The outcome of a command about file systems or daemons: a reply, and the changed pending values if it changes any.
+ * The outcome of a command about file systems or daemons: a reply, and the new pending values if the command changes any.
  * A successful command creates a new epoch of the fsmap, even when it changes nothing.
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::prepare_command.
@@ -28,7 +28,7 @@ export const changed = (pendings: ServicePendings, text = '', log: readonly stri
   log,
 })
 
-/** The pending values of the mdsmap and the osdmap that differ between `before` and `after`. */
+/** Returns the pending values of the mdsmap and the osdmap that differ between `before` and `after`. */
 export const newPendings = (before: ServicePendings, after: ServicePendings): Partial<ServicePendings> => ({
   ...(after.mdsmap === before.mdsmap ? {} : { mdsmap: after.mdsmap }),
   ...(after.osdmap === before.osdmap ? {} : { osdmap: after.osdmap }),

@@ -1,8 +1,7 @@
 /**
  * Checks whether a file system may use a pool, and tags its pools.
  *
- * Source: ceph src/mon/FSCommands.cc FileSystemCommandHandler::_check_pool, FsNewHandler; the advice about the bulk flag
- * as 16.2.15 gives it.
+ * Source: ceph src/mon/FSCommands.cc FileSystemCommandHandler::_check_pool, FsNewHandler; the advice about the bulk flag follows 16.2.15.
  */
 import { expectDefined } from '../../base/assert.ts'
 import { withEntry } from '../../base/ordered.ts'
@@ -21,7 +20,7 @@ type PoolUse = 'metadata' | 'default data' | 'more data'
 const APPLICATION = 'cephfs'
 const AUTOSCALE_ON = 2
 
-/** The refusal of a pool that another application or file system already uses. Ceph has these checks since release 18. */
+/** Refuses a pool that another application or file system already uses. Ceph has had these checks since release 18. */
 const poolInUseRefusal = (pool: Pool, name: string, mayShare: boolean): Outcome | undefined => {
   if (mayShare || pool.applicationMetadata.size === 0) return undefined
   const tags = pool.applicationMetadata.get(APPLICATION)
@@ -43,7 +42,7 @@ interface Permission {
   readonly overlay?: boolean
 }
 
-/** Why the pool cannot be used for `use`, or advice to print before the reply (may be empty). */
+/** Returns a refusal if the pool is unsuitable for `use`; otherwise advice to print before the reply (may be empty). */
 export const checkPool = (
   { committed, release }: Context,
   id: bigint,
@@ -128,7 +127,10 @@ const METADATA_OPTIONS: readonly (readonly [string, PoolOptionValue])[] = [
   ['pg_autoscale_bias', { type: 'double', value: 4 }],
 ]
 
-/** Metadata is small and needed early: it recovers first, and has more PGs than its size requires. */
+/**
+ * Sets the options of a metadata pool. Metadata is small and needed early, so the pool recovers first and has more PGs than its size
+ * requires.
+ */
 export const withMetadataOptions = (
   context: Context,
   pendings: ServicePendings,

@@ -1,6 +1,6 @@
 /**
- * Applies the state that a daemon requests: a step towards serving clients, that its rank has stopped, or a report that the
- * rank's metadata is damaged. No daemon can take over a damaged rank until it is repaired.
+ * Applies the state that a daemon requests: the next step towards serving clients, or a report that its rank has stopped or that the rank's
+ * metadata is damaged. No daemon can take over a damaged rank until the rank is repaired.
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::prepare_beacon; src/mds/FSMap.cc FSMap::damaged.
  */
@@ -79,7 +79,7 @@ export const changeState = (
   }
 }
 
-// The holder of the rank and its standby-replay daemon are both removed, no matter which of them reports the damage.
+// Marks a rank as damaged. Its holder and its standby-replay daemon are both removed, no matter which of them reports the damage.
 const withDamage = (context: Context, pendings: ServicePendings, { gid, rank }: MdsInfo): ServicePendings => {
   const { fscid, mdsMap } = expectDefined(
     filesystemOfDaemon(pendings.mdsmap.map, gid),

@@ -2,7 +2,7 @@
  * Reads an fsmap from the store.
  *
  * A new file system is stored without the inline data feature, which every daemon since release 14 supports. Every reader adds
- * the feature, so that the next epoch has it.
+ * the feature, so that it is included in the next epoch.
  * Source: ceph src/mds/MDSMap.cc MDSMap::decode.
  */
 import * as E from 'fp-ts/lib/Either.js'

@@ -1,4 +1,4 @@
-/** Renames a file system, also in the tags of its pools. */
+/** Renames a file system, and updates the tags of its pools. */
 import type { Filesystem } from '../../map/fs-map/fs-map.ts'
 import type { Context, ServicePendings } from '../contract.ts'
 import { withFields } from './fs-command.ts'

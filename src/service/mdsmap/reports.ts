@@ -1,5 +1,5 @@
 /**
- * The health reports and metadata of MDS daemons in the store.
+ * Reads and writes the health reports and metadata of MDS daemons in the store.
  *
  * Keys: mds_health/GID = MDSHealth; mds_metadata/last_metadata = map u64 gid → map string → string.
  * Differs (safe): A new leader uses the MDS health reports that are in the store. A new Ceph leader uses the reports from the last
@@ -40,7 +40,7 @@ export const hasMdsMetadata = (store: StoreView): boolean => store.has(METADATA,
 
 export const mdsHealthBytes = (health: MdsHealth): Buffer => encoded((w) => encodeMdsHealth(w, health))
 
-/** Reports of daemons that are in the map; the others are dropped. */
+/** Keeps only the reports of daemons that are in the map. */
 export const reportsOf = ({ health, metadata }: MdsReports, { mdsRoles }: FsMap): MdsReports => ({
   health: new Map([...health].filter(([gid]) => mdsRoles.has(gid))),
   metadata: new Map([...metadata].filter(([gid]) => mdsRoles.has(gid))),

@@ -1,5 +1,6 @@
 /**
- * Daemons whose replacement takes long: the successor must read a long journal or fill a large cache before it serves.
+ * Guards against failing a daemon whose replacement would be slow, because the successor must first read a long journal or fill a large
+ * cache.
  *
  * Differs (accepts): `mds fail` and `fs fail` need `--yes-i-really-mean-it` only if a daemon that they fail reports MDS_TRIM or
  * MDS_CACHE_OVERSIZED. Ceph 18 needs it if any MDS does.
@@ -13,7 +14,7 @@ import { type Outcome, refused } from './outcome.ts'
 // The metric types of MDS_TRIM and MDS_CACHE_OVERSIZED in a beacon.
 const RISKY_METRICS: ReadonlySet<number> = new Set([1, 11])
 
-/** The refusal to fail daemons with these warnings without confirmation; undefined when the daemons may be failed. */
+/** Returns a refusal if a daemon has one of these warnings and the user has not confirmed; otherwise undefined. */
 export const riskyFailRefusal = (
   { committed, release }: Context,
   gids: Iterable<bigint>,

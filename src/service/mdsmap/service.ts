@@ -39,7 +39,7 @@ const updateFromPaxos = ({ store }: Context, state: MdsmapState): MdsmapState =>
   }
 }
 
-/** The next epoch, without data pools that were removed from the osdmap. */
+/** Creates the pending map of the next epoch, without data pools that were removed from the osdmap. */
 const createPending = ({ committed }: Context, previous?: MdsmapPending): MdsmapPending => {
   const { map, lastCommitted, health, metadata } = committed.mdsmap
   const { pools } = committed.osdmap.map

@@ -11,7 +11,7 @@ import { type MdsMap, NO_MDS_EXTRAS, type QuiesceDb } from '../../map/fs-map/mds
 import { SINCE } from '../../map/release-rule.ts'
 import type { Context } from '../contract.ts'
 
-/** File systems that have not changed in this epoch stay as they are. */
+/** Stamps the file systems that changed in this epoch; the others are left as they are. */
 export const stampedMap = ({ now, release }: Context, map: FsMap): FsMap => {
   const modified = utimeOfMs(now)
   const filesystems = [...map.filesystems].map(([fscid, fs]): readonly [number, Filesystem] => [
@@ -34,7 +34,7 @@ const withExtras = (release: number, map: MdsMap): MdsMap => {
   }
 }
 
-/** All active daemons are members of the quiesce database; the one with the lowest rank leads it. */
+/** Returns the quiesce database: all active daemons are members, and the daemon with the lowest rank is the leader. */
 const quiesceDbOf = ({ up, mdsInfo }: MdsMap): QuiesceDb => {
   const active = sortedEntries(up, byNumber)
     .map(([, gid]) => gid)

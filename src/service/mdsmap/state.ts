@@ -7,7 +7,7 @@ import type { Committed } from '../committed.ts'
 /** The daemons' reports about themselves, by global id. */
 export interface MdsReports {
   readonly health: ReadonlyMap<bigint, MdsHealth>
-  /** Version, host and so on, from the first beacon. */
+  /** Each daemon's metadata (version, host and so on), from its first beacon. */
   readonly metadata: ReadonlyMap<bigint, StringMap>
 }
 
@@ -17,7 +17,7 @@ export interface MdsmapState extends Committed, MdsReports {
 
 /** The leader's in-memory state about daemons, which is not committed. */
 interface MdsNotes {
-  /** Global id → when its last beacon arrived, by `steadyMs`. */
+  /** Global id → when the daemon's last beacon arrived, on the `steadyMs` clock. */
   readonly beacons: ReadonlyMap<bigint, number>
   /** When this leader last checked for beacon timeouts; 0 for never. */
   readonly tickMs: number
@@ -25,7 +25,7 @@ interface MdsNotes {
 
 export interface MdsmapPending extends MdsReports {
   readonly map: FsMap
-  /** Not proposed. */
+  /** The leader's in-memory state; not proposed. */
   readonly notes: MdsNotes
 }
 

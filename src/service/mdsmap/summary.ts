@@ -1,5 +1,5 @@
 /**
- * File systems and daemons in one line, for `mds stat`, the log and `ceph status`.
+ * Summarizes file systems and daemons in one line, for `mds stat`, the log and `ceph status`.
  *
  * Source: ceph src/mds/FSMap.cc print_summary, print_daemon_summary, print_fs_summary.
  */
@@ -11,9 +11,9 @@ import { MDS_STATE, type MdsInfo, mdsStateName } from '../../map/fs-map/mds-info
 import { countInState, isDegraded, isLaggy } from '../../map/fs-map/mds-map-query.ts'
 import { SINCE } from '../../map/release-rule.ts'
 
-/** With more file systems than this, the summary counts them instead of naming them. */
+/** With more file systems than this, the summary counts them instead of listing them. */
 const FILESYSTEMS_NAMED_MAX = 3
-/** Daemons that hold a rank are named while there are fewer than this. */
+/** Daemons that hold a rank are listed by name if there are fewer than this many. */
 const DAEMONS_NAMED_BELOW = 5
 
 interface AssignedDaemon {
@@ -33,7 +33,9 @@ const countDamaged = (map: FsMap): number => sum(map, ({ mdsMap }) => mdsMap.dam
 const status = (info: MdsInfo): string =>
   `${mdsStateName(info.state)}${isLaggy(info) ? '(laggy or crashed)' : ''}`
 
-/** Ceph repeats `id`, `up`, `in` and `max` for each file system; most JSON readers keep the last. */
+/**
+ * Returns the summary as JSON. As in Ceph, `id`, `up`, `in` and `max` are repeated for each file system; most JSON readers keep the last.
+ */
 export const fsMapSummaryJson = (map: FsMap, release: number): Json => {
   const failed = countFailed(map)
   const damaged = countDamaged(map)
@@ -79,7 +81,7 @@ const printFilesystems = (map: FsMap): string => {
   return `${all.length} fs${degraded.length === 0 ? '' : ` (degraded: ${which})`}`
 }
 
-/** `cephfs:1 {0=a=up:active} 1 up:standby`; empty without file system and daemon. */
+/** Formats the summary like `cephfs:1 {0=a=up:active} 1 up:standby`; empty if there are no file systems and no daemons. */
 export const mdsSummary = (map: FsMap): string => {
   const served = assignedDaemons(map)
   const holders = served.filter(({ info }) => info.state !== MDS_STATE.STANDBY_REPLAY)

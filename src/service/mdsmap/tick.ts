@@ -1,10 +1,10 @@
 /**
  * Assigns daemons to ranks: replaces daemons whose beacons have timed out (fail-over.ts), grows or shrinks file systems to max_mds, and
- * lets standbys take over failed ranks, or become standby-replay daemons where that is allowed. Leader only, at every tick and after every
- * change of the map.
+ * lets standbys take over failed ranks, or become standby-replay daemons where that is allowed. Runs on the leader, at every tick and after
+ * every change of the map.
  *
- * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::tick, check_health (as 16.2.15 has it), drop_mds, maybe_resize_cluster,
- *         maybe_promote_standby; src/mds/MDSMap.cc MDSMap::check_health.
+ * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::tick, check_health (16.2.15), drop_mds, maybe_resize_cluster, maybe_promote_standby;
+ * src/mds/MDSMap.cc MDSMap::check_health.
  */
 import { byBigint, byNumber } from '../../base/ordered.ts'
 import type { Filesystem } from '../../map/fs-map/fs-map.ts'
@@ -51,7 +51,7 @@ const withBeaconTimes = ({ steadyMs, options }: Context, pending: MdsmapPending)
   return { ...pending, notes: { tickMs: steadyMs, beacons: new Map(beacons) } }
 }
 
-/** Once a file system has had a standby, its unset standby_count_wanted becomes 1. */
+/** Sets an unset standby_count_wanted to 1 once an active file system has a standby. */
 const initStandbyCount: Step = (_context, progress) =>
   overFilesystems(progress, (next, { fscid, mdsMap }) => {
     const map = mapOf(next)
@@ -61,7 +61,7 @@ const initStandbyCount: Step = (_context, progress) =>
       : next
   })
 
-/** Standbys with a higher affinity for a file system (`mds_join_fs`) replace daemons with a lower one, one at a time. */
+/** Replaces daemons with standbys that have a higher affinity for the file system (`mds_join_fs`), one daemon at a time. */
 const preferHigherAffinity: Step = (context, progress) =>
   overFilesystems(progress, (next, fs) => {
     const { fscid, mdsMap } = fs
@@ -110,7 +110,7 @@ const grow = (progress: Progress, fs: Filesystem): Progress => {
   return withLogLine(progress, withFsMap(progress.pendings, promote(map, standby.gid, fscid, rank)), text)
 }
 
-/** No standby-replay daemons are assigned while a rank recovers, because its journal may be in migration. */
+/** Assigns standby-replay daemons. None are assigned while a rank recovers, because its journal may be in migration. */
 const assignFollowers: Step = (_context, progress) =>
   overFilesystems(progress, (next, { fscid, mdsMap }) => {
     if (!isJoinable(mdsMap) || !hasFlag(mdsMap, MDSMAP_FLAG.ALLOW_STANDBY_REPLAY) || !isResizeable(mdsMap))

@@ -1,5 +1,5 @@
 /**
- * State changes that a daemon may request. Only the monitors decide that it becomes a standby, takes over a rank or stops.
+ * The state changes that a daemon may request. Only the monitors can make a daemon become a standby, take over a rank or begin stopping.
  *
  * Differs (refuses): an MDS may request only a state that can follow its current state. Ceph checks this only for recovering ranks.
  * Source: ceph src/mds/MDSMap.cc MDSMap::state_transition_valid; the state diagram in src/mds/MDSMap.h.

@@ -1,7 +1,7 @@
 /**
- * Validates a manager's beacon. A beacon that breaks a rule changes nothing.
+ * Validates a manager's beacon. An invalid beacon changes nothing.
  *
- * Limits: NAME_CHARS_MAX of a name, CLIENTS_MAX clients, BYTES_MAX of each part that is stored.
+ * Limits: NAME_CHARS_MAX characters per name, CLIENTS_MAX clients, BYTES_MAX for each stored part.
  * Differs (refuses): an invalid manager beacon, such as one in the name of another manager, is logged and ignored.
  */
 import { type Writer, encoded } from '../../codec/writer.ts'
@@ -16,7 +16,10 @@ import { daemonNameOf } from '../sender.ts'
 
 const NAME_CHARS_MAX = 255
 export const CLIENTS_MAX = 1024
-/** The descriptions of all modules that Ceph ships take about 70 KiB; every client gets them with the mgrmap. */
+/**
+ * The size limits of a beacon's parts. The descriptions of Ceph's bundled modules total about 70 KiB; every client gets them with the
+ * mgrmap.
+ */
 export const BYTES_MAX = {
   metadata: 1 << 16,
   services: 1 << 16,
@@ -24,7 +27,7 @@ export const BYTES_MAX = {
   commands: 1 << 21,
 } as const
 
-/** Why the sender of `m` is not the manager that the beacon names; undefined when it is. */
+/** Returns an error if the sender of `m` is not the manager that the beacon claims to be from; otherwise undefined. */
 export const beaconSenderError = (
   context: Context,
   map: MgrMap,
@@ -40,7 +43,7 @@ export const beaconSenderError = (
   return owner === undefined || owner === m.name ? undefined : `its beacon has the global id of mgr.${owner}`
 }
 
-/** What is wrong with the content of `m`; undefined when nothing is. */
+/** Returns what is wrong with the content of `m`; undefined if it is valid. */
 export const beaconContentError = (m: MMgrBeacon): string | undefined => {
   if (m.available && m.serverAddrs.length === 0) return 'it is available, but has no address'
   if (m.clients.length > CLIENTS_MAX) return `it has ${m.clients.length} clients, more than ${CLIENTS_MAX}`

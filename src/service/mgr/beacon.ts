@@ -1,6 +1,6 @@
 /**
- * Every two seconds a manager reports that it is alive, and which modules and services it has. The first manager becomes active, the others
- * become standbys.
+ * Handles manager beacons. Every two seconds a manager reports that it is alive, with its modules and services. The first manager becomes
+ * active, and the others become standbys.
  *
  * Source: ceph src/mon/MgrMonitor.cc MgrMonitor::preprocess_beacon, prepare_beacon.
  */
@@ -23,7 +23,8 @@ interface BeaconResult<T> {
 }
 
 /**
- * The map for a manager that was replaced, and so is blocklisted: a manager restarts when it gets a map that does not contain it.
+ * The empty map that is sent to a replaced, and thus blocklisted, manager. A manager restarts when it gets a map in which it does not
+ * appear.
  * Source: ceph src/mgr/MgrStandby.cc MgrStandby::handle_mgr_map.
  */
 const NULL_MAP = { ...EMPTY_MGR_MAP, epoch: 0xffff_ffff }
@@ -58,7 +59,7 @@ export const prepareBeacon = (
   }
 }
 
-/** A manager with a known name and a new id has restarted; its earlier entry is dropped. */
+/** Drops the previous entry of a restarted manager, which has a known name and a new global id. */
 const dropEarlier = (
   context: Context,
   { mgr, osdmap }: ServicePendings,

@@ -1,7 +1,7 @@
 /**
- * The manager's commands, which monitors assume until an active manager has sent its own table. They must equal Ceph's, because
- * clients compare them verbatim. tools/capture/command-table.ts generated the table of 16.2.15; changes of later releases are
- * marked in it, as in the signatures of the monitor's own commands.
+ * The default table of manager commands, which monitors use until an active manager has sent its own table. The entries must equal Ceph's,
+ * because clients compare them verbatim. tools/capture/command-table.ts generated the table from 16.2.15; changes in later releases are
+ * annotated as in the signatures of the monitor's own commands.
  *
  * Source: ceph src/mgr/MgrCommands.h, src/mon/MgrMonitor.cc create_initial.
  */

@@ -1,6 +1,6 @@
 /**
- * Replaces managers. The active manager is fenced first, together with all its clients: its successor starts only when the
- * OSDs refuse their late requests.
+ * Replaces managers. The active manager is blocklisted first, together with all its clients: its successor starts only when the OSDs refuse
+ * their late requests.
  *
  * Source: ceph src/mon/MgrMonitor.cc drop_active, drop_standby, promote_standby.
  */
@@ -13,7 +13,7 @@ import { clusterLog } from '../effects.ts'
 import { fence } from '../osdmap/osd/fence.ts'
 import type { MgrPending } from './state.ts'
 
-/** What a fail-over changes: a new osdmap is proposed with the mgrmap. */
+/** The pending values that a failover changes: a new osdmap is proposed together with the mgrmap. */
 export type Managers = Pick<ServicePendings, 'mgr' | 'osdmap'>
 
 export const withMap = (mgr: MgrPending, change: Partial<MgrMap>): MgrPending => ({
@@ -57,7 +57,7 @@ export const dropStandby = (mgr: MgrPending, gid: bigint): MgrPending => {
   return withMap(forgetBeacons({ ...mgr, metadata }, gid), { standbys: withoutEntry(standbys, gid) })
 }
 
-/** When no manager is active, the standby with the lowest id becomes active, if there is one. */
+/** If no manager is active, activates the standby with the lowest global id, if there is one. */
 export const promoteStandby = (context: Context, mgr: MgrPending): MgrPending => {
   const { standbys, activeGid } = mgr.map
   if (activeGid !== 0n || standbys.size === 0 || isMgrDown(mgr.map)) return mgr
@@ -74,7 +74,7 @@ export const promoteStandby = (context: Context, mgr: MgrPending): MgrPending =>
   })
 }
 
-/** The line for the cluster log if `after` has a new active manager. */
+/** Returns the cluster log line if the second pending value has a new active manager. */
 export const promotionLog = (before: MgrPending, { map }: MgrPending): readonly ServiceEffect[] =>
   map.activeGid === 0n || map.activeGid === before.map.activeGid
     ? []

@@ -1,4 +1,4 @@
-/** Modules that the next active manager loads, as commands change them. Source: ceph src/mon/MgrMap.h always_on_modules. */
+/** Reads and changes the modules that the next active manager loads. Source: ceph src/mon/MgrMap.h always_on_modules. */
 import type { MgrMap } from '../../map/mgr-map/mgr-map.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import type { ServicePendings } from '../contract.ts'

@@ -7,11 +7,11 @@ import { MGR_COMMAND_TABLE } from './command-table.ts'
 
 export interface MgrState extends Committed {
   readonly map: MgrMap
-  /** Commands of the active manager; in a new cluster, those that every manager has. */
+  /** The commands of the active manager; in a new cluster, the default table. */
   readonly commandDescs: readonly MonCommand[]
   /** Whether this cluster has ever had an active manager. */
   readonly everHadActive: boolean
-  /** When this monitor saw a map without an available manager, by `steadyMs`; undefined while there is one. */
+  /** When this monitor saw a map without an available manager, on the `steadyMs` clock; undefined while a manager is available. */
   readonly inactiveSinceMs: number | undefined
   /** Daemon name → the metadata that it reported. */
   readonly metadata: ReadonlyMap<string, StringMap>
@@ -19,7 +19,7 @@ export interface MgrState extends Committed {
 
 /** The leader's in-memory state about managers, which is not committed. */
 export interface MgrNotes {
-  /** Global id → when its last beacon arrived, by `steadyMs`. */
+  /** Global id → when the manager's last beacon arrived, on the `steadyMs` clock. */
   readonly beacons: ReadonlyMap<bigint, number>
   /** When this leader last checked for beacon timeouts. */
   readonly tickMs: number
@@ -31,7 +31,7 @@ export interface MgrPending {
   readonly commandDescs: readonly MonCommand[] | undefined
   /** Daemon name → the metadata that it reports; undefined erases the stored metadata. */
   readonly metadata: ReadonlyMap<string, StringMap | undefined>
-  /** Not proposed. */
+  /** The leader's in-memory state; not proposed. */
   readonly notes: MgrNotes
 }
 

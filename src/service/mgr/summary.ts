@@ -1,4 +1,4 @@
-/** The managers in `ceph status`, and in the log of a new leader. Source: ceph src/mon/MgrMap.h MgrMap::print_summary. */
+/** Summarizes the managers for `ceph status` and for the log of a new leader. Source: ceph src/mon/MgrMap.h MgrMap::print_summary. */
 import type { JsonRecord } from '../../base/json.ts'
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import { printTimespan } from '../../base/timespan.ts'
@@ -17,7 +17,7 @@ export const mgrSummaryJson = (map: MgrMap): JsonRecord => ({
 // eslint-disable-next-line no-restricted-syntax -- The map has the time of day.
 const since = (ms: number, now: number): string => `since ${printTimespan(Math.max(0, now - ms))}`
 
-/** The managers in one line. `now` is in milliseconds since 1970. */
+/** Summarizes the managers in one line. `now` is in milliseconds since 1970. */
 export const printMgrSummary = (map: MgrMap, now: number): string => {
   const changed = map.activeChange.sec === 0 ? undefined : since(msOfUtime(map.activeChange), now)
   const active =

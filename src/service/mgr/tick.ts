@@ -1,5 +1,5 @@
 /**
- * Replaces managers whose beacons have timed out, and raises MGR_DOWN when a new cluster's first manager is overdue. Leader only.
+ * Replaces managers whose beacons have timed out, and raises MGR_DOWN when a new cluster's first manager is overdue. Runs on the leader.
  *
  * Source: ceph src/mon/MgrMonitor.cc MgrMonitor::tick, on_active; options mon_mgr_beacon_grace, mgr_tick_period.
  */
@@ -73,7 +73,7 @@ const withStandbyPromoted = (context: Context, mgr: MgrPending): Pick<FailoverRe
   return { mgr: next, effects: promotionLog(mgr, next) }
 }
 
-// This module's new name is `orchestrator`, which is always on.
+// The old name of the `orchestrator` module, which is now always on.
 const RENAMED_MODULE = 'orchestrator_cli'
 
 const dropRenamedModule = (mgr: MgrPending): MgrPending =>

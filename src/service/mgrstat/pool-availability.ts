@@ -1,6 +1,6 @@
 /**
- * How long each pool was available, counted from one report of the manager to the next while enable_availability_tracking is
- * set. A pool is unavailable when one of its PGs is not active or has lost objects.
+ * Tracks each pool's uptime and downtime, from one manager report to the next, while enable_availability_tracking is set. A pool is
+ * unavailable when one of its PGs is not active or has lost objects.
  *
  * Differs (output): a pool's uptime and downtime counters carry fractions of a second over from one manager report to the next.
  * Ceph drops the fractions.
@@ -29,13 +29,13 @@ export const initialAvailability = (nowMs: number): PoolAvailability => {
   }
 }
 
-/** The counters after a manager has reported `digest`. */
+/** Returns the counters updated with the manager's reported digest. */
 export const updateAvailability = (
   { now, options, committed }: Pick<Context, 'now' | 'options' | 'committed'>,
   before: PoolAvailabilities,
   { unavailablePgs = new Map() }: PgMapDigest,
 ): PoolAvailabilities => {
-  // The time until tracking is on again counts neither as uptime nor as downtime.
+  // While tracking is off, time counts neither as uptime nor as downtime.
   if (!options.bool(TRACKING_OPTION))
     return before.size === 0 ? before : mapPools(before, (pool) => paused(pool, now))
   const { map }: { readonly map: OsdMap } = committed.osdmap

@@ -1,6 +1,6 @@
 /**
- * How much users have stored in a pool, how much space that takes on the OSDs, and how much is still available. The formulas
- * are Ceph's, with the rounding of its 32-bit floats.
+ * Computes how much users have stored in a pool, how much space it occupies on the OSDs, and how much is still available. The formulas are
+ * Ceph's, including the rounding of its 32-bit floats.
  *
  * Source: ceph src/mon/PGMap.cc dump_object_stat_sum, get_statfs; src/osd/osd_types.h pool_stat_t; src/osd/OSDMap.cc
  * pool_raw_used_rate.
@@ -13,7 +13,7 @@ import type { PgMapDigest } from '../../map/pg-map-digest/pg-map-digest.ts'
 import type { PoolStat } from '../../map/pg-map-digest/pool-stat.ts'
 import { SINCE } from '../../map/release-rule.ts'
 
-/** Sizes are in bytes. */
+/** The usage of one pool. Sizes are in bytes. */
 export interface PoolUsage {
   readonly storedData: bigint
   readonly storedOmap: bigint
@@ -24,7 +24,7 @@ export interface PoolUsage {
   readonly availRaw: bigint
   /** How much users may still store. */
   readonly maxAvail: bigint
-  /** 0 to 1. */
+  /** The used fraction, from 0 to 1. */
   readonly usedRatio: number
 }
 
@@ -32,10 +32,10 @@ const f32 = Math.fround
 const float = (n: bigint): number => f32(Number(n))
 const whole = (n: number): bigint => (Number.isFinite(n) ? BigInt(Math.trunc(n)) : 0n)
 
-/** Whether every OSD reports how much space each pool takes. */
+/** Whether every OSD reports its space usage per pool. */
 export const isPerPool = ({ osdSum }: PgMapDigest): boolean => osdSum.numOsds === osdSum.numPerPoolOsds
 
-/** Bytes on the OSDs for each stored byte; 0 when unknown. */
+/** Returns the raw bytes used per stored byte; 0 if unknown. */
 const rawUsedRate = (map: OsdMap, pool: Pool): number => {
   if (pool.type !== POOL_TYPE.erasure) return pool.size
   const profile = map.erasureCodeProfiles.get(pool.erasureCodeProfile)
@@ -49,7 +49,7 @@ const availRawOf = (map: OsdMap, digest: PgMapDigest, pool: Pool): bigint => {
   return avail < 0n ? 0n : avail
 }
 
-/** How much users may still store in a pool that has all its copies. Source: PGMapDigest::get_pool_free_space. */
+/** Returns how much users may still store in a pool that is not degraded. Source: PGMapDigest::get_pool_free_space. */
 export const freeSpace = (map: OsdMap, digest: PgMapDigest, pool: Pool): bigint =>
   whole(f32(float(availRawOf(map, digest, pool)) / rawUsedRate(map, pool)))
 

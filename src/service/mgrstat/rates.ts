@@ -1,5 +1,5 @@
 /**
- * The cluster's activity: degraded, misplaced and unfound objects, recovery, and the I/O of clients and cache tiers.
+ * Formats the cluster's activity: degraded, misplaced and unfound objects, recovery, and the I/O of clients and cache tiers.
  *
  * Source: ceph src/mon/PGMap.cc recovery_summary, recovery_rate_summary, client_io_rate_summary,
  * cache_io_rate_summary.
@@ -40,7 +40,7 @@ export const printObjectProblems = (digest: PgMapDigest): readonly string[] =>
       `${count}/${total} objects ${word} (${((Number(count) / Number(total)) * 100).toFixed(3)}%)`,
   )
 
-/** JSON output has `value` under `key`; plain output has `text`, unless it is empty. */
+/** One rate. JSON output shows `value` under `key`; plain output shows `text`, unless it is empty. */
 interface Rate {
   readonly key: string
   readonly value: bigint
@@ -49,7 +49,7 @@ interface Rate {
 
 const KB = 1024n
 
-/** A delta is negative when OSDs correct their statistics. */
+/** Converts a delta to a rate per second. A negative delta, which occurs when OSDs correct their statistics, gives 0. */
 const perSecond =
   ({ stampDelta }: PgMapDigest) =>
   (sum: bigint): bigint => {

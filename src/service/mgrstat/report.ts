@@ -1,8 +1,8 @@
 /**
- * The active manager's report, every two seconds: the summed statistics of all PGs, health checks, services, and the
- * progress of long-running work. It is accepted as a whole or not at all.
+ * Handles the active manager's report, which arrives every two seconds: the summed statistics of all PGs, health checks, services, and
+ * progress events. A report is accepted as a whole or not at all.
  *
- * Limits: BYTES_MAX of each part.
+ * Limits: BYTES_MAX for each part.
  * Source: ceph src/mon/MgrStatMonitor.cc preprocess_report, prepare_report.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -20,7 +20,7 @@ import { updateAvailability } from './pool-availability.ts'
 import type { MgrstatPending } from './state.ts'
 import { daemonNameOf } from '../sender.ts'
 
-/** A cluster of 10,000 OSDs and 1,000 pools has a digest of less than 2 MiB. */
+/** The size limits of a report's parts. A cluster of 10,000 OSDs and 1,000 pools has a digest of less than 2 MiB. */
 export const BYTES_MAX = { digest: 1 << 24, services: 1 << 22, health: 1 << 20, progress: 1 << 20 } as const
 
 /** Accepts reports only from the manager that is active in the map. */
@@ -62,7 +62,7 @@ const withReport = (
       return E.left(`the ${part} of its report take ${lengths[part]} bytes, more than ${BYTES_MAX[part]}`)
   const digest = decodeFrom(decodePgMapDigest, m.digestBytes)
   if (E.isLeft(digest)) return E.left('the digest of its report cannot be decoded')
-  // Empty when the service map has not changed.
+  // The manager sends an empty service map when the map has not changed.
   const services =
     m.serviceMapBytes.length === 0
       ? E.right(pending.serviceMap)

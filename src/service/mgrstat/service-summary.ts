@@ -1,5 +1,5 @@
 /**
- * The daemons of the manager's service map (rgw, iscsi, nfs, …), in `ceph status`.
+ * Formats the daemons of the manager's service map (rgw, iscsi, nfs, …) for `ceph status`.
  *
  * Source: ceph src/mgr/ServiceMap.cc Service::get_summary, get_task_summary, dump; src/mon/Monitor.cc get_cluster_status.
  */
@@ -21,7 +21,7 @@ const GROUPS = [
   ['zone', 'zone_id'],
 ] as const
 
-/** `2 gateways active (1 hosts, 1 zones)`. */
+/** Summarizes a service like `2 gateways active (1 hosts, 1 zones)`. */
 const printService = ({ summary, daemons }: Service): string => {
   if (summary !== '') return summary
   if (daemons.size === 0) return 'no daemons active'
@@ -35,13 +35,13 @@ const printService = ({ summary, daemons }: Service): string => {
   return groups.length === 0 ? count : `${count} (${groups.join(', ')})`
 }
 
-/** One line per service; names are padded to `width`. */
+/** Prints one line per service; names are padded to `width`. */
 export const printServices = (map: ServiceMap, width: number): string =>
   otherServices(map)
     .map(([name, service]) => `    ${name}: ${' '.repeat(width - name.length)}${printService(service)}\n`)
     .join('')
 
-/** The section with the task status that daemons report, by task; empty when there is none. */
+/** Prints the task status that daemons report, grouped by task; empty if there is none. */
 export const printTasks = ({ services }: ServiceMap): string => {
   const tasks = sortedEntries(services, byBytes).flatMap(([name, { daemons }]) => {
     const byTask = new Map<string, string[]>()

@@ -63,7 +63,7 @@ const createPending = ({ committed, store }: Context): MgrstatPending => {
   }
 }
 
-/** The digest with the fields of `release`; managers of other releases report more or fewer fields. */
+/** Returns the digest with the fields of `release`; managers of other releases report more or fewer fields. */
 const digestOf = (release: number, { unavailablePgs, ...digest }: PgMapDigest): PgMapDigest =>
   release >= SINCE.poolAvailability ? { ...digest, unavailablePgs: unavailablePgs ?? new Map() } : digest
 
@@ -87,7 +87,7 @@ const replyWith = (request: Request, message: Message): QueryResult => ({
   _tag: 'Replied',
   effects: [{ _tag: 'Reply', request, message }],
 })
-/** The usage and free space of the whole cluster, or of one pool. */
+/** Replies with the usage and free space of the whole cluster, or of one pool. */
 const handleStatfs = (context: Context, request: Request, m: MStatfs): QueryResult => {
   const { digest, lastCommitted } = context.committed.mgrstat
   const { map } = context.committed.osdmap
@@ -111,7 +111,7 @@ const handleStatfs = (context: Context, request: Request, m: MStatfs): QueryResu
   })
 }
 
-/** Statistics of those named pools that exist. */
+/** Replies with the statistics of the requested pools; unknown pools are omitted. */
 const handleGetPoolStats = (context: Context, request: Request, m: MGetPoolStats): QueryResult => {
   const { digest, lastCommitted } = context.committed.mgrstat
   if (m.fsid !== context.fsid) return ignored(request)

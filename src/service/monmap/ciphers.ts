@@ -13,7 +13,7 @@ import type { Context } from '../contract.ts'
 export const NO_CIPHERS = 'all monitors must support FEATURE_CEPHX_AUTH_AES256K to use AES256KRB5'
 
 /**
- * The policy in the monmap; undefined if monitors older than 20.2.4 and 19.2.6 may be members. In a new cluster of release 20,
+ * Returns the monmap's cipher policy; undefined if monitors older than 20.2.4 and 19.2.6 may be members. In a new cluster of release 20,
  * the first monmap may lack the policy; then the result is the default policy that allows the type of the `mon.` key.
  */
 export const ciphersOf = ({ monmap, release, monKeyring }: Context): CipherPolicy | undefined => {

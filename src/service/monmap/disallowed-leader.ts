@@ -7,7 +7,7 @@ import type { CommandReply } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { failed } from '../reply.ts'
 
-/** Why mon.`name` cannot be allowed or disallowed as leader; undefined when it can. */
+/** Returns an error reply if mon.`name` cannot be allowed or disallowed as leader; otherwise undefined. */
 export const leaderProblem = (map: MonMap, name: string): CommandReply | undefined => {
   if (map.strategy === ELECTION_STRATEGY.classic)
     return failed(ERRNO.EINVAL, 'You cannot disallow monitors in your current election mode')

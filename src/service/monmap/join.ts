@@ -1,6 +1,6 @@
 /**
- * MMonJoin: sent by a monitor that found the quorum and is missing from the monmap, or is there without an address or with another CRUSH
- * location.
+ * Handles MMonJoin, which a monitor sends when it has found the quorum but is missing from the monmap, or is listed without an address or
+ * with a different CRUSH location.
  *
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::preprocess_join, prepare_join.
  */

@@ -1,7 +1,7 @@
-/** CRUSH locations of monitors, as commands write them: `datacenter=east rack=r1`. */
+/** Parses the CRUSH location of a monitor from command arguments: `datacenter=east rack=r1`. */
 
 /**
- * Type → name, up to the first argument that is not a `type=name` pair; empty if the very first argument is not.
+ * Returns a map from type to name. Parsing stops at the first argument that is not a `type=name` pair, so the map may be empty.
  *
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::parse_loc_map, whose callers detect a failure by the empty map.
  */

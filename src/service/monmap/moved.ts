@@ -2,8 +2,8 @@
  * Commits the addresses of monitors that have moved (monitor/quorum/move.ts), and tracks their former addresses and the OSDs that have not
  * reconnected.
  *
- * Running daemons and clients have only the old monmap, so they cannot learn the new addresses by themselves. They recover
- * when they reach a monitor at a former address: that monitor sends the new monmap, and they reconnect.
+ * Running daemons and clients know only the old monmap, so they cannot discover the new addresses by themselves. They recover when they
+ * reach a monitor at a former address: that monitor sends the new monmap, and they reconnect.
  *
  * Keys: the config-key `monclave/moved`. It lists monmap epochs instead of addresses, so that a client that may set config-keys
  *       cannot make monitors listen on arbitrary ports.
@@ -30,7 +30,7 @@ const MONMAPS_MAX = 16
 const LISTED_MAX = 50
 
 const MoveRecord = t.type({
-  /** ISO 8601. */
+  /** When the record expires, in ISO 8601. */
   until: t.string,
   /** Epochs of the monmaps with the former addresses. */
   monmaps: t.readonlyArray(t.number),
@@ -39,7 +39,7 @@ const MoveRecord = t.type({
 })
 type MoveRecord = t.TypeOf<typeof MoveRecord>
 
-/** Undefined when there is no record, or it has expired or is malformed. */
+/** Reads the record of the last moves; undefined if it is missing, expired or malformed. */
 const readMoveRecord = (store: StoreView, now: number): MoveRecord | undefined => {
   const bytes = store.get(KV_PREFIX, MOVED_KEY)
   if (bytes === undefined) return undefined
@@ -64,8 +64,9 @@ export const formerAddrs = (store: StoreView, monmap: MonMap, now: number): Enti
     .filter((addr) => monOfAddr(monmap, addr) === undefined)
 
 /**
- * The former addresses of other monitors that had the same IP address as monitor `name`. It must not bind them, or those monitors could
- * not return to their ports. A client that knows such an address also knows that of `name`.
+ * Returns the former addresses of other monitors that had the same IP address as monitor `name`. That monitor must not bind these
+ * addresses, or the other monitors could not return to their ports. A client that knows such an address also knows the former address of
+ * `name`.
  */
 export const neighbourAddrs = (store: StoreView, name: string, now: number): EntityAddrvec =>
   formerMonmaps(store, now).flatMap(({ mons }) => {
@@ -95,7 +96,7 @@ export const followMoves = (context: Context, pendings: ServicePendings): Update
       }
 }
 
-// An OSD sends a beacon in each new session. Source: ceph src/osd/OSD.cc OSD::ms_handle_connect.
+// Returns the OSDs that have sent no beacon yet; an OSD sends one in each new session. Source: ceph src/osd/OSD.cc OSD::ms_handle_connect.
 const osdsNotReconnected = (
   { committed }: Context,
   { osdmap }: ServicePendings,

@@ -1,7 +1,6 @@
 /**
- * How a cluster moves to a newer release. Each Ceph monitor advertises its own release, and the monmap follows the oldest one as
- * soon as all monitors are in the quorum. Monclave's monitors advertise the cluster's release until `mon set-min-release` raises
- * it.
+ * Raises the cluster's release. Each Ceph monitor advertises its own release, and the monmap follows the oldest advertised release as soon
+ * as all monitors are in the quorum. Monclave's monitors advertise the cluster's release until `mon set-min-release` raises it.
  *
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::apply_mon_features.
  */
@@ -10,7 +9,7 @@ import { withRaisedRelease } from '../../map/mon-map/edit.ts'
 import type { Context, ServicePendings, UpdateResult } from '../contract.ts'
 import { withMonmap } from './change.ts'
 
-/** Whether all monitors are in the quorum, so that a new release cannot shut one out. */
+/** Whether all monitors are in the quorum, so that raising the release cannot lock out an absent monitor. */
 export const isFullQuorum = ({ monmap, quorum }: Pick<Context, 'monmap' | 'quorum'>): boolean =>
   quorum.ranks.length === monmap.ranks.length
 

@@ -1,5 +1,5 @@
 /**
- * MonmapMonitor: the cluster's monitors. Its first version turns the map of mkfs into epoch 1, with all features on.
+ * MonmapMonitor: the cluster's monitors. The first version turns the mkfs monmap into epoch 1, with all features enabled.
  *
  * Keys: monmap/N = MonMap; monitor/cluster_fingerprint, written with the first version.
  * Source: ceph src/mon/MonmapMonitor.cc.
@@ -99,7 +99,7 @@ export const monmapService: PaxosService<'monmap'> = {
   describe: ({ monmap }) => `monmap ${printMonMapSummary(monmap)}`,
   subscriptions: new Map([['monmap', []]]),
   subscribe: (context, { features }, { start }) => {
-    // Before the first commit there is only the map of mkfs, and clients must not mistake it for the cluster's.
+    // Before the first commit there is only the mkfs monmap, and clients must not mistake it for the cluster's.
     const epoch = BigInt(context.monmap.epoch)
     return epoch === 0n || epoch < start
       ? undefined

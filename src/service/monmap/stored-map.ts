@@ -1,4 +1,4 @@
-/** Monmaps of any stored epoch. Source: ceph src/mon/MonmapMonitor.cc preprocess_command. */
+/** Reads the monmap of any stored epoch. Source: ceph src/mon/MonmapMonitor.cc preprocess_command. */
 import * as E from 'fp-ts/lib/Either.js'
 import { decodeFrom } from '../../codec/reader.ts'
 import { decodeMonMap, type MonMap } from '../../map/mon-map/mon-map.ts'
@@ -6,7 +6,7 @@ import type { CommandReply, Context } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { failed } from '../reply.ts'
 
-/** The committed map of `epoch`, or the newest one; an error reply when the epoch is not stored. */
+/** Returns the committed map of `epoch` (by default the newest); an error reply if the epoch is not stored. */
 export const monmapOfEpoch = (
   context: Context,
   epoch: number | undefined,

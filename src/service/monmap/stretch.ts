@@ -1,5 +1,5 @@
 /**
- * The monmap's part in stretch mode: monitors are at two sites, and one more monitor, the tiebreaker, is at a third.
+ * Validates the monmap for stretch mode: monitors are at two sites, and one more monitor, the tiebreaker, is at a third.
  *
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::try_enable_stretch_mode.
  */
@@ -12,7 +12,7 @@ import { failed } from '../reply.ts'
 
 const refused = (text: string): CommandReply => failed(ERRNO.EINVAL, text)
 
-/** Why the monitors' locations do not allow stretch mode over buckets of type `divider`. */
+/** Returns an error reply if the monitors' locations do not allow stretch mode across buckets of type `divider`. */
 export const siteProblem = (map: MonMap, tiebreaker: string, divider: string): CommandReply | undefined => {
   if (map.strategy !== ELECTION_STRATEGY.connectivity)
     return refused('Monitors must use the connectivity strategy to enable stretch mode')
@@ -39,8 +39,8 @@ export const siteProblem = (map: MonMap, tiebreaker: string, divider: string): C
 }
 
 /**
- * Why monitor `name`, as it is in `map`, cannot be a member of a stretch cluster; undefined when it can, or when stretch
- * mode is off.
+ * Returns why monitor `name`, as it appears in `map`, cannot be a member of a stretch cluster; undefined if it can, or if stretch mode is
+ * off.
  *
  * Differs (safe): in stretch mode, a monitor's location must name a site, and the tiebreaker must not be at a data site; otherwise
  * `mon add`, `mon set_location` and the monitor's request to join are refused. Ceph accepts both, and its leader then aborts at the next
@@ -68,7 +68,7 @@ export const memberProblem = (
     : undefined
 }
 
-/** `map` with a tiebreaker, which never leads. */
+/** Returns `map` with `name` as the tiebreaker, which is disallowed as leader. */
 export const withTiebreaker = (map: MonMap, name: string): MonMap => ({
   ...map,
   tiebreakerMon: name,

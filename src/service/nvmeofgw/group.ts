@@ -1,5 +1,5 @@
 /**
- * Replies of the commands about a group of gateways. The maps that this monitor creates have no gateways.
+ * Builds the replies for commands about a gateway group. The maps that this monitor creates contain no gateways.
  *
  * Source: ceph src/mon/NVMeofGwMon.cc NVMeofGwMon::preprocess_command.
  */
@@ -31,8 +31,8 @@ export const beaconDiff = ({ committed }: Context): boolean =>
   (committed.nvmeofgw.map.features & BEACON_DIFF) !== 0n
 
 /**
- * Why this monitor must not replace a Ceph monitor, or join a quorum of them; undefined if it may. A monitor that already was a member
- * as a Monclave monitor is not refused, because the quorum may need it.
+ * Returns why this monitor must not replace a Ceph monitor or join a quorum of Ceph monitors; undefined if it may. A monitor that was
+ * already a member as a Monclave monitor is not refused, because the quorum may need it.
  */
 export const takeoverRefusal = ({ nvmeofgw, monmap }: ServiceStates, name: string): string | undefined =>
   hasGateways(nvmeofgw.map) &&

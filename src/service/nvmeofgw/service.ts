@@ -27,7 +27,7 @@ const updateFromPaxos = ({ store }: Context, state: NvmeofgwState): NvmeofgwStat
   if (lastCommitted === state.lastCommitted && firstCommitted === state.firstCommitted) return state
   const bytes = store.get('nvmeofgw', lastCommitted.toString())
   const map = bytes === undefined ? undefined : decodeWhole(decodeNvmeofGwMap, bytes)
-  // A newer monitor may write a map that this one cannot decode. It is not needed here, so it is ignored.
+  // A newer monitor may write a map that this monitor cannot decode. The map is not needed here, so the error is ignored.
   return { firstCommitted, lastCommitted, map: map !== undefined && E.isRight(map) ? map.right : state.map }
 }
 

@@ -110,7 +110,7 @@ describe('a download', () => {
     process.env['HTTPS_PROXY'] = `http://${LOGIN}@127.0.0.1:${port}`
     assert.deepEqual(
       await fetchUrl('https://mirror.test/'),
-      E.left(`https://mirror.test/: the proxy 127.0.0.1:${port} answers HTTP 407`),
+      E.left(`https://mirror.test/: the proxy 127.0.0.1:${port} returned HTTP 407`),
     )
     process.env['HTTPS_PROXY'] = `socks5://${LOGIN}@127.0.0.1:${port}`
     const refused = await fetchUrl('https://mirror.test/')

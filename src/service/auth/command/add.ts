@@ -1,4 +1,4 @@
-/** `auth add <entity> [<service> <caps>…]`: a new entity, with the key of a keyring or a fresh one. */
+/** `auth add <entity> [<service> <caps>…]`: creates an entity, with the key from the input keyring or a newly generated key. */
 import * as E from 'fp-ts/lib/Either.js'
 import { type CapsMap, entryOf, type KeyMap } from '../../../auth/entity-auth.ts'
 import { authOf } from '../../../auth/key-server.ts'

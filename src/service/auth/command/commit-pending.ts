@@ -1,4 +1,4 @@
-/** `auth commit-pending <entity>`: the entity's pending key becomes its key without waiting for the first use. */
+/** `auth commit-pending <entity>`: promotes the entity's pending key without waiting for its first use. */
 import { pendingKeyOf, withPendingKeyPromoted } from '../../../auth/entity-auth.ts'
 import { RELEASE } from '../../../codec/type/release.ts'
 import { serviceCommand } from '../../command.ts'

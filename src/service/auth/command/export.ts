@@ -1,4 +1,4 @@
-/** `auth export [<entity>]`: committed keys as a keyring, without those of the monitor's own keyring. */
+/** `auth export [<entity>]`: prints committed keys as a keyring, excluding the keys of the monitor's own keyring. */
 import { NO_KEY, printCryptoKey } from '../../../auth/crypto-key.ts'
 import { entryOf } from '../../../auth/entity-auth.ts'
 import { entriesInOrder } from '../../../auth/key-server-data.ts'

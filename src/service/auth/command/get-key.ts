@@ -1,4 +1,4 @@
-/** `auth get-key`, `print-key`, `print_key`: the key alone. */
+/** `auth get-key`, `print-key`, `print_key`: prints only the key of an entity. */
 import { printCryptoKey } from '../../../auth/crypto-key.ts'
 import { authOf } from '../../../auth/key-server.ts'
 import { printEntityName } from '../../../codec/type/entity-name.ts'

@@ -1,4 +1,4 @@
-/** `auth get-or-create-key <entity> [<service> <caps>…]`: the entity's key alone. */
+/** `auth get-or-create-key <entity> [<service> <caps>…]`: creates the entity if it is missing, and prints only its key. */
 import { printCryptoKey } from '../../../auth/crypto-key.ts'
 import { serviceCommand } from '../../command.ts'
 import { formatted } from '../../reply.ts'

@@ -1,4 +1,4 @@
-/** `auth get-or-create-pending <entity>`: the entity's key and its pending key, which is created when missing. */
+/** `auth get-or-create-pending <entity>`: prints the entity's key and its pending key, which is created if it is missing. */
 import * as E from 'fp-ts/lib/Either.js'
 import { type KeyEntry, pendingKeyOf } from '../../../auth/entity-auth.ts'
 import { RELEASE } from '../../../codec/type/release.ts'

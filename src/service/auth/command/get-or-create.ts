@@ -1,4 +1,4 @@
-/** `auth get-or-create <entity> [<service> <caps>…]`: a keyring with the entity's key; as JSON with its capabilities too. */
+/** `auth get-or-create <entity> [<service> <caps>…]`: creates the entity if it is missing, and prints its keyring (in JSON, with caps). */
 import { serviceCommand } from '../../command.ts'
 import { getOrCreate } from '../get-or-create.ts'
 import { printEntity } from '../keys.ts'

@@ -1,4 +1,4 @@
-/** `auth get <entity>`: an entity as a keyring; entities in the monitor's own keyring are found too. */
+/** `auth get <entity>`: prints an entity as a keyring. The monitor's own keyring is searched too. */
 import { authOf } from '../../../auth/key-server.ts'
 import { printEntityName } from '../../../codec/type/entity-name.ts'
 import { serviceCommand } from '../../command.ts'

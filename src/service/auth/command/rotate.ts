@@ -1,4 +1,4 @@
-/** `auth rotate <entity>`: replaces the entity's key with a fresh one at once. */
+/** `auth rotate <entity>`: immediately replaces the entity's key with a new key. */
 import * as E from 'fp-ts/lib/Either.js'
 import { authOf } from '../../../auth/key-server.ts'
 import { RELEASE } from '../../../codec/type/release.ts'

@@ -1,6 +1,6 @@
 /**
- * `auth wipe-rotating-service-keys`: new rotating keys for every service at once. The monmap's auth_epoch tells clients
- * that their tickets are no longer valid.
+ * `auth wipe-rotating-service-keys`: immediately generates new rotating keys for every service. The monmap's auth_epoch is raised, which
+ * signals to clients that their tickets are no longer valid.
  *
  * The auth service keeps its keys: clients use its tickets to prove that they own their global ids.
  * Source: ceph src/mon/AuthMonitor.cc prepare_command; src/auth/cephx/CephxKeyServer.cc prepare_rotating_update (20).

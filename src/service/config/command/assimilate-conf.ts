@@ -1,5 +1,5 @@
 /**
- * `config assimilate-conf`: moves the options of a ceph.conf into the configuration database, and returns those that it cannot store.
+ * `config assimilate-conf`: moves the options of a ceph.conf into the configuration database, and prints the options that cannot be stored.
  *
  * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::prepare_command.
  */
@@ -35,7 +35,7 @@ export const configAssimilateConf = serviceCommand({
     }),
 })
 
-/** `text` is as in the file, and `value` is the result of `storableValue`. */
+/** An option from the file. `text` is its raw value, and `value` is the result of `storableValue`. */
 interface Setting {
   readonly name: string
   readonly text: string
@@ -79,7 +79,7 @@ const assimilated = (
   return { changes, rest: rest.join('') }
 }
 
-// The value in its stored form; undefined for an unknown option, and for one that only a daemon's own file may set.
+// Returns the value in its stored form; undefined if the option is unknown or may be set only in a daemon's own ceph.conf.
 const storableValue = (context: Context, name: string, text: string): string | undefined => {
   const option = findOption(context, name)
   if (option === undefined || hasFlag(option, 'no_mon_update') || hasFlag(option, 'cluster_create'))

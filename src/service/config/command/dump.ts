@@ -10,7 +10,7 @@ import { type ConfigMap, type MaskedValue, printMask } from '../config-map.ts'
 import { findOption, isRuntime, unknownOption } from '../known-option.ts'
 import { maskJson, printValues, type SectionRow } from '../print.ts'
 
-// The sections of these types are shown, in this order; others are not.
+// Only the sections of these entity types are shown, in this order.
 const TYPES = ['mon', 'mgr', 'osd', 'mds', 'client'] as const
 
 export const configDump = serviceCommand({

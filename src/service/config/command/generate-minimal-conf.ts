@@ -1,5 +1,5 @@
 /**
- * `config generate-minimal-conf`: a ceph.conf with which a client finds the monitors.
+ * `config generate-minimal-conf`: prints a ceph.conf that lets a client find the monitors.
  *
  * Source: ceph src/mon/ConfigMonitor.cc preprocess_command; src/mon/ConfigMap.cc Section::get_minimal_conf.
  */

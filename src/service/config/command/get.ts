@@ -50,8 +50,8 @@ const valuesOf = (context: Context, entity: EntityName, who: string): ReadonlyMa
   return entityConfig(context.committed.config.map, crush, entity, place)
 }
 
-// Differs (output): `config get WHO` shows each value with its own section, mask and flags. Ceph 20.2.4 shows those of other
-// options.
+// Differs (output): `config get WHO` shows each value with its own section, mask and flags. Ceph 20.2.4 shows the section, mask and flags
+// of other options.
 const rowJson = (context: Context, { value, section, mask, name }: EntityValue) => ({
   value,
   section,
@@ -73,7 +73,7 @@ const singleValueReply = (
   return output(`${value}\n`)
 }
 
-// A client's default may differ from a daemon's.
+// Prints the option's default for this entity type; a client's default may differ from a daemon's.
 const defaultText = (option: Option, { type }: EntityName): string => {
   const { daemonDefault: _, ...clientOption } = option
   return printOptionValue(defaultValue(type === ENTITY_TYPE.client ? clientOption : option))

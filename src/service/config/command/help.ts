@@ -30,7 +30,7 @@ export const configHelp = serviceCommand({
   },
 })
 
-// The option with its default for clients; a daemon's default may differ.
+// Returns the option without its daemon default, which leaves the default for clients.
 const defaultOf = ({ daemonDefault: _, ...option }: Option): Option => option
 
 const limit = (option: Option, text: string | undefined): string =>
@@ -38,7 +38,7 @@ const limit = (option: Option, text: string | undefined): string =>
 
 const list = (items: readonly string[]): string => `[${items.join(',')}]`
 
-/** An option as Option::dump prints it. */
+/** Formats an option as Ceph's Option::dump does. */
 export const optionJson = (option: Option): JsonRecord => {
   const { name, type, level, daemonDefault, enumValues = [], min, max } = option
   const plain = defaultOf(option)

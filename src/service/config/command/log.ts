@@ -26,7 +26,7 @@ export const configLog = serviceCommand({
   },
 })
 
-// Newest first. A negative number is treated as a very large one.
+// Loads the last `num` changesets, newest first. A negative `num` means all.
 const lastChangesets = ({ committed }: Context, num: number): StoreWork<readonly Changeset[]> => {
   const { lastCommitted } = committed.config
   const count = num < 0 || BigInt(num) > lastCommitted ? lastCommitted : BigInt(num)

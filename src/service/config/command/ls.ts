@@ -1,4 +1,4 @@
-/** `config ls`: names of all options. Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::preprocess_command. */
+/** `config ls`: lists the names of all options. Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::preprocess_command. */
 import { optionsIn } from '../../../config/option.ts'
 import { serviceCommand } from '../../command.ts'
 import { formatted } from '../../reply.ts'

@@ -1,5 +1,5 @@
 /**
- * `config reset <num>`: reverts to a version of the history.
+ * `config reset <num>`: reverts the configuration to an earlier version.
  *
  * Source: ceph src/mon/ConfigMonitor.cc prepare_command.
  */
@@ -47,7 +47,7 @@ interface Reversal {
   readonly until: bigint
 }
 
-/** The oldest version that has changed an option decides its value. */
+/** Extends `before` to undo the versions up to `last`. Each option gets the value from before its oldest change. */
 function* revertVersions(before: Reversal, last: bigint): StoreWork<Reversal> {
   const changes = new Map(before.changes)
   for (let version = before.until + 1n; version <= last; version++)

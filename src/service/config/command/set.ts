@@ -29,8 +29,8 @@ export const configSet = serviceCommand({
   },
 })
 
-// A note for path options that Monclave does not take from the database. The value is stored anyway: Ceph's own monitors and other
-// daemons may use it.
+// Returns a notice for path options that Monclave does not read from the database. The value is stored anyway: Ceph's own monitors and
+// other daemons may use it.
 const noteFor = ({ section }: ConfigTarget, name: string): string =>
   MONITOR_PATH_OPTIONS.has(name) && /^(|global|mon|mon\..*)$/.test(section)
     ? `${name} is stored, but ${PATH_OPTION_HINT}`

@@ -1,4 +1,4 @@
-/** `health unmute [<code>]`: one mute, or all. Source: ceph src/mon/HealthMonitor.cc prepare_command. */
+/** `health unmute [<code>]`: removes one mute, or all mutes. Source: ceph src/mon/HealthMonitor.cc prepare_command. */
 import { withoutEntry } from '../../../base/ordered.ts'
 import { serviceCommand } from '../../command.ts'
 import { done, prepared } from '../../reply.ts'

@@ -24,7 +24,7 @@ const isText = (value: Buffer): boolean => /^[\t\n\x20-\x7e]*$/.test(value.toStr
 const printValue = (value: Buffer): string =>
   isText(value) ? textOf(value) : `<<< binary blob of length ${value.length} >>>`
 
-/** Undefined if the store no longer has the changes after `version`. */
+/** Reads the changes after `version`; undefined if the store no longer contains them. */
 const changedAfter = (store: StoreView, prefix: string, version: bigint): KvChanges | undefined => {
   const last = store.u64('kv', 'last_committed')
   if (last === version) return new Map()
@@ -55,7 +55,7 @@ function* dumpKeys(command: Command, prefix: string): StoreWork<CommandReply> {
 const tooMany = (prefix: string): CommandReply =>
   failed(
     ERRNO.E2BIG,
-    `keys that start with '${prefix}' and their values are too many for one reply; name a longer prefix, or list the keys with 'config-key ls'`,
+    `keys that start with '${prefix}' and their values are too many for one reply; specify a longer prefix, or list the keys with 'config-key ls'`,
   )
 
 export const configKeyDump = serviceCommand({

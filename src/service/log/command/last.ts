@@ -73,8 +73,8 @@ const channelOf = (summary: LogSummary, channel: string): readonly LogEntry[] =>
     : (summary.tailByChannel.get(channel) ?? []).map(([, entry]) => entry)
 
 /**
- * The last `num` lines of at least `priority`, oldest first. As in Ceph, the search goes back one line too far, so the line
- * right before them is returned too if its priority is high enough.
+ * Returns the last `num` lines of at least `priority`, oldest first. As in Ceph, the search goes back one line too far, so the preceding
+ * line is returned too if its priority is high enough.
  */
 const lastOf = (entries: readonly LogEntry[], num: number, priority: number): readonly LogEntry[] => {
   let from = entries.length - 1

@@ -1,5 +1,5 @@
 /**
- * `log <text>…`: writes a line to the cluster log, in the name of the client.
+ * `log <text>…`: writes a line to the cluster log on behalf of the client.
  *
  * Differs (safe): `ceph log` always logs at level info. Ceph 16.2.15 reads an undeclared field `level` of the command; an unknown
  * value there aborts every monitor, and does so again after each restart.

@@ -1,5 +1,5 @@
 /**
- * `fs compat show NAME`: the compat set of a file system.
+ * `fs compat show NAME`: prints the compat set of a file system.
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::preprocess_command.
  */

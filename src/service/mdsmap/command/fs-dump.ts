@@ -34,7 +34,7 @@ export const fsDump = serviceCommand({
   },
 })
 
-// Epoch 0 stands for the newest map.
+// Reads the FSMap of `epoch`; 0 means the newest map.
 const mapAt = ({ committed, store }: Context, epoch: number): FsMap | undefined => {
   if (epoch === 0) return committed.mdsmap.map
   const bytes = store.get('mdsmap', String(epoch))

@@ -1,5 +1,5 @@
 /**
- * `fs feature ls`: features that clients can be required to have.
+ * `fs feature ls`: lists the features that clients can be required to support.
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::preprocess_command.
  */

@@ -1,4 +1,4 @@
-/** `fs flag set FLAG VALUE`: settings of all file systems together. Source: ceph src/mon/FSCommands.cc FlagSetHandler. */
+/** `fs flag set FLAG VALUE`: sets a flag that applies to all file systems. Source: ceph src/mon/FSCommands.cc FlagSetHandler. */
 import * as E from 'fp-ts/lib/Either.js'
 import { serviceCommand } from '../../command.ts'
 import type { ServicePendings } from '../../contract.ts'

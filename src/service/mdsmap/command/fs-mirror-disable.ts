@@ -1,4 +1,4 @@
-/** `fs mirror disable NAME`; also removes its peers. Source: ceph src/mon/FSCommands.cc MirrorHandlerDisable. */
+/** `fs mirror disable NAME`: disables mirroring and removes all peers. Source: ceph src/mon/FSCommands.cc MirrorHandlerDisable. */
 import { NO_MIRROR } from '../../../map/fs-map/mirror-info.ts'
 import { filesystemCommand } from '../fs-command.ts'
 import { withMirror } from '../mirror.ts'

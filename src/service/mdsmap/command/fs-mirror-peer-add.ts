@@ -1,7 +1,7 @@
 /**
  * `fs mirror peer_add NAME UUID CLIENT@CLUSTER FS`: adds a target to which a file system is mirrored.
  *
- * Limits: PEERS_MAX peers of a file system, TEXT_CHARS_MAX characters in each of a peer's names.
+ * Limits: PEERS_MAX peers per file system, TEXT_CHARS_MAX characters in each of a peer's names.
  * Source: ceph src/mon/FSCommands.cc MirrorHandlerAddPeer.
  */
 import { ERRNO } from '../../errno.ts'
@@ -35,7 +35,7 @@ export const fsMirrorPeerAdd = filesystemCommand({
     if (peers.length >= PEERS_MAX)
       return refused(ERRNO.EINVAL, `a file system has at most ${PEERS_MAX} peers; remove one first`)
     if ([uuid, spec, fsName].some((text) => text.length > TEXT_CHARS_MAX))
-      return refused(ERRNO.EINVAL, `a peer is named with at most ${TEXT_CHARS_MAX} characters each`)
+      return refused(ERRNO.EINVAL, `a peer's names may have at most ${TEXT_CHARS_MAX} characters each`)
     return withMirror(change, fs, { mirrored, peers: [...peers, peer] })
   },
 })

@@ -1,5 +1,5 @@
 /**
- * `fs new NAME METADATA DATA`: creates a file system in two pools; standby daemons, if there are any, get its ranks.
+ * `fs new NAME METADATA DATA`: creates a file system on two pools, and assigns its ranks to standby daemons if there are any.
  *
  * Limits: FILESYSTEMS_MAX file systems.
  * Differs (refuses): `fs new` refuses to create more than 256 file systems, and an `--fscid` outside the range 1 to 2^30.
@@ -36,7 +36,7 @@ interface NewFilesystem {
   readonly name: string
   readonly metadata: bigint
   readonly data: bigint
-  /** The requested id, for a file system that is created again. */
+  /** The requested id, used when a file system is recreated. */
   readonly fscid: number | undefined
   readonly recover: boolean
 }
@@ -77,7 +77,7 @@ const poolsOf = (
   return E.left(refused(ERRNO.EINVAL, text))
 }
 
-// Creating the same file system again is not an error.
+// Validates the request; returns an outcome if no file system is to be created. Repeating an identical `fs new` is not an error.
 const refusalOf = (
   context: Context,
   map: FsMap,
@@ -113,7 +113,7 @@ const pairsProblem = (setArgs: readonly string[]): Outcome | undefined => {
     : undefined
 }
 
-/** The new file system with the given variables, each set as by `fs set`. */
+/** Applies the `set` arguments to the new file system, each as `fs set` would. */
 const withVariables = (change: Change, created: Outcome, args: Args): Outcome => {
   const { fs_name: fsName, set: setArgs, yes_i_really_really_mean_it: isSure = false } = args
   let result = created
@@ -238,7 +238,7 @@ const withNewFilesystem = (
     ...map,
     filesystems: new Map(sortedEntries(withFilesystem(map, fs).filesystems, byNumber)),
     nextFilesystemId: BigInt(Math.max(fscid, Number(map.nextFilesystemId)) + 1),
-    // The first file system is the default for clients that name none.
+    // The first file system is the default for clients that do not specify one.
     legacyClientFscid: map.filesystems.size === 0 ? fscid : map.legacyClientFscid,
   }
 }

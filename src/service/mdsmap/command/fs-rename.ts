@@ -1,5 +1,5 @@
 /**
- * `fs rename`: keys that name the file system are not changed.
+ * `fs rename`: renames a file system. Capabilities that refer to the old name are not updated.
  *
  * Source: ceph src/mon/FSCommands.cc RenameFilesystemHandler.
  */

@@ -1,5 +1,5 @@
 /**
- * `fs reset NAME`: resets to one failed rank, so that the next daemon replays this rank and does not create it again.
+ * `fs reset NAME`: resets the file system to one failed rank, so that the next daemon replays this rank instead of recreating it.
  *
  * Differs (safe): after `fs reset` the file system's map has a new epoch and its previous compat set. Ceph sets the epoch to 0, so
  * subscribers miss the map, and clears the compat set, so incompatible daemons may join.

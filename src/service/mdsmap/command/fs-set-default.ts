@@ -1,5 +1,5 @@
 /**
- * `fs set-default NAME`: sets the file system for clients that name none.
+ * `fs set-default NAME`: sets the file system for clients that do not specify one.
  *
  * Source: ceph src/mon/FSCommands.cc SetDefaultHandler.
  */

@@ -1,5 +1,5 @@
 /**
- * `fs swap`: swaps the names of two file systems, and optionally their ids, so that clients use the other one.
+ * `fs swap`: swaps the names of two file systems, and optionally their ids, so that clients of each switch to the other.
  *
  * Source: ceph src/mon/FSCommands.cc SwapFilesystemHandler.
  */
@@ -36,7 +36,7 @@ export const fsSwap = serviceCommand({
 
 const swap = (change: Change, args: Args): Outcome => {
   const { context, pendings, session } = change
-  // A capability that is limited to named file systems is not enough.
+  // A capability that is limited to specific file systems is not enough.
   if (!mayChangeFilesystem(session, '')) return refused(ERRNO.EPERM, "Permission denied: ''")
   if (args.yes_i_really_mean_it !== true)
     return refused(
@@ -88,7 +88,7 @@ const idRefusal = ([one, other]: Pair, { fs1_id: id1, fs2_id: id2 }: Args): Outc
     : refused(ERRNO.EINVAL, 'FSCIDs provided for both the CephFSs is incorrect.')
 }
 
-/** Why the pair cannot be swapped; the text names the file systems at fault. */
+/** Returns a refusal if the state of either file system prevents the swap; its text lists the offending file systems. */
 const stateRefusal = (pair: Pair): Outcome | undefined => {
   const names = (matches: (fs: Filesystem) => boolean): readonly string[] =>
     pair.filter(matches).map(({ mdsMap }) => `'${mdsMap.fsName}'`)

@@ -1,5 +1,5 @@
 /**
- * `mds compat show`: the compat set that new file systems start with.
+ * `mds compat show`: prints the compat set that new file systems start with.
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::preprocess_command.
  */

@@ -1,5 +1,5 @@
 /**
- * `mds count-metadata PROPERTY`: how many daemons have each value.
+ * `mds count-metadata PROPERTY`: counts the daemons for each value of a metadata property.
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::count_metadata.
  */

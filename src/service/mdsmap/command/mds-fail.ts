@@ -1,5 +1,5 @@
 /**
- * `mds fail WHO`: a daemon loses its rank, and a standby takes over.
+ * `mds fail WHO`: removes a daemon from its rank, so that a standby takes over.
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::filesystem_command.
  */

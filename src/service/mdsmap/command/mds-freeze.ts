@@ -1,5 +1,5 @@
 /**
- * `mds freeze WHO yes|no`: a frozen daemon is not replaced when its beacons stop.
+ * `mds freeze WHO yes|no`: freezes or unfreezes a daemon. A frozen daemon is not replaced when its beacons stop.
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::filesystem_command.
  */

@@ -1,5 +1,5 @@
 /**
- * `mds last-seen`: when the fsmap last contained a daemon, according to the maps of the last minutes.
+ * `mds last-seen`: prints how long ago a daemon was last in the fsmap, based on the maps of the last few minutes.
  *
  * Limits: maps up to mon_fsmap_prune_threshold old, at most EPOCHS_MAX of them.
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::preprocess_command.

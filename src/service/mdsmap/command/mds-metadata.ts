@@ -1,5 +1,5 @@
 /**
- * `mds metadata [who]`: the metadata that daemons reported. A starting manager waits for it.
+ * `mds metadata [who]`: prints the metadata that daemons reported. A starting manager waits for this command's reply.
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::dump_metadata.
  */

@@ -1,4 +1,4 @@
-/** `mds ok-to-stop ID…`: whether other daemons can take over the ranks. Source: ceph src/mon/MDSMonitor.cc preprocess_command. */
+/** `mds ok-to-stop ID…`: checks whether other daemons can take over the ranks. Source: ceph src/mon/MDSMonitor.cc preprocess_command. */
 import * as E from 'fp-ts/lib/Either.js'
 import { byBigint } from '../../../base/ordered.ts'
 import type { FsMap } from '../../../map/fs-map/fs-map.ts'
@@ -17,7 +17,7 @@ const printGids = (daemons: readonly MdsInfo[]): string =>
     .sort(byBigint)
     .join(',')
 
-// The rank needs a standby when it has no standby-replay daemon, or when that daemon stops too.
+// Whether stopping the daemon requires a standby: its rank has no standby-replay daemon, or that daemon is stopping too.
 const needsReplacement = (map: FsMap, info: MdsInfo, stopping: ReadonlySet<bigint>): boolean => {
   const fs = filesystemOfDaemon(map, info.gid)
   if (fs === undefined || info.state === MDS_STATE.STANDBY_REPLAY) return false

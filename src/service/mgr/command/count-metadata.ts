@@ -1,4 +1,7 @@
-/** `mgr count-metadata PROPERTY`: how many managers have each value. Source: ceph src/mon/MgrMonitor.cc count_metadata. */
+/**
+ * `mgr count-metadata PROPERTY`: counts the managers for each value of a metadata property. Source: ceph src/mon/MgrMonitor.cc
+ * count_metadata.
+ */
 import { serviceCommand } from '../../command.ts'
 import { countMetadata } from '../../count-metadata.ts'
 import { prettyOutput } from '../../reply.ts'

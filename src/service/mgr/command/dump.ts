@@ -23,7 +23,7 @@ export const mgrDump = serviceCommand({
   },
 })
 
-// Epoch 0 stands for the newest map.
+// Reads the mgrmap of `epoch`; 0 means the newest map.
 const mapAt = ({ committed, store }: Context, epoch: number): MgrMap | undefined => {
   const { map } = committed.mgr
   if (epoch === 0 || epoch === map.epoch) return map

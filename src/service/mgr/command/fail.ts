@@ -29,7 +29,7 @@ export const mgrFail = serviceCommand({
   },
 })
 
-/** Undefined when no manager has the name or id `who`. */
+/** Drops the manager with the name or global id `who`; returns undefined if there is none. */
 const fail = (
   context: Context,
   managers: Managers,

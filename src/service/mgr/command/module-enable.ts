@@ -34,7 +34,7 @@ export const mgrModuleEnable = serviceCommand({
   },
 })
 
-/** The reply when `module` cannot be enabled or is enabled already. */
+/** Returns the reply if `module` cannot be enabled or is already enabled; otherwise undefined. */
 const earlyReply = (map: MgrMap, module: string, force: boolean): CommandReply | undefined => {
   if (module === '') return failed(ERRNO.EINVAL, '')
   const isForcedOff = map.control?.forceDisabledModules.has(module) === true

@@ -1,4 +1,4 @@
-/** `mgr services`: addresses of the services that modules offer. Source: ceph src/mon/MgrMonitor.cc preprocess_command. */
+/** `mgr services`: prints the addresses of the services that modules offer. Source: ceph src/mon/MgrMonitor.cc preprocess_command. */
 import { byBytes, sortedEntries } from '../../../base/ordered.ts'
 import { serviceCommand } from '../../command.ts'
 import { prettyOutput } from '../../reply.ts'

@@ -1,5 +1,5 @@
 /**
- * `mgr set down true|false`: while it is true, no manager is active.
+ * `mgr set down true|false`: sets the `down` flag. While the flag is set, no manager is active.
  *
  * Differs (safe): `mgr set down` refuses an invalid value; Ceph never replies.
  * Source: ceph src/mon/MgrMonitor.cc MgrMonitor::prepare_command.

@@ -1,4 +1,4 @@
-/** `mgr versions`: how many managers run each release. Source: ceph src/mon/MgrMonitor.cc count_metadata. */
+/** `mgr versions`: counts the managers for each version. Source: ceph src/mon/MgrMonitor.cc count_metadata. */
 import { serviceCommand } from '../../command.ts'
 import { countMetadata } from '../../count-metadata.ts'
 import { prettyOutput } from '../../reply.ts'

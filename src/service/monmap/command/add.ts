@@ -62,7 +62,7 @@ export const monAdd = serviceCommand({
   },
 })
 
-/** An address without a port, or with the legacy port, means both the msgr2 and the legacy port. */
+/** Expands `addr` to a monitor's addresses. An address without a port, or with the legacy port, gets both the msgr2 and the legacy port. */
 const addrsAt = (addr: EntityAddr): EntityAddrvec => {
   const port = portOf(addr) === MON_PORT.legacy ? 0 : portOf(addr)
   if (port !== 0) return [port === MON_PORT.msgr2 ? withType(addr, 'msgr2') : addr]

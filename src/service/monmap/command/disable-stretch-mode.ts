@@ -1,5 +1,5 @@
 /**
- * `mon disable_stretch_mode`: all pools return to the default size, min_size and CRUSH rule, unless the command names a rule.
+ * `mon disable_stretch_mode`: resets all pools to the default size, min_size and CRUSH rule, or to the rule that the command specifies.
  *
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command.
  */

@@ -1,4 +1,4 @@
-/** `mon getmap [<epoch>]`: the encoded map. Source: ceph src/mon/MonmapMonitor.cc preprocess_command. */
+/** `mon getmap [<epoch>]`: returns the encoded monmap. Source: ceph src/mon/MonmapMonitor.cc preprocess_command. */
 import * as E from 'fp-ts/lib/Either.js'
 import { monMapBytes } from '../../../map/mon-map/mon-map.ts'
 import { serviceCommand } from '../../command.ts'

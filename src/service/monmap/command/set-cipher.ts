@@ -12,7 +12,7 @@ import { replied, done, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
 import { ciphersOf, NO_CIPHERS } from '../ciphers.ts'
 
-/** The policy fields that change when `name` is set to these types; undefined when they are not a valid value for it. */
+/** Returns the policy fields that change when `name` is set to `types`; undefined if the value is invalid for that setting. */
 const changeOf = (name: string, types: readonly number[]): Partial<CipherPolicy> | undefined => {
   if (name === 'auth_allowed_ciphers') return { allowed: new Set(types) }
   const [type, ...more] = types

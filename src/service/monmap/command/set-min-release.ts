@@ -48,7 +48,7 @@ export const monSetMinRelease = serviceCommand({
   },
 })
 
-/** An error text that names the monitors that are not in the quorum or are too old for `release`; undefined if there are none. */
+/** Returns an error text that lists the monitors that are out of quorum or too old for `release`; undefined if there are none. */
 const upgradeError = (context: Context, release: number): string | undefined => {
   const { monmap, quorum } = context
   if (!isFullQuorum(context)) {
@@ -61,7 +61,7 @@ const upgradeError = (context: Context, release: number): string | undefined => 
     : `too old for ${releaseName(release)}: ${old.map((name) => `mon.${name}`).join(', ')}; replace or upgrade them first`
 }
 
-// A Ceph monitor has one release; a Monclave monitor can act as several.
+// Returns the newest release that a monitor supports. A Ceph monitor has one release; a Monclave monitor can act as several.
 const newestOf = (metadata: ReadonlyMap<string, string> = new Map()): number =>
   releaseOfName(metadata.get(NEWEST_RELEASE_FIELD) ?? metadata.get('ceph_release') ?? '') ?? 0
 

@@ -19,7 +19,7 @@ describe('keys and values that are too large for one reply', () => {
   it('make `config-key dump` fail unless a longer prefix is given', () => {
     const all = monitor.command({ prefix: 'config-key dump' })
     assert.equal(all.code, -ERRNO.E2BIG)
-    assert.match(all.text, /name a longer prefix/)
+    assert.match(all.text, /specify a longer prefix/)
     assert.equal(monitor.command({ prefix: 'config-key dump', key: 'text/1' }).code, 0)
   })
 

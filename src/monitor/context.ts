@@ -22,10 +22,10 @@ export const optionsOf = (state: MonitorState): Options =>
 export const releaseOf = ({ config, monmap }: MonitorState): number =>
   releaseOfCluster(monmap, config.options)
 
-// A context is created several times for each request. An object literal with a getter or an iterator takes longer to create than
-// all the rest of the context, and an instance of a class does not.
+// Sessions and Clocks are classes for speed. A context is created several times per request, and an object literal with a getter or an
+// iterator takes longer to create than all the rest of the context.
 
-/** Iterated on demand, not copied: few services read the sessions, and there may be thousands. */
+/** Iterates over the sessions without copying them: few services read the sessions, and there may be thousands. */
 class Sessions implements Iterable<Session> {
   private readonly state: MonitorState
 

@@ -1,6 +1,6 @@
 /**
- * A copy of the state. A turn makes thousands of copies when many requests wait: with all fields named, a copy takes a tenth of the time
- * that it takes with a spread.
+ * Returns a shallow copy of the state. Listing the fields is ten times faster than a spread, and a turn creates thousands of copies when
+ * many requests are waiting.
  */
 import type { MonitorState } from './state.ts'
 

@@ -1,6 +1,6 @@
 /**
  * What a monitor asks the shell to do. The shell runs effects in the given order and guarantees one thing: a message to a
- * peer monitor, by its address or over one of its connections, that comes after a durable Write is sent only when that write
+ * peer monitor, by its address or over one of its connections, that follows a durable Write is sent only after that write
  * is on disk. Messages to clients are not held back: they report committed values, which every member of the quorum already
  * has on its disk.
  */
@@ -16,15 +16,15 @@ import type { TraceStep } from '../trace/record.ts'
 import type { Runnable } from './run-queue.ts'
 
 /**
- * Maintenance tasks: compact the store while it is in use, write the log lines kept in memory to the monitor's own log, reopen
- * that log after its file was moved away, and create a backup or remove old ones, whose result is the event BackupEnded.
+ * Maintenance tasks: compact the store online, dump the in-memory log lines to the monitor's log, reopen the log after rotation, and create
+ * or remove backups (the result arrives as the event BackupEnded).
  */
 export type BackgroundTask = 'CompactStore' | 'DumpLog' | 'ReopenLog' | BackupRequest
 
 export const LOG_SUBSYSTEMS = ['mon', 'paxos', 'auth'] as const
 export type LogSubsystem = (typeof LOG_SUBSYSTEMS)[number]
 
-/** A function is called for its text only when the line is written. */
+/** The text of a log line, or a function that is called only if the line is actually written. */
 export type LogText = string | (() => string)
 
 export const printLogText = (text: LogText): string => (typeof text === 'string' ? text : text())
@@ -58,19 +58,16 @@ export type MonitorEffect =
     }
   | { readonly _tag: 'StartTimer'; readonly timer: TimerName; readonly ms: number }
   | { readonly _tag: 'StopTimer'; readonly timer: TimerName }
-  /** The rank that this monitor announces on new connections from now on; all open ones are dropped. */
+  /** Sets the rank that this monitor announces on new connections, and drops all open connections. */
   | { readonly _tag: 'SetRank'; readonly rank: number }
-  /** Clients that ask for these addresses are served too; see quorum/move.ts. */
+  /** Also serves clients that connect to this monitor's former addresses; see quorum/move.ts. */
   | {
       readonly _tag: 'SetFormerAddrs'
       readonly addrs: EntityAddrvec
-      /** Those of `addrs` that are not to be bound. */
+      /** The addresses in `addrs` that must not be bound. */
       readonly leftToOthers?: EntityAddrvec
     }
-  /**
-   * The release that this monitor acts as from now on, and the features that it advertises; connections to peer monitors are
-   * reopened.
-   */
+  /** Sets the Ceph release that this monitor acts as and the features that it advertises. Connections to peer monitors are reopened. */
   | { readonly _tag: 'SetRelease'; readonly name: string; readonly features: bigint }
   | {
       readonly _tag: 'AdminReply'
@@ -90,17 +87,17 @@ export type MonitorEffect =
       readonly _tag: 'WriteClusterLog'
       readonly entry: LogEntry
     }
-  /** This monitor has a line for the cluster log, which the quorum has not committed yet; only if clog_to_… is set. */
+  /** Reports a cluster log entry of this monitor that the quorum has not committed yet. Emitted only if a clog_to_… option is set. */
   | { readonly _tag: 'ClusterLogSent'; readonly entry: LogEntry }
   /** Announces that about `bytes` bytes of the store will soon be read, starting at `key`. */
   | { readonly _tag: 'ReadAhead'; readonly prefix: string; readonly key: string; readonly bytes: number }
-  /** Maintenance, requested by an operator or due; see BackgroundTask. */
+  /** Runs a maintenance task, scheduled or requested by an operator; see BackgroundTask. */
   | { readonly _tag: 'Maintain'; readonly task: BackgroundTask }
-  /** There is more to do; see run-queue.ts. Several Yields for one runnable need only one Resume. */
+  /** Requests a Resume event to continue the work later; see run-queue.ts. Several Yields for one runnable need only one Resume. */
   | { readonly _tag: 'Yield'; readonly runnable: Runnable }
   /** Hands a generator that this step has created to jobs.ts. */
   | { readonly _tag: 'StartJob'; readonly job: number; readonly work: StoreWork<unknown> }
-  /** Measures how full the disk is; the event DiskMeasured has the result. */
+  /** Measures the disk usage; the result arrives as the event DiskMeasured. */
   | { readonly _tag: 'MeasureDisk' }
   | { readonly _tag: 'Trace'; readonly line: TraceStep }
   /** Stops the process; with `again`, stops everything and starts again from the data directory. */

@@ -15,7 +15,7 @@ import type { BackupOutcome } from './backup/state.ts'
 import type { Runnable } from './run-queue.ts'
 import type { Tally } from './tell/tally.ts'
 
-/** What the runtime stamps on every event. */
+/** The clock readings and random bytes that the runtime attaches to every event. */
 export interface Stamp {
   /** Milliseconds since 1970. */
   readonly now: number
@@ -25,7 +25,7 @@ export interface Stamp {
   readonly awakeMs: number
   /** 32 random bytes. */
   readonly entropy: Entropy
-  /** The step may leave out log lines above this level, which nobody would write. It changes nothing else. */
+  /** The step may omit log lines above this level, because they would be discarded. Has no other effect. */
   readonly logLevelMax?: number
 }
 
@@ -35,10 +35,10 @@ export type JobOutcome = Either<unknown, unknown>
 export type MonitorEvent = Stamp &
   (
     | { readonly _tag: 'Started' }
-    /** The reply to Yield. A job's reaches `step` only at its end, with the outcome. */
+    /** Follows a Yield. For a job, `step` receives only the final Resume, which carries the outcome. */
     | { readonly _tag: 'Resume'; readonly runnable: Runnable; readonly outcome?: JobOutcome }
     | { readonly _tag: 'TimerFired'; readonly timer: TimerName }
-    /** The write with this number, and all before it, has been applied; to the disk itself if it was durable. */
+    /** The write with this number and all earlier writes have been applied; a durable write has also been synced to disk. */
     | { readonly _tag: 'WriteDone'; readonly write: number }
     | Exclude<NetEvent, { readonly _tag: 'MessageReceived' | 'LoginMessageReceived' }>
     | {
@@ -59,18 +59,18 @@ export type MonitorEvent = Stamp &
       }
     /** The result of MeasureDisk. */
     | { readonly _tag: 'DiskMeasured'; readonly disk: DiskUsage }
-    /** A shortage has begun, changed or ended. */
+    /** A memory shortage has begun, changed or ended. */
     | { readonly _tag: 'MemoryMeasured'; readonly shortage: MemoryShortage | undefined }
     /** The result of a backup, or of the removal of old ones. */
     | { readonly _tag: 'BackupEnded'; readonly outcome: BackupOutcome }
-    /** What the runtime has measured, before an event whose reply may show the measurements. */
+    /** The runtime's performance counters, delivered before an event whose reply may include them. */
     | { readonly _tag: 'Measured'; readonly measured: Tally }
     /** A request on the admin socket, whose reply is the AdminReply with the same id. */
     | { readonly _tag: 'AdminRequest'; readonly id: number; readonly command: ParsedCommand }
     | { readonly _tag: 'ShutdownRequested' }
   )
 
-/** One-shot timers; starting one again replaces it. */
+/** The names of the one-shot timers. Starting a running timer restarts it. */
 export type TimerName =
   | 'tick'
   | 'probe'

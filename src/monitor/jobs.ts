@@ -1,8 +1,8 @@
 /**
- * The owner of a monitor's running generators. The code that runs a monitor has one instance, and runs all steps through it.
+ * Holds a monitor's running jobs, which are generators. Each monitor has one instance, and all its steps run through that instance.
  *
- * A job reads the store and ends only in the event Resume. In between it computes from immutable values, so `advance` may do that
- * ahead in time slices, which need not be recorded for a replay.
+ * A job reads the store or finishes only during a Resume event. In between, it computes from immutable values, so `advance` can run it in
+ * time slices that need not be recorded for a replay.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type { ReadOf } from '../base/work.ts'
@@ -78,7 +78,7 @@ export class Jobs {
     return [state, all]
   }
 
-  /** A job ends, or is cancelled, when the state no longer names it. */
+  /** Runs a step, registers the jobs that it started, and drops the jobs that the state no longer refers to. */
   private run(before: MonitorState, event: MonitorEvent): StepResult {
     const stepped = this.pureStep(before, event)
     const [{ jobs, encodingJob }, effects] = stepped

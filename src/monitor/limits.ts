@@ -8,17 +8,17 @@ import {
 } from './commit/limit.ts'
 
 export interface MonitorLimits {
-  /** commit/limit.ts explains these five, at the constants of the same names. */
+  /** These five limits are described at their default values in commit/limit.ts. */
   readonly batchBytesMax: number
   readonly valueBytesMax: number
   readonly shareBytesMax: number
   readonly newsBytesMax: number
   readonly chunkBytesMax: number
-  /** How many small requests a peon forwards ahead of the leader; see request/forward.ts. The windows of two peons fill a proposal. */
+  /** How many small requests a peon may have outstanding at the leader; see request/forward.ts. Two peons' windows fill a proposal. */
   readonly forwardWindow: number
   /**
-   * Waiting requests beyond which sessions with more than an equal share are paused. The limit exceeds the number of failure reports
-   * that a leader holds (request/held-report.ts), because such a report may be released only by a further message of its sender.
+   * The number of waiting requests above which sessions with more than an equal share are paused. It exceeds the number of failure reports
+   * that a leader holds (request/held-report.ts), because only a further message from its sender may release such a report.
    */
   readonly requestsMax: number
 }

@@ -46,7 +46,7 @@ import type { Turn } from './turn.ts'
 
 type Reaction<What = void> = (turn: Turn<Owner>, what: What) => void
 
-/** This monitor has left its quorum. Requests are saved before the proposals that would have completed them are dropped. */
+/** Run when this monitor leaves its quorum. Requests are saved before the proposals that would have completed them are dropped. */
 const QUORUM_ENDED: readonly Reaction[] = [
   restartWaiters,
   dropRoutedCommands,
@@ -68,7 +68,9 @@ const QUORUM_FORMED: readonly Reaction<WinElection | LoseElection>[] = [
   scheduleScrub,
 ]
 
-/** After a commit, by what has changed. Options come first, because the later reactions use them. */
+/**
+ * Run after a commit if the given service has changed (`any`: some service; `none`: always). Options come first: later reactions use them.
+ */
 const REFRESHED: readonly (readonly [changed: ServiceName | 'any' | 'none', Reaction<Refreshed>])[] = [
   ['config', (turn, { before }) => adoptOwnConfig(turn, before)],
   ['monmap', followCiphers],
@@ -130,7 +132,7 @@ export const sessionClosed = (turn: Turn<Owner>, connection: number): void => {
   for (const react of SESSION_CLOSED) react(turn, connection)
 }
 
-/** The part of the last tick that had to wait for the end of a proposal. */
+/** Runs the part of the last tick that was postponed until the end of a proposal. */
 export const lateTick = (turn: Turn<Owner>): void => {
   if (turn.state.lateTick !== 'next') return
   logDelayedHealth(turn)

@@ -1,10 +1,10 @@
 /**
- * OSDs that have a newer osdmap than their leader. That never happens while a quorum runs, since a map is committed before any OSD
- * gets it: the monitors' store is an old backup, or the disk of a virtual machine that was rolled back. Once such a leader has
- * committed more epochs than the OSDs have, they adopt its map, and delete every pool that it lacks.
+ * Detects OSDs that have a newer osdmap than the leader. A map is committed before any OSD gets it, so this happens only if the monitors'
+ * store was rolled back, by restoring an old backup or a virtual machine's disk. Once such a leader has committed more epochs than the OSDs
+ * have, the OSDs adopt its map, and delete every pool that the map lacks.
  *
  * So the leader commits no new osdmap while there is such an OSD. Commands fail with the reason; messages wait.
- * `monclave_accept_older_osdmap` names the OSDs whose maps may be lost. A store that is marked as restored does not wait
+ * `monclave_accept_older_osdmap` lists the OSDs whose maps may be lost. A store that is marked as restored does not wait
  * for such an OSD to appear: see service/osdmap/restored.ts.
  *
  * Differs (safe): While an OSD reports a newer osdmap than the leader has, as after a rollback of the monitors' stores, the leader
@@ -39,9 +39,9 @@ export const noteNewerMap = (turn: Turn<'request'>, request: Request, epoch: big
 }
 
 /**
- * After a restore: the change that removes the mark of an awaited or absent OSD once that OSD reports its epoch. The request must have
- * been readable, so that the store has that epoch.
- * Source: spec/MonRestore.tla Confirm.
+ * After a restore, returns the kv change that clears the mark of an awaited or absent OSD when that OSD reports its epoch. The request must
+ * have passed the readability check, so that the store contains that epoch.
+ * Source: `Confirm` in spec/MonRestore.tla.
  */
 export const confirmationIn = (
   state: MonitorState,
@@ -57,7 +57,7 @@ export const confirmationIn = (
     : undefined
 }
 
-/** The OSDs that are ahead and that monclave_accept_older_osdmap does not name. */
+/** Returns the OSDs that are ahead, except those listed in monclave_accept_older_osdmap. */
 export const osdsAheadOf = ({ osdsAhead, services, config }: MonitorState): OsdsAhead => {
   if (osdsAhead.size === 0) return osdsAhead
   const accepted = acceptedOsds(config.options)

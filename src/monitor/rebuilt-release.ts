@@ -1,6 +1,6 @@
 /**
- * The release of a cluster whose store `ceph-monstore-tool rebuild` has created. The tool's monmap names no release, and a
- * ceph-mon enters its own. This program can act as any release, so it takes the newest release of which the store has evidence.
+ * Infers the release of a cluster whose store was created by `ceph-monstore-tool rebuild`. The tool's monmap specifies no release, and
+ * ceph-mon fills in its own. Monclave can act as any release, so it uses the newest release for which the store has evidence.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { RELEASE } from '../codec/type/release.ts'
@@ -8,7 +8,9 @@ import type { MonMap } from '../map/mon-map/mon-map.ts'
 import { packedOsdMapOf } from '../map/osd-map/codec.ts'
 import type { StoreView } from '../store/view.ts'
 
-/** For a store without a committed monmap. `monmap` is unchanged in the store of a new monitor, which has no osdmap. */
+/**
+ * Returns `monmap` with the inferred release, for a store without a committed monmap. A new monitor has no osdmap, so its map is unchanged.
+ */
 export const withRebuiltRelease = (monmap: MonMap, store: StoreView): MonMap => {
   const bytes = store.get('osdmap', `full_${store.u64('osdmap', 'last_committed')}`)
   const osdmap = bytes === undefined ? undefined : packedOsdMapOf(bytes)

@@ -1,10 +1,10 @@
 /**
- * Work that a step leaves to later steps. The core emits Yield for a queue or a job, and the shell replies with Resume: at once, or
- * after other events if its time slice is over (node/event-queue.ts). A queue keeps its position in the state, and each Resume
- * handles one chunk of it. A job is a generator, which jobs.ts keeps outside the state.
+ * Work that a step leaves to later steps. The core emits Yield for a queue or a job, and the shell responds with Resume: at once, or after
+ * other events if the time slice is over (node/event-queue.ts). A queue keeps its position in the state, and each Resume handles one chunk
+ * of it. A job is a generator, which jobs.ts keeps outside the state.
  */
 
-/** Whether commits or leases may wait for a queue; its reads from the disk then come first. */
+/** Whether commits or leases may be waiting for a queue. The disk reads of such a queue have priority. */
 const IS_URGENT = {
   requests: true,
   replies: true,

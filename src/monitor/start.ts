@@ -53,10 +53,10 @@ import { INITIAL_COUNTERS } from './tell/tally.ts'
 import type { Turn } from './turn.ts'
 
 /**
- * The monmap to start with: the one that an interrupted store copy saved, else the newest committed one, else the one of
+ * Loads the monmap to start with: the map saved by an interrupted store sync, otherwise the newest committed map, otherwise the map from
  * mkfs.
  *
- * Errors: a sentence that names what the store lacks.
+ * Errors: a message if the store contains no monmap, or the map cannot be decoded.
  */
 export const loadMonmap = (store: StoreView): E.Either<string, MonMap> => {
   const newest = store.u64('monmap', 'last_committed')
@@ -73,14 +73,14 @@ export const loadMonmap = (store: StoreView): E.Either<string, MonMap> => {
 const readMonmap = (bytes: Buffer): E.Either<string, MonMap> =>
   E.mapLeft(describeDecodeError)(decodeFrom(decodeMonMap, bytes))
 
-// When a new map gives this monitor other addresses, the process saves the map and restarts. A later map may exist by then.
+// Returns the saved map if it is newer than `map`. A monitor saves a map before it restarts because the map changed its addresses.
 const newerOf = (map: MonMap, store: StoreView): MonMap => {
   const kept = store.get('mon_sync', 'temp_newer_monmap')
   const newer = kept === undefined ? undefined : readMonmap(kept)
   return newer !== undefined && E.isRight(newer) && newer.right.epoch > map.epoch ? newer.right : map
 }
 
-/** The connectivity scores that this monitor last stored; new ones if its rank has changed since. */
+/** Loads the connectivity scores that this monitor last stored, or creates new scores if its rank has changed since. */
 const storedTracker = (config: MonitorConfig, store: StoreView, monmap: MonMap): ConnectionTracker => {
   const scores = store.get('monitor', 'connectivity_scores')
   const stored = scores === undefined ? undefined : decodeFrom(decodeConnectionTracker, scores)
@@ -211,7 +211,7 @@ export const initialMonitor = (config: MonitorConfig, store: StoreView, monmap: 
   }
 }
 
-/** The process has started: reads the services, starts the tick timer, and probes. */
+/** Starts the monitor: loads the services, starts the tick timer, and probes. */
 export const start = (turn: Turn<'quorum' | 'lease'>): void => {
   startLeases(turn)
   const { state } = turn
@@ -230,8 +230,8 @@ export const start = (turn: Turn<'quorum' | 'lease'>): void => {
 }
 
 /**
- * A copy of another monitor's store was interrupted. A partial copy is inconsistent: it is deleted, and probing starts the
- * copy again. The store stays marked until the copy is complete.
+ * Clears the store if a store sync was interrupted, because a partial copy is inconsistent. Probing then restarts the sync. The store stays
+ * marked until the sync is complete.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::preinit.
  */

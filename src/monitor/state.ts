@@ -31,23 +31,23 @@ export interface MonitorConfig {
   readonly name: string
   readonly fsid: string
   readonly addrs: EntityAddrvec
-  /** What the monmap had in place of `addrs` at the start, if this machine has moved. */
+  /** The monmap's addresses for this monitor at startup, if its host has moved. */
   readonly movedFrom?: EntityAddrvec | undefined
-  /** Addresses from mon_host at which monitors of this cluster may be. */
+  /** The addresses from mon_host, at which monitors of this cluster may be running. */
   readonly hosts: readonly EntityAddrvec[]
   /** The CRUSH location that the command line gives to this monitor. */
   readonly location: ReadonlyMap<string, string> | undefined
   /** The options given at the start and, with lower priority, those of the configuration database; see option/own-options.ts. */
   readonly options: Options
-  /** Keys of the data directory's keyring by entity name; `mon.` is the monitors' shared one. */
+  /** The keys in the data directory's keyring, by entity name; `mon.` is the key that all monitors share. */
   readonly keyring: KeyMap
   /** Facts about this host and build, sent to the leader with every ACK. */
   readonly metadata: ReadonlyMap<string, string>
   /** Unix time in ms at which the process started. */
   readonly startedMs: number
-  /** Unix time in ms at which `awakeMs` was 0. Older recordings lack it: their durations are measured by the time of day. */
+  /** Unix time in ms at which `awakeMs` was 0. Older recordings lack it: their durations are measured by the wall clock. */
   readonly awakeOriginMs?: number
-  /** Record trace lines. */
+  /** Whether to record trace lines. */
   readonly trace: boolean
   /** Undefined means MONITOR_LIMITS; only simulations and tests set other limits. */
   readonly limits?: MonitorLimits
@@ -78,7 +78,7 @@ interface StoreState {
   readonly writes: readonly PendingWrite[]
   readonly nextWrite: number
   readonly nextJob: number
-  /** As last measured; undefined before that. */
+  /** The disk usage as last measured; undefined before the first measurement. */
   readonly disk: DiskUsage | undefined
   readonly memoryShortage: MemoryShortage | undefined
 }
@@ -96,7 +96,7 @@ export interface Owned {
   readonly session: SessionsState
   readonly mgrClient: { readonly mgrClient: MgrClientState }
   readonly sync: { readonly sync: SyncState }
-  /** On a leader that compares stores. */
+  /** Set while a scrub is in progress on this monitor. */
   readonly scrub: { readonly scrub: ScrubState | undefined }
   readonly backup: { readonly backup: BackupState }
   readonly log: LogState

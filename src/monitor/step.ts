@@ -1,9 +1,9 @@
 /**
  * The one entry point of the monitor: `(state, event) → [state', effects]`.
  *
- * The event is handled, then the tasks that it left, then waiting requests whose condition now holds are scheduled, or the next
- * proposal is made. This repeats until nothing is left to do. What remains is data: timers, writes and
- * messages among the effects, waiting requests in the state.
+ * A step handles the event and then the tasks that it deferred. It then schedules the waiting requests that can now proceed, or makes the
+ * next proposal, and repeats this until nothing is left to do. Unfinished work is plain data: timers, writes and messages in the effects,
+ * and waiting requests in the state.
  *
  * The caller, which runs the effects, has four duties:
  *   1. run them in the order given;
@@ -296,8 +296,7 @@ const handleMessage = (
 
 const handleReady = (turn: FullTurn, connection: number, peer: Peer): void => {
   if (peer.type === ENTITY_TYPE.mon) peerHeard(turn, rankOfAddrs(effectiveMonmap(turn.state), peer.addrs))
-  // A session is for a peer that sends requests. On a connection that this monitor opened to a manager, the monitor sends
-  // them.
+  // Only peers that send requests get a session. On this monitor's own connection to a manager, the monitor is the client.
   if (peer.incoming || peer.type !== ENTITY_TYPE.mgr) openSession(turn, connection, peer)
 }
 

@@ -1,6 +1,6 @@
 /**
- * Follow-up work of an event, done within the same turn. Parts of the monitor do not call each other in circles or change
- * each other's state: they leave a task, and `step` runs tasks in order until none is left.
+ * Follow-up work of an event, done within the same turn. To avoid circular calls and changes to each other's state, the parts of the
+ * monitor defer tasks, which `step` runs in order until none is left.
  */
 import type { Refusal } from '../auth/refusal.ts'
 import type { EntityAddr, EntityAddrvec } from '../codec/type/entity-addr.ts'
@@ -13,14 +13,14 @@ import type { LogLevel, Request, ServiceEffect, ServiceName, ServiceStates } fro
 import type { Changes } from '../store/changes.ts'
 import type { Op } from '../store/transaction.ts'
 
-/** The encoding has thrown an error, or its result exceeds VALUE_BYTES_MAX. */
+/** Why a proposal failed: the encoding threw an error, or its result exceeds VALUE_BYTES_MAX. */
 export type ProposalFailure = { readonly error: unknown } | { readonly valueBytes: number }
 
 export type Task =
-  // ── agreement ──
+  // ── consensus ──
   | { readonly _tag: 'Election'; readonly event: ElectionEvent }
   | { readonly _tag: 'Paxos'; readonly event: PaxosEvent; readonly isPacked?: true }
-  /** Paxos has committed the leader's proposal; Paxos can take the next one. */
+  /** Paxos has committed the leader's proposal (ProposalCommitted), or is ready for the next proposal (Active). */
   | { readonly _tag: 'ProposalCommitted' | 'Active' }
   /** Pending values could not be encoded, and were dropped with these effects. */
   | {
@@ -32,7 +32,7 @@ export type Task =
   | Refresh
   /** Leave the quorum, if any, and probe. */
   | { readonly _tag: 'Bootstrap'; readonly reason: string }
-  /** Copy the store of a peer that is far ahead. */
+  /** Sync the store from a peer that is far ahead. */
   | { readonly _tag: 'SyncStart'; readonly provider: EntityAddrvec; readonly full: boolean }
   /** Compare the stores of the quorum. */
   | { readonly _tag: 'Scrub' }
@@ -44,14 +44,14 @@ export type Task =
   | { readonly _tag: 'AskConfirmation' }
   /** The store was changed by something other than Paxos. */
   | { readonly _tag: 'StoreChanged'; readonly action: StoreAction }
-  // ── what follows, in the order of order.ts ──
+  // ── events whose reactions are listed in order.ts ──
   | Refreshed
   | { readonly _tag: 'QuorumEnded' }
   | { readonly _tag: 'QuorumFormed'; readonly outcome: WinElection | LoseElection }
   | { readonly _tag: 'SessionClosed'; readonly connection: number }
   // ── requests and logs ──
   | { readonly _tag: 'ServiceEffects'; readonly effects: readonly ServiceEffect[] }
-  /** An OSD gets the osdmaps from `since` on that it lacks. */
+  /** Send an OSD the osdmaps that it lacks, starting at epoch `since`. */
   | { readonly _tag: 'SendOsdmaps'; readonly connection: number; readonly since: number }
   /** Dispatch a request that has waited or was forwarded. */
   | { readonly _tag: 'Dispatch'; readonly request: Request }
@@ -79,7 +79,7 @@ export interface Refresh {
   readonly then: ({ readonly _tag: 'RefreshDone' } & Written) | undefined
 }
 
-/** Services have read what is new in the store. */
+/** The services have reloaded their changed state from the store. */
 export interface Refreshed {
   readonly _tag: 'Refreshed'
   readonly changes: Changes

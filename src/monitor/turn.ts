@@ -1,9 +1,9 @@
 /**
- * One event being handled: the current state and the effects so far. A turn lives inside one call of
- * `step` and never escapes it, so the monitor as a whole stays `(state, event) → [state', effects]`.
+ * A `Turn` is the context in which one event is handled: the current state, and the effects and tasks collected so far. It exists only
+ * during one call of `step`, so the monitor as a whole stays a pure function `(state, event) → [state', effects]`.
  *
- * Its type says which owners' parts of the state may change: `Turn<'session'>` only that of session/, `Turn` none. Code that
- * needs a change in another owner's part leaves a task; see task.ts and order.ts.
+ * Its type parameter lists the parts of the state that may be changed: `Turn<'session'>` may change only the part that session/ owns, and a
+ * plain `Turn` nothing. Code that needs to change another owner's part defers a task; see task.ts and order.ts.
  */
 import type { StoreWork } from '../store/long-range.ts'
 import { catchMiss } from '../store/read-error.ts'
@@ -22,7 +22,7 @@ import type { AveragePath, CounterPath } from './tell/counter-table.ts'
 
 type FieldOf<O extends Owner> = O extends Owner ? keyof Owned[O] & keyof MonitorState : never
 
-/** New values for fields of the owners `O`; nothing fits when there are no owners. */
+/** New values for the fields that the owners `O` own; `never` if there are no owners. */
 type Patch<O extends Owner> = [O] extends [never] ? never : Partial<Pick<MonitorState, FieldOf<O>>>
 
 interface TurnMark {
@@ -46,7 +46,7 @@ const WAITED_FOR = [
 ] as const
 
 export class Turn<O extends Owner = never> {
-  /** Only for the compiler: it accepts a turn with more owners where fewer are needed, and never the reverse. */
+  /** Exists only for type checking: a turn with more owners is assignable to a turn with fewer, but not the reverse. */
   declare readonly mayChange: (owner: O) => void
   state: MonitorState
   private seenByWaiters: MonitorState
@@ -61,7 +61,7 @@ export class Turn<O extends Owner = never> {
   /** The waiting request that this turn handles again, with its position in the queue. */
   woken: { readonly request: Request; readonly position: number } | undefined
   private readonly logLevelMax: number
-  /** The options for which `logLevelMax` holds. */
+  /** The configuration for which `logLevelMax` was computed. */
   private readonly firstConfig: MonitorState['config']
   readonly now: number
   readonly steadyMs: number
@@ -87,7 +87,7 @@ export class Turn<O extends Owner = never> {
         : undefined
   }
 
-  /** A property, not a method, so that the compiler rejects a turn with fewer owners than are needed. */
+  /** Changes fields of the state. Declared as a property, not a method, so that the compiler rejects a turn with too few owners. */
   readonly update: (patch: Patch<O>) => void = (patch) => {
     this.state = Object.assign(copyOfState(this.state), patch)
   }
@@ -116,7 +116,7 @@ export class Turn<O extends Owner = never> {
     return job
   }
 
-  /** Calls `run`, but undoes it and returns false if it needs the disk: a commit or a lease must not wait for a client's data. */
+  /** Calls `run`, but undoes it and returns false if it needs a disk read: a commit or a lease must not wait for a client's data. */
   tryFromMemory(run: () => void): boolean {
     const before = this.mark()
     if (catchMiss(run) === undefined) return true
@@ -134,8 +134,8 @@ export class Turn<O extends Owner = never> {
   }
 
   /**
-   * Like `defer`, but the task runs before the other tasks, which may end the quorum. Not for handlers of clients' requests: see
-   * `rollback`.
+   * Like `defer`, but the task runs before the other tasks, which may end the quorum. Must not be used while handling a client's request,
+   * because `rollback` does not undo it.
    */
   deferFirst(task: Task): void {
     this.firstTasks.push(task)
@@ -149,7 +149,7 @@ export class Turn<O extends Owner = never> {
     return task
   }
 
-  /** Takes the lines for the cluster log that come next: a failure of many OSDs queues thousands. */
+  /** Takes all consecutive cluster log tasks at the head of the queue; a failure of many OSDs queues thousands. */
   nextLogLines(): readonly ClusterLogTask[] {
     const lines: ClusterLogTask[] = []
     for (
@@ -176,7 +176,7 @@ export class Turn<O extends Owner = never> {
     this.counted.push(path)
   }
 
-  /** Times are in ms. */
+  /** Adds a sample to an average. Times are in ms. */
   measure(path: AveragePath, amount: number): void {
     this.amounts.push([path, amount])
   }
@@ -203,7 +203,7 @@ export class Turn<O extends Owner = never> {
       this.emit({ _tag: 'Log', subsystem, level, text })
   }
 
-  /** A line for the cluster log, in this monitor's name. */
+  /** Adds a line from this monitor to the cluster log. */
   clusterLog(channel: 'cluster' | 'audit', level: LogLevel, text: string): void {
     this.defer({ _tag: 'ClusterLog', channel, level, text })
   }
@@ -214,9 +214,9 @@ export class Turn<O extends Owner = never> {
   }
 
   /**
-   * Starts a write. The store view has it at once, so that later decisions see it; `then` is delivered when this write and
-   * all before it are done. Messages to peers that depend on it wait for the disk: see MonitorEffect. The time that it takes
-   * is added to `latency`.
+   * Starts a write. The store view reflects it at once, so that later decisions see it; `then` is delivered when this write and all earlier
+   * writes are done. Later messages to peer monitors wait for a durable write: see MonitorEffect. The write's duration is added to the
+   * counter `latency`.
    */
   write(
     change: Transaction | readonly Op[],

@@ -40,9 +40,9 @@ export interface AcceptorHost {
 }
 
 /**
- * Whether the peer has authenticated as a monitor. Among the entities' keys, only `mon.` is a monitor's: `auth add mon.x` creates an
- * ordinary key. A peer that has not proved an entity's key has presented a ticket encrypted with the key of `mon.`, or the cluster
- * requires no keys; its name may then be a monitor's own name, such as `mon.a`.
+ * Whether the peer has authenticated as a monitor. The only entity key that identifies a monitor is `mon.`; `auth add mon.x` creates an
+ * ordinary key. A peer that has not proved an entity's key has presented a ticket encrypted with the key of `mon.`, or the cluster requires
+ * no keys; its name may then be a monitor's own name, such as `mon.a`.
  */
 const isMonitor = (identity: AuthIdentity | undefined): boolean =>
   identity?.entityName.type === ENTITY_TYPE.mon &&
@@ -110,8 +110,7 @@ export class Acceptor {
 
   private validate(attempt: Attempt, frame: SessionFrame, peerType: number): HandshakeEvent {
     // Differs (refuses): A peer that declares itself a monitor in the msgr v2 HELLO frame must also have authenticated as one. Ceph trusts
-    // HELLO, so
-    //          a client could take over a monitor's session.
+    // HELLO, so a client could take over a monitor's session.
     if (this.host.isLossless(peerType) && !isMonitor(attempt.identity))
       return { type: 'SessionRefused', reason: 'peer says it is a monitor, but has not authenticated as one' }
     if (frame._tag !== 'CLIENT_IDENT' && frame._tag !== 'SESSION_RECONNECT')
@@ -141,7 +140,7 @@ export class Acceptor {
       identity: attempt.identity,
     }
     if (!this.host.isLossless(peerType)) {
-      // Checked here and not for every socket: clients must not keep monitors from reaching each other.
+      // The limit applies only to lossy peers, so that clients cannot keep monitors from reaching each other.
       if (this.host.lossyCount() >= this.net.limits.connectionsMax)
         return { type: 'SessionRefused', reason: 'too many connections' }
       attempt.adoption = () => this.host.addLossy(attempt.id, peerType).establish(attempt.link, peer)
@@ -174,7 +173,7 @@ export class Acceptor {
         return { type: 'SessionRefused', reason: verdict.reason }
       case 'Correct':
         if (existing !== undefined && verdict.existing !== undefined) existing.session = verdict.existing
-        return { type: 'SessionCorrected', frame: verdict.frame }
+        return { type: 'SessionRetryRequested', frame: verdict.frame }
       case 'Accept':
         return { type: 'SessionAccepted', frame: verdict.frame }
     }

@@ -86,7 +86,7 @@ export class Attempt implements LinkHandler {
     this.runAll(effects)
   }
 
-  /** The node's reply to `askAuth` or `askAuthMore`. */
+  /** Delivers the node's reply to `askAuth` or `askAuthMore`. */
   authReply(reply: AuthReply): void {
     if (reply._tag === 'AuthDone') this.identity = reply.identity
     this.feed(authRepliedEvent(reply))

@@ -1,14 +1,14 @@
 /**
- * The sockets that have large frames to send. When thousands of peers request a map at once, they get it one after the other.
+ * Schedules the sockets that have large frames to send. When thousands of peers request a map at once, they get it one after the other.
  *
- * Limits: A full socket holds a chunk and the kernel's buffer, so no further socket starts sending while BLOCKED_MAX are full. After
- *         BLOCKED_MS a full socket no longer counts: peers that have stopped reading must not hold up the others.
+ * Limits: A full socket holds a chunk and the kernel's buffer, so no further socket starts sending while `BLOCKED_MAX` are full. After
+ *         `BLOCKED_MS` a full socket no longer counts: peers that have stopped reading must not hold up the others.
  */
 import { BLOCKED_MAX, BLOCKED_MS } from './limit.ts'
 import { BULK_BYTES_MIN } from './outgoing.ts'
 import { type Pump, TaskQueue } from './pump.ts'
 
-/** Buffers for chunks are reused: a new one costs more than encrypting its content. */
+/** How many chunk buffers are kept for reuse. Allocating a buffer costs more than encrypting its content. */
 const SPARE_MAX = 8
 
 /** Sends a few chunks, and queues itself again if it has more. */
@@ -63,7 +63,7 @@ export class BulkQueue {
     }
   }
 
-  /** One socket's share of the memory of these buffers. */
+  /** Returns one socket's share of the memory of these buffers, which several sockets may be sending. */
   shareOf(sources: readonly Buffer[]): number {
     return sources.reduce((sum, source) => sum + Math.ceil(source.length / (this.users.get(source) ?? 1)), 0)
   }

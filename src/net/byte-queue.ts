@@ -7,14 +7,14 @@ import { invariant, expectDefined } from '../base/assert.ts'
 
 /** How many fully read chunks may accumulate before they are dropped. */
 const READ_CHUNKS_MAX = 32
-/** Waiting chunks up to this size are copied together: a peer that sends byte by byte must not cost an object per byte. */
+/** Queued chunks up to this size are coalesced, so that a peer that sends byte by byte does not cost an object per byte. */
 const SMALL_CHUNK_BYTES = 512
 const GATHER_BYTES = 8 * 1024
 
 const EMPTY = Buffer.alloc(0)
 
 export class ByteQueue {
-  // chunks[first] is read from `at` on; chunks before it are read and dropped from time to time.
+  // The next unread byte is at `offset` in chunks[first]. Earlier chunks have been read, and are dropped from time to time.
   private chunks: Buffer[] = []
   private first = 0
   private at = 0
@@ -98,7 +98,7 @@ export class ByteQueue {
     this.record = []
   }
 
-  /** What was taken since `startRecord`. */
+  /** Returns the bytes that were taken since `startRecord`. */
   recorded(): readonly Buffer[] {
     return this.record ?? []
   }

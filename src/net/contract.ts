@@ -6,7 +6,7 @@ import type { AuthClient, AuthIdentity, AuthReply } from '../auth/contract.ts'
 import type { EntityAddr, EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { RawMessage } from '../message/raw.ts'
 
-/** Never reused within a process. */
+/** Identifies a connection; never reused within a process. */
 export type ConnectionId = number
 
 export interface Peer {

@@ -6,7 +6,7 @@ import type { NetContext } from './net-context.ts'
 import type { SocketPool } from './socket-link.ts'
 import type { Network, Socket } from './system.ts'
 
-/** `ownType`: the type of entity that this process is. */
+/** Returns the function that opens outgoing sockets. `ownType` is the entity type of this process. */
 export const dialler =
   (ownType: number, network: Network, socketOptions: NetContext['socketOptions']): NetContext['dial'] =>
   ({ id, type, target }, authClient, host) =>

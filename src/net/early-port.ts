@@ -23,7 +23,7 @@ const { BoundSocket }: typeof net & NewerNet = net
 const listenTarget = (host: string, port: number): object =>
   BoundSocket === undefined ? { host, port } : new BoundSocket({ host, port })
 
-/** `host` is an IP address. Errors: system errors. */
+/** Makes `server` listen on `host`, which must be an IP address. Resolves with the server or the system error. */
 export const listenAt = (
   server: Server,
   host: string,
@@ -58,7 +58,7 @@ export class EarlyPort {
       .unref()
   }
 
-  /** Undefined when the port cannot be opened: the monitor tries again and reports the reason. */
+  /** Opens the port. Returns undefined on failure; the monitor then tries again and reports the reason. */
   static async open(host: string, port: number): Promise<EarlyPort | undefined> {
     const early = new EarlyPort(host, port)
     return E.isRight(await listenAt(early.server, host, port)) ? early : undefined

@@ -1,13 +1,13 @@
 /**
  * Sockets whose peer has not authenticated yet, of both protocols. They share one limit.
  *
- * At the limit, a new handshake can begin only by evicting one whose peer has been silent for too long. That timeout is short for peers
- * that have sent no valid banner, so that an attacker who only opens sockets does not keep others out. It is longer for the others:
- * slow clients must not evict each other, because all would begin again, and none would log in.
+ * At the limit, a new handshake can begin only by evicting a handshake whose peer has been silent for too long. That timeout is short for
+ * peers that have sent no valid banner, so that an attacker who only opens sockets does not keep others out. It is longer for the other
+ * peers: slow clients must not evict each other, because all would start over, and none would log in.
  *
- * New sockets wait in an accept queue. The newest is next, because a client gives up after three seconds.
+ * New sockets wait in an accept queue. The newest socket is served first, because a client gives up after three seconds.
  *
- * Limits: ARRIVALS_MAX sockets wait. At the limit, the oldest one is closed.
+ * Limits: `ARRIVALS_MAX` sockets wait. At the limit, the oldest one is closed.
  * Source: ceph src/mon/MonClient.cc MonClient::tick, schedule_tick; option mon_client_hunt_interval.
  */
 import type { Duplex } from 'node:stream'
@@ -42,7 +42,7 @@ export class Handshakes {
   private readonly pump: Pump
   /** The accept queue, oldest first. */
   private readonly arrivals: Arrival[] = []
-  /** Silence is measured up to this time: what has arrived since may not have been read. */
+  /** When the sockets were last polled. Silence is measured up to this time, because later bytes may not have been read yet. */
   private polledMs = -Infinity
   private readonly open = new Map<ConnectionId, Handshake>()
   /** Handshakes whose peer has not sent a valid banner, with their start time; oldest first. */
@@ -104,7 +104,7 @@ export class Handshakes {
     this.awaitingBanner.set(handshake, this.pump.awakeMs())
   }
 
-  /** The peer has sent a valid banner or frame. */
+  /** Records that the peer has sent a valid banner or frame. */
   progressed(handshake: Handshake): void {
     if (!this.open.has(handshake.id)) return
     this.awaitingBanner.delete(handshake)
@@ -112,7 +112,7 @@ export class Handshakes {
     this.inProgress.set(handshake, this.pump.awakeMs())
   }
 
-  /** The handshake has become a connection. */
+  /** Removes a handshake that has become a connection. */
   succeeded(handshake: Handshake): void {
     this.remove(handshake)
   }

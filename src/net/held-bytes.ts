@@ -1,12 +1,12 @@
 /**
  * Limits the bytes that a group of sockets buffers in one direction. While the group `isFull`, its sockets are paused (socket-link.ts).
  *
- * That does not help against peers that never read, or never finish a frame. So the sockets that hold the most are closed when
- * the group stays full for the stall timeout, or reaches a multiple of its limit.
+ * Pausing does not help against peers that never read, or never finish a frame. So the sockets that hold the most are closed when the group
+ * stays full for the stall timeout, or reaches a multiple of its limit.
  */
 import type { Pump } from './pump.ts'
 
-/** The sum is computed whenever this fraction of the limit has been added. */
+/** The total is recomputed whenever this fraction of the limit has been added. */
 const STEP = 1 / 32
 
 export interface Holder {

@@ -1,18 +1,18 @@
 /** Limits on what the messenger accepts from a peer and buffers for a peer. Each limit is enforced where its constant is used. */
 
-/** All segments of one frame of a client or daemon. Ceph has no such limit; a full map is far below it. */
+/** The maximum size of a frame from a client or daemon, over all segments. Ceph has no such limit; a full map is far below it. */
 export const FRAME_BYTES_MAX = 64 * 1024 * 1024
-/** All segments of one frame of a monitor. Ceph's monitors send all values that a peer lacks in one message. */
+/** The maximum size of a frame from a monitor. Ceph's monitors send all Paxos values that a peer lacks in one message. */
 export const MON_FRAME_BYTES_MAX = 1024 * 1024 * 1024
-/** All segments of one frame until the connection is established: a ticket blob is below 1 KiB, so is an IDENT frame. */
+/** The maximum size of a frame during the handshake. Ticket blobs and IDENT frames are below 1 KiB. */
 export const FRAME_BYTES_MAX_BEFORE_READY = 64 * 1024
-/** All bytes that a peer may send until AUTH_DONE; they are kept for AUTH_SIGNATURE. */
+/** The maximum number of bytes that a peer may send before AUTH_DONE; they are kept for AUTH_SIGNATURE. */
 export const TRANSCRIPT_BYTES_MAX = 1024 * 1024
-/** The front of a message from a peer that is not a monitor. It is decoded in one go; bulk data is sent in the data part. */
+/** The maximum size of a message's front, except from a monitor. The front is decoded in one go; bulk data belongs in the data part. */
 export const FRONT_BYTES_MAX = 8 * 1024 * 1024
-/** The banner's payload is two u64; a later revision may append. */
+/** The maximum size of the banner's payload. It is two u64 today; a later revision may add fields. */
 export const BANNER_PAYLOAD_BYTES_MAX = 1024
-/** An authorizer of the legacy protocol; Ceph's are below 300 bytes. */
+/** The maximum size of an authorizer in the legacy protocol; Ceph's are below 300 bytes. */
 export const AUTHORIZER_BYTES_MAX = 4096
 /** Messages that a peer of the legacy protocol may send before it has logged in; a login takes two. */
 export const LOGIN_MESSAGES_MAX = 16
@@ -25,18 +25,18 @@ export const AUTH_ROUNDS_MAX = 8
 /** CLIENT_IDENT and SESSION_RECONNECT frames in one handshake; a restart on both sides needs three. */
 export const SESSION_ROUNDS_MAX = 16
 
-/** Time until a connection is established. Source: ceph ms_connection_ready_timeout. */
+/** The timeout for establishing a connection. Source: ceph ms_connection_ready_timeout. */
 export const READY_TIMEOUT_MS = 10_000
-/** Time without a byte from the peer. Source: ceph ms_connection_idle_timeout. */
+/** A socket is closed after this time without a byte from the peer. Source: ceph ms_connection_idle_timeout. */
 export const IDLE_TIMEOUT_MS = 900_000
 /**
- * Time until the peer's host accepts a connection. The system retransmits a lost SYN after 1, 2, 4 and more seconds, so a new
- * attempt succeeds sooner when the network works again.
+ * The timeout for the TCP connect. The kernel retransmits a lost SYN after 1, 2, 4 and more seconds, so a new attempt succeeds sooner once
+ * the network works again.
  */
 export const CONNECT_TIMEOUT_MS = 1500
 /**
- * Interval of keepalives to a peer monitor that has sent nothing in the meantime; see the option `monclave_keepalive`. Two a second would
- * double the processor time of an idle quorum. Leases find a silent member of a busy quorum sooner.
+ * The interval of keepalives to a silent peer monitor; see the option `monclave_keepalive`. Two keepalives per second would double an idle
+ * quorum's CPU time. In a busy quorum, lease timeouts detect an unresponsive member sooner.
  */
 export const KEEPALIVE_MS = 2000
 /** After this many keepalives without a reply, the socket to a peer monitor is replaced. */
@@ -46,9 +46,8 @@ export const BACKOFF_MS_INITIAL = 200
 /**
  * The longest delay between these attempts.
  *
- * Differs (timing): A monitor tries about once a second to reconnect to an unreachable peer monitor, so that it is back in the quorum soon
- * after a
- *          network failure. Ceph waits up to 15 seconds (ms_max_backoff).
+ * Differs (timing): A monitor tries about once per second to reconnect to an unreachable peer monitor, so that it is back in the quorum
+ * soon after a network failure. Ceph waits up to 15 seconds (ms_max_backoff).
  */
 export const BACKOFF_MS_MAX = 1000
 
@@ -56,20 +55,22 @@ export const BACKOFF_MS_MAX = 1000
 export const QUEUE_MESSAGES_MAX = 65_536
 /** Payload bytes kept for one lossless peer. */
 export const QUEUE_BYTES_MAX = 256 * 1024 * 1024
-// Every message carries an acknowledgement, and idle monitors send a lease every three seconds. One ACK per message would be a
-// third of all frames, and each wakes up two processes.
-/** With nothing else to send, an ACK frame follows after this time, or after 32 messages. */
+/**
+ * If there is nothing else to send, an ACK frame follows after this delay, or after ACK_MESSAGES_MAX messages. Every message carries an
+ * acknowledgement, and idle monitors send a lease every three seconds. One ACK per message would be a third of all frames, and each frame
+ * wakes up two processes.
+ */
 export const ACK_DELAY_MS = 4000
 export const ACK_MESSAGES_MAX = 32
 /** Received bytes after which an ACK frame follows at once: until then they count towards the sender's queue. */
 export const ACK_BYTES_MAX = 8 * 1024 * 1024
 /** A large frame is encrypted and handed to its socket in chunks of this size. */
 export const CHUNK_BYTES = 128 * 1024
-/** How long a message that can wait is held back, to be sent in one write with the next message to the same peer. */
+/** How long a non-urgent message is held back, so that it can share a write with the next message to the same peer. */
 export const LATE_MS = 5
 /**
- * Unsent bytes for a client or daemon. Its socket is paused at an eighth of this, and closed at the limit. The reply to `ceph report` has
- * 60 MB with 10,000 OSDs.
+ * The maximum of unsent bytes for a client or daemon. Its socket is paused at an eighth of this, and closed at the limit. The reply to
+ * `ceph report` is 60 MB with 10,000 OSDs.
  */
 export const UNSENT_BYTES_MAX = 128 * 1024 * 1024
 /**
@@ -83,14 +84,14 @@ export const STALL_TIMEOUT_MS = 5000
 export const OSD_STALL_TIMEOUT_MS = 15_000
 /** Unsent bytes for a client or daemon that the kernel holds, on Linux. Beyond that, its socket is full. */
 export const KERNEL_UNSENT_BYTES_MAX = 64 * 1024
-/** While this many sockets are full, large frames for further peers wait. A full socket counts for at most BLOCKED_MS. */
+/** While this many sockets are full, large frames for further peers wait. A full socket counts for at most `BLOCKED_MS`. */
 export const BLOCKED_MAX = 128
 export const BLOCKED_MS = 1000
 /** Established lossy connections. Authenticated monitors are not counted. */
 export const CONNECTIONS_MAX = 16_384
-/** Sockets during their handshake. At the limit, a new one replaces the one whose peer has been silent for the longest time. */
+/** The maximum number of concurrent handshakes. At the limit, a new socket replaces the socket whose peer has been silent longest. */
 export const HANDSHAKES_MAX = 1024
-/** Sockets whose handshake has not begun. At the limit, the oldest one is closed. */
+/** The maximum number of sockets waiting for their handshake to begin. At the limit, the oldest socket is closed. */
 export const ARRIVALS_MAX = 4096
 
 /** How long clients, large frames and handshakes are served before the sockets of peer monitors are polled again. */

@@ -38,7 +38,7 @@ export class Link extends SocketLink<LinkHandler> {
     this.reader = new FrameReader(options.optionalCrcs?.data)
   }
 
-  /** The connection is established: `handler` takes over, and messages are accepted. */
+  /** Hands the established connection to `handler`, and starts accepting messages. */
   handOver(handler: LinkHandler, frameBytesMax: number): void {
     this.handler = handler
     this.reader.acceptMessages(frameBytesMax)
@@ -64,7 +64,7 @@ export class Link extends SocketLink<LinkHandler> {
     this.writer.useRevision(revision)
   }
 
-  /** The signature to send and the one to expect, over the bytes of either direction so far. */
+  /** Computes the signature to send and the signature to expect, over the bytes received and sent so far. */
   sign(sessionKey: Buffer | undefined): { readonly own: Buffer; readonly expected: Buffer } {
     const own = transcriptSignature(sessionKey, this.reader.transcript())
     const expected = transcriptSignature(sessionKey, this.writer.transcript())

@@ -98,8 +98,8 @@ export class LosslessConnection implements Connection, LinkHandler {
   }
 
   /**
-   * Whether an equal probe still waits for a socket. If it were queued again, all probes of a network partition would arrive together when
-   * the partition ends, and each would get a reply with a monmap.
+   * Whether an identical probe is still waiting for a socket. If duplicates were queued, all probes sent during a network partition would
+   * arrive together when it ends, and each would get a reply with a monmap.
    */
   private isRepeatedProbe({ type, front }: RawMessage): boolean {
     return (
@@ -135,7 +135,7 @@ export class LosslessConnection implements Connection, LinkHandler {
     this.onSocketLost(reason)
   }
 
-  /** Cuts the link to the peer, or restores it. A cut emits no event: both sides only stop receiving. */
+  /** Simulates a network partition from the peer, or ends it. A cut emits no event: both sides only stop receiving. */
   setCut(isCut: boolean): void {
     if (isCut === this.isCut) return
     this.isCut = isCut
@@ -183,7 +183,7 @@ export class LosslessConnection implements Connection, LinkHandler {
     this.attempt = this.net.dial(peer, authClient, this.connectingHost(target))
   }
 
-  /** The peer's socket replaces our current socket or attempt. */
+  /** Adopts the peer's incoming socket, which replaces our current socket or attempt. */
   adoptIncoming(
     link: Link,
     session: Session,
@@ -233,7 +233,9 @@ export class LosslessConnection implements Connection, LinkHandler {
     else this.onSocketLost(reason)
   }
 
-  /** Closes the session, which cannot skip a message. When the peer reconnects, SESSION_RESET makes it drop its queue. */
+  /**
+   * Closes the session, because a lossless session cannot skip a message. When the peer reconnects, SESSION_RESET makes it drop its queue.
+   */
   private resetSession(reason: string): void {
     const peer = printAddrvec(this.session.peerAddrs)
     this.net.log.warn('the session with a monitor is reset', { connection: this.id, peer, reason })

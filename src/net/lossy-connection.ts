@@ -96,7 +96,7 @@ export class LossyConnection implements Connection, LinkHandler {
     this.attempt = this.net.dial(peer, authClient, this.connectingHost(addrs, target))
   }
 
-  /** The connection is established. If messages were exchanged to log in, `numbering` has their last sequence numbers. */
+  /** Takes over an established socket. If messages were exchanged to log in, `numbering` contains their last sequence numbers. */
   establish(link: Link | LegacyLink, peer: Peer, numbering?: Numbering): void {
     this.link = link
     this.inSeq = numbering?.inSeq ?? 0n

@@ -1,7 +1,7 @@
 /**
- * The messenger: sockets in, events out. It accepts and dials sockets, runs a handshake on each, and hands the result to a
- * lossless session (monitors) or a lossy connection (all other peers). A peer whose data is malformed or too large, or that
- * is too slow or half open, loses its socket, with a reason in the log. Other peers are not affected.
+ * The messenger turns sockets into events. It accepts and dials sockets, runs a handshake on each, and hands the result to a lossless
+ * session (monitors) or a lossy connection (all other peers). A socket that delivers malformed or oversized data, or is too slow or half
+ * open, is closed with a reason in the log. Other peers are not affected.
  *
  * `onEvent` is called by the pump, never from inside a method of this class. Every connection that was
  * announced, by ConnectionReady or as the result of `connectTo`, ends with exactly one ConnectionClosed.
@@ -64,11 +64,10 @@ export class Messenger {
   /**
    * Counts connect attempts, beginning with the start time of the process.
    *
-   * Units: at first milliseconds since 1970.
+   * Units: the initial value is Unix time in ms.
    * Differs (timing): A monitor numbers its connect attempts (global_seq) from the start time of its process; Ceph numbers them from 0.
-   * Peers
-   *          remember the last number of a dead process, and so refuse a restarted Ceph monitor as stale until it has counted past that
-   *          number, with a growing delay per attempt.
+   * Peers remember the last number of a dead process, and so refuse a restarted Ceph monitor as stale until it has counted past that
+   * number, with a growing delay per attempt.
    */
   private globalSeq: bigint
   private nextId: ConnectionId = 1
@@ -127,8 +126,8 @@ export class Messenger {
   }
 
   /**
-   * A connection to a peer; messages may be sent on it at once. For a peer monitor it is the one session with
-   * those addresses, unless `lossy` requests a separate connection.
+   * Returns a connection to a peer; messages may be sent on it at once. For a peer monitor this is the single session with its addresses,
+   * unless `lossy` requests a separate connection.
    */
   connectTo(peer: {
     readonly type: number
@@ -197,14 +196,14 @@ export class Messenger {
     this.legacyAcceptor.admit(attempt, identity)
   }
 
-  /** The reply to AuthRequestReceived or AuthRequestMoreReceived. Ignored if the attempt is over. */
+  /** Replies to AuthRequestReceived or AuthRequestMoreReceived. Ignored if the attempt is over. */
   authReply(attempt: ConnectionId, reply: AuthReply): void {
     this.acceptor.authReply(attempt, reply)
   }
 
   /**
-   * Our rank has changed. Peers identify us by the old rank, so every connection and session is closed. Handshakes continue: they send
-   * the rank only at their end.
+   * Sets our rank. Peers identify us by the old rank, so every connection and session is closed. Handshakes continue, because they send the
+   * rank only at their end.
    */
   setNum(num: bigint): void {
     this.ownNum = num
@@ -216,7 +215,7 @@ export class Messenger {
     this.ownAddrs = addrs
   }
 
-  /** Our features have changed. Peer monitors must reconnect, as they remember features per connection. */
+  /** Sets our features, and drops the connections to peer monitors, which remember features per connection. */
   setFeatures(features: bigint): void {
     this.ownFeatures = features
     this.drop([...this.lossless.values()], 'our features have changed')

@@ -33,7 +33,7 @@ import type { Membership } from './staggered-accept.ts'
 import type { Throttle } from './throttle.ts'
 import type { Network, Scheduler } from './system.ts'
 
-/** The size limits. limit.ts explains each one, at the constant of the same name. */
+/** The size limits. Each is described at the constant of the same name in limit.ts. */
 export interface NetSizes extends QueueLimits {
   readonly frameBytesMax: number
   readonly frontBytesMax: number
@@ -88,7 +88,7 @@ export interface MessengerOptions {
   /** Our addresses. A blank one is filled in with the IP that the first peer reports; its type and nonce are kept. */
   readonly addrs: EntityAddrvec
   readonly featuresSupported: bigint
-  /** What a peer of this type must support. */
+  /** Returns the features that a peer of this type must support. */
   readonly featuresRequired: (peerType: number) => bigint
   readonly clock: Clock
   readonly random: Random
@@ -98,12 +98,12 @@ export interface MessengerOptions {
   readonly log: Logger
   readonly authClientFor: AuthClientFor
   readonly onEvent: (event: NetEvent) => void
-  /** For a monitor: its place in the quorum; see staggered-accept.ts. */
+  /** Returns a monitor's position in the quorum; see staggered-accept.ts. */
   readonly membership?: () => Membership
   readonly limits?: Partial<NetLimits>
   /** Back pressure: true while the node accepts no further messages from this client or daemon. */
   readonly mustWait?: (connection: ConnectionId) => boolean
-  /** The reply to a message beyond a limit, of which only the header may have been read. Without one, its connection is closed. */
+  /** Creates the reply to an oversized message, of which only the header may have been read. Without a reply, the connection is closed. */
   readonly tooLargeReply?: (message: RawMessage, why: string) => RawMessage | undefined
   /** Throttles clients; daemons are never throttled. */
   readonly throttle?: Throttle
@@ -161,7 +161,7 @@ export interface Connection {
   readonly heardMs: number | undefined
   /** The number of messages queued for the peer. */
   readonly queuedCount: number
-  /** `canWait`: the message may be sent some milliseconds later. */
+  /** Sends or queues a message. With `canWait` it may be delayed by a few milliseconds. */
   readonly send: (message: RawMessage, canWait?: boolean) => void
   readonly sendKeepalive: () => void
   /** Drops the socket, as if it had broken. */
@@ -178,7 +178,7 @@ export const openingOf = (net: NetContext, peerType: number, target: EntityAddr)
   nextGlobalSeq: net.nextGlobalSeq,
 })
 
-/** Pure code gets the time as a field of the event. */
+/** The clocks of the shell. Pure code gets the time as a field of the event instead. */
 export interface Clock {
   /** Milliseconds since 1970. */
   readonly now: () => number

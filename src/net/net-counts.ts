@@ -10,7 +10,7 @@ export class NetCounts {
   sentBytes = 0
   /** Connections that have been opened, by either side. */
   connections = 0
-  /** Sockets dropped because their peer had not logged in in time, and those without traffic for too long. */
+  /** The number of sockets dropped for a handshake timeout, and for an idle timeout. */
   readyTimeouts = 0
   idleTimeouts = 0
 

@@ -1,6 +1,6 @@
 /**
- * The send queue of one socket. Small frames go to the socket at once and together. A large one, and all that
- * follows it, waits here for the bulk queue and for space in the socket.
+ * The send queue of one socket. Small frames are written to the socket at once and together. A large frame, and everything after it, waits
+ * here for its turn in the bulk queue and for space in the socket.
  */
 import type { BulkQueue } from './bulk-queue.ts'
 import { type Bulk, BULK_BYTES_MIN, type Outgoing, PlainBulk } from './outgoing.ts'
@@ -18,7 +18,7 @@ interface QueuedBulk {
 }
 
 export class Outbox {
-  /** Bypasses the bulk queue: the peer is a monitor. */
+  /** Whether to bypass the bulk queue, because the peer is a monitor. */
   isUrgent = false
   private readonly socket: Socket
   private readonly bulkQueue: BulkQueue
@@ -46,7 +46,7 @@ export class Outbox {
     return this.waiting.reduce((sum, { bulk }) => sum + this.bulkQueue.shareOf(bulk.sources), own)
   }
 
-  /** For how long successive calls of this method have found the socket full and without progress. */
+  /** Returns how long successive calls of this method have found the socket full and without progress. */
   stalledMs(nowMs: number): number {
     const { writableLength } = this.socket
     if (writableLength === 0) return 0
@@ -73,7 +73,7 @@ export class Outbox {
     if (wasIdle && this.waiting.length > 0) this.resume(false)
   }
 
-  /** Calls `then` when the socket has been given everything. */
+  /** Calls `then` once all queued bytes have been written to the socket. */
   afterAll(then: () => void): void {
     if (this.waiting.length === 0) then()
     else this.whenEmpty = then
@@ -112,7 +112,7 @@ export class Outbox {
     else this.bulkQueue.add(this.sendSome, hasBegun)
   }
 
-  /** False when the socket is full; sending continues when it has drained. */
+  /** Writes the next chunk. Returns false if the socket is full; sending continues when it has drained. */
   private writeChunk({ bulk, after }: QueuedBulk): boolean {
     if (bulk.length === 0) {
       const bytes = this.write(after)

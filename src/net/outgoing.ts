@@ -1,11 +1,11 @@
 /** The output of a framer, which a socket sends. */
 
-/** From this size on, bytes are handed to the socket in chunks, as fast as the peer takes them. */
+/** From this size on, bytes are passed to the socket in chunks, as fast as the peer reads them. */
 export const BULK_BYTES_MIN = 64 * 1024
 
 /**
- * A large part of a frame, which is produced only when the socket has space for it. So a map that thousands of peers wait for is in
- * memory once, and not once for each of their keys.
+ * A large part of a frame, which is produced only when the socket has space for it. So a map that thousands of peers wait for is in memory
+ * once, instead of once per peer in encrypted form.
  */
 export interface Bulk {
   /** Bytes that are left. */

@@ -1,12 +1,12 @@
 /** A socket that waits for its handshake. It is read meanwhile, because only reading shows that its client has disconnected. */
 import type { Duplex } from 'node:stream'
 
-/** Before the monitor replies, clients send less than a hundred bytes. */
+/** A parked socket is paused above this many bytes. Clients send less than a hundred bytes before the monitor replies. */
 const PARKED_BYTES_MAX = 4096
 
 /**
- * Calls `onClose` when the socket closes. The returned function unparks the socket: it is then paused, with all received bytes put back
- * unread.
+ * Parks a socket, and calls `onClose` if it closes meanwhile. The returned function unparks the socket, which is then paused, with all
+ * received bytes put back unread.
  */
 export const park = (socket: Duplex, onClose = (): void => undefined): (() => void) => {
   let received = NOTHING

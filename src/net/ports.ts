@@ -32,7 +32,9 @@ export class Ports {
     this.log = log
   }
 
-  /** Takes over `early` if that port is already open. Returns the port, which the system chooses if `addr` has none. */
+  /**
+   * Listens on `addr`, or takes over `early` if that port is already open. Returns the port, which the system chooses if `addr` has none.
+   */
   async open(addr: EntityAddr, early?: EarlyPort): Promise<E.Either<NetError, number>> {
     const server = await this.listen(addr, early)
     if (E.isLeft(server)) {
@@ -72,7 +74,7 @@ export class Ports {
     await Promise.all(this.own.map((server) => new Promise<void>((resolve) => server.close(() => resolve()))))
   }
 
-  /** Failures are ignored: this machine may lack the address, or another monitor on it may have bound the address first. */
+  /** Tries to listen on a former address. Failures are ignored: this machine may lack the address, or another monitor may have bound it. */
   private async openFormer(name: string, addr: EntityAddr): Promise<void> {
     this.former.set(name, undefined)
     const server = await this.listen(addr)

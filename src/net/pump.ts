@@ -1,6 +1,6 @@
 /**
  * The messenger's scheduler. Events of peer monitors are delivered at once, so that a lease never waits behind clients. All
- * other work shares one deadline, SLICE_MS in each iteration of the event loop, after which the sockets are polled again.
+ * other work shares one deadline, `SLICE_MS` in each iteration of the event loop, after which the sockets are polled again.
  *
  * A task is small: it reads one frame, begins one handshake, or sends a few chunks. Its events are delivered before the next
  * task runs, so a backlog stays in the sockets, and back pressure sees the effect of every message.
@@ -15,7 +15,7 @@ export type Queue = 'peerEvent' | 'event' | 'read' | 'pausedRead' | 'handshake' 
 const NEXT_QUEUE = { read: 'pausedRead', pausedRead: 'handshake', handshake: 'bulk', bulk: 'read' } as const
 const RETRY_MS = 20
 
-/** First in, first out, without duplicates. */
+/** A FIFO queue without duplicates. */
 export class TaskQueue extends Set<Task> {
   /** One long-lived iterator, which is never advanced to its end. A new iterator would have to skip all deleted entries. */
   private readonly cursor = this.values()
@@ -48,7 +48,7 @@ export class Pump {
     this.awakeMs = awakeMs
   }
 
-  /** The task never runs inside this call. A task that is queued already keeps its position. */
+  /** Queues a task, which never runs inside this call. A task that is already queued keeps its position. */
   add(queue: Queue, task: Task): void {
     this.queues[queue].add(task)
     if (this.isScheduled) return
@@ -56,7 +56,7 @@ export class Pump {
     queueMicrotask(this.run)
   }
 
-  /** Queues a blocked task again within RETRY_MS. With polling, no wake-up can be lost. */
+  /** Queues a blocked task again within RETRY_MS. Blocked tasks are polled, so that no wake-up can be lost. */
   retry(queue: Queue, task: Task): void {
     if (this.blocked.size === 0)
       this.scheduler.afterUnref(RETRY_MS, () => {

@@ -1,4 +1,4 @@
-/** Frames that mean the same on every established connection. */
+/** The frames of an established connection, which are the same for lossy and lossless connections. */
 import type { Frame } from './msgr2/frame.ts'
 import { MESSAGE_FLAGS, type MessageFrame } from './msgr2/message-frame.ts'
 import type { RawMessage } from '../message/raw.ts'
@@ -13,7 +13,7 @@ const READY_TAGS: ReadonlySet<Frame['_tag']> = new Set(['MESSAGE', 'ACK', 'KEEPA
 
 export const isReadyFrame = (frame: Frame): frame is ReadyFrame => READY_TAGS.has(frame._tag)
 
-/** A message that carries the acknowledgement of everything received so far. */
+/** Wraps a message in a frame that also acknowledges all messages up to `ackSeq`. */
 export const messageFrame = (message: RawMessage, ackSeq: bigint): MessageFrame => ({
   _tag: 'MESSAGE',
   message,

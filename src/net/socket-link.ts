@@ -2,7 +2,7 @@
  * One socket, for either protocol: reads bytes, writes buffers, and reports the loss of the socket. What is written in one
  * run of the pump is sent in one write.
  *
- * Back pressure: no request of a peer is delivered while the node has too many of them, or too many replies are unsent. When
+ * Back pressure: a peer's requests are not delivered while the node has too many of them pending, or too many replies are unsent. When
  * UNREAD_BYTES_MAX bytes are waiting, the peer's socket is paused, and TCP slows the sender. Peer monitors are never paused. The limits are
  * in limit.ts.
  *
@@ -35,10 +35,10 @@ export interface ChunkHandler {
 export interface SocketPool {
   readonly pump: Pump
   readonly bulkQueue: BulkQueue
-  /** Large incomplete frames, and unsent bytes. */
+  /** The memory limits for large incomplete frames (`input`) and for unsent bytes (`output`). */
   readonly input: HeldBytes
   readonly output: HeldBytes
-  /** Separate from `output`: clients must not cause OSDs to be paused, nor booting OSDs the operator's clients. */
+  /** Unsent bytes for OSDs. Separate from `output`, so that clients cannot get OSDs paused, and booting OSDs cannot block clients. */
   readonly osdOutput: HeldBytes
   readonly limits: NetLimits
   readonly limitSendQueue?: ((socket: Socket) => void) | undefined
@@ -73,9 +73,9 @@ interface BackPressure {
 const SMALL_FRAME_BYTES = 2 * UNREAD_BYTES_MAX
 /** Node.js reads up to this much at a time. */
 const READ_BYTES = 64 * 1024
-/** The fraction of its limit of unsent bytes at which a peer is paused. The rest is for requests that are under way. */
+/** A peer is paused at this fraction of its limit of unsent bytes. The remainder is for replies to requests in progress. */
 const UNSENT_PAUSE = 1 / 8
-/** A closing socket whose peer does not take the last bytes is destroyed after this. */
+/** A closing socket whose peer does not read the last bytes is destroyed after this time. */
 const LINGER_MS = 2_000
 
 export abstract class SocketLink<Handler extends ChunkHandler> {
@@ -84,7 +84,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   /** When the last bytes arrived, by the monotonic clock. */
   heardMs: number
   protected handler: Handler
-  /** To be sent by the next flush. */
+  /** The parts that the next flush will send. */
   protected out: Outgoing[] = []
   private readonly socket: Socket
   private readonly outbox: Outbox
@@ -118,7 +118,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   }
 
   constructor(socket: Socket, addrType: AddrType, options: LinkOptions<Handler>) {
-    // The listeners must not refer to `options`: its handler is the handshake, with all of its frames.
+    // The listeners must not capture `options`, which would keep the handshake and all of its frames in memory.
     const { pool } = options
     this.socket = socket
     this.pool = pool
@@ -224,7 +224,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     queueMicrotask(this.isTrusted ? () => queueMicrotask(this.flush) : this.flush)
   }
 
-  /** For data that can wait to be sent together with the next write. */
+  /** Schedules a delayed flush, so that non-urgent data can be sent together with the next write. */
   protected scheduleLateFlush(): void {
     this.cancelLateFlush ??= this.pool.pump.scheduler.after(LATE_MS, this.flush)
   }
@@ -276,7 +276,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     return ((pressure.isClient || pressure.isOsd) && this.outputGroup.isFull) || pressure.mustWait()
   }
 
-  /** The largest incomplete frame always continues: if all waited, none would ever free its memory. */
+  /** Whether more of an incomplete frame may be buffered. The largest frame always may: if all waited, none would ever free its memory. */
   private mayBufferMore(): boolean {
     const { largest = this.input } = this.pool.input
     return (

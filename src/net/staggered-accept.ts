@@ -1,10 +1,10 @@
 /**
  * In a connection storm, the monitors of a quorum accept clients in alternating time slots.
  *
- * A client logs in at three monitors at once, keeps the first connection that succeeds, and closes the others. So two of three
- * handshakes are wasted. While clients arrive faster than one per ARRIVAL_MS, up to two monitors delay a new socket for WAIT_MS; by
- * then its client has usually logged in elsewhere and disconnected. Which two follows from the time of day and the client's host, so
- * monitors need not coordinate, and each gets its share of the sessions.
+ * A client logs in at three monitors at once, keeps the first connection that succeeds, and closes the others. So two of three handshakes
+ * are wasted. While clients arrive faster than one per ARRIVAL_INTERVAL_MS, up to two monitors delay a new socket for WAIT_MS; by then its
+ * client has usually logged in elsewhere and disconnected. The two monitors are chosen by the wall clock and the client's host, so monitors
+ * need not coordinate, and each gets its share of the sessions.
  *
  * No socket waits here for longer than WAIT_MS, whatever the other monitors do or their clocks show. That also holds for the
  * socket of a peer monitor, which cannot be recognized yet. If no client disconnects in that time, the clients evidently connect only
@@ -12,7 +12,7 @@
  *
  * Differs (timing): In a connection storm, a monitor may accept a new connection 0.3 s late, because another
  * monitor is likely to serve that client.
- * Limits: At most ARRIVALS_MAX sockets wait. Further sockets are not delayed.
+ * Limits: At most `ARRIVALS_MAX` sockets wait. Further sockets are not delayed.
  * Source: ceph src/mon/MonClient.cc MonClient::_add_conns, _finish_hunting; option mon_client_hunt_parallel.
  */
 import type { Duplex } from 'node:stream'
@@ -21,12 +21,12 @@ import type { Clock } from './net-context.ts'
 import { park } from './parked-socket.ts'
 import { type Cancel, NODE_SCHEDULER, type Scheduler } from './system.ts'
 
-/** A monitor's place in its quorum. */
+/** A monitor's position in its quorum. */
 export interface Membership {
   /** This monitor's index among the members, from 0; -1 outside a quorum. */
   readonly index: number
   readonly members: number
-  /** Monitors of the monmap that are not members. */
+  /** The number of monitors in the monmap that are not in the quorum. */
   readonly absent: number
 }
 
@@ -34,15 +34,15 @@ export const NO_MEMBERSHIP: Membership = { index: -1, members: 0, absent: 0 }
 
 const HUNT_PARALLEL = 3
 const ARRIVAL_MS = 20
-/** A storm begins when arrivals exceed the rate of one per ARRIVAL_MS by more than this many. */
+/** A storm begins when arrivals exceed the rate of one per `ARRIVAL_MS` by more than this many. */
 export const STORM_MIN = 20
 export const SLOT_MS = 250
-/** The sockets of one client reach the monitors at slightly different times: better two accepting than none. */
+/** Slots overlap by this much, because one client's sockets reach the monitors at slightly different times and at least one must accept. */
 const OVERLAP_MS = 20
 export const WAIT_MS = 300
 export const BACKOFF_MS = 3000
 
-/** Any three monitors of the monmap include a member that is accepting. */
+/** Whether it is this monitor's turn to accept clients from `host`. Any three monitors of the monmap include a member that is accepting. */
 export const isAccepting = ({ index, members, absent }: Membership, host: string, nowMs: number): boolean => {
   if (index < 0) return true
   const accepting = Math.max(1, members - (HUNT_PARALLEL - 1 - absent))
@@ -57,7 +57,7 @@ export class StaggeredAccept {
   private readonly scheduler: Scheduler
   private readonly membership: () => Membership
   private readonly waiting = new Map<Duplex, Cancel>()
-  /** Arrivals in excess of one per ARRIVAL_MS, as of `arrivedMs`. */
+  /** The number of arrivals in excess of one per ARRIVAL_INTERVAL_MS, at the time of the last arrival. */
   private surplus = 0
   private arrivedMs = 0
   /** How many sockets have closed while they waited. */
@@ -70,7 +70,7 @@ export class StaggeredAccept {
     this.membership = membership
   }
 
-  /** Calls `begin` now or after WAIT_MS, unless the socket is closed before; in the second case the socket is paused. */
+  /** Calls `begin` now or after WAIT_MS, unless the socket closes first. A delayed socket is paused when `begin` is called. */
   arrive(socket: Duplex & { readonly remoteAddress?: string | undefined }, begin: () => void): void {
     const awakeMs = this.clock.awakeMs()
     const drained = (awakeMs - this.arrivedMs) / ARRIVAL_MS

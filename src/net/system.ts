@@ -11,13 +11,13 @@ import { listenAt } from './early-port.ts'
 export type Cancel = () => void
 
 export interface Scheduler {
-  /** As `setTimeout`. */
+  /** Like `setTimeout`. */
   readonly after: (ms: number, run: () => void) => Cancel
-  /** As `after`, but the timer does not keep the process alive. */
+  /** Like `after`, but the timer does not keep the process alive. */
   readonly afterUnref: (ms: number, run: () => void) => Cancel
-  /** As `setInterval`; the timer does not keep the process alive. */
+  /** Like `setInterval`; the timer does not keep the process alive. */
   readonly every: (ms: number, run: () => void) => Cancel
-  /** As `setImmediate`: `run` is called after the sockets have been polled. */
+  /** Like `setImmediate`: `run` is called after the sockets have been polled. */
   readonly defer: (run: () => void) => void
 }
 
@@ -49,7 +49,7 @@ export interface Server {
   on(event: 'error', listener: (error: Error) => void): unknown
 }
 
-/** Each `host` is an IP address. */
+/** TCP connects and listens. Each `host` must be an IP address. */
 export interface Network {
   /** The socket emits `connect`, or `error` and `close`. */
   readonly connect: (host: string, port: number) => Socket

@@ -1,4 +1,4 @@
-/** Replayed steps and the results of a replay as text. */
+/** Formats replayed steps and the results of a replay as text. */
 import { isMap } from '../base/shared-map.ts'
 import { oneLine } from '../base/text.ts'
 import { crc32c } from '../codec/crc32c.ts'
@@ -13,7 +13,7 @@ import type { Op } from '../store/transaction.ts'
 import { foldFacts, isHashed } from './digest.ts'
 import type { Finding, ReplayedStep, ReplayResult } from './replay.ts'
 
-/** Lines are shortened, because recorded text may come from clients. */
+/** Longer lines are truncated, because recorded text may come from clients. */
 const LINE_CHARS_MAX = 400
 const DEPTH_MAX = 2
 
@@ -91,9 +91,9 @@ const effectLines = (effect: MonitorEffect, state: MonitorState | undefined): re
 const factLines = (state: MonitorState): readonly string[] =>
   foldFacts<readonly string[]>(state, [], (lines, fact, name) => [...lines, `state: ${name}=${fact}`])
 
-/** What a step has changed in the part of the state that is hashed, and its effects, with the log at every level. */
+/** Lists a step's changes to the hashed part of the state, and its effects, including log lines of every level. */
 export const outcomeLines = ({ before, after, effects }: ReplayedStep): readonly string[] => {
-  if (after === undefined) return ['the step does not come to its end']
+  if (after === undefined) return ['the step does not complete']
   const earlier = before === undefined ? [] : factLines(before)
   return [
     ...factLines(after).filter((line) => !earlier.includes(line)),

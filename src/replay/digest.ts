@@ -1,7 +1,7 @@
 /**
- * The result of a step, as four hashes of 32 bits. They are computed after every step of a monitor that records, so their cost
- * does not grow with the state, and they depend on no secret: a replay has only redacted values. Text and bytes that may hold a secret
- * count by their length. Log lines do not count.
+ * Summarizes the result of a step as four 32-bit hashes. They are computed after every recorded step, so their cost must not grow with the
+ * state. They must not depend on secrets either, because a replay has only redacted values: of text and bytes that may hold a secret, only
+ * the length is hashed. Log lines are not hashed.
  */
 import { isMap } from '../base/shared-map.ts'
 import { crc32c } from '../codec/crc32c.ts'
@@ -53,7 +53,7 @@ export const mixWord = (hash: number, word: number): number => {
   return product ^ (product >>> 15)
 }
 
-// Converting a bigint with `Number` takes several times as long.
+// A scratch buffer for splitting a 64-bit value into words. Converting a bigint with `Number` takes several times as long.
 const scratch = new DataView(new ArrayBuffer(8))
 
 const withScratch = (hash: number): number =>
@@ -77,7 +77,7 @@ const withText = (hash: number, text: string): number => {
   return mixWord(next, text.length)
 }
 
-/** Hashes of names in the code, of which there are a few hundred. */
+/** The cached hashes of names from the code, of which there are a few hundred. */
 const names = new Map<string, number>()
 
 const withName = (hash: number, name: string): number => {
@@ -93,7 +93,7 @@ const withFact = (hash: number, fact: Fact): number =>
       ? withName(hash, fact)
       : withBigint(hash, fact)
 
-/** Hashes numbers by their value, also in objects `depth` levels down, and everything else by its size. */
+/** Hashes an object's fields: numbers by value, nested objects down to `depth` levels, and everything else by size. */
 const withFields = (hash: number, fields: object, depth: number): number => {
   let next = hash
   for (const name in fields) {
@@ -147,7 +147,7 @@ const withMessage = (hash: number, to: number, { message, tid }: Sending): numbe
     : withFields(next, message, 1)
 }
 
-/** The length of a dump of `config-key` depends on the characters of its values. */
+/** Whether this is the reply to `config-key dump`, whose length depends on the characters of secret values and so cannot be hashed. */
 const isDump = ({ data, cmd }: MMonCommandAck): boolean =>
   data.length > 0 && cmd[0]?.includes('config-key dump') === true
 
@@ -182,7 +182,7 @@ export class StateHasher {
   }
 }
 
-/** `state` is the `stateHashOf` of the state after the step. */
+/** Computes a step's digest. `state` is the `stateHashOf` of the state after the step. */
 export const digestOf = (state: number, effects: readonly MonitorEffect[]): Digest => {
   let writes = 0
   let messages = 0

@@ -4,7 +4,7 @@
  * Grammar: file  = "monclave recording 1\n", frame*; the number is the version of the format
  *          frame = u8 kind, u8 is deflated, u32 length, u32 crc32c, payload
  *          The first frame is the head, as JSON. Chunks of the snapshot (snapshot.ts) and blocks of steps (step-record.ts) follow in
- *          any order. An empty frame says that the snapshot is complete.
+ *          any order. An empty frame marks the snapshot as complete.
  */
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import * as E from 'fp-ts/lib/Either.js'
@@ -73,8 +73,9 @@ export interface RecordingFile {
 }
 
 /**
- * Undefined for a file of which not even the head was written. A last frame that is cut short is left out: its process was killed.
- * Errors: what is wrong with the file.
+ * Parses a recording file. Returns undefined if not even the head was written. A truncated last frame, left by a killed process, is
+ * ignored.
+ * Errors: a description of what is wrong with the file.
  */
 export const parseFile = (bytes: Buffer): E.Either<string, RecordingFile | undefined> => {
   if (bytes.length === 0) return E.right(undefined)

@@ -1,13 +1,13 @@
 /**
- * Finds fields in the bytes of JSON that may be malformed, without decoding it. Every command of `config-key` passes through here,
- * and regular expressions would take longer than all the rest of its recording.
+ * Finds fields in possibly malformed JSON without decoding it. Every `config-key` command passes through here, and regular expressions
+ * would take longer than all the rest of its recording.
  */
 const QUOTE = 0x22
 const COLON = 0x3a
 const BLANK = 0x20
 const BACKSLASH = 0x5c
 
-/** Whether `text`, which is ASCII, is at `at`. */
+/** Whether `bytes` contains the ASCII `text` at `offset`. */
 export const isAt = (bytes: Buffer, at: number, text: string): boolean => {
   for (let i = 0; i < text.length; i++) if (bytes[at + i] !== text.charCodeAt(i)) return false
   return true
@@ -19,7 +19,7 @@ const afterBlanks = (bytes: Buffer, from: number): number => {
   return at
 }
 
-/** Where the value of the next `"name": "…` begins, after its quote; -1 if there is none. */
+/** Finds the next `"name": "…` and returns the offset after the value's opening quote, or -1 if there is none. */
 export const stringField = (bytes: Buffer, name: string, from = 0): number => {
   for (let at = from, end = bytes.length - name.length - 1; at < end; at++) {
     if (bytes[at] !== QUOTE || bytes[at + 1 + name.length] !== QUOTE || !isAt(bytes, at + 1, name)) continue
@@ -30,7 +30,7 @@ export const stringField = (bytes: Buffer, name: string, from = 0): number => {
   return -1
 }
 
-/** The next quote or backslash; the length of `bytes` if there is none. */
+/** Returns the offset of the next quote or backslash, or the length of `bytes` if there is none. */
 const nextMark = (bytes: Buffer, from: number): number => {
   const { length } = bytes
   let at = from
@@ -38,7 +38,9 @@ const nextMark = (bytes: Buffer, from: number): number => {
   return at
 }
 
-/** The closing quote of the string that begins at `from`, and whether it has escapes; undefined if it has no end. */
+/**
+ * Finds the closing quote of the string that begins at `from`, and whether the string has escapes. Returns undefined if it is unterminated.
+ */
 export const stringEnd = (
   bytes: Buffer,
   from: number,

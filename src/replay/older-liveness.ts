@@ -8,7 +8,7 @@ interface OlderLease extends LeaseState, Partial<Pick<LivenessState, 'silentRoun
   readonly rushPaidMs?: LivenessState['overloadDrainedMs']
 }
 
-/** Both parts of a recorded state, as the present code has them. */
+/** Converts a recorded state's `lease` to the current `lease` and `liveness`. */
 export const splitLease = (state: {
   readonly lease: OlderLease
   readonly liveness?: LivenessState

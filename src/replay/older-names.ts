@@ -1,6 +1,6 @@
 /**
- * Recordings store the names of fields and tags, so older ones have former names. A former name in these tables must not be used again
- * for anything that is recorded.
+ * Maps former names of fields and tags, which older recordings contain, to the current names. A former name in these tables must not be
+ * reused for anything that is recorded.
  */
 
 const FIELDS: ReadonlyMap<string, string> = new Map([
@@ -26,6 +26,6 @@ const FIELDS: ReadonlyMap<string, string> = new Map([
 
 const TAGS: ReadonlyMap<unknown, string> = new Map([['CommandAnswer', 'CommandReply']])
 
-/** A recorded field as the present code has it. */
+/** Converts a recorded field to its current name, and a recorded `_tag` to its current value. */
 export const presentField = (name: string, value: unknown): readonly [name: string, value: unknown] =>
   name === '_tag' ? [name, TAGS.get(value) ?? value] : [FIELDS.get(name) ?? name, value]

@@ -10,7 +10,7 @@ interface OlderSession {
 
 const isOlderSession = (value: object): value is OlderSession => 'peerType' in value && 'isRouted' in value
 
-/** Any recorded object; a session gets the present fields. */
+/** Converts an older session to the current fields, and returns any other object unchanged. */
 export const withSender = (value: object): object => {
   if (!isOlderSession(value)) return value
   const { peerType: type, num, ...rest } = value

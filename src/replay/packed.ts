@@ -1,6 +1,6 @@
 /**
- * The parts of a snapshot that are large in a busy monitor: the replies that it remembers after many writes, and its lines for the
- * audit log after many reads. As single objects they would cost more than all steps of a file.
+ * Packs the parts of a snapshot that are large in a busy monitor: the reply cache after many writes, and the queued audit log lines after
+ * many reads. Recorded as individual objects, they would cost more than all steps of a file.
  *
  * Grammar: a chunk of replies = (u64 version, RememberedReply)*; see codec/type/remembered-reply.ts
  *          a chunk of lines   = LogEntry*; see codec/type/log-entry.ts
@@ -26,7 +26,7 @@ export interface PackedReplies extends Pick<ReplyMemory, 'bytes' | 'storedFrom'>
 const CHUNK_BYTES = 48 << 10
 const NOTHING = Buffer.alloc(0)
 
-/** Yields an empty buffer after each chunk, so that the monitor can handle other events in between. */
+/** Encodes items into chunks. Yields an empty buffer after each chunk, so that the monitor can handle other events in between. */
 function* chunksOf<A>(items: Iterable<A>, encode: (w: Writer, item: A) => void): Generator<Buffer, Chunks> {
   const chunks: Buffer[] = []
   const w = new Writer(2 * CHUNK_BYTES)
@@ -39,7 +39,7 @@ function* chunksOf<A>(items: Iterable<A>, encode: (w: Writer, item: A) => void):
   return [...chunks, w.done()]
 }
 
-/** Errors: asserts on a chunk that is cut short. */
+/** Decodes the items of the chunks. Fails an assertion if a chunk is truncated. */
 function* itemsIn<A>(chunks: Chunks, decode: (r: Reader) => A): Generator<A> {
   for (const r of chunks.map((chunk) => new Reader(chunk)))
     while (r.remaining > 0) {

@@ -1,4 +1,4 @@
-/** The disk of a replay: it has the values that the recording has read so far, and what the replay has written. */
+/** The disk of a replay: it contains the values that the recorded steps have read so far, and what the replay has written. */
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../base/assert.ts'
 import type { Disk, DiskEntry } from '../store/disk.ts'
@@ -8,7 +8,7 @@ import { mustRead } from '../store/read-error.ts'
 import { StoreView } from '../store/view.ts'
 import type { Failure, Listing, Note, StepRecord } from './step-record.ts'
 
-/** A read whose result the recording lacks is a miss, which ends the step. */
+/** Throws the error of a failed read, which ends the step. A read whose result is not in the recording counts as a miss. */
 const fail = (key: string, why: Failure): never =>
   mustRead<never>(
     E.left(

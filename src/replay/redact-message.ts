@@ -1,4 +1,4 @@
-/** Redacted values for the secrets in messages and commands; see redact.ts. Keys as text are left to `hideKeyTexts`. */
+/** Redacts the secrets in messages and commands; see redact.ts. Base64 cephx keys are left to `hideKeyTexts`. */
 import * as E from 'fp-ts/lib/Either.js'
 import { readJson } from '../base/loose-json.ts'
 import { textOf, wireBytes, wireLength } from '../base/text.ts'
@@ -8,7 +8,7 @@ import { encoded } from '../codec/writer.ts'
 import { isAt, stringEnd, stringField } from './json-fields.ts'
 import { HIDDEN, hideInTransaction, hideKey, hideKeyTexts, hideRange, isHiddenKeyAt } from './redact.ts'
 
-/** False for most messages, in which `hideInMessage` would find nothing. */
+/** A quick check of whether `hideInMessage` might find a secret; false for most messages. */
 export const mayHaveSecret = (message: Message): boolean => {
   switch (message._tag) {
     case 'MMonPaxos':
@@ -32,7 +32,7 @@ const hideValue = (value: Buffer): void => {
   if (value.length > 0 && !hideInTransaction(value)) value.fill(HIDDEN)
 }
 
-/** Changes `copy`, a copy of the bytes of `raw`, of which `message` is the decoded form. */
+/** Redacts the secrets in `copy`, which is a copy of the bytes of `raw`. `message` is the decoded form of `raw`. */
 export const hideInMessage = (message: Message, raw: RawMessage, copy: Segments): void => {
   const copyOf = (view: Buffer): Buffer => partOf(copy.front, raw, view)
   switch (message._tag) {
@@ -65,7 +65,7 @@ export const hideInMessage = (message: Message, raw: RawMessage, copy: Segments)
 
 type Segments = Pick<RawMessage, 'front' | 'data'>
 
-/** The same for a message that is not decoded yet. */
+/** Like `hideInMessage`, for a message that is not decoded yet. */
 export const hideInRaw = (raw: RawMessage, copy: Segments): void => {
   const message = decodeMessage(raw)
   if (E.isRight(message)) hideInMessage(message.right, raw, copy)
@@ -73,7 +73,7 @@ export const hideInRaw = (raw: RawMessage, copy: Segments): void => {
 
 const DISK_KEY_WORD = /(dmcrypt_key=)(\S*)/g
 
-/** Whether the value of the command with this text, its input and its output get redacted values. */
+/** Whether the value, input and output of the command with this JSON text must be redacted. */
 export const hasHiddenValue = (text: Buffer): boolean => {
   let at = stringField(text, 'prefix')
   while (at >= 0 && !isAt(text, at, 'config-key ')) at = stringField(text, 'prefix', at)
@@ -82,7 +82,7 @@ export const hasHiddenValue = (text: Buffer): boolean => {
   return key < 0 || isHiddenKeyAt(text, key, text.length)
 }
 
-/** `front` contains the command's `text`, and `data` is its input or its output. */
+/** Redacts a command in place. `front` contains the command's `text`, and `data` is its input or its output. */
 const hideInCommand = ({ front, data }: Segments, text = front): void => {
   if (hasHiddenValue(text)) {
     hideFields(front, 'val')
@@ -102,7 +102,9 @@ export const hiddenCommand = (
   return { pieces: pieces.map(({ length }) => front.subarray(at, (at += length))), data }
 }
 
-/** In a message each string of `cmd` is preceded by its length, and a value may span several strings. */
+/**
+ * Redacts a command that consists of several strings. In the message each string is preceded by its length, and a value may span strings.
+ */
 const hideInSplitCommand = (cmd: readonly string[], copy: Segments): void => {
   const { pieces, data } = hiddenCommand(cmd, copy.data)
   const at = copy.front.lastIndexOf(encoded((w) => w.array(cmd, (out, piece) => out.string(piece))))
@@ -113,7 +115,7 @@ const hideInSplitCommand = (cmd: readonly string[], copy: Segments): void => {
   copy.data.set(data)
 }
 
-// `osd new` takes the key of an encrypted disk, which becomes a value of `config-key`.
+// Redacts a command's input. `osd new` takes the key of an encrypted disk, which becomes a `config-key` value.
 const hideInInput = (input: Buffer): void => {
   hideKeyTexts(input)
   if (!input.includes('dmcrypt_key')) return
@@ -122,7 +124,10 @@ const hideInInput = (input: Buffer): void => {
     input.fill(HIDDEN, index + name.length, index + name.length + value.length)
 }
 
-/** A string with escapes is longer than its value. The redacted value has the length of the value, and blanks follow it. */
+/**
+ * Redacts the JSON string fields called `name`. The replacement has the length of the unescaped value, and is padded with spaces after its
+ * quote.
+ */
 const hideFields = (bytes: Buffer, name: string): void => {
   for (let at = stringField(bytes, name); at >= 0;) {
     const string = stringEnd(bytes, at)
@@ -141,7 +146,7 @@ const valueLength = (quoted: Buffer): number => {
   return E.isRight(value) && typeof value.right === 'string' ? wireLength(value.right) : 0
 }
 
-/** Input may be UTF-16: see `fileText` in base/text.ts. */
+/** Calls `hide` with one byte per character, because input may be UTF-16: see `fileText` in base/text.ts. */
 const asOneBytePerCharacter = (input: Buffer, hide: (bytes: Buffer) => void): void => {
   const lowAt = input.length < 2 ? -1 : [0xfffe, 0xfeff].indexOf(input.readUInt16BE())
   if (lowAt < 0) {

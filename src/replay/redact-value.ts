@@ -1,7 +1,6 @@
 /**
- * Redacted values for the secrets in the monitor's state and in events, which are recognized by the fields of their objects; see
- * redact.ts. test/large/replay/secrets.test.ts looks for secrets in the state after every step, so it finds a new place that is missing
- * here.
+ * Redacts the secrets in the monitor's state and in events, recognizing the objects by their fields; see redact.ts.
+ * test/large/replay/secrets.test.ts scans the state for secrets after every step, so it detects any case that is missing here.
  */
 import type { CryptoKey } from '../auth/crypto-key.ts'
 import { isMap } from '../base/shared-map.ts'

@@ -1,7 +1,7 @@
 /**
- * Overwrites secrets with redacted values. A redacted value has the length of its secret and depends on nothing that is secret, so all
- * monitors choose the same one: for a key of cephx it is the time of its creation, repeated, and for a value of `config-key` it
- * is `xxx…`. Every function here changes the bytes that it is given, which must be a copy.
+ * Overwrites secrets with placeholders. A placeholder has the length of its secret and depends on nothing that is secret, so all monitors
+ * choose the same placeholder: for a cephx key it is the key's creation time, repeated, and for a `config-key` value it is `xxx…`. The
+ * `hide…` functions modify the bytes in place, so callers must pass a copy.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { keyServerIncrementalOf } from '../auth/auth-incremental.ts'
@@ -22,27 +22,27 @@ export const HIDDEN = 'x'
 export const hideKey = ({ created, secret }: CryptoKey): void =>
   void secret.fill(encoded((w) => encodeUtime(w, created)))
 
-/** `key` with a redacted value for its secret; the key itself is not changed. */
+/** Returns a copy of `key` with its secret redacted. */
 export const redactedKey = (key: CryptoKey): CryptoKey => {
   const copy = { ...key, secret: Buffer.alloc(key.secret.length) }
   hideKey(copy)
   return copy
 }
 
-/** The text of a key of either type with a secret of 16 or 32 bytes: see auth/crypto-key.ts. */
+/** Matches the base64 form of a cephx key of either type, with a secret of 16 or 32 bytes: see auth/crypto-key.ts. */
 const KEY_TEXT = /A[Qg][A-D][A-Za-z0-9+/]{11}AA(?:[A-Za-z0-9+/]{22}==|[A-Za-z0-9+/]{43}=)/g
 
 const KEY_MARK = Buffer.from('AA')
 const KEY_MARK_AT = 14
 
-/** Where KEY_TEXT may first match; negative if nowhere. Most blocks of a recording have no such place, and need not become a string. */
+/** Returns the first offset at which KEY_TEXT may match, or a negative number. This avoids converting most blocks to a string. */
 const firstPossibleKey = (bytes: Buffer): number => {
   let at = bytes.indexOf(KEY_MARK, KEY_MARK_AT)
   while (at >= 0 && bytes[at - KEY_MARK_AT] !== KEY_MARK[0]) at = bytes.indexOf(KEY_MARK, at + 1)
   return at - KEY_MARK_AT
 }
 
-/** Redacts cephx keys in base64, as keyrings and commands have them, anywhere in the bytes. */
+/** Redacts base64 cephx keys, as used in keyrings and commands, anywhere in the bytes. */
 export const hideKeyTexts = (whole: Buffer): void => {
   const first = firstPossibleKey(whole)
   if (first < 0) return
@@ -58,7 +58,7 @@ export const hideKeyTexts = (whole: Buffer): void => {
 /** The monitor itself reads the values of config-keys with these prefixes, so a replay needs them unredacted. */
 const READ_BY_MONITOR = [CONFIG_PREFIX, HISTORY_PREFIX, 'monclave/']
 
-/** Whether the value of this key of `config-key` gets a redacted value. */
+/** Whether the value of this config-key is redacted. */
 const isHiddenKey = (key: string): boolean => !READ_BY_MONITOR.some((start) => key.startsWith(start))
 
 const VERSION = /^\d+$/
@@ -111,7 +111,7 @@ const hideChangedKeys = (value: Buffer): boolean => {
 
 const ENVELOPE_BYTES = 6
 
-/** Whether these bytes have the envelope of a transaction, as a value of Paxos and a chunk of a store copy do. */
+/** Whether these bytes start with the envelope of a transaction, as Paxos values and store sync chunks do. */
 export const isTransaction = (bytes: Buffer): boolean =>
   bytes.length > ENVELOPE_BYTES &&
   bytes[0] === 2 &&
@@ -127,7 +127,7 @@ const HIDDEN_BYTE = HIDDEN.charCodeAt(0)
 const LAST_DIGIT = 0x39
 const DECODED_PREFIXES = ['auth', PAXOS_PREFIX]
 
-/** Where the blob or string at `at` ends; after `end` if it does not fit. */
+/** Returns the end offset of the blob or string at `offset`; the result exceeds `end` if the blob does not fit. */
 const blobEnd = (bytes: Buffer, at: number, end: number): number =>
   at + LENGTH_BYTES > end ? end + 1 : at + LENGTH_BYTES + bytes.readUInt32LE(at)
 
@@ -137,20 +137,20 @@ const envelopeEnd = (bytes: Buffer, at: number, end: number): number =>
 const isString = (bytes: Buffer, at: number, end: number, text: string): boolean =>
   end - at === LENGTH_BYTES + text.length && isAt(bytes, at + LENGTH_BYTES, text)
 
-/** As `isHiddenKey`, for the key from `from` to `end`. */
+/** Like `isHiddenKey`, for the key between the offsets `from` and `end`. */
 export const isHiddenKeyAt = (bytes: Buffer, from: number, end: number): boolean => {
   for (const start of READ_BY_MONITOR)
     if (start.length <= end - from && isAt(bytes, from, start)) return false
   return true
 }
 
-/** Buffer's own `fill` takes several times as long for a short value. */
+/** Overwrites a range with the placeholder. Short ranges use a loop, because `Buffer.fill` takes several times as long for them. */
 export const hideRange = (bytes: Buffer, from: number, end: number): void => {
   if (end - from > SHORT_BYTES_MAX) bytes.fill(HIDDEN_BYTE, from, end)
   else for (let at = from; at < end; at++) bytes[at] = HIDDEN_BYTE
 }
 
-/** Grammar: service/kv/delta.ts. */
+/** Redacts the values in an encoded kv delta; false if it is malformed. Grammar: service/kv/delta.ts. */
 const hideDelta = (bytes: Buffer, from: number, end: number): boolean => {
   if (end - from < LENGTH_BYTES) return false
   for (let left = bytes.readUInt32LE(from), at = from + LENGTH_BYTES; left > 0; left--) {

@@ -55,10 +55,10 @@ export type Finding =
 
 export interface ReplayResult {
   stepCount: number
-  /** The steps that were not replayed follow a difference, or are in a file whose beginning is lost. */
+  /** How many steps were replayed. Steps are skipped after a difference, and in a file whose beginning is lost. */
   replayedCount: number
   findingCount: number
-  /** The first FINDINGS_MAX, of which no two are alike. */
+  /** The first FINDINGS_MAX distinct findings. */
   readonly findings: (Finding & { readonly number: number })[]
   /** The hash of all replayed steps in order. */
   readonly hash: { recorded: number; replayed: number }
@@ -79,7 +79,7 @@ const findingKey = (finding: Finding): string =>
 const withDigest = (hash: number, digest: Digest): number =>
   PARTS.reduce((all, part) => mixWord(all, digest[part]), mixWord(hash, 1)) >>> 0
 
-/** A result that was not recorded is computed, from redacted values. */
+/** Returns a recorder that replays a step's recorded results. A result that was not recorded is computed from redacted values. */
 const recordedResultsOf = (
   { tapped }: StepRecord,
   missedStepResults: ReadonlyMap<string, unknown>,
@@ -90,7 +90,7 @@ const recordedResultsOf = (
     same.push(result)
     results.set(label, same)
   }
-  // The same label stands for the same computation as when it was recorded.
+  // The cast is safe, because a label identifies the same computation as when it was recorded.
   return <A>(label: string, compute: () => A): A =>
     ((results.get(label)?.pop() ?? missedStepResults.get(label)) as A | undefined) ?? compute()
 }
@@ -115,8 +115,8 @@ export class MonitorReplay {
   private disk = new RecordedDisk()
   private state: MonitorState | undefined
   /**
-   * The recorded results of steps that missed a value, by label. A cache may have kept such a result, but the replay of that step stops
-   * sooner.
+   * By label, the recorded results of steps that were aborted by a store miss. During the recording a cache may have kept such a result,
+   * but the replay of that step stops before computing it.
    */
   private readonly missedStepResults = new Map<string, unknown>()
   /** The head that a file must have to be the continuation of the last file. */
@@ -168,7 +168,7 @@ export class MonitorReplay {
     result.untilMs = Math.max(result.untilMs, nowMs)
     if (before !== undefined || cause._tag === 'Start') {
       const stepped = this.run(record)
-      // A step that has missed a value has had no effect, except on caches.
+      // A step that was aborted by a store miss had no effect, except on caches.
       const [after, effects] = E.isLeft(stepped) || outcome === 'missed' ? [undefined, []] : stepped.right
       if (outcome !== 'missed') this.state = this.compareStep(stepped, outcome)
       this.settings.onStep?.({ number: result.stepCount, cause, before, after, effects })
@@ -188,7 +188,7 @@ export class MonitorReplay {
       (): StepResult => {
         if (cause._tag !== 'Start') {
           const state = expectDefined(this.state, 'a state')
-          // The release whose recordings lack this field did in one step what is now left to the scheduler.
+          // The release whose recordings lack `awakeOriginMs` did in one step what is now left to the scheduler.
           const run = state.config.awakeOriginMs === undefined ? this.jobs.runToCompletion : this.jobs.step
           return run(state, { ...cause, entropy: this.entropy })
         }

@@ -1,6 +1,6 @@
 /**
- * The state of a monitor between two steps, with which a file of a recording begins in the middle of a run. The store is not part
- * of it, only the writes that are not on disk yet: what later steps read is recorded with them.
+ * A snapshot is the monitor's state between two steps; a recording file that begins in the middle of a run starts with one. It includes
+ * only the writes that are not on disk yet, not the store: values that later steps read are recorded with those steps.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { Memo } from '../base/memo.ts'
@@ -35,11 +35,14 @@ interface Snapshot {
   readonly unflushed: readonly Transaction[]
 }
 
-/** A job is a generator, which cannot be recorded. */
+/** Whether no job is running, so that a snapshot can be taken. A job is a generator, which cannot be recorded. */
 export const isBetweenJobs = ({ jobs, encodingJob }: MonitorState): boolean =>
   jobs.size === 0 && encodingJob === undefined
 
-/** The state is immutable, so the monitor may handle other events between the chunks. Grammar: u32 release, value of a Snapshot. */
+/**
+ * Encodes a snapshot in chunks. The state is immutable, so the monitor may handle other events in between. Grammar: u32 release, value of a
+ * Snapshot.
+ */
 export const snapshotOf = (whole: MonitorState, unflushed: readonly Transaction[]): Generator<Buffer> => {
   Memo.clear('inputs')
   const { store: _store, leaderCommands, replies, logQueue, ...rest } = whole
@@ -74,7 +77,7 @@ const withLiveness = ({ state, unflushed }: Snapshot): Snapshot => ({
 const read = (bytes: Buffer, make?: KindBuilder): E.Either<string, readonly [release: number, Snapshot]> => {
   const r = new Reader(bytes)
   const release = r.u32()
-  // Commands are found by their signature only in a table that has been built.
+  // Build the release's command table, because commands can be looked up by signature only in a table that exists.
   monCommands(release)
   return E.flatMap(
     // The value has the type that it had when it was recorded, unless the code has changed; a replay then differs or fails.
@@ -83,7 +86,7 @@ const read = (bytes: Buffer, make?: KindBuilder): E.Either<string, readonly [rel
   )
 }
 
-/** Older recordings do not say which version a provider had at its last reply. */
+/** Fills in each sync provider's `newest` version, which older recordings lack. */
 const syncOf = ({ sync, paxos }: RecordedState): MonitorState['sync'] => {
   const older = { newest: paxos.stored.lastCommitted }
   return {
@@ -92,7 +95,7 @@ const syncOf = ({ sync, paxos }: RecordedState): MonitorState['sync'] => {
   }
 }
 
-/** Parts that the recording's release did not have are as in a new monitor. Errors: what cannot be read. */
+/** Restores a monitor's state from a snapshot. Parts that the recording's release did not have get their initial values. */
 export const stateIn = (bytes: Buffer, disk: Disk): E.Either<string, MonitorState> =>
   E.flatMap(read(bytes), ([release, snapshot]) => {
     const { packedReplies, packedLog, ...state } = snapshot.state

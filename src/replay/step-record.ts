@@ -7,7 +7,7 @@
  *                    three u32 lengths, front, middle, data
  *          VALUE   = string key, optional blob: a value of the store, the first time that a step of this file reads it
  *          NOTE    = value: any other read; see Note
- *          TAP = string label, value: see `tapped` in auth/entropy.ts
+ *          TAP     = string label, value: see `recordedResult` in auth/entropy.ts
  *          END     = u8 outcome, four i32: see digest.ts
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -51,7 +51,7 @@ export type Cause = Start | MonitorEvent
 /** How a read has failed: it needed the disk, or the disk could not be read. */
 export type Failure = 'missed' | 'unreadable'
 
-/** The keys that a step has taken from `entries` or `keys` of the disk. */
+/** The keys that a step has read through the disk's `entries` or `keys`. */
 export interface Listing {
   readonly of: 'entries' | 'keys'
   readonly from: string
@@ -65,7 +65,7 @@ export type Note =
   | { readonly of: 'has'; readonly key: string; readonly is: boolean }
   | { readonly of: 'failure'; readonly key: string; readonly why: Failure }
 
-/** A step that has `missed` a value has no effect, and its event comes again. A step that has `failed` has crashed the process. */
+/** A step's digest; or `missed` if a store miss aborted it and its event is delivered again; or `failed` if it crashed the process. */
 type Outcome = Digest | 'missed' | 'failed'
 
 const OUTCOMES = ['done', 'missed', 'failed'] as const
@@ -108,7 +108,7 @@ const writeInputs = (w: Writer, { values, notes, tapped }: Inputs): void => {
 let viewedBuffer: Buffer | undefined
 let view: DataView = new DataView(new ArrayBuffer(0))
 
-/** A DataView writes a number in a fraction of the time that a Buffer takes. */
+/** Returns a cached DataView of `out`. A DataView writes a number in a fraction of the time that a Buffer takes. */
 const viewOf = (out: Buffer): DataView => {
   if (out !== viewedBuffer) [viewedBuffer, view] = [out, new DataView(out.buffer, out.byteOffset, out.length)]
   return view
@@ -157,7 +157,7 @@ const writeOther = (w: Writer, cause: MonitorEvent): void => {
   setStamp(viewOf(w.reserve(STAMP_BYTES)), w.length - STAMP_BYTES, cause.now, cause.bootMs, cause.awakeMs)
 }
 
-/** Takes the numbers and not their event: in a function that reads all kinds of events, each property access is a slow lookup. */
+/** Writes an event's clock readings. They are passed as numbers, because property access on many kinds of events is slow. */
 const setStamp = (to: DataView, at: number, now: number, bootMs: number, awakeMs: number): void => {
   to.setFloat64(at, now, true)
   to.setFloat64(at + 8, bootMs, true)
@@ -219,7 +219,7 @@ const writeEnd = (w: Writer, outcome: Outcome): void => {
 
 const NO_DIGEST: Digest = { state: 0, writes: 0, messages: 0, timers: 0 }
 
-/** No recording has random bytes: the results that steps have computed from them are recorded instead. */
+/** The entropy of replayed events. Recordings contain no random bytes, only the results that steps have computed from them. */
 const NO_ENTROPY = Buffer.alloc(32)
 
 // The casts in the rest of this file give values the types that they had when they were recorded.
@@ -237,7 +237,7 @@ const readCause = (r: Reader): Cause => {
   } as MonitorEvent
 }
 
-/** Timers of older recordings. */
+/** Timers of older recordings, and the queues that have replaced them. */
 const FORMER_TIMERS: Readonly<Record<string, Queue>> = {
   wake: 'requests',
   output: 'catchUp',
@@ -287,7 +287,7 @@ const readStep = (r: Reader): StepRecord => {
   return { cause, values, notes, tapped, outcome: how === 'done' ? digest : how }
 }
 
-/** The steps of a block. Errors: what is wrong with its bytes. */
+/** Decodes the steps of a block. Errors: a description of what is wrong with its bytes. */
 export const readSteps = (block: Buffer): E.Either<string, readonly StepRecord[]> => {
   const r = new Reader(block)
   const steps: StepRecord[] = []

@@ -2,9 +2,9 @@
  * Runs the steps of a monitor and records all that they depend on: see step-record.ts. node/recorder.ts stores the records.
  *
  * Events, states and effects are immutable, so they are only buffered at first. Several steps are hashed and written together,
- * which takes less time: between two steps, the monitor's other work pushes this code out of the processor's caches.
+ * which is faster: between two steps, the monitor's other work evicts this code from the CPU caches.
  *
- * Limits: the buffer holds `BUFFERED_STEPS_MAX` steps, or as many steps as have received and read `BUFFERED_BYTES_MAX`.
+ * Limits: the buffer is written out after `BUFFERED_STEPS_MAX` steps, or once its steps have received and read `BUFFERED_BYTES_MAX`.
  */
 import type { ResultRecorder } from '../auth/entropy.ts'
 import { Writer } from '../codec/writer.ts'
@@ -34,10 +34,11 @@ import {
 
 /** How many keys are remembered as having their values in the current file. Beyond that, values are recorded again. */
 const KNOWN_KEYS_MAX = 100_000
-/** The memory of a block is used again, unless a large step has made it grow beyond this. */
+/** The memory of a block is reused, unless a large step has made it grow beyond this size. */
 const BLOCK_BYTES_REUSED = 256 << 10
 /**
- * A larger buffer makes writes cheaper but a flood of reads dearer: its steps leave the CPU caches, and the garbage collector copies them.
+ * The maximum number of buffered steps. A larger buffer makes writes cheaper but a flood of reads more expensive: the steps leave the CPU
+ * caches, and the garbage collector copies them.
  */
 const BUFFERED_STEPS_MAX = 24
 const BUFFERED_BYTES_MAX = 32 << 10
@@ -63,7 +64,8 @@ const inputsOf = (buffered: BufferedStep): StepInputs =>
   (buffered.inputs ??= { values: [], notes: [], tapped: [] })
 
 /**
- * The writes that are not on disk after these steps: the newest ones, as writes complete in order. `before` has them before the first step.
+ * Returns the writes that are not on disk after these steps, which are the newest, as writes complete in order. `before` is that list
+ * before the first step.
  */
 const unflushedAfter = (
   buffered: readonly BufferedStep[],
@@ -95,7 +97,7 @@ export class Tape {
   private block: Writer | undefined = new Writer()
   private buffered: BufferedStep[] = []
   private bufferedBytes = 0
-  /** Undefined where reads are not recorded: between steps, as for the live page, and while a recorded result is computed. */
+  /** Undefined where reads are not recorded: between steps, as for the status page, and while a recorded result is computed. */
   private current: BufferedStep | undefined
   private hasMissed = false
   private readonly hasher = new StateHasher()
@@ -103,14 +105,14 @@ export class Tape {
   /** The writes that are not on disk after the last step that is written. */
   private unflushed: readonly Transaction[] = []
 
-  /** An error of the recording never reaches the monitor: it is given to `onError`, and the recording pauses. */
+  /** Recording errors never reach the monitor: they are passed to `onError`, and the recording pauses. */
   constructor(disk: Disk, onError: Tape['onError'], jobs = new Jobs()) {
     this.jobs = jobs
     this.disk = disk
     this.onError = onError
   }
 
-  /** The first state of the process. */
+  /** Creates and records the first state of the process. */
   start(config: MonitorConfig, monmap: MonMap): MonitorState {
     const buffered = this.begin({ _tag: 'Start', config, monmap: monMapBytes(monmap) })
     try {
@@ -140,7 +142,7 @@ export class Tape {
     this.bufferedBytes += bytes
   }
 
-  /** The steps since the last call; the next step may overwrite these bytes. */
+  /** Returns the encoded steps since the last call; the next step may overwrite these bytes. */
   take(): Buffer {
     this.writeBuffered()
     if (this.block === undefined) return Buffer.alloc(0)
@@ -156,7 +158,7 @@ export class Tape {
     this.length = 0
   }
 
-  /** Makes the following steps independent of earlier ones; returns the chunks of the snapshot of `state`, with which they begin. */
+  /** Starts a new file whose steps are independent of earlier steps. Returns the chunks of the snapshot of `state` with which it begins. */
   cut(state: MonitorState): Generator<Buffer> {
     this.writeBuffered()
     this.block = new Writer()

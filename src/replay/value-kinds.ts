@@ -12,7 +12,7 @@ import { HIDDEN } from './redact.ts'
 interface Kind {
   /** The name of the kind in recordings. */
   readonly name: string
-  /** Undefined for an object of another kind. */
+  /** Splits an object into its parts, or returns undefined for an object of another kind. */
   readonly partsOf: (value: object) => readonly unknown[] | undefined
   readonly make: (parts: readonly unknown[]) => unknown
 }
@@ -29,7 +29,7 @@ const kind = <A, Part>(
   make: (parts) => make(parts as readonly Part[]),
 })
 
-/** Alternating keys and values, which take less space than pairs. */
+/** Flattens entries to alternating keys and values, which take less space than pairs. */
 const flat = (entries: Iterable<readonly [unknown, unknown]>): readonly unknown[] => {
   const parts: unknown[] = []
   for (const [key, value] of entries) parts.push(key, value)
@@ -56,7 +56,7 @@ const optionParts = ({ identity, values }: Options): readonly Pick<Options, 'ide
   return [{ identity, values: token.length === 0 ? values : new Map(values).set(SECRET_OPTION, hidden) }]
 }
 
-/** A command's functions are not recorded, only its signature. */
+/** Whether `value` is a command definition. Its functions cannot be recorded, so only its signature is. */
 const isCommand = (value: unknown): value is { readonly signature: string } =>
   typeof value === 'object' &&
   value !== null &&

@@ -4,7 +4,7 @@
  *
  * Grammar: value = item*, END. An item pushes a value onto a stack; OBJECT and MADE first pop their parts.
  *          OBJECT has the u32 number of a list of field names, MADE that of a name in value-kinds.ts and a u32 count of parts.
- *          NAMES gives the next number to such a list. Objects and bytes are numbered as they are pushed, for AGAIN.
+ *          NAMES assigns the next number to such a list. Objects and bytes are numbered as they are pushed; AGAIN refers back to them.
  */
 import { invariant, expectDefined } from '../base/assert.ts'
 import type { Reader } from '../codec/reader.ts'
@@ -100,7 +100,7 @@ export class ValueWriter {
   }
 }
 
-/** A blob; `hide` may change the copy that is written. */
+/** Writes `bytes` as a blob, and lets `hide` redact the written copy. */
 export const writeCopy = (w: Writer, bytes: Buffer, hide: (copy: Buffer) => unknown): void => {
   w.u32(bytes.length)
   w.fixed(bytes.length, (out, at) => {
@@ -141,7 +141,7 @@ const writeBigint = (w: Writer, value: bigint): void => {
     w.u8(TAG.u64)
     w.u64(value)
   } else {
-    // Every write of a client has such a fingerprint, and `toString` is slow.
+    // Written as two u64, because every client write has such a 128-bit fingerprint, and `toString` is slow.
     w.u8(TAG.u128)
     w.u64(BigInt.asUintN(64, value))
     w.u64(value >> 64n)
@@ -180,7 +180,7 @@ export type KindBuilder = (name: string, parts: readonly unknown[]) => unknown
 const makeKind: KindBuilder = (name, parts) =>
   expectDefined(
     KINDS.find((kind) => kind.name === name),
-    `a way to make a ${name}`,
+    `a builder for the kind ${name}`,
   ).make(parts)
 
 /** Inverse of `writeValue`. Errors: in `r` for malformed bytes; asserts on an object that this release cannot rebuild. */

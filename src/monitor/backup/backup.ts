@@ -18,9 +18,9 @@ import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import type { Requester, BackupJob, BackupRequest, BackupOutcome, BackupState, BackupWork } from './state.ts'
 
-/** The most jobs that may be queued, including the running one. */
+/** The maximum number of queued jobs, including the running job. */
 const JOBS_MAX = 32
-/** After a failure, the next attempt comes after this time or after mon_backup_interval, whichever is shorter. */
+/** After a failure, the next attempt starts after this delay or after mon_backup_interval, whichever is shorter. */
 const RETRY_MS = 600_000
 
 const intervalsOf = (state: MonitorState): { readonly backupMs: number; readonly cleanupMs: number } => {
@@ -28,7 +28,7 @@ const intervalsOf = (state: MonitorState): { readonly backupMs: number; readonly
   return { backupMs: options.ms('mon_backup_interval'), cleanupMs: options.ms('mon_backup_cleanup_interval') }
 }
 
-/** Queues the work. The requester gets its reply when the work is done. */
+/** Queues a backup or a cleanup. The requester gets its reply when the job has finished. */
 export const requestBackup = (
   turn: Turn<'backup' | 'request'>,
   work: BackupWork,
@@ -57,8 +57,8 @@ export const scheduleBackups = (turn: Turn<'backup'>): void => {
 }
 
 /**
- * The number of MDS ranks of each file system. A change triggers a backup: a restore cannot learn the ranks from the OSDs, and an fsmap
- * that lacks a rank loses that rank's files.
+ * Returns the number of MDS ranks of each file system, as text. A change triggers a backup: a restore cannot learn the ranks from the OSDs,
+ * and an fsmap that lacks a rank loses that rank's files.
  */
 const ranksOf = ({ services }: MonitorState): string =>
   [...services.mdsmap.map.filesystems.values()]
@@ -67,7 +67,7 @@ const ranksOf = ({ services }: MonitorState): string =>
 
 const isDue = ({ newestMs, triedMs, failure }: BackupState, now: number, intervalMs: number): boolean => {
   const ageMs = now - ((failure === undefined ? newestMs : triedMs) ?? 0)
-  // A time in the future is from before the clock was set back.
+  // A negative age means that the clock was set back.
   return ageMs < 0 || ageMs >= (failure === undefined ? intervalMs : Math.min(intervalMs, RETRY_MS))
 }
 
@@ -102,7 +102,7 @@ const backupRequestOf = ({ state, now }: Turn, work: BackupWork): BackupRequest 
   }
 }
 
-/** The running job, which is the first in the queue, has finished. */
+/** Records and reports the outcome of the running job, which is the first in the queue, and starts the next job. */
 export const backupEnded = (turn: Turn<'backup' | 'request'>, outcome: BackupOutcome): void => {
   const { backup } = turn.state
   const [done, ...jobs] = backup.jobs
@@ -131,7 +131,7 @@ const countOutcome = (turn: Turn, { made, failure }: BackupOutcome): void => {
 }
 
 const logOutcome = (turn: Turn, { work }: BackupJob, { made, removed, failure }: BackupOutcome): void => {
-  if (made !== undefined) turn.log(1, `backup made: ${made.path}, ${made.bytes} bytes`)
+  if (made !== undefined) turn.log(1, `backup created: ${made.path}, ${made.bytes} bytes`)
   if (removed > 0) turn.log(1, `${removed} old backups removed`)
   if (failure !== undefined)
     turn.log(0, `${work === 'cleanup' ? 'removing old backups' : 'backup'} failed: ${failure}`)

@@ -18,7 +18,7 @@ export interface BackupJob {
 export interface BackupState extends BackupHealth {
   /** For `monclave recover`: rank → the send time of the last ping to which that monitor replied in this monitor's election epoch. */
   readonly repliedMs?: ReadonlyMap<number, number>
-  /** The `ranks` of the last BackupRequest that was to create a backup. */
+  /** The `ranks` field of the last BackupRequest that asked for a new backup. */
   readonly ranks?: string
   /** The queue; its first job is running. */
   readonly jobs: readonly BackupJob[]
@@ -34,7 +34,7 @@ export const NO_BACKUPS: BackupState = {
   cleanedMs: undefined,
 }
 
-/** How many backups to keep: the newest ones, then the newest one of each hour, then that of each day. */
+/** The retention policy: how many of the newest backups, of the hourly backups and of the daily backups to keep. */
 export interface KeepRules {
   readonly last: number
   readonly hourly: number
@@ -42,11 +42,11 @@ export interface KeepRules {
 }
 
 export interface BackupRequest {
-  /** Where this monitor's backups are. */
+  /** The directory that contains this monitor's backups. */
   readonly directory: string
   /** If set, a backup is created unless one exists that is newer than this time, in ms since 1970. */
   readonly make: { readonly unlessSinceMs: number } | undefined
-  /** The file systems and their numbers of ranks, as `home=2`. A backup with other numbers does not count as recent. */
+  /** The number of MDS ranks of each file system, such as `home=2`. A backup with different rank counts does not count as recent. */
   readonly ranks?: string
   /** No backup is created when the free space of the disk is at or below this percentage. */
   readonly availMin: number
@@ -55,9 +55,9 @@ export interface BackupRequest {
 }
 
 export interface BackupOutcome {
-  /** The directory and size of the backup that was made. */
+  /** The directory and size of the new backup, if one was created. */
   readonly made: { readonly path: string; readonly bytes: number } | undefined
-  /** When the newest backup was made, in ms since 1970. */
+  /** When the newest backup was created (Unix time in ms). */
   readonly newestMs: number | undefined
   readonly kept: number
   readonly removed: number

@@ -25,7 +25,7 @@ const indexOf = memoize((table: readonly MonCommand[]): ReadonlyMap<string, Entr
   return index
 })
 
-/** The command table as a leader sends it with its victory message. Each table is encoded once. */
+/** Encodes a command table for the leader's victory message. The result is cached for each table. */
 export const tableBytes = memoize((table: readonly MonCommand[]) =>
   encoded((w) => encodeCommandTable(w, table)),
 )
@@ -34,12 +34,12 @@ export const tableBytes = memoize((table: readonly MonCommand[]) =>
 export const findCommand = (table: readonly MonCommand[], prefix: string): MonCommand | undefined =>
   indexOf(table).get(prefix)?.command
 
-/** Whether a signature of `prefix` names the argument. */
+/** Whether a signature of the command `prefix` declares the argument `name`. */
 export const hasArgument = (table: readonly MonCommand[], prefix: string, name: string): boolean =>
   indexOf(table).get(prefix)?.argumentNames.has(name) === true
 
 /**
- * `command` without the fields that no signature of its prefix names: capabilities do not check them, so no handler may read
+ * Returns `command` without the fields that none of its signatures declares. Capabilities do not check such fields, so no handler may read
  * them.
  */
 export const withSignedFields = (command: ParsedCommand, table: readonly MonCommand[]): ParsedCommand => {

@@ -57,7 +57,7 @@ export const handleCommand = (
   else lookUp(turn, request, parsed.right, message)
 }
 
-// Every start of the `ceph` program requests the descriptions of a thousand commands.
+// Cached, because every run of the `ceph` program requests the descriptions of a thousand commands.
 const descriptionCache = new Memo<
   readonly MonCommand[],
   { readonly of: readonly unknown[]; readonly reply: CommandReply }
@@ -75,7 +75,7 @@ const descriptions = (turn: Turn, { session }: Request): CommandReply => {
   return descriptionCache.set(leaderCommands, { of, reply }).reply
 }
 
-/** `request` with `command`, whose arguments are not decoded yet. A spread that adds fields is several times slower. */
+/** Returns `request` with `command`, whose arguments are not decoded yet. `Object.assign` is several times faster here than a spread. */
 const withCommand = (request: Request, command: ParsedCommand, signature = command.prefix): Request => ({
   ...request,
   command: Object.assign({ signature, args: undefined }, command),
@@ -94,7 +94,7 @@ const lookUp = (
   const ofMgr = findCommand(mgrCommands, parsed.prefix)
   const ofLeader = findCommand(leaderCommands, parsed.prefix) ?? ofMgr
   if (ofLeader === undefined) {
-    // The request has no command here, so that no log shows it: any part of it, even the name, may be a mistyped secret.
+    // The command is not attached to the request, so that it is not logged: any part of it, even the name, may be a mistyped secret.
     finish(turn, request, failed(ERRNO.EINVAL, 'command not known'))
     return
   }
@@ -124,7 +124,7 @@ const lookUp = (
 const isCompatible = (a: MonCommand, b: MonCommand): boolean =>
   a.signature === b.signature && a.module === b.module && a.perms === b.perms
 
-/** The error reply if the command must not run, else undefined. Also writes the audit line. */
+/** Returns an error reply if the command is obsolete or not permitted, otherwise undefined. Also writes the audit log entry. */
 const whyRefused = (
   turn: Turn,
   request: Request,
@@ -172,7 +172,7 @@ const begin = (
     )
 }
 
-/** Resumes a command that has waited. */
+/** Resumes a command that was waiting. */
 export const resumeCommand = (turn: Turn<'request' | 'commit' | 'mgrClient'>, request: Request): void => {
   const definition = request.definition ?? (request.command && commandOfSignature(request.command))
   if (definition !== undefined) runCommand(turn, request, definition)

@@ -10,7 +10,7 @@ interface Definition<S extends string> extends Omit<MonCommand, 'signature' | 'f
   /** Literal words, then parameters; see service/command-signature.ts. */
   readonly signature: S
   readonly flags?: bigint
-  /** Only the leader has the data of all monitors: a peon forwards the command to it. */
+  /** If set, a peon forwards the command to the leader, because only the leader has the data of all monitors. */
   readonly isLeaderOnly?: true
   readonly run: (
     state: MonitorState,
@@ -22,12 +22,12 @@ interface Definition<S extends string> extends Omit<MonCommand, 'signature' | 'f
   readonly task?: Task
 }
 
-/** See ServiceCommand in service/command.ts. */
+/** A definition with its argument types erased, for the registry; compare ServiceCommand in service/command.ts. */
 export interface MonitorCommand extends MonCommand, Offered {
   readonly service?: undefined
   readonly isLeaderOnly?: true
   readonly task?: Task
-  // A method, so that a handler with arguments of any type fits.
+  // Declared as a method, whose parameters are bivariant, so that a handler with any argument type is assignable.
   run(this: void, state: MonitorState, context: Context, command: Command, session: Session): Output
 }
 

@@ -1,4 +1,4 @@
-/** `node ls [type]`: hosts, and the daemons on each. */
+/** `node ls [type]`: lists the hosts and the daemons on each host. */
 import type { CommandReply, Context, ParsedCommand } from '../../service/contract.ts'
 import { longReply, streamedOutput } from '../../service/long-reply.ts'
 import { done } from '../../service/reply.ts'

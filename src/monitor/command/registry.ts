@@ -1,6 +1,6 @@
 /**
- * The commands that this monitor knows: those of each release of Ceph, each described by its own file. Descriptions for
- * clients, the table that a leader sends, routing and the arguments of handlers come from here.
+ * The registry of the commands of all supported Ceph releases; each command is defined in its own file. The registry provides the command
+ * descriptions for clients, the command table that a leader sends, routing, and argument decoding.
  *
  * The cluster's release determines which commands exist and which parameters they take: see `since` and `until` of a
  * command, or of a parameter in its signature. `order.json` lists all commands in an order that matches Ceph's for each
@@ -52,7 +52,7 @@ import { UNRECOGNIZED } from './unrecognized.ts'
 import { version } from './version.ts'
 import { versions } from './versions.ts'
 
-/** A command is handled by its `service`, or by the monitor itself if it names no service. */
+/** A command is handled by its `service`, or by the monitor itself if `service` is undefined. */
 export type KnownCommand = ServiceCommand | MonitorCommand
 
 /** The commands of all releases as our sources define them, including `since` and `until`. */
@@ -108,11 +108,11 @@ export const monCommands = (release: number): readonly KnownCommand[] =>
 export const findKnownCommand = (parsed: ParsedCommand, release: number): KnownCommand | undefined =>
   REGISTRY.find(parsed, nearestKnownRelease(release))
 
-/** The command of a signature that `findKnownCommand` has found. */
+/** Looks up a command by its signature, which must come from an earlier `findKnownCommand`. */
 export const commandOfSignature = ({ signature }: Pick<Command, 'signature'>): KnownCommand | undefined =>
   REGISTRY.get(signature)
 
-/** `parsed` with its arguments decoded by its signature, or the error reply when they do not fit. */
+/** Returns `parsed` with its arguments decoded, or an error reply if the arguments do not match the signature. */
 export const withArguments = (
   definition: KnownCommand,
   parsed: ParsedCommand,

@@ -1,4 +1,4 @@
-/** `report [tag…]`: everything about the cluster in one JSON. Source: ceph src/mon/Monitor.cc Monitor::handle_command. */
+/** `report [tag…]`: dumps the cluster's state as one JSON document. Source: ceph src/mon/Monitor.cc Monitor::handle_command. */
 import type { JsonRecord } from '../../base/json.ts'
 import { byBigint, byNumber, sortedEntries } from '../../base/ordered.ts'
 import { mapWorkResult } from '../../base/work.ts'
@@ -29,7 +29,7 @@ import { monitorCommand } from './monitor-command.ts'
 // Ceph's seed for the checksum of a report: the old monitor port.
 const REPORT_CRC_SEED = 6789
 
-// If the tag has several words, Ceph omits the last one.
+// Joins the tags with spaces. If there are several words, the last word is omitted, as in Ceph.
 const tagOf = (tags: readonly string[]): string => {
   const text = tags.join(' ')
   return text.includes(' ') ? text.slice(0, text.lastIndexOf(' ')) : text
@@ -52,7 +52,7 @@ const cleanEpochsJson = (notes: LeaderNotes | undefined, map: OsdMap): JsonRecor
   })),
 })
 
-// The full osdmaps that pruning has kept.
+// Lists the epochs whose full osdmaps survived pruning.
 const manifestJson = (pinned: PinnedEpochs): JsonRecord =>
   pinned.length === 0
     ? {}
@@ -64,7 +64,7 @@ const manifestJson = (pinned: PinnedEpochs): JsonRecord =>
         },
       }
 
-/** The fields that the report has since release 20. */
+/** The fields that Ceph 20 added to the report. */
 const tentacleFieldsJson = ({ logm, mgrstat }: ServiceStates): JsonRecord => ({
   logm_first_committed: logm.firstCommitted,
   logm_last_committed: logm.lastCommitted,

@@ -1,11 +1,11 @@
 /**
  * Keeps the clients' writes of one proposal serializable. Handlers read the committed state, so a write that reads a service which
- * the open proposal has changed waits for the next proposal, and later writes to its service wait behind it. Handlers do not declare
- * what they read: a proxy records it. The exceptions are in service/sharing.ts.
+ * the open proposal has changed waits for the next proposal, and later writes to the same service queue behind that write. Handlers do not
+ * declare what they read: a proxy records their reads. service/sharing.ts lists the writes that may share a proposal.
  *
- * Differs (safe): In Ceph two commands of one proposal may both succeed although they exclude each other, as `osd pool rm` and
- *          `fs new` do. Here the second command waits, and sees the result of the first.
- * Source: spec/MonRequest.tla Prepare.
+ * Differs (safe): In Ceph two commands in the same proposal may both succeed although they are mutually exclusive, such as `osd pool rm`
+ * and `fs new`. Here the second command waits, and sees the result of the first.
+ * Source: `Prepare` in spec/MonRequest.tla.
  */
 import { withEntry } from '../../base/ordered.ts'
 import {
@@ -21,7 +21,7 @@ export interface Locks {
   /** Changed service → the group of writes (service/sharing.ts) that may change it further. */
   readonly groups: ReadonlyMap<ServiceName, string>
   readonly keys: ReadonlyMap<string, true>
-  /** Services for which a write waits. */
+  /** The services that have a waiting write. */
   readonly blocked: ReadonlySet<ServiceName>
 }
 
@@ -37,7 +37,7 @@ const READ_BY_ALL: readonly ServiceName[] = ['monmap', 'config', 'kv']
 const keyOf = (share: Share | undefined): string | undefined =>
   share?.key === undefined ? undefined : `${share.group} ${share.key}`
 
-/** The locks after a change by a client's write, or by a tick or a daemon's message. The cluster log is only appended to. */
+/** Returns the locks after a change by a client's write, a tick or a daemon's message. The append-only cluster log is never locked. */
 export const withLocks = (
   locks: Locks,
   changed: Partial<ServicePendings>,
@@ -53,7 +53,7 @@ export const withLocks = (
   return { ...locks, groups, keys: key === undefined ? locks.keys : withEntry(locks.keys, key, true) }
 }
 
-/** Whether the messages of daemons to `service`, and ticks, wait for the next proposal. They too read the committed state. */
+/** Whether ticks and daemons' messages to `service` must wait for the next proposal, because they also read the committed state. */
 export const isLockedByClient = ({ groups }: Locks, service: ServiceName): boolean => {
   const group = groups.get(service) ?? DAEMONS
   return service === 'osdmap' ? group === NO_GROUP : group !== DAEMONS
@@ -70,7 +70,7 @@ interface Write<A> {
   readonly run: (context: Context, pendings: ServicePendings) => A
 }
 
-/** The result of a write; undefined if it has to wait for the next proposal. */
+/** Runs a write and returns its result, or undefined if the write conflicts with the open proposal and must wait for the next one. */
 export const unlessConflicting = <A>(
   { groups, keys, blocked }: Locks,
   context: Context,
@@ -92,6 +92,6 @@ export const unlessConflicting = <A>(
   const observed = <T extends object>(target: T): T =>
     new Proxy(target, { get: (all, name) => (read.add(name), Reflect.get(all, name)) })
   const result = run(observed({ ...context, committed: observed(context.committed) }), observed(pendings))
-  // The keys of kv are only in the store.
+  // The kv service keeps its data only in the store, so any read of the store counts as a read of kv.
   return locked.some((name) => read.has(name) || (name === 'kv' && read.has('store'))) ? undefined : result
 }

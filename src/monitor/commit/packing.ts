@@ -1,15 +1,16 @@
 /**
- * Among Monclave's monitors, a round of Paxos takes three messages with each peon instead of five, and the value travels once.
+ * Piggybacks lease messages on Paxos messages ("packing"). Between Monclave monitors, a Paxos round then takes three messages per peon
+ * instead of five, and the value is sent only once.
  *
  * | on the wire                             | stands for                                                          |
  * | --------------------------------------- | ------------------------------------------------------------------- |
  * | COMMIT with leaseTimestamp and no value | COMMIT of the value that the peon has accepted, then LEASE          |
  * | ACCEPT with leaseTimestamp              | the deferred LEASE_ACK of the previous round, then ACCEPT           |
  *
- * Paxos and its traces see all five, in their order. A leader packs only under the strict rule, and only for peons whose vote
- * announced that they can unpack; a peon packs only its reply to a packed LEASE.
+ * Paxos and its traces see all five messages in their original order. A leader packs only under the strict lease protocol, and only for
+ * peons whose vote announced that they can unpack; a peon packs only its reply to a packed LEASE.
  *
- * Source: spec/MonPaxos.tla; spec/MCMonPaxos.tla CommitIsAccepted.
+ * Source: spec/MonPaxos.tla; `CommitIsAccepted` in spec/MCMonPaxos.tla.
  */
 import { type Rank, version } from '../../base/brand.ts'
 import { UTIME_ZERO } from '../../codec/type/utime.ts'
@@ -38,7 +39,7 @@ const withLeaseFields = (
   latestValue,
 })
 
-/** The two messages that `m` stands for; undefined when `m` is not packed. */
+/** Splits a packed message into its two original messages. Returns undefined if `m` is not packed. */
 export const unpacked = (
   m: PaxosMessage,
   { accepted, lastCommitted }: Stored,
@@ -61,7 +62,7 @@ export const unpacked = (
 
 type PaxosSend = Extract<MonitorEffect, { _tag: 'SendToMon' }> & { readonly message: PaxosMessage }
 
-/** False for the lease messages of the strict rule (lease/lease.ts), although they are MMonPaxos too. */
+/** Whether the effect sends a Paxos message. The strict protocol's lease messages (lease/lease.ts) are MMonPaxos too, but do not count. */
 const sendsPaxos = (effect: MonitorEffect): effect is PaxosSend =>
   effect._tag === 'SendToMon' &&
   effect.overtakes === undefined &&
@@ -71,14 +72,14 @@ const sendsPaxos = (effect: MonitorEffect): effect is PaxosSend =>
 const sends = (effect: MonitorEffect | undefined, op: PaxosOp): effect is PaxosSend =>
   effect !== undefined && sendsPaxos(effect) && effect.message.op === op
 
-/** The effects of a leader's step, in which a round's COMMIT carries the LEASE that follows it. */
+/** Returns the effects of a leader's step with each LEASE merged into the preceding COMMIT to the same peon. */
 export const packed = (state: MonitorState, effects: readonly MonitorEffect[]): readonly MonitorEffect[] => {
   const { lease, quorum } = state
   if (lease.rule !== 'strict' || !effects.some((effect) => sends(effect, PAXOS_OP.COMMIT))) return effects
   const result: MonitorEffect[] = []
   /** Rank → the index in `result` of the last Paxos message to that rank. */
   const lastTo = new Map<number, number>()
-  /** All peons get the same object, which is encoded once. */
+  /** COMMIT → its packed form. All peons get the same object, so that it is encoded only once. */
   const carriers = new Map<PaxosMessage, PaxosMessage>()
   for (const effect of effects) {
     if (sendsPaxos(effect)) {
@@ -101,7 +102,7 @@ export const packed = (state: MonitorState, effects: readonly MonitorEffect[]): 
   return result
 }
 
-/** Sends a Paxos message, after a deferred LEASE_ACK or packed with it. `mayWait`: the message is the reply to a packed LEASE. */
+/** Sends a Paxos message; a deferred LEASE_ACK is sent first or packed with it. `mayWait` is true for the reply to a packed LEASE. */
 export const sendPaxos = (turn: Turn<'lease'>, to: Rank, message: PaxosMessage, mayWait: boolean): void => {
   const isHeld = message.op === PAXOS_OP.ACCEPT && holdAccept(turn, to, message)
   const { lease } = turn.state
@@ -127,7 +128,8 @@ export const sendPaxos = (turn: Turn<'lease'>, to: Rank, message: PaxosMessage, 
 }
 
 /**
- * Sends the deferred LEASE_ACK. Without a further round, that happens at the next tick or lease renewal, long before the leader's timeout.
+ * Sends the deferred LEASE_ACK, if any. If no further round follows, this happens at the next tick or lease renewal, long before the leader
+ * times out.
  */
 export const sendDeferredAck = (turn: Turn<'lease'>): void => {
   const { lease, quorum } = turn.state

@@ -4,7 +4,7 @@ import type { PaxosOptions } from '../../paxos/state.ts'
 
 const NO_NOTE = Buffer.alloc(0)
 
-/** Paxos's durations, under Ceph's option names. */
+/** Reads the durations and trim limits of Paxos from Ceph's options. */
 export const paxosOptions = (options: OptionsView, leaseNote: Buffer = NO_NOTE): PaxosOptions => ({
   leaseNote,
   leaseMs: options.ms('mon_lease'),

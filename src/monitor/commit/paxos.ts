@@ -1,6 +1,6 @@
 /**
- * Paxos inside the monitor: its events are the monitor's messages, timers and finished writes, its effects become
- * the monitor's. What Paxos commits is read by the services in refresh.ts.
+ * Connects the Paxos state machine to the monitor: converts messages, timers and completed writes to Paxos events, and Paxos effects to
+ * monitor effects. refresh.ts loads the committed values into the services.
  */
 import { rank } from '../../base/brand.ts'
 import { printUtime, utimeOfMs } from '../../codec/type/utime.ts'
@@ -31,7 +31,7 @@ import { tracePaxos, traceStore } from '../log/trace.ts'
 import type { Turn } from '../turn.ts'
 import { optionsOf } from '../context.ts'
 
-/** Runs one event of Paxos, and its effects. */
+/** Passes one event to Paxos and executes the resulting effects. */
 export const runPaxos = (turn: Turn<'commit' | 'lease'>, event: PaxosEvent, isPacked = false): void => {
   const { paxos: before, store, config, lease } = turn.state
   const context: PaxosContext = {
@@ -48,12 +48,13 @@ export const runPaxos = (turn: Turn<'commit' | 'lease'>, event: PaxosEvent, isPa
     if (effect._tag === 'Store') write(turn, withoutKnownValue(before, effect), latencyOf(event, effect))
     else if (effect._tag === 'Send') sendPaxos(turn, effect.to, effect.message, isPacked)
     else runEffect(turn, effect)
-  // A busy leader proposes seconds after its last lease, and then has its own timeout for the commit. No read depends on this timer.
+  // Restart the lease timeout: a busy leader may propose seconds after its last lease, and has its own timeout for the commit. No read
+  // depends on this timer.
   if (lease.rule === 'strict' && before.mode === 'peon.active' && after.mode === 'peon.updating')
     turn.emit({ _tag: 'StartTimer', timer: 'lease', ms: timerMs('lease', context.options) })
 }
 
-/** Omits the write of a committed value that is in the store already: it was stored under the same key when it was accepted. */
+/** Omits the write of a committed value that is already in the store: the value was stored under the same key when it was accepted. */
 const withoutKnownValue = (
   { stored: { accepted, lastCommitted } }: PaxosState,
   effect: StoreEffect,
@@ -101,10 +102,10 @@ const runEffect = (
 }
 
 /**
- * A write that need not be durable counts as done once the store view has it, without waiting for the disk.
+ * Writes the operations of a Paxos effect. A non-durable write counts as done once the store view contains it.
  *
- * A monitor alone in its quorum syncs its commits anyway: a real ceph-mon may be the next to run on this store, and when
- * alone it forgets values that were accepted but not committed.
+ * A monitor that is alone in its quorum always syncs its commits: ceph-mon may be the next to run on this store, and when alone it discards
+ * values that were accepted but not committed.
  */
 const write = (
   turn: Turn<'commit'>,
@@ -112,7 +113,7 @@ const write = (
   latency: AveragePath,
 ): void => {
   const durable = isNeeded || (then !== undefined && turn.state.paxos.term.quorum.length === 1)
-  // The write of an accepted value touches only keys of Paxos. The write of a commit also has the operations inside the value.
+  // The write of an accepted value touches only Paxos keys. The write of a commit also includes the operations inside the value.
   turn.update({
     replies: withRepliesIn(turn.state.replies, ops),
     unread: withChanges(turn.state.unread, ops),
@@ -149,7 +150,7 @@ export const reloadPaxos = (turn: Turn<'commit'>, action: StoreAction): void => 
   traceStore(turn, action, before)
 }
 
-/** The interval between warnings grows with each one. Source: ceph src/mon/Paxos.cc Paxos::warn_on_future_time. */
+/** Warns of clock skew in the cluster log, with exponential backoff. Source: ceph src/mon/Paxos.cc Paxos::warn_on_future_time. */
 const warnOfFutureTimestamp = (turn: Turn<'commit'>, from: number, aheadMs: number): void => {
   const { driftWarnings, lease, config } = turn.state
   if (aheadMs <= 1000 * allowedSkew(lease.rule, config.options)) return
@@ -162,7 +163,7 @@ const warnOfFutureTimestamp = (turn: Turn<'commit'>, from: number, aheadMs: numb
   turn.clusterLog('cluster', 'warn', text)
 }
 
-/** Versions and proposal numbers above this are garbage. A number below it can be incremented and still fits a u64. */
+/** Larger versions and proposal numbers are rejected as corrupt, so that incrementing never overflows a u64. */
 const PAXOS_NUMBER_MAX = 2n ** 62n
 
 const isPlausible = (m: MMonPaxos): boolean =>
@@ -171,9 +172,9 @@ const isPlausible = (m: MMonPaxos): boolean =>
   )
 
 /**
- * A Paxos message from a peer monitor.
+ * Handles a Paxos message from a peer monitor.
  *
- * A message of a later epoch means that this monitor missed an election; one of an earlier epoch comes from a stale leader.
+ * A message from a later epoch means that this monitor missed an election; a message from an earlier epoch comes from a stale leader.
  * Source: ceph src/mon/Monitor.cc Monitor::dispatch_op, MSG_MON_PAXOS.
  */
 export const handlePaxos = (
@@ -207,7 +208,7 @@ export const handlePaxos = (
     )
   const [first, second] = unpacked(m, state.paxos.stored) ?? [m]
   if (!handleLeaseNote(turn, from, first)) runPaxos(turn, eventOf(first))
-  // As a task, so that the services read a commit before its lease lets clients read.
+  // Deferred, so that the services load the commit before the lease lets clients read.
   if (second !== undefined && !handleLeaseNote(turn, from, second))
     turn.defer({ _tag: 'Paxos', event: eventOf(second), isPacked: true })
 }

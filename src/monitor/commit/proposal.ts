@@ -1,5 +1,5 @@
 /**
- * From pending values to a Paxos proposal and back.
+ * Encodes the services' pending values into a Paxos proposal, and creates new pending values after the commit.
  *
  * Updates are prepared only while nothing is being proposed, so every proposal is based on the committed state. Updates that
  * arrive meanwhile wait and go into the next proposal together. pace.ts decides when that proposal is made.
@@ -50,7 +50,7 @@ export const isWriteable = (turn: Turn): boolean =>
 const isEmpty = ({ state }: Turn): boolean =>
   state.dirty.size === 0 && state.afterCommit.length === 0 && !state.mustPropose
 
-/** Whether requests may join the next proposal. A full batch refuses requests only if it has changes, so it is certain to be proposed. */
+/** Whether requests may join the next proposal. A full batch refuses requests only if it has changes: an empty batch is never proposed. */
 export const takesRequests = (turn: Turn): boolean =>
   isWriteable(turn) && (turn.state.batchBytes < limitsOf(turn.state).batchBytesMax || isEmpty(turn))
 
@@ -79,7 +79,7 @@ export const markDirty = (
   })
 }
 
-/** The sender of `request` waits for the next proposal. */
+/** Records that the sender of `request` is waiting for the next proposal, unless the request may be delayed for batching. */
 export const awaitProposal = (turn: Turn<'commit'>, request: Request): void => {
   if (!turn.state.isAwaited && needsPromptCommit(request)) turn.update({ isAwaited: true })
 }
@@ -87,8 +87,8 @@ export const awaitProposal = (turn: Turn<'commit'>, request: Request): void => {
 const mayPropose = (turn: Turn): boolean => isWriteable(turn) && turn.state.lateTick !== 'next'
 
 /**
- * Proposes what is pending, or starts the timer after which that happens. Called at the end of every step. If the timer is due,
- * proposing is left to its event: that event may be waiting for the disk, and then every step would encode the same values and wait too.
+ * Proposes the pending changes, or starts the propose timer. Called at the end of every step. If the timer is already due, proposing is
+ * left to the timer's event: that event may be waiting for a disk read, and every step would otherwise encode the same values and wait too.
  */
 export const maybePropose = (turn: Turn<'commit'>): void => {
   const { state } = turn
@@ -111,7 +111,7 @@ const proposeIn = (turn: Turn<'commit'>, ms: number): void => {
   turn.emit({ _tag: 'StartTimer', timer: 'propose', ms })
 }
 
-/** The propose timer has fired: the leader has waited long enough for more changes. */
+/** Handles the propose timer: the batching delay is over, so the pending changes are proposed. */
 export const proposeTimeout = (turn: Turn<'commit'>): void => {
   turn.update({ proposeDueMs: undefined })
   if (mayPropose(turn)) propose(turn)
@@ -142,7 +142,7 @@ const propose = (turn: Turn<'commit'>): void => {
   else proposeEncoded(turn, outcome)
 }
 
-/** The encoding job has finished. If Paxos cannot take its result now, the values stay pending. */
+/** Proposes the result of the encoding job. If Paxos cannot accept a proposal now, the values stay pending. */
 export const encodingDone = (turn: Turn<'commit'>, outcome: JobOutcome): void => {
   turn.update({ encodingJob: undefined })
   // The job ran `encodeServices`, so its result has this type.
@@ -151,8 +151,8 @@ export const encodingDone = (turn: Turn<'commit'>, outcome: JobOutcome): void =>
 }
 
 /**
- * Hands the transaction to Paxos. Pending values that cannot be encoded are a bug in this program. They are dropped, and their
- * requests fail; otherwise they would crash every leader in turn. A value that is too large is dropped too.
+ * Passes the transaction to Paxos. If the pending values could not be encoded (a bug) or are too large, they are dropped and their requests
+ * fail; otherwise such a bug would crash every leader in turn.
  */
 const proposeEncoded = (turn: Turn<'commit'>, outcome: E.Either<unknown, EncodedServices>): void => {
   const { state } = turn
@@ -222,7 +222,7 @@ function* encodeServices<N extends ServiceName>(
   return all
 }
 
-/** Drops everything that the ended quorum had not committed. */
+/** Discards all uncommitted changes when the quorum ends. */
 export const endProposals = (turn: Turn<'commit'>): void => {
   const notes = turn.state.pendings?.osdmap.notes
   turn.emit({ _tag: 'StopTimer', timer: 'propose' })
@@ -253,7 +253,7 @@ export const endProposals = (turn: Turn<'commit'>): void => {
 /** Creates new pending values from the committed state. */
 export const createPendings = (turn: Turn<'commit'>): void => renewPendings(turn, () => true)
 
-/** After a commit: creates the pending values that were proposed, or that are based on what has changed. */
+/** After a commit, recreates the pending values that were proposed or that depend on changed services. */
 export const renewProposed = (turn: Turn<'commit'>, proposed: ReadonlySet<ServiceName>): void => {
   const { services, pendingsBase } = turn.state
   const isNew = (name: ServiceName): boolean => proposed.has(name) || services[name] !== pendingsBase?.[name]

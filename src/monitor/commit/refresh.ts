@@ -1,5 +1,5 @@
 /**
- * After a commit, each service whose keys have changed reloads its state from the store. order.ts has the reactions to that.
+ * After a commit, each service whose keys have changed reloads its state from the store. order.ts lists what happens next.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::refresh_from_paxos; src/mon/Paxos.cc Paxos::do_refresh.
  */
@@ -18,7 +18,9 @@ import { beginPings } from '../quorum/ping.ts'
 import type { Refresh } from '../task.ts'
 import type { Turn } from '../turn.ts'
 
-/** A new monmap ends the quorum: all monitors probe again under it, unless it changes nothing for them. */
+/**
+ * Reloads the changed services. A new monmap ends the quorum and restarts probing, unless it is the first map and lists the same monitors.
+ */
 export const refresh = (turn: Turn<'commit' | 'quorum'>, { then }: Refresh): void => {
   const { services: before, monmap, unread: changes } = turn.state
   const changed = new Map<ServiceName, readonly ServiceEffect[]>()
@@ -52,7 +54,7 @@ const refreshService = (
   turn.log(10, () => `updated ${name} to ${after.lastCommitted}`)
   // The services that are reloaded later must see the new monmap.
   if (name === 'monmap') adoptMonmap(turn)
-  // Records that a service keeps only in this monitor's store. They need no sync: if a power failure loses them, they are
+  // Write the records that the service keeps only in this monitor's store. They need no fsync: if a power failure loses them, they are
   // written again.
   const ops = SERVICES[name].localOps?.(contextOf(turn)) ?? []
   if (ops.length > 0) turn.write(ops, false)

@@ -1,11 +1,11 @@
 /**
- * The replies to clients' writes that this monitor remembers, from the values that it has committed or learned. The value that
- * carries the effect of a write also stores its reply under REQUEST_PREFIX, with the value's version as key.
+ * The reply cache: the replies to clients' writes, taken from the Paxos values that this monitor has committed or learned. The value that
+ * contains a write also stores the write's reply under REQUEST_PREFIX, with the value's version as key.
  *
- * Ceph's programs neither read, copy nor compare this prefix. A full copy from a Monclave monitor contains it.
+ * Ceph's programs neither read, sync nor scrub this prefix. A full store sync from a Monclave monitor includes it.
  *
- * Limits: `REPLIES_MAX` replies with `REPLY_BYTES_MAX` bytes. Replies expire after REMEMBERED_MS in a quorum, unless they belong to the
- * last VERSIONS_KEPT versions. The store has the replies that the leader remembers, and a monitor reads all of them when it starts.
+ * Limits: `REPLIES_MAX` replies and `REPLY_BYTES_MAX` bytes. Replies expire after REMEMBERED_MS in a quorum, unless they belong to the last
+ * VERSIONS_KEPT versions. The store contains the replies in the leader's cache, and a monitor loads all of them when it starts.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { EMPTY_FIFO, type Fifo, fifoPush, fifoTake } from '../../base/fifo.ts'
@@ -24,15 +24,15 @@ export const REQUEST_PREFIX = 'monclave_request'
 
 const REPLIES_MAX = 100_000
 export const REPLY_BYTES_MAX = 32 * 1024 * 1024
-/** More than Paxos keeps by default: a monitor that is further behind drops its requests with its store. */
+/** Replies of this many recent versions do not expire. Paxos keeps fewer by default, and a full store sync drops a monitor's requests. */
 const VERSIONS_KEPT = 1000n
-/** Old versions are erased together, because an erased range costs every later read a little. */
+/** Expired versions are erased in batches of at least this many, because each erased range slows down later reads a little. */
 const VERSIONS_ERASED_MIN = 200n
 /** A value with more bytes of replies than this erases all expired versions at once, even fewer than VERSIONS_ERASED_MIN. */
 export const UNERASED_BYTES_MAX = 256 * 1024
-/** A client repeats its requests when its monitor has been silent for 30 s. Source: ceph option mon_client_ping_timeout. */
+/** How long replies are cached. A client resends its requests after 30 s of silence. Source: ceph option mon_client_ping_timeout. */
 const REMEMBERED_MS = 15 * 60_000
-/** Keeps the step of a tick short. */
+/** The maximum number of replies that one tick expires, so that the tick stays short. */
 const EXPIRED_PER_TICK_MAX = 2000
 
 /** A reply, and the Paxos version that committed its request. */
@@ -81,7 +81,7 @@ export const replyOps = (
 
 const bytesOf = ({ text, data }: RememberedReply): number => text.length + data.length
 
-/** The memory after a write of `ops` to the store. */
+/** Returns the cache updated with the replies that `ops` write to the store. */
 export const withRepliesIn = (memory: ReplyMemory, ops: readonly Op[]): ReplyMemory =>
   ops.reduce((all, op) => {
     if (op.prefix !== REQUEST_PREFIX) return all
@@ -89,7 +89,7 @@ export const withRepliesIn = (memory: ReplyMemory, ops: readonly Op[]): ReplyMem
     return op.type === 'put' ? withVersions(all, [[op.key, op.value]]) : all
   }, memory)
 
-/** The memory with these entries of the store, in ascending order. */
+/** Adds store entries, which must be in ascending order, to the cache. */
 const withVersions = (
   memory: ReplyMemory,
   entries: Iterable<readonly [key: string, value: Buffer]>,
@@ -100,11 +100,11 @@ const withVersions = (
   for (const [key, value] of entries) {
     const replies = decodeWhole(decodeRememberedReplies, value)
     const version = /^\d+$/.test(key) ? BigInt(key) : 0n
-    // An entry that cannot be decoded is from a later release. Its replies stay unknown, like the replies of Ceph's monitors.
+    // Skip entries that cannot be decoded: a later release wrote them. Their replies stay unknown, like the replies of Ceph's monitors.
     if (E.isLeft(replies) || version === 0n || memory.versions.has(version)) continue
     const unknown = replies.right.filter(({ id }) => !memory.byId.has(id))
     for (const { id, code, text, data } of unknown) {
-      // A spread would make a larger object.
+      // The fields are listed because a spread would use more memory.
       added.push([id, { id, code, text, data, version }])
       bytes += text.length + data.length
     }
@@ -119,7 +119,7 @@ const withVersions = (
   )
 }
 
-/** The memory after one more tick in a quorum. Without a quorum no client can get its reply, so that time does not count. */
+/** Ages the cache by one tick and expires old replies. Time outside a quorum does not count, because no client can get its reply then. */
 export const repliesAfterTick = (memory: ReplyMemory, tickMs: number): ReplyMemory => {
   const newest = memory.versions.lastKey ?? 0n
   const [past, ticks] = fifoTake(fifoPush(memory.ticks, newest), memory.ticks.length - REMEMBERED_MS / tickMs)
@@ -128,7 +128,7 @@ export const repliesAfterTick = (memory: ReplyMemory, tickMs: number): ReplyMemo
   return withoutOldest({ ...memory, ticks }, memory.byId.size - EXPIRED_PER_TICK_MAX, last)
 }
 
-/** Forgets the oldest versions, up to `last`, while there are too many replies or bytes. */
+/** Evicts the oldest versions, up to `last`, while the cache exceeds `countMax` replies or the size limit. */
 const withoutOldest = (memory: ReplyMemory, countMax: number, last: bigint): ReplyMemory => {
   let { byId, versions, bytes } = memory
   while (byId.size > countMax || bytes > REPLY_BYTES_MAX) {
@@ -146,9 +146,9 @@ const withoutOldest = (memory: ReplyMemory, countMax: number, last: bigint): Rep
   return { ...memory, byId, versions, bytes }
 }
 
-/** The memory with the replies that the store has after `version`: the values in a store copy do not pass through Paxos. */
+/** Adds the stored replies of all versions after `version`. Needed after a store sync, whose values do not pass through Paxos. */
 export const withRepliesAfter = (memory: ReplyMemory, store: StoreView, version: bigint): ReplyMemory =>
   withVersions(memory, [...store.range(REQUEST_PREFIX, keyOf(version + 1n))])
 
-/** What a monitor remembers when it starts. */
+/** Loads the cache from the store when the monitor starts. */
 export const storedReplies = (store: StoreView): ReplyMemory => withRepliesAfter(NO_REPLIES, store, 0n)

@@ -24,7 +24,7 @@ export interface CommitState {
   readonly pendings: ServicePendings | undefined
   /** The committed state that the pending values are based on. */
   readonly pendingsBase: ServiceStates | undefined
-  /** The epochs that OSDs had reported to this monitor when it was last the leader. */
+  /** The epochs that OSDs had reported to this monitor during its last term as leader. */
   readonly formerNotes: FormerNotes | undefined
   /** Services whose pending value has changed, and what to do once that is committed. */
   readonly dirty: ReadonlySet<ServiceName>
@@ -36,15 +36,16 @@ export interface CommitState {
   readonly prepared: Table<bigint, RememberedReply>
   /** Replies to committed writes. */
   readonly replies: ReplyMemory
-  /** Operations beside the services' own that go into the next proposal (metadata, trims). */
+  /** Operations that go into the next proposal in addition to those of the services (metadata, trims). */
   readonly extraOps: readonly Op[]
-  /** Whether the extra operations are reason enough to propose. */
+  /** Whether `extraOps` must be proposed even if no service has changed. */
   readonly mustPropose: boolean
   readonly proposal: Proposal | undefined
   /** The job that encodes the next proposal; nothing else is prepared meanwhile. */
   readonly encodingJob: number | undefined
   /**
-   * A tick that came while the leader could not write. `waits`: the tick is postponed. `next`: it is scheduled, and proposals wait for it.
+   * The state of a tick that occurred while the leader could not write. `waits`: the tick is postponed. `next`: the tick is scheduled, and
+   * proposals wait for it.
    */
   readonly lateTick: 'none' | 'waits' | 'next'
   /** Whether a client waits for the next proposal; see pace.ts. */
@@ -52,7 +53,7 @@ export interface CommitState {
   /** When the timer `propose` fires, on the clock of `awakeMs`; undefined while it does not run. */
   readonly proposeDueMs: number | undefined
   readonly lastCommitMs: number
-  /** True on a leader once all its services have content and know that it leads. */
+  /** True on a leader once all its services have their initial content and have been activated. */
   readonly areServicesActive: boolean
   /** Features of each quorum member's sessions, encoded, as received with their lease acknowledgements. */
   readonly peerFeatureMaps: ReadonlyMap<number, Buffer>

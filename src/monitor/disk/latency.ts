@@ -4,7 +4,7 @@
  * a monitor that is down. It tests its disk meanwhile, and rejoins when the disk is fast again, or when the others cannot form a
  * quorum without it.
  *
- * Waits are counted in rounds of a timer, not read from a clock: a process that was stopped during a write has counted one round.
+ * Waits are counted in timer rounds, not read from a clock, so that a process that was suspended during a write counts only one round.
  *
  * Differs (timing): A monitor whose disk hangs or takes a second for each sync leaves the quorum while a majority has fast disks.
  * Ceph's monitor stays until a sync takes ten seconds.
@@ -18,14 +18,15 @@ import { REPORT_VALID_MS, FAST_MS, broadcastStatus, testDisk, updateDisk } from 
 
 const ROUND_MS = 250
 const STATUS_INTERVAL_MS = 2 * ROUND_MS
-/** A write that takes a second is counted with at least this wait, because it begins between two rounds. */
+/** A write that has waited this long is slow. One round less than a second, because a write begins between two rounds. */
 const SLOW_MS = 1000 - ROUND_MS
 /** The delay after which a monitor withdraws, as a multiple of monclave_silence; higher when the whole cluster is overloaded. */
 const WITHDRAW_FACTOR = { usual: 1.5, overload: 5 }
 /** The delay after which a disk is reported as slow although its monitor stays in the quorum. */
 const REPORT_MS = 3000
 /**
- * For how long a disk must be fast to count as healthy again. Each withdrawal within `REPEAT_WINDOW_MS` of the last return multiplies this time.
+ * How long a disk must be fast to count as healthy again. Each withdrawal within `REPEAT_WINDOW_MS` of the last rejoin multiplies this time
+ * by `RECOVERY_FACTOR`.
  */
 const RECOVERY_MS = 1000
 const RECOVERY_FACTOR = 4
@@ -34,7 +35,7 @@ const REPEAT_WINDOW_MS = 300_000
  * A withdrawn monitor rejoins if its peers have no quorum for this long, which exceeds Ceph's timeout plus an election with Ceph's timers.
  */
 const NO_QUORUM_MS = 20_000
-/** After a withdrawal that has left no quorum, the time until the next attempt. */
+/** The minimum time until the next withdrawal, if the last withdrawal left the peers without a quorum. */
 const WITHDRAW_RETRY_MS = 3_600_000
 /** An idle member whose last sync was slow tests its disk only at this interval, because a test delays the next commit. */
 const TEST_MS = 5000
@@ -91,9 +92,9 @@ const peersLackQuorum = ({ state, awakeMs }: Turn): boolean =>
   awakeMs - state.diskLatency.quorumSeenMs > NO_QUORUM_MS
 
 /**
- * Whether a slow sync may cause a withdrawal now. Not during a full store copy: its last sync is long on any disk, and the monitor
- * probes meanwhile. A copy of recent values does count: it writes what the members have written, it slows the leader
- * (sync/back-pressure.ts), and nothing is lost when it ends early.
+ * Whether a slow fsync may cause a withdrawal now. It may not during a full store sync, whose last fsync is long on any disk and overlaps
+ * with probing. It may during a sync of recent Paxos values: that sync writes the same data as the members did, slows the leader
+ * (sync/back-pressure.ts), and loses nothing if it is interrupted.
  */
 const mayWithdrawNow = ({ state: { phase, sync } }: Turn): boolean =>
   phase !== 'probing' && sync.requester?.full !== true

@@ -1,6 +1,6 @@
 /**
- * The disk status that monitors exchange. A monitor whose status is not `well` sends it twice a second. Each peer then syncs its
- * own disk, and replies if that sync was fast: an idle disk may hang too without being noticed.
+ * The disk status that monitors exchange. A monitor whose status is not `well` sends it twice per second. Each peer then syncs its
+ * own disk, and replies if that sync was fast. The test is needed because an idle peer would not notice that its disk hangs.
  */
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import type { DiskStatus } from '../../codec/type/peer-note.ts'
@@ -25,7 +25,9 @@ export const testDisk = (turn: Turn): void => {
   if (!turn.state.writes.some(({ durable }) => durable)) turn.write([erase('monitor', 'disk_test')], true)
 }
 
-/** A copy of recent values waits for this test, so that a monitor whose disk is still slow withdraws instead. */
+/**
+ * Tests a slow disk before a sync of recent Paxos values. The sync waits for the test, so a monitor that is still slow withdraws instead.
+ */
 export const testDiskBeforeCopy = (turn: Turn): void => {
   if (turn.state.diskLatency.status !== 'well') testDisk(turn)
 }
@@ -64,7 +66,7 @@ export const handleDiskStatus = (turn: Turn<'disk' | 'liveness'>, from: number, 
   if (turn.state.diskLatency.status === 'well') testDisk(turn)
 }
 
-/** A durable write has ended after `tookMs`. */
+/** Records that a durable write took `tookMs`. If it was fast, replies to the peers that are waiting for a disk test. */
 export const syncDone = (turn: Turn<'disk'>, tookMs: number): void => {
   const { diskLatency, monmap, quorum } = turn.state
   const { requesters, status } = diskLatency

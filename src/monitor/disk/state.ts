@@ -4,7 +4,7 @@ import type { SlowDisks } from '../../service/health/slow-disk.ts'
 
 export interface DiskLatency {
   readonly status: DiskStatus
-  /** Whether the timer `disk` runs. */
+  /** Whether the `disk` timer is running. */
   readonly isWatched: boolean
   /** The oldest durable write that was in progress in the last round, and for how long it has been the oldest. */
   readonly oldest: number | undefined
@@ -17,7 +17,7 @@ export interface DiskLatency {
   readonly lastSyncMs: number
   /** When the status was last sent to the peers. */
   readonly statusSentMs: number
-  /** How often this monitor has withdrawn in a row, and when it last returned. */
+  /** The number of consecutive withdrawals, and when this monitor last rejoined. */
   readonly withdrawals: number
   readonly returnedMs: number
   /** When this monitor withdrew, or a peer last reported that it is in a quorum. */
@@ -54,5 +54,5 @@ export const FAST_DISK: DiskLatency = {
 export const isWithdrawn = ({ diskLatency }: { readonly diskLatency: DiskLatency }): boolean =>
   diskLatency.status === 'withdrawn'
 
-/** The reason with which a withdrawn monitor closes the connections of clients. */
+/** The reason that a withdrawn monitor gives when it closes client connections. */
 export const WITHDRAWN = 'this monitor has left the quorum because its disk is slow'

@@ -28,8 +28,8 @@ export const becomeActive = (turn: Turn<'commit' | 'request'>): void => {
   const first = missing.includes('monmap') ? (['monmap'] as const) : missing
   for (const name of first) markDirty(turn, initialPending(context, name), [])
   if (first.length > 0) return
-  // A rebuilt store has no maximum of global ids. Monitors assign only ids above the first maximum that they see, so an initial maximum
-  // is committed before the increase with which the auth service becomes active.
+  // A rebuilt store has no max_global_id. Monitors assign only ids above the first maximum that they see, so an initial maximum is
+  // committed before the auth service raises it on activation.
   if (context.committed.auth.maxGlobalId > 0n) activateServices(turn)
   else markDirty(turn, { auth: { changes: [{ _tag: 'GlobalId', maxGlobalId: MIN_GLOBAL_ID }] } }, [])
 }

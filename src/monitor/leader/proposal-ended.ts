@@ -15,8 +15,8 @@ import type { Turn } from '../turn.ts'
 import { contextOf } from '../context.ts'
 
 /**
- * The proposal is committed and every service has read it. The end of a recovery looks the same to Paxos, but then this
- * leader has proposed nothing yet, and becomeActive creates the pending values.
+ * Finishes a proposal that is committed and loaded by every service. Paxos reports the end of its recovery in the same way; in that case
+ * there is no proposal, and becomeActive creates the pending values.
  */
 export const proposalCommitted = (turn: Turn<'commit' | 'request'>): void => {
   const { proposal } = turn.state
@@ -33,7 +33,7 @@ export const proposalCommitted = (turn: Turn<'commit' | 'request'>): void => {
   }
 }
 
-/** The proposal could not be encoded, or is too large: its requests fail. */
+/** Fails the requests of a proposal that could not be encoded or is too large. */
 export const proposalFailed = (
   turn: Turn<'request'>,
   { what, why, effects }: Extract<Task, { _tag: 'ProposalFailed' }>,

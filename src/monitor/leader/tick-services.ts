@@ -13,7 +13,9 @@ import { applyUpdate } from '../request/update.ts'
 const mayTick = (turn: Turn): boolean =>
   isWriteable(turn) && !SERVICE_ORDER.some((service) => isLockedByClient(turn.state.locks, service))
 
-/** A busy leader nearly always has a proposal under way. Its tick is postponed until the gap between two proposals. */
+/**
+ * Runs the services' ticks. If a proposal is in progress, as it nearly always is on a busy leader, postpones them until it has finished.
+ */
 export const tickServices = (turn: Turn<'commit' | 'request'>): void => {
   if (!mayTick(turn)) {
     if (turn.state.areServicesActive) turn.update({ lateTick: 'waits' })
@@ -44,8 +46,8 @@ const tickService = (turn: Turn<'commit' | 'request'>, name: ServiceName): void 
 }
 
 /**
- * Called at the end of every step. A postponed tick gets its own event, because it may have to wait for the disk: if it ran inside
- * other steps, each of them would begin it and be delayed with it. The new addresses of moved monitors are proposed without a tick.
+ * Schedules a postponed tick; called at the end of every step. The tick gets its own event because it may have to wait for a disk read,
+ * which would delay every step that included it. Also proposes the new addresses of moved monitors, without waiting for a tick.
  */
 export const catchUpServices = (turn: Turn<'commit' | 'request'>): void => {
   const { state } = turn

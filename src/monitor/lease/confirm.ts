@@ -1,6 +1,7 @@
 /**
  * Reads without a lease. A request may be served once a majority has confirmed this monitor's epoch after the request arrived.
- * That takes a round trip, however long it is. One confirmation is in progress at a time; it serves all requests before it.
+ * This costs one round trip, but works at any latency. One confirmation is in progress at a time; it serves all requests that arrived
+ * before it started.
  *
  * Source: spec/MonRead.tla; docs/leases.md.
  */
@@ -16,13 +17,13 @@ interface Numbered {
   readonly number: number
 }
 
-/** The confirmation that a request needs if it arrives now. Source: spec Arrive. */
+/** Returns the number of the confirmation that a request arriving now must wait for. Source: `Arrive` in spec/MonRead.tla. */
 export const nextConfirmation = ({ lease }: MonitorState): number => lease.confirmations.started + 1
 
 export const isConfirmed = ({ lease }: MonitorState, number: number): boolean =>
   lease.rule === 'strict' && lease.confirmations.done >= number
 
-/** Schedules the next confirmation, unless one is in progress. Pre: Paxos has recovered. */
+/** Schedules the next confirmation, unless one is in progress. Requires that Paxos has recovered. */
 export const requestConfirmation = (turn: Turn): void => {
   if (turn.state.lease.confirmations.ackedBy.length === 0) turn.defer({ _tag: 'AskConfirmation' })
 }
@@ -32,7 +33,7 @@ const update = (turn: Turn<'lease'>, patch: Partial<Confirmations>): void => {
   turn.update({ lease: { ...lease, confirmations: { ...lease.confirmations, ...patch } } })
 }
 
-/** Source: spec AskConfirmation. */
+/** Starts the next confirmation. Source: `AskConfirmation` in spec/MonRead.tla. */
 export const askConfirmation = (turn: Turn<'lease'>): void => {
   const { lease, rank } = turn.state
   if (lease.rule !== 'strict' || lease.confirmations.ackedBy.length > 0) return
@@ -40,7 +41,7 @@ export const askConfirmation = (turn: Turn<'lease'>): void => {
   sendConfirm(turn)
 }
 
-/** Sends Confirm to the members that have not replied. Each tick repeats that, because the reset of a session loses messages. */
+/** Sends Confirm to the members that have not replied. Repeated at every tick, because a session reset loses messages. */
 export const sendConfirm = (turn: Turn): void => {
   const { lease, phase, quorum } = turn.state
   const { ackedBy, started: number } = lease.confirmations
@@ -52,7 +53,10 @@ export const sendConfirm = (turn: Turn): void => {
 const isCurrent = ({ quorum }: MonitorState, from: number, epoch: number): boolean =>
   epoch === quorum.epoch && quorum.ranks.includes(from)
 
-/** Source: spec TakeConfirm. */
+/**
+ * Handles Confirm: replies at once if this monitor's reply suffices, otherwise after the leader's own next confirmation. Source:
+ * `TakeConfirm` in spec/MonRead.tla.
+ */
 export const takeConfirm = (turn: Turn<'lease'>, from: number, { epoch, number }: Numbered): void => {
   const { lease, phase, monmap } = turn.state
   const { owed } = lease.confirmations
@@ -65,7 +69,7 @@ export const takeConfirm = (turn: Turn<'lease'>, from: number, { epoch, number }
   }
 }
 
-/** Source: spec TakeConfirmed. */
+/** Handles Confirmed, and completes the confirmation once it has enough replies. Source: `TakeConfirmed` in spec/MonRead.tla. */
 export const takeConfirmed = (turn: Turn<'lease'>, from: number, { epoch, number }: Numbered): void => {
   const { lease, phase, monmap } = turn.state
   const { started, ackedBy, owed } = lease.confirmations

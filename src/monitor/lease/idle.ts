@@ -2,12 +2,12 @@
 import type { Turn } from '../turn.ts'
 import { roundMs } from './option.ts'
 
-/** For this long after a read request, another one is likely. */
+/** The quorum counts as idle this long after the last read request. */
 const IDLE_AFTER_MS = 3000
 
 /** Whether no client has read lately, so that leases serve only as heartbeats. */
 export const isIdle = (turn: Turn): boolean => turn.awakeMs - turn.state.lease.lastReadMs >= IDLE_AFTER_MS
 
-/** Whether lease rounds have the idle length. They have it only after a LEASE has announced it to the peons. */
+/** Whether lease rounds use the longer idle interval, which applies only after a LEASE has announced it to the peons. */
 export const areRoundsIdle = (turn: Turn): boolean =>
   isIdle(turn) && turn.state.lease.nextMs === roundMs(turn.state.config.options, true)

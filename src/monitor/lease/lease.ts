@@ -1,9 +1,10 @@
 /**
- * Leases of the strict rule: the leader requests a lease several times a second, and reads as long as a majority's
- * acknowledgements allow. Paxos still sends Ceph's leases as well; in a strict quorum they only show that the committed state is readable.
+ * The strict lease protocol: the leader requests a lease several times per second, and serves reads while a majority's acknowledgements are
+ * valid. Paxos still sends Ceph's leases as well; in a strict quorum they only show that the committed state is readable.
  *
- * These messages do not wait for the disk: they say nothing about its contents, and a slow disk would stop reads. Only the
- * first messages of each term wait, for the write of `strict_lease_epoch`, which is needed after a restart.
+ * The protocol's fields travel as a `LeaseNote` inside MMonPaxos. These messages do not wait for disk writes: they do not depend on the
+ * disk's contents, and a slow disk would stop reads. Only the first messages of each term wait, for the write of `strict_lease_epoch`,
+ * which is needed after a restart.
  *
  * Source: spec/MonLease.tla; docs/leases.md.
  */
@@ -34,7 +35,7 @@ import { supportsStrictRule, lengthMs, roundMs } from './option.ts'
 import { grantedUntilMs, LEASE_MS_MAX, provenUntilMs, waitMs, withSent } from './rule.ts'
 import { NO_LEASES, type LeaseState } from './state.ts'
 
-/** How long a monitor that has lost its quorum may still read by Ceph's rule: two lease timeouts and an election. */
+/** How long a monitor that has lost its quorum may still serve reads under Ceph's lease protocol: two lease timeouts and an election. */
 const CEPH_CAUTION_MS = 15_000
 
 const EMPTY_NOTE: LeaseNote = {
@@ -52,16 +53,18 @@ const noteBytes = (note: LeaseNote): Buffer => encoded((w) => encodeLeaseNote(w,
 
 const driftOf = (turn: Turn): number => turn.state.config.options.float('monclave_clock_drift')
 
-/** For how much longer Ceph's timers apply. `rule` may still be that of the last quorum, because a vote is sent before `endLeases` runs. */
+/**
+ * Returns how much longer Ceph's timers apply. `rule` may still be that of the last quorum, because a vote is sent before `endLeases` runs.
+ */
 const cautionMs = ({ state: { lease }, awakeMs }: Turn): number =>
   lease.rule === 'ceph' ? CEPH_CAUTION_MS : Math.ceil(Math.max(0, lease.cautionUntilMs - awakeMs))
 
 /**
- * The process has started, and has forgotten which leases it acknowledged: any other monitor may still read, for the length
- * of the longest lease. `strict_lease_epoch` on disk is the epoch of its last strict quorum; a later quorum may have
- * followed Ceph's rule.
+ * Initializes the lease state at process start. The monitor no longer knows which leases it acknowledged, so it assumes that any other
+ * monitor may still hold the longest possible lease. `strict_lease_epoch` on disk is the epoch of its last strict quorum; a later quorum
+ * may have used Ceph's lease protocol.
  *
- * Source: spec Restart.
+ * Source: `Restart` in spec/MonLease.tla.
  */
 export const startLeases = (turn: Turn<'lease'>): void => {
   const { store } = turn.state
@@ -78,7 +81,7 @@ export const startLeases = (turn: Turn<'lease'>): void => {
   })
 }
 
-/** The lease note in this monitor's votes; empty when it follows Ceph's rule. */
+/** The lease note in this monitor's votes; empty if it supports only Ceph's lease protocol. */
 export const voteNote = (turn: Turn): Buffer =>
   supportsStrictRule(turn.state.config.options)
     ? noteBytes({ ...EMPTY_NOTE, cautionMs: cautionMs(turn) })
@@ -109,7 +112,7 @@ const withCaution = (turn: Turn, lease: LeaseState, note: LeaseNote): LeaseState
   cautionUntilMs: Math.max(lease.cautionUntilMs, turn.awakeMs + Math.min(note.cautionMs, CEPH_CAUTION_MS)),
 })
 
-/** A quorum has formed. Its leader knows which rule applies; a peon learns it from its first LEASE. */
+/** Starts leases for a new quorum. The leader chooses the lease protocol; a peon learns the choice from its first LEASE. */
 export const beginLeases = (turn: Turn<'lease' | 'liveness'>, outcome: WinElection | LoseElection): void => {
   const { lease, rank, config } = turn.state
   const isStrict =
@@ -123,7 +126,7 @@ export const beginLeases = (turn: Turn<'lease' | 'liveness'>, outcome: WinElecti
   askForLease(turn)
 }
 
-/** `strict_lease_epoch`, which `startLeases` needs after a restart, is on disk before any lease is given or acknowledged. */
+/** Switches to the strict protocol. Writes `strict_lease_epoch`, which must be on disk before any lease is granted or acknowledged. */
 const followStrictRule = (turn: Turn<'lease'>): void => {
   if (turn.state.lease.rule === 'strict') return
   turn.write([putU64('monitor', 'strict_lease_epoch', BigInt(turn.state.quorum.epoch))], true)
@@ -131,7 +134,7 @@ const followStrictRule = (turn: Turn<'lease'>): void => {
   turn.update({ lease: { ...lease, rule: 'strict', noteWrite: nextWrite - 1 } })
 }
 
-/** The quorum has ended. `readers` stays, because other monitors may still read. */
+/** Resets the lease state when the quorum ends. `readers` is kept, because other monitors may still hold leases. */
 export const endLeases = (turn: Turn<'lease'>): void => {
   const { lease } = turn.state
   const { readers, unknownReadersUntilMs, strictVoters, unpackingVoters, lastReadMs } = lease
@@ -151,7 +154,9 @@ export const endLeases = (turn: Turn<'lease'>): void => {
   })
 }
 
-/** Any other member may read by a lease that is given or acknowledged now. Source: spec Noted. */
+/**
+ * Returns `readers` extended to all other members, for a lease that is granted or acknowledged now. Source: `Noted` in spec/MonLease.tla.
+ */
 const withReaders = (turn: Turn, lengthOfLeaseMs: number): LeaseState['readers'] => {
   const { lease, monmap, quorum, rank } = turn.state
   const untilMs = turn.awakeMs + waitMs(Math.min(lengthOfLeaseMs, LEASE_MS_MAX), driftOf(turn))
@@ -160,11 +165,11 @@ const withReaders = (turn: Turn, lengthOfLeaseMs: number): LeaseState['readers']
   return new Map([...lease.readers, ...names.map((name) => [name, until(name)] as const)])
 }
 
-/** The shortest time between two updates of `wantedMs`, and between two requests of a peon for a lease. */
+/** The minimum interval between two updates of `lastReadMs`, and between two lease requests of a peon. */
 const LAST_READ_UPDATE_MS = 1000
 const LEASE_REQUEST_INTERVAL_MS = 50
 
-/** A read request has arrived. An expired lease is renewed at once, and for a while leases are renewed often. */
+/** Called for each read request: renews an expired lease at once, and keeps lease renewals frequent for a while. */
 export const wantLease = (turn: Turn): void => {
   const { rule, lastReadMs, readUntilMs } = turn.state.lease
   // A quorum of one needs no lease.
@@ -195,9 +200,9 @@ const noteRead = (turn: Turn<'lease'>): void => {
 }
 
 /**
- * Time for the next round: the leader sends it, and a peon that has not received it counts its leader as silent. While no
- * client reads, the leader sends no LEASE of the strict rule, after a last LEASE that announces this to the peons. The leases of Paxos
- * are as frequent as these rounds, and show well enough which monitors are alive.
+ * Handles the lease round timer: the leader sends the next LEASE, and a peon that has not received one counts its leader as silent. While
+ * no client reads, the leader stops sending strict LEASE messages, after a last LEASE that announces this to the peons. Paxos's own leases
+ * are as frequent as these rounds, and suffice for failure detection.
  */
 export const leaseRound = (turn: Turn<'lease' | 'liveness'>): void => {
   countSilence(turn)
@@ -210,7 +215,7 @@ export const leaseRound = (turn: Turn<'lease' | 'liveness'>): void => {
 const startRound = (turn: Turn, ms: number): void =>
   turn.emit({ _tag: 'StartTimer', timer: 'strictLease', ms })
 
-/** The leader asks its quorum for the next lease. Source: spec AskLease. */
+/** The leader asks its quorum for the next lease. Source: `AskLease` in spec/MonLease.tla. */
 export const askForLease = (turn: Turn<'lease' | 'liveness'>): void => {
   const { lease, quorum, rank, config } = turn.state
   if (lease.rule !== 'strict' || quorum.ranks.length === 1) return
@@ -229,7 +234,7 @@ export const askForLease = (turn: Turn<'lease' | 'liveness'>): void => {
   startRound(turn, nextMs)
 }
 
-/** The leader sends a peon the remaining time of the lease that a majority has acknowledged. Source: spec Grant. */
+/** The leader sends a peon the remaining time of the lease that a majority has acknowledged. Source: `Grant` in spec/MonLease.tla. */
 export const grant = (turn: Turn, rank: number, number: number): void => {
   const leftMs = Math.floor(turn.state.lease.readUntilMs - turn.bootMs)
   if (leftMs > 0) send(turn, rank, PAXOS_OP.LEASE, { ...EMPTY_NOTE, number, lastAckedNumber: number, leftMs })
@@ -247,7 +252,8 @@ const send = (turn: Turn, rank: number, op: PaxosOp, note: LeaseNote): void => {
 }
 
 /**
- * Handles the lease note of a message of this term. True when the message belongs to the strict rule, not to Paxos: its note has a number.
+ * Handles the lease note of a message of this term. Returns true if the message belongs to the strict lease protocol and must not be passed
+ * to Paxos.
  */
 export const handleLeaseNote = (turn: Turn<'lease' | 'liveness'>, from: number, m: MMonPaxos): boolean => {
   peerHeard(turn, from)
@@ -268,7 +274,7 @@ export const handleLeaseNote = (turn: Turn<'lease' | 'liveness'>, from: number, 
     takeLease(turn, from, note)
     return true
   }
-  // The next LEASE of Paxos follows the commit, which waits for all disks.
+  // Restart the timer, because Paxos sends its next LEASE only after the commit, which waits for all disks.
   if (phase === 'peon' && m.op === PAXOS_OP.BEGIN && areRoundsIdle(turn))
     startLeaderTimer(turn, turn.state.lease.nextMs)
   if (phase !== 'leader') return false
@@ -283,29 +289,29 @@ export const handleLeaseNote = (turn: Turn<'lease' | 'liveness'>, from: number, 
   return true
 }
 
-/** Source: spec TakeLease, TakeGrant. */
+/** On a peon, applies a grant or acknowledges a new LEASE. Source: `TakeLease` and `TakeGrant` in spec/MonLease.tla. */
 const takeLease = (turn: Turn<'lease'>, from: number, note: LeaseNote): void => {
   const { lease } = turn.state
   if (note.lastAckedNumber > 0) {
     turn.update({ lease: { ...lease, readUntilMs: grantedUntilMs(lease, note) } })
     return
   }
-  // After a connection reset a LEASE may arrive again. A grant for the first acknowledgement must not count from a second one.
+  // Ignore a LEASE that is redelivered after a connection reset: a grant must be measured from the first acknowledgement.
   if (note.number <= (lease.sent.at(-1)?.number ?? 0)) return
   const sent = withSent(lease.sent, { number: note.number, atMs: turn.bootMs, lengthMs: note.lengthMs })
   const readers = withReaders(turn, note.lengthMs)
   turn.update({ lease: { ...withCaution(turn, lease, note), sent, readers, nextMs: note.nextMs } })
-  // A request that arrived before this monitor knew the rule has not asked for a lease.
+  // Waiting requests count too: a request that arrived before this monitor knew the protocol has not asked for a lease.
   const isWanted = !isIdle(turn) || turn.state.waiters.size > 0
   send(turn, from, PAXOS_OP.LEASE_ACK, { ...EMPTY_NOTE, number: note.number, isWanted })
   startLeaderTimer(turn, note.nextMs)
 }
 
 /**
- * Only acknowledgements of the last LEASE extend the lease. A peon that acknowledges an earlier LEASE is slow, or needs a lease for a
- * read. In that case it gets a grant of the lease that the other peons have acknowledged, or the leader requests a new lease.
+ * On the leader, handles a LEASE_ACK. Only acknowledgements of the last LEASE extend the lease. A peon that acknowledges an earlier LEASE
+ * is slow, or needs a lease for a read. In the latter case the leader grants it the current lease, or requests a new lease.
  *
- * Source: spec TakeAck.
+ * Source: `TakeAck` in spec/MonLease.tla.
  */
 const takeAck = (turn: Turn<'lease' | 'liveness'>, from: number, { number, isWanted }: LeaseNote): void => {
   const isFirst = isIdle(turn)
@@ -330,7 +336,7 @@ const takeAck = (turn: Turn<'lease' | 'liveness'>, from: number, { number, isWan
 const isAckedByMajority = ({ lease, monmap }: MonitorState): boolean =>
   2 * (lease.ackedBy.size + 1) > monmap.ranks.length
 
-/** What Paxos writes into its own LEASE messages, so that a peon knows the rule before it reads. */
+/** Returns the note that Paxos puts into its own LEASE messages, so that a peon knows the lease protocol before it serves reads. */
 export const paxosLeaseNote = (rule: LeaseState['rule']): Buffer =>
   rule === 'strict' ? STRICT_NOTE_BYTES : NO_BYTES
 
@@ -338,7 +344,7 @@ const STRICT_NOTE_BYTES = noteBytes(EMPTY_NOTE)
 const NO_BYTES = Buffer.alloc(0)
 
 /**
- * The time with which Paxos compares the end of its lease when a request reads. Under the strict rule that lease only shows
+ * Returns the time that Paxos compares with its lease expiry for a read. Under the strict lease protocol, the Paxos lease only shows
  * whether the committed state is readable, and `readUntilMs` decides.
  */
 export const readClockMs = (turn: Turn): number => {
@@ -348,12 +354,12 @@ export const readClockMs = (turn: Turn): number => {
 }
 
 /**
- * Whether a leader under Ceph's rule has not heard from a majority for the length of a lease. An election among the other monitors takes
- * no longer than that, if one of them calls it at once.
+ * Whether a leader under Ceph's lease protocol has not heard from a majority for the length of a lease. An election among the other
+ * monitors takes no longer than that, if one of them calls it at once.
  *
  * Differs (safe): A leader that is cut off from its peons stops serving reads after mon_lease. Ceph's leader renews its own lease
  * without any acknowledgement for up to 13 s, while the other monitors may have committed newer values.
- * Source: spec CephLease, which needs contact; ceph src/mon/Paxos.cc Paxos::extend_lease.
+ * Source: `CephLease` in spec/MonLease.tla, which requires contact with the peers; ceph src/mon/Paxos.cc Paxos::extend_lease.
  */
 const hasLostMajority = ({ state: { lease, quorum, monmap, config }, bootMs }: Turn): boolean => {
   if (lease.heardMs.size === 0) return false
@@ -362,5 +368,7 @@ const hasLostMajority = ({ state: { lease, quorum, monmap, config }, bootMs }: T
   return quorum.ranks.length - silent.length < minQuorum(monmap.ranks.length)
 }
 
-/** Like `readClockMs`, for a proposal: under the strict rule it needs no lease, as each member that accepts it waits for readers. */
+/**
+ * Like `readClockMs`, for a proposal. The strict protocol needs no lease to propose: each member waits for old leases before it accepts.
+ */
 export const writeClockMs = (turn: Turn): number => (turn.state.lease.rule === 'strict' ? 0 : turn.now)

@@ -2,7 +2,7 @@
 import type { Options } from '../../config/options.ts'
 import { LEASE_MS_MAX } from './rule.ts'
 
-/** If the operator sets one of these timers of Ceph, this monitor obeys it and does not follow the strict rule. */
+/** If the operator sets any of these Ceph timers, this monitor honours them and does not use the strict lease protocol. */
 const CEPH_TIMER_OPTIONS = [
   'mon_lease',
   'mon_lease_renew_interval_factor',
@@ -11,7 +11,7 @@ const CEPH_TIMER_OPTIONS = [
   'mon_election_timeout',
 ] as const
 
-/** Whether this monitor follows the strict rule in a quorum where all other members do. */
+/** Whether this monitor uses the strict lease protocol, provided that all other members of its quorum support it. */
 export const supportsStrictRule = (options: Options): boolean =>
   options.bool('monclave_strict_lease') &&
   CEPH_TIMER_OPTIONS.every((name) => options.levelOf(name) === 'default')
@@ -21,7 +21,7 @@ export const lengthMs = (options: Options): number => Math.min(options.ms('moncl
 /** How many LEASE requests a leader sends during the length of one lease. */
 const ROUNDS_PER_LEASE = 2
 
-/** While no client reads, leases serve only as heartbeats. A monitor that gets a read request then requests a new lease. */
+/** The interval between lease rounds while no client reads and leases serve only as heartbeats. A read then requests a new lease. */
 const IDLE_ROUND_MS = 3000
 
 export const roundMs = (options: Options, isIdle: boolean): number =>

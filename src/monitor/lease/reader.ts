@@ -1,9 +1,9 @@
 /**
- * A monitor reports that it has accepted a value only when no monitor outside its quorum may still read by a lease that it
- * gave or acknowledged. A value is committed when the whole quorum has accepted it. So nothing is committed while a monitor
- * outside the quorum reads, and no monitor has to report to another which leases it acknowledged.
+ * Delays accepts until old leases have expired. A monitor acknowledges a proposal only when no monitor outside its quorum can still hold a
+ * lease that it granted or acknowledged. A value is committed when the whole quorum has accepted it. So nothing is committed while a
+ * monitor outside the quorum serves reads, and monitors need not tell each other which leases they acknowledged.
  *
- * Source: spec/MonLease.tla MayAccept.
+ * Source: `MayAccept` in spec/MonLease.tla.
  */
 import type { Rank } from '../../base/brand.ts'
 import type { Written } from '../../paxos/event.ts'
@@ -11,7 +11,7 @@ import type { PaxosMessage } from '../../paxos/message.ts'
 import type { Turn } from '../turn.ts'
 import { NOTHING_HELD } from './state.ts'
 
-/** For how long a monitor outside of the quorum may still read. Units: milliseconds. */
+/** Returns how many more milliseconds a monitor outside the quorum may serve reads. */
 const outsideReadersMs = (turn: Turn): number => {
   const { lease, monmap, quorum } = turn.state
   const inside = new Set(quorum.ranks.map((rank) => monmap.ranks[rank]))
@@ -20,11 +20,11 @@ const outsideReadersMs = (turn: Turn): number => {
   return Math.max(0, ...ends) - turn.awakeMs
 }
 
-/** Holds back an ACCEPT while a monitor outside the quorum may read; false when it may be sent now. */
+/** Holds back an ACCEPT while a monitor outside the quorum may serve reads. Returns false if the ACCEPT may be sent now. */
 export const holdAccept = (turn: Turn<'lease'>, to: Rank, message: PaxosMessage): boolean =>
   hold(turn, ({ accepts, written }) => ({ accepts: [...accepts, { to, message }], written }))
 
-/** The same for the leader's own accept: the value is on its disk. */
+/** Like `holdAccept`, for the leader's own accept, which is the completed write of the proposed value. */
 export const holdWritten = (
   turn: Turn<'lease'>,
   event: { readonly _tag: 'BeginWritten' } & Written,

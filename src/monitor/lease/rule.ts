@@ -1,16 +1,19 @@
 /**
- * The arithmetic of the strict rule: what a majority's acknowledgements prove, and how long to wait for readers.
+ * The arithmetic of the strict lease protocol: what a majority's acknowledgements prove, and how long to wait for readers.
  *
  * Units:  milliseconds; see state.ts for the two clocks.
- * Source: spec/MonLease.tla, whose actions are named at each function.
+ * Source: spec/MonLease.tla.
  */
 import type { LeaseNote } from '../../codec/type/lease-note.ts'
 import type { LeaseState, SentLease } from './state.ts'
 
-/** The longest possible lease, whatever the options say: a monitor that restarts waits for a lease of this length. */
+/** The longest possible lease, regardless of the options. A monitor that restarts waits for a lease of this length to expire. */
 export const LEASE_MS_MAX = 1000
 
-/** How long to wait for a lease of `lengthMs` to end, when any clock may be off by the fraction `drift`. Source: spec Wait. */
+/**
+ * Returns how long to wait for a lease of `lengthMs` to expire, if any clock may be off by the fraction `drift`. Source: `Wait` in
+ * spec/MonLease.tla.
+ */
 export const waitMs = (lengthMs: number, drift: number): number =>
   Math.ceil((lengthMs * (1 + drift)) / (1 - drift)) + 1
 
@@ -24,7 +27,7 @@ export const withSent = (sent: readonly SentLease[], next: SentLease): readonly 
  * The time until which a leader may read, once a majority of the monmap, itself included, has acknowledged the last LEASE:
  * the time when that LEASE was sent plus its length.
  *
- * Source: spec TakeAck.
+ * Source: `TakeAck` in spec/MonLease.tla.
  */
 export const provenUntilMs = ({ sent, readUntilMs }: Pick<LeaseState, 'sent' | 'readUntilMs'>): number => {
   const last = sent.at(-1)
@@ -32,10 +35,10 @@ export const provenUntilMs = ({ sent, readUntilMs }: Pick<LeaseState, 'sent' | '
 }
 
 /**
- * The time until which a peon may read by its leader's grant. The grant counts from when the peon sent the acknowledgement
- * that the grant names. That was before the leader sent the grant, however long the grant was in transit.
+ * The time until which a peon may serve reads under its leader's grant. The grant is measured from when the peon sent the acknowledgement
+ * that the grant refers to. That time precedes the sending of the grant, however long the grant was in transit.
  *
- * Source: spec Granted, TakeGrant.
+ * Source: `Granted` and `TakeGrant` in spec/MonLease.tla.
  */
 export const grantedUntilMs = (
   { sent, readUntilMs }: Pick<LeaseState, 'sent' | 'readUntilMs'>,

@@ -1,5 +1,5 @@
 /**
- * Leases of the strict rule, which spec/MonLease.tla proves and docs/leases.md explains.
+ * The state of the strict lease protocol, which spec/MonLease.tla specifies and docs/leases.md explains.
  *
  * Units:  milliseconds on two monotonic clocks. How long this monitor may read is measured by `bootMs`, which continues while
  *         the machine sleeps. How long it waits for other monitors to stop reading is measured by `awakeMs`, which does not.
@@ -18,11 +18,11 @@ export interface SentLease {
 /** The accepts that have to wait until no monitor outside the quorum may read. */
 interface HeldAccepts {
   readonly accepts: readonly { readonly to: Rank; readonly message: PaxosMessage }[]
-  /** The leader's own value is on its disk. */
+  /** The completed write of the leader's own proposal. */
   readonly written: ({ readonly _tag: 'BeginWritten' } & Written) | undefined
 }
 
-/** See confirm.ts. Numbers continue in the next quorum, because requests wait across elections. */
+/** The state of read confirmations; see confirm.ts. The numbering continues in the next quorum, because requests wait across elections. */
 export interface Confirmations {
   /** The number of the last confirmation that has begun. */
   readonly started: number
@@ -35,13 +35,13 @@ export interface Confirmations {
 }
 
 export interface LeaseState {
-  /** The rule that this monitor's quorum follows; `none` outside a quorum, and for a peon before its first LEASE. */
+  /** The lease protocol of this monitor's quorum; `none` outside a quorum, and on a peon before its first LEASE. */
   readonly rule: 'strict' | 'ceph' | 'none'
-  /** Monitors whose vote for this monitor announced that they follow the strict rule: rank → the epoch of the vote. */
+  /** Monitors whose vote for this monitor announced support for the strict lease protocol: rank → the epoch of the vote. */
   readonly strictVoters: ReadonlyMap<number, Epoch>
-  /** The same for votes that announced that the voter can unpack messages; see commit/packing.ts. */
+  /** Like `strictVoters`, for voters that can unpack messages; see commit/packing.ts. */
   readonly unpackingVoters: ReadonlyMap<number, Epoch>
-  /** For a peon: the acknowledgement of a lease of Paxos that waits for the next ACCEPT. */
+  /** For a peon: the acknowledgement of a Paxos lease, deferred until the next ACCEPT. */
   readonly deferredAck: PaxosMessage | undefined
   /** For a peon: the features of its sessions in the last acknowledgement that was sent without delay. */
   readonly reportedFeatures: Buffer | undefined
@@ -51,7 +51,7 @@ export interface LeaseState {
   readonly sent: readonly SentLease[]
   /** For a leader: the peons that have acknowledged its last LEASE, by rank, and whether that peon needs a lease for reads. */
   readonly ackedBy: ReadonlyMap<number, boolean>
-  /** For a leader under Ceph's rule: rank → `bootMs` when the last message of this term came from that peon. */
+  /** For a leader under Ceph's lease protocol: rank → `bootMs` when the last message of this term came from that peon. */
   readonly heardMs: ReadonlyMap<number, number>
   /** The time from the last LEASE to the next one, as the leader announced it to its peons. */
   readonly nextMs: number
@@ -59,13 +59,13 @@ export interface LeaseState {
   readonly lastReadMs: number
   /** `awakeMs` when this monitor, as a peon, last asked its leader for a lease. */
   readonly leaseRequestedMs: number
-  /** Name → `awakeMs` until which that monitor may read by a lease that this monitor gave or acknowledged. */
+  /** Monitor name → `awakeMs` until which that monitor may hold a lease that this monitor granted or acknowledged. */
   readonly readers: ReadonlyMap<string, number>
-  /** The same for every other monitor of the monmap after a restart, which loses `readers`. */
+  /** After a restart, which loses `readers`: `awakeMs` until which any other monitor may hold such a lease. */
   readonly unknownReadersUntilMs: number
-  /** `awakeMs` until which Ceph's timers apply, whatever the rule. */
+  /** `awakeMs` until which Ceph's timers apply, regardless of the lease protocol. */
   readonly cautionUntilMs: number
-  /** The write that records on disk that leases of this quorum are strict; it may still be in progress. */
+  /** The number of the write that stores `strict_lease_epoch`; the write may still be in progress. */
   readonly noteWrite: number
   readonly held: HeldAccepts
   readonly confirmations: Confirmations

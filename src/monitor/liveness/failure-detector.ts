@@ -1,11 +1,11 @@
 /**
- * Detects which monitors are unreachable. Ceph's monitors notice a lost member after the time of two leases, and wait
- * five seconds for the vote of a dead monitor. Where the strict lease rule protects reads, these waits can be shorter:
+ * Detects which monitors are unreachable. Ceph's monitors notice a lost member after two lease periods, and wait five seconds for the vote
+ * of a dead monitor. Where the strict lease protocol protects reads, these waits can be shorter:
  *
  * - A refused connection means that the peer's process has exited. After a connection reset this monitor reconnects first: if
  *   the peer replies, no election is held.
- * - Leases arrive several times a second, so silence is noticed soon. Silence is counted in this monitor's own lease rounds: a
- *   monitor that was suspended itself, and finds all its timers expired, has counted only one round.
+ * - Leases arrive several times per second, so silence is noticed soon. Silence is counted in this monitor's own lease rounds: a
+ *   monitor that was itself suspended, and finds all its timers expired, has counted only one round.
  * - Once a majority has voted, a candidate waits only a short grace period for the votes of unreachable monitors. It does
  *   not wait long for the others either: a vote may be lost on a link that is cut in one direction. A monitor whose vote
  *   came too late is only slow, so the next election waits for it as long as Ceph does.
@@ -31,13 +31,13 @@ const GRACE_MS = 50
 const FLAP_WINDOW_MS = 1500
 /** Flaps expire after this time without another flap, and without a delay of half the timeout; see `noteDelay`. */
 const FLAP_EXPIRY_MS = 60_000
-/** How many earlier flaps are kept beside a new one. More would not raise the timeout any further. */
+/** How many earlier flaps are kept in addition to a new flap. More would not raise the timeout any further. */
 const FLAPS_KEPT = 4
 
 const update = (turn: Turn<'liveness'>, patch: Partial<LivenessState>): void =>
   turn.update({ liveness: { ...turn.state.liveness, ...patch } })
 
-/** Whether timers may be shorter than Ceph's: no monitor outside the quorum can still read by Ceph's rule. */
+/** Whether timers may be shorter than Ceph's: no monitor outside the quorum can still hold a lease under Ceph's protocol. */
 export const usesFastTimeouts = (turn: Turn): boolean =>
   supportsStrictRule(turn.state.config.options) && turn.awakeMs >= turn.state.lease.cautionUntilMs
 
@@ -50,7 +50,7 @@ const dependsOn = (turn: Turn, rank: number): boolean => {
     : phase === 'peon' && rank === quorum.leader
 }
 
-/** A connection to a peer monitor was lost or could not be established. */
+/** Handles a lost or failed connection to a peer monitor: a refusal marks the peer as gone, and any other loss triggers a ping. */
 export const peerLost = (turn: Turn<'liveness'>, addrs: EntityAddrvec, isRefused: boolean): void => {
   const rank = rankOfAddrs(effectiveMonmap(turn.state), addrs)
   if (rank < 0) return
@@ -58,7 +58,7 @@ export const peerLost = (turn: Turn<'liveness'>, addrs: EntityAddrvec, isRefused
   else if (dependsOn(turn, rank) && usesFastTimeouts(turn)) ping(turn, rank)
 }
 
-/** A peer is known to take no part in elections and Paxos, so this monitor stops waiting for it. The log has `mon.NAME <reason>`. */
+/** Stops waiting for a peer that is known to have left elections and Paxos. `reason` is logged as `mon.NAME <reason>`. */
 export const peerLeft = (turn: Turn<'liveness'>, rank: number, reason: string): void => {
   const name = turn.state.monmap.ranks[rank] ?? ''
   const wasReachable = !turn.state.liveness.unreachable.has(name)
@@ -74,7 +74,7 @@ const markUnreachable = (turn: Turn<'liveness'>, name: string, atMs: number): vo
   if (!unreachable.has(name)) update(turn, { unreachable: new Map(unreachable).set(name, atMs) })
 }
 
-/** A message from a peer monitor has arrived. */
+/** Marks a peer monitor as reachable when a message from it arrives, and records a flap if the peer had just timed out. */
 export const peerHeard = (turn: Turn<'liveness'>, rank: number): void => {
   const { liveness, lease, monmap } = turn.state
   const name = monmap.ranks[rank]
@@ -98,16 +98,19 @@ export const peerHeard = (turn: Turn<'liveness'>, rank: number): void => {
 const resetSilence = (turn: Turn<'liveness'>, rank: number): void =>
   update(turn, { silentRounds: new Map(turn.state.liveness.silentRounds).set(rank, 0) })
 
-/** A peon's first acknowledgement in a term waits for the disks. Until it arrives, only the timeouts of Paxos apply. */
+/**
+ * Starts watching a peon at its first acknowledgement of the term. That acknowledgement waits for the disks, so only Paxos's timeouts apply
+ * before it.
+ */
 export const startCountingSilence = (turn: Turn<'liveness'>, rank: number): void => {
   if (!turn.state.liveness.silentRounds.has(rank)) resetSilence(turn, rank)
 }
 
-/** The quorum has ended. */
+/** Clears the silence counters when the quorum ends. */
 export const stopCountingSilence = (turn: Turn<'liveness'>): void =>
   update(turn, { silentRounds: INITIAL_LIVENESS.silentRounds })
 
-/** A message of a lease round was `ms` late. While long delays continue, the flaps that have raised the timeout do not expire. */
+/** Records that a lease round's message was `ms` late. While long delays continue, the flaps that raised the timeout do not expire. */
 export const noteDelay = (turn: Turn<'liveness'>, ms: number): void => {
   const { liveness, config } = turn.state
   if (2 * ms >= config.options.ms('monclave_silence') && recentFlaps(turn).length > FLAPS_TOLERATED)
@@ -130,7 +133,7 @@ export const rescaleSilence = (turn: Turn<'liveness'>, nextMs: number): void => 
 const recentFlaps = ({ state: { liveness }, awakeMs }: Turn): readonly number[] =>
   awakeMs - (liveness.flapsMs.at(-1) ?? -Infinity) < FLAP_EXPIRY_MS ? liveness.flapsMs : []
 
-/** How long the monitor of `rank` may be silent now. */
+/** Returns the current silence timeout for the monitor with `rank`. */
 const timeoutMs = (turn: Turn, rank: number): number => {
   const { options } = turn.state.config
   return silenceTimeoutMs({
@@ -145,8 +148,8 @@ const timeoutMs = (turn: Turn, rank: number): number => {
 }
 
 /**
- * A peon waits for its leader's next LEASE, which is due in `nextMs`. The timer runs for half of the timeout and must expire twice,
- * because the first expiry may be due to a pause of the peon itself.
+ * On a peon, starts the timer for the leader's next LEASE, which is due in `nextMs`. The timer runs for half of the timeout and must expire
+ * twice, because the first expiry may be due to a pause of the peon itself.
  */
 export const startLeaderTimer = (turn: Turn, nextMs: number): void =>
   turn.emit({
@@ -171,8 +174,8 @@ export const countSilence = (turn: Turn<'liveness'>): void => {
   update(turn, { silentRounds })
   const areIdle = areRoundsIdle(turn)
   const round = roundMs(turn.state.config.options, areIdle)
-  // The member may have replied at the beginning of the first round that is counted. Idle peons reply once a round, but by
-  // another timer, so two rounds can fall between two replies.
+  // A member may have replied at the beginning of the first counted round. Idle peons reply once per round, but on a different timer, so
+  // two rounds can fall between two replies.
   const maxRounds = (member: number): number =>
     isLeader ? Math.max(areIdle ? 2 : 1, timeoutMs(turn, member) / round) : 1
   const silent = watched.filter((member) => (silentRounds.get(member) ?? 0) > maxRounds(member))
@@ -185,13 +188,13 @@ export const countSilence = (turn: Turn<'liveness'>): void => {
   turn.defer({ _tag: 'Bootstrap', reason: `mon.${names.join()} is silent` })
 }
 
-/** Makes the next election wait for a monitor that is known to be reachable: it has voted too late, or has just copied a store. */
+/** Makes the next election wait for a monitor that is known to be reachable: it has voted too late, or has just finished a store sync. */
 export const noteLateVoter = (turn: Turn<'liveness'>, rank: number): void => {
   const { liveness, quorum } = turn.state
   if (!quorum.ranks.includes(rank)) update(turn, { lateVoters: new Set(liveness.lateVoters).add(rank) })
 }
 
-/** A quorum has formed. */
+/** Clears the set of late voters when a quorum has formed. */
 export const forgetLateVoters = (turn: Turn<'liveness'>): void => update(turn, { lateVoters: new Set() })
 
 /** Shortens the wait for the remaining votes, once a majority has voted. */

@@ -15,10 +15,10 @@ import type { Request } from '../../service/contract.ts'
 import { WAITING_MAX } from '../../service/grace.ts'
 import type { Turn } from '../turn.ts'
 
-/** With these values, twenty events a second are never overload, and more than 200 at once are. */
+/** With these values, a steady 20 events per second never count as overload, and a burst of more than 200 does. */
 const EVENT_MS = 50
 const OVERLOAD_MS = 10_000
-/** Overload ends ten seconds after its last event. */
+/** The bucket's capacity, chosen so that overload ends at most ten seconds after the last event. */
 const LEVEL_MS_MAX = 20_000
 
 export const isOverloaded = ({ state: { liveness, waiters, routed }, awakeMs }: Turn): boolean =>
@@ -36,13 +36,13 @@ const countEvent = (turn: Turn<'liveness'>): void => {
 
 export const noteLogin = countEvent
 
-/** Beacons are left out: a large cluster sends them all the time. */
+/** Counts an OSD's request towards overload. Beacons are excluded, because a large cluster sends them all the time. */
 export const noteRequest = (turn: Turn<'liveness'>, { session, message }: Request): void => {
   if (message._tag !== 'MOSDBeacon' && session.sender.kind === 'osd') countEvent(turn)
 }
 
 /**
- * How long a monitor may be busy even without overload: max_osd milliseconds. Its heap grows with the cluster, and it sends each
- * new mgrmap to all sessions.
+ * Returns how long a monitor may be unresponsive even without overload: one millisecond per OSD (max_osd). A monitor's heap grows with the
+ * cluster, and it sends each new mgrmap to all sessions.
  */
 export const maxBusyMs = ({ state }: Turn): number => state.services.osdmap.map.osds.length

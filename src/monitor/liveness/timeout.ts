@@ -1,6 +1,6 @@
-/** How long a quorum member may be silent before it counts as unreachable. docs/leases.md has the cases as a table. */
+/** How long a quorum member may be silent before it counts as unreachable. docs/leases.md lists the cases in a table. */
 
-/** This many flaps leave the timeout as it is. Each further one multiplies it by BACKOFF_FACTOR. */
+/** This many flaps do not change the timeout. Each further flap multiplies it by BACKOFF_FACTOR. */
 export const FLAPS_TOLERATED = 1
 const BACKOFF_FACTOR = 4
 /** A distant monitor may be silent for this many round trips: TCP needs several to transfer a large value. */
@@ -11,18 +11,18 @@ export interface TimeoutInputs {
   readonly silenceMs: number
   /** mon_lease times mon_lease_ack_timeout_factor. */
   readonly cephTimeoutMs: number
-  /** False while a monitor may be reading under Ceph's lease rule. */
+  /** False while a monitor may be serving reads under Ceph's lease protocol. */
   readonly usesFastTimeouts: boolean
   readonly isOverloaded: boolean
   /** Recent flaps of any monitor. */
   readonly flapCount: number
-  /** To the silent monitor; 0 if it has not been measured. */
+  /** The round-trip time to the silent monitor; 0 if it has not been measured. */
   readonly roundTripMs: number
   /** How long the size of the cluster may keep a monitor busy; see overload.ts. */
   readonly maxBusyMs: number
 }
 
-/** The longest of the times that apply, but never more than Ceph's timeout. */
+/** Returns the longest applicable timeout, capped at Ceph's timeout. */
 export const silenceTimeoutMs = (inputs: TimeoutInputs): number => {
   const { silenceMs, cephTimeoutMs, flapCount, roundTripMs, maxBusyMs } = inputs
   if (!inputs.usesFastTimeouts || inputs.isOverloaded) return cephTimeoutMs

@@ -1,5 +1,5 @@
 /**
- * How the logs name a command: without arguments that may be secret.
+ * Formats commands for the logs, omitting arguments that may be secret.
  *
  * Differs (output): The audit log has a `finished` line for every successful command that writes; Ceph leaves out some that change nothing.
  * Limits: AUDIT_TEXT_MAX characters of a command.
@@ -15,8 +15,8 @@ import { claimToShow } from '../../service/sender.ts'
 const AUDIT_TEXT_MAX = 4096
 
 /**
- * `from='client.? 127.0.0.1:0/1' entity='client.admin' `. The leader leaves out the address of a peon's client, as Ceph
- * does; the peon's own line has it.
+ * Formats the sender, as in `from='client.? 127.0.0.1:0/1' entity='client.admin' `. As in Ceph, the leader omits the address of a peon's
+ * client, which appears in the peon's own audit line.
  */
 const auditSource = ({ session }: Request): string => {
   const addrs = session.isRouted ? '' : printAddrvec(session.addrs)
@@ -25,11 +25,11 @@ const auditSource = ({ session }: Request): string => {
   return `from='${source}' entity='${entityName === undefined ? '' : printEntityName(entityName)}' `
 }
 
-/** `from='client.? 127.0.0.1:0/1' entity='client.admin' cmd=[{"prefix": …}]`; Ceph 20.2.4 has no brackets, and a blank after it. */
+/** Formats sender and command: `from='…' entity='…' cmd=[{"prefix": …}]`. Ceph 20.2.4 omits the brackets and appends a space. */
 export const auditSubject = (request: Request, release: number): string =>
   `${auditSource(request)}cmd=${release >= RELEASE.tentacle ? `${textOf(request)} ` : `[${textOf(request)}]`}`
 
-// Every monitor stores the line, so a client without permissions must not be able to fill their disks.
+// Truncates text for the audit log. Every monitor stores the line, so an unauthorized client could otherwise fill their disks.
 export const shortened = (text: string): string =>
   text.length <= AUDIT_TEXT_MAX ? text : `${text.slice(0, AUDIT_TEXT_MAX)}… (${text.length} characters)`
 
@@ -42,7 +42,7 @@ export const auditFinished = (request: Request): string => {
   return auditSource(request) + (isAudited(prefix) ? `cmd='[${textOf(request)}]': finished` : '')
 }
 
-/** The text of a command for logs. Only for commands that exist: the name of an unknown one may be a secret. */
+/** Returns a command's text for logs. Use it only for known commands: the name of an unknown command may be a secret. */
 const commandForLog = (command: ParsedCommand): string =>
   mayHoldSecret(command) ? `{"prefix": "${command.prefix}", …}` : command.text
 
@@ -51,11 +51,11 @@ export const describeRequest = ({ message, command }: Pick<Request, 'message' | 
   command === undefined ? message._tag : `mon_command(${commandForLog(command)} v 0)`
 
 /**
- * The text of a reply, for the monitor's own log. Empty for commands about keys, and when it may repeat a secret that the
- * client sent.
+ * Returns a reply's text for the monitor's own log, or an empty string for `auth` commands and whenever the reply may repeat a secret that
+ * the client sent.
  */
 export const replyForLog = (command: Command, text: string): string =>
   mayHoldSecret(command) || command.input.length > 0 || command.prefix.startsWith('auth') ? '' : text
 
-/** Commands that take secrets have no line in the audit log before they are carried out, as in Ceph. */
+/** Whether a command is logged in the audit log when it is dispatched. As in Ceph, commands that take secrets are not. */
 export const isAudited = (prefix: string): boolean => !isSecretCommand(prefix)

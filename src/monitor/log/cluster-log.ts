@@ -2,8 +2,8 @@
  * This monitor's own lines for the cluster log. They are collected for a second and then handed to the log service together,
  * like a client's MLog; a peon's lines go to the leader.
  *
- * Limits: LOG_QUEUE_MAX lines are kept, and lines of level debug only among the first DEBUG_QUEUE_MAX; further ones are dropped.
- *         A message has mon_client_max_log_entries_per_message lines, and the next one follows after the same time.
+ * Limits: LOG_QUEUE_MAX queued lines; debug lines are dropped once DEBUG_QUEUE_MAX lines are queued.
+ *         One MLog per interval, with at most mon_client_max_log_entries_per_message lines.
  * Source: ceph src/common/LogClient.cc; option mon_client_log_interval.
  */
 import { fifoPush, fifoTake } from '../../base/fifo.ts'
@@ -18,7 +18,9 @@ import type { Turn } from '../turn.ts'
 import { identified, MON_IDENTITY } from '../../service/sender.ts'
 
 const LOG_QUEUE_MAX = 20_000
-/** Each read-only command adds a debug line. A flood of these must not displace warnings or the audit lines of changes. */
+/**
+ * The lower limit for debug lines. Each read-only command adds one, and a flood must not displace warnings or the audit lines of writes.
+ */
 const DEBUG_QUEUE_MAX = 10_000
 /** The id of the session through which this monitor sends requests to its own services. */
 export const SELF_SESSION = -1
@@ -76,7 +78,7 @@ export const logRequest = (state: MonitorState, entries: readonly LogEntry[]): R
   message: { _tag: 'MLog', version: 0n, fsid: state.config.fsid, entries },
 })
 
-/** The monitor as a client of itself. */
+/** Creates the session through which the monitor acts as its own client. */
 const selfSession = ({ config, rank, election }: MonitorState): Session => ({
   id: SELF_SESSION,
   ...identified({ type: ENTITY_TYPE.mon, num: BigInt(rank) }, MON_IDENTITY),

@@ -44,7 +44,7 @@ const logTime = (turn: Turn): LogTime => ({
   periodMs: optionsOf(turn.state).ms('mon_health_log_update_period'),
 })
 
-/** Logs the health changes of a proposal that is about to be made. Each service's checks are written with its map. */
+/** Logs the health changes in the operations of a new proposal. Each service writes its health checks together with its map. */
 export const logProposedHealth = (turn: Turn<'log'>, ops: readonly Op[]): void => {
   const { store } = turn.state
   const changes = ops.filter((op) => isHealthChange(store, op))
@@ -64,14 +64,14 @@ export const logProposedHealth = (turn: Turn<'log'>, ops: readonly Op[]): void =
     write(turn, [HEALTHY_AGAIN])
 }
 
-// Most proposals write health checks that are identical to the stored ones.
+// Whether `op` changes stored health checks. Most proposals write checks that are identical to the stored checks.
 const isHealthChange = (store: StoreView, op: Op): boolean =>
   op.type === 'put' && op.prefix === 'health' && store.get('health', op.key)?.equals(op.value) !== true
 
-/** Logs the changes that were held back because they came too soon. Runs on the leader, every mon_tick_interval. */
+/** Logs the changes that were delayed by mon_health_log_update_period. Runs on the leader, every mon_tick_interval. */
 export const logDelayedHealth = (turn: Turn<'log'>): void => {
   const { healthLog, store, proposal } = turn.state
-  // What is proposed has been logged already, and is not in the store yet.
+  // Skip during a proposal: its changes have been logged already, but are not in the store yet.
   if (healthLog.checks.size > 0 && proposal === undefined)
     writeLogged(turn, logDelayed(healthLog.checks, gatherHealth({ store }), logTime(turn)))
 }
@@ -87,7 +87,7 @@ export const logOverallHealth = (turn: Turn<'log'>): void => {
   scheduleOverallHealth(turn)
 }
 
-/** Sets the timer of the next report by the current options, or stops it when the report is disabled. */
+/** Starts the timer for the next overall health report according to the current options, or stops it if the report is disabled. */
 export const scheduleOverallHealth = (turn: Turn): void => {
   const intervalMs = overallIntervalMs(turn)
   turn.emit(

@@ -1,6 +1,6 @@
 /**
- * Refused peers and requests in the monitor's log, each with its name, address and reason. Anyone who can reach the port can
- * cause them, so by default only a few lines of each kind are written; the rest are counted, and debug_auth 10 shows them.
+ * Logs refused peers and requests with their name, address and the reason. Anyone who can reach the port can cause refusals, so by default
+ * only a few lines of each kind are written; the rest are counted, and debug_auth 10 shows them.
  *
  * Limits: REFUSAL_LINES_MAX lines of each kind in REFUSAL_WINDOW_MS, and one with the number of omitted lines;
  *         ENTITY_CHARS_MAX characters of a name.
@@ -26,7 +26,7 @@ export interface RefusalLogState {
 
 export const NO_REFUSALS: RefusalLogState = { sinceMs: 0, counts: new Map() }
 
-/** Log levels of refusals within the limit; those beyond it have OVERFLOW_LEVEL. */
+/** The log level of each kind of refusal. Refusals beyond the limit are logged at OVERFLOW_LEVEL. */
 const LEVELS: Readonly<Record<RefusalKind, number>> = {
   MethodNotAllowed: 5,
   ModeNotAllowed: 1,

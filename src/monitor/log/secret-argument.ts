@@ -2,7 +2,7 @@
  * Which commands may carry a secret in their arguments. The text of such a command is never logged. Every client with
  * `mon r` can read the audit log, and every user of the machine the monitor's own log.
  *
- * The commands of the monitors and the manager's built-in ones are known; SECRET_COMMANDS has all of them that take secrets.
+ * SECRET_COMMANDS lists all monitor commands and built-in manager commands that take secrets.
  * For the commands of manager modules, and for arguments that a command does not define, the names of the arguments decide.
  *
  * Differs (output): Ceph omits only `config set` and `config-key set` from the audit log, and logs the text of any command
@@ -24,7 +24,7 @@ const SECRET_COMMANDS: ReadonlyMap<string, string> = new Map([
   ['mds tell', 'another command whole'],
 ])
 
-// A module's `config-set` names the new value of an option `val` or `value`; a URL may contain a password.
+// Argument names that suggest a secret. A module's `config-set` calls an option's new value `val` or `value`; a URL may contain a password.
 const SECRET_NAME = /pass|secret|token|cred|cert|key|val|url/i
 
 /** Whether every use of the command may contain a secret. */

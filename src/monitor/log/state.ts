@@ -6,7 +6,7 @@ import type { RefusalLogState } from './refusal-log.ts'
 
 export interface LogState {
   readonly clusterLogSeq: bigint
-  /** Own lines for the cluster log that have not been handed to the log service yet. */
+  /** This monitor's cluster log entries that have not been passed to the log service yet. */
   readonly logQueue: Fifo<LogEntry>
   readonly healthLog: HealthLogState
   readonly refusalLog: RefusalLogState

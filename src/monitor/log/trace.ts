@@ -1,6 +1,6 @@
 /**
- * What the monitor records when a trace is asked for (`monclave_trace`): a line for each step of the election and
- * of Paxos, emitted before the effects of the step, so that it is written before its messages leave.
+ * Records a trace if `monclave_trace` is set: one line per step of the election and of Paxos. Each line is emitted before the step's
+ * effects, so that it is written before the step's messages are sent.
  */
 import type { ElectionEffect } from '../../election/effect.ts'
 import type { ElectionEvent } from '../../election/event.ts'
@@ -33,7 +33,7 @@ export const traceRefusal = (turn: Turn, event: ElectionEvent): void => {
   if (line !== null) record(turn, line)
 }
 
-/** Records that the store below Paxos was emptied, except for the promises, or replaced by a copy of another monitor's. */
+/** Records that Paxos's store was emptied, except for the promises, or replaced by a store sync. */
 export const traceStore = (turn: Turn, action: StoreAction, before: PaxosState): void => {
   if (!turn.state.config.trace) return
   const line = storeStep(action, before, turn.state.paxos)
@@ -53,7 +53,7 @@ export const tracePaxos = (
   if (line !== null) record(turn, line)
 }
 
-// A step that names a sender is about the message of this turn.
+// Emits a trace line. If the step has a sender, adds the identity of the message that this turn handles.
 const record = (turn: Turn, line: TraceStep): void => {
   const { received, state } = turn
   const about =

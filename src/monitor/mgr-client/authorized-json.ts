@@ -1,7 +1,6 @@
 /**
- * The JSON of a command as sent to the manager. The manager runs forwarded commands without checking capabilities again, and
- * its own JSON parser reads `\u0170` as `p`. So it gets only the arguments that capabilities were checked for here, in a
- * spelling that has only one reading.
+ * Encodes a command's JSON for the manager. The manager runs forwarded commands without checking capabilities again, and its JSON parser
+ * reads `\u0170` as `p`. So it gets only the arguments whose capabilities were checked here, in an unambiguous encoding.
  *
  * Differs (output): Ceph forwards the JSON of a command to the manager unchanged, as its monitor and its manager have the same
  *          parser; this monitor encodes the checked arguments anew.
@@ -25,7 +24,7 @@ const unmarkNumbers = (json: string): string =>
     token.startsWith('"n') ? token.slice('"n'.length, -1) : `"${token.slice('"s'.length)}`,
   )
 
-// Half of a surrogate pair is not a character, and JSON.stringify escapes it. Backslashes before it come in pairs.
+// Matches a lone surrogate as JSON.stringify escapes it. Any preceding backslashes come in pairs.
 const ESCAPED_HALF = /(?<!\\)((?:\\\\)*)\\ud[89a-f][0-9a-f]{2}/g
 const REPLACEMENT = '$1\u{fffd}'
 

@@ -1,8 +1,8 @@
 /**
- * Commands for the manager that reach a monitor, as those of old clients do. They are forwarded to the active manager, and
- * its reply is returned to the client. Without an active manager they wait for one.
+ * Proxies manager commands that were sent to a monitor, as old clients do: forwards each command to the active manager and returns the
+ * reply to the client. Commands wait while no manager is active.
  *
- * Limits: mon_client_bytes × mon_mgr_proxy_client_bytes_ratio bytes and COMMANDS_MAX commands in flight; COMMAND_MS_MAX
+ * Limits: mon_client_bytes × mon_mgr_proxy_client_bytes_ratio bytes and COMMANDS_MAX commands in flight; `COMMAND_MS_MAX`
  *         until a reply; SENDS_MAX sessions that end without a reply; OUTPUT_BYTES_MAX of output.
  * Differs (refuses): Ceph limits only the bytes of the commands that a monitor forwards to the manager, and keeps those of
  *          disconnected clients; this monitor also limits their number, time, resends and output, and drops those of
@@ -23,11 +23,11 @@ import { authorizedJson } from './authorized-json.ts'
 import type { MgrCommand } from './state.ts'
 
 export const COMMANDS_MAX = 1024
-/** Long enough for a module that moves data; a manager that does not reply for longer has lost the command. */
+/** The timeout for a reply. It is long enough for a module that moves data; after that the command is presumed lost. */
 export const COMMAND_MS_MAX = 3_600_000
-/** Output that is too large for a frame ends the session every time the command is sent. */
+/** How often a command is sent at most. Output that is too large for a frame would otherwise reset the session forever. */
 export const SENDS_MAX = 10
-/** The reply must fit into one frame, even when the leader wraps it in a message to a peon. */
+/** The maximum output size. The reply must fit into one frame, even when the leader wraps it in a message to a peon. */
 export const OUTPUT_BYTES_MAX = 48 * 1024 * 1024
 
 /** Forwards an authorized command to the manager. */
@@ -61,7 +61,7 @@ const hasRoom = ({ state }: Turn, request: Request): boolean => {
   return commands.size < COMMANDS_MAX && bytes <= bytesMax
 }
 
-// The fsid is zero: with the cluster's fsid, the manager would treat the command as `ceph tell` to its own process.
+// Sends a command to the manager. The fsid is zero, because the manager treats a command with the cluster's fsid as `ceph tell`.
 const send = (turn: Turn<'mgrClient'>, connection: number, tid: bigint, command: MgrCommand): void => {
   const { mgrClient, services } = turn.state
   const sent = { ...command, sendCount: command.sendCount + 1 }
@@ -72,7 +72,7 @@ const send = (turn: Turn<'mgrClient'>, connection: number, tid: bigint, command:
   turn.send(connection, { _tag: knowsMgrCommand ? 'MMgrCommand' : 'MCommand', ...fields }, tid)
 }
 
-/** A new session: resends all commands that have no reply. */
+/** Resends all outstanding commands when a new session opens, or fails those that have been sent SENDS_MAX times. */
 export const resendCommands = (turn: Turn<'mgrClient' | 'request'>, connection: number): void => {
   for (const [tid, command] of turn.state.mgrClient.commands)
     if (command.sendCount < SENDS_MAX) send(turn, connection, tid, command)
@@ -80,7 +80,7 @@ export const resendCommands = (turn: Turn<'mgrClient' | 'request'>, connection: 
       completeCommand(
         turn,
         tid,
-        failed(ERRNO.EIO, `${SENDS_MAX} sessions with the manager have ended without an answer`),
+        failed(ERRNO.EIO, `${SENDS_MAX} sessions with the manager have ended without a reply`),
       )
 }
 
@@ -104,7 +104,7 @@ export const expireCommands = (turn: Turn<'mgrClient' | 'request'>): void => {
       completeCommand(
         turn,
         tid,
-        failed(ERRNO.ETIMEDOUT, `no answer of the manager within ${COMMAND_MS_MAX / 1000} s`),
+        failed(ERRNO.ETIMEDOUT, `no reply from the manager within ${COMMAND_MS_MAX / 1000} s`),
       )
 }
 
@@ -137,7 +137,7 @@ export const dropCommands = (turn: Turn<'mgrClient'>, connection: number): void 
   turn.update({ mgrClient: { ...mgrClient, commands: mgrClient.commands.withoutSession(connection) } })
 }
 
-/** The quorum has ended. Drops the commands that peons forwarded: the peons send them again. */
+/** Drops the commands that peons forwarded, when the quorum ends. The peons will resend them. */
 export const dropRoutedCommands = (turn: Turn<'mgrClient'>): void => {
   const { mgrClient } = turn.state
   const routedCommands = [...mgrClient.commands].filter(([, { request }]) => request.session.isRouted)

@@ -24,7 +24,7 @@ import type { MgrSession } from './state.ts'
 
 const NOTHING = Buffer.alloc(0)
 
-// `fsid` and `host` identify a daemon and are not configuration, and clients of the manager must not see the token.
+// Options that are not reported: `fsid` and `host` identify the daemon, and the manager's clients must not see the token.
 const UNREPORTED: ReadonlySet<string> = new Set(['fsid', 'host', 'monclave_metrics_token'])
 
 /** This monitor's options, as the manager's `config show` needs them. */
@@ -93,7 +93,7 @@ export const reportOf = (
   return [report, { ...session, declared, config }]
 }
 
-/** Requests that have waited for longer than mon_op_complaint_time: for the quorum, for the leader, for the manager. */
+/** The metric of requests that have waited for the quorum, the leader or the manager for longer than mon_op_complaint_time. */
 const slowOps = ({ config, waiters, mgrClient }: MonitorState, steadyMs: number): DaemonHealthMetric => {
   const tooOldMs = config.options.ms('mon_op_complaint_time')
   const agesMs = [...waiters.values(), ...mgrClient.commands.values()]

@@ -1,7 +1,7 @@
 /**
- * The monitor's session with the active manager. The mgrmap names that manager. The monitor connects, identifies itself, and
- * reports at the interval that the manager requests. When the connection ends or another manager becomes active, it starts a
- * new session.
+ * The monitor's session with the active manager, whose address comes from the mgrmap. The monitor connects, identifies itself, and reports
+ * at the interval that the manager requests. When the connection closes or another manager becomes active, the monitor starts a new
+ * session.
  *
  * Limits: one connection, opened at most once per mgr_connect_retry_interval; reports at least every REPORT_MS_MAX.
  * Source: ceph src/mgr/MgrClient.cc reconnect, handle_mgr_map, handle_mgr_configure, ms_handle_reset.
@@ -17,7 +17,7 @@ import type { MgrSession } from './state.ts'
 
 const REPORT_MS_MAX = 3_600_000
 
-/** There is a new mgrmap: another manager may be active, or none. */
+/** After a new mgrmap, reconnects if the active manager has changed. */
 export const followMgrMap = (turn: Turn<'mgrClient'>): void => {
   const { mgrClient, services } = turn.state
   if (mgrClient.session === undefined || !sameAddrvec(mgrClient.session.addrs, services.mgr.map.activeAddrs))
@@ -64,7 +64,7 @@ const endSession = (turn: Turn<'mgrClient'>): void => {
     })
 }
 
-/** The messenger has started to connect; messages sent from now on are delivered once the connection is open. */
+/** Opens the session once the messenger has started to connect. The messenger queues the messages until the connection is open. */
 export const openMgrSession = (
   turn: Turn<'mgrClient' | 'request'>,
   connection: number,
@@ -110,7 +110,7 @@ const configure = (
   if (session.reportMs === 0 && reportMs > 0) reportToMgr(turn)
 }
 
-/** Sends a report and schedules the next one, while the manager wants reports. */
+/** Sends a report and schedules the next one, if the manager has requested reports. */
 export const reportToMgr = (turn: Turn<'mgrClient'>): void => {
   const { mgrClient } = turn.state
   const { session } = mgrClient

@@ -38,7 +38,7 @@ export interface MgrClientState {
   readonly session: MgrSession | undefined
   /** When the last session was begun, by `steadyMs`. */
   readonly connectedMs: number
-  /** By the tid that the manager's reply will carry. */
+  /** The outstanding commands, by the tid that the manager's reply will carry. */
   readonly commands: RequestTable<bigint, MgrCommand>
   readonly nextTid: bigint
   /** The release in the metadata that this process has last sent; 0 if none. */

@@ -1,8 +1,8 @@
 /**
- * Applies the cluster's configuration database to this monitor's own options. An option that is read only at the start keeps
- * its value until the next start, and an option that names a path is ignored.
+ * Applies the cluster's configuration database to this monitor's own options. An option that is read only at startup keeps its value until
+ * the next restart, and an option whose value is a path is ignored.
  *
- * Differs (refuses): Ceph also takes options that name paths from the configuration database; this monitor ignores them there.
+ * Differs (refuses): Ceph also reads options whose values are paths from the configuration database; this monitor ignores them there.
  * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::load_config; src/common/config.cc md_config_t::set_mon_vals.
  */
 import { MONITOR_PATH_OPTIONS, PATH_OPTION_HINT } from '../../config/guarded-option.ts'
@@ -14,7 +14,7 @@ import { optionsOf } from '../context.ts'
 import { adoptOptions } from './adopt-options.ts'
 import type { Turn } from '../turn.ts'
 
-// The message omits the value: it may be a password that was meant for another option.
+// Describes an error without the value, which may be a password that was meant for another option.
 const describe = (error: OptionError): string =>
   error._tag === 'InvalidValue'
     ? `failed to set ${error.name}: its value in the configuration database is invalid`
@@ -23,7 +23,7 @@ const describe = (error: OptionError): string =>
 const isAdopted = (option: string): boolean =>
   OPTIONS.get(option)?.runtime === true && !MONITOR_PATH_OPTIONS.has(option)
 
-/** Called after the database has changed; `before` has its earlier content. */
+/** Applies the configuration database after it has changed; `before` is the state before the change. */
 export const adoptOwnConfig = (turn: Turn<'option'>, before: ServiceStates): void => {
   const { options: current, name } = turn.state.config
   const host = optionsOf(turn.state).string('host')

@@ -57,7 +57,7 @@ export const bootstrap = (turn: Turn<'quorum'>, reason: string): void => {
 }
 
 /**
- * Updates this monitor's rank; false when the process must exit instead.
+ * Updates this monitor's rank from the monmap. Returns false if the process must exit instead.
  *
  * Differs (safe): A monitor that finds its name at other addresses in a newer monmap restarts at those addresses. Ceph's monitor does so
  * only if it still has one of the addresses; otherwise it exits as if it had been removed, at each start.
@@ -94,7 +94,7 @@ const noteRank = (turn: Turn<'quorum'>): boolean => {
   return true
 }
 
-/** False when the process must exit, because this monitor might lose data as the leader. */
+/** Checks that this monitor understands the cluster's data. If it might lose data as the leader, exits and returns false. */
 const knowsFormats = (turn: Turn<'quorum'>): boolean => {
   const unknown = unknownFormat(turn.state)
 
@@ -110,7 +110,7 @@ const knowsFormats = (turn: Turn<'quorum'>): boolean => {
   return false
 }
 
-/** The monmap may call for another release: peers learn of it from new connections and from this monitor's votes. */
+/** Switches to the release that the monmap requires. Peers learn of the change from new connections and from this monitor's votes. */
 const noteRelease = (turn: Turn): PeerInfo => {
   const { self: before } = turn.state.election
   const { release, monFeatures } = ownRelease(turn.state)
@@ -148,8 +148,9 @@ export const handleProbe = (turn: Turn<'quorum'>, connection: number, m: MMonPro
 }
 
 /**
- * A monitor created with a monmap from before its cluster's release, such as that of `monmaptool --create`, learns the release
- * from the refusal. Ceph's monitors always name their own release, so that they are refused only if they are too old.
+ * Handles a MISSING_FEATURES reply. A monitor whose initial monmap predates its cluster's release, such as a map from `monmaptool
+ * --create`, learns the release from this reply. Ceph's monitors always announce their own release, so they are refused only if they are
+ * too old.
  */
 const handleRefusal = (turn: Turn<'quorum'>, { name, release, requiredFeatures }: MMonProbe): void => {
   const { monmap, phase } = turn.state
@@ -207,8 +208,8 @@ const handleProbeReply = (turn: Turn<'quorum'>, connection: number, m: MMonProbe
   noteLeftBehind(turn, m)
   if (adoptNewerMap(turn, m) || learnPeer(turn, m, addrs) || phase !== 'probing') return
   if (mustSync(turn, m, addrs)) return
-  // A quorum changes the monmap for a monitor that has moved. Its votes would only disturb Ceph's monitors, which cannot reply to its new
-  // address.
+  // A monitor that has moved waits until the quorum has updated the monmap. Its votes would only disturb Ceph's monitors, which cannot
+  // reply to its new address.
   if (m.quorum.size > 0 && isMoving(turn.state)) return
   if (m.quorum.size > 0) joinQuorum(turn, m)
   else if (canVote(turn, m.name, addrs)) gatherQuorum(turn, m)
@@ -220,8 +221,8 @@ const canVote = ({ state }: Turn, name: string, addrs: EntityAddrvec): boolean =
   (monOfAddrs(effectiveMonmap(state), addrs)?.name === name && !(isMoving(state) && isCephMon(state, name)))
 
 /**
- * Maps are compared by their bytes, as every monitor does. The map that a new monitor was created with may have any epoch, so
- * every committed map replaces it.
+ * Adopts a newer monmap from a probe reply, and returns true if the reply needs no further handling. Maps are compared by their bytes, as
+ * in Ceph. A new monitor's initial map may have any epoch, so any committed map replaces it.
  *
  * Differs (safe): A new monitor adopts a peer's differing monmap once, and then only newer ones. Ceph's also adopts older maps, and
  * alternates between a lagging peer and the others, probing each time.
@@ -241,7 +242,7 @@ const adoptNewerMap = (turn: Turn<'quorum'>, m: MMonProbe): boolean => {
   return true
 }
 
-/** In a monmap that is not committed yet, names and addresses of peers may still be unknown. */
+/** Fills in a peer's name and address in an uncommitted monmap, where they may still be unknown. Returns true if probing restarts. */
 const learnPeer = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): boolean => {
   const { monmap, phase } = turn.state
   if (monmap.epoch !== 0) return false
@@ -256,7 +257,7 @@ const learnPeer = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): bo
   return true
 }
 
-/** True when this monitor is too far behind for the leader to bring it up to date: it copies the store first. */
+/** Starts a store sync and returns true if this monitor is too far behind for the leader to bring it up to date. */
 const mustSync = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): boolean => {
   const { paxos, sync, config } = turn.state
   const last = paxos.stored.lastCommitted
@@ -270,7 +271,7 @@ const mustSync = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): boo
   return true
 }
 
-/** A monitor that the quorum's monmap lacks, or has without an address or at another location, asks the leader to change it. */
+/** Calls an election, or sends MMonJoin to the leader if the monmap lacks this monitor, its address or its new location. */
 const joinQuorum = (turn: Turn<'quorum'>, m: MMonProbe): void => {
   const { monmap, config, newLocation } = turn.state
   const own = monmap.mons.get(config.name)
@@ -300,7 +301,7 @@ const gatherQuorum = (turn: Turn<'quorum'>, m: MMonProbe): void => {
   if (outside.size >= minQuorum(monmap.ranks.length) && outside.has(config.name)) startElection(turn)
 }
 
-/** Probing has found no quorum in time: probe again. */
+/** Restarts probing when no quorum was found in time. */
 export const probeTimeout = (turn: Turn<'quorum'>): void => {
   if (turn.state.phase !== 'probing' && turn.state.phase !== 'synchronizing') return
   turn.update({ hasProbeTimedOut: true })

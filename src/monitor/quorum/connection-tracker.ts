@@ -2,7 +2,7 @@
  * How well monitors are connected, as one monitor sees it: its own report, and the newest report of each other monitor.
  *
  * A score is a moving average: 1 for a peer that always replies; half of the score that was lost during a silence is restored after the
- * half life. A report is identified by the election epoch in which it was made and a version within that epoch.
+ * half-life. A report is identified by the election epoch in which it was created and a version within that epoch.
  * Source: ceph src/mon/ConnectionTracker.cc.
  */
 import { withEntry } from '../../base/ordered.ts'
@@ -16,7 +16,7 @@ const emptyReport = (rank: number): ConnectionReport => ({
   version: 0n,
 })
 
-/** The tracker of a monitor of `rank` that has not heard any peer yet; `halfLife` in seconds. */
+/** Creates the tracker of a monitor that has not heard from any peer yet. `halfLife` is in seconds. */
 export const newConnectionTracker = (rank: number, halfLife: number): ConnectionTracker => ({
   rank,
   epoch: 0,
@@ -57,11 +57,11 @@ const report = (
   return { ...tracker, version, reports: withEntry(tracker.reports, tracker.rank, updated) }
 }
 
-/** `peer` has replied, `seconds` after the last time it was scored. */
+/** Raises the score of `peer`, which has replied `seconds` after it was last scored. */
 export const reportLive = (tracker: ConnectionTracker, peer: number, seconds: number): ConnectionTracker =>
   report(tracker, peer, true, seconds)
 
-/** `peer` has been silent for `seconds` since it was scored. */
+/** Lowers the score of `peer`, which has been silent for `seconds` since it was last scored. */
 export const reportDead = (tracker: ConnectionTracker, peer: number, seconds: number): ConnectionTracker =>
   report(tracker, peer, false, seconds)
 
@@ -70,7 +70,7 @@ export const isLive = (tracker: ConnectionTracker, peer: number): boolean =>
   ownReport(tracker).current.get(peer) === true
 
 /**
- * How well `rank` is connected: the sum of the scores that the other monitors give it, without those that do not reach it.
+ * Returns how well `rank` is connected: the sum of its scores from the monitors that currently reach it.
  *
  * Shape:  from 0, when no monitor reaches it, to the number of the other monitors.
  * Source: ceph src/mon/ConnectionTracker.cc get_total_connection_score.
@@ -86,12 +86,10 @@ export const totalScore = ({ reports }: ConnectionTracker, rank: number): number
   return total
 }
 
-// A peer can send any number, also NaN, which cannot be ordered.
+// Clamps a score to the range 0 to 1. A peer can send any number, including NaN.
 const clampScore = (score: number): number => (score >= 0 ? Math.min(score, 1) : 0)
 
-/**
- * The reports of `tracker` about ranks below `size`. Other ranks do not exist, and a peer could send millions of them.
- */
+/** Returns `tracker` without data about ranks of `size` or above. Such ranks do not exist, and a peer could send millions of them. */
 export const withinRanks = (tracker: ConnectionTracker, size: number): ConnectionTracker => {
   const known = <A>(map: ReadonlyMap<number, A>): readonly (readonly [number, A])[] =>
     [...map].filter(([rank]) => rank >= 0 && rank < size)
@@ -108,7 +106,7 @@ export const withinRanks = (tracker: ConnectionTracker, size: number): Connectio
 }
 
 /**
- * In a later election epoch versions count from 0 again; the same tracker when `epoch` is not later.
+ * Returns `tracker` advanced to a later election epoch, in which versions restart at 0. Ignores an epoch that is not later.
  *
  * Source: ceph src/mon/ConnectionTracker.cc increase_epoch, called by ElectionLogic::bump_epoch.
  */

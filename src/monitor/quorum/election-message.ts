@@ -1,5 +1,5 @@
 /**
- * Election messages from peer monitors: which of them reach the election, and as which event.
+ * Validates election messages from peer monitors and converts them to election events.
  *
  * Source: ceph src/mon/Elector.cc Elector::dispatch, handle_propose, handle_ack, handle_victory, handle_nak.
  */
@@ -21,8 +21,8 @@ import { ignoresProposal, learnScores, scoresNow, scoresOfSender } from './peer-
 import { beginPing } from './ping.ts'
 
 /**
- * An election message from a peer monitor. If the sender has a newer monmap, this monitor refuses the message, adopts the
- * monmap and probes again.
+ * Handles an election message from a peer monitor. If the sender has a newer monmap, this monitor drops the message, adopts the monmap and
+ * probes again.
  */
 export const handleElection = (
   turn: Turn<'quorum' | 'lease' | 'liveness'>,
@@ -47,7 +47,7 @@ export const handleElection = (
   if (peerMap.right.epoch > state.monmap.epoch) {
     turn.log(
       0,
-      `rank ${from} has monmap epoch ${peerMap.right.epoch}, mine is ${state.monmap.epoch}: taking it`,
+      `rank ${from} has monmap epoch ${peerMap.right.epoch}, mine is ${state.monmap.epoch}: adopting it`,
     )
     if (event !== undefined) traceRefusal(turn, event)
     adoptMonmap(turn, m.monmapBytes, peerMap.right.epoch)
@@ -62,7 +62,8 @@ export const handleElection = (
     traceRefusal(turn, event)
     return
   }
-  // Only probes announce a move. A better candidate that has missed them ignores this monitor, and both would keep winning elections.
+  // Probe again, because only probes announce a move. A better candidate that missed them ignores this monitor, and both would keep winning
+  // elections.
   if (
     event._tag === 'ReceivePropose' &&
     isMoving(state) &&
@@ -101,7 +102,7 @@ const adoptMonmap = (turn: Turn, bytes: Buffer, epoch: number): void =>
     true,
   )
 
-/** No election leads to an epoch this far ahead of ours, or this close to the end of a u32: the message is invalid. */
+/** A message is invalid if its epoch is this far ahead of ours, or this close to the u32 maximum. */
 const EPOCH_LEAP_MAX = 2 ** 28
 const EPOCH_MAX = 2 ** 32 - EPOCH_LEAP_MAX
 
@@ -114,7 +115,10 @@ const isPlausible = (turn: Turn, from: number, m: MMonElection): boolean => {
   return isMajority && m.quorum.has(from) && m.quorum.has(rank)
 }
 
-/** Undefined for a message that a correct monitor never sends; some of these crash Ceph's monitor. */
+/**
+ * Converts a message to an election event. Returns undefined for a message that a correct monitor never sends; some of those crash
+ * ceph-mon.
+ */
 const eventOf = (
   turn: Turn,
   rank: number,

@@ -1,5 +1,5 @@
 /**
- * The election inside the monitor: messages and timers in, messages and a quorum out.
+ * Connects the election state machine to the monitor: passes messages and timers to it, and executes its effects.
  *
  * Source: ceph src/mon/Elector.cc; src/mon/Monitor.cc join_election, start_election.
  */
@@ -28,12 +28,12 @@ import { leaveQuorum, loseElection, winElection } from './quorum.ts'
 import { traceElection } from '../log/trace.ts'
 import type { Turn } from '../turn.ts'
 
-/** Runs one event of the election, and its effects. */
+/** Passes one event to the election and executes the resulting effects. */
 export const runElection = (turn: Turn<'quorum'>, event: ElectionEvent): void => {
   const { election: before } = turn.state
   const [after, effects] = electionStep(before, event)
   const tracker = withEpoch(turn.state.tracker, after.epoch)
-  // Empty scores may be a constant, which is another object in a state that was read from a recording.
+  // Empty scores are compared by length: after a recording is loaded, they are no longer the same constant object.
   const areSame = after.scores === before.scores || after.scores.length + before.scores.length === 0
   const stableTracker = areSame ? turn.state.stableTracker : tracker
   turn.update({ election: after, tracker, stableTracker })
@@ -44,8 +44,8 @@ export const runElection = (turn: Turn<'quorum'>, event: ElectionEvent): void =>
   for (const effect of effects) runEffect(turn, effect)
 }
 
-// A monitor that becomes a candidate because of a peer's message calls an election too. A candidate that tries again after a
-// timeout has called it before.
+// Whether a peer's message has made this monitor a candidate, which is logged as calling an election. A retry after a timeout is not logged
+// again.
 const callsElectionForPeer = (event: ElectionEvent, effects: readonly ElectionEffect[]): boolean =>
   (event._tag === 'ReceivePropose' || event._tag === 'ReceiveVictory') &&
   (['SendPropose', 'StartElectionTimer'] as const).every((tag) => effects.some(({ _tag }) => _tag === tag))
@@ -82,7 +82,8 @@ const runEffect = (turn: Turn<'quorum'>, effect: ElectionEffect): void => {
           sharing: voteNote(turn),
         }),
       )
-      // The proposal may have been buffered for long. The ping's reply arrives after any VICTORY, and shows if the election is over.
+      // The PROPOSE may have been queued for a long time. The reply to this ping arrives after any VICTORY, and shows whether the election
+      // is over.
       if (usesFastTimeouts(turn) && turn.state.pings.lastAckMs.has(effect.to)) ping(turn, effect.to)
       return
     case 'SendVictory':
@@ -139,7 +140,7 @@ const joinElection = (turn: Turn<'quorum'>): void => {
 const adoptLeaderCommands = (turn: Turn<'quorum'>, bytes: Buffer): void => {
   const table = decodeFrom(decodeCommandTable, bytes)
   if (E.isRight(table)) turn.update({ leaderCommands: table.right })
-  else turn.log(0, 'the command table of the new leader cannot be decoded; keeping the one I have')
+  else turn.log(0, 'the command table of the new leader cannot be decoded; keeping the previous table')
 }
 
 const NOTHING = Buffer.alloc(0)
@@ -171,7 +172,7 @@ const electionMessage = (
 }
 
 /**
- * Probing has found enough monitors: become a candidate, unless `quorum exit` keeps this monitor out of elections.
+ * Becomes a candidate after probing has found enough monitors, unless `quorum exit` keeps this monitor out of elections.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::start_election; src/mon/ElectionLogic.cc ElectionLogic::start.
  */
@@ -186,11 +187,11 @@ export const startElection = (turn: Turn<'quorum'>): void => {
 }
 
 /**
- * No monitor has won in time: the election decides how to continue.
+ * Handles an election that no monitor has won in time.
  *
- * Differs (timing): A candidate that has votes but no majority when its election times out probes before it calls the next election.
- *          Ceph's candidate calls it at once and keeps its voters, so that a majority which needs one of them never forms.
- * Source: spec/MonElection.tla Bootstrap.
+ * Differs (timing): A candidate that has votes but no majority when its election times out probes before it calls the next election. Ceph's
+ * candidate calls the next election at once and keeps its voters, so a majority that needs one of those voters never forms.
+ * Source: `Bootstrap` in spec/MonElection.tla.
  */
 export const electionTimeout = (turn: Turn): void => {
   const { participation, hasEverJoined, election, monmap } = turn.state
@@ -200,7 +201,7 @@ export const electionTimeout = (turn: Turn): void => {
     return
   }
   const scores = scoresNow(turn)
-  // The others may have a newer monmap with another address for this monitor, or none: then they ignore its proposals.
+  // Probe too: the peers ignore this monitor's proposals if their newer monmap omits it or lists it at another address.
   if (2 * election.ackedMe.size <= monmap.ranks.length) probePeers(turn)
   turn.defer({ _tag: 'Election', event: { _tag: 'ElectionTimeout', hasEverJoined, scores } })
 }

@@ -1,4 +1,4 @@
-/** The first committed monmap. It gives an epoch and a date to the monmap with which the first quorum was formed. */
+/** The first committed monmap, which adds an epoch and a date to the monmap with which the first quorum was formed. */
 import { sameAddrvec } from '../../codec/type/entity-addr.ts'
 import type { MonMap } from '../../map/mon-map/mon-map.ts'
 import { addrsOfRank } from '../../map/mon-map/rank.ts'

@@ -1,9 +1,9 @@
-/** Membership of the cluster. Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::update_from_paxos. */
+/** Tracks whether and where this monitor is in the monmap. Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::update_from_paxos. */
 import { sameEntries } from '../../base/ordered.ts'
 import { putU64 } from '../../store/transaction.ts'
 import type { Turn } from '../turn.ts'
 
-/** Forgets the command line's CRUSH location once the monmap has it, so that a later change by a command is not undone. */
+/** Forgets the command line's CRUSH location once the monmap contains it, so that a later change by a command is not undone. */
 export const noteLocation = (turn: Turn<'quorum'>): void => {
   const { newLocation, monmap, config } = turn.state
   const own = monmap.mons.get(config.name)
@@ -11,7 +11,7 @@ export const noteLocation = (turn: Turn<'quorum'>): void => {
     turn.update({ newLocation: undefined })
 }
 
-/** Once a committed monmap has named this monitor, its process exits when it is removed from the monmap. */
+/** Records that a committed monmap contains this monitor. From then on, the process exits if it is removed from the monmap. */
 export const noteJoined = (turn: Turn<'quorum'>): void => {
   const { hasEverJoined, monmap, config } = turn.state
   if (hasEverJoined || monmap.epoch === 0 || !monmap.mons.has(config.name)) return

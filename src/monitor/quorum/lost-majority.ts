@@ -1,6 +1,6 @@
 /**
- * The monitor's part of `monclave recover`. Before a recovery, a monitor records the last time at which its quorum was certainly the
- * newest. After a recovery, the leader probes the removed monitors for 30 days to detect a second quorum among them, which neither
+ * The monitor's part of `monclave recover`. When it loses its quorum, a monitor records the latest time at which it knew that no newer
+ * quorum existed. After a recovery, the leader probes the removed monitors for 30 days to detect a second quorum among them, which neither
  * side would notice otherwise.
  *
  * Source: spec/MonRecover.tla.
@@ -27,17 +27,22 @@ import { probeMessage } from './probe.ts'
 const LEFT_AT_KEY = 'left_quorum_at'
 const LEFT_VERSION_KEY = 'left_quorum_version'
 const CONFIRMED_AT_KEY = 'left_quorum_confirmed_at'
-/** Has the same value as `LEFT_AT_KEY`. Earlier versions of Monclave lack this key, and wrote the other keys at a withdrawal too. */
+/**
+ * Stores the same value as `LEFT_AT_KEY`. Earlier versions of Monclave lack this key, and also wrote the record when a monitor left on
+ * purpose (slow disk).
+ */
 const INVOLUNTARY_AT_KEY = 'left_quorum_involuntarily_at'
 
-/** The time of day of an instant of the steady clock. */
+/** Converts a reading of the steady clock to Unix time in ms. */
 const timeOfDay = (turn: Turn, steadyMs: number): number =>
   new Date(turn.now - (turn.steadyMs - steadyMs)).getTime()
 
 /**
- * Records the send time of a ping whose reply has this quorum's epoch. Any newer quorum includes a member of this quorum, so no newer
- * quorum existed when a ping was sent to which all members have replied in this epoch.
- * The reply's time of arrival proves nothing: a monitor that was paused reads old messages. Source: spec Answer.
+ * Records the send time of a ping whose reply carries this quorum's epoch. Any newer quorum includes a member of this quorum, so if all
+ * members answer a ping in this epoch, no newer quorum existed when that ping was sent. The arrival time of the reply proves nothing,
+ * because a monitor that was paused reads old messages.
+ *
+ * Source: `Answer` in spec/MonRecover.tla.
  */
 export const notePingReply = (turn: Turn<'backup'>, connection: number, m: MMonPing): void => {
   if (m.op !== MON_PING_OP.PING_REPLY || m.stamp.sec === 0) return
@@ -56,19 +61,20 @@ const eraseRecord = (turn: Turn): void => {
 }
 
 /**
- * Records in the store that this monitor has lost its quorum. Also called without a quorum, at each bootstrap and election. Source: spec
- * IsUpToDate.
+ * Records in the store that this monitor has lost its quorum. Also called without a quorum, at each bootstrap and election.
+ *
+ * Source: `IsUpToDate` in spec/MonRecover.tla.
  */
 export const noteLeaving = (turn: Turn): void => {
   const { quorum, paxos, store, participation, backup, rank } = turn.state
-  // After `quorum exit` or a withdrawal the other monitors continue, so no record may remain, not even one that an election has written.
+  // After `quorum exit` or a withdrawal the other monitors continue, so erase any record, including one from an earlier election.
   if (participation !== 'full' || isWithdrawn(turn.state)) {
     eraseRecord(turn)
     return
   }
   if (quorum.ranks.length < 2 || paxos.mode === 'electing' || paxos.mode.endsWith('.recovering')) return
   const version = store.u64(PAXOS_PREFIX, 'last_committed')
-  // A new member has replied to no ping yet, but it has voted.
+  // A member that has not answered a ping yet has at least voted, so use the time at which the quorum formed.
   const formedMs = timeOfDay(turn, quorum.sinceMs)
   const replyTimesMs = quorum.ranks
     .filter((other) => other !== rank)
@@ -93,15 +99,15 @@ export const noteLeftBehind = (turn: Turn, m: MMonProbe): void => {
 export interface LeftQuorum {
   /** When the monitor noticed that it has no quorum. */
   readonly atMs: number
-  /** The store has every write that was acknowledged before this time; 0 if an older version of Monclave wrote the record. */
+  /** The store contains every write that was acknowledged before this time; 0 if an older version of Monclave wrote the record. */
   readonly confirmedMs: number
   /** An older version of Monclave wrote the record, possibly when the monitor withdrew because of a slow disk. */
   readonly mayHaveWithdrawn: boolean
 }
 
 /**
- * Undefined if the monitor was stopped or killed as a member, or left a quorum that continued. Each new quorum commits a value at once,
- * which invalidates the record.
+ * Returns the record of this monitor's loss of quorum. Returns undefined if the monitor was stopped or killed while in the quorum, or left
+ * a quorum that continued. Each new quorum commits a value at once, which invalidates the record.
  */
 export const leftQuorum = (store: StoreView): LeftQuorum | undefined =>
   store.has('monitor', LEFT_AT_KEY) &&
@@ -113,12 +119,14 @@ export const leftQuorum = (store: StoreView): LeftQuorum | undefined =>
       }
     : undefined
 
-/** A config-key. Its first line is the time at which probing stops, and each further line has the addresses of one removed monitor. */
+/**
+ * The config-key that lists the lost monitors: the first line is the time at which probing stops, then one line of addresses per monitor.
+ */
 const LOST_KEY = 'monclave/lost-monitors'
 const WATCH_MS = 30 * 86_400_000
 const LOST_MAX = 16
 /**
- * A probe that waits for a dead peer is delivered when the peer returns. Repeating it is only for a probe that was lost with its session.
+ * The interval between probes. It can be long: a probe stays queued until the peer is back, and needs resending only after a session reset.
  */
 const REPROBE_MS = 60_000
 

@@ -1,13 +1,14 @@
 /**
- * Monitors whose machines have other addresses than the monmap has; cli/new-address.ts decides when a monitor considers itself
- * moved. Such a monitor announces the move in each probe. Its peers reach it at the new addresses until the leader has committed them
+ * Handles moved monitors, whose hosts' addresses differ from those in the monmap; cli/new-address.ts decides when a monitor has moved. Such
+ * a monitor announces the move in each probe. Its peers reach it at the new addresses until the leader has committed them
  * (service/monmap/moved.ts). Names and ranks stay, so majorities are unchanged, and the election and Paxos are not affected.
  *
- * A claim is accepted because its sender has the monitors' key, this cluster's fsid and a store that has been in a quorum. When
- * two monitors claim one name, as a copied directory would, neither claim is accepted until DISPUTE_MS have passed without a conflict.
+ * A claim to have moved is trusted because its sender has the monitors' key, this cluster's fsid and a store that has been in a quorum.
+ * When two monitors claim the same name, as after copying a data directory, neither claim is accepted until DISPUTE_MS have passed without
+ * a conflict.
  *
- * Differs (safe): Monitors whose machines have all got other addresses find each other through `mon_host`, and change the
- *          monmap themselves. Ceph's monitors do not start in that situation.
+ * Differs (safe): If the addresses of all monitors' hosts have changed, the monitors find each other through `mon_host` and update the
+ * monmap themselves. Ceph's monitors do not start in that situation.
  */
 import { withEntry } from '../../base/ordered.ts'
 import { type EntityAddrvec, printAddrvec, sameAddrvec } from '../../codec/type/entity-addr.ts'
@@ -21,7 +22,8 @@ import type { Turn } from '../turn.ts'
 import type { Move } from './state.ts'
 
 /**
- * Announces a move in the monmap field of a probe, which is otherwise empty. Source: ceph src/mon/Monitor.cc handle_probe_probe ignores it.
+ * The marker that announces a move in a probe's otherwise empty monmap field. Source: ceph src/mon/Monitor.cc handle_probe_probe ignores
+ * the field.
  */
 export const MOVED_NOTE = Buffer.from('monclave: moved')
 
@@ -80,7 +82,7 @@ export const noteMove = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrve
     turn.log(0, `mon.${m.name} has moved from ${printAddrvec(from)} to ${printAddrvec(addrs)}`)
 }
 
-/** Where else a monitor of this name is known to run. */
+/** Returns other addresses at which a monitor with this name is known to run, if any. */
 const rivalOf = ({ state }: Turn, name: string, addrs: EntityAddrvec): EntityAddrvec | undefined => {
   const { monmap, moves, quorum, outsideQuorum } = state
   const known = moves.get(name)
@@ -90,7 +92,7 @@ const rivalOf = ({ state }: Turn, name: string, addrs: EntityAddrvec): EntityAdd
   return isAlive ? monmap.mons.get(name)?.publicAddrs : undefined
 }
 
-/** Called at every tick: clients that know only former addresses of the monitors are served there too. */
+/** Called at every tick: keeps serving clients that know only the monitors' former addresses. */
 export const serveFormerAddrs = (turn: Turn<'quorum'>): void => {
   const { store, monmap, hasFormerAddrs } = turn.state
   const addrs = formerAddrs(store, monmap, turn.now)

@@ -7,10 +7,10 @@ import { decodeMonMap, type MonMap } from '../../map/mon-map/mon-map.ts'
 import type { Turn } from '../turn.ts'
 
 /**
- * The monmap in `bytes`.
+ * Decodes and validates a peer's monmap.
  *
- * Errors: a phrase that says why the monmap is unusable: not decodable, of another cluster, with too many monitors, or with
- *         ranks that do not name every monitor once.
+ * Errors: the reason why the monmap is unusable: it cannot be decoded, belongs to another cluster, has too many monitors, or
+ *         its ranks do not list every monitor exactly once.
  */
 export const decodePeerMonmap = (turn: Turn, bytes: Buffer): E.Either<string, MonMap> => {
   const decoded = decodeFrom(decodeMonMap, bytes)

@@ -12,7 +12,8 @@ import { effectiveMonmap } from './move.ts'
 import { trackerBytes } from './peer-scores.ts'
 
 /**
- * A peer that does not support notes replies as to any ping. That reply has no stamp, so it is not mistaken for the reply to another ping.
+ * Sends a note to the monitor with `rank`. A peer that does not support notes sends an ordinary ping reply. That reply has no timestamp, so
+ * it is not mistaken for the reply to another ping.
  */
 export const sendNote = (turn: Turn, rank: number, note: PeerNote): void => {
   const { state } = turn

@@ -48,7 +48,7 @@ export const scoresNow = (turn: Turn): Scores => electionScores(turn.state.monma
 const isByConnectivity = (turn: Turn): boolean =>
   turn.state.monmap.strategy === ELECTION_STRATEGY.connectivity
 
-/** The scores of a proposal's sender: in the strategy `connectivity` the proposal carries them, otherwise they follow from the monmap. */
+/** Returns the scores of a PROPOSE's sender: from the message in the `connectivity` strategy, otherwise derived from the monmap. */
 export const scoresOfSender = (turn: Turn, from: number, { sharing }: MMonElection): Scores => {
   if (!isByConnectivity(turn) || sharing.length === 0) return scoresNow(turn)
   const tracker = peerTracker(turn, from, sharing)
@@ -57,13 +57,13 @@ export const scoresOfSender = (turn: Turn, from: number, { sharing }: MMonElecti
 
 const NOTHING = Buffer.alloc(0)
 
-/** What this monitor's proposals carry: the reports on connections from when it became a candidate. */
+/** Encodes the connection reports for this monitor's PROPOSE messages, as they were when it became a candidate. */
 export const sharedScores = (turn: Turn): Buffer =>
   isByConnectivity(turn) ? trackerBytes(turn.state.stableTracker) : NOTHING
 
 /**
- * Whether a proposal is ignored: by a peon if it comes from outside its quorum and the peon would vote as before, and by the
- * tiebreaker if it comes from a site that is down, whose monitors rejoin through the other site.
+ * Whether to ignore a PROPOSE. A peon ignores it if the sender is outside the quorum and the peon would vote as before. The tiebreaker
+ * ignores it if the sender's site is down; that site's monitors rejoin through the other site.
  */
 export const ignoresProposal = (turn: Turn, from: number): boolean => {
   const { phase, quorum, config, monmap } = turn.state

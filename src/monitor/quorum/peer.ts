@@ -15,7 +15,7 @@ export const sendToRank = (turn: Turn, rank: number, message: Message, tid = 0n)
 export const sendToAddrs = (turn: Turn, addrs: EntityAddrvec, message: Message, tid = 0n): void =>
   turn.emit({ _tag: 'SendToMon', addrs, message, tid })
 
-/** Rank of the monitor behind a connection, -1 when it is not in the monmap. */
+/** Returns the rank of the monitor at the other end of a connection, or -1 if it is not in the monmap. */
 export const rankOfConnection = (turn: Turn, connection: number): number => {
   const peer = turn.state.monConnections.get(connection)
   return peer === undefined ? -1 : rankOfAddrs(effectiveMonmap(turn.state), peer.addrs)

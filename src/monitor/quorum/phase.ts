@@ -18,7 +18,7 @@ export type Phase = 'probing' | 'synchronizing' | 'electing' | 'leader' | 'peon'
 export type PhaseEvent =
   'Bootstrap' | 'SyncStart' | 'JoinElection' | 'WinElection' | 'LoseElection' | 'Shutdown'
 
-/** The chart itself, for the tests. */
+/** The statechart of the phases. */
 const phaseMachine = setup({
   types: machineTypes<{ events: { readonly type: PhaseEvent }; context: object }>(),
 }).createMachine({

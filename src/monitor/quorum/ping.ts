@@ -1,9 +1,9 @@
 /**
- * Monitors ping each other and score each peer by its replies. In the classic strategy the scores decide nothing, but peers
- * lower the score of a monitor that does not reply, so every monitor takes part.
+ * Monitors ping each other and score each peer by its replies. The classic strategy does not use the scores, but peers lower the score of a
+ * monitor that does not reply, so every monitor takes part.
  *
- * Differs (timing): Monitors ping each other less often than Ceph's, unless the election strategy is `connectivity`. In the
- *          other strategies the pings decide nothing, and they are most of the work of an idle monitor.
+ * Differs (timing): Monitors ping each other less often than Ceph's, unless the election strategy is `connectivity`. The other strategies
+ * do not use the scores, and pings are most of the work of an idle monitor.
  * Source: ceph src/mon/Elector.cc begin_peer_ping, ping_check, handle_ping; src/mon/ConnectionTracker.cc.
  */
 import { msOfUtime, utimeOfMs } from '../../codec/type/utime.ts'
@@ -20,7 +20,7 @@ import { NO_PINGS } from './state.ts'
 import type { Turn } from '../turn.ts'
 
 /**
- * Scores are by rank, so they are reset when the monmap changes the ranks.
+ * Resets the scores when the monmap changes the ranks, because scores are indexed by rank.
  *
  * Differs (output): When the monmap changes the ranks of monitors, their connectivity scores are reset; Ceph moves them to the
  *          new ranks.
@@ -39,8 +39,8 @@ export const noteRanks = (turn: Turn<'quorum'>): void => {
 }
 
 /**
- * A peer has sent a message: it counts as reachable, and is pinged from now on. Old monitors do not support pings; a feature of
- * the monmap says that none of them is left.
+ * Marks a peer that has sent a message as reachable, and starts pinging it. Old monitors do not support pings, so this requires the monmap
+ * feature that all monitors support them.
  */
 export const beginPing = (turn: Turn<'quorum'>, rank: number): void => {
   const { pings, rank: own, monmap, tracker, config } = turn.state
@@ -59,7 +59,7 @@ export const beginPing = (turn: Turn<'quorum'>, rank: number): void => {
   if (first) turn.emit({ _tag: 'StartTimer', timer: 'ping', ms: periodMs(monmap, config.options) })
 }
 
-/** Begins to ping the members of the current quorum, when the first monmap says that all of them support pings. */
+/** Starts pinging the members of the current quorum; called when the first monmap is committed. */
 export const beginPings = (turn: Turn<'quorum'>): void => {
   for (const member of turn.state.quorum.ranks) beginPing(turn, member)
 }
@@ -79,7 +79,7 @@ export const ping = (turn: Turn, rank: number): void =>
     tracker: trackerBytes(turn.state.tracker),
   })
 
-/** Every period: ping again, and lower the scores of peers that have been silent for too long. */
+/** Handles the ping timer: pings again, and lowers the scores of peers that have been silent for too long. */
 export const pingTimer = (turn: Turn<'quorum'>): void => {
   const { monmap, config } = turn.state
   const ms = periodMs(monmap, config.options)
@@ -105,10 +105,10 @@ const score = (turn: Turn<'quorum'>, rank: number, alive: boolean): void => {
     turn.write([put('monitor', 'connectivity_scores', trackerBytes(turn.state.tracker))], false)
 }
 
-/** Shorter round trips change no timeout. */
+/** Round trips below this threshold do not affect any timeout. */
 const FAR_MS = 200
 
-/** A sudden rise is measured again at once: the ping may only have waited for the end of an outage. */
+/** Records a round-trip time. A sudden rise is measured again at once, because the ping may just have been delayed by an outage. */
 const noteRoundTrip = (turn: Turn<'quorum'>, rank: number, ms: number): void => {
   const { pings } = turn.state
   turn.update({ pings: { ...pings, roundTripMs: new Map(pings.roundTripMs).set(rank, ms) } })

@@ -32,7 +32,7 @@ export const probeMessage = ({ state }: Turn, op: number, fields: Partial<MMonPr
   ...probeOf(state.config.fsid, state.config.name, ownRelease(state).release),
   op,
   hasEverJoined: state.hasEverJoined,
-  // For sync/lacking.ts.
+  // Lets the peer work out how much data this monitor is missing; see sync/lacking.ts.
   ...(op === PROBE_OP.PROBE ? { paxosLastVersion: state.paxos.stored.lastCommitted } : {}),
   ...(op === PROBE_OP.PROBE && isMoving(state) ? { monmapBytes: MOVED_NOTE } : {}),
   ...fields,
@@ -64,7 +64,7 @@ const wouldCreateCluster = ({ state: { monmap, config, hasEverJoined } }: Turn):
 
 /**
  * Whether a monitor that would create a cluster must probe other addresses first. A cluster with this fsid may already run there, and
- * a second cluster would take its clients. If no reply arrives in time, the monitor creates the cluster.
+ * a second cluster would attract that cluster's clients. If no reply arrives in time, the monitor creates the cluster.
  *
  * Differs (safe): A monitor that is alone in its first monmap probes the other addresses in `mon_host` for an existing cluster
  *          before it creates one. Ceph's monitor creates one at once.

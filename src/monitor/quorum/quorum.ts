@@ -1,5 +1,5 @@
 /**
- * Joining and leaving a quorum. order.ts says what the other parts of the monitor do then.
+ * Joining and leaving a quorum. order.ts lists how the other parts of the monitor react.
  *
  * Source: ceph src/mon/Monitor.cc win_election, lose_election, finish_election, _reset.
  */

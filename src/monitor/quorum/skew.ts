@@ -3,15 +3,15 @@ import type { Options } from '../../config/options.ts'
 import type { LeaseState } from '../lease/state.ts'
 
 /**
- * The skew that is allowed under the strict rule, as a fraction of a ticket's lifetime. Tickets are renewed, and their keys replaced, long
- * before the end of their lifetime.
+ * The skew that is allowed under the strict lease protocol, as a fraction of a ticket's lifetime. Tickets are renewed, and their keys
+ * replaced, long before the end of their lifetime.
  */
 const TICKET_TTL_FRACTION = 1 / 60
 
 /**
- * Units: seconds. Under Ceph's rule a lease ends at a time of day, so the option's 0.05 s matter.
+ * Returns the allowed clock skew in seconds. Under Ceph's lease protocol a lease ends at a wall-clock time, so the option's 0.05 s apply.
  *
- * Differs (output): Under the strict lease rule, which compares no clocks, clock skew is reported only above one minute, unless
+ * Differs (output): Under the strict lease protocol, which compares no clocks, clock skew is reported only above one minute, unless
  * mon_clock_drift_allowed is set. Only tickets are at risk then, and they are valid for an hour. Ceph reports a skew above 0.05 s.
  */
 export const allowedSkew = (rule: LeaseState['rule'], options: Options): number => {

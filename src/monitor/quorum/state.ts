@@ -16,7 +16,7 @@ type Participation = 'full' | 'leaving' | 'none'
 export interface Move {
   readonly from: EntityAddrvec
   readonly to: EntityAddrvec
-  /** `awakeMs` when another monitor of its name was last heard; undefined when the move is not disputed. */
+  /** The `awakeMs` of the last message from another monitor with the same name; undefined if the move is not disputed. */
   readonly disputedMs: number | undefined
 }
 
@@ -24,7 +24,7 @@ export interface QuorumState {
   readonly phase: Phase
   /** Why this monitor last began to look for a quorum. */
   readonly bootstrapReason: string
-  /** Rank in `monmap` by own address; -1 when not in it. */
+  /** This monitor's rank in `monmap`, found by its address; -1 if it is not in the map. */
   readonly rank: number
   readonly monmap: MonMap
   /** Whether this monitor has ever been part of a quorum of this cluster (`monitor/joined`). */
@@ -35,7 +35,7 @@ export interface QuorumState {
   readonly leaderCommands: readonly MonCommand[]
   readonly quorum: QuorumView
   readonly leaderSinceMs: number
-  /** When this monitor last left a quorum, ms; 0 while in one or before the first. */
+  /** The `steadyMs` at which this monitor last left a quorum; 0 while it is in a quorum, and before its first quorum. */
   readonly exitedQuorumMs: number
   readonly outsideQuorum: ReadonlySet<string>
   readonly participation: Participation
@@ -46,11 +46,11 @@ export interface QuorumState {
   readonly otherQuorum: OtherQuorum
   /** Moves by monitor name, including this monitor's own. */
   readonly moves: ReadonlyMap<string, Move>
-  /** Whether the last SetFormerAddrs effect had any addresses. */
+  /** Whether the last SetFormerAddrs effect contained any addresses. */
   readonly hasFormerAddrs: boolean
-  /** Whether probing has found no quorum in time since this monitor was last in one. */
+  /** Whether probing has timed out since this monitor was last in a quorum. */
   readonly hasProbeTimedOut: boolean
-  /** The CRUSH location from the command line, until the monmap has it. */
+  /** The CRUSH location from the command line, until the monmap contains it. */
   readonly newLocation: ReadonlyMap<string, string> | undefined
   readonly election: ElectionState
   /** Which monitors reach each other, for elections by connectivity. */

@@ -1,4 +1,4 @@
-/** Records in the store which programs may open it: those that know every feature of its monmap. */
+/** Stores the feature set that a program must support to open this store: all persistent features of the monmap. */
 import { encodeCompatSet } from '../../codec/type/compat-set.ts'
 import { compatOfMonFeatures } from '../../codec/type/mon-compat.ts'
 import { encoded } from '../../codec/writer.ts'

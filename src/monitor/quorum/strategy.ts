@@ -1,5 +1,5 @@
 /**
- * The strategy of the monmap, as scores for the election.
+ * Converts the monmap's election strategy to scores for the election.
  *
  * Source: ceph src/mon/ElectionLogic.cc connectivity_election_score; src/mon/Monitor.cc set_elector_disallowed_leaders.
  */
@@ -23,8 +23,8 @@ export const electionScores = (map: MonMap, tracker: ConnectionTracker): Scores 
  * Such a peon ignores the call: a monitor that reaches the peons but not the leader would end the quorum again and again.
  * `margin` is mon_elector_ignore_propose_margin.
  *
- * Differs (output): A peon decides by its current scores whether to ignore a call for an election from outside its quorum.
- *          Ceph's peon uses the scores of the last election, so it never finds out that its leader has become worse.
+ * Differs (output): A peon uses its current scores to decide whether to ignore a call for an election from outside its quorum. Ceph's peon
+ * uses the scores of the last election, so it never notices that its leader's connectivity has degraded.
  * Source: ceph src/mon/ElectionLogic.cc propose_connectivity_handler.
  */
 export const keepsLeader = (scores: Scores, leader: number, margin: number): boolean =>

@@ -1,10 +1,10 @@
 /**
- * Compares the clocks of the quorum: a lease ends at a time of day, so it is reliable only if the clocks agree.
+ * Compares the clocks of the quorum: Ceph's leases end at a wall-clock time, so they are reliable only if the clocks agree.
  *
- * Once a round the leader asks every peon for its time. The lower bound of a peon's skew is the difference of the clocks
+ * In each round the leader asks every peon for its time. The lower bound of a peon's skew is the difference of the clocks
  * minus the round-trip time.
  *
- * Source: ceph src/mon/Monitor.cc timecheck_start … handle_timecheck; doc: mon_timecheck_interval and siblings.
+ * Source: ceph src/mon/Monitor.cc timecheck_start … handle_timecheck; the options mon_timecheck_*.
  */
 import { steppedMs } from '../steady-clock.ts'
 import { msOfUtime, utimeOfMs, UTIME_ZERO } from '../../codec/type/utime.ts'
@@ -19,16 +19,13 @@ const TIMEOUT_ROUNDS = 3
 const LATENCY_WEIGHT_OLD = 0.8
 const STEP_MS_MIN = 1000
 
-/**
- * In a new quorum every member resets its round number. A leader starts the first round, when there are other monitors to compare clocks
- * with.
- */
+/** Resets the round number in a new quorum. A leader also starts the first round, if there are other monitors. */
 export const startTimecheck = (turn: Turn<'quorum'>): void => {
   turn.update({ timecheck: NO_TIMECHECK })
   if (turn.state.monmap.ranks.length > 1) timecheckRound(turn)
 }
 
-/** Called at every tick: a leader whose time of day was stepped does not wait for the next round. */
+/** Called at every tick: starts a round at once if the leader's wall clock has jumped. */
 export const checkOwnClock = (turn: Turn<'quorum'>): void => {
   const { steppedAtRoundMs = steppedMs(turn) } = turn.state.timecheck
   if (Math.abs(steppedMs(turn) - steppedAtRoundMs) > STEP_MS_MIN) timecheckRound(turn)

@@ -14,7 +14,7 @@ import { NEWEST_RELEASE, NEWEST_TESTED_RELEASE } from '../../map/release.ts'
 import { fullMapBytes } from '../../service/osdmap/version.ts'
 import type { MonitorState } from '../state.ts'
 
-/** What this monitor does not know, as the subject of a sentence; undefined if it may lead. */
+/** Describes a feature or field that this monitor does not understand, for an error message; undefined if there is none. */
 export const unknownFormat = ({ monmap, services, store }: MonitorState): string | undefined => {
   if (monmap.minMonRelease <= NEWEST_TESTED_RELEASE) return undefined
   const unknown = monFeatureBits(monmap.persistentFeatures & ~NEWEST_RELEASE.monFeatures)

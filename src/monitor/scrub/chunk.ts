@@ -1,6 +1,6 @@
 /**
- * The checksums of a chunk of the store. The keys of Paxos itself are skipped: monitors may keep different numbers of
- * them.
+ * Computes the checksums of a chunk of the store. Paxos's own keys are skipped, because monitors may keep different numbers of Paxos
+ * versions.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::_scrub.
  */
@@ -20,11 +20,11 @@ interface Chunk {
   readonly result: ScrubResult
   readonly keyCount: number
   readonly lastKey: ScrubPosition
-  /** No key follows. */
+  /** Whether this is the last chunk of the store. */
   readonly isLast: boolean
 }
 
-/** The keys after `place`: at most `keysMax`, or all when that is 0 or less, and no more once there are `bytesMax` bytes. */
+/** Checksums the keys after `position`: at most `keysMax` keys (unlimited if 0 or less), stopping once `bytesMax` bytes are reached. */
 export const chunkAfter = (
   { state: { store }, entropy }: Turn,
   place: ScrubPosition,
@@ -70,7 +70,7 @@ function* entriesAfter(
 export const sameResult = (a: ScrubResult, b: ScrubResult): boolean =>
   sameEntries(a.prefixCrc, b.prefixCrc) && sameEntries(a.prefixKeys, b.prefixKeys)
 
-/** Source: ceph src/mon/mon_types.h operator<< of ScrubResult. */
+/** Formats a result as Ceph does in the cluster log. Source: ceph src/mon/mon_types.h operator<< of ScrubResult. */
 export const printResult = ({ prefixKeys, prefixCrc }: ScrubResult): string =>
   `ScrubResult(keys {${printNumbers(prefixKeys)}} crc {${printNumbers(prefixCrc)}})`
 

@@ -1,10 +1,9 @@
 /**
- * Compares the stores of the quorum, once a day and on command: all monitors must have the same bytes. The leader goes
- * through its store in chunks of keys. For each chunk it asks the peons for their checksums at the same Paxos version,
- * and writes the result to the cluster log. A peon that has another version by then does not reply, and the leader starts
- * again after mon_scrub_timeout.
+ * Checks that all monitors of the quorum have identical stores, once per day and on command. The leader iterates over its store in chunks
+ * of keys. For each chunk it asks the peons for their checksums at the same Paxos version, and writes the result to the cluster log. A peon
+ * that is at another version by then does not reply, and the leader restarts after mon_scrub_timeout.
  *
- * Most of a store is not in memory. While a chunk is loaded, the queue `scrub` waits for it, not the connection between
+ * Most of a store is not in memory. Chunks are loaded in the `scrub` queue, so that the disk reads do not block the connection between
  * leader and peon, which carries their commits and leases.
  *
  * Differs (timing): Among Monclave's monitors, commits continue while a peon reads a chunk of a scrub from its disk. If a commit
@@ -28,8 +27,8 @@ const RETRY_MS = 1000
 const BEGINNING: ScrubPosition = ['', '']
 
 /**
- * Ceph treats a position with an empty key as the beginning, and `mgr_command_descs` has such a key. So a leader sends the smallest
- * key after the empty one.
+ * Returns the position at which to continue after a key. Ceph treats a position with an empty key as the beginning, and `mgr_command_descs`
+ * has such a key, so the empty key is replaced by the next larger key.
  *
  * Differs (safe): A scrub continues after an empty key in the store. Ceph's leader begins again there, and never checks the rest of the
  * store.
@@ -56,10 +55,10 @@ export const startScrub = (turn: Turn<'scrub'>): void => {
   else enqueue(turn, { _tag: 'Loading', place: BEGINNING })
 }
 
-/** Under the strict rule, no member of the quorum is one of Ceph's. */
+/** Whether all members of the quorum are known to run Monclave, which the strict lease protocol implies. */
 const isAllMonclave = ({ state }: Turn): boolean => state.lease.rule === 'strict'
 
-/** The timer `scrub`: the next scrub is due, or a peon has not replied in time. */
+/** Handles the `scrub` timer: starts the scheduled scrub, or retries a chunk to which a peon has not replied in time. */
 export const scrubTimeout = (turn: Turn<'scrub'>): void => {
   const { scrub } = turn.state
   if (scrub === undefined) compareAfter(turn, BEGINNING)
@@ -74,8 +73,8 @@ export const continueScrub = (turn: Turn<'scrub'>): void => {
 }
 
 /**
- * While the Paxos version is still the same, the reply may still arrive: a second request would get two replies that cannot be
- * told apart, and the wrong one would look like a mismatch.
+ * Retries a chunk after a timeout. While the Paxos version is unchanged it keeps waiting instead, because the reply may still arrive: a
+ * second request would get two indistinguishable replies, and the wrong one would look like a mismatch.
  */
 const retryChunk = (turn: Turn<'scrub'>, { version, place }: Comparison): void => {
   if (version === turn.state.paxos.stored.lastCommitted) startTimeout(turn)
@@ -133,12 +132,16 @@ export const handleScrub = (turn: Turn<'scrub'>, connection: number, m: MMonScru
     return
   }
   if (phase !== 'peon' || from !== quorum.leader || m.version !== paxos.stored.lastCommitted) return
-  // Ceph's leader would begin again after minutes if a commit overtook the chunk, and it waits ten seconds for a peon.
+  // Reply to a Ceph leader at once: it tolerates a peon's delay of ten seconds, but restarts the scrub after minutes if a commit overtakes
+  // the chunk.
   if (!isAllMonclave(turn)) sendChecksums(turn, connection, m)
   else enqueue(turn, { _tag: 'Asked', connection, asked: m })
 }
 
-/** Reads the chunk even if a commit has overtaken the request: the next request will find it in memory. */
+/**
+ * Sends the checksums of the requested chunk. Reads the chunk even if a commit has overtaken the request, so that the retry finds it in
+ * memory.
+ */
 const sendChecksums = (turn: Turn<'scrub'>, connection: number, m: MMonScrub): void => {
   const { paxos } = turn.state
   // After an empty key, a Ceph leader has checked the first keys of the store again: see `positionAfter`.

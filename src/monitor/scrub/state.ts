@@ -19,7 +19,7 @@ export interface Comparison {
   readonly version: bigint
   /** The last key of the chunk. */
   readonly lastKey: ScrubPosition
-  /** No key follows. */
+  /** Whether this is the last chunk of the store. */
   readonly isLast: boolean
   /** The checksums of each monitor, by rank; the leader's own come first. */
   readonly results: ReadonlyMap<number, ScrubResult>

@@ -18,7 +18,7 @@ import { trimSession } from './session.ts'
 import { isAtOtherSite, OTHER_SITE } from './site.ts'
 import type { SessionState } from './state.ts'
 
-// Twice the lease: by then an existing quorum has had time to readmit this monitor.
+// How many lease periods outside the quorum close all sessions. By then an existing quorum has had time to readmit this monitor.
 const TIMEOUT_LEASES = 2
 
 export const expireSessions = (turn: Turn<'session'>): void => {
@@ -38,7 +38,10 @@ export const expireSessions = (turn: Turn<'session'>): void => {
   }
 }
 
-/** Before a full store copy: the clients' requests may have been committed elsewhere so long ago that no monitor remembers the replies. */
+/**
+ * Closes all client sessions before a full store sync: their requests may have been committed so long ago that no monitor has the replies
+ * cached.
+ */
 export const closeClients = (turn: Turn<'session'>): void => {
   if (turn.state.paxos.stored.lastCommitted === 0n) return
   for (const [connection, { sender }] of turn.state.sessions)

@@ -23,7 +23,7 @@ import type { Turn } from '../turn.ts'
 
 const AUTH_ATTEMPTS_MAX = 4096
 
-/** Why a new handshake is refused; undefined when it is not. */
+/** Returns the reason for refusing a new handshake, or undefined if it may proceed. */
 export const whyNoHandshake = (state: MonitorState, peerType: number): string | undefined => {
   if (isWithdrawn(state) && peerType !== ENTITY_TYPE.mon) return WITHDRAWN
   return state.authAttempts.size >= AUTH_ATTEMPTS_MAX
@@ -36,7 +36,7 @@ export const serverOf = (state: MonitorState): AuthServer => ({
   options: authOptions(state.config.options, state.monmap.ciphers),
   globalIds: state.globalIds,
   // Global ids are assigned only in a quorum: the number of monitors and this monitor's rank keep them unique.
-  // A client would leave a monitor that has moved for the addresses in its monmap.
+  // A monitor with an uncommitted move assigns none, because its clients would leave for the old addresses in its monmap.
   monCount: state.quorum.ranks.length > 0 && !isMoving(state) ? state.monmap.ranks.length : 0,
   rank: state.rank,
 })
@@ -97,13 +97,13 @@ export const handleAuthRequestMore = (
   finish(turn, event, continueAuth(serverOf(turn.state), attempt, event.payload, authEvent(turn)))
 }
 
-/** The peer disconnected before it was authenticated. */
+/** Forgets the handshake of a peer that disconnected before it was authenticated. */
 export const closeAttempt = (turn: Turn<'session'>, attempt: number): void =>
   turn.update({ authAttempts: turn.state.authAttempts.without(attempt) })
 
 export const authEvent = (turn: Turn): AuthEvent => ({ now: turn.now, entropy: turn.entropy })
 
-/** Global ids may be assigned below the committed maximum. */
+/** Adopts the committed maximum, below which global ids may be assigned. */
 export const noteMaxGlobalId = (turn: Turn<'session'>): void => {
   const { globalIds, services } = turn.state
   turn.update({ globalIds: withCommittedMax(globalIds, services.auth.maxGlobalId) })

@@ -2,7 +2,7 @@
  * Peers of the legacy protocol before their login: they may only log in, and ask for this monitor's status. All their other
  * messages are dropped unread.
  *
- * Limits: a status report is expensive, so at most one is created per PONG_MS, and sent to all peers that ask meanwhile.
+ * Limits: a status report is expensive, so at most one is created per `PONG_MS`, and sent to all peers that ask meanwhile.
  * Differs (refuses): Without a quorum, Ceph keeps a client that logs in over msgr v1 waiting until the monitor's lease has ended;
  *          this monitor refuses it at once, as over msgr v2. Ceph also lets peers that have not logged in raise the limit of global
  *          ids; this monitor does not.

@@ -11,7 +11,7 @@ import { contextOf } from '../context.ts'
 /**
  * Sends incrementals from `since` on to a session of this monitor, except those that the session was already sent. An OSD may
  * have received newer maps since it sent its request. One MOSDMap may not hold all maps after the request's epoch, and an OSD that has
- * booted would not request the map in which it is up.
+ * have received newer maps since it sent its request. One MOSDMap may not fit all maps after the request's epoch, and an OSD that has
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::send_incremental; src/osd/OSD.cc OSD::handle_osd_map.
  */
@@ -29,7 +29,7 @@ const osdmapsFrom = (turn: Turn, session: SessionState, start: bigint): readonly
   SERVICES.osdmap.subscribe?.(contextOf(turn), session, { what: 'osdmap', start, onetime: true })?.messages ??
   []
 
-/** The newest osdmap in these messages, or `before`. */
+/** Returns the newest osdmap epoch in `messages`, or `before` if that is newer. */
 export const newestIn = (messages: readonly Message[], before: number): number =>
   messages.reduce(
     (newest, message) =>
@@ -39,12 +39,12 @@ export const newestIn = (messages: readonly Message[], before: number): number =
     before,
   )
 
-/** How many down OSDs are sent a new map. The other OSDs get it from these, which they ping. */
+/** The maximum number of down OSDs that are sent a new map. The other OSDs get the map from them through heartbeats. */
 export const DOWN_OSDS_NOTIFIED_MAX = 16
 
 /**
- * Sends the newest map to one OSD that is up, which shares it with the others: OSDs do not subscribe, and without clients
- * that have the map they would not get it.
+ * Sends the newest map to one OSD that is up, which shares it with the others. OSDs have no standing subscription, so they would otherwise
+ * learn of the map only from clients.
  *
  * Differs (safe): When none of the OSDs connected to a monitor is up, the monitor sends a new osdmap to some that were just marked
  * down. Ceph sends it to no OSD, so after `osd down all` running OSDs can stay down until their next beacon, five minutes later.

@@ -18,7 +18,9 @@ import { authOptions } from '../../service/auth/auth-options.ts'
 import type { Stamp } from '../event.ts'
 import type { MonitorState } from '../state.ts'
 
-/** Undefined for peer types that monitors do not connect to, and when the key is missing. */
+/**
+ * Creates the authorizer for an outgoing connection. Returns undefined for peer types other than mon and mgr, and if the key is missing.
+ */
 export const ownAuthorizer = (
   { config, services, monmap, phase }: MonitorState,
   peerType: number,
@@ -32,8 +34,8 @@ export const ownAuthorizer = (
   const keys = { data: services.auth.keys, keyring }
   if (peerType === ENTITY_TYPE.mgr) return serviceAuthorizerClient(keys, auth, peerType, event)
   const isInQuorum = phase === 'leader' || phase === 'peon'
-  // A monitor that was away when the key was rotated has the new one only in its keyring file, if there. Which key its peers
-  // accept is unknown, so it tries both.
+  // A monitor that was down during a key rotation can have the new key only in its keyring file. It cannot know which key its peers accept,
+  // so it picks one at random for each attempt.
   const mayBeOld = !isInQuorum && entropyU64(event.entropy, 'which mon key') % 2n === 0n
   const key = (mayBeOld ? entryOf(keyring, MON_ENTITY)?.key : undefined) ?? monKeyOf(keys, auth)
   return key === undefined

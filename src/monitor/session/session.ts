@@ -19,7 +19,7 @@ import { claimToShow, identified, MON_IDENTITY } from '../../service/sender.ts'
 /** Beyond this many sessions, new ones are refused. */
 export const SESSIONS_MAX = 20_000
 
-/** A connection is open: registers its session. */
+/** Registers the session of a newly opened connection. */
 export const openSession = (turn: Turn<'session'>, connection: number, peer: Peer): void => {
   const { state } = turn
   if (peer.type === ENTITY_TYPE.mon) {
@@ -66,7 +66,7 @@ const countedFeatures = (counts: FeatureMap, session: SessionState, change: 1n |
     ? counts
     : countSession(counts, claimToShow(session.claimed).type, session.features, change)
 
-/** A peer monitor has forgotten the session and begins a new one on the same connection. */
+/** Counts a session reset: a peer monitor has lost its session state and begins a new session on the same connection. */
 export const resetSession = (turn: Turn<'session'>, connection: number): void => {
   const { monConnections } = turn.state
   const peer = monConnections.get(connection)
@@ -92,12 +92,12 @@ export const touchSession = (turn: Turn<'session'>, connection: number): void =>
   const session = turn.state.sessions.get(connection)
   if (session === undefined) return
   const deadlineMs = turn.steadyMs + turn.state.config.options.ms('mon_session_timeout')
-  // Updating the deadline once a second is exact enough.
+  // Updating the deadline once per second is precise enough.
   if (deadlineMs - session.deadlineMs < 1000) return
   turn.update({ sessions: turn.state.sessions.with(connection, { ...session, deadlineMs }) })
 }
 
-/** Closes a session that the peer has not closed. */
+/** Closes a session on this monitor's initiative. */
 export const trimSession = (turn: Turn<'session'>, connection: number, reason: string): void => {
   turn.emit({ _tag: 'CloseConnection', connection, reason })
   closeSession(turn, connection)

@@ -13,7 +13,7 @@ export const isAtOtherSite = ({ state }: Turn, { sender, isRouted }: Session): b
   !isRouted &&
   !mayServeOsd(state.services.osdmap.map, state.monmap, state.config.name, sender.id)
 
-/** Closes the session of an OSD that belongs to another site; true when it did. */
+/** Closes the session of an OSD that belongs to another site. Returns whether it was closed. */
 export const disconnectOtherSiteOsd = (turn: Turn<'session'>, session: Session): boolean => {
   if (!isAtOtherSite(turn, session)) return false
   trimSession(turn, session.id, OTHER_SITE)

@@ -39,10 +39,10 @@ export interface SessionsState {
   readonly features: FeatureMap
   readonly monConnections: ReadonlyMap<number, MonConnection>
   readonly authAttempts: Table<number, AuthAttempt>
-  /** The last status report for peers that have not logged in, and when it was made. */
+  /** The cached status report for peers that have not logged in, and when it was created. */
   readonly pong: { readonly sinceMs: number; readonly report: string }
   readonly globalIds: GlobalIds
-  /** Pending keys that entities have used to log in here, until the leader makes them the entities' keys. */
+  /** Pending keys that entities have used to log in here, until the leader promotes them to current keys. */
   readonly usedPendingKeys: UsedKeys
   /** The cluster's health checks when the last digest was sent to the managers. */
   readonly digestHealth: DigestHealth

@@ -10,10 +10,10 @@ import type { Turn } from '../turn.ts'
 
 /** A subscription as its service declares it. */
 interface SubscriptionRule {
-  /** The whole name, or its start when it ends in `:` or `.`. */
+  /** The full name, or a prefix if it ends in `:` or `.`. */
   readonly name: string
   readonly service: ServiceName
-  /** All of these are required; when empty, every session may subscribe. */
+  /** The capabilities that a subscriber needs, all of them; if empty, every session may subscribe. */
   readonly needs: readonly Need[]
 }
 
@@ -24,19 +24,19 @@ export const SUBSCRIPTION_RULES: readonly SubscriptionRule[] = SERVICE_ORDER.fla
 const BY_NAME = new Map(SUBSCRIPTION_RULES.map((rule) => [rule.name, rule]))
 const BY_PREFIX = SUBSCRIPTION_RULES.filter(({ name }) => /[:.]$/.test(name))
 
-/** Undefined for a name that no service declares. */
+/** Returns the rule for the subscription `what`, or undefined if no service declares it. */
 export const ruleOf = (what: string): SubscriptionRule | undefined =>
   BY_NAME.get(what) ?? BY_PREFIX.find(({ name }) => what.startsWith(name))
 
-/** Sessions that subscribe to anything of a service. */
+/** For each service, the sessions that have any subscription to it. */
 export type Subscribers = { readonly [N in ServiceName]?: Table<number, true> }
 
 /** What is committed and has not been sent to its subscribers yet. */
 export interface Unsent {
-  /** The sessions that a commit concerns and that have not been checked yet, and the session id at which checking continues. */
+  /** The sessions that are affected by a commit and have not been checked yet, and the session id at which checking continues. */
   readonly to: Subscribers
   readonly next: number
-  /** By session, the subscriptions that lack more than one chunk, and the next session to get a chunk. */
+  /** By session, the subscriptions that are more than one chunk behind; and the next session to get a chunk. */
   readonly behind: Table<number, ReadonlySet<string>>
   readonly nextBehind: number
 }

@@ -1,7 +1,7 @@
 /**
- * Subscriptions: a session names the first version of a map that it wants, gets it once it exists, and gets later versions
- * as they are committed. One-time subscriptions end with their first reply. A subscription that lacks many versions gets them
- * in chunks, and subscriptions that are up to date are served first.
+ * Subscriptions: a session specifies the first version of a map that it wants, gets that version once it exists, and gets later versions as
+ * they are committed. One-time subscriptions end with their first reply. A subscription that is many versions behind gets them in chunks,
+ * and up-to-date subscriptions are served first.
  *
  * Limits: SUBSCRIPTIONS_MAX subscriptions of a session, NAME_CHARS_MAX characters of a name.
  * Source: ceph src/mon/Monitor.cc Monitor::handle_subscribe; check_sub of each service.
@@ -21,7 +21,7 @@ import type { Turn } from '../turn.ts'
 import { contextOf } from '../context.ts'
 
 const SUBSCRIPTIONS_MAX = 64
-/** Characters of a subscription's name, and of a client's host name. */
+/** The maximum length of a subscription's name and of a client's host name. */
 const NAME_CHARS_MAX = 1024
 
 const maySubscribe = (turn: Turn, session: SessionState, what: string): boolean => {
@@ -71,13 +71,16 @@ export const handleSubscribe = (turn: Turn<'session'>, connection: number, m: MM
   if (m.what.has(MGR_DIGEST)) sendMgrDigests(turn)
 }
 
-/** Returns the number of items sent. A subscription that exceeds the step's limit, or needs the disk, is left to the queue `catchUp`. */
+/**
+ * Serves a session's subscriptions and returns the number of items sent. Those that exceed the step's limit or need a disk read are left to
+ * the `catchUp` queue.
+ */
 const checkSubscriptions = (turn: Turn<'session'>, connection: number, names: Iterable<string>): number => {
   let items = 0
   for (const what of names) {
     if (turn.state.unsent.behind.get(connection)?.has(what) === true) continue
     const check = (): void => void (items += checkSubscription(turn, connection, what))
-    // The client's own connection may wait for the disk.
+    // While handling the client's own message, a disk read is fine: it delays only that client's connection.
     if (items < STEP_ITEMS_MAX && turn.received?.connection === connection) check()
     else if (items >= STEP_ITEMS_MAX || !turn.tryFromMemory(check)) markBehind(turn, connection, what)
   }
@@ -181,7 +184,7 @@ export const pushUnsent = (turn: Turn<'session'>): void => {
   }
 }
 
-/** All keys, from `first` on and then from the beginning. */
+/** Yields all keys, starting at `first` and wrapping around. */
 function* roundRobinKeys(sessions: Table<number, unknown>, first: number): Generator<number> {
   yield* sessions.keys(first)
   for (const connection of sessions.keys()) {

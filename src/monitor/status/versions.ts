@@ -54,7 +54,7 @@ export function* versionsJson(context: Context): StoreWork<Json> {
   return new Map([...kinds, ['overall', new Map(sortedEntries(overall, byBytes))]])
 }
 
-/** Host → names. */
+/** Groups the names of daemons by host. */
 const byHost = (
   daemons: Iterable<readonly [string, ReadonlyMap<string, string>]>,
 ): ReadonlyMap<string, string[]> => {
@@ -66,7 +66,7 @@ const byHost = (
   return new Map(sortedEntries(hosts, byBytes))
 }
 
-/** `type`: mon, osd, mds, mgr or all. Undefined for metadata servers before the first one has registered. */
+/** Lists the daemons of `type` (mon, osd, mds, mgr or all) by host. Returns undefined for `mds` if no MDS has ever registered. */
 export function* nodesJson(context: Context, type: string): StoreWork<Json | undefined> {
   const hasMds = hasMdsMetadata(context.store)
   const mon = byHost(monMetadataOf(context))

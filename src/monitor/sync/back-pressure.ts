@@ -1,10 +1,10 @@
 /**
- * A monitor may join only when it lacks at most paxos_max_join_drift versions, and a copy fails when the versions that it needs
- * are trimmed. A leader that proposes without a pause outruns both. So while a monitor copies a store, its provider notifies the
- * leader of each request for a chunk, and the leader makes about one proposal for each. Writes are batched meanwhile, at about
- * the pace that the quorum will have with that monitor in it.
+ * Slows the leader's proposals while a monitor syncs its store. A monitor may join only when it is at most paxos_max_join_drift versions
+ * behind, and a sync fails if the versions that it needs are trimmed, so it could never catch up with a leader that proposes without pause.
+ * The provider therefore notifies the leader of each chunk request, and the leader makes about one proposal per request. Writes are batched
+ * meanwhile, at about the pace that the quorum will have once that monitor has joined.
  *
- * When no further request comes, as after the last chunk, the pause doubles with each commit: few versions are added until the
+ * When the requests stop, as after the last chunk, the pause doubles with each commit: few versions are added until the
  * monitor has loaded its store and called an election.
  */
 import { printAddrvec } from '../../codec/type/entity-addr.ts'
@@ -15,14 +15,14 @@ import { rankOfConnection } from '../quorum/peer.ts'
 import type { Turn } from '../turn.ts'
 import type { SyncState } from './state.ts'
 
-/** The longest pause is Ceph's usual one, the default of paxos_propose_interval. */
+/** The bounds of the pause between proposals. The maximum is Ceph's default paxos_propose_interval. */
 const PAUSE_MS = { min: 10, max: 1000 }
-/** Without a request for this time and four rounds, the monitor is taken to have given up. */
+/** After this time plus four request intervals without a request, the syncing monitor is assumed to have given up. */
 const QUIET_MS = 4000
 
 /**
- * The provider notifies the leader of a chunk request. `roundMs` is the time since the peer's last request. A vault copies too, but never
- * probes or joins.
+ * On the provider, notifies the leader of a chunk request. `roundMs` is the time since the peer's last request. Requests of the vault are
+ * ignored: it syncs too, but never probes or joins.
  */
 export const reportChunkRequest = (turn: Turn<'sync'>, connection: number, roundMs: number): void => {
   const { phase, quorum, monConnections, extraProbePeers } = turn.state
@@ -48,13 +48,13 @@ const recentChunk = ({
     ? lastChunk
     : undefined
 
-/** Whether the leader holds proposals back for the monitor of `rank`. */
+/** Whether the leader is delaying proposals for the monitor with `rank`. */
 export const isCatchingUp = (turn: Turn, rank: number): boolean =>
   recentChunk(turn)?.addrs === printAddrvec(addrsOfRank(effectiveMonmap(turn.state), rank))
 
 /**
- * A quorum has formed. Back pressure ends only if the copying monitor is a member: a new monitor may miss the first quorum after it was
- * added to the monmap.
+ * Ends back pressure when a quorum has formed, but only if the syncing monitor is a member: a new monitor may miss the first quorum after
+ * it was added to the monmap.
  */
 export const endBackPressure = (turn: Turn<'sync'>): void => {
   const { sync, quorum } = turn.state
@@ -62,13 +62,15 @@ export const endBackPressure = (turn: Turn<'sync'>): void => {
     turn.update({ sync: { ...sync, lastChunk: undefined } })
 }
 
-/** Whether the copying monitor has withdrawn because of a slow disk. Its last chunk request may arrive later, as it waits for that disk. */
+/**
+ * Whether the syncing monitor has withdrawn because of a slow disk. Its last chunk request waits for that disk, and may arrive afterwards.
+ */
 const hasWithdrawn = (turn: Turn): boolean =>
   turn.state.monmap.ranks.some(
     (name, rank) => turn.state.diskLatency.slow.get(name)?.status === 'withdrawn' && isCatchingUp(turn, rank),
   )
 
-/** How long from now the next proposal waits for a monitor that copies a store. */
+/** Returns how much longer the next proposal must wait for a syncing monitor. */
 export const backPressureMs = (turn: Turn): number => {
   const chunk = recentChunk(turn)
   if (chunk === undefined || hasWithdrawn(turn)) return 0

@@ -1,8 +1,8 @@
 /**
- * Drops this monitor's store to replace it with a copy of another monitor's, and marks it until the copy is complete.
+ * Clears this monitor's store before a full store sync, and marks it as incomplete until the sync has finished.
  *
- * This monitor's Paxos promises survive every copy: a forgotten promise could let it vote twice. The Paxos state in memory
- * is reloaded each time, so that no message to a peer names versions that no longer exist.
+ * This monitor's Paxos promises survive every sync: a forgotten promise could let it vote twice. The Paxos state in memory is reloaded each
+ * time, so that no message to a peer refers to versions that no longer exist.
  */
 import { monMapBytes } from '../../map/mon-map/mon-map.ts'
 import { PAXOS_PREFIX, type Stored } from '../../paxos/state.ts'
@@ -11,7 +11,7 @@ import type { StoreView } from '../../store/view.ts'
 import type { Turn } from '../turn.ts'
 import { ERASE_SYNCED } from './state.ts'
 
-/** Whether a copy of another monitor's store has started or was requested by `sync_force`, and is not complete. */
+/** Whether a full store sync has started, or was requested by `sync_force`, and has not finished. */
 export const isHalfCopied = (store: StoreView): boolean =>
   store.u64('mon_sync', 'in_sync') !== 0n || store.u64('mon_sync', 'force_sync') !== 0n
 
@@ -22,14 +22,14 @@ export const dropOps = ({ lastPn, acceptedPn }: Stored): readonly Op[] => [
   putU64(PAXOS_PREFIX, 'accepted_pn', acceptedPn),
 ]
 
-/** Empties the store, except for this monitor's own data and a monmap to start with; `note` is written together with that. */
+/** Empties the store, except for this monitor's own data and a monmap to start with. `markerOps` are written in the same transaction. */
 export const dropStore = (turn: Turn, note: readonly Op[] = []): void => {
   const monmap = put('mon_sync', 'latest_monmap', monMapBytes(turn.state.monmap))
   turn.write([monmap, ...note, ...dropOps(turn.state.paxos.stored)], true)
   turn.defer({ _tag: 'StoreChanged', action: 'StoreDropped' })
 }
 
-/** The next start drops the store and copies another monitor's. Source: ceph src/mon/Monitor.cc Monitor::sync_force. */
+/** Marks the store, so that the next start clears it and syncs from a peer. Source: ceph src/mon/Monitor.cc Monitor::sync_force. */
 export const forceCopyAtNextStart = (turn: Turn<'sync'>): void => {
   const { monmap, sync } = turn.state
   turn.write(
@@ -39,7 +39,7 @@ export const forceCopyAtNextStart = (turn: Turn<'sync'>): void => {
   turn.update({ sync: { ...sync, isSyncForced: true } })
 }
 
-/** The store is consistent again: it may be kept at the next start. */
+/** Removes the sync markers, because the store is consistent again and must be kept at the next start. */
 export const endCopy = (turn: Turn<'sync'>): void => {
   turn.write(
     ['in_sync', 'force_sync', 'last_committed_floor'].map((key) => erase('mon_sync', key)),
@@ -51,8 +51,8 @@ export const endCopy = (turn: Turn<'sync'>): void => {
 }
 
 /**
- * A copy may turn out to be unnecessary, because the quorum has sent this monitor everything. Values that this monitor accepts from
- * now on must not be dropped at its next start.
+ * Removes the sync markers if the quorum has sent this monitor everything without a sync. Otherwise the next start would drop the values
+ * that this monitor accepts from now on.
  */
 export const endUnnecessaryCopy = (turn: Turn<'sync'>): void => {
   const { paxos, store, sync } = turn.state

@@ -1,12 +1,14 @@
 /**
- * After an election, a monitor gets all values that it lacks in one message, and stores them in one step. Only a peer that has
- * them knows their size. So a probe names its sender's last version, and the reply says whether it must copy the values first.
- * Both use fields that Ceph's monitors leave 0 and do not read there: of a probe's versions, handle_probe_probe reads only
- * paxos_first_version, and required_features is read only in OP_MISSING_FEATURES, never by handle_probe_reply.
+ * Makes a monitor sync before it joins if its missing Paxos values are too large. After an election, a monitor gets all missing values in
+ * one message, and stores them in one step. Only a peer that has the values knows their size. So a probe carries its sender's last
+ * committed version, and the reply indicates whether the sender must sync first.
  *
- * Differs (timing): A monitor that lacks more than 16 MiB of values copies them in chunks before it joins. Ceph's monitor does
- *          so only when it lacks more than paxos_max_join_drift versions.
- * Source: spec/MonSync.tla SyncStart, which any lacking version enables; ceph src/mon/Monitor.cc handle_probe,
+ * Both use fields that Ceph's monitors leave at 0 and ignore: of a probe's versions, handle_probe_probe reads only paxos_first_version, and
+ * required_features is read only in OP_MISSING_FEATURES, never by handle_probe_reply.
+ *
+ * Differs (timing): A monitor that is missing more than 16 MiB of Paxos values syncs them in chunks before it joins. Ceph's monitor does so
+ * only when it is more than paxos_max_join_drift versions behind.
+ * Source: `SyncStart` in spec/MonSync.tla, which any missing version enables; ceph src/mon/Monitor.cc handle_probe,
  *         handle_probe_probe, handle_probe_reply; src/messages/MMonProbe.h.
  */
 import type { MMonProbe } from '../../message/mon-probe.ts'
@@ -16,7 +18,7 @@ import { isCephMon } from '../release.ts'
 import type { Turn } from '../turn.ts'
 import { paxosValues } from './values.ts'
 
-/** In `requiredFeatures` of a reply. */
+/** The flag in a probe reply's `requiredFeatures` that tells the prober to sync first. */
 const MUST_COPY = 1n << 63n
 
 /** Whether more than one version is missing. Copying in chunks does not help with a single value. */
@@ -26,7 +28,7 @@ export const lacksSeveral = (own: bigint, peers: bigint): boolean => own + 1n < 
 export const isWithinDrift = ({ state }: Turn, last: bigint): boolean =>
   last + BigInt(state.config.options.int('paxos_max_join_drift')) >= state.paxos.stored.lastCommitted
 
-/** `requiredFeatures` for the reply to `probe`. It reads at most SHARE_BYTES_MAX and one more value. */
+/** Returns `requiredFeatures` for the reply to a probe. Reads at most SHARE_BYTES_MAX plus one value. */
 export const mustCopyFlag = (turn: Turn, { paxosLastVersion: last }: MMonProbe): bigint => {
   const { state } = turn
   const { lastCommitted } = state.paxos.stored
@@ -40,15 +42,15 @@ export const mustCopyFlag = (turn: Turn, { paxosLastVersion: last }: MMonProbe):
 }
 
 /**
- * `paxosLastVersion` for the reply to `probe`. A Ceph monitor does not send its version, and copies only if it lacks more than
- * paxos_max_join_drift versions. So the reply names a version that is paxos_max_join_drift above the oldest version from which the
+ * Returns `paxosLastVersion` for the reply to a probe. A Ceph monitor does not send its version, and syncs only if it is more than
+ * paxos_max_join_drift versions behind. So the reply reports a version that is paxos_max_join_drift above the oldest version from which the
  * remaining values fit into one message.
  *
- * Only a member of a quorum that has recovered raises the version. Any other monitor may lack versions that the peer had before an
- * interrupted copy, which the peer would notice by this field alone (sync_last_committed_floor).
+ * Only a member of a recovered quorum raises the version. Any other monitor may lack versions that the peer had before an interrupted sync,
+ * and this field is the peer's only way to detect that (sync_last_committed_floor).
  *
- * Differs (timing): When a Ceph monitor probes a quorum and lacks more than 16 MiB of Paxos values, the reply names a later
- *          version than the true one, so that the Ceph monitor copies the values in chunks. Ceph replies with the true version.
+ * Differs (timing): When a Ceph monitor probes a quorum and is missing more than 16 MiB of Paxos values, the reply reports a later version
+ * than the true one, so that the Ceph monitor syncs the values in chunks. Ceph replies with the true version.
  */
 export const lastVersionFor = ({ state }: Turn, { name }: MMonProbe): bigint => {
   const { stored, mode } = state.paxos
@@ -64,7 +66,7 @@ export const lastVersionFor = ({ state }: Turn, { name }: MMonProbe): bigint => 
   return last
 }
 
-/** Whether the sender of `reply` has more bytes for this monitor than one message should carry. */
+/** Whether a probe reply indicates that this monitor's missing values are too large for one message. */
 export const lacksTooManyBytes = ({ state }: Turn, reply: MMonProbe): boolean =>
   reply.requiredFeatures === MUST_COPY &&
   lacksSeveral(state.paxos.stored.lastCommitted, reply.paxosLastVersion)

@@ -1,11 +1,11 @@
 /**
- * The provider of a store copy: sends its store in chunks to a monitor that is behind.
+ * The provider of a store sync: sends its store in chunks to a monitor that is behind.
  *
- * Each chunk first contains the Paxos values committed since the last one, then the next keys of the store. So the peer ends
- * up with one consistent state, however much was committed meanwhile. Nothing is locked: a peer that is slower than the
- * trimming gets NO_COOKIE and starts again.
+ * Each chunk contains the Paxos values committed since the previous chunk, followed by the next keys of the store. So the peer ends up with
+ * a consistent state, however much was committed meanwhile. Nothing is locked: a peer that is slower than the trimming gets NO_COOKIE and
+ * starts again.
  *
- * Limits: mon_sync_max_payload_size bytes of keys and values, at most CHUNK_BYTES_MAX, and mon_sync_max_payload_keys keys a chunk,
+ * Limits: per chunk, mon_sync_max_payload_size bytes of keys and values (at most CHUNK_BYTES_MAX) and mon_sync_max_payload_keys keys,
  *         and up to `RECENT_VALUES_BYTES_MAX` more; PROVIDERS_MAX peers.
  * Differs (safe): Each chunk of a store sync is enlarged by the values that were committed since the previous chunk. Ceph's sync does
  *         not finish while its quorum commits as much data as the chunks carry.
@@ -24,10 +24,10 @@ import { SYNC_PREFIXES, type SyncProvider } from './state.ts'
 import { paxosValues } from './values.ts'
 
 const PROVIDERS_MAX = 16
-/** Chunks of values differ in size, and a step that finds only a part of one in memory is repeated. */
+/** How many chunks are read ahead. Chunks differ in size, and a step that finds only part of its chunk in memory must be repeated. */
 const AHEAD_CHUNKS = 3
 const COOKIE_EPOCH_SHIFT = 24n
-// A provider gives its peer twice the time that the peer gives the provider.
+// A provider's timeout is twice the requester's.
 const TIMEOUT_FACTOR = 2
 
 const NOTHING = Buffer.alloc(0)
@@ -46,8 +46,8 @@ const deadlineMs = (turn: Turn): number =>
   turn.steadyMs + TIMEOUT_FACTOR * turn.state.config.options.ms('mon_sync_timeout')
 
 /**
- * The versions in the store. On a leader the store is ahead of Paxos while a commit is being written. A copy made with the
- * older version from Paxos would have the new version numbers of the maps, but not the maps.
+ * Reads the range of Paxos versions from the store itself. On a leader the store is ahead of Paxos's state while a commit is being written.
+ * A sync based on the older version would get the new version numbers of the maps, but not the maps.
  */
 const versionsIn = (
   store: StoreView,

@@ -1,9 +1,9 @@
 /**
- * The requester of a store copy: a monitor that is behind copies a peer's store.
+ * The requester of a store sync: a monitor that is behind copies a peer's store.
  *
- * A full copy first marks the store as incomplete, and erases what it replaces. A partial copy is inconsistent: it is
- * deleted, at once or at the next start, and probing starts the copy again. A copy of the recent values needs no such care:
- * after each chunk the store is at a version that the quorum had.
+ * A full sync first marks the store as incomplete, and erases the keys that it replaces. An interrupted full sync leaves an inconsistent
+ * store, which is cleared at once or at the next start; probing then restarts the sync. A sync of only the recent Paxos values needs no
+ * marker: after each chunk the store is at a version that the quorum committed.
  *
  * Source: spec/MonSync.tla; ceph src/mon/Monitor.cc sync_start, handle_sync_cookie, handle_sync_chunk, sync_finish.
  */
@@ -54,9 +54,9 @@ const PROVIDER_PROMISE_KEYS: ReadonlySet<string> = new Set([
   'pending_pn',
 ])
 
-/** A provider finds a cookie at once, but may need long to read a chunk. */
+/** The timeout for the cookie. It is short, because a provider issues a cookie at once, whereas reading a chunk may take long. */
 const COOKIE_MS_MAX = 10_000
-/** The time in which a provider whose socket was lost must have replied on a new socket. */
+/** After a socket to the provider is lost, the time within which the provider must reply on a new socket. */
 const RECONNECT_MS_MAX = 5000
 
 const restartTimeout = (turn: Turn, msMax = Infinity): void => {
@@ -64,14 +64,14 @@ const restartTimeout = (turn: Turn, msMax = Infinity): void => {
   turn.emit({ _tag: 'StartTimer', timer: 'sync', ms })
 }
 
-/** After the last chunk, a copy no longer depends on its provider. */
+/** Whether the running sync depends on the monitor at `addrs`. After the last chunk it no longer depends on any. */
 const isProvider = ({ state: { sync } }: Turn, addrs: EntityAddrvec): boolean =>
   sync.requester !== undefined &&
   sync.requester.lastVersion === undefined &&
   sameAddrvec(addrs, sync.requester.provider)
 
 /**
- * A socket to a peer monitor was lost. If it is the provider, the copy ends when the process is gone or does not reply soon.
+ * Handles a lost socket to a peer monitor. If the peer is the provider, aborts the sync when its process is gone or does not reply soon.
  *
  * Differs (timing): During a store sync, a monitor notices within seconds that its provider is gone; Ceph's monitor notices it after
  * mon_sync_timeout, a minute.
@@ -82,7 +82,7 @@ export const providerLost = (turn: Turn, addrs: EntityAddrvec, isRefused: boolea
   else restartTimeout(turn, RECONNECT_MS_MAX)
 }
 
-/** The session with a peer monitor has ended, and the messages in flight are lost: a provider will not reply to the last request. */
+/** Aborts the sync if the session with its provider was reset: messages in flight are lost, so the last request will get no reply. */
 export const providerReset = (turn: Turn, connection: number): void => {
   const addrs = turn.state.monConnections.get(connection)?.addrs
   if (addrs !== undefined && isProvider(turn, addrs))
@@ -104,7 +104,7 @@ const send = (turn: Turn, fields: Pick<MMonSync, 'op'> & Partial<MMonSync>): voi
   })
 }
 
-/** COOKIE, CHUNK, LAST_CHUNK and NO_COOKIE from the current provider; anything else is late and ignored. */
+/** Handles COOKIE, CHUNK, LAST_CHUNK and NO_COOKIE from the current provider. Replies from other monitors are stale and ignored. */
 export const handleSyncReply = (turn: Turn<'sync'>, connection: number, m: MMonSync): void => {
   const { requester } = turn.state.sync
   const from = turn.state.monConnections.get(connection)?.addrs ?? []
@@ -146,7 +146,7 @@ const applyChunk = (turn: Turn<'sync'>, requester: SyncRequester, m: MMonSync): 
   )
   const isLast = m.op === SYNC_OP.LAST_CHUNK
   if (!isLast) {
-    // The request is sent before the write, for which it would otherwise wait. So the provider reads the next chunk meanwhile.
+    // Request the next chunk before the write, which would delay the request. The provider then reads while this monitor writes.
     send(turn, { op: SYNC_OP.GET_CHUNK })
     restartTimeout(turn)
   }
@@ -158,7 +158,7 @@ const applyChunk = (turn: Turn<'sync'>, requester: SyncRequester, m: MMonSync): 
   applyValues(turn)
 }
 
-/** A chunk of a recent copy has all values that it needs. */
+/** Applies a chunk of a sync of recent values at once; such a chunk is self-contained. */
 const applyRecentChunk = (
   turn: Turn<'sync'>,
   chunk: readonly Op[],
@@ -173,10 +173,10 @@ const applyRecentChunk = (
 }
 
 /**
- * Applies the values that were committed during a full copy: SHARE_BYTES_MAX and one more value, then the next batch when that is
- * written. The values cannot be applied as they arrive, because ceph-mon reads all keys from a snapshot of the first version.
+ * Applies the values that were committed during a full sync, in batches of SHARE_BYTES_MAX plus one value; each batch waits for the
+ * previous write. The values cannot be applied as they arrive, because ceph-mon reads all keys from a snapshot of the first version.
  *
- * Source: spec/MonSync.tla ApplyValue, SyncFinish; ceph src/mon/MonitorDBStore.h get_synchronizer.
+ * Source: `ApplyValue` and `SyncFinish` in spec/MonSync.tla; ceph src/mon/MonitorDBStore.h get_synchronizer.
  */
 export const applyValues = (turn: Turn<'sync'>): void => {
   const { sync, store } = turn.state
@@ -220,7 +220,7 @@ const valuesAfter = (
   return last < to ? undefined : { ops, last }
 }
 
-// A full copy may bring the value that the provider was about to commit. This monitor has not accepted it, so it is erased.
+// Erases the value that the provider was about to commit, which a full sync may include. This monitor has not accepted it.
 const eraseUnaccepted = (last: bigint): Op => erase(PAXOS_PREFIX, (last + 1n).toString())
 
 const finish = (turn: Turn<'sync'>): void => {
@@ -231,7 +231,7 @@ const finish = (turn: Turn<'sync'>): void => {
   turn.defer({ _tag: 'Bootstrap', reason: 'store sync finished' })
 }
 
-/** Bootstrap ends a copy in progress. */
+/** Aborts a sync in progress; called at each bootstrap. */
 export const resetRequester = (turn: Turn<'sync'>): void => {
   const { requester } = turn.state.sync
   if (requester === undefined) return

@@ -1,13 +1,14 @@
 /**
- * A monitor may come to an election without a probe, for example after a pause, and so without having copied what it lacks
- * (lacking.ts). Its version shows in its COLLECT or LAST. If too many bytes would be shared with it, that message does not reach
- * Paxos: both monitors bootstrap. The peer bootstraps because it gets a probe that makes its missing versions look trimmed.
+ * Sends a monitor back to probing if it joins an election too far behind. After a pause, for example, a monitor may join without probing,
+ * and so without syncing its missing values (lacking.ts). Its COLLECT or LAST reveals its version. If the missing values are too large for
+ * one message, that COLLECT or LAST is not passed to Paxos, and both monitors bootstrap. The peer bootstraps because it gets a probe that
+ * makes its missing versions look trimmed.
  *
- * A peer that comes again with the same version has not copied, and gets all values in one message.
+ * A peer that returns with the same version has not synced, and gets all values in one message.
  *
- * Differs (timing): A monitor that joins an election without a probe, and lacks more than 16 MiB of values, is made to probe
- *          first. Ceph's monitors send it all values in one message.
- * Source: spec/MonPaxos.tla Bootstrap; ceph src/mon/Monitor.cc handle_probe_probe, which bootstraps at such a probe.
+ * Differs (timing): A monitor that joins an election without probing, and is missing more than 16 MiB of Paxos values, is forced to probe
+ * first. Ceph's monitors send it all values in one message.
+ * Source: `Bootstrap` in spec/MonPaxos.tla; ceph src/mon/Monitor.cc handle_probe_probe, which bootstraps at such a probe.
  */
 import { withEntry } from '../../base/ordered.ts'
 import { monMapBytes } from '../../map/mon-map/mon-map.ts'
@@ -21,7 +22,7 @@ import { isCephMon } from '../release.ts'
 import type { Turn } from '../turn.ts'
 import { isWithinDrift, lacksSeveral } from './lacking.ts'
 
-/** True when `m` must not be passed to Paxos. */
+/** Makes the sender of `m` probe again if it is too far behind. Returns true in that case, and `m` must not be passed to Paxos. */
 export const sendBack = (turn: Turn<'sync'>, connection: number, m: MMonPaxos): boolean => {
   const { phase, election, paxos, monmap, sync } = turn.state
   const { lastCommitted } = paxos.stored
@@ -45,9 +46,9 @@ export const sendBack = (turn: Turn<'sync'>, connection: number, m: MMonPaxos): 
 }
 
 /**
- * Ceph's monitor copies only if it lacks more than paxos_max_join_drift versions, and after the bootstrap every peer names its true
- * version. This reply names a later one, and arrives before theirs. The peer has just been in an election, so it has no interrupted
- * copy for which the true version would matter (lacking.ts).
+ * Creates an unsolicited probe reply that makes a Ceph monitor sync. Ceph's monitor syncs only if it is more than paxos_max_join_drift
+ * versions behind, and after the bootstrap every peer reports its true version. This reply reports a later version, and arrives first. The
+ * peer has just been in an election, so it has no interrupted sync for which the true version would matter (lacking.ts).
  *
  * Source: ceph src/mon/Monitor.cc handle_probe_reply, which does not check whether it has sent a probe.
  */

@@ -1,17 +1,17 @@
-/** The state of store copies between monitors, on both sides. */
+/** The state of store syncs between monitors, as requester and as provider. */
 import type { EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import { eraseRange, type Op } from '../../store/transaction.ts'
 
 export interface SyncState {
-  /** Set while this monitor copies a peer's store. */
+  /** Set while this monitor syncs its store from a peer. */
   readonly requester: SyncRequester | undefined
-  /** Peers that copy from us, by cookie. */
+  /** The syncs that this monitor provides to peers, by cookie. */
   readonly providers: ReadonlyMap<bigint, SyncProvider>
   /** How many cookies this process has issued. */
   readonly cookieCount: bigint
-  /** A peer whose last version is below this lacks versions that this monitor had before an interrupted copy. */
+  /** The last version that this monitor had before an interrupted sync. It does not sync from a peer that is below this version. */
   readonly lastCommittedFloor: bigint
-  /** The next start must copy the store, whatever is committed until then. */
+  /** Whether the next start must sync the store, regardless of what is committed until then. */
   readonly isSyncForced: boolean
   /** Rank → the version with which that peer was last made to probe; see send-back.ts. Absent until the first time. */
   readonly sentBack?: ReadonlyMap<number, bigint>
@@ -29,7 +29,7 @@ export interface SyncRequester {
   readonly cookie: bigint
   /** The values after this Paxos version are not applied to the copied keys yet. */
   readonly startVersion: bigint
-  /** The last Paxos version of a full copy. Absent until its last chunk has arrived. */
+  /** The last Paxos version of a full sync. Absent until its last chunk has arrived. */
   readonly lastVersion?: bigint
 }
 
@@ -54,7 +54,7 @@ export const NO_SYNC: SyncState = {
   lastChunk: undefined,
 }
 
-/** Prefixes that a full copy replaces. Source: ceph src/mon/Monitor.cc get_sync_targets_names and each service. */
+/** The prefixes that a full sync replaces. Source: ceph src/mon/Monitor.cc get_sync_targets_names and each service. */
 export const SYNC_PREFIXES: readonly string[] = [
   'auth',
   'config',
@@ -78,8 +78,8 @@ export const SYNC_PREFIXES: readonly string[] = [
   'paxos',
 ]
 
-// Every key of a prefix is below the prefix's end: keys are text, and no byte is above 0xff.
+// An upper bound for all keys of a prefix. It encodes the byte 0xff, and keys are text.
 const PREFIX_END = '\udcff'
 
-/** Empties what a full copy replaces. */
+/** The operations that erase all prefixes that a full sync replaces. */
 export const ERASE_SYNCED: readonly Op[] = SYNC_PREFIXES.map((prefix) => eraseRange(prefix, '', PREFIX_END))

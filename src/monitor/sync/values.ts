@@ -1,8 +1,13 @@
-/** Reads many Paxos values. As a range they are read ahead; by their keys, each one that is not in memory would repeat the step. */
+/**
+ * Reads Paxos values with range scans, which are read ahead. With single lookups, each value that is not in memory would repeat the step.
+ */
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import type { StoreView } from '../../store/view.ts'
 
-/** The values from..to, up to the first one that is missing. Keys are decimal, so only those of one length are in order. */
+/**
+ * Yields the values of the versions `from` to `to`, stopping at the first gap. Keys are decimal, so only keys of equal length sort
+ * correctly.
+ */
 export function* paxosValues(
   store: StoreView,
   from: bigint,

@@ -1,12 +1,12 @@
 /**
- * The audit log's lines about a command to one monitor; they do not name its sender.
+ * The audit log lines for a `ceph tell` or admin socket command. They do not identify the sender.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::do_admin_command.
  */
 import type { ParsedCommand } from '../../service/contract.ts'
 import { shortened } from '../log/audit.ts'
 
-/** The line before the command runs, and the one after it. */
+/** Returns the line to log before the command runs, and a function for the line to log afterwards. */
 export const auditLines = (
   command: ParsedCommand,
 ): { readonly dispatch: string; readonly end: (isDone: boolean) => string } => {
@@ -25,7 +25,7 @@ const tellValues = ({ fields, formatName }: ParsedCommand): readonly unknown[] =
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([, value]) => value)
 
-// As C++ streams print them. Source: ceph src/common/cmdparse.cc cmd_vartype_stringify.
+// Formats a value as C++ streams do. Source: ceph src/common/cmdparse.cc cmd_vartype_stringify.
 const valueText = (value: unknown): string =>
   Array.isArray(value)
     ? `[${value.map(valueText).join(',')}]`

@@ -1,6 +1,6 @@
 /**
- * Cluster statistics among a monitor's counters, which collectd and Telegraf read. Their priority is too low for reports to the
- * manager, which has these statistics already.
+ * The counters with cluster statistics, which collectd and Telegraf read. Their priority is too low for reports to the manager, which
+ * already has these statistics.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::preinit (l_cluster_*), src/mon/MgrStatMonitor.cc MgrStatMonitor::update_logger.
  */

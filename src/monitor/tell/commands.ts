@@ -111,7 +111,7 @@ export const TELL_COMMANDS: readonly TellCommand[] = [
 const REGISTRY = new CommandRegistry(TELL_COMMANDS)
 
 /**
- * The command that a client has sent, with its decoded arguments, or an error reply.
+ * Looks up the command that a client has sent and decodes its arguments. Returns an error reply if either fails.
  *
  * Source: ceph src/common/admin_socket.cc find_matched_hook.
  */

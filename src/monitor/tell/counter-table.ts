@@ -1,5 +1,5 @@
 /**
- * The counters that are counted or measured while the monitor runs, as Ceph names, describes and orders them. The core counts
+ * The counters that are updated while the monitor runs, with Ceph's names, descriptions and order. The core counts
  * its own work (turn.ts); the runtime measures what happens outside the core (node/measurements.ts).
  *
  * Source: ceph src/mon/Monitor.cc Monitor::preinit; src/mon/Paxos.cc Paxos::init_logger; src/msg/async/Stack.h Worker;
@@ -33,7 +33,7 @@ export const COUNTER_TABLE = {
   'AsyncMessenger::Worker-0.msgr_send_bytes': count('Network sent bytes', { ...local, ...bytes }),
   'AsyncMessenger::Worker-0.msgr_created_connections': count('Created connection number', local),
   'AsyncMessenger::Worker-0.msgr_active_connections': count('Active connection number', local),
-  // The processor time of the event loop, which does everything else too.
+  // The CPU time of the event loop, which includes all other work too.
   'AsyncMessenger::Worker-0.msgr_running_total_time': duration('The total time of thread running', local),
 
   'mon.session_add': count('Created sessions', { nick: 'sadd', priority: interesting }),
@@ -96,7 +96,7 @@ export const COUNTER_TABLE = {
 
   'rocksdb.get': count('Gets', untilPacific),
   'rocksdb.get_latency': latency('Get latency'),
-  // One write may have several transactions.
+  // One write may contain several transactions.
   'rocksdb.submit_latency': latency('Submit Latency'),
   'rocksdb.submit_sync_latency': latency('Submit Sync Latency'),
   'rocksdb.compact': count('Compactions'),

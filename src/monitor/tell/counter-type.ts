@@ -1,5 +1,5 @@
 /**
- * The kinds of counters, their values, and both as Ceph prints and sends them.
+ * The kinds of counters and their values, and Ceph's JSON and wire formats for them.
  *
  * Units:  times are in ms here, in seconds with nine decimals in JSON, and in ns in reports to the manager.
  * Source: ceph src/common/perf_counters.cc PerfCounters::dump_formatted_generic; src/mgr/MgrClient.cc MgrClient::_send_report.
@@ -14,7 +14,7 @@ export interface Average {
   readonly sum: number
 }
 
-/** The value of a counter: an Average if its kind says so. */
+/** The value of a counter: an Average for the averaging kinds, otherwise a number. */
 export type CounterValue = number | Average
 
 export const NO_AVERAGE: Average = { count: 0, sum: 0 }
@@ -80,7 +80,9 @@ export const amountJson = (kind: number, amount: CounterValue): Json => {
   return { avgcount, sum: secondsJson(sum), avgtime: secondsJson(avgcount === 0 ? 0 : sum / avgcount) }
 }
 
-/** The count of an average is written twice: readers compare the two to detect a change in between. */
+/**
+ * Encodes a counter's value for the manager. An average's count is written twice, so that Ceph's readers can detect a concurrent update.
+ */
 export const writeAmount = (w: Writer, kind: number, amount: CounterValue): void => {
   const write = (value: number): void =>
     w.u64(BigInt(Math.round((kind & time) === 0 ? value : value * NS_PER_MS)))

@@ -6,7 +6,7 @@
 import { findSetting, type Setting } from '../../config/argument.ts'
 
 interface InjectedSetting extends Setting {
-  /** The token that names the option, as it was typed. */
+  /** The argument that contains the option's name, as it was typed. */
   readonly word: string
 }
 

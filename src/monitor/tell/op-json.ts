@@ -12,7 +12,7 @@ const seconds = (ms: number): JsonNumber => jsonFloat(ms / 1000)
 
 type OpEvent = readonly [name: string, atMs: number]
 
-/** `later` has the events after the request's arrival. A request without `doneMs` is not finished. */
+/** Formats a request as JSON. `laterEvents` are the events after its arrival. A request without `doneMs` is still in flight. */
 export const opJson = (
   op: Op & Partial<Pick<DoneOp, 'doneMs'>>,
   later: readonly OpEvent[],

@@ -20,7 +20,7 @@ interface Waiting {
   readonly isForwarded?: boolean
 }
 
-/** The requests in the order of their arrival. */
+/** Lists the requests in flight, in the order of their arrival. */
 export const opsInFlight = (state: MonitorState, at: Instant): Work<JsonRecord[]> => {
   const { waiters, routed, mgrClient } = state
   const waiting: readonly Waiting[] = [

@@ -19,8 +19,8 @@ import type { MonitorState } from '../state.ts'
 const NOT_OBSERVED = '(not observed, change may require restart) '
 
 /**
- * `NAME = 'VALUE' ` for an option whose run-time value has changed, even if the value in force has not. Empty for debug
- * levels.
+ * Returns `NAME = 'VALUE' ` for an option whose runtime override has changed, even if its effective value has not. Returns an empty string
+ * for debug levels.
  *
  * Differs (timing): For some options, `config set` and `injectargs` reply "not observed, change may require restart" as in Ceph,
  *          but this monitor applies the change at once.
@@ -36,7 +36,7 @@ export const changeText = (before: Options, after: Options, name: string): strin
 
 /**
  * The output of `config diff`.
- * Differs (output): `config diff` includes Monclave's own options, and not `no_config_file` and `tmp_dir` unless they were set.
+ * Differs (output): `config diff` includes Monclave's own options, and omits `no_config_file` and `tmp_dir` unless they were set.
  */
 export const diffOf = (state: MonitorState, { format }: ParsedCommand): Json => {
   const release = releaseOf(state)
@@ -46,7 +46,7 @@ export const diffOf = (state: MonitorState, { format }: ParsedCommand): Json => 
   return optionsOf(state).diff(own.changed().filter(isShown), hasNull ? new JsonNumber('null') : undefined)
 }
 
-/** `options` with a change at run time, which is checked with the types and defaults of the cluster's release. */
+/** Returns `options` with a runtime change, which is validated against the types and defaults of the cluster's release. */
 export const withChange = (
   state: MonitorState,
   options: Options,

@@ -1,5 +1,5 @@
 /**
- * Counts what Paxos does. How long a write takes is measured from the step that requests it to the event that reports it done.
+ * Updates the `paxos.*` counters. A write's duration is measured from the step that requests it to the event that reports its completion.
  *
  * Source: ceph src/mon/Paxos.cc, the uses of `logger`.
  */
@@ -45,7 +45,7 @@ const writeCountersOf = (event: PaxosEvent['_tag'], { then, durable }: StoreEffe
   if (event === 'HandleBegin' || then?._tag === 'BeginWritten') return BEGIN
   if (then?._tag === 'CommitWritten') return COMMIT
   if (event === 'HandleCollect') return COLLECT
-  // Committed values from peers are written without a sync, and a new proposal number with one.
+  // A new proposal number is written durably; committed values from peers are not.
   return durable ? NEW_PN : STORE_STATE
 }
 

@@ -12,7 +12,7 @@ import { failed, output } from '../../service/reply.ts'
 import { EXTRA_PROBE_PEERS_MAX } from '../quorum/bootstrap.ts'
 import type { Turn } from '../turn.ts'
 
-/** The reply that ignores a hint in a quorum; undefined while this monitor looks for peers. */
+/** Returns the reply for a hint that is ignored because this monitor is in a quorum; otherwise undefined. */
 export const whyNoHint = ({ state }: Turn): CommandReply | undefined =>
   state.phase === 'leader' || state.phase === 'peon'
     ? output('mon already active; ignoring bootstrap hint\n')

@@ -1,5 +1,5 @@
 /**
- * All counters of the monitor: its admin socket shows them, and the manager is sent the important ones.
+ * All performance counters of the monitor. The admin socket shows all of them, and those of high priority are reported to the manager.
  *
  * Counters of Ceph that are left out, because nothing here corresponds to them:
  *
@@ -35,7 +35,7 @@ export interface PerfCounter extends PerfCounterType, Offered {
 const isAverage = (path: CounterPath | AveragePath): path is AveragePath =>
   COUNTER_TABLE[path].of === 'average'
 
-// Object.keys forgets which keys an object has; these are exactly the table's.
+// The cast is safe: Object.keys returns string[], but these are exactly the table's keys.
 const paths = Object.keys(COUNTER_TABLE) as readonly (CounterPath | AveragePath)[]
 
 export const splitPath = ({ path }: Pick<PerfCounter, 'path'>): readonly [group: string, name: string] => {
@@ -43,7 +43,7 @@ export const splitPath = ({ path }: Pick<PerfCounter, 'path'>): readonly [group:
   return [path.slice(0, dot), path.slice(dot + 1)]
 }
 
-/** Sorted by group; each group has Ceph's order. */
+/** All counters, sorted by group, and in Ceph's order within each group. */
 const COUNTERS: readonly PerfCounter[] = [
   ...STATE_COUNTERS,
   ...paths.map((path): PerfCounter => ({
@@ -59,7 +59,7 @@ export const countersOf = (state: MonitorState): readonly PerfCounter[] => {
   return COUNTERS.filter((counter) => isOffered(counter, release))
 }
 
-/** Sets the counters of a group, or of `all`, back to 0, except for gauges; false for an unknown group. */
+/** Resets the counters of a group, or of `all`, to 0, except for gauges. Returns false for an unknown group. */
 export const resetCounters = (turn: Turn<'counter'>, group: string): boolean => {
   const isOf = (path: string): boolean => group === 'all' || path.startsWith(`${group}.`)
   if (!COUNTERS.some(({ path }) => isOf(path))) return false

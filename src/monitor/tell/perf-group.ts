@@ -8,14 +8,14 @@ import { amountJson } from './counter-type.ts'
 import { countersOf, splitPath, type PerfCounter } from './perf-counter.ts'
 
 interface Selection {
-  /** One group; all when it is not given. */
+  /** The group to show; all groups if absent. */
   readonly logger?: string | undefined
   readonly counter?: string | undefined
 }
 
 type CounterRenderer = (counter: PerfCounter) => Json | undefined
 
-/** Shows the values of counters. */
+/** Returns a renderer that outputs each counter's value. */
 export const valuesOf =
   (state: MonitorState) =>
   ({ kind, value }: PerfCounter): Json =>
@@ -39,8 +39,8 @@ const groupCounters = (
 }
 
 /**
- * The groups without labels. A group is included even when none of its counters is selected; a counter is omitted when `render`
- * gives undefined.
+ * Renders the groups without labels. A group is included even if none of its counters is selected; a counter is omitted if `render` returns
+ * undefined.
  */
 export const perfGroups = (
   state: MonitorState,

@@ -1,5 +1,5 @@
 /**
- * Counters that show the present state, and those that are always 0 here.
+ * Counters that are computed from the current state, and counters that are always 0 in Monclave.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::preinit; src/common/Throttle.cc Throttle::Throttle; src/common/ceph_context.cc
  *         CephContext::_enable_perf_counter, _refresh_perf_values.
@@ -14,7 +14,7 @@ import type { PerfCounter } from './perf-counter.ts'
 
 const local = { priority: 0 } as const
 
-/** The bytes that pending requests hold, and their limit. */
+/** Creates the two counters of a throttle: the bytes that pending requests hold, and the limit. */
 const throttle = (option: LimitOption): readonly PerfCounter[] => [
   {
     path: `throttle-${option}.val`,
@@ -30,7 +30,7 @@ const throttle = (option: LimitOption): readonly PerfCounter[] => [
 
 const none = (): number => 0
 
-/** There are no worker threads to be watched, and no objects in memory pools. */
+/** Counters that are always 0, because Monclave has no worker threads and no memory pools. */
 const EMPTY_COUNTERS: readonly PerfCounter[] = [
   { path: 'cct.total_workers', ...gauge('Total workers', local), value: none },
   { path: 'cct.unhealthy_workers', ...gauge('Unhealthy workers', local), value: none },

@@ -20,7 +20,7 @@ export interface CounterState extends Tally {
 const NO_TALLY: Tally = { counters: {}, averages: {} }
 export const INITIAL_COUNTERS: CounterState = { ...NO_TALLY, measured: NO_TALLY, forgotten: NO_TALLY }
 
-/** Each path in `counted` adds one. */
+/** Returns `counters` incremented once for each path in `counted`. */
 export const withCounted = (counters: Counters, counted: readonly CounterPath[]): Counters => {
   const sums: Partial<Record<CounterPath, number>> = { ...counters }
   for (const path of counted) sums[path] = (sums[path] ?? 0) + 1
@@ -39,6 +39,6 @@ export const withAmounts = (
 export const counterOf = ({ counters, measured, forgotten }: CounterState, path: CounterPath): number =>
   (counters[path] ?? 0) + (measured.counters[path] ?? 0) - (forgotten.counters[path] ?? 0)
 
-/** Each average is measured either by the core or by the runtime, never by both. */
+/** Returns the current value of an average. Each average is measured either by the core or by the runtime, never by both. */
 export const averageOf = ({ averages, measured, forgotten }: CounterState, path: AveragePath): Average =>
   averages[path] ?? minus(measured.averages[path] ?? NO_AVERAGE, forgotten.averages[path] ?? NO_AVERAGE)

@@ -1,6 +1,6 @@
 /**
- * A command to a single monitor, by `ceph tell` or its admin socket, as its own file defines it. Clients of `ceph tell` need
- * all rights on `mon`. `commands.ts` lists all commands.
+ * The definition of a command to a single monitor, sent with `ceph tell` or over the admin socket. Clients of `ceph tell` need `rwx` caps
+ * on `mon`. `commands.ts` lists all commands.
  */
 import type { MonCommand } from '../../codec/type/mon-command.ts'
 import type { ArgsOf } from '../../service/command-args.ts'
@@ -13,7 +13,7 @@ import type { Turn } from '../turn.ts'
 export type TellOwner = 'option' | 'quorum' | 'sync' | 'counter'
 export type TellTurn = Turn<TellOwner>
 
-/** A reply, or the work after which backup/ sends the reply. */
+/** An immediate reply, or backup work whose completion sends the reply (see backup/). */
 export type TellOutcome = Output | { readonly after: BackupWork }
 
 interface Definition<S extends string> extends Offered {
@@ -30,7 +30,7 @@ interface Definition<S extends string> extends Offered {
 
 export interface TellCommand extends MonCommand, Offered {
   readonly audit?: LogLevel
-  // Methods, so that handlers with arguments of any type fit.
+  // Declared as methods, whose parameters are bivariant, so that handlers with any argument type are assignable.
   changedOptions?(this: void, args: unknown): readonly string[]
   run(this: void, turn: TellTurn, command: Command): TellOutcome
 }

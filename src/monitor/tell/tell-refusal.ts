@@ -1,7 +1,7 @@
 /**
- * Why `ceph tell` may not run a command that is allowed on the admin socket, which only the monitor's own user can open. By
- * `ceph tell`, no command may change an option that names a path, and changing one that decides who may log in needs the
- * right to change keys.
+ * Returns an error reply if `ceph tell` may not run a command. `ceph tell` is more restricted than the admin socket, which only the
+ * monitor's own user can open: it may not change an option whose value is a path, and changing an option that controls who may log in
+ * requires the right to change keys.
  */
 import { MONITOR_PATH_OPTIONS, PATH_OPTION_HINT } from '../../config/guarded-option.ts'
 import { OPTIONS } from '../../config/option.ts'
@@ -17,7 +17,7 @@ export const whyTellRefused = (
   { args }: Command,
 ): CommandReply | undefined => {
   const names = changedOptions?.(args) ?? []
-  // The command itself refuses to change a path that is read only at the start, for every caller.
+  // Path options that are read only at startup need no check here: the command itself refuses them, for every caller.
   const path = names.find((name) => MONITOR_PATH_OPTIONS.has(name) && OPTIONS.get(name)?.runtime === true)
   return path === undefined
     ? refuseLoginOptions(session, names)

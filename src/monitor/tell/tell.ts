@@ -51,7 +51,7 @@ const runRemoteTell = (turn: TellTurn, session: Session, parsed: ParsedCommand):
   return whyTellRefused(session, known, command) ?? runAudited(turn, known, command)
 }
 
-/** An MCommand or MPing. */
+/** Handles an MCommand (`ceph tell`) or an MPing. */
 export const handleTell = (turn: Turn<TellOwner | 'backup' | 'request'>, request: Request): void => {
   const { message, session } = request
   if (message._tag === 'MPing') reply(turn, request, { _tag: 'MPing', report: pong(turn) })
@@ -87,7 +87,7 @@ export const pong = (turn: Turn): string => {
   return formatJson({ health, mon_status: monStatusJson(turn.state, turn) }, true)
 }
 
-/** A request on the admin socket, whose JSON is already parsed. */
+/** Handles a request on the admin socket, whose JSON is already parsed. */
 export const handleAdminRequest = (
   turn: Turn<TellOwner | 'backup' | 'request'>,
   id: number,
@@ -99,8 +99,11 @@ export const handleAdminRequest = (
   else turn.emit({ _tag: 'AdminReply', id, ...finishWorkOn(turn.state.store, completed(outcome)) })
 }
 
-/** Clients older than Octopus send commands to a single monitor as ordinary commands. */
-
+/**
+ * The tell commands that clients older than Octopus send as ordinary commands.
+ *
+ * Source: ceph src/mon/Monitor.cc Monitor::handle_command.
+ */
 /** Source: ceph src/mon/Monitor.cc Monitor::handle_command. */
 const OLD_TELL_PREFIXES: ReadonlySet<string> = new Set(['injectargs', 'smart', 'mon_status', 'heap'])
 

@@ -96,7 +96,7 @@ export const serverBanner = ({ addr, peerAddr }: LegacyServer): Buffer =>
   })
 
 /**
- * The next step; undefined while its bytes are incomplete, and once the connection is open or refused.
+ * Advances the handshake by one step. Returns undefined while more bytes are needed, and once the connection is open or refused.
  *
  * Errors: OtherProtocol, BadBanner, AuthorizerTooLong, ConnectSeqSpent.
  */
@@ -193,7 +193,7 @@ const validate = (connect: Connect, addr: EntityAddr, server: LegacyServer): Pro
   return { next: { phase: 'SEQ', peer }, reply: Buffer.concat([accepted, Buffer.alloc(SEQ_BYTES)]) }
 }
 
-// The peer's process aborts unless connect_seq is its own plus one.
+// Encodes the connect reply. The peer's process aborts unless connect_seq is the peer's value plus one.
 const reply = (tag: number, features: bigint, { connectSeq }: Connect, { globalSeq }: LegacyServer): Buffer =>
   encoded((w) => {
     w.u8(tag)

@@ -26,7 +26,7 @@ export class LegacyAcceptor {
     this.handshakes = handshakes
   }
 
-  /** `addr` is the address that the peer dialled; the peer checks that our banner contains it. */
+  /** Starts the handshake on an accepted socket. `addr` is the address that the peer dialled, which it expects in our banner. */
   accept(socket: Socket, addr: EntityAddr): void {
     const { counts, limits, socketOptions, own, nextGlobalSeq } = this.net
     const { ownType, newId } = this.host
@@ -49,7 +49,7 @@ export class LegacyAcceptor {
     )
   }
 
-  /** Sends to a peer that has not logged in; false if `id` names no such peer. */
+  /** Sends to a peer that has not logged in yet. Returns false if `id` is not such a peer. */
   send(id: ConnectionId, message: RawMessage): boolean {
     const attempt = this.find(id)
     attempt?.send(message)

@@ -65,7 +65,7 @@ export class LegacyAttempt implements LoginHandler {
     this.link.send(messageFrame({ ...message, seq: ++this.outSeq }, 0n))
   }
 
-  /** The peer has authenticated. */
+  /** Turns the attempt into a connection after the peer has authenticated. */
   admit(identity: AuthIdentity): void {
     const { peer, num, inSeq, outSeq } = this
     if (peer === undefined) return

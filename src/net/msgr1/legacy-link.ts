@@ -25,7 +25,7 @@ export interface LoginHandler extends LegacyHandler {
 
 interface LegacyLinkOptions extends LinkOptions<LoginHandler> {
   readonly server: Omit<LegacyServer, 'peerAddr'>
-  /** The sender named in our messages. */
+  /** Returns the sender for the headers of our messages. */
   readonly src: () => EntityNumber
 }
 
@@ -51,7 +51,7 @@ export class LegacyLink extends SocketLink<LegacyHandler> {
     this.write(serverBanner(this.server))
   }
 
-  /** The peer has logged in: `handler` takes over, large messages are accepted, and still larger ones are skipped. */
+  /** Hands the link to `handler` after the login. Messages up to `messageBytesMax` are now accepted, and larger messages are skipped. */
   handOver(handler: LegacyHandler, messageBytesMax: number): void {
     this.handler = handler
     this.messageBytesMax = messageBytesMax

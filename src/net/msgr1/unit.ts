@@ -1,5 +1,5 @@
 /**
- * The units on an open connection of the legacy protocol. Each is a tag and its body.
+ * Reads and writes the units of an open legacy connection, which correspond to frames in msgr v2. Each unit is a tag and a body.
  *
  * Grammar: 7, message header, front, middle, data, footer { u32 front crc, u32 middle crc, u32 data crc,
  *             u64 signature, u8 flags }
@@ -39,11 +39,11 @@ const FLAG_COMPLETE = 1
 const FLAG_NO_DATA_CRC = 2
 const UNSIGNED = 0n
 
-/** Only a message names its sender. */
+/** A frame of the legacy protocol. A message additionally carries its sender. */
 export type Unit = Exclude<ReadyFrame, MessageFrame> | (MessageFrame & { readonly src: EntityNumber })
 
 /**
- * The next unit of `bytes`; undefined while it is incomplete. Remembers what it has read of an incomplete unit. A message larger
+ * Reads the next unit from `bytes`, or returns undefined while it is incomplete; the reader remembers partial progress. A message larger
  * than `messageBytesMax` but within `skippedBytesMax` is skipped: only its header is kept.
  *
  * Errors: UnknownTag, BadCrc, MessageTooLarge, MessageAborted.

@@ -1,5 +1,5 @@
 /**
- * Frames in the clear, with crc32c of every segment.
+ * Unencrypted frames (crc mode), with a crc32c for every segment.
  *
  * Grammar, revision 1: preamble, segment 0, u32 crc of it unless it is empty; if there are more segments: segments
  *          1 to n, epilogue { u8 late status, u32 crc of segments 1, 2 and 3 }.
@@ -37,10 +37,10 @@ const CRC_BYTES = 4
 const EPILOGUE_BYTES = 1 + (SEGMENTS_MAX - 1) * CRC_BYTES
 const EPILOGUE_BYTES_REVISION_0 = 1 + SEGMENTS_MAX * CRC_BYTES
 
-/** Writes frames of one direction. Errors: none. */
+/** Returns the function that writes the frames of one direction; it never fails. */
 export const crcFramer = (revision: Revision): Framer => (revision === 1 ? frameRevision1 : frameRevision0)
 
-/** Reads frames of one direction. Errors: those of the preamble, BadSegmentCrc, BadLateStatus. */
+/** Returns the function that reads the frames of one direction. Errors: those of `readPreamble`, BadSegmentCrc, BadLateStatus. */
 export const crcDeframer = (revision: Revision, isCrcOptional = false): Deframer => {
   const crcMatches: CrcCheck = (crc, segment) => (isCrcOptional && crc === 0) || crc === segmentCrc(segment)
   let preamble: Preamble | undefined
@@ -72,7 +72,7 @@ type CrcCheck = (crc: number, segment: Buffer | undefined) => boolean
 
 interface Layout {
   readonly bodyBytes: (preamble: Preamble) => number
-  /** Undefined for a frame that its sender aborted. */
+  /** Reads and checks the segments. Returns undefined for a frame that its sender aborted. */
   readonly readBody: (
     bytes: ByteQueue,
     preamble: Preamble,

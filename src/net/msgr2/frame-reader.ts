@@ -1,6 +1,6 @@
 /**
- * Bytes of one direction, in chunks of any size → banner, then frames. The caller reads one frame at a time, because a
- * frame may change how the next one is read: after AUTH_DONE the rest of the same chunk can be ciphertext.
+ * Parses the incoming bytes, in chunks of any size, into a banner and then frames. The caller reads one frame at a time, because a frame
+ * may change how the next frame is read: after AUTH_DONE the rest of the same chunk can be ciphertext.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { takeBanner, type Banner } from './banner.ts'
@@ -42,19 +42,19 @@ export class FrameReader {
     return this.bytes.length
   }
 
-  /** The banner; undefined while it is incomplete. Must be called until it returns the banner, before the first `next`. */
+  /** Reads the banner, or returns undefined while it is incomplete. Must succeed before the first call of `next`. */
   banner(): E.Either<FrameError, Banner | undefined> {
     return takeBanner(this.bytes)
   }
 
-  /** The next frame; undefined while it is incomplete. After an error the stream cannot be read any further. */
+  /** Reads the next frame, or returns undefined while it is incomplete. After an error the stream cannot be read any further. */
   next(): E.Either<FrameError, Frame | undefined> {
     const wire = this.nextWire()
     if (E.isLeft(wire)) return wire
     return wire.right === undefined ? E.right(undefined) : decodeFrame(wire.right)
   }
 
-  /** Like `next`, but not decoded. */
+  /** Like `next`, but returns the frame's segments without decoding them. */
   nextWire(): E.Either<FrameError, WireFrame | undefined> {
     if (this.bytes.recordedBytes > TRANSCRIPT_BYTES_MAX)
       return E.left({ _tag: 'TranscriptTooLong', bytesMax: TRANSCRIPT_BYTES_MAX })
@@ -82,12 +82,12 @@ export class FrameReader {
     return this.bytes.recorded()
   }
 
-  /** Authentication is over: the transcript is no longer kept. */
+  /** Stops recording the transcript, after authentication. */
   endTranscript(): void {
     this.bytes.stopRecord()
   }
 
-  /** The connection is established: larger frames are accepted, and still larger messages are skipped. */
+  /** Raises the frame limit once the connection is established. Messages above the new limit are skipped. */
   acceptMessages(frameBytesMax = FRAME_BYTES_MAX): void {
     this.frameBytesMax = frameBytesMax
     this.skippedBytesMax = MON_FRAME_BYTES_MAX

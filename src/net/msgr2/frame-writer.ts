@@ -1,4 +1,4 @@
-/** Frames of one direction → bytes, with the transcript that AUTH_SIGNATURE covers. */
+/** Serializes the outgoing frames, and records the transcript that AUTH_SIGNATURE covers. */
 import type * as E from 'fp-ts/lib/Either.js'
 import { append } from '../../base/append.ts'
 import type { Outgoing } from '../outgoing.ts'

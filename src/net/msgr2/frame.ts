@@ -1,5 +1,5 @@
 /**
- * The content of frames. Control frames have one segment, a message one to four; `wire-frame.ts` carries the segments.
+ * Encodes and decodes the content of frames. A control frame has one segment, a message one to four; see `wire-frame.ts`.
  *
  * The grammar of a payload is given at its type or by its decoder. Bytes after the known fields are from a newer sender and are ignored.
  * Source: ceph src/msg/async/frames_v2.h.
@@ -49,7 +49,7 @@ export const TAG = {
 /** Flag of the IDENT frames: the session ends with its socket. */
 export const FLAG_LOSSY = 1n
 
-/** Grammar: entity_addrvec_t mine, entity_addr_t target, i64 gid, u64 × 5. */
+/** Grammar: entity_addrvec_t sender's addresses, entity_addr_t target address, i64 gid, u64 × 5. */
 export interface ClientIdent {
   readonly _tag: 'CLIENT_IDENT'
   readonly addrs: EntityAddrvec
@@ -64,7 +64,7 @@ export interface ClientIdent {
   readonly cookie: bigint
 }
 
-/** Grammar: entity_addrvec_t mine, i64 gid, u64 × 5. */
+/** Grammar: entity_addrvec_t sender's addresses, i64 gid, u64 × 5. */
 export interface ServerIdent {
   readonly _tag: 'SERVER_IDENT'
   readonly addrs: EntityAddrvec
@@ -76,7 +76,7 @@ export interface ServerIdent {
   readonly cookie: bigint
 }
 
-/** Grammar: entity_addrvec_t mine, u64 × 5. */
+/** Grammar: entity_addrvec_t sender's addresses, u64 × 5. */
 export interface SessionReconnect {
   readonly _tag: 'SESSION_RECONNECT'
   readonly addrs: EntityAddrvec
@@ -127,7 +127,7 @@ export type ControlFrame =
 
 export type Frame = ControlFrame | MessageFrame
 
-/** The frame that `wire` carries. Errors: UnknownTag, BadPayload. Buffers of control frames are copies. */
+/** Decodes a frame from its segments. The buffers of control frames are copies. Errors: UnknownTag, BadPayload. */
 export const decodeFrame = (wire: WireFrame): E.Either<FrameError, Frame> => {
   if (wire.tag === TAG.MESSAGE) {
     const frame = badPayload(TAG.MESSAGE, decodeMessageFrame(wire.segments))
@@ -143,7 +143,7 @@ export const decodeFrame = (wire: WireFrame): E.Either<FrameError, Frame> => {
   return badPayload(wire.tag, decodeFrom(decode, Buffer.from(payload)))
 }
 
-/** The segments that carry `frame`. */
+/** Encodes a frame as segments. */
 export const encodeFrame = (frame: Frame): WireFrame =>
   frame._tag === 'MESSAGE'
     ? { tag: TAG.MESSAGE, segments: messageSegments(frame) }

@@ -6,9 +6,11 @@ export const TAG_BYTES = 16
 
 /** One authenticated encryption (sealing) or decryption (opening). `end` must be called exactly once. */
 export interface GcmRun {
-  /** Writes as many bytes as `input` has to the beginning of `output`, which may be the same buffer. */
+  /** Processes `input` and writes the same number of bytes to the beginning of `output`, which may be the same buffer. */
   readonly update: (input: Buffer, output: Buffer) => void
-  /** A sealing writes its tag to `tag`. An opening compares its tag with it, and is false if they differ. */
+  /**
+   * Finishes the operation. Encryption writes the authentication tag to `tag`; decryption verifies `tag`, and returns false on a mismatch.
+   */
   readonly end: (tag: Buffer) => boolean
 }
 
@@ -17,7 +19,7 @@ export interface Gcm {
   readonly opening: (key: Buffer, nonce: Buffer) => GcmRun
 }
 
-/** `final` reports a wrong tag only by throwing. */
+/** Finishes a decryption and returns whether `tag` is valid. Node's `final` reports a wrong tag only by throwing. */
 export const hasTag = (decipher: DecipherGCM, tag: Buffer): boolean => {
   try {
     decipher.setAuthTag(tag)

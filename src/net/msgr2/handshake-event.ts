@@ -72,7 +72,7 @@ export type HandshakeEvent =
   /** A result of ValidateSession on the connecting side: the validated frame has established the session. */
   | { readonly type: 'SessionEstablished' }
   /** A result of ValidateSession on the accepting side: the peer has to send another request. */
-  | { readonly type: 'SessionCorrected'; readonly frame: SessionFrame }
+  | { readonly type: 'SessionRetryRequested'; readonly frame: SessionFrame }
   /** A result of ValidateSession on the accepting side: this frame establishes the session. */
   | { readonly type: 'SessionAccepted'; readonly frame: SessionFrame }
   /** A result of OpenSession and ValidateSession: the handshake ends without a session. */
@@ -82,7 +82,7 @@ export type HandshakeEvent =
 /** The event for a frame that arrived before the connection is established. */
 export const handshakeEventOf = (frame: Frame): HandshakeEvent =>
   frame._tag in RECEIVED
-    ? // The table pairs each tag with its event, which the compiler cannot follow through an index.
+    ? // The cast is safe: the table pairs each tag with its event, but indexing loses that relation.
       ({ type: RECEIVED[frame._tag as keyof Received], frame } as FrameEvent)
     : { type: 'EarlyFrameReceived', frame }
 

@@ -7,7 +7,7 @@
  * States have the names of ceph src/msg/async/ProtocolV2.h. AUTH_DECIDING, SIGNING and SESSION_DECIDING wait for a reply
  * from our own side. A frame that arrives in one of them, or out of order in any other state, ends the handshake.
  *
- * It is a table of functions and not an xstate machine, which would take a tenth of the processor time of a login.
+ * The machine is a table of functions, because an xstate machine would take a tenth of the CPU time of a login.
  */
 import type { AuthClient } from '../../auth/contract.ts'
 import { AUTH_ROUNDS_MAX, SESSION_ROUNDS_MAX } from '../limit.ts'
@@ -74,7 +74,7 @@ const bannerReceived =
 
 const UNUSABLE_MODE = 'secure mode without a connection secret'
 
-/** Both sides have authenticated: their frames so far are signed. */
+/** Switches to the negotiated mode and signs the transcript, once both sides have authenticated. */
 const sign = (
   context: HandshakeContext,
   mode: number,
@@ -192,7 +192,7 @@ const STATES: Readonly<Record<HandshakeState, Handlers>> = {
   SESSION_DECIDING: {
     IdentChosen: sendIn('SESSION_CONNECTING'),
     ReconnectChosen: sendIn('SESSION_RECONNECTING'),
-    SessionCorrected: sendIn('SESSION_ACCEPTING'),
+    SessionRetryRequested: sendIn('SESSION_ACCEPTING'),
     SessionAccepted: sendIn('READY', ADOPT),
     SessionEstablished: (context) => to('READY', context, ADOPT),
   },
@@ -231,7 +231,7 @@ export const handshake = {
   next: (snapshot: Snapshot, event: HandshakeEvent): Step => {
     const { value, context } = snapshot
     if (value === 'READY' || value === 'CLOSED') return [snapshot, []]
-    // The table pairs each event with its handler, which the compiler cannot follow through an index.
+    // The cast is safe: the table pairs each event with its handler, but indexing loses that relation.
     const handler = STATES[value][event.type] as Handler<HandshakeEvent['type']> | undefined
     return handler === undefined ? unexpected(context, event) : handler(context, event)
   },

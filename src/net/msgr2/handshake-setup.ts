@@ -50,12 +50,12 @@ interface EffectParams {
   readonly FinishAuth: FrameOf<'AUTH_DONE'>
   /** In secure mode all frames from now on, in both directions, are encrypted. */
   readonly UseSecret: { readonly mode: number; readonly secret: Buffer }
-  /** Results in Signed. The bytes so far need not be kept any longer. */
+  /** Computes the signatures, which results in Signed. The transcript can then be discarded. */
   readonly Sign: { readonly sessionKey: Buffer | undefined }
   /** Connecting: chooses the frame that requests the session; results in IdentChosen, ReconnectChosen or SessionRefused. */
   readonly OpenSession: undefined
   /**
-   * Validates the peer's frame. On the accepting side it results in SessionCorrected, SessionAccepted or SessionRefused; on the
+   * Validates the peer's frame. On the accepting side it results in SessionRetryRequested, SessionAccepted or SessionRefused; on the
    * connecting side in IdentChosen, ReconnectChosen, SessionEstablished or SessionRefused.
    */
   readonly ValidateSession: { readonly frame: SessionFrame; readonly peerType: number }
@@ -68,7 +68,7 @@ export type HandshakeEffect = {
   [Type in keyof EffectParams]: { readonly type: Type; readonly params: EffectParams[Type] }
 }[keyof EffectParams]
 
-// A secret too short for keys means that secure mode was chosen with an authentication method that has no secret.
+// Whether the mode can be used with this secret. Secure mode needs keys, and some authentication methods provide no secret.
 export const isModeUsable = (mode: number, secret: Buffer): boolean =>
   mode === CON_MODE.crc || (mode === CON_MODE.secure && secret.length >= CONNECTION_SECRET_BYTES)
 

@@ -3,7 +3,7 @@
  *
  * Grammar of the header, 41 bytes: u64 seq, u64 tid, u16 type, u16 priority, u16 version, u32 data pre-padding,
  *          u16 data offset, u64 ack seq, u8 flags, u16 compat version, u16 reserved.
- * Pre-padding, offset and reserved are written as 0, as every peer in scope does, and ignored when read.
+ * Pre-padding, offset and reserved are written as 0, as all supported peers do, and ignored when read.
  * Source:  ceph src/include/msgr.h ceph_msg_header2.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -15,7 +15,7 @@ export const MESSAGE_TAG = 17
 export const HEADER_BYTES = 41
 const EMPTY = Buffer.alloc(0)
 
-/** Complete, and without crcs of its own: what every sender writes. Source: ceph CEPH_MSG_FOOTER_COMPLETE, _NOCRC. */
+/** The flags that every sender sets: complete, and without crcs of its own. Source: ceph CEPH_MSG_FOOTER_COMPLETE, _NOCRC. */
 export const MESSAGE_FLAGS = 3
 
 export interface MessageFrame {
@@ -24,11 +24,11 @@ export interface MessageFrame {
   /** The last message that the sender has received on this connection. */
   readonly ackSeq: bigint
   readonly flags: number
-  /** The size of a frame that was too large: `message` has only its header. */
+  /** Set to the frame's size if it was too large; `message` then contains only its header. */
   readonly skippedBytes?: number
 }
 
-/** Errors: Truncated when the header segment is short. The payload segments are views of the input. */
+/** Decodes a MESSAGE frame; the payload segments are views of the input. Errors: Truncated if the header segment is too short. */
 export const decodeMessageFrame = (segments: readonly Buffer[]): E.Either<DecodeError, MessageFrame> => {
   const [header = EMPTY, front = EMPTY, middle = EMPTY, data = EMPTY] = segments
   if (header.length < HEADER_BYTES)

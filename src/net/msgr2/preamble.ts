@@ -23,18 +23,18 @@ export interface Preamble {
   readonly tag: number
   /** The lengths of the one to four segments, in bytes. */
   readonly segmentBytes: readonly number[]
-  /** The size of a message that is too large to be kept, and whose header is read for the refusal. */
+  /** The size of an oversized message, of which only the header is read so that an error reply can be sent. */
   readonly skippedBytes?: number
 }
 
-/** Segments as they are sent: without empty ones at the end, but at least one. */
+/** Drops empty segments at the end, but keeps at least one segment. */
 export const trimSegments = (segments: readonly Buffer[]): readonly Buffer[] => {
   let count = segments.length
   while (count > 1 && segments[count - 1]?.length === 0) count--
   return segments.slice(0, count)
 }
 
-/** Writes the preamble of `segments`, which are trimmed, to the first 32 bytes of `out`. */
+/** Writes the preamble for `segments`, which must be trimmed, to the first 32 bytes of `out`. */
 export const writePreamble = (out: Buffer, tag: number, segments: readonly Buffer[]): void => {
   out.fill(0, 0, PREAMBLE_BYTES)
   out.writeUInt8(tag, 0)
@@ -48,8 +48,8 @@ export const writePreamble = (out: Buffer, tag: number, segments: readonly Buffe
 }
 
 /**
- * Reads and validates a preamble of 32 bytes. After it the frame's size is known and within `frameBytesMax`, or it is a
- * message within `skippedBytesMax`.
+ * Reads and validates a 32-byte preamble. Accepts a frame up to `frameBytesMax`, and marks a larger message up to `skippedBytesMax` to be
+ * skipped.
  *
  * Errors: BadPreambleCrc, BadSegmentCount, EmptyLastSegment, FrameTooLarge.
  */

@@ -1,4 +1,4 @@
-/** One large AES-GCM block (a seal, see secure.ts) of a frame: its parts are encrypted in chunks, and its tag comes last. */
+/** One large AES-GCM encryption within a frame (see secure.ts): its parts are encrypted in chunks, followed by the authentication tag. */
 import type { Bulk } from '../outgoing.ts'
 import { type GcmRun, TAG_BYTES } from './gcm.ts'
 

@@ -1,11 +1,12 @@
 /**
- * Frames encrypted with AES-128-GCM (secure mode), and their keys. A seal is one authenticated encryption: ciphertext and its tag.
+ * Frames encrypted with AES-128-GCM (secure mode), and their keys. A "seal" below is one authenticated encryption; it produces the
+ * ciphertext and a 16-byte authentication tag.
  *
  * Grammar, revision 1: sealed { preamble, 48 bytes of segment 0 }; if segment 0 is longer: sealed { its rest }; if
  *          there are more segments: sealed { segments 1 to n, u8 late status, 15 zero bytes }. Every segment is
- *          padded with zeros to 16 bytes, a short segment 0 to 48. A seal adds a tag of 16 bytes.
- * Grammar, revision 0: sealed { preamble, all segments padded, u8 flags, 15 zero bytes }, one seal a frame.
- * Every seal takes the next nonce. There is no additional authenticated data.
+ *          padded with zeros to a multiple of 16 bytes, a short segment 0 to 48 bytes.
+ * Grammar, revision 0: sealed { preamble, all segments padded, u8 flags, 15 zero bytes }, one encryption per frame.
+ * Every encryption uses the next nonce. There is no additional authenticated data.
  * Source:  ceph src/msg/async/crypto_onwire.cc, frames_v2.cc asm_secure_rev0, asm_secure_rev1.
  */
 import { createDecipheriv, createHmac, timingSafeEqual, type DecipherGCM } from 'node:crypto'
@@ -52,8 +53,8 @@ export interface StreamKey {
 }
 
 /**
- * The keys of both directions. The order of the secret's nonces is that of the connecting side: it receives with the first,
- * and sends with the second.
+ * Derives the keys of both directions from the connection secret. The connecting side receives with the secret's first nonce, and sends
+ * with the second.
  *
  * Shape: `secret` is 64 bytes; 40 are used.
  */
@@ -80,8 +81,8 @@ export const transcriptSignature = (sessionKey: Buffer | undefined, bytes: reado
 export const sameSignature = (a: Buffer, b: Buffer): boolean => a.length === b.length && timingSafeEqual(a, b)
 
 /**
- * Increments `nonce`; false when it is back at `first`, which must not seal a second frame. The nonce is a fixed u32 and a
- * u64 counter, little-endian; revision 0 counts in the u32.
+ * Increments `nonce`. Returns false if it has wrapped around to `first`, because a nonce must never be reused. The nonce is a fixed u32 and
+ * a u64 counter, little-endian; revision 0 counts in the u32.
  */
 export const advanceNonce = (nonce: Buffer, first: Buffer, revision: Revision): boolean => {
   const at = revision === 1 ? 4 : 0
@@ -163,7 +164,7 @@ const sealInto = (frame: Buffer, from: number, plain: readonly Buffer[], run: Gc
   return at + TAG_BYTES
 }
 
-/** The plaintext of each seal, in parts. */
+/** Splits a revision 1 frame into the plaintexts that are encrypted separately; each plaintext is a list of buffers. */
 export const partsRevision1 = (tag: number, segments: readonly Buffer[]): readonly (readonly Buffer[])[] => {
   const first = segments[0] ?? EMPTY
   // Allocated from Node's buffer pool: a separate allocation for each frame would load the garbage collector.
@@ -207,7 +208,7 @@ const deframerRevision1 = ({ key, nonce }: StreamKey, gcm: Gcm): Deframer => {
     const iv = nonces.next()
     if (iv === undefined) return E.left({ _tag: 'NonceExhausted' })
     const length = before.length + count - TAG_BYTES
-    // Views of a body may be kept for long, and each would retain a whole slab of Node's pool. A head is not kept.
+    // A body gets its own allocation: views of it may be kept for long, and each would retain a whole slab of Node's pool.
     const plain = head === undefined ? Buffer.allocUnsafe(length) : Buffer.allocUnsafeSlow(length)
     plain.set(before)
     const run = gcm.opening(key, iv)
@@ -273,7 +274,7 @@ const deframerRevision1 = ({ key, nonce }: StreamKey, gcm: Gcm): Deframer => {
   }
 }
 
-/** Skips an oversized message. Its header is in the already decrypted head; the other segments are one seal, whose nonce is skipped. */
+/** Skips an oversized message. Its header is in the already decrypted head; the nonce for the other segments is skipped too. */
 const skippedFrame = (
   { preamble, inline }: Head,
   frameBytes: number,
@@ -296,8 +297,8 @@ const restBytesRevision1 = ({ segmentBytes }: Preamble): number => {
   return first + others
 }
 
-// The frame's length is encrypted, so the preamble is decrypted before its tag can be checked. Until then only the length is
-// used, to wait for the whole frame, and it has a limit.
+// Reads revision 0 frames. The frame's length is encrypted, so the preamble must be decrypted before the tag can be checked. Until then
+// only the length, which has a limit, is used to wait for the whole frame.
 const deframerRevision0 = ({ key, nonce }: StreamKey): Deframer => {
   const nonces = new NonceSequence(nonce, 0)
   let open: { readonly preamble: Preamble; readonly decipher: DecipherGCM } | undefined

@@ -21,7 +21,7 @@ import { acknowledged, newSession, reset, asReady, type OwnIdent, type Session }
 export type Verdict =
   /** Close the socket. */
   | { readonly _tag: 'Refuse'; readonly reason: string }
-  /** The peer has to send another request, or to wait. `existing` is the new state of our session. */
+  /** The peer has to retry, or to wait. `existing` is the new state of our session. */
   | { readonly _tag: 'Correct'; readonly frame: SessionFrame; readonly existing: Session | undefined }
   /** The session uses the peer's socket. `remoteReset`: the peer has restarted and lost the old session. */
   | {
@@ -31,16 +31,16 @@ export type Verdict =
       readonly remoteReset: boolean
     }
 
-/** What a new session takes from the messenger: the next global_seq, and a random cookie that is not 0. */
+/** The ids that the messenger provides for a new session: the next global_seq, and a random cookie that is not 0. */
 interface NewSessionIds {
   readonly globalSeq: bigint
   readonly cookie: bigint
 }
 
-/** Our global_seq starts at milliseconds since 1970, far above this; Ceph's count of connect attempts never reaches it. */
+/** A global_seq above this comes from Monclave, which starts at the Unix time in ms; Ceph's count of connect attempts never reaches it. */
 const GLOBAL_SEQ_OURS_MIN = 1_000_000_000_000n
 
-/** What is wrong with a CLIENT_IDENT, regardless of its session; undefined for a valid one. */
+/** Checks a CLIENT_IDENT regardless of its session. Returns the verdict for an invalid frame, or undefined for a valid frame. */
 export const identProblem = (ident: ClientIdent, own: OwnIdent): Verdict | undefined => {
   const [first] = ident.addrs
   if (first === undefined || isBlankAddr(first)) return { _tag: 'Refuse', reason: 'peer has no address' }
@@ -58,11 +58,10 @@ export const lossyServerIdent = (own: OwnIdent, globalSeq: bigint): ServerIdent 
 })
 
 /**
- * Validates CLIENT_IDENT of a lossless peer; `identProblem` has found nothing.
+ * Validates the CLIENT_IDENT of a lossless peer, after `identProblem` has accepted it.
  *
  * Differs (accepts): When a Ceph monitor has replaced a Monclave monitor at the same address, its connection is accepted although its count
- * of
- *          connect attempts (global_seq) is lower than before. Ceph counts from 1 after each start, Monclave from the time of day.
+ * of connect attempts (global_seq) is lower than before. Ceph counts from 1 after each start, Monclave from the wall-clock time.
  */
 export const validateIdent = (
   existing: Session | undefined,

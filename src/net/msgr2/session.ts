@@ -1,5 +1,5 @@
 /**
- * A lossless session: what two monitors remember about each other beyond one socket. Every message is numbered, kept until
+ * A lossless session: the state that two monitors keep across sockets. Every message is numbered, kept until
  * the peer has acknowledged it, and sent again over the next socket; duplicates are dropped. So a broken socket does not
  * lose, duplicate or reorder messages, as long as both processes live.
  *
@@ -53,7 +53,7 @@ export interface OwnIdent {
   readonly addrs: EntityAddrvec
   readonly num: bigint
   readonly featuresSupported: bigint
-  /** What this type of peer must support. */
+  /** The features that this type of peer must support. */
   readonly featuresRequired: bigint
 }
 
@@ -84,7 +84,7 @@ export interface QueueLimits {
   readonly queueMessagesMax: number
 }
 
-/** Accepts a message for sending. Errors: why the queue is full. The session must then end, as it cannot skip a message. */
+/** Queues a message for sending. Fails with the reason if the queue is full; the session must then end, as it cannot skip a message. */
 export const enqueue = (
   session: Session,
   message: RawMessage,
@@ -97,7 +97,7 @@ export const enqueue = (
   return E.right({ ...session, waiting: fifoPush(session.waiting, message), queuedBytes })
 }
 
-/** Numbers the waiting messages and moves them to `sent`. Shape: the returned messages must be sent in this order. */
+/** Numbers the waiting messages and moves them to `sent`. The caller must send the returned messages in order. */
 export const takeWaiting = (session: Session): readonly [Session, readonly RawMessage[]] => {
   if (session.waiting.length === 0) return [session, []]
   let { outSeq, sent } = session
@@ -106,7 +106,7 @@ export const takeWaiting = (session: Session): readonly [Session, readonly RawMe
   return [{ ...session, outSeq, sent, waiting: EMPTY_FIFO }, messages]
 }
 
-/** The peer has every message up to `seq`. */
+/** Removes the sent messages up to `seq`, which the peer has acknowledged. */
 export const acknowledged = (session: Session, seq: bigint): Session => {
   let { sent, queuedBytes } = session
   for (let first = fifoPeek(sent); first !== undefined && first.seq <= seq; first = fifoPeek(sent)) {
@@ -116,11 +116,11 @@ export const acknowledged = (session: Session, seq: bigint): Session => {
   return sent === session.sent ? session : { ...session, sent, queuedBytes }
 }
 
-/** A message arrived; undefined for a duplicate. */
+/** Records the sequence number of a received message. Returns undefined for a duplicate. */
 export const received = (session: Session, seq: bigint): Session | undefined =>
   seq <= session.inSeq ? undefined : { ...session, inSeq: seq }
 
-/** A connect attempt begins. */
+/** Records the start of a connect attempt. */
 export const connecting = (session: Session, globalSeq: bigint): Session => ({
   ...session,
   phase: 'CONNECTING',
@@ -128,8 +128,8 @@ export const connecting = (session: Session, globalSeq: bigint): Session => ({
 })
 
 /**
- * The frame that requests the session over a new socket: CLIENT_IDENT until it is first established, SESSION_RECONNECT later.
- * `cookie` is random and not 0, and is used for a session that has none.
+ * Creates the frame that requests the session over a new socket: CLIENT_IDENT until the session is first established, SESSION_RECONNECT
+ * later. `cookie` must be random and not 0; it is used if the session has no client cookie yet.
  */
 export const openSession = (
   session: Session,
@@ -165,7 +165,7 @@ const reconnectFrame = (session: Session, own: OwnIdent): SessionReconnect => ({
 })
 
 /**
- * SERVER_IDENT arrived: the session is new on the peer's side. The server's flags decide whether it is lossless.
+ * Applies SERVER_IDENT: the session is new on the peer's side. The server's flags decide whether it is lossless.
  *
  * Errors: the peer does not have the address that we meant to reach.
  * Source: ProtocolV2.cc handle_server_ident.
@@ -185,19 +185,19 @@ export const serverIdentified = (
       })
     : E.left('peer does not have the address that we connected to')
 
-/** SESSION_RECONNECT_OK arrived: the peer resumes the session, and has every message up to `messageSeq`. */
+/** Applies SESSION_RECONNECT_OK: the peer resumes the session, and has received every message up to `messageSeq`. */
 export const reconnected = (session: Session, messageSeq: bigint): Session =>
   asReady(acknowledged(session, messageSeq))
 
-/** SESSION_RETRY arrived: the peer has counted more reconnects than we have. */
+/** Applies SESSION_RETRY: the peer has counted more reconnects than we have. */
 export const retried = (session: Session, connectSeq: bigint): Session => ({
   ...session,
   connectSeq: connectSeq + 1n,
 })
 
 /**
- * SESSION_RESET arrived: the peer does not know the session. A full reset discards all of it, including queued messages. The
- * other kind only forgets that it was established.
+ * Applies SESSION_RESET: the peer does not know the session. A full reset discards all state, including queued messages. A partial reset
+ * only forgets that the session was established.
  *
  * Source: ProtocolV2.cc handle_session_reset, reset_session.
  */
@@ -212,7 +212,7 @@ export const reset = (session: Session, full: boolean): Session =>
       }
     : { ...session, serverCookie: 0n, connectSeq: 0n, inSeq: 0n }
 
-/** A socket is established. */
+/** Marks the session as having an established socket. */
 export const asReady = (session: Session): Session => ({
   ...session,
   phase: 'READY',
@@ -227,7 +227,7 @@ type AfterLoss =
   | { readonly _tag: 'StandBy' }
 
 /**
- * The socket was lost, or could not be opened. An established socket is replaced at once; failed attempts back off.
+ * Decides what to do after the socket was lost or could not be opened. An established socket is replaced at once; failed attempts back off.
  *
  * Source: ProtocolV2.cc _fault.
  */
@@ -243,7 +243,7 @@ export const socketLost = (session: Session): readonly [Session, AfterLoss] => {
   return [attempting(session, afterMs), { _tag: 'Reconnect', afterMs }]
 }
 
-/** A session in STANDBY has something to send. */
+/** Starts reconnecting a session in STANDBY that has something to send. */
 export const leaveStandby = (session: Session): Session => attempting(session, 0)
 
 const attempting = (session: Session, backoffMs: number): Session => ({

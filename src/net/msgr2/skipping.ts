@@ -16,7 +16,7 @@ export class Skipping {
     this.frame = { tag: MESSAGE_TAG, segments: [this.header], skipped: { frameBytes, restBytes: 0 } }
   }
 
-  /** Discards what has arrived of the segments; true after the last one. `decrypt` gets all of their bytes, in order. */
+  /** Discards the bytes of the segments that have arrived, and returns true after the last byte. `decrypt` gets all bytes, in order. */
   isDone(bytes: ByteQueue, decrypt = (part: Buffer): Buffer => part): boolean {
     for (const part of bytes.takeParts(Math.min(this.streamBytes - this.readBytes, bytes.length))) {
       const plain = decrypt(part)

@@ -1,5 +1,5 @@
 /**
- * A frame as segments, between the bytes on the wire (crc or secure framing) and its meaning (`frame.ts`).
+ * A frame as a list of segments: the layer between the bytes on the wire (crc or secure framing) and the decoded frame (`frame.ts`).
  * There are four framings: two modes in two revisions. A `Framer` or `Deframer` handles one direction of one framing.
  */
 import type * as E from 'fp-ts/lib/Either.js'
@@ -22,8 +22,8 @@ export type Revision = 0 | 1
 export type Framer = (frame: WireFrame, out: Outgoing[]) => E.Either<FrameError, void>
 
 /**
- * The next frame of `bytes`; undefined while it is incomplete. A frame that its sender aborted is skipped. Remembers what it
- * has read of an incomplete frame. A message larger than `frameBytesMax` but within `skippedBytesMax` is `skipped`.
+ * Reads the next frame from `bytes`, or returns undefined while it is incomplete; partial progress is remembered. A frame that its sender
+ * aborted is dropped. A message larger than `frameBytesMax` but within `skippedBytesMax` is returned as `skipped`.
  */
 export type Deframer = (
   bytes: ByteQueue,
@@ -45,5 +45,5 @@ export const validateLateStatus = (status: number): 'complete' | 'aborted' | 'ba
 /** Interprets the flags in an epilogue of revision 0: bit 0 is "aborted". Source: frames_v2.h FRAME_LATE_FLAG_ABORTED. */
 export const isAbortedRevision0 = (flags: number): boolean => (flags & 1) !== 0
 
-/** A segment of this size or more is handed to the socket as it is; below, copying is cheaper. */
+/** A segment of this size or more is passed to the socket without copying; for smaller segments, copying is cheaper. */
 export const COPY_BYTES_MAX = 16 * 1024

@@ -1,4 +1,4 @@
-/** `backup_cleanup`: removes old backups of this monitor, by the options mon_backup_keep_*. Monclave offers it in every release. */
+/** `backup_cleanup`: removes old backups of this monitor according to the options mon_backup_keep_*. Available in every release. */
 import { tellCommand } from '../tell-command.ts'
 
 export const backupCleanup = tellCommand({

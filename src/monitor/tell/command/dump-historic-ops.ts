@@ -42,7 +42,7 @@ export const dumpHistoricOpsByDuration = tellCommand({
   run: historicOpsHandler((a, b) => msOf(b) - msOf(a)),
 })
 
-/** Ceph's text has the same run of spaces. */
+/** The reply while op tracking is off. The run of spaces is in Ceph's text too. */
 export const NOT_TRACKED =
   'op_tracker tracking is not enabled now, so no ops are tracked currently, even those get stuck.         ' +
   'please enable "mon_enable_op_tracker", and the tracker will start to track new ops received afterwards.'

@@ -8,7 +8,7 @@ import { prettyOutput } from '../../../service/reply.ts'
 import { releaseOf } from '../../context.ts'
 import { type TellCommand, tellCommand } from '../tell-command.ts'
 
-/** `commands` returns all commands of a release, including this one. */
+/** Creates the command. The callback `commands` returns all commands of a release, including this one. */
 export const getCommandDescriptions = (commands: (release: number) => readonly TellCommand[]): TellCommand =>
   tellCommand({
     signature: 'get_command_descriptions',

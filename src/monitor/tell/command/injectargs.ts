@@ -1,7 +1,7 @@
 /**
  * `injectargs --NAME=VALUE…`: changes options of this monitor until its next start.
  *
- * Differs (refuses): when one option of `injectargs` is invalid, this monitor sets none of them; Ceph sets those before it.
+ * Differs (refuses): If one option of `injectargs` is invalid, this monitor sets none of them; Ceph sets the options that precede it.
  * Differs (accepts): `injectargs --NAME=VALUE` takes the same booleans as `config set`; Ceph takes only `true`, `false`, `1` and `0`.
  * Source: ceph src/common/config.cc md_config_t::injectargs.
  */
@@ -41,7 +41,7 @@ export const injectargs = tellCommand({
   },
 })
 
-// The reason in brackets, or nothing when there is none.
+// Formats the reason for a refusal in parentheses, or returns an empty string if there is no reason.
 const whyRefused = (word: string, error: OptionError | undefined): string => {
   const why =
     error === undefined

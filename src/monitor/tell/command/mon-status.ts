@@ -1,4 +1,4 @@
-/** `mon_status`: what this monitor is doing, and what it knows of the others. */
+/** `mon_status`: this monitor's state, and its view of the quorum and the monmap. */
 import { prettyOutput } from '../../../service/reply.ts'
 import { monStatusJson } from '../../status/mon-status.ts'
 import { tellCommand } from '../tell-command.ts'

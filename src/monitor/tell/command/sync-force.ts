@@ -1,4 +1,4 @@
-/** `sync_force --yes-i-really-mean-it`: the next start copies the store anew from another monitor. Source: ceph src/mon/Monitor.cc Monitor::sync_force. */
+/** `sync_force --yes-i-really-mean-it`: forces a full store sync at the next start. Source: ceph src/mon/Monitor.cc Monitor::sync_force. */
 import { ERRNO } from '../../../service/errno.ts'
 import { failed, prettyOutput } from '../../../service/reply.ts'
 import { forceCopyAtNextStart } from '../../sync/drop.ts'

@@ -148,7 +148,7 @@ describe('the handshake, accepting', () => {
     const corrected = run(accepting, [
       ...authenticated,
       got(ident),
-      { type: 'SessionCorrected', frame: { _tag: 'SESSION_RESET', full: true } },
+      { type: 'SessionRetryRequested', frame: { _tag: 'SESSION_RESET', full: true } },
     ])
     assert.equal(corrected.state, 'SESSION_ACCEPTING')
   })

@@ -40,14 +40,14 @@ const TRACES_DIRECTORY = join(import.meta.dirname, '..', 'traces')
 /** The number of statechart transitions that the new run and the traces in traces/ must cover together. */
 const ARROWS_MIN = { election: 15, paxos: 34 }
 
-/** Where the report of a trace that does not conform is written, unless `--report` names a file. */
+/** Where the report of a trace that does not conform is written, unless `--report` specifies a file. */
 const FAILURE_PAGE = '.cache/conformance/report.html'
 
 const print = (text: string): void => {
   process.stdout.write(`${text}\n`)
 }
 
-/** Errors: throws with a message for the user. */
+/** Parses the command line. Errors: throws with a message for the user. */
 const optionsOf = (args: string[]): Options => {
   const { values, positionals } = parseArgs({
     args,
@@ -58,7 +58,7 @@ const optionsOf = (args: string[]): Options => {
       copies: { type: 'string', default: '10' },
       simulated: { type: 'boolean', default: false },
       'no-graph': { type: 'boolean', default: false },
-      // Has no effect: every step is checked.
+      // `--whole` is accepted but has no effect: every step is always checked.
       whole: { type: 'boolean' },
       keep: { type: 'string' },
       report: { type: 'string' },
@@ -82,7 +82,7 @@ const optionsOf = (args: string[]): Options => {
   }
 }
 
-/** Left: why the graph is not available. */
+/** Loads or computes TLC's state graph of the election. Errors: the reason why it is not available. */
 const graphOf = async (): Promise<E.Either<string, TextGraph>> => {
   const startedMs = performance.now()
   // The election's graph may be cached, but the Paxos check always runs TLC.

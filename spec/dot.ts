@@ -1,6 +1,6 @@
 /**
- * Reads a state graph dumped by `-dump dot,actionlabels`, line by line: a dump is 2 KB a state and is never held
- * whole. Labels of edges are `Inc` or, from newer releases, `Inc(1)`; edges may be repeated.
+ * Reads a state graph dumped by `-dump dot,actionlabels`, line by line: a dump takes 2 KB per state, so it is never held in
+ * memory as a whole. An edge label looks like `Inc` or, in newer TLC releases, `Inc(1)`. The dump may contain duplicate edges.
  */
 import { createReadStream } from 'node:fs'
 import { createInterface } from 'node:readline'
@@ -11,7 +11,7 @@ import { parseState, type TlaState } from './tla-value.ts'
 export interface StateGraph<Node> {
   readonly nodes: readonly Node[]
   readonly initial: readonly number[]
-  /** Edges that leave each node, without repetition. */
+  /** The outgoing edges of each node, without duplicates. */
   readonly edges: readonly (readonly Edge[])[]
   readonly edgeCount: number
 }
@@ -24,7 +24,7 @@ export interface Edge {
 const EDGE = /^(-?\d+) -> (-?\d+) \[label="((?:[^"\\]|\\.)*)"/
 const NODE = /^(-?\d+) \[label="((?:[^"\\]|\\.)*)"(,style = filled)?/
 
-// The dump escapes quotes, backslashes and newlines of the state's text.
+// Reverses the dump's escaping of quotes, backslashes and newlines in a state's text.
 const unescape = (text: string): string =>
   text.replace(/\\(.)/g, (_, char: string) => (char === 'n' ? '\n' : char))
 
@@ -32,9 +32,9 @@ const unescape = (text: string): string =>
 export const actionName = (label: string): string => /^\w+/.exec(label)?.[0] ?? label
 
 /**
- * Loads a dumped graph; `project` turns each state into what the caller wants to keep (a short text, best).
+ * Loads a dumped graph; `project` converts each state to the value to keep, ideally a short string.
  *
- * Shape:  nodes[i] = project(state i); every edge ends at a known node, else it asserts.
+ * Shape:  nodes[i] = project(state i); asserts that the dump contains a state for both ends of every edge.
  */
 export const readStateGraph = async <Node>(
   path: string,

@@ -1,9 +1,9 @@
 /**
- * Checks models that are too large for one sitting, one after the other:
+ * Checks models that are too large to finish in one run, one after the other:
  * `npx tsx spec/long-run.ts [--minutes N] [--workers N] [--folder DIR] [MODEL]...`.
  *
- * TLC keeps its states in the folder and writes a checkpoint there every minute. After the minutes it is ended at its next
- * checkpoint; it may also be killed. The next run continues from the last checkpoint, unless the model has changed. The exit code
+ * TLC keeps its states in DIR and writes a checkpoint there every minute. After `--minutes`, TLC is stopped at its next
+ * checkpoint; killing it is safe too. The next run resumes from the last checkpoint, unless the model has changed. The exit code
  * is 1 when TLC finds a violation or fails.
  */
 import { spawn } from 'node:child_process'
@@ -22,22 +22,22 @@ import { judge } from './run.ts'
 import { parseTlcOutput } from './tlc-output.ts'
 import { overrideConfig, tlcArguments } from './tlc.ts'
 
-/** The first takes hours, the second several nights. */
+/** The models to check if none is specified. MonSync-widest takes hours, MonQuorum-wide several nights. */
 const DEFAULT_MODELS = ['MonSync-widest', 'MonQuorum-wide']
-/** The lines that are shown while TLC runs. */
+/** Matches the lines of TLC's output that are echoed while it runs. */
 const PROGRESS = /^(?:Progress\(|Starting recovery|Recovery completed)/
 const UNFINISHED = 'no violation so far; the same command continues'
 const ERROR = /^@!@!@STARTMSG \d+:1 /m
 
 interface Sitting {
   readonly model: Model
-  /** Only of this model in this version. */
+  /** The working directory, which is specific to this version of the model. */
   readonly folder: string
   readonly ms: number
   readonly workerCount: number
 }
 
-/** The folder of TLC's run that has a whole checkpoint. Runs without one are removed. */
+/** Returns the directory of the TLC run that has a complete checkpoint, if any, and deletes the directories of all other runs. */
 const checkpointIn = async (states: string): Promise<string | undefined> => {
   const runs = (existsSync(states) ? await readdir(states) : []).map((name) => join(states, name))
   const whole = runs.find(
@@ -47,7 +47,7 @@ const checkpointIn = async (states: string): Promise<string | undefined> => {
   return whole
 }
 
-/** What TLC has printed, and whether it was ended at a checkpoint. */
+/** Runs TLC until it exits, or until its first checkpoint after the time limit. Returns TLC's output, and whether TLC was killed. */
 const runUntil = async (
   args: readonly string[],
   ms: number,
@@ -69,11 +69,11 @@ const runUntil = async (
   return [lines.join('\n'), tlc.killed]
 }
 
-/** Each worker has its own part of a checkpoint, so their number must stay. */
+/** Counts the workers that wrote a checkpoint. Each worker writes its own part, so a resumed run must use the same number. */
 const workersOf = async (checkpoint: string): Promise<number> =>
   (await readdir(checkpoint)).filter((name) => /-\d+\.chkpt$/.test(name)).length
 
-/** A line on how far the model is. Errors: what is wrong with it. */
+/** Starts or resumes the check of one model, and returns a status line. Errors: the violation, or the reason why TLC failed. */
 const sit = async ({ model, folder, ms, workerCount }: Sitting): Promise<E.Either<string, string>> => {
   const [passed, failed] = [join(folder, 'passed.txt'), join(folder, 'failed.txt')]
   if (existsSync(passed)) return E.right(await readFile(passed, 'utf8'))
@@ -83,7 +83,7 @@ const sit = async ({ model, folder, ms, workerCount }: Sitting): Promise<E.Eithe
   const config = overrideConfig(await readFile(join(import.meta.dirname, model.config), 'utf8'), model)
   if (E.isLeft(config)) return config
   await mkdir(folder, { recursive: true })
-  // Witnesses are noted in registers of TLC, which a checkpoint does not keep.
+  // The Reachability check is removed: it records witnesses in TLC registers, which a checkpoint does not preserve.
   await writeFile(join(folder, 'model.cfg'), config.right.replace(/^ +Reachability$/m, ''))
   const from = await checkpointIn(join(folder, 'states'))
   const args = tlcArguments(jar.right, folder, join(folder, 'model.cfg'), {
@@ -96,31 +96,31 @@ const sit = async ({ model, folder, ms, workerCount }: Sitting): Promise<E.Eithe
   if (result.verdict._tag === 'Failed' && !ERROR.test(output))
     return isStopped
       ? E.right(UNFINISHED)
-      : E.left(`TLC has ended early; the same command continues\n${result.verdict.message}`)
+      : E.left(`TLC exited early; the same command continues\n${result.verdict.message}`)
   const problems = judge({ ...model, expect: 'ok', actions: [], witnesses: [] }, { ...result, elapsedMs: 0 })
   const text =
     problems.length > 0
-      ? `${problems.join('\n')}\nTo begin again, remove ${folder}`
+      ? `${problems.join('\n')}\nTo start over, remove ${folder}`
       : `complete, ${result.distinctCount} distinct states and no violation`
-  // TLC writes a checkpoint after a violation too, and would continue behind it.
+  // The result is saved and the states are deleted: TLC also writes a checkpoint after a violation, and would resume past the violation.
   await writeFile(problems.length > 0 ? failed : passed, text)
   await rm(join(folder, 'states'), { recursive: true, force: true })
   return problems.length > 0 ? E.left(text) : E.right(text)
 }
 
-/** The folder for this version of the model; those of other versions are removed. */
+/** Returns the directory for this version of the model, and deletes the directories of other versions. */
 const folderOf = async (parent: string, { name, module, constants = {} }: Model): Promise<string> => {
   const hash = await modelHash(join(import.meta.dirname, module), constants)
   const own = resolve(parent, name)
   for (const other of existsSync(own) ? await readdir(own) : [])
     if (other !== hash && /^[0-9a-f]{64}$/.test(other)) {
-      process.stdout.write(`${name} has changed since its last run, and begins again\n`)
+      process.stdout.write(`${name} has changed since its last run, and starts over\n`)
       await rm(join(own, other), { recursive: true })
     }
   return join(own, hash)
 }
 
-/** Prints a line for each model that it has worked on. */
+/** Checks the selected models until the time limit, and prints a status line for each. */
 const main = async (): Promise<E.Either<string, undefined>> => {
   const { values, positionals } = parseArgs({
     allowPositionals: true,
@@ -138,7 +138,7 @@ const main = async (): Promise<E.Either<string, undefined>> => {
   const models: Model[] = []
   for (const name of positionals.length > 0 ? positionals : DEFAULT_MODELS) {
     const model = manifest.right.find((each) => each.name === name && each.properties === undefined)
-    if (model === undefined) return E.left(`${name}: choose a model of safety from spec/manifest.json`)
+    if (model === undefined) return E.left(`${name}: choose a safety model from spec/manifest.json`)
     models.push(model)
   }
   const endMs = performance.now() + Number(values.minutes) * 60_000

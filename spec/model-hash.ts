@@ -1,12 +1,12 @@
-/** A name for what TLC finds in a model: it changes with the model's modules, configuration and constants, and with nothing else. */
+/** Computes a cache key for TLC's results on a model. The key depends on the model's modules, configuration and constants. */
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 
-/** The texts of a module, and of those in its folder that it extends or instantiates. */
+/** Reads a module and, recursively, the modules in the same directory that it extends or instantiates. */
 const textsOf = async (file: string): Promise<readonly string[]> => {
-  // TLC has the standard modules.
+  // A missing file is a standard module, which is built into TLC.
   if (!existsSync(file)) return []
   const text = await readFile(file, 'utf8')
   const names = [...text.matchAll(/^EXTENDS (.*)$|\bINSTANCE (\w+)/gm)].flatMap(([, list, one]) =>
@@ -16,7 +16,7 @@ const textsOf = async (file: string): Promise<readonly string[]> => {
   return [text, ...others.flat()]
 }
 
-/** `module` is a path, with the configuration beside it. The contents of `files` count too. */
+/** Hashes the module at the path `module`, its dependencies, the `.cfg` file next to it, `constants` and the contents of `files`. */
 export const modelHash = async (
   module: string,
   constants: Readonly<Record<string, string>>,

@@ -1,9 +1,11 @@
 /**
  * Checks the models of the manifest: `npx tsx spec/run.ts [--tier check|everyday|nightly] [MODEL …]`.
  *
- * A name with a final `*` stands for all models it begins; `MODEL/WITNESS` shows the way to a witness. Without names
- * the everyday tier and below is run.
- * Prints one line a run, and the counterexample of a single model; the exit code is 1 when any differs from what the manifest expects.
+ * A trailing `*` matches every model whose name has that prefix; `MODEL/WITNESS` prints a trace that reaches the witness state.
+ * Without arguments, the tiers `check` and `everyday` are run.
+ *
+ * Prints one line per model, and the counterexample if only one model is selected. Exits with 1 if any result differs from the
+ * manifest's expectation.
  */
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -16,7 +18,7 @@ const TIERS = ['check', 'everyday', 'nightly'] as const
 
 const seconds = (elapsedMs: number): string => `${(elapsedMs / 1000).toFixed(1)} s`
 
-/** What is wrong with the run, judged by the manifest; empty when nothing is. */
+/** Compares a run with the manifest's expectations. Returns a message for each mismatch. */
 export const judge = (model: Model, run: TlcRun): readonly string[] => {
   const { verdict } = run
   const problems: string[] = []
@@ -48,7 +50,7 @@ const summary = (run: TlcRun): string => {
   return `${verdict}; ${run.distinctCount} distinct, ${run.generatedCount} generated, depth ${run.depth}, ${seconds(run.elapsedMs)}`
 }
 
-/** Prints how a run ended; gives what is wrong with it in one line, undefined when nothing is. */
+/** Prints the result of a run. Returns a one-line summary of its problems, or undefined if there are none. */
 const report = (name: string, problems: readonly string[], text: string): string | undefined => {
   process.stdout.write(`${problems.length === 0 ? 'ok  ' : 'FAIL'} ${name}: ${text}\n`)
   for (const problem of problems) process.stdout.write(`     ${problem}\n`)
@@ -66,7 +68,7 @@ export const tlcOptionsOf = (model: Model): TlcOptions => ({
   ...(model.specification === undefined ? {} : { specification: model.specification }),
 })
 
-/** `showsSteps`: also print a counterexample that was expected. */
+/** Checks one model and prints the result; with `showsSteps`, also an expected counterexample. Returns the failure, if any. */
 const runOnce = async (model: Model, showsSteps: boolean): Promise<string | undefined> => {
   const run = await runTlc(tlcOptionsOf(model))
   if (E.isLeft(run)) return report(model.name, [run.left], 'TLC did not run')
@@ -76,14 +78,14 @@ const runOnce = async (model: Model, showsSteps: boolean): Promise<string | unde
   return report(model.name, judge(model, run.right), summary(run.right))
 }
 
-/** The way to a witness, for who wants to see it: the run that ends in the first state of its kind. */
+/** Returns a model that checks `witness` as an invariant, so that TLC prints the shortest trace to the witness state. */
 const witnessModel = (model: Model, witness: string): Model => ({
   name: `${model.name}/${witness}`,
   module: model.module,
   config: model.config,
   tier: model.tier,
   expect: { violates: witness },
-  about: `The shortest way to ${witness}.`,
+  about: `The shortest trace to ${witness}.`,
   invariants: [witness],
   constants: model.constants ?? {},
 })
@@ -94,7 +96,7 @@ const matches = (name: string, pattern: string): boolean =>
 const main = async (args: readonly string[]): Promise<number> => {
   const manifest = await readManifest()
   if (E.isLeft(manifest)) {
-    report('manifest.json', [manifest.left], 'does not have its shape')
+    report('manifest.json', [manifest.left], 'does not match the schema')
     return 1
   }
   const tierAt = args.indexOf('--tier')

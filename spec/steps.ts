@@ -1,11 +1,11 @@
-/** Prints a counterexample of TLC as numbered steps. Each step has its action, and only the values that it changes. */
+/** Prints a counterexample of TLC as numbered steps. Each step shows its action, and only the values that it changes. */
 import { formatValue, parseState, type TlaValue } from './tla-value.ts'
 import type { TraceState } from './tlc-output.ts'
 
-/** Like TLA+, with shorter records: `[op: "BEGIN", pn: 100]`. */
+/** Formats a value as in TLA+, but with a shorter record syntax: `[op: "BEGIN", pn: 100]`. */
 const valueText = (value: TlaValue): string => formatValue(value).replaceAll(' |-> ', ': ')
 
-/** The fields of records and the images of functions, by paths such as `mon[1].store.log`. */
+/** Flattens nested records and functions to their leaf values, each with a path such as `mon[1].store.log`. */
 const leavesOf = (path: string, value: TlaValue): readonly (readonly [path: string, text: string])[] => {
   if (value._tag === 'Record')
     return [...value.fields].flatMap(([name, field]) => leavesOf(`${path}.${name}`, field))
@@ -24,7 +24,7 @@ const changeLines = (path: string, was = '(none)', is = '(none)'): readonly stri
   return line.length <= LINE_CHARS_MAX ? [line] : [`${path}: ${was}`, `  → ${is}`]
 }
 
-/** A line for each value that differs between two states. */
+/** Returns a line for each value that differs between two states. */
 export const changesText = (
   was: ReadonlyMap<string, string>,
   is: ReadonlyMap<string, string>,
@@ -36,11 +36,11 @@ export const changesText = (
 const changesOf = (before: string, after: string): readonly string[] =>
   changesText(leavesOfState(before), leavesOfState(after))
 
-/** A step with its number, and its details below it. */
+/** Formats a numbered step, with its details indented below. */
 export const stepText = (number: number, action: string, details: readonly string[]): string =>
   [`${String(number).padStart(4)}. ${action}`, ...details.map((line) => `        ${line}`)].join('\n')
 
-/** The steps after the initial state. A counterexample of liveness ends with a line that names its loop. */
+/** Formats the steps after the initial state. A liveness counterexample ends with a line that describes its loop. */
 export const stepsText = (trace: readonly TraceState[]): string =>
   trace.length < 2
     ? '      already in the initial state'

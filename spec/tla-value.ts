@@ -1,5 +1,5 @@
 /**
- * Values as TLC prints them: a parser, and a canonical text that does not depend on the order TLC chose.
+ * Parses TLA+ values as TLC prints them, and formats them as canonical text that does not depend on TLC's order of elements.
  *
  * Grammar:
  *   state    = { "/\" name "=" value }                     (one variable: the "/\" may be missing)
@@ -158,7 +158,7 @@ class Parser {
   }
 }
 
-/** The value that `text` prints. Errors: asserts; TLC's output is not a stranger's input. */
+/** Parses one TLA+ value. Errors: malformed text fails an assertion, because TLC's output is trusted input. */
 export const parseValue = (text: string): TlaValue => {
   const parser = new Parser(text)
   const value = parser.value()
@@ -166,10 +166,10 @@ export const parseValue = (text: string): TlaValue => {
   return value
 }
 
-/** The variables of a state as TLC prints it, in a trace or in a dumped node. */
+/** Parses the variables of a state as TLC prints it, in a trace or in a dumped node. */
 export const parseState = (text: string): TlaState => new Parser(text).state()
 
-/** Canonical text of a value: equal values give equal text. Sets and functions are sorted by that text. */
+/** Formats a value as canonical text: equal values yield equal text. Sets and functions are sorted by that text. */
 export const formatValue = (value: TlaValue): string => {
   switch (value._tag) {
     case 'Int':
@@ -197,32 +197,32 @@ export const formatValue = (value: TlaValue): string => {
   }
 }
 
-/** Canonical text of a whole state, variables sorted by name. */
+/** Formats a whole state as canonical text, with the variables sorted by name. */
 export const formatState = (state: TlaState): string =>
   [...state]
     .map(([name, value]) => `/\\ ${name} = ${formatValue(value)}`)
     .sort()
     .join('\n')
 
-/** The integer in `value`; asserts on another kind. */
+/** Returns the integer in `value`. Throws for any other type. */
 export const asInt = (value: TlaValue | undefined): number => {
   invariant(value?._tag === 'Int', `expected an integer, found ${value?._tag ?? 'nothing'}`)
   return value.value
 }
 
-/** The truth value in `value`; asserts on another kind. */
+/** Returns the boolean in `value`. Throws for any other type. */
 export const asBool = (value: TlaValue | undefined): boolean => {
   invariant(value?._tag === 'Bool', `expected TRUE or FALSE, found ${value?._tag ?? 'nothing'}`)
   return value.value
 }
 
-/** The string in `value`; asserts on another kind. */
+/** Returns the string in `value`. Throws for any other type. */
 export const asString = (value: TlaValue | undefined): string => {
   invariant(value?._tag === 'String', `expected a string, found ${value?._tag ?? 'nothing'}`)
   return value.value
 }
 
-/** The elements of a set or of a sequence; asserts on another kind. */
+/** Returns the elements of a set or a sequence. Throws for any other type. */
 export const asItems = (value: TlaValue | undefined): readonly TlaValue[] => {
   invariant(
     value?._tag === 'Set' || value?._tag === 'Sequence',
@@ -231,16 +231,16 @@ export const asItems = (value: TlaValue | undefined): readonly TlaValue[] => {
   return value.items
 }
 
-/** The fields of a record; asserts on another kind. */
+/** Returns the fields of a record. Throws for any other type. */
 export const asRecord = (value: TlaValue | undefined): ReadonlyMap<string, TlaValue> => {
   invariant(value?._tag === 'Record', `expected a record, found ${value?._tag ?? 'nothing'}`)
   return value.fields
 }
 
 /**
- * A function as a map from the canonical text of the argument to the image.
+ * Converts a TLA+ function to a map from the canonical text of each argument to its value.
  *
- * TLC prints a function on 1..n as a sequence and one on strings as a record; both are accepted.
+ * TLC prints a function on 1..n as a sequence and a function on strings as a record; both are accepted.
  */
 export const asFunction = (value: TlaValue | undefined): ReadonlyMap<string, TlaValue> => {
   invariant(value !== undefined, 'expected a function, found nothing')
@@ -250,6 +250,6 @@ export const asFunction = (value: TlaValue | undefined): ReadonlyMap<string, Tla
   return new Map(value.entries.map(([key, image]) => [formatValue(key), image]))
 }
 
-/** The images of a function on ranks, or on monitors named a, b, c, in that order. */
+/** Returns the values of a function whose domain is ranks or monitor names (a, b, c), in rank order. */
 export const byRank = (value: TlaValue | undefined): readonly TlaValue[] =>
   [...asFunction(value)].sort(([a], [b]) => a.length - b.length || (a < b ? -1 : 1)).map(([, image]) => image)

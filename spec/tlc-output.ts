@@ -1,15 +1,15 @@
 /**
- * Reads what TLC prints under `-tool`: messages framed by numbered start and end lines.
+ * Parses TLC's output in `-tool` mode: messages framed by start and end lines that carry a message code.
  *
- * Only the numbers are relied upon, and the few words that carry a count or a name.
+ * The parser relies on the message codes, and reads a message's text only to extract a count or a name.
  */
 
-/** How a run ended. `property` is the invariant's or property's name; a deadlock's is `Deadlock`. */
+/** The outcome of a run. `property` is the name of the violated invariant or property, or `Deadlock`. */
 export type TlcVerdict =
   | { readonly _tag: 'Ok' }
   | { readonly _tag: 'Violated'; readonly property: string; readonly trace: readonly TraceState[] }
   | { readonly _tag: 'Failed'; readonly message: string }
-  /** Ended from outside, with no violation so far. */
+  /** TLC was stopped at its time limit, and had found no violation. */
   | { readonly _tag: 'Stopped' }
 
 /** One state of a counterexample: the action that led to it, and the state's text. */
@@ -23,9 +23,9 @@ export interface TlcResult {
   readonly generatedCount: number
   readonly distinctCount: number
   readonly depth: number
-  /** How often each named action produced a state, new or known. */
+  /** How often each named action produced a state, whether new or already visited. */
   readonly firedCount: ReadonlyMap<string, number>
-  /** Texts that the specification printed. */
+  /** The strings that the specification printed with `PrintT`. */
   readonly printed: ReadonlySet<string>
 }
 
@@ -40,7 +40,7 @@ const MESSAGE_CHARS_MAX = 4000
 const START = /^@!@!@STARTMSG (\d+):(\d) @!@!@$/
 const END = /^@!@!@ENDMSG \d+ @!@!@$/
 
-// The numbers are those of TLC's own table of messages (tlc2.output.EC).
+// TLC's message codes, from tlc2.output.EC.
 const SUCCESS = 2193
 const SIMULATION_STARTED = 2188
 const FINISHED = 2186
@@ -100,7 +100,7 @@ const verdictOf = (messages: readonly Message[]): TlcVerdict => {
   const errors = messages.filter(
     ({ severity }) => severity === SEVERITY_ERROR || severity === SEVERITY_WARNING,
   )
-  // A simulation that has generated all its behaviours reports no success.
+  // A simulation that has generated all its behaviours prints no success message.
   const isSimulated = [SIMULATION_STARTED, FINISHED].every((wanted) =>
     messages.some(({ code }) => code === wanted),
   )
@@ -120,13 +120,13 @@ const coverageOf = (messages: readonly Message[]): ReadonlyMap<string, number> =
   return fired
 }
 
-/** TLC repeats its coverage while it runs; only the last report counts. */
+/** Returns the messages from the last coverage report onwards. TLC prints such a report periodically. */
 const lastCoverage = (messages: readonly Message[]): readonly Message[] => {
   const start = messages.findLastIndex(({ code }) => code === 2201)
   return start < 0 ? messages : messages.slice(start)
 }
 
-/** What TLC printed outside its messages: the parser's complaints, mostly. */
+/** Returns the output outside TLC's framed messages, which is mostly parser errors. */
 const unframed = (output: string): string => {
   let inside = false
   const kept = output.split('\n').filter((line) => {
@@ -138,11 +138,11 @@ const unframed = (output: string): string => {
   return kept.join('\n').trim()
 }
 
-/** What `PrintT` of a text leaves: the text in quotes, between messages. */
+/** Extracts the strings printed by `PrintT`, which appear in quotes between the framed messages. */
 const printedIn = (text: string): ReadonlySet<string> =>
   new Set([...text.matchAll(/^"(.*)"$/gm)].map(([, inner]) => inner ?? ''))
 
-/** The result of one run from everything it printed. */
+/** Parses the complete output of one TLC run. */
 export const parseTlcOutput = (output: string): TlcResult => {
   const messages = messagesOf(output)
   const statistics =

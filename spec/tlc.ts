@@ -1,9 +1,9 @@
 /**
  * Runs the model checker TLC on one model.
  *
- * Two TLC processes on one machine would unpack the standard modules into the same folder and put their states
- * into a folder named by the second: every run gets a temporary folder of its own for both. The evaluation cache
- * that TLC calls LazyValue is switched off, because releases before September 2023 can lose states with it.
+ * Two TLC processes on one machine would unpack the standard modules into the same directory, and TLC names its state
+ * directory after the start time in seconds. So each run gets its own temporary directory for both. The evaluation cache
+ * that TLC calls LazyValue is disabled, because releases before September 2023 can lose states with it.
  */
 import { spawn } from 'node:child_process'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
@@ -13,47 +13,50 @@ import * as E from 'fp-ts/lib/Either.js'
 import { tla2toolsJar } from './fetch-tla2tools.ts'
 import { parseTlcOutput, type TlcResult, type TlcVerdict } from './tlc-output.ts'
 
-/** Fixed for dumps, so that the identifiers of nodes are the same in every run. */
+/** Selects TLC's fingerprint function. It is fixed so that the node ids in a dump are the same in every run. */
 const FINGERPRINT_INDEX = 1
 const WORKER_COUNT = 2
 const HEAP_MB = 3000
 
 export interface Simulation {
   readonly seed: number
-  /** Steps of each behaviour. */
+  /** The maximum number of steps per behaviour. */
   readonly depth: number
-  /** Without it, TLC simulates until it is stopped. With it, each of `count` behaviours is written to a file that begins with `prefix`. */
+  /** If set, TLC writes `count` behaviours to files whose paths begin with `prefix`. Otherwise TLC simulates until it is stopped. */
   readonly files?: { readonly prefix: string; readonly count: number }
 }
 
 export interface TlcOptions {
-  /** Path of the root module, `spec/MCMonElection.tla`. */
+  /** Path of the root module, such as `spec/MCMonElection.tla`. */
   readonly module: string
-  /** Path of the configuration, by default beside the module. */
+  /** Path of the configuration, by default the `.cfg` file next to the module. */
   readonly config?: string
-  /** A further directory with modules that the root module extends. */
+  /** An additional directory with modules that the root module extends. */
   readonly library?: string
-  /** Constants that replace the configuration's, as TLA+ text: `MutantId` → `"E2"` with its quotes. */
+  /** Overrides for the configuration's constants, as TLA+ text: `MutantId` → `"E2"`, including the quotes. */
   readonly constants?: Readonly<Record<string, string>>
-  /** Checked instead of the configuration's invariants and properties. */
+  /** Invariants, checked instead of the configuration's invariants and properties. */
   readonly invariants?: readonly string[]
   /** Temporal properties, checked instead of the configuration's invariants and properties. */
   readonly properties?: readonly string[]
-  /** Stands for the configuration's specification. */
+  /** Replaces the configuration's SPECIFICATION formula. */
   readonly specification?: string
-  /** Where to write the state graph; one worker then, for a stable order. */
+  /** The file to which the state graph is written. If set, TLC runs with one worker, so that the order is stable. */
   readonly dump?: string
-  /** 1 for liveness: with more this TLC can miss a violation. */
+  /** The number of TLC workers. Must be 1 for liveness checks: with more workers, this version of TLC can miss a violation. */
   readonly workerCount?: number
-  /** False when nobody asks how often each action was taken. */
+  /** Set to false to skip counting how often each action is taken. */
   readonly countsActions?: false
-  /** Fewer than some ten thousand states: Java's second compiler then costs more than it saves, often half of the run. */
+  /**
+   * Set for models of up to a few tens of thousands of states. Disables the JVM's optimizing compiler, which costs such a model more than
+   * it saves, often half of the run time.
+   */
   readonly isSmall?: boolean
-  /** The run is stopped after this; its verdict is then `Stopped`, unless it found a violation. */
+  /** The time limit. A run that reaches the limit has the verdict `Stopped`, unless it found a violation. */
   readonly stopAfterMs?: number
-  /** Follows random behaviours instead of searching all states. */
+  /** If set, TLC generates random behaviours instead of searching all states. */
   readonly simulation?: Simulation
-  /** Whether to write checkpoints, and the folder of the one to continue from; see long-run.ts. */
+  /** If set, TLC writes checkpoints. `from` is the directory of the checkpoint to resume from; see long-run.ts. */
   readonly checkpoints?: { readonly from: string | undefined }
 }
 
@@ -70,7 +73,7 @@ const SECTION =
 const section = (title: string, names: readonly string[] | undefined): string =>
   names === undefined || names.length === 0 ? '' : `\n${title}\n  ${names.join('\n  ')}\n`
 
-/** The configuration's text, changed. Errors: names a constant that is not there. */
+/** Applies the overrides to the text of a configuration. Errors: a message if an overridden constant is not in the configuration. */
 export const overrideConfig = (
   text: string,
   { constants = {}, invariants, properties, specification }: ConfigChange,
@@ -126,7 +129,7 @@ const simulationArguments = ({ seed, depth, files }: Simulation): readonly strin
   ...['-seed', String(seed), '-depth', String(depth)],
 ]
 
-/** The arguments for `java`. TLC keeps its states and temporary files in `folder`. */
+/** Returns the arguments for `java`. TLC keeps its states and temporary files in the given directory. */
 export const tlcArguments = (
   jar: string,
   folder: string,
@@ -138,13 +141,14 @@ export const tlcArguments = (
   `-Djava.io.tmpdir=${folder}`,
   '-Dtlc2.value.impl.LazyValue.off=true',
   ...(options.library === undefined ? [] : [`-DTLA-Library=${resolve(options.library)}`]),
-  // Whenever TLC looks: after three seconds, then every minute. Until its first one it may delete what the last one needs.
+  // Writes a checkpoint at each of TLC's periodic checks: after three seconds, then every minute. Until a resumed run has written its first
+  // checkpoint, it may delete files that the previous checkpoint needs.
   ...(options.checkpoints === undefined ? [] : ['-Dtlc2.TLCGlobals.chkpt=1']),
   '-cp',
   jar,
   'tlc2.TLC',
   '-tool',
-  // Counting slows TLC down. A dump is wanted for its graph alone, and a checkpoint does not keep the counts.
+  // Counting actions slows TLC down. Dumps do not need the counts, and checkpoints do not preserve them.
   ...(options.countsActions !== false && options.dump === undefined && options.checkpoints === undefined
     ? ['-coverage', '1']
     : []),
@@ -156,7 +160,7 @@ export const tlcArguments = (
   String(FINGERPRINT_INDEX),
   '-workers',
   String(options.dump === undefined ? (options.workerCount ?? WORKER_COUNT) : 1),
-  // A state without successor is the end of what the bounds allow, no error.
+  // Disables the deadlock check: a state without a successor only means that a bound has been reached.
   '-deadlock',
   ...(options.dump === undefined ? [] : ['-dump', 'dot,actionlabels', resolve(options.dump)]),
   '-config',
@@ -167,7 +171,7 @@ export const tlcArguments = (
 /**
  * Checks one model.
  *
- * Errors: a text when TLC cannot be run at all. A model that does not parse is a verdict, `Failed`.
+ * Errors: a message when TLC cannot be run at all. A model that does not parse yields the verdict `Failed` instead.
  */
 export const runTlc = async (options: TlcOptions): Promise<E.Either<string, TlcRun>> => {
   const jar = await tla2toolsJar()

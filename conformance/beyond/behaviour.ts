@@ -25,7 +25,7 @@ const CONSTANTS = {
     MaxRenewals: '3',
     Trims: 'TRUE',
   },
-  // One length only: after a restart the code waits for the longest lease, where the specification allows a shorter wait.
+  // Only one lease duration is used: after a restart the code waits for the longest lease, whereas the specification allows a shorter wait.
   Lease: { Monitors: '{a, b, c, d, e}', Lengths: '{2}', MaxEpoch: '6', MaxVersion: '6', MaxRestarts: '3' },
   Quorum: { Size: '5', MaxEpoch: '20', Script: '{}', MaxTroubles: '8', Strict: 'TRUE' },
 }
@@ -43,7 +43,9 @@ const modelOf = (subject: Subject): Model => ({
   constants: CONSTANTS[subject],
 })
 
-/** Replays a behaviour that TLC has written, and returns its number of steps. Errors: throws where the code differs. */
+/**
+ * Replays a behaviour that TLC has written, and returns its number of steps. Errors: throws at the first step at which the code diverges.
+ */
 export const replayBehaviour = (subject: Subject, behaviour: string): number => {
   const model = modelOf(subject)
   const adapter = expectDefined(ADAPTERS[model.module], `the adapter of ${model.module}`)
@@ -56,7 +58,7 @@ export const replayBehaviour = (subject: Subject, behaviour: string): number => 
     .split(/^STATE_\d+ == $/m)
     .slice(1)
   const texts = states.map((state) => specText(parseState(state)))
-  // TLC's files do not name the actions, and they have stuttering steps.
+  // TLC's files do not include action names, and they contain stuttering steps.
   const steps = texts.flatMap((text, at) =>
     at === 0 || text === texts[at - 1] ? [] : [`STATE_${at + 1} ${digest(text)}`],
   )
@@ -76,7 +78,7 @@ export interface Sample {
   readonly depth: number
 }
 
-/** The texts of `count` behaviours. Errors: a violation with its steps, or why TLC failed. */
+/** Generates `count` behaviours with TLC and returns their texts. Errors: a violation with its trace, or the reason why TLC failed. */
 export const randomBehaviours = async (
   subject: Subject,
   { seed, count, depth }: Sample,
@@ -106,7 +108,7 @@ export const randomBehaviours = async (
   }
 }
 
-/** How much was replayed. Errors: as of `randomBehaviours`, and the first step that the code does not take. */
+/** Replays random behaviours and returns a summary. Errors: those of `randomBehaviours`, or the first step at which the code diverges. */
 export const checkBehaviours = async (subject: Subject, sample: Sample): Promise<E.Either<string, string>> =>
   E.flatMap(await randomBehaviours(subject, sample), (behaviours) =>
     E.tryCatch(() => {

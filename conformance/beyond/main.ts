@@ -1,10 +1,10 @@
 /**
  * `make beyond-bounds`: looks for violations outside the bounds of the manifest's models.
  *
- *   --behaviours N   random behaviours of five monitors for each specification, replayed on the code
- *   --seconds N      for the search of each model with one bound raised, and again for its simulation
+ *   --behaviours N   number of random five-monitor behaviours per specification to replay on the code
+ *   --seconds N      time limit for searching each model with one bound raised; the same limit applies to its simulation
  *   --seed N, --workers N
- *   NAME …           only the checks whose names begin with one of these
+ *   NAME …           run only the checks whose names begin with one of these prefixes
  */
 import { randomInt } from 'node:crypto'
 import { availableParallelism } from 'node:os'

@@ -1,4 +1,4 @@
-/** The models of the manifest, each with one bound raised by one. A bound that is too small hides the violations beyond it. */
+/** Checks variants of the manifest's models, each with one bound raised by one, because a bound that is too small can hide violations. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
@@ -7,13 +7,16 @@ import { judge, tlcOptionsOf } from '../../spec/run.ts'
 import { runTlc, type TlcOptions, type TlcRun } from '../../spec/tlc.ts'
 import { SPEC } from '../counterexample/file.ts'
 
-/** `Size` is no such bound: the models' schedules name ranks and quorums. behaviour.ts has five monitors instead. */
+/**
+ * Matches the constants to raise. `Size` is excluded because the models' schedules specify fixed ranks and quorums; behaviour.ts covers
+ * five monitors instead.
+ */
 const BOUND = /^(Max\w+|Drift|CephLength|Kept|KeyCount)$/
 /** In these modules an election takes two epochs. */
 const TWO_EPOCHS = ['MCMonElection.tla', 'MCMonQuorum.tla']
 const SIMULATION_DEPTH = 200
 
-/** All constants that the model's configuration sets with `=`, in its order. */
+/** Returns all constants that the model's configuration sets with `=`, in file order, with the model's overrides applied. */
 const constantsOf = ({ config, constants }: Model): Readonly<Record<string, string>> => {
   const lines = readFileSync(join(SPEC, config), 'utf8').matchAll(/^ +(\w+) = (.*)$/gm)
   return { ...Object.fromEntries([...lines].map(([, name = '', value = '']) => [name, value])), ...constants }
@@ -35,7 +38,7 @@ const variantsOf = (model: Model): readonly Model[] =>
       }
     })
 
-/** The variants of the safety models that TLC searches completely, without those that the manifest has already. */
+/** Returns the variants of the exhaustively checked safety models, except variants that are already in the manifest. */
 export const raisedModels = (models: readonly Model[]): readonly Model[] => {
   const complete = models.filter(
     ({ expect, distinct, properties }) =>
@@ -62,10 +65,10 @@ export interface Effort {
 }
 
 /**
- * Searches the model breadth first for `seconds`. That finds only short counterexamples, so a model that is not complete by then is also
- * simulated, for as long again. The result says how far TLC got.
+ * Searches the model breadth first for `seconds`. Such a search finds only short counterexamples, so if it has not finished by then, the
+ * model is also simulated for the same time. Returns a summary of how far TLC got.
  *
- * Errors: the violation with its steps, or why TLC failed.
+ * Errors: the violation with its trace, or the reason why TLC failed.
  */
 export const checkRaised = async (
   model: Model,

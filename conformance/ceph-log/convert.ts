@@ -34,7 +34,7 @@ export class Converter {
   private readonly quorum: LoggedQuorum
   private count = 0
   private last: Entry | undefined
-  /** Whether the first line has been read from which the monitor's state can be tracked. */
+  /** Whether the converter has reached a line from which the monitor's state can be tracked. */
   private isTracked = false
   /** The steps that `drain` has not returned yet, in the order of their first lines. */
   private steps: LoggedStep[] = []
@@ -56,7 +56,7 @@ export class Converter {
   take(entry: Entry): void {
     const at = this.count++
     const isInside = at >= (this.survey.begin ?? Infinity) && at <= this.survey.end()
-    // A peon's first step needs the line before it.
+    // Received messages are stored even before tracking starts: a peon's first step needs the message on the preceding line.
     if (isInside && entry._tag === 'Received') this.receive(entry)
     this.isTracked ||= isInside && this.isBeginning(entry)
     if (!isInside || !this.isTracked) {
@@ -71,7 +71,7 @@ export class Converter {
     else if (entry._tag === 'Monitor') this.monitor(entry)
   }
 
-  /** Must be called after the last entry of the log. */
+  /** Drops the open steps and adds the final `LogEnd` step. Must be called after the last entry of the log. */
   end(): void {
     if (this.last !== undefined) this.endProcess(this.last).args['isLast'] = true
   }
@@ -164,7 +164,7 @@ export class Converter {
     }
     const step = this.open.get('paxos')
     if (step !== undefined) recordPaxosLine(step, entry)
-    // These steps are one line, so the end of a log does not cut them off.
+    // An `init` step consists of one line, so it is closed at once and cannot be cut off by the end of the log.
     if (action !== undefined && text.startsWith('init ')) this.open.delete('paxos')
     if (text.startsWith('commit_start ')) this.isWriting = true
     if (text.startsWith('trim to ')) this.trim = /\d+/.exec(text)?.[0]

@@ -65,7 +65,8 @@ export type Entry = Body & {
 
 export type EntryOf<Tag extends Entry['_tag']> = Extract<Entry, { readonly _tag: Tag }>
 
-// In containers, each line has a prefix. After a crash, Ceph repeats recent lines, prefixed with a number and `>`; those do not match.
+// In containers, each line has a prefix. After a crash, Ceph repeats recent lines, prefixed with a number and `>`; this pattern does not
+// match such repeats.
 const LINE_PREFIX = /^[^>]{0,200}?(\d{4}-\d\d-\d\dT[\d:.]+[+-]\d{4}) +([\da-f]+) +(-?\d+) /
 const MONITOR_PREFIX = /^mon\.([^@ ]+)@(-?\d+)\(([a-z?]+)\)/
 const PAXOS = /^\.paxos\(paxos ([a-z-]+) c (\d+)\.\.(\d+)\) +/
@@ -134,7 +135,7 @@ const parseEntry = (text: string, place: LinePosition): Entry | undefined => {
 
 const MONMAP_MEMBER = /(?:^| )\d+: \S+ mon\.\S+(?:$|;? crush_location)/
 
-/** The text in a line of Docker's json-file driver or of `journalctl -o json`; undefined if it has none. */
+/** The text in a line of Docker's json-file driver or of `journalctl -o json`; undefined if the line contains no log text. */
 const textOfJsonLine = (line: string): string | undefined => {
   const quoted = /"(?:log|MESSAGE)" ?: ?("(?:[^"\\]|\\.)*")/.exec(line)?.[1] ?? ''
   const text = E.tryCatch((): unknown => JSON.parse(quoted), String)
@@ -178,7 +179,7 @@ export class EntryReader {
   }
 }
 
-/** Units: microseconds since 1970; NaN when `text` is not a time. */
+/** Parses a log timestamp to microseconds since 1970; returns NaN when `text` is not a time. */
 export const microsecondsOf = (text: string): number =>
   Date.parse(text) * 1000 + Number(/\.\d{3}(\d{3})/.exec(text)?.[1] ?? 0)
 
@@ -194,6 +195,6 @@ export const leaseEndIn = ({ text }: EntryOf<'Paxos'>): number | undefined => {
 export const isProcessStart = ({ phase, text }: EntryOf<'Paxos'>): boolean =>
   phase === '???' && text.startsWith('init last_pn')
 
-/** The `IP:PORT` in an address or in a list of them. */
+/** Extracts each `IP:PORT` from an address or an address vector. */
 export const endpointsIn = (addresses: string): readonly string[] =>
   addresses.match(/(?:[\d.]{7,15}|\[[\da-f:.]{2,45}\]):\d{1,5}(?=\/)/g) ?? []

@@ -2,7 +2,7 @@
  * Extracts the fields of a trace from the Paxos lines in the log of a Ceph monitor.
  *
  * Four fields exist here that traces do not have: `state` is Ceph's name of the mode; `next` is the version after the last committed
- * version; `answered` counts the monitors that have promised; `unacknowledged` counts those that have not acknowledged the lease.
+ * version; `answered` counts the monitors that have promised; `unacknowledged` counts the monitors that have not acknowledged the lease.
  *
  * Source: ceph src/mon/Paxos.cc, the lines of levels up to 10.
  */
@@ -86,7 +86,8 @@ export const recordPaxosLine = (step: LoggedStep, entry: EntryOf<'Paxos'>): void
   if (leaseEnd !== undefined) step.args['leaseEnd'] = leaseEnd
   const message = text.startsWith('handle_') ? messageIn(text.slice(text.indexOf(' ') + 1)) : undefined
   if (message !== undefined) step.record('args', message.fields, place)
-  // A leader that has an accepted, uncommitted value logs it before this line. Without such a line it has none.
+  // A leader that has an accepted, uncommitted value logs it before this line. If no such line was logged, the leader has no uncommitted
+  // value.
   if (text.startsWith('collect with pn') && step.after['valuePn'] === undefined)
     step.facts.push({ path: 'after.valuePn', value: undefined, place })
   for (const [pattern, fieldsOf] of RULES) {

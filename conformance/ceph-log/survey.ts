@@ -98,7 +98,7 @@ export class Survey {
       this.isClassic = false
   }
 
-  // The first monmap in a log may be one from which a monitor was just removed.
+  // Raises `size` to fit the ranks seen so far. The first logged monmap is not sufficient: a monitor may just have been removed from it.
   private updateSize(entry: Entry): void {
     const monmapSize = entry._tag === 'Monitor' ? monmapSizeIn(entry) : undefined
     if (entry._tag === 'Sent' && entry.message.fields['kind'] === 'propose') this.voters.add(entry.to)

@@ -15,7 +15,7 @@ export interface Check {
   readonly title: string
   /** A shell command that runs only this check, or that fixes the problem which the check reports. */
   readonly command?: string
-  /** Errors: rejects when the check cannot run, which counts as a failure. */
+  /** Runs the check. Errors: rejects when the check cannot run, which counts as a failure. */
   readonly run: () => Promise<CheckResult>
 }
 

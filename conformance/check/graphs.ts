@@ -62,7 +62,7 @@ const checkCharts = async (): Promise<CheckResult> => {
     if ((await readFile(join(ROOT, path), 'utf8')) !== text) stale.push(path)
   return stale.length === 0
     ? { summary: 'up to date' }
-    : { summary: 'stale', failure: `The specifications generate another text for ${stale.join(', ')}.` }
+    : { summary: 'stale', failure: `The specifications generate different content for ${stale.join(', ')}.` }
 }
 
 const { LONG, ...SMALL_ELECTIONS } = ELECTION_MODELS
@@ -75,7 +75,7 @@ export const GRAPH_CHECKS: readonly Check[] = [
   paxosCheck('leases, timeouts, a lost message, a crash', one, single, overtaken),
 ]
 
-/** This check reads the graphs that GRAPH_CHECKS have cached. */
+/** Checks that the generated statecharts are up to date, using the graphs that GRAPH_CHECKS have cached. */
 export const CHART_CHECK: Check = {
   group,
   title: 'The xstate statecharts are generated from these',

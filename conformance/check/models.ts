@@ -6,7 +6,7 @@ import { runTlc } from '../../spec/tlc.ts'
 import { expectDefined } from '../../src/base/assert.ts'
 import type { Check, CheckResult } from './contract.ts'
 
-/** Names in spec/manifest.json, with their titles in the table. */
+/** Maps model names in spec/manifest.json to their titles in the result table. */
 export const MUST_HOLD = {
   'MonElection-calm': 'Election: three monitors elect a leader',
   'MonPaxos-rivals': 'Paxos: the leader changes twice',
@@ -14,7 +14,7 @@ export const MUST_HOLD = {
   'MonLease-two-versions': 'Leases: no stale read, two quorums, two versions',
   'MonRead-lost': 'Reads without a lease: the leader is cut off',
   MonMembership: 'Monitors are added and removed',
-  MonSync: 'A monitor copies a store',
+  MonSync: 'A monitor syncs its store',
   'MonRequest-contract': 'A repeated request takes effect once',
   MonRecover: '`recover` after a lost majority',
   MonRestore: '`restore` from a backup',
@@ -27,7 +27,7 @@ export const MUST_FAIL = {
   'MonLease-mutant-NoWait': 'Leases: a new quorum does not wait for old leases',
   'MonRead-mutant-AcceptedReads': 'Reads: a peon reads while a commit is unknown',
   'MonMembership-mutant-QuorumOutlivesMonmap': 'Membership: a quorum outlives its monmap',
-  'MonSync-mutant-NotMarked': 'Store copy: half a copy is not marked',
+  'MonSync-mutant-NotMarked': 'Store sync: an unfinished sync is not marked',
   'MonRequest-mutant-PendingIgnored': 'Requests: a pending write is not recognized',
   'MonRecover-mutant-AcceptedDropped': '`recover` drops an accepted value',
   'MonRestore-mutant-NoWait': '`restore` does not wait for the OSDs',

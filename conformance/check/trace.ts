@@ -86,7 +86,7 @@ const checkCorruptedCopy = async ({ lines, rankOf }: Trace): Promise<CheckResult
     : { states: stateCount, summary: 'accepted', failure: `TLC does not miss ${lineText(removed)}` }
 }
 
-/** The two checks share one run of the monitors if the same process runs both. */
+/** The checks of the real trace and of its corrupted copy. They share one run of the monitors if the same process runs both. */
 export const TRACE_CHECKS: readonly Check[] = [
   { group, title: 'TLC accepts their trace as a behaviour of Paxos', run: withTrace(checkTrace) },
   { group, title: 'TLC refuses a copy with a commit that lacks a vote', run: withTrace(checkCorruptedCopy) },

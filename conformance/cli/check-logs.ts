@@ -1,5 +1,5 @@
 /**
- * `monclave check-logs`: whether the logs of Ceph's own monitors follow the specification.
+ * `monclave check-logs`: checks whether the logs of Ceph's own monitors follow the specification.
  *
  * The checker runs the production handlers and not TLC, so the build can include it.
  */
@@ -46,7 +46,7 @@ const countsText = (
     row(factCount, 'fields that the logs show in these steps'),
     'not shown by the logs, so not checked:',
     row(assumed.values, 'values that were proposed: only their lengths are compared'),
-    row(assumed.states, 'states at the start of a log or a process, or in a store copy'),
+    row(assumed.states, 'states at the start of a log or a process, or in a store sync'),
     row(assumed.messages, 'messages whose sending is in no log'),
     row(
       assumed.electionSteps,

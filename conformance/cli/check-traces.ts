@@ -1,5 +1,5 @@
 /**
- * `monclave check-traces`: whether the traces of a quorum follow the specification. Traces may have any length: the files are
+ * `monclave check-traces`: checks whether the traces of a quorum follow the specification. Traces may have any length: the files are
  * streamed three times (for the election, to find the proposals that trim, and for Paxos), and are never in memory as a whole.
  */
 import * as E from 'fp-ts/lib/Either.js'

@@ -7,7 +7,7 @@ import { createGunzip } from 'node:zlib'
 import * as E from 'fp-ts/lib/Either.js'
 import { describeSystemError } from '../../src/node/os/system-error.ts'
 
-/** The rest of a longer line is dropped, so that a file without newlines is not held in memory. */
+/** The maximum line length. The rest of a longer line is dropped, so that a file without newlines is not held in memory. */
 const LINE_CHARS_MAX = 16 * 1024 * 1024
 
 /** The magic numbers of compressed files, in hexadecimal. */
@@ -32,7 +32,10 @@ const chunksOf = async (path: string): Promise<AsyncIterable<Buffer>> => {
   return magic.startsWith(GZIP_MAGIC) ? pipeline(file, createGunzip(), () => undefined) : file
 }
 
-/** Windows shells write UTF-16. Without a byte order mark, it is recognized by the zero byte in the first character, which is ASCII. */
+/**
+ * Chooses a UTF-8 or UTF-16 decoder from the first two bytes; Windows shells write UTF-16. Without a byte order mark, UTF-16 is recognized
+ * by the zero byte in the first character, which is ASCII.
+ */
 const decoderFor = ([first, second]: Buffer): ((chunk: Buffer) => string) => {
   const isLittle = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0)
   const isBig = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0)
@@ -63,7 +66,7 @@ export async function* linesOf(path: string): AsyncGenerator<readonly string[]> 
   }
 }
 
-/** The `errno` of a zlib error is not a system errno, so these errors need their own message. */
+/** Returns the message for a read error. zlib errors are handled separately, because their `errno` is not a system errno. */
 const describeFailure = (error: unknown): string =>
   error instanceof Error && 'code' in error && String(error.code).startsWith('Z_')
     ? `packed with gzip, but damaged or cut short (${error.message}); zcat gives what is left`

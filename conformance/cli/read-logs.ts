@@ -17,7 +17,7 @@ export interface Period {
 export interface MonitorLog {
   readonly name: string
   readonly rank: number
-  /** Oldest first. */
+  /** The monitor's log files, oldest first. */
   readonly files: readonly string[]
   readonly survey: Survey
 }
@@ -68,7 +68,9 @@ const identifyLogFile = async (file: string): Promise<LogFile | undefined> => {
   return undefined
 }
 
-/** Ceph names a monitor's log `ceph-mon.NAME.log`. The same directory has the logs of other daemons, which may be large. */
+/**
+ * Matches the file name of a monitor's log, `ceph-mon.NAME.log`. The same directory contains the logs of other daemons, which may be large.
+ */
 const MONITOR_FILE = /\bmon\./
 
 const logFilesInDirectory = async (
@@ -91,11 +93,11 @@ const logFilesInDirectory = async (
   return logFiles.length > 0
     ? E.right(logFiles)
     : E.left(
-        `${directory}: has no log of a ceph-mon; name the files or their own directory, such as /var/log/ceph/FSID under cephadm`,
+        `${directory}: has no log of a ceph-mon; specify the files or their own directory, such as /var/log/ceph/FSID under cephadm`,
       )
 }
 
-/** The log files that a command-line argument refers to: one file, or those in a directory. */
+/** The log files that a command-line argument refers to: a single file, or the files in a directory. */
 const logFilesAt = async (
   path: string,
   print: (text: string) => void,
@@ -137,8 +139,8 @@ const surveyLog = async (
 }
 
 /**
- * The monitors' logs in these files and directories, sorted by rank. Errors: a message about the first file that cannot be read, is not a
- * monitor's log, or was written with too low debug levels.
+ * Surveys the monitors' logs in these files and directories, and returns them sorted by rank. Errors: a message about the first file that
+ * cannot be read, is not a monitor's log, or was written with too low debug levels.
  */
 export const surveyLogs = async (
   paths: readonly string[],
@@ -176,7 +178,7 @@ export const surveyLogs = async (
   return E.right(logs.sort((a, b) => a.rank - b.rank))
 }
 
-/** The second pass over a log, which yields its steps. */
+/** Reads a log for the second time and yields its steps. */
 export async function* stepsOf(
   { files }: MonitorLog,
   period: Period,

@@ -1,6 +1,6 @@
 /**
  * For each specification, the adapter that replays its counterexamples on the production code. The bounds are wider than those of any
- * model, because the counterexample determines the steps.
+ * model, because the counterexample determines the steps. A "world" is the state of a model cluster.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -169,7 +169,7 @@ const leaseBounds = (model: Model): LeaseBounds => {
 
 let readableStates: readonly PaxosState[] | undefined
 
-/** The states of Paxos that have an uncommitted value, and would let a monitor with a strict lease read. */
+/** Finds the Paxos states that have an uncommitted value and would let a monitor with a strict lease read. */
 const findReadableStates = (): readonly PaxosState[] => {
   const found: PaxosState[] = []
   const step: StepPaxos = (...given) => {
@@ -191,8 +191,8 @@ const findReadableStates = (): readonly PaxosState[] => {
 }
 
 /**
- * The part of the specification's CanRead that Paxos decides. The lease model has no Paxos state, so the monitor counts as able to read if
- * any Paxos state of the matching mode allows it.
+ * Evaluates the part of `CanRead` in spec/MonLease.tla that depends on Paxos. The lease model has no Paxos state, so the monitor counts as
+ * able to read if any Paxos state of the matching mode allows it.
  */
 const paxosAllowsRead = (world: LeaseWorld, rank: number): boolean => {
   const { again, accepted, version, code } = monitorAt(world, rank)

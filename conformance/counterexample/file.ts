@@ -16,7 +16,7 @@ const Counterexample = t.intersection([
     steps: t.array(t.string),
   }),
   t.partial({
-    /** How many of the first steps the specification also takes without the bug. */
+    /** The number of initial steps that the specification can also take without the bug. */
     shared: t.number,
     /**
      * The steps that the correct specification can take after the shared steps: those with the action of the next step, or with any action

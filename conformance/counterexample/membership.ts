@@ -1,6 +1,6 @@
 /**
  * Replays the actions of spec/MonMembership.tla on complete simulated monitors, which check the invariant OneValue after each step.
- * Only the monitors that an action names can reach each other.
+ * Only the monitors in an action's parameters can reach each other.
  */
 import assert from 'node:assert/strict'
 import { asInt, asItems, asRecord, byRank, formatValue, type TlaValue } from '../../spec/tla-value.ts'
@@ -14,9 +14,9 @@ const SIZE = 5
 const FOUNDERS = [0, 1, 2]
 const SETTLE_MS = 30_000
 
-/** `how`: whether new monitors are added by `mon add`, or by their own MMonJoin. */
+/** Replays the steps. `how` selects whether new monitors are added by `mon add`, or by their own MMonJoin. */
 const replayWith = (steps: readonly string[], how: 'command' | 'join'): void => {
-  // A monitor that is only a few versions behind copies no store before it votes.
+  // With this option, a monitor that is a few versions behind votes without a store sync.
   const options = { paxos_max_join_drift: '1000' }
   const quorum = new SimulatedQuorum({ size: SIZE, founders: FOUNDERS.length, seed: 1, options })
   const connect = (...members: readonly number[]): void => {

@@ -5,12 +5,16 @@ import type { TlaState } from '../../spec/tla-value.ts'
 import { type Counterexample, digest } from './file.ts'
 
 export type Adapter = {
-  /** Errors: throws when the code has the bug. */
+  /** Replays the steps on the code. Errors: throws when the code has the bug. */
   readonly replay: (counterexample: Counterexample, model: Model) => void
 } & (
-  | { /** For code whose states are compared as text. */ readonly specText: (state: TlaState) => string }
   | {
-      /** For code that only replays the actions. */ readonly parameters: (
+      /** Formats a TLA+ state, for adapters that compare states. */ readonly specText: (
+        state: TlaState,
+      ) => string
+    }
+  | {
+      /** Derives a step's parameters, for adapters that only replay actions. */ readonly parameters: (
         action: string,
         before: TlaState,
         after: TlaState,
@@ -22,7 +26,7 @@ export interface Code<World> {
   readonly initial: World
   readonly moves: (world: World) => Iterable<readonly [{ readonly action: string }, World]>
   readonly text: (world: World) => string
-  /** Evaluates the property that the counterexample violates. It is needed where the bug may not show in the text of a state. */
+  /** Evaluates the property that the counterexample violates. Needed if the bug may not be visible in the text of a state. */
   readonly holds?: (world: World) => boolean
 }
 

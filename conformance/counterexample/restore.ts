@@ -16,7 +16,7 @@ const OSDS = [0, 1, 2]
 const [DOWN, REPLIES, LISTENS] = [0, 1, 2]
 const TICKS_MS = 16_000
 
-/** The store that is restored from the backup and the osdmaps from..to of the lost store. `osds` gives how each OSD responds. */
+/** Builds the restored store from the backup and the osdmaps from..to of the lost store. `osds` specifies how each OSD responds. */
 const restoredStore = (
   backup: StoreView,
   lost: StoreView,

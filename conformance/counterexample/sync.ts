@@ -60,7 +60,7 @@ class StoreCopy {
     this.request = sentSyncMessage(turn)
   }
 
-  /** Exchanges a request and its reply, and repeats that until `isDone` returns true or the copy is complete. */
+  /** Exchanges a request and its reply, and repeats that until `isDone` returns true or the sync is complete. */
   exchange(isDone = (_reply: MMonSync): boolean => true): void {
     for (let count = 0; this.request !== undefined; count++) {
       assert.ok(count < CHUNKS_MAX, 'CopyEnds')

@@ -55,7 +55,7 @@ export const ELECTION_ACTIONS: readonly string[] = [
 
 const text = (value: unknown): string => JSON.stringify(value)
 
-/** A description of each field in which two objects differ, and the number of compared fields. */
+/** Compares two objects. Returns a description of each differing field, and the number of compared fields. */
 const differences = (
   what: string,
   expected: Readonly<Record<string, unknown>>,
@@ -69,7 +69,7 @@ const differences = (
   ]
 }
 
-/** A list as an object, to be compared item by item. */
+/** Converts a list to an object keyed by index, so that it can be compared item by item. */
 const indexedItems = (items: readonly unknown[]): Readonly<Record<string, unknown>> =>
   Object.fromEntries(items.map((item, index) => [String(index), item]))
 

@@ -29,7 +29,7 @@ import * as E from 'fp-ts/lib/Either.js'
 export const GRAPH_BOUNDS: WorldBounds = { size: 3, maxEpoch: 4, maxQueue: 2, maxWrites: 1, maxTroubles: 1 }
 
 const SIZE = 3
-/** Whether the transition includes steps that the trace does not show. TLC's graph has no edge for such a transition. */
+/** Whether the transition includes steps that are not traced. TLC's graph has no edge for such a transition. */
 const isHidden = (before: ElectionWorld, line: TraceLine, after: ElectionWorld, node: number): boolean => {
   if (line.action === 'Restart') return before.mon[node]?.mode !== 'down'
   const from = Number(line.args['from'])

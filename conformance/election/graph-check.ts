@@ -27,7 +27,7 @@ export const graphChecker = (graph: TextGraph, bounds: WorldBounds) => {
   const edges = new Set<string>()
   const missingEdges: string[] = []
 
-  /** The graph's node for this world with the lowest fault count, or null when the world is outside the bounds. */
+  /** Finds the graph's node that matches this cluster state and has the lowest fault count; null when the state is outside the bounds. */
   const locate = (world: ElectionWorld): ElectionWorld | null => {
     const rebased = lowerEpochs(world, epochBaseOf(world))
     for (let troubles = 0; troubles <= bounds.maxTroubles; troubles++) {

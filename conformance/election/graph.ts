@@ -39,7 +39,7 @@ export const constantsOf = (bounds: WorldBounds): Readonly<Record<string, string
 const isSmall = ({ size, maxTroubles }: WorldBounds): boolean => size < 3 || maxTroubles === 0
 
 /**
- * TLC's state graph under these bounds. `directory` is the directory of the TLA+ modules, by default spec/.
+ * Returns TLC's state graph under these bounds. `directory` is the directory of the TLA+ modules, by default spec/.
  *
  * Errors: a message when the model checker cannot be run or finds an error.
  */

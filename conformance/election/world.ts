@@ -18,7 +18,7 @@ import { invariant, expectDefined, unreachable } from '../../src/base/assert.ts'
 export interface ElectionMessage {
   readonly kind: 'propose' | 'ack' | 'victory'
   readonly epoch: number
-  /** Empty except in a victory. */
+  /** The new quorum; empty except in a victory. */
   readonly quorum: readonly number[]
   /** The sender's scores; empty except in a proposal. */
   readonly scores: Scores
@@ -127,7 +127,7 @@ export const outgoing = (effect: ElectionEffect): readonly Outgoing[] => {
   }
 }
 
-/** The messages in `outbox` before its first write, and the rest. */
+/** Splits `outbox` into the messages before its first write, and the rest. */
 const splitAtFirstWrite = (
   outbox: readonly Outgoing[],
 ): readonly [readonly Outgoing[], readonly Outgoing[]] => {
@@ -311,7 +311,7 @@ const queueMoves = (
   ]
 }
 
-/** Every possible move, without bounds. `views` are the connectivity scores that a monitor may read. */
+/** Returns every possible move, ignoring the bounds. `views` are the connectivity scores that a monitor may read. */
 export const movesOf = (world: ElectionWorld, views: readonly Scores[]): readonly ElectionMove[] => {
   const size = world.mon.length
   const ranks = Array.from({ length: size }, (_, at) => at)

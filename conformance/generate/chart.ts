@@ -121,7 +121,7 @@ const PAGE = `# Statecharts
 mode. [verification.md](verification.md#the-specifications-generate-the-statecharts) explains how the code uses the same transitions.
 `
 
-/** The generated files, by their paths. Errors: rejects when TLC cannot run or finds an error. */
+/** Generates the content of each file, by path. Errors: rejects when TLC cannot run or finds an error. */
 export const chartFiles = async (): Promise<ReadonlyMap<string, string>> => {
   const charts = [
     chartOf(

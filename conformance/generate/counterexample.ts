@@ -13,7 +13,7 @@ import { expectDefined } from '../../src/base/assert.ts'
 import { type Counterexample, digest, sourceOf, SPEC } from '../counterexample/file.ts'
 import type { Adapter } from '../counterexample/replay.ts'
 
-/** Runs TLC with one worker, so that it finds the same shortest trace each time. */
+/** Returns the model's counterexample. TLC runs with one worker, so that it finds the same shortest trace each time. */
 export const findTrace = async (model: Model): Promise<readonly TraceState[]> => {
   const run = await runTlc({ ...tlcOptionsOf(model), workerCount: 1, countsActions: false })
   if (E.isLeft(run)) throw new Error(run.left)
@@ -25,7 +25,7 @@ export const findTrace = async (model: Model): Promise<readonly TraceState[]> =>
   return verdict.trace.filter(({ state }) => state !== '')
 }
 
-/** The graph of the model without its bug, in which only the states of the trace have successors. */
+/** Computes the state graph of the model without its bug, expanding only the states of the trace. */
 const correctGraph = async (model: Model, trace: readonly TraceState[]): Promise<StateGraph<TlaState>> => {
   const directory = await mkdtemp(join(tmpdir(), 'monclave-counterexample-'))
   try {

@@ -1,4 +1,4 @@
-/** A copy of the specification with a change that the code does not have. */
+/** Computes the state graph of a modified copy of the specification, to test that the comparison with the code detects the change. */
 import { ok } from 'node:assert/strict'
 import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -9,7 +9,7 @@ import type { TextGraph } from './graph.ts'
 const SPEC = join(import.meta.dirname, '..', '..', 'spec')
 const MODULE = /\.(tla|cfg)$/
 
-/** The graph of the specification whose `module` says `to` where it said `from`, which must be there once. */
+/** Returns the state graph after replacing `from` with `to` in `module`. `from` must occur exactly once. */
 export const changedSpec = async (
   module: string,
   from: string,

@@ -13,7 +13,10 @@ const QUEUE = /^(\d+)>(\d+): (.*)$/
 
 type Entry = readonly [name: string, value: string]
 
-/** A capture group that has not matched is undefined, although the declared type of `groups` excludes that. */
+/**
+ * Converts named capture groups to fields under `path`. An unmatched group is undefined, although the declared type of `groups` excludes
+ * that.
+ */
 const groupsOf = (path: string, groups: Readonly<Record<string, string | undefined>>): readonly Entry[] =>
   Object.entries(groups).flatMap(([name, value = '']): readonly Entry[] => {
     const store = STORE.exec(value)?.groups
@@ -21,7 +24,7 @@ const groupsOf = (path: string, groups: Readonly<Record<string, string | undefin
     return value.trim() === '' ? [] : [[`${path}.${name}`, value.trim()]]
   })
 
-/** The first lines are the monitors, by rank; then come the queues, and one line with the counters that bound the model. */
+/** Parses a state's text, which has one line per monitor in rank order, then the queues, then the counters that bound the model. */
 export const fieldsOf = (text: string): Fields =>
   new Map(
     text.split('\n').flatMap((line, at): readonly Entry[] => {

@@ -10,7 +10,7 @@ import type { StateGraph } from '../../spec/dot.ts'
 export type TextGraph = ReadonlyMap<string, ReadonlySet<string>>
 
 /**
- * The graph of all cluster states (worlds) that are reachable from `initial`.
+ * Builds the graph of all cluster states (worlds) that are reachable from `initial`.
  *
  * Errors: returns an incomplete graph when there are more than `nodesMax` nodes.
  */
@@ -67,7 +67,7 @@ const edgesMissing = (from: TextGraph, to: TextGraph, shownMax: number): readonl
   return missing.slice(0, shownMax)
 }
 
-/** States and edges that only one of two graphs has; both lists are empty when they are equal. */
+/** Returns the states and edges that occur in only one of two graphs; both lists are empty when the graphs are equal. */
 export const graphDifference = (left: TextGraph, right: TextGraph, shownMax = 5): GraphDifference => ({
   onlyInLeft: edgesMissing(left, right, shownMax),
   onlyInRight: edgesMissing(right, left, shownMax),

@@ -1,7 +1,7 @@
 /**
  * Projects a state graph of the whole cluster on single monitors. The result is a set of arrows: transitions `mode -action-> mode`.
  *
- * The statecharts are generated from them (generate/chart.ts).
+ * The statecharts are generated from these transitions (generate/chart.ts).
  */
 import type { TextGraph } from './graph.ts'
 
@@ -26,9 +26,9 @@ const eachEdge = (
 }
 
 /**
- * The arrows in the election's state graph for `size` monitors, whose nodes have the texts of election/text.ts.
+ * Returns the arrows in the election's state graph for `size` monitors, whose nodes have the texts of election/text.ts.
  *
- * An edge gives an arrow when it changes a monitor's own record. Changes of only the store or the network give no arrow.
+ * An edge yields an arrow if it changes a monitor's in-memory state. Edges that change only the store or the network yield none.
  */
 export const electionModeArrows = (graph: TextGraph, size: number): ReadonlySet<string> => {
   const arrows = new Set<string>()
@@ -70,7 +70,7 @@ export const NON_EVENT_ACTIONS: ReadonlySet<string> = new Set([
 ])
 
 /**
- * The arrows in the state graph of Paxos for `size` monitors, whose nodes have the texts of paxos/text.ts.
+ * Returns the arrows in the state graph of Paxos for `size` monitors, whose nodes have the texts of paxos/text.ts.
  *
  * An election counts as a `Restart` and the start of a term on each member. A step that leads to mode `electing` counts
  * as an event that changes nothing, and the `Restart` that it requests.

@@ -36,7 +36,7 @@ const fingerprintOf = ({ module, constants, textFiles }: GraphRequest, directory
   )
 
 const readCachedGraph = async (file: string): Promise<StateGraph<string> | undefined> =>
-  // Only `writeCachedGraph` writes these files.
+  // The cast is safe: only `writeCachedGraph` writes these files.
   existsSync(file)
     ? (JSON.parse(gunzipSync(await readFile(file)).toString()) as StateGraph<string>)
     : undefined

@@ -2,7 +2,7 @@
  * Drives the production lease code of one monitor with the actions and time units of spec/MonLease.tla.
  *
  * Units:  a lease of length 1 lasts UNIT_MS. A Tick is a little longer, because the code rounds its waits up. In models
- *         with Ceph's lease rule, a Tick is half of the time for which Ceph's timers stay in force, and outlasts every strict lease.
+ *         with Ceph's lease protocol, a Tick is half of the time for which Ceph's timers stay in force, and outlasts every strict lease.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../src/base/assert.ts'
@@ -55,7 +55,7 @@ export interface LeaseMonitor {
   readonly lease: LeaseState
   readonly worldKind: keyof typeof TICK_MS
   readonly ticks: number
-  /** The remaining Ticks of a lease under Ceph's rule. Paxos implements that rule, not the lease code. */
+  /** The remaining Ticks of a lease under Ceph's lease protocol, which is implemented in Paxos and not in the lease code. */
   readonly cephLease: number
   readonly epoch: Epoch
   /** The leader's rank; -1 outside a quorum. */
@@ -76,7 +76,7 @@ interface SentMessage {
 const withFloat = (options: Options, name: string, value: number): Options => {
   const float: Options['float'] = (optionName) => (optionName === name ? value : options.float(optionName))
   const ms: Options['ms'] = (optionName) => (optionName === name ? value * 1000 : options.ms(optionName))
-  // The new object inherits everything else.
+  // The cast is safe: the new object inherits all other members from `options`.
   return Object.create(options, { float: { value: float }, ms: { value: ms } }) as Options
 }
 
@@ -204,7 +204,7 @@ export const receiveLeaseMessage = (
 ): readonly [LeaseMonitor, readonly SentMessage[]] =>
   runTurn(monitor, (turn) => handleLeaseNote(turn, from, message))
 
-/** Delivers a Paxos LEASE, in which the leader announces the quorum's lease rule. */
+/** Delivers a Paxos LEASE, in which the leader announces the quorum's lease protocol. */
 export const learnRule = (monitor: LeaseMonitor, leader: LeaseMonitor): LeaseMonitor => {
   const latestValue = paxosLeaseNote(leader.lease.rule)
   const lease = paxosMessage(epochOf(leader.epoch), PAXOS_OP.LEASE, NOW_MS, { latestValue })
@@ -216,7 +216,7 @@ export const leaveQuorum = (monitor: LeaseMonitor): LeaseMonitor => ({
   ...OUTSIDE_QUORUM,
 })
 
-/** The candidate after it has received these votes, and whether it would shorten the election's timeout. */
+/** Delivers these votes to the candidate. Returns its new state, and whether it would shorten the election's timeout. */
 export const countVotes = (
   candidate: LeaseMonitor,
   voters: readonly LeaseMonitor[],
@@ -236,7 +236,10 @@ export const countVotes = (
   return [next, turn.effects.some(({ _tag }) => _tag === 'StartTimer')]
 }
 
-/** The monitor after it has joined a new quorum. Without old monitors the specification has no `caution`, so the epoch is not stored. */
+/**
+ * Returns the monitor's state after joining a new quorum. If all monitors support strict leases, the specification has no `caution`, so the
+ * epoch is not stored.
+ */
 export const joinQuorum = (
   monitor: LeaseMonitor,
   count: number,
@@ -294,7 +297,7 @@ export const mayAccept = (monitor: LeaseMonitor): boolean => {
 
 const ANY_VALUE = transactionBytes(transactionOf([putU64('any', 'key', 1n)]))
 
-/** Whether Paxos, with `own` as its last committed version, accepts a value from a leader whose last one is `ofLeader`. */
+/** Whether a peon's Paxos accepts a BEGIN, given the last committed versions of the peon and of the leader. */
 export const acceptsBegin = (
   { rest: { paxos }, epoch }: LeaseMonitor,
   own: number,

@@ -1,4 +1,7 @@
-/** Implements spec/MonRead.tla with the production code for confirmed reads in place of its rules. The other actions come from world.ts. */
+/**
+ * Implements spec/MonRead.tla with the production code for confirmed reads in place of its rules. The other actions come from world.ts. A
+ * "world" is the state of a model cluster.
+ */
 import {
   asInt,
   asItems,

@@ -1,5 +1,5 @@
 /**
- * A state of spec/MonLease.tla as a canonical text, from TLC and from the production code.
+ * Formats a state of spec/MonLease.tla as canonical text, whether the state comes from TLC or from the production code.
  *
  * The text omits two things that the code does not keep and that no step of these models depends on: acknowledgements beyond a
  * majority, and the variable `length`, in place of which the code assumes the longest possible lease.

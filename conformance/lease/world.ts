@@ -1,6 +1,6 @@
 /**
  * Implements spec/MonLease.tla with the production code of src/monitor/lease/ in place of its rules. That code decides when a LEASE is
- * sent, what is acknowledged and granted, for how long a monitor reads and waits, whether it may accept, which rule a quorum
+ * sent, what is acknowledged and granted, for how long a monitor reads and waits, whether it may accept, which lease protocol a quorum
  * follows, and whether an election may be faster than Ceph's. This file supplies the rest of the specification: time, the network,
  * elections and commits as single steps, and the length of Ceph's leases. A world is one state of the whole cluster, and a move is a
  * step between worlds. As in the specification, `l` is the rank of a leader, `p` of a peon, and `m` of any monitor.
@@ -31,7 +31,7 @@ const CEPH_LENGTH = 2
 
 export interface LeaseBounds {
   readonly size: number
-  /** The monitors that start without the strict rule. */
+  /** The monitors that start without support for the strict lease protocol. */
   readonly old: readonly number[]
   /** Leader and quorum of the first election, the second, and so on. */
   readonly elections: readonly (readonly (readonly [leader: number, quorum: readonly number[]])[])[]
@@ -100,7 +100,7 @@ export const specStateOf = (world: LeaseWorld): SpecLeaseState => ({
   net: world.net.map((msg) => ({ ...msg, time: timeOf(world, msg) })),
 })
 
-/** Drops the messages that can no longer have an effect. Source: spec/MonLease.tla Useful. */
+/** Drops the messages that can no longer have an effect. See `Useful` in spec/MonLease.tla. */
 const withUsefulMessages = (world: LeaseWorld, net = world.net): LeaseWorld => ({
   ...world,
   net: net.filter((msg) => {
@@ -209,7 +209,8 @@ function* elect(
 }
 
 /**
- * The moves for the LEASE messages of Paxos. Under Ceph's rule they let a quorum read; under the strict rule they only announce the rule.
+ * Yields the moves for the LEASE messages of Paxos. Under Ceph's lease protocol these messages let a quorum read; under the strict lease
+ * protocol they only announce that protocol.
  */
 function* leasesOfPaxos(world: LeaseWorld, l: number): Generator<Move> {
   const { code: leader, again } = monitorAt(world, l)
@@ -277,7 +278,7 @@ export function* movesOf(world: LeaseWorld, bounds: LeaseBounds): Generator<Move
   for (const rates of bounds.rates) yield [{ action: 'Tick' }, tick(world, rates, bounds)]
 }
 
-/** Whether the model explores this state. Source: spec/MCMonLease.tla Open. */
+/** Whether the model explores this state. See `Open` in spec/MCMonLease.tla. */
 const isOpen = ({ newest, epoch, mon }: LeaseWorld, { maxVersion, elections }: LeaseBounds): boolean =>
   newest < maxVersion ||
   epoch < elections.length ||

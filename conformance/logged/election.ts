@@ -35,7 +35,7 @@ interface MonitorModel {
   readonly gaps: LogGaps
 }
 
-/** The limit of queued messages from one monitor to another; the receiver may never come back. */
+/** The maximum number of queued messages from one monitor to another; the receiver may never come back. */
 const INBOX_MAX = 100_000
 
 const kindOf = (kind: unknown): ElectionMessage['kind'] =>

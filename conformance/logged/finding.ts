@@ -20,7 +20,10 @@ export const refusal = (step: LoggedStep, reason: string): Refusal => ({
   isWaiting: false,
 })
 
-/** Refuses a step that waits for another monitor. It points at the step's first fact: the line of the received message, if there is one. */
+/**
+ * Creates the refusal of a step that waits for another monitor. The refusal points at the step's first fact: the line of the received
+ * message, if there is one.
+ */
 export const waitingRefusal = (step: LoggedStep, reason: string, isAssumable: boolean): Refusal => ({
   place: step.facts[0]?.place ?? step.entry.place,
   reason,
@@ -32,7 +35,7 @@ export const waitingRefusal = (step: LoggedStep, reason: string, isAssumable: bo
 export interface AssumptionCounts {
   /** Messages that were received, from a monitor whose log does not cover the time. */
   messages: number
-  /** States of Paxos at the start of a log or a process, or after a store copy. */
+  /** States of Paxos at the start of a log or a process, or after a store sync. */
   states: number
   /** Election steps whose previous state was unknown, or whose election strategy is not classic. */
   electionSteps: number
@@ -67,7 +70,7 @@ const PART_TEXT = {
   during: 'in the step',
 }
 
-/** How the model contradicts one logged value; undefined when they agree, and for `size.…`, which the caller compares. */
+/** Describes how the model contradicts one logged value; undefined when they agree, and for `size.…`, which the caller compares. */
 const mismatch = (path: string, value: unknown, model: ModelStep): string | undefined => {
   const [part, name = '', field = ''] = path.split('.')
   const differs = (what: string, allowed: readonly unknown[]): string | undefined =>
@@ -93,7 +96,7 @@ const mismatch = (path: string, value: unknown, model: ModelStep): string | unde
   }
 }
 
-/** The first line of the step that the model contradicts. */
+/** Returns a refusal for the first log line of the step that contradicts the model; undefined if all lines agree. */
 export const contradiction = (step: LoggedStep, model: ModelStep): Refusal | undefined => {
   for (const { path, value, place } of step.facts) {
     const reason = mismatch(path, value, model)

@@ -27,13 +27,13 @@ const storedIn = (fields: LoggedStep['after']): Stored => ({
   accepted: undefined,
 })
 
-/** The state of a monitor that has read its store. */
+/** Returns the state of a monitor that has just loaded its store in this step. */
 export const loadedStateIn = ({ after }: LoggedStep): PaxosState => ({
   ...INITIAL_STATE,
   stored: storedIn(after),
 })
 
-/** The state before the first step, for a log that begins while the process is running: at a lease or in an election. */
+/** Infers the state before the first step, for a log that begins while the process is running: at a lease or in an election. */
 export const firstState = (step: LoggedStep, node: number, size: number, termEpoch: number): PaxosState => {
   const electing = { ...INITIAL_STATE, stored: storedIn(step.before) }
   if (step.args['leaseEnd'] === undefined) return electing
@@ -90,7 +90,7 @@ export const withLoggedParts = (
   return [{ ...state, stored }, stillUnknown]
 }
 
-/** A state with the field names of conformance/ceph-log/paxos-line.ts. */
+/** Converts a state to the field names of conformance/ceph-log/paxos-line.ts. */
 export const loggedFieldsOf = (state: PaxosState): Readonly<Record<string, unknown>> => {
   const { mode, stored, term, collecting } = state
   return {

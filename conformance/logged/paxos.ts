@@ -2,7 +2,7 @@
  * Replays the Paxos steps in the logs of Ceph's monitors with the production handlers.
  *
  * Where Monclave differs from Ceph on purpose (docs/divergence.md), this model follows Ceph: a leader writes a value before it sends
- * it, and does not store its own promise; a leader without peons drops an accepted value; a full copy of a store includes the
+ * it, and does not store its own promise; a leader without peons drops an accepted value; a full store sync copies the
  * provider's promises.
  *
  * Source: ceph src/mon/Paxos.cc begin, collect, leader_init; Monitor.cc sync_start.
@@ -67,7 +67,7 @@ interface Arrival {
   readonly count: number
 }
 
-/** The limit of versions in one assumed message. A monitor that lacks more than a few versions copies a store instead. */
+/** The maximum number of versions in one assumed message. A monitor that lacks more than a few versions does a store sync instead. */
 const SHARED_VERSIONS_MAX = 100_000n
 
 const distance = (a: bigint, b: bigint): bigint => (a > b ? a - b : b - a)
@@ -146,7 +146,7 @@ export class LoggedPaxos {
   }
 
   /**
-   * Applies a step that loads a store. Unless the store is new or emptied, it must not have lost anything, and a copied store may contain
+   * Applies a step that loads a store. Unless the store is new or emptied, it must not have lost anything, and a synced store may contain
    * only versions that some monitor has committed.
    */
   private load(step: LoggedStep, node: number, hidden: boolean): Refusal | undefined {
@@ -182,7 +182,7 @@ export class LoggedPaxos {
   }
 
   /**
-   * Finds the received message: the oldest of the monitor's current epoch or, for a log's first step, the lease with which the log begins.
+   * Finds the received message: the oldest in the monitor's current epoch or, for a log's first step, the lease with which the log begins.
    */
   private arrival(step: LoggedStep, { state, inbox }: MonitorModel, hidden: boolean): Arrival | Refusal {
     const { from, leaseEnd, kind } = step.args
@@ -195,7 +195,7 @@ export class LoggedPaxos {
     const sent = queue[index]
     if (sent !== undefined) return { sent, count: index + 1 }
     const of = state?.term.epoch ?? FIRST_EPOCH
-    // A lease from before the first one in the logs may be acknowledged late.
+    // A lease that precedes the first logged lease may be acknowledged late.
     const isLate = of === FIRST_EPOCH && kind === 'LEASE_ACK'
     const mayBeUnlogged = state === undefined ? sender.gaps.isOpen : isLate || sender.gaps.has(of)
     const last = state?.stored.lastCommitted ?? numberIn(step.before['lastCommitted'])
@@ -359,7 +359,7 @@ export class LoggedPaxos {
   }
 }
 
-/** The versions that a step has committed, with their values: those of its message, or the leader's own. */
+/** The versions that a step has committed, with their values, which come from the received message or from the leader's own proposal. */
 const committedBy = (
   before: PaxosState,
   after: PaxosState,

@@ -2,8 +2,8 @@
  * The Paxos adapter for the trace checker (trace/walk.ts): the production handlers replay a trace, with placeholders for the values.
  *
  * The election's lines are used as well. A `Restart` means a new process, whose store is what the old one left on disk. A
- * won or lost election gives the quorum with which Paxos may start. Messages are in order on each connection; those of an
- * epoch other than the receiver's are dropped before Paxos sees them.
+ * won or lost election gives the quorum with which Paxos may start. Messages are in order on each connection; messages from an
+ * epoch other than the receiver's are dropped before Paxos sees them. A "world" is the state of the model cluster.
  *
  * Which values trim is determined before the check, from the versions that were deleted when each value was committed (trims.ts).
  */
@@ -190,7 +190,7 @@ const textOf = ({ nodes, net }: TracedPaxos): string =>
     ),
   ].join('\n')
 
-/** Why the line's event cannot occur in this cluster state. */
+/** Explains why the line's event cannot occur in this cluster state. */
 const whyImpossible = (world: TracedPaxos, line: TraceLine, node: number): string => {
   const { state, elected } = itemAt(world.nodes, node)
   if (line.action in TIMER_OF) return `no such timer runs in ${state.mode}`
@@ -203,7 +203,9 @@ const whyImpossible = (world: TracedPaxos, line: TraceLine, node: number): strin
     : `the oldest message under way from rank ${from} is ${messageEvent(rank(from), next.message, Buffer.alloc(0), NOW_MS)._tag}`
 }
 
-/** The adapter for Paxos. `rankOf` maps each monitor's name to its rank; `trims` are the trims in the lines that will be checked. */
+/**
+ * Creates the adapter for Paxos. `rankOf` maps each monitor's name to its rank; `trims` are the trims in the lines that will be checked.
+ */
 export const paxosAdapter = (
   rankOf: ReadonlyMap<string, number>,
   trims: Trims = NO_TRIMS,

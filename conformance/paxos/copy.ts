@@ -1,7 +1,7 @@
 /**
- * Checks the trace lines in which a store changes outside Paxos: it is copied from another monitor, or emptied for such a copy.
+ * Checks the trace lines in which a store changes outside Paxos: it is synced from another monitor, or emptied before a full sync.
  *
- * A StoreReplaced line gives the last version of the copy; a StoreDropped line means that everything except the promises was
+ * A StoreReplaced line gives the last version of the synced store; a StoreDropped line means that everything except the promises was
  * deleted. Both changes are on disk before the monitor sends anything after them.
  *
  * Source: ceph src/mon/Monitor.cc sync_start, handle_sync_chunk, sync_finish; src/monitor/sync.
@@ -28,7 +28,10 @@ const compareStates = (
     },
   )
 
-/** The monitor with another store. The process uses it at once, and it is on disk before any later message is sent. */
+/**
+ * Returns the monitor with `ops` applied to its store. The process uses the new store at once, and the store is on disk before any later
+ * message is sent.
+ */
 const withStore = (own: TracedMonitor, ops: readonly Op[]): TracedMonitor => {
   const written = withWrite(own, ops, true)
   return { ...written, state: loadPaxos(written.view) }
@@ -44,7 +47,7 @@ const resultOf = (
     ? { _tag: 'Rejects', reason: problems.join('; ') }
     : { _tag: 'Fits', worlds: [{ ...world, nodes: withItem(world.nodes, node, copy), names }], fieldCount }
 
-/** Applies a StoreReplaced line. Another monitor must have committed all versions of the copied store. */
+/** Applies a StoreReplaced line. Another monitor must have committed all versions of the synced store. */
 export const applyStoreReplaced = (
   world: TracedPaxos,
   line: TraceLine,
@@ -74,8 +77,8 @@ export const applyStoreReplaced = (
 }
 
 /**
- * Applies a StoreDropped line. The model's store is already empty when an earlier copy was interrupted; the line's
- * `before` then shows the incomplete copy, which the model does not track, and is not compared.
+ * Applies a StoreDropped line. The model's store is already empty when an earlier sync was interrupted; the line's
+ * `before` then shows the partially synced store, which the model does not track, and is not compared.
  */
 export const applyStoreDropped = (
   world: TracedPaxos,

@@ -17,8 +17,8 @@ export const TIMER_OF: Readonly<Record<string, PaxosTimer>> = {
 }
 
 /**
- * The event of monitor `node` in a cluster of `size`. Undefined for a timer that is not running, for a proposal and for a message.
- * Throws when `args` are not those of the action.
+ * Builds the event of monitor `node` in a cluster of `size`. Undefined for a timer that is not running, for a proposal and for a message.
+ * Throws when `args` do not match the action.
  */
 export const localEvent = (
   action: string,

@@ -44,7 +44,7 @@ export const SCHEDULES = {
   laggard: [[electionResult(0, 0, 1)], [electionResult(0, 0, 2), electionResult(2, 1, 2)]],
 } satisfies Record<string, readonly (readonly Election[])[]>
 
-/** Bounds of a named schedule; by default one proposal, and 0 or FALSE for the other bounds. */
+/** Returns the bounds for a named schedule; by default one proposal, and 0 or FALSE for the other bounds. */
 export const paxosModel = (
   schedule: keyof typeof SCHEDULES,
   size: number,
@@ -85,7 +85,7 @@ export const paxosConstants = (model: PaxosModel): Readonly<Record<string, strin
 })
 
 /**
- * TLC's state graph of this model. `directory` is the directory of the TLA+ modules, by default spec/.
+ * Returns TLC's state graph of this model. `directory` is the directory of the TLA+ modules, by default spec/.
  *
  * Errors: a message when the model checker cannot be run or finds an error.
  */

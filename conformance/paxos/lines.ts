@@ -12,7 +12,7 @@ import { trimsOf, type Trims } from './trims.ts'
 import { valueNumber } from './value.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 
-/** A value of TLA+, as its text. */
+/** The source text of a TLA+ value. */
 type Tla = string
 
 /** A line of TraceMonPaxos, and the corresponding lines of the trace. */
@@ -44,7 +44,7 @@ const record = (fields: Readonly<Record<string, Tla | number | boolean>>): Tla =
 const quoted = (text: unknown): Tla => JSON.stringify(text)
 
 const NO_RANK = -1
-/** Values with larger numbers trim versions: see TrimValue in spec/MonPaxos.tla. */
+/** The highest plain value number. Larger numbers encode a trim: see `TrimValue` in spec/MonPaxos.tla. */
 export const VALUES_MAX = 9_999
 
 const OP_OF: Readonly<Record<string, string>> = {

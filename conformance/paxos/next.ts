@@ -14,7 +14,7 @@ import { NOW_MS } from './event.ts'
 import { proposedValue } from './value.ts'
 import { itemAt, nextValueNumber, type TracedPaxos } from './traced.ts'
 
-/** The oldest message from each peer in the monitor's term. */
+/** Returns the events that deliver the oldest message from each peer in the monitor's term. */
 const deliveries = (world: TracedPaxos, node: number): readonly PaxosEvent[] => {
   const { epoch } = itemAt(world.nodes, node).state.term
   return world.net.flatMap((queues, from) => {
@@ -43,7 +43,7 @@ const localEvents = (world: TracedPaxos, node: number): readonly PaxosEvent[] =>
 
 /** Replaces the names of placeholder values by the names of the real values in the trace. */
 const withTraceNames = <Fields>(fields: Fields, { names }: TracedPaxos): Fields =>
-  // The type stays the same: only strings change.
+  // The cast is safe: only string values change.
   JSON.parse(
     JSON.stringify(fields, (_, value: unknown) =>
       typeof value === 'string' ? (names.traceOf.get(value) ?? value) : value,
@@ -51,7 +51,7 @@ const withTraceNames = <Fields>(fields: Fields, { names }: TracedPaxos): Fields 
   ) as Fields
 
 /**
- * Every event that the monitor's mode expects, with its result. The start of a term is missing: it depends on the
+ * Returns every event that the monitor's mode expects, with its result. The start of a term is omitted: it depends on the
  * election.
  */
 export const paxosNext = (world: TracedPaxos, node: number): readonly Successor[] => {

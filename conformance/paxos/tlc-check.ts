@@ -24,7 +24,7 @@ export interface TlcTraceResult {
   readonly elapsedMs: number
 }
 
-/** The bounds are so large that they do not restrict a trace. */
+/** Returns TLC's configuration, with bounds that are too large to restrict a trace. */
 const configOf = (size: number): string => `CONSTANTS
   Size = ${size}
   MaxProposals = ${VALUES_MAX}

@@ -15,7 +15,7 @@ import { transactionOf, type Op } from '../../src/store/transaction.ts'
 import { StoreView } from '../../src/store/view.ts'
 import { NO_NAMES, withoutName, type Names, type SharedMap } from './unify.ts'
 
-/** The store after a write, and whether the messages after it wait for it. */
+/** The store after a write, and whether later messages wait for that write. */
 interface Write {
   readonly view: StoreView
   readonly isDurable: boolean
@@ -109,7 +109,7 @@ export const withWrite = (monitor: TracedMonitor, ops: readonly Op[], isDurable:
 export const awaitedCount = ({ durableCount, writes }: TracedMonitor): number =>
   durableCount + writes.findLastIndex(({ isDurable }) => isDurable) + 1
 
-/** The monitor when its first `count` writes are known to be on disk. */
+/** Returns the monitor with its first `count` writes marked as being on disk. */
 export const withDurable = (monitor: TracedMonitor, count: number): TracedMonitor => {
   const done = count - monitor.durableCount
   if (done <= 0) return monitor

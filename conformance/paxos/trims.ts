@@ -1,5 +1,5 @@
 /**
- * Finds the values that trim versions, and which versions they trim. A trace names values but does not show them.
+ * Finds the values that trim versions, and which versions they trim. A trace identifies values but omits their content.
  * However, a leader's line shows which versions were deleted when it committed a value.
  */
 import { version } from '../../src/base/brand.ts'

@@ -1,7 +1,7 @@
 /**
  * Compares JSON from a trace with JSON from the model, allowing for different names of Paxos values.
  *
- * A trace names a value by its length and checksum. The checker does not have the bytes of the real values and uses
+ * In a trace, a value's name is its length and checksum. The checker does not have the bytes of the real values and uses
  * placeholders. So a name in the trace is matched to one name in the model when it first appears, and stays matched.
  */
 
@@ -59,7 +59,10 @@ const withDifference = (
   ],
 })
 
-/** The number of fields if the two are equal under the names matched so far, else NaN. It builds no paths or messages. */
+/**
+ * Returns the number of fields if `model` and `trace` are equal under the names matched so far, else NaN. This fast path builds no paths or
+ * messages.
+ */
 const equalFields = (names: Names, model: unknown, trace: unknown): number => {
   if (!isObject(model) || !isObject(trace))
     return (isName(model) ? names.traceOf.get(model) : model) === trace ? 1 : NaN

@@ -1,7 +1,8 @@
 /**
  * One complete monitor for the comparison with spec/MonQuorum.tla: the production `step` with all services, and a model of its I/O.
  *
- * The clocks stand still, except while a monitor waits for readers. Pings, clock checks and the timers outside TIMERS are dropped.
+ * The clocks are frozen, except while a monitor waits for old leases to expire. Pings, clock checks and the timers outside TIMERS are
+ * dropped.
  * Each value gets one more operation, which carries its number in the specification.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -66,7 +67,7 @@ export interface Monitor {
 /** A monitor after an event, and the messages that it has sent. */
 export type Outcome = readonly [Monitor, readonly SentMessage[]]
 
-/** The store of a cluster that has its first maps, with the history of the specification: one value, no election. */
+/** Creates the store of a cluster that has its first maps, with the specification's initial history: one value, no election. */
 export const createdStore = (size: number): StoreView => {
   const quorum = new SimulatedQuorum({ size, seed: 1, options: CEPHS_RULE })
   quorum.startAll()
@@ -224,7 +225,7 @@ export const syncDisk = (monitor: Monitor): Outcome | undefined =>
 /** Completes all pending writes. */
 export const flushWrites = (monitor: Monitor): Monitor => completeWrites(monitor, monitor.outbox.length)
 
-/** The monitor after a power failure, for each number of its unfinished writes that have reached the disk. */
+/** Returns the possible outcomes of a power failure: one for each prefix of the pending writes that may have reached the disk. */
 export const crashOutcomes = (monitor: Monitor): readonly Outcome[] => {
   const { disk, outbox } = monitor
   const writes = outbox.filter(isWrite)

@@ -34,7 +34,7 @@ export const quorumBounds = (constants: Readonly<Record<string, string>>): Quoru
   }
 }
 
-/** Errors: a message when the manifest has no such model, or when the model checker fails. */
+/** Compares the two graphs of the model `name`. Errors: a message when the manifest has no such model, or when the model checker fails. */
 export const compareQuorum = async (
   name: string,
   print: (text: string) => void = () => undefined,

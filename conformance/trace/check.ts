@@ -78,7 +78,7 @@ const sumOfCounts = <Key>(
   return sum
 }
 
-/** Totals with one more trace. */
+/** Returns the totals with one more trace added. */
 export const withTrace = (totals: Totals, report: WalkReport, corruptions: CorruptionReport): Totals => ({
   traceCount: totals.traceCount + 1,
   lineCount: totals.lineCount + report.lineCount,
@@ -117,7 +117,7 @@ const table = (counts: ReadonlyMap<string, number>): readonly string[] =>
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, count]) => `    ${name.padEnd(20)}${String(count).padStart(8)}`)
 
-/** The totals as text, one fact per line; `actions` are all actions of the model. */
+/** Formats the totals, one statistic per line; `actions` are all actions of the model. */
 export const totalsText = (totals: Totals, actions: readonly string[]): string => {
   const unseenActions = actions.filter((action) => !totals.actionCount.has(action))
   const corruptions = corruptionsMade(totals)

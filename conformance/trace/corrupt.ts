@@ -32,7 +32,7 @@ const renumber = (lines: Lines): Lines => {
   })
 }
 
-/** A different value, of the same type where possible. */
+/** Returns a different value, of the same type where possible. */
 const alteredValue = (value: unknown, random: Random): unknown => {
   if (typeof value === 'number')
     return random.below(2) === 0 ? value + 1 : Math.max(0, value - 1) || value + 2
@@ -78,7 +78,7 @@ const isIdle = ({ before, after, out }: TraceLine): boolean =>
 const isAlike = (line: TraceLine, other: TraceLine): boolean =>
   text({ ...line, n: 0 }) === text({ ...other, n: 0 })
 
-/** One corruption of the given kind at a random line, or null when that line does not allow it. */
+/** Applies one corruption of the given kind at a random line; returns null if that kind does not apply to the chosen line. */
 export const corrupt = (
   perNode: readonly Lines[],
   kind: CorruptionKind,

@@ -14,7 +14,7 @@ const isNeutral = (line: TraceLine | undefined): boolean =>
   line !== undefined && text(line.before) === text(line.after)
 
 /**
- * Why correct monitors may have written the corrupted trace; null when no reason is known.
+ * Returns the reason why correct monitors could have written the corrupted trace; null when no reason is known.
  *
  * Shape:  `lines` are the original lines of the monitor whose trace was corrupted.
  */

@@ -10,7 +10,7 @@ import { walk, type Adapter, type LineResult, type WalkReport } from './walk.ts'
 /** A monitor's lines, in chunks of any size. */
 export type Chunks = AsyncIterable<readonly TraceLine[]>
 
-/** The counts are those of the whole walk; `explanation` and `rejected` are those of the last window. */
+/** The result of `longWalk`. The counts cover the whole trace; `explanation` and `rejected` cover only the last window. */
 export type LongReport = Pick<WalkReport, 'verdict' | 'explanation' | 'rejected' | 'lineCount' | 'fieldCount'>
 
 /** The minimum number of lines in a monitor's window, unless its trace ends. */
@@ -27,7 +27,10 @@ const END_OF_WINDOW: TraceLine = {
   out: [],
 }
 
-/** Wraps an adapter so that its world is a list of candidate worlds. The walk of a window can then begin with several candidates. */
+/**
+ * Wraps an adapter so that its state is a list of candidate model states. A window can then begin with all the candidates that the previous
+ * window left.
+ */
 const resumedAdapter = <World>(
   adapter: Adapter<World>,
   initial: readonly World[],
@@ -99,7 +102,8 @@ export const longWalk = async <World>(
       if (!seen.isPaused) return { ...report, lineCount, fieldCount }
       const taken = new Set(report.taken)
       for (const window of windows) window.lines = window.lines.filter((line) => !taken.has(line))
-      // `walk` prefers the first monitor, so the order is rotated. No monitor may fall behind, because the model drops old values.
+      // `walk` prefers the first monitor, so the order is rotated. The traces must advance together: the model discards old Paxos values,
+      // to which a lagging monitor's lines would still refer.
       windows.push(...windows.splice(0, 1))
       takenCount += taken.size
       onProgress(takenCount)

@@ -46,7 +46,7 @@ export interface WalkReport {
   readonly verdict: 'conforms' | 'violates' | 'outOfModel'
   /** For a violation: the last lines taken, then each monitor's next line with the reason why it was rejected. */
   readonly explanation: readonly string[]
-  /** The rejected lines; empty when all lines were taken. Call it only to show the result: it is as slow as many steps. */
+  /** The rejected lines; empty when all lines were taken. This call costs as much as many steps, so use it only to display the result. */
   readonly rejected: () => readonly RejectedLine[]
   /** The number of taken lines of the adapter's state machine. */
   readonly lineCount: number
@@ -93,7 +93,7 @@ type Step<World> =
   | { readonly _tag: 'Not'; readonly reason: string }
   | { readonly _tag: 'OutOfModel'; readonly reason: string }
 
-/** Removes duplicate worlds. A single world, the usual case, needs no text. */
+/** Removes duplicate worlds. In the usual case of a single world, no canonical text is computed. */
 const distinct = <World>({ textOf }: Adapter<World>, worlds: readonly World[]): readonly World[] =>
   worlds.length <= 1 ? worlds : [...new Map(worlds.map((world) => [textOf(world), world])).values()]
 
@@ -139,7 +139,7 @@ export const walk = <World>(
   const actionCount = new Map<string, number>()
   const sizes = new Map<number, number>([[1, 1]])
   let fieldCount = 0
-  /** Why each monitor's next line was refused since the last line was taken. */
+  /** The reason why each monitor's next line was rejected since the last line was taken. */
   let reasons = new Map<TraceLine, string>()
   const total = perNode.reduce((sum, lines) => sum + lines.length, 0)
 

@@ -12,7 +12,7 @@ import { systemError } from '../node/os/system-error.ts'
 import { missingIn, runnerOf } from '../client/run-file.ts'
 import { screenOn, type Screen } from '../launch/screen.ts'
 
-/** The descriptor on which the process in the background writes its output until it is ready. */
+/** The descriptor to which the background process writes its output until the cluster is ready. */
 const OUTPUT_FD = 3
 
 /** Starts `monclave` with `args` in the background; resolves when the cluster can be used, or with its exit code. */
@@ -38,7 +38,7 @@ export const runInBackground = async (
       resolve(1)
     })
   })
-  // The reader of the output may have closed it.
+  // Write errors are ignored: the reader may have closed the pipe.
   process.stdout.on('error', () => undefined)
   for await (const chunk of child.stdio[OUTPUT_FD] as Readable) process.stdout.write(chunk as Buffer)
   // The process closes the descriptor when it is ready, or when it exits.

@@ -1,5 +1,5 @@
 /**
- * The monitor daemon's program: carries out the command line, in the same order as Ceph's own.
+ * The monitor daemon's program: processes the command line in the same order as Ceph's ceph-mon.
  *
  * Exit codes: 0 success, or the data directory existed already; 10 no fsid for a new data directory; 28 the disk is full; 1 any
  * other error. Source: ceph src/ceph_mon.cc main.
@@ -47,7 +47,8 @@ export const cephMon = async (
       args.right.help ? CEPH_MON_USAGE.trimEnd() : printVersion(factsOfRelease(RELEASE.pacific)),
       STDOUT,
     )
-    // Differs (output): `ceph-mon --version` also names Monclave's version, on stderr, so that tools parse Ceph's line alone.
+    // Differs (output): `ceph-mon --version` also prints Monclave's version. That line goes to stderr, so that tools see only Ceph's line
+    // on stdout.
     if (!args.right.help) printLine(`Monclave ${MONCLAVE_VERSION}`)
     return 0
   }
@@ -107,7 +108,8 @@ const run = async (args: MonArguments, loaded: LoadedOptions, context: ProcessCo
   )
 }
 
-// privileges.ts is loaded only when needed: it spawns a program to look up the user or group name.
+// Switches to the user and group in `setuser` and `setgroup`. privileges.ts is loaded only when needed: it spawns a program to look up the
+// user or group name.
 const becomeUser = async (options: Options): Promise<E.Either<string, readonly string[]>> => {
   if (options.string('setuser') === '' && options.string('setgroup') === '') return E.right([])
   const { dropPrivileges } = await import('../node/os/privileges.ts')

@@ -14,7 +14,7 @@ import { systemError } from '../node/os/system-error.ts'
 
 export const CREATED_BY_FILES = ['ceph_version_when_created', 'created_at'] as const
 
-/** Name → text of the files for a directory that is created now. */
+/** Returns the name and content of each file to write into a new data directory. */
 export const createdByFiles = (facts: ReleaseFacts, nowMs: number): readonly (readonly [string, string])[] =>
   facts.release < RELEASE.reef
     ? []
@@ -23,7 +23,7 @@ export const createdByFiles = (facts: ReleaseFacts, nowMs: number): readonly (re
         ['created_at', `${printUtimeZ(utimeOfMs(nowMs))}\n`],
       ]
 
-/** Name and text of each of the files that exists in a directory. */
+/** Returns the name and content of each of CREATED_BY_FILES that exists in `directory`. */
 export const readCreatedBy = (directory: string): readonly (readonly [string, string])[] =>
   CREATED_BY_FILES.flatMap((name) => {
     const text = systemError(() => readFileSync(join(directory, name), 'utf8'))

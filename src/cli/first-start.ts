@@ -23,11 +23,14 @@ import { systemLookup, type Lookup } from '../client/resolve-hosts.ts'
 
 interface KnownCluster {
   readonly monmap: MonMap
-  /** Addresses at which monitors of this cluster may be. */
+  /** Additional addresses to probe for monitors of this cluster. */
   readonly hosts: readonly EntityAddrvec[]
 }
 
-/** Errors: why this monitor, which is alone in its monmap, must not create a cluster. */
+/**
+ * Returns the monmap to start with and the addresses to probe. Errors: a message if this monitor is new, alone in its monmap, and not
+ * allowed to create a cluster.
+ */
 export const knownCluster = (
   stored: MonMap,
   addrs: EntityAddrvec,
@@ -55,7 +58,7 @@ export const knownCluster = (
 
 const LOOKUP_MS = 1000
 
-// A host name that is not resolved in time is ignored: the monmap has the addresses that matter.
+// Resolves a host name. A failure or timeout yields no addresses, which is harmless: the monmap contains the essential addresses.
 const lookupWithTimeout: Lookup = (name) =>
   Promise.race([systemLookup(name).catch(() => []), sleep(LOOKUP_MS, [], { ref: false })])
 
@@ -65,7 +68,7 @@ const hostsOf = (options: Options, conf: ConfFile) => async (): Promise<readonly
 }
 
 /**
- * Whether a monitor that is alone in its monmap may create the cluster.
+ * Checks whether a monitor that is alone in its monmap may create the cluster.
  *
  * Differs (refuses): A monitor that is alone in its first monmap does not start if another monitor's data directory next to its own
  *          belongs to the same cluster. Ceph's monitor creates a second cluster with the same fsid.
@@ -94,7 +97,7 @@ const checkMayCreateCluster = (
           _tag: 'Left',
           left:
             `cluster ${monmap.fsid} exists already: ${existing.directory} belongs to it, and mon.${name} would create another one\n` +
-            `make mon.${name} again with the cluster's monmap ('ceph mon getmap -o FILE', then --mkfs --monmap FILE) and an ` +
+            `recreate mon.${name} with the cluster's monmap ('ceph mon getmap -o FILE', then --mkfs --monmap FILE) and an ` +
             `address of its own (--public-addr); if that cluster is gone for good, move ${existing.directory} elsewhere`,
         }
   }

@@ -12,7 +12,7 @@ import { wakeOnParentExit } from '../node/os/wake-on-parent-exit.ts'
 import { IS_FREE, LOG_MODE, type StartRequest } from '../launch/monitor-request.ts'
 import { runRequest } from './run-request.ts'
 
-/** Retries for removing the cluster's directory: the other monitors stop at the same time and may still write to it. */
+/** The number of retries for removing the cluster's directory: the other monitors stop at the same time and may still write to it. */
 const REMOVE_TRIES = 10
 
 let current: StartRequest | undefined

@@ -6,14 +6,14 @@ import { parentPort, workerData } from 'node:worker_threads'
 import { GATE, type Gate, IS_FREE, type ThreadRequest } from '../launch/monitor-request.ts'
 import { runRequest } from './run-request.ts'
 
-// Only MonitorThread starts this thread, and it passes the gate.
+// The cast is safe: only MonitorThread starts this thread, and it passes a `Gate` as `workerData`.
 const gate = workerData as Gate
 
 const RETRY_MS = 10
 
 /**
- * Emits SIGTERM in this thread, as worker threads receive no signals. Retries until the monitor has a handler: before that, its store may
- * be half open.
+ * Emits SIGTERM in this thread, as worker threads receive no signals. Retries until the monitor has installed its handler: until then, its
+ * store may be half open.
  */
 const stopMonitor = (): void => {
   if (!process.emit('SIGTERM', 'SIGTERM')) setTimeout(stopMonitor, RETRY_MS)

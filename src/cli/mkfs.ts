@@ -83,9 +83,9 @@ const MON_NAME = { type: ENTITY_TYPE.mon, id: '' }
 export const hasStore = (options: Options): boolean => existsSync(join(options.string('mon_data'), STORE))
 
 /**
- * Creates the data directory that `options` name; `warn` gets the problems that do not prevent this.
+ * Creates the data directory specified by `mon_data`; non-fatal problems are passed to `warn`.
  *
- * Errors: exit code 0 when the data directory exists already, else what is wrong.
+ * Errors: an exit code and a message. The code is 0 if the data directory already exists.
  */
 export const mkfs = (
   options: Options,
@@ -119,7 +119,7 @@ export const mkfs = (
   )
 }
 
-// Erases the key when there is no value: an earlier attempt may have left one.
+// Returns the operation that sets a key under `mkfs`. Without a value it erases the key, which an earlier attempt may have written.
 const seed = (key: string, value: Buffer | undefined): Op =>
   value === undefined ? erase('mkfs', key) : put('mkfs', key, value)
 
@@ -141,7 +141,7 @@ const usableDirectory = (directory: string, warn: (text: string) => void): E.Eit
   return restrictDirectory(directory, warn)
 }
 
-// Other users may have access to a directory that existed before, and to the files that an earlier attempt left in it.
+// Removes other users' access to a pre-existing directory, and to any files that an earlier attempt left in it.
 const restrictDirectory = (directory: string, warn: (text: string) => void): E.Either<MkfsExit, object> => {
   const { problem } = makeDirectoryPrivate(directory)
   if (problem !== undefined) warn(`others may read the keys in '${directory}': ${problem}`)
@@ -191,7 +191,8 @@ const importedMonMap = (path: string): E.Either<MkfsExit, MonMap> => {
       E.right({ ...map.right, epoch: 0 })
 }
 
-// If the generated monmap is empty, the monitor waits for bootstrap peer hints on its admin socket.
+// Builds the initial monmap from the configuration. If that monmap is empty, the monitor waits for bootstrap peer hints on its admin
+// socket.
 const generatedMonMap =
   (options: Options, conf: ConfFile, warn: (text: string) => void): T.Task<MonMap> =>
   async () => {
@@ -240,7 +241,7 @@ const exitWithCreateError = (text: string, errno: number): E.Either<MkfsExit, ne
 
 const OWN_KEY = entityNameKey(MON_NAME)
 
-// The monitors' own key stays in the directory's keyring file; the other keys go to the cluster.
+// Formats the keys to import into the cluster: all except the `mon.` key, which stays in the data directory's keyring file.
 const clusterKeys = (keyring: KeyMap): string =>
   printKeyring(new Map([...keyring].filter(([name]) => name !== OWN_KEY)))
 

@@ -29,7 +29,7 @@ const STDIN = 0
 /** Mode of a new output file: a reply may contain a key. */
 const OUTPUT_MODE = 0o600
 
-// The reader of the output may have closed it; that must not crash this program.
+// Writes a line and ignores errors: the reader may have closed the pipe.
 export const write = (text: string, fd = STDOUT): void => {
   E.tryCatch(() => writeSync(fd, `${text}\n`), String)
 }
@@ -145,7 +145,7 @@ const addWaitAndStop = (program: Command, finish: (code: number) => void): void 
     })
 }
 
-/** Prints an error and returns undefined when there is no cluster. */
+/** Returns the cluster in `directory`. If there is none, prints an error and returns undefined. */
 const clusterIn = (directory: string): LocalCluster | undefined => {
   const cluster = findCluster(directory)
   if (E.isRight(cluster) && cluster.right !== undefined) return cluster.right

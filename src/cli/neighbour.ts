@@ -25,7 +25,7 @@ interface Neighbour {
   readonly monmap: MonMap
 }
 
-/** The neighbours in cluster `fsid`. A directory that cannot be read is left out. */
+/** Finds the neighbours that belong to cluster `fsid`. Unreadable directories are skipped. */
 export const neighbours =
   (options: Options, fsid: string): T.Task<readonly Neighbour[]> =>
   async () => {

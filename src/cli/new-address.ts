@@ -33,7 +33,10 @@ export const isLocalIp: IsLocal = async (ip) => {
   return E.isRight(server) || server.left.code !== 'EADDRNOTAVAIL'
 }
 
-/** The addresses to use in place of `listed`; undefined when the monitor has not moved. `hosts` are those of mon_host. */
+/**
+ * Returns the addresses that replace the monitor's addresses in the monmap; undefined when the monitor has not moved. `hosts` are the
+ * addresses in mon_host.
+ */
 export const newAddrs = async (
   listed: EntityAddrvec,
   hosts: readonly EntityAddrvec[],
@@ -41,7 +44,7 @@ export const newAddrs = async (
   isLocal: IsLocal = isLocalIp,
 ): Promise<EntityAddrvec | undefined> => {
   const [old] = listed
-  // With public_bind_addr, the monmap's address is not expected on this machine: it is forwarded to it.
+  // With public_bind_addr, the monmap's address is not expected on this machine: its traffic is forwarded to the bind address.
   const bindsElsewhere = !['', '-'].includes(options.string('public_bind_addr'))
   if (old === undefined || isBlankIp(old) || bindsElsewhere) return undefined
   const given = ownAddrs(options).filter((addr) => !isBlankIp(addr))

@@ -72,6 +72,6 @@ const monitorOf = (text: string): E.Either<string, MonInfo> => {
   const [, name, address = ''] = MONITOR.exec(text) ?? []
   const addr = parseAddr(address, 'any')
   return name === undefined || addr === undefined || portOf(addr) !== 0
-    ? E.left(`${text}: name a monitor as NAME=ADDRESS, such as a=192.0.2.1`)
+    ? E.left(`${text}: specify a monitor as NAME=ADDRESS, such as a=192.0.2.1`)
     : E.right(monInfo(name, monAddrs(addr)))
 }

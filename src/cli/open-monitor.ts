@@ -109,7 +109,7 @@ const checkStore = (store: StoreView): StartProblem | undefined => {
   )
 }
 
-/** Everything that the runtime needs except the log. */
+/** Collects everything that the runtime needs to start the monitor, except the logger. */
 export const setupOf = (
   { kv, store }: OpenStore,
   options: Options,
@@ -147,7 +147,7 @@ export const setupOf = (
     }),
   )
 
-/** A monitor that was removed from the cluster does not rejoin, unless `mon_force_quorum_join` is set. */
+/** Fails if this monitor was removed from the cluster, unless `mon_force_quorum_join` is set. */
 const checkMembership = (
   monmap: MonMap,
   store: StoreView,
@@ -164,7 +164,8 @@ const checkMembership = (
       )
 }
 
-// A monmap of another cluster may have been put into the directory. Source: ceph src/mon/Monitor.cc Monitor::check_fsid.
+// Fails if the monmap's fsid differs from the store's, as when another cluster's monmap was injected. Source: ceph src/mon/Monitor.cc
+// Monitor::check_fsid.
 const checkFsid = (store: StoreView, { fsid }: MonMap): E.Either<StartProblem, void> => {
   const [written] = store.get('monitor', 'cluster_uuid')?.toString().split('\n') ?? []
   return written === undefined || written === fsid
@@ -172,7 +173,7 @@ const checkFsid = (store: StoreView, { fsid }: MonMap): E.Either<StartProblem, v
     : E.left(problem(`error: cluster_uuid file exists with value ${written}, != our uuid ${fsid}`))
 }
 
-// This monitor's addresses in the monmap; a monitor that is not in the monmap yet takes them from its options.
+// Returns this monitor's addresses in the monmap; a monitor that is not in the monmap yet takes them from its options.
 const addrsOf = (
   monmap: MonMap,
   options: Options,

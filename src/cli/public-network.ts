@@ -2,7 +2,8 @@
  * Picks a monitor's address by network: this machine must have an address in one of the networks of `public_network`, and
  * `public_network_interface` may limit the choice to some interfaces.
  *
- * Differs (accepts): `ceph-mon --mkfs --monmap FILE` ignores `public_network`, as the file has the addresses; Ceph fails if this machine has
+ * Differs (accepts): `ceph-mon --mkfs --monmap FILE` ignores `public_network`, as the file contains the addresses; Ceph fails if this
+ * machine has
  *          no address in the network.
  * Source: ceph src/common/pick_address.cc fill_in_one_address, find_ip_in_subnet_list; src/common/ipaddr.cc.
  */
@@ -16,7 +17,7 @@ import type { Options } from '../config/options.ts'
 /** Interface → its addresses, as node:os returns them. */
 export type Interfaces = Readonly<Record<string, readonly NetworkInterfaceInfo[] | undefined>>
 
-/** Whether `public_addr` names an address. */
+/** Whether `public_addr` is set to an IP address. */
 const hasAddr = (options: Options): boolean => {
   const addr = parseAddr(options.string('public_addr'), 'any')
   return addr !== undefined && !isBlankIp(addr)
@@ -55,7 +56,7 @@ const IP_BITS: ReadonlyMap<number, number> = new Map([
   [6, 128],
 ])
 
-// A prefix length that is too large is clamped to the length of the address.
+// Adds a CIDR network to `list`; returns false if it is malformed. A prefix length that is too large is clamped to the address length.
 const addNetwork = (list: BlockList, network: string): boolean => {
   const [, ip = '', prefix = ''] = /^([^/]+)\/(\d+)$/.exec(network) ?? []
   const version = isIP(ip)

@@ -7,21 +7,21 @@ import { parseTraceLines, type TraceLine } from '../trace/line.ts'
 
 export const TRACE_SUFFIX = '.trace.ndjson'
 
-/** The result of `promise`, or the system's error with `path` in front. */
+/** Returns the result of `promise`, or its system error prefixed with `path`. */
 const withPath = async <A>(path: string, promise: Promise<A>): Promise<E.Either<string, A>> =>
   promise.then(
     (result) => E.right(result),
     (error: unknown) => E.left(`${path}: ${describeSystemError(error)}`),
   )
 
-/** The traces in a directory, by the monitors' names in alphabetical order. Errors: system errors. */
+/** Returns the paths of the traces in a directory, by monitor name in alphabetical order. Errors: system errors. */
 export const tracesIn = async (directory: string): Promise<E.Either<string, ReadonlyMap<string, string>>> =>
   E.map((names: readonly string[]) => {
     const traces = names.filter((name) => name.endsWith(TRACE_SUFFIX)).sort()
     return new Map(traces.map((name) => [basename(name, TRACE_SUFFIX), join(directory, name)]))
   })(await withPath(directory, readdir(directory)))
 
-/** All lines of one monitor's file. Errors: system errors and those of `parseTraceLines`, with the file's name. */
+/** Reads all lines of one monitor's trace. Errors: system errors and parse errors, prefixed with the path. */
 export const readTrace = async (path: string): Promise<E.Either<string, readonly TraceLine[]>> => {
   const text = await withPath(path, readFile(path, 'utf8'))
   if (E.isLeft(text)) return text

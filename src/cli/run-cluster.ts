@@ -39,7 +39,7 @@ interface RunOptions {
   /** The properties of a new cluster; for an existing cluster only `settings` is used. */
   readonly kind: ClusterKind
   readonly daemons: DaemonCounts
-  /** Root directory of another system whose Ceph daemons are used; undefined: the same as last time. */
+  /** Root directory of another system whose Ceph daemons are used; if undefined, the previous run's root is reused. */
   readonly cephRoot: string | undefined
   /** The object store of new OSDs. */
   readonly store: OsdStore
@@ -59,7 +59,7 @@ interface RunOptions {
 const MONITORS_DEFAULT = 3
 const PORT_DEFAULT = 3300
 const OTHER_PORTS = 'choose others: --port N --dir DIRECTORY, or PORT=N DIR=DIRECTORY with make'
-/** The file in the cluster's directory that remembers `--ceph-root`. */
+/** The file in the cluster's directory that stores the value of `--ceph-root`. */
 const ROOT_FILE = 'ceph-root'
 
 /** Runs until SIGINT, SIGTERM or SIGHUP, or until every monitor has exited; returns the exit code. */
@@ -105,7 +105,9 @@ export const runCluster = async (options: RunOptions): Promise<number> => {
   })
 }
 
-/** Returns undefined when no daemons are planned, and an error message when their programs are missing. */
+/**
+ * Returns the plan for starting Ceph's daemons; undefined when there are no daemons, and an error message when their programs are missing.
+ */
 const planOf = async (
   { cephRoot, store, daemons: counts }: RunOptions,
   cluster: LocalCluster,

@@ -185,7 +185,7 @@ const run = async (
   })
 }
 
-/** Returns undefined for a key type that the release does not support. */
+/** Returns the release and key type of a new cluster; undefined if the release does not support the key type. */
 const kindOf = ({ release, keyType }: RunArguments): ClusterKind | undefined => {
   const isNew = (releaseOfName(release ?? '') ?? RELEASE.unknown) >= RELEASE.tentacle
   const type = cryptoTypeOfName(keyType ?? '') ?? (isNew ? CRYPTO_TYPE.aes256k : CRYPTO_TYPE.aes)
@@ -195,6 +195,6 @@ const kindOf = ({ release, keyType }: RunArguments): ClusterKind | undefined => 
 const absolute = (path: string | undefined): string | undefined =>
   path === undefined || path === '' ? undefined : resolve(path)
 
-// Text that is not a number becomes NaN, which the command refuses.
+// Parses an optional numeric argument. Non-numeric text becomes NaN, which the command rejects later.
 const numberOf = (text: string | undefined): number | undefined =>
   text === undefined ? undefined : Number(text)

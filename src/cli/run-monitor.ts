@@ -35,15 +35,15 @@ import { openStore, setupOf, type OpenStore } from './open-monitor.ts'
 
 /** What a monitor's process passes to the monitor. */
 export interface ProcessContext {
-  /** Already open ports on which the monitor listened last time; it closes those that it does not need. */
+  /** The ports of the monitor's previous run, already open. The monitor closes any that it does not need. */
   readonly earlyPorts?: readonly EarlyPort[]
-  /** Called when the monitor listens. */
+  /** Called once the monitor is listening. */
   readonly onRunning: () => void
   /** Called when the signal handlers are installed, so that a signal no longer kills the process. */
   readonly onSignals?: () => void
 }
 
-/** Resolves with the exit code once the monitor has stopped. */
+/** Runs the monitor, and resolves with the exit code once the monitor has stopped. */
 export const runMonitor = async (
   args: MonArguments,
   loaded: LoadedOptions,
@@ -205,7 +205,7 @@ const eraseSeedMonmap = ({ kv }: OpenStore): void =>
 export const locationOf = (text: string): ReadonlyMap<string, string> =>
   parseLocation(text.split(/\s+/).filter((word) => word !== ''))
 
-/** Advice to append to a failure to start: a member's addresses are in the monmap, and only the cluster can change them. */
+/** Returns the advice that is appended to a startup error: a member's addresses are in the monmap, and only the cluster can change them. */
 const addrsRemedy = ({ options, monmap, addrs }: Omit<MonitorSetup, 'logger'>): string => {
   const name = options.identity.id
   return monmap.epoch === 0 || !monmap.mons.has(name)
@@ -265,7 +265,7 @@ export const pluginLines = (option: string): readonly string[] => {
   ]
 }
 
-// Before the monitor uses the store: marks a requested sync, and runs a requested compaction.
+// Sets the force_sync flag and compacts the store, if requested, before the monitor uses the store.
 const prepareStore =
   (
     args: MonArguments,

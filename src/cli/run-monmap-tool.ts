@@ -7,7 +7,7 @@ import type { MonArguments } from '../client/mon-arguments.ts'
 import { extractMonMap, injectMonMap } from './monmap-file.ts'
 import { openStore, type OpenStore } from './open-monitor.ts'
 
-/** Returns the exit code. */
+/** Runs `--extract-monmap` or `--inject-monmap` and returns the exit code. */
 export const runMonmapTool = async (args: MonArguments, { options }: LoadedOptions): Promise<number> => {
   const logger = loggerOf(options)
   const directoryProblem = checkDirectory(options)

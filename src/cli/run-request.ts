@@ -6,7 +6,7 @@ import type { StartRequest } from '../launch/monitor-request.ts'
 
 const { cephMon } = loadProgram()
 
-/** Runs a monitor until it stops; returns the exit code. `onRunning` is called when the monitor listens. */
+/** Runs a monitor until it stops; returns the exit code. `onRunning` is called once the monitor is listening. */
 export const runRequest = async (
   { name, directory, options }: StartRequest,
   onRunning: () => void = () => undefined,

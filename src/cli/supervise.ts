@@ -23,7 +23,7 @@ import { startUserCommand, type UserCommand } from './user-command.ts'
 const QUORUM_WAIT_MS = 60_000
 const STATUS_WAIT_MS = 10_000
 const POLL_MS = 100
-/** Signals from the user, who may repeat them to stop waiting. */
+/** The signals that stop the cluster. Repeating one kills all processes at once. */
 const STOP_SIGNALS = ['SIGINT', 'SIGTERM'] as const
 /**
  * Signals within this time count as one: a parent such as `npx` forwards the Ctrl-C that the terminal has also sent to this process.
@@ -45,7 +45,7 @@ export interface Supervision {
   readonly plan: DaemonPlan | string | undefined
   /** The pools to create, as NAME[:APPLICATION]. */
   readonly pools: readonly string[]
-  /** Address of each monitor's live page and metrics, by the monitor's name. */
+  /** Address of each monitor's status page and metrics, by the monitor's name. */
   readonly pages: ReadonlyMap<string, string>
   /** Options of `ceph-mon` for one monitor. */
   readonly optionsOf: (monitor: LocalMonitor) => readonly string[]
@@ -121,8 +121,8 @@ export const supervise = async (supervision: Supervision): Promise<number> => {
 }
 
 /**
- * `first` resolves with the first signal; `onRepeat` is called for each further signal of STOP_SIGNALS. SIGHUP never counts as a
- * repetition: a closing terminal sends it twice, once by its shell and once by the kernel.
+ * Installs the signal handlers. `first` resolves with the first signal; `onRepeat` is called for each further signal of STOP_SIGNALS.
+ * SIGHUP never counts as a repetition: a closing terminal sends it twice, once by its shell and once by the kernel.
  */
 const onSignals = (
   onRepeat: () => void,
@@ -149,7 +149,7 @@ const onSignals = (
 
 /**
  * Resolves when the terminal has closed. Its SIGHUP may reach only a parent process that does not pass it on and waits for
- * this process, as make does when the terminal runs nothing else. Without a terminal it never resolves.
+ * this process, as make does when the terminal runs nothing else. Without a terminal, the promise never resolves.
  */
 const terminalClosed = async (signal: AbortSignal): Promise<void> => {
   if (!isatty(1)) return new Promise(() => undefined)
@@ -224,7 +224,7 @@ const awaitQuorum = async (
   return statuses.some((status) => (status?.quorum.length ?? 0) > monitors.length / 2)
 }
 
-// Retries, because a quorum that has just formed takes a moment to commit the keys of its clients.
+// Returns the output of `ceph status`. Retries, because a quorum that has just formed takes a moment to commit the keys of its clients.
 const statusText = async (cluster: LocalCluster): Promise<string> => {
   const until = awakeMs() + STATUS_WAIT_MS
   const queryStatus = (): Promise<CommandOutput> =>

@@ -2,7 +2,7 @@
  * `monclave top`: shows the monitors of a cluster in a terminal, updated every two seconds, until `q` or Ctrl-C. Without a
  * terminal it prints them once.
  *
- * The monitors record the commands that `top` sends in the audit log, so each update costs a commit. The live page costs none.
+ * The monitors record the commands that `top` sends in the audit log, so each update costs a commit. The status page causes no commits.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
@@ -67,7 +67,7 @@ const sampleOf = async ({ directory, monitors }: LocalCluster): Promise<Sample> 
 const HEAD = ['MONITOR', 'PORT', 'STATE', 'QUORUM', 'COMMITS', 'PER SECOND', 'ELECTIONS', 'SESSIONS']
 const COLUMN_GAP = '  '
 
-/** The screen's lines; rates cover the time since `before`, if there is a sample from before. */
+/** Returns the lines to display. Rates are computed since the previous sample, `before`, if there is one. */
 export const topLines = (sample: Sample, before: Sample | undefined): readonly string[] => {
   const seconds = before === undefined ? 0 : (sample.atMs - before.atMs) / 1000
   const rows = sample.monitors.map(({ name, port, status, counters }, i) => {
@@ -106,12 +106,12 @@ const CLEAR_TO_END_OF_SCREEN = '\x1b[J'
 /** In raw mode the terminal passes Ctrl-C and Ctrl-D on as ordinary keys. */
 const QUIT_KEYS = ['q', 'Q', '\x03', '\x04']
 
-// The reader of the output may have closed it.
+// Writes to stdout and ignores errors: the reader may have closed the pipe.
 const write = (text: string): void => {
   E.tryCatch(() => writeSync(STDOUT, text), String)
 }
 
-/** Returns the exit code: 1 when there was no quorum at the end. */
+/** Shows the monitors until the user quits. Returns the exit code: 1 when there was no quorum at the end. */
 export const top = async (cluster: LocalCluster): Promise<number> => {
   let sample = await sampleOf(cluster)
   if (isatty(STDOUT)) {

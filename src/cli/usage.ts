@@ -9,8 +9,8 @@ export const CEPH_MON_USAGE = `usage: ceph-mon -i ID [options]
   -d                           do not go into the background, and log to stderr
   -v, --version                print the version
 
-Making and repairing a monitor, which must not be running:
-  --mkfs                       make the data directory
+Creating and repairing a monitor, which must not be running:
+  --mkfs                       create the data directory
   --monmap FILE                  with this monmap
   --keyring FILE                 with these keys
   --fsid UUID                    of this cluster

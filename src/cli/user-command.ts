@@ -27,8 +27,9 @@ const isInPath = (program: string): boolean =>
   (process.env['PATH'] ?? '').split(delimiter).some((directory) => existsSync(join(directory, program)))
 
 /**
- * Node.js does not report whether a signal was sent to this process alone or, as a terminal sends Ctrl-C, to its process group.
- * So an idle shell joins the group. The returned function stops the shell, and resolves with whether a signal had already killed it.
+ * Starts an idle shell in this process group, to detect signals that are sent to the whole group, as a terminal sends Ctrl-C. Node.js
+ * does not report whether a signal was sent to the group or to this process alone. The returned function stops the shell, and resolves with
+ * whether a signal had already killed it.
  */
 const watchOwnGroup = (): (() => Promise<boolean>) => {
   const shell = spawn('/bin/sh', ['-c', 'read -r line; exit 0'], { stdio: ['pipe', 'ignore', 'ignore'] })
@@ -42,7 +43,7 @@ const watchOwnGroup = (): (() => Promise<boolean>) => {
   }
 }
 
-/** Starts the command in this terminal and process group. `variables` change its environment; undefined removes one. */
+/** Starts the command in this terminal and process group. `variables` change its environment; an undefined value removes the variable. */
 export const startUserCommand = (
   [program = '', ...args]: readonly string[],
   variables: Readonly<Record<string, string | undefined>>,

@@ -6,7 +6,7 @@ import { rmSync } from 'node:fs'
 import { signalTrees } from '../launch/process-tree.ts'
 import { systemError } from '../node/os/system-error.ts'
 
-/** Retries for removing a directory: a process that was killed may still finish a write to the directory. */
+/** The number of retries for removing a directory: a process that was killed may still finish a write to the directory. */
 const REMOVE_TRIES = 10
 
 const list: unknown = JSON.parse(process.argv[2] ?? '[]')

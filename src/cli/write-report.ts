@@ -19,7 +19,7 @@ import { readTrace, tracesIn } from './read-trace.ts'
 /** The directory in which the build puts the page template and the specification. */
 const ASSET_DIRECTORY = join(import.meta.dirname, '..', 'report')
 const MODULES = ['MonElection', 'MonPaxos', 'TraceMonPaxos']
-/** The most events on a page: browsers limit the height of a page, and cannot scroll beyond it. */
+/** The maximum number of events on a page: browsers limit the height of a page, and cannot scroll beyond it. */
 export const EVENTS_MAX = 500_000
 /** File mode of the page, the same as that of a trace. */
 export const OUTPUT_MODE = 0o600
@@ -32,7 +32,7 @@ interface Traces {
 const read = (path: string): E.Either<string, string> =>
   E.mapLeft((problem: string) => `${path}: ${problem}`)(systemError(() => readFileSync(path, 'utf8')))
 
-/** The files that `paths` name; for a directory, the traces in it. */
+/** Expands `paths` to a list of files: each directory is replaced by the traces in it. */
 const filesOf = async (paths: readonly string[]): Promise<E.Either<string, readonly string[]>> => {
   const files: string[] = []
   for (const path of paths) {
@@ -65,7 +65,7 @@ const readAll = async (
   return E.right({ monitors: [...traces.keys()], perNode: [...traces.values()] })
 }
 
-/** The verdict in the traces' directory; undefined when there is none about these traces. */
+/** Reads the verdict in the traces' directory; undefined if it is missing, invalid or belongs to other traces. */
 const verdictOn = (file: string, traces: Traces, print: (text: string) => void): Verdict | undefined => {
   const path = join(dirname(file), VERDICT_FILE)
   const text = systemError(() => readFileSync(path, 'utf8'))
@@ -88,7 +88,7 @@ const specText = (): E.Either<string, SpecText> => {
 }
 
 /**
- * Writes the page of the traces that `paths` name, files or directories, to `out`; returns a summary for the user.
+ * Writes the page for the trace files or directories in `paths` to `out`; returns a summary for the user.
  *
  * Errors: the first file that cannot be read or written, or is not a trace.
  */

@@ -2,7 +2,7 @@
  * The command line of `monclave ceph`: the options of the stock `ceph` program, allowed in any position, and the arguments of the
  * monitor command, which include all other options.
  *
- * Source: ceph src/ceph.in parse_cmdargs, and what librados takes from a command line.
+ * Source: ceph src/ceph.in parse_cmdargs, and the options that librados parses from a command line.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { splitArgument } from '../config/split-argument.ts'
@@ -18,7 +18,7 @@ export interface CephArguments {
   readonly keyring?: string
   readonly monHost?: string
   readonly format?: string
-  /** `-` means standard input here, and standard output in `outFile`. */
+  /** The file with the command's input data. `-` means stdin here, and stdout in `outFile`. */
   readonly inFile?: string
   readonly outFile?: string
   readonly connectTimeoutS?: number
@@ -59,7 +59,7 @@ const FIELDS: ReadonlyMap<string, Field> = new Map([
 
 const FORMATS: readonly string[] = ['json', 'json-pretty', 'xml', 'xml-pretty', 'plain', 'yaml']
 
-/** Errors: a message for the user. */
+/** Parses the arguments of `monclave ceph`. Errors: a message for the user. */
 export const parseCephArguments = (argv: readonly string[]): E.Either<string, CephArguments> => {
   let result: CephArguments = { help: false, words: [] }
   for (let at = 0; at < argv.length; at++) {

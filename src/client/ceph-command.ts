@@ -36,7 +36,7 @@ export interface CommandOutput {
 export const DEFAULT_DIRECTORY = 'cluster'
 
 const REPLY_TIMEOUT_MS = 30_000
-// Monitors forward the manager's commands.
+// Returns the commands that a quorum accepts: the monitor's own, and the manager's, which monitors forward.
 const quorumCommands = (release: number): readonly MonCommand[] => [
   ...monCommands(release),
   ...mgrCommands(release),
@@ -71,7 +71,7 @@ export const cephCommand = async (
         (command) => ({ ...command, ...format }),
       ),
     )
-  // A command that no release has is rejected without asking a monitor.
+  // A command that no release supports is rejected without contacting a monitor.
   const [oldest, newest] = [commandAt(RELEASE.pacific), commandAt(RELEASE.tentacle)]
   if (E.isLeft(oldest) && E.isLeft(newest)) return oldest.left
   const targets = await targetsOf(loaded.right, timeoutMsOf(args))()
@@ -81,7 +81,7 @@ export const cephCommand = async (
   return SHARED_FORMATS.includes(args.format ?? '') ? withBlankLine(output) : output
 }
 
-/** The monitors that `args` and the configuration specify. Errors: a message for the user. */
+/** Returns the monitors that `args` and the configuration specify. Errors: a message for the user. */
 export const targetsOfArguments = (
   args: CephArguments,
   env: Environment,
@@ -93,7 +93,7 @@ export const targetsOfArguments = (
 const timeoutMsOf = ({ connectTimeoutS }: CephArguments): number =>
   connectTimeoutS === undefined ? REPLY_TIMEOUT_MS : connectTimeoutS * 1000
 
-// Scripts skip the first line of JSON output, because Ceph once printed something else there.
+// Prepends an empty line. Scripts skip the first line of JSON output, because Ceph once printed something else there.
 const withBlankLine = (output: CommandOutput): CommandOutput =>
   output.out.length === 0 ? output : { ...output, out: Buffer.concat([Buffer.from('\n'), output.out]) }
 
@@ -112,7 +112,8 @@ const confArguments = (args: CephArguments): ConfArguments => {
   }
 }
 
-// Without a directory option and without CEPH_CONF, the default is the cluster of `make run`, if it exists.
+// Returns the path of the cluster's ceph.conf. Without a directory option and without CEPH_CONF, the default is the cluster of `make run`,
+// if it exists.
 const confIn = (directory: string | undefined): string | undefined => {
   if (directory !== undefined) return join(resolve(directory), 'ceph.conf')
   const path = join(resolve(DEFAULT_DIRECTORY), 'ceph.conf')
@@ -121,7 +122,7 @@ const confIn = (directory: string | undefined): string | undefined => {
 
 /**
  * Sends the command, in the form for the monitor's release, to the monitor `tellTarget` (for `ceph tell`), else to the first monitor that
- * replies. A peon forwards it to the leader if necessary. Returns an error message when no monitor replies.
+ * replies. A peon forwards the command to the leader if necessary. Returns an error message when no monitor replies.
  */
 const sendCommand = async (
   targets: readonly MonTarget[],
@@ -175,7 +176,7 @@ const outputOf = ({ code, text, data }: { code: number; text: string; data: Buff
   }
 }
 
-// `target` is the socket's path, or a name such as `mon.a`: then that monitor's configuration provides the path.
+// Returns the path of an admin socket. `target` is either that path, or a name such as `mon.a`, whose configuration provides the path.
 const socketOf = (target: string, args: CephArguments, env: Environment): string => {
   if (target.includes('/') || !target.startsWith('mon.')) return target
   const loaded = loadOptions({ ...confArguments(args), id: target.slice('mon.'.length) }, env, 'mon')

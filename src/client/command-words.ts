@@ -37,7 +37,7 @@ export const commandOfWords = (
   return attempts.find(E.isRight) ?? attempts[0] ?? E.left('no such command')
 }
 
-/** Usage of the commands that begin with `words`: for each a line with its syntax and a line of help. */
+/** Returns the usage of the commands that begin with `words`: one line of syntax and one line of help per command. */
 export const commandUsage = (
   commands: readonly { readonly signature: string; readonly help: string }[],
   words: readonly string[],
@@ -107,7 +107,7 @@ const takeNamed = (parameter: Parameter, rest: string[]): unknown => {
   return parameter.has('n') ? [valueOf(parameter, value)] : valueOf(parameter, value)
 }
 
-// Returns undefined for an argument that is not a valid value of this parameter.
+// Converts an argument to the parameter's type; returns undefined if the argument is not valid for the parameter.
 const valueOf = (parameter: Parameter, word: string): unknown => {
   switch (parameter.get('type') ?? '') {
     case 'CephInt':

@@ -5,7 +5,10 @@ import { join } from 'node:path'
 import { systemError } from '../node/os/system-error.ts'
 import { DUMP_NAMES, type Dumps } from '../whatif/dumps.ts'
 
-/** `option` is the command line option that named the directory, for error messages. Errors: a message for the user. */
+/**
+ * Reads the dumps in `directory`. `option` is the command line option that specified the directory, for error messages. Errors: a message
+ * for the user.
+ */
 export const readDumps = (directory: string, option = '--from'): E.Either<string, Dumps> =>
   E.mapLeft((why: string) => `${option} ${directory}: ${why}`)(
     systemError(() => {
@@ -15,13 +18,15 @@ export const readDumps = (directory: string, option = '--from'): E.Either<string
     }),
   )
 
-/** Writes only into a new or empty directory, so that dumps from different times are never mixed. Errors: a message for the user. */
+/**
+ * Writes the dumps. The directory must be new or empty, so that dumps from different times are never mixed. Errors: a message for the user.
+ */
 export const saveDumps = (directory: string, dumps: Dumps): E.Either<string, void> =>
   E.mapLeft((why: string) => `--save ${directory}: ${why}`)(
     E.flatten(
       systemError((): E.Either<string, void> => {
         if (existsSync(directory) && readdirSync(directory).length > 0)
-          return E.left('the directory is not empty; name a new one')
+          return E.left('the directory is not empty; specify a new one')
         mkdirSync(directory, { recursive: true })
         // The osdmap is written last: without it, an incomplete directory cannot be read.
         for (const name of [...DUMP_NAMES.filter((one) => one !== 'osdmap'), 'osdmap'] as const) {

@@ -26,11 +26,10 @@ interface ConfSearch {
 }
 
 /**
- * Errors: a message for the user, when the file cannot be read or has bad syntax.
+ * Finds and parses the configuration file. Errors: a message for the user, when the file cannot be read or has bad syntax.
  *
  * Differs (accepts): When no other configuration file is found, a monitor reads `config` in its data directory, where cephadm keeps it.
- * Ceph's search list
- *          begins with this file, but none of its programs reads it there.
+ * Ceph's search list begins with this file, but none of its programs reads it there.
  */
 export const findConf = (args: ConfSearch, env: Environment): E.Either<string, FoundConf> => {
   const named = args.conf ?? env['CEPH_CONF']
@@ -65,7 +64,10 @@ const readText = (path: string): string | undefined => {
   }
 }
 
-/** `x.conf` belongs to cluster x. Source: ceph src/common/config.cc md_config_t::get_cluster_name. */
+/**
+ * Derives the cluster name from the configuration file's name: `x.conf` belongs to cluster x. Source: ceph src/common/config.cc
+ * md_config_t::get_cluster_name.
+ */
 export const clusterOfConf = (path: string | undefined): string => {
   const name = path === undefined ? '' : basename(path)
   return name.endsWith('.conf') && name.length > '.conf'.length
@@ -73,12 +75,12 @@ export const clusterOfConf = (path: string | undefined): string => {
     : DEFAULT_CLUSTER
 }
 
-/** The data directory of a monitor whose options do not name another one. */
+/** Returns the default value of `mon_data`. */
 export const defaultDataDirectory = (cluster = DEFAULT_CLUSTER, id = ''): string =>
   `/var/lib/ceph/mon/${cluster}-${id}`
 
 /**
- * The arguments in CEPH_ARGS, then those of the command line; those after `--` come last.
+ * Returns the arguments in CEPH_ARGS followed by the command line's. Arguments after `--`, from either source, come last.
  * Source: ceph src/common/ceph_argparse.cc env_to_vec.
  */
 export const argumentsOf = (env: Environment, argv: readonly string[]): readonly string[] => {

@@ -2,7 +2,7 @@
  * The monmap that a monitor generates when it is given none: from `mon_host`, else from the `[mon.*]` sections of the
  * configuration file.
  *
- * Differs (refuses): This monitor does not look up DNS SRV records when neither `mon_host` nor the configuration file names a
+ * Differs (refuses): This monitor does not look up DNS SRV records when neither `mon_host` nor the configuration file specifies a
  * monitor.
  * Source: ceph src/mon/MonMap.cc MonMap::build_initial, init_with_addrs, init_with_config_file,
  * _add_ambiguous_addr; src/ceph_mon.cc main (own name).
@@ -31,7 +31,7 @@ import { UNNAMED_PREFIX } from '../map/mon-map/seed.ts'
 import { resolveHosts, type Lookup } from './resolve-hosts.ts'
 
 /**
- * The monmap of `options`, in which this monitor has no name yet; `lookup` resolves host names.
+ * Builds the initial monmap from the configuration, without assigning this monitor's name to an entry; `lookup` resolves host names.
  *
  * Errors: a message for the user.
  */
@@ -49,19 +49,18 @@ export const buildMonMap = (
   return TE.map((found: readonly MonInfo[]) => monMapOf(options, found, now))(mons)
 }
 
-/** The monmap of `options` with these monitors. */
+/** Creates a monmap with these monitors, and with the fsid and election strategy from `options`. */
 export const monMapOf = (options: Options, mons: readonly MonInfo[], now: Utime): MonMap => ({
   ...initialMonMap(options.string('fsid'), mons, now),
   strategy: options.int('mon_election_default_strategy'),
 })
 
 /**
- * Gives this monitor's name to the entry with its address: the address in the options, else one of this machine's that is
+ * Gives this monitor's name to the entry with its address: the address in the options, else a local address that is
  * not in `taken`.
  *
  * Differs (safe): A new monitor without an address takes one of this machine's addresses from `mon_host`, unless a data directory next to
- * its
- *          own shows that the address belongs to another monitor. Ceph always takes the first local address.
+ * its own shows that the address belongs to another monitor. Ceph always takes the first local address.
  */
 export const withOwnName = (map: MonMap, options: Options, taken: EntityAddrvec = []): MonMap => {
   const name = options.identity.id
@@ -82,8 +81,8 @@ export const ownAddrs = (options: Options): EntityAddrvec => {
 }
 
 /**
- * Expands an address from a monitor's own options to an address vector. An address without a port means both standard ports, even when it
- * has a type: the options show `10.0.0.1` as `v2:10.0.0.1:0/0`. Source: ceph src/ceph_mon.cc make_mon_addrs.
+ * Expands an address from a monitor's own options to an address vector. An address without a port means both standard ports, even with a
+ * type prefix, because the option parser normalizes `10.0.0.1` to `v2:10.0.0.1:0/0`. Source: ceph src/ceph_mon.cc make_mon_addrs.
  */
 export const ownMonAddrs = (addr: EntityAddr): EntityAddrvec => {
   const port = portOf(addr)
@@ -121,7 +120,7 @@ const monsOfHosts = (parts: readonly string[], text: string): E.Either<string, r
     const [first] = vector ?? []
     if (vector === undefined || first === undefined) return E.left(`unable to parse addrs in '${text}'`)
     const addrs = vector.length === 1 ? monAddrs(first) : vector
-    // A monitor may be named twice: by its name and its address, or with and without a port.
+    // Duplicates are skipped. A monitor may be listed twice: by host name and by address, or with and without a port.
     if (addrs.some((addr) => mons.some((mon) => mon.publicAddrs.some((other) => sameAddr(addr, other)))))
       continue
     mons.push(monInfo(`${UNNAMED_PREFIX}${String.fromCharCode('a'.charCodeAt(0) + i)}`, addrs))
@@ -129,7 +128,7 @@ const monsOfHosts = (parts: readonly string[], text: string): E.Either<string, r
   return E.right(mons)
 }
 
-// `mon addr` dates from before msgr v2: without a type, it is a v1 address.
+// Returns the monitors of the `[mon.*]` sections. `mon addr` predates msgr2, so an address without a type is a v1 address.
 const monsOfSections = (conf: ConfFile): readonly MonInfo[] =>
   [...conf.keys()].flatMap((section): readonly MonInfo[] => {
     if (!section.startsWith('mon.') || section.length === 'mon.'.length) return []

@@ -1,4 +1,4 @@
-/** Reads keyring files. Errors: a message that names the file and says what is wrong with it. */
+/** Reads keyring files. Errors: a message with the file's path and the cause. */
 import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync } from 'node:fs'
 import type { KeyMap } from '../auth/entity-auth.ts'

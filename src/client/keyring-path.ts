@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import type { Options } from '../config/options.ts'
 
-/** The first of the files in option `keyring` that exists. */
+/** Returns the first existing file among the paths in the option `keyring`. */
 export const keyringPath = (options: Options): string | undefined =>
   options
     .string('keyring')

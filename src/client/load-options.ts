@@ -1,5 +1,5 @@
 /**
- * The options of a starting monitor: defaults, configuration file, environment, command line.
+ * Loads the options of a starting monitor, in increasing order of precedence: defaults, configuration file, environment, command line.
  *
  * Source: ceph src/global/global_init.cc, src/common/config.cc md_config_t::parse_config_files.
  */
@@ -27,12 +27,12 @@ export interface LoadedOptions {
   /** The file that was read; undefined when none was found. */
   readonly confPath: string | undefined
   readonly conf: ConfFile
-  /** Shown to the user; none of them stops the monitor. */
+  /** Non-fatal problems, to be shown to the user. */
   readonly warnings: readonly string[]
 }
 
-// Defaults that differ from those of other daemons. Source: ceph src/ceph_mon.cc main; the features of an RBD
-// image are shown as their number.
+// Defaults that differ from those of other daemons. Source: ceph src/ceph_mon.cc main; `rbd_default_features` is given
+// as a numeric bit mask.
 const MON_DEFAULTS: ReadonlyMap<string, string> = new Map([
   ['keyring', '$mon_data/keyring'],
   ['leveldb_write_buffer_size', '33554432'],
@@ -47,7 +47,10 @@ const MON_DEFAULTS: ReadonlyMap<string, string> = new Map([
 export type ConfArguments = Pick<MonArguments, 'conf' | 'cluster' | 'id' | 'settings' | 'problems'> &
   Partial<Pick<MonArguments, 'defaults'>>
 
-/** Errors: a message for the user, when the specified configuration file cannot be read, or the file that was found has bad syntax. */
+/**
+ * Merges the options from all sources. Errors: a message for the user, when the specified configuration file cannot be read, or the file
+ * that was found has bad syntax.
+ */
 export const loadOptions = (
   args: ConfArguments,
   env: Environment,
@@ -96,7 +99,10 @@ export const loadOptions = (
   })(isConfFileDisabled ? E.right(NO_FILE) : findConf(search, env))
 }
 
-/** `--keyfile FILE` sets `key` to the file's content. Source: ceph src/common/config.cc md_config_t::parse_argv. */
+/**
+ * Replaces a `keyfile` setting with a `key` setting that holds the file's content. Source: ceph src/common/config.cc
+ * md_config_t::parse_argv.
+ */
 const withKeyRead = (setting: readonly [string, string]): readonly [string, string] => {
   const [name, path] = setting
   if (name !== 'keyfile') return setting
@@ -104,7 +110,8 @@ const withKeyRead = (setting: readonly [string, string]): readonly [string, stri
   return E.isLeft(key) ? setting : ['key', key.right.trim()]
 }
 
-// Unknown options in a file are not reported: it may contain options of other programs and of other releases.
+// Whether an error in a configuration file is reported. Unknown options are not: the file may contain options of other programs and of
+// other releases.
 const isBadValue = (error: OptionError): boolean => error._tag === 'InvalidValue'
 
 const settingProblem = (error: OptionError): string => {

@@ -1,5 +1,5 @@
 /**
- * The command line of ceph-mon: its own flags, and every option in the forms of config/argument.ts. A later argument wins over
+ * The command line of ceph-mon: its own flags, and every option in the forms of config/argument.ts. A later argument overrides
  * an earlier one.
  *
  * Source: ceph src/ceph_mon.cc main, src/common/ceph_argparse.cc, src/common/config.cc md_config_t::parse_argv,
@@ -90,7 +90,7 @@ const SETTING_FLAGS: ReadonlyMap<string, readonly (readonly [string, string])[]>
     ],
   ],
   ['--use_mon_keyring', [['monclave_use_mon_keyring', 'true']]],
-  // A monitor never asks other monitors for its options.
+  // Accepted and ignored: a monitor never fetches its configuration from other monitors.
   ['--no_mon_config', []],
   ['--mon_config', []],
 ])

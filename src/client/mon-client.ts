@@ -61,7 +61,7 @@ export const askMonitor = (
   )
 }
 
-/** Fetches the monmap from the monitor at `target`. Errors: why that failed. */
+/** Fetches the monmap from the monitor at `target`. Errors: the reason for the failure. */
 export const askMonMap = (target: MonTarget): TE.TaskEither<string, MonMap> =>
   pipe(
     exchange(target, { _tag: 'MMonGetMap' }, (reply) =>
@@ -96,7 +96,7 @@ const exchange =
       send()
     })
 
-/** The messenger of a client; `onEvent` gets the events of its connections to monitors. */
+/** Creates a client's messenger; `onEvent` receives the events of its connections to monitors. */
 export const clientMessenger = (
   { entityName, key }: Pick<MonTarget, 'entityName' | 'key'>,
   onEvent: (event: NetEvent) => void,
@@ -129,7 +129,10 @@ export const clientMessenger = (
     limits: { optionalCrcs: { data: true }, ...limits },
   })
 
-/** A monmap in reply to a command requires the command to be sent again; see monitor/request/forwarded-sender.ts. */
+/**
+ * Whether the monitor replied to the command with a monmap, which tells the client to resend the command; see
+ * monitor/request/forwarded-sender.ts.
+ */
 const isRedirect = (event: NetEvent): boolean =>
   event._tag === 'MessageReceived' && event.message.type === MMonMap.type && event.message.tid === TID
 

@@ -15,7 +15,7 @@ export const isKeyringRequired = (options: Options): boolean =>
     requiredMethods(options, name).includes('cephx'),
   )
 
-/** Prefers the keyring in the data directory to that of the option `keyring`. Errors: a message. */
+/** Reads the keyring in the data directory or, if there is none, the file in the option `keyring`. Errors: a message for the user. */
 export const ownKeyring = (options: Options): E.Either<string, KeyMap> => {
   if (!isKeyringRequired(options)) return E.right(NO_ENTRIES)
   const inDirectory = join(options.string('mon_data'), 'keyring')

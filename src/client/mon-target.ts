@@ -14,7 +14,9 @@ import type { LoadedOptions } from './load-options.ts'
 import { keyringPath } from './keyring-path.ts'
 import type { MonTarget } from './mon-client.ts'
 
-/** The monitors that a client can connect to, at least one; the client waits `timeoutMs` for each. Errors: a message for the user. */
+/**
+ * Returns the monitors that a client can connect to, at least one; the client waits `timeoutMs` for each. Errors: a message for the user.
+ */
 export const targetsOf = (
   { options, conf }: Pick<LoadedOptions, 'options' | 'conf'>,
   timeoutMs: number,

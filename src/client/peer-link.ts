@@ -27,7 +27,7 @@ const MODES = [CON_MODE.secure, CON_MODE.crc]
 const TICKET_SECONDS = 3600
 const ENTROPY_BYTES = 32
 
-/** Connects as a monitor outside the quorum. `key` is undefined in a cluster without cephx. */
+/** Returns the identity for connecting as a monitor outside the quorum. `key` is undefined in a cluster without cephx. */
 export const asMonitor = (key: CryptoKey | undefined, addrs: EntityAddrvec): Caller => ({
   type: ENTITY_TYPE.mon,
   addrs,
@@ -66,7 +66,7 @@ export class PeerLink {
     this.connection = this.messenger.connectTo(peer)
   }
 
-  /** Sends a message, and waits for one in which `pick` finds the reply. */
+  /** Sends a message, and waits until `pick` extracts a reply from a received message. */
   ask<A>(
     message: RawMessage,
     timeoutMs: number,

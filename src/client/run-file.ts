@@ -12,7 +12,10 @@ import { commandOf } from './process-table.ts'
 const pidFile = (directory: string): string => join(directory, 'monclave.pid')
 const readyFile = (directory: string): string => join(directory, 'monclave.ready')
 
-/** Errors are ignored here and below: only other commands need these files, not the cluster itself. */
+/**
+ * Writes the pid file and deletes a stale ready file. All functions that write these files ignore errors: only other commands need these
+ * files, not the cluster itself.
+ */
 export const noteRunning = (directory: string): void => {
   systemError(() => rmSync(readyFile(directory), { force: true }))
   systemError(() => writeFileSync(pidFile(directory), `${process.pid}\n`))
@@ -35,21 +38,24 @@ export const noteEnded = (directory: string): void => {
   systemError(() => rmSync(pidFile(directory), { force: true }))
 }
 
-/** The process that runs the cluster in `directory`; undefined when there is none. */
+/** Returns the id of the process that runs the cluster in `directory`; undefined when there is none. */
 export const runnerOf = (directory: string): number | undefined => {
   const text = systemError(() => readFileSync(pidFile(directory), 'utf8'))
   const pid = E.isRight(text) ? Number(text.right) : 0
-  // A process that was killed leaves its file, and another program may have its id now.
+  // A process that was killed leaves a stale pid file, and the pid may have been reused.
   return Number.isInteger(pid) && pid > 0 && commandOf(pid)?.includes('monclave') === true ? pid : undefined
 }
 
-/** What the running cluster in `directory` lacks: empty when it can be used, undefined when it is not running or is still starting. */
+/**
+ * Describes what is missing from the cluster in `directory`: empty when the cluster can be used, undefined when it is not running or is
+ * still starting.
+ */
 export const missingIn = (directory: string): string | undefined => {
   const text = systemError(() => readFileSync(readyFile(directory), 'utf8'))
   return runnerOf(directory) !== undefined && E.isRight(text) ? text.right : undefined
 }
 
-/** Whether `directory` has a cluster of `monclave run` that does not run. */
+/** Whether `directory` contains a cluster that `monclave run` created and that is not running. */
 export const isStopped = (directory: string): boolean =>
   existsSync(join(directory, 'monmap')) &&
   existsSync(join(directory, 'mon.a')) &&

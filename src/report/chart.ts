@@ -1,4 +1,4 @@
-/** The arrows `mode -event-> mode` of a statechart, read from the machine's definition. */
+/** Lists the transitions ("arrows") of a statechart as `mode -event-> mode`, from the machine's definition. */
 import type { AnyStateMachine } from 'xstate'
 
 type StateNode = AnyStateMachine['root']
@@ -26,7 +26,7 @@ interface Transition {
 }
 
 /**
- * Every transition of a machine between its innermost states; an inner state's transitions for an event hide those of an
+ * Every transition of a machine between its innermost states; an inner state's transitions for an event override those of an
  * outer state.
  */
 const transitionsOf = (machine: AnyStateMachine): readonly Transition[] =>
@@ -55,7 +55,7 @@ const transitionsOf = (machine: AnyStateMachine): readonly Transition[] =>
 const arrow = ({ from, event, to }: Transition): string => `${from} -${event}-> ${to}`
 
 /**
- * The arrows of the election's chart that the specification can show.
+ * Returns the transitions of the election's statechart that are visible in the specification.
  *
  * Ignored messages, completions of store writes, and new ranks while probing are left out: they do not change the specification's
  * state of a monitor.
@@ -68,7 +68,7 @@ export const electionArrows = (machine: AnyStateMachine): ReadonlySet<string> =>
       .map(arrow),
   )
 
-/** The arrows of Paxos's chart, except those to and from `shutdown`, which the specification does not have. */
+/** Returns the transitions of the Paxos statechart, except those to and from `shutdown`, a state that the specification does not have. */
 export const paxosArrows = (machine: AnyStateMachine): ReadonlySet<string> =>
   new Set(
     transitionsOf(machine)

@@ -1,19 +1,19 @@
-/** The specification's text, cut into its operators, and Ceph's names for its actions. */
+/** Splits the specification's text into its operators, and looks up Ceph's names for its actions. */
 import type { Definition, Machine } from './page-data.ts'
 
 /** The files of the specification in `spec/`. */
 export interface SpecText {
-  /** By the name of the module. */
+  /** The text of each TLA+ module, by module name. */
   readonly modules: ReadonlyMap<string, string>
   /** names.md: the table of actions. */
   readonly names: string
 }
 
 const HEAD = /^(\w+)(\([^=]*\))? ==/
-/** Lines that belong to the operator below them. */
+/** Matches the comments and RECURSIVE declarations that precede an operator. */
 const LEAD = /^(\\\*|RECURSIVE )/
 
-/** The operators of a module, each with the comment above it. */
+/** Extracts the operators of a module, each with its preceding comment. */
 export const definitionsOf = (module: string, text: string): readonly Definition[] => {
   const found: Definition[] = []
   let lead: string[] = []
@@ -60,7 +60,7 @@ const MODULES: Readonly<Record<Machine, readonly string[]>> = {
   paxos: ['MonPaxos', 'TraceMonPaxos'],
 }
 
-/** Actions of a trace that have another name in the specification. */
+/** Maps a trace's action to its name in the specification, where the two differ. */
 const SPEC_NAME: Readonly<Record<string, string>> = {
   'election LoseMessage': 'LoseConnection',
   'paxos Shutdown': 'Crash',

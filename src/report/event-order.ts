@@ -1,7 +1,7 @@
 /**
- * One order for the lines of several monitors.
+ * Merges the trace lines of several monitors into a single order.
  *
- * Lines carry no time, and clocks of different machines would not agree. So each line gets Lamport's logical time: later
+ * Lines have no timestamps, and clocks of different machines would not agree. So each line gets a Lamport timestamp: later
  * than its monitor's last line, and later than the line that sent the message it received. A restarted monitor would
  * continue at the time of its crash, so its first lines are moved to shortly before the others receive its first message.
  */
@@ -33,7 +33,7 @@ const lamportTimes = (perNode: PerNode, senders: readonly (LinePosition | undefi
   const next = perNode.map(() => 0)
   const isReady = (sender: LinePosition | undefined): boolean =>
     sender === undefined || (next[sender.monitor] ?? 0) > sender.at
-  /** Assigns times to a monitor's lines until one waits for another monitor; returns how many. */
+  /** Assigns times to a monitor's lines until a line depends on a sender that has no time yet; returns the number assigned. */
   const advance = (monitor: number, isForced: boolean): number => {
     const own = times[monitor] ?? new Int32Array()
     const first = next[monitor] ?? 0
@@ -50,13 +50,13 @@ const lamportTimes = (perNode: PerNode, senders: readonly (LinePosition | undefi
   const isDone = (): boolean => times.every((own, monitor) => next[monitor] === own.length)
   while (!isDone()) {
     const taken = times.reduce((sum, _, monitor) => sum + advance(monitor, false), 0)
-    // Lines wait for each other in a circle only if they contradict one another, as in a damaged trace.
+    // Breaks a dependency cycle, which occurs only if lines contradict each other, as in a damaged trace.
     if (taken === 0) times.some((_, monitor) => advance(monitor, true) > 0)
   }
   return times
 }
 
-/** Moves the first lines of each process, up to the first message that it receives, as late as the others allow. */
+/** Moves the first lines of each process, up to the first message that it receives, as late as the other monitors' lines allow. */
 const delayStarts = (
   perNode: PerNode,
   senders: readonly (LinePosition | undefined)[][],
@@ -90,7 +90,7 @@ const delayStarts = (
   }
 }
 
-/** All lines, ordered so that those of a monitor keep their order and each message is received after it was sent. */
+/** Returns all lines, ordered so that each monitor's lines keep their order and each message is received after it was sent. */
 export const orderEvents = (perNode: PerNode, messages: readonly Message[]): readonly LinePosition[] => {
   const senders = sendersOf(perNode, messages)
   const times = lamportTimes(perNode, senders)

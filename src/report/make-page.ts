@@ -50,13 +50,16 @@ class StringTable {
   }
 }
 
-/** The part of a mode that is new after `before`: `refresh`, not `leader.refresh`, when the monitor was leader already. */
+/**
+ * Strips the role from `mode` if it is the same as in `before`: returns `refresh`, not `leader.refresh`, when the monitor was leader
+ * already.
+ */
 const newPart = (before: string, mode: string): string => {
   const [role = ''] = before.split('.')
   return mode.startsWith(`${role}.`) ? mode.slice(role.length + 1) : mode
 }
 
-/** A short text about what a line has changed: mode, epoch, committed version. */
+/** Returns a short summary of what a line changed: mode, epoch, committed version. */
 const noteOf = ({ before, after }: TraceLine): string => {
   const describeChange = (name: string, text: (value: string) => string): readonly string[] => {
     const [was, is] = [String(before[name]), String(after[name])]
@@ -69,7 +72,7 @@ const noteOf = ({ before, after }: TraceLine): string => {
   ].join(', ')
 }
 
-/** The mode of a whole monitor: that of Paxos when it serves a quorum, else that of its election. */
+/** The mode of a whole monitor: its Paxos mode while it is in a quorum, otherwise its election mode. */
 const modeOf = (election: string, paxos: string): string =>
   paxos.startsWith(`${election}.`) ? paxos : election === '' ? paxos : election
 
@@ -143,8 +146,8 @@ const arrowsOf = (arrows: Recording['arrows'], lines: readonly TraceLine[]): rea
 }
 
 /**
- * The results of the checks, with events instead of lines. The caller must make sure that the trace has these lines: see
- * `verdictFits`.
+ * Returns the results of the checks, with event numbers instead of line numbers. The caller must make sure that the trace has these lines:
+ * see `verdictFits`.
  */
 const checksOf = (
   { verdict, monitors }: Recording,
@@ -161,7 +164,7 @@ const checksOf = (
       .sort((a, b) => a.event - b.event),
   }))
 
-/** Whether a verdict is about these traces: a trace that has grown since may end differently. */
+/** Whether a verdict applies to these traces. It does not if a trace has grown since the check. */
 export const verdictFits = (
   { lines, checks }: Verdict,
   { monitors, perNode }: Pick<Recording, 'monitors' | 'perNode'>,
@@ -170,7 +173,7 @@ export const verdictFits = (
   monitors.every((name, monitor) => lines[name] === perNode[monitor]?.length) &&
   checks.every(({ rejected }) => rejected.every(({ node, line }) => line >= 0 && line < (lines[node] ?? 0)))
 
-/** The page of some traces. Shape: `monitors` and `perNode` have the same length. */
+/** Builds the page's data from the traces. Shape: `monitors` and `perNode` have the same length. */
 export const makePage = (recording: Recording): Page => {
   const { title, monitors, perNode, spec } = recording
   invariant(monitors.length === perNode.length, 'a monitor without lines, or lines without a monitor')

@@ -16,9 +16,9 @@ export interface LinePosition {
 }
 
 export interface Message {
-  /** Undefined when no line has sent it: its sender's trace is missing, or it is forged. */
+  /** The line that sent the message; undefined if the sender's trace is missing or the message is forged. */
   readonly sent: LinePosition | undefined
-  /** Undefined when it was lost, or still in transit at the end. */
+  /** The line that received the message; undefined if the message was lost or was still in transit at the end. */
   readonly received: LinePosition | undefined
   /** Indexes of the sending and the receiving monitor; -1 for a monitor without a trace. */
   readonly from: number
@@ -36,9 +36,9 @@ const keyOf = (machine: Machine, kind: string, fields: Fields): string =>
     ? `${kind} ${String(fields['epoch'])} ${JSON.stringify(fields['quorum'] ?? [])}`
     : `${kind} ${JSON.stringify(PAXOS_FIELDS.map((name) => fields[name]))}`
 
-/** The kind of message that an action handles, as a sender's line names it; null for other actions. */
+/** The kind of message that an action handles, as it appears in the sender's line; null for other actions. */
 const kindOf = ({ action, args }: TraceLine): string | null => {
-  // The line of a refused message names the action that would have handled it.
+  // The line of a refused message records the action that would have handled it.
   const name = action === 'LoseMessage' ? String(args['of']) : action
   const [, machine, kind = ''] = /^(Receive|Handle)(\w+)$/.exec(name) ?? []
   if (machine === undefined) return null
@@ -47,7 +47,7 @@ const kindOf = ({ action, args }: TraceLine): string | null => {
 
 const TERM_START_ACTIONS: ReadonlySet<string> = new Set(['LeaderInit', 'PeonInit'])
 
-/** Indexes of monitors by rank: from their last term, else in the order of the files. */
+/** Maps each rank to a monitor's index. A monitor's rank is taken from its last quorum or, if it had none, from the order of the files. */
 const byRank = (perNode: PerNode): ReadonlyMap<number, number> => {
   const ranks = perNode.map(
     (lines) => lines.findLast(({ action }) => TERM_START_ACTIONS.has(action))?.args['rank'],
@@ -65,7 +65,7 @@ interface EqualMessages {
   next: number
 }
 
-/** What one monitor has sent to another, for one machine. */
+/** The messages of one state machine that one monitor has sent to another. */
 class Direction {
   private readonly byContent = new Map<string, EqualMessages>()
   /** The index, among all sent messages, of the last message that arrived. */
@@ -89,7 +89,10 @@ class Direction {
   }
 }
 
-/** All messages of the lines of several monitors: first in the order of senders, then those without a known sender. */
+/**
+ * Pairs each received message with the line that sent it. Returns all messages, grouped by sender; messages without a known sender come
+ * last.
+ */
 export const matchMessages = (perNode: PerNode): readonly Message[] => {
   const indexes = byRank(perNode)
   const indexOfRank = (rank: unknown): number => indexes.get(Number(rank)) ?? -1

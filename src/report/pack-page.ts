@@ -1,6 +1,6 @@
 /**
- * Puts a page's data into its template: compressed, as text, in elements that no browser shows or runs. Complete trace lines
- * are in separate blocks, which the page unpacks when the user selects one of their events.
+ * Puts a page's data into its template: compressed, base64-encoded, in elements that browsers neither display nor execute. Complete trace
+ * lines are in separate blocks, which the page unpacks when the user selects one of their events.
  */
 import { deflateSync } from 'node:zlib'
 import type { Page } from './make-page.ts'
@@ -11,11 +11,11 @@ const DATA_MARKER = '<!-- data -->'
 const packed = (name: string, value: unknown): string =>
   `<script type="text/plain" id="${name}">${deflateSync(JSON.stringify(value)).toString('base64')}</script>`
 
-/** The page as HTML. */
+/** Returns the page as HTML. */
 export const packPage = (template: string, { data, lines }: Page): string => {
   const blocks: string[] = []
   for (let first = 0; first < lines.length; first += data.linesPerBlock)
     blocks.push(packed(`block-${blocks.length}`, lines.slice(first, first + data.linesPerBlock)))
-  // A function, because `replace` would interpret dollar signs in a string.
+  // The replacement is a function, because `replace` would interpret dollar signs in a string.
   return template.replace(DATA_MARKER, () => [packed('data', data), ...blocks].join('\n'))
 }

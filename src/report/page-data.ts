@@ -32,8 +32,8 @@ export interface CheckResult {
   /** Fields compared between the trace and the model. */
   readonly fieldCount: number
   /**
-   * The next event of each monitor when the check ended, in the order of the page. The first one was not allowed; the others
-   * may only wait for it.
+   * The next event of each monitor when the check ended, in the order of the page. The first event was rejected; the others
+   * may merely be blocked by it.
    */
   readonly rejected: readonly RejectedEvent[]
 }
@@ -52,22 +52,22 @@ export interface Action {
   readonly name: string
   /** Index in `definitions`, -1 when the specification has no such operator. */
   readonly definition: number
-  /** Ceph's name for it; empty when there is none. */
+  /** Ceph's name for the action; empty when there is none. */
   readonly ceph: string
 }
 
-/** An arrow of a statechart, and whether the trace has taken it. */
+/** A transition of a statechart, and how often it occurs in the trace. */
 export interface Arrow {
   readonly machine: Machine
   readonly from: string
   readonly action: string
   readonly to: string
   readonly count: number
-  /** The first event that took it, or -1. */
+  /** The first event that took this transition, or -1. */
   readonly first: number
 }
 
-/** An item for each event. */
+/** The events in columnar form: each array has one item per event. */
 export interface EventColumns {
   readonly monitor: readonly number[]
   readonly action: readonly number[]
@@ -77,11 +77,11 @@ export interface EventColumns {
   readonly note: readonly number[]
 }
 
-/** An item for each message, sorted by the event that sent it; those whose sender is not in the trace come first. */
+/** The messages in columnar form, sorted by their sending event; messages whose sender is not in the trace come first. */
 export interface MessageColumns {
-  /** -1 when the trace has no such event. */
+  /** The sending event; -1 if it is not in the trace. */
   readonly sent: readonly number[]
-  /** -1 when the trace does not show its arrival. */
+  /** The receiving event; -1 if it is not in the trace. */
   readonly received: readonly number[]
   readonly from: readonly number[]
   readonly to: readonly number[]

@@ -1,6 +1,6 @@
 /**
- * The verdict on a trace, as `make conformance` stores it beside the trace's files. A page shows it, and does not check
- * anything itself.
+ * The verdict on a trace, as `make conformance` stores it beside the trace's files. The HTML report only displays the verdict, and does not
+ * check anything itself.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
@@ -33,7 +33,7 @@ const Check = t.readonly(
   }),
 )
 
-/** The results of the checks, and how many lines each monitor's trace had then. */
+/** The results of the checks, and how many lines each monitor's trace had when it was checked. */
 const Verdict = t.readonly(t.type({ lines: t.record(t.string, t.number), checks: t.readonlyArray(Check) }))
 
 export type Check = t.TypeOf<typeof Check>
@@ -42,7 +42,7 @@ export type Verdict = t.TypeOf<typeof Verdict>
 /** The name of the file beside the traces. */
 export const VERDICT_FILE = 'verdict.json'
 
-/** Errors: what is wrong with the text. */
+/** Parses the content of a verdict file. Errors: a description of the syntax or schema error. */
 export const parseVerdict = (text: string): E.Either<string, Verdict> => {
   const json = E.tryCatch(
     () => JSON.parse(text) as unknown,

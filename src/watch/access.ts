@@ -1,8 +1,8 @@
 /**
- * Access to the metrics and the live page. On loopback every user of this machine has access, unless there is a token; on
+ * Access control for the metrics and the status page. On loopback every user of this machine has access, unless there is a token; on
  * any other address a token is required.
  *
- * Clients send the token as a bearer token, like Prometheus, or as the password of any user name, which browsers ask for.
+ * Clients send the token as a bearer token, like Prometheus, or as the HTTP Basic password with any user name, as browsers do.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { createHash, timingSafeEqual } from 'node:crypto'
@@ -17,7 +17,7 @@ export interface WatchAddress {
 const PORT_MAX = 65_535
 const LOOPBACK = '127.0.0.1'
 
-/** `PORT`, `IP:PORT` or `[IPv6]:PORT`. Errors: a message that names what is wrong. */
+/** Parses `PORT`, `IP:PORT` or `[IPv6]:PORT`. Errors: a message for the user. */
 export const parseWatchAddress = (text: string): E.Either<string, WatchAddress> => {
   const colon = text.lastIndexOf(':')
   const host = colon < 0 ? LOOPBACK : text.slice(0, colon).replace(/^\[|\]$/g, '')
@@ -31,8 +31,8 @@ export const parseWatchAddress = (text: string): E.Either<string, WatchAddress> 
 export const isLoopback = (host: string): boolean => /^127(\.\d+){3}$/.test(host) || host === '::1'
 
 /**
- * Whether a request for this host may be served without a token. Otherwise another site could point its own host name at
- * this machine, and its page could read the responses in the browser of a local user.
+ * Whether a request for this host may be served without a token. The check prevents DNS rebinding: another site could point its own host
+ * name at this machine, and its page could read the responses in the browser of a local user.
  */
 export const isLocalName = (hostHeader: string): boolean => {
   const name = hostHeader.replace(/:\d+$/, '').replace(/^\[|\]$/g, '')
@@ -45,7 +45,7 @@ export const hasToken = (token: string, authorization: string): boolean => {
   return timingSafeEqual(digest(password), digest(token))
 }
 
-/** The password in `user:password` in base64. */
+/** Extracts the password from base64-encoded `user:password`. */
 const passwordOf = (value: string): string => {
   const text = Buffer.from(value, 'base64').toString()
   return text.slice(text.indexOf(':') + 1)

@@ -21,7 +21,7 @@ import type { Election, Proposal } from './peer-report.ts'
 export const ELECTIONS_MAX = 20
 export const PROPOSALS_MAX = 50
 const LINES_MAX = 100
-/** The audit channel shows which user ran which command, which belongs only in the log file. */
+/** The only log channel that is recorded. The audit channel reveals who ran which command, so it is left to the log file. */
 const CHANNEL = 'cluster'
 
 /** One step of the monitor: its state before and after an event. */
@@ -29,7 +29,7 @@ export interface Step {
   readonly before: MonitorState
   readonly after: MonitorState
   readonly event: MonitorEvent
-  /** When the step ended; `event` has its start. */
+  /** When the step ended; the start time is in `event`. */
   readonly endedAwakeMs: number
 }
 
@@ -53,7 +53,7 @@ interface ProposalInProgress {
   readonly peersMs?: number
 }
 
-/** `kept` and `added`, without the oldest beyond `max`. */
+/** Appends new items to a list and keeps only the newest `max`. */
 const newest = <A>(kept: readonly A[], added: readonly A[], max: number): readonly A[] =>
   added.length === 0 ? kept : [...kept, ...added].slice(-max)
 
@@ -64,7 +64,7 @@ export class History {
   readonly refusals = new Map<RefusalKind, number>()
   /** Proposals whose quorum ended before they were committed. */
   abandonedCount = 0
-  /** Undefined until the first step. */
+  /** When and why this monitor last left a quorum, or started; undefined until the first step. */
   private left: (Cause & { readonly sinceMs: number }) | undefined
   private inProgress: ProposalInProgress | undefined
 
@@ -73,7 +73,7 @@ export class History {
     return this.left?.sinceMs ?? 0
   }
 
-  /** Returns the proposal that was committed in this step, if any. */
+  /** Records a step. Returns the proposal that was committed in this step, if any. */
   follow(step: Step): Proposal | undefined {
     if (step.before === step.after) return undefined
     this.followQuorum(step)
@@ -163,7 +163,7 @@ export class History {
     return proposal
   }
 
-  /** The lines that `ceph -w` shows, except for debug lines: a manager alone writes such a line every two seconds. */
+  /** Records the lines that `ceph -w` shows, except for debug lines, of which the manager writes one every two seconds. */
   private followLog({ before, after }: Step): void {
     const { logm } = after.services
     if (logm === before.services.logm) return
@@ -175,7 +175,7 @@ export class History {
     this.lines = newest(this.lines, fresh.map(lineOf), LINES_MAX)
   }
 
-  /** The state resets its counts every minute. */
+  /** Accumulates the counts of refused logins, which the monitor's state resets every minute. */
   private followRefusals({ before, after }: Step): void {
     const { refusalLog } = after
     if (refusalLog === before.refusalLog) return

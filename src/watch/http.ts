@@ -1,5 +1,5 @@
 /**
- * The HTTP server: two documents and a stream, for authorized clients. It reads no request body and changes nothing.
+ * The HTTP server: two documents and a stream, for authorized clients. It is read-only and ignores request bodies.
  *
  * Limits: CONNECTIONS_MAX connections, of which STREAMS_MAX may be streams; HEADER_BYTES_MAX of request headers;
  *         REQUEST_MS_MAX to receive a request, checked every CHECK_MS; a stream ends when its reader is UNSENT_BYTES_MAX
@@ -65,7 +65,7 @@ const HEADERS = {
 }
 const DENY_ALL_POLICY = "default-src 'none'"
 
-/** Errors: the error of the operating system. */
+/** Starts the server. Errors: the system error if it cannot listen. */
 export const listenHttp = (options: HttpOptions): TE.TaskEither<Error, HttpServer> =>
   TE.tryCatch(
     async () => {

@@ -1,8 +1,9 @@
 /**
- * The processor time of long steps, with their effects. Unlike elapsed time it does not grow when other programs use the
- * machine, so it distinguishes a monitor that computes too long from one that lacks a processor.
+ * Measures the CPU time of long steps, including their effects. Unlike elapsed time, CPU time does not grow when other programs load the
+ * machine, so it distinguishes a monitor that computes too long from a monitor that is starved of CPU.
  *
- * Reading it is a system call, so it is read at most once in GRAIN_MS, and after long steps. A figure may be that much too high.
+ * Reading the CPU clock is a system call, so it is done at most once per GRAIN_MS, and after long steps. A measurement may therefore be up
+ * to GRAIN_MS too high.
  */
 import type { MonitorEvent } from '../monitor/event.ts'
 
@@ -55,7 +56,7 @@ export class LongSteps {
     if (ms >= LONG_MS && ms > (this.longest.get(name) ?? 0)) this.longest.set(name, ms)
   }
 
-  /** The longest step of each kind of event since the last call, in ms. */
+  /** Returns the longest step, in ms, for each kind of event since the last call, and resets the measurements. */
   take(): ReadonlyMap<string, number> {
     const { longest } = this
     this.longest = new Map()

@@ -18,8 +18,8 @@ const grouped = <A>(
 }
 
 /**
- * Each election as reported by a monitor that knows its cause. The shortest time without a quorum counts: the cluster had no
- * quorum only while no monitor was in one.
+ * Merges the reports of each election, preferring a monitor that observed its cause. The shortest reported outage is used: the cluster had
+ * no quorum only while no monitor was in one.
  */
 export const mergeElections = (reports: readonly (readonly Election[])[]): readonly Election[] =>
   grouped(reports, ({ epoch }) => epoch)
@@ -29,7 +29,7 @@ export const mergeElections = (reports: readonly (readonly Election[])[]): reado
       tookMs: Math.min(...same.map(({ tookMs }) => tookMs)),
     }))
 
-/** Each proposal as reported by its leader, where that is known. */
+/** Merges the reports of each proposal, preferring the leader's report. */
 export const mergeProposals = (reports: readonly (readonly Proposal[])[]): readonly Proposal[] =>
   grouped(reports, ({ version }) => version)
     .slice(0, PROPOSALS_MAX)

@@ -2,7 +2,7 @@
  * The metrics, as OpenMetrics for clients that accept it, and in Prometheus's older text format for all others. Nearly all
  * are read from the monitor's state on request; only latencies of proposals and long steps are recorded as they occur.
  *
- * Names follow https://prometheus.io/docs/practices/naming: seconds and bytes, `_total` for what only grows.
+ * Names follow https://prometheus.io/docs/practices/naming: seconds and bytes, `_total` for counters.
  */
 import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { Counter, Gauge, Histogram, Registry, type OpenMetricsContentType } from 'prom-client'
@@ -100,7 +100,7 @@ export class Metrics {
       if (ms !== undefined) for (const latency of this.latencies) latency.observe({ stage }, ms / 1000)
   }
 
-  /** `accepted`: the media types that the client accepts. */
+  /** Formats all metrics, as OpenMetrics if that is among the `accepted` media types. */
   async print(accepted: string): Promise<Document> {
     const registry = accepted.includes('application/openmetrics-text') ? this.open : this.text
     return { type: registry.contentType, text: await registry.metrics() }

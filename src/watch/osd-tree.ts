@@ -1,5 +1,5 @@
 /**
- * The CRUSH tree with the state of its OSDs, as the live page shows it.
+ * The CRUSH tree with the state of its OSDs, as the status page shows it.
  *
  * Limits: with more than OSDS_SHOWN_MAX OSDs, only those that are not up and in are listed; ROWS_MAX rows in total.
  */

@@ -1,4 +1,4 @@
-/** The live page: one file. Its policy lets a browser run only the file's own script and style. */
+/** Loads the status page, a single HTML file. Its Content-Security-Policy lets a browser run only the file's own script and style. */
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import type { Document } from './http.ts'

@@ -1,9 +1,9 @@
 /**
  * Keeps a monitor's history, reports it to peer monitors on request, and polls them for their reports while somebody reads
- * this monitor's live page. It takes no part in any step, and its requests need no commit.
+ * this monitor's status page. The poller runs outside the monitor's state machine, and its requests cause no commits.
  *
  * The request is a command to one daemon, like those of `ceph tell`, over the connection that two monitors already have.
- * Only monitors get a reply. Ceph's own monitors are not polled: it would log an unknown command.
+ * Only monitors get a reply. Ceph's own monitors are not polled: they would log an unknown command.
  *
  * Limits: one request in flight for each peer; it is repeated after SILENT_MS without a reply.
  */
@@ -54,7 +54,7 @@ export class PeerPoller {
     this.options = options
   }
 
-  /** Returns the proposal that was committed in this step, if any. */
+  /** Records a step in the history. Returns the proposal that was committed in this step, if any. */
   follow(step: Step): Proposal | undefined {
     return this.history.follow(step)
   }
@@ -100,10 +100,10 @@ export class PeerPoller {
     )
   }
 
-  /** Handles a message that is such a request or its reply; false for any other message. */
+  /** Handles a peer's poll request or reply. Returns false for any other message. */
   handleMessage(connection: number, message: Message, tid: bigint): boolean {
     const state = this.options.state()
-    // Only a monitor has such a connection.
+    // `monConnections` contains only monitors, so messages from other senders are not handled here.
     const sender = state.monConnections.get(connection)
     if (sender === undefined) return false
     if (message._tag === 'MCommandReply') {

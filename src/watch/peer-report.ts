@@ -1,6 +1,6 @@
 /**
- * What a monitor itself has observed, as it reports it to its peers: its place in the quorum, which monitors it can reach, and
- * what it has seen of elections and proposals. JSON, so that monitors of different versions understand each other.
+ * The report that a monitor sends to its peers for the status page: its role in the quorum, which monitors it can reach, and
+ * its recent elections and proposals. The format is JSON, so that monitors of different versions can read each other's reports.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
@@ -9,7 +9,7 @@ import { quorumNames } from '../monitor/status/mon-status.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import type { History } from './history.ts'
 
-/** Far more than a `PeerReport` needs with the limits of `History`. */
+/** The size limit of a report, far above what a `PeerReport` can reach within the limits of `History`. */
 const REPORT_BYTES_MAX = 1 << 18
 
 const MaybeMs = t.union([t.number, t.undefined])
@@ -21,31 +21,31 @@ const Election = t.readonly(
     epoch: t.number,
     leader: t.string,
     members: t.readonlyArray(t.string),
-    /** Why the quorum before it ended, as this monitor saw it. */
+    /** Why the previous quorum ended, as this monitor saw it. */
     why: t.string,
     /** True when another monitor has called the election, so that only that monitor has the real cause. */
     isHearsay: t.boolean,
-    /** For how long this monitor was in no quorum. */
+    /** How long this monitor was out of quorum. */
     tookMs: t.number,
   }),
 )
 
 const Proposal = t.readonly(
   t.type({
-    /** When it was committed, ms since 1970. */
+    /** The time of the commit, in ms since 1970. */
     atMs: t.number,
     version: t.number,
     services: t.readonlyArray(t.string),
     bytes: t.number,
-    /** From the arrival of its oldest request at the leader; undefined on a peon, and without requests. */
+    /** Time from the arrival of the oldest request at the leader to BEGIN; undefined on a peon, and without requests. */
     queueMs: MaybeMs,
-    /** Until the leader's own disk had it; undefined on a peon. */
+    /** Time from BEGIN until the value was on the leader's disk; undefined on a peon. */
     diskMs: MaybeMs,
-    /** Until the last peon had accepted it; undefined on a peon, and for a monitor alone in its quorum. */
+    /** Time from BEGIN until the last peon had accepted the value; undefined on a peon, and for a monitor alone in its quorum. */
     peersMs: MaybeMs,
-    /** From BEGIN to the commit. */
+    /** Time from BEGIN to the commit. */
     commitMs: t.number,
-    /** From the commit until all services had read it, and replies were ready. */
+    /** Time from the commit until all services had read the value, and replies were ready. */
     applyMs: t.number,
   }),
 )
@@ -62,7 +62,7 @@ const PeerReport = t.readonly(
     committed: t.number,
     /** Whether the reporting monitor can reach each other monitor; monitors that it has not tried are omitted. */
     hears: t.record(t.string, t.boolean),
-    /** The oldest first, as in `proposals`. */
+    /** Recent elections and proposals, oldest first. */
     elections: t.readonlyArray(Election),
     proposals: t.readonlyArray(Proposal),
   }),
@@ -72,7 +72,7 @@ export type Election = t.TypeOf<typeof Election>
 export type Proposal = t.TypeOf<typeof Proposal>
 export type PeerReport = t.TypeOf<typeof PeerReport>
 
-/** Undefined for data that cannot be decoded, such as that of a peer of another version. */
+/** Parses a peer's report; undefined if it is too large or cannot be decoded, as may happen with another version. */
 export const parsePeerReport = (data: Buffer): PeerReport | undefined => {
   if (data.length > REPORT_BYTES_MAX) return undefined
   const json = E.tryCatch(() => JSON.parse(data.toString()) as unknown, String)
@@ -103,7 +103,7 @@ export const peerReportOf = (state: MonitorState, { elections, proposals }: Hist
   }
 }
 
-/** Undefined for this monitor itself, and for monitors that it has not tried. */
+/** Whether this monitor can reach the monitor of `rank`; undefined for itself, and for monitors that it has not tried to contact. */
 const hears = ({ rank: own, liveness, tracker, monmap }: MonitorState, rank: number): boolean | undefined => {
   if (rank === own) return undefined
   return liveness.unreachable.has(monmap.ranks[rank] ?? '')

@@ -27,10 +27,10 @@ export interface Reading {
   readonly name: string
   readonly help: string
   readonly kind: 'gauge' | 'counter'
-  /** The kind in OpenMetrics, where a counter's own name is without `_total`, and so may be that of another metric. */
+  /** The kind in OpenMetrics, where a counter's own name omits `_total` and so may collide with another metric's name. */
   readonly openKind?: 'gauge'
   readonly labels?: readonly string[]
-  /** Empty when the value is unknown. */
+  /** Returns the current values; empty when they are unknown. */
   readonly read: (input: ReadingInput) => readonly Value[]
 }
 

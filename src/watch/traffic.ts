@@ -1,4 +1,4 @@
-/** Messages and their bytes, as the runtime counts them by type. */
+/** Counts the messages and bytes that the runtime sends and receives, by message type. */
 import type { RawMessage } from '../message/raw.ts'
 
 export type Direction = 'sent' | 'received'

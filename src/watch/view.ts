@@ -1,6 +1,6 @@
 /**
- * The data of the live page: the quorum as its monitors see it, merged by one of them, without guesses. Which monitors reach
- * each other comes from their own reports, and is unknown without one.
+ * Builds the data of the status page: the quorum as its monitors see it, merged by the monitor that serves the page. Connectivity
+ * between monitors is taken from their own reports, and is shown as unknown if there is no report.
  */
 import { byNumber, sortedEntries } from '../base/ordered.ts'
 import { printAddr } from '../codec/type/entity-addr.ts'
@@ -15,7 +15,7 @@ import type { PeerReply } from './peer-poller.ts'
 import { peerReportOf, type Election, type Proposal, type PeerReport } from './peer-report.ts'
 import { claimToShow } from '../service/sender.ts'
 
-/** Further sessions are counted, but not listed. */
+/** The maximum number of sessions that are listed; the rest are only counted. */
 const SESSIONS_SHOWN_MAX = 100
 
 export interface Clocks {
@@ -50,7 +50,7 @@ interface MonitorView {
   readonly isAway: boolean
   /** How much longer the monitor may serve reads under its lease, at most. */
   readonly leaseMs: number
-  /** The skew of its clock, as the leader last measured it; null when it has not. */
+  /** The skew of its clock, as the leader last measured it; null if it has not been measured. */
   readonly skewMs: number | null
   /** The median time from BEGIN to the commit of the last proposals that it reports; null when it reports none. */
   readonly commitMs: number | null
@@ -85,7 +85,7 @@ export const viewOf = (input: ViewInput): View => {
   const { config, monmap, phase } = state
   const own = peerReportOf(state, history)
   const reports = new Map([[config.name, own], ...currentReports(state, replies)])
-  // What a monitor has seen stays true when it becomes unreachable.
+  // Unreachable peers are included here: the history that they reported remains valid.
   const allReports = [own, ...[...replies.values()].flatMap(({ report }) => report ?? [])]
   const quorum = newestQuorum(input, own)
   return {
@@ -160,7 +160,7 @@ const monitorView = (
 }
 
 /**
- * The remaining time of a monitor's lease. This monitor knows its own, and until when others may read by the leases that it granted or
+ * The remaining time of a monitor's lease. This monitor knows its own lease, and the expiry of the leases that it granted or
  * acknowledged.
  */
 const leaseMs = (state: MonitorState, rank: number, { now, bootMs, awakeMs }: Clocks): number => {
@@ -170,7 +170,7 @@ const leaseMs = (state: MonitorState, rank: number, { now, bootMs, awakeMs }: Cl
   return (lease.readers.get(monmap.ranks[rank] ?? '') ?? 0) - awakeMs
 }
 
-/** A link is down when either end reports that: it may be cut in one direction. */
+/** Returns the state of the link between two ranks. A link is down if either end reports it down: it may be cut in one direction. */
 const reachBetween = (
   state: MonitorState,
   reports: ReadonlyMap<string, PeerReport>,
@@ -181,7 +181,7 @@ const reachBetween = (
   return verdicts.includes(false) ? 'down' : verdicts.includes(true) ? 'up' : 'unknown'
 }
 
-/** Whether the monitor of rank `by` can reach that of rank `of`, according to its own report, or else to our connection tracker. */
+/** Whether the monitor of rank `by` can reach the monitor of rank `of`, according to its own report, or else to our connection tracker. */
 const heardBy = (
   { monmap, liveness, quorum, tracker }: MonitorState,
   reports: ReadonlyMap<string, PeerReport>,
@@ -226,7 +226,7 @@ const sessionsView = (state: MonitorState): View['sessions'] => ({
     })),
 })
 
-/** A monitor's session outlives its connections, and stays open while the monitor is unreachable. */
+/** Returns the display name of a peer monitor's session. An unreachable peer is marked, because its session stays open. */
 const monSessionName = ({ monmap, liveness }: MonitorState, rank: number): string => {
   const name = monmap.ranks[rank] ?? '?'
   return `mon.${name}${liveness.unreachable.has(name) ? ' (unreachable)' : ''}`

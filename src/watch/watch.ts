@@ -1,8 +1,8 @@
 /**
- * Serves metrics for Prometheus and a live page for people, over HTTP. It observes the monitor's steps
+ * Serves metrics for Prometheus and the status page over HTTP. It observes the monitor's steps
  * and never takes part in one.
  *
- * Limits: VIEW_MS between two events of the stream, or SOON_MS after a monitor came or went or a value was committed.
+ * Limits: VIEW_MS between two events of the stream, or SOON_MS after a monitor joined or left, or a value was committed.
  *         Without readers, no event is built and no peer is polled.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -27,13 +27,13 @@ import { viewOf, type Clocks } from './view.ts'
 import type { Proposal } from './peer-report.ts'
 
 const VIEW_MS = 1000
-/** Usually enough time for the replies of the peers. */
+/** The delay before an update is published, which is usually long enough for the peers to reply. */
 const SOON_MS = 50
 
 interface WatchOptions {
   /** The value of monclave_metrics_addr. */
   readonly address: string
-  /** Empty for none. */
+  /** The access token; empty if none is required. */
   readonly token: string
   readonly state: () => MonitorState
   readonly clocks: () => Clocks
@@ -41,13 +41,13 @@ interface WatchOptions {
   readonly poller: PeerPoller
   readonly storeReads: ReadCounts
   readonly droppedLines: () => number
-  /** Loads into memory a value that a read of the store did not find there. */
+  /** Loads a value from the disk into the store's cache after a miss. */
   readonly load: (miss: StoreMiss) => void
   /** Reports an error of the running server. */
   readonly warn: (text: string) => void
 }
 
-/** The event with the OSDs for the page, and the values that it was made from. */
+/** The cached stream event with the OSD tree, and the parts of the osdmap from which it was built. */
 interface Osds {
   readonly crush: object
   readonly osds: object
@@ -84,7 +84,7 @@ export class Watch {
     this.regular = setInterval(() => this.pollPeers(), VIEW_MS)
   }
 
-  /** Errors: a message for the operator. */
+  /** Starts the HTTP server. Errors: a message for the operator. */
   static open(options: WatchOptions): TE.TaskEither<string, Watch> {
     return pipe(
       TE.fromEither(parseWatchAddress(options.address)),
@@ -130,7 +130,7 @@ export class Watch {
     )
   }
 
-  /** The port that it listens on. */
+  /** The port on which the server listens. */
   get port(): number {
     return this.server?.port ?? 0
   }
@@ -209,7 +209,7 @@ export class Watch {
     const read = (): void => {
       this.health = { checks: gatherHealth({ store }), mutes: services.health.mutes }
     }
-    // A permanent read error is ignored here: it fails where the monitor itself needs the value.
+    // A permanent read error is ignored here: it is raised when the monitor itself needs the value.
     const miss = E.tryCatch(() => catchMiss(read), String)
     if (E.isRight(miss) && miss.right !== undefined) this.options.load(miss.right)
     return this.health

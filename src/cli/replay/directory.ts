@@ -12,14 +12,14 @@ export interface RecordedMonitor {
   readonly paths: readonly string[]
 }
 
-/** The monitors recorded in `directory`, in alphabetical order. Errors: system errors, and a directory without a recording. */
+/** Lists the monitors recorded in `directory`, in alphabetical order. Errors: system errors, and a directory without a recording. */
 export const monitorsIn = (directory: string): E.Either<string, readonly RecordedMonitor[]> => {
   const files = systemError(() => readdirSync(directory).sort())
   if (E.isLeft(files)) return E.left(`${directory}: ${files.left}`)
   const names = [...new Set(files.right.flatMap((file) => parseFileName(file)?.name ?? []))]
   if (names.length === 0)
     return E.left(
-      `${directory} has no files NAME.NUMBER.recording: name the directory that monclave_recorder was set to`,
+      `${directory} has no files NAME.NUMBER.recording: specify the directory that monclave_recorder was set to`,
     )
   return E.right(
     names.map((name) => ({

@@ -22,7 +22,7 @@ const errors = screenOn(2, () => process.stderr.columns)
 
 type OptionTexts = ReadonlyMap<string, string>
 
-/** Returns the exit code. */
+/** Replays the recording in `directory`, prints the result and returns the exit code. */
 export const runReplay = (directory: string, args: ReplayArguments): number => {
   const code = E.flatMap(optionsOf(args.option ?? []), (options) =>
     E.flatMap(monitorsIn(directory), (monitors) =>
@@ -88,14 +88,16 @@ const show = (
   return E.flatMap(replay(monitor, { options, onStep }, Number(to)), () =>
     shownCount > 0
       ? E.right(EXIT.same)
-      : E.left(`--show ${selection}: no such step is replayed; without --show, the replay says which are`),
+      : E.left(
+          `--show ${selection}: no such step is replayed; without --show, the replay lists the available steps`,
+        ),
   )
 }
 
 /** The last lines of a monitor's trace. */
 class Trace {
   private lines: TraceLine[] = []
-  /** The number of the step of each line. */
+  /** For each line, the number of the step that produced it. */
   private steps: number[] = []
   private readonly linesMax: number
   private n = 0
@@ -130,7 +132,7 @@ class Trace {
     return this.lines
   }
 
-  /** The last line up to this step. */
+  /** Returns the last line produced at or before `step`. */
   lineAt(step: number): TraceLine | undefined {
     return this.lines[this.steps.findLastIndex((number) => number <= step)]
   }
@@ -209,8 +211,8 @@ const stackOf = (error: unknown): readonly string[] =>
     .slice(0, STACK_LINES_MAX)
 
 /**
- * The diff between the effects of two replays of a step. A recording stores only hashes of effects, so without `--option` there is no
- * baseline to compare with.
+ * Returns the diff between the effects of two replays of a step. A recording stores only hashes of effects, so without `--option` there is
+ * no baseline to compare with.
  */
 const changes = (
   unchanged: ReplayedStep | undefined,

@@ -32,7 +32,7 @@ export const whatifCommand = (finish: (code: number) => void): Command =>
     .passThroughOptions()
     .allowUnknownOption()
     .action(async (words: readonly string[], _: unknown, command: Command) => {
-      // Loaded only here: other commands do not need it.
+      // Loaded only here: other commands do not need the prediction code.
       const { runWhatif } = await import('./run.ts')
       finish(await runWhatif(words, command.helpInformation()))
     })

@@ -13,7 +13,7 @@ type ReadCommand =
 
 interface ClusterDumps {
   readonly dumps: Dumps
-  /** Why a file is missing. */
+  /** The reasons why optional dumps could not be read. */
   readonly problems: readonly string[]
 }
 
@@ -39,7 +39,7 @@ const dumpsAt = async (target: MonTarget): Promise<E.Either<string, ClusterDumps
   }
   const osdmap = await read('osd getmap')
   if (E.isLeft(osdmap)) return osdmap
-  // Without an active manager, a monitor would keep the manager's commands waiting.
+  // Without an active manager, a monitor would block the commands that it forwards to the manager.
   const managers = await optional('mgr stat', JSON_FORMAT)
   const hasManager = /"available":\s?true/.test(managers?.toString() ?? '')
   if (managers !== undefined && !hasManager) problems.push('no manager is active')

@@ -127,7 +127,7 @@ const execute = async (args: Arguments, help: string): Promise<E.Either<string, 
   )
 }
 
-/** Returns the exit code. */
+/** Runs the command and returns its exit code. */
 export const runWhatif = async (argv: readonly string[], help: string): Promise<number> => {
   const args = parseArguments(argv)
   // Exceptions are caught because Node.js would exit with 1, which here means that data would become unavailable.

@@ -1,6 +1,6 @@
 /**
- * The sequence chart: time runs downwards, and each monitor has a column. Only the visible rows are in the page, and a few
- * around them.
+ * The sequence chart: time runs downwards, and each monitor has a column. The DOM contains only the visible rows and a
+ * few around them.
  */
 import { count, el } from './dom.ts'
 import { drawing } from './drawing.ts'
@@ -9,7 +9,7 @@ import type { Rows } from './rows.ts'
 import type { Trace } from './trace.ts'
 import { toneOf } from './tone.ts'
 
-/** Extra rows beyond each edge of the window, for the next turn of the mouse wheel. */
+/** The number of rows rendered beyond each edge of the viewport, so that short scrolls show no gap. */
 const SPARE = 8
 
 /** The scroll position of the list, and its visible height. Units: pixels. */
@@ -40,7 +40,7 @@ export class Chart {
     this.trace = trace
     this.rows = rows
     this.choose = choose
-    // The other rejected events only wait for the first one.
+    // Only the first rejected event of each check is marked; the others are merely blocked by it.
     this.rejected = new Set(trace.data.checks.flatMap(({ rejected }) => rejected[0]?.event ?? []))
     this.geometry = geometryOf(trace.eventsByMonitor.length, 0)
     this.pills = trace.eventsByMonitor.map(() => el('span', { class: 'pill' }))
@@ -81,14 +81,14 @@ export class Chart {
     return Math.max(1, Math.floor(this.list.clientHeight / ROW) - 1)
   }
 
-  /** The visible part of all rows, from 0 to 1: its beginning and its end. */
+  /** The start and end of the visible range, as fractions (0 to 1) of all rows. */
   get window(): readonly [number, number] {
     const { top, height } = this.viewport
     const whole = Math.max(1, this.rows.count * ROW)
     return [top / whole, Math.min(1, (top + height) / whole)]
   }
 
-  /** Scrolls so that this part of all rows, from 0 to 1, is in the middle. */
+  /** Scrolls so that the given position, a fraction (0 to 1) of all rows, is centred. */
   scrollTo(part: number): void {
     this.list.scrollTop = part * this.rows.count * ROW - this.list.clientHeight / 2
   }
@@ -121,7 +121,7 @@ export class Chart {
 
   private draw(): void {
     const { rows, trace, geometry, chosen, list } = this
-    // Read before anything is changed: afterwards each read would make the browser lay out the page again.
+    // The viewport is read before the DOM is changed, because a later read would force a reflow.
     this.viewport = { top: list.scrollTop, left: list.scrollLeft, height: list.clientHeight }
     const { top, left, height } = this.viewport
     const first = Math.max(0, Math.floor(top / ROW) - SPARE)
@@ -153,7 +153,7 @@ export class Chart {
     this.element.dispatchEvent(new Event('drawn'))
   }
 
-  /** The monitors' modes at the selected event, or at the first visible event when that one is not visible. */
+  /** Shows the monitors' modes at the selected event or, if it is out of view, at the first visible event. */
   private showModes(): void {
     const { rows, trace, chosen, viewport } = this
     const [first, last] = [Math.ceil(viewport.top / ROW), Math.floor((viewport.top + viewport.height) / ROW)]

@@ -8,7 +8,7 @@ import { fieldsText, stateTable } from './state-table.ts'
 import type { Peer, Trace } from './trace.ts'
 import { unpack } from './unpack.ts'
 
-/** Number of blocks of lines that stay unpacked. */
+/** The maximum number of decompressed blocks of lines in the cache. */
 const BLOCKS_MAX = 8
 
 const MACHINE = { election: 'of the election', paxos: 'of Paxos' }
@@ -18,7 +18,7 @@ const REJECTED = {
   violates: 'The specification does not allow this event here',
   outOfModel: 'Not covered by the specification from here on',
 }
-/** For the next events of the other monitors, which the check did not reach. */
+/** The heading for the next events of the other monitors, which the check did not reach. */
 const NOT_REACHED = 'The check ended before this event, at one of another monitor'
 
 export class Details {

@@ -1,8 +1,8 @@
-/** Creates elements: text goes in as text, never as markup. */
+/** Helpers that create DOM elements. Strings are inserted as text, never as markup. */
 
 export type Child = Node | string
 
-/** An element with attributes; those that are undefined are left out. */
+/** Creates an element. Attributes whose value is undefined are omitted. */
 export const el = <Tag extends keyof HTMLElementTagNameMap>(
   tag: Tag,
   attributes: Readonly<Record<string, string | undefined>> = {},
@@ -21,11 +21,11 @@ export const button = (label: Child, onClick: () => void, className?: string): H
   return element
 }
 
-/** A link to an event, which main.ts follows. */
+/** Creates a link to an event; main.ts handles the navigation. */
 export const eventLink = (event: number, label: string): HTMLElement =>
   el('a', { href: `#${event + 1}` }, label)
 
 const THOUSANDS = new Intl.NumberFormat('en')
 
-/** A number with thousands separators. */
+/** Formats a number with thousands separators. */
 export const count = (value: number): string => THOUSANDS.format(value)

@@ -13,7 +13,7 @@ interface Scene {
   readonly trace: Trace
   readonly rows: Rows
   readonly geometry: Geometry
-  /** Rows that are drawn: from the first up to, not including, the last. */
+  /** The range of rows to draw: `first` is inclusive, `last` exclusive. */
   readonly first: number
   readonly last: number
   readonly chosen: number
@@ -100,7 +100,7 @@ const messages = (scene: Scene): string => {
   return paths.svg
 }
 
-/** A dot is a line of length 0 with round ends: full for the election, a ring for Paxos. */
+/** Draws a dot for each event, as a zero-length line with round caps: solid for the election, a ring for Paxos. */
 const dots = (scene: Scene): string => {
   const { trace, rows, geometry, first, last, chosen } = scene
   const paths = new Paths()
@@ -114,5 +114,5 @@ const dots = (scene: Scene): string => {
   return paths.svg
 }
 
-/** What is inside the SVG element; its origin is the top of the first row. */
+/** Returns the content of the SVG element, whose origin is the top of the first row. */
 export const drawing = (scene: Scene): string => bands(scene) + messages(scene) + dots(scene)

@@ -1,4 +1,4 @@
-/** Which events the chart shows: by monitor and by kind. */
+/** The controls that filter the chart's events by monitor and by kind. */
 import { count, el } from './dom.ts'
 import { KINDS, type Filter } from './rows.ts'
 import type { Trace } from './trace.ts'
@@ -31,7 +31,7 @@ const kindSelect = (trace: Trace): HTMLSelectElement => {
   return el('select', {}, ...kinds, ...groups)
 }
 
-/** The controls; `onChange` is called with each new choice. */
+/** Creates the controls; `onChange` is called with the new filter after each change. */
 export const filtersView = (trace: Trace, onChange: (filter: Filter) => void): HTMLElement => {
   const kind = kindSelect(trace)
   const notifyChange = (): void => {

@@ -3,12 +3,12 @@
 export const ROW = 26
 /** Width of the margin left of the first monitor, which shows the events' numbers. */
 const GUTTER = 58
-/** From the left edge of a monitor's column to its line. */
+/** The distance from the left edge of a monitor's column to its line. */
 const LINE = 14
 const COLUMN_MIN = 100
-/** In narrower columns, labels may extend into other columns, and those in the right half are to the left of their line. */
+/** Below this column width, labels may overflow their column, so labels in the chart's right half are drawn left of their line. */
 const COLUMN_WIDE = 200
-/** From a monitor's line to a label. */
+/** The distance from a monitor's line to a label. */
 const LABEL = 14
 
 export interface Geometry {
@@ -16,7 +16,7 @@ export interface Geometry {
   readonly width: number
   /** The x coordinate of a monitor's line. */
   readonly line: (monitor: number) => number
-  /** Where a monitor's labels begin: from the left edge, or from the right one when `isTurned`. */
+  /** Where a monitor's labels begin: from the left edge, or from the right edge when `isTurned`. */
   readonly label: (monitor: number) => { readonly isTurned: boolean; readonly from: number }
 }
 

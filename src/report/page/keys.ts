@@ -6,15 +6,15 @@ interface Cursor {
   readonly trace: Trace
   readonly rows: Rows
   readonly chosen: number
-  /** Rows in a window. */
+  /** The number of rows that fit into the viewport. */
   readonly pageRows: number
 }
 
-/** The event `steps` rows away, or the last one in that direction. */
+/** Returns the event `steps` rows from the selected event, clamped to the first and last row. */
 const eventAtOffset = ({ rows, chosen }: Cursor, steps: number): number =>
   rows.event(Math.min(Math.max(0, rows.nearest(chosen) + steps), Math.max(0, rows.count - 1)))
 
-/** The event to which a key leads from the selected one; undefined or -1 when there is none. */
+/** For each key, a function that returns the event to select next; undefined or -1 when there is none. */
 const KEYS: Readonly<Record<string, (cursor: Cursor) => number | undefined>> = {
   ArrowDown: (cursor) => eventAtOffset(cursor, 1),
   ArrowUp: (cursor) => eventAtOffset(cursor, -1),
@@ -28,7 +28,7 @@ const KEYS: Readonly<Record<string, (cursor: Cursor) => number | undefined>> = {
   ArrowRight: ({ trace, chosen }) => trace.receiversOf(chosen).find(({ event }) => event >= 0)?.event,
 }
 
-/** Selects the event that a key leads to; keys that mean nothing here are left to the browser. */
+/** Installs the keyboard handler that moves the selection. Unbound keys are left to the browser. */
 export const followKeys = (
   list: HTMLElement,
   cursor: () => Cursor,

@@ -1,4 +1,4 @@
-/** The page of a trace: puts its parts together, and keeps them at the same event. */
+/** The entry point of a trace's page: assembles its components and keeps their selected event in sync. */
 import type { PageData } from '../page-data.ts'
 import { Chart } from './chart.ts'
 import { Details } from './details.ts'
@@ -11,20 +11,20 @@ import { coverageView, firstRejected, legendView, verdictView, worst } from './s
 import { Trace } from './trace.ts'
 import { unpack } from './unpack.ts'
 
-/** The event that the page's address names, by its number from 1; undefined when it names none. */
+/** Returns the event in the URL's fragment, which counts from 1; undefined if the fragment is not an event number. */
 const eventInHash = (): number | undefined => {
   const [, number] = /^#(\d+)$/.exec(location.hash) ?? []
   return number === undefined ? undefined : Number(number) - 1
 }
 
 /**
- * Follows links to events through the page's address, so that the browser's Back button returns to the previous event.
- * `chosen` returns the currently selected event, `go` shows another.
+ * Follows links to events through the URL's fragment, so that the browser's Back button returns to the previous event.
+ * The first callback returns the selected event; the second selects an event.
  */
 const followLinks = (chosen: () => number, go: (event: number) => void): void => {
   document.addEventListener('click', ({ target }) => {
     if (!(target instanceof HTMLAnchorElement)) return
-    // Keys and clicks in the chart do not change the address.
+    // Keys and clicks in the chart do not update the URL, so the current event is written to it first.
     history.replaceState(null, '', `#${chosen() + 1}`)
     if (target.hash === location.hash) go(chosen())
   })

@@ -12,7 +12,7 @@ export class Overview {
   readonly element: HTMLElement
   private readonly bands = document.createElementNS('http://www.w3.org/2000/svg', 'svg')
   private readonly frame = el('div')
-  /** As high as the strip, and moved as a whole, which needs no repainting. */
+  /** The container of the viewport indicator. It is as tall as the strip and is moved by a transform, which needs no repaint. */
   private readonly window = el('div', { class: 'window' }, this.frame)
   private readonly mark = el('div', { class: 'mark' })
   private readonly trace: Trace
@@ -21,7 +21,7 @@ export class Overview {
     this.trace = trace
     this.bands.setAttribute('viewBox', `0 0 ${trace.eventsByMonitor.length} ${STEPS}`)
     this.bands.setAttribute('preserveAspectRatio', 'none')
-    // Hidden from screen readers: the chart beside it has the same content, and scrolls by keys.
+    // Hidden from screen readers: the chart beside it has the same content, and can be scrolled with the keyboard.
     this.element = el('div', { class: 'overview', 'aria-hidden': 'true' }, this.bands, this.window, this.mark)
     const follow = (event: PointerEvent): void => {
       if ((event.buttons & 1) === 0) return
@@ -35,7 +35,7 @@ export class Overview {
     this.element.addEventListener('pointermove', follow)
   }
 
-  /** Redraws the strip; `marked` is an event, or undefined. */
+  /** Redraws the strip; `marked` is the event to highlight, if any. */
   setRows(rows: Rows, marked: number | undefined): void {
     const paths = new Paths()
     for (let monitor = 0; monitor < this.trace.eventsByMonitor.length; monitor++) {

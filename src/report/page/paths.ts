@@ -1,12 +1,12 @@
 /**
- * Shapes as SVG, with all shapes of a class in one path: an element costs a browser more than the shapes in it.
+ * Builds SVG markup with one path element per CSS class, because browsers render one long path faster than many elements.
  *
  * Class names and paths must be the page's own constants and numbers; nothing from a trace may be among them.
  */
 export class Paths {
   private readonly parts = new Map<string, string[]>()
 
-  /** Adds a part to the path of a class. Paths that began later cover earlier ones. */
+  /** Adds a part to the path of a class. Classes are painted in the order of their first use. */
   add(className: string, part: string): void {
     const own = this.parts.get(className)
     if (own === undefined) this.parts.set(className, [part])
@@ -18,6 +18,6 @@ export class Paths {
   }
 }
 
-/** The part of a path that is a rectangle. */
+/** Returns the path data of a rectangle. */
 export const box = (x: number, y: number, width: number, height: number): string =>
   `M${x} ${y}h${width}v${height}h${-width}z`

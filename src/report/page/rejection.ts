@@ -1,4 +1,4 @@
-/** Why the specification does not allow an event, and what it allows instead. */
+/** Shows why the specification does not allow an event, and what it allows instead. */
 import type { TraceLine } from '../../trace/line.ts'
 import type { RejectedEvent, Successor } from '../page-data.ts'
 import { el } from './dom.ts'

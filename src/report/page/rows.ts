@@ -6,7 +6,7 @@ export interface Filter {
   readonly kind: string
 }
 
-/** Kinds of events that are not a single action. */
+/** The labels of the filter choices that cover more than one action. */
 export const KINDS = { all: 'all events', election: 'the election', paxos: 'Paxos', modes: 'changes of mode' }
 
 export class Rows {
@@ -47,7 +47,7 @@ export class Rows {
     return this.events[row] === event ? row : undefined
   }
 
-  /** The row of an event, or of the last one before it. */
+  /** The row of an event or, if it is filtered out, of the closest preceding event. */
   nearest(event: number): number {
     return Math.max(0, lastUpTo(this.events, event))
   }

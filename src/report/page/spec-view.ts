@@ -8,7 +8,7 @@ const TOKEN = /\\\*.*|"[^"\n]*"|\b[A-Za-z]\w*\b/g
 export class SpecView {
   readonly element = el('div', { class: 'spec' })
   private readonly definitions: readonly Definition[]
-  /** The operators that the user has followed to the one shown. */
+  /** The breadcrumb trail: the operators that the user has navigated through, ending with the displayed operator. */
   private path: readonly number[] = []
 
   constructor(definitions: readonly Definition[]) {

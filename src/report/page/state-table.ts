@@ -1,4 +1,4 @@
-/** States and fields as tables; what differs is marked with more than a colour. */
+/** Renders states and their fields. Changed fields are marked by markup as well as by colour. */
 import { el } from './dom.ts'
 
 type Fields = Readonly<Record<string, unknown>>
@@ -13,7 +13,7 @@ export const changedNames = (before: Fields, after: Fields): readonly string[] =
     (name) => !isSame(before[name], after[name]),
   )
 
-/** Two states side by side. */
+/** Creates a table that shows two states side by side. */
 export const stateTable = (before: Fields, after: Fields): HTMLElement => {
   const changed = new Set(changedNames(before, after))
   const rows = [...new Set([...Object.keys(before), ...Object.keys(after)])].map((name) =>
@@ -35,7 +35,7 @@ export const stateTable = (before: Fields, after: Fields): HTMLElement => {
   )
 }
 
-/** Fields in one line; empty lists are omitted. */
+/** Formats fields on one line; empty lists are omitted. */
 export const fieldsText = (fields: Fields): string =>
   Object.entries(fields)
     .filter(([, value]) => !(Array.isArray(value) && value.length === 0))

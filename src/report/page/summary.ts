@@ -22,7 +22,7 @@ const TITLES = {
 
 const HOW_TO_CHECK = 'npx tsx conformance/run.ts DIRECTORY --report FILE'
 
-/** The event that the verdict is about: the first that was not allowed. */
+/** Returns the first event that a check rejected, if any. */
 export const firstRejected = (checks: readonly CheckResult[]): number | undefined =>
   checks.find(({ rejected }) => rejected.length > 0)?.rejected[0]?.event
 
@@ -43,7 +43,7 @@ export const verdictView = (trace: Trace): HTMLElement => {
   )
 }
 
-/** A button, and the dialog that it opens; a link in the dialog closes it. */
+/** Creates a button and the dialog that it opens. Clicking a link in the dialog closes the dialog. */
 const dialog = (
   label: string,
   ...children: readonly (Node | string)[]
@@ -56,7 +56,7 @@ const dialog = (
   return [button(label, () => element.showModal()), element]
 }
 
-/** The colours of the modes, and the keys. */
+/** Creates the dialog that explains the colours of the modes and the keyboard shortcuts. */
 export const legendView = (): readonly HTMLElement[] =>
   dialog(
     'Colours and keys',
@@ -105,7 +105,7 @@ const arrowItem = ({ from, action, to, count: times, first }: Arrow): HTMLElemen
     : el('li', {}, name, ' ', eventLink(first, text), `, ${count(times)}×`)
 }
 
-/** The arrows of both statecharts: those that the trace has taken lead to the first event that did. */
+/** Creates the dialog that lists the transitions of both statecharts. Each covered transition links to its first event. */
 export const coverageView = (trace: Trace): readonly HTMLElement[] => {
   const { arrows } = trace.data
   const isTaken = ({ first }: Arrow): boolean => first >= 0

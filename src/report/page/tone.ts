@@ -14,10 +14,10 @@ const PEON_BUSY: Tone = { name: 'peon-busy', label: 'peon, recovering or updatin
 const LEADER: Tone = { name: 'leader', label: 'leader', width: 11 }
 const LEADER_BUSY: Tone = { name: 'leader-busy', label: 'leader, recovering or committing', width: 11 }
 
-/** In the order of a legend. */
+/** All styles, in the order of the legend. */
 export const TONES: readonly Tone[] = [LEADER, LEADER_BUSY, PEON, PEON_BUSY, ELECTING, PROBING, DOWN]
 
-/** The tone of a mode, by the names of both statecharts. */
+/** Returns the style of a mode of either statechart. */
 export const toneOf = (mode: string): Tone => {
   if (mode === 'leader' || mode === 'leader.active') return LEADER
   if (mode.startsWith('leader')) return LEADER_BUSY

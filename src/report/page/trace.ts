@@ -6,7 +6,7 @@ const NONE = -1
 /** The other end of a message, seen from one of its two events. */
 export interface Peer {
   readonly monitor: number
-  /** -1 when the trace does not have it. */
+  /** The event at that end; -1 if it is not in the trace. */
   readonly event: number
 }
 
@@ -26,9 +26,9 @@ export class Trace {
   readonly eventCount: number
   /** The events of each monitor, ascending. */
   readonly eventsByMonitor: readonly Int32Array[]
-  /** The message that an event received, or -1. */
+  /** For each event, the message that it received, or -1. */
   private readonly received: Int32Array
-  /** The first message that an event has sent; its messages end where the next event's begin. */
+  /** For each event, the first message that it sent; its messages end where the next event's begin. */
   private readonly sent: Int32Array
 
   constructor(data: PageData) {
@@ -73,7 +73,7 @@ export class Trace {
     return this.data.notes[this.data.events.note[event] ?? 0] ?? ''
   }
 
-  /** The mode of a monitor after `event`, which may be another monitor's. */
+  /** The mode of a monitor after `event`, which may belong to another monitor. */
   modeAt(monitor: number, event: number): string {
     const own = this.eventsByMonitor[monitor] ?? new Int32Array()
     const last = lastUpTo(own, event)
@@ -97,7 +97,7 @@ export class Trace {
     return peers
   }
 
-  /** The event of the same monitor that is `steps` later, or the same event at either end. */
+  /** The event of the same monitor that is `steps` later, or `event` itself if there is none. */
   neighbour(event: number, steps: number): number {
     const own = this.eventsByMonitor[this.monitorOf(event)] ?? new Int32Array()
     return own[lastUpTo(own, event) + steps] ?? event

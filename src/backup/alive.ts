@@ -3,10 +3,10 @@ import { connect } from 'node:net'
 import { ipOf, portOf, type EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { MonMap } from '../map/mon-map/mon-map.ts'
 
-/** An overloaded monitor accepts connections within this time, and a host that is powered off never does. */
+/** The connect timeout. Even an overloaded monitor accepts a connection within this time; a powered-off host never responds. */
 const CONNECT_MS_MAX = 3000
 
-/** The names of the monitors in `monmap` that accept connections. */
+/** Returns the names of the monitors in `monmap` that accept connections. */
 export const reachableMonitors = async ({ ranks, mons }: MonMap): Promise<readonly string[]> => {
   const living = await Promise.all(ranks.map((name) => isListening(mons.get(name)?.publicAddrs ?? [])))
   return ranks.filter((_, rank) => living[rank])

@@ -1,4 +1,4 @@
-/** The maps and keys in a store. */
+/** Reads the maps and auth keys from a monitor's store. */
 import * as E from 'fp-ts/lib/Either.js'
 import type { KeyServerData } from '../auth/key-server-data.ts'
 import type { FsMap } from '../map/fs-map/fs-map.ts'
@@ -36,7 +36,10 @@ export const contentsOf = (store: StoreView): StoreContents => {
   }
 }
 
-/** Reads every byte of the store first: RocksDB verifies the checksum of each block that it reads. */
+/**
+ * Returns the contents of a store; throws if the store is damaged or incomplete. Scans the whole store first, so that RocksDB verifies the
+ * checksum of every block.
+ */
 export const checkedContents = (store: StoreView, name: string): StoreContents => {
   try {
     const entries = store.after(undefined)

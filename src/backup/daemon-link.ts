@@ -20,7 +20,7 @@ import type { StoreContents } from './contents.ts'
 
 const REPLY_MS_MAX = 3000
 
-/** A ticket needs the capabilities of its holder, not its key. OSDs of 20.2.4 refuse a ticket without capabilities. */
+/** The auth entity for which tickets are issued. It needs no key, but it needs caps: OSDs of Ceph 20.2.4 reject a ticket without caps. */
 const TICKET_HOLDER = keyMapOf([
   { name: MON_ENTITY, auth: { key: NO_KEY, caps: capsMapOf({ osd: 'allow r', mds: 'allow *' }) } },
 ])
@@ -32,7 +32,10 @@ export type QueryDaemon = <A>(
   pick: (reply: Message) => A | undefined,
 ) => Promise<A | undefined>
 
-/** An OSD remembers what it has sent on a connection, so each request uses a new connection. */
+/**
+ * Returns a function that queries daemons. Each request uses a new connection, because an OSD tracks which maps it has already sent on a
+ * connection.
+ */
 export const daemonClient =
   ({ monmap, keys }: StoreContents, options: Options): QueryDaemon =>
   async (peer, message, pick) => {

@@ -1,4 +1,7 @@
-/** The functions of this directory throw or reject with an Error with a message for the user, as the libraries that they use do. */
+/**
+ * Error handling for this directory. Like the libraries that they call, its functions throw or reject with an Error whose message is meant
+ * for the user.
+ */
 import * as E from 'fp-ts/lib/Either.js'
 
 export type Say = (text: string) => void
@@ -10,7 +13,7 @@ export const rightOf = <L, A>(result: E.Either<L, A>, describe: (why: L) => stri
   return result.right
 }
 
-/** For `catch`: puts `subject` before the message. */
+/** Returns a `catch` handler that rethrows the error with `subject` prepended to its message. */
 export const rethrowWithPrefix =
   (subject: string) =>
   (error: unknown): never => {

@@ -13,12 +13,12 @@ import type { OsdMap } from '../map/osd-map/osd-map.ts'
 import { encodeMessage } from '../message/message.ts'
 import type { QueryDaemon } from './daemon-link.ts'
 
-/** Source: ceph src/mds/MDSDaemon.cc MDSDaemon::dump_status. `whoami` is the rank, or -1. */
+/** The output of an MDS's `status` command; `whoami` is the rank, or -1. Source: ceph src/mds/MDSDaemon.cc MDSDaemon::dump_status. */
 const Status = t.intersection([t.type({ whoami: t.number }), t.partial({ fs_name: t.string })])
 
 type RunningMds = t.TypeOf<typeof Status> & { readonly gid: bigint }
 
-/** The status of each MDS in the map that replies. */
+/** Queries every MDS in the fsmap for its status. Daemons that do not reply are omitted. */
 export const queryMdsDaemons = async (
   map: FsMap,
   fsid: string,
@@ -43,7 +43,7 @@ export const queryMdsDaemons = async (
 /** Source: ceph src/include/cephfs/types.h MAX_MDS. */
 const RANKS_MAX = 256
 
-/** The values of --ranks, by the name of the file system. */
+/** Parses the values of --ranks into a map from file system name to rank count. */
 const parseRanks = (map: FsMap, given: readonly string[]): ReadonlyMap<string, number> =>
   new Map(
     given.map((text) => {
@@ -53,11 +53,16 @@ const parseRanks = (map: FsMap, given: readonly string[]): ReadonlyMap<string, n
       if (storedRankCount !== undefined && Number(digits) >= storedRankCount && Number(digits) <= RANKS_MAX)
         return [name, Number(digits)]
       const now = all.map((one) => `${one.fsName}=${one.in.size}`).join(' ') || 'no file system'
-      throw new Error(`--ranks ${text}: expected NAME=COUNT, from that of the store (${now}) to ${RANKS_MAX}`)
+      throw new Error(
+        `--ranks ${text}: expected NAME=COUNT, with COUNT from the store's rank count (${now}) to ${RANKS_MAX}`,
+      )
     }),
   )
 
-/** A daemon that is not in the map restarts itself as a standby. Source: ceph src/mds/MDSDaemon.cc MDSDaemon::handle_mds_map. */
+/**
+ * Removes an MDS from the fsmap, which causes the daemon to respawn as a standby.
+ * Source: ceph src/mds/MDSDaemon.cc MDSDaemon::handle_mds_map.
+ */
 const withoutDaemon = (map: FsMap, gid: bigint): FsMap => ({
   ...map,
   mdsRoles: withoutEntry(map.mdsRoles, gid),
@@ -87,7 +92,7 @@ const withRanks = (map: FsMap, fs: Filesystem, count: number): FsMap => {
   }
 }
 
-/** Pools that are tagged for a file system, but that no file system in the fsmap uses. */
+/** Returns the pools that are tagged for a file system, but that no file system in the fsmap uses. */
 const strayPools = (map: FsMap, osdmap: OsdMap, use: 'metadata' | 'data') => {
   const used = new Set(
     [...map.filesystems.values()].flatMap(({ mdsMap }) => [mdsMap.metadataPool, ...mdsMap.dataPools]),
@@ -124,8 +129,8 @@ const strayNotes = (map: FsMap, osdmap: OsdMap): readonly string[] => {
 }
 
 /**
- * The repaired fsmap, and notes for the operator. `others` are the fsmaps of other stores of the cluster: an earlier restore may have found
- * more ranks.
+ * Returns the repaired fsmap, and notes for the operator. `others` are the fsmaps of the cluster's other stores; they are consulted
+ * because an earlier restore may have found more ranks.
  */
 export const reconcile = (
   old: FsMap,

@@ -1,4 +1,4 @@
-/** Locks, owners and durability of the files of backups, vaults and data directories. */
+/** File system helpers for backups, vaults and data directories: locking, ownership and fsync. */
 import koffi from 'koffi'
 import { closeSync, promises as fs, lchownSync, openSync, readdirSync } from 'node:fs'
 import { constants } from 'node:os'
@@ -17,7 +17,7 @@ export interface Owner {
 const treeOf = (directory: string): readonly string[] =>
   [...readdirSync(directory, { recursive: true, encoding: 'utf8' }), ''].map((name) => join(directory, name))
 
-/** Only root can change owners; any other user already owns the files that it creates. */
+/** Changes the owner of a directory tree. Does nothing unless the process runs as root, since no other user can change owners. */
 export const chownTree = ({ uid, gid }: Owner, directory: string): void => {
   if (process.getuid?.() === 0) for (const path of treeOf(directory)) lchownSync(path, uid, gid)
 }
@@ -39,7 +39,7 @@ export const makeDirectory = async (directory: string, mode: number): Promise<vo
     await sync(dirname(made))
 }
 
-/** The path, with a timestamp, under which the previous contents of `path` are preserved. */
+/** Returns the timestamped path under which the previous contents of `path` are preserved. */
 export const preservedPath = (path: string): string =>
   `${path}.before-${new Date(now()).toISOString().replaceAll(':', '-')}`
 
@@ -47,7 +47,7 @@ const F_TLOCK = 2
 
 /**
  * Locks a file as RocksDB does, until the descriptor is closed or the process exits. Returns the descriptor, or undefined if another
- * process has the lock.
+ * process holds the lock.
  * Source: lockf(3); rocksdb env/fs_posix.cc PosixFileSystem::LockFile.
  */
 export const tryLock = (path: string): number | undefined => {

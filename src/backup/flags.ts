@@ -8,7 +8,7 @@ export const withCommonFlags = (command: Command): Command =>
       '--ranks <fs=count...>',
       'how many active MDSs a file system had at the end, if more than in the store',
     )
-    .option('--accept-loss', 'go on although newer data may be lost', false)
+    .option('--accept-loss', 'continue although newer data may be lost', false)
     .option('-c, --conf <file>', 'the configuration (default: as ceph-mon)')
     .option('--cluster <name>', 'the name of the cluster')
-    .option('--yes', 'do it; without this option, only say what would be done', false)
+    .option('--yes', 'apply the changes; without this option, only print the plan', false)

@@ -2,7 +2,7 @@
  * Joins the osdmaps of a store, a vault and OSDs into one history. An OSD that was down needs every later epoch, to detect
  * that other OSDs accepted writes without it.
  *
- * Source: spec/MonRestore.tla Restore.
+ * Source: `Restore` in spec/MonRestore.tla.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { applyIncremental } from '../map/osd-map/apply.ts'
@@ -16,16 +16,16 @@ import type { StoreView } from '../store/view.ts'
 /** The osdmaps of one source: a store, a vault or an OSD. */
 export interface OsdmapSource {
   readonly name: string
-  /** Epochs with full maps from which a history may begin, ascending. */
+  /** The epochs at which a history can begin because their full maps are available, in ascending order. */
   readonly starts: readonly number[]
-  /** No OSD needs an epoch before this one, because the monitors had trimmed the earlier epochs; 0 if unknown. */
+  /** The oldest epoch that an OSD may need: the monitors had already trimmed all earlier epochs. 0 if unknown. */
   readonly neededFrom: number
   readonly last: number
   readonly full: (epoch: number) => Buffer | undefined
   readonly incremental: (epoch: number) => Buffer | undefined
 }
 
-/** The osdmaps under the keys of a monitor's store. */
+/** Returns an OsdmapSource that reads from a monitor's store. */
 export const mapsIn = (store: StoreView, name: string): OsdmapSource => {
   const keys = [...store.keys('osdmap')]
   const epochsOf = (pattern: RegExp): readonly number[] =>
@@ -52,7 +52,7 @@ const checksumAt = (maps: OsdmapSource, epoch: number): number | undefined => {
   return full && osdMapCrc(full)
 }
 
-/** The newest epoch that both sources have, if their osdmaps of that epoch differ. */
+/** Compares two sources at their newest common epoch. Returns that epoch if their osdmaps differ, otherwise undefined. */
 export const conflictOf = (a: OsdmapSource, b: OsdmapSource): number | undefined => {
   const epoch = Math.min(a.last, b.last)
   const [one, other] = [checksumAt(a, epoch), checksumAt(b, epoch)]
@@ -72,7 +72,7 @@ const applyVerified = (map: OsdMap, bytes: Buffer): OsdMap | undefined => {
   return E.isRight(next) && osdMapChecksum(next.right) === fullCrcOf(bytes) ? next.right : undefined
 }
 
-/** The consecutive epochs from `start` on, as long as each resulting map has the checksum that its incremental specifies. */
+/** Yields consecutive epochs, beginning at `start`, as long as each resulting map has the checksum that its incremental specifies. */
 function* walk(sources: readonly OsdmapSource[], start: number): Generator<Epoch> {
   let map: OsdMap | undefined
   for (let epoch = start; ; epoch++) {
@@ -90,14 +90,17 @@ function* walk(sources: readonly OsdmapSource[], start: number): Generator<Epoch
 export interface History {
   readonly sources: readonly OsdmapSource[]
   readonly first: number
-  /** The store has the epochs from `first` to this one already; undefined if none of the store's osdmaps is kept. */
+  /** The store already contains the epochs from `first` to `lastKeptEpoch`; undefined if none of the store's osdmaps is kept. */
   readonly lastKeptEpoch: number | undefined
   readonly newest: OsdMap
-  /** The history has every epoch that an OSD may need. */
+  /** Whether the history contains every epoch that an OSD may need. */
   readonly isWhole: boolean
 }
 
-/** The history that reaches furthest. `stored`: the epochs that the store already has; they are kept unless that leaves a gap. */
+/**
+ * Returns the gapless history that reaches the highest epoch. `stored` is the range of epochs that the store already contains; the range is
+ * kept unless a gap would follow it.
+ */
 export const historyOf = (
   sources: readonly OsdmapSource[],
   stored?: { readonly first: number; readonly last: number },
@@ -123,7 +126,7 @@ export const historyOf = (
   return best
 }
 
-/** The operations that write the epochs that the store lacks, one epoch at a time: together they may take gigabytes. */
+/** Yields the operations that write the missing osdmaps to the store, one epoch at a time, because the total may be gigabytes. */
 export function* epochOps({ sources, first, lastKeptEpoch }: History): Generator<readonly Op[]> {
   for (const { map, full, incremental } of walk(sources, lastKeptEpoch ?? first)) {
     const key = String(map.epoch)
@@ -135,7 +138,7 @@ export function* epochOps({ sources, first, lastKeptEpoch }: History): Generator
   }
 }
 
-/** Sets the store's first and last osdmap to the epochs that `epochOps` has written. */
+/** Returns the operations that set the store's range of osdmap epochs to that of the history, and erase the maps outside the range. */
 export const boundOps = (store: StoreView, { first, lastKeptEpoch, newest }: History): readonly Op[] => [
   ...[...store.keys('osdmap')].flatMap((key) => {
     const epoch = Number(key.replace('full_', ''))

@@ -1,5 +1,5 @@
 /**
- * The osdmaps in the data directory of a stopped OSD, read with Ceph's own program.
+ * Reads the osdmaps from the data directory of a stopped OSD, using `ceph-objectstore-tool`.
  * Source: ceph doc/rados/troubleshooting/troubleshooting-mon.rst, Recovery using OSDs.
  */
 import { execFile } from 'node:child_process'
@@ -43,7 +43,7 @@ export const readOsd = async (
   const bytes = readFileSync(join(scratch, 'osdmap'))
   const map = rightOf(osdMapOf(bytes), (why) => `the osdmap in ${directory}: ${describeDecodeError(why)}`)
   if (map.fsid !== fsid)
-    throw new Error(`the OSD in ${directory} is of cluster ${map.fsid}, and the monitor of ${fsid}`)
+    throw new Error(`the OSD in ${directory} belongs to cluster ${map.fsid}, but the monitor to ${fsid}`)
   const all = await runObjectstoreTool(directory, 'update-mon-db', '--mon-store-path', scratch)
     .then(async () => StoreView.over((await scope.open(join(scratch, STORE))).disk))
     .catch((error: unknown) => {
@@ -51,7 +51,7 @@ export const readOsd = async (
       return StoreView.empty
     })
   const maps = mapsIn(all.apply(transactionOf([put('osdmap', `full_${map.epoch}`, bytes)])), directory)
-  // An OSD trims no map that the monitors keep. Source: ceph src/osd/OSD.cc OSD::trim_maps.
+  // An OSD never trims a map that the monitors still keep. Source: ceph src/osd/OSD.cc OSD::trim_maps.
   const neededFrom = all === StoreView.empty ? 0 : (maps.starts[0] ?? 0)
   return { ...maps, neededFrom, osd: Number(readFileSync(join(directory, 'whoami'), 'utf8')) }
 }

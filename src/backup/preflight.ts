@@ -33,7 +33,7 @@ import { queryOsds, listeningOsds, printSurvey, type Survey } from './running-os
 import type { Scope } from './scope.ts'
 import { shortList, osdNames, type Row } from './text.ts'
 
-/** The flags that both commands have. */
+/** The flags that `restore` and `recover` share. */
 export interface CommonOptions {
   readonly id: string
   readonly conf?: string
@@ -65,15 +65,16 @@ export interface Origin {
   readonly name: string
   readonly store: StoreView
   readonly contents: StoreContents
-  /** The osdmaps of a vault, whose store has only the newest. */
+  /** The osdmap history. Set only for a vault, whose `store` contains only the newest osdmap. */
   readonly osdmaps?: OsdmapSource
 }
 
 const endpointOf = (addr: EntityAddr): string => `${ipOf(addr)} port ${portOf(addr)}`
 
 /**
- * Refuses a store of another cluster or monitor. Returns the monitors that are only in the configuration or in the monmap `other`.
- * They were added later, so this function throws if one of them is running.
+ * Throws if the store belongs to another cluster, or if its monmap lacks this monitor. Returns the monitors that are missing from that
+ * monmap, but appear in the configuration or in the monmap `other`. Such monitors were added later, so this function also throws if any
+ * of them is running.
  */
 export const checkCluster = async (
   { request, options, conf, say }: CommandContext,
@@ -84,12 +85,16 @@ export const checkCluster = async (
   if (fsid !== UUID_ZERO && fsid !== monmap.fsid)
     throw new Error(`${name} is of cluster ${monmap.fsid}, and the configuration has fsid ${fsid}`)
   if (!monmap.mons.has(request.id))
-    throw new Error(`the cluster of ${name} has no mon.${request.id}, but ${monmap.ranks.join(', ')}`)
+    throw new Error(
+      `the cluster of ${name} has no mon.${request.id}; its monitors are ${monmap.ranks.join(', ')}`,
+    )
   const configured = await buildMonMap(options, conf, UTIME_ZERO)()
   if (E.isLeft(configured)) {
-    const why = `the monitors of mon_host cannot be asked: ${configured.left}`
+    const why = `the monitors of mon_host cannot be probed: ${configured.left}`
     if (!request.acceptLoss)
-      throw new Error(`${why}. Correct it, or make sure that none runs and add --accept-loss`)
+      throw new Error(
+        `${why}. Correct mon_host, or make sure that no monitor is running and add --accept-loss`,
+      )
     say(why)
   }
   const known = new Set([...monmap.mons.values()].flatMap(({ publicAddrs }) => publicAddrs.map(endpointOf)))
@@ -100,7 +105,7 @@ export const checkCluster = async (
     if (await isListening(publicAddrs))
       throw new Error(
         `a monitor that ${name} does not know can be reached at ${publicAddrs.map(endpointOf).join(', ')}. ` +
-          'It may have newer data: let the others copy it or, without a majority, use `monclave recover` there.',
+          'It may have newer data: let the other monitors sync from it or, without a majority, use `monclave recover` there.',
       )
   return further
 }
@@ -111,7 +116,7 @@ export interface Findings {
   readonly awaited: readonly number[]
   /** OSDs that must report their epoch before they receive an osdmap: OSD id → the highest epoch that the OSD is allowed to have. */
   readonly absent: ReadonlyMap<number, number>
-  /** OSDs that are held back, because they need epochs older than the first of the history. */
+  /** OSDs that are held back, because they need epochs from before the start of the history. */
   readonly held: readonly number[]
   readonly fsMap: FsMap | undefined
 }
@@ -134,7 +139,7 @@ export const examine = async (
   const ahead = osds.find(({ last }) => last > history.newest.epoch)
   if (ahead !== undefined && !request.acceptLoss)
     throw new Error(
-      `${ahead.name} has osdmap ${ahead.last}, and does not give those after ${history.newest.epoch}. ${USE_STOPPED_OSD}. To go on without them, add --accept-loss`,
+      `${ahead.name} has osdmap ${ahead.last}, and does not give those after ${history.newest.epoch}. ${USE_STOPPED_OSD}. To continue without them, add --accept-loss`,
     )
   const fsMaps = later.flatMap((store) => contentsOf(store).fsMap ?? [])
   const repaired = fsMap && reconcile(fsMap, history.newest, mdss, request.ranks ?? [], fsMaps)
@@ -167,7 +172,7 @@ export const joinHistories = (
   if (conflict !== undefined && acceptLoss) return historyOf(osds)
   if (conflict !== undefined)
     throw new Error(
-      `${conflict}, so they are of different timelines. To take only the maps of the OSDs, add --accept-loss`,
+      `${conflict}, so they belong to different timelines. To use only the maps of the OSDs, add --accept-loss`,
     )
   const stored = {
     first: Number(store.u64('osdmap', 'first_committed')),
@@ -183,9 +188,9 @@ const haveHalfReplied = ({ asked, replies }: Survey): boolean =>
   replies.length > 0 && 2 * replies.length >= asked
 
 /**
- * Decides which OSDs are awaited, absent or held back. The osdmaps of an OSD that was read prove nothing about other OSDs. `listening` is
- * given if at least half of the queried OSDs have replied: the cluster is in service then, and does not wait for OSDs that are not running.
- * Source: spec/MonRestore.tla Restore.
+ * Decides which OSDs are awaited, absent or held back. Reading one OSD's osdmaps proves nothing about other OSDs. `listening` is
+ * given if at least half of the queried OSDs have replied: the cluster is then in service, and does not wait for OSDs that are not running.
+ * Source: `Restore` in spec/MonRestore.tla.
  */
 export const guardsOf = (
   store: StoreView,
@@ -195,7 +200,7 @@ export const guardsOf = (
 ): Pick<Findings, 'awaited' | 'absent' | 'held'> => {
   const map = history.newest
   const held = heldBackOsds(history)
-  // An OSD that is held back cannot report.
+  // An OSD that is held back cannot report its epoch.
   const settled = new Set([...held, ...read.filter(({ last }) => last <= map.epoch).map(({ osd }) => osd)])
   const awaited: number[] = []
   const absent = new Map<number, number>()
@@ -224,7 +229,7 @@ const osdmapText = (own: OsdMap, { newest, first, sources }: History): string =>
 }
 
 const USE_STOPPED_OSD =
-  'Better stop an OSD that was up until the end, and add --osd /var/lib/ceph/osd/ceph-ID'
+  'Preferably, stop an OSD that was up until the end, and add --osd /var/lib/ceph/osd/ceph-ID'
 
 const osdRows = ({ keys }: StoreContents, { history, awaited, absent, held }: Findings): readonly Row[] => {
   const rowOf = (subject: string, osds: readonly number[], text: string): readonly Row[] =>
@@ -232,13 +237,13 @@ const osdRows = ({ keys }: StoreContents, { history, awaited, absent, held }: Fi
   const keyless = osdsWithData(history.newest).filter(
     (osd) => !keys.secrets.has(entityNameKey({ type: ENTITY_TYPE.osd, id: String(osd) })),
   )
-  const waiting = `no osdmap is made until they have reported that they have no newer one, or until ceph config-key rm ${UNCONFIRMED}`
+  const waiting = `no osdmap is committed until these OSDs have reported that they have no newer osdmap, or until you run ceph config-key rm ${UNCONFIRMED}`
   return [
     ...rowOf('awaited', awaited, history.sources.length > 1 ? waiting : `${waiting}. ${USE_STOPPED_OSD}`),
     ...rowOf(
       'absent',
       [...absent.keys()],
-      'not waited for. One that returns with a newer osdmap stays down, and what only it has is lost to the cluster',
+      'not waited for. An OSD that returns with a newer osdmap stays down, and data that exists only on that OSD is lost to the cluster',
     ),
     ...rowOf(
       'held back',

@@ -3,9 +3,9 @@
  * cluster may have committed newer versions in the meantime.
  *
  *   osdmap    the history of the store and the OSDs, with unchanged epochs, so that the monitor detects an OSD with a newer map
- *   others    daemons ignore maps that are not newer than theirs, so the next epochs are far above the last ones
- *   monmap    only the surviving monitors, so that the quorum does not need the lost ones
- *   Paxos     no earlier versions: a new monitor must copy the store, instead of replaying the commits before the backup. An
+ *   others    daemons ignore maps that are not newer than their own, so the epochs of all other maps jump far ahead
+ *   monmap    only the surviving monitors, so that the quorum does not need the lost monitors
+ *   Paxos     no earlier versions: a new monitor must do a full store sync, instead of replaying the commits before the backup. An
  *             uncommitted value could undo all these changes, and is dropped.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -43,16 +43,17 @@ import { boundOps, epochOps } from './history.ts'
 import type { Findings } from './preflight.ts'
 import { FORK_KEY } from './timeline.ts'
 
-/** More versions than a cluster commits between two backups. */
+/** How far versions jump ahead: more than a cluster commits between two backups. */
 const VERSIONS_AHEAD = BigInt(RESTORED_EPOCH_MIN)
 /**
- * Statistics have a new version every two seconds, and a client's `statfs` waits for the last one that it has seen.
+ * How far the mgrstat version jumps ahead. It increases every two seconds, and a client's `statfs` blocks until the monitor has reached
+ * the last version that the client has seen.
  * Source: ceph src/osdc/Objecter.cc Objecter::_fs_stats_submit.
  */
 const STATS_AHEAD = 100_000_000n
-/** Clients keep their global ids, and these ids must not be assigned again. */
+/** How far global ids jump ahead. Running clients keep their global ids, which must not be assigned again. */
 const GLOBAL_IDS_AHEAD = 1_000_000n
-/** Keeps epochs within 32 bits even if the clock is wrong. */
+/** The cap on the monmap's age, which keeps epochs within 32 bits even if the clock is wrong. */
 const AGE_MS_MAX = 10 * 365 * 86_400_000
 const EPOCHS_PER_LINE = 200
 
@@ -87,14 +88,15 @@ export const renew = async (
   rightOf(await kv.commit(transactionOf(last), { sync: true })(), describeStoreError)
 }
 
-/** The next version of a prefix. */
+/** Returns the version at which a store prefix continues after the jump. */
 type NextVersion = (prefix: string, step?: bigint) => bigint
 
 const highest = (numbers: readonly bigint[]): bigint => numbers.reduce((a, b) => (a > b ? a : b))
 
 /**
- * The new versions and global ids exceed those of every available store. The store of an earlier restore of the same backup may be lost, so
- * they also grow with the age of the monmap: versions by one a second, global ids by a thousand.
+ * Returns the operations of the final transaction. The new versions and global ids exceed those of every available store. Because the
+ * store from an earlier restore of the same backup may be lost, they also grow with the age of the monmap: versions by one per second,
+ * global ids by a thousand per second.
  */
 export const renewal = (store: StoreView, request: Renewal): readonly Op[] => {
   const { monmap, osdmap, maxGlobalId } = contentsOf(store)
@@ -138,7 +140,7 @@ const restoreMarkerOps = (
   ]
 }
 
-/** Versions have decimal numbers as their keys; all other keys begin with letters. */
+/** Erases all versions under a prefix. Their keys are decimal numbers, whereas all other keys begin with a letter. */
 const eraseVersions = (prefix: string): Op => eraseRange(prefix, '0', ':')
 
 const onlyVersion = (prefix: string, version: bigint, bytes: Buffer): readonly Op[] => [
@@ -167,7 +169,7 @@ const survivorsMonmapOps = (
   ]
 }
 
-/** All pools count as created: an OSD that is instructed to create a PG whose data is elsewhere may create an empty PG. */
+/** Marks all pools as created, because an OSD that is instructed to create a PG whose data is elsewhere may create an empty PG. */
 const markPoolsCreated = (map: OsdMap): Op => {
   const creating = { ...NO_CREATING_PGS, lastScanEpoch: map.epoch, createdPools: new Set(map.pools.keys()) }
   return put(
@@ -191,7 +193,7 @@ const mapsAhead = (store: StoreView, fsMap: FsMap | undefined, ahead: NextVersio
   ]
 }
 
-/** Metadata servers compare the epoch of their own file system. */
+/** Sets the epoch of the fsmap and of every MDSMap in it, because an MDS checks only the epoch of its own file system. */
 const withEpoch = (map: FsMap, epoch: number): FsMap => ({
   ...map,
   epoch,
@@ -200,7 +202,9 @@ const withEpoch = (map: FsMap, epoch: number): FsMap => ({
   ),
 })
 
-/** Managers and clients receive only changes that are newer than the version that they have. */
+/**
+ * Advances the versions of mgrstat, config and kv, because managers and clients receive only changes that are newer than their own version.
+ */
 const countersAhead = (store: StoreView, ahead: NextVersion): readonly Op[] => {
   const config = store.u64('config', 'last_committed')
   const kv = store.u64('kv', 'last_committed')

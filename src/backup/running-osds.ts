@@ -1,6 +1,6 @@
 /**
- * The osdmaps of running OSDs. An OSD replies to a request for a PG that it does not have with the maps after the
- * sender's epoch, but at most with the last osd_map_share_max_epochs; for epoch 0, an OSD of 16.2.15 sends a full map.
+ * Fetches osdmaps from running OSDs. When an OSD receives a request for a PG that it does not host, it replies with the maps after the
+ * sender's epoch, limited to the last `osd_map_share_max_epochs` epochs. For epoch 0, an OSD of Ceph 16.2.15 sends a full map.
  *
  * Source: ceph src/osd/OSD.cc OSD::ShardedOpWQ::_process, OSDService::send_incremental_map; src/messages/MOSDOp.h.
  */
@@ -17,8 +17,8 @@ import type { OsdmapSource } from './history.ts'
 import { osdNames } from './text.ts'
 
 /**
- * OSDs pass new maps on to each other within seconds, so a sample is likely to have the newest. The other OSDs later report their epoch to
- * the monitor.
+ * How many OSDs are queried. OSDs share new maps with each other within seconds, so a sample is likely to include the newest map. The
+ * other OSDs later report their epochs to the monitor.
  */
 const QUERIED_OSDS_MAX = 32
 
@@ -65,7 +65,7 @@ export const queryOsds = async (osdmap: OsdMap, ask: QueryDaemon): Promise<Surve
   if (best !== undefined && best.reply.newest > osdmap.epoch) {
     const endOf = ({ fulls, incrementals }: MOSDMap): number =>
       Math.max(0, ...fulls.keys(), ...incrementals.keys())
-    // Each reply has some dozens of epochs.
+    // Each reply contains only a few dozen epochs, so request the rest in a loop.
     for (let end = endOf(best.reply); end < best.reply.newest;) {
       const next = await since(best.osd, end)
       if (next === undefined || endOf(next) <= end) break
@@ -87,7 +87,7 @@ export const queryOsds = async (osdmap: OsdMap, ask: QueryDaemon): Promise<Surve
 
 const CONNECTIONS_MAX = 500
 
-/** The OSDs that are up and accept connections. */
+/** Returns the OSDs that are up and accept connections. */
 export const listeningOsds = async (osdmap: OsdMap): Promise<ReadonlySet<number>> => {
   const listening = new Set<number>()
   const queue = osdIds(osdmap)
@@ -106,7 +106,7 @@ const FLAG_READ = 0x10
 const NO_SUCH_POOL = 0x7fff_ffffn
 const NO_BYTES = Buffer.alloc(0)
 
-/** An MOSDOp without operations, for a pool that does not exist. */
+/** Builds an MOSDOp without operations, for a pool that does not exist. */
 const emptyRead = (epoch: number): RawMessage => {
   const front = encoded((w) => {
     const zeros = (count: number): void => w.raw(Buffer.alloc(count))
@@ -127,11 +127,11 @@ const emptyRead = (epoch: number): RawMessage => {
   return { ...OSD_OP, seq: 0n, tid: 1n, priority: PRIORITY.default, front, middle: NO_BYTES, data: NO_BYTES }
 }
 
-/** A summary of the OSDs' replies, for the user. */
+/** Summarizes the OSDs' replies for the user. */
 export const printSurvey = ({ asked, replies, unreachable, listening }: Survey): string =>
   asked === 0
     ? 'none was up'
-    : `${replies.length} of ${asked} that were asked have answered` +
+    : `${replies.length} of ${asked} queried OSDs have replied` +
       (replies.length === 0 ? '' : `, with osdmaps up to ${Math.max(...replies.map(({ last }) => last))}`) +
       (unreachable.length === 0 ? '' : `; not reachable: ${osdNames(unreachable)}`) +
       (listening.length === 0

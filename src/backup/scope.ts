@@ -1,6 +1,6 @@
 /**
- * The open stores and temporary directories of one command. The directories contain keys, so they are also removed when a signal ends the
- * command.
+ * The open stores and temporary directories of one command. The directories contain keys, so they are also removed when a signal terminates
+ * the command.
  */
 import { closeSync, rmSync } from 'node:fs'
 import { openKv } from '../node/open-kv.ts'
@@ -15,7 +15,7 @@ export interface Scope {
   readonly open: (store: string, options?: Partial<OpenOptions>) => Promise<Kv>
   /** Registers the directory for removal at the end of the scope, and returns it. */
   readonly temporary: (directory: string) => string
-  /** Locks the file until the end of the scope. False if another process has the lock. */
+  /** Locks the file until the end of the scope. Returns false if another process holds the lock. */
   readonly lock: (file: string) => boolean
 }
 
@@ -24,7 +24,7 @@ export const inScope = async <A>(work: (scope: Scope) => Promise<A>): Promise<A>
   const directories: string[] = []
   const locks: number[] = []
   const end = (signal?: NodeJS.Signals): void => {
-    // A thread may still add files.
+    // The removal is retried because a background thread may still be creating files.
     for (const path of directories) rmSync(path, { recursive: true, force: true, maxRetries: 5 })
     for (const file of locks) closeSync(file)
     for (const one of SIGNALS) process.off(one, end)

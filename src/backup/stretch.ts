@@ -6,7 +6,7 @@ import type { OsdMap } from '../map/osd-map/osd-map.ts'
 import { dataSites, dividerOf, siteOfMon } from '../service/osdmap/stretch/site.ts'
 import type { Row } from './text.ts'
 
-/** `names`: the surviving monitors of `monmap`. `osdmap` may be newer than `monmap`. */
+/** Returns the plan's rows about stretch mode. `names` are the surviving monitors of `monmap`. `osdmap` may be newer than `monmap`. */
 export const stretchRows = (monmap: MonMap, osdmap: OsdMap, names: readonly string[]): readonly Row[] => {
   if (monmap.stretchModeEnabled !== osdmap.stretchMode.enabled) {
     const change = osdmap.stretchMode.enabled ? 'enabled' : 'disabled'

@@ -1,6 +1,6 @@
 /**
- * Each restore or recovery begins a timeline, and abandons the previous one. It writes a monmap whose epoch is far above the last one, and
- * neither Monclave nor Ceph trims monmaps: so the jumps in their epochs are the lineage of a store.
+ * Each restore or recovery begins a timeline, and abandons the previous timeline. Both commands write a monmap whose epoch jumps far
+ * ahead, and neither Monclave nor Ceph trims monmaps. The jumps in a store's monmap epochs therefore record its lineage.
  */
 import { createHash } from 'node:crypto'
 import type { StoreView } from '../store/view.ts'
@@ -9,12 +9,12 @@ import type { StoreView } from '../store/view.ts'
 export const FIRST_TIMELINE = '0'.repeat(16)
 
 /**
- * A config-key: the Paxos version at which this timeline forked. A restore from a vault does not set it, because it skips none of the
- * vault's commits.
+ * The config-key that holds the Paxos version at which this timeline forked. A restore from a vault does not set the key, because such a
+ * restore includes all of the vault's commits.
  */
 export const FORK_KEY = 'monclave/forked-at'
 
-/** The ids of the timelines through which a store has gone, oldest first. */
+/** Returns the ids of a store's past and current timelines, oldest first. */
 export const lineageOf = (store: StoreView): readonly string[] => [
   FIRST_TIMELINE,
   ...[...store.range('monmap', '0', ':')]

@@ -1,6 +1,6 @@
 /**
- * For every message that a monitor receives: when its sender resends it if it has no effect. A message that is not
- * resent on a timer must not be lost: an election may undo its effect, and then it is handled again.
+ * Lists, for every message type that a monitor receives, when the sender resends a message that has had no effect. A message that is not
+ * resent on a timer must not be lost: if an election undoes its effect, the monitors must handle the message again.
  */
 import type { ReceivedTag } from './message-access.ts'
 
@@ -29,7 +29,7 @@ const REPETITIONS: { readonly [T in ReceivedTag]: Repetition } = {
   MStatfs: on('session', 'src/osdc/Objecter.cc Objecter::resend_mon_ops'),
   MGetPoolStats: on('session', 'src/osdc/Objecter.cc Objecter::resend_mon_ops'),
   MMonGetVersion: on('session', 'src/mon/MonClient.cc MonClient::_reopen_session'),
-  // Programs of release 16 subscribe to their options instead.
+  // Clients and daemons of Ceph 16 subscribe to `config` instead.
   MGetConfig: on('never', 'src/messages/MGetConfig.h'),
   MLog: on('session', 'src/common/LogClient.cc LogClient::get_mon_log_message'),
 

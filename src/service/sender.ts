@@ -1,6 +1,6 @@
 /**
- * Who sent a request. That is decided once, where a connection opens or a forwarded request arrives, from the key that the peer has
- * proved and from what it claims to be.
+ * Identifies the sender of a request. The sender is determined once, when a connection opens or a forwarded request arrives, from the
+ * peer's authenticated entity name and from the type and number that the peer claims.
  */
 import type { AuthIdentity } from '../auth/contract.ts'
 import { ALLOW_ALL } from '../auth/cap/mon-cap.ts'
@@ -13,7 +13,9 @@ import {
   printEntityName,
 } from '../codec/type/entity-name.ts'
 
-/** A daemon has the key of that daemon and presents itself as that daemon. Everybody else is a client, whatever the key. */
+/**
+ * A peer counts as a daemon only if it both authenticates with that daemon's key and claims to be that daemon. Any other peer is a client.
+ */
 type Sender =
   | { readonly kind: 'client' }
   | { readonly kind: 'mon'; readonly rank: number }
@@ -22,7 +24,7 @@ type Sender =
 
 declare const claim: unique symbol
 
-/** The type and number that a peer has stated, which can be any. The type has no fields, so that no decision can read them. */
+/** The entity type and number that a peer claims, unverified. This type is opaque, so that no decision can be based on the claim. */
 interface Claim {
   readonly [claim]: true
 }
@@ -30,11 +32,11 @@ interface Claim {
 // A Claim is an EntityNumber at run time, and only these two functions convert between them.
 export const claimOf = ({ type, num }: EntityNumber): Claim => ({ type, num }) as unknown as Claim
 
-/** Only for output and for MForward. */
+/** Unwraps a claim. Use the result only for display and in MForward. */
 export const claimToShow = (claimed: Claim): EntityNumber => claimed as unknown as EntityNumber
 
 interface SessionIdentity extends Omit<AuthIdentity, 'entityName'> {
-  /** Undefined when a peon of Ceph has omitted it; see monitor/request/forwarded-sender.ts. Such a sender is a client. */
+  /** Undefined when a `ceph-mon` peon has omitted the name; see monitor/request/forwarded-sender.ts. Such a sender is a client. */
   readonly entityName: EntityName | undefined
 }
 
@@ -45,17 +47,17 @@ export interface Session {
   readonly sender: Sender
   readonly claimed: Claim
   readonly identity: SessionIdentity
-  /** The addresses that the peer says are its own. */
+  /** The addresses that the peer advertises. */
   readonly addrs: EntityAddrvec
   readonly socketAddr: EntityAddr
   readonly features: bigint
-  /** The host name that the peer reported; empty or absent until then. */
+  /** The host name that the peer reported; empty or absent until the peer reports it. */
   readonly hostname?: string
   /** True for a session that exists only because a peon forwarded a request. */
   readonly isRouted: boolean
 }
 
-/** A monitor has proved that it has the monitors' shared key: it may do everything. */
+/** The identity of a peer that has authenticated with the monitors' shared key. It has all capabilities. */
 export const MON_IDENTITY: AuthIdentity = {
   entityName: MON_ENTITY,
   globalId: 0n,
@@ -63,7 +65,7 @@ export const MON_IDENTITY: AuthIdentity = {
   caps: ALLOW_ALL,
 }
 
-/** Who a peer is that has proved the key of `name`. */
+/** Classifies a peer that has authenticated as `name`. */
 const senderOf = ({ type, num }: EntityNumber, name: EntityName): Sender => {
   if (name.type === type) {
     // All monitors share one key, and are trusted with their rank.
@@ -75,7 +77,7 @@ const senderOf = ({ type, num }: EntityNumber, name: EntityName): Sender => {
   return { kind: 'client' }
 }
 
-/** The fields of a session that say who a peer is that has logged in. */
+/** Returns the session fields that identify an authenticated peer. */
 export const identified = <I extends AuthIdentity>(
   claimed: EntityNumber,
   identity: I,
@@ -85,13 +87,13 @@ export const identified = <I extends AuthIdentity>(
   identity,
 })
 
-/** The name of an MDS or a manager; undefined for other senders. */
+/** Returns the name of an MDS or a manager; undefined for other senders. */
 export const daemonNameOf = ({ sender }: Session): string | undefined =>
   sender.kind === 'mds' || sender.kind === 'mgr' ? sender.name : undefined
 
 /** How Ceph encodes an unknown name. */
 export const NO_NAME: EntityName = { type: 0, id: '' }
 
-/** `client.admin`, for logs. */
+/** Formats the sender's entity name for logs, such as `client.admin`. */
 export const printSender = ({ identity: { entityName } }: Session): string =>
   entityName === undefined ? '(unknown name)' : printEntityName(entityName)

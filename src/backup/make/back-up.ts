@@ -5,8 +5,8 @@
  *   a-2026-12-21T22-17-26.123Z/   store.db, keyring, kv_backend, …
  *     backup.json                 the monitor, the cluster, and the sizes and checksums of the files
  *
- * A backup has a temporary name until it is complete and synced. So an interrupted backup is never mistaken for a valid one; the next
- * attempt removes it.
+ * A backup has a temporary name until it is complete and synced. So an interrupted backup is never mistaken for a valid backup, and
+ * the next attempt removes it.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
@@ -25,7 +25,7 @@ import { backupsIn, type DescribedBackup, filesIn, MANIFEST, type Manifest, sha2
 
 const UNFINISHED = '.unfinished'
 const KEYRING = 'keyring'
-/** Files of the data directory besides the store; some releases lack some of them. */
+/** The files to copy from the data directory besides the store. Not every Ceph release creates all of these files. */
 const FILES = [KEYRING, 'kv_backend', 'min_mon_release', 'ceph_version_when_created', 'created_at']
 
 type Setup = Pick<MonitorSetup, 'options' | 'kv' | 'monmap' | 'keyring'>
@@ -38,7 +38,7 @@ const EMPTY_OUTCOME: BackupOutcome = {
   failure: undefined,
 }
 
-/** Never rejects: a failure is part of the outcome. */
+/** Creates a backup and removes old backups, as far as `request` calls for either. Never rejects: a failure is reported in the outcome. */
 export const backUp = async (setup: Setup, request: BackupRequest, now: number): Promise<BackupOutcome> => {
   const { directory, make, keep, ranks = '' } = request
   const failedWith =
@@ -63,7 +63,7 @@ export const backUp = async (setup: Setup, request: BackupRequest, now: number):
   return E.isLeft(cleaned) ? failedWith(outcome)(cleaned.left) : { ...outcome, ...cleaned.right }
 }
 
-/** Monitors of other clusters may have the same name and the same directory. */
+/** Lists this monitor's backups. Filters by fsid, because a monitor of another cluster may use the same name and directory. */
 const ownBackups = async (
   { options, monmap }: Setup,
   directory: string,
@@ -100,7 +100,7 @@ const makeBackup = (
   )
 }
 
-/** A checkpoint that lacks its MANIFEST or a table must not displace a good backup. */
+/** Verifies that RocksDB can open the checkpoint, so that one with a missing MANIFEST or SST file never displaces a good backup. */
 const checkOpens = (store: string): TE.TaskEither<string, void> =>
   pipe(
     openKv(store, { create: false, readOnly: true }),
@@ -155,7 +155,7 @@ const finish = async (
     sha256,
   }
   await write(join(unfinished, MANIFEST), `${JSON.stringify(manifest, undefined, 2)}\n`)
-  // RocksDB before 9.4 may link a log that is not synced (github.com/facebook/rocksdb/pull/12731).
+  // RocksDB before 9.4 may hard-link a write-ahead log that is not synced (github.com/facebook/rocksdb/pull/12731).
   await syncTree(unfinished)
   await fs.rename(unfinished, path)
   await sync(dirname(path))
@@ -167,7 +167,7 @@ const copyFiles = async ({ options, keyring }: Setup, target: string): Promise<v
   const names = new Set(await fs.readdir(source))
   for (const name of FILES)
     if (names.has(name)) await write(join(target, name), await fs.readFile(join(source, name)))
-  // The keyring may be elsewhere, and a backup must not depend on that.
+  // Include the keyring even if it is kept outside the data directory, so that the backup is self-contained.
   if (keyring.size > 0 && !names.has(KEYRING)) await write(join(target, KEYRING), printKeyring(keyring))
 }
 
@@ -175,14 +175,16 @@ const write = (path: string, text: string | Buffer): Promise<void> =>
   fs.writeFile(path, text, { mode: FILE_MODE, flush: true })
 
 /**
- * Whether the directory has only the files of its manifest. False for a symbolic link, and for a backup with extra files, as when a monitor
- * has run in it.
+ * Whether the directory contains only the files in its manifest. False for a symbolic link, and for a backup with extra files, as when a
+ * monitor has run in it.
  */
 const hasOnlyBackupFiles = async (path: string, { files }: Manifest): Promise<boolean> =>
   (await fs.lstat(path)).isDirectory() &&
   (await filesIn(path)).every((name) => name === MANIFEST || name in files)
 
-/** Removes the backups that the rules do not keep; the oldest first, so that an interruption leaves the newest. */
+/**
+ * Removes the backups that the retention rules do not keep. Removes the oldest first, so that an interruption leaves the newest backups.
+ */
 const cleanUp = async (
   setup: Setup,
   directory: string,
@@ -200,7 +202,7 @@ const cleanUp = async (
   return { kept: all.length - removed, removed }
 }
 
-/** Renames the backup first, so that a partly removed backup is not mistaken for a complete one. */
+/** Deletes a backup. Renames it first, so that a partly deleted backup is not mistaken for a complete one. */
 const removeBackup = async (path: string): Promise<void> => {
   await fs.rename(path, `${path}${UNFINISHED}`)
   await fs.rm(`${path}${UNFINISHED}`, { recursive: true })

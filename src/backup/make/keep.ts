@@ -1,4 +1,4 @@
-/** Names of backups, and which of them to keep. */
+/** The naming and retention of backups. */
 import type { KeepRules } from '../../monitor/backup/state.ts'
 
 export interface Backup {
@@ -12,11 +12,14 @@ const DAY_MS = 24 * HOUR_MS
 
 const TIME = /^(\d{4}-\d\d-\d\d)T(\d\d)-(\d\d)-(\d\d\.\d{3}Z)$/
 
-/** `a-2026-12-21T22-17-26.123Z`: sorts by time, and has no colons, which `rsync` and `scp` interpret as the end of a host name. */
+/**
+ * Returns a name such as `a-2026-12-21T22-17-26.123Z`. Such names sort by time and contain no colons, which `rsync` and `scp` interpret as
+ * the end of a host name.
+ */
 export const backupName = (monitor: string, ms: number): string =>
   `${monitor}-${new Date(ms).toISOString().replaceAll(':', '-')}`
 
-/** The backups of a monitor among the names in a directory, newest first. */
+/** Selects a monitor's backups from a directory listing, newest first. */
 export const backupsOf = (monitor: string, names: readonly string[]): readonly Backup[] =>
   names
     .filter((name) => name.startsWith(`${monitor}-`))

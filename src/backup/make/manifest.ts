@@ -1,4 +1,4 @@
-/** The file `backup.json`, which marks a directory as a backup, and names its monitor and cluster. */
+/** The file `backup.json`, which marks a directory as a backup, and identifies its monitor and cluster. */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { createHash } from 'node:crypto'
@@ -13,24 +13,24 @@ const Manifest = t.intersection([
   t.type({
     monitor: t.string,
     fsid: t.string,
-    /** ISO 8601. */
+    /** The creation time, in ISO 8601 format. */
     made: t.string,
     /** Path within the backup → size in bytes. */
     files: t.record(t.string, t.number),
   }),
-  // Older backups lack these.
+  // Older backups lack the following fields.
   t.partial({
-    /** Higher than that of the monitor's earlier backups in the directory, even if the clock was set back. */
+    /** A number that increases with each backup of the monitor in the directory, even if the clock was set back. */
     sequence: t.number,
-    /** As in BackupRequest. */
+    /** The value of `ranks` in the BackupRequest. */
     ranks: t.string,
-    /** Path within the backup → checksum, for all files except RocksDB's tables, which have checksums of their own. */
+    /** Path within the backup → checksum, for all files except RocksDB's SST files, which have checksums of their own. */
     sha256: t.record(t.string, t.string),
   }),
 ])
 export type Manifest = t.TypeOf<typeof Manifest>
 
-/** Errors: a message for the user. */
+/** Reads and validates a backup's manifest. On failure, returns a message for the user. */
 export const readManifest = async (backup: string): Promise<E.Either<string, Manifest>> => {
   const file = join(backup, MANIFEST)
   try {
@@ -48,7 +48,7 @@ export const sha256Of = async (file: string): Promise<string> =>
     .update(await fs.readFile(file))
     .digest('hex')
 
-/** The relative paths of all entries in a backup, except directories. */
+/** Returns the relative paths of all entries in a backup, except directories. */
 export const filesIn = async (backup: string): Promise<readonly string[]> =>
   (await fs.readdir(backup, { recursive: true, withFileTypes: true }))
     .filter((entry) => !entry.isDirectory())
@@ -59,7 +59,9 @@ export interface DescribedBackup extends Backup {
   readonly manifest: Manifest
 }
 
-/** The backups of monitors with this name, newest first, and the entries that are named like backups but have no readable manifest. */
+/**
+ * Lists the backups of monitors with this name, newest first, and the entries that are named like backups but have no readable manifest.
+ */
 export const backupsIn = async (directory: string, monitor: string) => {
   const described: DescribedBackup[] = []
   const unreadable: (Backup & { readonly why: string })[] = []

@@ -4,7 +4,7 @@ import { finishCommand } from '../errors.ts'
 import { withCommonFlags } from '../flags.ts'
 import type { RecoverOptions } from './recover.ts'
 
-/** The command; it passes its exit code to `finish`, and its messages to `say` and `sayError`. */
+/** Builds the command, which passes its exit code to `finish`, and its messages to `say` and `sayError`. */
 export const recoverCommand = (
   finish: (code: number) => void,
   say: (text: string) => void,
@@ -12,11 +12,11 @@ export const recoverCommand = (
 ): Command =>
   withCommonFlags(
     new Command('recover')
-      .description('let a stopped monitor go on without the others, when the majority is lost for good')
+      .description('let a stopped monitor continue without the others, when the majority is permanently lost')
       .requiredOption('-i, --id <name>', 'the monitor that is left, such as c')
-      .option('--lost <name...>', 'monitors that do not answer, and that will never run again', []),
+      .option('--lost <name...>', 'monitors that do not respond, and that will never run again', []),
   ).action(async (request: RecoverOptions) => {
-    // Loaded only here: no other command needs it.
+    // The implementation is imported lazily, because no other command needs it.
     const { recover } = await import('./recover.ts')
     await finishCommand(recover(request, say), finish, say, sayError)
   })

@@ -1,7 +1,6 @@
 /**
- * Lets a stopped monitor continue without the lost majority. The change takes effect in one transaction, after a copy of the store was
- * made.
- * Other survivors stay in the monmap, and copy this store.
+ * Lets a stopped monitor continue without the lost majority. The store is copied first, and then the change takes effect in one
+ * transaction. Other surviving monitors stay in the monmap, and sync their stores from this monitor.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { realpathSync, statSync } from 'node:fs'
@@ -46,7 +45,7 @@ const REPLY_MS_MAX = 5000
 
 export type RecoverOptions = CommonOptions & Consent
 
-/** Returns the final message for the user. */
+/** Runs `monclave recover`, and returns the final message for the user. */
 export const recover = (request: RecoverOptions, say: Say): Promise<string> =>
   inScope(async (scope) => {
     const setting = commandContextOf(request, scope, say)
@@ -66,7 +65,10 @@ export const recover = (request: RecoverOptions, say: Say): Promise<string> =>
     }
   })
 
-/** Commits the value that the monitor has only accepted: it may have been acknowledged. Source: spec/MonRecover.tla Recover. */
+/**
+ * Returns the operations that commit the monitor's accepted but uncommitted Paxos value, if any. The leader may already have acknowledged
+ * that value to a client. Source: `Recover` in spec/MonRecover.tla.
+ */
 export const acceptedOps = (store: StoreView): readonly Op[] => {
   const { accepted, lastCommitted } = loadPaxos(store).stored
   return accepted === undefined

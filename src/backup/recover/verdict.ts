@@ -1,6 +1,6 @@
 /**
- * Decides whether a monitor may continue without a majority, and explains the decision to the operator. Source: spec/MonRecover.tla
- * Recover.
+ * Decides whether a monitor may continue without a majority, and explains the decision to the operator.
+ * Source: `Recover` in spec/MonRecover.tla.
  */
 import { shellWord } from '../../base/shell-word.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
@@ -15,7 +15,7 @@ export type PeerStatus = { readonly name: string } & (
 
 export interface RecoveryFacts {
   readonly name: string
-  /** The last Paxos version, including a value that is only accepted. */
+  /** The last Paxos version, including a value that is accepted but not committed. */
   readonly version: bigint
   readonly osdmapEpoch: number
   readonly left: LeftQuorum | undefined
@@ -31,7 +31,10 @@ export interface Consent {
 
 const namesOf = (peers: readonly PeerStatus[]): string => peers.map(({ name }) => `mon.${name}`).join(', ')
 
-/** Monitors ping each other every 5 s, and notice at once when a peer's process exits. */
+/**
+ * The longest normal time between the quorum's last reply and the loss of the quorum. Monitors ping each other every 5 s, and notice at
+ * once when a peer's process exits.
+ */
 const SILENCE_MS_MAX = 8000
 
 const mayLackWrites = ({ name, left, osdsEpoch, osdmapEpoch }: RecoveryFacts): string | undefined => {
@@ -44,11 +47,11 @@ const mayLackWrites = ({ name, left, osdsEpoch, osdmapEpoch }: RecoveryFacts): s
   if (left.mayHaveWithdrawn)
     return `mon.${name} ran an earlier version, which did not record why it left its quorum: if its disk was slow, the others went on without it`
   return Math.abs(left.atMs - left.confirmedMs) > SILENCE_MS_MAX
-    ? `mon.${name} had no answer of its quorum from ${printTime(left.confirmedMs)} to ${printTime(left.atMs)}: if it was paused or cut off, the others went on without it`
+    ? `mon.${name} had no reply from its quorum from ${printTime(left.confirmedMs)} to ${printTime(left.atMs)}: if it was paused or cut off, the others went on without it`
     : undefined
 }
 
-/** The reason to refuse the recovery; undefined when the monitor may continue. */
+/** Returns the reason to refuse the recovery; undefined when the monitor may continue. */
 export const recoveryRefusal = (facts: RecoveryFacts, { lost, acceptLoss }: Consent): string | undefined => {
   const { name, others, version } = facts
   const peersThatAre = (is: PeerStatus['is']): readonly PeerStatus[] => others.filter((one) => one.is === is)
@@ -60,7 +63,7 @@ export const recoveryRefusal = (facts: RecoveryFacts, { lost, acceptLoss }: Cons
     return `${namesOf(peersThatAre('listening'))}: accepts connections, but does not answer. It hangs, is cut off, or has another key: repair or stop it.`
   const alive = peersThatAre('alive')
   if (alive.length + 1 >= minQuorum(others.length + 1))
-    return `a majority is left: start mon.${name}, and there is a quorum`
+    return `a majority is left: start mon.${name}, and a quorum will form`
   const named = alive.filter((one) => lost.includes(one.name))
   if (named.length > 0)
     return `${namesOf(named)}: named as lost, but answers. Stop it, or leave it out of --lost.`
@@ -71,20 +74,20 @@ export const recoveryRefusal = (facts: RecoveryFacts, { lost, acceptLoss }: Cons
   if (doubtful.length > 0)
     return (
       `${namesOf(doubtful)}: no answer, so perhaps only unreachable from here, and two quorums would destroy the cluster. ` +
-      `Make sure of the loss, then add --lost ${doubtful.map((one) => shellWord(one.name)).join(' ')}`
+      `Make sure that they are permanently lost, then add --lost ${doubtful.map((one) => shellWord(one.name)).join(' ')}`
     )
   // More monitors are unreachable than are needed to lose the quorum, so one of them may be a survivor that was only stopped.
   const unnamed = peersThatAre('not running').filter((one) => !lost.includes(one.name))
   if (unnamed.length > 0 && alive.length + 2 < minQuorum(others.length + 1))
     return (
-      `${namesOf(unnamed)}: not running, but perhaps not lost, and two recoveries would make two quorums. ` +
-      `Start every other survivor, or make sure of the loss and add --lost ${unnamed.map((one) => shellWord(one.name)).join(' ')}`
+      `${namesOf(unnamed)}: not running, but perhaps not lost, and two recoveries would create two quorums. ` +
+      `Start every other survivor, or make sure that they are permanently lost and add --lost ${unnamed.map((one) => shellWord(one.name)).join(' ')}`
     )
   const lack = mayLackWrites(facts)
   return lack === undefined || acceptLoss
     ? undefined
     : `${lack}. Keys, settings and file systems of that time would be lost; the osdmap is taken from the OSDs. ` +
-        "If there is a vault, 'monclave restore' has them. To go on without them, add --accept-loss"
+        "If there is a vault, 'monclave restore' has them. To continue without them, add --accept-loss"
 }
 
 const peerStatusText = (peer: PeerStatus): string =>

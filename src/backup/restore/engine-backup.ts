@@ -1,6 +1,6 @@
 /**
  * Extracts a backup of a Ceph 21 monitor, written by RocksDB's backup engine, as a data directory. Besides RocksDB's own files, such a
- * backup has the monitors' key: `keyring.N`.
+ * backup contains the monitors' key, in the file `keyring.N`.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
@@ -17,7 +17,7 @@ import { STORE } from '../../node/new-store.ts'
 export const isEngineBackup = (directory: string): boolean =>
   ['meta', 'private'].every((name) => existsSync(join(directory, name)))
 
-/** Writes the newest backup in `from` to the directory `path`, and returns that path. Errors: a message for the user. */
+/** Writes the newest backup in `from` to the directory `path`, and returns that path. Fails with a message for the user. */
 export const extractBackup = (from: string, path: string): TE.TaskEither<string, string> =>
   pipe(
     TE.fromEither(
@@ -37,7 +37,9 @@ export const extractBackup = (from: string, path: string): TE.TaskEither<string,
       // The engine skips a backup whose metadata it cannot load. Source: rocksdb utilities/backup/backup_engine.cc Initialize.
       const damaged = readdirSync(join(from, 'meta')).find((name) => Number(name) > id)
       if (damaged !== undefined)
-        return E.left(`backup ${damaged} is damaged: to use the one before, move meta/${damaged} away`)
+        return E.left(
+          `backup ${damaged} is damaged: to restore the previous backup, move meta/${damaged} away`,
+        )
       const keyring = join(from, `keyring.${id}`)
       // Ceph reports a backup as successful even without the keyring.
       if (!existsSync(keyring)) return E.left(`${keyring} is missing: put the monitors' keyring there`)

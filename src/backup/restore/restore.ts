@@ -60,7 +60,7 @@ export interface RestoreOptions extends CommonOptions {
 const MINUTE_MS = 60_000
 const PARENT_MODE = 0o755
 
-/** `given`: a backup, a directory with backups, or a vault. Returns the final message for the user. */
+/** Runs `monclave restore`, and returns the final message for the user. `given` is a backup, a directory of backups, or a vault. */
 export const restore = (given: string | undefined, request: RestoreOptions, say: Say): Promise<string> =>
   inScope(async (scope) => {
     const setting = commandContextOf(request, scope, say)
@@ -94,7 +94,7 @@ export const restore = (given: string | undefined, request: RestoreOptions, say:
         ...stretchRows(monmap, findings.history.newest, [request.id]),
         [
           'directory',
-          aside === undefined ? `${target} is made` : `${target} is replaced, and kept as ${aside}`,
+          aside === undefined ? `${target} is created` : `${target} is replaced, and kept as ${aside}`,
         ],
         ['owner', `uid ${owner.uid}, gid ${owner.gid}`],
       ]),
@@ -120,7 +120,7 @@ export const restore = (given: string | undefined, request: RestoreOptions, say:
     return `mon.${request.id} is restored: start it, then any OSDs that were stopped`
   })
 
-/** A symbolic link to the data directory is preserved, even if it dangles. */
+/** Resolves symbolic links, even dangling ones, so that the restore replaces the data directory itself and preserves a link to it. */
 const resolveLinks = (path: string): string => {
   if (statSync(path, { throwIfNoEntry: false }) !== undefined) return realpathSync(path)
   const isLink = lstatSync(path, { throwIfNoEntry: false }) !== undefined
@@ -156,7 +156,7 @@ const sourceOf = async (
   return { ...(await directorySource(setting, extracted)), name: from, owner: statSync(from) }
 }
 
-/** The existing store in the target directory, if it can be read. */
+/** Opens the existing store in the target directory; returns undefined if the store is missing or unreadable. */
 const readExistingStore = async (
   { scope, say }: CommandContext,
   target: string,
@@ -166,7 +166,7 @@ const readExistingStore = async (
     const store = StoreView.over((await scope.open(join(target, STORE))).disk)
     return { name: target, store, contents: contentsOf(store) }
   } catch (error) {
-    say(`the present store cannot be read: ${messageOf(error)}`)
+    say(`the existing store cannot be read: ${messageOf(error)}`)
     return undefined
   }
 }
@@ -184,13 +184,13 @@ const checkTarget = async (
   const fsid = existingStore?.contents.monmap.fsid ?? monmap.fsid
   if (fsid !== monmap.fsid)
     throw new Error(
-      `${target} is of cluster ${fsid}, and the backup of ${monmap.fsid}: move it away if it is not needed`,
+      `${target} belongs to cluster ${fsid}, but the backup to ${monmap.fsid}: move the directory away if it is not needed`,
     )
   const reachable = await reachableMonitors(monmap)
   if (reachable.length > 0)
     throw new Error(
       `mon.${reachable.join(', mon.')} can be reached: a backup is only for the loss of all monitors. ` +
-        'Lost ones copy everything from those that are left; without a majority, use `monclave recover`.',
+        'Recreated monitors sync from the surviving monitors; without a majority, use `monclave recover`.',
     )
   const lock = join(target, STORE, 'LOCK')
   if (existsSync(lock) && !scope.lock(lock)) throw new Error(`a monitor runs in ${target}: stop it first`)
@@ -216,10 +216,10 @@ const monitorsText = (monitor: string, monmap: MonMap): string => {
   const own = `mon.${monitor} at ${printAddrvec(monmap.mons.get(monitor)?.publicAddrs ?? [])}`
   return others.length === 0
     ? own
-    : `only ${own}. mon.${others.join(', mon.')} must never run again with the old directories: make them anew, as docs/operating.md says`
+    : `only ${own}. mon.${others.join(', mon.')} must never run again with the old directories: recreate these monitors as described in docs/operating.md`
 }
 
-/** The user who runs the monitor. Root may own a directory only because root has created or downloaded it. */
+/** Guesses which user runs the monitor. Prefers any user to root, who may own a directory merely by having created or downloaded it. */
 const ownerOf = (target: string, source: Source): Owner => {
   const own = { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 }
   let parent = dirname(target)

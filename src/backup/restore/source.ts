@@ -32,7 +32,7 @@ export interface Source extends Origin {
   readonly copyTo: (directory: string) => Promise<void>
 }
 
-/** `from` itself if it is a data directory, else the newest backup of the monitor in it. */
+/** Returns `from` if it is a data directory, otherwise this monitor's newest backup under `from`. */
 export const findBackup = async (
   { request: { id }, options }: CommandContext,
   from: string,
@@ -40,23 +40,25 @@ export const findBackup = async (
   if (existsSync(join(from, STORE))) return from
   const names = from.includes('://') ? undefined : await fs.readdir(from)
   if (names === undefined || names.some((name) => name.endsWith('.age')))
-    throw new Error(`${from} is a vault: name its private key with --key FILE`)
+    throw new Error(`${from} is a vault: specify its private key with --key FILE`)
   const fsid = options.string('fsid')
   const { described, unreadable } = await backupsIn(from, id)
   const own = described.filter(({ manifest }) => fsid === UUID_ZERO || manifest.fsid === fsid)
   const clusters = [...new Set(own.map(({ manifest }) => manifest.fsid))]
   if (clusters.length > 1)
-    throw new Error(`${from} has the clusters ${clusters.join(', ')}: name one as fsid in ceph.conf`)
+    throw new Error(
+      `${from} contains backups of several clusters (${clusters.join(', ')}): set fsid in ceph.conf to choose one`,
+    )
   const [newest] = own
   const damaged = unreadable.find(({ madeMs }) => madeMs > (newest?.madeMs ?? 0))
   if (damaged !== undefined)
     throw new Error(
-      `${damaged.why}${newest === undefined ? '' : `. To use the one before, name ${join(from, newest.name)}`}`,
+      `${damaged.why}${newest === undefined ? '' : `. To restore the previous backup, specify ${join(from, newest.name)}`}`,
     )
   if (newest !== undefined) return join(from, newest.name)
   const cluster = fsid === UUID_ZERO ? '' : ` of cluster ${fsid}`
   throw new Error(
-    `${from} has no backup of mon.${id}${cluster}; it has: ${names.sort().join(' ') || 'nothing'}`,
+    `${from} has no backup of mon.${id}${cluster}; it contains: ${names.sort().join(' ') || 'nothing'}`,
   )
 }
 
@@ -64,7 +66,7 @@ const checkFiles = async (path: string, { files, sha256 = {} }: Manifest): Promi
   for (const [name, bytes] of Object.entries(files)) {
     const file = join(path, name)
     if (statSync(file, { throwIfNoEntry: false })?.size !== bytes)
-      throw new Error(`${file} is missing or does not have its ${bytes} bytes`)
+      throw new Error(`${file} is missing or has the wrong size (expected ${bytes} bytes)`)
     if (name in sha256 && sha256[name] !== (await sha256Of(file)))
       throw new Error(`${file} is damaged: its checksum differs`)
   }
@@ -88,18 +90,18 @@ const openStore = ({ scope, request, say }: CommandContext, store: string, isStr
   scope.open(store, { isStrict }).catch(async (error: unknown) => {
     const kv = await scope.open(store)
     const why = `the write-ahead log is damaged, and the commits after that point are lost: ${messageOf(error)}`
-    if (!request.acceptLoss) throw new Error(`${why}. To go on without them, add --accept-loss`)
+    if (!request.acceptLoss) throw new Error(`${why}. To continue without them, add --accept-loss`)
     say(why)
     return kv
   })
 
-/** A backup, or a copy of a data directory. */
+/** Opens and verifies a backup, or a copy of a data directory. */
 export const directorySource = async (setting: CommandContext, given: string): Promise<Source> => {
   const path = await fs.realpath(given)
   const manifest = existsSync(join(path, MANIFEST)) ? rightOf(await readManifest(path)) : undefined
   if (manifest !== undefined) await checkFiles(path, manifest)
   checkKeyring(setting, path)
-  // The log of a checkpoint may end within a commit that began after it (github.com/facebook/rocksdb/pull/12671).
+  // A checkpoint's write-ahead log may end in the middle of a later commit (github.com/facebook/rocksdb/pull/12671).
   const isStrict = manifest?.sha256 === undefined
   const store = StoreView.over((await openStore(setting, join(path, STORE), isStrict)).disk)
   const contents = checkedContents(store, path)
@@ -129,7 +131,7 @@ const writeInBatches = (path: string, ops: readonly Op[]): Promise<void> =>
       rightOf(await kv.commit(transactionOf(batch), { sync: false })(), describeStoreError)
   })
 
-/** The vault is decrypted in memory; only `copyTo` writes its contents to the disk. */
+/** Reads a vault and decrypts it in memory; only `copyTo` writes its contents to disk. */
 export const vaultSource = async ({ say }: CommandContext, opening: ReadVaultOptions): Promise<Source> => {
   const { store, osdmaps, mark, later, timelineAmbiguity } = await readVault(opening, say)
   if (timelineAmbiguity !== undefined) throw new Error(timelineAmbiguity)

@@ -25,7 +25,7 @@ const agentsOf = ({ endpoint, region, authorities }: BucketSettings, env: NodeJS
   return { httpAgent: new HttpProxyAgent(proxy), httpsAgent }
 }
 
-/** A bucket with Object Lock demands a checksum of each object and of each part. */
+/** Adds Content-MD5 to each uploaded object and part, which a bucket with Object Lock requires. */
 const addChecksums = (client: S3Client): void =>
   client.middlewareStack.add(
     (next) => (args) => {
@@ -38,8 +38,8 @@ const addChecksums = (client: S3Client): void =>
   )
 
 /**
- * The bucket's region, if the server has refused a request because it named another region. Source: @aws-sdk/middleware-sdk-s3
- * regionRedirectMiddleware.
+ * Returns the bucket's region if the server has rejected a request for specifying the wrong region.
+ * Source: @aws-sdk/middleware-sdk-s3 regionRedirectMiddleware.
  */
 const redirectOf = (error: unknown): string | undefined => {
   if (!(error instanceof S3ServiceException) || ![301, 400].includes(error.$metadata.httpStatusCode ?? 0))
@@ -52,11 +52,11 @@ export const clientsOf = (settings: BucketSettings, env: NodeJS.ProcessEnv) => {
   const { endpoint, forcePathStyle } = settings
   const agents = agentsOf(settings, env)
   let { region } = settings
-  // The warning is about later versions of the client; this one is bundled.
+  // Suppress the SDK's warning about the Node.js version: it concerns future SDK releases, and the SDK is bundled.
   process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] = 'true'
   return ({ timeoutMs, attempts }: RequestLimits): S3Client => {
     const client = new S3Client({
-      // Without any one of these three, the client may query a cloud's metadata service.
+      // If any of the next three options is omitted, the client may query a cloud's metadata service.
       credentials: () => credentialsOf(env),
       region: () => Promise.resolve(region),
       defaultsMode: 'standard',

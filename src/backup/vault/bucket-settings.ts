@@ -1,6 +1,6 @@
 /**
- * Where a bucket is and how to reach it: from the environment, else from the profile in Amazon's configuration files. The client's
- * own search for credentials is not used, since it ends at a cloud's metadata service.
+ * Reads a bucket's connection settings from the environment or, failing that, from the profile in the AWS configuration files. The SDK's
+ * default credential chain is not used, because it falls back to a cloud's metadata service.
  * Source: @smithy/core getEndpointUrlConfig, loadSharedConfigFiles.
  */
 import { loadSharedConfigFiles } from '@smithy/core/config'
@@ -27,7 +27,7 @@ export interface BucketSettings {
 
 interface Setting {
   readonly value: string
-  /** For messages: the variable, or the key and its section. */
+  /** Where the value came from, for error messages: the environment variable, or the key and its profile. */
   readonly source: string
 }
 
@@ -53,7 +53,10 @@ const readProfile = async (env: Environment) => {
 
 type Profile = Awaited<ReturnType<typeof readProfile>>
 
-/** Credentials expire at once, so that each request reads the files: another program may renew their session token. */
+/**
+ * Reads the credentials. They are marked as already expired, so that the SDK reloads them for each request: another program may renew the
+ * session token.
+ */
 export const credentialsOf = async (env: Environment) => {
   const profile = valueOf(env, 'AWS_ACCESS_KEY_ID') === undefined ? await readProfile(env) : undefined
   const values =
@@ -116,11 +119,14 @@ const readBundle = async ({ source, value }: Setting): Promise<string> => {
   return text
 }
 
-/** A list of authorities replaces that of Node.js, so it has to repeat Node.js's own and those of NODE_EXTRA_CA_CERTS. */
+/**
+ * Returns the CA certificates to trust, or undefined for the default. An explicit list replaces the default, so the result also includes
+ * Node.js's root certificates and NODE_EXTRA_CA_CERTS.
+ */
 const authoritiesOf = async (env: Environment, profile: Profile): Promise<readonly string[] | undefined> => {
   const bundle = variable(env, 'AWS_CA_BUNDLE') ?? profile.setting('ca_bundle')
   if (bundle === undefined && valueOf(env, 'SSL_CERT_FILE') === undefined) return undefined
-  // These variables are also set for other programs, so a missing file is no error.
+  // These variables are also set for other programs, so a missing file is not an error.
   const shared = ['SSL_CERT_FILE', 'NODE_EXTRA_CA_CERTS']
     .flatMap((name) => valueOf(env, name) ?? [])
     .map((file) => readFile(file, 'utf8').catch(() => ''))

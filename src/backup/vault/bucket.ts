@@ -23,8 +23,9 @@ const PARTS_AT_ONCE = 2
 
 const SMALL: RequestLimits = { timeoutMs: 120_000, attempts: 5 }
 /**
- * Two concurrent parts arrive within the timeout at 20 kB/s. An idle timeout alone would not work: the sender sees no progress while the
- * buffers of the kernel or of a proxy drain. The additional attempts cover a short outage, which would otherwise restart a large transfer.
+ * The limits for multipart uploads. The timeout allows for two concurrent parts at 20 kB/s. An idle timeout alone would not work: the
+ * sender sees no progress while the buffers of the kernel or of a proxy drain. The additional attempts cover a short outage, which would
+ * otherwise restart a large transfer.
  */
 const LARGE_UPLOAD: RequestLimits = { timeoutMs: 900_000, attempts: 15 }
 const LARGE_DOWNLOAD: RequestLimits = { ...LARGE_UPLOAD, timeoutMs: SMALL.timeoutMs }
@@ -45,7 +46,10 @@ const list = async (client: S3Client, Bucket: string, Prefix: string): Promise<r
   return keys
 }
 
-/** The client retries until a reply begins, but not when its body breaks off. `clientFor` gets the number of bytes received. */
+/**
+ * Downloads an object, and resumes if the body is cut off; the SDK retries only until a reply begins. `clientFor` is called with the number
+ * of bytes received so far.
+ */
 async function* download(
   clientFor: (bytes: number) => S3Client,
   location: Location,
@@ -80,7 +84,7 @@ async function* download(
   }
 }
 
-/** A small object as one buffer, and a large object as a stream. */
+/** Returns a small object as one buffer, and a large object as a stream. */
 const bodyOf = async (chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array | Readable> => {
   const iterator = chunks[Symbol.asyncIterator]()
   const head: Uint8Array[] = []
@@ -97,7 +101,7 @@ const bodyOf = async (chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array | R
   return Readable.from(all())
 }
 
-/** Aborts one page of up to 1,000 uploads; the next call gets any others. */
+/** Aborts one page of up to 1,000 uploads; the next call aborts any remaining uploads. */
 const abortUploads = async (client: S3Client, Bucket: string, Prefix: string): Promise<void> => {
   const { Uploads = [] } = await client.send(new ListMultipartUploadsCommand({ Bucket, Prefix }))
   for (const { Key, UploadId } of Uploads)
@@ -105,7 +109,7 @@ const abortUploads = async (client: S3Client, Bucket: string, Prefix: string): P
       await client.send(new AbortMultipartUploadCommand({ Bucket, Key, UploadId }))
 }
 
-/** The codes of OpenSSL for a certificate whose authority is not trusted. */
+/** OpenSSL's error codes for a certificate whose authority is not trusted. */
 const UNTRUSTED = /SELF_SIGNED|UNABLE_TO_(?:GET_ISSUER|VERIFY_LEAF)/
 
 const reasonOf = (error: unknown): string => {
@@ -143,7 +147,7 @@ export const bucketAt = async (where: string, env: NodeJS.ProcessEnv): Promise<P
       await upload.done()
     } catch (error) {
       const { uploadId: UploadId } = upload
-      // If this fails too, `abortUploads` finds the parts before the next base.
+      // If the abort fails too, `abortUploads` discards the parts before the next base is written.
       if (UploadId !== undefined)
         await client.send(new AbortMultipartUploadCommand({ ...at(name), UploadId })).catch(() => undefined)
       throw error

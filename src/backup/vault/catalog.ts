@@ -1,11 +1,12 @@
 /**
- * The names of a vault's objects. The writer has no private key, so the names contain all that it needs to know about existing objects.
+ * The names of a vault's objects. The writer has no private key, so it cannot read existing objects, and all that it needs is encoded in
+ * their names.
  *
  * Grammar: object   = chain "." number of six digits ".age"
  *          chain    = FSID [ "-t" timeline "-c" sequence "-v" version of Paxos ] "-" time of the base
  *          timeline = FSID ".timeline-" number "-" id; an empty object, for each timeline after the first
  *
- * Chains of older versions of Monclave lack the numbers. They come first, in the order of their times.
+ * Chains written by older versions of Monclave lack the bracketed part. They count as the oldest chains, and are ordered by time.
  */
 import { type Backup, backupName, backupsOf } from '../make/keep.ts'
 import { FIRST_TIMELINE } from '../timeline.ts'
@@ -60,7 +61,7 @@ interface Timeline {
 export const timelineName = (fsid: string, { number, id }: Timeline): string =>
   `${fsid}.timeline-${number}-${id}`
 
-/** The timelines of one cluster, oldest first. */
+/** Extracts the timelines from the object names of one cluster, oldest first. */
 export const timelinesOf = (names: readonly string[]): readonly Timeline[] =>
   [
     { number: 1, id: FIRST_TIMELINE },

@@ -1,6 +1,6 @@
 /**
- * A vault stores chains of objects. A chain begins with a base, a full copy of the replica, and each later object has the changes since
- * the previous object. catalog.ts defines their names, and object.ts their contents.
+ * A vault stores chains of objects. A chain begins with a base, a full copy of the replica, and each later object contains the changes
+ * since the previous object. catalog.ts defines their names, and object.ts their contents.
  */
 import { Decrypter, Encrypter } from 'age-encryption'
 import * as E from 'fp-ts/lib/Either.js'
@@ -15,11 +15,11 @@ import { decodeObject, encodeObject, type Mark } from './object.ts'
 import type { Place } from './place.ts'
 
 const KEEP = { last: 3, hourly: 0, daily: 28 }
-/** A chain ends after this many objects, which a restore must all read, or after a day. */
+/** A new chain begins after this many objects or after a day, because a restore must read every object of a chain. */
 const OBJECTS_MAX = 5000
 const DAY_MS = 86_400_000
 const READ_AT_ONCE = 16
-/** How often the writer lists its chain. */
+/** The interval at which the writer lists its chain to verify that no object is missing. */
 const LIST_MS = 30_000
 
 /** The store belongs to a timeline that a restore or recovery has abandoned. */
@@ -42,11 +42,11 @@ export class ChainWriter {
     for (const recipient of recipients)
       if (E.isLeft(E.tryCatch(() => this.encrypter.addRecipient(recipient), E.toError)))
         throw new Error(
-          "a value of --recipient is not a public key: one begins with age1, and 'monclave vault key FILE' prints it",
+          "a value of --recipient is not a public key: a public key begins with age1, and 'monclave vault key FILE' prints it",
         )
   }
 
-  /** Whether the next object must be a base. That is also so after a failed write, which may or may not have been stored. */
+  /** Whether the next object must be a base. Also true after a failed write, because that object may or may not have been stored. */
   needsBase(now: number): boolean {
     return (
       this.chain === undefined ||
@@ -55,7 +55,7 @@ export class ChainWriter {
     )
   }
 
-  /** Begins a new chain; returns its name. Rejects with Abandoned if the timeline was abandoned. */
+  /** Begins a new chain; returns its name. Rejects with AbandonedTimelineError if the timeline was abandoned. */
   async base(fsid: string, lineage: readonly string[], ops: readonly Op[], mark: Mark): Promise<string> {
     this.chain = undefined
     const names = await this.place.list(fsid)
@@ -65,9 +65,10 @@ export class ChainWriter {
     const added = lineage.filter((id) => !timelines.some((one) => one.id === id))
     if (added.length === 0 && lineage.at(-1) !== current.id)
       throw new AbandonedTimelineError(
-        `its timeline was abandoned by a restore or recovery, and the vault is on timeline ${current.number}: stop that monitor or, to go back to it, give the vault a new place`,
+        `the monitor's timeline was abandoned by a restore or recovery, and the vault is on timeline ${current.number}: stop the monitor or, to keep using the abandoned timeline, use a new storage location for the vault`,
       )
-    // Disks were rolled back, or the monitors started from a copy. A peon may be one commit behind.
+    // A lower version than the vault's means that the monitors' disks were rolled back, or that the monitors started from a copy.
+    // A difference of one is tolerated, because a peon may be one commit behind.
     const isRolledBack =
       newest?.timeline === current.number &&
       [this.version, newest.version].some((had) => had > mark.version + 1n)
@@ -101,7 +102,10 @@ export class ChainWriter {
     this.chain = { ...chain, length: chain.length + 1 }
   }
 
-  /** An object that does not read back is removed: it would hide the good state before it. */
+  /**
+   * Writes an object and reads it back. If that check fails, the object is deleted, because a corrupt last object would block a restore
+   * from the earlier objects.
+   */
   private async store(name: string, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const [written, read] = [createHash('sha256'), createHash('sha256')]
     const hashed = async function* (): AsyncIterable<Uint8Array> {
@@ -120,12 +124,15 @@ export class ChainWriter {
     }
   }
 
-  /** Discards what a vault of this cluster had uploaded of an object when it was killed or disconnected. */
+  /** Aborts this cluster's incomplete uploads, which a vault process leaves behind when it is killed or disconnected. */
   async abortUploads(fsid: string): Promise<void> {
     await this.place.abortUploads?.(fsid)
   }
 
-  /** Removes old chains of the newest timeline of this cluster, each from its end, so that what is left can still be read. */
+  /**
+   * Removes old chains of this cluster's newest timeline. Each chain is deleted from its end, so that a partly deleted chain stays
+   * readable.
+   */
   async removeOldChains(fsid: string): Promise<void> {
     const all = chainsOf(await this.place.list(fsid))
     const chains = all.filter(({ timeline }) => timeline === all[0]?.timeline)
@@ -150,13 +157,15 @@ export class ChainReader {
   }
 
   /**
-   * Calls `take` with the operations of each object, in order, and with the number of objects so far. The base comes in several calls,
-   * while it is read. If this method rejects, the caller must discard the operations that it has received.
+   * Calls `take` with the operations of each object, in order, and with the number of objects so far. The base is delivered in
+   * several calls, as it is read. If this method rejects, the caller must discard the operations that it has received.
    */
   async read({ name, objects }: Chain, take: (ops: readonly Op[], count: number) => void): Promise<Mark> {
     const missing = missingOf(name, objects, objects.length)
     if (missing !== undefined)
-      throw new Error(`${missing} is missing: to go back to the state before it, move the later objects away`)
+      throw new Error(
+        `${missing} is missing: to restore the state before that object, move the later objects away`,
+      )
     let mark = await this.open(expectDefined(objects[0], 'the base of a chain'), (ops) => take(ops, 1))
     for (let at = 1; at < objects.length; at += READ_AT_ONCE) {
       const read = await Promise.all(objects.slice(at, at + READ_AT_ONCE).map((one) => this.collect(one)))
@@ -168,7 +177,7 @@ export class ChainReader {
     return mark
   }
 
-  /** Reads only the last object. */
+  /** Returns the metadata of a chain's last object, without reading the other objects. */
   end({ objects }: Chain): Promise<Mark> {
     return this.open(expectDefined(objects.at(-1), 'an object of a chain'), () => undefined)
   }

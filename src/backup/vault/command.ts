@@ -6,13 +6,13 @@ import type * as Vault from './vault.ts'
 
 const PLACE = 'a directory, s3://BUCKET/PATH or https://HOST/BUCKET/PATH'
 
-/** The command; it passes its exit code to `finish`, and its messages to `say` and `sayError`. */
+/** Builds the command, which passes its exit code to `finish`, and its messages to `say` and `sayError`. */
 export const vaultCommand = (
   finish: (code: number) => void,
   say: (text: string) => void,
   sayError: (text: string) => void,
 ): Command => {
-  // Loaded only here: no other command needs it.
+  // The implementation is imported lazily, because no other command needs it.
   const run = (action: (vault: typeof Vault) => Promise<string>): Promise<void> =>
     finishCommand(import('./vault.ts').then(action), finish, say, sayError)
   const vault = new Command('vault').description(
@@ -36,7 +36,7 @@ export const vaultCommand = (
     )
   vault
     .command('check')
-    .description('read a vault as a restore would, and say what it has')
+    .description('read a vault as a restore would, and summarize its contents')
     .argument('<place>', PLACE)
     .requiredOption('--key <file>', 'the private key')
     .option('--timeline <number>', 'the timeline to read (default: the newest)')

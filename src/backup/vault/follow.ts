@@ -1,6 +1,6 @@
 /**
- * `monclave vault run`: a non-voting replica of the monitors. It follows one monitor of the quorum, and another when that one fails, and
- * writes a filtered replica to its directory or bucket.
+ * `monclave vault run`: a non-voting replica of the monitors. It follows one monitor of the quorum, switches to another monitor on
+ * failure, and writes a filtered replica to its directory or bucket.
  *
  * Once a minute the vault sets a config-key as a heartbeat, but only after it has received the previous value from the quorum and stored
  * it. So the key's age, which the leader checks (service/health/vault.ts), covers the whole path from commit to storage. A new vault also
@@ -55,11 +55,12 @@ export class Follower {
   private readonly queue: WriteQueue
   private copy: Copy | undefined
   private monmap: MonMap | undefined
-  /** The monmap id from `requireQuorum` to which `copy` belongs. `abandoned` has the ids whose monitors must not be followed. */
+  /** The id, from `requireQuorum`, of the monmap to which `copy` belongs. */
   private monmapId = ''
+  /** The monmap ids of abandoned timelines, whose monitors must not be followed. */
   private readonly abandoned = new Map<string, AbandonedTimelineError>()
   private heartbeat: { readonly atMs: number; text?: string } = { atMs: -Infinity }
-  /** The first report of a new vault. Heartbeats wait for it, so that it does not overwrite a heartbeat. */
+  /** A new vault's first write of its config-key. Heartbeats wait for this write, which could otherwise overwrite them. */
   private announcement: Promise<void> | undefined
   private readonly lastMessages = new Map<string, string>()
 
@@ -68,7 +69,7 @@ export class Follower {
     this.queue = new WriteQueue(request)
   }
 
-  /** Never returns. */
+  /** Follows one monitor after another, forever. */
   async run(): Promise<never> {
     const { key, name, hosts } = this.request
     // Monitors never connect to an address of type `any`. The address is the same at each start, so that monitors keep one session for the
@@ -103,7 +104,7 @@ export class Follower {
   private enqueue(copy: Copy, addrs: EntityAddrvec, monmap: MonMap): void {
     const { monmapId } = this
     const polledMs = awakeMs()
-    // The first base may take long, and the monitor of the configuration may fail before it is written.
+    // Record the monmap now: writing the first base may take a long time, and the configured monitor may fail in the meantime.
     this.monmap ??= monmap
     const onWritten = (error?: unknown): void => {
       if (error instanceof AbandonedTimelineError) {
@@ -125,7 +126,10 @@ export class Follower {
     if (refusal !== undefined) throw refusal
   }
 
-  /** With another monmap the commits may be of another timeline, whatever their versions. */
+  /**
+   * Verifies that the monitor is in the quorum. Discards the copy if the monmap has changed, because the commits may then belong to another
+   * timeline, whatever their versions.
+   */
   private async check(link: PeerLink): Promise<void> {
     const monmapId = await requireQuorum(link)
     this.refuseAbandoned(monmapId)
@@ -151,7 +155,7 @@ export class Follower {
       this.request.say(`copying the store: ${count} keys, now in ${ops.at(-1)?.prefix ?? ''}`)
     }
     const version = await readStore(link, undefined, { entries, commit: (ops) => commits.push(ops) })
-    if (version === undefined) throw new Error('it has ended the copy of its store')
+    if (version === undefined) throw new Error('it has aborted the store sync')
     for (const ops of commits) replica.take(ops)
     this.heartbeat = { atMs: -Infinity }
     return (this.copy = new Copy(replica, version))
@@ -160,7 +164,7 @@ export class Follower {
   private sendHeartbeatIfDue({ replica }: Copy, addrs: EntityAddrvec, fsid: string): void {
     if (awakeMs() - this.heartbeat.atMs < VAULT_HEARTBEAT_MS) return
     const key = VAULT_KEYS + this.request.name
-    // The monitors were rolled back to an earlier version, and what they commit now does not follow this copy.
+    // If the last heartbeat is missing from the replica, the monitors were rolled back, and their new commits do not apply to this copy.
     if (
       this.heartbeat.text !== undefined &&
       replica.store.get(KV_PREFIX, key)?.toString() !== this.heartbeat.text
@@ -185,7 +189,7 @@ export class Follower {
     )
   }
 
-  /** Sets this vault's config-key; false if that has failed. */
+  /** Sets this vault's config-key; returns false on failure. */
   private async report(val: string, addrs: EntityAddrvec, fsid: string): Promise<boolean> {
     const key = VAULT_KEYS + this.request.name
     const target = { addrs, entityName: MON_ENTITY, key: this.request.key, timeoutMs: VAULT_HEARTBEAT_MS / 2 }

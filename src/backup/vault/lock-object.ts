@@ -1,7 +1,7 @@
 /**
- * The lock of a vault in a bucket: an object with the name of the vault and a token of its process. It needs neither clocks nor
- * conditional writes. A vault of another name is refused. A vault of the same name is treated as a restart, and fences the earlier
- * process, which reads the lock before each change. A write that is under way then goes to that process's own chain.
+ * The lock of a vault in a bucket: an object that contains the vault's name and a per-process token. The lock needs neither clocks nor
+ * conditional writes. A process with a different name is refused. A process with the same name is treated as a restart, and fences the
+ * earlier process, which reads the lock before each change. A write that is already in flight affects only the earlier process's chain.
  */
 import { randomUUID } from 'node:crypto'
 import { text as readText } from 'node:stream/consumers'
@@ -26,13 +26,13 @@ export const withLockObject = (place: Place, name: string): Place => {
     }
     if (text !== own)
       throw new LockedError(
-        `another vault writes to this place, with the name ${text.split('\n', 1).join()}: give each a path of its own. ` +
-          `If that one has ended, start this one with its --name, or delete the object ${LOCK}`,
+        `another vault writes to this location, with the name ${text.split('\n', 1).join()}: give each vault its own path. ` +
+          `If the other vault has stopped, start this vault with the same --name, or delete the object ${LOCK}`,
       )
   }
   return {
     ...place,
-    // If the server is unreachable, the first write tries again and reports it.
+    // If the server is unreachable, the first write tries again and reports the error.
     claim: () =>
       hold().catch((error: unknown) => {
         if (error instanceof LockedError) throw error

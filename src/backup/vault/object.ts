@@ -1,5 +1,5 @@
 /**
- * Encodes and decodes one object of a vault as a stream. A base has the size of the store, so no step holds a whole object in memory.
+ * Encodes and decodes one object of a vault as a stream. A base is as large as the store, so no step holds a whole object in memory.
  *
  * Grammar: object = age (gzip (Transaction)); the keys under the prefix `vault` describe the object itself.
  */
@@ -23,14 +23,14 @@ const ZLIB_OPTIONS = { chunkSize: 2 ** 16 }
 
 // The layout of a Transaction; see store/transaction.ts.
 const VERSION = { current: 2, compatible: 1 }
-/** The two versions and the length that precede a Transaction, and each of its operations. */
+/** The size of the encoding header (two version bytes and a length) that precedes a Transaction and each of its operations. */
 const ENVELOPE_BYTES = 6
 const LENGTH_OFFSET = 2
 const HEADER_BYTES = ENVELOPE_BYTES + 4
 const TRAILER_BYTES = 16
 const U32_MAX = 2 ** 32 - 1
 
-/** The state of the cluster after an object. */
+/** The metadata of an object: the point to which a restore that ends with this object returns the cluster. */
 export interface Mark {
   readonly atMs: number
   /** The Paxos version. */
@@ -56,11 +56,11 @@ export function* batchesOf(ops: Iterable<Op>, bytesMax: number): Generator<reado
   if (batch.length > 0) yield batch
 }
 
-/** The pipeline's errors reach the reader of the result, because `pipeline` destroys `transform` with them. */
+/** Pipes `chunks` through `transform`. Errors reach the reader of the result, because `pipeline` destroys `transform` with the error. */
 const through = (chunks: Iterable<Uint8Array> | Chunks, transform: Transform): AsyncIterable<Buffer> =>
   pipeline(chunks, transform, () => undefined)
 
-/** The bytes of `transactionBytes`, in chunks. `ops` must have no compactions, which `transactionOf` does not count. */
+/** Yields the same bytes as `transactionBytes`, in chunks. `ops` must contain no compactions, which `transactionOf` does not count. */
 function* transactionChunks(ops: readonly Op[]): Generator<Buffer> {
   const { bytes, keys } = transactionOf(ops)
   yield encoded((w) => {
@@ -80,7 +80,7 @@ function* transactionChunks(ops: readonly Op[]): Generator<Buffer> {
   })
 }
 
-/** The encrypted bytes of the object `name`. Each chunk is computed when the previous chunks have been consumed. */
+/** Yields the encrypted bytes of the object `name`. Each chunk is computed when the previous chunks have been consumed. */
 export async function* encodeObject(
   encrypter: Encrypter,
   name: string,
@@ -94,7 +94,10 @@ export async function* encodeObject(
   yield* await encrypter.encrypt(ReadableStream.from(through(plain, createGzip(ZLIB_OPTIONS))))
 }
 
-/** Errors of `stored` are passed on as they are; all other errors mean that the object cannot be decrypted. */
+/**
+ * Decrypts and decompresses an object. Read errors from `stored` are rethrown unchanged; any other error is reported as damage or a wrong
+ * key.
+ */
 async function* plainChunks(decrypter: Decrypter, name: string, stored: Chunks): AsyncIterable<Buffer> {
   let readError: unknown
   const source = (async function* () {
@@ -116,7 +119,7 @@ async function* plainChunks(decrypter: Decrypter, name: string, stored: Chunks):
   }
 }
 
-/** Calls `take` with the operations that each chunk completes. False if the chunks are not exactly one Transaction. */
+/** Calls `take` with the operations that each chunk completes. Returns false if the chunks are not exactly one Transaction. */
 const decodeOps = async (
   chunks: AsyncIterable<Buffer>,
   take: (ops: readonly Op[]) => void,
@@ -147,7 +150,7 @@ const decodeOps = async (
 }
 
 /**
- * Calls `take` with the operations of the object `name`, in batches, while it is read. Damage may show only at the end: if this
+ * Calls `take` with the operations of the object `name`, in batches, as it is read. Damage may be detected only at the end: if this
  * function rejects, the caller must discard the operations that it has received.
  */
 export const decodeObject = async (

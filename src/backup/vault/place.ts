@@ -1,27 +1,27 @@
-/** Where a vault is kept: a directory, or a path in an S3-compatible bucket. */
+/** The storage backend of a vault: a directory, or a path in an S3-compatible bucket. */
 import { closeSync, createReadStream, fstatSync, type Stats, statSync } from 'node:fs'
 import { readdir, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DIRECTORY_MODE, FILE_MODE, makeDirectory, sync, tryLock } from '../files.ts'
 
 export interface Place {
-  /** Called before the first write. Rejects if another vault writes here. */
+  /** Locks the storage before the first write. Rejects if another vault process holds the lock. */
   readonly claim?: () => Promise<void>
-  /** The names that begin with `start`. */
+  /** Lists the object names that begin with `start`. */
   readonly list: (start: string) => Promise<readonly string[]>
-  /** The object in chunks. Reading begins with the iteration, which also throws the errors. */
+  /** Streams an object in chunks. Nothing is read, and no error is thrown, until the result is iterated. */
   readonly read: (name: string) => AsyncIterable<Uint8Array>
-  /** When it resolves, the whole object survives a power failure; before that, nobody sees a part of it. */
+  /** Writes an object atomically: a partial object is never visible, and the object is durable once the promise resolves. */
   readonly write: (name: string, bytes: Uint8Array | AsyncIterable<Uint8Array>) => Promise<void>
   readonly remove: (name: string) => Promise<void>
-  /** Discards the parts that interrupted writes have left of names that begin with `start`. No write may be under way. */
+  /** Aborts the incomplete uploads of objects whose names begin with `start`. Must not be called during a write. */
   readonly abortUploads?: (start: string) => Promise<void>
 }
 
 export const isBucket = (where: string): boolean => /^(?:https?|s3):\/\//i.test(where)
 
 export const placeAt = async (where: string, env: NodeJS.ProcessEnv): Promise<Place> => {
-  // The client is large, and loaded only here.
+  // The S3 client is large, so it is imported lazily.
   if (isBucket(where)) return (await import('./bucket.ts')).bucketAt(where, env)
   if (/^[^/:]+:/.test(where))
     throw new Error(

@@ -23,21 +23,21 @@ export interface ReadVaultOptions {
   readonly where: string
   /** The file with the private keys. */
   readonly key: string
-  /** UUID_ZERO when the configuration names none. */
+  /** The cluster's fsid; UUID_ZERO if the configuration does not specify one. */
   readonly fsid: string
   /** The number of the timeline to read; by default the newest. */
   readonly timeline?: string | undefined
 }
 
 interface State {
-  /** The store has only the newest osdmap; `osdmaps` has the history. */
+  /** Contains only the newest osdmap; the history is in `osdmaps`. */
   readonly store: StoreView
   readonly osdmaps: OsdmapSource
   readonly mark: Mark
 }
 
 interface VaultContents extends State {
-  /** The store of the newest timeline, if another was chosen. */
+  /** The store of the newest timeline, if an older timeline was chosen. */
   readonly later: readonly StoreView[]
   /** Why the operator has to choose a timeline. */
   readonly timelineAmbiguity: string | undefined
@@ -56,14 +56,16 @@ export const readVault = async (opening: ReadVaultOptions, say: Say): Promise<Va
     .catch(rethrowWithPrefix(opening.where))
 }
 
-/** The newest chain of each timeline, newest first. */
+/** Returns the newest chain of each timeline, newest first. */
 const headsOf = (names: readonly string[], fsid: string): readonly Chain[] => {
   const chains = chainsOf(names).filter((chain) => fsid === UUID_ZERO || chain.fsid === fsid)
   const clusters = [...new Set(chains.map((chain) => chain.fsid))]
   if (clusters.length > 1)
-    throw new Error(`it has the clusters ${clusters.join(', ')}: name one as fsid in ceph.conf`)
+    throw new Error(
+      `the vault contains several clusters (${clusters.join(', ')}): set fsid in ceph.conf to choose one`,
+    )
   if (chains.length === 0)
-    throw new Error(`it has no vault${fsid === UUID_ZERO ? '' : ` of cluster ${fsid}`}`)
+    throw new Error(`no vault found${fsid === UUID_ZERO ? '' : ` for cluster ${fsid}`}`)
   return chains.filter(({ timeline }, i) => timeline !== chains[i - 1]?.timeline)
 }
 
@@ -77,7 +79,7 @@ const choose = async (
   const chosen = timeline === undefined ? newest : heads.find((head) => String(head.timeline) === timeline)
   if (chosen === undefined || newest === undefined)
     throw new Error(
-      `it has no timeline ${timeline ?? ''}, but ${heads.map((head) => head.timeline).join(', ')}`,
+      `there is no timeline ${timeline ?? ''}; the timelines are ${heads.map((head) => head.timeline).join(', ')}`,
     )
   const state = await stateOf(reader, chosen, say)
   if (previous === undefined) return { ...state, later: [], timelineAmbiguity: undefined }
@@ -117,7 +119,7 @@ const stateOf = async (reader: ChainReader, chain: Chain, say: Say): Promise<Sta
   const history = historyOf([osdmaps])
   const { epoch } = history.newest
   if (epoch < osdmaps.last)
-    say(`the osdmaps after ${epoch} cannot be made from the journal; the OSDs have them`)
+    say(`the osdmaps after ${epoch} cannot be rebuilt from the journal; the OSDs have them`)
   if (!history.isWhole) say(`the vault lacks the osdmaps before ${history.first}; the OSDs have them`)
   const ops = [
     ...boundOps(replica.store, { ...history, first: epoch }),

@@ -19,7 +19,7 @@ const JOURNALED = new Set([
   'osd_pg_creating',
   'osd_snap',
 ])
-/** Prefixes that only a base has: they change every few seconds, and daemons report them again. */
+/** Prefixes that are stored only in a base: their data changes every few seconds, and daemons report it again. */
 const IN_BASE = new Set(['health', 'mgrstat'])
 /** Prefixes of which only the newest version is retained. */
 const WITHOUT_HISTORY = new Set(['kv', 'mdsmap', 'mgr', 'mgrstat'])
@@ -50,7 +50,7 @@ export class Replica {
     )
   }
 
-  /** The operations that recreate the replica in an empty store. */
+  /** Returns the operations that recreate the replica in an empty store. */
   ops(): readonly Op[] {
     return [...this.store.after(undefined)].map((entry) => put(...entry))
   }

@@ -1,7 +1,7 @@
 /**
- * Reads a monitor's store as a new monitor would, without being in the monmap: first a full copy, then the new commits.
- * Monclave's and Ceph's monitors both serve these to any peer that has the monitors' key. All functions reject with an Error with a message
- * for the user.
+ * Reads a monitor's store as a new monitor would, without being in the monmap: first a full store sync, then the new commits.
+ * Monclave's and Ceph's monitors serve both kinds of sync to any peer that has the monitors' key. All functions reject with an Error whose
+ * message is meant for the user.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::handle_sync_get_cookie, handle_sync_get_chunk, handle_ping.
  */
@@ -15,11 +15,11 @@ import { transactionIn } from '../../paxos/value.ts'
 import type { Op } from '../../store/transaction.ts'
 
 const PING_MS_MAX = 2000
-/** A chunk may be read from a slow disk. */
+/** The timeout for a sync chunk, which the monitor may have to read from a slow disk. */
 const CHUNK_MS_MAX = 30_000
 
 const FAILURE_TEXTS: Readonly<Record<RequestFailure, string>> = {
-  refused: 'it does not run',
+  refused: 'it is not running',
   closed: 'it has closed the connection',
   silent: 'it does not answer, or does not accept the key',
 }
@@ -33,14 +33,17 @@ const Report = t.type({
   mon_status: t.type({ state: t.string, monmap: t.type({ epoch: t.number, modified: t.string }) }),
 })
 
-/** Rejects a monitor outside the quorum, which gets no commits. Returns an id of its monmap, unique across timelines. */
+/**
+ * Pings the monitor, and returns an id for its monmap that is unique across timelines. Rejects if the monitor is outside the quorum, where
+ * it receives no commits.
+ */
 export const requireQuorum = async (link: PeerLink): Promise<string> => {
   const ping = encodeMessage({ _tag: 'MPing', report: undefined }, { tid: 0n })
   const report = replyIn(
     await link.ask(ping, PING_MS_MAX, (m) => (m._tag === 'MPing' ? m.report : undefined)),
   )
   const json: unknown = JSON.parse(report)
-  if (!Report.is(json)) throw new Error('its answer to a ping has no status')
+  if (!Report.is(json)) throw new Error('its reply to a ping contains no status')
   const { state, monmap } = json.mon_status
   if (state !== 'leader' && state !== 'peon') throw new Error('it is not in the quorum')
   return `${monmap.epoch} ${monmap.modified}`
@@ -56,12 +59,12 @@ const ask = async (link: PeerLink, op: number, fields: Partial<MMonSync>): Promi
 const opsIn = (value: Buffer | undefined): readonly Op[] => {
   const transaction = value === undefined ? undefined : transactionIn(value)
   if (transaction === undefined || E.isLeft(transaction))
-    throw new Error('it has sent something that is no transaction')
+    throw new Error('it has sent an invalid transaction')
   return transaction.right.ops
 }
 
 interface StoreHandlers {
-  /** Gets the entries of a full copy. They form a consistent store only after the commits have been applied to them. */
+  /** Receives the entries of a full sync. They form a consistent store only after the commits have been applied to them. */
   readonly entries: (ops: readonly Op[]) => void
   readonly commit: (ops: readonly Op[], version: bigint) => void
 }
@@ -83,7 +86,7 @@ export const readStore = async (
     reply = await ask(link, SYNC_OP.GET_CHUNK, { cookie })
     if (reply.op === SYNC_OP.NO_COOKIE) break
     const ops = opsIn(reply.chunk)
-    // Committed values come first in a chunk; a later entry with the same key may be one that was only accepted.
+    // Committed values come first in a chunk; a later entry with the same key may be an uncommitted value.
     while (version < reply.lastCommitted) {
       const wanted = String(++version)
       const op = ops.find(({ prefix, key }) => prefix === PAXOS_PREFIX && key === wanted)

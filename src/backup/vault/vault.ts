@@ -1,4 +1,4 @@
-/** The actions of the subcommands of `monclave vault`. All functions reject with an Error with a message for the user. */
+/** The actions of the subcommands of `monclave vault`. All functions reject with an Error whose message is meant for the user. */
 import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
@@ -21,7 +21,7 @@ import { withLockObject } from './lock-object.ts'
 import { isBucket, placeAt } from './place.ts'
 import { type ReadVaultOptions, readVault } from './read.ts'
 
-/** Writes a private key, as age-keygen does; returns the public one. */
+/** Writes a private key, as age-keygen does; returns the public key. */
 export const makeKey = async (file: string): Promise<string> => {
   const identity = await generateX25519Identity()
   const recipient = await identityToRecipient(identity)

@@ -1,7 +1,7 @@
 /**
- * Writes a vault's copy of the store to its chain, independently of the polls of the monitor. A base may take hours. If the polls
- * paused for it, the monitor would trim the commits that follow it, and another base would be needed at once. Commits that were read are
- * still written when no monitor is left.
+ * Writes a vault's copy of the store to its chain, independently of the polls of the monitor. Writing a base may take hours. If
+ * polling paused meanwhile, the monitor would trim the commits after that base, and another base would be needed at once. Commits that
+ * were already read are still written when no monitor is left.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Op, transactionOf } from '../../store/transaction.ts'
@@ -15,7 +15,7 @@ const RETRY_MS = 5000
 export const UNWRITTEN_BYTES_MAX = 2 ** 30
 /** An estimate of the memory of an operation besides its key and value. */
 const OP_BYTES = 200
-/** A base of this size is announced before its upload. */
+/** A message is logged before the upload of a base of at least this size. */
 const LARGE_BASE_BYTES = 10_000_000
 
 /** The replica, and those of its changes that the chain lacks. */
@@ -42,7 +42,7 @@ export class Copy {
     if (unwritten.bytes > UNWRITTEN_BYTES_MAX) this.unwritten = undefined
   }
 
-  /** The operations since the last call; undefined when a new base is needed. */
+  /** Returns the operations since the last call; undefined when a new base is needed. */
   takeUnwritten(): readonly Op[] | undefined {
     const ops = this.unwritten?.ops
     this.unwritten = { ops: [], bytes: 0 }
@@ -54,9 +54,9 @@ export class Copy {
 interface Poll {
   readonly copy: Copy
   readonly fsid: string
-  /** The time of day. */
+  /** The wall-clock time of the poll. */
   readonly atMs: number
-  /** Is called after each attempt to write this poll, with the error if it has failed. */
+  /** Called after each attempt to write this poll, with the error if the attempt failed. */
   readonly onWritten: (error?: unknown) => void
 }
 
@@ -69,7 +69,7 @@ interface WriteQueueOptions {
 
 export class WriteQueue {
   private readonly request: WriteQueueOptions
-  /** A poll includes the changes of all earlier ones, so only the newest waits. */
+  /** The next poll to write. Only the newest poll is kept, because it includes the changes of all earlier polls. */
   private waiting: Poll | undefined
   private isWriting = false
   private abortFailure = ''

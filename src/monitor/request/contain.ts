@@ -1,7 +1,7 @@
 /**
- * Catches exceptions of request handlers. An exception is an internal error, which elsewhere terminates the process. Here that
- * would let one client's request crash all monitors, one after the other, as it is forwarded and repeated. The state is an
- * immutable value, so a failed request leaves no trace in it: its sender gets EIO, and the log has the stack.
+ * Catches exceptions thrown by request handlers. An exception is an internal error, which elsewhere terminates the process. Terminating
+ * here would let one client's request crash all monitors, one after the other, as the request is forwarded and resent. The monitor's state
+ * is immutable, so a failed request is simply rolled back: its sender gets EIO, and the stack trace is logged.
  *
  * Exceptions in the handlers of messages between monitors are not caught: a monitor that violates an invariant of consensus must stop.
  */
@@ -34,7 +34,7 @@ export const runContained = (turn: Turn<'request'>, request: Request, handle: ()
 
 const INTERNAL_ERROR = failed(ERRNO.EIO, 'internal error; see the log of the monitor')
 
-/** The effect that ends a failed request. Only commands get an error reply. */
+/** Returns the effect that completes a failed request. Only commands get an error reply. */
 export const internalErrorReply = (request: Request, reply = INTERNAL_ERROR): ServiceEffect =>
   request.message._tag === 'MMonCommand' || request.message._tag === 'MCommand'
     ? replyEffect(request, reply)

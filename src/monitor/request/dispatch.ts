@@ -40,7 +40,7 @@ import type { Owner } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { printSender } from '../../service/sender.ts'
 
-/** Dispatches a new or resumed request. `session.id` of a routed or own request is negative. */
+/** Dispatches a new or resumed request. `session.id` is negative for a forwarded request and for the monitor's own requests. */
 export const dispatch = (turn: Turn<Owner>, request: Request): void => {
   const { session, message } = request
   if (!session.isRouted && session.id >= 0 && !turn.state.sessions.has(session.id)) return
@@ -58,7 +58,7 @@ export const dispatch = (turn: Turn<Owner>, request: Request): void => {
     return
   }
   if (message._tag === 'MMonPing' && takePeerNote(turn, session.id, message)) return
-  // Replies would wait for the disk, and peers would count on this monitor's vote.
+  // A monitor that has withdrawn because of a slow disk ignores messages: its replies would block, and peers would rely on its vote.
   if (isWithdrawn(turn.state) && session.id >= 0) return
   const fromMon = session.sender.kind === 'mon'
   if (!fromMon && turn.state.phase === 'synchronizing' && message._tag !== 'MPing')
@@ -69,14 +69,14 @@ export const dispatch = (turn: Turn<Owner>, request: Request): void => {
   }
 }
 
-// If a peon forwarded the request, NoReply tells it to drop the request.
+/** Drops an unauthorized request. If a peon forwarded the request, NoReply makes the peon drop it too. */
 const drop = (turn: Turn<Owner>, request: Request, why: string): void =>
   runServiceEffects(turn, [
     { _tag: 'Refused', request, refusal: refusal('NoCapability', AUTH_ERRNO.EACCES, why) },
     { _tag: 'NoReply', request },
   ])
 
-/** Handles the messages that are allowed even from a client that must reconnect. True when the request was one of them. */
+/** Handles the messages that are allowed even from a client that must reconnect. Returns true if the request was handled. */
 const handleBeforeReconnect = (turn: Turn<Owner>, request: Request): boolean => {
   const { session, message } = request
   switch (message._tag) {
@@ -95,7 +95,7 @@ const handleBeforeReconnect = (turn: Turn<Owner>, request: Request): boolean => 
 }
 
 /**
- * Disconnects a client that may be able to reclaim its global id without proof: reconnecting shows whether it does.
+ * Disconnects a client that may be able to reclaim its global id without proof: the reconnect reveals whether the client does so.
  *
  * Source: option auth_expose_insecure_global_id_reclaim.
  */
@@ -143,14 +143,14 @@ const handleGetVersion = (turn: Turn<Owner>, request: Request): void => {
 }
 
 /**
- * A client subscribes to these maps from version 0 at each new monitor, and accepts whatever version it receives.
+ * The subscriptions that carry no version: a client requests version 0 from each new monitor, and accepts whatever version it receives.
  * Source: ceph src/mon/MonClient.cc MonClient::handle_config; src/mgr/MgrClient.cc MgrClient::handle_mgr_map.
  */
 const UNVERSIONED: readonly string[] = ['config', 'mgrmap']
 
 /**
- * For a client that has had another session, the UNVERSIONED subscriptions wait like reads, so that it never receives an older state than
- * before.
+ * Handles MMonSubscribe. If the client had an earlier session, its `UNVERSIONED` subscriptions wait like reads, so that the client never
+ * receives an older state than before.
  */
 const subscribe = (turn: Turn<Owner>, request: Request, message: MMonSubscribe): void => {
   const part = (isRead: boolean): MMonSubscribe => ({

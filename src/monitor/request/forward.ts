@@ -4,9 +4,9 @@
  * The peon keeps every request that it forwarded until its reply is routed back, and sends all of them again after an
  * election. The leader drops requests that were sent before that election, however late they arrive. So a request is handled,
  * even if a monitor crashes, and never after its client has moved to another monitor and written something else. A write that
- * was committed before only gets its stored reply: see once.ts.
+ * is already committed just gets its stored reply: see once.ts.
  *
- * Flow control: the peon sends only `forwardWindow` more requests than the leader has handled, and holds the others back. So its votes,
+ * Flow control: the peon sends only `forwardWindow` more requests than the leader has handled, and holds the rest back. So its votes,
  * which share the connection, do not wait behind thousands of requests, and the leader's queue stays short. Replies do not show what was
  * handled, because failure reports get no reply for minutes. So the peon forwards a barrier: an empty MLog, which every
  * leader acknowledges with an MRoute. A Monclave leader does so after it has handled the requests before the barrier.
@@ -37,7 +37,7 @@ import type { Turn } from '../turn.ts'
 import { claimToShow, NO_NAME, printSender } from '../../service/sender.ts'
 import { forwardedSender } from './forwarded-sender.ts'
 
-/** In the window, a request counts once, and once more for every WEIGHT_BYTES. */
+/** A request's weight in the flow-control window is 1, plus 1 for every WEIGHT_BYTES of its size. */
 const WEIGHT_BYTES = 4096
 
 /** Sends a request to the leader; a request that was forwarded to us, or comes from a peer monitor, is not forwarded. */
@@ -52,7 +52,10 @@ export const forwardToLeader = (turn: Turn<'request'>, request: Request): void =
   else sendUnsent(turn, state.forwarding.firstUnsent ?? tid)
 }
 
-/** Beacons bypass the window: the leader does not see a peon's backlog, and would replace the daemon. */
+/**
+ * Whether the request is an MDS or manager beacon. Beacons bypass the window: the leader cannot see a peon's backlog, and would fail a
+ * daemon whose beacons are delayed.
+ */
 const isBeacon = ({ message: { _tag } }: Request): boolean => _tag === 'MMgrBeacon' || _tag === 'MMDSBeacon'
 
 /** Sends the requests from tid `first` on, as many as the window allows, and a barrier when half of the window is used. */
@@ -87,7 +90,8 @@ export const repeatBarrier = (turn: Turn): void => {
 }
 
 /**
- * The tid in the MForward's header, which Ceph's monitors leave 0 and do not read, carries the sender's global id for once.ts.
+ * Sends an MForward to the leader. The tid in the message header, which Ceph's monitors set to 0 and ignore, carries the sender's global id
+ * for once.ts.
  */
 const sendForward = (turn: Turn, tid: bigint, request: Request): void =>
   sendToRank(turn, turn.state.quorum.leader, forwardOf(tid, request), request.session.identity.globalId)
@@ -111,7 +115,7 @@ const forwardOf = (tid: bigint, request: Request): MForward => {
   }
 }
 
-/** After an election: sends the kept requests to the new leader, or dispatches them here when this monitor leads. */
+/** After an election: resends the pending forwarded requests to the new leader, or dispatches them here when this monitor leads. */
 export const resendRouted = (turn: Turn<'request'>): void => {
   const { state } = turn
   turn.update({ forwarding: NO_FORWARDING })
@@ -183,8 +187,8 @@ export const handleForward = (
 }
 
 /**
- * On the peon: passes the leader's reply to the client. Only replies from the latest leader count, which has all of the peon's
- * requests: a former leader may be replying to this monitor's previous process, whose requests had the same tids.
+ * On the peon: passes the leader's reply to the client. Replies are accepted only from the latest leader, which receives all of the
+ * peon's requests. A former leader may be replying to this monitor's previous process, whose requests had the same tids.
  */
 export const handleRoute = (turn: Turn<'request' | 'liveness'>, connection: number, m: MRoute): void => {
   const { phase, quorum, forwarding, nextRoutedTid } = turn.state

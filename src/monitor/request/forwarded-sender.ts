@@ -1,9 +1,9 @@
 /**
- * Who sent a forwarded request. A peon passes on the name of the sender's key and its capabilities for monitors, but a peon of Ceph
- * omits the name when it forwards a request again after an election. Everything else in the MForward is only claimed by the sender, and
- * many keys have the same capabilities. So the leader does not guess the name: it makes the sender repeat the request.
+ * Identifies the sender of a forwarded request. A peon passes on the sender's entity name and mon caps, but a `ceph-mon` peon omits the
+ * name when it forwards a request again after an election. Everything else in the MForward is only claimed by the sender, and many
+ * entities have the same caps. So the leader does not guess the name: it makes the sender repeat the request.
  *
- * Ceph's clients and daemons repeat most messages only in a new session (service/message-repeat.ts), and they open one when their monitor
+ * Ceph's clients and daemons repeat most messages only in a new session (service/message-repeat.ts), which they open when their monitor
  * is missing from a monmap that they receive. So the reply is a redirect: the current monmap without that peon. The next monitor sends
  * the complete monmap, and handles the repeated request under the sender's name. Monclave's own clients repeat the request at once.
  *
@@ -45,9 +45,10 @@ export const forwardedSender = (
 }
 
 /**
- * Whether the request is handled without a name, because a redirect would not bring it back: an MDS repeats MRemoveSnaps only with a new
- * osdmap, and Linux keeps its session after any monmap. `osd blocklist` is the only command of Linux, which lacks the feature
- * SERVER_OCTOPUS. A false claim gains nothing here: the capabilities alone decide, and no reply is looked up or remembered.
+ * Whether the request is handled without an entity name, because a redirect would not make the sender resend it. An MDS resends
+ * MRemoveSnaps only with a new osdmap, and the Linux kernel client keeps its session whatever monmap it receives. The kernel client lacks
+ * the feature SERVER_OCTOPUS, and its only command is `osd blocklist`. A false claim gains nothing here: the capabilities alone decide,
+ * and no reply is looked up or stored.
  * Source: linux net/ceph/mon_client.c ceph_monc_handle_map, ceph_monc_blocklist_add.
  */
 const runsWithoutName = ({ message, session }: Request): boolean =>
@@ -68,8 +69,9 @@ const redirect = (turn: Turn, request: Request): ServiceEffect => {
 }
 
 /**
- * Ends a request whose sender has no name, with a redirect if that brings it back. Beacons and reports come again on a timer. An
- * OSD sends MOSDMarkMeDown and MOSDMarkMeDead only once, but also stops or restarts without a reply. False if the request must be handled.
+ * Rejects a forwarded request that lacks an entity name; returns false if the request must be handled instead. The sender is redirected
+ * if it resends such a message in a new session. Other messages are dropped: beacons and reports are resent on a timer, and although an
+ * OSD sends MOSDMarkMeDown and MOSDMarkMeDead only once, it stops or restarts even without a reply.
  */
 export const endIfNameless = (turn: Turn<'request'>, request: Request): boolean => {
   if (request.session.identity.entityName !== undefined || runsWithoutName(request)) return false

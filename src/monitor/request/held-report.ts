@@ -1,9 +1,9 @@
 /**
- * Reports of failed OSDs, which only the leader remembers. An OSD sends its report once, so the request gets no reply
- * while the leader remembers the report: after an election, peons send it again to the next leader, and a former leader
+ * Keeps OSD failure reports pending. The reports exist only in the leader's memory, and an OSD sends each report only once. So the request
+ * gets no reply while the leader tracks the report: after an election, peons resend the request to the next leader, and a former leader
  * forwards the reports that it received directly.
  *
- * Limits: HELD_MAX reports of REPORT_BYTES_MAX each; further and larger ones are remembered too, but not beyond an election.
+ * Limits: `HELD_MAX` reports of REPORT_BYTES_MAX each; reports beyond these limits still count, but are lost in an election.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_failure; src/osd/OSD.cc OSD::send_failures.
  */
 import type { Request } from '../../service/contract.ts'
@@ -12,7 +12,7 @@ import type { Turn } from '../turn.ts'
 import { bytesOf } from './request-table.ts'
 
 const HELD_MAX = 50_000
-/** A report has some hundred bytes. */
+/** The size limit for a held report. A normal report is a few hundred bytes long. */
 export const REPORT_BYTES_MAX = 2048
 
 /** More OSDs than an osdmap can have, because the encoded map must fit into a frame. */

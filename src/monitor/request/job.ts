@@ -8,21 +8,27 @@ import type { RequestJob } from './state.ts'
 import { wait } from './waiter.ts'
 
 /**
- * The limit of concurrent jobs, for inputs and for outputs each: more than one, so that a slow job does not block all others, but few,
- * because jobs need memory.
+ * The maximum number of concurrent jobs of each kind (input and output). It is above one, so that a slow job does not block all others,
+ * but small, because jobs need memory.
  */
 export const JOBS_MAX = 2
 const REQUESTS_PER_JOB_MAX = 20_000
-/** A larger request joins no running job. It waits for a job of its own, and so counts towards the limits of request-bytes.ts. */
+/**
+ * The maximum size of a request that joins a running job. A larger request waits for a job of its own, and so counts towards the limits of
+ * request-bytes.ts.
+ */
 export const JOINED_BYTES_MAX = 2048
 
-/** `ceph tell` must work without a quorum, so it cannot be a waiter. It is refused while this many outputs are computed. */
+/**
+ * A `ceph tell` command is refused while this many output jobs are running. It cannot wait in the queue, because it must work without a
+ * quorum.
+ */
 export const TELL_JOBS_MAX = 16
 
 export const mayStartJob = ({ state }: Turn, of: RequestJob['of'], max = JOBS_MAX): boolean =>
   [...state.jobs.values()].filter((job) => job.of === of).length < max
 
-/** The running job that a request with this key can join. */
+/** Returns the running job that a request with this key can join. */
 export const jobWithKey = (
   { state }: Turn,
   request: Request,
@@ -32,7 +38,10 @@ export const jobWithKey = (
     ? undefined
     : [...state.jobs].find(([, job]) => job.key === key && job.requests.length < REQUESTS_PER_JOB_MAX)
 
-/** Starts or joins a job for the request, or makes the request wait for a free job. False if none of these is possible. */
+/**
+ * Starts or joins a job for the request, or makes the request wait for a free job slot. Returns false for a `ceph tell` command that
+ * exceeds the limit.
+ */
 export const awaitJob = (
   turn: Turn<'request'>,
   request: Request,

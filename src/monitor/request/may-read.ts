@@ -1,7 +1,7 @@
 /**
- * Whether a request may be served from the committed state: under a lease, or after a confirmation.
+ * Decides whether a request may be served from the committed state: under a lease, or after a round of quorum confirmation.
  *
- * Source: ceph src/mon/PaxosService.h PaxosService::is_readable; spec/MonLease.tla CanRead; spec/MonRead.tla MayAnswer.
+ * Source: ceph src/mon/PaxosService.h PaxosService::is_readable; `CanRead` in spec/MonLease.tla; `MayAnswer` in spec/MonRead.tla.
  */
 import { isReadable as paxosReadable } from '../../paxos/readable.ts'
 import type { Request, ServiceName } from '../../service/contract.ts'
@@ -11,7 +11,7 @@ import type { Turn } from '../turn.ts'
 import type { Readable } from './state.ts'
 import { wait } from './waiter.ts'
 
-/** What `request` needs to read `version` of a service, or a later one. */
+/** Returns the condition under which `request` may read a service at `version` or later. */
 export const readableFor = ({ confirmation }: Request, service: ServiceName, version = 0n): Readable => ({
   _tag: 'Readable',
   service,
@@ -19,7 +19,7 @@ export const readableFor = ({ confirmation }: Request, service: ServiceName, ver
   ...(confirmation !== undefined && { confirmation }),
 })
 
-/** Whether the condition holds. If only its confirmation is missing, requests one. */
+/** Whether the condition holds. If only the quorum confirmation is missing, this function requests it. */
 export const isReadable = (turn: Turn, { service, version, confirmation = 0 }: Readable): boolean => {
   const { services, paxos, lease } = turn.state
   const { lastCommitted } = services[service]
@@ -31,7 +31,7 @@ export const isReadable = (turn: Turn, { service, version, confirmation = 0 }: R
   return false
 }
 
-/** Makes the request wait unless it may read now; true when it waits. Leases are renewed only while requests reach this function. */
+/** Makes the request wait unless it may read now; returns true if it waits. Leases are renewed only while requests reach this function. */
 export const waitsToRead = (turn: Turn<'request'>, request: Request, until: Readable): boolean => {
   wantLease(turn)
   if (isReadable(turn, until)) return false

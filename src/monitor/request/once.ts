@@ -1,13 +1,13 @@
 /**
- * A client's write takes effect once, whatever sends it again: the client, its peon after an election, or a new quorum that
- * finds the value of the old one. Any monitor that has the committed reply sends it, and a copy of a request in an uncommitted value waits
- * for the commit.
+ * Deduplicates writes. A client's write takes effect once, even if the client resends it, its peon resends it after an election, or a new
+ * quorum recovers the previous quorum's Paxos value. Any monitor that has the committed reply sends that reply. If the original request is
+ * in an uncommitted value, the duplicate waits for the commit.
  *
  * A request is recognized by its tid and by its sender: Ceph's programs repeat a request with the same tid. The
  * address of a client has a random nonce, which every monitor sees. Daemons may have the same nonce after a restart, so they
- * are recognized by their global id, which a peon of Ceph does not pass on.
+ * are recognized by their global id, which a `ceph-mon` peon does not pass on.
  *
- * The name of the sender's key is part of a request's identity, so that no entity gets the reply to another entity's request.
+ * The sender's entity name is part of a request's identity, so that no entity gets the reply to another entity's request.
  *
  * Differs (safe): when a client or a peon sends a write again after an election or a lost connection, Ceph executes it again, which may
  * undo later writes of other clients. This monitor executes it once, and repeats the reply.
@@ -25,10 +25,13 @@ import { ERRNO } from '../../service/errno.ts'
 import { repliesAfterTick } from '../commit/reply-memory.ts'
 import type { Turn } from '../turn.ts'
 
-// A write is looked up when it arrives, and its identity is needed again when it is prepared.
+// Caches the identity of each write, which is needed twice: when the write arrives, and when it is prepared.
 const identities = new Memo<Request, bigint>('inputs')
 
-/** Undefined for a request that may be executed again: it is not a write, has no tid, or its sender cannot be recognized. */
+/**
+ * Returns the fingerprint by which duplicates of a write are recognized. Returns undefined if the request may be executed again: it is not
+ * a write, has no tid, or its sender cannot be recognized.
+ */
 const identityOf = ({ entropy }: Turn, request: Request): bigint | undefined => {
   const content = writeIn(request)
   const from = content === undefined ? undefined : processOf(request.session)
@@ -43,7 +46,7 @@ const identityOf = ({ entropy }: Turn, request: Request): bigint | undefined => 
 export const isWrite = ({ message, definition }: Request): boolean =>
   message._tag === 'MPoolOp' || definition?.update !== undefined
 
-/** Whether the reply to `request` is committed, even if nothing changes: a late copy of it might change something. */
+/** Whether the reply to `request` is committed, even if the request changes nothing: a late duplicate might otherwise change something. */
 export const isRemembered = (request: Request): boolean =>
   isWrite(request) && request.tid !== 0n && processOf(request.session) !== undefined
 
@@ -51,7 +54,7 @@ export const isRemembered = (request: Request): boolean =>
 export const isDenial = (effects: readonly ServiceEffect[]): boolean =>
   effects.some((effect) => effect._tag === 'Reply' && outcomeOf(effect)?.reply.code === -ERRNO.EPERM)
 
-/** The content of a write, for its fingerprint; undefined for other requests. */
+/** Returns the content of a write, for its fingerprint; undefined for other requests. */
 const writeIn = ({ message, definition }: Request): readonly (string | Buffer)[] | undefined => {
   if (message._tag === 'MPoolOp') {
     const { pool, op, snapId, name, crushRule } = message
@@ -69,8 +72,8 @@ const processOf = ({ sender, addrs, identity }: Session): string | undefined => 
 }
 
 /**
- * The outcome of a request that was handled before: the effect that sends its reply, or `Pending` while its value is not
- * committed. Undefined for a new request.
+ * Looks up a duplicate request. Returns the effect that sends the stored reply, `Pending` while the original's Paxos value is not
+ * committed, or undefined for a new request.
  */
 export const earlierOutcome = (turn: Turn, request: Request): ServiceEffect | 'Pending' | undefined => {
   const { replies, prepared, paxos } = turn.state
@@ -104,7 +107,7 @@ export const expireReplies = (turn: Turn<'commit'>): void => {
 
 const NOTHING = Buffer.alloc(0)
 
-/** The replies in `effects`, with the identities of their requests, to be stored in the same Paxos value. */
+/** Returns the replies in `effects`, with the identities of their requests, to be stored in the same Paxos value. */
 export const repliesIn = (turn: Turn, effects: readonly ServiceEffect[]): readonly RememberedReply[] =>
   effects.flatMap((effect) => {
     const outcome = outcomeOf(effect)

@@ -1,8 +1,8 @@
 /**
- * Slow requests, for `dump_historic_ops` and `dump_historic_slow_ops`: the slowest of the last minutes, and the last ones
- * that took at least mon_op_history_slow_op_threshold. Requests that get their reply at once measure 0 ms and are not kept.
+ * Records slow requests for `dump_historic_ops` (the slowest recent requests) and `dump_historic_slow_ops` (the latest requests that took
+ * at least mon_op_history_slow_op_threshold). Requests that get their reply at once measure 0 ms and are not kept.
  *
- * Limits: mon_op_history_size of the slowest, for mon_op_history_duration; mon_op_history_slow_op_size of the others.
+ * Limits: the first list keeps mon_op_history_size requests for mon_op_history_duration; the second keeps mon_op_history_slow_op_size.
  * Source: ceph src/common/TrackedOp.cc OpHistory.
  */
 import { BLANK_ADDR, printAddr } from '../../codec/type/entity-addr.ts'
@@ -29,18 +29,19 @@ export interface DoneOp extends Op {
 }
 
 export interface OpHistory {
-  /** The shortest first. */
+  /** The slowest recent requests, in ascending order of duration. */
   readonly longest: readonly DoneOp[]
-  /** In the order in which they ended. */
+  /** The latest requests that reached the threshold, in order of completion. */
   readonly slow: readonly DoneOp[]
 }
 
 export const NO_OP_HISTORY: OpHistory = { longest: [], slow: [] }
 
 /**
+ * Builds the record of a request.
+ *
  * Differs (output): in lists of requests, such as `dump_historic_ops`, Ceph describes the contents of every kind of message; this monitor
- * describes only
- *          commands, and shows other messages by name.
+ *          describes only commands, and shows other messages by name.
  */
 export const opOf = (request: Request, receivedMs: number, isForwarded = false): Op => {
   const { session, raw } = request
@@ -56,7 +57,7 @@ export const opOf = (request: Request, receivedMs: number, isForwarded = false):
 
 export const msOf = ({ receivedMs, doneMs }: DoneOp): number => doneMs - receivedMs
 
-/** Records a request that has got its reply, or that will never get one. */
+/** Records a request that has completed, with or without a reply. */
 export const noteEnd = (turn: Turn<'request'>, request: Request, isForwarded = false): void => {
   const { steadyMs, state } = turn
   const { receivedMs = steadyMs } = request
@@ -84,7 +85,7 @@ export const noteEnd = (turn: Turn<'request'>, request: Request, isForwarded = f
   })
 }
 
-/** The requests that arrived at most `keepMs` ago. */
+/** Returns the requests that arrived at most `keepMs` ago. */
 export const recentOps = (ops: readonly DoneOp[], steadyMs: number, keepMs: number): readonly DoneOp[] =>
   ops.filter(({ receivedMs }) => steadyMs - receivedMs <= keepMs)
 

@@ -7,7 +7,7 @@ import { rankOfConnection } from '../quorum/peer.ts'
 import { handleChunkRequest } from '../sync/back-pressure.ts'
 import type { Turn } from '../turn.ts'
 
-/** Handles the note in `m`. False for an ordinary ping. */
+/** Handles the note in `m`. Returns false for an ordinary ping. */
 export const takePeerNote = (
   turn: Turn<'lease' | 'liveness' | 'disk' | 'sync'>,
   connection: number,

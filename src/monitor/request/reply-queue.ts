@@ -1,5 +1,5 @@
 /**
- * A commit may complete thousands of requests. The queue `replies` sends their replies in chunks, in order.
+ * Sends replies in order and in batches, through the queue `replies`, because one commit may complete thousands of requests.
  * If the quorum ends first, the remaining requests are handled again like all requests in progress. Their values are committed,
  * so the next leader only sends the stored replies.
  */
@@ -17,7 +17,7 @@ import { isAwaited } from './job.ts'
 import { runServiceEffects } from './service-effect.ts'
 import { wait } from './waiter.ts'
 
-/** The effects that end a request. */
+/** The effects that complete a request. */
 export const ENDING_EFFECTS: ReadonlySet<ServiceEffect['_tag']> = new Set([
   'CommandReply',
   'Reply',

@@ -1,6 +1,6 @@
 /**
- * Back pressure on sessions whose requests wait: the messenger calls `mustWait` before it reads each frame. Clients and daemons have a
- * limit of bytes each, and share a limit of requests. What a peon forwards is limited by that peon.
+ * Back pressure on sessions whose requests wait: the messenger calls `mustWait` before it reads each frame. Clients and daemons have
+ * separate byte limits, and share one limit on the number of requests. Forwarded requests are limited by the peon that forwards them.
  *
  * Differs (safe): At `mon_client_bytes` or `mon_daemon_bytes`, Ceph stops reading from all peers of that kind. This monitor
  *          still reads from peers without a pending request, up to twice the limit.
@@ -9,7 +9,7 @@ import { limitsOf } from '../limits.ts'
 import type { MonitorState } from '../state.ts'
 import { limitOf, type LimitOption } from './request-table.ts'
 
-/** The bytes of all pending requests under this limit. */
+/** Returns the total size of the pending requests that count towards the limit `option`. */
 export const pendingBytes = ({ waiters, routed, mgrClient }: MonitorState, option: LimitOption): number =>
   waiters.bytesUnder(option) + routed.bytesUnder(option) + mgrClient.commands.bytesUnder(option)
 

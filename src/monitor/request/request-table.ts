@@ -1,7 +1,6 @@
 /**
- * A table of pending requests in the order of their keys: those that wait here, and those forwarded to the leader or the
- * manager. It keeps the sum of their bytes and an index by session, so that adding or removing one costs the same however
- * many there are.
+ * A table of pending requests in the order of their keys: requests that wait on this monitor, or that were forwarded to the leader or the
+ * manager. The table maintains their total size and an index by session, so that adding or removing a request needs no scan.
  */
 import { Table } from '../../base/table.ts'
 import type { Request } from '../../service/contract.ts'
@@ -9,7 +8,10 @@ import type { Request } from '../../service/contract.ts'
 /** The options that limit the memory of requests: one for clients, one for daemons. */
 export type LimitOption = 'mon_client_bytes' | 'mon_daemon_bytes'
 
-/** Undefined for requests of this monitor, and for those that a peon forwarded: the peon counts them against its own limits. */
+/**
+ * Returns the option whose limit applies to a request. Returns undefined for this monitor's own requests, and for forwarded requests, which
+ * the peon counts against its own limits.
+ */
 export const limitOf = ({ session }: Pick<Request, 'session'>): LimitOption | undefined => {
   if (session.id < 0) return undefined
   return session.sender.kind === 'client' ? 'mon_client_bytes' : 'mon_daemon_bytes'
@@ -65,7 +67,7 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
     return this.parts.entries.lastKey
   }
 
-  /** Whether a peon forwarded any of them. Such sessions have the lowest ids. */
+  /** Whether any request was forwarded by a peon. Only the first session is checked, because routed sessions have the lowest ids. */
   get hasRouted(): boolean {
     const [key] = this.parts.sessions.values().next().value?.keys() ?? []
     return key !== undefined && this.get(key)?.request.session.isRouted === true
@@ -84,7 +86,7 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
     return this.parts.entries.entries()
   }
 
-  /** The bytes of all requests under this limit. */
+  /** Returns the total size of the requests that count towards the limit `option`. */
   bytesUnder(option: LimitOption): number {
     return this.parts.bytes[option]
   }
@@ -99,7 +101,7 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
     })
   }
 
-  /** Returns the same table when it does not contain `key`. */
+  /** Removes a request. Returns the same table if `key` is absent. */
   without(key: K): RequestTable<K, V> {
     const { entries, sessions, bytes } = this.parts
     const request = entries.get(key)?.request
@@ -122,7 +124,7 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
     return [...(this.parts.sessions.get(id)?.keys() ?? [])]
   }
 
-  /** Returns the same table when the session has no requests. */
+  /** Removes a session's requests. Returns the same table if the session has none. */
   withoutSession(id: number): RequestTable<K, V> {
     return this.keysOfSession(id).reduce<RequestTable<K, V>>((table, key) => table.without(key), this)
   }

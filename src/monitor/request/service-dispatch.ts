@@ -1,7 +1,7 @@
 /**
  * The steps of a request through a service: wait until the service is readable, preprocess, forward to the leader, wait
  * until it is writeable, prepare. A waiting request is data in the state and is dispatched again when its condition holds.
- * An election sends all of them back to the start, and drops those that peons forwarded (the peons send them again).
+ * An election restarts all waiting requests from the first step, except forwarded requests, which are dropped (the peons resend them).
  *
  * Source: ceph src/mon/PaxosService.cc PaxosService::dispatch.
  */
@@ -61,14 +61,14 @@ const updateOf = (
 const needsCommit = (request: Request, effects: readonly ServiceEffect[]): boolean =>
   request.session.sender.kind !== 'osd' && isRemembered(request) && !isDenial(effects)
 
-/** Version of the service that the sender has seen, from the message's Paxos prefix. */
+/** Returns the version of the service that the sender has seen, from the message's Paxos prefix. */
 const versionSeen = (request: Request): bigint =>
   'version' in request.message && typeof request.message.version === 'bigint' ? request.message.version : 0n
 
 /** The name of a request in the log. */
 const nameOf = ({ command, message }: Request): string => command?.prefix ?? message._tag
 
-// Other messages are not proof of a newer map: anybody may send them, under any name.
+/** Whether an OSD's message reports a newer osdmap than this monitor has. Other messages prove nothing, because any peer may send them. */
 const isAhead = ({ state }: Turn, request: Request): boolean =>
   MESSAGE_RULES[request.message._tag]?.from === 'osd' &&
   versionSeen(request) > state.services.osdmap.lastCommitted
@@ -102,8 +102,8 @@ export const dispatchToService = (
   // A command that may write needs no lease: its commit confirms the quorum.
   const until = definition?.update === undefined ? readable : { ...readable, confirmation: 0 }
   if (waitsToRead(turn, request, until)) return
-  // Forwarded requests keep their order, for their peon's barrier. They must not wait for the disk in its connection, which also
-  // carries the next ACCEPT.
+  // Forwarded requests keep their order, because the peon's barrier relies on it. They must not block the peon's connection while they
+  // wait for the disk, because that connection also carries the next ACCEPT.
   if (!request.session.isRouted || turn.woken !== undefined) execute(turn, request, readable)
   else if (mustQueue(turn) || !takesRequests(turn)) wait(turn, { _tag: 'Writeable' }, request)
   else if (!turn.tryFromMemory(() => execute(turn, request, readable))) {
@@ -113,8 +113,8 @@ export const dispatchToService = (
 }
 
 /**
- * Only the reply waits for a lease or a confirmation. The command is not executed again, because a later execution could undo its client's
- * next command.
+ * Sends a reply that needs no commit, or holds it until there is a lease or a quorum confirmation. The command is not executed again after
+ * the wait, because a later execution could undo its client's next command.
  */
 const replyWithoutCommit = (
   turn: Turn<'request'>,

@@ -14,7 +14,7 @@ export const runServiceEffects = (turn: Turn<'request'>, effects: readonly Servi
   for (const effect of effects) runServiceEffect(turn, effect)
 }
 
-/** Ends a request without a reply. If a peon has forwarded the request, an empty MRoute makes the peon drop it. */
+/** Completes a request without a reply. If a peon has forwarded the request, an empty MRoute makes the peon drop it. */
 const endWithoutReply = (turn: Turn<'request'>, request: Request): void => {
   noteEnd(turn, request)
   route(turn, request, undefined, 0)

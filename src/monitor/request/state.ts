@@ -1,4 +1,4 @@
-/** Pending requests: those that wait here, and those forwarded to another monitor. */
+/** The state of pending requests, which either wait on this monitor or were forwarded to the leader. */
 import type { Fifo } from '../../base/fifo.ts'
 import type { Table } from '../../base/table.ts'
 import type { Request, ServiceEffect, ServiceName } from '../../service/contract.ts'
@@ -7,12 +7,14 @@ import type { OpHistory } from './op-history.ts'
 import type { RequestTable } from './request-table.ts'
 import type { WaiterTable } from './waiter-table.ts'
 
-/** The service can be read, at this version or a later one. */
+/** The service can be read, at this version or later. */
 export interface Readable {
   readonly _tag: 'Readable'
   readonly service: ServiceName
   readonly version: bigint
-  /** The round of quorum confirmation that allows the read instead of a lease; absent or 0 when the strict rule requires neither. */
+  /**
+   * The round of quorum confirmation that allows the read instead of a lease; absent or 0 when the strict lease protocol requires neither.
+   */
   readonly confirmation?: number
 }
 
@@ -49,9 +51,9 @@ interface RoutedRequest {
 interface Forwarding {
   /** The requests from this tid on have not been sent in this quorum; undefined when all have. */
   readonly firstUnsent: bigint | undefined
-  /** The weight of sent requests that the leader may not have handled. */
+  /** The total weight of the sent requests that the leader may not have handled yet; see `WEIGHT_BYTES` in forward.ts. */
   readonly unread: number
-  /** The barrier whose reply will show that the leader has handled `weight` of `unread`. */
+  /** The barrier in flight. Its reply shows that the leader has handled requests with a total weight of `weight`. */
   readonly barrier: { readonly tid: bigint; readonly weight: number } | undefined
 }
 

@@ -4,12 +4,12 @@ import type { Request, ServiceEffect } from '../../service/contract.ts'
 import type { CommitState } from '../commit/state.ts'
 import type { RequestState } from './state.ts'
 
-/** The requests that `effects` refer to, each once, in order. */
+/** Returns the requests that `effects` refer to, each once, in order. */
 export const requestsIn = (effects: readonly ServiceEffect[]): readonly Request[] => [
   ...new Set(effects.flatMap((effect) => ('request' in effect ? [effect.request] : []))),
 ]
 
-/** The requests of committed values whose replies are not sent yet, of the value that is being proposed, and of the next value. */
+/** Returns the requests that are committed but not yet replied to, that are in the current proposal, or that are in the next proposal. */
 export const requestsInProgress = ({
   repliesDue,
   proposal,

@@ -15,7 +15,7 @@ import { wait } from './waiter.ts'
 import type { Turn } from '../turn.ts'
 import { awaitProposal, markDirty } from '../commit/proposal.ts'
 
-// Values that the leader only keeps in memory do not cause a proposal.
+/** Updates the pending values without causing a proposal, for changes to the leader's in-memory state. */
 const keepPendings = (turn: Turn<'commit'>, pendings: Partial<ServicePendings> | undefined): void => {
   const now = turn.state.pendings
   if (now !== undefined && pendings !== undefined) turn.update({ pendings: { ...now, ...pendings } })
@@ -81,8 +81,9 @@ export const applyUpdate = (
 }
 
 /**
- * A prepared request ends only with the commit: until then an election may undo the change, and then the message must be
- * handled again, because its sender may never repeat it (service/message-repeat.ts).
+ * Splits an update's effects into those to run now and those to run after the commit. A prepared request completes only with the commit:
+ * until then an election may undo the change, and the message must then be handled again, because its sender may never resend it
+ * (service/message-repeat.ts).
  */
 const endedByCommit = (
   request: Request | undefined,

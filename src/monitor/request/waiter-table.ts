@@ -1,6 +1,6 @@
 /**
- * The waiting requests in order of arrival, grouped by what they wait for: a change of the state tests only the
- * oldest of each group. Confirmations end in order, so the requests that need one share a group.
+ * The waiting requests in order of arrival, grouped by what they wait for: after a state change, only the oldest request of each group is
+ * checked. Rounds of quorum confirmation complete in order, so requests that wait for different rounds can share a group.
  */
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import { Table } from '../../base/table.ts'
@@ -59,7 +59,7 @@ export class WaiterTable {
     return this.parts.requests.values()
   }
 
-  /** The bytes of all requests under this limit. */
+  /** Returns the total size of the requests that count towards the limit `option`. */
   bytesUnder(option: LimitOption): number {
     return this.parts.requests.bytesUnder(option)
   }
@@ -85,7 +85,7 @@ export class WaiterTable {
     return this.without(this.parts.requests.keysOfSession(id))
   }
 
-  /** The oldest request that is the first of its group, and whose condition holds. */
+  /** Returns the oldest request that is the first of its group, and whose condition holds. */
   first(
     holds: (until: Condition) => boolean,
   ): { readonly position: number; readonly request: Request } | undefined {

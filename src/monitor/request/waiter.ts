@@ -1,5 +1,5 @@
 /**
- * Waiting requests, stored as data with the condition that each waits for. The end of every step checks the conditions.
+ * Waiting requests, stored as data with the condition that each waits for. The conditions are checked at the end of every step.
  *
  * Limits: see request-bytes.ts.
  */
@@ -17,15 +17,15 @@ export const scheduleWaiters = (turn: Turn<'request'>): void => {
   turn.schedule('requests')
 }
 
-/** Whether earlier requests that could be handled now still wait, so that a new one has to wait behind them. */
+/** Whether earlier requests that could be handled now still wait, so that a new request has to queue behind them. */
 export const mustQueue = (turn: Turn): boolean => turn.state.backlog !== undefined && turn.woken === undefined
 
 /** Keeps a request until a condition holds. */
 export const wait = (turn: Turn<'request'>, until: Condition, request: Request): void => {
-  // A request that conflicts keeps its position, so that its sender's later ones do not overtake it.
+  // A request that conflicts keeps its position, so that its sender's later requests do not overtake it.
   const conflicts = until._tag === 'Unblocked' || until._tag === 'Unlocked'
   const position = conflicts && turn.woken?.request === request ? turn.woken.position : undefined
-  // Senders name hundreds of different old epochs, which would each be a group of the table.
+  // Versions that are already committed are normalized to 0. Otherwise each of hundreds of old epochs would form its own group.
   const isPast =
     until._tag === 'Readable' && until.version <= turn.state.services[until.service].lastCommitted
   const waiter = { until: isPast ? { ...until, version: 0n } : until, request, sinceMs: turn.steadyMs }
@@ -38,7 +38,7 @@ const waiterForQuorum = ({ steadyMs }: Turn, request: Request): Waiter => ({
   sinceMs: steadyMs,
 })
 
-/** Queues these requests in front of those that already wait. */
+/** Queues `requests` ahead of all existing waiters. */
 export const waitInFront = (turn: Turn<'request'>, requests: readonly Request[]): void => {
   if (requests.length === 0) return
   const first = requests.map((request) => waiterForQuorum(turn, request))
@@ -46,7 +46,7 @@ export const waitInFront = (turn: Turn<'request'>, requests: readonly Request[])
 }
 
 /**
- * The quorum has ended: all requests start over in the next one. Requests that peons forwarded are dropped, because the
+ * Requeues all requests for the next quorum when a quorum ends. Requests that peons forwarded are dropped, because the
  * peons send them again. Unfinished requests of this monitor's own clients are kept, so that each of them gets a reply.
  */
 export const restartWaiters = (turn: Turn<'request'>): void => {
@@ -61,8 +61,8 @@ export const restartWaiters = (turn: Turn<'request'>): void => {
 }
 
 /**
- * The waiters for the next quorum. Outside a quorum this runs for each round of probes and each step of an election, and then changes
- * nothing.
+ * Returns the waiters for the next quorum. Outside a quorum, this function is called for each round of probes and each step of an
+ * election, and returns the existing table unchanged.
  */
 const restartedWaiters = (turn: Turn): WaiterTable => {
   const { waiters, heldReports } = turn.state

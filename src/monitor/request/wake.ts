@@ -1,4 +1,4 @@
-/** The queue `requests`: waiters whose condition holds are dispatched again, oldest first. Each has a step of its own. */
+/** The queue `requests`: waiters whose condition holds are dispatched again, oldest first. Each waiter is handled in its own step. */
 import { isLockedByClient } from '../commit/conflict.ts'
 import { isWriteable, takesRequests } from '../commit/proposal.ts'
 import { whyNoOsdmap } from '../osds-ahead.ts'
@@ -9,7 +9,8 @@ import type { Condition } from './state.ts'
 import { scheduleWaiters } from './waiter.ts'
 
 /**
- * The leader proposes after this many requests in a row, or after this time, even if more are waiting: a value is applied in one step.
+ * The leader proposes after this many requests in a row, or after this time, even if more are waiting, because a value is applied in one
+ * step.
  * BATCH_BYTES_MAX ends a batch too, because then no waiter's condition holds.
  */
 const BATCH_MAX = 1500

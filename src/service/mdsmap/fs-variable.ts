@@ -67,7 +67,7 @@ const integer =
     return set(input, fields(parsed.right))
   }
 
-/** Fields of a map with a feature switched on or off; the map records which features were ever on. */
+/** Returns the MDSMap fields that switch a feature on or off. The map also records which features were ever on. */
 const withFeature = (map: MdsMap, flag: number, isOn: boolean): Partial<MdsMap> =>
   isOn
     ? {
@@ -135,7 +135,8 @@ const allowNewSnaps = bool((input, isOn) =>
 
 const hasMdsKey = ({ identity }: Session): boolean => identity.entityName?.type === ENTITY_TYPE.mds
 
-// Ceph recognizes an MDS by an argument that only an MDS sends, and that no signature has.
+// Only an MDS may set this variable, which is checked by its key. Ceph instead checks for an extra argument that only an MDS sends, and
+// that is in no command signature.
 const allowMultimdsSnaps = bool((input, isOn) =>
   hasMdsKey(input.session)
     ? set(
@@ -178,7 +179,7 @@ const allowStandbyReplay = bool((input, isOn) => {
   return changed(withFields(withDaemonsFailed(context, pendings, gids), fs, fields))
 })
 
-/** The client feature that each release added; the newest one up to the given release is required. */
+/** The client feature that each release added. `min_compat_client` requires the newest feature that the given release has. */
 const RELEASE_FEATURES: readonly (readonly [release: number, feature: number])[] = [
   [RELEASE.octopus, 13],
   [RELEASE.nautilus, 12],
@@ -252,7 +253,7 @@ const maxXattrSize: Setter = (input) => {
   return set(input, withExtras(input.fs.mdsMap, { maxXattrSize: size.right }))
 }
 
-/** The variables that exist since release 18. */
+/** The variables that were added in Ceph 18. */
 const NEWER_SETTERS: ReadonlyMap<string, Setter> = new Map([
   ['refuse_client_session', refuseClientSession],
   ['refuse_standby_for_another_fs', refuseStandby],

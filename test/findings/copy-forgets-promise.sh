@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# A store copy takes back a promise of Paxos
+# A full store sync can roll back a Paxos promise
 #
-# A monitor that copies a whole store gets the provider's `accepted_pn` instead of its own. A leader does not store its own
-# number there, so the copy can have a lower one than the monitor has promised. We know of no run in which this loses a value.
+# A monitor that syncs a whole store gets the provider's `accepted_pn` instead of its own. A leader does not write its own
+# proposal number to `accepted_pn`, so the synced store can have a lower number than the monitor has promised.
+# We know of no run in which this loses a value.
 #
 # Monclave: src/monitor/sync/drop.ts
 # Seen in: 16 18 20

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Setting a device class that an OSD has already makes a new osdmap
+# Setting an OSD's device class to its current value creates a new osdmap epoch
 #
 # Every OSD sends this command when it starts. The unchanged CRUSH map is committed again, and every daemon and client has
 # to fetch it.

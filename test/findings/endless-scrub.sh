@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # A scrub may never reach the osdmap
 #
-# Monitors compare their stores in chunks of `mon_scrub_max_keys` keys. The list of the manager's commands has an empty key. When a
-# chunk ends with it, the next one starts at the beginning of the store again, and so on without a pause. By default about one scrub
-# in a hundred meets this; the script uses chunks of one key.
+# Monitors compare their stores in chunks of `mon_scrub_max_keys` keys. The manager's command list is stored under a key whose
+# name is empty. When a chunk ends with that key, the next chunk starts at the beginning of the store again, in a busy loop. By
+# default this affects about one scrub in a hundred; the script uses chunks of one key.
 #
 # Monclave: src/monitor/scrub/scrub.ts
 # Seen in: 16 18 20

@@ -2,7 +2,7 @@
 # A vote in the first election is forgotten at a restart
 #
 # Every election epoch is stored before it is used, except the first. A monitor that restarts during a cluster's first
-# election votes in it again, also for a worse candidate, which it never does otherwise.
+# election votes again in that election, even for a worse candidate, which never happens in other epochs.
 #
 # Model: MonElection-mutant-FirstEpochNotStored
 # Monclave: src/election/handler.ts

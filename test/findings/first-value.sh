@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Monitors commit different bytes as version 1
 #
-# A leader puts one operation in front of a cluster's first value, and does so again when it takes the value over from an
-# earlier leader. The operation can be repeated, so the stores mean the same; but Paxos has chosen two values for one version.
+# A leader prepends a write of `first_committed` to a cluster's first Paxos value, and does so again when it recovers the value
+# from an earlier leader. The write is idempotent, so the stores are equivalent; but Paxos has chosen two values for one version.
 #
 # Model: MonPaxos-mutant-FirstValueTwice
 # Monclave: src/paxos/begin.ts

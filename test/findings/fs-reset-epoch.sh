@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # `fs reset` sets the epoch of the file system's map back to 0
 #
-# Subscribers get only maps whose epoch is higher than the one that they have, so they do not hear of the reset.
+# Subscribers get only maps whose epoch is higher than their current epoch, so they are not notified of the reset.
 #
 # Monclave: src/service/mdsmap/command/fs-reset.ts
 # Seen in: 16 18 20

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # A cluster that never had a manager commits a new mgrmap at every tick
 #
-# When `mon_mgr_mkfs_grace` is over, the leader proposes the same map again and again, by default every five seconds.
+# When `mon_mgr_mkfs_grace` has expired, the leader proposes the same map repeatedly, by default every five seconds.
 #
 # Monclave: src/service/mgr/health.ts
 # Seen in: 16 18 20

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A monitor that was given another address takes itself for removed
+# A monitor whose address was changed concludes that it has been removed
 #
 # After `ceph mon set-addrs`, a monitor finds its name at the new address in the monmap. Unless it keeps one of its old
 # addresses, it exits with "removed from monmap".

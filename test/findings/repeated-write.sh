@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # A write takes effect twice when the leader is replaced
 #
-# The new leader commits the value that the old one has proposed. The request is also sent again, and is carried out a
+# The new leader commits the value that the old leader has proposed. The request is also resent, and is executed a
 # second time. Most commands can be repeated without harm, unless another client has written in between. Here one
-# `ceph osd create` makes two OSDs.
+# `ceph osd create` creates two OSDs.
 #
 # Model: MonRequest-mutant-OwnTermOnly
 # Monclave: src/monitor/request/once.ts

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # A leader that is cut off replies with an old value
 #
-# A leader renews its own lease without waiting for a reply, until it gives up after 10 to 13 s. If one of the others calls an
-# election at once, for example because it has been restarted, they have a new leader after 5 s. Until the old one gives up, its
-# clients do not see writes that have been acknowledged.
+# A leader renews its own lease without waiting for a reply, until it times out after 10 to 13 s. If another monitor calls an
+# election at once, for example because it has been restarted, the other monitors have a new leader after 5 s. Until the old
+# leader times out, its clients do not see writes that have been acknowledged.
 #
 # Monclave: src/monitor/lease/lease.ts
 # Seen in: 16 18 20

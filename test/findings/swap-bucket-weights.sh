@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # `osd crush swap-bucket` leaves wrong sums in a weight set
 #
-# Two hosts exchange their OSDs. The CRUSH weights of the hosts follow, but their weights in the balancer's weight set stay
-# as they were, until some weight is changed. Data is placed by the weight set.
+# When the command swaps the OSDs of two hosts, the hosts' CRUSH weights are updated, but their weights in the balancer's weight
+# set keep the old values until some weight is changed. Data placement uses the weight set.
 #
 # Monclave: src/map/crush/swap.ts
 # Seen in: 16 18 20

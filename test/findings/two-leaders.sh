@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Two monitors win the same election
 #
-# A monitor may change its vote to a better candidate, and both candidates count it. Only the first victory that reaches
-# the voter has a quorum that replies, so the other leader commits nothing. But both call themselves the leader of one epoch.
+# A monitor may change its vote to a better candidate, and both candidates count the vote. The voter follows only the leader whose
+# VICTORY message arrives first, so only that leader gets replies from its whole quorum, and the other leader commits nothing.
+# But both monitors consider themselves the leader of the same epoch.
 #
 # Model: MonElection-two-leaders
 # Seen in: 16 18 20

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# The health check for old versions names the newest daemons
+# The health check for old versions reports the newest daemons
 #
-# `DAEMON_OLD_VERSION` compares versions as text, so 16.2.15 is older than 16.2.9. The script lets monitors report these
+# `DAEMON_OLD_VERSION` compares versions as text, so 16.2.15 counts as older than 16.2.9. The script makes monitors report these
 # two versions, as Ceph's own tests do.
 #
 # Monclave: src/service/health/old-version.ts

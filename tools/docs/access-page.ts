@@ -149,7 +149,7 @@ const operations = table(
   [
     [
       'on snapshots that librados manages itself',
-      `${needText(POOL_OP_NEEDS.unmanagedSnap)}, or the right to write the pool's objects`,
+      `${needText(POOL_OP_NEEDS.unmanagedSnap)}, or permission to write the pool's objects`,
     ],
     ['any other', needText(POOL_OP_NEEDS.any)],
   ],
@@ -173,13 +173,13 @@ For the syntax of capabilities, see Ceph's [user management](https://docs.ceph.c
 
 ## Keys
 
-The letters are rights on a service. \`config-key\` contains secrets, such as the keys of encrypted disks: only \`allow *\` and grants that
-name it give access.
+The letters are permissions on a service. \`config-key\` contains secrets, such as the keys of encrypted disks: only \`allow *\` and
+grants that list it explicitly give access.
 
 ${keys}
 
-Profiles also grant some commands by name. These need no other right if their arguments match those shown; arguments in brackets may be
-absent, and no others are allowed.
+Profiles also grant some commands by name. These commands need no other permission if their arguments match those shown; arguments in
+brackets may be absent, and no others are allowed.
 
 ${grants}
 
@@ -193,8 +193,8 @@ ${commands}
 
 ## Commands for a single monitor
 
-\`ceph tell mon.ID …\` needs \`mon rwx\`, or a grant that names the command. The admin socket requires no key: file modes restrict it to
-the monitor's own user.
+\`ceph tell mon.ID …\` needs \`mon rwx\`, or a grant for that specific command. The admin socket requires no key: file modes
+restrict it to the monitor's own user.
 
 ${wrapped(`All commands: ${tells.join(', ')}.`)}
 

@@ -7,8 +7,8 @@ import { wrapped } from './markdown.ts'
 export const EFFECTS = new Map([
   ['refuses', 'Refuses what Ceph accepts, or lacks what Ceph has'],
   ['accepts', 'Accepts what Ceph refuses'],
-  ['output', 'Other results and output'],
-  ['timing', 'Same result at another time'],
+  ['output', 'Different results and output'],
+  ['timing', 'Same result, different timing'],
   ['safe', 'Correct where Ceph crashes, hangs, or loses or damages data'],
 ])
 
@@ -94,7 +94,8 @@ export const divergencePage = (): string => `# Differences from Ceph's monitor
 
 This page lists every intended difference, by subject and by effect; any other difference is a bug. The subjects that an operator is most
 likely to notice come first.
-[releases.md](releases.md#differences-within-a-release) covers point releases. \`make pages\` generates this page from notes in the source.
+[releases.md](releases.md#differences-within-a-release) covers point releases. \`make pages\` generates this page from
+comments in the source.
 
 ${SUBJECTS.map(([title]) => section(title)).join('\n\n')}
 `

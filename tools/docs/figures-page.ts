@@ -37,7 +37,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
     title: 'An hour under load',
     command: 'make bench-soak',
     about:
-      'Both quorums run at the same time. Each gets 5 writes a second, to keys, options, the log, health mutes and the maps; a tenth ' +
+      'Both quorums run at the same time. Each gets 5 writes per second, to keys, options, the log, health mutes and the maps; a tenth ' +
       'are values of 60 kB. There is a short session every 2 s and an election every 2 minutes, and tickets last 1 to 2 minutes. No ' +
       "OSD or manager runs. Figures for a period are means. Ceph's monitors may fill caches up to `mon_memory_target`. The plot is " +
       '`.cache/bench/soak.svg`, converted with `rsvg-convert`. The machine also runs `make ci` during the measurement.',
@@ -56,7 +56,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
     title: 'Disasters of 10,000 OSDs',
     command: 'make bench-disaster OSDS=10000 ARGS="--only ours"',
     about:
-      'The two processors are the limit here, for the monitors and the simulated daemons together. The cluster has no pools. ' +
+      'The two cores are the bottleneck here, for the monitors and the simulated daemons together. The cluster has no pools. ' +
       'Each OSD sends a beacon every 40 s. Times differ by up to a factor of two between runs. When every OSD is reported as ' +
       'failed, the simulated OSDs fall so far behind in reading maps that their sessions may be [closed](protocol.md#limits).',
     shown: /until all|longest step|elections|memory/,
@@ -80,6 +80,9 @@ const LABELS: readonly (readonly [label: string, text: string])[] = [
   ['reported by 10 others', 'reported as failed by 10 others'],
   ['elections, those after the quorum was whole', 'elections: total, and after the quorum was complete'],
   ['were called for', 'were forced'],
+  ['processor time', 'CPU time'],
+  ['all clients return at once', 'all clients reconnect at once'],
+  ['power failure of all', 'power failure of all machines'],
 ]
 
 const withFullLabels = (text: string): string =>
@@ -131,7 +134,7 @@ export const figuresPage = (): string => `# Benchmarks
 
 Monclave's and Ceph's monitors are measured in one run on one machine, with the same options and the same clients. Unless a section says
 otherwise, they run one after the other. The column
-"Monclave is" says how many times better or worse Monclave is: it compares rates, times or sizes, and for the writes of one client the
+"Monclave is" shows how many times better or worse Monclave is: it compares rates, times or sizes, and for the writes of one client the
 median latency. p50 and p99 are percentiles of the latency.
 \`make pages\` updates this page from the results of the last complete runs.
 \`make bench-map\`, \`bench-store\` and \`bench-steps\` measure osdmap epochs, a store of 1 GB and the longest steps.
@@ -169,5 +172,5 @@ export const figureLines = (): string => {
     const [, ours = '', real = ''] = rowOf(heading, title)
     return [words, ...[ours, real].map(explained)]
   })
-  return `${table(['', 'Monclave', 'ceph-mon 16.2.15'], rows)}\n\n${measured(figures)} 99 % of the requests are faster than p99.\nMemory: [an hour under load](docs/figures.md#an-hour-under-load);\nafter a short burst of writes, Monclave [needs more](docs/operating.md#memory-and-disk-to-plan-for) than Ceph.`
+  return `${table(['', 'Monclave', 'ceph-mon 16.2.15'], rows)}\n\n${measured(figures)} p99 is the 99th percentile of the latency.\nMemory: [an hour under load](docs/figures.md#an-hour-under-load);\nafter a short burst of writes, Monclave [needs more](docs/operating.md#memory-and-disk-to-plan-for) than Ceph.`
 }

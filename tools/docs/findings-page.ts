@@ -70,8 +70,8 @@ mon.b: win_election epoch 2 quorum 1,2
 shown
 \`\`\`
 
-\`make check-cluster\` runs every script with every available release, and fails if one behaves otherwise than this page says. Most
-findings are small, and Ceph's developers may know or intend some of them. [divergence.md](divergence.md) lists all differences.
+\`make check-cluster\` runs every script with every available release, and fails if a result differs from this page. Most
+findings are minor, and some may be known to Ceph's developers or intended. [divergence.md](divergence.md) lists all differences.
 
 ${FINDINGS.map(section).join('\n\n')}
 `

@@ -25,7 +25,7 @@ export const models = (): string =>
       'specification',
       'models that must hold',
       'models that must fail',
-      'states of the largest that is counted',
+      'distinct states of the largest model with a recorded count',
     ],
     SPECIFICATIONS.map((name) => {
       const own = modelsOf(name)
@@ -36,8 +36,7 @@ export const models = (): string =>
   )
 
 /** In the manifest, `(Ceph 5698)` names the bug's number or commit in Ceph's project. */
-const aboutText = (about: string): string =>
-  about.replace(/ \(Ceph [0-9a-f]+\)/, ' (a bug that Ceph has had)')
+const aboutText = (about: string): string => about.replace(/ \(Ceph [0-9a-f]+\)/, ' (a past bug of Ceph)')
 
 /** Every model: what it covers, or the bug that it contains. */
 export const modelList = (): string =>

@@ -5,7 +5,7 @@ import { code, table } from './markdown.ts'
 const valuesOf = ({ type, enumValues, min, max }: Option): string => {
   if (enumValues !== undefined) return enumValues.map(code).join(', ')
   if (min === undefined) return type === 'str' ? 'text' : type
-  return max === undefined ? `from ${min}` : `${min} to ${max}`
+  return max === undefined ? `at least ${min}` : `${min} to ${max}`
 }
 
 export const ownOptions = (): string =>

@@ -28,22 +28,21 @@ const commentOf = (text: string, name: string): string => {
 
 // ── frames ──
 
-const IDENT =
-  'i64 number, u64 global_seq, u64 features supported, u64 features required, u64 flags, u64 cookie'
+const IDENT = 'i64 gid, u64 global_seq, u64 features supported, u64 features required, u64 flags, u64 cookie'
 
 const FRAMES: Readonly<Record<keyof typeof TAG, string>> = {
-  HELLO: 'u8 own entity type, entity_addr_t of the peer as its socket shows it',
+  HELLO: 'u8 sender entity type, entity_addr_t peer address as seen on the socket',
   AUTH_REQUEST: 'u32 method, array of u32 modes, blob',
-  AUTH_BAD_METHOD: 'u32 method, i32 result, array of u32 methods, array of u32 modes that are allowed',
+  AUTH_BAD_METHOD: 'u32 method, i32 result, array of u32 allowed methods, array of u32 allowed modes',
   AUTH_REPLY_MORE: 'blob',
   AUTH_REQUEST_MORE: 'blob',
   AUTH_DONE: 'u64 global id, u32 mode, blob',
   AUTH_SIGNATURE: '32 bytes',
-  CLIENT_IDENT: `entity_addrvec_t own, entity_addr_t called, ${IDENT}`,
-  SERVER_IDENT: `entity_addrvec_t own, ${IDENT}`,
+  CLIENT_IDENT: `entity_addrvec_t sender addresses, entity_addr_t target address, ${IDENT}`,
+  SERVER_IDENT: `entity_addrvec_t sender addresses, ${IDENT}`,
   IDENT_MISSING_FEATURES: 'u64 features',
   SESSION_RECONNECT:
-    'entity_addrvec_t own, u64 client cookie, u64 server cookie, u64 global_seq, u64 connect_seq, u64 last message received',
+    'entity_addrvec_t sender addresses, u64 client cookie, u64 server cookie, u64 global_seq, u64 connect_seq, u64 last message received',
   SESSION_RESET: 'bool full',
   SESSION_RETRY: 'u64 connect_seq',
   SESSION_RETRY_GLOBAL: 'u64 global_seq',

@@ -30,7 +30,7 @@ interface Work {
 const works = (): readonly Work[] => [
   {
     part: 'quorum',
-    works: 'all three election strategies, fail-over, membership changes, store copies',
+    works: 'all three election strategies, fail-over, membership changes, store syncs',
     shownBy: [
       'test/interop/failover.test.ts',
       'test/interop/membership.test.ts',
@@ -66,7 +66,7 @@ const works = (): readonly Work[] => [
   },
   {
     part: 'options',
-    works: `all ${options.length.toLocaleString('en')} of 16.2.15: \`ceph.conf\`, the cluster's database, run-time changes`,
+    works: `all ${options.length.toLocaleString('en')} of 16.2.15: \`ceph.conf\`, the configuration database, run-time changes`,
     shownBy: ['test/interop/ceph-mon.test.ts'],
   },
   {

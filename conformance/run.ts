@@ -103,7 +103,10 @@ interface Trace {
 }
 
 /** Reads the traces of one run; `files` are in rank order. Errors: a message about the first file that is not a trace. */
-const load = async (title: string, files: ReadonlyMap<string, string>): Promise<E.Either<string, Trace>> => {
+const loadTrace = async (
+  title: string,
+  files: ReadonlyMap<string, string>,
+): Promise<E.Either<string, Trace>> => {
   const perNode: (readonly TraceLine[])[] = []
   for (const path of files.values()) {
     const lines = await readTrace(path)
@@ -114,7 +117,10 @@ const load = async (title: string, files: ReadonlyMap<string, string>): Promise<
   return E.right({ title, names: [...files.keys()], perNode })
 }
 
-const realTraces = async ({ directories, keep }: Options): Promise<E.Either<string, readonly Trace[]>> => {
+const collectRealTraces = async ({
+  directories,
+  keep,
+}: Options): Promise<E.Either<string, readonly Trace[]>> => {
   const storedRuns = (await readdir(TRACES_DIRECTORY, { withFileTypes: true })).filter((entry) =>
     entry.isDirectory(),
   )
@@ -124,7 +130,7 @@ const realTraces = async ({ directories, keep }: Options): Promise<E.Either<stri
     : storedRuns.map(({ name }) => relative('.', join(TRACES_DIRECTORY, name)))) {
     const files = await tracesIn(directory)
     if (E.isLeft(files)) return files
-    const trace = await load(directory, files.right)
+    const trace = await loadTrace(directory, files.right)
     if (E.isLeft(trace)) return trace
     traces.push(trace.right)
   }
@@ -136,7 +142,7 @@ const realTraces = async ({ directories, keep }: Options): Promise<E.Either<stri
     await mkdir(keep, { recursive: true })
     for (const path of real.right.files.values()) await copyFile(path, join(keep, basename(path)))
   }
-  const trace = await load('a real quorum', real.right.files)
+  const trace = await loadTrace('a real quorum', real.right.files)
   if (E.isRight(trace)) await real.right.remove()
   return E.map((one: Trace) => [...traces, one])(trace)
 }
@@ -150,7 +156,8 @@ interface Results {
 const checkSimulated = (options: Options, graph: TextGraph | null): Results => {
   const check = new ElectionCheck(graph)
   const startedMs = performance.now()
-  for (let seed = 1; seed <= options.seeds; seed++) check.simulated(seed, options.moves, options.copies)
+  for (let seed = 1; seed <= options.seeds; seed++)
+    check.checkSimulatedRun(seed, options.moves, options.copies)
   const outcome = check.outcome('election, simulated')
   print(`${outcome.text}\n  ${((performance.now() - startedMs) / 1000).toFixed(1)} s`)
   return { outcomes: [outcome], checked: check.failure === undefined ? [] : [check.failure] }
@@ -168,9 +175,9 @@ const checkReal = async (
     const { title, names, perNode } = trace
     // Only the last trace gets corrupted copies: they take most of the time, and one trace shows that corruption is detected.
     const copies = trace === traces.at(-1) ? options.copies * 10 : 0
-    const first = election.trace(title, perNode, names, copies, 1)
-    const second = await paxos.trace(title, perNode, names, copies, 1)
-    checked.push({ ...trace, title: basename(title), checks: [first, second] })
+    const electionResult = election.checkTrace(title, perNode, names, copies, 1)
+    const paxosResult = await paxos.checkTrace(title, perNode, names, copies, 1)
+    checked.push({ ...trace, title: basename(title), checks: [electionResult, paxosResult] })
   }
   const min = options.directories.length === 0 ? ARROWS_MIN : undefined
   const outcomes = [
@@ -222,7 +229,7 @@ const main = async (options: Options): Promise<number> => {
       ? []
       : [checkSimulated(options, tlcGraph)]
   if (!options.isSimulatedOnly) {
-    const traces = await realTraces(options)
+    const traces = await collectRealTraces(options)
     if (E.isLeft(traces)) return notChecked(`no trace of real processes: ${traces.left}`)
     results.push(await checkReal(options, tlcGraph, traces.right))
   }

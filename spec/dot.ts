@@ -21,8 +21,8 @@ export interface Edge {
   readonly to: number
 }
 
-const EDGE = /^(-?\d+) -> (-?\d+) \[label="((?:[^"\\]|\\.)*)"/
-const NODE = /^(-?\d+) \[label="((?:[^"\\]|\\.)*)"(,style = filled)?/
+const EDGE_LINE = /^(-?\d+) -> (-?\d+) \[label="((?:[^"\\]|\\.)*)"/
+const NODE_LINE = /^(-?\d+) \[label="((?:[^"\\]|\\.)*)"(,style = filled)?/
 
 // Reverses the dump's escaping of quotes, backslashes and newlines in a state's text.
 const unescape = (text: string): string =>
@@ -42,36 +42,36 @@ export const readStateGraph = async <Node>(
 ): Promise<StateGraph<Node>> => {
   const indexOf = new Map<string, number>()
   const nodes: Node[] = []
-  const seen: boolean[] = []
+  const hasState: boolean[] = []
   const initial: number[] = []
   const edges: Map<string, Edge>[] = []
-  const index = (id: string): number => {
-    const known = indexOf.get(id)
-    if (known !== undefined) return known
-    const fresh = indexOf.size
-    indexOf.set(id, fresh)
+  const internNode = (id: string): number => {
+    const existingIndex = indexOf.get(id)
+    if (existingIndex !== undefined) return existingIndex
+    const newIndex = indexOf.size
+    indexOf.set(id, newIndex)
     edges.push(new Map())
-    return fresh
+    return newIndex
   }
   for await (const line of createInterface({ input: createReadStream(path), crlfDelay: Infinity })) {
-    const edge = EDGE.exec(line)
+    const edge = EDGE_LINE.exec(line)
     if (edge !== null) {
-      const from = index(edge[1] ?? '')
-      const to = index(edge[2] ?? '')
+      const from = internNode(edge[1] ?? '')
+      const to = internNode(edge[2] ?? '')
       const action = actionName(unescape(edge[3] ?? ''))
       expectDefined(edges[from], 'edges of a node').set(`${action} ${to}`, { action, to })
       continue
     }
-    const node = NODE.exec(line)
+    const node = NODE_LINE.exec(line)
     if (node === null) continue
-    const at = index(node[1] ?? '')
+    const at = internNode(node[1] ?? '')
     if (node[3] !== undefined) initial.push(at)
-    if (seen[at] === true) continue
-    seen[at] = true
+    if (hasState[at] === true) continue
+    hasState[at] = true
     nodes[at] = project(parseState(unescape(node[2] ?? '')))
   }
   for (let at = 0; at < edges.length; at++)
-    invariant(seen[at] === true, `node ${at} of ${path} has edges but no state`)
+    invariant(hasState[at] === true, `node ${at} of ${path} has edges but no state`)
   const lists = edges.map((out) => [...out.values()])
   return { nodes, initial, edges: lists, edgeCount: lists.reduce((sum, out) => sum + out.length, 0) }
 }

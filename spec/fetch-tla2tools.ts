@@ -18,7 +18,7 @@ import { fetchJar, fetchUrl, saveInCache, sha256Of } from '../src/node/download.
 const run = promisify(execFile)
 
 const JAVA_MAJOR_MIN = 11
-const JAVA_HOW = 'Debian: apt-get install default-jre-headless; elsewhere: https://adoptium.net'
+const JAVA_INSTALL_HINT = 'Debian: apt-get install default-jre-headless; elsewhere: https://adoptium.net'
 
 const RELEASE_URL = 'https://github.com/tlaplus/tlaplus/releases/download/v1.7.4/tla2tools.jar'
 
@@ -41,16 +41,16 @@ const SOURCES: readonly Source[] = [
   },
 ]
 
-const FOLDERS = cacheDirectories('tla')
+const CACHE_DIRECTORIES = cacheDirectories('tla')
 
 /** Downloads the jar from one source and, if it matches the pinned hash, stores it in the cache. */
-const obtain = async (source: Source): Promise<E.Either<string, string>> => {
+const downloadJar = async (source: Source): Promise<E.Either<string, string>> => {
   const jar = await source.fetch()
   if (E.isLeft(jar)) return jar
-  const found = sha256Of(jar.right)
-  return found === source.sha256
-    ? saveInCache(FOLDERS, source.name, jar.right)
-    : E.left(`${source.name}: sha256 is ${found}, expected ${source.sha256}; not used`)
+  const actualHash = sha256Of(jar.right)
+  return actualHash === source.sha256
+    ? saveInCache(CACHE_DIRECTORIES, source.name, jar.right)
+    : E.left(`${source.name}: sha256 is ${actualHash}, expected ${source.sha256}; not used`)
 }
 
 /** Checks that `java` is on the PATH and is recent enough to run TLC. */
@@ -60,10 +60,12 @@ const checkJava = async (): Promise<E.Either<string, void>> => {
     const major = Number(/version "(\d+)/.exec(stderr)?.[1] ?? '0')
     return major >= JAVA_MAJOR_MIN
       ? E.right(undefined)
-      : E.left(`TLC needs Java ${JAVA_MAJOR_MIN} or newer; found ${stderr.split('\n')[0] ?? ''}. ${JAVA_HOW}`)
+      : E.left(
+          `TLC needs Java ${JAVA_MAJOR_MIN} or newer; found ${stderr.split('\n')[0] ?? ''}. ${JAVA_INSTALL_HINT}`,
+        )
   } catch {
     return E.left(
-      `TLC needs Java ${JAVA_MAJOR_MIN} or newer, and there is no 'java' on the PATH. ${JAVA_HOW}`,
+      `TLC needs Java ${JAVA_MAJOR_MIN} or newer, and there is no 'java' on the PATH. ${JAVA_INSTALL_HINT}`,
     )
   }
 }
@@ -76,18 +78,19 @@ const checkJava = async (): Promise<E.Either<string, void>> => {
 export const tla2toolsJar = async (): Promise<E.Either<string, string>> => {
   const java = await checkJava()
   if (E.isLeft(java)) return java
-  const named = process.env['TLA2TOOLS_JAR']
-  if (named !== undefined && named !== '')
-    return existsSync(named)
-      ? E.right(named)
-      : E.left(`TLA2TOOLS_JAR is set to ${named}, which does not exist.`)
+  const userJar = process.env['TLA2TOOLS_JAR']
+  if (userJar !== undefined && userJar !== '')
+    return existsSync(userJar)
+      ? E.right(userJar)
+      : E.left(`TLA2TOOLS_JAR is set to ${userJar}, which does not exist.`)
   const problems: string[] = []
   for (const source of SOURCES) {
-    const kept = cachedPath(FOLDERS, source.name)
-    if (kept !== undefined && sha256Of(await readFile(kept)) === source.sha256) return E.right(kept)
+    const cachedJar = cachedPath(CACHE_DIRECTORIES, source.name)
+    if (cachedJar !== undefined && sha256Of(await readFile(cachedJar)) === source.sha256)
+      return E.right(cachedJar)
   }
   for (const source of SOURCES) {
-    const fetched = await obtain(source)
+    const fetched = await downloadJar(source)
     if (E.isRight(fetched)) return fetched
     problems.push(fetched.left)
   }

@@ -25,99 +25,104 @@ import { overrideConfig, tlcArguments } from './tlc.ts'
 /** The models to check if none is specified. MonSync-widest takes hours, MonQuorum-wide several nights. */
 const DEFAULT_MODELS = ['MonSync-widest', 'MonQuorum-wide']
 /** Matches the lines of TLC's output that are echoed while it runs. */
-const PROGRESS = /^(?:Progress\(|Starting recovery|Recovery completed)/
+const PROGRESS_LINE = /^(?:Progress\(|Starting recovery|Recovery completed)/
 const UNFINISHED = 'no violation so far; the same command continues'
-const ERROR = /^@!@!@STARTMSG \d+:1 /m
+const ERROR_MESSAGE_START = /^@!@!@STARTMSG \d+:1 /m
 
-interface Sitting {
+interface RunSettings {
   readonly model: Model
   /** The working directory, which is specific to this version of the model. */
-  readonly folder: string
-  readonly ms: number
+  readonly directory: string
+  readonly timeLimitMs: number
   readonly workerCount: number
 }
 
 /** Returns the directory of the TLC run that has a complete checkpoint, if any, and deletes the directories of all other runs. */
-const checkpointIn = async (states: string): Promise<string | undefined> => {
+const findCheckpoint = async (states: string): Promise<string | undefined> => {
   const runs = (existsSync(states) ? await readdir(states) : []).map((name) => join(states, name))
-  const whole = runs.find(
+  const resumableRun = runs.find(
     (run) => existsSync(join(run, 'queue.chkpt')) && existsSync(join(run, 'vars.chkpt')),
   )
-  for (const run of runs) if (run !== whole) await rm(run, { recursive: true })
-  return whole
+  for (const run of runs) if (run !== resumableRun) await rm(run, { recursive: true })
+  return resumableRun
 }
 
 /** Runs TLC until it exits, or until its first checkpoint after the time limit. Returns TLC's output, and whether TLC was killed. */
 const runUntil = async (
   args: readonly string[],
-  ms: number,
+  timeLimitMs: number,
 ): Promise<readonly [string, isStopped: boolean]> => {
-  const endMs = performance.now() + ms
+  const deadlineMs = performance.now() + timeLimitMs
   const tlc = spawn('java', args, { cwd: import.meta.dirname, stdio: ['ignore', 'pipe', 'inherit'] })
   const closed = once(tlc, 'close')
   const lines: string[] = []
   // TLC prints its progress just after each checkpoint.
-  let isSaved = false
+  let hasCheckpoint = false
   process.once('SIGTERM', () => tlc.kill('SIGKILL'))
   for await (const line of createInterface({ input: tlc.stdout })) {
     lines.push(line)
-    if (PROGRESS.test(line)) process.stdout.write(`${line}\n`)
-    if (line.startsWith('Progress(') && isSaved && performance.now() >= endMs) tlc.kill('SIGKILL')
-    isSaved ||= line.startsWith('Checkpointing completed')
+    if (PROGRESS_LINE.test(line)) process.stdout.write(`${line}\n`)
+    if (line.startsWith('Progress(') && hasCheckpoint && performance.now() >= deadlineMs) tlc.kill('SIGKILL')
+    hasCheckpoint ||= line.startsWith('Checkpointing completed')
   }
   await closed
   return [lines.join('\n'), tlc.killed]
 }
 
 /** Counts the workers that wrote a checkpoint. Each worker writes its own part, so a resumed run must use the same number. */
-const workersOf = async (checkpoint: string): Promise<number> =>
+const countWorkers = async (checkpoint: string): Promise<number> =>
   (await readdir(checkpoint)).filter((name) => /-\d+\.chkpt$/.test(name)).length
 
 /** Starts or resumes the check of one model, and returns a status line. Errors: the violation, or the reason why TLC failed. */
-const sit = async ({ model, folder, ms, workerCount }: Sitting): Promise<E.Either<string, string>> => {
-  const [passed, failed] = [join(folder, 'passed.txt'), join(folder, 'failed.txt')]
-  if (existsSync(passed)) return E.right(await readFile(passed, 'utf8'))
-  if (existsSync(failed)) return E.left(await readFile(failed, 'utf8'))
+const continueCheck = async ({
+  model,
+  directory,
+  timeLimitMs,
+  workerCount,
+}: RunSettings): Promise<E.Either<string, string>> => {
+  const [passedFile, failedFile] = [join(directory, 'passed.txt'), join(directory, 'failed.txt')]
+  if (existsSync(passedFile)) return E.right(await readFile(passedFile, 'utf8'))
+  if (existsSync(failedFile)) return E.left(await readFile(failedFile, 'utf8'))
   const jar = await tla2toolsJar()
   if (E.isLeft(jar)) return jar
   const config = overrideConfig(await readFile(join(import.meta.dirname, model.config), 'utf8'), model)
   if (E.isLeft(config)) return config
-  await mkdir(folder, { recursive: true })
+  await mkdir(directory, { recursive: true })
   // The Reachability check is removed: it records witnesses in TLC registers, which a checkpoint does not preserve.
-  await writeFile(join(folder, 'model.cfg'), config.right.replace(/^ +Reachability$/m, ''))
-  const from = await checkpointIn(join(folder, 'states'))
-  const args = tlcArguments(jar.right, folder, join(folder, 'model.cfg'), {
+  await writeFile(join(directory, 'model.cfg'), config.right.replace(/^ +Reachability$/m, ''))
+  const from = await findCheckpoint(join(directory, 'states'))
+  const args = tlcArguments(jar.right, directory, join(directory, 'model.cfg'), {
     module: model.module,
-    workerCount: from === undefined ? workerCount : await workersOf(from),
+    workerCount: from === undefined ? workerCount : await countWorkers(from),
     checkpoints: { from },
   })
-  const [output, isStopped] = await runUntil(args, ms)
+  const [output, isStopped] = await runUntil(args, timeLimitMs)
   const result = parseTlcOutput(output)
-  if (result.verdict._tag === 'Failed' && !ERROR.test(output))
+  if (result.verdict._tag === 'Failed' && !ERROR_MESSAGE_START.test(output))
     return isStopped
       ? E.right(UNFINISHED)
       : E.left(`TLC exited early; the same command continues\n${result.verdict.message}`)
   const problems = judge({ ...model, expect: 'ok', actions: [], witnesses: [] }, { ...result, elapsedMs: 0 })
   const text =
     problems.length > 0
-      ? `${problems.join('\n')}\nTo start over, remove ${folder}`
+      ? `${problems.join('\n')}\nTo start over, remove ${directory}`
       : `complete, ${result.distinctCount} distinct states and no violation`
   // The result is saved and the states are deleted: TLC also writes a checkpoint after a violation, and would resume past the violation.
-  await writeFile(problems.length > 0 ? failed : passed, text)
-  await rm(join(folder, 'states'), { recursive: true, force: true })
+  await writeFile(problems.length > 0 ? failedFile : passedFile, text)
+  await rm(join(directory, 'states'), { recursive: true, force: true })
   return problems.length > 0 ? E.left(text) : E.right(text)
 }
 
 /** Returns the directory for this version of the model, and deletes the directories of other versions. */
-const folderOf = async (parent: string, { name, module, constants = {} }: Model): Promise<string> => {
+const prepareDirectory = async (parent: string, { name, module, constants = {} }: Model): Promise<string> => {
   const hash = await modelHash(join(import.meta.dirname, module), constants)
-  const own = resolve(parent, name)
-  for (const other of existsSync(own) ? await readdir(own) : [])
+  const modelDirectory = resolve(parent, name)
+  for (const other of existsSync(modelDirectory) ? await readdir(modelDirectory) : [])
     if (other !== hash && /^[0-9a-f]{64}$/.test(other)) {
       process.stdout.write(`${name} has changed since its last run, and starts over\n`)
-      await rm(join(own, other), { recursive: true })
+      await rm(join(modelDirectory, other), { recursive: true })
     }
-  return join(own, hash)
+  return join(modelDirectory, hash)
 }
 
 /** Checks the selected models until the time limit, and prints a status line for each. */
@@ -141,18 +146,18 @@ const main = async (): Promise<E.Either<string, undefined>> => {
     if (model === undefined) return E.left(`${name}: choose a safety model from spec/manifest.json`)
     models.push(model)
   }
-  const endMs = performance.now() + Number(values.minutes) * 60_000
+  const deadlineMs = performance.now() + Number(values.minutes) * 60_000
   for (const model of models) {
-    const folder = await folderOf(values.folder, model)
-    const sat = await sit({
+    const directory = await prepareDirectory(values.folder, model)
+    const status = await continueCheck({
       model,
-      folder,
-      ms: endMs - performance.now(),
+      directory,
+      timeLimitMs: deadlineMs - performance.now(),
       workerCount: Number(values.workers),
     })
-    if (E.isLeft(sat)) return E.left(`FAIL ${model.name}: ${sat.left}`)
-    process.stdout.write(`ok   ${model.name}: ${sat.right}\n`)
-    if (sat.right === UNFINISHED) break
+    if (E.isLeft(status)) return E.left(`FAIL ${model.name}: ${status.left}`)
+    process.stdout.write(`ok   ${model.name}: ${status.right}\n`)
+    if (status.right === UNFINISHED) break
   }
   return E.right(undefined)
 }

@@ -5,15 +5,17 @@ import { readFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 
 /** Reads a module and, recursively, the modules in the same directory that it extends or instantiates. */
-const textsOf = async (file: string): Promise<readonly string[]> => {
+const readModuleTexts = async (file: string): Promise<readonly string[]> => {
   // A missing file is a standard module, which is built into TLC.
   if (!existsSync(file)) return []
   const text = await readFile(file, 'utf8')
   const names = [...text.matchAll(/^EXTENDS (.*)$|\bINSTANCE (\w+)/gm)].flatMap(([, list, one]) =>
     (list ?? one ?? '').split(/, */),
   )
-  const others = await Promise.all(names.map((name) => textsOf(join(dirname(file), `${name}.tla`))))
-  return [text, ...others.flat()]
+  const dependencies = await Promise.all(
+    names.map((name) => readModuleTexts(join(dirname(file), `${name}.tla`))),
+  )
+  return [text, ...dependencies.flat()]
 }
 
 /** Hashes the module at the path `module`, its dependencies, the `.cfg` file next to it, `constants` and the contents of `files`. */
@@ -25,7 +27,7 @@ export const modelHash = async (
   const read = (file: string): Promise<string> => readFile(file, 'utf8')
   const texts = [
     await read(module.replace(/tla$/, 'cfg')),
-    ...(await textsOf(module)),
+    ...(await readModuleTexts(module)),
     ...(await Promise.all(files.map(read))),
   ]
   const hash = createHash('sha256').update(basename(module, '.tla')).update(JSON.stringify(constants))

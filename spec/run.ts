@@ -16,7 +16,7 @@ import { runTlc, type TlcOptions, type TlcRun } from './tlc.ts'
 
 const TIERS = ['check', 'everyday', 'nightly'] as const
 
-const seconds = (elapsedMs: number): string => `${(elapsedMs / 1000).toFixed(1)} s`
+const formatSeconds = (elapsedMs: number): string => `${(elapsedMs / 1000).toFixed(1)} s`
 
 /** Compares a run with the manifest's expectations. Returns a message for each mismatch. */
 export const judge = (model: Model, run: TlcRun): readonly string[] => {
@@ -42,12 +42,12 @@ export const judge = (model: Model, run: TlcRun): readonly string[] => {
   return problems
 }
 
-const summary = (run: TlcRun): string => {
+const summarizeRun = (run: TlcRun): string => {
   const verdict =
     run.verdict._tag === 'Violated'
       ? `violates ${run.verdict.property} in ${run.verdict.trace.length} states`
       : run.verdict._tag
-  return `${verdict}; ${run.distinctCount} distinct, ${run.generatedCount} generated, depth ${run.depth}, ${seconds(run.elapsedMs)}`
+  return `${verdict}; ${run.distinctCount} distinct, ${run.generatedCount} generated, depth ${run.depth}, ${formatSeconds(run.elapsedMs)}`
 }
 
 /** Prints the result of a run. Returns a one-line summary of its problems, or undefined if there are none. */
@@ -69,13 +69,13 @@ export const tlcOptionsOf = (model: Model): TlcOptions => ({
 })
 
 /** Checks one model and prints the result; with `showsSteps`, also an expected counterexample. Returns the failure, if any. */
-const runOnce = async (model: Model, showsSteps: boolean): Promise<string | undefined> => {
+const checkModel = async (model: Model, showsSteps: boolean): Promise<string | undefined> => {
   const run = await runTlc(tlcOptionsOf(model))
   if (E.isLeft(run)) return report(model.name, [run.left], 'TLC did not run')
   const { verdict } = run.right
   if (showsSteps && model.expect !== 'ok' && verdict._tag === 'Violated')
     process.stdout.write(`${model.about}\n${stepsText(verdict.trace)}\n`)
-  return report(model.name, judge(model, run.right), summary(run.right))
+  return report(model.name, judge(model, run.right), summarizeRun(run.right))
 }
 
 /** Returns a model that checks `witness` as an invariant, so that TLC prints the shortest trace to the witness state. */
@@ -102,26 +102,26 @@ const main = async (args: readonly string[]): Promise<number> => {
   const tierAt = args.indexOf('--tier')
   const tier = tierAt < 0 ? 'everyday' : (args[tierAt + 1] ?? 'everyday')
   const names = args.filter((_, at) => tierAt < 0 || (at !== tierAt && at !== tierAt + 1))
-  const highest = TIERS.findIndex((candidate) => candidate === tier)
-  const all = manifest.right.flatMap((model) => [
+  const highestTier = TIERS.findIndex((candidate) => candidate === tier)
+  const allModels = manifest.right.flatMap((model) => [
     model,
     ...(model.witnesses ?? []).map((witness) => witnessModel(model, witness)),
   ])
-  const chosen =
+  const selectedModels =
     names.length > 0
-      ? all.filter((model) => names.some((pattern) => matches(model.name, pattern)))
-      : manifest.right.filter((model) => TIERS.indexOf(model.tier) <= highest)
-  if (chosen.length === 0) {
-    report(names.join(' '), [`known: ${all.map((m) => m.name).join(' ')}`], 'no such model')
+      ? allModels.filter((model) => names.some((pattern) => matches(model.name, pattern)))
+      : manifest.right.filter((model) => TIERS.indexOf(model.tier) <= highestTier)
+  if (selectedModels.length === 0) {
+    report(names.join(' '), [`known: ${allModels.map((m) => m.name).join(' ')}`], 'no such model')
     return 1
   }
   const failures: string[] = []
-  for (const model of chosen) {
-    const failure = await runOnce(model, chosen.length === 1)
+  for (const model of selectedModels) {
+    const failure = await checkModel(model, selectedModels.length === 1)
     if (failure !== undefined) failures.push(failure)
   }
-  const passed = chosen.length - failures.length
-  process.stdout.write(`${passed} of ${chosen.length} models as expected\n`)
+  const passed = selectedModels.length - failures.length
+  process.stdout.write(`${passed} of ${selectedModels.length} models as expected\n`)
   const resultsFile = process.env['RESULTS_FILE']
   if (resultsFile !== undefined)
     await writeFile(

@@ -19,19 +19,19 @@ const leavesOfState = (state: string): ReadonlyMap<string, string> =>
 
 const LINE_CHARS_MAX = 110
 
-const changeLines = (path: string, was = '(none)', is = '(none)'): readonly string[] => {
-  const line = `${path}: ${was} → ${is}`
-  return line.length <= LINE_CHARS_MAX ? [line] : [`${path}: ${was}`, `  → ${is}`]
+const changeLines = (path: string, oldValue = '(none)', newValue = '(none)'): readonly string[] => {
+  const line = `${path}: ${oldValue} → ${newValue}`
+  return line.length <= LINE_CHARS_MAX ? [line] : [`${path}: ${oldValue}`, `  → ${newValue}`]
 }
 
 /** Returns a line for each value that differs between two states. */
 export const changesText = (
-  was: ReadonlyMap<string, string>,
-  is: ReadonlyMap<string, string>,
+  oldValue: ReadonlyMap<string, string>,
+  newValue: ReadonlyMap<string, string>,
 ): readonly string[] =>
-  [...new Set([...was.keys(), ...is.keys()])]
-    .filter((path) => was.get(path) !== is.get(path))
-    .flatMap((path) => changeLines(path, was.get(path), is.get(path)))
+  [...new Set([...oldValue.keys(), ...newValue.keys()])]
+    .filter((path) => oldValue.get(path) !== newValue.get(path))
+    .flatMap((path) => changeLines(path, oldValue.get(path), newValue.get(path)))
 
 const changesOf = (before: string, after: string): readonly string[] =>
   changesText(leavesOfState(before), leavesOfState(after))

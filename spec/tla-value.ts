@@ -36,20 +36,20 @@ class Parser {
     this.text = text
   }
 
-  private skip(): void {
+  private skipSpace(): void {
     SPACE.lastIndex = this.at
     SPACE.exec(this.text)
     this.at = SPACE.lastIndex
   }
 
   private found(token: string): boolean {
-    this.skip()
+    this.skipSpace()
     if (!this.text.startsWith(token, this.at)) return false
     this.at += token.length
     return true
   }
 
-  private need(token: string): void {
+  private expectToken(token: string): void {
     invariant(
       this.found(token),
       `expected ${token} at ${this.at} of a TLA+ value: ${this.text.slice(this.at, this.at + 40)}`,
@@ -57,7 +57,7 @@ class Parser {
   }
 
   private match(pattern: RegExp): string | undefined {
-    this.skip()
+    this.skipSpace()
     pattern.lastIndex = this.at
     const found = pattern.exec(this.text)?.[0]
     if (found !== undefined) this.at += found.length
@@ -68,12 +68,12 @@ class Parser {
     return expectDefined(this.match(NAME), `a name at ${this.at} of a TLA+ value`)
   }
 
-  private list(close: string): readonly TlaValue[] {
+  private parseList(close: string): readonly TlaValue[] {
     const items: TlaValue[] = []
     if (this.found(close)) return items
     do items.push(this.value())
     while (this.found(','))
-    this.need(close)
+    this.expectToken(close)
     return items
   }
 
@@ -82,25 +82,25 @@ class Parser {
     if (this.found(']')) return { _tag: 'Record', fields }
     do {
       const name = this.name()
-      this.need('|->')
+      this.expectToken('|->')
       fields.set(name, this.value())
     } while (this.found(','))
-    this.need(']')
+    this.expectToken(']')
     return { _tag: 'Record', fields }
   }
 
-  private function(): TlaValue {
+  private parseFunction(): TlaValue {
     const entries: (readonly [TlaValue, TlaValue])[] = []
     do {
       const key = this.value()
-      this.need(':>')
+      this.expectToken(':>')
       entries.push([key, this.value()])
     } while (this.found('@@'))
-    this.need(')')
+    this.expectToken(')')
     return { _tag: 'Function', entries }
   }
 
-  private string(): TlaValue {
+  private parseString(): TlaValue {
     let value = ''
     for (;;) {
       const char = expectDefined(this.text[this.at], 'the end of a string in a TLA+ value')
@@ -114,7 +114,7 @@ class Parser {
     }
   }
 
-  private number(first: number): TlaValue {
+  private parseNumberOrInterval(first: number): TlaValue {
     if (!this.found('..')) return { _tag: 'Int', value: first }
     const last = Number(expectDefined(this.match(INT), 'the end of an interval'))
     const items = Array.from({ length: Math.max(0, last - first + 1) }, (_, i): TlaValue => ({
@@ -125,13 +125,13 @@ class Parser {
   }
 
   value(): TlaValue {
-    if (this.found('"')) return this.string()
-    if (this.found('<<')) return { _tag: 'Sequence', items: this.list('>>') }
-    if (this.found('{')) return { _tag: 'Set', items: this.list('}') }
+    if (this.found('"')) return this.parseString()
+    if (this.found('<<')) return { _tag: 'Sequence', items: this.parseList('>>') }
+    if (this.found('{')) return { _tag: 'Set', items: this.parseList('}') }
     if (this.found('[')) return this.record()
-    if (this.found('(')) return this.function()
+    if (this.found('(')) return this.parseFunction()
     const int = this.match(INT)
-    if (int !== undefined) return this.number(Number(int))
+    if (int !== undefined) return this.parseNumberOrInterval(Number(int))
     const name = this.name()
     if (name === 'TRUE' || name === 'FALSE') return { _tag: 'Bool', value: name === 'TRUE' }
     return { _tag: 'Model', name }
@@ -142,15 +142,15 @@ class Parser {
     do {
       this.found('/\\')
       const name = this.name()
-      this.need('=')
+      this.expectToken('=')
       variables.set(name, this.value())
-      this.skip()
+      this.skipSpace()
     } while (this.at < this.text.length)
     return variables
   }
 
-  end(): void {
-    this.skip()
+  expectEnd(): void {
+    this.skipSpace()
     invariant(
       this.at === this.text.length,
       `text after a TLA+ value: ${this.text.slice(this.at, this.at + 40)}`,
@@ -162,7 +162,7 @@ class Parser {
 export const parseValue = (text: string): TlaValue => {
   const parser = new Parser(text)
   const value = parser.value()
-  parser.end()
+  parser.expectEnd()
   return value
 }
 

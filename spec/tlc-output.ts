@@ -37,8 +37,8 @@ interface Message {
 
 const MESSAGE_CHARS_MAX = 4000
 
-const START = /^@!@!@STARTMSG (\d+):(\d) @!@!@$/
-const END = /^@!@!@ENDMSG \d+ @!@!@$/
+const MESSAGE_START = /^@!@!@STARTMSG (\d+):(\d) @!@!@$/
+const MESSAGE_END = /^@!@!@ENDMSG \d+ @!@!@$/
 
 // TLC's message codes, from tlc2.output.EC.
 const SUCCESS = 2193
@@ -66,9 +66,9 @@ const messagesOf = (output: string): readonly Message[] => {
   const messages: Message[] = []
   let open: { code: number; severity: number; lines: string[] } | undefined
   for (const line of output.split('\n')) {
-    const start = START.exec(line)
+    const start = MESSAGE_START.exec(line)
     if (start !== null) open = { code: Number(start[1]), severity: Number(start[2]), lines: [] }
-    else if (END.test(line)) {
+    else if (MESSAGE_END.test(line)) {
       if (open !== undefined)
         messages.push({ code: open.code, severity: open.severity, text: open.lines.join('\n') })
       open = undefined
@@ -101,21 +101,21 @@ const verdictOf = (messages: readonly Message[]): TlcVerdict => {
     ({ severity }) => severity === SEVERITY_ERROR || severity === SEVERITY_WARNING,
   )
   // A simulation that has generated all its behaviours prints no success message.
-  const isSimulated = [SIMULATION_STARTED, FINISHED].every((wanted) =>
-    messages.some(({ code }) => code === wanted),
+  const isSimulationComplete = [SIMULATION_STARTED, FINISHED].every((expectedCode) =>
+    messages.some(({ code }) => code === expectedCode),
   )
-  if (isSimulated && errors.length === 0) return { _tag: 'Ok' }
+  if (isSimulationComplete && errors.length === 0) return { _tag: 'Ok' }
   return { _tag: 'Failed', message: errors.map(({ text }) => text).join('\n') }
 }
 
-const count = (text: string | undefined): number => Number((text ?? '0').replaceAll(',', ''))
+const parseCount = (text: string | undefined): number => Number((text ?? '0').replaceAll(',', ''))
 
 const coverageOf = (messages: readonly Message[]): ReadonlyMap<string, number> => {
   const fired = new Map<string, number>()
   for (const { code, text } of messages) {
     if (code !== ACTION_COVERAGE) continue
     const found = /^<(\w+)[^>]*>: [\d,]+:([\d,]+)/.exec(text)
-    if (found?.[1] !== undefined) fired.set(found[1], (fired.get(found[1]) ?? 0) + count(found[2]))
+    if (found?.[1] !== undefined) fired.set(found[1], (fired.get(found[1]) ?? 0) + parseCount(found[2]))
   }
   return fired
 }
@@ -127,19 +127,19 @@ const lastCoverage = (messages: readonly Message[]): readonly Message[] => {
 }
 
 /** Returns the output outside TLC's framed messages, which is mostly parser errors. */
-const unframed = (output: string): string => {
+const unframedOutputOf = (output: string): string => {
   let inside = false
-  const kept = output.split('\n').filter((line) => {
-    if (START.test(line)) inside = true
+  const unframedLines = output.split('\n').filter((line) => {
+    if (MESSAGE_START.test(line)) inside = true
     const keep = !inside
-    if (END.test(line)) inside = false
+    if (MESSAGE_END.test(line)) inside = false
     return keep && !/^(Parsing file|Semantic processing)/.test(line)
   })
-  return kept.join('\n').trim()
+  return unframedLines.join('\n').trim()
 }
 
 /** Extracts the strings printed by `PrintT`, which appear in quotes between the framed messages. */
-const printedIn = (text: string): ReadonlySet<string> =>
+const printedStringsIn = (text: string): ReadonlySet<string> =>
   new Set([...text.matchAll(/^"(.*)"$/gm)].map(([, inner]) => inner ?? ''))
 
 /** Parses the complete output of one TLC run. */
@@ -153,12 +153,15 @@ export const parseTlcOutput = (output: string): TlcResult => {
   return {
     verdict:
       verdict._tag === 'Failed'
-        ? { _tag: 'Failed', message: `${verdict.message}\n${unframed(output)}`.slice(0, MESSAGE_CHARS_MAX) }
+        ? {
+            _tag: 'Failed',
+            message: `${verdict.message}\n${unframedOutputOf(output)}`.slice(0, MESSAGE_CHARS_MAX),
+          }
         : verdict,
-    generatedCount: count(/([\d,]+) states generated/.exec(statistics)?.[1]),
-    distinctCount: count(/([\d,]+) distinct states found/.exec(statistics)?.[1]),
-    depth: count(/is ([\d,]+)\./.exec(messages.findLast(({ code }) => code === DEPTH)?.text ?? '')?.[1]),
+    generatedCount: parseCount(/([\d,]+) states generated/.exec(statistics)?.[1]),
+    distinctCount: parseCount(/([\d,]+) distinct states found/.exec(statistics)?.[1]),
+    depth: parseCount(/is ([\d,]+)\./.exec(messages.findLast(({ code }) => code === DEPTH)?.text ?? '')?.[1]),
     firedCount: coverageOf(lastCoverage(messages)),
-    printed: printedIn(unframed(output)),
+    printed: printedStringsIn(unframedOutputOf(output)),
   }
 }

@@ -70,7 +70,7 @@ export type ConfigChange = Pick<TlcOptions, 'constants' | 'invariants' | 'proper
 const SECTION =
   /^(INVARIANTS?|PROPERTY|PROPERTIES)\b[\s\S]*?(?=^(?:CONSTANTS?|SPECIFICATION|INIT|NEXT|SYMMETRY|VIEW|CONSTRAINTS?|INVARIANTS?|PROPERTY|PROPERTIES|CHECK_DEADLOCK)\b|$(?![\s\S]))/gm
 
-const section = (title: string, names: readonly string[] | undefined): string =>
+const formatSection = (title: string, names: readonly string[] | undefined): string =>
   names === undefined || names.length === 0 ? '' : `\n${title}\n  ${names.join('\n  ')}\n`
 
 /** Applies the overrides to the text of a configuration. Errors: a message if an overridden constant is not in the configuration. */
@@ -78,16 +78,16 @@ export const overrideConfig = (
   text: string,
   { constants = {}, invariants, properties, specification }: ConfigChange,
 ): E.Either<string, string> => {
-  let changed =
+  let configText =
     specification === undefined ? text : text.replace(/^SPECIFICATION .*$/m, `SPECIFICATION ${specification}`)
   for (const [name, value] of Object.entries(constants)) {
     const line = new RegExp(`^(\\s*(?:CONSTANTS?\\s+)?${name}\\s*(?:=|<-)\\s*).*$`, 'm')
-    if (!line.test(changed)) return E.left(`the configuration has no constant ${name}`)
-    changed = changed.replace(line, (_, head: string) => head + value)
+    if (!line.test(configText)) return E.left(`the configuration has no constant ${name}`)
+    configText = configText.replace(line, (_, head: string) => head + value)
   }
-  if (invariants === undefined && properties === undefined) return E.right(changed)
+  if (invariants === undefined && properties === undefined) return E.right(configText)
   return E.right(
-    `${changed.replace(SECTION, '')}${section('INVARIANTS', invariants)}${section('PROPERTIES', properties)}`,
+    `${configText.replace(SECTION, '')}${formatSection('INVARIANTS', invariants)}${formatSection('PROPERTIES', properties)}`,
   )
 }
 
@@ -96,7 +96,7 @@ interface Output {
   readonly isStopped: boolean
 }
 
-const java = async (
+const runJava = async (
   args: readonly string[],
   cwd: string,
   stopAfterMs: number | undefined,
@@ -132,13 +132,13 @@ const simulationArguments = ({ seed, depth, files }: Simulation): readonly strin
 /** Returns the arguments for `java`. TLC keeps its states and temporary files in the given directory. */
 export const tlcArguments = (
   jar: string,
-  folder: string,
+  directory: string,
   config: string,
   options: TlcOptions,
 ): readonly string[] => [
   ...(options.isSmall === true ? ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'] : ['-XX:+UseParallelGC']),
   `-Xmx${HEAP_MB}m`,
-  `-Djava.io.tmpdir=${folder}`,
+  `-Djava.io.tmpdir=${directory}`,
   '-Dtlc2.value.impl.LazyValue.off=true',
   ...(options.library === undefined ? [] : [`-DTLA-Library=${resolve(options.library)}`]),
   // Writes a checkpoint at each of TLC's periodic checks: after three seconds, then every minute. Until a resumed run has written its first
@@ -155,7 +155,7 @@ export const tlcArguments = (
   ...(options.checkpoints?.from === undefined ? [] : ['-recover', options.checkpoints.from]),
   ...(options.simulation === undefined ? [] : simulationArguments(options.simulation)),
   '-metadir',
-  join(folder, 'states'),
+  join(directory, 'states'),
   '-fp',
   String(FINGERPRINT_INDEX),
   '-workers',
@@ -178,15 +178,15 @@ export const runTlc = async (options: TlcOptions): Promise<E.Either<string, TlcR
   if (E.isLeft(jar)) return jar
   const configPath = options.config ?? options.module.replace(/\.tla$/, '.cfg')
   const text = await readFile(configPath, 'utf8')
-  const changed = overrideConfig(text, options)
-  if (E.isLeft(changed)) return E.left(`${configPath}: ${changed.left}`)
-  const folder = await mkdtemp(join(tmpdir(), 'monclave-tlc-'))
+  const configText = overrideConfig(text, options)
+  if (E.isLeft(configText)) return E.left(`${configPath}: ${configText.left}`)
+  const directory = await mkdtemp(join(tmpdir(), 'monclave-tlc-'))
   try {
-    const config = join(folder, 'model.cfg')
-    await writeFile(config, changed.right)
+    const config = join(directory, 'model.cfg')
+    await writeFile(config, configText.right)
     const startedMs = performance.now()
-    const output = await java(
-      tlcArguments(jar.right, folder, config, options),
+    const output = await runJava(
+      tlcArguments(jar.right, directory, config, options),
       resolve(dirname(options.module)),
       options.stopAfterMs,
     )
@@ -196,6 +196,6 @@ export const runTlc = async (options: TlcOptions): Promise<E.Either<string, TlcR
       output.right.isStopped && result.verdict._tag === 'Failed' ? { _tag: 'Stopped' } : result.verdict
     return E.right({ ...result, verdict, elapsedMs: performance.now() - startedMs })
   } finally {
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   }
 }

@@ -30,24 +30,24 @@ const CONSTANTS = {
   Quorum: { Size: '5', MaxEpoch: '20', Script: '{}', MaxTroubles: '8', Strict: 'TRUE' },
 }
 
-export type Subject = keyof typeof CONSTANTS
-export const SUBJECTS: readonly Subject[] = ['Election', 'Paxos', 'Lease', 'Quorum']
+export type SpecName = keyof typeof CONSTANTS
+export const SPEC_NAMES: readonly SpecName[] = ['Election', 'Paxos', 'Lease', 'Quorum']
 
-const modelOf = (subject: Subject): Model => ({
-  name: `Random${subject}`,
-  module: `MCMon${subject}.tla`,
-  config: `MCMon${subject}.cfg`,
+const modelOf = (specName: SpecName): Model => ({
+  name: `Random${specName}`,
+  module: `MCMon${specName}.tla`,
+  config: `MCMon${specName}.cfg`,
   tier: 'nightly',
   expect: 'ok',
   about: 'Random behaviours of five monitors.',
-  constants: CONSTANTS[subject],
+  constants: CONSTANTS[specName],
 })
 
 /**
  * Replays a behaviour that TLC has written, and returns its number of steps. Errors: throws at the first step at which the code diverges.
  */
-export const replayBehaviour = (subject: Subject, behaviour: string): number => {
-  const model = modelOf(subject)
+export const replayBehaviour = (specName: SpecName, behaviour: string): number => {
+  const model = modelOf(specName)
   const adapter = expectDefined(ADAPTERS[model.module], `the adapter of ${model.module}`)
   const { specText } = expectDefined(
     'specText' in adapter ? adapter : undefined,
@@ -72,18 +72,18 @@ export const replayBehaviour = (subject: Subject, behaviour: string): number => 
   return steps.length
 }
 
-export interface Sample {
+export interface SamplingOptions {
   readonly seed: number
   readonly count: number
   readonly depth: number
 }
 
 /** Generates `count` behaviours with TLC and returns their texts. Errors: a violation with its trace, or the reason why TLC failed. */
-export const randomBehaviours = async (
-  subject: Subject,
-  { seed, count, depth }: Sample,
+export const generateBehaviours = async (
+  specName: SpecName,
+  { seed, count, depth }: SamplingOptions,
 ): Promise<E.Either<string, readonly string[]>> => {
-  const model = modelOf(subject)
+  const model = modelOf(specName)
   const directory = await mkdtemp(join(tmpdir(), 'monclave-behaviours-'))
   try {
     const run = await runTlc({
@@ -91,7 +91,7 @@ export const randomBehaviours = async (
       config: join(SPEC, model.config),
       library: SPEC,
       specification: 'RandomSpec',
-      constants: CONSTANTS[subject],
+      constants: CONSTANTS[specName],
       workerCount: 1,
       countsActions: false,
       isSmall: count * depth < 2000,
@@ -108,11 +108,14 @@ export const randomBehaviours = async (
   }
 }
 
-/** Replays random behaviours and returns a summary. Errors: those of `randomBehaviours`, or the first step at which the code diverges. */
-export const checkBehaviours = async (subject: Subject, sample: Sample): Promise<E.Either<string, string>> =>
-  E.flatMap(await randomBehaviours(subject, sample), (behaviours) =>
+/** Replays random behaviours and returns a summary. Errors: those of `generateBehaviours`, or the first step at which the code diverges. */
+export const checkBehaviours = async (
+  specName: SpecName,
+  sample: SamplingOptions,
+): Promise<E.Either<string, string>> =>
+  E.flatMap(await generateBehaviours(specName, sample), (behaviours) =>
     E.tryCatch(() => {
-      const steps = behaviours.reduce((sum, behaviour) => sum + replayBehaviour(subject, behaviour), 0)
+      const steps = behaviours.reduce((sum, behaviour) => sum + replayBehaviour(specName, behaviour), 0)
       return `the code follows ${behaviours.length} behaviours with ${steps} steps`
     }, String),
   )

@@ -12,8 +12,8 @@ import { parseArgs } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
 import { readManifest } from '../../spec/manifest.ts'
 import { wholeNumber } from '../../tools/harness/whole-number.ts'
-import { checkBehaviours, SUBJECTS } from './behaviour.ts'
-import { checkRaised, raisedModels } from './raised.ts'
+import { checkBehaviours, SPEC_NAMES } from './behaviour.ts'
+import { checkRaisedModel, raisedModels } from './raised.ts'
 
 const DEPTH = 400
 
@@ -37,24 +37,24 @@ const manifest = await readManifest()
 if (E.isLeft(manifest)) throw new Error(manifest.left)
 
 const checks = [
-  ...SUBJECTS.map((subject): Check => [
-    `Random${subject}`,
-    () => checkBehaviours(subject, { seed, count, depth: DEPTH }),
+  ...SPEC_NAMES.map((specName): Check => [
+    `Random${specName}`,
+    () => checkBehaviours(specName, { seed, count, depth: DEPTH }),
   ]),
   ...raisedModels(manifest.right).map((model): Check => [
     model.name,
-    () => checkRaised(model, { seconds, seed, workerCount }),
+    () => checkRaisedModel(model, { seconds, seed, workerCount }),
   ]),
 ].filter(([name]) => positionals.length === 0 || positionals.some((prefix) => name.startsWith(prefix)))
 
 console.log(`${checks.length} checks, seed ${seed}`)
-let failed = 0
+let failedCount = 0
 for (const [index, [name, run]] of checks.entries()) {
   const result = await run()
-  if (E.isLeft(result)) failed++
+  if (E.isLeft(result)) failedCount++
   console.log(
     `${E.isLeft(result) ? 'FAIL' : 'ok  '} ${index + 1}/${checks.length} ${name}: ${E.toUnion(result)}`,
   )
 }
-console.log(`${checks.length - failed} passed, ${failed} failed`)
-process.exitCode = failed === 0 && checks.length > 0 ? 0 : 1
+console.log(`${checks.length - failedCount} passed, ${failedCount} failed`)
+process.exitCode = failedCount === 0 && checks.length > 0 ? 0 : 1

@@ -11,9 +11,9 @@ import { SPEC } from '../counterexample/file.ts'
  * Matches the constants to raise. `Size` is excluded because the models' schedules specify fixed ranks and quorums; behaviour.ts covers
  * five monitors instead.
  */
-const BOUND = /^(Max\w+|Drift|CephLength|Kept|KeyCount)$/
+const BOUND_NAME = /^(Max\w+|Drift|CephLength|Kept|KeyCount)$/
 /** In these modules an election takes two epochs. */
-const TWO_EPOCHS = ['MCMonElection.tla', 'MCMonQuorum.tla']
+const TWO_EPOCH_MODULES = ['MCMonElection.tla', 'MCMonQuorum.tla']
 const SIMULATION_DEPTH = 200
 
 /** Returns all constants that the model's configuration sets with `=`, in file order, with the model's overrides applied. */
@@ -27,9 +27,9 @@ const keyOf = (model: Model): string => JSON.stringify([model.module, constantsO
 const variantsOf = (model: Model): readonly Model[] =>
   Object.entries(constantsOf(model))
     // A model without losses also checks that each message is expected, which does not hold after a loss.
-    .filter(([name, value]) => BOUND.test(name) && !(name === 'MaxLosses' && value === '0'))
+    .filter(([name, value]) => BOUND_NAME.test(name) && !(name === 'MaxLosses' && value === '0'))
     .map(([name, value]) => {
-      const raised = Number(value) + (name === 'MaxEpoch' && TWO_EPOCHS.includes(model.module) ? 2 : 1)
+      const raised = Number(value) + (name === 'MaxEpoch' && TWO_EPOCH_MODULES.includes(model.module) ? 2 : 1)
       const { distinct: _distinct, actions: _actions, witnesses: _witnesses, ...rest } = model
       return {
         ...rest,
@@ -40,25 +40,25 @@ const variantsOf = (model: Model): readonly Model[] =>
 
 /** Returns the variants of the exhaustively checked safety models, except variants that are already in the manifest. */
 export const raisedModels = (models: readonly Model[]): readonly Model[] => {
-  const complete = models.filter(
+  const exhaustiveModels = models.filter(
     ({ expect, distinct, properties }) =>
       expect === 'ok' && distinct !== undefined && properties === undefined,
   )
-  const keys = new Set(complete.map(keyOf))
-  return complete.flatMap(variantsOf).filter((variant) => {
+  const keys = new Set(exhaustiveModels.map(keyOf))
+  return exhaustiveModels.flatMap(variantsOf).filter((variant) => {
     const isNew = !keys.has(keyOf(variant))
     keys.add(keyOf(variant))
     return isNew
   })
 }
 
-const judged = async (model: Model, options: Partial<TlcOptions>): Promise<E.Either<string, TlcRun>> =>
+const runAndJudge = async (model: Model, options: Partial<TlcOptions>): Promise<E.Either<string, TlcRun>> =>
   E.flatMap(await runTlc({ ...tlcOptionsOf(model), countsActions: false, ...options }), (run) => {
     const problems = judge(model, run)
     return problems.length > 0 ? E.left(problems.join('\n')) : E.right(run)
   })
 
-export interface Effort {
+export interface SearchOptions {
   readonly seconds: number
   readonly seed: number
   readonly workerCount: number
@@ -70,17 +70,17 @@ export interface Effort {
  *
  * Errors: the violation with its trace, or the reason why TLC failed.
  */
-export const checkRaised = async (
+export const checkRaisedModel = async (
   model: Model,
-  { seconds, seed, workerCount }: Effort,
+  { seconds, seed, workerCount }: SearchOptions,
 ): Promise<E.Either<string, string>> => {
   const options = { stopAfterMs: seconds * 1000, workerCount, isSmall: seconds < 30 }
-  const search = await judged(model, options)
+  const search = await runAndJudge(model, options)
   if (E.isLeft(search)) return search
   if (search.right.verdict._tag === 'Ok') return E.right(`complete, ${search.right.distinctCount} states`)
   if (search.right.generatedCount === 0)
     return E.left(`TLC reported no progress in ${seconds} s: raise --seconds`)
-  const simulation = await judged(model, { ...options, simulation: { seed, depth: SIMULATION_DEPTH } })
+  const simulation = await runAndJudge(model, { ...options, simulation: { seed, depth: SIMULATION_DEPTH } })
   return E.isLeft(simulation)
     ? simulation
     : E.right(`incomplete; no violation in ${seconds} s each of search and simulation`)

@@ -58,17 +58,17 @@ export class Converter {
     const isInside = at >= (this.survey.begin ?? Infinity) && at <= this.survey.end()
     // Received messages are stored even before tracking starts: a peon's first step needs the message on the preceding line.
     if (isInside && entry._tag === 'Received') this.receive(entry)
-    this.isTracked ||= isInside && this.isBeginning(entry)
+    this.isTracked ||= isInside && this.isTrackingStart(entry)
     if (!isInside || !this.isTracked) {
       if (entry._tag === 'Received' && entry.message !== undefined) this.leftOut.outside++
       return
     }
     this.last = entry
-    if ('rank' in entry && entry.rank >= 0 && entry.rank !== this.survey.rank) this.monmapChanged(entry)
+    if ('rank' in entry && entry.rank >= 0 && entry.rank !== this.survey.rank) this.addMonmapChange(entry)
     if (entry._tag === 'Sent') this.send(entry)
-    else if (entry._tag === 'Paxos') this.paxos(entry)
-    else if (entry._tag === 'Election') this.election(entry)
-    else if (entry._tag === 'Monitor') this.monitor(entry)
+    else if (entry._tag === 'Paxos') this.takePaxosEntry(entry)
+    else if (entry._tag === 'Election') this.takeElectionEntry(entry)
+    else if (entry._tag === 'Monitor') this.takeMonitorEntry(entry)
   }
 
   /** Drops the open steps and adds the final `LogEnd` step. Must be called after the last entry of the log. */
@@ -82,7 +82,7 @@ export class Converter {
     return this.steps.splice(0, open < 0 ? this.steps.length : open)
   }
 
-  private isBeginning(entry: Entry): boolean {
+  private isTrackingStart(entry: Entry): boolean {
     const { end = Infinity, loggedAt = 0 } = this.quorum.commonLease ?? {}
     if (entry._tag === 'Paxos' && (leaseEndIn(entry) ?? 0) >= end) return true
     const begins =
@@ -132,7 +132,7 @@ export class Converter {
     return this.add('paxos', 'LogEnd', entry)
   }
 
-  private monmapChanged(entry: Entry): void {
+  private addMonmapChange(entry: Entry): void {
     if (this.steps.at(-1)?.action !== 'MonmapChanged') this.add('paxos', 'MonmapChanged', entry)
   }
 
@@ -151,7 +151,7 @@ export class Converter {
     else step.send(fields, place)
   }
 
-  private paxos(entry: EntryOf<'Paxos'>): void {
+  private takePaxosEntry(entry: EntryOf<'Paxos'>): void {
     const { text } = entry
     const action = this.paxosAction(entry)
     if (action === 'ProcessStart') this.endProcess(entry)
@@ -193,7 +193,7 @@ export class Converter {
     return step?.entry.thread === thread && step.after['mode'] === undefined ? step : undefined
   }
 
-  private election(entry: EntryOf<'Election'>): void {
+  private takeElectionEntry(entry: EntryOf<'Election'>): void {
     const { text, place, epoch } = entry
     const [, kind = '', from] = /^handle_(propose|ack|victory) from mon\.(\d+)/.exec(text) ?? []
     const action = RECEIVE_ACTIONS[kind] ?? (text === 'election period ended' ? 'ElectionTimeout' : undefined)
@@ -211,10 +211,10 @@ export class Converter {
     else if (/^ignoring (?:propose|ack) from mon/.test(text)) {
       this.discard('election')
       this.leftOut.unhandled++
-    } else this.electionDetail(entry)
+    } else this.takeElectionDetail(entry)
   }
 
-  private electionDetail(entry: EntryOf<'Election'>): void {
+  private takeElectionDetail(entry: EntryOf<'Election'>): void {
     const { text, place } = entry
     const step = this.open.get('election')
     const [, what, value = ''] =
@@ -233,15 +233,20 @@ export class Converter {
     }
   }
 
-  private monitor(entry: EntryOf<'Monitor'>): void {
+  private takeMonitorEntry(entry: EntryOf<'Monitor'>): void {
     const { text, place } = entry
-    const [result, won, lost, leader = entry.rank, ranks = ''] = ELECTION_RESULT_PATTERN.exec(text) ?? []
+    const [result, wonEpoch, lostEpoch, leader = entry.rank, ranks = ''] =
+      ELECTION_RESULT_PATTERN.exec(text) ?? []
     if (result !== undefined) {
-      const term = { epoch: Number(won ?? lost), leader: Number(leader), quorum: ranksIn(ranks) }
+      const term = { epoch: Number(wonEpoch ?? lostEpoch), leader: Number(leader), quorum: ranksIn(ranks) }
       const step = this.open.get('election') ?? this.begin('election', 'Unexplained', entry)
-      step.record('after', { mode: won === undefined ? 'peon' : 'leader', ...term }, place)
+      step.record('after', { mode: wonEpoch === undefined ? 'peon' : 'leader', ...term }, place)
       this.closeElection()
-      this.begin('paxos', won === undefined ? 'PeonInit' : 'LeaderInit', entry).record('args', term, place)
+      this.begin('paxos', wonEpoch === undefined ? 'PeonInit' : 'LeaderInit', entry).record(
+        'args',
+        term,
+        place,
+      )
     } else if (text === 'win_standalone_election') this.begin('election', 'StandaloneVictory', entry)
     else if (text.startsWith('wait_for_paxos_write '))
       this.isWaiting = text.includes(' flushing ') && this.open.get('election')?.entry.thread === entry.thread
@@ -252,6 +257,6 @@ export class Converter {
       else this.begin('election', 'Bootstrap', entry)
       this.closeElection()
     } else if (text.startsWith('monmap e') && (monmapSizeIn(entry) ?? this.quorum.size) !== this.quorum.size)
-      this.monmapChanged(entry)
+      this.addMonmapChange(entry)
   }
 }

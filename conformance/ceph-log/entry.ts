@@ -73,13 +73,13 @@ const PAXOS = /^\.paxos\(paxos ([a-z-]+) c (\d+)\.\.(\d+)\) +/
 const ELECTOR = /^\.elector\((\d+)\) +/
 const MONITOR = /^ e\d+ +/
 const ELECTION_LOGIC = /^paxos\.-?\d+\)\.electionLogic\((\d+)\) +/
-const SENT = /^-- \S+ (send_to--> mon|-->) (\S+) -- /
-const RECEIVED = /^-- \S+ <== mon\.(\d+) (\S+) \d+ ==== /
+const SENT_PREFIX = /^-- \S+ (send_to--> mon|-->) (\S+) -- /
+const RECEIVED_PREFIX = /^-- \S+ <== mon\.(\d+) (\S+) \d+ ==== /
 const PAXOS_MESSAGE = /^paxos\(([a-z_]+) lc (\d+) fc (\d+) pn (\d+) opn (\d+)/
 const ELECTION_MESSAGE = /^election\(\S+ (propose|ack|victory) rel \d+ e(\d+)\)/
 
 /** Parses the message at the start of `text`; undefined unless it is an election or Paxos message. */
-export const messageIn = (text: string): LoggedMessage | undefined => {
+export const parseLoggedMessage = (text: string): LoggedMessage | undefined => {
   const paxos = PAXOS_MESSAGE.exec(text)
   if (paxos !== null) {
     const [, op = '', lastCommitted = '', firstCommitted = '', pn = '', uncommittedPn = ''] = paxos
@@ -92,18 +92,23 @@ export const messageIn = (text: string): LoggedMessage | undefined => {
   return kind === undefined ? undefined : { machine: 'election', fields: { kind, epoch: Number(epoch) } }
 }
 
-const messengerBody = (text: string): Body => {
-  const [received, from, address = ''] = RECEIVED.exec(text) ?? []
+const parseMessengerBody = (text: string): Body => {
+  const [received, from, address = ''] = RECEIVED_PREFIX.exec(text) ?? []
   if (received !== undefined)
-    return { _tag: 'Received', from: Number(from), address, message: messageIn(text.slice(received.length)) }
-  const [sent, arrow, to = ''] = SENT.exec(text) ?? []
-  const message = sent === undefined ? undefined : messageIn(text.slice(sent.length))
+    return {
+      _tag: 'Received',
+      from: Number(from),
+      address,
+      message: parseLoggedMessage(text.slice(received.length)),
+    }
+  const [sent, arrow, to = ''] = SENT_PREFIX.exec(text) ?? []
+  const message = sent === undefined ? undefined : parseLoggedMessage(text.slice(sent.length))
   return message === undefined
     ? { _tag: 'Messenger' }
     : { _tag: 'Sent', to, isAnnounced: arrow !== '-->', message }
 }
 
-const monitorBody = (text: string): Body | undefined => {
+const parseMonitorBody = (text: string): Body | undefined => {
   const [head, name = '', rank, phase = ''] = MONITOR_PREFIX.exec(text) ?? []
   if (head === undefined) return undefined
   const rest = text.slice(head.length)
@@ -119,10 +124,10 @@ const monitorBody = (text: string): Body | undefined => {
 }
 
 const bodyOf = (text: string): Body | undefined => {
-  if (text.startsWith('-- ')) return messengerBody(text)
+  if (text.startsWith('-- ')) return parseMessengerBody(text)
   const [logic, epoch] = ELECTION_LOGIC.exec(text) ?? []
   return logic === undefined
-    ? monitorBody(text)
+    ? parseMonitorBody(text)
     : { _tag: 'Election', epoch: Number(epoch), text: text.slice(logic.length) }
 }
 

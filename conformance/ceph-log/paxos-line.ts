@@ -6,7 +6,7 @@
  *
  * Source: ceph src/mon/Paxos.cc, the lines of levels up to 10.
  */
-import { leaseEndIn, messageIn, type EntryOf } from './entry.ts'
+import { leaseEndIn, parseLoggedMessage, type EntryOf } from './entry.ts'
 import { ranksIn, type LoggedStep } from './step.ts'
 
 /** For each action, the prefix of the log line with which its step begins. */
@@ -84,7 +84,9 @@ export const recordPaxosLine = (step: LoggedStep, entry: EntryOf<'Paxos'>): void
   step.record('during', { firstCommitted: first, lastCommitted: last }, place)
   const leaseEnd = leaseEndIn(entry)
   if (leaseEnd !== undefined) step.args['leaseEnd'] = leaseEnd
-  const message = text.startsWith('handle_') ? messageIn(text.slice(text.indexOf(' ') + 1)) : undefined
+  const message = text.startsWith('handle_')
+    ? parseLoggedMessage(text.slice(text.indexOf(' ') + 1))
+    : undefined
   if (message !== undefined) step.record('args', message.fields, place)
   // A leader that has an accepted, uncommitted value logs it before this line. If no such line was logged, the leader has no uncommitted
   // value.
@@ -101,7 +103,11 @@ export const recordPaxosLine = (step: LoggedStep, entry: EntryOf<'Paxos'>): void
 }
 
 /** Actions whose first line shows a Ceph state that does not correspond to the mode before the step. */
-const LATE_STATE: ReadonlySet<string> = new Set(['HandleLease', 'RefreshDone', 'LeaseRenewTimeout'])
+const ACTIONS_WITHOUT_PRIOR_STATE: ReadonlySet<string> = new Set([
+  'HandleLease',
+  'RefreshDone',
+  'LeaseRenewTimeout',
+])
 
 /** Records the state before a step, which its first line shows. */
 export const recordStateBefore = (
@@ -109,5 +115,6 @@ export const recordStateBefore = (
   { first, last, state, place }: EntryOf<'Paxos'>,
 ): void => {
   step.record('before', { firstCommitted: first, lastCommitted: last }, place)
-  if (!LATE_STATE.has(step.action) && step.action !== 'Restart') step.record('before', { state }, place)
+  if (!ACTIONS_WITHOUT_PRIOR_STATE.has(step.action) && step.action !== 'Restart')
+    step.record('before', { state }, place)
 }

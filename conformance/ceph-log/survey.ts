@@ -50,16 +50,16 @@ export class Survey {
   private readonly voters = new Set<string>()
   private hasMonmap = false
   /** For each debug option, the index of the last entry that has the required level. */
-  private readonly lastOf = new Map<string, number>()
+  private readonly lastIndexByOption = new Map<string, number>()
   /** The index of the entry with which the process started, until the monitor first becomes leader or peon. */
   private start: number | undefined
   private hasStarted = false
 
   take(entry: Entry): void {
     const option = OPTION_OF[entry._tag]
-    if (entry.level >= DEBUG_LEVELS[option]) this.lastOf.set(option, this.count)
-    if (entry._tag === 'Paxos') this.paxos(entry)
-    if (this.begin === undefined && this.lastOf.size === OPTION_COUNT) {
+    if (entry.level >= DEBUG_LEVELS[option]) this.lastIndexByOption.set(option, this.count)
+    if (entry._tag === 'Paxos') this.takePaxosEntry(entry)
+    if (this.begin === undefined && this.lastIndexByOption.size === OPTION_COUNT) {
       this.begin = this.start ?? this.count
       this.beginTime = microsecondsOf(entry.time)
       this.hasStarted = this.start !== undefined
@@ -71,15 +71,15 @@ export class Survey {
 
   /** The debug options that never had the required level. */
   missingOptions(): readonly string[] {
-    return Object.keys(DEBUG_LEVELS).filter((option) => !this.lastOf.has(option))
+    return Object.keys(DEBUG_LEVELS).filter((option) => !this.lastIndexByOption.has(option))
   }
 
   /** The index of the last entry of the detailed part. */
   end(): number {
-    return Math.min(...this.lastOf.values())
+    return Math.min(...this.lastIndexByOption.values())
   }
 
-  private paxos(entry: EntryOf<'Paxos'>): void {
+  private takePaxosEntry(entry: EntryOf<'Paxos'>): void {
     if (isProcessStart(entry)) [this.start, this.hasStarted] = [this.count, true]
     else if (entry.phase === 'leader' || entry.phase === 'peon') this.start = undefined
     if (this.begin === undefined || this.hasStarted || this.firstLease !== undefined) return

@@ -6,7 +6,7 @@ import { stepPaxos } from '../../src/paxos/step.ts'
 import { ELECTION_MODELS, electionGraph } from '../election/graph.ts'
 import { worldText } from '../election/text.ts'
 import { type ElectionWorld, initialWorld, successors, type WorldBounds } from '../election/world.ts'
-import { chartFiles, ROOT } from '../generate/chart.ts'
+import { generateChartFiles, ROOT } from '../generate/chart.ts'
 import { type Code, firstDifference } from '../graph/first-difference.ts'
 import { edgeCountOf, type TextGraph } from '../graph/graph.ts'
 import { PAXOS_MODELS, paxosGraph, paxosModel, type PaxosModel } from '../paxos/graph.ts'
@@ -58,7 +58,7 @@ const paxosCheck = (title: string, ...models: readonly PaxosModel[]): Check => (
 
 const checkCharts = async (): Promise<CheckResult> => {
   const stale: string[] = []
-  for (const [path, text] of await chartFiles())
+  for (const [path, text] of await generateChartFiles())
     if ((await readFile(join(ROOT, path), 'utf8')) !== text) stale.push(path)
   return stale.length === 0
     ? { summary: 'up to date' }

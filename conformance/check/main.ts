@@ -16,7 +16,7 @@ import { durationText, hasFailed, reportText, resultText } from './table.ts'
 /** Limits the worker processes, each of which runs TLC with its own Java heap. */
 const WORKERS_MAX = 4
 /** A progress line is printed after this long without output. */
-const PROGRESS_MS = 15_000
+const PROGRESS_INTERVAL_MS = 15_000
 
 const secondsSince = (startedMs: number): number => (performance.now() - startedMs) / 1000
 
@@ -24,7 +24,7 @@ const print = (text: string): void => {
   process.stdout.write(`${text}\n`)
 }
 
-const resultFrom = (worker: ChildProcess, check: Check): Promise<CheckResult> =>
+const runInWorker = (worker: ChildProcess, check: Check): Promise<CheckResult> =>
   new Promise((resolve) => {
     const onExit = (code: number | null, signal: string | null): void => {
       resolve({
@@ -47,7 +47,7 @@ const runChecks = async (): Promise<readonly Row[]> => {
     `[${String(rows.size).padStart(2)}/${CHECKS.length}] ${durationText(secondsSince(0))}`
   const progress = setInterval(() => {
     print(`${progressPrefix()}  still running: ${[...running].map(({ title }) => title).join('; ')}`)
-  }, PROGRESS_MS)
+  }, PROGRESS_INTERVAL_MS)
   const jobs = JOBS.values()
   const work = async (): Promise<void> => {
     let worker: ChildProcess | undefined
@@ -56,7 +56,7 @@ const runChecks = async (): Promise<readonly Row[]> => {
         if (worker?.connected !== true) worker = fork(join(import.meta.dirname, 'worker.ts'))
         const startedMs = performance.now()
         running.add(check)
-        const row = { ...check, ...(await resultFrom(worker, check)), seconds: secondsSince(startedMs) }
+        const row = { ...check, ...(await runInWorker(worker, check)), seconds: secondsSince(startedMs) }
         running.delete(check)
         rows.set(check, row)
         print(`${progressPrefix()}  ${check.title}: ${resultText(row)}`)

@@ -61,7 +61,7 @@ const countsText = (
 const refusedText = ({ step, place, reason }: RefusedStep): string =>
   `${positionText(place)}: mon.${step.node}, ${step.action} at ${step.entry.time}: ${reason}`
 
-const conclusion = (
+const conclusionOf = (
   { verdict, refused, actions }: LogVerdict,
   { isClassic, size }: LoggedQuorum,
   logs: readonly MonitorLog[],
@@ -116,7 +116,7 @@ export const checkLogs = async (
     checkSteps(monitors, quorum, progressReporter(print)).then(E.right),
   )
   if (E.isLeft(verdict)) return verdict
-  const [code, ...lines] = conclusion(verdict.right, quorum, logs.right)
+  const [code, ...lines] = conclusionOf(verdict.right, quorum, logs.right)
   const counts = countsText(
     verdict.right,
     monitors.map(({ converter }) => converter),

@@ -1,6 +1,6 @@
 /** The entry point of `bin/monclave`. */
-import { wholeProgram } from './program.ts'
+import { buildFullProgram } from './program.ts'
 
-await wholeProgram((code) => {
+await buildFullProgram((code) => {
   process.exitCode = code
 }).parseAsync(process.argv)

@@ -13,7 +13,7 @@ const exitCodeOf = (result: E.Either<string, number>): number => {
 }
 
 /** Builds the program. Each command passes its exit code to `finish`. */
-export const wholeProgram = (finish: (code: number) => void): Command => {
+export const buildFullProgram = (finish: (code: number) => void): Command => {
   const program = monclave(finish)
   program
     .command('check-logs')

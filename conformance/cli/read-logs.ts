@@ -22,7 +22,7 @@ export interface MonitorLog {
   readonly survey: Survey
 }
 
-const SETTINGS = Object.entries(DEBUG_LEVELS)
+const DEBUG_SETTINGS = Object.entries(DEBUG_LEVELS)
   .map(([option, level]) => `${option} = ${level}`)
   .join(', ')
 
@@ -30,7 +30,7 @@ async function* entriesOf(
   files: readonly string[],
   { since, until }: Period,
 ): AsyncGenerator<readonly Entry[]> {
-  const isWhole = since === -Infinity && until === Infinity
+  const isUnbounded = since === -Infinity && until === Infinity
   // Threads read the clock before they log, so timestamps are not strictly ordered. Filtering each line by time would leave gaps.
   let hasBegun = false
   for (const file of files) {
@@ -43,8 +43,8 @@ async function* entriesOf(
             `line ${reader.firstUnreadableLine} is not JSON with a field "log" or "MESSAGE"; save the log as plain text`,
           ),
         )
-      const times = isWhole ? [] : entries.map(({ time }) => microsecondsOf(time))
-      const begin: number = isWhole || hasBegun ? 0 : times.findIndex((time) => time >= since)
+      const times = isUnbounded ? [] : entries.map(({ time }) => microsecondsOf(time))
+      const begin: number = isUnbounded || hasBegun ? 0 : times.findIndex((time) => time >= since)
       const end = times.findIndex((time) => time > until)
       hasBegun = begin >= 0
       if (hasBegun) yield entries.slice(begin, end < 0 ? undefined : end)
@@ -109,7 +109,7 @@ const logFilesAt = async (
   const logFile = await identifyLogFile(path)
   if (logFile !== undefined) return E.right([logFile])
   if (stats.size > 0)
-    return E.left(`${path}: not the log of a ceph-mon; it must log to a file, with ${SETTINGS}`)
+    return E.left(`${path}: not the log of a ceph-mon; it must log to a file, with ${DEBUG_SETTINGS}`)
   // The newest file is empty right after a log rotation.
   print(`${path}: empty, left out`)
   return E.right([])
@@ -133,7 +133,9 @@ const surveyLog = async (
   if (survey.name === undefined)
     return E.left(`${where}: no lines between --since and --until; leave this log out`)
   if (lacking.length > 0)
-    return E.left(`${where}: no lines of ${lacking.join(', ')} at the level needed; log with ${SETTINGS}`)
+    return E.left(
+      `${where}: no lines of ${lacking.join(', ')} at the level needed; log with ${DEBUG_SETTINGS}`,
+    )
   if (survey.rank === undefined) return E.left(`${where}: mon.${name} never has a rank; leave its log out`)
   return E.right({ name, rank: survey.rank, files, survey })
 }
@@ -152,13 +154,14 @@ export const surveyLogs = async (
     const found = await catchReadError(path, logFilesAt(path, print))
     if (E.isLeft(found)) return found
     for (const one of found.right) {
-      const same = logFiles.find(({ name, time }) => name === one.name && time === one.time)
-      if (same !== undefined) return E.left(`${one.file}: the same log as ${same.file}; give it once`)
+      const duplicate = logFiles.find(({ name, time }) => name === one.name && time === one.time)
+      if (duplicate !== undefined)
+        return E.left(`${one.file}: the same log as ${duplicate.file}; give it once`)
       logFiles.push(one)
     }
   }
   if (logFiles.length === 0)
-    return E.left(`${paths.join(', ')}: empty; the monitors must log to files, with ${SETTINGS}`)
+    return E.left(`${paths.join(', ')}: empty; the monitors must log to files, with ${DEBUG_SETTINGS}`)
   const logs: MonitorLog[] = []
   for (const name of new Set(logFiles.map((one) => one.name))) {
     const files = logFiles

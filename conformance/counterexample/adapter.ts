@@ -47,7 +47,7 @@ import { SYNC } from './sync.ts'
 
 const ELECTIONS_MAX = 8
 
-const constant = ({ constants, config }: Model, name: string): TlaValue => {
+const constantOf = ({ constants, config }: Model, name: string): TlaValue => {
   const [, defaultValue] =
     new RegExp(`^ *${name} = (.*)$`, 'm').exec(readFileSync(join(SPEC, config), 'utf8')) ?? []
   return parseValue(expectDefined(constants?.[name] ?? defaultValue, `the constant ${name}`))
@@ -58,7 +58,7 @@ const ints = (value: TlaValue): readonly number[] => asItems(value).map(asInt)
 const tuples = (length: number, values: readonly number[]): readonly (readonly number[])[] =>
   length === 0 ? [[]] : tuples(length - 1, values).flatMap((rest) => values.map((value) => [...rest, value]))
 
-const anyElections = (size: number): readonly (readonly Election[])[] => {
+const allElectionResults = (size: number): readonly (readonly Election[])[] => {
   const results = tuples(size, [0, 1])
     .map((bits) => [...bits.keys()].filter((rank) => bits[rank] === 1))
     .filter(({ length }) => 2 * length > size)
@@ -67,23 +67,23 @@ const anyElections = (size: number): readonly (readonly Election[])[] => {
 }
 
 /** Removes the fault counter from a state's text: liveness models do not count the messages that a network partition loses. */
-const withoutTroubles = (text: string): string => text.replace(/troubles \d+$/, '')
+const withoutFaultCount = (text: string): string => text.replace(/troubles \d+$/, '')
 
 const ELECTION: Adapter = {
-  specText: (state) => withoutTroubles(specText(state)),
+  specText: (state) => withoutFaultCount(specText(state)),
   replay: (counterexample, model) => {
     const strategy = (['disallow', 'connectivity'] as const).find(
-      (name) => name === asString(constant(model, 'Strategy')),
+      (name) => name === asString(constantOf(model, 'Strategy')),
     )
     const bounds = {
-      size: asInt(constant(model, 'Size')),
+      size: asInt(constantOf(model, 'Size')),
       maxEpoch: Infinity,
       maxQueue: Infinity,
       maxWrites: Infinity,
       maxTroubles: Infinity,
       ...(strategy && { strategy }),
-      disallowed: ints(constant(model, 'Disallowed')),
-      opinions: asItems(constant(model, 'Opinions')).map(ints),
+      disallowed: ints(constantOf(model, 'Disallowed')),
+      opinions: asItems(constantOf(model, 'Opinions')).map(ints),
     }
     // A message that is lost leaves the same state as one that is ignored.
     const { steps, shared } = counterexample
@@ -93,7 +93,7 @@ const ELECTION: Adapter = {
         initial: initialWorld(bounds.size),
         moves: (world) =>
           successors(world, bounds).filter(([{ action }]) => mayLose || action !== 'LoseConnection'),
-        text: (world) => withoutTroubles(worldText(world)),
+        text: (world) => withoutFaultCount(worldText(world)),
       },
       counterexample,
     )
@@ -103,10 +103,10 @@ const ELECTION: Adapter = {
 const PAXOS: Adapter = {
   specText: paxosSpecText,
   replay: (counterexample, model) => {
-    const size = asInt(constant(model, 'Size'))
+    const size = asInt(constantOf(model, 'Size'))
     const bounds = {
       size,
-      elections: anyElections(size),
+      elections: allElectionResults(size),
       maxProposals: Infinity,
       maxCrashes: Infinity,
       maxLosses: Infinity,
@@ -116,8 +116,8 @@ const PAXOS: Adapter = {
     }
     const initial = {
       ...initialPaxosWorld(size),
-      keepsLate: asBool(constant(model, 'KeepLate')),
-      leasesOutlast: asBool(constant(model, 'LeasesOutlast')),
+      keepsLate: asBool(constantOf(model, 'KeepLate')),
+      leasesOutlast: asBool(constantOf(model, 'LeasesOutlast')),
     }
     // If the correct specification can take every step of the counterexample, the injected bug is in the condition for reads.
     const isReadBug = counterexample.shared === counterexample.steps.length && !initial.leasesOutlast
@@ -151,19 +151,19 @@ const QUORUM: Adapter = {
 }
 
 const leaseBounds = (model: Model): LeaseBounds => {
-  const size = asItems(constant(model, 'Monitors')).length
-  const drift = asInt(constant(model, 'Drift'))
+  const size = asItems(constantOf(model, 'Monitors')).length
+  const drift = asInt(constantOf(model, 'Drift'))
   return {
     size,
-    old: asItems(constant(model, 'Old')).map(rankOf),
-    elections: anyElections(size).map((results) =>
+    old: asItems(constantOf(model, 'Old')).map(rankOf),
+    elections: allElectionResults(size).map((results) =>
       results.map(({ leader, quorum }) => [leader, quorum] as const),
     ),
-    lengths: ints(constant(model, 'Lengths')),
+    lengths: ints(constantOf(model, 'Lengths')),
     drift,
     rates: tuples(size, [...new Set([1, drift])]),
-    maxVersion: asInt(constant(model, 'MaxVersion')),
-    maxRestarts: asInt(constant(model, 'MaxRestarts')),
+    maxVersion: asInt(constantOf(model, 'MaxVersion')),
+    maxRestarts: asInt(constantOf(model, 'MaxRestarts')),
   }
 }
 
@@ -228,8 +228,8 @@ const READ: Adapter = {
   replay: (counterexample, model) => {
     const bounds = {
       ...leaseBounds(model),
-      reader: rankOf(asItems(constant(model, 'Readers'))[0]),
-      maxConfirmations: asInt(constant(model, 'MaxConfirmations')),
+      reader: rankOf(asItems(constantOf(model, 'Readers'))[0]),
+      maxConfirmations: asInt(constantOf(model, 'MaxConfirmations')),
     }
     replayStates(
       {

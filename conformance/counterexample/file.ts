@@ -29,7 +29,7 @@ export type Counterexample = t.TypeOf<typeof Counterexample>
 
 export const digest = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 8)
 
-export const sourceOf = async ({
+export const sourceHashOf = async ({
   module,
   constants,
   expect,

@@ -28,7 +28,7 @@ const replayWith = (steps: readonly string[], how: 'command' | 'join'): void => 
   for (const index of FOUNDERS) quorum.start(index)
   quorum.until(() => quorum.isQuorum(...FOUNDERS))
   quorum.wait(SETTLE_MS)
-  const first = epochOf(0)
+  const initialEpoch = epochOf(0)
   quorum.onStep = ({ name, state }, before) => {
     if (['leader', 'peon'].includes(state.phase) && state.quorum.epoch === before.quorum.epoch)
       assert.equal(state.monmap.epoch, before.monmap.epoch, `the quorum of mon.${name} outlives its monmap`)
@@ -76,7 +76,7 @@ const replayWith = (steps: readonly string[], how: 'command' | 'join'): void => 
     },
   })
   assert.ok(
-    quorum.mons.some(({ index }) => epochOf(index) > first),
+    quorum.mons.some(({ index }) => epochOf(index) > initialEpoch),
     'the monmap has not changed',
   )
 }
@@ -86,9 +86,9 @@ export const MEMBERSHIP: Adapter = {
     if (action === 'Elect') return asItems(asItems(after.get('quorums')).at(-1)).map(asInt)
     const [old, mons] = [byRank(before.get('mon')), byRank(after.get('mon'))]
     const index = mons.findIndex((mon, at) => formatValue(mon) !== old.map(formatValue)[at])
-    const own = asRecord(mons[index])
+    const changedMon = asRecord(mons[index])
     if (action === 'Propose')
-      return [index, ...asItems(asRecord(own.get('accepted')).get('value')).map(asInt)]
+      return [index, ...asItems(asRecord(changedMon.get('accepted')).get('value')).map(asInt)]
     const epochOf = (mon: TlaValue | undefined): number =>
       asInt(asRecord(asRecord(mon).get('map')).get('epoch'))
     return action === 'TakeMonmap'

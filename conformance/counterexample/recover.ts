@@ -6,7 +6,7 @@ import assert from 'node:assert/strict'
 import { asInt, asItems, asRecord, asString, byRank, formatValue } from '../../spec/tla-value.ts'
 import { acceptedOps } from '../../src/backup/recover/recover.ts'
 import { type PeerStatus, recoveryRefusal } from '../../src/backup/recover/verdict.ts'
-import { leftQuorum } from '../../src/monitor/quorum/lost-majority.ts'
+import { readQuorumLoss } from '../../src/monitor/quorum/lost-majority.ts'
 import type { SimulatedMon } from '../../tools/harness/simulated/simulated-mon.ts'
 import { SimulatedQuorum } from '../../tools/harness/simulated/simulated-quorum.ts'
 import { type Adapter, replayActions } from './replay.ts'
@@ -23,7 +23,7 @@ const refusalOf = ({ state }: SimulatedMon, is: 'silent' | 'not running', lost: 
     version: 1n,
     osdmapEpoch: 1,
     osdsEpoch: 0,
-    left: leftQuorum(state.store),
+    left: readQuorumLoss(state.store),
     others,
   }
   return recoveryRefusal(facts, { lost, acceptLoss: lost.length === 0 })
@@ -80,7 +80,7 @@ export const RECOVER: Adapter = {
         quorum.heal()
         for (const { index } of quorum.mons) if (index !== rank) quorum.crash(index)
         quorum.wait(SETTLE_MS)
-        const claimedMs = isMember ? quorum.now : (leftQuorum(mon.state.store)?.confirmedMs ?? 0)
+        const claimedMs = isMember ? quorum.now : (readQuorumLoss(mon.state.store)?.confirmedMs ?? 0)
         const hasValue = hasCommitted(mon) || acceptedOps(mon.state.store).some(({ key }) => key === KEY)
         assert.ok(
           committedMs > claimedMs || hasValue || refusalOf(mon, 'not running', ['x', 'y']) !== undefined,

@@ -1,9 +1,9 @@
 /** Replays the actions of spec/MonRestore.tla on the production code of `restore` and a complete simulated monitor. */
 import assert from 'node:assert/strict'
 import { asInt, asItems, byRank, type TlaState } from '../../spec/tla-value.ts'
-import { epochOps, mapsIn } from '../../src/backup/history.ts'
+import { epochOps, osdmapSourceOf } from '../../src/backup/history.ts'
 import { guardsOf, joinHistories } from '../../src/backup/preflight.ts'
-import { renewal } from '../../src/backup/renew.ts'
+import { renewalOps } from '../../src/backup/renew.ts'
 import { UNCONFIRMED } from '../../src/service/osdmap/restored.ts'
 import { transactionOf } from '../../src/store/transaction.ts'
 import type { StoreView } from '../../src/store/view.ts'
@@ -17,13 +17,13 @@ const [DOWN, REPLIES, LISTENS] = [0, 1, 2]
 const TICKS_MS = 16_000
 
 /** Builds the restored store from the backup and the osdmaps from..to of the lost store. `osds` specifies how each OSD responds. */
-const restoredStore = (
+const restoreStore = (
   backup: StoreView,
   lost: StoreView,
   [from, to, ...osds]: readonly [number, number, ...number[]],
   nowMs: number,
 ): StoreView => {
-  const all = mapsIn(lost, 'the vault')
+  const all = osdmapSourceOf(lost, 'the vault')
   const full = (epoch: number): Buffer | undefined =>
     epoch >= from && epoch <= to ? all.full(epoch) : undefined
   const maps = { ...all, starts: [from], neededFrom: 0, last: to, full, incremental: () => undefined }
@@ -31,7 +31,7 @@ const restoredStore = (
   const read = OSDS.filter((osd) => osds[osd] === REPLIES).map((osd) => ({ ...maps, osd }))
   const guards = guardsOf(backup, history, read, new Set(OSDS.filter((osd) => osds[osd] !== DOWN)))
   const order = { names: ['a'], further: [], later: [], isOfVault: false, nowMs, fsMap: undefined }
-  const ops = renewal(backup, { ...order, history, ...guards })
+  const ops = renewalOps(backup, { ...order, history, ...guards })
   return backup.apply(transactionOf([...[...epochOps(history)].flat(), ...ops]))
 }
 
@@ -62,9 +62,11 @@ const replay: Adapter['replay'] = ({ steps }) => {
   )
   replayActions(steps, {
     NewMap: (epoch, timeline) => {
-      const has = (osd: number, osdEpoch: number): boolean =>
+      const hasEpoch = (osd: number, osdEpoch: number): boolean =>
         osdEpoch === 1 || beforeRestore.includes(`Learn ${osd} ${osdEpoch}`)
-      const ids = OSDS.filter((osd) => timeline === 1 && has(osd, epoch - 1) && !has(osd, epoch)).map(String)
+      const ids = OSDS.filter(
+        (osd) => timeline === 1 && hasEpoch(osd, epoch - 1) && !hasEpoch(osd, epoch),
+      ).map(String)
       quorum.ask(
         0,
         ids.length > 0
@@ -85,7 +87,7 @@ const replay: Adapter['replay'] = ({ steps }) => {
     Override: () => void quorum.ask(0, { prefix: 'config-key rm', key: UNCONFIRMED }),
     // TLC reports the action Restore under the name Next.
     Next: (from, to, ...osds) => {
-      const next = restoredStore(backup, store(), [offset + from, offset + to, ...osds], quorum.now)
+      const next = restoreStore(backup, store(), [offset + from, offset + to, ...osds], quorum.now)
       quorum.crash(0)
       quorum.start(0, next)
       quorum.wait(TICKS_MS)

@@ -4,7 +4,7 @@ import { asBool, asInt, asRecord, asString } from '../../spec/tla-value.ts'
 import { expectDefined } from '../../src/base/assert.ts'
 import { type MMonSync, SYNC_OP } from '../../src/message/mon-sync.ts'
 import type { MonitorState } from '../../src/monitor/state.ts'
-import { isHalfCopied } from '../../src/monitor/sync/drop.ts'
+import { isSyncIncomplete } from '../../src/monitor/sync/drop.ts'
 import { handleGetChunk, handleGetCookie } from '../../src/monitor/sync/provider.ts'
 import { handleSyncReply, resetRequester, syncStart } from '../../src/monitor/sync/requester.ts'
 import { Turn } from '../../src/monitor/turn.ts'
@@ -17,13 +17,13 @@ import { stampAt } from '../../tools/harness/simulated/stamp.ts'
 import { type Adapter, replayActions } from './replay.ts'
 
 /** A service whose keys are copied before those of Paxos. */
-const DATA = 'auth'
+const DATA_PREFIX = 'auth'
 const CONNECTION = 1
 const OWN_PROMISE = 101n
 const CHUNKS_MAX = 100
 const STAMP = stampAt(Date.UTC(2027, 0))
 
-const startedMonitor = (name: string, rank: number, promise: bigint): MonitorState => {
+const createMonitor = (name: string, rank: number, promise: bigint): MonitorState => {
   const store = firstStore(['a', 'b']).apply(transactionOf([putU64(PAXOS_PREFIX, 'accepted_pn', promise)]))
   const state = monitorOf(name, rank, store, {
     options: { mon_sync_max_payload_keys: '1' },
@@ -39,24 +39,24 @@ const sentSyncMessage = ({ effects }: Turn): MMonSync | undefined =>
       : [],
   )[0]
 
-class StoreCopy {
+class StoreSync {
   readonly log: (readonly Op[])[] = []
-  provider = startedMonitor('a', 0, 200n)
-  requester = startedMonitor('b', 1, OWN_PROMISE)
+  provider = createMonitor('a', 0, 200n)
+  requester = createMonitor('b', 1, OWN_PROMISE)
   private request: MMonSync | undefined
 
   provide(...ops: readonly Op[]): void {
     this.provider = { ...this.provider, store: this.provider.store.apply(transactionOf(ops)) }
   }
 
-  atRequester(act: (turn: Turn<'sync'>) => void): void {
+  runOnRequester(act: (turn: Turn<'sync'>) => void): void {
     let { store } = this.requester
     const turn = new Turn<'sync'>(this.requester, STAMP)
     act(turn)
     if (turn.takeTasks().some(({ _tag }) => _tag === 'Bootstrap')) resetRequester(turn)
     for (const effect of turn.effects)
       if (effect._tag === 'Write') this.check((store = store.apply(effect.transaction)))
-    this.requester = isHalfCopied(store) ? turn.state : { ...turn.state, paxos: loadPaxos(store) }
+    this.requester = isSyncIncomplete(store) ? turn.state : { ...turn.state, paxos: loadPaxos(store) }
     this.request = sentSyncMessage(turn)
   }
 
@@ -69,17 +69,17 @@ class StoreCopy {
       handle(turn, CONNECTION, this.request)
       this.provider = turn.state
       const reply = expectDefined(sentSyncMessage(turn), 'a reply of the provider')
-      this.atRequester((own) => handleSyncReply(own, CONNECTION, reply))
+      this.runOnRequester((requesterTurn) => handleSyncReply(requesterTurn, CONNECTION, reply))
       if (isDone(reply)) return
     }
   }
 
   private check(store: StoreView): void {
     assert.equal(store.u64(PAXOS_PREFIX, 'accepted_pn'), OWN_PROMISE, 'PromiseStays')
-    if (isHalfCopied(store)) return
+    if (isSyncIncomplete(store)) return
     const last = Number(store.u64(PAXOS_PREFIX, 'last_committed'))
     const expected = StoreView.empty.apply(transactionOf(this.log.slice(0, last).flat()))
-    assert.deepEqual([...store.range(DATA)], [...expected.range(DATA)], 'WholeOrMarked')
+    assert.deepEqual([...store.range(DATA_PREFIX)], [...expected.range(DATA_PREFIX)], 'WholeOrMarked')
     assert.ok(last === 0 || store.has(PAXOS_PREFIX, `${last}`), 'WholeOrMarked')
     assert.ok(!store.has(PAXOS_PREFIX, `${last + 1}`), 'NothingAccepted')
   }
@@ -96,37 +96,41 @@ export const SYNC: Adapter = {
       : []
   },
   replay: ({ steps }) => {
-    const copy = new StoreCopy()
+    const storeSync = new StoreSync()
     let offered: readonly Op[] = []
     replayActions(steps, {
       Offer: (key, puts) => {
-        const version = `${copy.log.length + 1}`
+        const version = `${storeSync.log.length + 1}`
         offered = [
-          puts === 1 ? put(DATA, `${key}`, Buffer.from(version)) : erase(DATA, `${key}`),
+          puts === 1 ? put(DATA_PREFIX, `${key}`, Buffer.from(version)) : erase(DATA_PREFIX, `${key}`),
           ...(version === '1' ? [putU64(PAXOS_PREFIX, 'first_committed', 1n)] : []),
         ]
-        copy.provide(put(PAXOS_PREFIX, version, transactionBytes(transactionOf(offered))))
+        storeSync.provide(put(PAXOS_PREFIX, version, transactionBytes(transactionOf(offered))))
       },
       Commit: () =>
-        copy.provide(...offered, putU64(PAXOS_PREFIX, 'last_committed', BigInt(copy.log.push(offered)))),
+        storeSync.provide(
+          ...offered,
+          putU64(PAXOS_PREFIX, 'last_committed', BigInt(storeSync.log.push(offered))),
+        ),
       Trim: (first) =>
-        copy.provide(
+        storeSync.provide(
           erase(PAXOS_PREFIX, `${first - 1}`),
           putU64(PAXOS_PREFIX, 'first_committed', BigInt(first)),
         ),
       SyncStart: (isFull) => {
-        copy.atRequester((turn) => syncStart(turn, monPeer(0).addrs, isFull === 1))
-        copy.exchange()
+        storeSync.runOnRequester((turn) => syncStart(turn, monPeer(0).addrs, isFull === 1))
+        storeSync.exchange()
       },
-      TakeValue: () => copy.exchange(),
-      TakeKey: (key) => copy.exchange(({ lastKey: [prefix, last] }) => prefix > DATA || Number(last) >= key),
+      TakeValue: () => storeSync.exchange(),
+      TakeKey: (key) =>
+        storeSync.exchange(({ lastKey: [prefix, last] }) => prefix > DATA_PREFIX || Number(last) >= key),
       SyncFinish: () => {
-        copy.exchange(() => false)
-        assert.equal(Number(copy.requester.paxos.stored.lastCommitted), copy.log.length, 'CopyEnds')
+        storeSync.exchange(() => false)
+        assert.equal(Number(storeSync.requester.paxos.stored.lastCommitted), storeSync.log.length, 'CopyEnds')
       },
-      GiveUp: () => copy.atRequester(resetRequester),
+      GiveUp: () => storeSync.runOnRequester(resetRequester),
     })
     // The specification reads the keys of Paxos in one chunk, the code in several.
-    copy.exchange(() => false)
+    storeSync.exchange(() => false)
   },
 }

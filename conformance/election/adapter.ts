@@ -56,7 +56,7 @@ export const ELECTION_ACTIONS: readonly string[] = [
 const text = (value: unknown): string => JSON.stringify(value)
 
 /** Compares two objects. Returns a description of each differing field, and the number of compared fields. */
-const differences = (
+const compareFields = (
   what: string,
   expected: Readonly<Record<string, unknown>>,
   found: Readonly<Record<string, unknown>>,
@@ -168,8 +168,8 @@ const replayRefusedMessage = (
 ): LineResult<ElectionWorld> => {
   const projection = projectElection(state)
   const compared = [
-    differences('before', projection, line.before),
-    differences('after', projection, line.after),
+    compareFields('before', projection, line.before),
+    compareFields('after', projection, line.after),
   ]
   const problems = compared.flatMap(([differing]) => differing)
   return problems.length > 0 || line.out.length > 0
@@ -193,20 +193,20 @@ const replayLine = (
   const state = expectDefined(world.mon[node], 'a monitor')
   if (line.action === 'LoseMessage') return replayRefusedMessage(world, line, node, state)
   const move = moveOf(line, node, world.mon.length)
-  const stepped = E.tryCatch(() => {
+  const stepResult = E.tryCatch(() => {
     const event = eventOf(world, move)
     return { event, step: step(state, event) }
   }, String)
-  if (E.isLeft(stepped)) return { _tag: 'Rejects', reason: stepped.left }
+  if (E.isLeft(stepResult)) return { _tag: 'Rejects', reason: stepResult.left }
   const {
     event,
     step: [next, effects],
-  } = stepped.right
+  } = stepResult.right
   const compared = [
-    differences('args', argsOf(event), line.args),
-    differences('before', projectElection(state), line.before),
-    differences('after', projectElection(next), line.after),
-    differences('out', indexedItems(effects.flatMap(outOf)), indexedItems(line.out)),
+    compareFields('args', argsOf(event), line.args),
+    compareFields('before', projectElection(state), line.before),
+    compareFields('after', projectElection(next), line.after),
+    compareFields('out', indexedItems(effects.flatMap(outOf)), indexedItems(line.out)),
   ]
   const problems = compared.flatMap(([differing]) => differing)
   return problems.length > 0
@@ -253,12 +253,12 @@ export const electionLines = (
   lines
     .filter(({ machine }) => machine === 'election')
     .map((line) => {
-      const place = { rank: rankOf.get(line.node), size: rankOf.size }
+      const rankAndSize = { rank: rankOf.get(line.node), size: rankOf.size }
       const withRankAndSize = (fields: TraceLine['before']): TraceLine['before'] =>
-        fields['mode'] === 'probing' ? { ...fields, ...place } : fields
+        fields['mode'] === 'probing' ? { ...fields, ...rankAndSize } : fields
       return {
         ...line,
-        args: line.action === 'Restart' ? { ...line.args, ...place } : line.args,
+        args: line.action === 'Restart' ? { ...line.args, ...rankAndSize } : line.args,
         before: withRankAndSize(line.before),
         after:
           line.action === 'Restart' || line.before['mode'] === 'probing'

@@ -30,7 +30,12 @@ export const GRAPH_BOUNDS: WorldBounds = { size: 3, maxEpoch: 4, maxQueue: 2, ma
 
 const SIZE = 3
 /** Whether the transition includes steps that are not traced. TLC's graph has no edge for such a transition. */
-const isHidden = (before: ElectionWorld, line: TraceLine, after: ElectionWorld, node: number): boolean => {
+const hasUntracedSteps = (
+  before: ElectionWorld,
+  line: TraceLine,
+  after: ElectionWorld,
+  node: number,
+): boolean => {
   if (line.action === 'Restart') return before.mon[node]?.mode !== 'down'
   const from = Number(line.args['from'])
   if (Number.isNaN(from)) return line.action === 'Shutdown'
@@ -61,7 +66,7 @@ export class ElectionCheck {
   }
 
   /** Checks the lines of one run, and `copies` corrupted copies of each kind. `names` are the monitors in rank order. */
-  trace(
+  checkTrace(
     title: string,
     perNode: readonly (readonly TraceLine[])[],
     names: readonly string[],
@@ -72,9 +77,10 @@ export class ElectionCheck {
     const baseAdapter = electionAdapter(rankOf)
     const adapter: Adapter<TracedWorld> = {
       ...baseAdapter,
-      onEdge: (before, line, after) => this.edge(before.world, line, after.world, rankOf.get(line.node) ?? 0),
+      onEdge: (before, line, after) =>
+        this.checkEdge(before.world, line, after.world, rankOf.get(line.node) ?? 0),
     }
-    const lines = perNode.map((own) => electionLines(own, rankOf))
+    const lines = perNode.map((nodeLines) => electionLines(nodeLines, rankOf))
     const report = walk(adapter, lines)
     const check = checkOf('election', report, perNode)
     if (report.verdict !== 'conforms') {
@@ -87,7 +93,7 @@ export class ElectionCheck {
   }
 
   /** Checks a simulated run. */
-  simulated(seed: number, moveCount: number, copies: number): void {
+  checkSimulatedRun(seed: number, moveCount: number, copies: number): void {
     const { files } = simulate(seed, SIZE, moveCount)
     const perNode: (readonly TraceLine[])[] = []
     for (const text of files.values()) {
@@ -99,12 +105,12 @@ export class ElectionCheck {
       perNode.push(lines.right)
     }
     const [title, names] = [`simulated run of seed ${seed}`, NAMES.slice(0, SIZE)]
-    const check = this.trace(title, perNode, names, copies, seed)
+    const check = this.checkTrace(title, perNode, names, copies, seed)
     if (check.verdict !== 'conforms') this.failure ??= { title, names, perNode, checks: [check] }
   }
 
-  private edge(before: ElectionWorld, line: TraceLine, after: ElectionWorld, node: number): void {
-    if (isHidden(before, line, after, node) || line.action === 'LoseMessage') this.hiddenCount++
+  private checkEdge(before: ElectionWorld, line: TraceLine, after: ElectionWorld, node: number): void {
+    if (hasUntracedSteps(before, line, after, node) || line.action === 'LoseMessage') this.hiddenCount++
     else this.graphCheck?.step(before, line.action, after)
   }
 

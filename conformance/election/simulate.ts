@@ -66,7 +66,7 @@ export const simulate = (
   const lines: string[][] = Array.from({ length: size }, () => [])
   const started = new Set<number>()
   const counters = Array.from({ length: size }, () => 0)
-  for (let made = 0; made < moveCount; made++) {
+  for (let moveIndex = 0; moveIndex < moveCount; moveIndex++) {
     const moves = movesOf(world, views).filter((move) => isAllowed(world, move, started))
     const total = moves.reduce((sum, { action }) => sum + WEIGHT[action], 0)
     let ticket = random.below(total)
@@ -78,7 +78,7 @@ export const simulate = (
     if (move.action === 'Restart') started.add(move.node)
     world = applyMove(world, move, step)
   }
-  const files = new Map(lines.map((own, at) => [NAMES[at] ?? String(at), own.join('')]))
+  const files = new Map(lines.map((nodeLines, at) => [NAMES[at] ?? String(at), nodeLines.join('')]))
   return { files, world, moveCount }
 }
 

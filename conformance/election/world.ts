@@ -107,7 +107,7 @@ const withItem = <A>(items: readonly A[], at: number, item: A): readonly A[] =>
   items.map((old, index) => (index === at ? item : old))
 
 /** The part of an effect that the spec models. */
-export const outgoing = (effect: ElectionEffect): readonly Outgoing[] => {
+export const outgoingItemsOf = (effect: ElectionEffect): readonly Outgoing[] => {
   switch (effect._tag) {
     case 'PersistEpoch':
       return [{ kind: 'write', epoch: effect.epoch }]
@@ -207,15 +207,15 @@ export const messageEvent = (from: number, message: ElectionMessage, scores: Sco
 }
 
 const RECEIVE_ACTIONS: ReadonlySet<string> = new Set(Object.values(RECEIVE_ACTION_OF))
-const TROUBLES: ReadonlySet<string> = new Set(['Shutdown', 'Bootstrap', 'ElectionTimeout'])
+const FAULT_ACTIONS: ReadonlySet<string> = new Set(['Shutdown', 'Bootstrap', 'ElectionTimeout'])
 
 const isDown = (world: ElectionWorld, node: number): boolean => world.mon[node]?.mode === 'down'
 
 /** Whether the move is a fault, which counts towards the spec's MaxTroubles. */
-const isTrouble = (world: ElectionWorld, move: ElectionMove): boolean =>
+const isFault = (world: ElectionWorld, move: ElectionMove): boolean =>
   move.action === 'LoseConnection'
     ? !isDown(world, move.node) && !isDown(world, move.from)
-    : TROUBLES.has(move.action)
+    : FAULT_ACTIONS.has(move.action)
 
 /** The world after the message at the head of a queue is taken off it. */
 const withoutHeadMessage = (world: ElectionWorld, from: number, to: number): ElectionWorld => {
@@ -241,7 +241,7 @@ export const applyMove = (
   move: ElectionMove,
   step: ElectionStep = electionStep,
 ): ElectionWorld => {
-  const troubles = world.troubles + (isTrouble(world, move) ? 1 : 0)
+  const troubles = world.troubles + (isFault(world, move) ? 1 : 0)
   if (move.action === 'LoseConnection') {
     const queues = expectDefined(world.net[move.from], 'the queues of a monitor')
     return { ...world, troubles, net: withItem(world.net, move.from, withItem(queues, move.node, [])) }
@@ -261,7 +261,7 @@ export const applyMove = (
   if (move.action === 'Shutdown') return { ...changed, outbox: withItem(world.outbox, move.node, []) }
   const outbox = expectDefined(world.outbox[move.node], 'an outbox')
   const rest = move.action === 'EpochPersisted' ? outbox.slice(1) : outbox
-  return releaseMessages(changed, move.node, [...rest, ...effects.flatMap(outgoing)])
+  return releaseMessages(changed, move.node, [...rest, ...effects.flatMap(outgoingItemsOf)])
 }
 
 /** Whether the spec's bounds allow this world as the result of a move of `node`. */

@@ -122,7 +122,7 @@ mode. [verification.md](verification.md#the-specifications-generate-the-statecha
 `
 
 /** Generates the content of each file, by path. Errors: rejects when TLC cannot run or finds an error. */
-export const chartFiles = async (): Promise<ReadonlyMap<string, string>> => {
+export const generateChartFiles = async (): Promise<ReadonlyMap<string, string>> => {
   const charts = [
     chartOf(
       'Election',

@@ -10,7 +10,7 @@ import { formatState, parseState, type TlaState } from '../../spec/tla-value.ts'
 import type { TraceState } from '../../spec/tlc-output.ts'
 import { runTlc } from '../../spec/tlc.ts'
 import { expectDefined } from '../../src/base/assert.ts'
-import { type Counterexample, digest, sourceOf, SPEC } from '../counterexample/file.ts'
+import { type Counterexample, digest, sourceHashOf, SPEC } from '../counterexample/file.ts'
 import type { Adapter } from '../counterexample/replay.ts'
 
 /** Returns the model's counterexample. TLC runs with one worker, so that it finds the same shortest trace each time. */
@@ -26,7 +26,10 @@ export const findTrace = async (model: Model): Promise<readonly TraceState[]> =>
 }
 
 /** Computes the state graph of the model without its bug, expanding only the states of the trace. */
-const correctGraph = async (model: Model, trace: readonly TraceState[]): Promise<StateGraph<TlaState>> => {
+const computeCorrectGraph = async (
+  model: Model,
+  trace: readonly TraceState[],
+): Promise<StateGraph<TlaState>> => {
   const directory = await mkdtemp(join(tmpdir(), 'monclave-counterexample-'))
   try {
     await cp(SPEC, directory, { recursive: true })
@@ -64,7 +67,7 @@ export const counterexampleOf = async (
   adapter: Adapter,
   trace: readonly TraceState[],
 ): Promise<Counterexample> => {
-  const source = await sourceOf(model)
+  const source = await sourceHashOf(model)
   const stateAt = (at: number): TlaState => parseState(expectDefined(trace[at], 'a state').state)
   const moves = trace
     .slice(1)
@@ -78,7 +81,7 @@ export const counterexampleOf = async (
     }
   const stepOf = (action: string, state: TlaState | undefined): string =>
     `${action} ${digest(adapter.specText(expectDefined(state, 'a state')))}`
-  const { nodes, edges } = await correctGraph(model, trace)
+  const { nodes, edges } = await computeCorrectGraph(model, trace)
   const texts = nodes.map(formatState)
   const indexOf = (state: TlaState): number => texts.indexOf(formatState(state))
   const faulty = moves.find(

@@ -7,12 +7,12 @@ import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { readManifest } from '../../spec/manifest.ts'
 import { ADAPTERS } from '../counterexample/adapter.ts'
-import { fileOf, readCounterexamples, sourceOf } from '../counterexample/file.ts'
-import { chartFiles, ROOT } from './chart.ts'
+import { fileOf, readCounterexamples, sourceHashOf } from '../counterexample/file.ts'
+import { generateChartFiles, ROOT } from './chart.ts'
 import { counterexampleOf, findTrace } from './counterexample.ts'
 
 console.log('the statecharts: TLC needs about a minute after a change of MonElection or MonPaxos')
-for (const [path, text] of await chartFiles()) await writeFile(join(ROOT, path), text)
+for (const [path, text] of await generateChartFiles()) await writeFile(join(ROOT, path), text)
 
 const manifest = await readManifest()
 if (E.isLeft(manifest)) throw new Error(manifest.left)
@@ -22,7 +22,7 @@ for (const [module, adapter] of Object.entries(ADAPTERS)) {
   const lines: string[] = []
   for (const model of models) {
     let found = old[model.name]
-    if (found?.source !== (await sourceOf(model))) {
+    if (found?.source !== (await sourceHashOf(model))) {
       console.log(`counterexample ${lines.length + 1}/${models.length}: ${model.name}`)
       found = await counterexampleOf(model, adapter, await findTrace(model))
     }

@@ -10,7 +10,7 @@ const SPEC = join(import.meta.dirname, '..', '..', 'spec')
 const MODULE = /\.(tla|cfg)$/
 
 /** Returns the state graph after replacing `from` with `to` in `module`. `from` must occur exactly once. */
-export const changedSpec = async (
+export const graphOfChangedSpec = async (
   module: string,
   from: string,
   to: string,

@@ -28,17 +28,17 @@ const stepsTo = (text: string, predecessors: Predecessors): readonly string[] =>
   return path.map(([action, details], at) => stepText(at + 1, action, details))
 }
 
-const onlyIn = (
-  who: string,
-  own: ReadonlySet<string>,
+const describeUniqueEdges = (
+  side: string,
+  sideEdges: ReadonlySet<string>,
   other: ReadonlySet<string>,
   from: string,
   number: number,
 ): readonly string[] => {
-  const edges = [...own].filter((edge) => !other.has(edge)).slice(0, EDGES_SHOWN_MAX)
+  const edges = [...sideEdges].filter((edge) => !other.has(edge)).slice(0, EDGES_SHOWN_MAX)
   return edges.flatMap((edge) => {
     const [action = '', to = ''] = edge.split('\t')
-    return [`Only ${who} can then take this step:`, stepText(number, action, changedLines(from, to))]
+    return [`Only ${side} can then take this step:`, stepText(number, action, changedLines(from, to))]
   })
 }
 
@@ -62,12 +62,12 @@ export const firstDifference = <World>(code: Code<World>, spec: TextGraph): stri
     } catch (error) {
       return report(text, () => [`Then the code fails: ${String(error)}`])
     }
-    const ours = new Set(moves.map(([action, to]) => `${action}\t${to}`))
-    const theirs = expectDefined(spec.get(text), 'the end of an edge of the specification')
-    if (ours.size !== theirs.size || [...ours].some((edge) => !theirs.has(edge)))
+    const codeEdges = new Set(moves.map(([action, to]) => `${action}\t${to}`))
+    const specEdges = expectDefined(spec.get(text), 'the end of an edge of the specification')
+    if (codeEdges.size !== specEdges.size || [...codeEdges].some((edge) => !specEdges.has(edge)))
       return report(text, (number) => [
-        ...onlyIn('the code', ours, theirs, text, number),
-        ...onlyIn('the specification', theirs, ours, text, number),
+        ...describeUniqueEdges('the code', codeEdges, specEdges, text, number),
+        ...describeUniqueEdges('the specification', specEdges, codeEdges, text, number),
       ])
     for (const [action, to, next] of moves) {
       if (predecessors.has(to)) continue

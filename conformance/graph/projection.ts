@@ -9,10 +9,10 @@ const modeOf = (line: string): string => line.slice(0, line.indexOf(' '))
 
 /** The in-memory part of a monitor's line in a state's text: mode, epochs except the one on disk, votes, quorum. */
 const inMemoryPart = (line: string): string =>
-  line.replace(/ \|.*$/, '').replace(/^(\w+ \d+\/\d+)\/\d+/, (_, own: string) => own)
+  line.replace(/ \|.*$/, '').replace(/^(\w+ \d+\/\d+)\/\d+/, (_, inMemoryFields: string) => inMemoryFields)
 
 /** Calls `visit` for every edge of a graph, with the action and the text lines of the two states. */
-const eachEdge = (
+const forEachEdge = (
   graph: TextGraph,
   visit: (before: readonly string[], action: string, after: readonly string[]) => void,
 ): void => {
@@ -32,7 +32,7 @@ const eachEdge = (
  */
 export const electionModeArrows = (graph: TextGraph, size: number): ReadonlySet<string> => {
   const arrows = new Set<string>()
-  eachEdge(graph, (before, action, after) => {
+  forEachEdge(graph, (before, action, after) => {
     for (let at = 0; at < size; at++) {
       const old = before[at] ?? ''
       const changed = after[at] ?? ''
@@ -53,8 +53,8 @@ const receiverOf = (before: readonly string[], after: readonly string[]): number
     const [, to, items] = QUEUE.exec(line) ?? []
     if (to === undefined || items === undefined) continue
     const head = line.slice(0, line.length - items.length)
-    const left = (after.find((other) => other.startsWith(head)) ?? head).slice(head.length)
-    if (left !== items && !left.startsWith(`${items};`)) return Number(to)
+    const remainingItems = (after.find((other) => other.startsWith(head)) ?? head).slice(head.length)
+    if (remainingItems !== items && !remainingItems.startsWith(`${items};`)) return Number(to)
   }
   return -1
 }
@@ -77,13 +77,13 @@ export const NON_EVENT_ACTIONS: ReadonlySet<string> = new Set([
  */
 export const paxosModeArrows = (graph: TextGraph, size: number): ReadonlySet<string> => {
   const arrows = new Set<string>()
-  eachEdge(graph, (before, action, after) => {
+  forEachEdge(graph, (before, action, after) => {
     if (NON_EVENT_ACTIONS.has(action)) return
     const receiver = action.startsWith('Handle') ? receiverOf(before, after) : -1
     for (let at = 0; at < size; at++) {
       const [old = '', changed = ''] = [before[at], after[at]]
-      const isOwn = old.slice(0, old.indexOf(' / ')) !== changed.slice(0, changed.indexOf(' / '))
-      if (!isOwn && at !== receiver) continue
+      const hasChanged = old.slice(0, old.indexOf(' / ')) !== changed.slice(0, changed.indexOf(' / '))
+      if (!hasChanged && at !== receiver) continue
       const [from, to] = [modeOf(old), modeOf(changed)]
       if (action === 'Elect') {
         // Monitors outside the quorum may lose their lease in an election, as the spec assumes, but they handle no event.

@@ -19,15 +19,15 @@ import {
   askForLease,
   beginLeases,
   endLeases,
-  grant,
-  noteVoter,
+  grantLease,
+  recordVoteNote,
   paxosLeaseNote,
   readClockMs,
   startLeases,
   handleLeaseNote,
   voteNote,
 } from '../../src/monitor/lease/lease.ts'
-import { supportsStrictRule } from '../../src/monitor/lease/option.ts'
+import { supportsStrictLeases } from '../../src/monitor/lease/option.ts'
 import { holdAccept, holdWritten } from '../../src/monitor/lease/reader.ts'
 import { grantedUntilMs, LEASE_MS_MAX } from '../../src/monitor/lease/rule.ts'
 import { type LeaseState, NO_LEASES } from '../../src/monitor/lease/state.ts'
@@ -195,7 +195,7 @@ export const requestLease = (
 }
 
 export const grantMessages = (monitor: LeaseMonitor, peon: number, number: number): readonly SentMessage[] =>
-  runTurn(monitor, (turn) => grant(turn, peon, number))[1]
+  runTurn(monitor, (turn) => grantLease(turn, peon, number))[1]
 
 export const receiveLeaseMessage = (
   monitor: LeaseMonitor,
@@ -224,7 +224,7 @@ export const countVotes = (
 ): readonly [LeaseMonitor, usesFastTimeouts: boolean] => {
   const epoch = toEpoch(epochOf(count) - 1)
   const [next] = runTurn(candidate, (turn) => {
-    for (const voter of voters) noteVoter(turn, voter.rest.rank, epoch, voteNote(turnOf(voter)))
+    for (const voter of voters) recordVoteNote(turn, voter.rest.rank, epoch, voteNote(turnOf(voter)))
   })
   const { election } = next.rest
   const ackedMe = new Map([next, ...voters].map(({ rest }) => [toRank(rest.rank), election.self]))
@@ -273,7 +273,7 @@ const afterStart = (monitor: LeaseMonitor): LeaseMonitor =>
 
 export const restartMonitor = (monitor: LeaseMonitor, drift: number, isOld: boolean): LeaseMonitor => {
   const { rest } = monitor
-  if (isOld !== supportsStrictRule(rest.config.options)) return afterStart(monitor)
+  if (isOld !== supportsStrictLeases(rest.config.options)) return afterStart(monitor)
   const options = optionsOf(rest.config.name, drift, isOld)
   return afterStart({ ...monitor, rest: { ...rest, config: { ...rest.config, options } } })
 }
@@ -300,16 +300,20 @@ const ANY_VALUE = transactionBytes(transactionOf([putU64('any', 'key', 1n)]))
 /** Whether a peon's Paxos accepts a BEGIN, given the last committed versions of the peon and of the leader. */
 export const acceptsBegin = (
   { rest: { paxos }, epoch }: LeaseMonitor,
-  own: number,
-  ofLeader: number,
+  peonVersion: number,
+  leaderVersion: number,
 ): boolean => {
   const message = paxosMessage(epoch, PAXOS_OP.BEGIN, NOW_MS, {
     pn: paxos.stored.acceptedPn,
-    lastCommitted: version(BigInt(ofLeader)),
-    values: new Map([[version(BigInt(ofLeader + 1)), ANY_VALUE]]),
+    lastCommitted: version(BigInt(leaderVersion)),
+    values: new Map([[version(BigInt(leaderVersion + 1)), ANY_VALUE]]),
   })
   const [next] = handleBegin(
-    { ...paxos, mode: 'peon.active', stored: { ...paxos.stored, lastCommitted: version(BigInt(own)) } },
+    {
+      ...paxos,
+      mode: 'peon.active',
+      stored: { ...paxos.stored, lastCommitted: version(BigInt(peonVersion)) },
+    },
     { _tag: 'HandleBegin', from: toRank(0), message, now: NOW_MS },
   )
   return next.stored.accepted !== undefined
@@ -357,7 +361,7 @@ const computeSpecVariables = (monitor: LeaseMonitor): SpecVariables => {
     mayAccept: mayAccept(monitor),
     asked: last === undefined ? 0 : unitsUntil(monitor, last.atMs + last.lengthMs, turn.bootMs),
     ackedBy: last === undefined ? [] : [rest.rank, ...lease.ackedBy.keys()].sort(),
-    old: !supportsStrictRule(rest.config.options),
+    old: !supportsStrictLeases(rest.config.options),
     ceph: lease.rule === 'ceph',
     unsure: monitor.worldKind === 'mixed' && afterStart(monitor).lease.cautionUntilMs > 0,
     caution: unitsUntil(monitor, lease.cautionUntilMs, turn.awakeMs),

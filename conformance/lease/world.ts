@@ -67,14 +67,14 @@ export interface LeaseWorld {
 
 type Move = readonly [{ readonly action: string }, LeaseWorld]
 
-const freshMonitor = (code: LeaseMonitor, version: number, accepted: number, size: number): Monitor => {
-  const never = Array.from({ length: size }, () => 0)
-  return { code, version, accepted, again: false, acceptedBy: [], heard: never, heardNumbers: never }
+const createMonitor = (code: LeaseMonitor, version: number, accepted: number, size: number): Monitor => {
+  const zeros = Array.from({ length: size }, () => 0)
+  return { code, version, accepted, again: false, acceptedBy: [], heard: zeros, heardNumbers: zeros }
 }
 
 export const initialLeaseWorld = ({ size, drift, old }: LeaseBounds): LeaseWorld => ({
   mon: Array.from({ length: size }, (_, rank) =>
-    freshMonitor(startMonitor(rank, size, drift, old), 0, 0, size),
+    createMonitor(startMonitor(rank, size, drift, old), 0, 0, size),
   ),
   net: [],
   newest: 0,
@@ -195,13 +195,17 @@ function* elect(
   const last = Math.max(...quorum.map((m) => monitorAt(world, m).version))
   const top = Math.max(...quorum.map((m) => monitorAt(world, m).accepted))
   const epoch = world.epoch + 1
-  const left = (m: number): LeaseMonitor => leaveQuorum(monitorAt(world, m).code)
-  const [candidate, usesFastTimeouts] = countVotes(left(l), quorum.filter((m) => m !== l).map(left), epoch)
+  const afterLeaving = (m: number): LeaseMonitor => leaveQuorum(monitorAt(world, m).code)
+  const [candidate, usesFastTimeouts] = countVotes(
+    afterLeaving(l),
+    quorum.filter((m) => m !== l).map(afterLeaving),
+    epoch,
+  )
   if (!usesFastTimeouts && world.mon.some(({ code }, m) => !quorum.includes(m) && code.cephLease > 0)) return
   const mon = world.mon.map((monitor, m) => {
     if (!quorum.includes(m)) return monitor
-    const code = joinQuorum(m === l ? candidate : left(m), epoch, l, quorum)
-    const member = freshMonitor(code, last, Math.max(monitor.accepted, last), size)
+    const code = joinQuorum(m === l ? candidate : afterLeaving(m), epoch, l, quorum)
+    const member = createMonitor(code, last, Math.max(monitor.accepted, last), size)
     const heard = member.heard.map((_, n) => (n !== l && quorum.includes(n) ? Math.max(...lengths) : 0))
     return m === l ? { ...member, again: top > last, heard } : member
   })
@@ -231,18 +235,18 @@ function* leasesOfPaxos(world: LeaseWorld, l: number): Generator<Move> {
 }
 
 const tick = (world: LeaseWorld, rates: readonly number[], { lengths }: LeaseBounds): LeaseWorld => {
-  const older = (age: number, m: number): number => Math.min(Math.max(...lengths), age + (rates[m] ?? 0))
+  const advanceAge = (age: number, m: number): number => Math.min(Math.max(...lengths), age + (rates[m] ?? 0))
   const mon = world.mon.map((monitor, m) => {
     const { code, heard } = monitor
     const isPeon = (n: number): boolean => code.leader === m && n !== m && code.quorum.includes(n)
     return {
       ...monitor,
       code: advanceClocks(code, rates[m] ?? 0),
-      heard: heard.map((age, n) => (isPeon(n) ? older(age, n) : 0)),
+      heard: heard.map((age, n) => (isPeon(n) ? advanceAge(age, n) : 0)),
     }
   })
   const net = world.net.map((msg) =>
-    msg.op === 'LEASE_ACK' ? { ...msg, time: older(msg.time, msg.from) } : msg,
+    msg.op === 'LEASE_ACK' ? { ...msg, time: advanceAge(msg.time, msg.from) } : msg,
   )
   return withUsefulMessages({ ...world, mon }, net)
 }
@@ -265,12 +269,12 @@ export function* movesOf(world: LeaseWorld, bounds: LeaseBounds): Generator<Move
     for (const next of elect(world, l, quorum, bounds)) yield [{ action: 'Elect' }, next]
   for (const [m, { code, version, accepted }] of world.mon.entries()) {
     if (code.leader === m) yield* movesOfLeader(world, m, bounds)
-    const outside = (next: LeaseMonitor): LeaseWorld =>
-      withMonitor(world, m, freshMonitor(next, version, accepted, bounds.size))
-    if (code.lease.rule === 'ceph') yield [{ action: 'Leave' }, outside(leaveQuorum(code))]
+    const worldWithOutsider = (next: LeaseMonitor): LeaseWorld =>
+      withMonitor(world, m, createMonitor(next, version, accepted, bounds.size))
+    if (code.lease.rule === 'ceph') yield [{ action: 'Leave' }, worldWithOutsider(leaveQuorum(code))]
     if (world.restarts >= bounds.maxRestarts) continue
     for (const isOld of bounds.old.length > 0 ? [false, true] : [false]) {
-      const next = outside(restartMonitor(code, bounds.drift, isOld))
+      const next = worldWithOutsider(restartMonitor(code, bounds.drift, isOld))
       yield [{ action: 'Restart' }, withUsefulMessages({ ...next, restarts: world.restarts + 1 })]
     }
   }

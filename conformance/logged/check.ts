@@ -82,7 +82,7 @@ export const checkSteps = async (
     }
     const machine = step.machine === 'paxos' ? paxos : election
     const assumes = hidden && monitorToUnblock(refused.values(), unfinished) === step.node
-    const adopted = assumed.electionSteps
+    const assumedStepsBefore = assumed.electionSteps
     const taken = E.tryCatch(() => machine.take(step, node, assumes), String)
     const problem = E.isLeft(taken) ? refusal(step, taken.left) : taken.right
     if (problem !== undefined) {
@@ -91,7 +91,7 @@ export const checkSteps = async (
     }
     refused.delete(step.node)
     if (step.action === 'ProcessStart') election.startProcess(node)
-    if (assumed.electionSteps > adopted) return { _tag: 'Fits', worlds: [null], fieldCount: 0 }
+    if (assumed.electionSteps > assumedStepsBefore) return { _tag: 'Fits', worlds: [null], fieldCount: 0 }
     actions[step.machine].set(step.action, (actions[step.machine].get(step.action) ?? 0) + 1)
     return { _tag: 'Fits', worlds: [null], fieldCount: step.facts.length }
   }

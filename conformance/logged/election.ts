@@ -16,7 +16,7 @@ import { outOf, projectElection } from '../../src/election/trace.ts'
 import { messageEvent, type ElectionMessage } from '../election/world.ts'
 import { itemAt } from '../paxos/traced.ts'
 import {
-  contradiction,
+  findContradiction,
   LogGaps,
   refusal,
   waitingRefusal,
@@ -69,20 +69,20 @@ export class LoggedElection {
   }
 
   startProcess(node: number): void {
-    const own = itemAt(this.nodes, node)
-    own.state = { ...downElection, storedEpoch: own.state?.storedEpoch ?? epoch(0) }
-    own.interrupted = undefined
+    const monitor = itemAt(this.nodes, node)
+    monitor.state = { ...downElection, storedEpoch: monitor.state?.storedEpoch ?? epoch(0) }
+    monitor.interrupted = undefined
   }
 
   /** Applies a step, or returns why it is refused and changes nothing. Throws when the step violates an assertion of the handlers. */
   take(step: LoggedStep, node: number, hidden: boolean): Refusal | undefined {
-    const own = itemAt(this.nodes, node)
-    if (!this.isClassic || own.state === undefined) return void this.adopt(step, node)
-    if (own.state.mode === 'down' && step.action === 'Bootstrap') return undefined
-    const before = this.before(step, node, own.state)
+    const monitor = itemAt(this.nodes, node)
+    if (!this.isClassic || monitor.state === undefined) return void this.adoptState(step, node)
+    if (monitor.state.mode === 'down' && step.action === 'Bootstrap') return undefined
+    const before = this.before(step, node, monitor.state)
     if (before === undefined)
-      return refusal(step, `its store had epoch ${own.state.storedEpoch} before the restart`)
-    const inbox = own.inbox[Number(step.args['from'])]
+      return refusal(step, `its store had epoch ${monitor.state.storedEpoch} before the restart`)
+    const inbox = monitor.inbox[Number(step.args['from'])]
     const index = inbox?.findIndex(
       (message) => message.kind === step.args['kind'] && message.epoch === step.args['epoch'],
     )
@@ -99,14 +99,14 @@ export class LoggedElection {
     const out = isReminder ? [] : effects.flatMap(outOf).filter(({ kind }) => kind !== 'write')
     const lastSeen = [before.storedEpoch, step.args['epoch']]
     const shown = { before: projectElection(before), after: projectElection(after) }
-    const problem = contradiction(step, { args: step.args, ...shown, during: { lastSeen }, out })
+    const problem = findContradiction(step, { args: step.args, ...shown, during: { lastSeen }, out })
     if (problem !== undefined) return problem
     if (after.mode !== before.mode && step.after['mode'] === undefined && step.action !== 'Bootstrap')
       return refusal(step, `the model becomes ${after.mode}`)
     if (index === -1) this.assumed.messages++
     else inbox?.splice(0, (index ?? 0) + 1)
-    if (step.action !== 'Bootstrap') own.interrupted = undefined
-    else if (before.mode === 'candidate' || before.mode === 'deferring') own.interrupted = before
+    if (step.action !== 'Bootstrap') monitor.interrupted = undefined
+    else if (before.mode === 'candidate' || before.mode === 'deferring') monitor.interrupted = before
     this.applyStep(node, withEpochPersisted(after), out)
     return undefined
   }
@@ -117,21 +117,23 @@ export class LoggedElection {
 
   /** The state in which the step begins; undefined when a store has lost its epoch. */
   private before(step: LoggedStep, node: number, state: ElectionState): ElectionState | undefined {
-    const place = { rank: rank(node), size: this.nodes.length }
+    const rankAndSize = { rank: rank(node), size: this.nodes.length }
     if (state.mode === 'down') {
       const persistedEpoch = epoch(Number(step.lastValueOf('during.lastSeen') ?? state.storedEpoch))
       if (persistedEpoch !== 0 && persistedEpoch < state.storedEpoch) return undefined
       const [started] = electionStep(downElection, {
         _tag: 'Restart',
         persistedEpoch,
-        ...place,
+        ...rankAndSize,
         self: state.self,
       })
       // Ceph reads the stored epoch only at this point, and the handlers round it up again when they start an election.
       return { ...started, storedEpoch: persistedEpoch }
     }
     if (step.action === 'ElectionTimeout') return itemAt(this.nodes, node).interrupted ?? state
-    return step.action === 'StartElection' ? electionStep(state, { _tag: 'Bootstrap', ...place })[0] : state
+    return step.action === 'StartElection'
+      ? electionStep(state, { _tag: 'Bootstrap', ...rankAndSize })[0]
+      : state
   }
 
   private eventOf(step: LoggedStep, state: ElectionState, sent?: ElectionMessage): ElectionEvent | undefined {
@@ -155,7 +157,7 @@ export class LoggedElection {
   }
 
   /** Initializes the monitor's state from a step that shows all of it, without a check. */
-  private adopt(step: LoggedStep, node: number): void {
+  private adoptState(step: LoggedStep, node: number): void {
     this.assumed.electionSteps++
     const { mode, epoch: shown, leader, leaderAcked, quorum } = step.after
     if (!this.isClassic || shown === undefined) return
@@ -176,9 +178,9 @@ export class LoggedElection {
   }
 
   private applyStep(node: number, state: ElectionState, out: ModelStep['out']): void {
-    const own = itemAt(this.nodes, node)
-    own.state = state
-    own.gaps.recordEpoch(state.epoch)
+    const monitor = itemAt(this.nodes, node)
+    monitor.state = state
+    monitor.gaps.recordEpoch(state.epoch)
     for (const { to, kind } of out) {
       const inbox = this.nodes[Number(to)]?.inbox[node]
       const message = { kind: kindOf(kind), epoch: state.epoch, quorum: state.quorum, scores: [] }

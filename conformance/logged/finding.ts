@@ -54,7 +54,7 @@ export interface ModelStep {
   readonly out: readonly Fields[]
 }
 
-const same = (left: unknown, right: unknown): boolean =>
+const isEqual = (left: unknown, right: unknown): boolean =>
   left === right || (Array.isArray(left) && JSON.stringify(left) === JSON.stringify(right))
 
 const text = (value: unknown): string =>
@@ -71,24 +71,26 @@ const PART_TEXT = {
 }
 
 /** Describes how the model contradicts one logged value; undefined when they agree, and for `size.…`, which the caller compares. */
-const mismatch = (path: string, value: unknown, model: ModelStep): string | undefined => {
+const describeMismatch = (path: string, value: unknown, model: ModelStep): string | undefined => {
   const [part, name = '', field = ''] = path.split('.')
   const differs = (what: string, allowed: readonly unknown[]): string | undefined =>
-    allowed.some((one) => same(one, value))
+    allowed.some((one) => isEqual(one, value))
       ? undefined
       : `${what} is ${text(value)}, the model has ${[...new Set(allowed.map(text))].join(' or ')}`
   switch (part) {
     case 'out': {
       const sent = model.out[Number(name)]
       if (sent === undefined) return `this message is not sent by the model`
-      return same(sent[field], value) ? undefined : differs(`${field} of ${messageText(sent)}`, [sent[field]])
+      return isEqual(sent[field], value)
+        ? undefined
+        : differs(`${field} of ${messageText(sent)}`, [sent[field]])
     }
     case 'during':
       return differs(`${name} ${PART_TEXT[part]}`, model.during[name] ?? [value])
     case 'args':
     case 'before':
     case 'after':
-      return same(model[part][name], value)
+      return isEqual(model[part][name], value)
         ? undefined
         : differs(`${name} ${PART_TEXT[part]}`, [model[part][name]])
     default:
@@ -97,9 +99,9 @@ const mismatch = (path: string, value: unknown, model: ModelStep): string | unde
 }
 
 /** Returns a refusal for the first log line of the step that contradicts the model; undefined if all lines agree. */
-export const contradiction = (step: LoggedStep, model: ModelStep): Refusal | undefined => {
+export const findContradiction = (step: LoggedStep, model: ModelStep): Refusal | undefined => {
   for (const { path, value, place } of step.facts) {
-    const reason = mismatch(path, value, model)
+    const reason = describeMismatch(path, value, model)
     if (reason !== undefined) return { place, reason, isWaiting: false }
   }
   const missing = model.out[step.out.length]

@@ -4,7 +4,7 @@
  */
 import { epoch, proposalNumber, rank, version, type Version } from '../../src/base/brand.ts'
 import type { LoggedStep } from '../ceph-log/step.ts'
-import { loadPaxos, type PaxosState, type Stored } from '../../src/paxos/state.ts'
+import { loadPaxos, type PaxosState, type PersistentState } from '../../src/paxos/state.ts'
 import { StoreView } from '../../src/store/view.ts'
 
 /** The parts of a state that may be unknown. */
@@ -19,7 +19,7 @@ const PROPOSAL_NUMBER_STEP = 100n
 
 export const numberIn = (field: unknown): bigint => (typeof field === 'string' ? BigInt(field) : 0n)
 
-const storedIn = (fields: LoggedStep['after']): Stored => ({
+const storedIn = (fields: LoggedStep['after']): PersistentState => ({
   firstCommitted: version(numberIn(fields['firstCommitted'])),
   lastCommitted: version(numberIn(fields['lastCommitted'])),
   lastPn: proposalNumber(numberIn(fields['lastPn'])),
@@ -67,7 +67,7 @@ export const withLoggedParts = (
   state: PaxosState,
   unknown: UnknownParts,
   step: LoggedStep,
-  foreign: () => Buffer,
+  createForeignValue: () => Buffer,
 ): readonly [PaxosState, UnknownParts] => {
   if (unknown.size === 0) return [state, unknown]
   const stillUnknown = new Set(unknown)
@@ -86,7 +86,7 @@ export const withLoggedParts = (
   const pn = acceptedIn(step, stored.lastCommitted)
   // A value that is known to be accepted is kept, so that the check fails if the monitor has lost it.
   if (pn !== undefined && stillUnknown.delete('accepted') && pn !== 0n && pn !== stored.accepted?.pn)
-    stored = { ...stored, accepted: { pn: proposalNumber(pn), value: foreign() } }
+    stored = { ...stored, accepted: { pn: proposalNumber(pn), value: createForeignValue() } }
   return [{ ...state, stored }, stillUnknown]
 }
 

@@ -22,7 +22,7 @@ import { outOf } from '../../src/paxos/trace.ts'
 import { NOW_MS, localEvent } from '../paxos/event.ts'
 import { itemAt } from '../paxos/traced.ts'
 import {
-  contradiction,
+  findContradiction,
   LogGaps,
   refusal,
   waitingRefusal,
@@ -103,23 +103,25 @@ export class LoggedPaxos {
 
   /** Records that the log of the monitor's current process has ended. `isLast`: the log has no later process. */
   endProcess(node: number, isLast: boolean): void {
-    const own = itemAt(this.nodes, node)
-    own.gaps.open()
-    own.hasMoreSteps = !isLast
+    const monitor = itemAt(this.nodes, node)
+    monitor.gaps.open()
+    monitor.hasMoreSteps = !isLast
   }
 
   /** Applies a step, or returns why it is refused and changes nothing. Throws when the step violates an assertion of the handlers. */
   take(step: LoggedStep, node: number, hidden: boolean): Refusal | undefined {
     if (step.action === 'ProcessStart' || step.action === 'StoreReplaced')
       return this.load(step, node, hidden)
-    const own = itemAt(this.nodes, node)
-    if (own.bootstrapReason !== undefined && step.action !== 'Restart')
-      return refusal(step, `the model has left the quorum: ${own.bootstrapReason}`)
-    const arrival = step.action.startsWith('Handle') ? this.arrival(step, own, hidden) : undefined
+    const monitor = itemAt(this.nodes, node)
+    if (monitor.bootstrapReason !== undefined && step.action !== 'Restart')
+      return refusal(step, `the model has left the quorum: ${monitor.bootstrapReason}`)
+    const arrival = step.action.startsWith('Handle') ? this.arrival(step, monitor, hidden) : undefined
     if (arrival !== undefined && 'reason' in arrival) return arrival
-    const known =
-      own.state ?? firstState(step, node, this.nodes.length, arrival?.sent.message.epoch ?? FIRST_EPOCH)
-    const [before, unknown] = withLoggedParts(known, own.unknown, step, () => this.values.foreign())
+    const knownState =
+      monitor.state ?? firstState(step, node, this.nodes.length, arrival?.sent.message.epoch ?? FIRST_EPOCH)
+    const [before, unknown] = withLoggedParts(knownState, monitor.unknown, step, () =>
+      this.values.createForeign(),
+    )
     const event = this.eventOf(step, node, before, arrival)
     if (event === undefined) return refusal(step, `the model has no such step in mode ${before.mode}`)
     const message = arrival?.sent.message
@@ -133,14 +135,14 @@ export class LoggedPaxos {
       this.compareValues(step, after, effects, commits(after))
     if (problem !== undefined) return problem
 
-    if (own.state === undefined) this.assumed.states++
+    if (monitor.state === undefined) this.assumed.states++
     if (step.action === 'Propose') this.assumed.values++
     if (arrival?.count === 0) this.assumed.messages++
-    own.inbox[Number(step.args['from'])]?.splice(0, arrival?.count ?? 0)
+    monitor.inbox[Number(step.args['from'])]?.splice(0, arrival?.count ?? 0)
     for (const [of, value] of commits(after)) this.values.commit(of, value)
     const isAcceptedReplaced = after.stored.accepted !== before.stored.accepted || commits(after).length > 0
-    own.unknown = new Set([...unknown].filter((part) => part !== 'accepted' || !isAcceptedReplaced))
-    if (commitsForeignValue) own.unknown = new Set(own.unknown).add('firstCommitted')
+    monitor.unknown = new Set([...unknown].filter((part) => part !== 'accepted' || !isAcceptedReplaced))
+    if (commitsForeignValue) monitor.unknown = new Set(monitor.unknown).add('firstCommitted')
     this.applyStep(step, node, before, [after, effects])
     return undefined
   }
@@ -150,32 +152,32 @@ export class LoggedPaxos {
    * only versions that some monitor has committed.
    */
   private load(step: LoggedStep, node: number, hidden: boolean): Refusal | undefined {
-    const own = itemAt(this.nodes, node)
+    const monitor = itemAt(this.nodes, node)
     const state = loadedStateIn(step)
     const { lastCommitted, acceptedPn, lastPn } = state.stored
-    const old = lastCommitted === 0n && acceptedPn === 0n ? undefined : own.state?.stored
+    const old = lastCommitted === 0n && acceptedPn === 0n ? undefined : monitor.state?.stored
     const shown = loggedFieldsOf(state)
     const during = { firstCommitted: [shown['firstCommitted']], lastCommitted: [shown['lastCommitted']] }
-    const problem = contradiction(step, { args: {}, before: {}, after: shown, during, out: [] })
+    const problem = findContradiction(step, { args: {}, before: {}, after: shown, during, out: [] })
     if (problem !== undefined) return problem
     if (old !== undefined && lastCommitted < old.lastCommitted)
       return refusal(step, `its store has lost versions: it had committed ${old.lastCommitted}`)
     if (
       old !== undefined &&
-      (acceptedPn < own.promised || (lastPn < old.lastPn && !own.unknown.has('lastPn')))
+      (acceptedPn < monitor.promised || (lastPn < old.lastPn && !monitor.unknown.has('lastPn')))
     )
       return refusal(
         step,
-        `its store has lost numbers: it had promised ${own.promised} and created ${old.lastPn}`,
+        `its store has lost numbers: it had promised ${monitor.promised} and created ${old.lastPn}`,
       )
     const mayBeUnlogged = this.nodes.some(({ gaps }, other) => other !== node && gaps.isOpen)
     if (step.action === 'StoreReplaced' && lastCommitted > this.values.highest && !(hidden && mayBeUnlogged))
       return waitingRefusal(step, `no monitor has committed version ${lastCommitted}`, mayBeUnlogged)
     const accepted = old?.lastCommitted === lastCommitted ? old.accepted : undefined
-    own.state = { ...state, stored: { ...state.stored, accepted } }
-    own.unknown = new Set(['accepted'])
-    own.promised = acceptedPn
-    own.bootstrapReason = undefined
+    monitor.state = { ...state, stored: { ...state.stored, accepted } }
+    monitor.unknown = new Set(['accepted'])
+    monitor.promised = acceptedPn
+    monitor.bootstrapReason = undefined
     this.values.raiseHighest(lastCommitted)
     this.assumed.states++
     return undefined
@@ -215,7 +217,7 @@ export class LoggedPaxos {
     if (op === PAXOS_OP.COMMIT || op === PAXOS_OP.LAST)
       for (let v = last + 1n; v <= lastCommitted; v++) values.set(version(v), this.values.read(version(v)))
     if (op === PAXOS_OP.BEGIN || uncommittedPn > 0n)
-      values.set(version(lastCommitted + 1n), this.values.foreign())
+      values.set(version(lastCommitted + 1n), this.values.createForeign())
     return paxosMessage(epoch(of), op, NOW_MS, {
       firstCommitted: version(numberIn(args['firstCommitted'])),
       lastCommitted,
@@ -240,7 +242,7 @@ export class LoggedPaxos {
       const isFirst = itemAt(this.nodes, node).unknown.has('acceptedPn')
       return {
         _tag: action,
-        value: isFirst ? this.values.foreign() : this.values.proposed(args['trim']),
+        value: isFirst ? this.values.createForeign() : this.values.createProposed(args['trim']),
         now: NOW_MS,
       }
     }
@@ -263,7 +265,10 @@ export class LoggedPaxos {
         { ...state, stored: { ...state.stored, firstCommitted: version(numberIn(first)) } },
         event,
       )
-    const values = new Map(event.message.values).set(event.message.lastCommitted, this.values.foreign(first))
+    const values = new Map(event.message.values).set(
+      event.message.lastCommitted,
+      this.values.createForeign(first),
+    )
     return this.run(state, { ...event, message: { ...event.message, values } })
   }
 
@@ -289,9 +294,10 @@ export class LoggedPaxos {
     arrival?: Arrival,
   ): Refusal | undefined {
     const [was, is] = [loggedFieldsOf(before), loggedFieldsOf(after)]
-    const isOwn = step.action === 'CommitWritten' || step.action === 'RefreshDone'
-    if (isOwn && after === before) return refusal(step, `the model has no such step in mode ${before.mode}`)
-    const problem = contradiction(step, {
+    const isLocalCompletion = step.action === 'CommitWritten' || step.action === 'RefreshDone'
+    if (isLocalCompletion && after === before)
+      return refusal(step, `the model has no such step in mode ${before.mode}`)
+    const problem = findContradiction(step, {
       args:
         arrival === undefined ? step.args : { ...fieldsOf(arrival.sent.message), from: step.args['from'] },
       before: was,
@@ -329,11 +335,11 @@ export class LoggedPaxos {
       const value = sent[0] ?? (of === stored.lastCommitted + 1n ? stored.accepted?.value : undefined)
       // Version 1 is exempt: its value grows each time that it is proposed.
       const modelSize = value && (of === 1n ? size : this.values.sizeOf(value, Number(size)))
-      const has = typeof modelSize === 'number' ? `has one of ${modelSize}` : 'passes on none'
+      const modelSizeText = typeof modelSize === 'number' ? `has one of ${modelSize}` : 'passes on none'
       if (modelSize !== size)
         return {
           place,
-          reason: `version ${of} has ${String(size)} bytes, the model ${has}`,
+          reason: `version ${of} has ${String(size)} bytes, the model ${modelSizeText}`,
           isWaiting: false,
         }
     }
@@ -341,15 +347,15 @@ export class LoggedPaxos {
   }
 
   private applyStep(step: LoggedStep, node: number, before: PaxosState, [after, effects]: PaxosStep): void {
-    const own = itemAt(this.nodes, node)
-    own.state = after
-    own.bootstrapReason = undefined
+    const monitor = itemAt(this.nodes, node)
+    monitor.state = after
+    monitor.bootstrapReason = undefined
     if (step.action === 'HandleCollect' && after.stored.acceptedPn !== before.stored.acceptedPn)
-      own.promised = after.stored.acceptedPn
-    if (after.mode !== 'electing') own.gaps.recordEpoch(after.term.epoch)
+      monitor.promised = after.stored.acceptedPn
+    if (after.mode !== 'electing') monitor.gaps.recordEpoch(after.term.epoch)
     this.values.raiseHighest(after.stored.lastCommitted)
     for (const effect of effects)
-      if (effect._tag === 'CallBootstrap') own.bootstrapReason = effect.reason
+      if (effect._tag === 'CallBootstrap') monitor.bootstrapReason = effect.reason
       else if (effect._tag === 'Send' && itemAt(this.nodes, effect.to).hasMoreSteps)
         itemAt(itemAt(this.nodes, effect.to).inbox, node).push({
           message: effect.message,

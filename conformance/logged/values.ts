@@ -16,13 +16,13 @@ export class LoggedValues {
   private readonly foreignValues = new WeakSet<Buffer>()
 
   /** Creates the placeholder for a proposed value. `trim`: the first version that is kept when the value is committed. */
-  proposed(trim: unknown): Buffer {
+  createProposed(trim: unknown): Buffer {
     const end = typeof trim === 'string' ? version(BigInt(trim)) : undefined
     return proposedValue(1, end === undefined ? undefined : { firstCommitted: end, end })
   }
 
-  foreign(trim?: unknown): Buffer {
-    const value = this.proposed(trim)
+  createForeign(trim?: unknown): Buffer {
+    const value = this.createProposed(trim)
     this.foreignValues.add(value)
     return value
   }
@@ -31,24 +31,24 @@ export class LoggedValues {
     return this.foreignValues.has(value)
   }
 
-  read(of: Version): Buffer {
-    return this.committed.get(of) ?? this.foreign()
+  read(valueVersion: Version): Buffer {
+    return this.committed.get(valueVersion) ?? this.createForeign()
   }
 
   /** Whether another value is known to be committed as this version. */
-  conflicts(of: Version, value: Buffer): boolean {
-    const old = this.committed.get(of) ?? value
+  conflicts(valueVersion: Version, value: Buffer): boolean {
+    const old = this.committed.get(valueVersion) ?? value
     return old !== value && !this.isForeign(old) && !this.isForeign(value)
   }
 
-  commit(of: Version, value: Buffer): void {
-    if (!this.committed.has(of) || !this.isForeign(value)) this.committed.set(of, value)
-    this.committed.delete(of - VERSIONS_KEPT)
-    this.raiseHighest(of)
+  commit(valueVersion: Version, value: Buffer): void {
+    if (!this.committed.has(valueVersion) || !this.isForeign(value)) this.committed.set(valueVersion, value)
+    this.committed.delete(valueVersion - VERSIONS_KEPT)
+    this.raiseHighest(valueVersion)
   }
 
-  raiseHighest(of: bigint): void {
-    if (of > this.highest) this.highest = of
+  raiseHighest(valueVersion: bigint): void {
+    if (valueVersion > this.highest) this.highest = valueVersion
   }
 
   /** The length of the value: the first length that was passed to this method for it. */

@@ -100,23 +100,23 @@ const receiveStarts = (world: TracedPaxos, line: TraceLine, node: number): reado
   return [{ world: { ...world, net, nodes }, event }]
 }
 
-const same = (left: unknown, right: unknown): boolean => JSON.stringify(left) === JSON.stringify(right)
+const isEqual = (left: unknown, right: unknown): boolean => JSON.stringify(left) === JSON.stringify(right)
 
 /** Whether the term that the line begins equals the result of the monitor's last election. */
 const isElected = ({ elected }: TracedMonitor, { action, args }: TraceLine): boolean => {
   const { epoch, leader, quorum } = args
-  return same(elected, { mode: action === 'LeaderInit' ? 'leader' : 'peon', epoch, leader, quorum })
+  return isEqual(elected, { mode: action === 'LeaderInit' ? 'leader' : 'peon', epoch, leader, quorum })
 }
 
 const proposalStarts = (world: TracedPaxos, line: TraceLine, trims: Trims): readonly Start[] => {
   const name = String(line.args['value'])
   const old = world.values.get(world.names.modelOf.get(name) ?? '')
   const value = old ?? proposedValue(nextValueNumber(world), trims.get(name))
-  const holding = old === undefined ? withValue(world, valueName(value), value) : world
-  const names = matchNames(holding.names, valueName(value), name)
+  const worldWithValue = old === undefined ? withValue(world, valueName(value), value) : world
+  const names = matchNames(worldWithValue.names, valueName(value), name)
   return names === null
     ? []
-    : [{ world: { ...holding, names }, event: { _tag: 'Propose', value, now: NOW_MS } }]
+    : [{ world: { ...worldWithValue, names }, event: { _tag: 'Propose', value, now: NOW_MS } }]
 }
 
 const possibleStarts = (
@@ -158,9 +158,9 @@ const replay = ({ world, event }: Start, line: TraceLine, node: number): LineRes
   if (own.hasTimedOut === true && own.state.mode !== 'electing' && event._tag !== 'Restart')
     return { _tag: 'Rejects', reason: 'only Restart can follow a timeout' }
   const context = { log: paxosLog(own.view), options: PAXOS_OPTIONS }
-  const stepped = E.tryCatch(() => stepPaxos(own.state, event, context), String)
-  if (E.isLeft(stepped)) return { _tag: 'Rejects', reason: stepped.left }
-  const done = stepped.right
+  const stepResult = E.tryCatch(() => stepPaxos(own.state, event, context), String)
+  if (E.isLeft(stepResult)) return { _tag: 'Rejects', reason: stepResult.left }
+  const done = stepResult.right
   const initialComparison: Comparison = { names: world.names, problems: [], fieldCount: 0 }
   const { names, problems, fieldCount } = [
     ['args', argsOf(event), line.args] as const,

@@ -40,7 +40,7 @@ export class PaxosCheck {
   }
 
   /** Checks the lines of one run, and `copies` corrupted copies of each kind. `names` are the monitors in rank order. */
-  async trace(
+  async checkTrace(
     title: string,
     perNode: readonly (readonly TraceLine[])[],
     names: readonly string[],

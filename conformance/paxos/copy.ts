@@ -32,20 +32,24 @@ const compareStates = (
  * Returns the monitor with `ops` applied to its store. The process uses the new store at once, and the store is on disk before any later
  * message is sent.
  */
-const withStore = (own: TracedMonitor, ops: readonly Op[]): TracedMonitor => {
-  const written = withWrite(own, ops, true)
+const withStore = (monitor: TracedMonitor, ops: readonly Op[]): TracedMonitor => {
+  const written = withWrite(monitor, ops, true)
   return { ...written, state: loadPaxos(written.view) }
 }
 
 const resultOf = (
   world: TracedPaxos,
   node: number,
-  copy: TracedMonitor,
+  syncedMonitor: TracedMonitor,
   { names, problems, fieldCount }: Comparison,
 ): LineResult<TracedPaxos> =>
   problems.length > 0
     ? { _tag: 'Rejects', reason: problems.join('; ') }
-    : { _tag: 'Fits', worlds: [{ ...world, nodes: withItem(world.nodes, node, copy), names }], fieldCount }
+    : {
+        _tag: 'Fits',
+        worlds: [{ ...world, nodes: withItem(world.nodes, node, syncedMonitor), names }],
+        fieldCount,
+      }
 
 /** Applies a StoreReplaced line. Another monitor must have committed all versions of the synced store. */
 export const applyStoreReplaced = (
@@ -53,27 +57,27 @@ export const applyStoreReplaced = (
   line: TraceLine,
   node: number,
 ): LineResult<TracedPaxos> => {
-  const own = itemAt(world.nodes, node)
+  const monitor = itemAt(world.nodes, node)
   const last = Number(line.after['lastCommitted'])
   const hasProvider = world.nodes.some(
     ({ state }, other) => other !== node && state.stored.lastCommitted >= last,
   )
   const newest = world.log.get(last)
-  if (!hasProvider || newest === undefined || last < own.state.stored.lastCommitted)
+  if (!hasProvider || newest === undefined || last < monitor.state.stored.lastCommitted)
     return { _tag: 'Rejects', reason: 'no other monitor has such a store' }
   const values = world.log.getRange(Number(newest.first), last, true)
-  const copy = withStore(own, [
-    ...dropOps(own.state.stored),
+  const syncedMonitor = withStore(monitor, [
+    ...dropOps(monitor.state.stored),
     ...values.map(([v, { value }]) => put(PAXOS_PREFIX, String(v), value)),
     putU64(PAXOS_PREFIX, 'first_committed', newest.first),
     putU64(PAXOS_PREFIX, 'last_committed', BigInt(last)),
   ])
   const comparison = compareStates(
     world.names,
-    ['before', own.state, line.before],
-    ['after', copy.state, line.after],
+    ['before', monitor.state, line.before],
+    ['after', syncedMonitor.state, line.after],
   )
-  return resultOf(world, node, copy, comparison)
+  return resultOf(world, node, syncedMonitor, comparison)
 }
 
 /**
@@ -85,9 +89,14 @@ export const applyStoreDropped = (
   line: TraceLine,
   node: number,
 ): LineResult<TracedPaxos> => {
-  const own = itemAt(world.nodes, node)
-  const copy = withStore(own, dropOps(own.state.stored))
-  const isEmpty = own.state.stored.lastCommitted === 0n && own.state.stored.accepted === undefined
-  const before = isEmpty ? [] : [['before', own.state, line.before] as const]
-  return resultOf(world, node, copy, compareStates(world.names, ...before, ['after', copy.state, line.after]))
+  const monitor = itemAt(world.nodes, node)
+  const syncedMonitor = withStore(monitor, dropOps(monitor.state.stored))
+  const isEmpty = monitor.state.stored.lastCommitted === 0n && monitor.state.stored.accepted === undefined
+  const before = isEmpty ? [] : [['before', monitor.state, line.before] as const]
+  return resultOf(
+    world,
+    node,
+    syncedMonitor,
+    compareStates(world.names, ...before, ['after', syncedMonitor.state, line.after]),
+  )
 }

@@ -35,13 +35,13 @@ const fieldsOf = (value: unknown): Fields =>
   typeof value === 'object' && value !== null ? (value as Fields) : {}
 const items = (value: unknown): readonly unknown[] =>
   Array.isArray(value) ? (value as readonly unknown[]) : []
-const set = (value: unknown): Tla => `{${items(value).map(String).join(', ')}}`
-const tuple = (texts: readonly Tla[]): Tla => `<<${texts.join(', ')}>>`
-const record = (fields: Readonly<Record<string, Tla | number | boolean>>): Tla =>
+const tlaSet = (value: unknown): Tla => `{${items(value).map(String).join(', ')}}`
+const tlaTuple = (texts: readonly Tla[]): Tla => `<<${texts.join(', ')}>>`
+const tlaRecord = (fields: Readonly<Record<string, Tla | number | boolean>>): Tla =>
   `[${Object.entries(fields)
     .map(([name, value]) => `${name} |-> ${typeof value === 'boolean' ? String(value).toUpperCase() : value}`)
     .join(', ')}]`
-const quoted = (text: unknown): Tla => JSON.stringify(text)
+const tlaString = (text: unknown): Tla => JSON.stringify(text)
 
 const NO_RANK = -1
 /** The highest plain value number. Larger numbers encode a trim: see `TrimValue` in spec/MonPaxos.tla. */
@@ -118,17 +118,17 @@ class Converter {
     const termStarts = held.filter(({ action }) => TERM_START_ACTIONS.has(action))
     const [{ args } = expectDefined(termStarts[0], 'a member that begins')] = termStarts
     const leader = Number(args['leader'])
-    this.elections.push(tuple([String(leader), set(args['quorum'])]))
+    this.elections.push(tlaTuple([String(leader), tlaSet(args['quorum'])]))
     const after = [...this.rankOf.values()].map((rank) => {
-      const own = termStarts.find((line) => this.rank(line) === rank)
-      return own === undefined ? '[mode |-> "elsewhere"]' : this.state(own.after)
+      const termStart = termStarts.find((line) => this.rank(line) === rank)
+      return termStart === undefined ? '[mode |-> "elsewhere"]' : this.state(termStart.after)
     })
-    const text = record({
-      action: quoted('Elect'),
+    const text = tlaRecord({
+      action: tlaString('Elect'),
       node: leader,
-      quorum: set(args['quorum']),
-      present: set(termStarts.map((line) => this.rank(line))),
-      after: tuple(after),
+      quorum: tlaSet(args['quorum']),
+      present: tlaSet(termStarts.map((line) => this.rank(line))),
+      after: tlaTuple(after),
     })
     this.lines.push({ text, of: termStarts })
     for (const line of held) if (!TERM_START_ACTIONS.has(line.action)) this.emit(line)
@@ -137,7 +137,7 @@ class Converter {
   private emit(line: TraceLine): void {
     const node = this.rank(line)
     const fields = this.specFields(line, node)
-    if (fields !== null) this.lines.push({ text: record({ node, ...fields }), of: [line] })
+    if (fields !== null) this.lines.push({ text: tlaRecord({ node, ...fields }), of: [line] })
   }
 
   /** The fields of a line, or null when the specification has no such step. */
@@ -146,16 +146,21 @@ class Converter {
     if (line.machine === 'election') {
       const isFirst = !this.started.has(node)
       this.started.add(node)
-      return isFirst ? null : { action: quoted('Crash') }
+      return isFirst ? null : { action: tlaString('Crash') }
     }
-    if (action === 'Propose') return { action: quoted(action), ...this.proposal(line) }
+    if (action === 'Propose') return { action: tlaString(action), ...this.proposal(line) }
     const after = this.state(line.after)
     const op = OP_OF[action]
     if (op !== undefined)
-      return { action: quoted('Receive'), from: Number(args['from']), message: this.message(op, args), after }
-    if (action === 'Restart' || action === 'Shutdown') return { action: quoted('Leave'), after }
-    if (SAME_NAME_ACTIONS.has(action)) return { action: quoted(action), after }
-    if (action in TIMER_OF) return { action: quoted('Timeout'), timer: quoted(TIMER_OF[action]), after }
+      return {
+        action: tlaString('Receive'),
+        from: Number(args['from']),
+        message: this.message(op, args),
+        after,
+      }
+    if (action === 'Restart' || action === 'Shutdown') return { action: tlaString('Leave'), after }
+    if (SAME_NAME_ACTIONS.has(action)) return { action: tlaString(action), after }
+    if (action in TIMER_OF) return { action: tlaString('Timeout'), timer: tlaString(TIMER_OF[action]), after }
     this.beyond.push(`${line.node}#${line.n} ${action}`)
     return null
   }
@@ -173,9 +178,9 @@ class Converter {
 
   private message(op: string, args: Fields): Tla {
     const values = items(args['values']).map(items)
-    return record({
-      kind: quoted('message'),
-      op: quoted(op),
+    return tlaRecord({
+      kind: tlaString('message'),
+      op: tlaString(op),
       epoch: expectDefined(this.epochs.get(args['epoch']), 'the epoch of a message'),
       to: NO_RANK,
       first: Number(args['firstCommitted']),
@@ -183,7 +188,7 @@ class Converter {
       pn: Number(args['pn']),
       uncommittedPn: Number(args['uncommittedPn']),
       start: Number(values[0]?.[0] ?? 0),
-      values: tuple(values.map(([, name]) => String(this.value(name)))),
+      values: tlaTuple(values.map(([, name]) => String(this.value(name)))),
     })
   }
 
@@ -192,25 +197,25 @@ class Converter {
     const uncommitted = fieldsOf(after['uncommitted'])
     const valueNumberOf = (holder: Fields): number => ('value' in holder ? this.value(holder['value']) : 0)
     const peers = new Map(items(after['peers']).map((peer) => [items(peer)[0], items(peer)[1]]))
-    return record({
-      mode: quoted(after['mode']),
+    return tlaRecord({
+      mode: tlaString(after['mode']),
       epoch: expectDefined(this.epochs.get(after['epoch']), 'the epoch of a term'),
       leader: after['leader'] === null ? NO_RANK : Number(after['leader']),
-      quorum: set(after['quorum']),
+      quorum: tlaSet(after['quorum']),
       first: Number(after['firstCommitted']),
       last: Number(after['lastCommitted']),
       lastPn: Number(after['lastPn']),
       acceptedPn: Number(after['acceptedPn']),
-      accepted: record({ pn: Number(accepted['pn'] ?? 0), value: valueNumberOf(accepted) }),
-      lasts: set(after['lasts']),
-      peers: tuple([...this.rankOf.values()].map((rank) => String(Number(peers.get(rank) ?? NO_RANK)))),
-      uncommitted: record({
+      accepted: tlaRecord({ pn: Number(accepted['pn'] ?? 0), value: valueNumberOf(accepted) }),
+      lasts: tlaSet(after['lasts']),
+      peers: tlaTuple([...this.rankOf.values()].map((rank) => String(Number(peers.get(rank) ?? NO_RANK)))),
+      uncommitted: tlaRecord({
         version: Number(uncommitted['version'] ?? 0),
         pn: Number(uncommitted['pn'] ?? 0),
         value: valueNumberOf(uncommitted),
       }),
-      acceptedBy: set(after['acceptedBy']),
-      leaseAckedBy: set(after['leaseAckedBy']),
+      acceptedBy: tlaSet(after['acceptedBy']),
+      leaseAckedBy: tlaSet(after['leaseAckedBy']),
       lease: after['lease'] === true,
     })
   }

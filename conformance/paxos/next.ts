@@ -4,7 +4,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { rank, version } from '../../src/base/brand.ts'
 import { messageEvent, timerEvent, type PaxosEvent } from '../../src/paxos/event.ts'
-import { expects } from '../../src/paxos/machine.ts'
+import { expectsEvent } from '../../src/paxos/machine.ts'
 import { PAXOS_OPTIONS, paxosLog } from '../../src/paxos/state.ts'
 import { stepPaxos } from '../../src/paxos/step.ts'
 import { armedTimers } from '../../src/paxos/timer.ts'
@@ -15,7 +15,7 @@ import { proposedValue } from './value.ts'
 import { itemAt, nextValueNumber, type TracedPaxos } from './traced.ts'
 
 /** Returns the events that deliver the oldest message from each peer in the monitor's term. */
-const deliveries = (world: TracedPaxos, node: number): readonly PaxosEvent[] => {
+const deliveryEvents = (world: TracedPaxos, node: number): readonly PaxosEvent[] => {
   const { epoch } = itemAt(world.nodes, node).state.term
   return world.net.flatMap((queues, from) => {
     const sent = queues[node]?.find(({ message }) => message.epoch === epoch)
@@ -36,7 +36,7 @@ const localEvents = (world: TracedPaxos, node: number): readonly PaxosEvent[] =>
     ...armedTimers(state).map((timer) => timerEvent(timer, NOW_MS)),
   ]
   return [
-    ...events.filter(({ _tag }) => expects(mode, _tag)),
+    ...events.filter(({ _tag }) => expectsEvent(mode, _tag)),
     ...(mode === 'electing' ? [] : [{ _tag: 'Restart', now: NOW_MS } as const]),
   ]
 }
@@ -57,11 +57,11 @@ const withTraceNames = <Fields>(fields: Fields, { names }: TracedPaxos): Fields 
 export const paxosNext = (world: TracedPaxos, node: number): readonly Successor[] => {
   const { state, view } = itemAt(world.nodes, node)
   const context = { log: paxosLog(view), options: PAXOS_OPTIONS }
-  return [...deliveries(world, node), ...localEvents(world, node)].flatMap((event) => {
+  return [...deliveryEvents(world, node), ...localEvents(world, node)].flatMap((event) => {
     // An event that violates an assertion cannot happen here.
-    const stepped = E.tryCatch(() => stepPaxos(state, event, context), String)
-    if (E.isLeft(stepped)) return []
-    const [next, effects] = stepped.right
+    const stepResult = E.tryCatch(() => stepPaxos(state, event, context), String)
+    if (E.isLeft(stepResult)) return []
+    const [next, effects] = stepResult.right
     const fields = { args: argsOf(event), after: projectPaxos(next), out: effects.flatMap(outOf) }
     return [{ action: event._tag, ...withTraceNames(fields, world) }]
   })

@@ -9,7 +9,7 @@ import { expectDefined } from '../../src/base/assert.ts'
 import { byNumber } from '../../src/base/ordered.ts'
 import { PAXOS_OP } from '../../src/message/mon-paxos.ts'
 import type { PaxosMessage } from '../../src/paxos/message.ts'
-import { loadPaxos, type PaxosState, type Stored } from '../../src/paxos/state.ts'
+import { loadPaxos, type PaxosState, type PersistentState } from '../../src/paxos/state.ts'
 import { u64Of } from '../../src/store/key.ts'
 import type { Op } from '../../src/store/transaction.ts'
 import type { StoreView } from '../../src/store/view.ts'
@@ -100,7 +100,7 @@ const worldLines = (
 
 const NO_RANK = -1
 
-const ourStore = (stored: Stored, view: StoreView): StoreText => ({
+const ourStore = (stored: PersistentState, view: StoreView): StoreText => ({
   ...logOf(stored, view),
   lastPn: Number(stored.lastPn),
   acceptedPn: Number(stored.acceptedPn),
@@ -176,7 +176,7 @@ const ourItem = (item: Outgoing): string =>
 /** The formatters of single parts, for models that include more than Paxos. */
 export const ourTexts = {
   monitor: (...of: Parameters<typeof ourMonitor>): string => monitorText(ourMonitor(...of)),
-  store: (stored: Stored, view: StoreView): string => storeText(ourStore(stored, view)),
+  store: (stored: PersistentState, view: StoreView): string => storeText(ourStore(stored, view)),
   message: (message: PaxosMessage): string => messageText(ourMessage(message)),
   write: ourWrite,
 }

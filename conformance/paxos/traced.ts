@@ -80,7 +80,7 @@ export const itemAt = <A>(items: readonly A[], index: number): A =>
 export const withItem = <A>(items: readonly A[], index: number, item: A): readonly A[] =>
   items.map((old, i) => (i === index ? item : old))
 
-const freshNode = (view: StoreView, durableCount: number): TracedMonitor => ({
+const createMonitor = (view: StoreView, durableCount: number): TracedMonitor => ({
   state: loadPaxos(view),
   view,
   base: view,
@@ -91,7 +91,7 @@ const freshNode = (view: StoreView, durableCount: number): TracedMonitor => ({
 
 /** The world before any monitor has started. */
 export const initialTracedPaxos = (size: number): TracedPaxos => ({
-  nodes: Array.from({ length: size }, () => freshNode(StoreView.empty, 0)),
+  nodes: Array.from({ length: size }, () => createMonitor(StoreView.empty, 0)),
   net: Array.from({ length: size }, () => Array.from({ length: size }, () => [])),
   names: NO_NAMES,
   values: new BTree(),
@@ -129,7 +129,7 @@ export const worldsAfterRestart = (world: TracedPaxos, node: number): readonly T
   const { base, writes, durableCount } = itemAt(world.nodes, node)
   return [base, ...writes.map(({ view }) => view)].map((disk) => ({
     ...world,
-    nodes: withItem(world.nodes, node, freshNode(disk, durableCount + writes.length)),
+    nodes: withItem(world.nodes, node, createMonitor(disk, durableCount + writes.length)),
   }))
 }
 
@@ -152,12 +152,12 @@ export const withValue = (world: TracedPaxos, name: string, value: Buffer): Trac
 export const logWith = (log: TracedPaxos['log'], { state, view }: TracedMonitor): TracedPaxos['log'] => {
   const [last, logged] = [Number(state.stored.lastCommitted), log.maxKey() ?? 0]
   if (last <= logged) return log
-  const longer = log.clone()
+  const extendedLog = log.clone()
   for (let v = logged + 1; v <= last; v++) {
     const value = expectDefined(view.get(PAXOS_PREFIX, String(v)), `version ${v}, which was just committed`)
-    const before = longer.get(v - 1)?.first ?? version(1n)
-    longer.set(v, { value, first: firstCommittedAfter(acceptedTransaction(value).ops, before) })
+    const before = extendedLog.get(v - 1)?.first ?? version(1n)
+    extendedLog.set(v, { value, first: firstCommittedAfter(acceptedTransaction(value).ops, before) })
   }
-  longer.deleteRange(0, Number(state.stored.firstCommitted) - REMEMBERED_MAX, false)
-  return longer
+  extendedLog.deleteRange(0, Number(state.stored.firstCommitted) - REMEMBERED_MAX, false)
+  return extendedLog
 }

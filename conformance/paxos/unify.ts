@@ -24,9 +24,9 @@ const isName = (value: unknown): value is string => typeof value === 'string' &&
 
 /** Matches the name `trace` to the name `model`; null when either is already matched to another name. */
 export const matchNames = (names: Names, model: string, trace: string): Names | null => {
-  const known = names.modelOf.get(trace)
-  if (known === model) return names
-  if (known !== undefined || names.traceOf.has(model)) return null
+  const matchedName = names.modelOf.get(trace)
+  if (matchedName === model) return names
+  if (matchedName !== undefined || names.traceOf.has(model)) return null
   return { modelOf: names.modelOf.with(trace, model), traceOf: names.traceOf.with(model, trace) }
 }
 
@@ -63,19 +63,19 @@ const withDifference = (
  * Returns the number of fields if `model` and `trace` are equal under the names matched so far, else NaN. This fast path builds no paths or
  * messages.
  */
-const equalFields = (names: Names, model: unknown, trace: unknown): number => {
+const countEqualFields = (names: Names, model: unknown, trace: unknown): number => {
   if (!isObject(model) || !isObject(trace))
     return (isName(model) ? names.traceOf.get(model) : model) === trace ? 1 : NaN
   if (Array.isArray(model) !== Array.isArray(trace)) return NaN
   const keys = Object.keys(model)
   let count = keys.length === Object.keys(trace).length ? 0 : NaN
-  for (const key of keys) count += key in trace ? equalFields(names, model[key], trace[key]) : NaN
+  for (const key of keys) count += key in trace ? countEqualFields(names, model[key], trace[key]) : NaN
   return count
 }
 
 /** Compares `trace` with `model`; `comparison` holds what earlier comparisons found. */
 export const unify = (comparison: Comparison, path: string, model: unknown, trace: unknown): Comparison => {
-  const equalCount = isObject(model) ? equalFields(comparison.names, model, trace) : NaN
+  const equalCount = isObject(model) ? countEqualFields(comparison.names, model, trace) : NaN
   if (equalCount >= 0) return { ...comparison, fieldCount: comparison.fieldCount + equalCount }
   if (isName(model) && isName(trace)) {
     const names = matchNames(comparison.names, model, trace)

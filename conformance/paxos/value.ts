@@ -3,9 +3,9 @@
  */
 import { expectDefined } from '../../src/base/assert.ts'
 import { version, type Version } from '../../src/base/brand.ts'
-import { PAXOS_PREFIX, type Stored } from '../../src/paxos/state.ts'
+import { PAXOS_PREFIX, type PersistentState } from '../../src/paxos/state.ts'
 import { acceptedTransaction } from '../../src/paxos/value.ts'
-import { storedU64, u64Of } from '../../src/store/key.ts'
+import { encodeStoredU64, u64Of } from '../../src/store/key.ts'
 import { erase, put, putU64, transactionBytes, transactionOf, type Op } from '../../src/store/transaction.ts'
 import type { StoreView } from '../../src/store/view.ts'
 
@@ -29,7 +29,7 @@ const TRIM_UNIT = 10_000
 export const valueNumber = (id: number, firstKept: number): number => firstKept * TRIM_UNIT + id
 
 /** The store operation that embeds a value's name in its transaction. */
-export const nameOp = (name: number): Op => put(PREFIX, 'name', storedU64(BigInt(name)))
+export const nameOp = (name: number): Op => put(PREFIX, 'name', encodeStoredU64(BigInt(name)))
 
 /** The bytes of the value that is proposed as number `id`. */
 export const proposedValue = (id: number, trim: Trim | undefined): Buffer =>
@@ -60,7 +60,7 @@ export interface Log {
 }
 
 /** Reads the committed values of a store. While a leader commits a trim, the versions vanish from `view` before `stored` changes. */
-export const logOf = (stored: Stored, view: StoreView): Log => {
+export const logOf = (stored: PersistentState, view: StoreView): Log => {
   const values: number[] = []
   const firstKept = version(view.u64(PAXOS_PREFIX, 'first_committed'))
   for (let v = firstKept; v > 0n && v <= stored.lastCommitted; v = version(v + 1n))

@@ -18,7 +18,7 @@ import {
   type PaxosTimer,
   type Term,
 } from '../../src/paxos/event.ts'
-import { expects } from '../../src/paxos/machine.ts'
+import { expectsEvent } from '../../src/paxos/machine.ts'
 import { PAXOS_OP } from '../../src/message/mon-paxos.ts'
 import type { PaxosMessage } from '../../src/paxos/message.ts'
 import { isReadable } from '../../src/paxos/readable.ts'
@@ -191,7 +191,7 @@ const deliveryMoves = (world: PaxosWorld, step: StepPaxos): readonly PaxosMove[]
       if (message === undefined) return []
       const state = expectDefined(world.mon[to], 'a monitor')
       const event = messageEvent(rank(from), message, Buffer.alloc(0), NOW_MS)
-      const isHandled = expects(state.mode, event._tag) && message.epoch === state.term.epoch
+      const isHandled = expectsEvent(state.mode, event._tag) && message.epoch === state.term.epoch
       const taken = { ...world, net: withItem(world.net, from, withItem(queues, to, queue.slice(1))) }
       const next = run(taken, to, event, step)
       const action = isHandled ? expectDefined(ACTION_OF[message.op], 'an action') : 'Ignore'
@@ -218,7 +218,7 @@ const lossMoves = (world: PaxosWorld, bounds: PaxosBounds): readonly PaxosMove[]
 const completesBegin = (state: PaxosState, write: StoreEffect): boolean =>
   write.then?._tag === 'BeginWritten' &&
   write.then.epoch === state.term.epoch &&
-  expects(state.mode, 'BeginWritten')
+  expectsEvent(state.mode, 'BeginWritten')
 
 const syncMoves = (world: PaxosWorld, node: number, step: StepPaxos): readonly PaxosMove[] => {
   const outbox = expectDefined(world.outbox[node], 'an outbox')
@@ -316,11 +316,11 @@ const completionMoves = (world: PaxosWorld, node: number, step: StepPaxos): read
   const { mode, stored, term } = expectDefined(world.mon[node], 'a monitor')
   const next = version(stored.lastCommitted + 1n)
   const moves: PaxosMove[] = []
-  if (expects(mode, 'CommitWritten')) {
+  if (expectsEvent(mode, 'CommitWritten')) {
     const event: PaxosEvent = { _tag: 'CommitWritten', epoch: term.epoch, version: next, now: NOW_MS }
     moves.push([{ action: 'CommitWritten', node }, run(world, node, event, step)])
   }
-  if (expects(mode, 'RefreshDone')) {
+  if (expectsEvent(mode, 'RefreshDone')) {
     const event: PaxosEvent = {
       _tag: 'RefreshDone',
       epoch: term.epoch,

@@ -25,7 +25,7 @@ import { SimulatedQuorum } from '../../tools/harness/simulated/simulated-quorum.
 import { stampAt } from '../../tools/harness/simulated/stamp.ts'
 import { nameOp, namesIn, proposedValue } from '../paxos/value.ts'
 
-const CEPHS_RULE = { monclave_strict_lease: 'false' }
+const CEPH_LEASE_OPTIONS = { monclave_strict_lease: 'false' }
 const STAMP = stampAt(Date.UTC(2027, 0))
 /** Longer than any wait for a strict lease. */
 const READERS_MS = 1.1 * LEASE_MS_MAX
@@ -68,8 +68,8 @@ export interface Monitor {
 export type Outcome = readonly [Monitor, readonly SentMessage[]]
 
 /** Creates the store of a cluster that has its first maps, with the specification's initial history: one value, no election. */
-export const createdStore = (size: number): StoreView => {
-  const quorum = new SimulatedQuorum({ size, seed: 1, options: CEPHS_RULE })
+export const createInitialStore = (size: number): StoreView => {
+  const quorum = new SimulatedQuorum({ size, seed: 1, options: CEPH_LEASE_OPTIONS })
   quorum.startAll()
   quorum.until(
     () => quorum.leader()?.state.areServicesActive === true && quorum.isQuorum(...quorum.mons.keys()),
@@ -161,18 +161,18 @@ const releaseMessages = (monitor: Monitor): Outcome => {
 const outcomes = new WeakMap<Monitor, Map<unknown, Outcome>>()
 
 /** Caches the outcome of an event: most cluster states share their monitors with other states, and `step` is a pure function. */
-const memoized = (monitor: Monitor, event: unknown, act: () => Monitor): Outcome => {
-  const own = outcomes.get(monitor) ?? new Map<unknown, Outcome>()
-  const outcome = own.get(event) ?? releaseMessages(act())
-  outcomes.set(monitor, own.set(event, outcome))
+const memoizeOutcome = (monitor: Monitor, event: unknown, act: () => Monitor): Outcome => {
+  const outcomesByEvent = outcomes.get(monitor) ?? new Map<unknown, Outcome>()
+  const outcome = outcomesByEvent.get(event) ?? releaseMessages(act())
+  outcomes.set(monitor, outcomesByEvent.set(event, outcome))
   return outcome
 }
 
 export const startMonitor = (monitor: Monitor): Outcome =>
-  memoized(monitor, 'start', () => {
+  memoizeOutcome(monitor, 'start', () => {
     const { rank, size, disk } = monitor
     const state = monitorOf(String.fromCharCode(97 + rank), rank, disk, {
-      options: monitor.isStrict ? {} : CEPHS_RULE,
+      options: monitor.isStrict ? {} : CEPH_LEASE_OPTIONS,
       startedMs: STAMP.now,
     })
     const peers = Array.from({ length: size }, (_, peer) => peer).filter((peer) => peer !== rank)
@@ -184,7 +184,7 @@ export const startMonitor = (monitor: Monitor): Outcome =>
   })
 
 export const receiveMessage = (monitor: Monitor, from: number, sent: SentMessage): Outcome =>
-  memoized(monitor, sent, () =>
+  memoizeOutcome(monitor, sent, () =>
     handleEvent(monitor, {
       _tag: 'MessageReceived',
       connection: connectionTo(from),
@@ -194,14 +194,14 @@ export const receiveMessage = (monitor: Monitor, from: number, sent: SentMessage
   )
 
 export const fireTimer = (monitor: Monitor, timer: TimerName): Outcome =>
-  memoized(monitor, timer, () => {
+  memoizeOutcome(monitor, timer, () => {
     const awakeMs = monitor.awakeMs + (timer === 'readers' ? READERS_MS : 0)
     return handleEvent({ ...monitor, awakeMs }, { _tag: 'TimerFired', timer })
   })
 
 /** Makes the leader propose a value with this number, as if a service had a pending change. */
 export const proposeValue = (monitor: Monitor, name: number): Outcome =>
-  memoized(monitor, name, () => {
+  memoizeOutcome(monitor, name, () => {
     const state = { ...expectDefined(monitor.state, 'a leader'), extraOps: [nameOp(name)], mustPropose: true }
     return handleEvent({ ...monitor, state }, { _tag: 'Resume', runnable: 'requests' })
   })
@@ -219,7 +219,7 @@ const completeWrites = (monitor: Monitor, count: number): Monitor =>
 /** Completes the oldest durable write and all writes before it; undefined when no durable write is pending. */
 export const syncDisk = (monitor: Monitor): Outcome | undefined =>
   monitor.outbox.some(isDurable)
-    ? memoized(monitor, 'sync', () => completeWrites(monitor, monitor.outbox.findIndex(isDurable) + 1))
+    ? memoizeOutcome(monitor, 'sync', () => completeWrites(monitor, monitor.outbox.findIndex(isDurable) + 1))
     : undefined
 
 /** Completes all pending writes. */
@@ -229,9 +229,9 @@ export const flushWrites = (monitor: Monitor): Monitor => completeWrites(monitor
 export const crashOutcomes = (monitor: Monitor): readonly Outcome[] => {
   const { disk, outbox } = monitor
   const writes = outbox.filter(isWrite)
-  const diskWith = (kept: number): StoreView =>
-    writes.slice(0, kept).reduce((view, { transaction }) => view.apply(transaction), disk)
-  return Array.from({ length: writes.length + 1 }, (_, kept) =>
-    memoized(monitor, `crash ${kept}`, () => downMonitor(monitor, diskWith(kept))),
+  const diskWith = (writeCount: number): StoreView =>
+    writes.slice(0, writeCount).reduce((view, { transaction }) => view.apply(transaction), disk)
+  return Array.from({ length: writes.length + 1 }, (_, writeCount) =>
+    memoizeOutcome(monitor, `crash ${writeCount}`, () => downMonitor(monitor, diskWith(writeCount))),
   )
 }

@@ -75,12 +75,12 @@ export const compareQuorum = async (
 const isEqual = async (name: string): Promise<boolean> => {
   let minutes = 0
   const progress = setInterval(() => console.log(`${name}: ${++minutes} min`), 60_000)
-  const compared = await compareQuorum(name, console.log).finally(() => clearInterval(progress))
-  const problems = E.isLeft(compared)
-    ? [compared.left]
+  const comparison = await compareQuorum(name, console.log).finally(() => clearInterval(progress))
+  const problems = E.isLeft(comparison)
+    ? [comparison.left]
     : [
-        ...compared.right.onlyInLeft.map((text) => `only in the specification:\n${text}`),
-        ...compared.right.onlyInRight.map((text) => `only in the code:\n${text}`),
+        ...comparison.right.onlyInLeft.map((text) => `only in the specification:\n${text}`),
+        ...comparison.right.onlyInRight.map((text) => `only in the code:\n${text}`),
       ]
   console.log(problems.length === 0 ? 'the graphs are equal' : problems.join('\n'))
   return problems.length === 0

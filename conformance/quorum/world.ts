@@ -8,7 +8,7 @@ import { PROBE_OP } from '../../src/message/mon-probe.ts'
 import { logOf } from '../paxos/value.ts'
 import {
   crashOutcomes,
-  createdStore,
+  createInitialStore,
   downMonitor,
   fireTimer,
   flushWrites,
@@ -133,7 +133,7 @@ export const quorumSuccessors = (world: QuorumWorld, bounds: QuorumBounds): read
 
 /** The state after all monitors have started and no message or write is pending any more. */
 export const initialQuorumWorld = ({ size, isStrict }: QuorumBounds): QuorumWorld => {
-  const disk = createdStore(size)
+  const disk = createInitialStore(size)
   const started = Array.from({ length: size }, (_, rank) =>
     startMonitor(downMonitor({ rank, size, isStrict }, disk)),
   )

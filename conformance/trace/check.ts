@@ -29,14 +29,17 @@ export const checkCorruptions = <World>(
   const undetected: string[] = []
   const stillValid: string[] = []
   for (const kind of CORRUPTION_KINDS)
-    for (let made = 0; made < copies; made++) {
-      const damaged = corrupt(perNode, kind, adapter.machine, random)
-      if (damaged === null) continue
+    for (let attempt = 0; attempt < copies; attempt++) {
+      const corruption = corrupt(perNode, kind, adapter.machine, random)
+      if (corruption === null) continue
       copyCount.set(kind, (copyCount.get(kind) ?? 0) + 1)
-      if (walk(adapter, damaged.perNode).verdict !== 'conforms') continue
-      const reason = whyStillValid(damaged, expectDefined(perNode[damaged.node], 'the lines of a monitor'))
-      if (reason === null) undetected.push(damaged.what)
-      else stillValid.push(`${damaged.what}: ${reason}`)
+      if (walk(adapter, corruption.perNode).verdict !== 'conforms') continue
+      const reason = whyStillValid(
+        corruption,
+        expectDefined(perNode[corruption.node], 'the lines of a monitor'),
+      )
+      if (reason === null) undetected.push(corruption.what)
+      else stillValid.push(`${corruption.what}: ${reason}`)
     }
   return { copyCount, stillValid, undetected }
 }
@@ -101,18 +104,18 @@ export interface Outcome {
   readonly text: string
 }
 
-const corruptionsMade = (totals: Totals): number =>
+const corruptionCountOf = (totals: Totals): number =>
   [...totals.corruptionCount.values()].reduce((sum, count) => sum + count, 0)
 
 /** Whether enough corrupted copies were rejected. */
 export const isCorruptionDetected = (totals: Totals): boolean =>
-  totals.undetected.length * 10_000 <= corruptionsMade(totals) * UNDETECTED_PER_10000_MAX
+  totals.undetected.length * 10_000 <= corruptionCountOf(totals) * UNDETECTED_PER_10000_MAX
 
 /** Reports a problem when the traces cover too few statechart transitions, because such traces prove little. */
 export const tooFewArrows = (count: number, min: number): readonly string[] =>
   count < min ? [`only ${count} arrows of the statechart were seen, and ${min} are required`] : []
 
-const table = (counts: ReadonlyMap<string, number>): readonly string[] =>
+const formatCounts = (counts: ReadonlyMap<string, number>): readonly string[] =>
   [...counts]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, count]) => `    ${name.padEnd(20)}${String(count).padStart(8)}`)
@@ -120,15 +123,15 @@ const table = (counts: ReadonlyMap<string, number>): readonly string[] =>
 /** Formats the totals, one statistic per line; `actions` are all actions of the model. */
 export const totalsText = (totals: Totals, actions: readonly string[]): string => {
   const unseenActions = actions.filter((action) => !totals.actionCount.has(action))
-  const corruptions = corruptionsMade(totals)
+  const corruptions = corruptionCountOf(totals)
   return [
     `  ${totals.traceCount} traces, ${totals.lineCount} events, ${totals.fieldCount} fields compared, ${Math.round((totals.lineCount * 1000) / Math.max(1, totals.walkMs))} events/s`,
     `  candidate states: median ${totals.candidatesMedianMax}, at most ${totals.candidatesMax}`,
     `  events checked by action:`,
-    ...table(totals.actionCount),
+    ...formatCounts(totals.actionCount),
     `  actions seen: ${actions.length - unseenActions.length} of ${actions.length}${unseenActions.length === 0 ? '' : `, never ${unseenActions.join(', ')}`}`,
     `  damaged copies: ${corruptions - totals.undetected.length - totals.stillValid.length} of ${corruptions} rejected`,
-    ...table(totals.corruptionCount),
+    ...formatCounts(totals.corruptionCount),
     ...totals.stillValid.map((what) => `    still a trace: ${what}`),
     ...totals.undetected.map((what) => `    not noticed: ${what}`),
   ].join('\n')

@@ -33,7 +33,7 @@ const renumber = (lines: Lines): Lines => {
 }
 
 /** Returns a different value, of the same type where possible. */
-const alteredValue = (value: unknown, random: Random): unknown => {
+const alterValue = (value: unknown, random: Random): unknown => {
   if (typeof value === 'number')
     return random.below(2) === 0 ? value + 1 : Math.max(0, value - 1) || value + 2
   if (typeof value === 'boolean') return !value
@@ -45,23 +45,23 @@ const alteredValue = (value: unknown, random: Random): unknown => {
 
 const alterField = (line: TraceLine, random: Random): readonly [TraceLine, string] => {
   const parts = (['args', 'before', 'after'] as const).filter((part) => Object.keys(line[part]).length > 0)
-  const outs = line.out.length
-  const choice = random.below(parts.length + (outs > 0 ? 1 : 0))
+  const outCount = line.out.length
+  const choice = random.below(parts.length + (outCount > 0 ? 1 : 0))
   const part = parts[choice]
   if (part !== undefined) {
     const name = random.pick(Object.keys(line[part]))
-    const value = alteredValue(line[part][name], random)
+    const value = alterValue(line[part][name], random)
     return [{ ...line, [part]: { ...line[part], [name]: value } }, `${part}.${name} = ${text(value)}`]
   }
-  const at = random.below(outs)
+  const at = random.below(outCount)
   const item = expectDefined(line.out[at], 'an item that went out')
   const name = random.pick(Object.keys(item))
-  const value = alteredValue(item[name], random)
+  const value = alterValue(item[name], random)
   const out = line.out.map((old, index) => (index === at ? { ...old, [name]: value } : old))
   return [{ ...line, out }, `out[${at}].${name} = ${text(value)}`]
 }
 
-const forgedAsLeader = (line: TraceLine): TraceLine => ({
+const forgeAsLeader = (line: TraceLine): TraceLine => ({
   ...line,
   after: { ...line.after, mode: 'leader', leader: line.after['rank'], quorum: [line.after['rank']] },
 })
@@ -71,7 +71,7 @@ const describe = (line: TraceLine): string => `${line.node}#${line.n} ${line.act
 /**
  * Whether the line is a received message that was ignored: a trace without it, or with it elsewhere, is also possible.
  */
-const isIdle = ({ before, after, out }: TraceLine): boolean =>
+const isIgnoredMessage = ({ before, after, out }: TraceLine): boolean =>
   out.length === 0 && text(before) === text(after)
 
 /** Whether two lines differ only in their line numbers, as when one candidate ignores both a proposal and its repetition. */
@@ -86,13 +86,13 @@ export const corrupt = (
   random: Random,
 ): Corruption | null => {
   // The last lines of a file are not corrupted: a trace without them is still valid.
-  const places = perNode.flatMap((lines, node) =>
+  const positions = perNode.flatMap((lines, node) =>
     lines
       .slice(0, -SPARED_LAST_LINES)
       .flatMap((line, at) => (line.machine === machine ? [{ node, at }] : [])),
   )
-  if (places.length === 0) return null
-  const { node, at } = random.pick(places)
+  if (positions.length === 0) return null
+  const { node, at } = random.pick(positions)
   const lines = expectDefined(perNode[node], 'the lines of a monitor')
   const line = expectDefined(lines[at], 'a line')
   const next = expectDefined(lines[at + 1], 'the line after it')
@@ -110,12 +110,14 @@ export const corrupt = (
   ]
   switch (kind) {
     case 'drop':
-      return isIdle(line) ? null : corruption('', withLineReplaced())
+      return isIgnoredMessage(line) ? null : corruption('', withLineReplaced())
     case 'duplicate':
       // A process may start twice in a row.
       return line.action === 'Restart' ? null : corruption('', withLineReplaced(line, line))
     case 'swap':
-      return next.machine !== machine || (isIdle(line) && isIdle(next)) || isAlike(line, next)
+      return next.machine !== machine ||
+        (isIgnoredMessage(line) && isIgnoredMessage(next)) ||
+        isAlike(line, next)
         ? null
         : corruption(`with ${describe(next)}`, [...lines.slice(0, at), next, line, ...lines.slice(at + 2)])
     case 'alter': {
@@ -125,7 +127,7 @@ export const corrupt = (
     case 'forge':
       return line.after['mode'] === 'leader'
         ? null
-        : corruption('as leader', withLineReplaced(forgedAsLeader(line)))
+        : corruption('as leader', withLineReplaced(forgeAsLeader(line)))
   }
 }
 

@@ -31,7 +31,7 @@ const END_OF_WINDOW: TraceLine = {
  * Wraps an adapter so that its state is a list of candidate model states. A window can then begin with all the candidates that the previous
  * window left.
  */
-const resumedAdapter = <World>(
+const withCandidateLists = <World>(
   adapter: Adapter<World>,
   initial: readonly World[],
   onTaken: (candidates: readonly World[]) => void,
@@ -87,19 +87,19 @@ export const longWalk = async <World>(
           if (next.done === true) window.isWhole = true
           else window.lines = window.lines.concat(next.value)
         }
-      const seen = { isPaused: false }
+      const pauseState = { isPaused: false }
       const report = walk(
-        resumedAdapter(
+        withCandidateLists(
           adapter,
           candidates,
           (after) => (candidates = after),
-          () => (seen.isPaused = true),
+          () => (pauseState.isPaused = true),
         ),
         windows.map(({ lines, isWhole: isExhausted }) => (isExhausted ? lines : [...lines, END_OF_WINDOW])),
       )
       lineCount += report.lineCount
       fieldCount += report.fieldCount
-      if (!seen.isPaused) return { ...report, lineCount, fieldCount }
+      if (!pauseState.isPaused) return { ...report, lineCount, fieldCount }
       const taken = new Set(report.taken)
       for (const window of windows) window.lines = window.lines.filter((line) => !taken.has(line))
       // `walk` prefers the first monitor, so the order is rotated. The traces must advance together: the model discards old Paxos values,

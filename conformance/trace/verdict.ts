@@ -33,8 +33,8 @@ export const checkOf = (
   fieldCount: report.fieldCount,
   rejected: report.rejected().map(({ line, reason, successors }) => {
     // The walk may have used a copy of the line with changed states, but with the same `out` object.
-    const places = perNode.map((lines) => lines.findIndex(({ out }) => out === line.out))
-    return { node: line.node, line: Math.max(...places), reason, successors }
+    const lineIndexes = perNode.map((lines) => lines.findIndex(({ out }) => out === line.out))
+    return { node: line.node, line: Math.max(...lineIndexes), reason, successors }
   }),
 })
 

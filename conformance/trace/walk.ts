@@ -60,9 +60,9 @@ export interface WalkReport {
   readonly taken: readonly TraceLine[]
 }
 
-const SHOWN_LINES = 8
-const SHOWN_STATE_LINES = 20
-const SHOWN_CHARS = 400
+const SHOWN_LINES_MAX = 8
+const SHOWN_STATE_LINES_MAX = 20
+const SHOWN_CHARS_MAX = 400
 
 /** A short description of a line: its event, the fields of the state that it changed, and its output. */
 export const lineText = ({ node, n, action, args, before, after, out }: TraceLine): string => {
@@ -94,10 +94,10 @@ type Step<World> =
   | { readonly _tag: 'OutOfModel'; readonly reason: string }
 
 /** Removes duplicate worlds. In the usual case of a single world, no canonical text is computed. */
-const distinct = <World>({ textOf }: Adapter<World>, worlds: readonly World[]): readonly World[] =>
+const removeDuplicates = <World>({ textOf }: Adapter<World>, worlds: readonly World[]): readonly World[] =>
   worlds.length <= 1 ? worlds : [...new Map(worlds.map((world) => [textOf(world), world])).values()]
 
-const take = <World>(
+const takeLine = <World>(
   adapter: Adapter<World>,
   candidates: readonly World[],
   line: TraceLine,
@@ -120,7 +120,7 @@ const take = <World>(
   }
   return next.length === 0
     ? { _tag: 'Not', reason }
-    : { _tag: 'Taken', candidates: distinct(adapter, next), fieldCount }
+    : { _tag: 'Taken', candidates: removeDuplicates(adapter, next), fieldCount }
 }
 
 /**
@@ -162,14 +162,14 @@ export const walk = <World>(
   })
   const explainFailure = (): readonly string[] => [
     `after ${taken.length} of ${total} lines, the last of which are`,
-    ...taken.slice(-SHOWN_LINES).map((line) => `  ${lineText(line)}`),
+    ...taken.slice(-SHOWN_LINES_MAX).map((line) => `  ${lineText(line)}`),
     `the model is in ${candidates.length} state(s), such as`,
     ...candidates.slice(0, 1).flatMap((world) =>
       adapter
         .textOf(world)
         .split('\n')
-        .slice(0, SHOWN_STATE_LINES)
-        .map((part) => `  ${part.slice(0, SHOWN_CHARS)}`),
+        .slice(0, SHOWN_STATE_LINES_MAX)
+        .map((part) => `  ${part.slice(0, SHOWN_CHARS_MAX)}`),
     ),
     'and no next line fits:',
     ...[...reasons].map(([line, reason]) => `  ${lineText(line)}\n    ${reason}`),
@@ -178,7 +178,7 @@ export const walk = <World>(
   const advance = (node: number, hidden: boolean): 'taken' | 'not' | 'outOfModel' => {
     const line = perNode[node]?.[at[node] ?? 0]
     if (line === undefined) return 'not'
-    const step = take(adapter, candidates, line, hidden)
+    const step = takeLine(adapter, candidates, line, hidden)
     if (step._tag !== 'Taken') {
       // When a trace leaves the model, only the line that does so is reported.
       if (step._tag === 'OutOfModel') reasons.clear()

@@ -41,7 +41,7 @@ export const listenAdminSocket = (options: {
 }): TE.TaskEither<AdminError, AdminSocket> =>
   TE.tryCatch(
     async () => {
-      await removeStale(options.path)
+      await removeStaleSocket(options.path)
       const openSockets = new Set<Socket>()
       const server = createServer((socket) => {
         openSockets.add(socket)
@@ -53,17 +53,17 @@ export const listenAdminSocket = (options: {
       if (options.mode !== undefined) chmodSync(options.path, options.mode)
       return { close: closeServer(server, openSockets, options.path) }
     },
-    (cause) => adminError(options.path, cause),
+    (cause) => toAdminError(options.path, cause),
   )
 
-const adminError = (path: string, cause: unknown): AdminError => {
+const toAdminError = (path: string, cause: unknown): AdminError => {
   const error = cause instanceof Error ? cause : new Error(String(cause))
   return 'code' in error && error.code === 'EADDRINUSE'
     ? { _tag: 'AdminSocketInUse', path }
     : { _tag: 'AdminSocketFailed', path, cause: error }
 }
 
-const removeStale = async (path: string): Promise<void> => {
+const removeStaleSocket = async (path: string): Promise<void> => {
   if (existsSync(path) && !(await hasListener(path))) unlinkSync(path)
 }
 
@@ -97,7 +97,7 @@ const closeServer = (server: Server, openSockets: ReadonlySet<Socket>, path: str
           resolve()
         })
       }),
-    (cause) => adminError(path, cause),
+    (cause) => toAdminError(path, cause),
   )
 
 const serve = (socket: Socket, onRequest: (request: AdminRequest) => Promise<AdminReply>): void => {

@@ -11,16 +11,16 @@ import { createCipheriv, createDecipheriv, createHmac, timingSafeEqual } from 'n
 const BLOCK_BYTES = 16
 const CONFOUNDER_BYTES = BLOCK_BYTES
 const MAC_BYTES = 24
-const NO_IV = Buffer.alloc(BLOCK_BYTES)
+const ZERO_IV = Buffer.alloc(BLOCK_BYTES)
 
 /** For each derived key: the last byte of its label, and the key's length. */
-const ENCRYPTION = { purpose: 0xaa, bytes: 32 } as const
-const INTEGRITY = { purpose: 0x55, bytes: MAC_BYTES } as const
+const ENCRYPTION_KEY_PARAMS = { purpose: 0xaa, bytes: 32 } as const
+const INTEGRITY_KEY_PARAMS = { purpose: 0x55, bytes: MAC_BYTES } as const
 
-const derivedKey = (
+const deriveKey = (
   secret: Buffer,
   usage: number,
-  { purpose, bytes }: typeof ENCRYPTION | typeof INTEGRITY,
+  { purpose, bytes }: typeof ENCRYPTION_KEY_PARAMS | typeof INTEGRITY_KEY_PARAMS,
 ): Buffer => {
   // The input of the key derivation: counter 1, the label, a zero byte, and the key's length in bits.
   const input = Buffer.alloc(14)
@@ -32,8 +32,8 @@ const derivedKey = (
 }
 
 const macOf = (secret: Buffer, usage: number, encrypted: Buffer): Buffer =>
-  createHmac('sha384', derivedKey(secret, usage, INTEGRITY))
-    .update(NO_IV)
+  createHmac('sha384', deriveKey(secret, usage, INTEGRITY_KEY_PARAMS))
+    .update(ZERO_IV)
     .update(encrypted)
     .digest()
     .subarray(0, MAC_BYTES)
@@ -47,7 +47,7 @@ export const encryptAes256k = (
 ): Buffer => {
   const text = Buffer.concat([confounder, plaintext])
   const padded = Buffer.concat([text, Buffer.alloc(-text.length & (BLOCK_BYTES - 1))])
-  const cipher = createCipheriv('aes-256-cbc', derivedKey(secret, usage, ENCRYPTION), NO_IV)
+  const cipher = createCipheriv('aes-256-cbc', deriveKey(secret, usage, ENCRYPTION_KEY_PARAMS), ZERO_IV)
   cipher.setAutoPadding(false)
   const blocks = Buffer.concat([cipher.update(padded), cipher.final()])
   const encrypted = swapLastTwoBlocks(blocks).subarray(0, text.length)
@@ -65,8 +65,8 @@ export const decryptAes256k = (secret: Buffer, usage: number, ciphertext: Buffer
   if (ciphertext.length < CONFOUNDER_BYTES + MAC_BYTES) return undefined
   const encrypted = ciphertext.subarray(0, -MAC_BYTES)
   if (!timingSafeEqual(macOf(secret, usage, encrypted), ciphertext.subarray(-MAC_BYTES))) return undefined
-  const key = derivedKey(secret, usage, ENCRYPTION)
-  const decipher = createDecipheriv('aes-256-cbc', key, NO_IV)
+  const key = deriveKey(secret, usage, ENCRYPTION_KEY_PARAMS)
+  const decipher = createDecipheriv('aes-256-cbc', key, ZERO_IV)
   decipher.setAutoPadding(false)
   const text = Buffer.concat([decipher.update(restoreFullBlocks(key, encrypted)), decipher.final()])
   return text.subarray(CONFOUNDER_BYTES, encrypted.length)
@@ -77,9 +77,9 @@ export const decryptAes256k = (secret: Buffer, usage: number, ciphertext: Buffer
 const restoreFullBlocks = (key: Buffer, encrypted: Buffer): Buffer => {
   const missing = -encrypted.length & (BLOCK_BYTES - 1)
   if (missing === 0) return swapLastTwoBlocks(encrypted)
-  const cut = encrypted.length + missing - BLOCK_BYTES
+  const lastBlockStart = encrypted.length + missing - BLOCK_BYTES
   const decipher = createDecipheriv('aes-256-ecb', key, null)
   decipher.setAutoPadding(false)
-  const before = decipher.update(encrypted.subarray(cut - BLOCK_BYTES, cut))
+  const before = decipher.update(encrypted.subarray(lastBlockStart - BLOCK_BYTES, lastBlockStart))
   return swapLastTwoBlocks(Buffer.concat([encrypted, before.subarray(-missing)]))
 }

@@ -6,7 +6,7 @@
  * Source:  ceph src/mon/AuthMonitor.h.
  */
 import { decodeFrom, type Reader } from '../codec/reader.ts'
-import { encoded, type Writer } from '../codec/writer.ts'
+import { toBytes, type Writer } from '../codec/writer.ts'
 import { AUTH_METHOD } from './contract.ts'
 import {
   decodeKeyServerIncremental,
@@ -32,7 +32,7 @@ export const incrementalOf = (change: AuthChange): AuthIncremental =>
     : {
         _tag: 'AuthData',
         authType: AUTH_METHOD.cephx,
-        data: encoded((w) => encodeKeyServerIncremental(w, change.change)),
+        data: toBytes((w) => encodeKeyServerIncremental(w, change.change)),
       }
 
 /** Decodes the key server change in the data of an AuthData record. */

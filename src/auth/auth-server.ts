@@ -12,7 +12,7 @@ import { invariant } from '../base/assert.ts'
 import { decodeFrom, Reader } from '../codec/reader.ts'
 import { decodeEntityName, ENTITY_TYPE, type EntityName, entityTypeName } from '../codec/type/entity-name.ts'
 import { utimeOfMs } from '../codec/type/utime.ts'
-import { encoded } from '../codec/writer.ts'
+import { toBytes } from '../codec/writer.ts'
 import { openAuthorizer, type SecretLookup, writeAuthorizeReply } from './cephx/authorizer.ts'
 import { AUTH_MODE, encodeServerChallenge, plusOne, SECRET_ID_SHARED } from './cephx/protocol.ts'
 import { authenticateClient, type CephxClaim } from './cephx/server.ts'
@@ -223,25 +223,25 @@ export const replyToClientHello = (
 ): AuthStep => {
   const { server, method } = exchange
   if (server.keys.data.version === 0n) return drop(server, 'no initial quorum yet')
-  const assigned =
+  const assignment =
     claimedGlobalId === 0n
       ? assignGlobalId(server.globalIds, server.monCount, server.rank)
       : { id: claimedGlobalId, ids: server.globalIds }
-  if (assigned === undefined) return drop(server, 'no global id is available')
+  if (assignment === undefined) return drop(server, 'no global id is available')
   const step =
     method === AUTH_METHOD.none
-      ? clientWithoutKey(exchange, entityName, assigned.id)
-      : challengeClient(exchange, entityName, assigned.id, claimedGlobalId === 0n)
-  return { ...step, globalIds: assigned.ids }
+      ? acceptClientWithoutKey(exchange, entityName, assignment.id)
+      : challengeClient(exchange, entityName, assignment.id, claimedGlobalId === 0n)
+  return { ...step, globalIds: assignment.ids }
 }
 
-const clientWithoutKey = (exchange: Exchange, entityName: EntityName, globalId: bigint): AuthStep =>
+const acceptClientWithoutKey = (exchange: Exchange, entityName: EntityName, globalId: bigint): AuthStep =>
   finalStep(
     exchange.server,
-    doneWithoutKey({ entityName, globalId, globalIdStatus: 'NONE', caps: ALLOW_ALL }),
+    keylessDoneReply({ entityName, globalId, globalIdStatus: 'NONE', caps: ALLOW_ALL }),
   )
 
-const doneWithoutKey = (identity: AuthIdentity): AuthReply => ({
+const keylessDoneReply = (identity: AuthIdentity): AuthReply => ({
   _tag: 'AuthDone',
   globalId: identity.globalId,
   mode: CON_MODE.crc,
@@ -261,7 +261,7 @@ const challengeClient = (
   return {
     reply: {
       _tag: 'AuthReplyMore',
-      payload: encoded((w) => encodeServerChallenge(w, serverChallenge)),
+      payload: toBytes((w) => encodeServerChallenge(w, serverChallenge)),
     },
     attempt: {
       _tag: 'Client',
@@ -276,21 +276,21 @@ const challengeClient = (
 
 const finishClient = (exchange: Exchange, claim: CephxClaim, payload: Buffer): AuthStep => {
   const { server, mode, event } = exchange
-  const granted = authenticateClient(claim, payload, {
+  const grant = authenticateClient(claim, payload, {
     keys: server.keys,
     options: server.options,
     now: utimeOfMs(event.now),
     entropy: event.entropy,
     connectionSecretBytes: mode === NO_CON_MODE ? undefined : connectionSecretBytes(mode),
   })
-  if (E.isLeft(granted)) return refuse(exchange, granted.left, claim.entityName)
-  const { sessionKey, connectionSecret, globalIdStatus, entity: proved, caps } = granted.right
+  if (E.isLeft(grant)) return refuse(exchange, grant.left, claim.entityName)
+  const { sessionKey, connectionSecret, globalIdStatus, entity: proved, caps } = grant.right
   const { entityName, globalId } = claim
   return finalStep(server, {
     _tag: 'AuthDone',
     globalId,
     mode,
-    payload: granted.right.payload,
+    payload: grant.right.payload,
     sessionKey: sessionKey.secret,
     connectionSecret,
     identity: { entityName, globalId, globalIdStatus, serverChallenge: claim.serverChallenge, proved, caps },
@@ -310,16 +310,16 @@ const startAuthorizer = (exchange: Exchange, payload: Buffer): AuthStep => {
       exchange,
       refusal('NotAMonitor', AUTH_ERRNO.EACCES, 'it sent an authorizer, but is not a monitor'),
     )
-  if (method === AUTH_METHOD.none) return authorizerWithoutKey(exchange, payload)
-  const opened = openAuthorizer(new Reader(payload), sharedSecretOf(server), event.entropy)
-  if (E.isLeft(opened)) return refuse(exchange, badAuthorizer(opened.left.what))
-  if (!isUsableKey(opened.right.info.sessionKey))
+  if (method === AUTH_METHOD.none) return acceptAuthorizerWithoutKey(exchange, payload)
+  const authorizer = openAuthorizer(new Reader(payload), sharedSecretOf(server), event.entropy)
+  if (E.isLeft(authorizer)) return refuse(exchange, badAuthorizer(authorizer.left.what))
+  if (!isUsableKey(authorizer.right.info.sessionKey))
     return refuse(exchange, badAuthorizer('unusable session key'))
   const challenge = entropyU64(event.entropy, 'authorizer challenge')
   return {
     reply: {
       _tag: 'AuthReplyMore',
-      payload: seal(opened.right.info.sessionKey, USAGE.authorizeChallenge, (w) =>
+      payload: seal(authorizer.right.info.sessionKey, USAGE.authorizeChallenge, (w) =>
         encodeServerChallenge(w, challenge),
       ),
     },
@@ -348,9 +348,9 @@ const sharedSecretOf =
 
 const finishAuthorizer = (exchange: Exchange, challenge: bigint, payload: Buffer): AuthStep => {
   const { server, mode, event } = exchange
-  const opened = openAuthorizer(new Reader(payload), sharedSecretOf(server), event.entropy)
-  if (E.isLeft(opened)) return refuse(exchange, badAuthorizer(opened.left.what))
-  const { info, authorize } = opened.right
+  const authorizer = openAuthorizer(new Reader(payload), sharedSecretOf(server), event.entropy)
+  if (E.isLeft(authorizer)) return refuse(exchange, badAuthorizer(authorizer.left.what))
+  const { info, authorize } = authorizer.right
   if (!authorize.haveChallenge || !sameProof(authorize.serverChallengePlusOne, plusOne(challenge)))
     return refuse(exchange, badAuthorizer('it answers a different challenge'), info.ticket.name)
   invariant(isUsableKey(info.sessionKey), 'the session key of a valid authorizer is unusable')
@@ -360,18 +360,18 @@ const finishAuthorizer = (exchange: Exchange, challenge: bigint, payload: Buffer
     _tag: 'AuthDone',
     globalId,
     mode,
-    payload: encoded((w) => writeAuthorizeReply(w, opened.right, connectionSecret)),
+    payload: toBytes((w) => writeAuthorizeReply(w, authorizer.right, connectionSecret)),
     sessionKey: info.sessionKey.secret,
     connectionSecret,
     identity: { entityName, globalId, globalIdStatus: 'NONE', caps: ALLOW_ALL },
   })
 }
 
-const authorizerWithoutKey = (exchange: Exchange, payload: Buffer): AuthStep => {
+const acceptAuthorizerWithoutKey = (exchange: Exchange, payload: Buffer): AuthStep => {
   const hello = decodeFrom(decodeClientHello, payload)
   if (E.isLeft(hello)) return refuse(exchange, MALFORMED_HELLO)
   return finalStep(
     exchange.server,
-    doneWithoutKey({ ...hello.right, globalIdStatus: 'NONE', caps: ALLOW_ALL }),
+    keylessDoneReply({ ...hello.right, globalIdStatus: 'NONE', caps: ALLOW_ALL }),
   )
 }

@@ -6,7 +6,7 @@
  * Source:  ceph src/mon/AuthMonitor.cc encode_pending, encode_full, update_from_paxos.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { unshared } from '../base/unshared.ts'
+import { unshare } from '../base/unshared.ts'
 import { mapItems, type Work } from '../base/work.ts'
 import { decodeFrom, type Reader } from '../codec/reader.ts'
 import type { DecodeError } from '../codec/error.ts'
@@ -37,7 +37,7 @@ export interface AuthVersion {
 export const NO_AUTH_VERSION: AuthVersion = { keys: EMPTY_KEY_SERVER_DATA, maxGlobalId: 0n }
 
 /** Encodes the store value auth/N. */
-export function* authIncrementalsWork(incrementals: readonly AuthIncremental[]): Work<Buffer> {
+export function* encodeAuthIncrementalsWork(incrementals: readonly AuthIncremental[]): Work<Buffer> {
   const w = new Writer()
   w.u8(VALUE_VERSION)
   yield* mapItems(incrementals, (incremental) => encodeAuthIncremental(w, incremental))
@@ -52,7 +52,7 @@ export const decodeAuthIncrementals = (r: Reader): readonly AuthIncremental[] =>
 }
 
 /** Encodes the store value auth/full_N. */
-export function* authFullWork({ keys, maxGlobalId }: AuthVersion): Work<Buffer> {
+export function* encodeAuthFullWork({ keys, maxGlobalId }: AuthVersion): Work<Buffer> {
   const w = new Writer()
   w.u8(VALUE_VERSION)
   w.u64(maxGlobalId)
@@ -82,7 +82,7 @@ export const applyAuthVersions = (
         maxGlobalId = incremental.maxGlobalId
         continue
       }
-      const change = keyServerIncrementalOf(unshared(incremental.data))
+      const change = keyServerIncrementalOf(unshare(incremental.data))
       if (E.isLeft(change)) return change
       changes.push(change.right)
     }

@@ -7,7 +7,7 @@
 import { decodeFrom, type Reader } from '../codec/reader.ts'
 import { CRYPTO_TYPE } from '../codec/type/crypto-type.ts'
 import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '../codec/type/utime.ts'
-import { encoded, type Writer } from '../codec/writer.ts'
+import { toBytes, type Writer } from '../codec/writer.ts'
 import { entropyBytes, recordedResult } from './entropy.ts'
 
 /** The key length of AES-128. */
@@ -71,7 +71,7 @@ export const generateKey = (
 
 /** Prints `key` in base64, the form used in keyrings and by `auth get-key`. */
 export const printCryptoKey = (key: CryptoKey): string =>
-  encoded((w) => encodeCryptoKey(w, key)).toString('base64')
+  toBytes((w) => encodeCryptoKey(w, key)).toString('base64')
 
 const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/
 

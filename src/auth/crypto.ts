@@ -16,7 +16,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { invariant, expectDefined } from '../base/assert.ts'
 import { Reader } from '../codec/reader.ts'
 import { CRYPTO_TYPE } from '../codec/type/crypto-type.ts'
-import { encoded, type Writer } from '../codec/writer.ts'
+import { toBytes, type Writer } from '../codec/writer.ts'
 import { decryptAes256k, encryptAes256k } from './aes256k.ts'
 import { type CephxChallengeBlob, encodeChallengeBlob } from './cephx/protocol.ts'
 import { AES_KEY_BYTES, type CryptoKey, isUsableKey } from './crypto-key.ts'
@@ -54,19 +54,19 @@ export interface UnsealError {
   readonly what: string
 }
 
-const unsealable = (what: string): E.Either<UnsealError, never> => E.left({ _tag: 'Unsealable', what })
+const unsealError = (what: string): E.Either<UnsealError, never> => E.left({ _tag: 'Unsealable', what })
 
 /** Wraps the output of `body` in an envelope and encrypts it. An unusable key fails an assertion. */
 export const seal = (key: CryptoKey, usage: Usage, body: (w: Writer) => void): Buffer => {
   invariant(isUsableKey(key), `crypto key of type ${key.type} cannot encrypt`)
-  const plaintext = envelope(body)
+  const plaintext = encodeEnvelope(body)
   return key.type === CRYPTO_TYPE.aes256k
     ? encryptAes256k(key.secret, usage, confounderOf(key, usage, plaintext), plaintext)
     : encryptAes(key.secret, plaintext)
 }
 
-const envelope = (body: (w: Writer) => void): Buffer =>
-  encoded((w) => {
+const encodeEnvelope = (body: (w: Writer) => void): Buffer =>
+  toBytes((w) => {
     w.u8(ENVELOPE_VERSION)
     w.u64(AUTH_ENC_MAGIC)
     body(w)
@@ -93,17 +93,17 @@ export const unseal = <A>(
   ciphertext: Buffer,
   decode: (r: Reader) => A,
 ): E.Either<UnsealError, A> => {
-  if (!isUsableKey(key)) return unsealable(`unusable crypto key of type ${key.type}`)
+  if (!isUsableKey(key)) return unsealError(`unusable crypto key of type ${key.type}`)
   const plaintext =
     key.type === CRYPTO_TYPE.aes256k
       ? decryptAes256k(key.secret, usage, ciphertext)
       : decryptAes(key.secret, ciphertext)
-  if (plaintext === undefined) return unsealable(`invalid ciphertext of ${ciphertext.length} bytes`)
+  if (plaintext === undefined) return unsealError(`invalid ciphertext of ${ciphertext.length} bytes`)
   const r = new Reader(plaintext)
   r.u8()
-  if (r.u64() !== AUTH_ENC_MAGIC) return unsealable('bad magic')
+  if (r.u64() !== AUTH_ENC_MAGIC) return unsealError('bad magic')
   const value = decode(r)
-  return r.failed ? unsealable('malformed plaintext') : E.right(value)
+  return r.failed ? unsealError('malformed plaintext') : E.right(value)
 }
 
 // Decrypts, and strips the padding without validating it: the sender of a ciphertext must not learn whether its padding was wrong.
@@ -130,7 +130,7 @@ export const readSealedBlob = <A>(
 
 /** Writes a boxed blob: u32 length, u32 length, ciphertext. */
 export const writeBoxedBlob = (w: Writer, key: CryptoKey, usage: Usage, body: (w: Writer) => void): void =>
-  w.blob(encoded((inner) => writeSealedBlob(inner, key, usage, body)))
+  w.blob(toBytes((inner) => writeSealedBlob(inner, key, usage, body)))
 
 /** Inverse of `writeBoxedBlob`. */
 export const readBoxedBlob = <A>(
@@ -161,8 +161,8 @@ export const calcClientServerChallenge = (
 const proofBytes = ({ type, secret }: CryptoKey, challenges: CephxChallengeBlob): Buffer => {
   const body = (w: Writer): void => encodeChallengeBlob(w, challenges)
   return type === CRYPTO_TYPE.aes256k
-    ? createHmac('sha256', secret).update(encoded(body)).digest()
-    : encoded((w) => w.blob(encryptAes(secret, envelope(body))))
+    ? createHmac('sha256', secret).update(toBytes(body)).digest()
+    : toBytes((w) => w.blob(encryptAes(secret, encodeEnvelope(body))))
 }
 
 /** Returns whether two proofs are equal, compared in constant time. */

@@ -7,7 +7,7 @@
 import { byBytes } from '../base/ordered.ts'
 import { decodeFrom, type Reader } from '../codec/reader.ts'
 import { type EntityName, entityNameKey } from '../codec/type/entity-name.ts'
-import { encoded, type Writer } from '../codec/writer.ts'
+import { toBytes, type Writer } from '../codec/writer.ts'
 import { type CryptoKey, decodeCryptoKey, encodeCryptoKey, NO_KEY, sameKey } from './crypto-key.ts'
 
 /** The default auid. Before Luminous, an auid identified the owner of a pool. */
@@ -83,7 +83,7 @@ export const decodeEntityAuth = (r: Reader): EntityAuth => {
 }
 
 /** Encodes a capability's text in its stored form. */
-export const capsBytes = (text: string): Buffer => encoded((w) => w.string(text))
+export const capsBytes = (text: string): Buffer => toBytes((w) => w.string(text))
 
 /** Returns the text of a stored capability; undefined when the bytes are not an encoded string. */
 export const capsText = (bytes: Buffer): string | undefined => {

@@ -16,7 +16,7 @@ import {
   type EntityName,
   entityNameKey,
 } from '../codec/type/entity-name.ts'
-import { encoded, type Writer } from '../codec/writer.ts'
+import { toBytes, type Writer } from '../codec/writer.ts'
 import { NO_KEY } from './crypto-key.ts'
 import {
   decodeEntityAuth,
@@ -157,7 +157,7 @@ export const decodeKeyServerData = (r: Reader): KeyServerData => {
 export const encodeKeyServerIncremental = (w: Writer, incremental: KeyServerIncremental): void => {
   w.u8(1)
   w.u32(INCREMENTAL_OP[incremental.op])
-  if (incremental.op === 'setRotating') w.blob(encoded((body) => encodeRotatingUpdate(body, incremental)))
+  if (incremental.op === 'setRotating') w.blob(toBytes((body) => encodeRotatingUpdate(body, incremental)))
   else encodeKeyEntry(w, incremental)
 }
 

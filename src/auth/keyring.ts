@@ -39,12 +39,13 @@ interface KeyringError {
 const keyringError = (what: string): E.Either<KeyringError, never> => E.left({ _tag: 'BadKeyring', what })
 
 /** Parses a keyring file: as binary if that succeeds, otherwise as text. */
-export function* keyringWork(bytes: Buffer): Work<E.Either<KeyringError, KeyMap>> {
+export function* parseKeyringWork(bytes: Buffer): Work<E.Either<KeyringError, KeyMap>> {
   const binary = decodeFrom(decodeBinary, bytes)
   return E.isRight(binary) ? binary : yield* parseText(fileText(bytes))
 }
 
-export const parseKeyring = (bytes: Buffer): E.Either<KeyringError, KeyMap> => finishWork(keyringWork(bytes))
+export const parseKeyring = (bytes: Buffer): E.Either<KeyringError, KeyMap> =>
+  finishWork(parseKeyringWork(bytes))
 
 const decodeBinary = (r: Reader): KeyMap => {
   r.u8()
@@ -76,7 +77,7 @@ const CONTINUATION = /\\\r?\n/g
 const LINE_END = /(?<!\\\r?)\n/
 const ASSIGNMENT = /^\s*([^\s=[][^=[]*)=([^\r]*)$/
 
-const unescaped = (text: string): string => text.replace(/\\(.)/g, '$1')
+const unescapeText = (text: string): string => text.replace(/\\(.)/g, '$1')
 
 interface Section {
   readonly name: EntityName
@@ -132,7 +133,7 @@ const readLine = (
 ): E.Either<KeyringError, CurrentSection> => {
   const isHeading = content.startsWith('[') && content !== '[]'
   if (isHeading && indexOfUnescaped(content, ']') === content.length - 1)
-    return readHeading(unescaped(content.slice(1, -1)), sections)
+    return readHeading(unescapeText(content.slice(1, -1)), sections)
   const [, name, value] = ASSIGNMENT.exec(content) ?? []
   if (name === undefined || value === undefined) return keyringError('cannot parse buffer')
   return current === 'nobody' ? E.right(current) : readSetting(current, name.trim(), value.trim())
@@ -149,7 +150,7 @@ const readHeading = (
 }
 
 const readSetting = (section: Section, name: string, raw: string): E.Either<KeyringError, Section> => {
-  const type = unescaped(name).replaceAll(/[\s_]+/g, ' ')
+  const type = unescapeText(name).replaceAll(/[\s_]+/g, ' ')
   const value = readValue(raw)
   if (value === undefined) return keyringError('cannot parse buffer')
   const errorPrefix = `error setting modifier for [${printEntityName(section.name)}]`
@@ -167,6 +168,8 @@ const readSetting = (section: Section, name: string, raw: string): E.Either<Keyr
 
 const readValue = (raw: string): string | undefined => {
   const quote = raw.charAt(0)
-  if (quote !== '"' && quote !== "'") return unescaped(raw).trim()
-  return indexOfUnescaped(raw, quote, 1) === raw.length - 1 ? unescaped(raw.slice(1, -1)).trim() : undefined
+  if (quote !== '"' && quote !== "'") return unescapeText(raw).trim()
+  return indexOfUnescaped(raw, quote, 1) === raw.length - 1
+    ? unescapeText(raw.slice(1, -1)).trim()
+    : undefined
 }

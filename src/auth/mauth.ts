@@ -12,7 +12,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { Reader } from '../codec/reader.ts'
 import { ENTITY_TYPE, entityNameKey, entityTypeName, printEntityName } from '../codec/type/entity-name.ts'
 import type { Utime } from '../codec/type/utime.ts'
-import { encoded } from '../codec/writer.ts'
+import { toBytes } from '../codec/writer.ts'
 import { openAuthorizer } from './cephx/authorizer.ts'
 import {
   CEPHX_GET_AUTH_SESSION_KEY,
@@ -22,7 +22,7 @@ import {
   decodeServiceTicketRequest,
   encodeResponseHeader,
 } from './cephx/protocol.ts'
-import { authenticateClient, serviceTickets } from './cephx/server.ts'
+import { authenticateClient, buildServiceTickets } from './cephx/server.ts'
 import { AUTH_METHOD, type AuthIdentity } from './contract.ts'
 import { USAGE, writeSealedBlob } from './crypto.ts'
 import { type CryptoKey, isUsableKey } from './crypto-key.ts'
@@ -50,8 +50,8 @@ export interface MAuthOutcome {
 
 const EMPTY_BUFFER = Buffer.alloc(0)
 const errorOutcome = (...what: Parameters<typeof refusal>): MAuthOutcome =>
-  refusedWith(refusal(...what), EMPTY_BUFFER)
-const refusedWith = (refused: Refusal, payload: Buffer): MAuthOutcome => ({
+  refusalOutcome(refusal(...what), EMPTY_BUFFER)
+const refusalOutcome = (refused: Refusal, payload: Buffer): MAuthOutcome => ({
   result: refused.result,
   payload,
   refused,
@@ -90,16 +90,16 @@ const renewAuthTicket = (identity: AuthIdentity, payload: Buffer, context: MAuth
       'it sent a proof on a session that began without a challenge',
     )
   const claim = { entityName, globalId, isNewGlobalId: false, serverChallenge }
-  const granted = authenticateClient(claim, payload, { ...context, connectionSecretBytes: undefined })
-  return E.isLeft(granted)
-    ? refusedWith(granted.left, EMPTY_BUFFER)
-    : { result: 0, payload: granted.right.payload }
+  const grant = authenticateClient(claim, payload, { ...context, connectionSecretBytes: undefined })
+  return E.isLeft(grant)
+    ? refusalOutcome(grant.left, EMPTY_BUFFER)
+    : { result: 0, payload: grant.right.payload }
 }
 
 // Issues service tickets, but only in exchange for the session's own auth ticket. A ticket for another service is not accepted, because
 // that service also has the key that seals it.
 const issueServiceTickets = (identity: AuthIdentity, r: Reader, context: MAuthContext): MAuthOutcome => {
-  const opened = openAuthorizer(
+  const authorizer = openAuthorizer(
     r,
     (serviceId, secretId) =>
       serviceId === ENTITY_TYPE.auth
@@ -107,9 +107,9 @@ const issueServiceTickets = (identity: AuthIdentity, r: Reader, context: MAuthCo
         : E.left(`a key of service ${entityTypeName(serviceId)}, not of service auth`),
     context.entropy,
   )
-  if (E.isLeft(opened))
-    return errorOutcome('BadAuthorizer', AUTH_ERRNO.EACCES, `invalid ticket request: ${opened.left.what}`)
-  const { name, globalId } = opened.right.info.ticket
+  if (E.isLeft(authorizer))
+    return errorOutcome('BadAuthorizer', AUTH_ERRNO.EACCES, `invalid ticket request: ${authorizer.left.what}`)
+  const { name, globalId } = authorizer.right.info.ticket
   if (entityNameKey(name) !== entityNameKey(identity.entityName) || globalId !== identity.globalId)
     return errorOutcome(
       'BadAuthorizer',
@@ -118,16 +118,16 @@ const issueServiceTickets = (identity: AuthIdentity, r: Reader, context: MAuthCo
     )
   const requestedServices = decodeServiceTicketRequest(r)
   if (r.failed) return errorOutcome('Malformed', AUTH_ERRNO.EPERM, 'truncated ticket request')
-  const tickets = serviceTickets(requestedServices, opened.right.info, context)
+  const tickets = buildServiceTickets(requestedServices, authorizer.right.info, context)
   const isRefused = tickets.length === 0 && (requestedServices & ~ENTITY_TYPE.auth) !== 0
   const result = isRefused ? AUTH_ERRNO.EACCES : 0
-  const payload = encoded((w) => {
+  const payload = toBytes((w) => {
     encodeResponseHeader(w, { requestType: CEPHX_GET_PRINCIPAL_SESSION_KEY, status: result })
-    writeTicketReply(w, opened.right.info.sessionKey, tickets)
+    writeTicketReply(w, authorizer.right.info.sessionKey, tickets)
   })
   if (!isRefused) return { result, payload }
   const why = `the services 0x${requestedServices.toString(16)} have no keys for tickets, or the entity no longer exists`
-  return refusedWith(refusal('NoServiceKeys', result, why), payload)
+  return refusalOutcome(refusal('NoServiceKeys', result, why), payload)
 }
 
 const fetchRotatingKeys = ({ entityName, proved }: AuthIdentity, { keys }: MAuthContext): MAuthOutcome => {
@@ -136,14 +136,14 @@ const fetchRotatingKeys = ({ entityName, proved }: AuthIdentity, { keys }: MAuth
   const key = auth !== undefined && proved !== undefined && isKeyOf(auth, proved.key) ? proved.key : auth?.key
   const rotating = keys.data.rotating.get(entityName.type)
   const canSendKeys = key !== undefined && isUsableKey(key) && rotating !== undefined
-  const payload = encoded((w) => {
+  const payload = toBytes((w) => {
     encodeResponseHeader(w, { requestType: CEPHX_GET_ROTATING_KEY, status: 0 })
     if (canSendKeys)
       writeSealedBlob(w, key, USAGE.rotatingSecrets, (body) => encodeRotatingSecrets(body, rotating))
   })
   if (canSendKeys) return { result: 0, payload }
   const why = refusalOfRotatingKey(key, rotating !== undefined)
-  return refusedWith(why, payload)
+  return refusalOutcome(why, payload)
 }
 
 const refusalOfRotatingKey = (key: CryptoKey | undefined, hasService: boolean): Refusal => {

@@ -51,12 +51,12 @@ export const decodeRotatingSecrets = (r: Reader): RotatingSecrets => {
   return { secrets: r.map(r.u64, decodeExpiringCryptoKey), maxId: r.u64() }
 }
 
-const oldestFirst = (rotating: RotatingSecrets): readonly (readonly [bigint, ExpiringCryptoKey])[] =>
+const secretsOldestFirst = (rotating: RotatingSecrets): readonly (readonly [bigint, ExpiringCryptoKey])[] =>
   sortedEntries(rotating.secrets, byBigint)
 
 /** Returns whether a rotation is due: there are fewer than three keys, or the current (middle) key has expired. */
 const needsNewSecret = (rotating: RotatingSecrets, now: Utime): boolean => {
-  const current = oldestFirst(rotating)[1]
+  const current = secretsOldestFirst(rotating)[1]
   return (
     rotating.secrets.size < KEY_ROTATE_NUM ||
     current === undefined ||
@@ -87,7 +87,7 @@ const withNewSecret = (
   ttlSeconds: number,
   generate: (id: bigint) => CryptoKey,
 ): RotatingSecrets => {
-  const keys = oldestFirst(rotating)
+  const keys = secretsOldestFirst(rotating)
   const newest = keys.at(-1)?.[1].expiration
   const base = newest === undefined ? now : laterOf(addSeconds(now, ttlSeconds), newest)
   const id = rotating.maxId + 1n
@@ -110,7 +110,7 @@ export const currentSecret = (
   now: Utime,
   ttlSeconds: number,
 ): ServiceSecret | undefined => {
-  const keys = oldestFirst(rotating)
+  const keys = secretsOldestFirst(rotating)
   const newest = keys.at(-1)
   if (newest === undefined) return undefined
   const second = expectDefined(keys[Math.min(1, keys.length - 1)], 'the second oldest key')

@@ -27,11 +27,11 @@ const isPending = (auth: EntityAuth | undefined, key: CryptoKey): auth is Entity
 }
 
 /** Returns the keys in `used` that are still pending in `secrets`. */
-export const stillPending = (secrets: KeyMap, used: UsedKeys): readonly UsedKey[] =>
+export const filterPendingKeys = (secrets: KeyMap, used: UsedKeys): readonly UsedKey[] =>
   [...used.values()].filter(({ name, key }) => isPending(entryOf(secrets, name), key))
 
 /** Returns the changes that promote the pending keys in `used` to active keys. */
-export const promotions = (secrets: KeyMap, used: UsedKeys): readonly KeyServerIncremental[] =>
+export const buildKeyPromotions = (secrets: KeyMap, used: UsedKeys): readonly KeyServerIncremental[] =>
   [...used.values()].flatMap(({ name, key }) => {
     const auth = entryOf(secrets, name)
     return isPending(auth, key) ? [addEntity({ name, auth: withPendingKeyPromoted(auth) })] : []

@@ -8,21 +8,21 @@ const CONNECT_MS_MAX = 3000
 
 /** Returns the names of the monitors in `monmap` that accept connections. */
 export const reachableMonitors = async ({ ranks, mons }: MonMap): Promise<readonly string[]> => {
-  const living = await Promise.all(ranks.map((name) => isListening(mons.get(name)?.publicAddrs ?? [])))
-  return ranks.filter((_, rank) => living[rank])
+  const isReachable = await Promise.all(ranks.map((name) => isListening(mons.get(name)?.publicAddrs ?? [])))
+  return ranks.filter((_, rank) => isReachable[rank])
 }
 
 export const isListening = async (addrs: EntityAddrvec): Promise<boolean> =>
-  (await Promise.all(addrs.map((addr) => accepts(ipOf(addr), portOf(addr))))).includes(true)
+  (await Promise.all(addrs.map((addr) => acceptsConnection(ipOf(addr), portOf(addr))))).includes(true)
 
-const accepts = (host: string, port: number): Promise<boolean> =>
+const acceptsConnection = (host: string, port: number): Promise<boolean> =>
   new Promise((resolve) => {
     const socket = connect({ host, port, timeout: CONNECT_MS_MAX })
-    const end = (is: boolean) => (): void => {
+    const settleWith = (isAccepted: boolean) => (): void => {
       socket.destroy()
-      resolve(is)
+      resolve(isAccepted)
     }
-    socket.once('connect', end(true))
-    socket.once('timeout', end(false))
-    socket.once('error', end(false))
+    socket.once('connect', settleWith(true))
+    socket.once('timeout', settleWith(false))
+    socket.once('error', settleWith(false))
   })

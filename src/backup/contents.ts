@@ -5,7 +5,7 @@ import type { FsMap } from '../map/fs-map/fs-map.ts'
 import type { MonMap } from '../map/mon-map/mon-map.ts'
 import type { OsdMap } from '../map/osd-map/osd-map.ts'
 import { loadMonmap } from '../monitor/start.ts'
-import { isHalfCopied } from '../monitor/sync/drop.ts'
+import { isSyncIncomplete } from '../monitor/sync/drop.ts'
 import { PAXOS_PREFIX } from '../paxos/state.ts'
 import { updateFromPaxos as readAuth } from '../service/auth/service.ts'
 import { INITIAL_AUTH_STATE } from '../service/auth/state.ts'
@@ -40,11 +40,11 @@ export const contentsOf = (store: StoreView): StoreContents => {
  * Returns the contents of a store; throws if the store is damaged or incomplete. Scans the whole store first, so that RocksDB verifies the
  * checksum of every block.
  */
-export const checkedContents = (store: StoreView, name: string): StoreContents => {
+export const readVerifiedContents = (store: StoreView, name: string): StoreContents => {
   try {
     const entries = store.after(undefined)
     while (entries.next().done !== true);
-    if (!isHalfCopied(store) && store.u64(PAXOS_PREFIX, 'last_committed') > 0n) return contentsOf(store)
+    if (!isSyncIncomplete(store) && store.u64(PAXOS_PREFIX, 'last_committed') > 0n) return contentsOf(store)
   } catch (error) {
     return rethrowWithPrefix(`${name} is damaged`)(error)
   }

@@ -14,9 +14,9 @@ import { encodeMessage } from '../message/message.ts'
 import type { QueryDaemon } from './daemon-link.ts'
 
 /** The output of an MDS's `status` command; `whoami` is the rank, or -1. Source: ceph src/mds/MDSDaemon.cc MDSDaemon::dump_status. */
-const Status = t.intersection([t.type({ whoami: t.number }), t.partial({ fs_name: t.string })])
+const MdsStatus = t.intersection([t.type({ whoami: t.number }), t.partial({ fs_name: t.string })])
 
-type RunningMds = t.TypeOf<typeof Status> & { readonly gid: bigint }
+type RunningMds = t.TypeOf<typeof MdsStatus> & { readonly gid: bigint }
 
 /** Queries every MDS in the fsmap for its status. Daemons that do not reply are omitted. */
 export const queryMdsDaemons = async (
@@ -35,7 +35,7 @@ export const queryMdsDaemons = async (
       m._tag === 'MCommandReply' ? m.data : undefined,
     )
     const json = E.tryCatch((): unknown => JSON.parse(data?.toString() ?? ''), E.toError)
-    return E.isRight(json) && Status.is(json.right) ? [{ ...json.right, gid }] : []
+    return E.isRight(json) && MdsStatus.is(json.right) ? [{ ...json.right, gid }] : []
   })
   return (await Promise.all(replies)).flat()
 }
@@ -52,9 +52,9 @@ const parseRanks = (map: FsMap, given: readonly string[]): ReadonlyMap<string, n
       const storedRankCount = all.find(({ fsName }) => fsName === name)?.in.size
       if (storedRankCount !== undefined && Number(digits) >= storedRankCount && Number(digits) <= RANKS_MAX)
         return [name, Number(digits)]
-      const now = all.map((one) => `${one.fsName}=${one.in.size}`).join(' ') || 'no file system'
+      const storedCounts = all.map((one) => `${one.fsName}=${one.in.size}`).join(' ') || 'no file system'
       throw new Error(
-        `--ranks ${text}: expected NAME=COUNT, with COUNT from the store's rank count (${now}) to ${RANKS_MAX}`,
+        `--ranks ${text}: expected NAME=COUNT, with COUNT from the store's rank count (${storedCounts}) to ${RANKS_MAX}`,
       )
     }),
   )
@@ -106,12 +106,12 @@ const strayPools = (map: FsMap, osdmap: OsdMap, use: 'metadata' | 'data') => {
 const strayNotes = (map: FsMap, osdmap: OsdMap): readonly string[] => {
   const [metadata, data] = [strayPools(map, osdmap, 'metadata'), strayPools(map, osdmap, 'data')]
   const notes = metadata.map(({ fs, pool }) => {
-    const own = data.filter((one) => one.fs === fs).map((one) => one.pool)
+    const dataPoolNames = data.filter((one) => one.fs === fs).map((one) => one.pool)
     const name = shellWord(fs)
-    const first = own.length === 1 ? shellWord(own.join()) : 'FIRST_DATA_POOL'
+    const first = dataPoolNames.length === 1 ? shellWord(dataPoolNames.join()) : 'FIRST_DATA_POOL'
     const others =
-      own.length > 1
-        ? `; ceph fs add_data_pool ${name} POOL, for the others of ${own.map(shellWord).join(', ')}`
+      dataPoolNames.length > 1
+        ? `; ceph fs add_data_pool ${name} POOL, for the others of ${dataPoolNames.map(shellWord).join(', ')}`
         : ''
     return (
       `${fs} has pools, but is not in the fsmap. Unless it was removed, and if it had one active MDS: ` +
@@ -140,7 +140,7 @@ export const reconcile = (
   others: readonly FsMap[] = [],
 ): { readonly map: FsMap; readonly notes: readonly string[] } => {
   const given = parseRanks(old, givenRanks)
-  const strays = strayPools(old, osdmap, 'metadata').length
+  const strayCount = strayPools(old, osdmap, 'metadata').length
   const daemonsWithRank = running.filter(({ whoami }) => whoami >= 0)
   const notes: string[] = []
   // A daemon with a rank cannot go back to being a standby.
@@ -157,7 +157,7 @@ export const reconcile = (
       continue
     }
     const fs = { fscid, mirrorInfo, mdsMap: { ...mdsMap, dataPools } }
-    const isOnlyFilesystem = old.filesystems.size + strays === 1
+    const isOnlyFilesystem = old.filesystems.size + strayCount === 1
     const runningRankCounts = daemonsWithRank
       .filter(({ fs_name: name }) => isOnlyFilesystem || name === fsName)
       .map(({ whoami }) => whoami + 1)
@@ -168,13 +168,15 @@ export const reconcile = (
       given.get(fsName) ?? Math.max(mdsMap.in.size, ...laterRankCounts),
       ...runningRankCounts,
     )
-    const hasMore = count > mdsMap.in.size
-    map = hasMore ? withRanks(map, fs, count) : { ...map, filesystems: withEntry(map.filesystems, fscid, fs) }
+    const hasMoreRanks = count > mdsMap.in.size
+    map = hasMoreRanks
+      ? withRanks(map, fs, count)
+      : { ...map, filesystems: withEntry(map.filesystems, fscid, fs) }
     notes.push(
-      `${fsName} has ${count} ${count === 1 ? 'rank' : 'ranks'}${hasMore ? ` instead of ${mdsMap.in.size}, and its MDSs restart` : ''}. ` +
+      `${fsName} has ${count} ${count === 1 ? 'rank' : 'ranks'}${hasMoreRanks ? ` instead of ${mdsMap.in.size}, and its MDSs restart` : ''}. ` +
         `If it had more at the end, add --ranks ${shellWord(`${fsName}=COUNT`)}, or their files are lost`,
     )
   }
-  const nextFilesystemId = map.nextFilesystemId + BigInt(strays)
+  const nextFilesystemId = map.nextFilesystemId + BigInt(strayCount)
   return { map: { ...map, nextFilesystemId }, notes: [...notes, ...strayNotes(map, osdmap)] }
 }

@@ -35,8 +35,12 @@ export const syncTree = async (directory: string): Promise<void> => {
 export const makeDirectory = async (directory: string, mode: number): Promise<void> => {
   const first = await fs.mkdir(resolve(directory), { recursive: true, mode })
   if (first === undefined) return
-  for (let made = resolve(directory); made.length >= first.length; made = dirname(made))
-    await sync(dirname(made))
+  for (
+    let createdDirectory = resolve(directory);
+    createdDirectory.length >= first.length;
+    createdDirectory = dirname(createdDirectory)
+  )
+    await sync(dirname(createdDirectory))
 }
 
 /** Returns the timestamped path under which the previous contents of `path` are preserved. */

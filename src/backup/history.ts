@@ -26,7 +26,7 @@ export interface OsdmapSource {
 }
 
 /** Returns an OsdmapSource that reads from a monitor's store. */
-export const mapsIn = (store: StoreView, name: string): OsdmapSource => {
+export const osdmapSourceOf = (store: StoreView, name: string): OsdmapSource => {
   const keys = [...store.keys('osdmap')]
   const epochsOf = (pattern: RegExp): readonly number[] =>
     keys
@@ -73,7 +73,7 @@ const applyVerified = (map: OsdMap, bytes: Buffer): OsdMap | undefined => {
 }
 
 /** Yields consecutive epochs, beginning at `start`, as long as each resulting map has the checksum that its incremental specifies. */
-function* walk(sources: readonly OsdmapSource[], start: number): Generator<Epoch> {
+function* walkEpochs(sources: readonly OsdmapSource[], start: number): Generator<Epoch> {
   let map: OsdMap | undefined
   for (let epoch = start; ; epoch++) {
     const find = (kind: 'full' | 'incremental'): Buffer | undefined =>
@@ -118,7 +118,7 @@ export const historyOf = (
   for (const { first, lastKeptEpoch } of candidates) {
     // A history from this epoch would reach no further than the best one so far.
     if (best !== undefined && first <= best.newest.epoch) continue
-    for (const { map } of walk(sources, lastKeptEpoch ?? first))
+    for (const { map } of walkEpochs(sources, lastKeptEpoch ?? first))
       best = { sources, first, lastKeptEpoch, newest: map, isWhole: first <= neededFrom }
     if (best?.newest.epoch === last) break
   }
@@ -128,7 +128,7 @@ export const historyOf = (
 
 /** Yields the operations that write the missing osdmaps to the store, one epoch at a time, because the total may be gigabytes. */
 export function* epochOps({ sources, first, lastKeptEpoch }: History): Generator<readonly Op[]> {
-  for (const { map, full, incremental } of walk(sources, lastKeptEpoch ?? first)) {
+  for (const { map, full, incremental } of walkEpochs(sources, lastKeptEpoch ?? first)) {
     const key = String(map.epoch)
     if (map.epoch !== lastKeptEpoch)
       yield [
@@ -139,7 +139,7 @@ export function* epochOps({ sources, first, lastKeptEpoch }: History): Generator
 }
 
 /** Returns the operations that set the store's range of osdmap epochs to that of the history, and erase the maps outside the range. */
-export const boundOps = (store: StoreView, { first, lastKeptEpoch, newest }: History): readonly Op[] => [
+export const epochRangeOps = (store: StoreView, { first, lastKeptEpoch, newest }: History): readonly Op[] => [
   ...[...store.keys('osdmap')].flatMap((key) => {
     const epoch = Number(key.replace('full_', ''))
     return epoch < first || epoch > newest.epoch ? [erase('osdmap', key)] : []

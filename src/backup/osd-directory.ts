@@ -12,7 +12,7 @@ import { osdMapOf } from '../map/osd-map/codec.ts'
 import { put, transactionOf } from '../store/transaction.ts'
 import { StoreView } from '../store/view.ts'
 import { rethrowWithPrefix, messageOf, rightOf, type Say } from './errors.ts'
-import { type OsdmapSource, mapsIn } from './history.ts'
+import { type OsdmapSource, osdmapSourceOf } from './history.ts'
 import type { Scope } from './scope.ts'
 
 const TOOL = 'ceph-objectstore-tool'
@@ -50,7 +50,10 @@ export const readOsd = async (
       say(`only the newest osdmap in ${directory} can be read: ${messageOf(error)}`)
       return StoreView.empty
     })
-  const maps = mapsIn(all.apply(transactionOf([put('osdmap', `full_${map.epoch}`, bytes)])), directory)
+  const maps = osdmapSourceOf(
+    all.apply(transactionOf([put('osdmap', `full_${map.epoch}`, bytes)])),
+    directory,
+  )
   // An OSD never trims a map that the monitors still keep. Source: ceph src/osd/OSD.cc OSD::trim_maps.
   const neededFrom = all === StoreView.empty ? 0 : (maps.starts[0] ?? 0)
   return { ...maps, neededFrom, osd: Number(readFileSync(join(directory, 'whoami'), 'utf8')) }

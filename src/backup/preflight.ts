@@ -27,7 +27,7 @@ import { type StoreContents, contentsOf } from './contents.ts'
 import { daemonClient } from './daemon-link.ts'
 import { rightOf, type Say } from './errors.ts'
 import { queryMdsDaemons, reconcile } from './file-systems.ts'
-import { conflictOf, type History, historyOf, type OsdmapSource, mapsIn } from './history.ts'
+import { conflictOf, type History, historyOf, type OsdmapSource, osdmapSourceOf } from './history.ts'
 import { readOsd } from './osd-directory.ts'
 import { queryOsds, listeningOsds, printSurvey, type Survey } from './running-osds.ts'
 import type { Scope } from './scope.ts'
@@ -97,17 +97,19 @@ export const checkCluster = async (
       )
     say(why)
   }
-  const known = new Set([...monmap.mons.values()].flatMap(({ publicAddrs }) => publicAddrs.map(endpointOf)))
-  const further = [other, E.isRight(configured) ? configured.right : undefined]
+  const knownEndpoints = new Set(
+    [...monmap.mons.values()].flatMap(({ publicAddrs }) => publicAddrs.map(endpointOf)),
+  )
+  const unknownMonitors = [other, E.isRight(configured) ? configured.right : undefined]
     .flatMap((map) => [...(map?.mons.values() ?? [])])
-    .filter(({ publicAddrs }) => !publicAddrs.some((addr) => known.has(endpointOf(addr))))
-  for (const { publicAddrs } of further)
+    .filter(({ publicAddrs }) => !publicAddrs.some((addr) => knownEndpoints.has(endpointOf(addr))))
+  for (const { publicAddrs } of unknownMonitors)
     if (await isListening(publicAddrs))
       throw new Error(
         `a monitor that ${name} does not know can be reached at ${publicAddrs.map(endpointOf).join(', ')}. ` +
           'It may have newer data: let the other monitors sync from it or, without a majority, use `monclave recover` there.',
       )
-  return further
+  return unknownMonitors
 }
 
 export interface Findings {
@@ -122,7 +124,7 @@ export interface Findings {
 }
 
 /** Queries the OSDs and MDSs for changes that are newer than `origin`. `rows` describe the findings to the operator. */
-export const examine = async (
+export const examineCluster = async (
   { request, options, scope, say }: CommandContext,
   origin: Origin,
   later: readonly StoreView[] = [],
@@ -167,8 +169,8 @@ export const joinHistories = (
   const split = osds.map(conflictWith).find((text) => text !== undefined)
   if (split !== undefined)
     throw new Error(`${split}: stop the OSDs of the timeline that you give up, and leave them out of --osd`)
-  const own = osdmaps ?? mapsIn(store, name)
-  const conflict = conflictWith(own)
+  const originMaps = osdmaps ?? osdmapSourceOf(store, name)
+  const conflict = conflictWith(originMaps)
   if (conflict !== undefined && acceptLoss) return historyOf(osds)
   if (conflict !== undefined)
     throw new Error(
@@ -178,7 +180,7 @@ export const joinHistories = (
     first: Number(store.u64('osdmap', 'first_committed')),
     last: Number(store.u64('osdmap', 'last_committed')),
   }
-  return historyOf([own, ...osds], osdmaps === undefined ? stored : undefined)
+  return historyOf([originMaps, ...osds], osdmaps === undefined ? stored : undefined)
 }
 
 const osdsWithData = (map: OsdMap): readonly number[] =>
@@ -220,12 +222,12 @@ export const heldBackOsds = ({ isWhole, first, newest }: History): readonly numb
     return !isWhole && !osdIsUp(newest, osd) && upFrom > 0 && downAt < first
   })
 
-const osdmapText = (own: OsdMap, { newest, first, sources }: History): string => {
+const osdmapText = (storedMap: OsdMap, { newest, first, sources }: History): string => {
   const kept = `with the history since epoch ${first}`
-  if (newest.epoch === own.epoch) return `epoch ${own.epoch}, ${kept}`
+  if (newest.epoch === storedMap.epoch) return `epoch ${storedMap.epoch}, ${kept}`
   const from = sources.find(({ last }) => last >= newest.epoch)?.name ?? ''
-  const added = [...newest.poolNames].filter(([pool]) => !own.pools.has(pool)).map(([, name]) => name)
-  return `epoch ${newest.epoch} of ${from} instead of epoch ${own.epoch}, ${kept}${added.length === 0 ? '' : `, and so these newer pools: ${shortList(added)}`}`
+  const added = [...newest.poolNames].filter(([pool]) => !storedMap.pools.has(pool)).map(([, name]) => name)
+  return `epoch ${newest.epoch} of ${from} instead of epoch ${storedMap.epoch}, ${kept}${added.length === 0 ? '' : `, and so these newer pools: ${shortList(added)}`}`
 }
 
 const USE_STOPPED_OSD =

@@ -12,8 +12,8 @@ import * as E from 'fp-ts/lib/Either.js'
 import { finishWork } from '../base/work.ts'
 import { decodeFrom } from '../codec/reader.ts'
 import { msOfUtime, utimeOfMs } from '../codec/type/utime.ts'
-import { encoded } from '../codec/writer.ts'
-import { authIncrementalsWork } from '../auth/auth-version.ts'
+import { toBytes } from '../codec/writer.ts'
+import { encodeAuthIncrementalsWork } from '../auth/auth-version.ts'
 import { type FsMap, fsMapBytes } from '../map/fs-map/fs-map.ts'
 import { decodeMgrMap, mgrMapBytes } from '../map/mgr-map/mgr-map.ts'
 import { withOnlyMons } from '../map/mon-map/edit.ts'
@@ -39,7 +39,7 @@ import type { StoreView } from '../store/view.ts'
 import { newMonMapOps } from '../node/new-store.ts'
 import { contentsOf } from './contents.ts'
 import { rightOf, type Say } from './errors.ts'
-import { boundOps, epochOps } from './history.ts'
+import { epochRangeOps, epochOps } from './history.ts'
 import type { Findings } from './preflight.ts'
 import { FORK_KEY } from './timeline.ts'
 
@@ -55,7 +55,7 @@ const STATS_AHEAD = 100_000_000n
 const GLOBAL_IDS_AHEAD = 1_000_000n
 /** The cap on the monmap's age, which keeps epochs within 32 bits even if the clock is wrong. */
 const AGE_MS_MAX = 10 * 365 * 86_400_000
-const EPOCHS_PER_LINE = 200
+const EPOCHS_PER_PROGRESS_LINE = 200
 
 export interface Renewal extends Findings {
   /** The names of the surviving monitors. */
@@ -72,18 +72,18 @@ export interface Renewal extends Findings {
  * Writes the missing osdmaps, and then all other changes in one transaction that begins with the operations `first`. `store` is the content
  * of `kv` with `first` applied.
  */
-export const renew = async (
+export const renewStore = async (
   kv: Kv,
   store: StoreView,
   request: Renewal,
   first: readonly Op[],
   say: Say,
 ): Promise<void> => {
-  const last = [...first, ...renewal(store, request)]
+  const last = [...first, ...renewalOps(store, request)]
   let count = 0
   for (const ops of epochOps(request.history)) {
     rightOf(await kv.commit(transactionOf(ops), { sync: false })(), describeStoreError)
-    if (++count % EPOCHS_PER_LINE === 0) say(`${count} osdmaps written`)
+    if (++count % EPOCHS_PER_PROGRESS_LINE === 0) say(`${count} osdmaps written`)
   }
   rightOf(await kv.commit(transactionOf(last), { sync: true })(), describeStoreError)
 }
@@ -91,34 +91,34 @@ export const renew = async (
 /** Returns the version at which a store prefix continues after the jump. */
 type NextVersion = (prefix: string, step?: bigint) => bigint
 
-const highest = (numbers: readonly bigint[]): bigint => numbers.reduce((a, b) => (a > b ? a : b))
+const maxOf = (numbers: readonly bigint[]): bigint => numbers.reduce((a, b) => (a > b ? a : b))
 
 /**
  * Returns the operations of the final transaction. The new versions and global ids exceed those of every available store. Because the
  * store from an earlier restore of the same backup may be lost, they also grow with the age of the monmap: versions by one per second,
  * global ids by a thousand per second.
  */
-export const renewal = (store: StoreView, request: Renewal): readonly Op[] => {
+export const renewalOps = (store: StoreView, request: Renewal): readonly Op[] => {
   const { monmap, osdmap, maxGlobalId } = contentsOf(store)
   const { history, later, nowMs } = request
   const ageMs = BigInt(Math.floor(Math.min(Math.max(0, nowMs - msOfUtime(monmap.lastChanged)), AGE_MS_MAX)))
   const ahead: NextVersion = (prefix, step = VERSIONS_AHEAD) =>
     step +
-    highest([
+    maxOf([
       store.u64(prefix, 'last_committed') + ageMs / 1000n,
       ...later.map((one) => one.u64(prefix, 'last_committed')),
     ])
   return [
-    ...paxosAhead(ahead),
+    ...advancePaxosOps(ahead),
     ...survivorsMonmapOps(monmap, request, ahead),
-    ...boundOps(store, history),
+    ...epochRangeOps(store, history),
     ...(history.newest.epoch === osdmap.epoch ? [] : [markPoolsCreated(history.newest)]),
     ...restoreMarkerOps(store, request),
-    ...mapsAhead(store, request.fsMap, ahead),
-    ...countersAhead(store, ahead),
-    ...globalIdsAhead(
+    ...advanceMapsOps(store, request.fsMap, ahead),
+    ...advanceCountersOps(store, ahead),
+    ...advanceGlobalIdsOps(
       store,
-      highest([maxGlobalId + ageMs, ...later.map((one) => contentsOf(one).maxGlobalId)]),
+      maxOf([maxGlobalId + ageMs, ...later.map((one) => contentsOf(one).maxGlobalId)]),
     ),
   ]
 }
@@ -127,31 +127,32 @@ const restoreMarkerOps = (
   store: StoreView,
   { history, awaited, absent, held, isOfVault }: Renewal,
 ): readonly Op[] => {
-  const mark = (key: string, value: number | bigint): Op => put(KV_PREFIX, key, Buffer.from(String(value)))
+  const putMarker = (key: string, value: number | bigint): Op =>
+    put(KV_PREFIX, key, Buffer.from(String(value)))
   const waiting = awaited.length === 0 ? [] : [UNCONFIRMED, ...awaited.map((osd) => `${AWAITED}${osd}`)]
   return [
     ...[UNCONFIRMED, ABSENT, HELD, FORK_KEY]
       .flatMap((start) => [...store.keys(KV_PREFIX, start)])
       .map((key) => erase(KV_PREFIX, key)),
-    ...waiting.map((key) => mark(key, history.newest.epoch)),
-    ...[...absent].map(([osd, epoch]) => mark(`${ABSENT}${osd}`, epoch)),
-    ...held.map((osd) => mark(`${HELD}${osd}`, history.first)),
-    ...(isOfVault ? [] : [mark(FORK_KEY, store.u64(PAXOS_PREFIX, 'last_committed'))]),
+    ...waiting.map((key) => putMarker(key, history.newest.epoch)),
+    ...[...absent].map(([osd, epoch]) => putMarker(`${ABSENT}${osd}`, epoch)),
+    ...held.map((osd) => putMarker(`${HELD}${osd}`, history.first)),
+    ...(isOfVault ? [] : [putMarker(FORK_KEY, store.u64(PAXOS_PREFIX, 'last_committed'))]),
   ]
 }
 
 /** Erases all versions under a prefix. Their keys are decimal numbers, whereas all other keys begin with a letter. */
 const eraseVersions = (prefix: string): Op => eraseRange(prefix, '0', ':')
 
-const onlyVersion = (prefix: string, version: bigint, bytes: Buffer): readonly Op[] => [
+const singleVersionOps = (prefix: string, version: bigint, bytes: Buffer): readonly Op[] => [
   eraseVersions(prefix),
   put(prefix, version.toString(), bytes),
   putU64(prefix, 'first_committed', version),
   putU64(prefix, 'last_committed', version),
 ]
 
-const paxosAhead = (ahead: NextVersion): readonly Op[] => [
-  ...onlyVersion(PAXOS_PREFIX, ahead(PAXOS_PREFIX), transactionBytes(transactionOf([]))),
+const advancePaxosOps = (ahead: NextVersion): readonly Op[] => [
+  ...singleVersionOps(PAXOS_PREFIX, ahead(PAXOS_PREFIX), transactionBytes(transactionOf([]))),
   erase(PAXOS_PREFIX, 'pending_v'),
   erase(PAXOS_PREFIX, 'pending_pn'),
 ]
@@ -161,10 +162,10 @@ const survivorsMonmapOps = (
   { names, further, nowMs }: Renewal,
   ahead: NextVersion,
 ): readonly Op[] => {
-  const alone = { ...withOnlyMons(monmap, names), lastChanged: utimeOfMs(nowMs) }
+  const survivorsMonmap = { ...withOnlyMons(monmap, names), lastChanged: utimeOfMs(nowMs) }
   const lost = [...monmap.mons.values()].filter(({ name }) => !names.includes(name)).concat(further)
   return [
-    ...newMonMapOps(alone, ahead('monmap')),
+    ...newMonMapOps(survivorsMonmap, ahead('monmap')),
     ...(lost.length === 0 ? [] : [lostMonitorsOp(lost, nowMs)]),
   ]
 }
@@ -175,21 +176,23 @@ const markPoolsCreated = (map: OsdMap): Op => {
   return put(
     'osd_pg_creating',
     'creating',
-    encoded((w) => encodeCreatingPgs(w, creating)),
+    toBytes((w) => encodeCreatingPgs(w, creating)),
   )
 }
 
-const mapsAhead = (store: StoreView, fsMap: FsMap | undefined, ahead: NextVersion): readonly Op[] => {
+const advanceMapsOps = (store: StoreView, fsMap: FsMap | undefined, ahead: NextVersion): readonly Op[] => {
   const [mds, mgr] = [ahead('mdsmap'), ahead('mgr')]
   const mgrMap = decodeFrom(
     decodeMgrMap,
     store.get('mgr', store.u64('mgr', 'last_committed').toString()) ?? Buffer.alloc(0),
   )
   return [
-    ...(fsMap === undefined ? [] : onlyVersion('mdsmap', mds, fsMapBytes(withEpoch(fsMap, Number(mds))))),
+    ...(fsMap === undefined
+      ? []
+      : singleVersionOps('mdsmap', mds, fsMapBytes(withEpoch(fsMap, Number(mds))))),
     ...(E.isLeft(mgrMap)
       ? []
-      : onlyVersion('mgr', mgr, mgrMapBytes({ ...mgrMap.right, epoch: Number(mgr) }))),
+      : singleVersionOps('mgr', mgr, mgrMapBytes({ ...mgrMap.right, epoch: Number(mgr) }))),
   ]
 }
 
@@ -205,25 +208,25 @@ const withEpoch = (map: FsMap, epoch: number): FsMap => ({
 /**
  * Advances the versions of mgrstat, config and kv, because managers and clients receive only changes that are newer than their own version.
  */
-const countersAhead = (store: StoreView, ahead: NextVersion): readonly Op[] => {
+const advanceCountersOps = (store: StoreView, ahead: NextVersion): readonly Op[] => {
   const config = store.u64('config', 'last_committed')
   const kv = store.u64('kv', 'last_committed')
   const stats = store.u64('mgrstat', 'last_committed')
   const lastStats = store.get('mgrstat', stats.toString())
   return [
-    ...(lastStats === undefined ? [] : onlyVersion('mgrstat', ahead('mgrstat', STATS_AHEAD), lastStats)),
+    ...(lastStats === undefined ? [] : singleVersionOps('mgrstat', ahead('mgrstat', STATS_AHEAD), lastStats)),
     ...(config === 0n
       ? []
       : ['first_committed', 'last_committed'].map((key) => putU64('config', key, ahead('config')))),
-    ...(kv === 0n ? [] : onlyVersion('kv', ahead('kv'), deltaBytes(new Map()))),
+    ...(kv === 0n ? [] : singleVersionOps('kv', ahead('kv'), deltaBytes(new Map()))),
   ]
 }
 
-const globalIdsAhead = (store: StoreView, maxGlobalId: bigint): readonly Op[] => {
+const advanceGlobalIdsOps = (store: StoreView, maxGlobalId: bigint): readonly Op[] => {
   const version = store.u64('auth', 'last_committed') + 1n
   const ahead = { _tag: 'GlobalId', maxGlobalId: maxGlobalId + GLOBAL_IDS_AHEAD } as const
   return [
-    put('auth', version.toString(), finishWork(authIncrementalsWork([ahead]))),
+    put('auth', version.toString(), finishWork(encodeAuthIncrementalsWork([ahead]))),
     putU64('auth', 'last_committed', version),
   ]
 }

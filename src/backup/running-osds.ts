@@ -7,7 +7,7 @@
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { unpackAddrs } from '../codec/type/packed-addrs.ts'
 import { encodeShardPgId } from '../codec/type/pg.ts'
-import { encoded } from '../codec/writer.ts'
+import { toBytes } from '../codec/writer.ts'
 import { osdIds, osdIsUp, type OsdMap, osdOf } from '../map/osd-map/osd-map.ts'
 import type { MOSDMap } from '../message/osd-map.ts'
 import { PRIORITY, type RawMessage } from '../message/raw.ts'
@@ -48,13 +48,13 @@ export const queryOsds = async (osdmap: OsdMap, ask: QueryDaemon): Promise<Surve
   const up = osdIds(osdmap).filter((osd) => osdIsUp(osdmap, osd))
   const asked = up.filter((_, i) => i % Math.ceil(up.length / QUERIED_OSDS_MAX) === 0)
   const addrsOf = (osd: number) => unpackAddrs(osdOf(osdmap, osd).clientAddrs)
-  const since = (osd: number, epoch: number): Promise<MOSDMap | undefined> =>
-    ask({ type: ENTITY_TYPE.osd, addrs: addrsOf(osd) }, emptyRead(epoch), (m) =>
+  const fetchMapsSince = (osd: number, epoch: number): Promise<MOSDMap | undefined> =>
+    ask({ type: ENTITY_TYPE.osd, addrs: addrsOf(osd) }, emptyReadMessage(epoch), (m) =>
       m._tag === 'MOSDMap' && m.fsid === osdmap.fsid ? m : undefined,
     )
   const found = await Promise.all(
     asked.map(async (osd) => {
-      const reply = await since(osd, osdmap.epoch - 1)
+      const reply = await fetchMapsSince(osd, osdmap.epoch - 1)
       return { osd, reply, isThere: reply !== undefined || (await isListening(addrsOf(osd))) }
     }),
   )
@@ -63,16 +63,16 @@ export const queryOsds = async (osdmap: OsdMap, ask: QueryDaemon): Promise<Surve
   )
   const [best] = replied.toSorted((a, b) => b.reply.newest - a.reply.newest)
   if (best !== undefined && best.reply.newest > osdmap.epoch) {
-    const endOf = ({ fulls, incrementals }: MOSDMap): number =>
+    const lastEpochOf = ({ fulls, incrementals }: MOSDMap): number =>
       Math.max(0, ...fulls.keys(), ...incrementals.keys())
     // Each reply contains only a few dozen epochs, so request the rest in a loop.
-    for (let end = endOf(best.reply); end < best.reply.newest;) {
-      const next = await since(best.osd, end)
-      if (next === undefined || endOf(next) <= end) break
+    for (let end = lastEpochOf(best.reply); end < best.reply.newest;) {
+      const next = await fetchMapsSince(best.osd, end)
+      if (next === undefined || lastEpochOf(next) <= end) break
       best.replies.push(next)
-      end = endOf(next)
+      end = lastEpochOf(next)
     }
-    const full = await since(best.osd, 0)
+    const full = await fetchMapsSince(best.osd, 0)
     if (full !== undefined) best.replies.push(full)
   }
   return {
@@ -107,8 +107,8 @@ const NO_SUCH_POOL = 0x7fff_ffffn
 const NO_BYTES = Buffer.alloc(0)
 
 /** Builds an MOSDOp without operations, for a pool that does not exist. */
-const emptyRead = (epoch: number): RawMessage => {
-  const front = encoded((w) => {
+const emptyReadMessage = (epoch: number): RawMessage => {
+  const front = toBytes((w) => {
     const zeros = (count: number): void => w.raw(Buffer.alloc(count))
     encodeShardPgId(w, { pool: NO_SUCH_POOL, seed: 0, shard: -1 })
     w.u32(0) // hash

@@ -23,14 +23,14 @@ export const inScope = async <A>(work: (scope: Scope) => Promise<A>): Promise<A>
   const stores: Kv[] = []
   const directories: string[] = []
   const locks: number[] = []
-  const end = (signal?: NodeJS.Signals): void => {
+  const cleanUp = (signal?: NodeJS.Signals): void => {
     // The removal is retried because a background thread may still be creating files.
     for (const path of directories) rmSync(path, { recursive: true, force: true, maxRetries: 5 })
     for (const file of locks) closeSync(file)
-    for (const one of SIGNALS) process.off(one, end)
+    for (const one of SIGNALS) process.off(one, cleanUp)
     if (signal !== undefined) process.kill(process.pid, signal)
   }
-  for (const one of SIGNALS) process.on(one, end)
+  for (const one of SIGNALS) process.on(one, cleanUp)
   try {
     return await work({
       open: async (store, options) => {
@@ -53,6 +53,6 @@ export const inScope = async <A>(work: (scope: Scope) => Promise<A>): Promise<A>
     })
   } finally {
     for (const kv of stores) await kv.close()
-    end()
+    cleanUp()
   }
 }

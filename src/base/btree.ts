@@ -6,7 +6,7 @@ import BTreeModule from 'sorted-btree'
 
 type BTreeClass = typeof BTreeModule.default
 
-const loaded: { readonly default?: BTreeClass } = BTreeModule
+const btreeExports: { readonly default?: BTreeClass } = BTreeModule
 
 // The package's types describe only the object with `default`, hence the cast.
-export const BTree = loaded.default ?? (BTreeModule as unknown as BTreeClass)
+export const BTree = btreeExports.default ?? (BTreeModule as unknown as BTreeClass)

@@ -26,7 +26,7 @@ export const fifoPeek = <A>({ front }: Fifo<A>): A | undefined => front?.head
 export const fifoShift = <A>({ length, front, back }: Fifo<A>): Fifo<A> => {
   if (front === undefined) return EMPTY_FIFO
   if (front.tail !== undefined || back === undefined) return { length: length - 1, front: front.tail, back }
-  return { length: length - 1, front: reversed(back), back: undefined }
+  return { length: length - 1, front: reverseCells(back), back: undefined }
 }
 
 /** Dequeues up to `max` items; returns them and the remaining queue. */
@@ -52,7 +52,7 @@ const cellItems = <A>(cell: Cell<A> | undefined): A[] => {
   return items
 }
 
-const reversed = <A>(cell: Cell<A> | undefined): Cell<A> | undefined => {
+const reverseCells = <A>(cell: Cell<A> | undefined): Cell<A> | undefined => {
   let out: Cell<A> | undefined
   for (let at = cell; at !== undefined; at = at.tail) out = { head: at.head, tail: out }
   return out

@@ -36,15 +36,15 @@ const widthOf = (text: string): number => text.length - (text.match(/[^\0-\uffff
 
 type PrintCell = (column: Column, width: number) => string
 
-const border: PrintCell = (_column, width) => `${'-'.repeat(width + 1)}+`
-const padded = (text: string, width: number): string => ` ${text}${' '.repeat(width - widthOf(text))}|`
+const printBorder: PrintCell = (_column, width) => `${'-'.repeat(width + 1)}+`
+const padCell = (text: string, width: number): string => ` ${text}${' '.repeat(width - widthOf(text))}|`
 
 const TABLE_LINES: readonly (readonly [start: string, PrintCell])[] = [
-  ['+', border],
-  ['|', ({ name }, width) => padded(name, width)],
-  ['+', border],
-  ['|', ({ text }, width) => padded(text, width)],
-  ['+', border],
+  ['+', printBorder],
+  ['|', ({ name }, width) => padCell(name, width)],
+  ['+', printBorder],
+  ['|', ({ text }, width) => padCell(text, width)],
+  ['+', printBorder],
 ]
 
 /**

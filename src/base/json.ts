@@ -39,13 +39,13 @@ export type Json =
 export type JsonRecord = { readonly [name: string]: Json | undefined }
 type JsonObject = ReadonlyMap<string, Json> | JsonRecord
 
-const DIGITS_FLOAT = 17
+const FLOAT_DIGITS = 17
 
 /**
  * Formats a double like Ceph's dump_float: 17 significant digits, no trailing zeros.
  * Source: ceph src/common/Formatter.cc JSONFormatter::add_value.
  */
-export const jsonFloat = (value: number): JsonNumber => new JsonNumber(printGeneral(value, DIGITS_FLOAT))
+export const jsonFloat = (value: number): JsonNumber => new JsonNumber(printGeneral(value, FLOAT_DIGITS))
 
 /** Formats a double like printf's %.nf. The default of six decimals matches Ceph's dump_format_unquoted("%lf"). */
 export const jsonFixed = (value: number, decimals = 6): JsonNumber => new JsonNumber(value.toFixed(decimals))
@@ -144,7 +144,7 @@ const printValue = (value: Json, newline: string | undefined): string => {
   const items: string[] = []
   if (isArray(value)) {
     for (const item of value) items.push(printValue(item, inner))
-    return section('[', items, ']', newline)
+    return printSection('[', items, ']', newline)
   }
   const colon = newline === undefined ? '":' : '": '
   const add = (name: string, field: Json | undefined): void => {
@@ -154,14 +154,14 @@ const printValue = (value: Json, newline: string | undefined): string => {
   else if (value instanceof JsonFields) for (const [name, field] of value.entries) add(name, field)
   else if (isMap(value)) for (const [name, field] of value) add(name, field)
   else for (const name of Object.keys(value)) add(name, value[name])
-  return section('{', items, '}', newline)
+  return printSection('{', items, '}', newline)
 }
 
 // Narrows to an array; Array.isArray does not narrow a readonly array out of a union.
 const isArray = (value: readonly Json[] | JsonSections | JsonFields | JsonObject): value is readonly Json[] =>
   Array.isArray(value)
 
-const section = (
+const printSection = (
   open: string,
   items: readonly string[],
   close: string,

@@ -30,21 +30,21 @@ const rewriteAsStrictJson = (text: string): E.Either<JsonSyntaxError, string> =>
   const syntaxError = (at: number, what: string): E.Either<JsonSyntaxError, never> =>
     E.left({ ...positionOf(text, at), what })
   const out: string[] = []
-  const open: Bracket[] = []
-  let at = afterBlanks(text, 0)
-  for (let expecting: 'value' | 'first' | 'comma' | 'next' = 'value'; ; at = afterBlanks(text, at)) {
+  const openBrackets: Bracket[] = []
+  let at = skipBlanks(text, 0)
+  for (let expecting: 'value' | 'first' | 'comma' | 'next' = 'value'; ; at = skipBlanks(text, at)) {
     const char = text.charAt(at)
-    const inside = open.at(-1)
+    const innermostBracket = openBrackets.at(-1)
     if (expecting === 'value') {
       const value = char === '{' || char === '[' ? char : scalarAt(text, at)
       if (value === undefined) return syntaxError(at, 'a value is expected')
-      out.push(strictScalar(value))
+      out.push(toStrictScalar(value))
       at += value.length
-      if (value === '{' || value === '[') open.push(value)
+      if (value === '{' || value === '[') openBrackets.push(value)
       expecting = value === '{' || value === '[' ? 'first' : 'comma'
-    } else if (inside !== undefined && char === CLOSING_BRACKET[inside]) {
+    } else if (innermostBracket !== undefined && char === CLOSING_BRACKET[innermostBracket]) {
       out.push(char)
-      open.pop()
+      openBrackets.pop()
       at++
       expecting = 'comma'
     } else if (expecting !== 'first' && char === ',') {
@@ -52,18 +52,18 @@ const rewriteAsStrictJson = (text: string): E.Either<JsonSyntaxError, string> =>
       expecting = 'next'
     } else {
       if (expecting === 'comma')
-        return syntaxError(at, `',' or '${CLOSING_BRACKET[inside ?? '{']}' is expected`)
+        return syntaxError(at, `',' or '${CLOSING_BRACKET[innermostBracket ?? '{']}' is expected`)
       if (expecting === 'next') out.push(',')
       expecting = 'value'
-      if (inside === '[') continue
+      if (innermostBracket === '[') continue
       const name = tokenAt(STRING, text, at)
       if (name === undefined) return syntaxError(at, 'a name in double quotes is expected')
-      const colon = afterBlanks(text, at + name.length)
+      const colon = skipBlanks(text, at + name.length)
       if (text.charAt(colon) !== ':') return syntaxError(colon, "':' is expected")
-      out.push(strictScalar(name), ':')
+      out.push(toStrictScalar(name), ':')
       at = colon + 1
     }
-    if (open.length === 0) return E.right(out.join(''))
+    if (openBrackets.length === 0) return E.right(out.join(''))
   }
 }
 
@@ -77,14 +77,15 @@ const tokenAt = (token: RegExp, text: string, at: number): string | undefined =>
   return token.exec(text)?.[0]
 }
 
-const afterBlanks = (text: string, at: number): number => at + (tokenAt(BLANKS, text, at) ?? '').length
+const skipBlanks = (text: string, at: number): number => at + (tokenAt(BLANKS, text, at) ?? '').length
 
 const scalarAt = (text: string, at: number): string | undefined =>
   tokenAt(STRING, text, at) ?? tokenAt(NUMBER, text, at) ?? tokenAt(KEYWORD, text, at)
 
-const strictScalar = (token: string): string => {
-  if (token.startsWith('"')) return isStrict(token) ? token : JSON.stringify(unescaped(token.slice(1, -1)))
-  return /^[+.\d-]/.test(token) && !isStrict(token) ? strictNumber(token) : token
+const toStrictScalar = (token: string): string => {
+  if (token.startsWith('"'))
+    return isStrict(token) ? token : JSON.stringify(unescapeString(token.slice(1, -1)))
+  return /^[+.\d-]/.test(token) && !isStrict(token) ? toStrictNumber(token) : token
 }
 
 const isStrict = (token: string): boolean => {
@@ -96,7 +97,7 @@ const isStrict = (token: string): boolean => {
   }
 }
 
-const strictNumber = (token: string): string => {
+const toStrictNumber = (token: string): string => {
   const unsigned = token.replace(/^[+-]/, '')
   const whole = /^\d*/.exec(unsigned)?.[0] ?? ''
   const rest = unsigned.slice(whole.length)
@@ -105,7 +106,7 @@ const strictNumber = (token: string): string => {
 }
 
 const ESCAPE = /\\(?:x([0-9a-fA-F]{2})|u([0-9a-fA-F]{4})|([^]))/g
-const ESCAPED: Readonly<Record<string, string>> = {
+const ESCAPED_CHARS: Readonly<Record<string, string>> = {
   t: '\t',
   b: '\b',
   f: '\f',
@@ -117,10 +118,10 @@ const ESCAPED: Readonly<Record<string, string>> = {
 }
 
 // Replaces escape sequences with their characters; an unknown escape sequence is dropped.
-const unescaped = (text: string): string =>
+const unescapeString = (text: string): string =>
   text.replace(ESCAPE, (_all, byte?: string, unit?: string, char?: string) => {
     const code = byte ?? unit
-    return code === undefined ? (ESCAPED[char ?? ''] ?? '') : String.fromCharCode(parseInt(code, 16))
+    return code === undefined ? (ESCAPED_CHARS[char ?? ''] ?? '') : String.fromCharCode(parseInt(code, 16))
   })
 
 const positionOf = (text: string, at: number): { readonly line: number; readonly column: number } => {

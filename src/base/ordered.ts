@@ -10,7 +10,7 @@ export const byNumber: Compare<number> = (a, b) => a - b
 export const byBigint: Compare<bigint> = (a, b) => (a < b ? -1 : a > b ? 1 : 0)
 
 // The first surrogate. At and above this code unit, text sorts differently in UTF-16 and in UTF-8.
-const SURROGATES = 0xd800
+const FIRST_SURROGATE = 0xd800
 
 export const byBytes: Compare<string> = (a, b) => {
   const end = Math.min(a.length, b.length)
@@ -18,7 +18,9 @@ export const byBytes: Compare<string> = (a, b) => {
   while (at < end && a.charCodeAt(at) === b.charCodeAt(at)) at++
   if (at === end) return a.length - b.length
   const [unitA, unitB] = [a.charCodeAt(at), b.charCodeAt(at)]
-  return unitA < SURROGATES && unitB < SURROGATES ? unitA - unitB : wireBytes(a).compare(wireBytes(b))
+  return unitA < FIRST_SURROGATE && unitB < FIRST_SURROGATE
+    ? unitA - unitB
+    : wireBytes(a).compare(wireBytes(b))
 }
 
 const NOT_ASCII = /[\x80-\uffff]/

@@ -13,23 +13,23 @@ const compare = (a: SharedKey, b: SharedKey): number => (a < b ? -1 : a > b ? 1 
 
 export class SharedMap<K extends SharedKey, V> implements ReadonlyMap<K, V> {
   /** Key → its position in insertion order. */
-  private readonly places: Tree<K, number>
+  private readonly positions: Tree<K, number>
   private readonly items: Tree<number, readonly [K, V]>
 
-  private constructor(places: Tree<K, number>, items: Tree<number, readonly [K, V]>) {
-    this.places = places
+  private constructor(positions: Tree<K, number>, items: Tree<number, readonly [K, V]>) {
+    this.positions = positions
     this.items = items
   }
 
   static of<K extends SharedKey, V>(entries: Iterable<readonly [K, V]>): SharedMap<K, V> {
-    const places = new BTree<K, number>(undefined, compare)
+    const positions = new BTree<K, number>(undefined, compare)
     const items = new BTree<number, readonly [K, V]>(undefined, compare)
-    let place = 0
+    let position = 0
     for (const [key, value] of entries) {
-      places.set(key, place)
-      items.set(place++, [key, value])
+      positions.set(key, position)
+      items.set(position++, [key, value])
     }
-    return new SharedMap(places, items)
+    return new SharedMap(positions, items)
   }
 
   get size(): number {
@@ -37,36 +37,36 @@ export class SharedMap<K extends SharedKey, V> implements ReadonlyMap<K, V> {
   }
 
   get(key: K): V | undefined {
-    const place = this.places.get(key)
-    return place === undefined ? undefined : this.items.get(place)?.[1]
+    const position = this.positions.get(key)
+    return position === undefined ? undefined : this.items.get(position)?.[1]
   }
 
   has(key: K): boolean {
-    return this.places.get(key) !== undefined
+    return this.positions.get(key) !== undefined
   }
 
   with(key: K, value: V): SharedMap<K, V> {
     const items = this.items.clone()
-    const place = this.places.get(key)
-    if (place !== undefined) {
-      items.set(place, [key, value])
-      return new SharedMap(this.places, items)
+    const position = this.positions.get(key)
+    if (position !== undefined) {
+      items.set(position, [key, value])
+      return new SharedMap(this.positions, items)
     }
     const last = (items.maxKey() ?? -1) + 1
     items.set(last, [key, value])
-    const places = this.places.clone()
-    places.set(key, last)
-    return new SharedMap(places, items)
+    const positions = this.positions.clone()
+    positions.set(key, last)
+    return new SharedMap(positions, items)
   }
 
   /** Returns the map without `key`; the same map if the key is absent. */
   without(key: K): SharedMap<K, V> {
-    const place = this.places.get(key)
-    if (place === undefined) return this
-    const [places, items] = [this.places.clone(), this.items.clone()]
-    places.delete(key)
-    items.delete(place)
-    return new SharedMap(places, items)
+    const position = this.positions.get(key)
+    if (position === undefined) return this
+    const [positions, items] = [this.positions.clone(), this.items.clone()]
+    positions.delete(key)
+    items.delete(position)
+    return new SharedMap(positions, items)
   }
 
   *entries(): MapIterator<[K, V]> {
@@ -86,7 +86,7 @@ export class SharedMap<K extends SharedKey, V> implements ReadonlyMap<K, V> {
   }
 
   forEach(visit: (value: V, key: K, map: ReadonlyMap<K, V>) => void): void {
-    this.items.forEachPair((_place, item) => void visit(item[1], item[0], this))
+    this.items.forEachPair((_position, item) => void visit(item[1], item[0], this))
   }
 }
 

@@ -22,7 +22,7 @@ const SEPARATOR = '  '
 // Returns the width of `text`, counted in bytes as in Ceph.
 const widthOf = (text: string): number => Buffer.byteLength(text)
 
-const padded = (text: string, width: number, align: Align): string => {
+const padCell = (text: string, width: number, align: Align): string => {
   // Convert the width from bytes to UTF-16 code units, which padEnd and padStart count.
   const length = width - widthOf(text) + text.length
   return align === 'left' ? text.padEnd(length) : text.padStart(length)
@@ -45,7 +45,7 @@ function* tableOf(columns: readonly Column[], rows: Rows): Work<string> {
     rows.reduce((width, row) => Math.max(width, widthOf(row[i] ?? '')), widthOf(heading)),
   )
   const line = (cells: readonly string[], alignOf: (column: Column) => Align): string =>
-    `${columns.map((column, i) => padded(cells[i] ?? '', widths[i] ?? 0, alignOf(column))).join(SEPARATOR)}\n`
+    `${columns.map((column, i) => padCell(cells[i] ?? '', widths[i] ?? 0, alignOf(column))).join(SEPARATOR)}\n`
   const headings = columns.map(({ heading }) => heading)
   return [
     line(headings, ({ headingAlign, align }) => headingAlign ?? align),

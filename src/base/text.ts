@@ -6,13 +6,13 @@
  */
 import { isUtf8 } from 'node:buffer'
 
-const ESCAPE = 0xdc00
+const ESCAPE_BASE = 0xdc00
 const UTF8_BYTES_MAX = 4
 
 /** For each length of a UTF-8 sequence, the smallest code point that it may encode; a smaller one would be an overlong encoding. */
 const CODE_MIN = [0, 0, 0x80, 0x800, 0x1_0000]
 const CODE_MAX = 0x10_ffff
-const INVALID = -1
+const INVALID_CODE = -1
 
 /** Decodes `bytes` as UTF-8, escaping invalid bytes; never fails. */
 export const textOf = (bytes: Buffer): string => {
@@ -27,13 +27,13 @@ export const textOf = (bytes: Buffer): string => {
     const first = bytes[at] ?? 0
     const length = sequenceBytes(first)
     const code = codeOf(bytes, at, length)
-    if (code === INVALID) write(ESCAPE + first)
+    if (code === INVALID_CODE) write(ESCAPE_BASE + first)
     else if (code < 0x1_0000) write(code)
     else {
       write(0xd7c0 + (code >> 10))
       write(0xdc00 + (code & 0x3ff))
     }
-    at += code === INVALID ? 1 : length
+    at += code === INVALID_CODE ? 1 : length
   }
   return out.toString('utf16le', 0, end)
 }
@@ -62,8 +62,8 @@ export const fileText = (bytes: Buffer): string => {
       : hasEvenLength && isBigEndian === true
         ? Buffer.from(bytes).swap16().toString('utf16le')
         : textOf(bytes)
-  const unmarked = text.startsWith(BYTE_ORDER_MARK) ? text.slice(1) : text
-  return unmarked.includes('\n') ? unmarked : unmarked.replaceAll('\r', '\n')
+  const textWithoutBom = text.startsWith(BYTE_ORDER_MARK) ? text.slice(1) : text
+  return textWithoutBom.includes('\n') ? textWithoutBom : textWithoutBom.replaceAll('\r', '\n')
 }
 
 /** Length of the UTF-8 sequence that begins with `first`. */
@@ -74,15 +74,15 @@ const sequenceBytes = (first: number): number =>
 const codeOf = (bytes: Buffer, at: number, length: number): number => {
   const first = bytes[at] ?? 0
   if (length === 1) return first
-  if (first < 0xc0 || first >= 0xf8) return INVALID
+  if (first < 0xc0 || first >= 0xf8) return INVALID_CODE
   let code = first & (0x7f >> length)
   for (let i = at + 1; i < at + length; i++) {
     const next = bytes[i] ?? 0
-    if ((next & 0xc0) !== 0x80) return INVALID
+    if ((next & 0xc0) !== 0x80) return INVALID_CODE
     code = (code << 6) | (next & 0x3f)
   }
   const isSurrogate = code >= 0xd800 && code <= 0xdfff
-  return code < (CODE_MIN[length] ?? 0) || code > CODE_MAX || isSurrogate ? INVALID : code
+  return code < (CODE_MIN[length] ?? 0) || code > CODE_MAX || isSurrogate ? INVALID_CODE : code
 }
 
 /** Returns the bytes of `text`; inverse of `textOf`. A lone surrogate outside the escapes becomes U+FFFD. */
@@ -92,8 +92,8 @@ export const wireBytes = (text: string): Buffer => {
   let end = 0
   for (const char of text) {
     const code = char.codePointAt(0) ?? 0
-    const escaped = code >= ESCAPE + 0x80 && code <= ESCAPE + 0xff
-    if (escaped) end = out.writeUInt8(code - ESCAPE, end)
+    const escaped = code >= ESCAPE_BASE + 0x80 && code <= ESCAPE_BASE + 0xff
+    if (escaped) end = out.writeUInt8(code - ESCAPE_BASE, end)
     else end += out.write(char, end, 'utf8')
   }
   return Buffer.from(out.subarray(0, end))
@@ -105,7 +105,7 @@ export const wireLength = (text: string): number =>
 
 // C0, DEL, C1, and the separators that some programs treat as a line break.
 // eslint-disable-next-line no-control-regex -- the pattern is meant to match control characters
-const CONTROL = /[\u0000-\u001f\u007f-\u009f\u2028\u2029]/g
+const CONTROL_CHARS = /[\u0000-\u001f\u007f-\u009f\u2028\u2029]/g
 
 /**
  * Sanitizes `text` for a log line: truncates it to `charsMax` characters and escapes control characters, as in `\x0a`. Text from a peer
@@ -113,8 +113,8 @@ const CONTROL = /[\u0000-\u001f\u007f-\u009f\u2028\u2029]/g
  */
 export const oneLine = (text: string, charsMax: number): string => {
   const truncated =
-    text.length <= charsMax ? text : `${copyOf(text.slice(0, charsMax))}… (${text.length} characters)`
-  return truncated.replace(CONTROL, (char) => `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}`)
+    text.length <= charsMax ? text : `${copyString(text.slice(0, charsMax))}… (${text.length} characters)`
+  return truncated.replace(CONTROL_CHARS, (char) => `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}`)
 }
 
 /** Returns the index of the first unescaped occurrence of any of `chars`, at or after `start`; -1 if there is none. */
@@ -128,4 +128,4 @@ export const indexOfUnescaped = (text: string, chars: string, start = 0): number
 }
 
 // Copies the string, because a slice would keep the whole original string in memory.
-const copyOf = (text: string): string => Buffer.from(text, 'utf16le').toString('utf16le')
+const copyString = (text: string): string => Buffer.from(text, 'utf16le').toString('utf16le')

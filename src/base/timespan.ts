@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { printGeneral } from './json.ts'
 
-const SEC = 1000
+const MS_PER_SECOND = 1000
 
 /**
  * Prints a duration in a single unit, rounded down, such as `5m` or `3h`. A time below two seconds has six significant digits.
@@ -10,8 +10,8 @@ const SEC = 1000
  * Source: ceph src/common/ceph_time.cc timespan_str.
  */
 export const printTimespan = (ms: number): string => {
-  if (ms < 2 * SEC) return `${printGeneral(Math.fround(ms / SEC))}s`
-  const sec = Math.floor(ms / SEC)
+  if (ms < 2 * MS_PER_SECOND) return `${printGeneral(Math.fround(ms / MS_PER_SECOND))}s`
+  const sec = Math.floor(ms / MS_PER_SECOND)
   const min = Math.floor(sec / 60)
   const hours = Math.floor(min / 60)
   const days = Math.floor(hours / 24)
@@ -26,17 +26,17 @@ export const printTimespan = (ms: number): string => {
 
 const COUNT_MAX = 2n ** 63n - 1n
 
-const MINUTE = 60
-const HOUR = 60 * MINUTE
-const DAY = 24 * HOUR
+const SECONDS_PER_MINUTE = 60
+const SECONDS_PER_HOUR = 60 * SECONDS_PER_MINUTE
+const SECONDS_PER_DAY = 24 * SECONDS_PER_HOUR
 const UNITS: readonly (readonly [names: readonly string[], seconds: number])[] = [
   [['', 's', 'sec', 'second', 'seconds'], 1],
-  [['m', 'min', 'minute', 'minutes'], MINUTE],
-  [['h', 'hr', 'hour', 'hours'], HOUR],
-  [['d', 'day', 'days'], DAY],
-  [['w', 'wk', 'week', 'weeks'], 7 * DAY],
-  [['mo', 'month', 'months'], 30 * DAY],
-  [['y', 'yr', 'year', 'years'], 365 * DAY],
+  [['m', 'min', 'minute', 'minutes'], SECONDS_PER_MINUTE],
+  [['h', 'hr', 'hour', 'hours'], SECONDS_PER_HOUR],
+  [['d', 'day', 'days'], SECONDS_PER_DAY],
+  [['w', 'wk', 'week', 'weeks'], 7 * SECONDS_PER_DAY],
+  [['mo', 'month', 'months'], 30 * SECONDS_PER_DAY],
+  [['y', 'yr', 'year', 'years'], 365 * SECONDS_PER_DAY],
 ]
 
 /**

@@ -14,5 +14,5 @@ export const copyOf = (bytes: Buffer): Buffer => {
 }
 
 /** Returns a copy of `bytes`, or `bytes` itself if it covers at least half of its backing memory. */
-export const unshared = (bytes: Buffer): Buffer =>
+export const unshare = (bytes: Buffer): Buffer =>
   2 * bytes.length < bytes.buffer.byteLength ? copyOf(bytes) : bytes

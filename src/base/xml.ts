@@ -88,7 +88,7 @@ const isList = (value: object): value is readonly Json[] => Array.isArray(value)
 /** Prints a plain value without escaping it. */
 export const plainText = (value: Json): string => (typeof value === 'string' ? value : formatJson(value))
 
-const textOf = (value: Json): string => (typeof value === 'string' ? escaped(value) : formatJson(value))
+const textOf = (value: Json): string => (typeof value === 'string' ? escapeXml(value) : formatJson(value))
 
 const ESCAPES: ReadonlyMap<string, string> = new Map([
   ['<', '&lt;'],
@@ -98,7 +98,7 @@ const ESCAPES: ReadonlyMap<string, string> = new Map([
   ['"', '&quot;'],
 ])
 
-const escaped = (text: string): string =>
+const escapeXml = (text: string): string =>
   text.replace(
     // eslint-disable-next-line no-control-regex -- the pattern is meant to match control characters
     /[<>&'"\x00-\x08\x0b-\x1f\x7f]/g,

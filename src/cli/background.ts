@@ -8,8 +8,8 @@ import { join } from 'node:path'
 import type { Readable } from 'node:stream'
 import * as E from 'fp-ts/lib/Either.js'
 import { rocksdbLibrary } from '../node/rocksdb.ts'
-import { systemError } from '../node/os/system-error.ts'
-import { missingIn, runnerOf } from '../client/run-file.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
+import { missingIn, launcherPidOf } from '../client/run-file.ts'
 import { screenOn, type Screen } from '../launch/screen.ts'
 
 /** The descriptor to which the background process writes its output until the cluster is ready. */
@@ -42,7 +42,7 @@ export const runInBackground = async (
   process.stdout.on('error', () => undefined)
   for await (const chunk of child.stdio[OUTPUT_FD] as Readable) process.stdout.write(chunk as Buffer)
   // The process closes the descriptor when it is ready, or when it exits.
-  if (missingIn(directory) === '' && runnerOf(directory) === child.pid) {
+  if (missingIn(directory) === '' && launcherPidOf(directory) === child.pid) {
     child.unref()
     return 0
   }
@@ -52,7 +52,7 @@ export const runInBackground = async (
 /**
  * Creates the output of the background process, and the callback that detaches it from the foreground process when the cluster is ready.
  */
-export const backgroundScreen = (
+export const createBackgroundScreen = (
   directory: string,
 ): { readonly screen: Screen; readonly onReady: () => void } => {
   let foreground: Screen | undefined = screenOn(OUTPUT_FD, () => undefined)
@@ -61,7 +61,7 @@ export const backgroundScreen = (
       print: (text) => {
         foreground?.print(text)
         // There is no directory yet when the command was refused.
-        systemError(() => appendFileSync(join(directory, 'monclave.log'), `${text}\n`))
+        trySystemCall(() => appendFileSync(join(directory, 'monclave.log'), `${text}\n`))
       },
       setStatus: () => undefined,
     },

@@ -2,20 +2,20 @@
 import { reportExit } from '../node/os/daemonize.ts'
 import { saveCodeWhenQuiet } from '../node/compiled-script.ts'
 import { nameProcess } from '../node/os/process-name.ts'
-import { showCommandLine } from '../node/os/command-line.ts'
+import { setVisibleCommandLine } from '../node/os/command-line.ts'
 import { exitAtOnce } from '../node/os/exit-at-once.ts'
 import { sizeThreadPool } from '../node/os/thread-pool.ts'
 import { loadProgram } from './load-program.ts'
 import { openLastPorts } from './open-last-ports.ts'
 
-const EXIT_MS = 500
+const FORCED_EXIT_DELAY_MS = 500
 
 sizeThreadPool()
 process.once('exit', reportExit)
 
 const main = async (argv: readonly string[]): Promise<number> => {
   const earlyPorts = await openLastPorts(argv, process.env)
-  showCommandLine('ceph-mon', argv.length)
+  setVisibleCommandLine('ceph-mon', argv.length)
   return loadProgram().cephMon(argv, process.env, {
     earlyPorts,
     onRunning: saveCodeWhenQuiet,
@@ -29,5 +29,5 @@ void main(process.argv.slice(2)).then((code) => {
   setTimeout(() => {
     reportExit(code)
     exitAtOnce(code)
-  }, EXIT_MS).unref()
+  }, FORCED_EXIT_DELAY_MS).unref()
 })

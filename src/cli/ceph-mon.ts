@@ -9,7 +9,7 @@ import { writeSync } from 'node:fs'
 import { optionNameOf, OPTIONS } from '../config/option.ts'
 import type { Options } from '../config/options.ts'
 import { RELEASE } from '../codec/type/release.ts'
-import { factsOfRelease, printVersion } from '../map/release.ts'
+import { releaseInfoOf, printVersion } from '../map/release.ts'
 import { requestForeground, isBackground } from '../node/os/daemonize.ts'
 import { keepFilesPrivate } from '../node/os/file-mode.ts'
 import { loggerOf } from '../node/log/logger.ts'
@@ -38,13 +38,13 @@ export const cephMon = async (
   env: Environment,
   context: ProcessContext,
 ): Promise<number> => {
-  const all = argumentsOf(env, argv)
-  if (all.length === 0) return refuse('ceph-mon: -h or --help for usage')
-  const args = parseMonArguments(all)
-  if (E.isLeft(args)) return refuse(args.left)
+  const allArguments = argumentsOf(env, argv)
+  if (allArguments.length === 0) return failWith('ceph-mon: -h or --help for usage')
+  const args = parseMonArguments(allArguments)
+  if (E.isLeft(args)) return failWith(args.left)
   if (args.right.help || args.right.version) {
     printLine(
-      args.right.help ? CEPH_MON_USAGE.trimEnd() : printVersion(factsOfRelease(RELEASE.pacific)),
+      args.right.help ? CEPH_MON_USAGE.trimEnd() : printVersion(releaseInfoOf(RELEASE.pacific)),
       STDOUT,
     )
     // Differs (output): `ceph-mon --version` also prints Monclave's version. That line goes to stderr, so that tools see only Ceph's line
@@ -53,7 +53,7 @@ export const cephMon = async (
     return 0
   }
   const loaded = loadOptions(args.right, env)
-  if (E.isLeft(loaded)) return refuse(loaded.left)
+  if (E.isLeft(loaded)) return failWith(loaded.left)
   const isDaemon = !isOneShotCommand(args.right) && loaded.right.options.bool('daemonize')
   if (isBackground(env) && !isDaemon) {
     requestForeground()
@@ -61,17 +61,17 @@ export const cephMon = async (
   }
   for (const warning of loaded.right.warnings) printLine(warning)
   const errorMessage = checkArguments(args.right, loaded.right.options)
-  return errorMessage === undefined ? run(args.right, loaded.right, context) : refuse(errorMessage)
+  return errorMessage === undefined ? run(args.right, loaded.right, context) : failWith(errorMessage)
 }
 
 /** Whether the command exits by itself and must run in the foreground. */
 const isOneShotCommand = (args: MonArguments): boolean =>
-  args.mkfs || args.showConfig || args.showConfigValue !== undefined || isTool(args)
+  args.mkfs || args.showConfig || args.showConfigValue !== undefined || isMonmapTool(args)
 
-const isTool = ({ extractMonmap, injectMonmap }: MonArguments): boolean =>
+const isMonmapTool = ({ extractMonmap, injectMonmap }: MonArguments): boolean =>
   extractMonmap !== undefined || injectMonmap !== undefined
 
-const refuse = (text: string, code = 1): number => {
+const failWith = (text: string, code = 1): number => {
   printLine(text)
   return code
 }
@@ -95,15 +95,15 @@ const run = async (args: MonArguments, loaded: LoadedOptions, context: ProcessCo
   if (args.showConfigValue !== undefined) return showConfigValue(options, args.showConfigValue)
   keepFilesPrivate()
   const dropped = await becomeUser(options)
-  if (E.isLeft(dropped)) return refuse(dropped.left)
+  if (E.isLeft(dropped)) return failWith(dropped.left)
   for (const warning of dropped.right) printLine(warning)
   if (args.mkfs) return runMkfs(args, loaded)
-  if (options.bool('monclave_mkfs') && !isTool(args) && !hasStore(options)) {
+  if (options.bool('monclave_mkfs') && !isMonmapTool(args) && !hasStore(options)) {
     const code = await runMkfs(args, loaded)
     if (code !== 0) return code
   }
   return orReadError(
-    () => (isTool(args) ? runMonmapTool(args, loaded) : runMonitor(args, loaded, context)),
+    () => (isMonmapTool(args) ? runMonmapTool(args, loaded) : runMonitor(args, loaded, context)),
     ({ message }) => reportFailure(loggerOf(options), problem(message)),
   )
 }
@@ -131,9 +131,9 @@ const showConfig = (options: Options): number => {
   return 0
 }
 
-const showConfigValue = (options: Options, given: string): number => {
-  const name = optionNameOf(given)
-  if (!OPTIONS.has(name)) return refuse(`failed to get config option '${given}': option not found`)
+const showConfigValue = (options: Options, givenName: string): number => {
+  const name = optionNameOf(givenName)
+  if (!OPTIONS.has(name)) return failWith(`failed to get config option '${givenName}': option not found`)
   printLine(options.text(name), STDOUT)
   return 0
 }

@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { existsSync, readdirSync, statfsSync } from 'node:fs'
 import type { Options } from '../config/options.ts'
 import type { Logger } from '../node/log/logger.ts'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 
 /** Why a monitor cannot start: exit code and message. */
 export interface StartProblem {
@@ -23,7 +23,7 @@ export const checkDirectory = (options: Options): StartProblem | undefined => {
   const directory = options.string('mon_data')
   if (!existsSync(directory))
     return problem(`monitor data directory at '${directory}' does not exist: have you run 'mkfs'?`)
-  const names = systemError(() => readdirSync(directory))
+  const names = trySystemCall(() => readdirSync(directory))
   if (E.isLeft(names)) return problem(`error accessing '${directory}': ${names.left}`)
   if (names.right.length === 0)
     return problem(`monitor data directory at '${directory}' is empty: have you run 'mkfs'?`)
@@ -31,7 +31,7 @@ export const checkDirectory = (options: Options): StartProblem | undefined => {
 }
 
 const checkSpace = (directory: string, percentCritical: number, enough: number): StartProblem | undefined => {
-  const stats = systemError(() => statfsSync(directory))
+  const stats = trySystemCall(() => statfsSync(directory))
   if (E.isLeft(stats)) return problem(`error checking monitor data's fs stats: ${stats.left}`)
   const { bavail, blocks, bsize } = stats.right
   const percent = Math.floor((bavail / Math.max(blocks, 1)) * 100)

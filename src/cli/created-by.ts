@@ -9,13 +9,13 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { RELEASE } from '../codec/type/release.ts'
 import { printUtimeZ, utimeOfMs } from '../codec/type/utime.ts'
-import { printVersion, type ReleaseFacts } from '../map/release.ts'
-import { systemError } from '../node/os/system-error.ts'
+import { printVersion, type ReleaseInfo } from '../map/release.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 
 export const CREATED_BY_FILES = ['ceph_version_when_created', 'created_at'] as const
 
 /** Returns the name and content of each file to write into a new data directory. */
-export const createdByFiles = (facts: ReleaseFacts, nowMs: number): readonly (readonly [string, string])[] =>
+export const createdByFiles = (facts: ReleaseInfo, nowMs: number): readonly (readonly [string, string])[] =>
   facts.release < RELEASE.reef
     ? []
     : [
@@ -26,6 +26,6 @@ export const createdByFiles = (facts: ReleaseFacts, nowMs: number): readonly (re
 /** Returns the name and content of each of CREATED_BY_FILES that exists in `directory`. */
 export const readCreatedBy = (directory: string): readonly (readonly [string, string])[] =>
   CREATED_BY_FILES.flatMap((name) => {
-    const text = systemError(() => readFileSync(join(directory, name), 'utf8'))
+    const text = trySystemCall(() => readFileSync(join(directory, name), 'utf8'))
     return E.isLeft(text) ? [] : [[name, text.right.trimEnd()] as const]
   })

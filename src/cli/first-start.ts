@@ -18,7 +18,7 @@ import { nameMon, withMembers } from '../map/mon-map/seed.ts'
 import { now } from '../node/os/clock.ts'
 import type { StoreView } from '../store/view.ts'
 import { buildMonMap } from '../client/initial-monmap.ts'
-import { neighbours } from './neighbour.ts'
+import { findNeighbours } from './neighbour.ts'
 import { systemLookup, type Lookup } from '../client/resolve-hosts.ts'
 
 interface KnownCluster {
@@ -31,19 +31,21 @@ interface KnownCluster {
  * Returns the monmap to start with and the addresses to probe. Errors: a message if this monitor is new, alone in its monmap, and not
  * allowed to create a cluster.
  */
-export const knownCluster = (
-  stored: MonMap,
+export const discoverCluster = (
+  storedMonmap: MonMap,
   addrs: EntityAddrvec,
   store: StoreView,
   options: Options,
   conf: ConfFile,
 ): TE.TaskEither<string, KnownCluster> => {
   const name = options.identity.id
-  const isNew = stored.epoch === 0 && store.u64('monitor', 'joined') === 0n
+  const isNew = storedMonmap.epoch === 0 && store.u64('monitor', 'joined') === 0n
   const members = listOf(options.string('mon_initial_members'))
-  const named = isNew ? nameMon(stored, name, addrs) : stored
+  const namedMonmap = isNew ? nameMon(storedMonmap, name, addrs) : storedMonmap
   const { map: monmap, removed } =
-    isNew && members.length > 0 ? withMembers(named, members, name, addrs) : { map: named, removed: [] }
+    isNew && members.length > 0
+      ? withMembers(namedMonmap, members, name, addrs)
+      : { map: namedMonmap, removed: [] }
   return pipe(
     TE.fromTask(hostsOf(options, conf)),
     TE.map((hosts) => ({
@@ -56,11 +58,11 @@ export const knownCluster = (
   )
 }
 
-const LOOKUP_MS = 1000
+const LOOKUP_TIMEOUT_MS = 1000
 
 // Resolves a host name. A failure or timeout yields no addresses, which is harmless: the monmap contains the essential addresses.
 const lookupWithTimeout: Lookup = (name) =>
-  Promise.race([systemLookup(name).catch(() => []), sleep(LOOKUP_MS, [], { ref: false })])
+  Promise.race([systemLookup(name).catch(() => []), sleep(LOOKUP_TIMEOUT_MS, [], { ref: false })])
 
 const hostsOf = (options: Options, conf: ConfFile) => async (): Promise<readonly EntityAddrvec[]> => {
   const built = await buildMonMap(options, conf, utimeOfMs(now()), lookupWithTimeout)()
@@ -87,10 +89,10 @@ const checkMayCreateCluster = (
     )
   if (owner === undefined) return TE.right(undefined)
   return async () => {
-    const found = await neighbours(options, monmap.fsid)()
+    const found = await findNeighbours(options, monmap.fsid)()
     // A directory whose monmap also contains only this monitor is an earlier data directory of this same monitor.
-    const isOwn = ({ mons }: MonMap): boolean => mons.size === 1 && mons.has(name)
-    const existing = found.find((other) => other.monmap.epoch > 0 && !isOwn(other.monmap))
+    const hasOnlyThisMonitor = ({ mons }: MonMap): boolean => mons.size === 1 && mons.has(name)
+    const existing = found.find((other) => other.monmap.epoch > 0 && !hasOnlyThisMonitor(other.monmap))
     return existing === undefined
       ? { _tag: 'Right', right: undefined }
       : {

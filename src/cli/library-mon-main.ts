@@ -15,20 +15,20 @@ import { runRequest } from './run-request.ts'
 /** The number of retries for removing the cluster's directory: the other monitors stop at the same time and may still write to it. */
 const REMOVE_TRIES = 10
 
-let current: StartRequest | undefined
+let currentRequest: StartRequest | undefined
 /** Path of the current log file; initially the log of the monitor for which this process was started. */
 let [, , log] = process.argv
 
 sizeThreadPool()
 process.on('disconnect', () => {
-  if (current?.isTemporary === true)
-    rmSync(current.directory, { recursive: true, force: true, maxRetries: REMOVE_TRIES })
+  if (currentRequest?.isTemporary === true)
+    rmSync(currentRequest.directory, { recursive: true, force: true, maxRetries: REMOVE_TRIES })
   exitAtOnce(1)
 })
 process.on('message', (request: StartRequest) => void serve(request))
 
 const serve = async (request: StartRequest): Promise<void> => {
-  current = request
+  currentRequest = request
   if (request.log !== log) redirectStderr(request.log, LOG_MODE)
   log = request.log
   // `wakeOnParentExit` must run after the store is open: the store configures koffi, which is impossible once koffi has loaded a
@@ -36,6 +36,6 @@ const serve = async (request: StartRequest): Promise<void> => {
   const code = await runRequest(request, wakeOnParentExit)
   // The process is not reused after a failure, whose cause might also make the next monitor fail.
   if (code !== 0) exitAtOnce(code)
-  current = undefined
+  currentRequest = undefined
   process.send?.(IS_FREE)
 }

@@ -45,17 +45,17 @@ import type { ConfFile } from '../config/conf-file.ts'
 import type { Options } from '../config/options.ts'
 import { decodeMonMap, monMapBytes, type MonMap } from '../map/mon-map/mon-map.ts'
 import { decodeOsdMap } from '../map/osd-map/codec.ts'
-import { factsOfRelease, releaseOfCluster } from '../map/release.ts'
+import { releaseInfoOf, releaseOfCluster } from '../map/release.ts'
 import { now } from '../node/os/clock.ts'
 import { makeDirectoryPrivate } from '../node/os/private-directory.ts'
 import { ERRNO, printErrno } from '../service/errno.ts'
 import { erase, put, type Op } from '../store/transaction.ts'
 import { buildMonMap, monMapOf, withOwnName } from '../client/initial-monmap.ts'
 import { keyringPath } from '../client/keyring-path.ts'
-import { addrsTaken, neighbours } from './neighbour.ts'
+import { addrsTaken, findNeighbours } from './neighbour.ts'
 import { CREATED_BY_FILES, createdByFiles } from './created-by.ts'
 import { withPublicAddr } from './public-network.ts'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 import { readKeyring } from '../client/keyring-file.ts'
 import { identityOps, STORE, writeStore } from '../node/new-store.ts'
 import { isKeyringRequired } from '../client/mon-keyring.ts'
@@ -95,7 +95,7 @@ export const mkfs = (
 ): TE.TaskEither<MkfsExit, void> => {
   const directory = options.string('mon_data')
   return pipe(
-    TE.fromEither(usableDirectory(directory, warn)),
+    TE.fromEither(prepareDirectory(directory, warn)),
     TE.bind('monmap', () => seedMonMap(options, conf, warn)),
     TE.bind('osdmap', () => TE.fromEither(seedOsdMap(osdmapPath))),
     TE.bind('keyring', () => TE.fromEither(seedKeyring(options))),
@@ -105,7 +105,7 @@ export const mkfs = (
           ...identityOps(monmap.fsid),
           put('mkfs', 'monmap', monMapBytes(monmap)),
           seed('osdmap', osdmap),
-          seed('keyring', keyring === undefined ? undefined : Buffer.from(clusterKeys(keyring))),
+          seed('keyring', keyring === undefined ? undefined : Buffer.from(printClusterKeys(keyring))),
         ]),
       ),
     ),
@@ -113,7 +113,7 @@ export const mkfs = (
       finishDirectory(
         directory,
         keyring,
-        createdByFiles(factsOfRelease(releaseOfCluster(monmap, options)), now()),
+        createdByFiles(releaseInfoOf(releaseOfCluster(monmap, options)), now()),
       ),
     ),
   )
@@ -123,12 +123,12 @@ export const mkfs = (
 const seed = (key: string, value: Buffer | undefined): Op =>
   value === undefined ? erase('mkfs', key) : put('mkfs', key, value)
 
-const usableDirectory = (directory: string, warn: (text: string) => void): E.Either<MkfsExit, object> => {
+const prepareDirectory = (directory: string, warn: (text: string) => void): E.Either<MkfsExit, object> => {
   if (!existsSync(directory)) {
-    const created = systemError(() => mkdirSync(directory, { mode: DIRECTORY_MODE }))
+    const created = trySystemCall(() => mkdirSync(directory, { mode: DIRECTORY_MODE }))
     return E.isLeft(created) ? exitWith(`mkdir(${directory}) : ${created.left}`) : E.right({})
   }
-  const names = systemError(() => readdirSync(directory))
+  const names = trySystemCall(() => readdirSync(directory))
   if (E.isLeft(names)) return exitWith(`error opening '${directory}': ${names.left}`)
   if (names.right.every((name) => name === KV_BACKEND)) return restrictDirectory(directory, warn)
   if (existsSync(join(directory, STORE, CURRENT)))
@@ -154,7 +154,7 @@ const isUnfinished = (names: readonly string[]): boolean =>
   names.includes(UNFINISHED_STORE) && names.every((name) => MKFS_FILES.includes(name))
 
 const readInput = (path: string): E.Either<string, Buffer> =>
-  E.mapLeft((why: string) => `can't open ${path}: ${why}`)(systemError(() => readFileSync(path)))
+  E.mapLeft((why: string) => `can't open ${path}: ${why}`)(trySystemCall(() => readFileSync(path)))
 
 const seedMonMap = (
   options: Options,
@@ -164,14 +164,16 @@ const seedMonMap = (
   const path = options.string('monmap')
   const map =
     path === ''
-      ? TE.flatMap((placed: Options) => TE.fromTask<MonMap, MkfsExit>(generatedMonMap(placed, conf, warn)))(
+      ? TE.flatMap((optionsWithAddr: Options) =>
+          TE.fromTask<MonMap, MkfsExit>(generateMonMap(optionsWithAddr, conf, warn)),
+        )(
           TE.fromEither(
             E.mapLeft((text: string): MkfsExit => ({ code: 1, text }))(
               withPublicAddr(options, networkInterfaces()),
             ),
           ),
         )
-      : TE.fromEither(importedMonMap(path))
+      : TE.fromEither(importMonMap(path))
   return TE.flatMapEither((seed: MonMap): E.Either<MkfsExit, MonMap> => {
     const fsid = options.string('fsid')
     const named = fsid === UUID_ZERO ? seed : { ...seed, fsid }
@@ -181,7 +183,7 @@ const seedMonMap = (
   })(map)
 }
 
-const importedMonMap = (path: string): E.Either<MkfsExit, MonMap> => {
+const importMonMap = (path: string): E.Either<MkfsExit, MonMap> => {
   const bytes = readInput(path)
   if (E.isLeft(bytes)) return exitWith(`ceph-mon: error reading ${path}: ${bytes.left}`)
   const map = decodeFrom(decodeMonMap, bytes.right)
@@ -193,14 +195,17 @@ const importedMonMap = (path: string): E.Either<MkfsExit, MonMap> => {
 
 // Builds the initial monmap from the configuration. If that monmap is empty, the monitor waits for bootstrap peer hints on its admin
 // socket.
-const generatedMonMap =
+const generateMonMap =
   (options: Options, conf: ConfFile, warn: (text: string) => void): T.Task<MonMap> =>
   async () => {
     const time = utimeOfMs(now())
     const built = await buildMonMap(options, conf, time)()
     if (E.isLeft(built)) warn(built.left)
-    const taken = addrsTaken(await neighbours(options, options.string('fsid'))(), options.identity.id)
-    const map = E.isLeft(built) ? monMapOf(options, [], time) : withOwnName(built.right, options, taken)
+    const takenAddrs = addrsTaken(
+      await findNeighbours(options, options.string('fsid'))(),
+      options.identity.id,
+    )
+    const map = E.isLeft(built) ? monMapOf(options, [], time) : withOwnName(built.right, options, takenAddrs)
     if (map.mons.size === 0)
       warn('ceph-mon: warning: no initial monitors; must use admin socket to feed hints')
     return map
@@ -239,11 +244,11 @@ const keyringOfKey = (options: Options): E.Either<MkfsExit, KeyMap> => {
 const exitWithCreateError = (text: string, errno: number): E.Either<MkfsExit, never> =>
   exitWith(`${text}\nceph-mon: error creating monfs: ${printErrno(errno)}`)
 
-const OWN_KEY = entityNameKey(MON_NAME)
+const MON_ENTITY_KEY = entityNameKey(MON_NAME)
 
 // Formats the keys to import into the cluster: all except the `mon.` key, which stays in the data directory's keyring file.
-const clusterKeys = (keyring: KeyMap): string =>
-  printKeyring(new Map([...keyring].filter(([name]) => name !== OWN_KEY)))
+const printClusterKeys = (keyring: KeyMap): string =>
+  printKeyring(new Map([...keyring].filter(([name]) => name !== MON_ENTITY_KEY)))
 
 /** Writes the files beside the store, then gives the store its final name. */
 const finishDirectory = (
@@ -251,10 +256,10 @@ const finishDirectory = (
   keyring: KeyMap | undefined,
   extraFiles: readonly (readonly [name: string, text: string])[],
 ): E.Either<MkfsExit, void> => {
-  const own = keyring?.get(OWN_KEY)
-  const done = systemError(() => {
-    if (own === undefined) rmSync(join(directory, KEYRING), { force: true })
-    else writeDurably(join(directory, KEYRING), printKeyring(new Map([[OWN_KEY, own]])))
+  const monKeyEntry = keyring?.get(MON_ENTITY_KEY)
+  const done = trySystemCall(() => {
+    if (monKeyEntry === undefined) rmSync(join(directory, KEYRING), { force: true })
+    else writeDurably(join(directory, KEYRING), printKeyring(new Map([[MON_ENTITY_KEY, monKeyEntry]])))
     for (const [name, text] of [[KV_BACKEND, 'rocksdb\n'] as const, ...extraFiles])
       writeDurably(join(directory, name), text)
     renameSync(join(directory, UNFINISHED_STORE), join(directory, STORE))

@@ -6,7 +6,7 @@ import { resolve } from 'node:path'
 import { parseCephArguments } from '../client/ceph-arguments.ts'
 import { askDaemon, cephCommand, DEFAULT_DIRECTORY, type CommandOutput } from '../client/ceph-command.ts'
 import { rocksdbFrom } from '../node/rocksdb.ts'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 import { MONCLAVE_VERSION } from '../node/version.ts'
 import { ERRNO } from '../service/errno.ts'
 import { findCluster, type LocalCluster } from '../launch/local-cluster.ts'
@@ -50,7 +50,7 @@ export const monclave = (finish: (code: number) => void): Command => {
     .description('show the state of each monitor of a running cluster')
     .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_DIRECTORY)
     .action(async ({ dir }: { dir: string }) => {
-      finish(await status(resolve(dir)))
+      finish(await showStatus(resolve(dir)))
     })
   addWaitAndStop(program, finish)
   for (const command of [whatifCommand, replayCommand]) program.addCommand(command(finish))
@@ -96,7 +96,7 @@ export const monclave = (finish: (code: number) => void): Command => {
     .passThroughOptions()
     .allowUnknownOption()
     .action(async (words: readonly string[]) => {
-      finish(await ceph(words))
+      finish(await runCeph(words))
     })
   return program
 }
@@ -153,7 +153,7 @@ const clusterIn = (directory: string): LocalCluster | undefined => {
   return undefined
 }
 
-const status = async (directory: string): Promise<number> => {
+const showStatus = async (directory: string): Promise<number> => {
   const cluster = clusterIn(directory)
   if (cluster === undefined) return 1
   const { monitors } = cluster
@@ -169,14 +169,14 @@ const status = async (directory: string): Promise<number> => {
   return statuses.some((monStatus) => (monStatus?.quorum.length ?? 0) > monitors.length / 2) ? 0 : 1
 }
 
-const ceph = async (argv: readonly string[]): Promise<number> => {
+const runCeph = async (argv: readonly string[]): Promise<number> => {
   const args = parseCephArguments(argumentsOf(process.env, argv))
   if (E.isLeft(args)) {
     write(args.left, STDERR)
     return ERRNO.EINVAL
   }
   const { inFile, outFile } = args.right
-  const input = systemError(() =>
+  const input = trySystemCall(() =>
     inFile === undefined ? Buffer.alloc(0) : readFileSync(inFile === '-' ? STDIN : inFile),
   )
   if (E.isLeft(input)) {
@@ -185,7 +185,7 @@ const ceph = async (argv: readonly string[]): Promise<number> => {
   }
   const output = await cephCommand(args.right, process.env, input.right)
   if (outFile === undefined || outFile === '-') return print(output)
-  const written = systemError(() => writeFileSync(outFile, output.out, { mode: OUTPUT_MODE }))
+  const written = trySystemCall(() => writeFileSync(outFile, output.out, { mode: OUTPUT_MODE }))
   if (E.isRight(written)) return print({ ...output, out: Buffer.alloc(0) })
   write(`Can't open output file ${outFile}: ${written.left}`, STDERR)
   return 1

@@ -15,7 +15,7 @@ import { describeStoreError } from '../store/kv.ts'
 import { transactionOf, type Transaction } from '../store/transaction.ts'
 import type { StoreView } from '../store/view.ts'
 import type { OpenStore } from './open-monitor.ts'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 import { newMonMapOps } from '../node/new-store.ts'
 
 /** Writes the monmap that the monitor would start with to `path`. Errors: a message for the user. */
@@ -25,7 +25,7 @@ export const extractMonMap = (store: StoreView, path: string): E.Either<string, 
     E.mapLeft((why) => `unable to obtain a monmap: ${why}`),
     E.flatMap((map) =>
       E.mapLeft((why: string) => `error writing monmap to ${path}: ${why}`)(
-        systemError(() => {
+        trySystemCall(() => {
           // The monmap has no secrets, and the user who edits it need not be the monitor's user.
           const file = openShared(path, 0o644)
           writeFileSync(file, monMapBytes(map))
@@ -38,14 +38,14 @@ export const extractMonMap = (store: StoreView, path: string): E.Either<string, 
 /** Stores the monmap in `path` as the latest monmap, with the next epoch. Errors: a message for the user. */
 export const injectMonMap = ({ kv, store }: OpenStore, path: string): TE.TaskEither<string, void> =>
   pipe(
-    systemError(() => readFileSync(path)),
+    trySystemCall(() => readFileSync(path)),
     E.mapLeft((why) => `unable to read monmap from ${path}: can't open ${path}: ${why}`),
-    E.flatMap((bytes) => injection(store, bytes)),
+    E.flatMap((bytes) => buildInjectTransaction(store, bytes)),
     TE.fromEither,
     TE.flatMap((transaction) => TE.mapLeft(describeStoreError)(kv.commit(transaction, { sync: true }))),
   )
 
-const injection = (store: StoreView, bytes: Buffer): E.Either<string, Transaction> =>
+const buildInjectTransaction = (store: StoreView, bytes: Buffer): E.Either<string, Transaction> =>
   E.bimap(describeDecodeError, (map: MonMap) =>
     transactionOf(newMonMapOps(map, store.u64('monmap', 'last_committed') + 1n)),
   )(decodeFrom(decodeMonMap, bytes))

@@ -14,7 +14,7 @@ import type { MonMap } from '../map/mon-map/mon-map.ts'
 import { UNNAMED_PREFIX } from '../map/mon-map/seed.ts'
 import { loadMonmap } from '../monitor/start.ts'
 import { openKv } from '../node/open-kv.ts'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 import { StoreView } from '../store/view.ts'
 
 const NEIGHBOURS_MAX = 32
@@ -26,12 +26,12 @@ interface Neighbour {
 }
 
 /** Finds the neighbours that belong to cluster `fsid`. Unreadable directories are skipped. */
-export const neighbours =
+export const findNeighbours =
   (options: Options, fsid: string): T.Task<readonly Neighbour[]> =>
   async () => {
     const found: Neighbour[] = []
     for (const directory of directoriesBeside(options.string('mon_data')).slice(0, NEIGHBOURS_MAX)) {
-      const monmap = await monmapIn(join(directory, STORE))
+      const monmap = await readMonmapIn(join(directory, STORE))
       if (monmap?.fsid === fsid) found.push({ directory, monmap })
     }
     return found
@@ -45,16 +45,16 @@ export const addrsTaken = (found: readonly Neighbour[], name: string): EntityAdd
       .flatMap(({ publicAddrs }) => publicAddrs),
   )
 
-const directoriesBeside = (own: string): readonly string[] => {
-  const parent = dirname(own)
-  const names = E.getOrElse((): string[] => [])(systemError(() => readdirSync(parent)))
-  const self = E.getOrElse(() => own)(systemError(() => realpathSync(own)))
+const directoriesBeside = (ownDirectory: string): readonly string[] => {
+  const parent = dirname(ownDirectory)
+  const names = E.getOrElse((): string[] => [])(trySystemCall(() => readdirSync(parent)))
+  const self = E.getOrElse(() => ownDirectory)(trySystemCall(() => realpathSync(ownDirectory)))
   return names
     .map((name) => join(parent, name))
     .filter((directory) => existsSync(join(directory, STORE, 'CURRENT')) && realpathSync(directory) !== self)
 }
 
-const monmapIn = async (path: string): Promise<MonMap | undefined> => {
+const readMonmapIn = async (path: string): Promise<MonMap | undefined> => {
   const kv = await openKv(path, { create: false, readOnly: true })()
   if (E.isLeft(kv)) return undefined
   const monmap = loadMonmap(StoreView.over(kv.right.disk))

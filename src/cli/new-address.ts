@@ -37,31 +37,34 @@ export const isLocalIp: IsLocal = async (ip) => {
  * Returns the addresses that replace the monitor's addresses in the monmap; undefined when the monitor has not moved. `hosts` are the
  * addresses in mon_host.
  */
-export const newAddrs = async (
-  listed: EntityAddrvec,
+export const detectNewAddrs = async (
+  monmapAddrs: EntityAddrvec,
   hosts: readonly EntityAddrvec[],
   options: Options,
   isLocal: IsLocal = isLocalIp,
 ): Promise<EntityAddrvec | undefined> => {
-  const [old] = listed
+  const [old] = monmapAddrs
   // With public_bind_addr, the monmap's address is not expected on this machine: its traffic is forwarded to the bind address.
   const bindsElsewhere = !['', '-'].includes(options.string('public_bind_addr'))
   if (old === undefined || isBlankIp(old) || bindsElsewhere) return undefined
-  const given = ownAddrs(options).filter((addr) => !isBlankIp(addr))
-  if ([...given, ...hosts.flat()].some((addr) => ipOf(addr) === ipOf(old))) return undefined
+  const configuredAddrs = ownAddrs(options).filter((addr) => !isBlankIp(addr))
+  if ([...configuredAddrs, ...hosts.flat()].some((addr) => ipOf(addr) === ipOf(old))) return undefined
   if (await isLocal(ipOf(old))) return undefined
-  const ports = new Set(listed.map(portOf))
-  const named = hosts.flat().filter((addr) => ports.has(portOf(addr)))
+  const ports = new Set(monmapAddrs.map(portOf))
+  const hostAddrs = hosts.flat().filter((addr) => ports.has(portOf(addr)))
   const ips: string[] = []
-  for (const ip of new Set((given.length > 0 ? given : named).map(ipOf))) if (await isLocal(ip)) ips.push(ip)
-  const [ip, ...more] = ips.length > 1 ? ips.filter((each) => each === inPublicNetwork(options)) : ips
+  for (const ip of new Set((configuredAddrs.length > 0 ? configuredAddrs : hostAddrs).map(ipOf)))
+    if (await isLocal(ip)) ips.push(ip)
+  const [ip, ...more] = ips.length > 1 ? ips.filter((each) => each === ipInPublicNetwork(options)) : ips
   return ip === undefined || more.length > 0
     ? undefined
-    : listed.map((addr) => entityAddr(addr.type === ADDR_TYPE.legacy ? 'legacy' : 'msgr2', ip, portOf(addr)))
+    : monmapAddrs.map((addr) =>
+        entityAddr(addr.type === ADDR_TYPE.legacy ? 'legacy' : 'msgr2', ip, portOf(addr)),
+      )
 }
 
-const inPublicNetwork = (options: Options): string | undefined => {
-  const placed = withPublicAddr(options, networkInterfaces())
-  const [addr] = E.isRight(placed) ? ownAddrs(placed.right) : []
+const ipInPublicNetwork = (options: Options): string | undefined => {
+  const optionsWithAddr = withPublicAddr(options, networkInterfaces())
+  const [addr] = E.isRight(optionsWithAddr) ? ownAddrs(optionsWithAddr.right) : []
   return addr === undefined ? undefined : ipOf(addr)
 }

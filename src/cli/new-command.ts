@@ -17,7 +17,7 @@ import { utimeOfMs } from '../codec/type/utime.ts'
 import { initialMonMap, monInfo } from '../map/mon-map/edit.ts'
 import { monMapBytes, type MonInfo } from '../map/mon-map/mon-map.ts'
 import { now } from '../node/os/clock.ts'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 import { monAddrs } from '../client/initial-monmap.ts'
 import { MONITORS_MAX, newKeyring } from '../launch/local-cluster.ts'
 
@@ -59,7 +59,7 @@ const writeNewCluster = (directory: string, texts: readonly string[]): E.Either<
     (why: string) => `${directory}: ${why}`,
     () => `created ceph.conf, ceph.keyring and monmap of cluster ${fsid} in ${directory}`,
   )(
-    systemError(() => {
+    trySystemCall(() => {
       mkdirSync(directory, { recursive: true })
       for (const [name, content, mode] of files)
         writeFileSync(join(directory, name), content, { mode, flag: 'wx' })

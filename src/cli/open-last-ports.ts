@@ -43,8 +43,8 @@ export const openLastPorts = async (
 export const dataDirectoryOf = (args: readonly string[], env: Environment): string | undefined => {
   const id = valueOf(args, '-i', '--id', '--user') ?? valueOf(args, '-n', '--name')?.replace(/^mon[.]/, '')
   const cluster = valueOf(args, '--cluster')
-  const given = valueOf(args, '--mon_data')
-  const dataDirectory = given ?? defaultDataDirectory(cluster, id)
+  const dataArgument = valueOf(args, '--mon_data')
+  const dataDirectory = dataArgument ?? defaultDataDirectory(cluster, id)
   const found = findConf({ conf: valueOf(args, '-c', '--conf'), cluster, dataDirectory }, env)
   if (id === undefined || E.isLeft(found)) return undefined
   const { conf, path } = found.right
@@ -58,7 +58,7 @@ export const dataDirectoryOf = (args: readonly string[], env: Environment): stri
     home: env['HOME'] ?? '',
   }
   const directory =
-    given ??
+    dataArgument ??
     values.get('mon_data') ??
     valueOf(args, '--default_mon_data') ??
     defaultDataDirectory(identity.cluster, id)

@@ -11,7 +11,7 @@ import { existsSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { decodeFrom } from '../codec/reader.ts'
-import { decodeCompatSet, isWriteableBy, unsupportedFeatures } from '../codec/type/compat-set.ts'
+import { decodeCompatSet, isWriteableBy, printUnsupportedFeatures } from '../codec/type/compat-set.ts'
 import { parseAddr, type EntityAddrvec } from '../codec/type/entity-addr.ts'
 import { utimeOfMs } from '../codec/type/utime.ts'
 import type { ConfFile } from '../config/conf-file.ts'
@@ -25,18 +25,18 @@ import type { MonitorSetup } from '../node/setup.ts'
 import { describeStoreError, type Kv, type StoreError } from '../store/kv.ts'
 import { openKv } from '../node/open-kv.ts'
 import { StoreView } from '../store/view.ts'
-import { walDamage } from '../store/wal-damage.ts'
+import { findWalDamage } from '../store/wal-damage.ts'
 import type { Logger } from '../node/log/logger.ts'
 import { problem, type StartProblem } from './check-directory.ts'
 import { buildMonMap, ownAddrs, ownMonAddrs } from '../client/initial-monmap.ts'
-import { knownCluster } from './first-start.ts'
+import { discoverCluster } from './first-start.ts'
 import { readCreatedBy } from './created-by.ts'
-import { newAddrs } from './new-address.ts'
+import { detectNewAddrs } from './new-address.ts'
 import { withPublicAddr } from './public-network.ts'
-import { ownKeyring } from '../client/mon-keyring.ts'
+import { readMonKeyring } from '../client/mon-keyring.ts'
 import { STORE, STORE_MAGIC } from '../node/new-store.ts'
 import { UNFINISHED_STORE } from './mkfs.ts'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 
 /** An open store, and the view of its content. */
 export interface OpenStore {
@@ -51,7 +51,7 @@ export const openStore = (options: Options, logger: Logger): TE.TaskEither<Start
     openKv(join(directory, STORE), { create: false }),
     TE.mapLeft((error) => ({
       ...problem(
-        `error opening mon data directory at '${directory}': ${describeStoreError(error)}${remedy(error, directory)}`,
+        `error opening mon data directory at '${directory}': ${describeStoreError(error)}${remedyFor(error, directory)}`,
       ),
       isCrash: error._tag === 'StoreFailed',
     })),
@@ -74,7 +74,7 @@ export const openStore = (options: Options, logger: Logger): TE.TaskEither<Start
 }
 
 const reportWalDamage = (path: string, logger: Logger): void => {
-  const damage = systemError(() => walDamage(path))
+  const damage = trySystemCall(() => findWalDamage(path))
   if (E.isLeft(damage))
     logger.error(`cannot tell whether the write-ahead log of '${path}' was whole: ${damage.left}`)
   else if (damage.right !== undefined)
@@ -84,7 +84,7 @@ const reportWalDamage = (path: string, logger: Logger): void => {
     )
 }
 
-const remedy = ({ _tag }: StoreError, directory: string): string => {
+const remedyFor = ({ _tag }: StoreError, directory: string): string => {
   if (_tag !== 'StoreMissing') return ''
   return existsSync(join(directory, UNFINISHED_STORE))
     ? "; its 'mkfs' was interrupted: run it again"
@@ -104,7 +104,7 @@ const checkStore = (store: StoreView): StartProblem | undefined => {
   if (written === undefined || E.isLeft(written) || isWriteableBy(written.right, SUPPORTED_COMPAT))
     return undefined
   return problem(
-    `ERROR: on disk data includes unsupported features: ${unsupportedFeatures(written.right, SUPPORTED_COMPAT)}\n` +
+    `ERROR: on disk data includes unsupported features: ${printUnsupportedFeatures(written.right, SUPPORTED_COMPAT)}\n` +
       'error checking features: the store was written by a newer release: (1) Operation not permitted',
   )
 }
@@ -122,12 +122,14 @@ export const setupOf = (
     TE.tap(({ monmap }) => TE.fromEither(checkMembership(monmap, store, options))),
     TE.bind('listed', ({ monmap }) => addrsOf(monmap, options, conf)),
     TE.bind('known', ({ monmap, listed }) =>
-      TE.mapLeft(problem)(knownCluster(monmap, listed, store, options, conf)),
+      TE.mapLeft(problem)(discoverCluster(monmap, listed, store, options, conf)),
     ),
-    TE.bind('keyring', () => TE.fromEither(E.mapLeft((text: string) => problem(text))(ownKeyring(options)))),
+    TE.bind('keyring', () =>
+      TE.fromEither(E.mapLeft((text: string) => problem(text))(readMonKeyring(options))),
+    ),
     TE.bind('moved', ({ known: { monmap, hosts }, listed }) =>
       store.u64('monitor', 'joined') !== 0n && monmap.mons.has(options.identity.id)
-        ? TE.fromTask(() => newAddrs(listed, hosts, options))
+        ? TE.fromTask(() => detectNewAddrs(listed, hosts, options))
         : TE.right(undefined),
     ),
     TE.map(({ known, listed, moved, keyring }) => {
@@ -182,10 +184,10 @@ const addrsOf = (
   const name = options.identity.id
   const member = monmap.mons.get(name)
   if (member !== undefined) return TE.right(member.publicAddrs)
-  const placed = withPublicAddr(options, networkInterfaces())
-  if (E.isLeft(placed)) return TE.left(problem(placed.left))
-  const own = ownAddrs(placed.right)
-  if (own.length > 0) return TE.right(own)
+  const optionsWithAddr = withPublicAddr(options, networkInterfaces())
+  if (E.isLeft(optionsWithAddr)) return TE.left(problem(optionsWithAddr.left))
+  const configuredAddrs = ownAddrs(optionsWithAddr.right)
+  if (configuredAddrs.length > 0) return TE.right(configuredAddrs)
   const noAddressMessage = `no public_addr or public_network specified, and mon.${name} not present in monmap or ceph.conf`
   return pipe(
     buildMonMap(options, conf, utimeOfMs(now())),

@@ -8,7 +8,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { commandOf } from '../client/process-table.ts'
 
-const POLL_MS = 500
+const POLL_INTERVAL_MS = 500
 const SHELL_WITH_COMMAND = /^(?:\S*\/)?(?:sh|dash|bash|zsh|ksh|ash|busybox sh) (?:-\S+ )*-\w*c (?<text>.*)$/s
 /** Matches an `&` that starts a background job, but not `&&`, `>&` or `&>`. */
 const IN_BACKGROUND = /(?<![&>])&(?![&>])/
@@ -23,8 +23,8 @@ export const isWaitingShell = (command: string): boolean => {
 }
 
 /** Resolves when the shell that waits for this process has exited; never when there is no such shell. */
-export const waitingShellExited = async (signal: AbortSignal): Promise<void> => {
+export const awaitShellExit = async (signal: AbortSignal): Promise<void> => {
   const { ppid } = process
   if (!isWaitingShell(commandOf(ppid) ?? '')) return new Promise(() => undefined)
-  while (!signal.aborted && process.ppid === ppid) await sleep(POLL_MS, undefined, { ref: false })
+  while (!signal.aborted && process.ppid === ppid) await sleep(POLL_INTERVAL_MS, undefined, { ref: false })
 }

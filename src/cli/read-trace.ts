@@ -8,7 +8,7 @@ import { parseTraceLines, type TraceLine } from '../trace/line.ts'
 export const TRACE_SUFFIX = '.trace.ndjson'
 
 /** Returns the result of `promise`, or its system error prefixed with `path`. */
-const withPath = async <A>(path: string, promise: Promise<A>): Promise<E.Either<string, A>> =>
+const catchWithPath = async <A>(path: string, promise: Promise<A>): Promise<E.Either<string, A>> =>
   promise.then(
     (result) => E.right(result),
     (error: unknown) => E.left(`${path}: ${describeSystemError(error)}`),
@@ -19,11 +19,11 @@ export const tracesIn = async (directory: string): Promise<E.Either<string, Read
   E.map((names: readonly string[]) => {
     const traces = names.filter((name) => name.endsWith(TRACE_SUFFIX)).sort()
     return new Map(traces.map((name) => [basename(name, TRACE_SUFFIX), join(directory, name)]))
-  })(await withPath(directory, readdir(directory)))
+  })(await catchWithPath(directory, readdir(directory)))
 
 /** Reads all lines of one monitor's trace. Errors: system errors and parse errors, prefixed with the path. */
 export const readTrace = async (path: string): Promise<E.Either<string, readonly TraceLine[]>> => {
-  const text = await withPath(path, readFile(path, 'utf8'))
+  const text = await catchWithPath(path, readFile(path, 'utf8'))
   if (E.isLeft(text)) return text
   return E.mapLeft((problem: string) => `${path}: ${problem}`)(parseTraceLines(text.right))
 }

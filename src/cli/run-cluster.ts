@@ -6,7 +6,7 @@ import { shellWord } from '../base/shell-word.ts'
 import { portOf } from '../codec/type/entity-addr.ts'
 import { awakeMs } from '../node/os/clock.ts'
 import { rocksdbLibrary } from '../node/rocksdb.ts'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 import type { DaemonPlan } from '../launch/bring-up.ts'
 import { findPrograms } from '../launch/ceph-programs.ts'
 import { checkClusterLocation, unavailablePort } from '../launch/cluster-location.ts'
@@ -26,7 +26,7 @@ import type { OsdStore } from '../launch/create-daemons.ts'
 import { freePorts, statusOf } from '../launch/monitor-process.ts'
 import { hasGateway } from '../launch/gateway.ts'
 import { saveSettings } from '../launch/settings.ts'
-import { runnerOf } from '../client/run-file.ts'
+import { launcherPidOf } from '../client/run-file.ts'
 import type { Screen } from '../launch/screen.ts'
 import { supervise, type Supervision } from './supervise.ts'
 
@@ -58,7 +58,7 @@ interface RunOptions {
 
 const MONITORS_DEFAULT = 3
 const PORT_DEFAULT = 3300
-const OTHER_PORTS = 'choose others: --port N --dir DIRECTORY, or PORT=N DIR=DIRECTORY with make'
+const OTHER_PORTS_HINT = 'choose others: --port N --dir DIRECTORY, or PORT=N DIR=DIRECTORY with make'
 /** The file in the cluster's directory that stores the value of `--ceph-root`. */
 const ROOT_FILE = 'ceph-root'
 
@@ -66,13 +66,13 @@ const ROOT_FILE = 'ceph-root'
 export const runCluster = async (options: RunOptions): Promise<number> => {
   const { traceDirectory, recorderDirectory, screen } = options
   const startedMs = awakeMs()
-  const cluster = await readyCluster(options)
+  const cluster = await prepareCluster(options)
   const daemons = E.isLeft(cluster) ? cluster : plannedDaemons(cluster.right, options.daemons)
   if (E.isLeft(cluster) || E.isLeft(daemons)) {
     screen.print(E.isLeft(cluster) ? cluster.left : E.isLeft(daemons) ? daemons.left : '')
     return 1
   }
-  const traceDirectoryCreated = systemError(
+  const traceDirectoryCreated = trySystemCall(
     () => traceDirectory === undefined || mkdirSync(traceDirectory, { recursive: true }),
   )
   if (E.isLeft(traceDirectoryCreated)) {
@@ -115,7 +115,7 @@ const planOf = async (
 ): Promise<DaemonPlan | string | undefined> => {
   if (daemons.length === 0) return undefined
   const rootFile = join(cluster.directory, ROOT_FILE)
-  const saved = systemError(() => cephRoot === undefined || writeFileSync(rootFile, cephRoot))
+  const saved = trySystemCall(() => cephRoot === undefined || writeFileSync(rootFile, cephRoot))
   if (E.isLeft(saved)) return `${rootFile}: ${saved.left}`
   const root = existsSync(rootFile) ? readFileSync(rootFile, 'utf8') : undefined
   const kinds = [...new Set(daemons.map(({ kind }) => kind))]
@@ -124,16 +124,16 @@ const planOf = async (
   return E.isLeft(programs) ? programs.left : { programs: programs.right, daemons, store, rgw }
 }
 
-const readyCluster = async (options: RunOptions): Promise<E.Either<string, LocalCluster>> => {
+const prepareCluster = async (options: RunOptions): Promise<E.Either<string, LocalCluster>> => {
   const found = findCluster(options.directory)
   if (E.isLeft(found)) return found
   // The library is downloaded here, so that the user sees the progress, and only once for all monitors.
   const library = await rocksdbLibrary()
   if (E.isLeft(library)) return E.left(library.left.message)
-  return found.right === undefined ? newCluster(options) : existingCluster(options, found.right)
+  return found.right === undefined ? createNewCluster(options) : reuseCluster(options, found.right)
 }
 
-const newCluster = async ({
+const createNewCluster = async ({
   directory,
   monitors: count = MONITORS_DEFAULT,
   port = PORT_DEFAULT,
@@ -143,33 +143,33 @@ const newCluster = async ({
   const locationError = checkClusterLocation(directory, count, port)
   if (locationError !== undefined) return E.left(locationError)
   const portError = await unavailablePort(portsOf(count, port).flat())
-  if (portError !== undefined) return E.left(`${portError}; ${OTHER_PORTS}`)
+  if (portError !== undefined) return E.left(`${portError}; ${OTHER_PORTS_HINT}`)
   const created = createCluster(directory, count, port, kind)
   if (E.isLeft(created)) return created
   screen.print(`created a cluster of ${count} in ${directory}`)
   return created
 }
 
-const existingCluster = async (
+const reuseCluster = async (
   { monitors, port, directory, screen, kind }: RunOptions,
   cluster: LocalCluster,
 ): Promise<E.Either<string, LocalCluster>> => {
-  const first = cluster.monitors[0]?.port
-  if ((monitors ?? cluster.monitors.length) !== cluster.monitors.length || (port ?? first) !== first)
+  const firstPort = cluster.monitors[0]?.port
+  if ((monitors ?? cluster.monitors.length) !== cluster.monitors.length || (port ?? firstPort) !== firstPort)
     return E.left(
-      `${directory} already has a cluster of ${cluster.monitors.length} with ports from ${first ?? 0}; ` +
+      `${directory} already has a cluster of ${cluster.monitors.length} with ports from ${firstPort ?? 0}; ` +
         'start it without --monitors and --port (N and PORT of make), or create another in a different directory',
     )
-  const running = await runningMonitor(cluster)
+  const running = await findRunningMonitor(cluster)
   if (running !== undefined)
     return E.left(
       `the cluster in ${directory} is running already: mon.${running.name} answers.\n` +
-        (runnerOf(directory) === undefined
+        (launcherPidOf(directory) === undefined
           ? `If it does not run in a terminal, stop it with: kill $(cat ${shellWord(directory)}/mon.*.pid)`
           : `To stop it: monclave stop --dir ${shellWord(directory)}`),
     )
   const portError = await unavailablePort(cluster.monitors.flatMap(({ addrs }) => addrs.map(portOf)))
-  if (portError !== undefined) return E.left(`${portError}; ${OTHER_PORTS}`)
+  if (portError !== undefined) return E.left(`${portError}; ${OTHER_PORTS_HINT}`)
   const formerDirectory = relocateCluster(cluster)
   if (E.isLeft(formerDirectory)) return formerDirectory
   if (formerDirectory.right !== undefined)
@@ -177,7 +177,7 @@ const existingCluster = async (
   return E.as(saveSettings(cluster.conf, kind.settings ?? []), cluster)
 }
 
-const runningMonitor = async (cluster: LocalCluster): Promise<LocalMonitor | undefined> => {
+const findRunningMonitor = async (cluster: LocalCluster): Promise<LocalMonitor | undefined> => {
   const statuses = await Promise.all(cluster.monitors.map(statusOf))
   return cluster.monitors.find((_, i) => statuses[i] !== undefined)
 }

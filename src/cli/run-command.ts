@@ -9,7 +9,7 @@ import { CRYPTO_TYPE, cryptoTypeName, cryptoTypeOfName } from '../codec/type/cry
 import { RELEASE, releaseOfName } from '../codec/type/release.ts'
 import { parseSize } from '../config/parse-number.ts'
 import { RELEASE_NAMES } from '../map/release.ts'
-import { backgroundScreen, runInBackground } from './background.ts'
+import { createBackgroundScreen, runInBackground } from './background.ts'
 import { DEFAULT_DIRECTORY } from '../client/ceph-command.ts'
 import { freePort } from '../launch/cluster-location.ts'
 import { MONITORS_MAX, type ClusterKind } from '../launch/local-cluster.ts'
@@ -142,7 +142,9 @@ const run = async (
       terminal,
     )
   const { screen, onReady } =
-    args.detached === true ? backgroundScreen(directory) : { screen: terminal, onReady: () => undefined }
+    args.detached === true
+      ? createBackgroundScreen(directory)
+      : { screen: terminal, onReady: () => undefined }
   const refuse = (why: string): number => {
     screen.print(why)
     return 1
@@ -177,22 +179,22 @@ const run = async (
     monitors: numberOf(args.monitors),
     port: numberOf(args.port),
     daemons,
-    cephRoot: absolute(args.cephRoot),
+    cephRoot: toAbsolutePath(args.cephRoot),
     store: { kind: args.osdStore, bytes: size.right },
-    traceDirectory: absolute(args.monclaveTrace),
-    recorderDirectory: absolute(args.monclaveRecorder),
+    traceDirectory: toAbsolutePath(args.monclaveTrace),
+    recorderDirectory: toAbsolutePath(args.monclaveRecorder),
     screen,
   })
 }
 
 /** Returns the release and key type of a new cluster; undefined if the release does not support the key type. */
 const kindOf = ({ release, keyType }: RunArguments): ClusterKind | undefined => {
-  const isNew = (releaseOfName(release ?? '') ?? RELEASE.unknown) >= RELEASE.tentacle
-  const type = cryptoTypeOfName(keyType ?? '') ?? (isNew ? CRYPTO_TYPE.aes256k : CRYPTO_TYPE.aes)
-  return type === CRYPTO_TYPE.aes256k && !isNew ? undefined : { release, keyType: type }
+  const supportsAes256k = (releaseOfName(release ?? '') ?? RELEASE.unknown) >= RELEASE.tentacle
+  const type = cryptoTypeOfName(keyType ?? '') ?? (supportsAes256k ? CRYPTO_TYPE.aes256k : CRYPTO_TYPE.aes)
+  return type === CRYPTO_TYPE.aes256k && !supportsAes256k ? undefined : { release, keyType: type }
 }
 
-const absolute = (path: string | undefined): string | undefined =>
+const toAbsolutePath = (path: string | undefined): string | undefined =>
   path === undefined || path === '' ? undefined : resolve(path)
 
 // Parses an optional numeric argument. Non-numeric text becomes NaN, which the command rejects later.

@@ -9,7 +9,7 @@ import { RELEASE, releaseName } from '../codec/type/release.ts'
 import { isKnownPlugin, successorOf } from '../service/osdmap/erasure/erasure-code.ts'
 import { IGNORED_OPTIONS } from '../config/option.ts'
 import type { Options } from '../config/options.ts'
-import { factsOfRelease, offeredRelease, printVersion } from '../map/release.ts'
+import { releaseInfoOf, offeredRelease, printVersion } from '../map/release.ts'
 import { SHUTDOWN_REQUESTED } from '../monitor/start.ts'
 import { isBackground, reportReady, writePidFile } from '../node/os/daemonize.ts'
 import { logInternalError, reportCrash } from '../node/crash-dump.ts'
@@ -22,7 +22,7 @@ import { startMonitor } from '../node/runtime.ts'
 import type { MonitorSetup } from '../node/setup.ts'
 import { makeDirectoryPrivate, isOpenToOthers } from '../node/os/private-directory.ts'
 import { handleSignals } from '../node/os/signals.ts'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 import { MONCLAVE_VERSION } from '../node/version.ts'
 import { parseLocation } from '../service/monmap/location.ts'
 import { describeStoreError, type StoreError } from '../store/kv.ts'
@@ -68,7 +68,7 @@ const reportEarlyCrash = async (
   error: unknown = text,
 ): Promise<number> => {
   logger.error(`${text}\n`)
-  await reportCrash({ logger, options }, printVersion(factsOfRelease(RELEASE.pacific)), error)
+  await reportCrash({ logger, options }, printVersion(releaseInfoOf(RELEASE.pacific)), error)
   await logger.close()
   return 1
 }
@@ -135,7 +135,7 @@ const runDaemon = async (
   }
   logStartup(setup.right, logger)
   const pidFile = options.string('pid_file')
-  const written = systemError(() => writePidFile(pidFile))
+  const written = trySystemCall(() => writePidFile(pidFile))
   if (E.isLeft(written)) {
     await open.kv.close()
     return reportFailure(logger, {
@@ -229,7 +229,7 @@ const logStartup = (
   logger: Logger,
 ): void => {
   const name = options.identity.id
-  const version = printVersion(factsOfRelease(offeredRelease(monmap, options)))
+  const version = printVersion(releaseInfoOf(offeredRelease(monmap, options)))
   logger.log('mon', 0, `${version}, process ceph-mon, pid ${process.pid}`)
   logger.log('mon', 0, `Monclave ${MONCLAVE_VERSION}, Node.js ${process.version}`)
   logger.log(
@@ -275,9 +275,9 @@ const prepareStore =
   ): TE.TaskEither<StartProblem, OpenStore> =>
   async () => {
     if (args.forceSync) {
-      const mark = transactionOf([putU64('mon_sync', 'force_sync', 1n)])
-      const marked = await open.kv.commit(mark, { sync: true })()
-      if (E.isLeft(marked)) return E.left({ code: 1, text: describeStoreError(marked.left) })
+      const forceSyncTransaction = transactionOf([putU64('mon_sync', 'force_sync', 1n)])
+      const commitResult = await open.kv.commit(forceSyncTransaction, { sync: true })()
+      if (E.isLeft(commitResult)) return E.left({ code: 1, text: describeStoreError(commitResult.left) })
     }
     if (args.compact || options.bool('mon_compact_on_start')) {
       logger.error('compacting monitor store ...\n')

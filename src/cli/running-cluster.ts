@@ -2,11 +2,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { shellWord } from '../base/shell-word.ts'
 import { awakeMs } from '../node/os/clock.ts'
-import { missingIn, runnerOf } from '../client/run-file.ts'
+import { missingIn, launcherPidOf } from '../client/run-file.ts'
 
-const POLL_MS = 100
+const POLL_INTERVAL_MS = 100
 /** How long `monclave stop` waits. launch/process-group.ts allows each kind of daemon ten seconds to stop. */
-const STOP_MS = 60_000
+const STOP_TIMEOUT_MS = 60_000
 
 type Print = (text: string) => void
 
@@ -21,7 +21,7 @@ export const awaitCluster = async (directory: string, seconds: number, print: Pr
       print(`the cluster in ${directory} is not complete: ${missing}`)
       return 1
     }
-    const isRunning = runnerOf(directory) !== undefined
+    const isRunning = launcherPidOf(directory) !== undefined
     if (wasRunning && !isRunning) {
       print(`the cluster in ${directory} has ended`)
       return 1
@@ -35,25 +35,27 @@ export const awaitCluster = async (directory: string, seconds: number, print: Pr
       )
       return 1
     }
-    await sleep(POLL_MS)
+    await sleep(POLL_INTERVAL_MS)
   }
 }
 
 /** Stops the cluster and waits until its launcher has exited; returns the exit code. */
 export const stopCluster = async (directory: string, print: Print): Promise<number> => {
-  const runner = runnerOf(directory)
-  if (runner === undefined) {
+  const launcherPid = launcherPidOf(directory)
+  if (launcherPid === undefined) {
     print(`no cluster is running in ${directory}`)
     return 0
   }
-  process.kill(runner, 'SIGTERM')
-  const deadlineMs = awakeMs() + STOP_MS
-  while (runnerOf(directory) === runner) {
+  process.kill(launcherPid, 'SIGTERM')
+  const deadlineMs = awakeMs() + STOP_TIMEOUT_MS
+  while (launcherPidOf(directory) === launcherPid) {
     if (awakeMs() >= deadlineMs) {
-      print(`the cluster in ${directory} has not stopped after ${STOP_MS / 1000} s: process ${runner}`)
+      print(
+        `the cluster in ${directory} has not stopped after ${STOP_TIMEOUT_MS / 1000} s: process ${launcherPid}`,
+      )
       return 1
     }
-    await sleep(POLL_MS)
+    await sleep(POLL_INTERVAL_MS)
   }
   return 0
 }

@@ -13,7 +13,7 @@ interface DirectoryOption {
   readonly dir: string
 }
 
-const NAMES = 'OSDs or CRUSH buckets, such as osd.3, host2 or rack0'
+const NAMES_HELP = 'OSDs or CRUSH buckets, such as osd.3, host2 or rack0'
 
 const printStatus = ({ osds, running, up, pgs, movingPgs, bytesPerSecond }: SimulationStatus): string =>
   `${osds} OSDs: ${up} up, ${running - up} booting, ${osds - running} stopped; ${pgs} PGs, ${movingPgs} with data to move; ` +
@@ -43,7 +43,7 @@ export const simulateCommand = (finish: (code: number) => void, print: Print, pr
     ['start', 'up'],
   ] as const)
     command(prefix, `${prefix} OSDs, and wait until they are ${result}`)
-      .argument('<names...>', NAMES)
+      .argument('<names...>', NAMES_HELP)
       .action((names: readonly string[], options: DirectoryOption) => send(options, { prefix, names }))
   command('fill', 'set the amount of data in a pool')
     .argument('<pool>', 'name of the pool')

@@ -18,7 +18,7 @@ import { control } from '../simulation/control.ts'
 import { readPlan, SIMULATION_SOCKET } from '../simulation/plan.ts'
 import { Simulation } from '../simulation/simulation.ts'
 
-const LOGIN_MS = 30_000
+const LOGIN_TIMEOUT_MS = 30_000
 const SOCKET_MODE = 0o600
 const CAPS = capsMapOf({ mon: 'allow profile osd', mgr: 'allow profile osd', osd: 'allow *' })
 
@@ -49,7 +49,7 @@ void pipe(
   TE.fromEither(
     loadOptions({ conf: join(directory, 'ceph.conf'), settings: [], problems: [] }, {}, 'client'),
   ),
-  TE.flatMap((loaded) => targetsOf(loaded, LOGIN_MS)),
+  TE.flatMap((loaded) => targetsOf(loaded, LOGIN_TIMEOUT_MS)),
   TE.bindTo('targets'),
   TE.bindW('plan', () => TE.fromEither(readPlan(directory))),
   TE.flatMap(({ targets, plan }) => {

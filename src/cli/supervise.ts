@@ -14,7 +14,7 @@ import { commandVariables, gatewayFile, hasGateway } from '../launch/gateway.ts'
 import { createPools } from '../launch/pools.ts'
 import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
 import { startMonitorProcess, statusOf, type MonitorStatus } from '../launch/monitor-process.ts'
-import { waitingShellExited } from './parent.ts'
+import { awaitShellExit } from './parent.ts'
 import { ProcessGroup } from '../launch/process-group.ts'
 import { noteEnded, noteIncomplete, noteReady, noteRunning, noteStopping } from '../client/run-file.ts'
 import type { Screen } from '../launch/screen.ts'
@@ -29,7 +29,7 @@ const STOP_SIGNALS = ['SIGINT', 'SIGTERM'] as const
  * Signals within this time count as one: a parent such as `npx` forwards the Ctrl-C that the terminal has also sent to this process.
  * Source: npm @npmcli/run-script lib/signal-manager.js.
  */
-const SAME_SIGNAL_MS = 500
+const SIGNAL_DEBOUNCE_MS = 500
 /** The reason that is reported when the cluster must stop before it is complete. */
 const STOPPED = 'stopped'
 /** How often to check whether the terminal still exists. */
@@ -81,7 +81,7 @@ export const supervise = async (supervision: Supervision): Promise<number> => {
   )
   let userCommand: UserCommand | undefined
   // A second signal kills all processes at once.
-  const signals = onSignals(() => {
+  const signals = listenForStopSignals(() => {
     userCommand?.kill()
     group.killAll()
   })
@@ -89,8 +89,8 @@ export const supervise = async (supervision: Supervision): Promise<number> => {
   const stopTriggers = [
     allExited,
     signals.first,
-    terminalClosed(watch.signal),
-    waitingShellExited(watch.signal),
+    awaitTerminalClose(watch.signal),
+    awaitShellExit(watch.signal),
   ]
   const stopped = Promise.race(stopTriggers).then((why) => (why === 'SIGINT' ? why : 'SIGTERM'))
   const missing = await Promise.race([stopped.then(() => STOPPED), bringUp(supervision, group)])
@@ -124,17 +124,17 @@ export const supervise = async (supervision: Supervision): Promise<number> => {
  * Installs the signal handlers. `first` resolves with the first signal; `onRepeat` is called for each further signal of STOP_SIGNALS.
  * SIGHUP never counts as a repetition: a closing terminal sends it twice, once by its shell and once by the kernel.
  */
-const onSignals = (
+const listenForStopSignals = (
   onRepeat: () => void,
 ): { readonly first: Promise<NodeJS.Signals>; readonly ignore: () => void } => {
   let resolveFirst: (signal: NodeJS.Signals) => void = () => undefined
-  let firstMs: number | undefined
+  let firstSignalAtMs: number | undefined
   const first = new Promise<NodeJS.Signals>((resolve) => {
     resolveFirst = resolve
   })
   const onSignal = (signal: NodeJS.Signals): void => {
-    firstMs ??= awakeMs()
-    if (signal !== 'SIGHUP' && awakeMs() - firstMs > SAME_SIGNAL_MS) onRepeat()
+    firstSignalAtMs ??= awakeMs()
+    if (signal !== 'SIGHUP' && awakeMs() - firstSignalAtMs > SIGNAL_DEBOUNCE_MS) onRepeat()
     resolveFirst(signal)
   }
   const signals = ['SIGHUP', ...STOP_SIGNALS] as const
@@ -151,7 +151,7 @@ const onSignals = (
  * Resolves when the terminal has closed. Its SIGHUP may reach only a parent process that does not pass it on and waits for
  * this process, as make does when the terminal runs nothing else. Without a terminal, the promise never resolves.
  */
-const terminalClosed = async (signal: AbortSignal): Promise<void> => {
+const awaitTerminalClose = async (signal: AbortSignal): Promise<void> => {
   if (!isatty(1)) return new Promise(() => undefined)
   while (!signal.aborted && isatty(1)) await sleep(TERMINAL_POLL_MS, undefined, { ref: false })
 }
@@ -169,12 +169,12 @@ const bringUp = async (supervision: Supervision, group: ProcessGroup): Promise<s
   const hasQuorum = await awaitQuorum(supervision, group)
   if (group.running('mon').length === 0) return STOPPED
   if (!hasQuorum && needsAll) return 'the monitors have no quorum'
-  let status = hasQuorum ? await statusText(cluster) : ''
+  let status = hasQuorum ? await fetchStatusText(cluster) : ''
   let missing = typeof plan === 'string' ? `only monitors are running: ${plan}` : undefined
   if (hasQuorum && (hasDaemons || pools.length > 0)) {
     const rest: E.Either<string, unknown> = await bringUpRest()
     if (E.isLeft(rest)) missing = rest.left
-    status = await statusText(cluster)
+    status = await fetchStatusText(cluster)
   }
   if (group.isStopping()) return STOPPED
   if (needsAll && missing !== undefined) return missing
@@ -225,12 +225,12 @@ const awaitQuorum = async (
 }
 
 // Returns the output of `ceph status`. Retries, because a quorum that has just formed takes a moment to commit the keys of its clients.
-const statusText = async (cluster: LocalCluster): Promise<string> => {
-  const until = awakeMs() + STATUS_WAIT_MS
+const fetchStatusText = async (cluster: LocalCluster): Promise<string> => {
+  const deadlineMs = awakeMs() + STATUS_WAIT_MS
   const queryStatus = (): Promise<CommandOutput> =>
     cephCommand({ directory: cluster.directory, help: false, words: ['status'] }, {}, Buffer.alloc(0))
   let output = await queryStatus()
-  while (output.code !== 0 && awakeMs() < until) {
+  while (output.code !== 0 && awakeMs() < deadlineMs) {
     await sleep(POLL_MS)
     output = await queryStatus()
   }

@@ -16,7 +16,7 @@ import { statusOf, type MonitorStatus } from '../launch/monitor-process.ts'
 
 const STDIN = 0
 const STDOUT = 1
-const PERIOD_MS = 2000
+const REFRESH_INTERVAL_MS = 2000
 /** Timeout of the `health` command, which gets no reply without a quorum. */
 const HEALTH_WAIT_S = 1
 const COLUMNS_DEFAULT = 80
@@ -49,7 +49,7 @@ const countersOf = async ({ adminSocket }: LocalMonitor): Promise<t.TypeOf<typeo
   return E.isRight(counters) ? counters.right : undefined
 }
 
-const sampleOf = async ({ directory, monitors }: LocalCluster): Promise<Sample> => {
+const takeSample = async ({ directory, monitors }: LocalCluster): Promise<Sample> => {
   const [health, ...found] = await Promise.all([
     askQuorum(directory, ['health'], { connectTimeoutS: HEALTH_WAIT_S }),
     ...monitors.map(async (monitor) => {
@@ -64,7 +64,7 @@ const sampleOf = async ({ directory, monitors }: LocalCluster): Promise<Sample> 
   }
 }
 
-const HEAD = ['MONITOR', 'PORT', 'STATE', 'QUORUM', 'COMMITS', 'PER SECOND', 'ELECTIONS', 'SESSIONS']
+const COLUMN_TITLES = ['MONITOR', 'PORT', 'STATE', 'QUORUM', 'COMMITS', 'PER SECOND', 'ELECTIONS', 'SESSIONS']
 const COLUMN_GAP = '  '
 
 /** Returns the lines to display. Rates are computed since the previous sample, `before`, if there is one. */
@@ -85,7 +85,7 @@ export const topLines = (sample: Sample, before: Sample | undefined): readonly s
       String(counters?.mon.num_sessions ?? ''),
     ]
   })
-  const widths = HEAD.map((head, column) =>
+  const widths = COLUMN_TITLES.map((head, column) =>
     Math.max(head.length, ...rows.map((row) => row[column]?.length ?? 0)),
   )
   const line = (row: readonly string[]): string =>
@@ -95,12 +95,12 @@ export const topLines = (sample: Sample, before: Sample | undefined): readonly s
       .trimEnd()
   // One line for each health check, aligned with the text of the first check.
   const health = sample.health.replaceAll('; ', `\n${' '.repeat(sample.health.indexOf(' ') + 1)}`)
-  return [...health.split('\n'), '', line(HEAD), ...rows.map(line)]
+  return [...health.split('\n'), '', line(COLUMN_TITLES), ...rows.map(line)]
 }
 
 const ENTER_ALTERNATE_SCREEN = '\x1b[?1049h\x1b[?25l'
 const LEAVE_ALTERNATE_SCREEN = '\x1b[?25h\x1b[?1049l'
-const HOME = '\x1b[H'
+const CURSOR_HOME = '\x1b[H'
 const CLEAR_TO_END_OF_LINE = '\x1b[K'
 const CLEAR_TO_END_OF_SCREEN = '\x1b[J'
 /** In raw mode the terminal passes Ctrl-C and Ctrl-D on as ordinary keys. */
@@ -113,7 +113,7 @@ const write = (text: string): void => {
 
 /** Shows the monitors until the user quits. Returns the exit code: 1 when there was no quorum at the end. */
 export const top = async (cluster: LocalCluster): Promise<number> => {
-  let sample = await sampleOf(cluster)
+  let sample = await takeSample(cluster)
   if (isatty(STDOUT)) {
     const quit = listenForQuit()
     write(ENTER_ALTERNATE_SCREEN)
@@ -121,8 +121,8 @@ export const top = async (cluster: LocalCluster): Promise<number> => {
     do {
       draw(topLines(sample, before), cluster.directory)
       before = sample
-      if (await quit.within(PERIOD_MS)) break
-      sample = await sampleOf(cluster)
+      if (await quit.within(REFRESH_INTERVAL_MS)) break
+      sample = await takeSample(cluster)
     } while (!quit.isRequested())
     write(LEAVE_ALTERNATE_SCREEN)
     quit.end()
@@ -142,7 +142,7 @@ const draw = (lines: readonly string[], directory: string): void => {
     .slice(0, height - 1)
     .map((line) => `${line.slice(0, width)}${CLEAR_TO_END_OF_LINE}\r\n`)
     .join('')
-  write(`${HOME}${text}${CLEAR_TO_END_OF_SCREEN}`)
+  write(`${CURSOR_HOME}${text}${CLEAR_TO_END_OF_SCREEN}`)
 }
 
 interface QuitListener {
@@ -154,8 +154,8 @@ interface QuitListener {
 
 /** Waits for `q`, Ctrl-C, SIGTERM or a hangup of the terminal. */
 const listenForQuit = (): QuitListener => {
-  const over = new AbortController()
-  const stop = (): void => over.abort()
+  const quitController = new AbortController()
+  const stop = (): void => quitController.abort()
   const onKey = (key: Buffer): void => {
     if (QUIT_KEYS.some((end) => key.includes(end))) stop()
   }
@@ -171,14 +171,14 @@ const listenForQuit = (): QuitListener => {
       new Promise((resolve) => {
         const done = (): void => {
           clearTimeout(timer)
-          over.signal.removeEventListener('abort', done)
-          resolve(over.signal.aborted)
+          quitController.signal.removeEventListener('abort', done)
+          resolve(quitController.signal.aborted)
         }
         const timer = setTimeout(done, ms)
-        over.signal.addEventListener('abort', done)
-        if (over.signal.aborted) done()
+        quitController.signal.addEventListener('abort', done)
+        if (quitController.signal.aborted) done()
       }),
-    isRequested: () => over.signal.aborted,
+    isRequested: () => quitController.signal.aborted,
     end: () => {
       for (const signal of signals) process.off(signal, stop)
       if (!hasKeys) return

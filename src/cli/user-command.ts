@@ -18,9 +18,9 @@ export interface UserCommand {
 }
 
 // The exit codes that shells use.
-const NOT_FOUND = 127
-const NOT_STARTED = 126
-const SIGNALLED = 128
+const EXIT_NOT_FOUND = 127
+const EXIT_CANNOT_EXECUTE = 126
+const EXIT_SIGNAL_BASE = 128
 
 const isInPath = (program: string): boolean =>
   program.includes('/') ||
@@ -60,10 +60,10 @@ export const startUserCommand = (
         ? 'No such file in the directories of PATH that can be read'
         : describeSystemError(error)
       print(`${program} cannot be started: ${why}`)
-      resolve(error.code === 'ENOENT' || isHidden ? NOT_FOUND : NOT_STARTED)
+      resolve(error.code === 'ENOENT' || isHidden ? EXIT_NOT_FOUND : EXIT_CANNOT_EXECUTE)
     })
     child.once('exit', (code, signal) => {
-      resolve(code ?? SIGNALLED + (signal === null ? 0 : constants.signals[signal]))
+      resolve(code ?? EXIT_SIGNAL_BASE + (signal === null ? 0 : constants.signals[signal]))
     })
   })
   const signalAll = (signal: NodeJS.Signals): void => {

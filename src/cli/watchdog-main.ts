@@ -4,7 +4,7 @@
  */
 import { rmSync } from 'node:fs'
 import { signalTrees } from '../launch/process-tree.ts'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 
 /** The number of retries for removing a directory: a process that was killed may still finish a write to the directory. */
 const REMOVE_TRIES = 10
@@ -17,4 +17,4 @@ signalTrees(
   'SIGKILL',
 )
 for (const directory of entries.filter((entry) => typeof entry === 'string'))
-  systemError(() => rmSync(directory, { recursive: true, force: true, maxRetries: REMOVE_TRIES }))
+  trySystemCall(() => rmSync(directory, { recursive: true, force: true, maxRetries: REMOVE_TRIES }))

@@ -6,11 +6,11 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { append } from '../base/append.ts'
 import { electionMachine } from '../election/machine.ts'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 import { paxosMachine } from '../paxos/machine.ts'
 import { electionArrows, paxosArrows } from '../report/chart.ts'
 import type { SpecText } from '../report/definition.ts'
-import { makePage, verdictFits } from '../report/make-page.ts'
+import { buildPage, verdictFits } from '../report/make-page.ts'
 import { packPage } from '../report/pack-page.ts'
 import { parseVerdict, VERDICT_FILE, type Verdict } from '../report/verdict.ts'
 import type { TraceLine } from '../trace/line.ts'
@@ -30,7 +30,7 @@ interface Traces {
 }
 
 const read = (path: string): E.Either<string, string> =>
-  E.mapLeft((problem: string) => `${path}: ${problem}`)(systemError(() => readFileSync(path, 'utf8')))
+  E.mapLeft((problem: string) => `${path}: ${problem}`)(trySystemCall(() => readFileSync(path, 'utf8')))
 
 /** Expands `paths` to a list of files: each directory is replaced by the traces in it. */
 const filesOf = async (paths: readonly string[]): Promise<E.Either<string, readonly string[]>> => {
@@ -45,7 +45,7 @@ const filesOf = async (paths: readonly string[]): Promise<E.Either<string, reado
   return E.right(files)
 }
 
-const readAll = async (
+const readTraces = async (
   files: readonly string[],
   print: (text: string) => void,
 ): Promise<E.Either<string, Traces>> => {
@@ -66,9 +66,9 @@ const readAll = async (
 }
 
 /** Reads the verdict in the traces' directory; undefined if it is missing, invalid or belongs to other traces. */
-const verdictOn = (file: string, traces: Traces, print: (text: string) => void): Verdict | undefined => {
+const readVerdict = (file: string, traces: Traces, print: (text: string) => void): Verdict | undefined => {
   const path = join(dirname(file), VERDICT_FILE)
-  const text = systemError(() => readFileSync(path, 'utf8'))
+  const text = trySystemCall(() => readFileSync(path, 'utf8'))
   if (E.isLeft(text)) return undefined
   const verdict = parseVerdict(text.right)
   if (E.isLeft(verdict)) print(`${path} is ignored: ${verdict.left}`)
@@ -77,7 +77,7 @@ const verdictOn = (file: string, traces: Traces, print: (text: string) => void):
   return undefined
 }
 
-const specText = (): E.Either<string, SpecText> => {
+const readSpecText = (): E.Either<string, SpecText> => {
   const modules = new Map<string, string>()
   for (const name of MODULES) {
     const text = read(join(ASSET_DIRECTORY, `${name}.tla`))
@@ -99,11 +99,14 @@ export const writeReport = async (
 ): Promise<E.Either<string, string>> => {
   const files = await filesOf(paths)
   if (E.isLeft(files)) return files
-  const traces = await readAll(files.right, print)
+  const traces = await readTraces(files.right, print)
   if (E.isLeft(traces)) return traces
   const [first = ''] = files.right
-  const about = { title: basename(dirname(resolve(first))), verdict: verdictOn(first, traces.right, print) }
-  const page = writePage(traces.right, about, out)
+  const pageInfo = {
+    title: basename(dirname(resolve(first))),
+    verdict: readVerdict(first, traces.right, print),
+  }
+  const page = writePage(traces.right, pageInfo, out)
   return E.isLeft(page) ? page : E.right(page.right.summary)
 }
 
@@ -113,21 +116,21 @@ export const writeReport = async (
  */
 export const writePage = (
   traces: Traces,
-  about: { readonly title: string; readonly verdict: Verdict | undefined },
+  pageInfo: { readonly title: string; readonly verdict: Verdict | undefined },
   out: string,
 ): E.Either<string, { readonly summary: string; readonly lines: readonly TraceLine[] }> => {
   const template = read(join(ASSET_DIRECTORY, 'page.html'))
   if (E.isLeft(template)) return template
-  const spec = specText()
+  const spec = readSpecText()
   if (E.isLeft(spec)) return spec
-  const page = makePage({
+  const page = buildPage({
     ...traces,
-    ...about,
+    ...pageInfo,
     arrows: { election: electionArrows(electionMachine), paxos: paxosArrows(paxosMachine) },
     spec: spec.right,
   })
   const html = packPage(template.right, page)
-  const written = systemError(() => writeFileSync(out, html, { mode: OUTPUT_MODE }))
+  const written = trySystemCall(() => writeFileSync(out, html, { mode: OUTPUT_MODE }))
   if (E.isLeft(written)) return E.left(`${out}: ${written.left}`)
   const summary = `${out}: ${page.lines.length} events, ${(html.length / 1e6).toFixed(1)} MB`
   return E.right({ summary, lines: page.lines })

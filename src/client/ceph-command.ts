@@ -41,9 +41,9 @@ const quorumCommands = (release: number): readonly MonCommand[] => [
   ...monCommands(release),
   ...mgrCommands(release),
 ]
-const SHARED_FORMATS: readonly string[] = ['json', 'json-pretty']
+const JSON_FORMATS: readonly string[] = ['json', 'json-pretty']
 
-const refused = (err: string, code = 1): CommandOutput => ({ code, out: Buffer.alloc(0), err })
+const errorOutput = (err: string, code = 1): CommandOutput => ({ code, out: Buffer.alloc(0), err })
 
 /** Runs the command in `args`; `input` is the command's input data. */
 export const cephCommand = async (
@@ -56,29 +56,29 @@ export const cephCommand = async (
   const [first = '', second = '', ...rest] = args.words
   if (args.adminSocket !== undefined) return askDaemon(args.adminSocket, args.words)
   const loaded = loadOptions(confArguments(args), env, 'client')
-  if (E.isLeft(loaded)) return refused(loaded.left)
+  if (E.isLeft(loaded)) return errorOutput(loaded.left)
   if (first === 'daemon') return askDaemon(socketOf(second, args, env), rest)
   const isTell = first === 'tell'
   const format = args.format === undefined ? {} : { format: args.format }
-  const commandAt = (release: number): E.Either<CommandOutput, CommandJson> =>
+  const commandForRelease = (release: number): E.Either<CommandOutput, CommandJson> =>
     pipe(
       commandOfWords(
         (isTell ? tellCommands : quorumCommands)(release).map((entry) => entry.signature),
         isTell ? rest : args.words,
       ),
       E.bimap(
-        (why) => refused(`${why}\nError EINVAL: invalid command`, ERRNO.EINVAL),
+        (why) => errorOutput(`${why}\nError EINVAL: invalid command`, ERRNO.EINVAL),
         (command) => ({ ...command, ...format }),
       ),
     )
   // A command that no release supports is rejected without contacting a monitor.
-  const [oldest, newest] = [commandAt(RELEASE.pacific), commandAt(RELEASE.tentacle)]
+  const [oldest, newest] = [commandForRelease(RELEASE.pacific), commandForRelease(RELEASE.tentacle)]
   if (E.isLeft(oldest) && E.isLeft(newest)) return oldest.left
   const targets = await targetsOf(loaded.right, timeoutMsOf(args))()
-  if (E.isLeft(targets)) return unreachable(targets.left, args)
-  const output = await sendCommand(targets.right, commandAt, input, isTell ? second : undefined)
-  if (typeof output === 'string') return unreachable(output, args)
-  return SHARED_FORMATS.includes(args.format ?? '') ? withBlankLine(output) : output
+  if (E.isLeft(targets)) return connectionErrorOutput(targets.left, args)
+  const output = await sendCommand(targets.right, commandForRelease, input, isTell ? second : undefined)
+  if (typeof output === 'string') return connectionErrorOutput(output, args)
+  return JSON_FORMATS.includes(args.format ?? '') ? withBlankLine(output) : output
 }
 
 /** Returns the monitors that `args` and the configuration specify. Errors: a message for the user. */
@@ -126,7 +126,7 @@ const confIn = (directory: string | undefined): string | undefined => {
  */
 const sendCommand = async (
   targets: readonly MonTarget[],
-  commandAt: (release: number) => E.Either<CommandOutput, CommandJson>,
+  commandForRelease: (release: number) => E.Either<CommandOutput, CommandJson>,
   input: Buffer,
   tellTarget: string | undefined,
 ): Promise<CommandOutput | string> => {
@@ -139,8 +139,8 @@ const sendCommand = async (
     }
     const addrs = tellTarget === undefined ? target.addrs : v2Only(addrsOfMon(map.right.mons, tellTarget))
     if (addrs === undefined)
-      return refused(`error handling command target: no monitor ${tellTarget ?? ''}`, ERRNO.EINVAL)
-    const command = commandAt(map.right.minMonRelease)
+      return errorOutput(`error handling command target: no monitor ${tellTarget ?? ''}`, ERRNO.EINVAL)
+    const command = commandForRelease(map.right.minMonRelease)
     if (E.isLeft(command)) return command.left
     const reply = await askMonitor(
       { ...target, addrs },
@@ -152,12 +152,12 @@ const sendCommand = async (
   return why
 }
 
-const unreachable = (why: string, { conf, directory }: CephArguments): CommandOutput => {
+const connectionErrorOutput = (why: string, { conf, directory }: CephArguments): CommandOutput => {
   const clusterDirectory = dirname(resolve(conf ?? confIn(directory) ?? process.env['CEPH_CONF'] ?? ''))
   const remedy = isStopped(clusterDirectory)
     ? `\nthe cluster in ${clusterDirectory} is not running; to start it: monclave run --dir ${shellWord(clusterDirectory)}`
     : ''
-  return refused(`${why} (error connecting to the cluster)${remedy}`)
+  return errorOutput(`${why} (error connecting to the cluster)${remedy}`)
 }
 
 const addrsOfMon = (
@@ -199,13 +199,13 @@ export const askQuorum = async (
 export const askDaemon = async (socket: string, words: readonly string[]): Promise<CommandOutput> => {
   const reply = await queryAdminSocket(socket, { prefix: words.join(' '), format: 'json-pretty' })()
   if (E.isLeft(reply))
-    return refused(
+    return errorOutput(
       `admin_socket: ${socket}: ${reply.left.cause.message}\nthe socket of a running monitor is needed, such as /run/ceph/ceph-mon.a.asok`,
       ERRNO.EINVAL,
     )
   const text = reply.right.toString()
   const isError = text.startsWith('ERROR:')
   return isError
-    ? refused(text.trimEnd(), ERRNO.EINVAL)
+    ? errorOutput(text.trimEnd(), ERRNO.EINVAL)
     : { code: 0, out: Buffer.from(`${text.trimEnd()}\n`), err: '' }
 }

@@ -31,7 +31,7 @@ export const commandOfWords = (
   if (candidates.length === 0) return E.left(`no command starts with: ${words.join(' ')}`)
   const attempts = candidates.map(({ prefix, parameters }) =>
     E.map((args: CommandJson): CommandJson => ({ prefix, ...args }))(
-      assign(parameters, words.slice(prefix.split(' ').length)),
+      bindArguments(parameters, words.slice(prefix.split(' ').length)),
     ),
   )
   return attempts.find(E.isRight) ?? attempts[0] ?? E.left('no such command')
@@ -57,7 +57,7 @@ const partUsage = (part: string | Parameter): string => {
   return isFlag || part.get('req') === 'false' ? `[${many}]` : many
 }
 
-const assign = (
+const bindArguments = (
   parameters: readonly Parameter[],
   words: readonly string[],
 ): E.Either<string, CommandJson> => {
@@ -65,8 +65,8 @@ const assign = (
   const rest = [...words]
   for (const parameter of parameters) {
     const name = parameter.get('name') ?? ''
-    const named = takeNamed(parameter, rest)
-    if (named !== undefined) args[name] = named
+    const namedValue = takeNamed(parameter, rest)
+    if (namedValue !== undefined) args[name] = namedValue
   }
   let firstError: string | undefined
   for (const parameter of parameters) {

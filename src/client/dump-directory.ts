@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 import { DUMP_NAMES, type Dumps } from '../whatif/dumps.ts'
 
 /**
@@ -11,7 +11,7 @@ import { DUMP_NAMES, type Dumps } from '../whatif/dumps.ts'
  */
 export const readDumps = (directory: string, option = '--from'): E.Either<string, Dumps> =>
   E.mapLeft((why: string) => `${option} ${directory}: ${why}`)(
-    systemError(() => {
+    trySystemCall(() => {
       const present = readdirSync(directory)
       const names = DUMP_NAMES.filter((name) => present.includes(name))
       return Object.fromEntries(names.map((name) => [name, readFileSync(join(directory, name))]))
@@ -24,7 +24,7 @@ export const readDumps = (directory: string, option = '--from'): E.Either<string
 export const saveDumps = (directory: string, dumps: Dumps): E.Either<string, void> =>
   E.mapLeft((why: string) => `--save ${directory}: ${why}`)(
     E.flatten(
-      systemError((): E.Either<string, void> => {
+      trySystemCall((): E.Either<string, void> => {
         if (existsSync(directory) && readdirSync(directory).length > 0)
           return E.left('the directory is not empty; specify a new one')
         mkdirSync(directory, { recursive: true })

@@ -32,9 +32,9 @@ interface ConfSearch {
  * Ceph's search list begins with this file, but none of its programs reads it there.
  */
 export const findConf = (args: ConfSearch, env: Environment): E.Either<string, FoundConf> => {
-  const named = args.conf ?? env['CEPH_CONF']
+  const specifiedPaths = args.conf ?? env['CEPH_CONF']
   const cluster = args.cluster ?? DEFAULT_CLUSTER
-  const paths = named?.split(/[,;]/).filter((path) => path !== '') ?? [
+  const paths = specifiedPaths?.split(/[,;]/).filter((path) => path !== '') ?? [
     `/etc/ceph/${cluster}.conf`,
     `${env['HOME'] ?? ''}/.ceph/${cluster}.conf`,
     `${cluster}.conf`,
@@ -51,9 +51,9 @@ export const findConf = (args: ConfSearch, env: Environment): E.Either<string, F
       },
     )(parseConfFile(text))
   }
-  return named === undefined
+  return specifiedPaths === undefined
     ? E.right({ ...NO_FILE, warnings: ['did not load config file, using default settings.'] })
-    : E.left(`global_init: unable to open config file from search list ${named}`)
+    : E.left(`global_init: unable to open config file from search list ${specifiedPaths}`)
 }
 
 const readText = (path: string): string | undefined => {

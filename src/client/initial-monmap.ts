@@ -57,17 +57,17 @@ export const monMapOf = (options: Options, mons: readonly MonInfo[], now: Utime)
 
 /**
  * Gives this monitor's name to the entry with its address: the address in the options, else a local address that is
- * not in `taken`.
+ * not in `takenAddrs`.
  *
  * Differs (safe): A new monitor without an address takes one of this machine's addresses from `mon_host`, unless a data directory next to
  * its own shows that the address belongs to another monitor. Ceph always takes the first local address.
  */
-export const withOwnName = (map: MonMap, options: Options, taken: EntityAddrvec = []): MonMap => {
+export const withOwnName = (map: MonMap, options: Options, takenAddrs: EntityAddrvec = []): MonMap => {
   const name = options.identity.id
   if (map.mons.has(name)) return map
-  const own = ownAddrs(options)
-  const mon = own.length > 0 ? monOfAddrs(map, own) : localMon(map, taken)
-  return mon === undefined || (own.length === 0 && !mon.name.startsWith(UNNAMED_PREFIX))
+  const ownAddress = ownAddrs(options)
+  const mon = ownAddress.length > 0 ? monOfAddrs(map, ownAddress) : findLocalMon(map, takenAddrs)
+  return mon === undefined || (ownAddress.length === 0 && !mon.name.startsWith(UNNAMED_PREFIX))
     ? map
     : renameMon(map, mon.name, name)
 }
@@ -102,16 +102,19 @@ export const monAddrs = (addr: EntityAddr): EntityAddrvec => {
   return [entityAddr(port === MON_PORT.legacy ? 'legacy' : 'msgr2', ip, port)]
 }
 
-const localMon = (map: MonMap, taken: EntityAddrvec): MonInfo | undefined => {
+const findLocalMon = (map: MonMap, takenAddrs: EntityAddrvec): MonInfo | undefined => {
   const local = new Set(
     Object.values(networkInterfaces()).flatMap((addrs) => (addrs ?? []).map((a) => a.address)),
   )
   const addrs = map.ranks.flatMap((name) => map.mons.get(name)?.publicAddrs ?? [])
-  const own = addrs.find((addr) => local.has(ipOf(addr)) && !taken.some((other) => isSamePort(addr, other)))
-  return own === undefined ? undefined : monOfAddr(map, own)
+  const ownAddress = addrs.find(
+    (addr) => local.has(ipOf(addr)) && !takenAddrs.some((other) => isSameIpAndPort(addr, other)),
+  )
+  return ownAddress === undefined ? undefined : monOfAddr(map, ownAddress)
 }
 
-const isSamePort = (a: EntityAddr, b: EntityAddr): boolean => ipOf(a) === ipOf(b) && portOf(a) === portOf(b)
+const isSameIpAndPort = (a: EntityAddr, b: EntityAddr): boolean =>
+  ipOf(a) === ipOf(b) && portOf(a) === portOf(b)
 
 const monsOfHosts = (parts: readonly string[], text: string): E.Either<string, readonly MonInfo[]> => {
   const vectors = parts.map((part) => parseAddrvec(part, 'any'))

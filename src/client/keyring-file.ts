@@ -3,10 +3,10 @@ import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync } from 'node:fs'
 import type { KeyMap } from '../auth/entity-auth.ts'
 import { parseKeyring } from '../auth/keyring.ts'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 
 export const readKeyring = (path: string): E.Either<string, KeyMap> => {
-  const bytes = systemError(() => readFileSync(path))
+  const bytes = trySystemCall(() => readFileSync(path))
   if (E.isLeft(bytes)) return E.left(`${path}: ${bytes.left}`)
   const keyring = parseKeyring(bytes.right)
   if (E.isRight(keyring)) return keyring

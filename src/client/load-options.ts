@@ -18,7 +18,7 @@ import {
   type FoundConf,
 } from './find-conf.ts'
 import type { MonArguments } from './mon-arguments.ts'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 
 const STDIN = 0
 
@@ -56,10 +56,10 @@ export const loadOptions = (
   env: Environment,
   type: 'mon' | 'client' = 'mon',
 ): E.Either<string, LoadedOptions> => {
-  const given = (option: string): string | undefined =>
+  const argumentValue = (option: string): string | undefined =>
     args.settings.findLast(([name]) => name === option)?.[1]
-  const isConfFileDisabled = given('no_config_file') === 'true'
-  const dataDirectory = given('mon_data') ?? defaultDataDirectory(args.cluster, args.id)
+  const isConfFileDisabled = argumentValue('no_config_file') === 'true'
+  const dataDirectory = argumentValue('mon_data') ?? defaultDataDirectory(args.cluster, args.id)
   const search = { conf: args.conf, cluster: args.cluster, ...(type === 'mon' ? { dataDirectory } : {}) }
   return E.map((found: FoundConf): LoadedOptions => {
     const cluster = args.cluster ?? clusterOfConf(found.path)
@@ -72,16 +72,16 @@ export const loadOptions = (
       home: env['HOME'] ?? '',
     }
     const keyring = env['CEPH_KEYRING']
-    const steps = [
+    const layers = [
       ['default', type === 'mon' ? MON_DEFAULTS : []],
       ['default', args.defaults ?? []],
       ['file', confValues(found.conf, [`${type}.${identity.id}`, type, 'global'])],
       ['env', keyring === undefined ? [] : [['keyring', keyring] as const]],
-      ['cmdline', args.settings.map(withKeyRead)],
+      ['cmdline', args.settings.map(resolveKeyfile)],
     ] as const
     let options = Options.of(identity)
     const warnings = [...found.warnings, ...args.problems]
-    for (const [level, entries] of steps) {
+    for (const [level, entries] of layers) {
       const next = options.withAll(level, entries)
       options = next.options
       append(
@@ -103,10 +103,10 @@ export const loadOptions = (
  * Replaces a `keyfile` setting with a `key` setting that holds the file's content. Source: ceph src/common/config.cc
  * md_config_t::parse_argv.
  */
-const withKeyRead = (setting: readonly [string, string]): readonly [string, string] => {
+const resolveKeyfile = (setting: readonly [string, string]): readonly [string, string] => {
   const [name, path] = setting
   if (name !== 'keyfile') return setting
-  const key = systemError(() => readFileSync(path === '-' ? STDIN : path, 'utf8'))
+  const key = trySystemCall(() => readFileSync(path === '-' ? STDIN : path, 'utf8'))
   return E.isLeft(key) ? setting : ['key', key.right.trim()]
 }
 

@@ -103,7 +103,7 @@ const OPTION_ALIASES: ReadonlyMap<string, string> = new Map([
   ['--bind', 'public_addr'],
 ])
 
-const EMPTY: MonArguments = {
+const NO_ARGUMENTS: MonArguments = {
   help: false,
   version: false,
   mkfs: false,
@@ -129,11 +129,11 @@ interface Step {
  * Errors: a message for the user when one of ceph-mon's own arguments lacks its value or the given name is not a monitor's.
  */
 export const parseMonArguments = (argv: readonly string[]): E.Either<string, MonArguments> => {
-  let result = EMPTY
+  let result = NO_ARGUMENTS
   for (let at = 0; at < argv.length;) {
     const arg = argv[at] ?? ''
     if (arg === '--') return E.right({ ...result, rest: [...result.rest, ...argv.slice(at + 1)] })
-    const step = parseOne(result, arg, argv[at + 1])
+    const step = parseArgument(result, arg, argv[at + 1])
     if (E.isLeft(step)) return step
     result = step.right.result
     at += step.right.taken
@@ -141,7 +141,11 @@ export const parseMonArguments = (argv: readonly string[]): E.Either<string, Mon
   return E.right(result)
 }
 
-const parseOne = (result: MonArguments, arg: string, next: string | undefined): E.Either<string, Step> => {
+const parseArgument = (
+  result: MonArguments,
+  arg: string,
+  next: string | undefined,
+): E.Either<string, Step> => {
   const { name, inline } = splitArgument(arg)
   const flag = FLAGS.get(name)
   if (flag !== undefined && inline === undefined)
@@ -171,10 +175,10 @@ const idOfName = (name: string): E.Either<string, string> => {
 const parseSetting = (
   result: MonArguments,
   arg: string,
-  word: SplitArgument,
+  argumentParts: SplitArgument,
   next: string | undefined,
 ): Step => {
-  const { name, inline } = word
+  const { name, inline } = argumentParts
   const found = settingOf(
     OPTION_ALIASES.get(name) ?? (name.startsWith('--') ? name.slice(2) : ''),
     inline,

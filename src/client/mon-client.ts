@@ -79,7 +79,7 @@ const exchange =
   ): TE.TaskEither<string, A> =>
   () =>
     new Promise<E.Either<string, A>>((resolve) => {
-      const messenger = clientMessenger(target, (event) => {
+      const messenger = createClientMessenger(target, (event) => {
         const reply = replyIn(event, replyOf)
         if (reply !== undefined) finish(reply)
         else if (isRedirect(event)) send()
@@ -97,7 +97,7 @@ const exchange =
     })
 
 /** Creates a client's messenger; `onEvent` receives the events of its connections to monitors. */
-export const clientMessenger = (
+export const createClientMessenger = (
   { entityName, key }: Pick<MonTarget, 'entityName' | 'key'>,
   onEvent: (event: NetEvent) => void,
   limits: Partial<NetLimits> = {},

@@ -16,7 +16,7 @@ export const isKeyringRequired = (options: Options): boolean =>
   )
 
 /** Reads the keyring in the data directory or, if there is none, the file in the option `keyring`. Errors: a message for the user. */
-export const ownKeyring = (options: Options): E.Either<string, KeyMap> => {
+export const readMonKeyring = (options: Options): E.Either<string, KeyMap> => {
   if (!isKeyringRequired(options)) return E.right(NO_ENTRIES)
   const inDirectory = join(options.string('mon_data'), 'keyring')
   const path = existsSync(inDirectory) ? inDirectory : keyringPath(options)

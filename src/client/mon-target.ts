@@ -23,7 +23,7 @@ export const targetsOf = (
 ): TE.TaskEither<string, readonly MonTarget[]> =>
   pipe(
     TE.Do,
-    TE.bind('key', () => TE.fromEither(ownKey(options))),
+    TE.bind('key', () => TE.fromEither(readClientKey(options))),
     TE.bind('map', () => buildMonMap(options, conf, utimeOfMs(now()))),
     TE.flatMapEither(({ key, map }): E.Either<string, readonly MonTarget[]> => {
       const targets = map.ranks.flatMap((name) => {
@@ -48,7 +48,7 @@ const clientName = (options: Options): MonTarget['entityName'] => ({
   id: options.identity.id,
 })
 
-const ownKey = (options: Options): E.Either<string, MonTarget['key']> => {
+const readClientKey = (options: Options): E.Either<string, MonTarget['key']> => {
   const path = keyringPath(options)
   if (path === undefined) return E.left(`unable to find a keyring on ${options.string('keyring')}`)
   const keyring = readKeyring(path)

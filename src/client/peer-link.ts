@@ -7,7 +7,7 @@ import type { CryptoKey } from '../auth/crypto-key.ts'
 import { MON_ENTITY } from '../auth/key-server.ts'
 import type { EntityAddrvec } from '../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
-import { factsOfRelease, NEWEST_TESTED_RELEASE } from '../map/release.ts'
+import { releaseInfoOf, NEWEST_TESTED_RELEASE } from '../map/release.ts'
 import { decodeMessage, type Message } from '../message/message.ts'
 import type { RawMessage } from '../message/raw.ts'
 import { Messenger } from '../net/messenger.ts'
@@ -48,7 +48,7 @@ export class PeerLink {
       num: -1n,
       addrs: caller.addrs,
       // With fewer features, an OSD would leave the newer fields out of its maps.
-      featuresSupported: factsOfRelease(NEWEST_TESTED_RELEASE).connectionFeatures,
+      featuresSupported: releaseInfoOf(NEWEST_TESTED_RELEASE).connectionFeatures,
       featuresRequired: () => 0n,
       limits: { optionalCrcs: { data: true } },
       clock: { awakeMs, now },

@@ -2,12 +2,14 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 
 /** Returns the process's arguments, separated by spaces; undefined when there is no such process. */
 export const commandOf = (pid: number): string | undefined => {
   const file =
-    process.platform === 'linux' ? systemError(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8')) : undefined
+    process.platform === 'linux'
+      ? trySystemCall(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8'))
+      : undefined
   const text =
     file === undefined
       ? spawnSync('/bin/ps', ['-ww', '-o', 'args=', '-p', String(pid)], { encoding: 'utf8' }).stdout

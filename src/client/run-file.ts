@@ -6,7 +6,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 import { commandOf } from './process-table.ts'
 
 const pidFile = (directory: string): string => join(directory, 'monclave.pid')
@@ -17,30 +17,30 @@ const readyFile = (directory: string): string => join(directory, 'monclave.ready
  * files, not the cluster itself.
  */
 export const noteRunning = (directory: string): void => {
-  systemError(() => rmSync(readyFile(directory), { force: true }))
-  systemError(() => writeFileSync(pidFile(directory), `${process.pid}\n`))
+  trySystemCall(() => rmSync(readyFile(directory), { force: true }))
+  trySystemCall(() => writeFileSync(pidFile(directory), `${process.pid}\n`))
 }
 
 export const noteReady = (directory: string): void => {
-  systemError(() => writeFileSync(readyFile(directory), ''))
+  trySystemCall(() => writeFileSync(readyFile(directory), ''))
 }
 
 export const noteIncomplete = (directory: string, missing: string): void => {
-  systemError(() => writeFileSync(readyFile(directory), missing))
+  trySystemCall(() => writeFileSync(readyFile(directory), missing))
 }
 
 export const noteStopping = (directory: string): void => {
-  systemError(() => rmSync(readyFile(directory), { force: true }))
+  trySystemCall(() => rmSync(readyFile(directory), { force: true }))
 }
 
 export const noteEnded = (directory: string): void => {
   noteStopping(directory)
-  systemError(() => rmSync(pidFile(directory), { force: true }))
+  trySystemCall(() => rmSync(pidFile(directory), { force: true }))
 }
 
 /** Returns the id of the process that runs the cluster in `directory`; undefined when there is none. */
-export const runnerOf = (directory: string): number | undefined => {
-  const text = systemError(() => readFileSync(pidFile(directory), 'utf8'))
+export const launcherPidOf = (directory: string): number | undefined => {
+  const text = trySystemCall(() => readFileSync(pidFile(directory), 'utf8'))
   const pid = E.isRight(text) ? Number(text.right) : 0
   // A process that was killed leaves a stale pid file, and the pid may have been reused.
   return Number.isInteger(pid) && pid > 0 && commandOf(pid)?.includes('monclave') === true ? pid : undefined
@@ -51,12 +51,12 @@ export const runnerOf = (directory: string): number | undefined => {
  * still starting.
  */
 export const missingIn = (directory: string): string | undefined => {
-  const text = systemError(() => readFileSync(readyFile(directory), 'utf8'))
-  return runnerOf(directory) !== undefined && E.isRight(text) ? text.right : undefined
+  const text = trySystemCall(() => readFileSync(readyFile(directory), 'utf8'))
+  return launcherPidOf(directory) !== undefined && E.isRight(text) ? text.right : undefined
 }
 
 /** Whether `directory` contains a cluster that `monclave run` created and that is not running. */
 export const isStopped = (directory: string): boolean =>
   existsSync(join(directory, 'monmap')) &&
   existsSync(join(directory, 'mon.a')) &&
-  runnerOf(directory) === undefined
+  launcherPidOf(directory) === undefined

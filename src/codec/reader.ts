@@ -48,7 +48,7 @@ export class Reader {
     this.fail({ _tag: 'BadValue', at: this.at, what })
   }
 
-  private take(need: number): number {
+  private consumeBytes(need: number): number {
     if (this.failure !== undefined) return -1
     if (this.remaining < need) {
       this.fail({ _tag: 'Truncated', at: this.at, need, have: this.remaining })
@@ -60,47 +60,47 @@ export class Reader {
   }
 
   readonly u8 = (): number => {
-    const at = this.take(1)
+    const at = this.consumeBytes(1)
     return at < 0 ? 0 : (this.bytes[at] ?? 0)
   }
   readonly u16 = (): number => {
-    const at = this.take(2)
+    const at = this.consumeBytes(2)
     return at < 0 ? 0 : this.bytes.readUInt16LE(at)
   }
   readonly u32 = (): number => this.i32() >>> 0
   readonly u64 = (): bigint => {
-    const at = this.take(8)
+    const at = this.consumeBytes(8)
     return at < 0 ? 0n : readU64(this.bytes, at)
   }
   readonly i8 = (): number => {
-    const at = this.take(1)
+    const at = this.consumeBytes(1)
     return at < 0 ? 0 : this.bytes.readInt8(at)
   }
   readonly i16 = (): number => {
-    const at = this.take(2)
+    const at = this.consumeBytes(2)
     return at < 0 ? 0 : this.bytes.readInt16LE(at)
   }
   readonly i32 = (): number => {
-    const at = this.take(4)
+    const at = this.consumeBytes(4)
     return at < 0 ? 0 : int32At(this.bytes, at)
   }
   readonly i64 = (): bigint => {
-    const at = this.take(8)
+    const at = this.consumeBytes(8)
     return at < 0 ? 0n : this.bytes.readBigInt64LE(at)
   }
   readonly f32 = (): number => {
-    const at = this.take(4)
+    const at = this.consumeBytes(4)
     return at < 0 ? 0 : this.bytes.readFloatLE(at)
   }
   readonly f64 = (): number => {
-    const at = this.take(8)
+    const at = this.consumeBytes(8)
     return at < 0 ? 0 : this.bytes.readDoubleLE(at)
   }
   readonly bool = (): boolean => this.u8() !== 0
 
   /** Reads `count` raw bytes; returns a view of the input, not a copy. */
   raw(count: number): Buffer {
-    const at = this.take(count)
+    const at = this.consumeBytes(count)
     return at < 0 ? EMPTY_BUFFER : this.bytes.subarray(at, at + count)
   }
 
@@ -108,7 +108,7 @@ export class Reader {
   latin1(measure: (bytes: Buffer, from: number, end: number) => number): string | undefined {
     const length = this.failure === undefined ? measure(this.bytes, this.at, this.end) : 0
     if (length === 0) return undefined
-    const at = this.take(length)
+    const at = this.consumeBytes(length)
     return at < 0 ? undefined : this.bytes.toString('latin1', at, at + length)
   }
 
@@ -118,13 +118,13 @@ export class Reader {
   }
 
   skip(count: number): void {
-    this.take(count)
+    this.consumeBytes(count)
   }
 
   /** Reads a string and returns it if it is one of `names`, which must be ASCII. Any other string is skipped without being decoded. */
   oneOf(names: readonly string[]): string | undefined {
     const length = this.u32()
-    const at = this.take(length)
+    const at = this.consumeBytes(length)
     for (const name of at < 0 ? [] : names) {
       if (name.length !== length) continue
       let i = 0
@@ -145,7 +145,7 @@ export class Reader {
   /** Reads a u32 length, then the text; see base/text.ts for bytes that are not UTF-8. */
   readonly string = (): string => {
     const length = this.u32()
-    const at = this.take(length)
+    const at = this.consumeBytes(length)
     if (at < 0 || length === 0) return ''
     const text = this.bytes.toString('utf8', at, at + length)
     return text.includes('\ufffd') ? textOf(this.bytes.subarray(at, at + length)) : text

@@ -6,13 +6,13 @@ import { type Compare, sortedEntries } from '../base/ordered.ts'
 import { wireBytes } from '../base/text.ts'
 import { writeU64 } from './int64.ts'
 
-const BYTES_INITIAL = 256
+const INITIAL_CAPACITY = 256
 /** Unused buffer space that a result may keep in memory, as a fraction of its length. Above that, the result is copied. */
 const SLACK_MAX = 1 / 8
 /** Up to this length, a loop copies a text faster than Buffer does. */
 const SHORT_TEXT_MAX = 48
 const ASCII_MAX = 0x7f
-/** The largest buffer that `encoded` keeps for reuse. */
+/** The largest buffer that `toBytes` keeps for reuse. */
 const REUSED_BYTES_MAX = 1 << 16
 
 export class Writer {
@@ -20,7 +20,7 @@ export class Writer {
   private at = 0
 
   /** `capacity` bytes can be written before the buffer must grow. */
-  constructor(capacity = BYTES_INITIAL) {
+  constructor(capacity = INITIAL_CAPACITY) {
     this.bytes = Buffer.allocUnsafe(capacity)
   }
 
@@ -159,7 +159,7 @@ export class Writer {
     const written = this.bytes.subarray(0, this.at)
     // Copying a small buffer saves nothing: both it and the copy would be slices of Node's pool.
     const slack = this.bytes.length - this.at
-    return slack <= Math.max(this.at * SLACK_MAX, BYTES_INITIAL) ? written : Buffer.from(written)
+    return slack <= Math.max(this.at * SLACK_MAX, INITIAL_CAPACITY) ? written : Buffer.from(written)
   }
 
   /**
@@ -179,7 +179,7 @@ export class Writer {
 const spareWriters: Writer[] = []
 
 /** Runs `write` and returns the bytes that it wrote. `capacity` is the expected size, if known. */
-export const encoded = (write: (w: Writer) => void, capacity?: number): Buffer => {
+export const toBytes = (write: (w: Writer) => void, capacity?: number): Buffer => {
   const w = (capacity === undefined ? spareWriters.pop() : undefined) ?? new Writer(capacity)
   write(w)
   const copy = capacity === undefined ? w.copyAndReset() : undefined
@@ -189,26 +189,26 @@ export const encoded = (write: (w: Writer) => void, capacity?: number): Buffer =
 }
 
 /** Memoizes `encode` for values that are sent to many peers: each value is encoded once, and its bytes are shared. */
-export const encodedOnce = <A extends object>(
+export const memoizeEncoder = <A extends object>(
   encode: (w: Writer, value: A) => void,
 ): ((value: A) => Buffer) => {
   const cache = new WeakMap<A, Buffer>()
   return (value) => {
-    const bytes = cache.get(value) ?? encoded((w) => encode(w, value))
+    const bytes = cache.get(value) ?? toBytes((w) => encode(w, value))
     cache.set(value, bytes)
     return bytes
   }
 }
 
 /** Wraps a list of chunks in a versioned envelope, whose length also covers `trailingBytes` bytes that the caller appends. */
-export const versionedChunks = (
+export const wrapVersionedChunks = (
   structV: number,
   compat: number,
   chunks: readonly Buffer[],
   trailingBytes = 0,
 ): readonly Buffer[] => {
   const length = chunks.reduce((sum, chunk) => sum + chunk.length, trailingBytes)
-  const head = encoded((w) => {
+  const head = toBytes((w) => {
     w.u8(structV)
     w.u8(compat)
     w.u32(length)

@@ -46,11 +46,11 @@ export const settingOf = (
     return { setting: { name, text: isValue ? next : 'true', isDefault: false }, argCount: isValue ? 2 : 1 }
   }
   if (option !== undefined) return withValue(name, inline, next, false)
-  const defaulted = nameAfter(DEFAULT_PREFIX, name)
-  if (OPTIONS.has(defaulted)) return withValue(defaulted, inline, next, true)
-  const negated = nameAfter(NEGATION_PREFIX, name)
-  return OPTIONS.get(negated)?.type === 'bool' && inline === undefined
-    ? { setting: { name: negated, text: 'false', isDefault: false }, argCount: 1 }
+  const defaultedName = nameAfter(DEFAULT_PREFIX, name)
+  if (OPTIONS.has(defaultedName)) return withValue(defaultedName, inline, next, true)
+  const negatedName = nameAfter(NEGATION_PREFIX, name)
+  return OPTIONS.get(negatedName)?.type === 'bool' && inline === undefined
+    ? { setting: { name: negatedName, text: 'false', isDefault: false }, argCount: 1 }
     : undefined
 }
 

@@ -31,10 +31,11 @@ interface Line {
 }
 
 /** Parses the text of a ceph.conf; a Left contains Ceph's error message. */
-export const parseConfFile = (text: string): E.Either<string, ConfFile> => finishWork(confFileWork(text))
+export const parseConfFile = (text: string): E.Either<string, ConfFile> => finishWork(parseConfFileWork(text))
 
-export function* confFileWork(text: string): Work<E.Either<string, ConfFile>> {
-  if (!text.isWellFormed()) return E.left(`parse error: invalid UTF-8 found at line ${malformedLine(text)}`)
+export function* parseConfFileWork(text: string): Work<E.Either<string, ConfFile>> {
+  if (!text.isWellFormed())
+    return E.left(`parse error: invalid UTF-8 found at line ${findMalformedLine(text)}`)
   const conf = new Map<string, Map<string, string>>()
   let section: string | undefined
   for (const line of linesOf(text)) {
@@ -50,7 +51,7 @@ export function* confFileWork(text: string): Work<E.Either<string, ConfFile>> {
     const entry = parseEntry(line)
     if (E.isLeft(entry)) return entry
     // A line outside all sections must be the only one in the file.
-    if (section === undefined && conf.size > 0) return E.left(parseError('<eoi>', line.number, 1))
+    if (section === undefined && conf.size > 0) return E.left(formatParseError('<eoi>', line.number, 1))
     const keys = conf.get(section ?? 'global') ?? new Map<string, string>()
     conf.set(section ?? 'global', keys.set(...entry.right))
   }
@@ -74,13 +75,14 @@ export const oldSectionWarning = (conf: ConfFile): string | undefined => {
 export const confValues = (conf: ConfFile, sections: readonly string[]): ReadonlyMap<string, string> =>
   new Map([...sections].reverse().flatMap((name) => [...(conf.get(name) ?? [])]))
 
-const parseError = (what: string, line: number, position: number): string =>
+const formatParseError = (what: string, line: number, position: number): string =>
   `parse error: expected '${what}' in line ${line} at position ${position}\n`
 
-const malformedLine = (text: string): number => text.split('\n').findIndex((line) => !line.isWellFormed()) + 1
+const findMalformedLine = (text: string): number =>
+  text.split('\n').findIndex((line) => !line.isWellFormed()) + 1
 
 // A backslash and the character after it, plain characters, or one special character.
-const PART = /\\[^\n]|[^\\\n#;]+|[^]/g
+const TOKEN_PATTERN = /\\[^\n]|[^\\\n#;]+|[^]/g
 
 function* linesOf(text: string): Generator<Line> {
   let number = 1
@@ -89,7 +91,7 @@ function* linesOf(text: string): Generator<Line> {
   let inComment = false
   // A part that is only a backslash comes before a line end: the line continues.
   let isContinued = false
-  for (const [part] of text.replace(/\r\n?/g, '\n').matchAll(PART)) {
+  for (const [part] of text.replace(/\r\n?/g, '\n').matchAll(TOKEN_PATTERN)) {
     if (part === '\n') {
       number += 1
       if (isContinued) {
@@ -110,29 +112,29 @@ function* linesOf(text: string): Generator<Line> {
   if (current !== '') yield { text: current, number: startLine }
 }
 
-const unescaped = (text: string): string => text.replace(/\\(.)/gs, '$1')
+const unescapeText = (text: string): string => text.replace(/\\(.)/gs, '$1')
 
 const parseHeading = (line: Line): E.Either<string, string | undefined> => {
   const start = line.text.trimStart()
   if (!start.startsWith('[')) return E.right(undefined)
   const end = indexOfUnescaped(start, ']')
-  if (end < 2) return E.left(parseError('"]"', line.number, line.text.length + 1))
+  if (end < 2) return E.left(formatParseError('"]"', line.number, line.text.length + 1))
   const rest = start.slice(end + 1)
   return rest.trim() === ''
-    ? E.right(unescaped(start.slice(1, end)))
-    : E.left(parseError('<empty_line>', line.number, line.text.length - rest.length + 1))
+    ? E.right(unescapeText(start.slice(1, end)))
+    : E.left(formatParseError('<empty_line>', line.number, line.text.length - rest.length + 1))
 }
 
 const parseEntry = (line: Line): E.Either<string, readonly [key: string, value: string]> => {
   const end = indexOfUnescaped(line.text, '=[')
   const name = optionNameOf(line.text.slice(0, Math.max(end, 0)))
-  if (name === '' || line.text.charAt(end) !== '=') return E.left(parseError('<eoi>', line.number, 1))
+  if (name === '' || line.text.charAt(end) !== '=') return E.left(formatParseError('<eoi>', line.number, 1))
   const rest = line.text.slice(end + 1).trimStart()
   const quote = rest.charAt(0)
-  if (quote !== '"' && quote !== "'") return E.right([name, unescaped(rest).trim()])
+  if (quote !== '"' && quote !== "'") return E.right([name, unescapeText(rest).trim()])
   const closing = indexOfUnescaped(rest, quote, 1)
-  if (closing < 0) return E.left(parseError(`"${quote}"`, line.number, line.text.length + 1))
+  if (closing < 0) return E.left(formatParseError(`"${quote}"`, line.number, line.text.length + 1))
   if (rest.slice(closing + 1).trim() !== '')
-    return E.left(parseError('<empty_line>', line.number, line.text.length - rest.length + closing + 2))
-  return E.right([name, unescaped(rest.slice(1, closing)).trim()])
+    return E.left(formatParseError('<empty_line>', line.number, line.text.length - rest.length + closing + 2))
+  return E.right([name, unescapeText(rest.slice(1, closing)).trim()])
 }

@@ -40,12 +40,12 @@ export const expand = (
     const name = match[1] ?? match[2] ?? ''
     // Ceph assigns here where it appends elsewhere: everything before $home is lost.
     if (name === 'home') out = identity.home ?? ''
-    else out += valueOf(name, identity) ?? expandOption(name, match[0], identity, lookup, optionStack)
+    else out += metavariableOf(name, identity) ?? expandOption(name, match[0], identity, lookup, optionStack)
   }
   return out + text.slice(last)
 }
 
-const valueOf = (name: string, identity: Identity): string | undefined => {
+const metavariableOf = (name: string, identity: Identity): string | undefined => {
   switch (name) {
     case 'cluster':
     case 'type':

@@ -20,29 +20,29 @@ interface ValidationResult {
 const NUMBER = /^[+-]?\d+$/
 
 /**
- * Validates a bit mask, given as a number or as a list of `names`, which are in bit order. A number may have only the bits of `settable`.
- * An empty text means `blank`.
+ * Validates a bit mask, given as a number or as a list of `names`, which are in bit order. A number may have only the bits of `settableBits`.
+ * An empty text means `emptyMask`.
  */
-const bitMask =
-  (names: string, settable: bigint, blank: bigint) =>
+const bitMaskValidator =
+  (names: string, settableBits: bigint, emptyMask: bigint) =>
   (rawText: string): ValidationResult => {
     const text = rawText.trim()
     const result = (mask: bigint, isValid: boolean): ValidationResult => ({
       text: String(mask),
       ...(isValid ? {} : { error: '' }),
     })
-    if (text === '') return result(blank, true)
-    if (NUMBER.test(text)) return result(BigInt(text) & settable, (BigInt(text) & ~settable) === 0n)
+    if (text === '') return result(emptyMask, true)
+    if (NUMBER.test(text)) return result(BigInt(text) & settableBits, (BigInt(text) & ~settableBits) === 0n)
     const bits = text.split(',').map((name) => names.split(' ').indexOf(name.trim()))
     const mask = bits.reduce((sum, bit) => (bit < 0 ? sum : sum | (1n << BigInt(bit))), 0n)
     return result(mask, !bits.includes(-1))
   }
 
-const poolName =
+const poolNameValidator =
   (fallback: string) =>
   (text: string): ValidationResult => ({ text: /^[^@/]+$/.test(text) ? text : fallback })
 
-const powerOfTwo = (text: string): ValidationResult => {
+const validatePowerOfTwo = (text: string): ValidationResult => {
   const number = parseSi(text, false)
   if (E.isLeft(number)) return { text, error: number.left }
   const isPower = number.right > 0n && (number.right & (number.right - 1n)) === 0n
@@ -53,9 +53,9 @@ const RBD_FEATURE_NAMES =
   'layering striping exclusive-lock object-map fast-diff deep-flatten journaling data-pool operations migrating non-primary dirty-cache'
 
 export const OPTION_RULES: ReadonlyMap<string, (text: string) => ValidationResult> = new Map([
-  ['rbd_default_features', bitMask(RBD_FEATURE_NAMES, 0xffn, 61n)],
-  ['rbd_qos_exclude_ops', bitMask('read write discard write_same compare_and_write', 0x1fn, 0n)],
-  ['rbd_default_pool', poolName('rbd')],
-  ['rbd_default_data_pool', poolName('')],
-  ['rbd_discard_granularity_bytes', powerOfTwo],
+  ['rbd_default_features', bitMaskValidator(RBD_FEATURE_NAMES, 0xffn, 61n)],
+  ['rbd_qos_exclude_ops', bitMaskValidator('read write discard write_same compare_and_write', 0x1fn, 0n)],
+  ['rbd_default_pool', poolNameValidator('rbd')],
+  ['rbd_default_data_pool', poolNameValidator('')],
+  ['rbd_discard_granularity_bytes', validatePowerOfTwo],
 ])

@@ -19,7 +19,7 @@ import {
 
 // A uuid has all of its dashes or none, and may be enclosed in braces.
 const UUID = /^([0-9a-f]{8})(-?)([0-9a-f]{4})\2([0-9a-f]{4})\2([0-9a-f]{4})\2([0-9a-f]{12})$/i
-const BRACED = /^\{(.*)\}$/
+const BRACED_TEXT = /^\{(.*)\}$/
 const DEBUG_LEVEL_MAX = 99
 /** The only error message whose errno is ERANGE; all others are EINVAL. */
 export const OUT_OF_RANGE = `value must be in range [0, ${DEBUG_LEVEL_MAX}]`
@@ -29,7 +29,7 @@ const BLANK_UUID = '00000000-0000-0000-0000-000000000000'
 export const parseOptionValue = (option: Option, text: string): E.Either<string, OptionValue> => {
   const normalized = OPTION_RULES.get(option.name)?.(text) ?? { text }
   if (normalized.error !== undefined) return E.left(normalized.error)
-  return E.flatMap(parseOfType(option, normalized.text), (value) => validated(option, value))
+  return E.flatMap(parseOfType(option, normalized.text), (value) => validateValue(option, value))
 }
 
 const parseOfType = (option: Option, text: string): E.Either<string, OptionValue> => {
@@ -60,7 +60,7 @@ const parseOfType = (option: Option, text: string): E.Either<string, OptionValue
 }
 
 const parseUuid = (text: string): E.Either<string, OptionValue> => {
-  const match = UUID.exec(BRACED.exec(text)?.[1] ?? text)
+  const match = UUID.exec(BRACED_TEXT.exec(text)?.[1] ?? text)
   if (match === null) return E.left('')
   const [, first = '', , ...groups] = match
   return E.right([first, ...groups].join('-').toLowerCase())
@@ -92,7 +92,7 @@ const parseDebugLevel = (text: string): E.Either<string, OptionValue> => {
   return E.right(gather === undefined ? `${Number(log)}/${Number(log)}` : text)
 }
 
-const validated = (option: Option, value: OptionValue): E.Either<string, OptionValue> => {
+const validateValue = (option: Option, value: OptionValue): E.Either<string, OptionValue> => {
   const { min, max, enumValues } = option
   if (min !== undefined && isNumeric(value) && value < limitOf(option, min))
     return E.left(

@@ -54,8 +54,8 @@ const withIgnoredNote = (row: Option): Option =>
   IGNORED_OPTIONS.has(row.name) ? { ...row, desc: "Monclave's monitors ignore this option." } : row
 
 // test/unit/config/option.test.ts checks both files against these types: a check here would delay every start of a program.
-const ROWS = (table as readonly Option[]).map(withIgnoredNote)
-const CHANGES = Object.entries(changes as Readonly<Record<string, SchemaChange>>).map(
+const PACIFIC_ROWS = (table as readonly Option[]).map(withIgnoredNote)
+const SCHEMA_CHANGES = Object.entries(changes as Readonly<Record<string, SchemaChange>>).map(
   ([release, change]) => ({
     release: Number(release),
     gone: change.gone,
@@ -134,7 +134,7 @@ const BACKUP_OPTIONS: readonly Option[] = [
 ]
 
 /** Options that Ceph does not have. `desc` is for `config help`, and for docs/options.md. */
-const OWN_OPTIONS: readonly Option[] = [
+const MONCLAVE_OPTIONS: readonly Option[] = [
   {
     name: 'monclave_propose_when_idle',
     type: 'bool',
@@ -301,10 +301,10 @@ const OWN_OPTIONS: readonly Option[] = [
   },
 ]
 
-const byName = (options: readonly Option[]): ReadonlyMap<string, Option> =>
+const indexByName = (options: readonly Option[]): ReadonlyMap<string, Option> =>
   new Map(options.map((option) => [option.name, option]))
 
-const PACIFIC_OPTIONS = byName(ROWS)
+const PACIFIC_OPTIONS = indexByName(PACIFIC_ROWS)
 
 /**
  * All options of all releases by name: those of release 16 in the order of Ceph's table, then those of later releases, then
@@ -312,9 +312,11 @@ const PACIFIC_OPTIONS = byName(ROWS)
  */
 export const OPTIONS: ReadonlyMap<string, Option> = new Map([
   ...PACIFIC_OPTIONS,
-  ...[...byName(CHANGES.flatMap((change) => change.rows))].filter(([name]) => !PACIFIC_OPTIONS.has(name)),
-  ...byName(BACKUP_OPTIONS),
-  ...byName(OWN_OPTIONS),
+  ...[...indexByName(SCHEMA_CHANGES.flatMap((change) => change.rows))].filter(
+    ([name]) => !PACIFIC_OPTIONS.has(name),
+  ),
+  ...indexByName(BACKUP_OPTIONS),
+  ...indexByName(MONCLAVE_OPTIONS),
 ])
 
 /**
@@ -331,8 +333,8 @@ const BACKPORTED_TO_SQUID: ReadonlySet<string> = new Set([
 
 /** Returns the schema changes up to `release`. The changes of release 17 were not recorded: its options are nearly those of release 18. */
 const changesUntil = (release: number): readonly SchemaChange[] => {
-  const recorded = release === RELEASE.quincy ? RELEASE.reef : release
-  return CHANGES.filter(({ release: since }) => since <= recorded)
+  const recordedRelease = release === RELEASE.quincy ? RELEASE.reef : release
+  return SCHEMA_CHANGES.filter(({ release: since }) => since <= recordedRelease)
 }
 
 /** The options that exist in a cluster of `release`, as defined in that release. */
@@ -343,11 +345,11 @@ export const optionsIn = memoizeByValue((release: number): ReadonlyMap<string, O
     for (const row of change.rows) table.set(row.name, row)
   }
   if (release === RELEASE.squid)
-    for (const row of CHANGES.flatMap((change) => change.rows).filter(({ name }) =>
+    for (const row of SCHEMA_CHANGES.flatMap((change) => change.rows).filter(({ name }) =>
       BACKPORTED_TO_SQUID.has(name),
     ))
       table.set(row.name, row)
-  for (const own of [...BACKUP_OPTIONS, ...OWN_OPTIONS]) table.set(own.name, own)
+  for (const option of [...BACKUP_OPTIONS, ...MONCLAVE_OPTIONS]) table.set(option.name, option)
   return table
 })
 

@@ -128,19 +128,19 @@ export const parseMilliseconds = (text: string): Parsed<bigint> => {
     : E.right(BigInt.asIntN(64, sign === '-' ? -BigInt(digits) : BigInt(digits)))
 }
 
-const MINUTE = 60n
-const HOUR = 60n * MINUTE
-const DAY = 24n * HOUR
+const SECONDS_PER_MINUTE = 60n
+const SECONDS_PER_HOUR = 60n * SECONDS_PER_MINUTE
+const SECONDS_PER_DAY = 24n * SECONDS_PER_HOUR
 const SECONDS_PER_UNIT: ReadonlyMap<string, bigint> = new Map(
   (
     [
       [['s', 'sec', 'second', 'seconds'], 1n],
-      [['m', 'min', 'minute', 'minutes'], MINUTE],
-      [['h', 'hr', 'hour', 'hours'], HOUR],
-      [['d', 'day', 'days'], DAY],
-      [['w', 'wk', 'week', 'weeks'], 7n * DAY],
-      [['mo', 'month', 'months'], 30n * DAY],
-      [['y', 'yr', 'year', 'years'], 365n * DAY],
+      [['m', 'min', 'minute', 'minutes'], SECONDS_PER_MINUTE],
+      [['h', 'hr', 'hour', 'hours'], SECONDS_PER_HOUR],
+      [['d', 'day', 'days'], SECONDS_PER_DAY],
+      [['w', 'wk', 'week', 'weeks'], 7n * SECONDS_PER_DAY],
+      [['mo', 'month', 'months'], 30n * SECONDS_PER_DAY],
+      [['y', 'yr', 'year', 'years'], 365n * SECONDS_PER_DAY],
     ] as const
   ).flatMap(([names, seconds]) => names.map((name) => [name, seconds] as const)),
 )

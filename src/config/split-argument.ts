@@ -12,14 +12,14 @@ export interface SplitArgument {
   readonly inline: string | undefined
 }
 
-const DASHES = 2
+const DASH_PREFIX_LENGTH = 2
 
 export const splitArgument = (arg: string): SplitArgument => {
   if (!arg.startsWith('-')) return { name: arg, inline: undefined }
   const at = arg.indexOf('=')
   const name = at < 0 ? arg : arg.slice(0, at)
   return {
-    name: name.slice(0, DASHES) + name.slice(DASHES).replaceAll('-', '_'),
+    name: name.slice(0, DASH_PREFIX_LENGTH) + name.slice(DASH_PREFIX_LENGTH).replaceAll('-', '_'),
     inline: at < 0 ? undefined : arg.slice(at + 1),
   }
 }

@@ -7,22 +7,22 @@ import { epoch, type Epoch } from '../base/brand.ts'
 export const isElecting = (of: Epoch): boolean => of % 2 === 1
 
 /**
- * Returns the epoch with which a process begins after reading `persisted`.
+ * Returns the epoch with which a process begins after reading `persistedEpoch`.
  *
  * Shape:  0 → 1; an odd epoch (the restart interrupted an election) → the next even one; even → itself.
  * Source: ceph src/mon/ElectionLogic.cc ElectionLogic::init; `InitialEpoch` in spec/MonElection.tla.
  */
-export const initialEpoch = (persisted: Epoch): Epoch =>
-  persisted === 0 ? epoch(1) : isElecting(persisted) ? epoch(persisted + 1) : persisted
+export const initialEpoch = (persistedEpoch: Epoch): Epoch =>
+  persistedEpoch === 0 ? epoch(1) : isElecting(persistedEpoch) ? epoch(persistedEpoch + 1) : persistedEpoch
 
 /**
- * Returns the epoch of a new candidacy, when the last epoch seen is `seen`.
+ * Returns the epoch of a new candidacy, when the last epoch seen is `seenEpoch`.
  *
- * Shape:  odd and greater than `seen`; 0 → 1. An odd epoch is followed by the next odd epoch, so that no monitor becomes a
+ * Shape:  odd and greater than `seenEpoch`; 0 → 1. An odd epoch is followed by the next odd epoch, so that no monitor becomes a
  *         candidate twice in one epoch.
  * Source: ceph src/mon/ElectionLogic.cc ElectionLogic::start; `CandidateEpoch` in spec/MonElection.tla.
  */
-export const candidateEpoch = (seen: Epoch): Epoch => {
-  const initial = initialEpoch(seen)
+export const candidateEpoch = (seenEpoch: Epoch): Epoch => {
+  const initial = initialEpoch(seenEpoch)
   return isElecting(initial) ? initial : epoch(initial + 1)
 }

@@ -83,14 +83,14 @@ export const hasMajority = ({ ackedMe, size }: ElectionContext): boolean =>
  * Differs (safe): A monitor ignores a VICTORY message from a peer that is a worse leader than itself, because a peer's message
  *          may be wrong. Ceph's monitor fails an assertion and exits.
  */
-const victoryCounts = ({ rank, epoch, scores }: ElectionContext, victory: ReceiveVictory): boolean =>
+const isValidVictory = ({ rank, epoch, scores }: ElectionContext, victory: ReceiveVictory): boolean =>
   victory.epoch >= epoch &&
   !(rank < victory.from && beats(scores.length > 0 ? scores : victory.scores, rank, victory.from))
 
 /** Returns whether the victory concludes the election that this monitor takes part in. */
 export const victoryEndsElection = (context: ElectionContext, victory: ReceiveVictory): boolean =>
-  victoryCounts(context, victory) && victory.epoch === context.epoch + 1
+  isValidVictory(context, victory) && victory.epoch === context.epoch + 1
 
 /** Returns whether the victory belongs to an election that this monitor has missed. */
 export const victoryIsStrange = (context: ElectionContext, victory: ReceiveVictory): boolean =>
-  victoryCounts(context, victory) && victory.epoch !== context.epoch + 1
+  isValidVictory(context, victory) && victory.epoch !== context.epoch + 1

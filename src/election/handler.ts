@@ -38,19 +38,19 @@ export const DOWN: ElectionContext = {
 
 const NO_VOTE = { leaderAcked: null, leaderScores: [] }
 const NO_CANDIDACY = { ...NO_VOTE, scores: [] }
-const OUTSIDE = { ...NO_CANDIDACY, ackedMe: new Map<Rank, PeerInfo>(), leader: null, quorum: [] }
+const OUTSIDE_QUORUM = { ...NO_CANDIDACY, ackedMe: new Map<Rank, PeerInfo>(), leader: null, quorum: [] }
 
 /** Reads the epoch from the store. Source: ceph src/mon/ElectionLogic.cc ElectionLogic::init. */
 export const restart = (event: Restart): ElectionContext => {
   invariant(event.size > 0, `the monmap has ${event.size} monitors`)
-  const begin = initialEpoch(event.persistedEpoch)
+  const startEpoch = initialEpoch(event.persistedEpoch)
   return {
     ...DOWN,
     rank: event.rank,
     size: event.size,
     self: event.self,
-    epoch: begin,
-    storedEpoch: event.persistedEpoch === 0 ? event.persistedEpoch : begin,
+    epoch: startEpoch,
+    storedEpoch: event.persistedEpoch === 0 ? event.persistedEpoch : startEpoch,
     persistedEpoch: event.persistedEpoch,
   }
 }
@@ -61,7 +61,7 @@ export const leave = (
   { rank, size, self = context.self }: Pick<Bootstrap, 'rank' | 'size' | 'self'>,
 ) => ({
   ...context,
-  ...OUTSIDE,
+  ...OUTSIDE_QUORUM,
   rank,
   size,
   self,
@@ -70,7 +70,7 @@ export const leave = (
 /** Enters epoch `to`. Source: ceph src/mon/ElectionLogic.cc ElectionLogic::bump_epoch. */
 const bumpEpoch = (context: ElectionContext, to: Epoch): ElectionContext => {
   invariant(context.epoch <= to, `election epoch ${context.epoch} would decrease to ${to}`)
-  return { ...context, epoch: to, storedEpoch: to, ackedMe: OUTSIDE.ackedMe, leader: null, quorum: [] }
+  return { ...context, epoch: to, storedEpoch: to, ackedMe: OUTSIDE_QUORUM.ackedMe, leader: null, quorum: [] }
 }
 
 /**
@@ -119,7 +119,7 @@ export const defer = (context: ElectionContext, { from, senderScores }: ReceiveP
   ...context,
   leaderAcked: from,
   leaderScores: senderScores,
-  ackedMe: OUTSIDE.ackedMe,
+  ackedMe: OUTSIDE_QUORUM.ackedMe,
 })
 
 /** Counts a vote. Source: ceph src/mon/ElectionLogic.cc ElectionLogic::receive_ack. */

@@ -18,33 +18,33 @@ import type { ElectionContext, ElectionState } from './state.ts'
 import { ELECTION_TRANSITIONS } from './transitions.ts'
 
 type Tag = ElectionEvent['_tag']
-type Of<T extends Tag> = Extract<ElectionEvent, { readonly _tag: T }>
+type EventOf<T extends Tag> = Extract<ElectionEvent, { readonly _tag: T }>
 /** An election event wrapped for xstate, which dispatches on `type`. */
-type Wrapped = { readonly [T in Tag]: { readonly type: T; readonly of: Of<T> } }[Tag]
+type WrappedEvent = { readonly [T in Tag]: { readonly type: T; readonly of: EventOf<T> } }[Tag]
 interface Scope {
   readonly context: ElectionContext
-  readonly event: Wrapped
+  readonly event: WrappedEvent
 }
 
 /** Returns the event in `Scope`; the chart guarantees that it has this tag. */
-const eventAs = <T extends Tag>({ event }: Scope, tag: T): Of<T> => {
+const eventAs = <T extends Tag>({ event }: Scope, tag: T): EventOf<T> => {
   invariant(event.type === tag, `the statechart expects ${tag}, not ${event.type}`)
-  return event.of as Of<T>
+  return event.of as EventOf<T>
 }
 
 /** Returns this monitor's current scores, which the event carries. */
-const scoresNow = ({ event }: Scope): Scores => {
+const currentScoresOf = ({ event }: Scope): Scores => {
   invariant('scores' in event.of, `${event.type} has no scores`)
   return event.of.scores
 }
 
-const peers = ({ rank, size }: ElectionContext): readonly Rank[] =>
+const peersOf = ({ rank, size }: ElectionContext): readonly Rank[] =>
   Array.from({ length: size }, (_, at) => at as Rank).filter((other) => other !== rank)
 
 const effect = <Params>(_scope: unknown, _params: Params): void => undefined
 
 const machineSetup = setup({
-  types: machineTypes<{ context: ElectionContext; events: Wrapped }>(),
+  types: machineTypes<{ context: ElectionContext; events: WrappedEvent }>(),
   guards: {
     proposeIsOld: (s) => when.proposeIsOld(s.context, eventAs(s, 'ReceivePropose')),
     proposeIsNew: (s) => when.proposeIsNew(s.context, eventAs(s, 'ReceivePropose')),
@@ -73,9 +73,13 @@ const machineSetup = setup({
     leave: assign((s) => then.leave(s.context, eventAs(s, 'Bootstrap'))),
     giveUp: assign((s) => then.leave(s.context, s.context)),
     notePersisted: assign((s) => then.notePersisted(s.context, eventAs(s, 'EpochPersisted'))),
-    stand: assign((s) => then.stand(s.context, then.seenEpoch(s.context), scoresNow(s))),
-    standAfterPropose: assign((s) => then.stand(s.context, eventAs(s, 'ReceivePropose').epoch, scoresNow(s))),
-    standAfterVictory: assign((s) => then.stand(s.context, eventAs(s, 'ReceiveVictory').epoch, scoresNow(s))),
+    stand: assign((s) => then.stand(s.context, then.seenEpoch(s.context), currentScoresOf(s))),
+    standAfterPropose: assign((s) =>
+      then.stand(s.context, eventAs(s, 'ReceivePropose').epoch, currentScoresOf(s)),
+    ),
+    standAfterVictory: assign((s) =>
+      then.stand(s.context, eventAs(s, 'ReceiveVictory').epoch, currentScoresOf(s)),
+    ),
     joinEpoch: assign((s) => then.joinEpoch(s.context, eventAs(s, 'ReceivePropose'))),
     defer: assign((s) => then.defer(s.context, eventAs(s, 'ReceivePropose'))),
     wait: assign((s) => then.wait(s.context)),
@@ -93,7 +97,7 @@ const machineSetup = setup({
     }),
     sendProposals: enqueueActions(({ context, enqueue }) => {
       const { epoch, scores } = context
-      for (const to of peers(context)) enqueue({ type: 'SendPropose', params: { to, epoch, scores } })
+      for (const to of peersOf(context)) enqueue({ type: 'SendPropose', params: { to, epoch, scores } })
     }),
     announceVictory: enqueueActions(({ context, enqueue }) => {
       const victory = then.victoryOf(context)
@@ -249,9 +253,9 @@ export const electionMachine = machineSetup.createMachine({
   states: STATES satisfies AsSpecified<typeof STATES>,
 })
 
-const driven = drive(electionMachine)
+const driver = drive(electionMachine)
 
-const snapshotOf = new Map(
+const snapshotByMode = new Map(
   Object.keys(ELECTION_TRANSITIONS).map((mode) => [
     mode,
     electionMachine.resolveState({ value: mode, context: then.DOWN }),
@@ -267,10 +271,10 @@ export const nextElection = (
   event: ElectionEvent,
 ): readonly [ElectionState, readonly ElectionEffect[]] => {
   const { mode, ...context } = state
-  const before = expectDefined(snapshotOf.get(mode), `the mode ${mode}`)
+  const before = expectDefined(snapshotByMode.get(mode), `the mode ${mode}`)
   // `type` is the tag of `of`, which the compiler cannot follow through the union.
-  const wrapped = { type: event._tag, of: event } as Wrapped
-  const [after, effects] = driven.next({ ...before, context }, wrapped)
+  const wrapped = { type: event._tag, of: event } as WrappedEvent
+  const [after, effects] = driver.next({ ...before, context }, wrapped)
   return [
     after.context === context && after.value === mode ? state : { mode: after.value, ...after.context },
     effects.map(({ type, params }) => ({ _tag: type, ...(params as object | undefined) }) as ElectionEffect),

@@ -88,7 +88,7 @@ export const outOf = (effect: ElectionEffect): readonly Fields[] => {
   }
 }
 
-const RECEIVED = ['ReceivePropose', 'ReceiveAck', 'ReceiveVictory']
+const MESSAGE_EVENTS = ['ReceivePropose', 'ReceiveAck', 'ReceiveVictory']
 
 /**
  * Returns the trace line of one step, or null when the step had no effect.
@@ -104,7 +104,7 @@ export const electionTraceStep = (
   const projections = [projectElection(before), projectElection(after)] as const
   const out = effects.flatMap(outOf)
   const isIdle = out.length === 0 && JSON.stringify(projections[0]) === JSON.stringify(projections[1])
-  if (isIdle && !RECEIVED.includes(event._tag)) return null
+  if (isIdle && !MESSAGE_EVENTS.includes(event._tag)) return null
   return {
     machine: 'election',
     action: event._tag,

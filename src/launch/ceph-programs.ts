@@ -6,7 +6,7 @@ import { execFile, type ChildProcess } from 'node:child_process'
 import { closeSync, existsSync, openSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 import { startProcess } from './child-process.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
@@ -83,7 +83,7 @@ export const startProgram = (
   words: readonly string[],
   log: string,
 ): ChildProcess => {
-  const fd = systemError(() => openSync(log, 'a'))
+  const fd = trySystemCall(() => openSync(log, 'a'))
   const command = commandFrom(root, words)
   // Debian's daemons look for their plugins in lib/…, as seen from /.
   const child = startProcess(command, ['ignore', 'ignore', E.isRight(fd) ? fd.right : 'ignore'], '/')

@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { randomInt } from 'node:crypto'
 import { existsSync, readdirSync } from 'node:fs'
-import { describeSystemError, systemError } from '../node/os/system-error.ts'
+import { describeSystemError, trySystemCall } from '../node/os/system-error.ts'
 import { MONITORS_MAX, PORT_END, portsOf } from './local-cluster.ts'
 import { portProblem } from './monitor-process.ts'
 
@@ -27,7 +27,7 @@ const checkDirectory = (directory: string): string | undefined => {
   if (/[,;#$"\\\n]/.test(directory))
     return `${directory}: the name of a cluster's directory must not contain any of , ; # $ " \\`
   if (!existsSync(directory)) return undefined
-  const names = systemError(() => readdirSync(directory))
+  const names = trySystemCall(() => readdirSync(directory))
   if (E.isLeft(names)) return `${directory}: ${names.left}`
   return names.right.length === 0
     ? undefined

@@ -6,7 +6,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { randomUUID } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 import { askQuorum } from '../client/ceph-command.ts'
 import { startDaemon, type CephPrograms } from './ceph-programs.ts'
 import type { ClusterFiles } from './local-cluster.ts'
@@ -44,7 +44,7 @@ export const createOsdStore = async (
   { kind, bytes }: OsdStore,
 ): Promise<E.Either<string, void>> => {
   if (existsSync(join(osd.directory, 'ready'))) return E.right(undefined)
-  const uuid = systemError(() => {
+  const uuid = trySystemCall(() => {
     // Keeps the UUID, as the osdmap may already have the OSD under it.
     const osdUuid = uuidOf(osd)
     rmSync(osd.directory, { recursive: true, force: true })
@@ -89,7 +89,7 @@ const uuidOf = (osd: LocalDaemon): string =>
  * fast.
  */
 export const runOptions = ({ directory }: LocalDaemon): readonly string[] => {
-  const kind = systemError(() => readFileSync(join(directory, 'type'), 'utf8').trim())
+  const kind = trySystemCall(() => readFileSync(join(directory, 'type'), 'utf8').trim())
   return E.isRight(kind) && kind.right === 'memstore' ? ['-f', '--osd-fast-shutdown=false'] : ['-f']
 }
 
@@ -123,7 +123,7 @@ export const registerDaemon = async (
   }
   const key = await askQuorum(cluster.directory, ['auth', 'get-or-create', daemon.name, ...CAPS[daemon.kind]])
   if (E.isLeft(key)) return key
-  return systemError(() => {
+  return trySystemCall(() => {
     mkdirSync(daemon.directory, { recursive: true, mode: DIRECTORY_MODE })
     writeFileSync(daemon.keyring, key.right, { mode: SECRET_MODE })
   })

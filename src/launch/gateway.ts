@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { askQuorum } from '../client/ceph-command.ts'
 import { awakeMs } from '../node/os/clock.ts'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 import { type CephPrograms, startProgram } from './ceph-programs.ts'
 import { hasExited } from './child-process.ts'
 import { freePort, unavailablePort } from './cluster-location.ts'
@@ -93,7 +93,7 @@ export const writeClientFiles = async (cluster: ClusterFiles) => {
   const variables = await chooseVariables(cluster)
   const { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret } = variables
   const lines = Object.entries(variables).map(([name, value]) => `export ${name}=${value}\n`)
-  const written = systemError(() => {
+  const written = trySystemCall(() => {
     const profile = `[${PROFILE}]\naws_access_key_id = ${id}\naws_secret_access_key = ${secret}\n`
     writeFileSync(credentialsFile(cluster), profile, { mode: 0o600 })
     writeFileSync(gatewayFile(cluster), `${lines.join('')}unset ${PROFILE_VARIABLES.join(' ')}\n`, {
@@ -128,7 +128,7 @@ export const startGateway = async (
   ])
   if (E.isLeft(key)) return key
   if (E.isLeft(pools)) return pools
-  const written = systemError(() => {
+  const written = trySystemCall(() => {
     mkdirSync(data, { recursive: true })
     writeFileSync(join(data, 'keyring'), key.right, { mode: 0o600 })
   })

@@ -23,7 +23,7 @@ import { utimeOfMs } from '../codec/type/utime.ts'
 import { initialMonMap, monInfo } from '../map/mon-map/edit.ts'
 import { decodeMonMap, monMapBytes } from '../map/mon-map/mon-map.ts'
 import { now } from '../node/os/clock.ts'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 import { FIRST_MAP_FILE } from '../simulation/plan.ts'
 import { type Settings, withQuotes, withSettings } from './settings.ts'
 
@@ -80,7 +80,7 @@ const ENTROPY_BYTES = 32
 export const findCluster = (directory: string): E.Either<string, LocalCluster | undefined> => {
   const path = join(directory, 'monmap')
   if (!existsSync(path)) return E.right(undefined)
-  const bytes = systemError(() => readFileSync(path))
+  const bytes = trySystemCall(() => readFileSync(path))
   if (E.isLeft(bytes)) return E.left(`${path}: ${bytes.left}`)
   return E.bimap(
     (error: Parameters<typeof describeDecodeError>[0]) => `${path}: ${describeDecodeError(error)}`,
@@ -149,12 +149,12 @@ export const createCluster = (
   const cluster = clusterIn(directory, randomUUID(), monitors)
   const socketError = socketProblem(cluster)
   if (socketError !== undefined) return E.left(socketError)
-  const written = systemError(() => writeCluster(cluster, kind))
+  const written = trySystemCall(() => writeCluster(cluster, kind))
   if (E.isRight(written)) return E.right(cluster)
   // Otherwise the next run would refuse the directory, as it is not empty.
   const others = [...(kind.files?.keys() ?? [])].map((name) => join(directory, name))
   for (const path of [cluster.conf, cluster.keyring, cluster.monmap, ...others])
-    systemError(() => rmSync(path, { force: true }))
+    trySystemCall(() => rmSync(path, { force: true }))
   return E.left(`cannot write the cluster's files to ${directory}: ${written.left}`)
 }
 
@@ -181,7 +181,7 @@ const MON_DATA = /^mon data = "?(.+)\/mon\.\$id"?$/m
  */
 export const relocateCluster = (cluster: LocalCluster): E.Either<string, string | undefined> => {
   const { conf, directory } = cluster
-  const text = systemError(() => readFileSync(conf, 'utf8'))
+  const text = trySystemCall(() => readFileSync(conf, 'utf8'))
   if (E.isLeft(text)) return E.left(`${conf}: ${text.left}`)
   const former = MON_DATA.exec(text.right)?.[1]
   if (former === undefined)
@@ -192,7 +192,7 @@ export const relocateCluster = (cluster: LocalCluster): E.Either<string, string 
     return quoted === text.right
       ? E.right(undefined)
       : E.as(
-          systemError(() => writeFileSync(conf, quoted)),
+          trySystemCall(() => writeFileSync(conf, quoted)),
           undefined,
         )
   }
@@ -203,7 +203,7 @@ export const relocateCluster = (cluster: LocalCluster): E.Either<string, string 
     const isInside = value === former || value.startsWith(`${former}/`)
     return isInside ? `${name} = ${directory}${value.slice(former.length)}` : line
   })
-  return E.map(() => former)(systemError(() => writeFileSync(conf, withQuotes(lines.join('\n')))))
+  return E.map(() => former)(trySystemCall(() => writeFileSync(conf, withQuotes(lines.join('\n')))))
 }
 
 const writeCluster = (cluster: LocalCluster, { release, keyType, settings, files }: ClusterKind): void => {

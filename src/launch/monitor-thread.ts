@@ -8,7 +8,7 @@
 import { EventEmitter } from 'node:events'
 import { appendFileSync } from 'node:fs'
 import { Worker } from 'node:worker_threads'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 import type { Child } from './child-process.ts'
 import { IdlePool } from './idle-pool.ts'
 import { GATE, type Gate, type StartRequest, type ThreadRequest } from './monitor-request.ts'
@@ -75,7 +75,7 @@ export class MonitorThread extends EventEmitter implements Child {
   }
 
   private readonly onError = (error: Error): void => {
-    systemError(() => appendFileSync(this.log, `${error.stack ?? error.message}\n`))
+    trySystemCall(() => appendFileSync(this.log, `${error.stack ?? error.message}\n`))
   }
 
   private readonly onExit = (code: number): void => {

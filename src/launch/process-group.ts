@@ -4,7 +4,7 @@
  */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import * as E from 'fp-ts/lib/Either.js'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 import { hasExited, stopProcess, type Child } from './child-process.ts'
 
 interface Member {
@@ -97,7 +97,7 @@ const kindOf = (name: string): string => name.split('.', 1)[0] ?? ''
 
 /** The lines of a log that show why its process exited: those from the crash message on, else the last ones. */
 export const exitLogLines = (path: string): readonly string[] => {
-  const text = systemError(() => {
+  const text = trySystemCall(() => {
     const fd = openSync(path, 'r')
     try {
       const { size } = fstatSync(fd)

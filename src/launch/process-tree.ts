@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 
 interface ProcessEntry {
   readonly pid: number
@@ -18,10 +18,10 @@ const entryOf = (...[pid, parent, group]: readonly string[]): ProcessEntry => ({
 
 /** Lists processes from /proc, as containers often lack `ps`. Source: proc_pid_stat(5); the name in parentheses may have any character. */
 export const processesInProc = (): readonly ProcessEntry[] =>
-  E.getOrElse((): string[] => [])(systemError(() => readdirSync('/proc')))
+  E.getOrElse((): string[] => [])(trySystemCall(() => readdirSync('/proc')))
     .filter((name) => /^\d+$/.test(name))
     .flatMap((pid) => {
-      const stat = systemError(() => readFileSync(`/proc/${pid}/stat`, 'latin1'))
+      const stat = trySystemCall(() => readFileSync(`/proc/${pid}/stat`, 'latin1'))
       if (E.isLeft(stat)) return []
       const afterState = stat.right.slice(stat.right.lastIndexOf(')')).split(' ').slice(2)
       return [entryOf(pid, ...afterState)]
@@ -50,5 +50,5 @@ export const signalTrees = (roots: readonly number[], signal: NodeJS.Signals): v
   const tree = new Set(roots)
   // The loop also visits the entries that it adds.
   for (const pid of tree) for (const one of all) if (one.parent === pid) tree.add(one.pid)
-  for (const pid of tree) systemError(() => process.kill(pid, signal))
+  for (const pid of tree) trySystemCall(() => process.kill(pid, signal))
 }

@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { loadOptions } from '../client/load-options.ts'
 import { OPTIONS, optionNameOf } from '../config/option.ts'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 
 export type Settings = readonly (readonly [name: string, value: string])[]
 
@@ -68,7 +68,7 @@ export const withSettings = (conf: string, settings: Settings): string => {
 
 export const saveSettings = (path: string, settings: Settings): E.Either<string, void> =>
   E.mapLeft((why: string) => `${path}: ${why}`)(
-    systemError(() => {
+    trySystemCall(() => {
       if (settings.length === 0) return
       writeFileSync(`${path}.new`, withSettings(readFileSync(path, 'utf8'), settings), { flush: true })
       renameSync(`${path}.new`, path)

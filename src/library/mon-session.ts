@@ -8,7 +8,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import type * as TE from 'fp-ts/lib/TaskEither.js'
 import { expectDefined } from '../base/assert.ts'
-import { clientMessenger, type MonTarget } from '../client/mon-client.ts'
+import { createClientMessenger, type MonTarget } from '../client/mon-client.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { decodeMessage, encodeMessage, type Message } from '../message/message.ts'
 import type { RawMessage } from '../message/raw.ts'
@@ -81,7 +81,7 @@ export class MonSession {
     this.host = host
     const self = expectDefined(targets[0], 'a monitor to connect to')
     const limits = { readyTimeoutMs: READY_TIMEOUT_MS }
-    this.messenger = clientMessenger(self, (event) => this.onEvent(event), limits)
+    this.messenger = createClientMessenger(self, (event) => this.onEvent(event), limits)
     this.heartbeat = setInterval(() => this.checkLiveness(), KEEPALIVE_MS).unref()
     this.dial()
   }

@@ -5,7 +5,7 @@
  * Source:  ceph src/mon/NVMeofGwMap.h; recorded from 20.2.4.
  */
 import type { Reader } from '../codec/reader.ts'
-import { encoded } from '../codec/writer.ts'
+import { toBytes } from '../codec/writer.ts'
 
 export interface NvmeofGwMap {
   readonly epoch: number
@@ -20,7 +20,7 @@ const FEATURES_BYTES = 16
 export const BEACON_DIFF = 1n
 
 /** The encoding of `gateways` when there are none: three empty maps, an empty struct and one more empty map. */
-const NO_GATEWAYS = encoded((w) => {
+const NO_GATEWAYS = toBytes((w) => {
   w.u32(0)
   w.u32(0)
   w.u32(0)
@@ -47,7 +47,7 @@ export const decodeNvmeofGwMap = (r: Reader): NvmeofGwMap =>
   })
 
 export const nvmeofGwMapBytes = ({ epoch, gateways, features }: NvmeofGwMap): Buffer =>
-  encoded((w) =>
+  toBytes((w) =>
     w.versioned(STRUCT_V, 1, () => {
       w.u32(epoch)
       w.raw(gateways)

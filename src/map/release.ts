@@ -18,7 +18,7 @@ import { RELEASE, releaseName, releaseOfName } from '../codec/type/release.ts'
 import { MON_FEATURE } from './mon-map/mon-feature.ts'
 import type { MonMap } from './mon-map/mon-map.ts'
 
-export interface ReleaseFacts {
+export interface ReleaseInfo {
   readonly release: number
   /**
    * The Ceph version that the monitor reports. Tools and managers parse it in the output of `ceph version` and in the metadata of monitors.
@@ -33,7 +33,7 @@ export interface ReleaseFacts {
 }
 
 /** The supported releases, oldest first. */
-const RELEASES: readonly ReleaseFacts[] = [
+const RELEASES: readonly ReleaseInfo[] = [
   {
     release: RELEASE.pacific,
     version: '16.2.15',
@@ -94,7 +94,7 @@ export const NEWEST_TESTED_RELEASE: number = RELEASE.tentacle
  * The release that a monitor acts as in a cluster of `release`: the same one, or the oldest that Monclave supports if the
  * cluster's is older still. If `release` is newer than all of them, the monitor acts as the newest, and the quorum refuses it.
  */
-export const factsOfRelease = (release: number): ReleaseFacts =>
+export const releaseInfoOf = (release: number): ReleaseInfo =>
   RELEASES.find((facts) => facts.release >= release) ?? NEWEST_RELEASE
 
 /** Names of the releases that a new cluster can have. */
@@ -103,7 +103,7 @@ export const RELEASE_NAMES: readonly string[] = RELEASES.flatMap(({ release }) =
 )
 
 /** Formats a version line, such as `ceph version 16.2.15 (618f…) pacific (stable)`. */
-export const printVersion = ({ version, commit, release, build }: ReleaseFacts): string =>
+export const printVersion = ({ version, commit, release, build }: ReleaseInfo): string =>
   `ceph version ${version} (${commit}) ${releaseName(release)} (${build})`
 
 /** The part of a monitor's options that is used here. */
@@ -140,7 +140,7 @@ const POINT_RELEASE_FEATURES = MON_FEATURE.cephxAes256k | MON_FEATURE.nvmeofBeac
  * release 19.
  */
 export const newMonFeatures = ({ ciphers, persistentFeatures }: MonMap, release: number): bigint =>
-  factsOfRelease(release).monFeatures |
+  releaseInfoOf(release).monFeatures |
   (persistentFeatures & NEWEST_RELEASE.monFeatures) |
   (ciphers === undefined ? 0n : MON_FEATURE.cephxAes256k)
 
@@ -151,7 +151,9 @@ export const newMonFeatures = ({ ciphers, persistentFeatures }: MonMap, release:
  */
 export const offeredMonFeatures = (monmap: MonMap, options: ReleaseOptions): bigint => {
   const release = offeredRelease(monmap, options)
-  const all = newMonFeatures(monmap, release)
+  const allFeatures = newMonFeatures(monmap, release)
   const isConfigured = monmap.epoch === 0 || (configuredRelease(options) ?? RELEASE.unknown) >= release
-  return isConfigured ? all : (all & ~POINT_RELEASE_FEATURES) | (all & monmap.persistentFeatures)
+  return isConfigured
+    ? allFeatures
+    : (allFeatures & ~POINT_RELEASE_FEATURES) | (allFeatures & monmap.persistentFeatures)
 }

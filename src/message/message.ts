@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../base/assert.ts'
 import type { DecodeError } from '../codec/error.ts'
 import { Reader } from '../codec/reader.ts'
-import { encoded } from '../codec/writer.ts'
+import { toBytes } from '../codec/writer.ts'
 import type { MessageCodec } from './codec.ts'
 import type { RawMessage } from './raw.ts'
 import { MESSAGE_TABLE } from './table.ts'
@@ -60,7 +60,7 @@ export const encodeMessage = (message: Message, { tid }: { readonly tid: bigint 
     priority: codec.priority,
     version: codec.version,
     compat: codec.compat,
-    front: encoded((w) => codec.encode(w, message)),
+    front: toBytes((w) => codec.encode(w, message)),
     middle: EMPTY_MIDDLE,
     data: codec.data(message),
   }

@@ -1,4 +1,4 @@
-import { encodedOnce } from '../codec/writer.ts'
+import { memoizeEncoder } from '../codec/writer.ts'
 import { decodeMgrMap, encodeMgrMap, type MgrMap } from '../map/mgr-map/mgr-map.ts'
 import { messageCodec } from './codec.ts'
 
@@ -9,12 +9,12 @@ export interface MMgrMap {
 }
 
 // The MgrMap is encoded only once: it is sent in the session of every daemon and client, and describes hundreds of module options.
-const sharedBytes = encodedOnce(encodeMgrMap)
+const encodeMgrMapOnce = memoizeEncoder(encodeMgrMap)
 
 export const MMgrMap = messageCodec<MMgrMap>({
   name: 'MMgrMap',
   type: 0x704,
   version: 1,
   decode: (r) => ({ _tag: 'MMgrMap', map: decodeMgrMap(r) }),
-  encode: (w, m) => w.raw(sharedBytes(m.map)),
+  encode: (w, m) => w.raw(encodeMgrMapOnce(m.map)),
 })

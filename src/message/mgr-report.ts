@@ -49,7 +49,7 @@ export const MMgrReport = messageCodec<MMgrReport>({
   version: 9,
   compat: 1,
   decode: (r) => {
-    const first = {
+    const leadingFields = {
       _tag: 'MMgrReport',
       daemonName: r.string(),
       declared: r.array(decodePerfCounterType),
@@ -61,7 +61,7 @@ export const MMgrReport = messageCodec<MMgrReport>({
       config: r.blob(),
     } as const
     refuseOsdReports(r)
-    return { ...first, taskStatus: r.optional(decodeStringMap) }
+    return { ...leadingFields, taskStatus: r.optional(decodeStringMap) }
   },
   encode: (w, m) => {
     w.string(m.daemonName)

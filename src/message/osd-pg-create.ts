@@ -30,34 +30,34 @@ export interface MOSDPGCreate2 {
   readonly pgs: readonly PgToCreate[]
 }
 
-type Creation = Pick<PgToCreate, 'pg' | 'createdEpoch' | 'createdStamp'>
-type Extra = Pick<PgToCreate, 'pg' | 'history' | 'pastIntervals'>
+type PgCreationEntry = Pick<PgToCreate, 'pg' | 'createdEpoch' | 'createdStamp'>
+type PgHistoryEntry = Pick<PgToCreate, 'pg' | 'history' | 'pastIntervals'>
 
-const decodeCreation = (r: Reader): Creation => ({
+const decodeCreation = (r: Reader): PgCreationEntry => ({
   pg: decodeShardPgId(r),
   createdEpoch: r.u32(),
   createdStamp: decodeUtime(r),
 })
 
-const decodeExtra = (r: Reader): Extra => ({
+const decodeHistoryEntry = (r: Reader): PgHistoryEntry => ({
   pg: decodeShardPgId(r),
   history: decodeOpaque(r),
   pastIntervals: decodeOpaque(r),
 })
 
-const encodeCreation = (w: Writer, creation: Creation): void => {
+const encodeCreation = (w: Writer, creation: PgCreationEntry): void => {
   encodeShardPgId(w, creation.pg)
   w.u32(creation.createdEpoch)
   encodeUtime(w, creation.createdStamp)
 }
 
-const encodeExtra = (w: Writer, extra: Extra): void => {
+const encodeHistoryEntry = (w: Writer, extra: PgHistoryEntry): void => {
   encodeShardPgId(w, extra.pg)
   w.raw(extra.history)
   w.raw(extra.pastIntervals)
 }
 
-const NO_EXTRA: Omit<Extra, 'pg'> = { history: Buffer.alloc(0), pastIntervals: Buffer.alloc(0) }
+const EMPTY_HISTORY: Omit<PgHistoryEntry, 'pg'> = { history: Buffer.alloc(0), pastIntervals: Buffer.alloc(0) }
 
 const isSamePg = (a: ShardPgId, b: ShardPgId): boolean =>
   a.pool === b.pool && a.seed === b.seed && a.shard === b.shard
@@ -70,18 +70,18 @@ export const MOSDPGCreate2 = messageCodec<MOSDPGCreate2>({
   decode: (r) => {
     const epoch = r.u32()
     const creations = r.array(decodeCreation)
-    const extras = r.array(decodeExtra)
+    const extras = r.array(decodeHistoryEntry)
     const pgs = creations.map((creation, i): PgToCreate => {
       const extra = extras[i]
       if (extra === undefined || !isSamePg(creation.pg, extra.pg))
         r.bad('MOSDPGCreate2 whose maps differ in their keys')
-      return { ...NO_EXTRA, ...extra, ...creation }
+      return { ...EMPTY_HISTORY, ...extra, ...creation }
     })
     return { _tag: 'MOSDPGCreate2', epoch, pgs }
   },
   encode: (w, m) => {
     w.u32(m.epoch)
     w.array(m.pgs, encodeCreation)
-    w.array(m.pgs, encodeExtra)
+    w.array(m.pgs, encodeHistoryEntry)
   },
 })

@@ -62,11 +62,11 @@ export class Jobs {
   /** Runs a step and then all queues and jobs that it schedules, for a monitor without a scheduler. */
   readonly runToCompletion = (first: MonitorState, event: MonitorEvent): StepResult => {
     const runnables = new Set<Runnable>()
-    const all: MonitorEffect[] = []
+    const collectedEffects: MonitorEffect[] = []
     const collect = ([state, effects]: StepResult): MonitorState => {
       for (const effect of effects)
         if (effect._tag === 'Yield') runnables.add(effect.runnable)
-        else all.push(effect)
+        else collectedEffects.push(effect)
       return state
     }
     const stamp: Stamp = event
@@ -75,17 +75,17 @@ export class Jobs {
       runnables.delete(runnable)
       state = collect(this.step(state, { ...stamp, _tag: 'Resume', runnable }))
     }
-    return [state, all]
+    return [state, collectedEffects]
   }
 
   /** Runs a step, registers the jobs that it started, and drops the jobs that the state no longer refers to. */
   private run(before: MonitorState, event: MonitorEvent): StepResult {
-    const stepped = this.pureStep(before, event)
-    const [{ jobs, encodingJob }, effects] = stepped
-    if (jobs === before.jobs && encodingJob === before.encodingJob) return stepped
+    const result = this.pureStep(before, event)
+    const [{ jobs, encodingJob }, effects] = result
+    if (jobs === before.jobs && encodingJob === before.encodingJob) return result
     for (const effect of effects)
       if (effect._tag === 'StartJob') this.running.set(effect.job, { work: effect.work })
     for (const id of this.running.keys()) if (id !== encodingJob && !jobs.has(id)) this.running.delete(id)
-    return stepped
+    return result
   }
 }

@@ -8,7 +8,7 @@ import { scheduleBackups } from './backup/backup.ts'
 import { sendDeferredAck } from './commit/packing.ts'
 import { beginTerm, runPaxos } from './commit/paxos.ts'
 import { endProposals } from './commit/proposal.ts'
-import { forgetSilentDisks } from './disk/peer.ts'
+import { expireDiskReports } from './disk/peer.ts'
 import { tickServices } from './leader/tick-services.ts'
 import { sendConfirm } from './lease/confirm.ts'
 import { beginLeases, endLeases } from './lease/lease.ts'
@@ -19,11 +19,11 @@ import { dropCommands, dropRoutedCommands, expireCommands } from './mgr-client/c
 import { followMgrMap } from './mgr-client/session.ts'
 import { followCiphers } from './option/insecure-key.ts'
 import { adoptOwnConfig } from './option/own-options.ts'
-import { noteJoined, noteLocation } from './quorum/joined.ts'
-import { probeLost } from './quorum/lost-majority.ts'
+import { recordJoined, clearAppliedLocation } from './quorum/joined.ts'
+import { probeLostMonitors } from './quorum/lost-majority.ts'
 import { serveFormerAddrs } from './quorum/move.ts'
 import { tickPeon } from './quorum/peon-tick.ts'
-import { noteStoreFeatures } from './quorum/store-features.ts'
+import { writeStoreFeatures } from './quorum/store-features.ts'
 import { checkOwnClock, startTimecheck } from './quorum/timecheck.ts'
 import { enqueueReplies } from './request/reply-queue.ts'
 import { repeatBarrier, resendRouted } from './request/forward.ts'
@@ -31,7 +31,7 @@ import { takeEndedReports } from './request/held-report.ts'
 import { expireReplies } from './request/once.ts'
 import { dropRequests, restartWaiters } from './request/waiter.ts'
 import { forgetScrub, scheduleScrub } from './scrub/scrub.ts'
-import { noteMaxGlobalId } from './session/handshake.ts'
+import { adoptMaxGlobalId } from './session/handshake.ts'
 import { sendChangedHealth } from './session/mgr-digest.ts'
 import { shareOsdmap } from './session/osdmap-push.ts'
 import { forgetUsedKeys } from './session/used-key.ts'
@@ -39,12 +39,12 @@ import { expireSessions, disconnectOtherSiteOsds } from './session/expiry.ts'
 import { pushSubscriptions } from './session/subscription.ts'
 import type { Owner } from './state.ts'
 import { endBackPressure } from './sync/back-pressure.ts'
-import { endUnnecessaryCopy } from './sync/drop.ts'
+import { endUnnecessarySync } from './sync/drop.ts'
 import { trimProviders } from './sync/provider.ts'
 import type { Refreshed } from './task.ts'
 import type { Turn } from './turn.ts'
 
-type Reaction<What = void> = (turn: Turn<Owner>, what: What) => void
+type Reaction<Detail = void> = (turn: Turn<Owner>, detail: Detail) => void
 
 /** Run when this monitor leaves its quorum. Requests are saved before the proposals that would have completed them are dropped. */
 const QUORUM_ENDED: readonly Reaction[] = [
@@ -74,17 +74,17 @@ const QUORUM_FORMED: readonly Reaction<WinElection | LoseElection>[] = [
 const REFRESHED: readonly (readonly [changed: ServiceName | 'any' | 'none', Reaction<Refreshed>])[] = [
   ['config', (turn, { before }) => adoptOwnConfig(turn, before)],
   ['monmap', followCiphers],
-  ['monmap', noteStoreFeatures],
+  ['monmap', writeStoreFeatures],
   ['mgr', followMgrMap],
-  ['auth', noteMaxGlobalId],
+  ['auth', adoptMaxGlobalId],
   ['auth', forgetUsedKeys],
   ['any', (turn, { changed }) => pushSubscriptions(turn, changed)],
   ['any', (turn, { changes }) => sendChangedHealth(turn, changes)],
   ['osdmap', shareOsdmap],
   ['osdmap', disconnectOtherSiteOsds],
-  ['none', noteJoined],
-  ['monmap', noteLocation],
-  ['none', endUnnecessaryCopy],
+  ['none', recordJoined],
+  ['monmap', clearAppliedLocation],
+  ['none', endUnnecessarySync],
 ]
 
 const SESSION_CLOSED: readonly Reaction<number>[] = [dropRequests, dropCommands]
@@ -100,11 +100,11 @@ const TICK: readonly Reaction[] = [
     ),
   tickPeon,
   repeatBarrier,
-  probeLost,
+  probeLostMonitors,
   serveFormerAddrs,
   sendDeferredAck,
   sendConfirm,
-  forgetSilentDisks,
+  expireDiskReports,
   expireSessions,
   expireCommands,
   expireReplies,
@@ -114,26 +114,26 @@ const TICK: readonly Reaction[] = [
   checkOwnClock,
 ]
 
-export const quorumEnded = (turn: Turn<Owner>): void => {
+export const handleQuorumEnded = (turn: Turn<Owner>): void => {
   for (const react of QUORUM_ENDED) react(turn)
 }
 
-export const quorumFormed = (turn: Turn<Owner>, outcome: WinElection | LoseElection): void => {
+export const handleQuorumFormed = (turn: Turn<Owner>, outcome: WinElection | LoseElection): void => {
   for (const react of QUORUM_FORMED) react(turn, outcome)
 }
 
-export const refreshed = (turn: Turn<Owner>, what: Refreshed): void => {
-  const { changed } = what
+export const handleRefreshed = (turn: Turn<Owner>, detail: Refreshed): void => {
+  const { changed } = detail
   for (const [when, react] of REFRESHED)
-    if (when === 'none' || (when === 'any' ? changed.size > 0 : changed.has(when))) react(turn, what)
+    if (when === 'none' || (when === 'any' ? changed.size > 0 : changed.has(when))) react(turn, detail)
 }
 
-export const sessionClosed = (turn: Turn<Owner>, connection: number): void => {
+export const handleSessionClosed = (turn: Turn<Owner>, connection: number): void => {
   for (const react of SESSION_CLOSED) react(turn, connection)
 }
 
 /** Runs the part of the last tick that was postponed until the end of a proposal. */
-export const lateTick = (turn: Turn<Owner>): void => {
+export const runLateTick = (turn: Turn<Owner>): void => {
   if (turn.state.lateTick !== 'next') return
   logDelayedHealth(turn)
   tickServices(turn)

@@ -28,7 +28,7 @@ import type { Turn } from './turn.ts'
 import { osdOfRequest } from '../service/osdmap/message/sender.ts'
 
 /** Records that an OSD has a newer map. The request must be one that only this OSD can send. */
-export const noteNewerMap = (turn: Turn<'request'>, request: Request, epoch: bigint): void => {
+export const recordNewerOsdmap = (turn: Turn<'request'>, request: Request, epoch: bigint): void => {
   const { osdsAhead, services, phase } = turn.state
   const { map } = services.osdmap
   const osd = osdOfRequest(request)
@@ -43,7 +43,7 @@ export const noteNewerMap = (turn: Turn<'request'>, request: Request, epoch: big
  * have passed the readability check, so that the store contains that epoch.
  * Source: `Confirm` in spec/MonRestore.tla.
  */
-export const confirmationIn = (
+export const restoreConfirmationOf = (
   state: MonitorState,
   { message, session }: Request,
 ): Pick<ServicePendings, 'kv'> | undefined => {

@@ -16,9 +16,9 @@ export const withRebuiltRelease = (monmap: MonMap, store: StoreView): MonMap => 
   const osdmap = bytes === undefined ? undefined : packedOsdMapOf(bytes)
   if (osdmap === undefined || E.isLeft(osdmap)) return monmap
   // `osd require-osd-release` accepts only a release that all monitors have. Cipher policies came with 19.2.6.
-  const ofCiphers = monmap.ciphers === undefined ? RELEASE.unknown : RELEASE.squid
+  const releaseOfCiphers = monmap.ciphers === undefined ? RELEASE.unknown : RELEASE.squid
   return {
     ...monmap,
-    minMonRelease: Math.max(monmap.minMonRelease, osdmap.right.requireOsdRelease, ofCiphers),
+    minMonRelease: Math.max(monmap.minMonRelease, osdmap.right.requireOsdRelease, releaseOfCiphers),
   }
 }

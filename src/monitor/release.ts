@@ -7,17 +7,17 @@ import { byBytes, sortedEntries } from '../base/ordered.ts'
 import { releaseName } from '../codec/type/release.ts'
 import type { PeerInfo } from '../election/state.ts'
 import {
-  factsOfRelease,
+  releaseInfoOf,
   NEWEST_TESTED_RELEASE,
   offeredMonFeatures,
   offeredRelease,
   printVersion,
-  type ReleaseFacts,
+  type ReleaseInfo,
 } from '../map/release.ts'
 import type { MonitorState } from './state.ts'
 
-export const ownRelease = ({ monmap, config }: Pick<MonitorState, 'monmap' | 'config'>): ReleaseFacts => ({
-  ...factsOfRelease(offeredRelease(monmap, config.options)),
+export const ownRelease = ({ monmap, config }: Pick<MonitorState, 'monmap' | 'config'>): ReleaseInfo => ({
+  ...releaseInfoOf(offeredRelease(monmap, config.options)),
   monFeatures: offeredMonFeatures(monmap, config.options),
 })
 

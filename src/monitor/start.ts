@@ -38,14 +38,14 @@ import { enterPhase } from './quorum/phase.ts'
 import { NO_QUORUM } from './quorum/quorum.ts'
 import { SELF_SESSION } from './log/cluster-log.ts'
 import { NO_LOCKS } from './commit/conflict.ts'
-import { storedReplies } from './commit/reply-memory.ts'
+import { loadReplies } from './commit/reply-memory.ts'
 import { NO_OP_HISTORY } from './request/op-history.ts'
 import type { RequestState } from './request/state.ts'
 import { RequestTable } from './request/request-table.ts'
 import { NO_FORWARDING } from './request/state.ts'
 import { WaiterTable } from './request/waiter-table.ts'
 import type { MonitorConfig, MonitorState } from './state.ts'
-import { dropStore, isHalfCopied } from './sync/drop.ts'
+import { dropStore, isSyncIncomplete } from './sync/drop.ts'
 import { NO_SYNC } from './sync/state.ts'
 import { NO_TIMECHECK } from './quorum/timecheck-state.ts'
 import { NOTHING_UNSENT } from './session/subscribers.ts'
@@ -61,11 +61,11 @@ import type { Turn } from './turn.ts'
 export const loadMonmap = (store: StoreView): E.Either<string, MonMap> => {
   const newest = store.u64('monmap', 'last_committed')
   const bytes =
-    (isHalfCopied(store) ? store.get('mon_sync', 'latest_monmap') : undefined) ??
+    (isSyncIncomplete(store) ? store.get('mon_sync', 'latest_monmap') : undefined) ??
     store.get('monmap', newest.toString()) ??
     store.get('mkfs', 'monmap')
   if (bytes === undefined) return E.left('there is no monmap in the store; was the monitor made with --mkfs?')
-  return E.map((map: MonMap) => newerOf(newest === 0n ? withRebuiltRelease(map, store) : map, store))(
+  return E.map((map: MonMap) => withSavedMonmap(newest === 0n ? withRebuiltRelease(map, store) : map, store))(
     readMonmap(bytes),
   )
 }
@@ -74,14 +74,14 @@ const readMonmap = (bytes: Buffer): E.Either<string, MonMap> =>
   E.mapLeft(describeDecodeError)(decodeFrom(decodeMonMap, bytes))
 
 // Returns the saved map if it is newer than `map`. A monitor saves a map before it restarts because the map changed its addresses.
-const newerOf = (map: MonMap, store: StoreView): MonMap => {
-  const kept = store.get('mon_sync', 'temp_newer_monmap')
-  const newer = kept === undefined ? undefined : readMonmap(kept)
+const withSavedMonmap = (map: MonMap, store: StoreView): MonMap => {
+  const savedBytes = store.get('mon_sync', 'temp_newer_monmap')
+  const newer = savedBytes === undefined ? undefined : readMonmap(savedBytes)
   return newer !== undefined && E.isRight(newer) && newer.right.epoch > map.epoch ? newer.right : map
 }
 
 /** Loads the connectivity scores that this monitor last stored, or creates new scores if its rank has changed since. */
-const storedTracker = (config: MonitorConfig, store: StoreView, monmap: MonMap): ConnectionTracker => {
+const loadTracker = (config: MonitorConfig, store: StoreView, monmap: MonMap): ConnectionTracker => {
   const scores = store.get('monitor', 'connectivity_scores')
   const stored = scores === undefined ? undefined : decodeFrom(decodeConnectionTracker, scores)
   const rank = monmap.ranks.indexOf(config.name)
@@ -143,7 +143,7 @@ const NO_PROPOSALS: Pick<
 
 /** The state before `Started`: everything that the store contains, and nothing from the network. */
 export const initialMonitor = (config: MonitorConfig, store: StoreView, monmap: MonMap): MonitorState => {
-  const tracker = storedTracker(config, store, monmap)
+  const tracker = loadTracker(config, store, monmap)
   return {
     config,
     phase: 'probing',
@@ -182,7 +182,7 @@ export const initialMonitor = (config: MonitorConfig, store: StoreView, monmap: 
     lastCommitMs: 0,
     areServicesActive: false,
     ...NO_REQUESTS,
-    replies: storedReplies(store),
+    replies: loadReplies(store),
     sessions: Table.empty(),
     subscribers: {},
     unsent: NOTHING_UNSENT,
@@ -222,7 +222,7 @@ export const start = (turn: Turn<'quorum' | 'lease'>): void => {
     size: Math.max(1, state.monmap.ranks.length),
     self: ownInfo(state),
   })
-  dropHalfCopied(turn)
+  dropHalfSyncedStore(turn)
   turn.defer({ _tag: 'Refresh', then: undefined })
   turn.emit({ _tag: 'MeasureDisk' })
   turn.emit({ _tag: 'StartTimer', timer: 'tick', ms: state.config.options.ms('mon_tick_interval') })
@@ -235,8 +235,8 @@ export const start = (turn: Turn<'quorum' | 'lease'>): void => {
  *
  * Source: ceph src/mon/Monitor.cc Monitor::preinit.
  */
-const dropHalfCopied = (turn: Turn): void => {
-  if (!isHalfCopied(turn.state.store)) return
+const dropHalfSyncedStore = (turn: Turn): void => {
+  if (!isSyncIncomplete(turn.state.store)) return
   turn.log(0, 'a store sync was requested or did not finish: clearing the store')
   dropStore(turn)
 }

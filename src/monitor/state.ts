@@ -6,7 +6,7 @@ import type { EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { KeyMap } from '../auth/entity-auth.ts'
 import type { Options } from '../config/options.ts'
 import type { ElectionEvent } from '../election/event.ts'
-import type { Written } from '../paxos/event.ts'
+import type { ProposalId } from '../paxos/event.ts'
 import type { DiskUsage } from '../service/health/disk.ts'
 import type { MemoryShortage } from '../service/health/memory.ts'
 import type { StoreView } from '../store/view.ts'
@@ -65,7 +65,8 @@ interface PendingWrite {
 }
 
 /** A completion that Paxos waits for; the time is added when it arrives. */
-export type WrittenEvent = ({ readonly _tag: 'BeginWritten' } | { readonly _tag: 'CommitWritten' }) & Written
+export type WrittenEvent = ({ readonly _tag: 'BeginWritten' } | { readonly _tag: 'CommitWritten' }) &
+  ProposalId
 
 export type WriteThen =
   | { readonly machine: 'election'; readonly event: ElectionEvent }

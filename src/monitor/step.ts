@@ -17,23 +17,23 @@ import { rankOfAddrs } from '../map/mon-map/rank.ts'
 import { timerEvent } from '../paxos/event.ts'
 import type { Peer } from '../net/contract.ts'
 import type { Request } from '../service/contract.ts'
-import { backupEnded } from './backup/backup.ts'
-import { packed } from './commit/packing.ts'
+import { handleBackupEnded } from './backup/backup.ts'
+import { packEffects } from './commit/packing.ts'
 import { reloadPaxos, runPaxos } from './commit/paxos.ts'
-import { encodingDone, maybePropose, proposeTimeout } from './commit/proposal.ts'
-import { refresh } from './commit/refresh.ts'
-import { diskRound, watchDisk } from './disk/latency.ts'
-import { syncDone } from './disk/peer.ts'
+import { handleEncodingDone, maybePropose, handleProposeTimeout } from './commit/proposal.ts'
+import { refreshServices } from './commit/refresh.ts'
+import { runDiskRound, watchDisk } from './disk/latency.ts'
+import { handleDurableWriteDone } from './disk/peer.ts'
 import type { MonitorEffect } from './effect.ts'
 import type { MonitorEvent, TimerName } from './event.ts'
 import { becomeActive } from './leader/active.ts'
-import { proposalCommitted, proposalFailed } from './leader/proposal-ended.ts'
+import { handleProposalCommitted, handleProposalFailed } from './leader/proposal-ended.ts'
 import { catchUpServices, readVersions } from './leader/tick-services.ts'
 import { askConfirmation, nextConfirmation } from './lease/confirm.ts'
-import { leaseRound, leaseWanted } from './lease/lease.ts'
+import { runLeaseRound, handleLeaseWanted } from './lease/lease.ts'
 import { holdWritten, releaseHeld } from './lease/reader.ts'
-import { peerHeard, peerLost } from './liveness/failure-detector.ts'
-import { noteLogin } from './liveness/overload.ts'
+import { markPeerAlive, handlePeerLost } from './liveness/failure-detector.ts'
+import { countLogin } from './liveness/overload.ts'
 import { appendClusterLog, flushClusterLog } from './log/cluster-log.ts'
 import { logOverallHealth, logProposedHealth } from './log/health-log.ts'
 import { logRefusal } from './log/refusal-log.ts'
@@ -44,31 +44,44 @@ import {
   openMgrSession,
   reportToMgr,
 } from './mgr-client/session.ts'
-import { lateTick, quorumEnded, quorumFormed, refreshed, sessionClosed, tick } from './order.ts'
-import { bootstrap, probeTimeout } from './quorum/bootstrap.ts'
-import { electionTimeout, runElection } from './quorum/election.ts'
+import {
+  runLateTick,
+  handleQuorumEnded,
+  handleQuorumFormed,
+  handleRefreshed,
+  handleSessionClosed,
+  tick,
+} from './order.ts'
+import { bootstrap, handleProbeTimeout } from './quorum/bootstrap.ts'
+import { handleElectionTimeout, runElection } from './quorum/election.ts'
 import { effectiveMonmap } from './quorum/move.ts'
 import { sendToRank } from './quorum/peer.ts'
-import { pingTimer } from './quorum/ping.ts'
-import { timecheckRound } from './quorum/timecheck.ts'
-import { requestJobDone, sendReplies } from './request/reply-queue.ts'
+import { handlePingTimer } from './quorum/ping.ts'
+import { runTimecheckRound } from './quorum/timecheck.ts'
+import { handleRequestJobDone, sendReplies } from './request/reply-queue.ts'
 import { runContained } from './request/contain.ts'
 import { dispatch } from './request/dispatch.ts'
 import { restartJobs } from './request/job.ts'
 import { runServiceEffects } from './request/service-effect.ts'
 import { checkWaiters, isBatchOpen, wakeWaiter } from './request/wake.ts'
 import type { Queue } from './run-queue.ts'
-import { continueScrub, scrubTimeout, startScrub } from './scrub/scrub.ts'
+import { continueScrub, handleScrubTimer, startScrub } from './scrub/scrub.ts'
 import { closeClients, expireSessions } from './session/expiry.ts'
 import { closeAttempt, handleAuthRequest, handleAuthRequestMore } from './session/handshake.ts'
 import { handleLoginMessage } from './session/login.ts'
 import { sendMgrDigests } from './session/mgr-digest.ts'
 import { sendOsdmaps } from './session/osdmap-push.ts'
 import { closeSession, openSession, resetSession, touchSession } from './session/session.ts'
-import { pushBehind, pushUnsent } from './session/subscription.ts'
+import { pushCatchUpChunk, pushUnsent } from './session/subscription.ts'
 import { shutdown, start } from './start.ts'
 import type { MonitorState, Owner, WrittenEvent } from './state.ts'
-import { applyValues, providerLost, providerReset, resetRequester, syncStart } from './sync/requester.ts'
+import {
+  applyValues,
+  handleProviderLost,
+  handleProviderReset,
+  resetRequester,
+  syncStart,
+} from './sync/requester.ts'
 import type { Task } from './task.ts'
 import { handleAdminRequest } from './tell/tell.ts'
 import { withAmounts, withCounted } from './tell/tally.ts'
@@ -91,7 +104,7 @@ export const step = (
   const { counters, averages } = turn.state
   if (turn.counted.length > 0) turn.update({ counters: withCounted(counters, turn.counted) })
   if (turn.amounts.length > 0) turn.update({ averages: withAmounts(averages, turn.amounts) })
-  return [turn.state, packed(turn.state, turn.effects)]
+  return [turn.state, packEffects(turn.state, turn.effects)]
 }
 
 const settle = (turn: FullTurn): void => {
@@ -111,8 +124,8 @@ const QUEUES: Readonly<Record<Queue, (turn: FullTurn) => void>> = {
   requests: wakeWaiter,
   replies: sendReplies,
   subscribers: pushUnsent,
-  tick: lateTick,
-  catchUp: pushBehind,
+  tick: runLateTick,
+  catchUp: pushCatchUpChunk,
   expiry: expireSessions,
   digest: sendMgrDigests,
   scrub: continueScrub,
@@ -122,19 +135,19 @@ const QUEUES: Readonly<Record<Queue, (turn: FullTurn) => void>> = {
 const resume = (turn: FullTurn, { runnable, outcome }: Extract<MonitorEvent, { _tag: 'Resume' }>): void => {
   if (typeof runnable !== 'number') QUEUES[runnable](turn)
   else if (runnable === turn.state.encodingJob)
-    encodingDone(turn, expectDefined(outcome, 'the outcome of a job'))
-  else requestJobDone(turn, runnable, expectDefined(outcome, 'the outcome of a job'))
+    handleEncodingDone(turn, expectDefined(outcome, 'the outcome of a job'))
+  else handleRequestJobDone(turn, runnable, expectDefined(outcome, 'the outcome of a job'))
 }
 
 /** Tasks without arguments. */
 const PLAIN_TASKS = {
-  ProposalCommitted: proposalCommitted,
+  ProposalCommitted: handleProposalCommitted,
   Active: becomeActive,
   Scrub: startScrub,
-  LeaseWanted: leaseWanted,
-  LoggedIn: noteLogin,
+  LeaseWanted: handleLeaseWanted,
+  LoggedIn: countLogin,
   AskConfirmation: askConfirmation,
-  QuorumEnded: quorumEnded,
+  QuorumEnded: handleQuorumEnded,
   LogOverallHealth: logOverallHealth,
 }
 
@@ -147,13 +160,13 @@ const runTask = (turn: FullTurn, task: Task): void => {
       runPaxos(turn, task.event, task.isPacked)
       return
     case 'ProposalFailed':
-      proposalFailed(turn, task)
+      handleProposalFailed(turn, task)
       return
     case 'ServiceEffects':
       runServiceEffects(turn, task.effects)
       return
     case 'Refresh':
-      refresh(turn, task)
+      refreshServices(turn, task)
       return
     case 'Bootstrap':
       resetRequester(turn)
@@ -170,13 +183,13 @@ const runTask = (turn: FullTurn, task: Task): void => {
       reloadPaxos(turn, task.action)
       return
     case 'Refreshed':
-      refreshed(turn, task)
+      handleRefreshed(turn, task)
       return
     case 'QuorumFormed':
-      quorumFormed(turn, task.outcome)
+      handleQuorumFormed(turn, task.outcome)
       return
     case 'SessionClosed':
-      sessionClosed(turn, task.connection)
+      handleSessionClosed(turn, task.connection)
       return
     case 'Dispatch':
       dispatchContained(turn, task.request)
@@ -238,12 +251,12 @@ const handleEvent = (turn: FullTurn, event: MonitorEvent): void => {
       openMgrSession(turn, event.connection, event.addrs)
       return
     case 'PeerLost':
-      peerLost(turn, event.addrs, event.isRefused)
-      providerLost(turn, event.addrs, event.isRefused)
+      handlePeerLost(turn, event.addrs, event.isRefused)
+      handleProviderLost(turn, event.addrs, event.isRefused)
       return
     case 'RemoteReset':
       resetSession(turn, event.connection)
-      providerReset(turn, event.connection)
+      handleProviderReset(turn, event.connection)
       return
     case 'KeepaliveReceived':
       touchSession(turn, event.connection)
@@ -258,7 +271,7 @@ const handleEvent = (turn: FullTurn, event: MonitorEvent): void => {
       turn.update({ memoryShortage: event.shortage })
       return
     case 'BackupEnded':
-      backupEnded(turn, event.outcome)
+      handleBackupEnded(turn, event.outcome)
       return
     case 'Measured':
       turn.update({ measured: event.measured })
@@ -295,7 +308,7 @@ const handleMessage = (
 }
 
 const handleReady = (turn: FullTurn, connection: number, peer: Peer): void => {
-  if (peer.type === ENTITY_TYPE.mon) peerHeard(turn, rankOfAddrs(effectiveMonmap(turn.state), peer.addrs))
+  if (peer.type === ENTITY_TYPE.mon) markPeerAlive(turn, rankOfAddrs(effectiveMonmap(turn.state), peer.addrs))
   // Only peers that send requests get a session. On this monitor's own connection to a manager, the monitor is the client.
   if (peer.incoming || peer.type !== ENTITY_TYPE.mgr) openSession(turn, connection, peer)
 }
@@ -303,22 +316,27 @@ const handleReady = (turn: FullTurn, connection: number, peer: Peer): void => {
 const handleClosed = (turn: FullTurn, connection: number): void => {
   if (isMgrConnection(turn, connection)) connectToMgr(turn)
   else {
-    providerReset(turn, connection)
+    handleProviderReset(turn, connection)
     closeSession(turn, connection)
   }
 }
 
 const handleWriteDone = (turn: FullTurn, write: number): void => {
-  const [done, ...rest] = turn.state.writes
-  invariant(done?.write === write, `write ${write} is done, but ${done?.write ?? 'none'} was next`)
-  turn.update({ writes: rest, store: turn.state.store.flushed() })
-  if (done.latency !== undefined) turn.measure(done.latency, turn.awakeMs - done.sinceMs)
-  if (done.durable) syncDone(turn, turn.awakeMs - done.sinceMs)
-  if (done.then === undefined) return
-  if (done.then.machine === 'election') turn.defer({ _tag: 'Election', event: done.then.event })
-  else if (done.then.machine === 'sync') applyValues(turn)
-  else if (!isHeld(turn, done.then.event))
-    turn.defer({ _tag: 'Paxos', event: { ...done.then.event, now: turn.now } })
+  const [finishedWrite, ...rest] = turn.state.writes
+  invariant(
+    finishedWrite?.write === write,
+    `write ${write} is done, but ${finishedWrite?.write ?? 'none'} was next`,
+  )
+  turn.update({ writes: rest, store: turn.state.store.withOldestFlushed() })
+  if (finishedWrite.latency !== undefined)
+    turn.measure(finishedWrite.latency, turn.awakeMs - finishedWrite.sinceMs)
+  if (finishedWrite.durable) handleDurableWriteDone(turn, turn.awakeMs - finishedWrite.sinceMs)
+  if (finishedWrite.then === undefined) return
+  if (finishedWrite.then.machine === 'election')
+    turn.defer({ _tag: 'Election', event: finishedWrite.then.event })
+  else if (finishedWrite.then.machine === 'sync') applyValues(turn)
+  else if (!isHeld(turn, finishedWrite.then.event))
+    turn.defer({ _tag: 'Paxos', event: { ...finishedWrite.then.event, now: turn.now } })
 }
 
 const isHeld = (turn: FullTurn, event: WrittenEvent): boolean =>
@@ -337,20 +355,20 @@ const paxosTimer =
 
 const TIMERS: Readonly<Record<TimerName, (turn: FullTurn) => void>> = {
   tick,
-  probe: probeTimeout,
-  election: electionTimeout,
-  propose: proposeTimeout,
+  probe: handleProbeTimeout,
+  election: handleElectionTimeout,
+  propose: handleProposeTimeout,
   collect: paxosTimer('collect'),
   accept: paxosTimer('accept'),
   leaseRenew: paxosTimer('leaseRenew'),
   leaseAck: paxosTimer('leaseAck'),
   lease: paxosTimer('lease'),
-  strictLease: leaseRound,
+  strictLease: runLeaseRound,
   readers: releaseAccepts,
-  disk: diskRound,
-  ping: pingTimer,
-  timecheck: timecheckRound,
-  scrub: scrubTimeout,
+  disk: runDiskRound,
+  ping: handlePingTimer,
+  timecheck: runTimecheckRound,
+  scrub: handleScrubTimer,
   sync: (turn) => turn.defer({ _tag: 'Bootstrap', reason: 'the sync provider does not answer' }),
   mgrDigest: sendMgrDigests,
   mgrConnect: connectToMgr,

@@ -7,7 +7,7 @@ import type { EntityAddr, EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { EntityName } from '../codec/type/entity-name.ts'
 import type { LoseElection, WinElection } from '../election/effect.ts'
 import type { ElectionEvent } from '../election/event.ts'
-import type { PaxosEvent, Written } from '../paxos/event.ts'
+import type { PaxosEvent, ProposalId } from '../paxos/event.ts'
 import type { StoreAction } from '../paxos/trace.ts'
 import type { LogLevel, Request, ServiceEffect, ServiceName, ServiceStates } from '../service/contract.ts'
 import type { Changes } from '../store/changes.ts'
@@ -76,7 +76,7 @@ export type Task =
 /** Services re-read the store; `then` is delivered to Paxos afterwards, if Paxos waits for the refresh. */
 export interface Refresh {
   readonly _tag: 'Refresh'
-  readonly then: ({ readonly _tag: 'RefreshDone' } & Written) | undefined
+  readonly then: ({ readonly _tag: 'RefreshDone' } & ProposalId) | undefined
 }
 
 /** The services have reloaded their changed state from the store. */

@@ -32,7 +32,7 @@ interface TurnMark {
 }
 
 /** The parts of the state that the conditions of waiters depend on. */
-const WAITED_FOR = [
+const WAIT_CONDITION_FIELDS = [
   'phase',
   'paxos',
   'lease',
@@ -99,7 +99,7 @@ export class Turn<O extends Owner = never> {
   mayWakeWaiters(): boolean {
     const { state, seenByWaiters: seen } = this
     this.seenByWaiters = state
-    return WAITED_FOR.some((field) => state[field] !== seen[field])
+    return WAIT_CONDITION_FIELDS.some((field) => state[field] !== seen[field])
   }
 
   /** Requests a later step; see run-queue.ts. */

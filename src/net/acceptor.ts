@@ -125,10 +125,12 @@ export class Acceptor {
   private validateClientIdent(attempt: Attempt, ident: ClientIdent, peerType: number): HandshakeEvent {
     // A client disconnects if SERVER_IDENT lacks the address that the client connected to. Source: ceph ProtocolV2::handle_server_ident.
     const isFormerAddr = !this.host.isLossless(peerType) && this.host.isFormerAddr(ident.target)
-    const own = isFormerAddr ? { ...this.net.own(peerType), addrs: [ident.target] } : this.net.own(peerType)
-    const problem = identProblem(ident, own)
+    const ownIdent = isFormerAddr
+      ? { ...this.net.own(peerType), addrs: [ident.target] }
+      : this.net.own(peerType)
+    const problem = identProblem(ident, ownIdent)
     if (problem !== undefined) return this.applyVerdict(problem, undefined)
-    const features = ident.supported & own.featuresSupported
+    const features = ident.supported & ownIdent.featuresSupported
     const peer: Peer = {
       type: peerType,
       num: ident.gid,
@@ -144,11 +146,11 @@ export class Acceptor {
       if (this.host.lossyCount() >= this.net.limits.connectionsMax)
         return { type: 'SessionRefused', reason: 'too many connections' }
       attempt.adoption = () => this.host.addLossy(attempt.id, peerType).establish(attempt.link, peer)
-      return { type: 'SessionAccepted', frame: lossyServerIdent(own, this.net.nextGlobalSeq()) }
+      return { type: 'SessionAccepted', frame: lossyServerIdent(ownIdent, this.net.nextGlobalSeq()) }
     }
     const existing = this.host.losslessAt(ident.addrs)
-    const fresh = { globalSeq: this.net.nextGlobalSeq(), cookie: this.net.newCookie() }
-    const verdict = validateIdent(existing?.session, ident, own, fresh)
+    const freshIds = { globalSeq: this.net.nextGlobalSeq(), cookie: this.net.newCookie() }
+    const verdict = validateIdent(existing?.session, ident, ownIdent, freshIds)
     if (verdict._tag === 'Accept') {
       const identified = { num: ident.gid, features }
       attempt.adoption = () => {

@@ -9,21 +9,21 @@ import { invariant, expectDefined } from '../base/assert.ts'
 const READ_CHUNKS_MAX = 32
 /** Queued chunks up to this size are coalesced, so that a peer that sends byte by byte does not cost an object per byte. */
 const SMALL_CHUNK_BYTES = 512
-const GATHER_BYTES = 8 * 1024
+const COALESCE_BUFFER_BYTES = 8 * 1024
 
-const EMPTY = Buffer.alloc(0)
+const NO_BYTES = Buffer.alloc(0)
 
 export class ByteQueue {
   // The next unread byte is at `offset` in chunks[first]. Earlier chunks have been read, and are dropped from time to time.
   private chunks: Buffer[] = []
   private first = 0
-  private at = 0
+  private offset = 0
   private bytes = 0
   private record: Buffer[] | undefined
   private recordBytes = 0
   /** The buffer in which small chunks are coalesced, while it backs the last chunk, and how much of it is used. */
-  private gatherer: Buffer | undefined
-  private gathered = 0
+  private coalesceBuffer: Buffer | undefined
+  private coalescedBytes = 0
 
   get length(): number {
     return this.bytes
@@ -35,34 +35,34 @@ export class ByteQueue {
     // Small chunks are coalesced only after unread bytes; a frame that arrives in one chunk is not copied.
     if (chunk.length <= SMALL_CHUNK_BYTES && this.first < this.chunks.length) this.pushSmall(chunk)
     else {
-      this.gatherer = undefined
+      this.coalesceBuffer = undefined
       this.chunks.push(chunk)
     }
   }
 
   private pushSmall(chunk: Buffer): void {
-    const { gatherer } = this
-    if (gatherer === undefined || this.gathered + chunk.length > gatherer.length) {
-      this.gatherer = Buffer.allocUnsafeSlow(GATHER_BYTES)
-      this.gathered = chunk.copy(this.gatherer)
-      this.chunks.push(this.gatherer.subarray(0, this.gathered))
+    const { coalesceBuffer: gatherer } = this
+    if (gatherer === undefined || this.coalescedBytes + chunk.length > gatherer.length) {
+      this.coalesceBuffer = Buffer.allocUnsafeSlow(COALESCE_BUFFER_BYTES)
+      this.coalescedBytes = chunk.copy(this.coalesceBuffer)
+      this.chunks.push(this.coalesceBuffer.subarray(0, this.coalescedBytes))
       return
     }
-    this.gathered += chunk.copy(gatherer, this.gathered)
+    this.coalescedBytes += chunk.copy(gatherer, this.coalescedBytes)
     this.chunks[this.chunks.length - 1] = gatherer.subarray(
-      this.gathered - (expectDefined(this.chunks.at(-1), 'a chunk').length + chunk.length),
-      this.gathered,
+      this.coalescedBytes - (expectDefined(this.chunks.at(-1), 'a chunk').length + chunk.length),
+      this.coalescedBytes,
     )
   }
 
   /** Returns the next `count` bytes without removing them. At least that many must have arrived. */
   peek(count: number): Buffer {
-    return joined(this.parts(count), count)
+    return joinParts(this.parts(count), count)
   }
 
   /** Removes and returns the next `count` bytes; a view if they are in one chunk. At least that many must have arrived. */
   take(count: number): Buffer {
-    return joined(this.takeParts(count), count)
+    return joinParts(this.takeParts(count), count)
   }
 
   /** Like `take`, but does not join the chunks. */
@@ -70,10 +70,10 @@ export class ByteQueue {
     const parts = this.parts(count)
     this.bytes -= count
     for (const part of parts) {
-      this.at += part.length
-      if (this.at < expectDefined(this.chunks[this.first], 'a chunk').length) continue
+      this.offset += part.length
+      if (this.offset < expectDefined(this.chunks[this.first], 'a chunk').length) continue
       this.first++
-      this.at = 0
+      this.offset = 0
     }
     if (this.first === this.chunks.length || this.first >= READ_CHUNKS_MAX) {
       this.chunks = this.chunks.slice(this.first)
@@ -117,7 +117,7 @@ export class ByteQueue {
     invariant(count <= this.bytes, `cannot read ${count} bytes: only ${this.bytes} have arrived`)
     const parts: Buffer[] = []
     let left = count
-    let { at } = this
+    let { offset: at } = this
     for (let i = this.first; left > 0; i++) {
       const part = expectDefined(this.chunks[i], 'a chunk').subarray(at, at + left)
       parts.push(part)
@@ -128,7 +128,7 @@ export class ByteQueue {
   }
 }
 
-const joined = (parts: readonly Buffer[], count: number): Buffer => {
-  const [first = EMPTY] = parts
+const joinParts = (parts: readonly Buffer[], count: number): Buffer => {
+  const [first = NO_BYTES] = parts
   return parts.length <= 1 ? first : Buffer.concat(parts, count)
 }

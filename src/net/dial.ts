@@ -7,7 +7,7 @@ import type { SocketPool } from './socket-link.ts'
 import type { Network, Socket } from './system.ts'
 
 /** Returns the function that opens outgoing sockets. `ownType` is the entity type of this process. */
-export const dialler =
+export const createDialer =
   (ownType: number, network: Network, socketOptions: NetContext['socketOptions']): NetContext['dial'] =>
   ({ id, type, target }, authClient, host) =>
     new Attempt({

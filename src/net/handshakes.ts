@@ -7,18 +7,18 @@
  *
  * New sockets wait in an accept queue. The newest socket is served first, because a client gives up after three seconds.
  *
- * Limits: `ARRIVALS_MAX` sockets wait. At the limit, the oldest one is closed.
+ * Limits: `PENDING_SOCKETS_MAX` sockets wait. At the limit, the oldest one is closed.
  * Source: ceph src/mon/MonClient.cc MonClient::tick, schedule_tick; option mon_client_hunt_interval.
  */
 import type { Duplex } from 'node:stream'
 import { printAddr, type EntityAddr } from '../codec/type/entity-addr.ts'
 import type { ConnectionId } from './contract.ts'
-import { ARRIVALS_MAX } from './limit.ts'
+import { PENDING_SOCKETS_MAX } from './limit.ts'
 import type { NetContext } from './net-context.ts'
 import { park } from './parked-socket.ts'
 import type { Pump } from './pump.ts'
 
-interface Arrival {
+interface PendingSocket {
   readonly socket: Duplex
   readonly begin: () => void
   readonly unpark: () => void
@@ -34,14 +34,14 @@ interface Handshake {
   readonly abandon: () => void
 }
 
-const SILENT_MS = 1000
+const SILENCE_TIMEOUT_MS = 1000
 const BANNER_WAIT_MS = 100
 
 export class Handshakes {
   private readonly net: Pick<NetContext, 'limits' | 'log' | 'emit'>
   private readonly pump: Pump
   /** The accept queue, oldest first. */
-  private readonly arrivals: Arrival[] = []
+  private readonly pendingSockets: PendingSocket[] = []
   /** When the sockets were last polled. Silence is measured up to this time, because later bytes may not have been read yet. */
   private polledMs = -Infinity
   private readonly open = new Map<ConnectionId, Handshake>()
@@ -61,13 +61,13 @@ export class Handshakes {
 
   /** Calls `begin` when the handshake may begin, unless the socket is closed before. */
   accept(socket: Duplex, begin: () => void): void {
-    this.arrivals.push({ socket, begin, unpark: park(socket), sinceMs: this.pump.awakeMs() })
-    if (this.arrivals.length > ARRIVALS_MAX) this.arrivals.shift()?.socket.destroy()
+    this.pendingSockets.push({ socket, begin, unpark: park(socket), sinceMs: this.pump.awakeMs() })
+    if (this.pendingSockets.length > PENDING_SOCKETS_MAX) this.pendingSockets.shift()?.socket.destroy()
     this.pump.add('handshake', this.beginNewest)
   }
 
   private readonly beginNewest = (): void => {
-    const newest = this.arrivals.at(-1)
+    const newest = this.pendingSockets.at(-1)
     if (newest === undefined) return
     const awakeMs = this.pump.awakeMs()
     if (newest.socket.destroyed || awakeMs - newest.sinceMs > this.net.limits.readyTimeoutMs)
@@ -81,20 +81,21 @@ export class Handshakes {
       this.pump.retry('handshake', this.beginNewest)
       return
     }
-    this.arrivals.pop()
+    this.pendingSockets.pop()
     this.pump.add('handshake', this.beginNewest)
   }
 
   private dropSilent(): boolean {
     const dropped =
-      this.silentFor(BANNER_WAIT_MS, this.awaitingBanner) ?? this.silentFor(SILENT_MS, this.inProgress)
+      this.findSilent(BANNER_WAIT_MS, this.awaitingBanner) ??
+      this.findSilent(SILENCE_TIMEOUT_MS, this.inProgress)
     if (dropped === undefined) return false
     dropped.abandon()
     this.failed(dropped, 'too many handshakes: the most silent one is dropped')
     return true
   }
 
-  private silentFor(ms: number, handshakes: ReadonlyMap<Handshake, number>): Handshake | undefined {
+  private findSilent(ms: number, handshakes: ReadonlyMap<Handshake, number>): Handshake | undefined {
     const [first] = handshakes
     return first !== undefined && this.polledMs - first[1] >= ms ? first[0] : undefined
   }
@@ -122,18 +123,18 @@ export class Handshakes {
       peer: printAddr(handshake.link.peerAddr),
       reason,
     })
-    this.ended(handshake)
+    this.removeAndNotify(handshake)
   }
 
   dropAll(): void {
-    for (const { socket } of this.arrivals.splice(0)) socket.destroy()
+    for (const { socket } of this.pendingSockets.splice(0)) socket.destroy()
     for (const handshake of [...this.open.values()]) {
       handshake.abandon()
-      this.ended(handshake)
+      this.removeAndNotify(handshake)
     }
   }
 
-  private ended(handshake: Handshake): void {
+  private removeAndNotify(handshake: Handshake): void {
     this.remove(handshake)
     if (handshake.isAuthRequested) this.net.emit({ _tag: 'AuthAttemptClosed', attempt: handshake.id })
   }

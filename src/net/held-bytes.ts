@@ -7,7 +7,7 @@
 import type { Pump } from './pump.ts'
 
 /** The total is recomputed whenever this fraction of the limit has been added. */
-const STEP = 1 / 32
+const CHECK_FRACTION = 1 / 32
 
 export interface Holder {
   readonly bytes: () => number
@@ -42,7 +42,7 @@ export class HeldBytes {
   add(holder: Holder, bytes: number): void {
     this.holders.add(holder)
     this.addedBytes += bytes
-    if (this.addedBytes >= STEP * this.limits.heldBytesMax) this.check()
+    if (this.addedBytes >= CHECK_FRACTION * this.limits.heldBytesMax) this.check()
   }
 
   remove(holder: Holder): void {

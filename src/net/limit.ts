@@ -67,7 +67,7 @@ export const ACK_BYTES_MAX = 8 * 1024 * 1024
 /** A large frame is encrypted and handed to its socket in chunks of this size. */
 export const CHUNK_BYTES = 128 * 1024
 /** How long a non-urgent message is held back, so that it can share a write with the next message to the same peer. */
-export const LATE_MS = 5
+export const COALESCE_DELAY_MS = 5
 /**
  * The maximum of unsent bytes for a client or daemon. Its socket is paused at an eighth of this, and closed at the limit. The reply to
  * `ceph report` is 60 MB with 10,000 OSDs.
@@ -84,18 +84,18 @@ export const STALL_TIMEOUT_MS = 5000
 export const OSD_STALL_TIMEOUT_MS = 15_000
 /** Unsent bytes for a client or daemon that the kernel holds, on Linux. Beyond that, its socket is full. */
 export const KERNEL_UNSENT_BYTES_MAX = 64 * 1024
-/** While this many sockets are full, large frames for further peers wait. A full socket counts for at most `BLOCKED_MS`. */
-export const BLOCKED_MAX = 128
-export const BLOCKED_MS = 1000
+/** While this many sockets are full, large frames for further peers wait. A full socket counts for at most `BLOCKED_EXPIRY_MS`. */
+export const BLOCKED_SOCKETS_MAX = 128
+export const BLOCKED_EXPIRY_MS = 1000
 /** Established lossy connections. Authenticated monitors are not counted. */
 export const CONNECTIONS_MAX = 16_384
 /** The maximum number of concurrent handshakes. At the limit, a new socket replaces the socket whose peer has been silent longest. */
 export const HANDSHAKES_MAX = 1024
 /** The maximum number of sockets waiting for their handshake to begin. At the limit, the oldest socket is closed. */
-export const ARRIVALS_MAX = 4096
+export const PENDING_SOCKETS_MAX = 4096
 
 /** How long clients, large frames and handshakes are served before the sockets of peer monitors are polled again. */
-export const SLICE_MS = 20
+export const TIME_SLICE_MS = 20
 /** Bytes of one client or daemon that wait to be handled. Beyond that, its socket is paused. */
 export const UNREAD_BYTES_MAX = 64 * 1024
 /** Queued messages of one client or daemon beyond which reading stops, so that its keepalives are no longer acknowledged. */

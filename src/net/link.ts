@@ -53,7 +53,7 @@ export class Link extends SocketLink<LinkHandler> {
   send(frame: Frame, canWait = false): void {
     if (this.isClosed) return
     const written = this.writer.write(frame, this.out)
-    if (E.isLeft(written)) this.lose(describeFrameError(written.left))
+    if (E.isLeft(written)) this.failLink(describeFrameError(written.left))
     if (canWait) this.scheduleLateFlush()
     else this.scheduleFlush()
   }
@@ -98,7 +98,7 @@ export class Link extends SocketLink<LinkHandler> {
   protected readOne(): boolean {
     if (!this.bannerSeen) {
       const banner = this.reader.banner()
-      if (E.isLeft(banner)) this.lose(describeFrameError(banner.left))
+      if (E.isLeft(banner)) this.failLink(describeFrameError(banner.left))
       if (E.isLeft(banner) || banner.right === undefined) return false
       this.bannerSeen = true
       if (this.isUpgrade) this.sendBanner()
@@ -106,7 +106,7 @@ export class Link extends SocketLink<LinkHandler> {
       return true
     }
     const frame = this.reader.next()
-    if (E.isLeft(frame)) this.lose(describeFrameError(frame.left), frame.left._tag === 'FrameTooLarge')
+    if (E.isLeft(frame)) this.failLink(describeFrameError(frame.left), frame.left._tag === 'FrameTooLarge')
     if (E.isLeft(frame) || frame.right === undefined) return false
     this.handler.frameReceived(frame.right)
     return true

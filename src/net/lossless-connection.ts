@@ -14,16 +14,16 @@ import { fifoItems } from '../base/fifo.ts'
 import type { Frame } from './msgr2/frame.ts'
 import type { HandshakeEvent, SessionFrame } from './msgr2/handshake-event.ts'
 import { ACK_DELAY_MS, ACK_MESSAGES_MAX, KEEPALIVES_MAX } from './limit.ts'
-import { requestSession, applyReply, type Outcome, type Opening } from './msgr2/session-opening.ts'
+import { requestSession, applyReply, type Outcome, type OpeningParams } from './msgr2/session-opening.ts'
 import {
-  acknowledged,
-  connecting,
+  applyAck,
+  beginConnect,
   enqueue,
   leaveStandby,
   messageBytes,
   newSession,
-  received,
-  socketLost,
+  applyReceived,
+  applySocketLoss,
   takeWaiting,
   type Session,
 } from './msgr2/session.ts'
@@ -174,7 +174,7 @@ export class LosslessConnection implements Connection, LinkHandler {
     const { peerAddrs } = this.session
     const target = peerMonitorAddr(peerAddrs)
     const authClient = this.net.authClientFor({ type: this.peerType, addrs: peerAddrs })
-    this.session = connecting(this.session, this.net.nextGlobalSeq())
+    this.session = beginConnect(this.session, this.net.nextGlobalSeq())
     if (target === undefined || authClient === undefined) {
       this.onSocketLost(target === undefined ? 'peer has no address' : 'no key to authenticate with')
       return
@@ -207,7 +207,7 @@ export class LosslessConnection implements Connection, LinkHandler {
       case 'MESSAGE':
         return void this.messageReceived(frame.message, frame.ackSeq)
       case 'ACK':
-        this.session = acknowledged(this.session, frame.seq)
+        this.session = applyAck(this.session, frame.seq)
         return undefined
       case 'KEEPALIVE2':
         this.link?.send({ _tag: 'KEEPALIVE2_ACK', stamp: frame.stamp })
@@ -244,10 +244,10 @@ export class LosslessConnection implements Connection, LinkHandler {
   }
 
   private messageReceived(message: RawMessage, ackSeq: bigint): void {
-    this.session = acknowledged(this.session, ackSeq)
+    this.session = applyAck(this.session, ackSeq)
     this.unacknowledgedBytes += messageBytes(message)
     this.unacknowledged += 1
-    const next = received(this.session, message.seq)
+    const next = applyReceived(this.session, message.seq)
     if (next === undefined) {
       this.net.log.debug('dropped a duplicate message', { connection: this.id, seq: message.seq })
       return
@@ -273,7 +273,7 @@ export class LosslessConnection implements Connection, LinkHandler {
     if (messages.length > 0) this.unacknowledged = this.unacknowledgedBytes = 0
   }
 
-  private establish(link: Link, how: Pick<Peer, 'incoming' | 'identity'>): void {
+  private establish(link: Link, origin: Pick<Peer, 'incoming' | 'identity'>): void {
     this.link = link
     link.handOver(this, this.net.limits.monFrameBytesMax)
     link.trust()
@@ -285,22 +285,22 @@ export class LosslessConnection implements Connection, LinkHandler {
       addrs: session.peerAddrs,
       socketAddr: link.peerAddr,
       lossy: session.lossy,
-      ...how,
+      ...origin,
     }
     this.net.log.info('connection established', {
       connection: id,
       peer: printAddrvec(peer.addrs),
-      incoming: how.incoming,
+      incoming: origin.incoming,
       ...link.negotiated,
     })
     this.net.emit({ _tag: 'ConnectionReady', connection: id, peer }, true)
-    if (!how.incoming) this.sendKeepalive()
+    if (!origin.incoming) this.sendKeepalive()
     this.sendNumbered(fifoItems(session.sent))
     this.sendWaiting()
   }
 
   private connectingHost(target: EntityAddr): AttemptHost {
-    const opening = (): Opening => openingOf(this.net, this.peerType, target)
+    const opening = (): OpeningParams => openingOf(this.net, this.peerType, target)
     return {
       progressed: () => undefined,
       askAuth: () => undefined,
@@ -345,7 +345,7 @@ export class LosslessConnection implements Connection, LinkHandler {
     const { peerAddrs: addrs } = this.session
     const isRefused = reason.includes('ECONNREFUSED')
     this.net.emit({ _tag: 'PeerLost', connection: this.id, addrs, isRefused }, true)
-    const [session, after] = socketLost(this.session)
+    const [session, after] = applySocketLoss(this.session)
     this.session = session
     this.net.log.info('socket to a monitor lost', {
       connection: this.id,

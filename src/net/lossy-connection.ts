@@ -9,14 +9,14 @@ import { utimeOfMs } from '../codec/type/utime.ts'
 import type { RawMessage } from '../message/raw.ts'
 import type { Attempt, AttemptHost } from './attempt.ts'
 import type { ConnectionId, Peer } from './contract.ts'
-import type { Numbering } from './msgr1/legacy-attempt.ts'
+import type { SequenceNumbers } from './msgr1/legacy-attempt.ts'
 import type { LegacyLink } from './msgr1/legacy-link.ts'
 import type { Link, LinkHandler } from './link.ts'
 import { FLAG_LOSSY, type Frame } from './msgr2/frame.ts'
 import type { HandshakeEvent, SessionFrame } from './msgr2/handshake-event.ts'
 import type { MessageFrame } from './msgr2/message-frame.ts'
-import { messageBytes, connecting, newSession } from './msgr2/session.ts'
-import { requestSession, applyReply, type Opening } from './msgr2/session-opening.ts'
+import { messageBytes, beginConnect, newSession } from './msgr2/session.ts'
+import { requestSession, applyReply, type OpeningParams } from './msgr2/session-opening.ts'
 import { openingOf, type Connection, type NetContext } from './net-context.ts'
 import { isReadyFrame, messageFrame } from './ready-frame.ts'
 
@@ -97,7 +97,7 @@ export class LossyConnection implements Connection, LinkHandler {
   }
 
   /** Takes over an established socket. If messages were exchanged to log in, `numbering` contains their last sequence numbers. */
-  establish(link: Link | LegacyLink, peer: Peer, numbering?: Numbering): void {
+  establish(link: Link | LegacyLink, peer: Peer, numbering?: SequenceNumbers): void {
     this.link = link
     this.inSeq = numbering?.inSeq ?? 0n
     this.outSeq = numbering?.outSeq ?? 0n
@@ -184,9 +184,9 @@ export class LossyConnection implements Connection, LinkHandler {
   }
 
   private connectingHost(addrs: EntityAddrvec, target: EntityAddr): AttemptHost {
-    let session = { ...connecting(newSession(addrs), this.net.nextGlobalSeq()), lossy: true }
+    let session = { ...beginConnect(newSession(addrs), this.net.nextGlobalSeq()), lossy: true }
     let peer: Peer | undefined
-    const opening = (): Opening => openingOf(this.net, this.peerType, target)
+    const opening = (): OpeningParams => openingOf(this.net, this.peerType, target)
     return {
       progressed: () => undefined,
       askAuth: () => undefined,

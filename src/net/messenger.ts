@@ -28,7 +28,7 @@ import { ENTITY_TYPE, entityTypeName } from '../codec/type/entity-name.ts'
 import type { RawMessage } from '../message/raw.ts'
 import { Acceptor, type AcceptorHost } from './acceptor.ts'
 import type { ConnectionId, NetError, NetEvent } from './contract.ts'
-import { dialler } from './dial.ts'
+import { createDialer } from './dial.ts'
 import type { EarlyPort } from './early-port.ts'
 import { Handshakes } from './handshakes.ts'
 import { LegacyAcceptor } from './msgr1/legacy-acceptor.ts'
@@ -89,7 +89,7 @@ export class Messenger {
     this.ownFeatures = options.featuresSupported
     this.globalSeq = BigInt(Math.floor(clock.now()))
     const limits = { ...NET_LIMITS, ...options.limits }
-    this.net = this.context(limits)
+    this.net = this.createContext(limits)
     this.handshakes = new Handshakes(this.net, this.pump)
     this.staggered = new StaggeredAccept(clock, options.membership ?? (() => NO_MEMBERSHIP), scheduler)
     const host: AcceptorHost = {
@@ -151,7 +151,7 @@ export class Messenger {
    * `canWait` a message to a peer monitor may be delayed and written together with the next one.
    */
   send(connection: ConnectionId, message: RawMessage, canWait = false): void {
-    this.counts.sent(message)
+    this.counts.countSent(message)
     const found = this.connections.get(connection)
     if (found !== undefined) found.send(message, canWait)
     else if (!this.legacyAcceptor.send(connection, message))
@@ -258,7 +258,7 @@ export class Messenger {
     this.staggered.arrive(socket, () => this.handshakes.accept(socket, begin))
   }
 
-  private context(limits: NetContext['limits']): NetContext {
+  private createContext(limits: NetContext['limits']): NetContext {
     const {
       clock,
       log,
@@ -295,7 +295,7 @@ export class Messenger {
       newCookie: () => random.bytes(8).readBigUInt64LE(0) | 1n,
       learnAddr: (addr) => this.learnAddr(addr),
       authClientFor,
-      dial: dialler(entityType, network, socketOptions),
+      dial: createDialer(entityType, network, socketOptions),
       register: (connection, addrs) => {
         const key = peerKey(addrs)
         if (connection instanceof LosslessConnection && !this.lossless.has(key))
@@ -389,7 +389,7 @@ export class Messenger {
   private deliver(event: NetEvent): void {
     if (event._tag === 'MessageReceived' && this.muted.has(event.connection)) return
     if (event._tag === 'ConnectionClosed') this.muted.delete(event.connection)
-    if ('message' in event) this.counts.received(event.message)
+    if ('message' in event) this.counts.countReceived(event.message)
     this.options.onEvent(event)
   }
 }

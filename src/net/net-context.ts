@@ -25,7 +25,7 @@ import {
   UNSENT_BYTES_MAX,
 } from './limit.ts'
 import type { OwnIdent, QueueLimits } from './msgr2/session.ts'
-import type { Opening } from './msgr2/session-opening.ts'
+import type { OpeningParams } from './msgr2/session-opening.ts'
 import type { Gcm } from './msgr2/gcm.ts'
 import type { NetCounts } from './net-counts.ts'
 import type { SocketPool } from './socket-link.ts'
@@ -171,7 +171,7 @@ export interface Connection {
 }
 
 /** The parameters with which an outgoing connection to this peer requests its session. */
-export const openingOf = (net: NetContext, peerType: number, target: EntityAddr): Opening => ({
+export const openingOf = (net: NetContext, peerType: number, target: EntityAddr): OpeningParams => ({
   own: net.own(peerType),
   target,
   cookie: net.newCookie(),

@@ -14,12 +14,12 @@ export class NetCounts {
   readyTimeouts = 0
   idleTimeouts = 0
 
-  received(message: RawMessage): void {
+  countReceived(message: RawMessage): void {
     this.receivedMessages += 1
     this.receivedBytes += messageBytes(message)
   }
 
-  sent(message: RawMessage): void {
+  countSent(message: RawMessage): void {
     this.sentMessages += 1
     this.sentBytes += messageBytes(message)
   }

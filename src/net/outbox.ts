@@ -42,8 +42,8 @@ export class Outbox {
 
   /** The memory that the unsent bytes occupy; a buffer shared with other sockets counts only in part. */
   get heldBytes(): number {
-    const own = this.socket.writableLength + this.smallBytes
-    return this.waiting.reduce((sum, { bulk }) => sum + this.bulkQueue.shareOf(bulk.sources), own)
+    const unsharedBytes = this.socket.writableLength + this.smallBytes
+    return this.waiting.reduce((sum, { bulk }) => sum + this.bulkQueue.shareOf(bulk.sources), unsharedBytes)
   }
 
   /** Returns how long successive calls of this method have found the socket full and without progress. */
@@ -57,19 +57,19 @@ export class Outbox {
 
   send(parts: readonly Outgoing[]): void {
     const wasIdle = this.waiting.length === 0
-    const first: Buffer[] = []
+    const immediateParts: Buffer[] = []
     for (const part of parts) {
       const last = this.waiting.at(-1)
       if (!Buffer.isBuffer(part)) this.queue(part)
       else if (part.length >= BULK_BYTES_MIN) this.queue(new PlainBulk(part))
-      else if (last === undefined) first.push(part)
+      else if (last === undefined) immediateParts.push(part)
       else {
         last.after.push(part)
         this.smallBytes += part.length
         this.waitingBytes += part.length
       }
     }
-    this.write(first)
+    this.write(immediateParts)
     if (wasIdle && this.waiting.length > 0) this.resume(false)
   }
 

@@ -9,9 +9,9 @@ const PARKED_BYTES_MAX = 4096
  * received bytes put back unread.
  */
 export const park = (socket: Duplex, onClose = (): void => undefined): (() => void) => {
-  let received = NOTHING
+  let received = NO_BYTES
   const keep = (chunk: Buffer): void => {
-    received = received === NOTHING ? chunk : Buffer.concat([received, chunk])
+    received = received === NO_BYTES ? chunk : Buffer.concat([received, chunk])
     if (received.length > PARKED_BYTES_MAX) socket.pause()
   }
   const close = (): void => void socket.destroy()
@@ -22,4 +22,4 @@ export const park = (socket: Duplex, onClose = (): void => undefined): (() => vo
   }
 }
 
-const NOTHING: Buffer = Buffer.alloc(0)
+const NO_BYTES: Buffer = Buffer.alloc(0)

@@ -18,10 +18,10 @@ import type { EarlyPort } from './early-port.ts'
 import type { Network, Server, Socket } from './system.ts'
 
 export class Ports {
-  private readonly own: Server[] = []
+  private readonly ownServers: Server[] = []
   private formerAddrs: EntityAddrvec = []
   /** The servers at former addresses, by address; undefined while a server is being opened. */
-  private readonly former = new Map<string, Server | undefined>()
+  private readonly formerServers = new Map<string, Server | undefined>()
   private readonly network: Network
   private readonly accept: (socket: Socket, addr: EntityAddr) => void
   private readonly log: (text: string) => void
@@ -43,7 +43,7 @@ export class Ports {
         cause.code === 'EADDRINUSE' ? { _tag: 'AddressInUse', addr } : { _tag: 'CannotBind', addr, cause },
       )
     }
-    this.own.push(server.right)
+    this.ownServers.push(server.right)
     const bound = server.right.address()
     invariant(bound !== null && typeof bound !== 'string', 'a TCP server has no port')
     return E.right(bound.port)
@@ -59,32 +59,35 @@ export class Ports {
    */
   setFormer(addrs: EntityAddrvec, leftToOthers: EntityAddrvec = []): void {
     this.formerAddrs = addrs
-    const wanted = new Map(addrs.map((addr) => [printAddr(addr), addr]))
-    for (const addr of leftToOthers) wanted.delete(printAddr(addr))
-    for (const [name, server] of this.former) {
-      if (wanted.has(name) || server === undefined) continue
+    const addrsToBind = new Map(addrs.map((addr) => [printAddr(addr), addr]))
+    for (const addr of leftToOthers) addrsToBind.delete(printAddr(addr))
+    for (const [name, server] of this.formerServers) {
+      if (addrsToBind.has(name) || server === undefined) continue
       server.close()
-      this.former.delete(name)
+      this.formerServers.delete(name)
     }
-    for (const [name, addr] of wanted) if (!this.former.has(name)) void this.openFormer(name, addr)
+    for (const [name, addr] of addrsToBind)
+      if (!this.formerServers.has(name)) void this.openFormer(name, addr)
   }
 
   async close(): Promise<void> {
     this.setFormer([])
-    await Promise.all(this.own.map((server) => new Promise<void>((resolve) => server.close(() => resolve()))))
+    await Promise.all(
+      this.ownServers.map((server) => new Promise<void>((resolve) => server.close(() => resolve()))),
+    )
   }
 
   /** Tries to listen on a former address. Failures are ignored: this machine may lack the address, or another monitor may have bound it. */
   private async openFormer(name: string, addr: EntityAddr): Promise<void> {
-    this.former.set(name, undefined)
+    this.formerServers.set(name, undefined)
     const server = await this.listen(addr)
     if (E.isRight(server) && this.isFormer(addr)) {
-      this.former.set(name, server.right)
+      this.formerServers.set(name, server.right)
       this.log(`listening at the former address ${name} too`)
       return
     }
     if (E.isRight(server)) server.right.close()
-    this.former.delete(name)
+    this.formerServers.delete(name)
   }
 
   private async listen(
@@ -103,5 +106,5 @@ export class Ports {
 }
 
 /** The public v1 address that a client must have dialled to arrive at the listening address `bound`. */
-export const legacyAddrFor = (own: EntityAddrvec, bound: EntityAddr): EntityAddr =>
-  own.find((addr) => sameAddr(addr, bound)) ?? legacyAddr(own) ?? bound
+export const legacyAddrFor = (ownAddrs: EntityAddrvec, bound: EntityAddr): EntityAddr =>
+  ownAddrs.find((addr) => sameAddr(addr, bound)) ?? legacyAddr(ownAddrs) ?? bound

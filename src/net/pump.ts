@@ -5,7 +5,7 @@
  * A task is small: it reads one frame, begins one handshake, or sends a few chunks. Its events are delivered before the next
  * task runs, so a backlog stays in the sockets, and back pressure sees the effect of every message.
  */
-import { SLICE_MS } from './limit.ts'
+import { TIME_SLICE_MS } from './limit.ts'
 import { NODE_SCHEDULER, type Scheduler } from './system.ts'
 
 type Task = () => void
@@ -39,7 +39,7 @@ export class Pump {
     bulk: new TaskQueue(),
   }
   private readonly blocked = new Map<Task, Queue>()
-  private served: keyof typeof NEXT_QUEUE = 'bulk'
+  private lastServedQueue: keyof typeof NEXT_QUEUE = 'bulk'
   private deadlineMs: number | undefined
   private isScheduled = false
 
@@ -85,14 +85,14 @@ export class Pump {
     if (event.size + read.size + pausedRead.size + handshake.size + bulk.size === 0 || !this.hasTime())
       return undefined
     if (event.size > 0) return event.take()
-    do this.served = NEXT_QUEUE[this.served]
-    while (this.queues[this.served].size === 0)
-    return this.queues[this.served].take()
+    do this.lastServedQueue = NEXT_QUEUE[this.lastServedQueue]
+    while (this.queues[this.lastServedQueue].size === 0)
+    return this.queues[this.lastServedQueue].take()
   }
 
   private hasTime(): boolean {
     if (this.deadlineMs !== undefined) return this.awakeMs() < this.deadlineMs
-    this.deadlineMs = this.awakeMs() + SLICE_MS
+    this.deadlineMs = this.awakeMs() + TIME_SLICE_MS
     this.scheduler.defer(() => {
       this.deadlineMs = undefined
       this.run()

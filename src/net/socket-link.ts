@@ -12,7 +12,7 @@
 import { BLANK_ADDR, entityAddr, type AddrType, type EntityAddr } from '../codec/type/entity-addr.ts'
 import { BulkQueue } from './bulk-queue.ts'
 import { HeldBytes, type Holder } from './held-bytes.ts'
-import { LATE_MS, type OptionalCrcs, READ_AHEAD_MAX, UNREAD_BYTES_MAX } from './limit.ts'
+import { COALESCE_DELAY_MS, type OptionalCrcs, READ_AHEAD_MAX, UNREAD_BYTES_MAX } from './limit.ts'
 import type { NetLimits } from './net-context.ts'
 import { Outbox } from './outbox.ts'
 import { BULK_BYTES_MIN, type Outgoing } from './outgoing.ts'
@@ -74,7 +74,7 @@ const SMALL_FRAME_BYTES = 2 * UNREAD_BYTES_MAX
 /** Node.js reads up to this much at a time. */
 const READ_BYTES = 64 * 1024
 /** A peer is paused at this fraction of its limit of unsent bytes. The remainder is for replies to requests in progress. */
-const UNSENT_PAUSE = 1 / 8
+const UNSENT_PAUSE_FRACTION = 1 / 8
 /** A closing socket whose peer does not read the last bytes is destroyed after this time. */
 const LINGER_MS = 2_000
 
@@ -107,7 +107,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   private readonly input: Holder = {
     bytes: () => Math.max(0, this.undeliveredBytes - SMALL_FRAME_BYTES - READ_BYTES),
     isBlocked: () => this.isThrottled || this.pressure?.mustWait() === true,
-    close: (reason) => this.lose(reason),
+    close: (reason) => this.failLink(reason),
   }
   private readonly output: Holder = {
     bytes: () => this.outbox.heldBytes,
@@ -208,7 +208,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     return this.socket
   }
 
-  protected lose(reason: string, isTooLarge = false): void {
+  protected failLink(reason: string, isTooLarge = false): void {
     if (this.closed) return
     this.abandon()
     this.handler.linkLost(reason, isTooLarge)
@@ -226,7 +226,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
 
   /** Schedules a delayed flush, so that non-urgent data can be sent together with the next write. */
   protected scheduleLateFlush(): void {
-    this.cancelLateFlush ??= this.pool.pump.scheduler.after(LATE_MS, this.flush)
+    this.cancelLateFlush ??= this.pool.pump.scheduler.after(COALESCE_DELAY_MS, this.flush)
   }
 
   private receive(chunk: Buffer): void {
@@ -272,7 +272,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   private isBlocked(): boolean {
     const { pressure, pool } = this
     if (pressure === undefined) return false
-    if (this.outbox.unsentBytes > UNSENT_PAUSE * pool.limits.unsentBytesMax) return true
+    if (this.outbox.unsentBytes > UNSENT_PAUSE_FRACTION * pool.limits.unsentBytesMax) return true
     return ((pressure.isClient || pressure.isOsd) && this.outputGroup.isFull) || pressure.mustWait()
   }
 
@@ -285,12 +285,12 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   }
 
   private retryRead(): void {
-    if (this.endCause !== undefined) this.lose(this.endCause)
+    if (this.endCause !== undefined) this.failLink(this.endCause)
     else this.pool.pump.retry('pausedRead', this.readNext)
   }
 
   private awaitBytes(): void {
-    if (this.endCause !== undefined) this.lose(this.endCause)
+    if (this.endCause !== undefined) this.failLink(this.endCause)
     else if (!this.isThrottled) this.socket.resume()
   }
 
@@ -326,7 +326,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     // A large frame that others are sending too takes memory only for one chunk.
     const added =
       Math.max(0, this.outbox.heldBytes - heldBytes) + Math.min(unsentBytes, this.pool.limits.chunkBytes)
-    if (unsentBytes > this.pool.limits.unsentBytesMax) this.lose(`too many unsent bytes: ${unsentBytes}`)
+    if (unsentBytes > this.pool.limits.unsentBytesMax) this.failLink(`too many unsent bytes: ${unsentBytes}`)
     else this.outputGroup.add(this.output, added)
   }
 }

@@ -12,11 +12,11 @@
  *
  * Differs (timing): In a connection storm, a monitor may accept a new connection 0.3 s late, because another
  * monitor is likely to serve that client.
- * Limits: At most `ARRIVALS_MAX` sockets wait. Further sockets are not delayed.
+ * Limits: At most `PENDING_SOCKETS_MAX` sockets wait. Further sockets are not delayed.
  * Source: ceph src/mon/MonClient.cc MonClient::_add_conns, _finish_hunting; option mon_client_hunt_parallel.
  */
 import type { Duplex } from 'node:stream'
-import { ARRIVALS_MAX } from './limit.ts'
+import { PENDING_SOCKETS_MAX } from './limit.ts'
 import type { Clock } from './net-context.ts'
 import { park } from './parked-socket.ts'
 import { type Cancel, NODE_SCHEDULER, type Scheduler } from './system.ts'
@@ -33,9 +33,9 @@ export interface Membership {
 export const NO_MEMBERSHIP: Membership = { index: -1, members: 0, absent: 0 }
 
 const HUNT_PARALLEL = 3
-const ARRIVAL_MS = 20
-/** A storm begins when arrivals exceed the rate of one per `ARRIVAL_MS` by more than this many. */
-export const STORM_MIN = 20
+const ARRIVAL_INTERVAL_MS = 20
+/** A storm begins when arrivals exceed the rate of one per `ARRIVAL_INTERVAL_MS` by more than this many. */
+export const STORM_THRESHOLD = 20
 export const SLOT_MS = 250
 /** Slots overlap by this much, because one client's sockets reach the monitors at slightly different times and at least one must accept. */
 const OVERLAP_MS = 20
@@ -59,10 +59,10 @@ export class StaggeredAccept {
   private readonly waiting = new Map<Duplex, Cancel>()
   /** The number of arrivals in excess of one per ARRIVAL_INTERVAL_MS, at the time of the last arrival. */
   private surplus = 0
-  private arrivedMs = 0
+  private lastArrivalAtMs = 0
   /** How many sockets have closed while they waited. */
   private closedCount = 0
-  private backoffMs = -Infinity
+  private backoffStartedAtMs = -Infinity
 
   constructor(clock: Clock, membership: () => Membership, scheduler = NODE_SCHEDULER) {
     this.scheduler = scheduler
@@ -73,11 +73,13 @@ export class StaggeredAccept {
   /** Calls `begin` now or after WAIT_MS, unless the socket closes first. A delayed socket is paused when `begin` is called. */
   arrive(socket: Duplex & { readonly remoteAddress?: string | undefined }, begin: () => void): void {
     const awakeMs = this.clock.awakeMs()
-    const drained = (awakeMs - this.arrivedMs) / ARRIVAL_MS
-    this.surplus = Math.min(Math.max(0, this.surplus - drained) + 1, 2 * STORM_MIN)
-    this.arrivedMs = awakeMs
+    const drained = (awakeMs - this.lastArrivalAtMs) / ARRIVAL_INTERVAL_MS
+    this.surplus = Math.min(Math.max(0, this.surplus - drained) + 1, 2 * STORM_THRESHOLD)
+    this.lastArrivalAtMs = awakeMs
     const mayWait =
-      this.surplus > STORM_MIN && awakeMs - this.backoffMs >= BACKOFF_MS && this.waiting.size < ARRIVALS_MAX
+      this.surplus > STORM_THRESHOLD &&
+      awakeMs - this.backoffStartedAtMs >= BACKOFF_MS &&
+      this.waiting.size < PENDING_SOCKETS_MAX
     if (mayWait && !isAccepting(this.membership(), socket.remoteAddress ?? '', this.clock.now()))
       this.hold(socket, begin)
     else begin()
@@ -100,7 +102,7 @@ export class StaggeredAccept {
     })
     const cancel = this.scheduler.after(WAIT_MS, () => {
       if (socket.destroyed) return
-      if (this.closedCount === closedCount) this.backoffMs = this.clock.awakeMs()
+      if (this.closedCount === closedCount) this.backoffStartedAtMs = this.clock.awakeMs()
       this.waiting.delete(socket)
       unpark()
       begin()

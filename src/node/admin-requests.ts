@@ -17,7 +17,7 @@ const SOCKET_MODE = 0o777
 
 export class AdminRequests {
   private socket: AdminSocket | undefined
-  private readonly waiting = new Map<number, (reply: AdminReply) => void>()
+  private readonly pendingReplies = new Map<number, (reply: AdminReply) => void>()
   private nextId = 1
 
   /**
@@ -40,8 +40,8 @@ export class AdminRequests {
         const run = (): Promise<AdminReply> =>
           new Promise((resolve) => {
             const id = this.nextId++
-            this.waiting.set(id, resolve)
-            post({ _tag: 'AdminRequest', id, command: adminCommand(prefix, format, args) })
+            this.pendingReplies.set(id, resolve)
+            post({ _tag: 'AdminRequest', id, command: toParsedCommand(prefix, format, args) })
           })
         // After `log flush`, `log dump` or `log reopen` the client expects the file to be complete.
         const execute = prefix.startsWith('log ') ? () => run().finally(logger.flush) : run
@@ -59,8 +59,8 @@ export class AdminRequests {
   }
 
   reply(id: number, reply: AdminReply): void {
-    this.waiting.get(id)?.(reply)
-    this.waiting.delete(id)
+    this.pendingReplies.get(id)?.(reply)
+    this.pendingReplies.delete(id)
   }
 
   async close(): Promise<void> {
@@ -68,7 +68,7 @@ export class AdminRequests {
   }
 }
 
-const adminCommand = (
+const toParsedCommand = (
   prefix: string,
   format: string,
   fields: ReadonlyMap<string, unknown>,

@@ -11,7 +11,7 @@ import { whyUntrusted } from './trusted-path.ts'
 /** The machine-wide cache, in which root saves files for all users. */
 const MACHINE_CACHE = '/var/cache/monclave'
 const PACKAGE_CACHE = join(import.meta.dirname, '..', '..', '.cache')
-const ROOT = 0
+const ROOT_UID = 0
 
 interface CacheUser {
   readonly xdgCacheHome: string | undefined
@@ -20,12 +20,12 @@ interface CacheUser {
   readonly isRoot: boolean
 }
 
-const thisUser = (): CacheUser => {
+const currentUser = (): CacheUser => {
   const home = E.tryCatch(homedir, String)
   return {
     xdgCacheHome: process.env['XDG_CACHE_HOME'],
     home: E.isRight(home) ? home.right : undefined,
-    isRoot: process.getuid?.() === ROOT,
+    isRoot: process.getuid?.() === ROOT_UID,
   }
 }
 
@@ -38,13 +38,13 @@ const thisUser = (): CacheUser => {
  */
 export const cacheDirectories = (
   name: string,
-  { xdgCacheHome = '', home = '', isRoot }: CacheUser = thisUser(),
+  { xdgCacheHome = '', home = '', isRoot }: CacheUser = currentUser(),
 ): readonly string[] => {
-  const named = isAbsolute(xdgCacheHome) ? [join(xdgCacheHome, 'monclave')] : []
-  const own = isAbsolute(home) ? [join(home, '.cache', 'monclave')] : []
+  const xdgCache = isAbsolute(xdgCacheHome) ? [join(xdgCacheHome, 'monclave')] : []
+  const homeCache = isAbsolute(home) ? [join(home, '.cache', 'monclave')] : []
   return [
-    ...named,
-    ...(isRoot ? [MACHINE_CACHE, ...own] : [...own, MACHINE_CACHE]),
+    ...xdgCache,
+    ...(isRoot ? [MACHINE_CACHE, ...homeCache] : [...homeCache, MACHINE_CACHE]),
     join(PACKAGE_CACHE, name),
   ]
 }

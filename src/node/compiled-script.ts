@@ -34,15 +34,15 @@ import { cachedPath, cacheDirectories, whyNotSavedIn } from './cache-directory.t
 import { isTrustedUser } from './trusted-path.ts'
 
 const HEADER_BYTES = 8
-const RUNS_AT = 4
+const RUNS_OFFSET = 4
 const RUNS_MAX = 4
 /** The compiled code is saved when the process has been nearly idle for this long. */
 const QUIET_MS = 1000
 const QUIET_LOAD_MAX = 0.2
 const DIRECTORY_MODE = 0o755
-const OWN_MODE = 0o600
+const PRIVATE_FILE_MODE = 0o600
 const WRITABLE_BY_OTHERS = constants.S_IWGRP | constants.S_IWOTH
-const ROOT = 0
+const ROOT_UID = 0
 
 const codePathOf = (path: string): string => `${path}.${cachedDataVersionTag()}`
 
@@ -74,23 +74,26 @@ export const saveCodeWhenQuiet = (): void => {
 /** Runs the script at `path`; returns its exports. */
 export const runScript = (path: string): unknown => {
   const bytes = readFileSync(path)
-  const isBeside = isWritable(dirname(path))
-  const found = (isBeside ? undefined : codeInUserCache(path, bytes)) ?? codeBeside(path, bytes)
+  const canWriteBesideScript = isWritable(dirname(path))
+  const cached =
+    (canWriteBesideScript ? undefined : readCodeFromUserCache(path, bytes)) ??
+    readCodeBesideScript(path, bytes)
   // Only comments have characters that are not ASCII, and a string with one byte per character takes half the memory.
   const source = `(function (exports, require, module, __filename, __dirname) {${bytes.toString('latin1')}\n})`
   const script = new Script(source, {
     filename: path,
-    ...(found === undefined ? {} : { cachedData: found.code }),
+    ...(cached === undefined ? {} : { cachedData: cached.code }),
   })
-  const isCompiled = found !== undefined && script.cachedDataRejected !== true
-  const runs = isCompiled ? found.runs : 0
-  pendingSave = runs < RUNS_MAX ? () => saveCode(path, isBeside, bytes, script, runs + 1) : undefined
+  const isCompiled = cached !== undefined && script.cachedDataRejected !== true
+  const runs = isCompiled ? cached.runs : 0
+  pendingSave =
+    runs < RUNS_MAX ? () => saveCode(path, canWriteBesideScript, bytes, script, runs + 1) : undefined
   const run = script.runInThisContext() as (...scope: readonly unknown[]) => void
   const module: { exports: unknown } = { exports: {} }
   run(module.exports, createRequire(path), module, path, dirname(path))
   // Root saves the code immediately: with `--setuser`, the process has dropped its privileges by the time it is idle, and root must not run
   // code saved by another user.
-  if (!isCompiled && process.geteuid?.() === ROOT) saveCode(path, isBeside, bytes, script, 0)
+  if (!isCompiled && process.geteuid?.() === ROOT_UID) saveCode(path, canWriteBesideScript, bytes, script, 0)
   return module.exports
 }
 
@@ -108,35 +111,35 @@ const nodeBuild = (): Buffer => Buffer.from(`${process.version} ${statSync(proce
 const checksumOf = (code: Buffer, script: Buffer): number =>
   [code, script, nodeBuild()].reduce((crc, bytes) => crc32c(crc, bytes), CRC_SEED)
 
-const cachedCode = (codePath: string, script: Buffer): CachedCode | undefined => {
+const readCachedCode = (codePath: string, script: Buffer): CachedCode | undefined => {
   try {
     const file = readFileSync(codePath)
     const code = file.subarray(HEADER_BYTES)
     return checksumOf(code, script) === file.readUInt32LE()
-      ? { code, runs: file.readUInt32LE(RUNS_AT) }
+      ? { code, runs: file.readUInt32LE(RUNS_OFFSET) }
       : undefined
   } catch {
     return undefined
   }
 }
 
-const codeInUserCache = (path: string, script: Buffer): CachedCode | undefined => {
+const readCodeFromUserCache = (path: string, script: Buffer): CachedCode | undefined => {
   const codePath = cachedPath(cacheDirectories('code'), userCacheNameOf(path))
-  return codePath === undefined ? undefined : cachedCode(codePath, script)
+  return codePath === undefined ? undefined : readCachedCode(codePath, script)
 }
 
 /**
  * Reads the compiled code next to the script. The file is ignored if its owner is neither the script's owner nor a trusted user, or if it
  * is writable by more users than the script.
  */
-const codeBeside = (path: string, script: Buffer): CachedCode | undefined => {
+const readCodeBesideScript = (path: string, script: Buffer): CachedCode | undefined => {
   const codePath = codePathOf(path)
   const [codeStat, scriptStat] = [E.tryCatch(() => statSync(codePath), String), statSync(path)]
   if (E.isLeft(codeStat)) return undefined
   const { uid, mode } = codeStat.right
   const isTrusted =
     (uid === scriptStat.uid || isTrustedUser(uid)) && (mode & ~scriptStat.mode & WRITABLE_BY_OTHERS) === 0
-  return isTrusted ? cachedCode(codePath, script) : undefined
+  return isTrusted ? readCachedCode(codePath, script) : undefined
 }
 
 const whenQuiet = (run: () => void): void => {
@@ -157,16 +160,16 @@ const writeCode = (codePath: string, mode: number, bytes: Buffer, script: Script
   const code = script.createCachedData()
   const header = Buffer.alloc(HEADER_BYTES)
   header.writeUInt32LE(checksumOf(code, bytes))
-  header.writeUInt32LE(runs, RUNS_AT)
+  header.writeUInt32LE(runs, RUNS_OFFSET)
   // Other processes may write the file at the same time.
-  const unfinished = `${codePath}.${randomUUID()}`
+  const temporaryPath = `${codePath}.${randomUUID()}`
   try {
-    writeFileSync(unfinished, Buffer.concat([header, code]), { flag: 'wx', mode })
+    writeFileSync(temporaryPath, Buffer.concat([header, code]), { flag: 'wx', mode })
     // The monitor's umask would hide the file from other users who may read the script.
-    chmodSync(unfinished, mode)
-    renameSync(unfinished, codePath)
+    chmodSync(temporaryPath, mode)
+    renameSync(temporaryPath, codePath)
   } finally {
-    rmSync(unfinished, { force: true })
+    rmSync(temporaryPath, { force: true })
   }
 }
 
@@ -179,11 +182,17 @@ const userCacheDirectory = (): string | undefined =>
   })
 
 /** Saves the compiled code next to the script or in the user's cache. Errors are ignored: they only make the next startup slower. */
-const saveCode = (path: string, isBeside: boolean, bytes: Buffer, script: Script, runs: number): void => {
+const saveCode = (
+  path: string,
+  canWriteBesideScript: boolean,
+  bytes: Buffer,
+  script: Script,
+  runs: number,
+): void => {
   E.tryCatch(() => {
-    const directory = isBeside ? undefined : userCacheDirectory()
-    if (isBeside) writeCode(codePathOf(path), statSync(path).mode, bytes, script, runs)
+    const directory = canWriteBesideScript ? undefined : userCacheDirectory()
+    if (canWriteBesideScript) writeCode(codePathOf(path), statSync(path).mode, bytes, script, runs)
     else if (directory !== undefined)
-      writeCode(join(directory, userCacheNameOf(path)), OWN_MODE, bytes, script, runs)
+      writeCode(join(directory, userCacheNameOf(path)), PRIVATE_FILE_MODE, bytes, script, runs)
   }, String)
 }

@@ -21,7 +21,7 @@ import { MONCLAVE_VERSION } from './version.ts'
 const DIRECTORY_MODE = 0o700
 const FILE_MODE = 0o600
 /** The timeout for writing a report, because the disk that caused the crash may also hang. */
-const WRITE_MS = 5000
+const WRITE_TIMEOUT_MS = 5000
 
 interface Crash {
   readonly error: unknown
@@ -118,5 +118,5 @@ export const reportCrash = async (
     (path) => logger.error(`crash report: ${path}`),
     (cause: unknown) => fail(describeCrashProblem(crashDir, cause)),
   )
-  if (!(await isDoneWithin(written, WRITE_MS))) fail('its disk does not respond')
+  if (!(await isDoneWithin(written, WRITE_TIMEOUT_MS))) fail('its disk does not respond')
 }

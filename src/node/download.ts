@@ -65,7 +65,7 @@ export const fetchJar = async (
 ): Promise<E.Either<string, Buffer>> => {
   const repository = process.env['MVNW_REPOURL']
   if (repository !== undefined && repository !== '')
-    return fetchUrl(jarUrl(artifact, withLogin(repository)), part, onProgress)
+    return fetchUrl(jarUrl(artifact, withCredentials(repository)), part, onProgress)
   const fetched = await fetchUrl(jarUrl(artifact), part, onProgress)
   if (E.isRight(fetched)) return fetched
   const copied = await copyWithMaven(artifact)
@@ -77,7 +77,7 @@ export const fetchJar = async (
 }
 
 /** Returns the repository's URL with the user name and password from the environment, unless the URL already contains credentials. */
-const withLogin = (repository: string): string => {
+const withCredentials = (repository: string): string => {
   const username = process.env['MVNW_USERNAME'] ?? ''
   if (username === '' || !URL.canParse(repository)) return repository
   const url = new URL(repository)
@@ -123,20 +123,21 @@ export const fetchUrl = async (
   part?: ByteRange,
   onProgress?: Progress,
 ): Promise<E.Either<string, Buffer>> => {
-  if (!URL.canParse(url)) return E.left(`${withoutLogin(url)}: not a URL`)
+  if (!URL.canParse(url)) return E.left(`${withoutCredentials(url)}: not a URL`)
   const parsedUrl = new URL(url)
   try {
     if (parsedUrl.protocol === 'file:') return E.right(partOf(await readFile(fileURLToPath(parsedUrl)), part))
-    if (!/^https?:$/.test(parsedUrl.protocol)) return E.left(`${withoutLogin(url)}: not an HTTP or file URL`)
+    if (!/^https?:$/.test(parsedUrl.protocol))
+      return E.left(`${withoutCredentials(url)}: not an HTTP or file URL`)
     const range = part === undefined ? {} : { range: `bytes=${part.offset}-${part.offset + part.length - 1}` }
     const signal = AbortSignal.timeout(FETCH_MS_MAX)
     const response = await httpGet(parsedUrl, { 'accept-encoding': 'identity', ...range }, signal)
     const { statusCode = 0 } = response
     if (statusCode !== OK && statusCode !== PARTIAL_CONTENT) {
       response.destroy()
-      return E.left(`${withoutLogin(url)}: HTTP ${statusCode}`)
+      return E.left(`${withoutCredentials(url)}: HTTP ${statusCode}`)
     }
-    const content = await contentOf(response, onProgress)
+    const content = await readBody(response, onProgress)
     // Not every server supports ranges.
     return E.right(partOf(content, statusCode === PARTIAL_CONTENT ? undefined : part))
   } catch (problem) {
@@ -144,11 +145,11 @@ export const fetchUrl = async (
     const why = parsedUrl.pathname.includes('@')
       ? describeError(problem).replaceAll(parsedUrl.hostname, '…')
       : describeError(problem)
-    return E.left(`${withoutLogin(url)}: ${why}`)
+    return E.left(`${withoutCredentials(url)}: ${why}`)
   }
 }
 
-const contentOf = async (response: IncomingMessage, onProgress?: Progress): Promise<Buffer> => {
+const readBody = async (response: IncomingMessage, onProgress?: Progress): Promise<Buffer> => {
   const bytes = Number(response.headers['content-length'] ?? 0)
   const chunks: Buffer[] = []
   let bytesDone = 0
@@ -161,7 +162,7 @@ const contentOf = async (response: IncomingMessage, onProgress?: Progress): Prom
 }
 
 /** Strips the credentials from a URL for use in messages. They extend to the last @, as they may contain an unencoded / or @. */
-const withoutLogin = (url: string): string => url.replace(/^([a-z]+:\/\/).*@/i, '$1')
+const withoutCredentials = (url: string): string => url.replace(/^([a-z]+:\/\/).*@/i, '$1')
 
 /** Formats the error of a failed program or connection as one line. */
 const describeError = (problem: unknown): string => {
@@ -186,7 +187,7 @@ export const saveInCache = async (
   for (const directory of directories) {
     const path = join(directory, file)
     // Other processes may download the file at the same time, or already use it.
-    const unfinished = `${path}.${randomUUID()}`
+    const temporaryPath = `${path}.${randomUUID()}`
     try {
       if (whyNotSavedIn(directory) === undefined) await createDirectory(directory)
       // Another user may have created the directory meanwhile.
@@ -195,18 +196,18 @@ export const saveInCache = async (
         problems.push(why)
         continue
       }
-      const written = await open(unfinished, 'wx', FILE_MODE)
+      const handle = await open(temporaryPath, 'wx', FILE_MODE)
       try {
-        await written.chmod(FILE_MODE)
-        await written.writeFile(bytes)
-        await written.sync()
+        await handle.chmod(FILE_MODE)
+        await handle.writeFile(bytes)
+        await handle.sync()
       } finally {
-        await written.close()
+        await handle.close()
       }
-      await rename(unfinished, path)
+      await rename(temporaryPath, path)
       return E.right(path)
     } catch (problem) {
-      await rm(unfinished, { force: true }).catch(() => undefined)
+      await rm(temporaryPath, { force: true }).catch(() => undefined)
       problems.push(describeError(problem))
     }
   }

@@ -5,13 +5,13 @@ import { BULK_BYTES_MIN } from '../net/outgoing.ts'
 
 export class Encoder {
   /** The encodings of large messages. Services send the same message object to all subscribers of the same maps. */
-  private readonly large = new WeakMap<Message, RawMessage>()
+  private readonly largeEncodings = new WeakMap<Message, RawMessage>()
   private last: { readonly message: Message; readonly raw: RawMessage } | undefined
 
   encode(message: Message, tid: bigint): RawMessage {
-    const before = this.last?.message === message ? this.last.raw : this.large.get(message)
+    const before = this.last?.message === message ? this.last.raw : this.largeEncodings.get(message)
     const raw = before?.tid === tid ? before : encodeMessage(message, { tid })
-    if (raw !== before && raw.front.length >= BULK_BYTES_MIN) this.large.set(message, raw)
+    if (raw !== before && raw.front.length >= BULK_BYTES_MIN) this.largeEncodings.set(message, raw)
     this.last = { message, raw }
     return raw
   }

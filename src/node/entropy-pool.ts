@@ -3,11 +3,11 @@
  */
 
 const ENTROPY_BYTES = 32
-const DRAWN_BYTES = 8192
+const POOL_BYTES = 8192
 
 export class EntropyPool {
   private readonly randomBytes: (count: number) => Buffer
-  private drawn: Buffer = Buffer.alloc(0)
+  private pool: Buffer = Buffer.alloc(0)
 
   constructor(randomBytes: EntropyPool['randomBytes']) {
     this.randomBytes = randomBytes
@@ -15,9 +15,9 @@ export class EntropyPool {
 
   /** Returns 32 fresh random bytes. */
   next(): Buffer {
-    if (this.drawn.length === 0) this.drawn = this.randomBytes(DRAWN_BYTES)
-    const next = this.drawn.subarray(0, ENTROPY_BYTES)
-    this.drawn = this.drawn.subarray(ENTROPY_BYTES)
+    if (this.pool.length === 0) this.pool = this.randomBytes(POOL_BYTES)
+    const next = this.pool.subarray(0, ENTROPY_BYTES)
+    this.pool = this.pool.subarray(ENTROPY_BYTES)
     return next
   }
 }

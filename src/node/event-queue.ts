@@ -102,7 +102,7 @@ export class EventQueue {
   /** Waiting events by lane; data is being loaded for the first event of each lane. */
   private readonly lanes = new Map<string, UnstampedEvent[]>()
   /** Events queued before `Started`, which reads the data that the other events need; undefined after `Started`. */
-  private early: UnstampedEvent[] | undefined = []
+  private eventsBeforeStart: UnstampedEvent[] | undefined = []
   /** The runnables for which a Resume event is pending. */
   private readonly scheduled = new Set<Runnable>()
   private sliceEndMs: number | undefined
@@ -115,13 +115,13 @@ export class EventQueue {
 
   /** Handles an event now, or after the current one. Events before `Started` are handled after it. */
   add(event: UnstampedEvent): void {
-    const { early } = this
-    if (early === undefined) {
+    const { eventsBeforeStart } = this
+    if (eventsBeforeStart === undefined) {
       this.handleNext(event)
     } else if (event._tag === 'Started') {
-      this.early = undefined
-      for (const next of [event, ...early]) this.handleNext(next)
-    } else early.push(event)
+      this.eventsBeforeStart = undefined
+      for (const next of [event, ...eventsBeforeStart]) this.handleNext(next)
+    } else eventsBeforeStart.push(event)
   }
 
   /** Runs the `Yield` effect: schedules a `Resume` event for `runnable`. */
@@ -129,7 +129,7 @@ export class EventQueue {
     if (this.scheduled.has(runnable)) return
     this.scheduled.add(runnable)
     const { advance, defer, clockMs } = this.options
-    const later = (): void => {
+    const deferStep = (): void => {
       const sinceMs = clockMs()
       defer(() => {
         if (runnable === 'requests') this.sliceEndMs = clockMs() + backlogSliceMs(clockMs() - sinceMs)
@@ -137,10 +137,10 @@ export class EventQueue {
       })
     }
     const runStep = (): void => {
-      if (typeof runnable === 'number' && !advance(runnable, this.isSliceOver)) later()
+      if (typeof runnable === 'number' && !advance(runnable, this.isSliceOver)) deferStep()
       else this.handleNext({ _tag: 'Resume', runnable })
     }
-    if (this.isSliceOver()) later()
+    if (this.isSliceOver()) deferStep()
     else this.run(runStep)
   }
 
@@ -195,7 +195,9 @@ export class EventQueue {
     if (event._tag === 'Resume') this.scheduled.add(event.runnable)
     const done = (isLoaded: boolean): void => {
       // After a failed load the event reads from the disk directly, and that read reports the error.
-      this.run(() => this.resume(lane, isLoaded ? afterLoad(history, miss, rangeBytesMax) : BLOCKING_READS))
+      this.run(() =>
+        this.resume(lane, isLoaded ? withLoadRecorded(history, miss, rangeBytesMax) : BLOCKING_READS),
+      )
     }
     load(miss, aheadBytes, done, event)
     return false
@@ -213,7 +215,11 @@ export class EventQueue {
   }
 }
 
-const afterLoad = (history: LoadHistory, { of, key }: StoreMiss, rangeBytesMax: number): LoadHistory => {
+const withLoadRecorded = (
+  history: LoadHistory,
+  { of, key }: StoreMiss,
+  rangeBytesMax: number,
+): LoadHistory => {
   const { misses, values, rangeBytes, aheadBytes } = history
   if (of === 'value') {
     const loads = values.filter((loaded) => loaded === key).length

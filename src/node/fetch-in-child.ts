@@ -8,22 +8,22 @@ import { fileURLToPath } from 'node:url'
 import { cachedPath, cacheDirectories } from './cache-directory.ts'
 import { cacheNameOf, type JarFile } from './rocksdb-file.ts'
 
-const MONCLAVE = fileURLToPath(new URL('../../bin/monclave', import.meta.url))
+const MONCLAVE_PROGRAM = fileURLToPath(new URL('../../bin/monclave', import.meta.url))
 
 /** Runs `monclave fetch` and returns the library's path. Errors: what was tried, and what the user can do. */
 export const fetchInChild = async (file: JarFile): Promise<E.Either<Error, string>> => {
   const certificates = process.env['MONCLAVE_CA_CERTS'] ?? process.env['NODE_EXTRA_CA_CERTS']
   const env = { ...process.env, NODE_EXTRA_CA_CERTS: certificates }
-  const args = [MONCLAVE, 'fetch', '--for-program']
-  const fetching = spawn(process.execPath, args, { env, stdio: ['ignore', 'pipe', 'inherit'] })
+  const args = [MONCLAVE_PROGRAM, 'fetch', '--for-program']
+  const child = spawn(process.execPath, args, { env, stdio: ['ignore', 'pipe', 'inherit'] })
   let problem = ''
-  fetching.stdout.on('data', (chunk: Buffer) => {
+  child.stdout.on('data', (chunk: Buffer) => {
     problem += chunk.toString()
   })
-  fetching.once('error', ({ message }) => {
+  child.once('error', ({ message }) => {
     problem += message
   })
-  await new Promise((resolve) => fetching.once('close', resolve))
+  await new Promise((resolve) => child.once('close', resolve))
   const path = cachedPath(cacheDirectories('rocksdb'), cacheNameOf(file))
   return path === undefined ? E.left(new Error(problem.trim())) : E.right(path)
 }

@@ -21,7 +21,7 @@ export const fetchRocksdb = async (file: JarFile): Promise<E.Either<Error, strin
   for (const line of ignoredCopies(cacheDirectories('rocksdb'), cacheNameOf(file)))
     process.stderr.write(`${line}\n`)
   process.stderr.write(`downloading RocksDB ${VERSION} for ${platformName()} (only once)\n`)
-  const bytes = await fetchJarFile(JAR, file, progressOn(process.stderr))
+  const bytes = await fetchJarFile(JAR, file, progressReporter(process.stderr))
   if (E.isLeft(bytes)) return E.left(new Error(withRemedy(bytes.left, file)))
   const path = await saveInCache(cacheDirectories('rocksdb'), cacheNameOf(file), bytes.right)
   return E.mapLeft(
@@ -42,16 +42,16 @@ Do one of these:
 
 const MEGABYTE = 1e6
 /** Without a terminal, progress is printed in this many lines. */
-const PARTS = 4
+const PROGRESS_LINES = 4
 
 /** Returns a progress reporter. On a terminal it overwrites one line; elsewhere, such as in CI, it prints a few lines. */
-export const progressOn = (
+export const progressReporter = (
   stream: Pick<NodeJS.WriteStream, 'write'> & { readonly isTTY?: boolean | undefined },
 ): Progress => {
   let partsDone = 0
   return (bytesDone, bytes) => {
     const text = `${(bytesDone / MEGABYTE).toFixed(1)} of ${(bytes / MEGABYTE).toFixed(1)} MB`
-    const parts = bytes === 0 ? 0 : Math.floor((PARTS * bytesDone) / bytes)
+    const parts = bytes === 0 ? 0 : Math.floor((PROGRESS_LINES * bytesDone) / bytes)
     if (stream.isTTY === true) stream.write(`\r${text}${bytesDone < bytes ? '' : '\n'}`)
     else if (parts > partsDone) stream.write(`  ${text}\n`)
     partsDone = parts

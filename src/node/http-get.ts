@@ -12,13 +12,13 @@ type Headers = Readonly<Record<string, string>>
 
 const REDIRECTS_MAX = 5
 /** A request times out when the server or proxy sends nothing for this long. */
-const SILENCE_MS_MAX = 30_000
-const REDIRECTS: readonly (number | undefined)[] = [301, 302, 303, 307, 308]
+const IDLE_TIMEOUT_MS = 30_000
+const REDIRECT_STATUSES: readonly (number | undefined)[] = [301, 302, 303, 307, 308]
 
 /** Sends a GET and follows redirects. Rejects when there is no response; no error message contains a password. */
 export const httpGet = async (url: URL, headers: Headers, signal: AbortSignal): Promise<IncomingMessage> => {
   let target = url
-  let login = basicOf(url)
+  let login = basicAuthHeaderOf(url)
   for (let redirects = 0; ; redirects++) {
     const response = await getOnce(
       target,
@@ -26,18 +26,18 @@ export const httpGet = async (url: URL, headers: Headers, signal: AbortSignal): 
       signal,
     )
     const { location } = response.headers
-    if (!REDIRECTS.includes(response.statusCode) || location === undefined) return response
+    if (!REDIRECT_STATUSES.includes(response.statusCode) || location === undefined) return response
     response.destroy()
     if (redirects === REDIRECTS_MAX) return Promise.reject(new Error('too many redirects'))
     const next = new URL(location, target)
     // Credentials are sent only to the origin that they were given for.
-    login = basicOf(next) ?? (next.origin === target.origin ? login : undefined)
+    login = basicAuthHeaderOf(next) ?? (next.origin === target.origin ? login : undefined)
     target = next
   }
 }
 
 /** Returns the Authorization header (basic authentication) for the credentials in a URL; undefined if there are none. */
-const basicOf = ({ username, password }: URL): string | undefined =>
+const basicAuthHeaderOf = ({ username, password }: URL): string | undefined =>
   username === '' && password === ''
     ? undefined
     : `Basic ${Buffer.from(`${decodeURIComponent(username)}:${decodeURIComponent(password)}`).toString('base64')}`
@@ -50,7 +50,7 @@ const getOnce = (url: URL, headers: Headers, signal: AbortSignal): Promise<Incom
       return
     }
     const [get, Agent] = url.protocol === 'https:' ? [getSecure, HttpsProxyAgent] : [getPlain, HttpProxyAgent]
-    const limits = { signal, timeout: SILENCE_MS_MAX }
+    const limits = { signal, timeout: IDLE_TIMEOUT_MS }
     const agent = proxy === undefined ? false : new Agent(proxy, limits)
     // Until the tunnel is open, errors are attributed to the proxy. Plain HTTP uses no tunnel, and so has no CONNECT status.
     let errorSource = proxy === undefined ? '' : `the proxy ${proxy.host}`
@@ -60,7 +60,7 @@ const getOnce = (url: URL, headers: Headers, signal: AbortSignal): Promise<Incom
         if (statusCode === 200) errorSource = ''
         else reject(new Error(`${errorSource} returned HTTP ${statusCode}`))
       })
-      .once('timeout', () => request.destroy(new Error(`no response for ${SILENCE_MS_MAX / 1000} s`)))
+      .once('timeout', () => request.destroy(new Error(`no response for ${IDLE_TIMEOUT_MS / 1000} s`)))
       .on('error', (error) =>
         reject(errorSource === '' ? error : new Error(`${errorSource}: ${error.message}`)),
       )

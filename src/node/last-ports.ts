@@ -5,7 +5,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { systemError } from './os/system-error.ts'
+import { trySystemCall } from './os/system-error.ts'
 
 interface Endpoint {
   readonly host: string
@@ -22,13 +22,14 @@ export const readLastPorts = (directory: string): readonly Endpoint[] =>
     () => [],
     (text: string) =>
       [...text.matchAll(/^(\S+) (\d+)$/gm)].map(([, host = '', port]) => ({ host, port: Number(port) })),
-  )(systemError(() => readFileSync(pathIn(directory), 'latin1')))
+  )(trySystemCall(() => readFileSync(pathIn(directory), 'latin1')))
 
 /** Writes the file if its content has changed. Errors: the system error; the monitor then only starts to listen later after a restart. */
 export const writeLastPorts = (directory: string, endpoints: readonly Endpoint[]): E.Either<string, void> => {
   const text = endpoints.map(({ host, port }) => `${host} ${port}\n`).join('')
-  const isSame = E.getOrElse(() => '')(systemError(() => readFileSync(pathIn(directory), 'latin1'))) === text
+  const isSame =
+    E.getOrElse(() => '')(trySystemCall(() => readFileSync(pathIn(directory), 'latin1'))) === text
   return isSame
     ? E.right(undefined)
-    : systemError(() => writeFileSync(pathIn(directory), text, { mode: FILE_MODE }))
+    : trySystemCall(() => writeFileSync(pathIn(directory), text, { mode: FILE_MODE }))
 }

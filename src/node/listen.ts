@@ -25,7 +25,7 @@ interface ListenSetup extends Pick<MonitorSetup, 'bindAddrs' | 'earlyPorts' | 'o
 }
 
 /** The warning for a monitor without a v2 address. See net/msgr1/upgrade.ts. */
-const V1_ONLY =
+const V1_ONLY_WARNING =
   "this monitor has only a v1 address, so it cannot form a quorum with Ceph's own monitors; if there are any, run " +
   "'ceph mon enable-msgr2' before you replace one"
 
@@ -40,16 +40,16 @@ export const listenOn = (
   if (v2 === undefined && v1 === undefined)
     return TE.left(`no v2 or v1 address among ${printAddrvec(addrs)} to listen on`)
   return async () => {
-    if (v2 === undefined && monmap.ranks.length > 1) logger.error(V1_ONLY)
+    if (v2 === undefined && monmap.ranks.length > 1) logger.error(V1_ONLY_WARNING)
     const listenAddrs = addrs.filter(({ type }) => type === v2?.type || type === v1?.type)
-    for (const early of earlyPorts) if (!listenAddrs.some(isAt(early))) await early.close()
+    for (const early of earlyPorts) if (!listenAddrs.some(matchesPort(early))) await early.close()
     // Binding is retried because, during boot, the address may appear after the monitor has started. Source: ceph
     // src/msg/async/AsyncMessenger.cc Processor::bind.
     const [attemptsMax, seconds] = [options.int('ms_bind_retry_count'), options.int('ms_bind_retry_delay')]
     for (const addr of listenAddrs) {
       const bind = messenger.bind(
         addr,
-        earlyPorts.find((one) => isAt(one)(addr)),
+        earlyPorts.find((one) => matchesPort(one)(addr)),
       )
       for (let attempt = 1, bound = await bind(); E.isLeft(bound); attempt++, bound = await bind()) {
         if (attempt >= attemptsMax) return E.left(describeNetError(bound.left))
@@ -61,7 +61,7 @@ export const listenOn = (
   }
 }
 
-const isAt =
+const matchesPort =
   ({ host, port }: EarlyPort) =>
   (addr: EntityAddr): boolean =>
     host === ipOf(addr) && port === portOf(addr)

@@ -13,7 +13,7 @@ export const showsCounters = (unstamped: UnstampedEvent): boolean =>
   (unstamped._tag === 'TimerFired' && unstamped.timer === 'mgrReport') ||
   (unstamped._tag === 'MessageReceived' && unstamped.message._tag === 'MCommand')
 
-const average = ({ count, ms }: LatencyCounter): Average => ({ count, sum: ms })
+const toAverage = ({ count, ms }: LatencyCounter): Average => ({ count, sum: ms })
 
 export class Measurements {
   private readonly messenger: Messenger
@@ -31,7 +31,7 @@ export class Measurements {
       this.refresh.add(endedAwakeMs - event.awakeMs)
   }
 
-  tally(): Tally {
+  collectCounters(): Tally {
     const { store, messenger } = this
     const { counts } = messenger
     const { rss, heapTotal, external } = process.memoryUsage()
@@ -58,10 +58,10 @@ export class Measurements {
         'rocksdb.compact_queue_len': store.waitingRanges,
       },
       averages: {
-        'paxos.refresh_latency': average(this.refresh),
-        'rocksdb.get_latency': average(store.get),
-        'rocksdb.submit_latency': average(store.submit),
-        'rocksdb.submit_sync_latency': average(store.submitSync),
+        'paxos.refresh_latency': toAverage(this.refresh),
+        'rocksdb.get_latency': toAverage(store.get),
+        'rocksdb.submit_latency': toAverage(store.submit),
+        'rocksdb.submit_sync_latency': toAverage(store.submitSync),
       },
     }
   }

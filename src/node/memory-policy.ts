@@ -4,7 +4,7 @@
  */
 import type { MemoryShortage } from '../service/health/memory.ts'
 
-export const CHECK_MS = 1000
+export const CHECK_INTERVAL_MS = 1000
 const MIB = 1 << 20
 
 /** The highest load that counts as idle, as a fraction of one CPU. */
@@ -32,7 +32,7 @@ const RELEASES_ABOVE_MAX = 3
 export type MemoryAction = 'DropCaches' | 'Collect' | 'Trim' | 'Exit'
 
 /** The actions of one release, spread over successive checks. One collection compacts only a part of the heap. */
-const RELEASE: readonly (readonly MemoryAction[])[] = [
+const RELEASE_SEQUENCE: readonly (readonly MemoryAction[])[] = [
   ['DropCaches', 'Collect'],
   ['Trim', 'Collect'],
   ['Collect'],
@@ -77,14 +77,14 @@ export class MemoryPolicy {
     this.leastBytes = Math.min(this.leastBytes, bytes)
     if (share < SHORTAGE_END_SHARE) this.shortage = undefined
     if (bytes <= optionBytes) this.releasesAbove = 0
-    if (++this.checksSinceRelease === RELEASE.length) {
+    if (++this.checksSinceRelease === RELEASE_SEQUENCE.length) {
       this.leastBytes = bytes
       if (share >= SHORTAGE_BEGIN_SHARE || this.shortage !== undefined) this.shortage = nearest
       if (bytes > optionBytes && ++this.releasesAbove >= RELEASES_ABOVE_MAX) return ['Exit']
     }
-    if (this.checksSinceRelease >= RELEASE.length && this.isReleaseDue(sample, share))
+    if (this.checksSinceRelease >= RELEASE_SEQUENCE.length && this.isReleaseDue(sample, share))
       this.checksSinceRelease = 0
-    return RELEASE[this.checksSinceRelease] ?? this.periodicActions()
+    return RELEASE_SEQUENCE[this.checksSinceRelease] ?? this.periodicActions()
   }
 
   /** Periodic actions that are cheap even under load. */

@@ -8,18 +8,18 @@ import { byBytes, sortedEntries } from '../base/ordered.ts'
 import { printAddrvec, type EntityAddrvec } from '../codec/type/entity-addr.ts'
 
 // Maps Node's architecture names to the machine names of uname.
-const MACHINE: ReadonlyMap<string, string> = new Map([
+const UNAME_MACHINES: ReadonlyMap<string, string> = new Map([
   ['x64', 'x86_64'],
   ['arm64', 'aarch64'],
 ])
 
 /** Returns the metadata sorted by key, in byte order. Unknown values are omitted. */
 export const hostMetadata = (addrs: EntityAddrvec): ReadonlyMap<string, string> => {
-  const memory = keysOf('/proc/meminfo', /^(\w+):\s+(\d+) kB$/gm)
+  const memory = readKeyValues('/proc/meminfo', /^(\w+):\s+(\d+) kB$/gm)
   const distro = osRelease()
   const facts: readonly (readonly [string, string | undefined])[] = [
     ['addrs', printAddrvec(addrs)],
-    ['arch', MACHINE.get(arch()) ?? arch()],
+    ['arch', UNAME_MACHINES.get(arch()) ?? arch()],
     // Ceph's upgrade tests override a daemon's version with this variable. Source: ceph src/common/version.cc ceph_version_to_str.
     ['ceph_version_short', process.env['ceph_debug_version_for_testing']],
     ['compression_algorithms', 'none'],
@@ -31,7 +31,7 @@ export const hostMetadata = (addrs: EntityAddrvec): ReadonlyMap<string, string> 
     ['distro_description', distro.get('PRETTY_NAME')],
     ['distro_version', distro.get('VERSION_ID')],
     ['hostname', hostname()],
-    ...containerFacts(),
+    ...containerMetadata(),
     ['kernel_description', version()],
     ['kernel_version', release()],
     ['mem_swap_kb', memory.get('SwapTotal')],
@@ -43,15 +43,16 @@ export const hostMetadata = (addrs: EntityAddrvec): ReadonlyMap<string, string> 
 }
 
 // Names of the container and its host, from the environment, when the monitor runs in a container.
-const containerFacts = (): readonly (readonly [string, string | undefined])[] => {
+const containerMetadata = (): readonly (readonly [string, string | undefined])[] => {
   const { POD_NAME, CONTAINER_NAME, CONTAINER_IMAGE, NODE_NAME, POD_NAMESPACE } = process.env
-  const isInside = POD_NAME !== undefined || CONTAINER_NAME !== undefined || CONTAINER_IMAGE !== undefined
+  const isInContainer =
+    POD_NAME !== undefined || CONTAINER_NAME !== undefined || CONTAINER_IMAGE !== undefined
   return [
     ['pod_name', POD_NAME],
     ['container_name', CONTAINER_NAME],
     ['container_image', CONTAINER_IMAGE],
-    ['pod_namespace', isInside ? POD_NAMESPACE : undefined],
-    ...(isInside && NODE_NAME !== undefined
+    ['pod_namespace', isInContainer ? POD_NAMESPACE : undefined],
+    ...(isInContainer && NODE_NAME !== undefined
       ? ([
           ['container_hostname', hostname()],
           ['hostname', NODE_NAME],
@@ -62,9 +63,9 @@ const containerFacts = (): readonly (readonly [string, string | undefined])[] =>
 
 /** The fields of /etc/os-release. */
 export const osRelease = (): ReadonlyMap<string, string> =>
-  keysOf('/etc/os-release', /^(\w+)="?([^"\n]*)"?$/gm)
+  readKeyValues('/etc/os-release', /^(\w+)="?([^"\n]*)"?$/gm)
 
-const keysOf = (path: string, line: RegExp): ReadonlyMap<string, string> => {
+const readKeyValues = (path: string, line: RegExp): ReadonlyMap<string, string> => {
   const text = readText(path)
   return new Map([...text.matchAll(line)].map(([, key = '', value = '']) => [key, value]))
 }

@@ -28,7 +28,7 @@ const membershipOf = ({ quorum: { ranks }, rank, monmap }: MonitorState): Member
   absent: monmap.ranks.length - ranks.length,
 })
 
-export const monMessenger = (
+export const createMonMessenger = (
   { clock, randomBytes, scheduler, network, limits }: System,
   { addrs, logger }: MonitorSetup,
   state: () => MonitorState,

@@ -4,7 +4,7 @@ import * as TE from 'fp-ts/lib/TaskEither.js'
 import { dirname } from 'node:path'
 import { encodeCompatSet } from '../codec/type/compat-set.ts'
 import { INITIAL_COMPAT } from '../codec/type/mon-compat.ts'
-import { encoded } from '../codec/writer.ts'
+import { toBytes } from '../codec/writer.ts'
 import { type MonMap, monMapBytes } from '../map/mon-map/mon-map.ts'
 import { describeStoreError } from '../store/kv.ts'
 import { type Op, put, putU64, transactionOf } from '../store/transaction.ts'
@@ -20,7 +20,7 @@ export const identityOps = (fsid: string): readonly Op[] => [
   put(
     'monitor',
     'feature_set',
-    encoded((w) => encodeCompatSet(w, INITIAL_COMPAT)),
+    toBytes((w) => encodeCompatSet(w, INITIAL_COMPAT)),
   ),
   put('monitor', 'cluster_uuid', Buffer.from(`${fsid}\n`)),
 ]
@@ -44,7 +44,7 @@ export const writeStore = (path: string, ops: readonly Op[]): TE.TaskEither<stri
 /** The writes that store `map` as the latest monmap, with `epoch`. */
 export const newMonMapOps = (map: MonMap, epoch: bigint): readonly Op[] => {
   const value = monMapBytes({ ...map, epoch: Number(epoch) })
-  const latest = encoded((w) => {
+  const latest = toBytes((w) => {
     w.u64(epoch)
     w.blob(value)
   })

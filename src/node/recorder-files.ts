@@ -31,7 +31,7 @@ export class RecorderFiles {
   /** The open file; undefined after an error, until the next file is started. */
   private handle: FileHandle | undefined
   private backlogBytes = 0
-  private done: Promise<void> = Promise.resolve()
+  private lastOperation: Promise<void> = Promise.resolve()
 
   constructor(directory: string, name: string, bytesMax: number, onProblem: RecorderFiles['onProblem']) {
     this.directory = directory
@@ -78,11 +78,11 @@ export class RecorderFiles {
   /** Closes the file; resolves when all appended data has been written. */
   close(): Promise<void> {
     this.enqueue(() => this.closeFile())
-    return this.done
+    return this.lastOperation
   }
 
   private enqueue(work: () => Promise<void>): void {
-    this.done = this.done.then(work).catch(async (error: unknown) => {
+    this.lastOperation = this.lastOperation.then(work).catch(async (error: unknown) => {
       this.onProblem(
         `${describeSystemError(error)}: check the directory, or set monclave_recorder to another`,
       )

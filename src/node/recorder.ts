@@ -17,7 +17,7 @@ import { isBetweenJobs } from '../replay/snapshot.ts'
 import { Tape } from '../replay/tape.ts'
 import type { Disk } from '../store/disk.ts'
 import { awakeMs } from './os/clock.ts'
-import { describeSystemError, systemError } from './os/system-error.ts'
+import { describeSystemError, trySystemCall } from './os/system-error.ts'
 import { RecorderFiles } from './recorder-files.ts'
 import { MONCLAVE_VERSION } from './version.ts'
 
@@ -35,25 +35,25 @@ const RETRY_MS_FIRST = 1000
 /** Space reserved for the headers of files whose snapshots are abandoned. */
 const HEADERS_BYTES = 16 << 10
 /**
- * The snapshot at the start of a file may use this fraction of the recording's size limit, and at most PART_BYTES_MAX, because a replay
+ * The snapshot at the start of a file may use this fraction of the recording's size limit, and at most SNAPSHOT_BYTES_MAX, because a replay
  * reads a whole file into memory. Including its steps, a file may be twice as large, so that the previous file is kept until the snapshot
  * is complete.
  */
-const PART_SHARE = 1 / 5
-const PART_BYTES_MAX = 256 << 20
+const SNAPSHOT_SHARE = 1 / 5
+const SNAPSHOT_BYTES_MAX = 256 << 20
 /**
  * The compression budget, at most a thousandth of the monitor's time. An idle monitor deflates everything; a monitor that records at a
  * higher rate deflates nothing.
  */
 const DEFLATED_BYTES_PER_MS = 32
-const DEFLATED_AT_ONCE_MAX = 1 << 20
+const DEFLATE_BURST_BYTES_MAX = 1 << 20
 
 export class Recorder {
   private readonly config: MonitorConfig
   private readonly log: (text: string) => void
   private readonly tape: Tape
   private readonly files: RecorderFiles
-  private readonly partBytes: number
+  private readonly snapshotBytesMax: number
   private readonly bytesMax: number
   private fileBytes = 0
   /** The size of the earlier files that a replay of the current one needs; Infinity if steps between them are lost. */
@@ -79,7 +79,7 @@ export class Recorder {
     this.config = config
     this.log = log
     this.bytesMax = bytesMax
-    this.partBytes = Math.min(Math.floor(bytesMax * PART_SHARE), PART_BYTES_MAX)
+    this.snapshotBytesMax = Math.min(Math.floor(bytesMax * SNAPSHOT_SHARE), SNAPSHOT_BYTES_MAX)
     this.tape = new Tape(disk, (error) => this.pause(describeSystemError(error)), jobs)
     this.files = new RecorderFiles(options.string('monclave_recorder'), name, bytesMax, (why) =>
       this.pause(why),
@@ -96,7 +96,7 @@ export class Recorder {
   readonly step = (state: MonitorState, event: MonitorEvent): StepResult => {
     if (this.tape.length >= BLOCK_BYTES_MAX) {
       this.endBlock()
-      if (this.unsent.length >= Math.min(UNSENT_BYTES_MAX, this.partBytes / 2)) this.flush()
+      if (this.unsent.length >= Math.min(UNSENT_BYTES_MAX, this.snapshotBytesMax / 2)) this.flush()
       // Advancing the snapshot with each block keeps the steps from outgrowing it, however busy the monitor is.
       for (let i = 0; i < CHUNKS_PER_BLOCK; i++) this.addSnapshotChunk()
     }
@@ -119,7 +119,7 @@ export class Recorder {
   private isRotationDue(event: MonitorEvent): boolean {
     if (this.pausedUntilMs !== undefined) return event.awakeMs >= this.pausedUntilMs
     return (
-      this.fileBytes >= 2 * this.partBytes ||
+      this.fileBytes >= 2 * this.snapshotBytesMax ||
       (this.retryAtMs !== undefined && event.awakeMs >= this.retryAtMs)
     )
   }
@@ -156,7 +156,7 @@ export class Recorder {
   private addSnapshotChunk(): void {
     const { snapshot } = this
     if (snapshot === undefined) return
-    const next = systemError(() => snapshot.chunks.next())
+    const next = trySystemCall(() => snapshot.chunks.next())
     if (E.isLeft(next)) this.abandonSnapshot(next.left)
     else if (next.right.done === true) {
       this.snapshot = undefined
@@ -168,9 +168,9 @@ export class Recorder {
       const frame = frameBytes(FRAME.piece, next.right.value, this.mayDeflate(next.right.value))
       snapshot.frames.push(frame)
       snapshot.bytes += frame.length
-      if (snapshot.bytes > this.partBytes)
+      if (snapshot.bytes > this.snapshotBytesMax)
         this.abandonSnapshot(
-          `the monitor's state takes more than ${this.partBytes} bytes: raise monclave_recorder_size`,
+          `the monitor's state takes more than ${this.snapshotBytesMax} bytes: raise monclave_recorder_size`,
         )
     }
   }
@@ -223,7 +223,7 @@ export class Recorder {
 
   private mayDeflate(payload: Buffer): boolean {
     const nowMs = awakeMs()
-    const from = Math.max(this.deflatedUntilMs, nowMs - DEFLATED_AT_ONCE_MAX / DEFLATED_BYTES_PER_MS)
+    const from = Math.max(this.deflatedUntilMs, nowMs - DEFLATE_BURST_BYTES_MAX / DEFLATED_BYTES_PER_MS)
     const until = from + payload.length / DEFLATED_BYTES_PER_MS
     this.deflatedUntilMs = Math.min(until, nowMs + FLUSH_MS)
     return until <= nowMs

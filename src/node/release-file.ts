@@ -8,7 +8,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { MonitorSetup } from './setup.ts'
-import { systemError } from './os/system-error.ts'
+import { trySystemCall } from './os/system-error.ts'
 
 const FILE_MODE = 0o600
 
@@ -17,8 +17,8 @@ export const writeRelease = (
   name: string,
 ): void => {
   const path = join(options.string('mon_data'), 'min_mon_release')
-  const before = systemError(() => readFileSync(path, 'utf8'))
+  const before = trySystemCall(() => readFileSync(path, 'utf8'))
   if (E.isRight(before) && before.right === `${name}\n`) return
-  const written = systemError(() => writeFileSync(path, `${name}\n`, { mode: FILE_MODE }))
+  const written = trySystemCall(() => writeFileSync(path, `${name}\n`, { mode: FILE_MODE }))
   if (E.isLeft(written)) logger.error(`${path} cannot be written: ${written.left}`)
 }

@@ -9,7 +9,7 @@ import type { Artifact, ByteRange } from './download.ts'
  */
 export const VERSION = '8.11.4'
 /** The RocksDB version that earlier versions of Monclave have downloaded. */
-const FORMER_VERSION = '7.10.2'
+const PREVIOUS_VERSION = '7.10.2'
 export const JAR: Artifact = { group: 'org.rocksdb', name: 'rocksdbjni', version: VERSION }
 
 /** A file that is stored deflated in a jar; the hash is that of the inflated file. */
@@ -69,16 +69,16 @@ export const FILES: Readonly<Record<string, JarFile>> = {
 /** Whether the library is already on this machine and need not be downloaded. */
 export const hasRocksdb = (): boolean => {
   const file = FILES[platformName()]
-  const isNamed = (process.env['MONCLAVE_ROCKSDB'] ?? '') !== ''
+  const isSetByUser = (process.env['MONCLAVE_ROCKSDB'] ?? '') !== ''
   return (
-    isNamed ||
+    isSetByUser ||
     (file !== undefined && cachedPath(cacheDirectories('rocksdb'), cacheNameOf(file)) !== undefined)
   )
 }
 
 /** Returns the path of the previous RocksDB version's library, if it is in the cache. */
 export const formerLibrary = ({ name }: JarFile): string | undefined =>
-  cachedPath(cacheDirectories('rocksdb'), `${FORMER_VERSION}-${name}`)
+  cachedPath(cacheDirectories('rocksdb'), `${PREVIOUS_VERSION}-${name}`)
 
 /** The file's name in the cache. */
 export const cacheNameOf = ({ name }: JarFile): string => `${VERSION}-${name}`

@@ -32,11 +32,11 @@ type Fetch = (file: JarFile) => Promise<E.Either<Error, string>>
 export const rocksdbFrom =
   (fetch: Fetch): TE.TaskEither<Error, RocksdbLibrary> =>
   async () => {
-    const named = process.env['MONCLAVE_ROCKSDB']
-    if (named !== undefined && named !== '')
+    const userPath = process.env['MONCLAVE_ROCKSDB']
+    if (userPath !== undefined && userPath !== '')
       return E.mapLeft(
-        ({ message }: Error) => new Error(`MONCLAVE_ROCKSDB=${named} cannot be used: ${message}`),
-      )(loadRocksdb(named))
+        ({ message }: Error) => new Error(`MONCLAVE_ROCKSDB=${userPath} cannot be used: ${message}`),
+      )(loadRocksdb(userPath))
     const platform = platformName()
     const file = FILES[platform]
     if (file === undefined)

@@ -38,18 +38,18 @@ import { assertLimitRelations } from './limits.ts'
 import { listenOn } from './listen.ts'
 import { ClusterLog } from './log/cluster-log.ts'
 import { Measurements, showsCounters } from './measurements.ts'
-import { monMessenger } from './mon-messenger.ts'
+import { createMonMessenger } from './mon-messenger.ts'
 import { canWait, MonSender } from './mon-sender.ts'
 import { openWatch } from './open-watch.ts'
 import { Recorder } from './recorder.ts'
 import type { ServiceManager } from './service-manager.ts'
 import type { MonitorExit, MonitorSetup, RunningMonitor, StartMonitor } from './setup.ts'
 import { NODE_SYSTEM, type System } from './system.ts'
-import { isDoneWithin, timers, type Timers } from './timer.ts'
+import { isDoneWithin, createTimers, type Timers } from './timer.ts'
 import { openTrace, type TraceFile } from './trace-file.ts'
 
 /** How long a stopping monitor waits for a disk that may hang. */
-const CLOSE_MS = 10_000
+const CLOSE_TIMEOUT_MS = 10_000
 
 export const startMonitorOn =
   (system: System): StartMonitor =>
@@ -84,7 +84,7 @@ class Runtime {
   })
   private watch: Watch | undefined
   private manager: ServiceManager | undefined
-  private end: (ending: MonitorExit) => void = () => undefined
+  private resolveEnded: (ending: MonitorExit) => void = () => undefined
   private readonly ended: Promise<MonitorExit>
   private isStopping = false
 
@@ -98,7 +98,7 @@ class Runtime {
     this.jobs = new Jobs(system.observer?.step)
     this.setup = setup
     this.ended = new Promise((resolve) => {
-      this.end = resolve
+      this.resolveEnded = resolve
     })
     this.trace = openTrace(options.string('monclave_trace'), options.identity.id, setup.logger.error)
     this.tasks = system.backgroundTasks(setup, (unstamped) => this.post(unstamped))
@@ -125,8 +125,8 @@ class Runtime {
       },
       limits.events,
     )
-    this.timers = timers((timer) => this.post({ _tag: 'TimerFired', timer }), scheduler)
-    this.messenger = monMessenger(
+    this.timers = createTimers((timer) => this.post({ _tag: 'TimerFired', timer }), scheduler)
+    this.messenger = createMonMessenger(
       system,
       setup,
       () => this.state,
@@ -192,7 +192,8 @@ class Runtime {
 
   /** Queues an event. An event that an effect posts is handled after all effects of the current step. */
   private post(unstamped: UnstampedEvent): void {
-    if (showsCounters(unstamped)) this.events.add({ _tag: 'Measured', measured: this.measurements.tally() })
+    if (showsCounters(unstamped))
+      this.events.add({ _tag: 'Measured', measured: this.measurements.collectCounters() })
     this.events.add(unstamped)
   }
 
@@ -211,7 +212,7 @@ class Runtime {
     this.system.observer?.stepped(done, effects)
     this.measurements.follow(done)
     const proposal = this.poller.follow(done)
-    this.watch?.stepped(done, proposal)
+    this.watch?.onStep(done, proposal)
     this.manager?.stepped(before, state)
     for (const effect of effects) this.run(effect)
   }
@@ -369,7 +370,7 @@ class Runtime {
     const isInternal = !(error instanceof ReadError)
     const reason = isInternal ? `internal error: ${String(error)}` : error.message
     if (isInternal) logInternalError(this.setup.logger, error)
-    if (this.isStopping) this.end({ code: 1, reason, again: false })
+    if (this.isStopping) this.resolveEnded({ code: 1, reason, again: false })
     else void this.stop(1, reason, false, error)
   }
 
@@ -386,10 +387,10 @@ class Runtime {
     await this.admin.close()
     await this.watch?.close()
     const inTime = (work: Promise<unknown>): Promise<boolean> =>
-      isDoneWithin(work, CLOSE_MS, this.system.scheduler)
+      isDoneWithin(work, CLOSE_TIMEOUT_MS, this.system.scheduler)
     await inTime(Promise.all([this.trace.close(), recorded, this.clusterLog.close()]))
     await (code === 0 ? this.setup.kv.close() : inTime(this.setup.kv.close()))
     this.manager?.ended(reason)
-    this.end({ code, reason, again })
+    this.resolveEnded({ code, reason, again })
   }
 }

@@ -34,10 +34,10 @@ export interface ServiceManager {
 /** Returns the watchdog ping interval of process `pid`, in milliseconds; undefined if systemd expects no pings. */
 export const watchdogIntervalMs = (env: Environment, pid: number): number | undefined => {
   const microseconds = Number(env['WATCHDOG_USEC'])
-  const isOther = Number(env['WATCHDOG_PID'] ?? pid) !== pid
-  const isDue = microseconds > 0 && microseconds < INFINITY_USEC && !isOther
+  const isForOtherProcess = Number(env['WATCHDOG_PID'] ?? pid) !== pid
+  const isWatchdogEnabled = microseconds > 0 && microseconds < INFINITY_USEC && !isForOtherProcess
   // Pings are sent twice as often as required.
-  return isDue ? Math.min(microseconds / 2000, TIMER_MS_MAX) : undefined
+  return isWatchdogEnabled ? Math.min(microseconds / 2000, TIMER_MS_MAX) : undefined
 }
 
 /** The status line, such as `leader, quorum a,b of a,b,c`. */

@@ -19,7 +19,7 @@ const delaysQuorum = (event: UnstampedEvent, { monConnections, encodingJob }: St
   return event._tag === 'TimerFired' ? event.timer !== 'scrub' : event._tag === 'WriteDone'
 }
 
-const nameOf = (event: UnstampedEvent): string => {
+const describeEvent = (event: UnstampedEvent): string => {
   if (event._tag === 'Resume')
     return typeof event.runnable === 'number' ? 'a proposal' : `the queue ${event.runnable}`
   if (event._tag === 'TimerFired') return `the timer ${event.timer}`
@@ -43,7 +43,7 @@ export const storeLoader =
       const ms = Math.round(clockMs() - beganMs)
       const prefix = miss.of === 'names' ? miss.key : splitKey(miss.key)[0]
       if (urgent && ms >= SLOW_MS)
-        log(`slow disk: ${nameOf(event)} has waited ${ms} ms for data of '${prefix}'`)
+        log(`slow disk: ${describeEvent(event)} has waited ${ms} ms for data of '${prefix}'`)
       done(E.isRight(loaded))
     })
   }

@@ -18,7 +18,7 @@ export interface Timers<Name extends string> {
 export const TIMER_MS_MAX = 0x7fff_ffff
 
 /** Creates timers that call `onFired` with their name. They keep the process alive, as an idle monitor must not exit. */
-export const timers = <Name extends string>(
+export const createTimers = <Name extends string>(
   onFired: (name: Name) => void,
   { after, defer } = NODE_SCHEDULER,
 ): Timers<Name> => {

@@ -4,10 +4,10 @@ import { close, openSync } from 'node:fs'
 import { Worker } from 'node:worker_threads'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { printErrno } from '../service/errno.ts'
-import { LineWriter, type Written } from './log/line-writer.ts'
+import { LineWriter, type WriteResult } from './log/line-writer.ts'
 import { awakeMs } from './os/clock.ts'
 import { makePrivate } from './os/private-directory.ts'
-import { systemError } from './os/system-error.ts'
+import { trySystemCall } from './os/system-error.ts'
 import { traceLine, type TraceStep } from '../trace/record.ts'
 
 export interface TraceFile {
@@ -26,7 +26,7 @@ const POLL_MS = 10
  * The script of the worker thread that writes the trace. For each message it stores the number of bytes written, or a negative errno. A
  * worker is used because a step cannot wait synchronously for a call in libuv's thread pool.
  */
-const THREAD = `
+const WRITER_THREAD_SCRIPT = `
 const { parentPort, workerData: { file, result } } = require('node:worker_threads')
 parentPort.on('message', (bytes) => {
   try {
@@ -49,29 +49,29 @@ export const openTrace = (path: string, node: string, report: (text: string) => 
   if (path === '') return NO_TRACE
   const file = openSync(path, 'a', MODE)
   // A failure is ignored: it occurs when the file belongs to another user and is merely writable by this user.
-  systemError(() => makePrivate(file))
+  trySystemCall(() => makePrivate(file))
   const result = new Int32Array(new SharedArrayBuffer(4))
-  const thread = new Worker(THREAD, { eval: true, execArgv: [], workerData: { file, result } })
+  const thread = new Worker(WRITER_THREAD_SCRIPT, { eval: true, execArgv: [], workerData: { file, result } })
   thread.unref()
   const isPending = (): boolean => Atomics.load(result, 0) === 0
-  const written = (): Written => {
+  const readResult = (): WriteResult => {
     const count = Atomics.load(result, 0)
     return count < 0 ? E.left(printErrno(count)) : E.right(count)
   }
-  const writtenLater = async (): Promise<Written> => {
+  const pollResult = async (): Promise<WriteResult> => {
     while (isPending() && !isClosed) await sleep(POLL_MS, undefined, { ref: false })
-    return written()
+    return readResult()
   }
-  const write = (bytes: Buffer): Written | Promise<Written> => {
-    const began = awakeMs()
+  const write = (bytes: Buffer): WriteResult | Promise<WriteResult> => {
+    const startedAtMs = awakeMs()
     Atomics.store(result, 0, 0)
     thread.postMessage(bytes.toString('latin1'))
     // A loop, because a wake-up may be a late notification of the previous write.
     while (!isSlow && isPending() && Atomics.wait(result, 0, 0, WAIT_MS) !== 'timed-out');
-    if (!isPending()) return written()
+    if (!isPending()) return readResult()
     if (!isSlow) report(`the trace ${path} is slow: its last lines may be lost if this monitor is killed`)
     isSlow = true
-    return writtenLater().finally(() => (isSlow = awakeMs() - began >= WAIT_MS))
+    return pollResult().finally(() => (isSlow = awakeMs() - startedAtMs >= WAIT_MS))
   }
   const writer = new LineWriter({ write }, report)
   let [n, isSlow, isClosed] = [0, false, false]

@@ -3,18 +3,18 @@ import * as E from 'fp-ts/lib/Either.js'
 import { constants, lstatSync, readlinkSync, realpathSync, statSync, type Stats } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 
-const ROOT = 0
+const ROOT_UID = 0
 /** In a directory with this bit, such as /tmp, only the owner of an entry can replace it. */
 const STICKY = 0o1000
 
 /** Trusts root, the current user and the owner of `/`, which is the id that root's files have in a user namespace. */
 export const isTrustedUser = (uid: number): boolean =>
-  uid === ROOT || uid === process.geteuid?.() || uid === statSync('/').uid
+  uid === ROOT_UID || uid === process.geteuid?.() || uid === statSync('/').uid
 
 /** Whether `gid` is the user's private group (gid equals uid). On systems with such groups, the usual umask grants them write access. */
 const isOwnGroup = (gid: number): boolean => gid === process.getegid?.() && gid === process.geteuid?.()
 
-const isOpen = (stats: Stats): boolean =>
+const isWritableByOthers = (stats: Stats): boolean =>
   !(stats.isDirectory() && (stats.mode & STICKY) !== 0) &&
   ((stats.mode & constants.S_IWOTH) !== 0 ||
     ((stats.mode & constants.S_IWGRP) !== 0 && !isOwnGroup(stats.gid)))
@@ -27,7 +27,7 @@ const firstProblem = (path: string): string | undefined => {
   const stats = lstatSync(path)
   if (!isTrustedUser(stats.uid)) return `${path} belongs to user ${stats.uid}`
   if (stats.isSymbolicLink()) return firstProblem(resolve(realpathSync(parent), readlinkSync(path)))
-  return isOpen(stats) ? `other users can write to ${path}` : undefined
+  return isWritableByOthers(stats) ? `other users can write to ${path}` : undefined
 }
 
 /** Returns why another user could change `path`, or why the path cannot be examined; undefined if the path is trusted. */

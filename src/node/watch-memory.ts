@@ -3,7 +3,7 @@ import { getHeapStatistics } from 'node:v8'
 import * as E from 'fp-ts/lib/Either.js'
 import { describeStoreError } from '../store/kv.ts'
 import type { UnstampedEvent } from './event-queue.ts'
-import { CHECK_MS, exitReason, MemoryPolicy, type MemorySample } from './memory-policy.ts'
+import { CHECK_INTERVAL_MS, exitReason, MemoryPolicy, type MemorySample } from './memory-policy.ts'
 import { cgroupLimitBytes } from './os/cgroup-limit.ts'
 import { privateBytes, startCollection, trimAllocator } from './os/process-memory.ts'
 import type { MonitorSetup } from './setup.ts'
@@ -37,9 +37,9 @@ export const watchMemory = (
 ): (() => void) => {
   const policy = new MemoryPolicy()
   const optionBytes = limitOf(options.int('monclave_memory_limit'))
-  const failed = (why: unknown): void => logger.log('mon', 1, `cannot release memory: ${String(why)}`)
+  const logFailure = (why: unknown): void => logger.log('mon', 1, `cannot release memory: ${String(why)}`)
   const tasks = {
-    DropCaches: () => kv.dropCaches().then(E.mapLeft((error) => failed(describeStoreError(error)))),
+    DropCaches: () => kv.dropCaches().then(E.mapLeft((error) => logFailure(describeStoreError(error)))),
     Collect: startCollection,
     Trim: trimAllocator,
   }
@@ -50,17 +50,17 @@ export const watchMemory = (
     if (checks++ % CGROUP_CHECKS === 0) cgroupBytes = limitOf(cgroupLimitBytes())
     const [beforeMs, { shortage }] = [usedMs, policy]
     usedMs = processorMs()
-    const load = (usedMs - beforeMs) / CHECK_MS
+    const load = (usedMs - beforeMs) / CHECK_INTERVAL_MS
     const sample = { bytes: privateBytes(), load, optionBytes, cgroupBytes, ...heapUse() }
     for (const action of policy.check(sample))
       if (action === 'Exit') exit(exitReason(sample))
       else if (!running.has(action)) {
         running.add(action)
         void tasks[action]()
-          .catch(failed)
+          .catch(logFailure)
           .finally(() => running.delete(action))
       }
     if (policy.shortage !== shortage) post({ _tag: 'MemoryMeasured', shortage: policy.shortage })
-  }, CHECK_MS)
+  }, CHECK_INTERVAL_MS)
   return () => clearInterval(timer)
 }

@@ -5,17 +5,23 @@ import { version } from '../base/brand.ts'
 import { describeDecodeError } from '../codec/error.ts'
 import { PAXOS_OP } from '../message/mon-paxos.ts'
 import { putU64, type Op } from '../store/transaction.ts'
-import { commitIfEveryone } from './commit.ts'
+import { commitIfAllAccepted } from './commit.ts'
 import type { PaxosEvent } from './event.ts'
 import { nextMode } from './machine.ts'
 import { callBootstrap, send, sendToPeers } from './send.ts'
-import { PAXOS_PREFIX, type Accepted, type PaxosContext, type PaxosState, type Stored } from './state.ts'
+import {
+  PAXOS_PREFIX,
+  type Accepted,
+  type PaxosContext,
+  type PaxosState,
+  type PersistentState,
+} from './state.ts'
 import type { PaxosStep } from './effect.ts'
 import { startTimer } from './timer.ts'
 import { putValue, transactionIn, withFirstCommitted } from './value.ts'
 
 // Returns the writes that accept a value: the value itself, its version and its proposal number.
-const acceptOps = (stored: Stored, { value, pn }: Accepted): readonly Op[] => {
+const acceptOps = (stored: PersistentState, { value, pn }: Accepted): readonly Op[] => {
   const next = version(stored.lastCommitted + 1n)
   return [
     putValue(next, value),
@@ -79,22 +85,23 @@ export const propose = (
   { value, now }: Extract<PaxosEvent, { _tag: 'Propose' }>,
   context: PaxosContext,
 ): PaxosStep => {
-  const first = state.stored.lastCommitted === 0n
+  const isFirstValue = state.stored.lastCommitted === 0n
   return begin(
     { ...state, mode: nextMode(state.mode, 'Propose') },
-    first ? withFirstCommitted(value) : value,
+    isFirstValue ? withFirstCommitted(value) : value,
     now,
     context,
   )
 }
 
 /** Counts the leader as having accepted, now that its own write is done. Source: `BeginWritten` in spec/MonPaxos.tla. */
-export const beginWritten = (
+export const handleBeginWritten = (
   state: PaxosState,
   event: Extract<PaxosEvent, { _tag: 'BeginWritten' }>,
 ): PaxosStep => {
-  const ours = event.epoch === state.term.epoch && event.version === version(state.stored.lastCommitted + 1n)
-  return ours ? commitIfEveryone(state, 'BeginWritten', state.term.rank) : [state, []]
+  const isCurrentProposal =
+    event.epoch === state.term.epoch && event.version === version(state.stored.lastCommitted + 1n)
+  return isCurrentProposal ? commitIfAllAccepted(state, 'BeginWritten', state.term.rank) : [state, []]
 }
 
 /**
@@ -112,12 +119,12 @@ export const handleBegin = (
 ): PaxosStep => {
   const { stored } = state
   const { acceptedPn: pn, lastCommitted } = stored
-  const stay: PaxosState = { ...state, mode: nextMode(state.mode, 'HandleBegin') }
-  if (message.pn < pn) return [stay, []]
+  const unchangedState: PaxosState = { ...state, mode: nextMode(state.mode, 'HandleBegin') }
+  if (message.pn < pn) return [unchangedState, []]
   const value = message.values.get(version(lastCommitted + 1n))
   if (message.pn !== pn || message.lastCommitted !== lastCommitted || value === undefined)
     return [
-      stay,
+      unchangedState,
       [
         callBootstrap(
           `BEGIN of mon.${from} is not for number ${pn.toString()} and version ${lastCommitted.toString()}`,
@@ -126,7 +133,7 @@ export const handleBegin = (
     ]
   const transaction = transactionIn(value)
   if (E.isLeft(transaction))
-    return [stay, [callBootstrap(`BEGIN of mon.${from}: ${describeDecodeError(transaction.left)}`)]]
+    return [unchangedState, [callBootstrap(`BEGIN of mon.${from}: ${describeDecodeError(transaction.left)}`)]]
   const accepted: Accepted = { value, pn }
   return [
     {

@@ -60,7 +60,7 @@ export const collect = (
 }
 
 // Returns the committed values that the leader lacks, plus the accepted value unless the leader has already committed that version.
-const valuesFor = (
+const valuesForLeader = (
   state: PaxosState,
   leaderLastCommitted: Version,
   { log }: PaxosContext,
@@ -94,10 +94,10 @@ export const handleCollect = (
       { ...state, mode },
       [restartLeaseTimer, callBootstrap(`mon.${from} has trimmed past ${stored.lastCommitted.toString()}`)],
     ]
-  const promises = message.pn > stored.acceptedPn
-  const acceptedPn = promises ? message.pn : stored.acceptedPn
-  const acceptedPnFrom = promises ? message.pnFrom : state.acceptedPnFrom
-  const promise: readonly PaxosEffect[] = promises
+  const isNewPromise = message.pn > stored.acceptedPn
+  const acceptedPn = isNewPromise ? message.pn : stored.acceptedPn
+  const acceptedPnFrom = isNewPromise ? message.pnFrom : state.acceptedPnFrom
+  const promiseWrites: readonly PaxosEffect[] = isNewPromise
     ? [
         {
           _tag: 'Store',
@@ -112,13 +112,13 @@ export const handleCollect = (
     { ...state, mode, stored: { ...stored, acceptedPn }, acceptedPnFrom },
     [
       restartLeaseTimer,
-      ...promise,
+      ...promiseWrites,
       send(state, from, PAXOS_OP.LAST, now, {
         firstCommitted,
         lastCommitted,
         pn: acceptedPn,
         pnFrom: acceptedPnFrom,
-        ...valuesFor(state, message.lastCommitted, context),
+        ...valuesForLeader(state, message.lastCommitted, context),
       }),
     ],
   ]

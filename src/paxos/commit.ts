@@ -25,30 +25,30 @@ const proposingOf = (state: PaxosState): Proposing => {
  *
  * Source: ceph src/mon/Paxos.cc Paxos::handle_accept, Paxos::commit_start; `Accepted` and mutant `P5` in spec/MonPaxos.tla.
  */
-export const commitIfEveryone = (
+export const commitIfAllAccepted = (
   state: PaxosState,
   tag: 'BeginWritten' | 'HandleAccept',
   rank: Rank,
 ): PaxosStep => {
   const proposing = proposingOf(state)
   const acceptedBy = withRank(proposing.acceptedBy, rank)
-  const everyone = sameRanks(acceptedBy, state.term.quorum)
-  const writing = state.mode === 'leader.updating' ? 'leader.writing' : 'leader.writing-previous'
+  const isAcceptedByAll = sameRanks(acceptedBy, state.term.quorum)
+  const writingMode = state.mode === 'leader.updating' ? 'leader.writing' : 'leader.writing-previous'
   const next: PaxosState = {
     ...state,
-    mode: nextMode(state.mode, tag, everyone ? writing : state.mode),
+    mode: nextMode(state.mode, tag, isAcceptedByAll ? writingMode : state.mode),
     proposing: { ...proposing, acceptedBy },
   }
-  if (!everyone) return [next, []]
-  const committed = version(state.stored.lastCommitted + 1n)
+  if (!isAcceptedByAll) return [next, []]
+  const newVersion = version(state.stored.lastCommitted + 1n)
   return [
     next,
     [
       {
         _tag: 'Store',
-        ops: [putLastCommitted(committed), ...acceptedTransaction(proposing.value).ops],
+        ops: [putLastCommitted(newVersion), ...acceptedTransaction(proposing.value).ops],
         durable: false,
-        then: { _tag: 'CommitWritten', epoch: state.term.epoch, version: committed },
+        then: { _tag: 'CommitWritten', epoch: state.term.epoch, version: newVersion },
       },
     ],
   ]
@@ -64,8 +64,8 @@ export const handleAccept = (
   { from, message }: Extract<PaxosEvent, { _tag: 'HandleAccept' }>,
 ): PaxosStep => {
   const { acceptedPn, lastCommitted } = state.stored
-  const ours = message.pn === acceptedPn && message.lastCommitted === lastCommitted
-  return ours ? commitIfEveryone(state, 'HandleAccept', from) : [state, []]
+  const isCurrentProposal = message.pn === acceptedPn && message.lastCommitted === lastCommitted
+  return isCurrentProposal ? commitIfAllAccepted(state, 'HandleAccept', from) : [state, []]
 }
 
 /**
@@ -97,7 +97,7 @@ export const exposeCommit = (state: PaxosState, now: number): PaxosStep => {
  * Handles the completion of the leader's commit write: the services must now re-read the store.
  * Source: ceph src/mon/Paxos.cc Paxos::commit_finish; `CommitWritten` in spec/MonPaxos.tla.
  */
-export const commitWritten = (
+export const handleCommitWritten = (
   state: PaxosState,
   event: Extract<PaxosEvent, { _tag: 'CommitWritten' }>,
 ): PaxosStep => {
@@ -117,7 +117,7 @@ export const commitWritten = (
  *
  * Source: ceph src/mon/Paxos.cc Paxos::commit_proposal, Paxos::finish_round; `RefreshDone` in spec/MonPaxos.tla.
  */
-export const refreshDone = (
+export const handleRefreshDone = (
   state: PaxosState,
   event: Extract<PaxosEvent, { _tag: 'RefreshDone' }>,
   { options }: PaxosContext,
@@ -149,9 +149,9 @@ export const handleCommit = (
   { log }: PaxosContext,
 ): PaxosStep => {
   const mode = nextMode(state.mode, 'HandleCommit')
-  const learned = storeState(state, from, message, log)
-  if (E.isLeft(learned)) return [{ ...state, mode }, [callBootstrap(learned.left)]]
-  const { state: next, effects } = learned.right
+  const storeResult = storeState(state, from, message, log)
+  if (E.isLeft(storeResult)) return [{ ...state, mode }, [callBootstrap(storeResult.left)]]
+  const { state: next, effects } = storeResult.right
   const refresh: readonly PaxosEffect[] = effects.length > 0 ? [{ _tag: 'Refresh', then: undefined }] : []
   return [{ ...next, mode }, [...effects, ...refresh]]
 }

@@ -22,7 +22,7 @@
  */
 import type { Rank, Version } from '../base/brand.ts'
 import type { Op } from '../store/transaction.ts'
-import type { PaxosTimer, Written } from './event.ts'
+import type { PaxosTimer, ProposalId } from './event.ts'
 import type { PaxosMessage } from './message.ts'
 import type { PaxosState } from './state.ts'
 
@@ -32,14 +32,14 @@ export type PaxosEffect =
       readonly ops: readonly Op[]
       readonly durable: boolean
       /** The event to deliver, with `now` added, when the write is done; undefined when nothing waits for the write. */
-      readonly then: ({ readonly _tag: 'BeginWritten' | 'CommitWritten' } & Written) | undefined
+      readonly then: ({ readonly _tag: 'BeginWritten' | 'CommitWritten' } & ProposalId) | undefined
     }
   | { readonly _tag: 'Send'; readonly to: Rank; readonly message: PaxosMessage }
   | { readonly _tag: 'StartTimer'; readonly timer: PaxosTimer; readonly ms: number }
   | { readonly _tag: 'StopTimer'; readonly timer: PaxosTimer }
   | {
       readonly _tag: 'Refresh'
-      readonly then: ({ readonly _tag: 'RefreshDone' } & Written) | undefined
+      readonly then: ({ readonly _tag: 'RefreshDone' } & ProposalId) | undefined
     }
   /** The proposed value is committed: clients may get their replies. */
   | { readonly _tag: 'ProposalCommitted'; readonly version: Version }

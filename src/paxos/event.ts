@@ -11,12 +11,12 @@ import { PAXOS_OP } from '../message/mon-paxos.ts'
 import type { PaxosMessage } from './message.ts'
 import type { PaxosAction } from './transitions.ts'
 
-interface Timed {
+interface TimedPayload {
   /** Milliseconds since 1970. */
   readonly now: number
 }
 
-interface Delivered extends Timed {
+interface MessagePayload extends TimedPayload {
   readonly from: Rank
   readonly message: PaxosMessage
 }
@@ -31,41 +31,41 @@ export interface Term {
 }
 
 /** Identifies a proposal: an epoch has at most one for each version. */
-export interface Written {
+export interface ProposalId {
   readonly epoch: Epoch
   readonly version: Version
 }
 
 interface Payloads {
   /** The election was won. */
-  readonly LeaderInit: { readonly term: Term } & Timed
+  readonly LeaderInit: { readonly term: Term } & TimedPayload
   /** The election was lost; `term.leader` leads. */
-  readonly PeonInit: { readonly term: Term } & Timed
+  readonly PeonInit: { readonly term: Term } & TimedPayload
   /** This monitor leaves its quorum, for a bootstrap or a new election. */
-  readonly Restart: Timed
-  readonly Shutdown: Timed
+  readonly Restart: TimedPayload
+  readonly Shutdown: TimedPayload
   /** Commit this encoded transaction as the next version. Only while `isProposable`. */
-  readonly Propose: { readonly value: Buffer } & Timed
+  readonly Propose: { readonly value: Buffer } & TimedPayload
   /** The leader's own write of a proposed value is on disk. */
-  readonly BeginWritten: Written & Timed
+  readonly BeginWritten: ProposalId & TimedPayload
   /** The leader's commit is in the store, ordered behind all earlier writes but not necessarily synced. */
-  readonly CommitWritten: Written & Timed
+  readonly CommitWritten: ProposalId & TimedPayload
   /** The services have re-read the store for the round that is ending. */
-  readonly RefreshDone: Written & Timed
-  readonly HandleCollect: Delivered
-  readonly HandleLast: Delivered
-  readonly HandleBegin: Delivered
-  readonly HandleAccept: Delivered
-  readonly HandleCommit: Delivered
+  readonly RefreshDone: ProposalId & TimedPayload
+  readonly HandleCollect: MessagePayload
+  readonly HandleLast: MessagePayload
+  readonly HandleBegin: MessagePayload
+  readonly HandleAccept: MessagePayload
+  readonly HandleCommit: MessagePayload
   /** `featureMap`: this monitor's own encoded FeatureMap, for the acknowledgement. */
-  readonly HandleLease: { readonly featureMap: Buffer } & Delivered
-  readonly HandleLeaseAck: Delivered
-  readonly CollectTimeout: Timed
-  readonly AcceptTimeout: Timed
-  readonly LeaseAckTimeout: Timed
-  readonly LeaseRenewTimeout: Timed
+  readonly HandleLease: { readonly featureMap: Buffer } & MessagePayload
+  readonly HandleLeaseAck: MessagePayload
+  readonly CollectTimeout: TimedPayload
+  readonly AcceptTimeout: TimedPayload
+  readonly LeaseAckTimeout: TimedPayload
+  readonly LeaseRenewTimeout: TimedPayload
   /** A peon has heard nothing from its leader. */
-  readonly LeaseTimeout: Timed
+  readonly LeaseTimeout: TimedPayload
 }
 
 export type PaxosEventTag = PaxosAction | 'Shutdown'

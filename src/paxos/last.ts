@@ -46,18 +46,20 @@ const catchUp = (state: PaxosState, now: number, log: PaxosLog): E.Either<string
 
 // Returns the value reported in `message`, if an earlier quorum may have committed it: it is for the next version, and no value
 // known here was accepted under a higher number.
-const adoptedValue = (state: PaxosState, message: PaxosMessage): Collecting['uncommitted'] => {
+const selectUncommittedValue = (state: PaxosState, message: PaxosMessage): Collecting['uncommitted'] => {
   const { uncommitted } = collectingOf(state)
   const next = version(message.lastCommitted + 1n)
   const value = message.values.get(next)
-  const better =
+  const isPreferred =
     message.uncommittedPn > 0n &&
     message.lastCommitted >= state.stored.lastCommitted &&
     (uncommitted === undefined || (message.uncommittedPn >= uncommitted.pn && next >= uncommitted.version))
-  return better && value !== undefined ? { version: next, pn: message.uncommittedPn, value } : uncommitted
+  return isPreferred && value !== undefined
+    ? { version: next, pn: message.uncommittedPn, value }
+    : uncommitted
 }
 
-const isEveryone = (state: PaxosState, lasts: readonly Rank[]): boolean =>
+const haveAllReplied = (state: PaxosState, lasts: readonly Rank[]): boolean =>
   peersOf(state).every((peer) => lasts.includes(peer))
 
 // Counts a reply under the current proposal number, and ends the collection when the whole quorum has replied.
@@ -68,9 +70,9 @@ const countReply = (
   context: PaxosContext,
 ): PaxosStep => {
   const collecting = collectingOf(state)
-  const uncommitted = adoptedValue(state, message)
+  const uncommitted = selectUncommittedValue(state, message)
   const lasts = withRank(collecting.lasts, from)
-  if (!isEveryone(state, lasts))
+  if (!haveAllReplied(state, lasts))
     return [
       {
         ...state,
@@ -93,7 +95,7 @@ const countReply = (
 }
 
 // Validates a peon's LAST; returns an error message, or undefined if the reply is valid.
-const whyInvalid = (state: PaxosState, { from, message }: LastEvent): string | undefined => {
+const validateLast = (state: PaxosState, { from, message }: LastEvent): string | undefined => {
   if (message.firstCommitted > state.stored.lastCommitted + 1n)
     return `mon.${from} has trimmed past ${state.stored.lastCommitted.toString()}`
   const value = message.values.get(version(message.lastCommitted + 1n))
@@ -114,31 +116,32 @@ const whyInvalid = (state: PaxosState, { from, message }: LastEvent): string | u
  */
 export const handleLast = (state: PaxosState, event: LastEvent, context: PaxosContext): PaxosStep => {
   const { from, message, now } = event
-  const stay = nextMode(state.mode, 'HandleLast')
-  const reason = whyInvalid(state, event)
-  if (reason !== undefined) return [{ ...state, mode: stay }, [callBootstrap(reason)]]
-  const learned = storeState(state, from, message, context.log)
-  if (E.isLeft(learned)) return [{ ...state, mode: stay }, [callBootstrap(learned.left)]]
-  const { effects: writes } = learned.right
-  const collecting = collectingOf(learned.right.state)
+  const unchangedMode = nextMode(state.mode, 'HandleLast')
+  const reason = validateLast(state, event)
+  if (reason !== undefined) return [{ ...state, mode: unchangedMode }, [callBootstrap(reason)]]
+  const storeResult = storeState(state, from, message, context.log)
+  if (E.isLeft(storeResult)) return [{ ...state, mode: unchangedMode }, [callBootstrap(storeResult.left)]]
+  const { effects: writes } = storeResult.right
+  const collecting = collectingOf(storeResult.right.state)
   const caughtUp: PaxosState = {
-    ...learned.right.state,
+    ...storeResult.right.state,
     collecting: {
       ...collecting,
       peers: withPeer(collecting.peers, { rank: from, lastCommitted: message.lastCommitted }),
     },
   }
-  const commits = catchUp(caughtUp, now, learned.right.log)
-  if (E.isLeft(commits)) return [{ ...caughtUp, mode: stay }, [...writes, callBootstrap(commits.left)]]
+  const commits = catchUp(caughtUp, now, storeResult.right.log)
+  if (E.isLeft(commits))
+    return [{ ...caughtUp, mode: unchangedMode }, [...writes, callBootstrap(commits.left)]]
   const refresh: readonly PaxosEffect[] = writes.length > 0 ? [{ _tag: 'Refresh', then: undefined }] : []
   const before = [...writes, ...commits.right]
 
   const { acceptedPn } = caughtUp.stored
   if (message.pn > acceptedPn) {
-    const [next, effects] = collect({ ...caughtUp, mode: stay }, now, message.pn, context)
+    const [next, effects] = collect({ ...caughtUp, mode: unchangedMode }, now, message.pn, context)
     return [next, [...before, ...refresh, ...effects]]
   }
-  if (message.pn < acceptedPn) return [{ ...caughtUp, mode: stay }, [...before, ...refresh]]
+  if (message.pn < acceptedPn) return [{ ...caughtUp, mode: unchangedMode }, [...before, ...refresh]]
   const [next, effects] = countReply(caughtUp, event, refresh, context)
   return [next, [...before, ...effects]]
 }

@@ -5,7 +5,7 @@ import type { PaxosEffect, PaxosStep } from './effect.ts'
 import type { PaxosEvent } from './event.ts'
 import { nextMode } from './machine.ts'
 import { isReadable } from './readable.ts'
-import { futureTimestamp, send, sendToPeers, withRank } from './send.ts'
+import { warnOnFutureTimestamp, send, sendToPeers, withRank } from './send.ts'
 import type { PaxosContext, PaxosOptions, PaxosState } from './state.ts'
 import { armedTimers, startTimer } from './timer.ts'
 
@@ -20,7 +20,7 @@ import { armedTimers, startTimer } from './timer.ts'
 export const extendLease = (state: PaxosState, now: number, options: PaxosOptions): PaxosStep => {
   const { firstCommitted, lastCommitted } = state.stored
   const leaseExpireMs = now + options.leaseMs
-  const waits = state.leaseAckedBy.length > 0 && armedTimers(state).includes('leaseAck')
+  const isAwaitingAcks = state.leaseAckedBy.length > 0 && armedTimers(state).includes('leaseAck')
   const next: PaxosState = { ...state, leaseExpireMs, leaseAckedBy: [state.term.rank] }
   return [
     next,
@@ -31,14 +31,14 @@ export const extendLease = (state: PaxosState, now: number, options: PaxosOption
         leaseTimestamp: utimeOfMs(leaseExpireMs),
         latestValue: options.leaseNote,
       }),
-      ...(waits ? [] : [startTimer('leaseAck', options)]),
+      ...(isAwaitingAcks ? [] : [startTimer('leaseAck', options)]),
       startTimer('leaseRenew', options),
     ],
   ]
 }
 
 /** Renews the lease. Source: ceph src/mon/Paxos.cc Paxos::lease_renew_timeout; `LeaseRenewTimeout` in spec/MonPaxos.tla. */
-export const leaseRenewTimeout = (
+export const handleLeaseRenewTimeout = (
   state: PaxosState,
   { now }: Extract<PaxosEvent, { _tag: 'LeaseRenewTimeout' }>,
   { options }: PaxosContext,
@@ -77,7 +77,7 @@ export const handleLease = (
   return [
     next,
     [
-      ...futureTimestamp(from, message, now, options),
+      ...warnOnFutureTimestamp(from, message, now, options),
       send(next, from, PAXOS_OP.LEASE_ACK, now, {
         firstCommitted,
         lastCommitted,
@@ -102,7 +102,7 @@ export const handleLeaseAck = (
   { options }: PaxosContext,
 ): PaxosStep => {
   const next: PaxosState = { ...state, mode: nextMode(state.mode, 'HandleLeaseAck') }
-  const warning = futureTimestamp(from, message, now, options)
+  const warning = warnOnFutureTimestamp(from, message, now, options)
   if (!armedTimers(state).includes('leaseAck') || state.leaseAckedBy.includes(from)) return [next, warning]
   const features: readonly PaxosEffect[] =
     message.featureMap.length > 0 ? [{ _tag: 'PeerFeatures', from, featureMap: message.featureMap }] : []

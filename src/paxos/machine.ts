@@ -43,7 +43,7 @@ const nodeOf = (mode: PaxosMode): object => ({
 })
 
 /** Builds the compound state of a role: the mode `leader.active` is the state `active` inside `leader`. */
-const roleOf = (role: string): object => {
+const roleNodeOf = (role: string): object => {
   const inner = MODES.filter((mode) => mode.startsWith(`${role}.`))
   const states = Object.fromEntries(inner.map((mode) => [mode.slice(role.length + 1), nodeOf(mode)]))
   return { initial: 'recovering', states }
@@ -57,12 +57,12 @@ export const paxosMachine = createMachine({
   on: { Shutdown: '.shutdown' },
   states: {
     ...Object.fromEntries(MODES.filter((mode) => !mode.includes('.')).map((mode) => [mode, nodeOf(mode)])),
-    leader: roleOf('leader'),
-    peon: roleOf('peon'),
+    leader: roleNodeOf('leader'),
+    peon: roleNodeOf('peon'),
   },
 })
 
-const driven = drive(paxosMachine)
+const driver = drive(paxosMachine)
 
 const transition = (mode: PaxosMode, event: ModeEvent): PaxosMode => {
   const [role = mode, inner] = mode.split('.')
@@ -74,7 +74,7 @@ const transition = (mode: PaxosMode, event: ModeEvent): PaxosMode => {
     before.can(event),
     `paxos mode ${mode} does not expect ${event.type}${event.to === undefined ? '' : ` to ${event.to}`}`,
   )
-  const [after] = driven.next(before, event)
+  const [after] = driver.next(before, event)
   return expectDefined(
     MODES.find((next) => after.matches(next)),
     'the next paxos mode',
@@ -82,11 +82,12 @@ const transition = (mode: PaxosMode, event: ModeEvent): PaxosMode => {
 }
 
 /** Returns whether `mode` has a transition for `tag`; an event without a transition is late or unexpected. */
-export const expects = (mode: PaxosMode, tag: PaxosEventTag): boolean =>
+export const expectsEvent = (mode: PaxosMode, tag: PaxosEventTag): boolean =>
   tag === 'Shutdown' || tag in TRANSITIONS[mode]
 
 // Caches the next mode by mode, event and target, because every Paxos message needs this lookup.
-const cache: Partial<Record<PaxosMode, Partial<Record<PaxosEventTag, Record<string, PaxosMode>>>>> = {}
+const nextModeCache: Partial<Record<PaxosMode, Partial<Record<PaxosEventTag, Record<string, PaxosMode>>>>> =
+  {}
 
 /**
  * Returns the mode after event `tag`: `to`, or else the only target, or else the same mode.
@@ -94,4 +95,4 @@ const cache: Partial<Record<PaxosMode, Partial<Record<PaxosEventTag, Record<stri
  * Errors: asserts when the chart has no such transition.
  */
 export const nextMode = (mode: PaxosMode, tag: PaxosEventTag, to?: PaxosMode): PaxosMode =>
-  (((cache[mode] ??= {})[tag] ??= {})[to ?? 'default'] ??= transition(mode, { type: tag, to }))
+  (((nextModeCache[mode] ??= {})[tag] ??= {})[to ?? 'default'] ??= transition(mode, { type: tag, to }))

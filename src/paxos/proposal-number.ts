@@ -1,6 +1,6 @@
 import { proposalNumber, RANK_MAX, type ProposalNumber, type Rank } from '../base/brand.ts'
 
-const OWNERS = BigInt(RANK_MAX) + 1n
+const NUMBERS_PER_ROUND = BigInt(RANK_MAX) + 1n
 
 /**
  * Returns the next proposal number owned by `rank`, greater than `last`.
@@ -10,7 +10,7 @@ const OWNERS = BigInt(RANK_MAX) + 1n
  * Source: ceph src/mon/Paxos.cc Paxos::get_new_proposal_number; `NewProposalNumber` in spec/MonPaxos.tla.
  */
 export const newProposalNumber = (last: ProposalNumber, rank: Rank): ProposalNumber =>
-  proposalNumber((last / OWNERS + 1n) * OWNERS + BigInt(rank))
+  proposalNumber((last / NUMBERS_PER_ROUND + 1n) * NUMBERS_PER_ROUND + BigInt(rank))
 
 export const highestPn = (...pns: readonly [ProposalNumber, ...ProposalNumber[]]): ProposalNumber =>
   pns.reduce((a, b) => (a > b ? a : b))

@@ -38,7 +38,7 @@ export const withRank = (ranks: readonly Rank[], rank: Rank): readonly Rank[] =>
 /**
  * Returns a warning effect if the message's timestamp is too far in the future. Source: ceph src/mon/Paxos.cc Paxos::warn_on_future_time.
  */
-export const futureTimestamp = (
+export const warnOnFutureTimestamp = (
   from: Rank,
   message: PaxosMessage,
   now: number,

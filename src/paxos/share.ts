@@ -6,7 +6,7 @@ import { describeDecodeError } from '../codec/error.ts'
 import type { Op } from '../store/transaction.ts'
 import type { PaxosEffect } from './effect.ts'
 import type { PaxosMessage } from './message.ts'
-import type { PaxosLog, PaxosState, Stored } from './state.ts'
+import type { PaxosLog, PaxosState, PersistentState } from './state.ts'
 import { firstCommittedAfter, putLastCommitted, putValue, transactionIn } from './value.ts'
 
 /**
@@ -16,7 +16,7 @@ import { firstCommittedAfter, putLastCommitted, putValue, transactionIn } from '
  * Source: ceph src/mon/Paxos.cc Paxos::share_state.
  */
 export const shareState = (
-  stored: Stored,
+  stored: PersistentState,
   log: PaxosLog,
   peerLastCommitted: Version,
 ): ReadonlyMap<Version, Buffer> => {
@@ -39,13 +39,13 @@ interface StoredState {
 
 // Returns the new committed versions in a message, up to the first gap. The message may also repeat old versions, and may hold
 // one value that is accepted but not committed.
-const newVersions = (stored: Stored, message: PaxosMessage): readonly Version[] => {
-  const run: Version[] = []
+const newVersions = (stored: PersistentState, message: PaxosMessage): readonly Version[] => {
+  const versions: Version[] = []
   for (let v = version(stored.lastCommitted + 1n); v <= message.lastCommitted; v = version(v + 1n)) {
     if (!message.values.has(v)) break
-    run.push(v)
+    versions.push(v)
   }
-  return run
+  return versions
 }
 
 /**
@@ -66,12 +66,12 @@ export const storeState = (
   message: PaxosMessage,
   log: PaxosLog,
 ): E.Either<string, StoredState> => {
-  const run = newVersions(state.stored, message)
-  const last = run.at(-1)
+  const versions = newVersions(state.stored, message)
+  const last = versions.at(-1)
   if (last === undefined) return E.right({ state, log, effects: [] })
   const before = state.stored.lastCommitted
   const ops: Op[] = [putLastCommitted(last)]
-  for (const v of run) {
+  for (const v of versions) {
     const value = message.values.get(v)
     if (value === undefined) continue
     const transaction = transactionIn(value)
@@ -81,7 +81,8 @@ export const storeState = (
     append(ops, transaction.right.ops)
   }
   const { collecting } = state
-  const overtaken = collecting?.uncommitted !== undefined && collecting.uncommitted.version <= last
+  const isUncommittedObsolete =
+    collecting?.uncommitted !== undefined && collecting.uncommitted.version <= last
   return E.right({
     state: {
       ...state,
@@ -91,7 +92,7 @@ export const storeState = (
         firstCommitted: firstCommittedAfter(ops, state.stored.firstCommitted),
         accepted: undefined,
       },
-      collecting: overtaken ? { ...collecting, uncommitted: undefined } : collecting,
+      collecting: isUncommittedObsolete ? { ...collecting, uncommitted: undefined } : collecting,
     },
     log: { read: (v) => (v > before && v <= last ? message.values.get(v) : log.read(v)) },
     effects: [{ _tag: 'Store', ops, durable: false, then: undefined }],

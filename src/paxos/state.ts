@@ -31,7 +31,7 @@ export interface Accepted {
 }
 
 /** The contents of the keys of prefix `paxos`, except the committed values themselves. */
-export interface Stored {
+export interface PersistentState {
   readonly firstCommitted: Version
   readonly lastCommitted: Version
   /** The last proposal number that this monitor created. */
@@ -66,7 +66,7 @@ export interface Proposing {
 
 export interface PaxosState {
   readonly mode: PaxosMode
-  readonly stored: Stored
+  readonly stored: PersistentState
   /** The quorum this monitor is in; `NO_TERM` while electing. */
   readonly term: Term
   /** The pnFrom that LAST carries; Ceph only prints it. */
@@ -140,8 +140,8 @@ const loadAccepted = (view: StoreView, next: Version, storedPn: ProposalNumber):
   const value = view.get(PAXOS_PREFIX, next.toString())
   if (value === undefined) return undefined
   const pendingPn = view.u64(PAXOS_PREFIX, 'pending_pn')
-  const recorded = view.u64(PAXOS_PREFIX, 'pending_v') === next && pendingPn !== 0n
-  return { value, pn: recorded ? proposalNumber(pendingPn) : storedPn }
+  const hasPendingPn = view.u64(PAXOS_PREFIX, 'pending_v') === next && pendingPn !== 0n
+  return { value, pn: hasPendingPn ? proposalNumber(pendingPn) : storedPn }
 }
 
 /**

@@ -25,19 +25,19 @@
  *
  * Source: ceph src/mon/Paxos.h, Paxos.cc; spec/MonPaxos.tla.
  */
-import { beginWritten, handleBegin, propose } from './begin.ts'
+import { handleBeginWritten, handleBegin, propose } from './begin.ts'
 import { handleCollect } from './collect.ts'
-import { commitWritten, handleAccept, handleCommit, refreshDone } from './commit.ts'
+import { handleCommitWritten, handleAccept, handleCommit, handleRefreshDone } from './commit.ts'
 import type { PaxosStep } from './effect.ts'
 import type { PaxosEvent } from './event.ts'
 import { checkPaxosState } from './invariant.ts'
 import { handleLast } from './last.ts'
-import { handleLease, handleLeaseAck, leaseRenewTimeout } from './lease.ts'
-import { expects } from './machine.ts'
+import { handleLease, handleLeaseAck, handleLeaseRenewTimeout } from './lease.ts'
+import { expectsEvent } from './machine.ts'
 import { callBootstrap } from './send.ts'
 import type { PaxosContext, PaxosState } from './state.ts'
 import { leaderInit, peonInit, restart, shutdown } from './term.ts'
-import { armedTimers, stoppedTimers } from './timer.ts'
+import { armedTimers, stopDisarmedTimers } from './timer.ts'
 
 const handle = (state: PaxosState, event: PaxosEvent, context: PaxosContext): PaxosStep => {
   switch (event._tag) {
@@ -52,11 +52,11 @@ const handle = (state: PaxosState, event: PaxosEvent, context: PaxosContext): Pa
     case 'Propose':
       return propose(state, event, context)
     case 'BeginWritten':
-      return beginWritten(state, event)
+      return handleBeginWritten(state, event)
     case 'CommitWritten':
-      return commitWritten(state, event)
+      return handleCommitWritten(state, event)
     case 'RefreshDone':
-      return refreshDone(state, event, context)
+      return handleRefreshDone(state, event, context)
     case 'HandleCollect':
       return handleCollect(state, event, context)
     case 'HandleLast':
@@ -72,7 +72,7 @@ const handle = (state: PaxosState, event: PaxosEvent, context: PaxosContext): Pa
     case 'HandleLeaseAck':
       return handleLeaseAck(state, event, context)
     case 'LeaseRenewTimeout':
-      return leaseRenewTimeout(state, event, context)
+      return handleLeaseRenewTimeout(state, event, context)
     case 'CollectTimeout':
     case 'AcceptTimeout':
     case 'LeaseAckTimeout':
@@ -121,9 +121,9 @@ export const stepPaxos = (
   context: PaxosContext,
   check = checkPaxosState,
 ): PaxosStep => {
-  const late = !expects(state.mode, event._tag) && !isOwnCommand(event)
-  if (late || !isFromCurrentTerm(state, event) || !isArmed(state, event)) return [state, []]
+  const isLate = !expectsEvent(state.mode, event._tag) && !isOwnCommand(event)
+  if (isLate || !isFromCurrentTerm(state, event) || !isArmed(state, event)) return [state, []]
   const [next, effects] = handle(state, event, context)
   check(next)
-  return [next, [...stoppedTimers(state, next), ...effects]]
+  return [next, [...stopDisarmedTimers(state, next), ...effects]]
 }

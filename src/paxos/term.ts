@@ -11,7 +11,7 @@ import { NO_PN } from './message.ts'
 import { NO_TERM, type PaxosContext, type PaxosState } from './state.ts'
 import { startTimer } from './timer.ts'
 
-const checkedTerm = (term: Term): Term => {
+const validateTerm = (term: Term): Term => {
   const { quorum, monCount, rank, leader } = term
   invariant(2 * quorum.length > monCount, `quorum ${quorum.join()} is not a majority of ${monCount}`)
   invariant(
@@ -40,10 +40,10 @@ export const leaderInit = (
   context: PaxosContext,
 ): PaxosStep => {
   invariant(term.rank === term.leader, `mon.${term.rank} is not the leader ${term.leader}`)
-  const begun: PaxosState = { ...state, term: checkedTerm(term) }
+  const stateInTerm: PaxosState = { ...state, term: validateTerm(term) }
   if (term.quorum.length > 1)
     return collect(
-      { ...begun, mode: nextMode(state.mode, 'LeaderInit', 'leader.recovering') },
+      { ...stateInTerm, mode: nextMode(state.mode, 'LeaderInit', 'leader.recovering') },
       now,
       NO_PN,
       context,
@@ -51,10 +51,10 @@ export const leaderInit = (
   const { accepted } = state.stored
   if (accepted !== undefined) {
     const mode = nextMode(state.mode, 'LeaderInit', 'leader.updating-previous')
-    return begin({ ...begun, mode }, accepted.value, now, context)
+    return begin({ ...stateInTerm, mode }, accepted.value, now, context)
   }
   return [
-    { ...begun, mode: nextMode(state.mode, 'LeaderInit', 'leader.active') },
+    { ...stateInTerm, mode: nextMode(state.mode, 'LeaderInit', 'leader.active') },
     [{ _tag: 'Active' }, { _tag: 'Readable' }, { _tag: 'Writeable' }],
   ]
 }
@@ -71,7 +71,7 @@ export const peonInit = (
 ): PaxosStep => {
   invariant(term.rank !== term.leader, `mon.${term.rank} cannot follow itself`)
   return [
-    { ...state, mode: nextMode(state.mode, 'PeonInit'), term: checkedTerm(term) },
+    { ...state, mode: nextMode(state.mode, 'PeonInit'), term: validateTerm(term) },
     [startTimer('lease', options)],
   ]
 }
@@ -106,7 +106,7 @@ const settleProposal = (state: PaxosState, now: number): PaxosStep => {
   }
 }
 
-const leave = (state: PaxosState, tag: 'Restart' | 'Shutdown', now: number): PaxosStep => {
+const leaveQuorum = (state: PaxosState, tag: 'Restart' | 'Shutdown', now: number): PaxosStep => {
   const [next, effects]: readonly [PaxosState, readonly PaxosEffect[]] = settleProposal(state, now)
   return [
     {
@@ -128,8 +128,8 @@ const leave = (state: PaxosState, tag: 'Restart' | 'Shutdown', now: number): Pax
  * Source: ceph src/mon/Paxos.cc Paxos::restart, src/mon/Monitor.cc wait_for_paxos_write; `Restart` in spec/MonPaxos.tla.
  */
 export const restart = (state: PaxosState, { now }: Extract<PaxosEvent, { _tag: 'Restart' }>): PaxosStep =>
-  leave(state, 'Restart', now)
+  leaveQuorum(state, 'Restart', now)
 
 /** Shuts Paxos down; this is the last event. Source: ceph src/mon/Paxos.cc Paxos::shutdown. */
 export const shutdown = (state: PaxosState, { now }: Extract<PaxosEvent, { _tag: 'Shutdown' }>): PaxosStep =>
-  leave(state, 'Shutdown', now)
+  leaveQuorum(state, 'Shutdown', now)

@@ -16,15 +16,15 @@ export const sameRanks = (a: readonly Rank[], b: readonly Rank[]): boolean =>
  * Source: ceph src/mon/Paxos.cc, where each is started and cancelled; `Armed` in spec/MonPaxos.tla.
  */
 export const armedTimers = (state: PaxosState): readonly PaxosTimer[] => {
-  const alone = state.term.quorum.length === 1
+  const isAlone = state.term.quorum.length === 1
   switch (state.mode) {
     case 'leader.recovering':
       return ['collect']
     case 'leader.updating':
     case 'leader.updating-previous':
-      return alone ? [] : ['accept']
+      return isAlone ? [] : ['accept']
     case 'leader.active':
-      if (alone) return []
+      if (isAlone) return []
       return sameRanks(state.leaseAckedBy, state.term.quorum) ? ['leaseRenew'] : ['leaseAck', 'leaseRenew']
     case 'peon.recovering':
     case 'peon.active':
@@ -60,9 +60,9 @@ export const startTimer = (timer: PaxosTimer, options: PaxosOptions): PaxosEffec
 })
 
 /** Returns the effects that stop the timers armed in `before` and not in `after`. */
-export const stoppedTimers = (before: PaxosState, after: PaxosState): readonly PaxosEffect[] => {
-  const still = armedTimers(after)
+export const stopDisarmedTimers = (before: PaxosState, after: PaxosState): readonly PaxosEffect[] => {
+  const stillArmed = armedTimers(after)
   return armedTimers(before)
-    .filter((timer) => !still.includes(timer))
+    .filter((timer) => !stillArmed.includes(timer))
     .map((timer) => ({ _tag: 'StopTimer', timer }))
 }

@@ -136,9 +136,9 @@ export type StoreAction = 'StoreReplaced' | 'StoreDropped'
 
 /** Returns the trace line of a `StoreAction`; null if the Paxos state is unchanged. */
 export const storeStep = (action: StoreAction, before: PaxosState, after: PaxosState): TraceStep | null => {
-  const [was, is] = [projectPaxos(before), projectPaxos(after)]
-  if (JSON.stringify(was) === JSON.stringify(is)) return null
-  return { machine: 'paxos', action, args: {}, before: was, after: is, out: [] }
+  const [fieldsBefore, fieldsAfter] = [projectPaxos(before), projectPaxos(after)]
+  if (JSON.stringify(fieldsBefore) === JSON.stringify(fieldsAfter)) return null
+  return { machine: 'paxos', action, args: {}, before: fieldsBefore, after: fieldsAfter, out: [] }
 }
 
 /**

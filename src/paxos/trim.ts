@@ -19,8 +19,8 @@ export const shouldTrim = ({ stored }: PaxosState, options: PaxosOptions): boole
 export const trimOps = (state: PaxosState, options: PaxosOptions): readonly Op[] => {
   if (!shouldTrim(state, options)) return []
   const { firstCommitted: first, lastCommitted: last } = state.stored
-  const most = first + options.trimMax
-  const end = version(last - options.versionsMin < most ? last - options.versionsMin : most)
+  const maxEnd = first + options.trimMax
+  const end = version(last - options.versionsMin < maxEnd ? last - options.versionsMin : maxEnd)
   if (first >= end) return []
   const erased: Op[] = []
   for (let v = first; v < end; v = version(v + 1n)) erased.push(erase(PAXOS_PREFIX, v.toString()))

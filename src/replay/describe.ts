@@ -19,33 +19,33 @@ const DEPTH_MAX = 2
 
 const isAddr = (value: object): value is EntityAddr => 'sockaddr' in value
 
-const brief = (value: unknown, depth = DEPTH_MAX): string => {
+const printBriefly = (value: unknown, depth = DEPTH_MAX): string => {
   if (typeof value !== 'object' || value === null) return String(value)
   if (Buffer.isBuffer(value)) return `${value.length} bytes`
   if (isMap(value) || value instanceof Set) return `${value.size} entries`
   if (isAddr(value)) return printAddr(value)
   if (depth === 0) return '…'
   return Array.isArray(value)
-    ? `[${value.map((item) => brief(item, depth - 1)).join(', ')}]`
-    : `{${fields(value, depth - 1)}}`
+    ? `[${value.map((item) => printBriefly(item, depth - 1)).join(', ')}]`
+    : `{${printFields(value, depth - 1)}}`
 }
 
-const EMPTY = ['', '0', '0 bytes', '0 entries', 'undefined', '{}']
+const EMPTY_TEXTS = ['', '0', '0 bytes', '0 entries', 'undefined', '{}']
 
-const fields = (object: object, depth = DEPTH_MAX): string =>
+const printFields = (object: object, depth = DEPTH_MAX): string =>
   Object.entries(object)
-    .map(([name, value]) => [name, brief(value, depth)] as const)
-    .filter(([name, text]) => name !== 'fsid' && !EMPTY.includes(text))
+    .map(([name, value]) => [name, printBriefly(value, depth)] as const)
+    .filter(([name, text]) => name !== 'fsid' && !EMPTY_TEXTS.includes(text))
     .map(([name, text]) => (name === '_tag' ? text : `${name}=${text}`))
     .join(' ')
 
 const printMessage = (message: Message): string =>
   message._tag === 'MMonPaxos'
-    ? fields({
+    ? printFields({
         ...message,
         op: Object.entries(PAXOS_OP).find(([, op]) => op === message.op)?.[0] ?? message.op,
       })
-    : fields(message)
+    : printFields(message)
 
 const peerOf = (state: MonitorState | undefined, connection: number): string => {
   const session = state?.sessions.get(connection)
@@ -62,16 +62,16 @@ export const printCause = ({ number, cause, before }: ReplayedStep): string => {
   const event =
     unstamped._tag === 'MessageReceived'
       ? `from ${peerOf(before, unstamped.connection)}: ${printMessage(unstamped.message)}`
-      : fields(unstamped)
+      : printFields(unstamped)
   return `step ${number}, ${printTime(now)}: ${oneLine(event, LINE_CHARS_MAX)}`
 }
 
 const printTime = (ms: number): string => new Date(ms).toISOString()
 
-const hex = (hash: number): string => hash.toString(16).padStart(8, '0')
+const printHash = (hash: number): string => hash.toString(16).padStart(8, '0')
 
 const printOp = (op: Op): string =>
-  `${op.type} ${op.prefix}/${op.key}${op.type === 'put' ? `, ${op.value.length} bytes, crc ${hex(crc32c(0, op.value))}` : ''}`
+  `${op.type} ${op.prefix}/${op.key}${op.type === 'put' ? `, ${op.value.length} bytes, crc ${printHash(crc32c(0, op.value))}` : ''}`
 
 const effectLines = (effect: MonitorEffect, state: MonitorState | undefined): readonly string[] => {
   switch (effect._tag) {
@@ -84,7 +84,7 @@ const effectLines = (effect: MonitorEffect, state: MonitorState | undefined): re
     case 'Log':
       return [`log ${effect.level}: ${printLogText(effect.text)}`]
     default:
-      return isHashed(effect._tag) ? [fields(effect)] : []
+      return isHashed(effect._tag) ? [printFields(effect)] : []
   }
 }
 
@@ -94,9 +94,9 @@ const factLines = (state: MonitorState): readonly string[] =>
 /** Lists a step's changes to the hashed part of the state, and its effects, including log lines of every level. */
 export const outcomeLines = ({ before, after, effects }: ReplayedStep): readonly string[] => {
   if (after === undefined) return ['the step does not complete']
-  const earlier = before === undefined ? [] : factLines(before)
+  const previousLines = before === undefined ? [] : factLines(before)
   return [
-    ...factLines(after).filter((line) => !earlier.includes(line)),
+    ...factLines(after).filter((line) => !previousLines.includes(line)),
     ...effects.flatMap((effect) => effectLines(effect, after)),
     ...[...after.prepared.values()]
       .filter(({ id }) => before?.prepared.has(id) !== true)
@@ -128,7 +128,7 @@ export const printResult = (name: string, result: ReplayResult): string => {
   const steps = replayedCount === stepCount ? `${stepCount} steps` : `${replayedCount} of ${stepCount} steps`
   const verdict =
     hash.recorded === hash.replayed
-      ? `hash ${hex(hash.replayed)}, as recorded`
-      : `hash ${hex(hash.replayed)}, recorded ${hex(hash.recorded)}, ${findingCount} ${findingCount === 1 ? 'step differs' : 'steps differ'}`
+      ? `hash ${printHash(hash.replayed)}, as recorded`
+      : `hash ${printHash(hash.replayed)}, recorded ${printHash(hash.recorded)}, ${findingCount} ${findingCount === 1 ? 'step differs' : 'steps differ'}`
   return `mon.${name}: ${steps} from ${printTime(fromMs)}, ${((untilMs - fromMs) / 1000).toFixed(1)} s: ${verdict}`
 }

@@ -11,9 +11,9 @@ import type { MonitorEffect } from '../monitor/effect.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import type { Op } from '../store/transaction.ts'
 
-export const PARTS = ['state', 'writes', 'messages', 'timers'] as const
-export type Part = (typeof PARTS)[number]
-export type Digest = Readonly<Record<Part, number>>
+export const DIGEST_PARTS = ['state', 'writes', 'messages', 'timers'] as const
+export type DigestPart = (typeof DIGEST_PARTS)[number]
+export type Digest = Readonly<Record<DigestPart, number>>
 
 type Fact = string | number | bigint
 
@@ -56,57 +56,57 @@ export const mixWord = (hash: number, word: number): number => {
 // A scratch buffer for splitting a 64-bit value into words. Converting a bigint with `Number` takes several times as long.
 const scratch = new DataView(new ArrayBuffer(8))
 
-const withScratch = (hash: number): number =>
+const mixScratch = (hash: number): number =>
   mixWord(mixWord(hash, scratch.getInt32(0, true)), scratch.getInt32(4, true))
 
-const withBigint = (hash: number, n: bigint): number => {
+const mixBigint = (hash: number, n: bigint): number => {
   scratch.setBigUint64(0, n, true)
-  return withScratch(hash)
+  return mixScratch(hash)
 }
 
-const withNumber = (hash: number, n: number): number => {
+const mixNumber = (hash: number, n: number): number => {
   // NaN has several encodings.
   if ((n | 0) === n || Number.isNaN(n)) return mixWord(hash, n | 0)
   scratch.setFloat64(0, n, true)
-  return withScratch(hash)
+  return mixScratch(hash)
 }
 
-const withText = (hash: number, text: string): number => {
+const mixText = (hash: number, text: string): number => {
   let next = hash
   for (let i = 0; i < text.length; i++) next = (Math.imul(next, 31) + text.charCodeAt(i)) | 0
   return mixWord(next, text.length)
 }
 
 /** The cached hashes of names from the code, of which there are a few hundred. */
-const names = new Map<string, number>()
+const nameHashes = new Map<string, number>()
 
-const withName = (hash: number, name: string): number => {
-  let own = names.get(name)
-  if (own === undefined) names.set(name, (own = withText(0, name)))
-  return mixWord(hash, own)
+const mixName = (hash: number, name: string): number => {
+  let nameHash = nameHashes.get(name)
+  if (nameHash === undefined) nameHashes.set(name, (nameHash = mixText(0, name)))
+  return mixWord(hash, nameHash)
 }
 
-const withFact = (hash: number, fact: Fact): number =>
+const mixFact = (hash: number, fact: Fact): number =>
   typeof fact === 'number'
-    ? withNumber(hash, fact)
+    ? mixNumber(hash, fact)
     : typeof fact === 'string'
-      ? withName(hash, fact)
-      : withBigint(hash, fact)
+      ? mixName(hash, fact)
+      : mixBigint(hash, fact)
 
 /** Hashes an object's fields: numbers by value, nested objects down to `depth` levels, and everything else by size. */
-const withFields = (hash: number, fields: object, depth: number): number => {
+const mixFields = (hash: number, fields: object, depth: number): number => {
   let next = hash
   for (const name in fields) {
     // Any object may be read by the names of its fields.
     const value = (fields as Readonly<Record<string, unknown>>)[name]
-    if (typeof value === 'number') next = withNumber(next, value)
-    else if (typeof value === 'bigint') next = withBigint(next, value)
+    if (typeof value === 'number') next = mixNumber(next, value)
+    else if (typeof value === 'bigint') next = mixBigint(next, value)
     else if (typeof value === 'string') next = mixWord(next, value.length)
     else if (typeof value !== 'object' || value === null) next = mixWord(next, value === true ? 1 : 0)
     else if (value instanceof Uint8Array) next = mixWord(next, value.length)
     else if (Array.isArray(value)) next = mixWord(next, value.length)
     else if (isMap(value) || value instanceof Set) next = mixWord(next, value.size)
-    else if (depth > 0) next = withFields(next, value, depth - 1)
+    else if (depth > 0) next = mixFields(next, value, depth - 1)
   }
   return next
 }
@@ -124,38 +124,38 @@ const PUBLIC_PREFIXES: ReadonlySet<string> = new Set([
   'osdmap',
 ])
 
-const withOp = (hash: number, op: Op): number => {
-  const next = withText(withText(hash, op.prefix), op.key)
-  if (op.type !== 'put') return withText(next, op.type === 'erase' ? '' : op.endKey)
+const mixOp = (hash: number, op: Op): number => {
+  const next = mixText(mixText(hash, op.prefix), op.key)
+  if (op.type !== 'put') return mixText(next, op.type === 'erase' ? '' : op.endKey)
   const { prefix, value } = op
   if (prefix === 'paxos' && value.length === 8) return mixWord(next, value.readInt32LE())
   return mixWord(next, PUBLIC_PREFIXES.has(prefix) ? crc32c(0, value) : value.length)
 }
 
-const withAddr = (hash: number, { sockaddr }: EntityAddr): number => {
+const mixAddr = (hash: number, { sockaddr }: EntityAddr): number => {
   let next = hash
   for (let i = 0; i < sockaddr.length; i++) next = (Math.imul(next, 31) + (sockaddr[i] ?? 0)) | 0
   return next
 }
 
-type Sending = Extract<MonitorEffect, { readonly message: unknown }>
+type SendEffect = Extract<MonitorEffect, { readonly message: unknown }>
 
-const withMessage = (hash: number, to: number, { message, tid }: Sending): number => {
-  const next = withName(withBigint(mixWord(hash, to), tid), message._tag)
-  return message._tag === 'MMonCommandAck' && isDump(message)
+const mixMessage = (hash: number, to: number, { message, tid }: SendEffect): number => {
+  const next = mixName(mixBigint(mixWord(hash, to), tid), message._tag)
+  return message._tag === 'MMonCommandAck' && isConfigKeyDump(message)
     ? mixWord(next, message.result)
-    : withFields(next, message, 1)
+    : mixFields(next, message, 1)
 }
 
 /** Whether this is the reply to `config-key dump`, whose length depends on the characters of secret values and so cannot be hashed. */
-const isDump = ({ data, cmd }: MMonCommandAck): boolean =>
+const isConfigKeyDump = ({ data, cmd }: MMonCommandAck): boolean =>
   data.length > 0 && cmd[0]?.includes('config-key dump') === true
 
 /** Whether an effect counts in one of the hashes. */
 export const isHashed = (tag: MonitorEffect['_tag']): boolean =>
   tag !== 'Log' && tag !== 'Trace' && tag !== 'ReadAhead' && tag !== 'Yield' && tag !== 'StartJob'
 
-export const stateHashOf = (state: MonitorState): number => foldFacts(state, 0, withFact)
+export const stateHashOf = (state: MonitorState): number => foldFacts(state, 0, mixFact)
 
 /** Computes `stateHashOf` for successive states. Most steps change few parts, and reading the other parts would cause CPU cache misses. */
 export class StateHasher {
@@ -169,15 +169,15 @@ export class StateHasher {
     const { last } = this
     this.last = state
     let isSame = last?.election === state.election && last.phase === state.phase && last.rank === state.rank
-    if (!isSame) this.role = foldRole(state, 0, withFact)
+    if (!isSame) this.role = foldRole(state, 0, mixFact)
     isSame &&= last?.paxos === state.paxos && last.lease === state.lease
-    if (!isSame) this.paxos = foldPaxos(state, this.role, withFact)
+    if (!isSame) this.paxos = foldPaxos(state, this.role, mixFact)
     isSame &&=
       last?.dirty === state.dirty &&
       last.sessions === state.sessions &&
       last.waiters === state.waiters &&
       last.routed === state.routed
-    if (!isSame) this.all = foldCounts(state, this.paxos, withFact)
+    if (!isSame) this.all = foldCounts(state, this.paxos, mixFact)
     return this.all
   }
 }
@@ -191,15 +191,15 @@ export const digestOf = (state: number, effects: readonly MonitorEffect[]): Dige
     // The tag is read once: with so many kinds of effects, each property access is a slow, megamorphic lookup.
     const { _tag: tag } = effect
     if (!isHashed(tag)) continue
-    if (tag === 'Send') messages = withMessage(messages, effect.connection, effect)
-    else if (tag === 'SendToMon') messages = withMessage(messages, effect.addrs.reduce(withAddr, 0), effect)
+    if (tag === 'Send') messages = mixMessage(messages, effect.connection, effect)
+    else if (tag === 'SendToMon') messages = mixMessage(messages, effect.addrs.reduce(mixAddr, 0), effect)
     else if (tag === 'Write')
-      writes = effect.transaction.ops.reduce(withOp, mixWord(writes, effect.durable ? 2 : 1))
-    else if (tag === 'StartTimer') timers = withNumber(withName(timers, effect.timer), effect.ms)
-    else if (tag === 'StopTimer') timers = withName(timers, effect.timer)
+      writes = effect.transaction.ops.reduce(mixOp, mixWord(writes, effect.durable ? 2 : 1))
+    else if (tag === 'StartTimer') timers = mixNumber(mixName(timers, effect.timer), effect.ms)
+    else if (tag === 'StopTimer') timers = mixName(timers, effect.timer)
     else if (tag === 'AuthReplyReady')
-      messages = withFields(withName(messages, effect.reply._tag), effect.reply, 0)
-    else messages = withFields(withName(messages, tag), effect, 0)
+      messages = mixFields(mixName(messages, effect.reply._tag), effect.reply, 0)
+    else messages = mixFields(mixName(messages, tag), effect, 0)
   }
   return { state, writes, messages, timers }
 }

@@ -11,9 +11,9 @@ import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { crc32c, CRC_SEED } from '../codec/crc32c.ts'
 import { Reader } from '../codec/reader.ts'
-import { encoded, type Writer } from '../codec/writer.ts'
+import { toBytes, type Writer } from '../codec/writer.ts'
 
-const FORMAT = 1
+const FORMAT_VERSION = 1
 const FIRST_LINE = /^monclave recording (\d+)\n/
 const FRAME_HEAD_BYTES = 10
 export const FRAME = { head: 1, piece: 2, complete: 3, steps: 4 } as const
@@ -57,11 +57,11 @@ export const writeFrame = (w: Writer, kind: FrameKind, payload: Buffer, deflate:
 }
 
 export const frameBytes = (kind: FrameKind, payload: Buffer, deflate: boolean): Buffer =>
-  encoded((w) => writeFrame(w, kind, payload, deflate), FRAME_HEAD_BYTES + payload.length)
+  toBytes((w) => writeFrame(w, kind, payload, deflate), FRAME_HEAD_BYTES + payload.length)
 
 export const headBytes = (head: Head): Buffer =>
   Buffer.concat([
-    Buffer.from(`monclave recording ${FORMAT}\n`),
+    Buffer.from(`monclave recording ${FORMAT_VERSION}\n`),
     frameBytes(FRAME.head, Buffer.from(JSON.stringify(head)), false),
   ])
 
@@ -81,20 +81,21 @@ export const parseFile = (bytes: Buffer): E.Either<string, RecordingFile | undef
   if (bytes.length === 0) return E.right(undefined)
   const [line, format] = FIRST_LINE.exec(bytes.toString('latin1', 0, 64)) ?? []
   if (line === undefined) return E.left('not a recording of Monclave')
-  if (Number(format) !== FORMAT)
+  if (Number(format) !== FORMAT_VERSION)
     return E.left(
-      `its format is ${format} and this release reads ${FORMAT}: replay it with the release that recorded it`,
+      `its format is ${format} and this release reads ${FORMAT_VERSION}: replay it with the release that recorded it`,
     )
   return E.flatMap(framesOf(bytes, line.length), (frames) => {
-    const of = (kind: FrameKind): readonly Buffer[] => frames.get(kind) ?? []
-    const [first] = of(FRAME.head)
+    const payloadsOf = (kind: FrameKind): readonly Buffer[] => frames.get(kind) ?? []
+    const [first] = payloadsOf(FRAME.head)
     if (first === undefined) return E.right(undefined)
     const head = E.getOrElseW(() => undefined)(
       E.tryCatch((): unknown => JSON.parse(first.toString()), String),
     )
     if (!Head.is(head)) return E.left('its head is malformed')
-    const snapshot = of(FRAME.complete).length > 0 ? Buffer.concat(of(FRAME.piece)) : undefined
-    return E.right({ head, snapshot, blocks: of(FRAME.steps) })
+    const snapshot =
+      payloadsOf(FRAME.complete).length > 0 ? Buffer.concat(payloadsOf(FRAME.piece)) : undefined
+    return E.right({ head, snapshot, blocks: payloadsOf(FRAME.steps) })
   })
 }
 
@@ -110,8 +111,8 @@ const framesOf = (bytes: Buffer, from: number): E.Either<string, ReadonlyMap<num
     const payload = E.tryCatch(() => (isDeflated ? inflateRawSync(body) : body), String)
     if (crc32c(CRC_SEED, body) !== crc || E.isLeft(payload))
       return E.left(`damaged at byte ${at}: to replay what comes before, cut it there with truncate -s ${at}`)
-    const same = frames.get(kind) ?? []
-    frames.set(kind, same)
-    same.push(payload.right)
+    const payloads = frames.get(kind) ?? []
+    frames.set(kind, payloads)
+    payloads.push(payload.right)
   }
 }

@@ -27,5 +27,5 @@ const FIELDS: ReadonlyMap<string, string> = new Map([
 const TAGS: ReadonlyMap<unknown, string> = new Map([['CommandAnswer', 'CommandReply']])
 
 /** Converts a recorded field to its current name, and a recorded `_tag` to its current value. */
-export const presentField = (name: string, value: unknown): readonly [name: string, value: unknown] =>
+export const migrateField = (name: string, value: unknown): readonly [name: string, value: unknown] =>
   name === '_tag' ? [name, TAGS.get(value) ?? value] : [FIELDS.get(name) ?? name, value]

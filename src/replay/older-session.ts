@@ -1,6 +1,6 @@
 /** Older recordings have sessions with the fields `peerType` and `num`, and without `sender` and `claimed`. */
 import type { AuthIdentity } from '../auth/contract.ts'
-import { identified } from '../service/sender.ts'
+import { senderFieldsOf } from '../service/sender.ts'
 
 interface OlderSession {
   readonly peerType: number
@@ -14,5 +14,5 @@ const isOlderSession = (value: object): value is OlderSession => 'peerType' in v
 export const withSender = (value: object): object => {
   if (!isOlderSession(value)) return value
   const { peerType: type, num, ...rest } = value
-  return { ...rest, ...identified({ type, num }, rest.identity) }
+  return { ...rest, ...senderFieldsOf({ type, num }, rest.identity) }
 }

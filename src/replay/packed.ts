@@ -24,23 +24,26 @@ export interface PackedReplies extends Pick<ReplyMemory, 'bytes' | 'storedFrom'>
 
 /** A chunk takes about a millisecond to encode. */
 const CHUNK_BYTES = 48 << 10
-const NOTHING = Buffer.alloc(0)
+const NO_BYTES = Buffer.alloc(0)
 
 /** Encodes items into chunks. Yields an empty buffer after each chunk, so that the monitor can handle other events in between. */
-function* chunksOf<A>(items: Iterable<A>, encode: (w: Writer, item: A) => void): Generator<Buffer, Chunks> {
+function* encodeChunks<A>(
+  items: Iterable<A>,
+  encode: (w: Writer, item: A) => void,
+): Generator<Buffer, Chunks> {
   const chunks: Buffer[] = []
   const w = new Writer(2 * CHUNK_BYTES)
   for (const item of items) {
     encode(w, item)
     if (w.length < CHUNK_BYTES) continue
     chunks.push(Buffer.from(w.rewind()))
-    yield NOTHING
+    yield NO_BYTES
   }
   return [...chunks, w.done()]
 }
 
 /** Decodes the items of the chunks. Fails an assertion if a chunk is truncated. */
-function* itemsIn<A>(chunks: Chunks, decode: (r: Reader) => A): Generator<A> {
+function* decodeChunks<A>(chunks: Chunks, decode: (r: Reader) => A): Generator<A> {
   for (const r of chunks.map((chunk) => new Reader(chunk)))
     while (r.remaining > 0) {
       const item = decode(r)
@@ -55,7 +58,7 @@ export function* packReplies({
   storedFrom,
   ticks,
 }: ReplyMemory): Generator<Buffer, PackedReplies> {
-  const chunks = yield* chunksOf(byId.values(), (w, reply) => {
+  const chunks = yield* encodeChunks(byId.values(), (w, reply) => {
     w.u64(reply.version)
     encodeRememberedReply(w, reply)
   })
@@ -65,7 +68,7 @@ export function* packReplies({
 export const unpackReplies = ({ bytes, storedFrom, chunks, ticks = [] }: PackedReplies): ReplyMemory => {
   const byId: (readonly [bigint, CommittedReply])[] = []
   const versions = new Map<bigint, bigint[]>()
-  for (const [version, reply] of itemsIn(chunks, (r) => [r.u64(), decodeRememberedReply(r)] as const)) {
+  for (const [version, reply] of decodeChunks(chunks, (r) => [r.u64(), decodeRememberedReply(r)] as const)) {
     byId.push([reply.id, { ...reply, version }])
     const ids = versions.get(version) ?? []
     versions.set(version, ids)
@@ -81,7 +84,7 @@ export const unpackReplies = ({ bytes, storedFrom, chunks, ticks = [] }: PackedR
 }
 
 export const packLog = (queue: Fifo<LogEntry>): Generator<Buffer, Chunks> =>
-  chunksOf(fifoItems(queue), encodeLogEntry)
+  encodeChunks(fifoItems(queue), encodeLogEntry)
 
 export const unpackLog = (chunks: Chunks): Fifo<LogEntry> =>
-  [...itemsIn(chunks, decodeLogEntry)].reduce<Fifo<LogEntry>>(fifoPush, EMPTY_FIFO)
+  [...decodeChunks(chunks, decodeLogEntry)].reduce<Fifo<LogEntry>>(fifoPush, EMPTY_FIFO)

@@ -66,9 +66,9 @@ export class RecordedDisk implements Disk {
 
   /** The longest of the step's recorded listings that begin at `from`. */
   private listing(of: Listing['of'], from: string): Listing {
-    const reach = ({ keys, end }: Listing): number => keys.length + Number(end !== 'unknown')
-    const all = this.notes.filter((note): note is Listing => note.of === of && note.from === from)
-    return all.sort((a, b) => reach(b) - reach(a))[0] ?? fail(from, 'missed')
+    const coverage = ({ keys, end }: Listing): number => keys.length + Number(end !== 'unknown')
+    const listings = this.notes.filter((note): note is Listing => note.of === of && note.from === from)
+    return listings.sort((a, b) => coverage(b) - coverage(a))[0] ?? fail(from, 'missed')
   }
 }
 

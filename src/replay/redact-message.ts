@@ -4,9 +4,9 @@ import { readJson } from '../base/loose-json.ts'
 import { textOf, wireBytes, wireLength } from '../base/text.ts'
 import { decodeMessage, type Message } from '../message/message.ts'
 import type { RawMessage } from '../message/raw.ts'
-import { encoded } from '../codec/writer.ts'
-import { isAt, stringEnd, stringField } from './json-fields.ts'
-import { HIDDEN, hideInTransaction, hideKey, hideKeyTexts, hideRange, isHiddenKeyAt } from './redact.ts'
+import { toBytes } from '../codec/writer.ts'
+import { hasTextAt, findStringEnd, findStringField } from './json-fields.ts'
+import { PLACEHOLDER, hideInTransaction, hideKey, hideKeyTexts, hideRange, isHiddenKeyAt } from './redact.ts'
 
 /** A quick check of whether `hideInMessage` might find a secret; false for most messages. */
 export const mayHaveSecret = (message: Message): boolean => {
@@ -24,12 +24,12 @@ export const mayHaveSecret = (message: Message): boolean => {
 
 /** Decoded buffers are views of `raw.front`; returns the corresponding part of the copy `front`. */
 const partOf = (front: Buffer, raw: RawMessage, view: Buffer): Buffer => {
-  const at = view.byteOffset - raw.front.byteOffset
-  return view.length === 0 ? view : front.subarray(at, at + view.length)
+  const offset = view.byteOffset - raw.front.byteOffset
+  return view.length === 0 ? view : front.subarray(offset, offset + view.length)
 }
 
 const hideValue = (value: Buffer): void => {
-  if (value.length > 0 && !hideInTransaction(value)) value.fill(HIDDEN)
+  if (value.length > 0 && !hideInTransaction(value)) value.fill(PLACEHOLDER)
 }
 
 /** Redacts the secrets in `copy`, which is a copy of the bytes of `raw`. `message` is the decoded form of `raw`. */
@@ -71,14 +71,15 @@ export const hideInRaw = (raw: RawMessage, copy: Segments): void => {
   if (E.isRight(message)) hideInMessage(message.right, raw, copy)
 }
 
-const DISK_KEY_WORD = /(dmcrypt_key=)(\S*)/g
+const DISK_KEY_ARGUMENT = /(dmcrypt_key=)(\S*)/g
 
 /** Whether the value, input and output of the command with this JSON text must be redacted. */
 export const hasHiddenValue = (text: Buffer): boolean => {
-  let at = stringField(text, 'prefix')
-  while (at >= 0 && !isAt(text, at, 'config-key ')) at = stringField(text, 'prefix', at)
-  if (at < 0) return false
-  const key = stringField(text, 'key')
+  let offset = findStringField(text, 'prefix')
+  while (offset >= 0 && !hasTextAt(text, offset, 'config-key '))
+    offset = findStringField(text, 'prefix', offset)
+  if (offset < 0) return false
+  const key = findStringField(text, 'key')
   return key < 0 || isHiddenKeyAt(text, key, text.length)
 }
 
@@ -91,26 +92,26 @@ const hideInCommand = ({ front, data }: Segments, text = front): void => {
 }
 
 /** Redacted copies of the strings that form a command's text, and of its input or output. */
-export const hiddenCommand = (
+export const redactCommand = (
   cmd: readonly string[],
   original: Buffer,
 ): { readonly pieces: readonly Buffer[]; readonly data: Buffer } => {
   const pieces = cmd.map(wireBytes)
   const [front, data] = [Buffer.concat(pieces), Buffer.from(original)]
   hideInCommand({ front, data })
-  let at = 0
-  return { pieces: pieces.map(({ length }) => front.subarray(at, (at += length))), data }
+  let offset = 0
+  return { pieces: pieces.map(({ length }) => front.subarray(offset, (offset += length))), data }
 }
 
 /**
  * Redacts a command that consists of several strings. In the message each string is preceded by its length, and a value may span strings.
  */
 const hideInSplitCommand = (cmd: readonly string[], copy: Segments): void => {
-  const { pieces, data } = hiddenCommand(cmd, copy.data)
-  const at = copy.front.lastIndexOf(encoded((w) => w.array(cmd, (out, piece) => out.string(piece))))
+  const { pieces, data } = redactCommand(cmd, copy.data)
+  const offset = copy.front.lastIndexOf(toBytes((w) => w.array(cmd, (out, piece) => out.string(piece))))
   copy.front.set(
-    encoded((w) => w.array(pieces, (out, piece) => out.blob(piece))),
-    at,
+    toBytes((w) => w.array(pieces, (out, piece) => out.blob(piece))),
+    offset,
   )
   copy.data.set(data)
 }
@@ -120,8 +121,8 @@ const hideInInput = (input: Buffer): void => {
   hideKeyTexts(input)
   if (!input.includes('dmcrypt_key')) return
   hideFields(input, 'dmcrypt_key')
-  for (const { index, 1: name = '', 2: value = '' } of input.toString('latin1').matchAll(DISK_KEY_WORD))
-    input.fill(HIDDEN, index + name.length, index + name.length + value.length)
+  for (const { index, 1: name = '', 2: value = '' } of input.toString('latin1').matchAll(DISK_KEY_ARGUMENT))
+    input.fill(PLACEHOLDER, index + name.length, index + name.length + value.length)
 }
 
 /**
@@ -129,15 +130,15 @@ const hideInInput = (input: Buffer): void => {
  * quote.
  */
 const hideFields = (bytes: Buffer, name: string): void => {
-  for (let at = stringField(bytes, name); at >= 0;) {
-    const string = stringEnd(bytes, at)
+  for (let offset = findStringField(bytes, name); offset >= 0;) {
+    const string = findStringEnd(bytes, offset)
     if (string === undefined) return
     const { end } = string
     if (string.hasEscapes) {
-      const redacted = HIDDEN.repeat(valueLength(bytes.subarray(at - 1, end + 1)))
-      bytes.write(`${redacted}"`.padEnd(end + 1 - at), at, 'latin1')
-    } else hideRange(bytes, at, end)
-    at = stringField(bytes, name, end + 1)
+      const redacted = PLACEHOLDER.repeat(valueLength(bytes.subarray(offset - 1, end + 1)))
+      bytes.write(`${redacted}"`.padEnd(end + 1 - offset), offset, 'latin1')
+    } else hideRange(bytes, offset, end)
+    offset = findStringField(bytes, name, end + 1)
   }
 }
 
@@ -153,7 +154,7 @@ const asOneBytePerCharacter = (input: Buffer, hide: (bytes: Buffer) => void): vo
     hide(input)
     return
   }
-  const low = Buffer.from(input.filter((_, at) => at % 2 === lowAt))
+  const low = Buffer.from(input.filter((_, offset) => offset % 2 === lowAt))
   hide(low)
   for (const [i, byte] of low.entries()) input[2 * i + lowAt] = byte
 }

@@ -11,16 +11,16 @@ import type { EntityAuth } from '../auth/entity-auth.ts'
 import type { RotatingByService } from '../auth/key-server-data.ts'
 import { decodeFrom } from '../codec/reader.ts'
 import { encodeUtime } from '../codec/type/utime.ts'
-import { encoded } from '../codec/writer.ts'
+import { toBytes } from '../codec/writer.ts'
 import { PAXOS_PREFIX } from '../paxos/state.ts'
 import { CONFIG_PREFIX, HISTORY_PREFIX } from '../service/config/load.ts'
 import { KV_PREFIX } from '../service/kv/state.ts'
-import { isAt } from './json-fields.ts'
+import { hasTextAt } from './json-fields.ts'
 
-export const HIDDEN = 'x'
+export const PLACEHOLDER = 'x'
 
 export const hideKey = ({ created, secret }: CryptoKey): void =>
-  void secret.fill(encoded((w) => encodeUtime(w, created)))
+  void secret.fill(toBytes((w) => encodeUtime(w, created)))
 
 /** Returns a copy of `key` with its secret redacted. */
 export const redactedKey = (key: CryptoKey): CryptoKey => {
@@ -33,13 +33,14 @@ export const redactedKey = (key: CryptoKey): CryptoKey => {
 const KEY_TEXT = /A[Qg][A-D][A-Za-z0-9+/]{11}AA(?:[A-Za-z0-9+/]{22}==|[A-Za-z0-9+/]{43}=)/g
 
 const KEY_MARK = Buffer.from('AA')
-const KEY_MARK_AT = 14
+const KEY_MARK_OFFSET = 14
 
 /** Returns the first offset at which KEY_TEXT may match, or a negative number. This avoids converting most blocks to a string. */
 const firstPossibleKey = (bytes: Buffer): number => {
-  let at = bytes.indexOf(KEY_MARK, KEY_MARK_AT)
-  while (at >= 0 && bytes[at - KEY_MARK_AT] !== KEY_MARK[0]) at = bytes.indexOf(KEY_MARK, at + 1)
-  return at - KEY_MARK_AT
+  let offset = bytes.indexOf(KEY_MARK, KEY_MARK_OFFSET)
+  while (offset >= 0 && bytes[offset - KEY_MARK_OFFSET] !== KEY_MARK[0])
+    offset = bytes.indexOf(KEY_MARK, offset + 1)
+  return offset - KEY_MARK_OFFSET
 }
 
 /** Redacts base64 cephx keys, as used in keyrings and commands, anywhere in the bytes. */
@@ -56,17 +57,17 @@ export const hideKeyTexts = (whole: Buffer): void => {
 }
 
 /** The monitor itself reads the values of config-keys with these prefixes, so a replay needs them unredacted. */
-const READ_BY_MONITOR = [CONFIG_PREFIX, HISTORY_PREFIX, 'monclave/']
+const UNREDACTED_PREFIXES = [CONFIG_PREFIX, HISTORY_PREFIX, 'monclave/']
 
 /** Whether the value of this config-key is redacted. */
-const isHiddenKey = (key: string): boolean => !READ_BY_MONITOR.some((start) => key.startsWith(start))
+const isHiddenKey = (key: string): boolean => !UNREDACTED_PREFIXES.some((start) => key.startsWith(start))
 
 const VERSION = /^\d+$/
 const FULL_VERSION = /^full_\d+$/
 
 /** Redacts the secrets in a value of the store, except for keys as text. A value that cannot be decoded is redacted as a whole. */
 export const hideStored = (prefix: string, key: string, value: Buffer): void => {
-  if (!tryHideSecrets(prefix, key, value)) value.fill(HIDDEN)
+  if (!tryHideSecrets(prefix, key, value)) value.fill(PLACEHOLDER)
 }
 
 const tryHideSecrets = (prefix: string, key: string, value: Buffer): boolean => {
@@ -123,48 +124,52 @@ export const isTransaction = (bytes: Buffer): boolean =>
 const LENGTH_BYTES = 4
 const SHORT_BYTES_MAX = 64
 const COMPAT_MAX = 2
-const HIDDEN_BYTE = HIDDEN.charCodeAt(0)
+const PLACEHOLDER_BYTE = PLACEHOLDER.charCodeAt(0)
 const LAST_DIGIT = 0x39
 const DECODED_PREFIXES = ['auth', PAXOS_PREFIX]
 
 /** Returns the end offset of the blob or string at `offset`; the result exceeds `end` if the blob does not fit. */
-const blobEnd = (bytes: Buffer, at: number, end: number): number =>
-  at + LENGTH_BYTES > end ? end + 1 : at + LENGTH_BYTES + bytes.readUInt32LE(at)
+const blobEnd = (bytes: Buffer, offset: number, end: number): number =>
+  offset + LENGTH_BYTES > end ? end + 1 : offset + LENGTH_BYTES + bytes.readUInt32LE(offset)
 
-const envelopeEnd = (bytes: Buffer, at: number, end: number): number =>
-  (bytes[at + 1] ?? 0) > COMPAT_MAX ? end + 1 : blobEnd(bytes, at + 2, end)
+const envelopeEnd = (bytes: Buffer, offset: number, end: number): number =>
+  (bytes[offset + 1] ?? 0) > COMPAT_MAX ? end + 1 : blobEnd(bytes, offset + 2, end)
 
-const isString = (bytes: Buffer, at: number, end: number, text: string): boolean =>
-  end - at === LENGTH_BYTES + text.length && isAt(bytes, at + LENGTH_BYTES, text)
+const isString = (bytes: Buffer, offset: number, end: number, text: string): boolean =>
+  end - offset === LENGTH_BYTES + text.length && hasTextAt(bytes, offset + LENGTH_BYTES, text)
 
 /** Like `isHiddenKey`, for the key between the offsets `from` and `end`. */
 export const isHiddenKeyAt = (bytes: Buffer, from: number, end: number): boolean => {
-  for (const start of READ_BY_MONITOR)
-    if (start.length <= end - from && isAt(bytes, from, start)) return false
+  for (const start of UNREDACTED_PREFIXES)
+    if (start.length <= end - from && hasTextAt(bytes, from, start)) return false
   return true
 }
 
 /** Overwrites a range with the placeholder. Short ranges use a loop, because `Buffer.fill` takes several times as long for them. */
 export const hideRange = (bytes: Buffer, from: number, end: number): void => {
-  if (end - from > SHORT_BYTES_MAX) bytes.fill(HIDDEN_BYTE, from, end)
-  else for (let at = from; at < end; at++) bytes[at] = HIDDEN_BYTE
+  if (end - from > SHORT_BYTES_MAX) bytes.fill(PLACEHOLDER_BYTE, from, end)
+  else for (let offset = from; offset < end; offset++) bytes[offset] = PLACEHOLDER_BYTE
 }
 
 /** Redacts the values in an encoded kv delta; false if it is malformed. Grammar: service/kv/delta.ts. */
 const hideDelta = (bytes: Buffer, from: number, end: number): boolean => {
   if (end - from < LENGTH_BYTES) return false
-  for (let left = bytes.readUInt32LE(from), at = from + LENGTH_BYTES; left > 0; left--) {
-    const keyEnd = blobEnd(bytes, at, end)
+  for (
+    let remainingCount = bytes.readUInt32LE(from), offset = from + LENGTH_BYTES;
+    remainingCount > 0;
+    remainingCount--
+  ) {
+    const keyEnd = blobEnd(bytes, offset, end)
     const next = bytes[keyEnd] === 0 ? keyEnd + 1 : blobEnd(bytes, keyEnd + 1, end)
     if (next > end) return false
-    if (isHiddenKeyAt(bytes, at + LENGTH_BYTES, keyEnd)) hideRange(bytes, keyEnd + 1 + LENGTH_BYTES, next)
-    at = next
+    if (isHiddenKeyAt(bytes, offset + LENGTH_BYTES, keyEnd)) hideRange(bytes, keyEnd + 1 + LENGTH_BYTES, next)
+    offset = next
   }
   return true
 }
 
-const hideInOp = (bytes: Buffer, at: number, end: number): boolean => {
-  const prefixAt = at + ENVELOPE_BYTES + 1
+const hideInOp = (bytes: Buffer, offset: number, end: number): boolean => {
+  const prefixAt = offset + ENVELOPE_BYTES + 1
   const keyAt = blobEnd(bytes, prefixAt, end)
   const valueAt = blobEnd(bytes, keyAt, end)
   const valueEnd = blobEnd(bytes, valueAt, end)
@@ -190,12 +195,12 @@ const hideInOp = (bytes: Buffer, at: number, end: number): boolean => {
 /** Redacts the secrets in an encoded transaction; false if the bytes are not one. Grammar: store/transaction.ts. */
 export const hideInTransaction = (bytes: Buffer): boolean => {
   const end = envelopeEnd(bytes, 0, bytes.length)
-  let at = ENVELOPE_BYTES + LENGTH_BYTES
-  if (end > bytes.length || at > end) return false
-  for (let left = bytes.readUInt32LE(ENVELOPE_BYTES); left > 0; left--) {
-    const next = envelopeEnd(bytes, at, end)
-    if (next > end || !hideInOp(bytes, at, next)) return false
-    at = next
+  let offset = ENVELOPE_BYTES + LENGTH_BYTES
+  if (end > bytes.length || offset > end) return false
+  for (let remainingCount = bytes.readUInt32LE(ENVELOPE_BYTES); remainingCount > 0; remainingCount--) {
+    const next = envelopeEnd(bytes, offset, end)
+    if (next > end || !hideInOp(bytes, offset, next)) return false
+    offset = next
   }
   return true
 }

@@ -17,10 +17,10 @@ import type { MonitorConfig, MonitorState } from '../monitor/state.ts'
 import type { step } from '../monitor/step.ts'
 import { ReadError } from '../store/read-error.ts'
 import { StoreView } from '../store/view.ts'
-import { type Digest, digestOf, mixWord, type Part, PARTS, stateHashOf } from './digest.ts'
+import { type Digest, digestOf, mixWord, type DigestPart, DIGEST_PARTS, stateHashOf } from './digest.ts'
 import type { RecordingFile } from './file.ts'
 import { RecordedDisk } from './recorded-disk.ts'
-import { firstDifference, stateIn } from './snapshot.ts'
+import { firstDifference, restoreState } from './snapshot.ts'
 import { type Cause, readSteps, type StepRecord } from './step-record.ts'
 
 export interface ReplayedStep {
@@ -45,7 +45,7 @@ export interface ReplaySettings {
 }
 
 export type Finding =
-  | { readonly _tag: 'Differs'; readonly parts: readonly Part[] }
+  | { readonly _tag: 'Differs'; readonly parts: readonly DigestPart[] }
   /** The replayed state before this step differs from the snapshot with which a file begins. */
   | { readonly _tag: 'StateDiffers'; readonly field: string }
   | { readonly _tag: 'ReadsMore'; readonly key: string }
@@ -77,7 +77,7 @@ const findingKey = (finding: Finding): string =>
       : finding._tag
 
 const withDigest = (hash: number, digest: Digest): number =>
-  PARTS.reduce((all, part) => mixWord(all, digest[part]), mixWord(hash, 1)) >>> 0
+  DIGEST_PARTS.reduce((all, part) => mixWord(all, digest[part]), mixWord(hash, 1)) >>> 0
 
 /** Returns a recorder that replays a step's recorded results. A result that was not recorded is computed from redacted values. */
 const recordedResultsOf = (
@@ -86,9 +86,9 @@ const recordedResultsOf = (
 ): ResultRecorder => {
   const results = new Map<string, unknown[]>()
   for (const [label, result] of tapped.toReversed()) {
-    const same = results.get(label) ?? []
-    same.push(result)
-    results.set(label, same)
+    const resultsOfLabel = results.get(label) ?? []
+    resultsOfLabel.push(result)
+    results.set(label, resultsOfLabel)
   }
   // The cast is safe, because a label identifies the same computation as when it was recorded.
   return <A>(label: string, compute: () => A): A =>
@@ -149,10 +149,10 @@ export class MonitorReplay {
     this.missedStepResults.clear()
     if (this.state !== undefined && field === undefined) return
     this.disk = new RecordedDisk()
-    const state = snapshot === undefined ? E.right(undefined) : stateIn(snapshot, this.disk)
+    const state = snapshot === undefined ? E.right(undefined) : restoreState(snapshot, this.disk)
     if (E.isLeft(state)) this.addFinding({ _tag: 'SnapshotUnreadable', why: state.left })
-    const read = E.isLeft(state) ? undefined : state.right
-    this.state = read && { ...read, config: this.withSettings(read.config) }
+    const snapshotState = E.isLeft(state) ? undefined : state.right
+    this.state = snapshotState && { ...snapshotState, config: this.withSettings(snapshotState.config) }
   }
 
   private withSettings(config: MonitorConfig): MonitorConfig {
@@ -167,10 +167,11 @@ export class MonitorReplay {
     result.fromMs = Math.min(result.fromMs, nowMs)
     result.untilMs = Math.max(result.untilMs, nowMs)
     if (before !== undefined || cause._tag === 'Start') {
-      const stepped = this.run(record)
+      const stepResult = this.run(record)
       // A step that was aborted by a store miss had no effect, except on caches.
-      const [after, effects] = E.isLeft(stepped) || outcome === 'missed' ? [undefined, []] : stepped.right
-      if (outcome !== 'missed') this.state = this.compareStep(stepped, outcome)
+      const [after, effects] =
+        E.isLeft(stepResult) || outcome === 'missed' ? [undefined, []] : stepResult.right
+      if (outcome !== 'missed') this.state = this.compareStep(stepResult, outcome)
       this.settings.onStep?.({ number: result.stepCount, cause, before, after, effects })
       result.replayedCount++
     }
@@ -208,11 +209,11 @@ export class MonitorReplay {
 
   /** Compares a step with its recording. Returns the state with which the replay continues, or undefined if it cannot. */
   private compareStep(
-    stepped: E.Either<unknown, StepResult>,
+    stepResult: E.Either<unknown, StepResult>,
     recorded: Digest | 'failed',
   ): MonitorState | undefined {
-    if (E.isLeft(stepped)) {
-      const error = stepped.left
+    if (E.isLeft(stepResult)) {
+      const error = stepResult.left
       if (error instanceof ReadError && error.why._tag === 'StoreMiss')
         this.addFinding({ _tag: 'ReadsMore', key: error.why.key })
       else this.addFinding({ _tag: 'Fails', error, isRecorded: recorded === 'failed' })
@@ -222,12 +223,12 @@ export class MonitorReplay {
       this.addFinding({ _tag: 'FailsNoMore' })
       return undefined
     }
-    const [state, effects] = stepped.right
+    const [state, effects] = stepResult.right
     const digest = digestOf(stateHashOf(state), effects)
     const { hash } = this.result
     hash.recorded = withDigest(hash.recorded, recorded)
     hash.replayed = withDigest(hash.replayed, digest)
-    const parts = PARTS.filter((part) => digest[part] !== recorded[part])
+    const parts = DIGEST_PARTS.filter((part) => digest[part] !== recorded[part])
     if (parts.length > 0) this.addFinding({ _tag: 'Differs', parts })
     if (parts.includes('state') || parts.includes('writes')) return undefined
     for (const effect of effects) if (effect._tag === 'Write') this.disk.write(effect.transaction)

@@ -43,10 +43,10 @@ export const isBetweenJobs = ({ jobs, encodingJob }: MonitorState): boolean =>
  * Encodes a snapshot in chunks. The state is immutable, so the monitor may handle other events in between. Grammar: u32 release, value of a
  * Snapshot.
  */
-export const snapshotOf = (whole: MonitorState, unflushed: readonly Transaction[]): Generator<Buffer> => {
+export const snapshotOf = (fullState: MonitorState, unflushed: readonly Transaction[]): Generator<Buffer> => {
   Memo.clear('inputs')
-  const { store: _store, leaderCommands, replies, logQueue, ...rest } = whole
-  const release = releaseOf(whole)
+  const { store: _store, leaderCommands, replies, logQueue, ...rest } = fullState
+  const release = releaseOf(fullState)
   const state = leaderCommands === monCommands(release) ? rest : { ...rest, leaderCommands }
   return snapshotChunks(release, { state, unflushed }, { replies, logQueue })
 }
@@ -74,7 +74,10 @@ const withLiveness = ({ state, unflushed }: Snapshot): Snapshot => ({
   unflushed,
 })
 
-const read = (bytes: Buffer, make?: KindBuilder): E.Either<string, readonly [release: number, Snapshot]> => {
+const readSnapshot = (
+  bytes: Buffer,
+  make?: KindBuilder,
+): E.Either<string, readonly [release: number, Snapshot]> => {
   const r = new Reader(bytes)
   const release = r.u32()
   // Build the release's command table, because commands can be looked up by signature only in a table that exists.
@@ -87,7 +90,7 @@ const read = (bytes: Buffer, make?: KindBuilder): E.Either<string, readonly [rel
 }
 
 /** Fills in each sync provider's `newest` version, which older recordings lack. */
-const syncOf = ({ sync, paxos }: RecordedState): MonitorState['sync'] => {
+const migrateSync = ({ sync, paxos }: RecordedState): MonitorState['sync'] => {
   const older = { newest: paxos.stored.lastCommitted }
   return {
     ...sync,
@@ -96,8 +99,8 @@ const syncOf = ({ sync, paxos }: RecordedState): MonitorState['sync'] => {
 }
 
 /** Restores a monitor's state from a snapshot. Parts that the recording's release did not have get their initial values. */
-export const stateIn = (bytes: Buffer, disk: Disk): E.Either<string, MonitorState> =>
-  E.flatMap(read(bytes), ([release, snapshot]) => {
+export const restoreState = (bytes: Buffer, disk: Disk): E.Either<string, MonitorState> =>
+  E.flatMap(readSnapshot(bytes), ([release, snapshot]) => {
     const { packedReplies, packedLog, ...state } = snapshot.state
     return E.tryCatch(
       () => ({
@@ -105,7 +108,7 @@ export const stateIn = (bytes: Buffer, disk: Disk): E.Either<string, MonitorStat
         leaderCommands: monCommands(release),
         ...state,
         unsent: { ...NOTHING_UNSENT, ...state.unsent },
-        sync: syncOf(state),
+        sync: migrateSync(state),
         lease: { ...NO_LEASES, ...state.lease },
         pings: { ...NO_PINGS, ...state.pings },
         ...(packedReplies && { replies: unpackReplies(packedReplies) }),
@@ -119,7 +122,7 @@ export const stateIn = (bytes: Buffer, disk: Disk): E.Either<string, MonitorStat
 /** The first field in which `state` differs from a snapshot, such as `paxos.stored.lastPn`. Options are not compared. */
 export const firstDifference = (state: MonitorState, recorded: Buffer): string | undefined => {
   const [ours, theirs] = [Buffer.concat([...snapshotOf(state, [])]), recorded].map((bytes) =>
-    E.getOrElseW(() => undefined)(read(bytes, (_name, parts) => parts)),
+    E.getOrElseW(() => undefined)(readSnapshot(bytes, (_name, parts) => parts)),
   )
   if (ours === undefined || theirs === undefined) return 'the encoding'
   // In older recordings, remembered replies do not expire.

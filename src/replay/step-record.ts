@@ -114,7 +114,7 @@ const viewOf = (out: Buffer): DataView => {
   return view
 }
 
-export type Received = Extract<MonitorEvent, { _tag: 'MessageReceived' }>
+export type MessageReceivedEvent = Extract<MonitorEvent, { _tag: 'MessageReceived' }>
 
 export const writeCause = (w: Writer, cause: Cause): void => {
   if (cause._tag === 'Start') {
@@ -122,20 +122,20 @@ export const writeCause = (w: Writer, cause: Cause): void => {
     writeValue(w, cause)
     return
   }
-  if (cause._tag === 'WriteDone') writeWritten(w, cause)
+  if (cause._tag === 'WriteDone') writeWriteDone(w, cause)
   else if (cause._tag === 'MessageReceived') writeMessage(w, cause)
-  else writeOther(w, cause)
+  else writeOtherEvent(w, cause)
 }
 
-const writeWritten = (w: Writer, cause: Extract<MonitorEvent, { _tag: 'WriteDone' }>): void => {
-  const at = w.length
-  const to = viewOf(w.reserve(WRITTEN_BYTES + STAMP_BYTES))
-  to.setUint8(at, TAG.written)
-  to.setUint32(at + 1, cause.write, true)
-  setStamp(to, at + WRITTEN_BYTES, cause.now, cause.bootMs, cause.awakeMs)
+const writeWriteDone = (w: Writer, cause: Extract<MonitorEvent, { _tag: 'WriteDone' }>): void => {
+  const offset = w.length
+  const dataView = viewOf(w.reserve(WRITTEN_BYTES + STAMP_BYTES))
+  dataView.setUint8(offset, TAG.written)
+  dataView.setUint32(offset + 1, cause.write, true)
+  setStamp(dataView, offset + WRITTEN_BYTES, cause.now, cause.bootMs, cause.awakeMs)
 }
 
-const writeOther = (w: Writer, cause: MonitorEvent): void => {
+const writeOtherEvent = (w: Writer, cause: MonitorEvent): void => {
   if (cause._tag === 'TimerFired') {
     w.u8(TAG.timer)
     w.string(cause.timer)
@@ -158,10 +158,10 @@ const writeOther = (w: Writer, cause: MonitorEvent): void => {
 }
 
 /** Writes an event's clock readings. They are passed as numbers, because property access on many kinds of events is slow. */
-const setStamp = (to: DataView, at: number, now: number, bootMs: number, awakeMs: number): void => {
-  to.setFloat64(at, now, true)
-  to.setFloat64(at + 8, bootMs, true)
-  to.setFloat64(at + 16, awakeMs, true)
+const setStamp = (dataView: DataView, offset: number, now: number, bootMs: number, awakeMs: number): void => {
+  dataView.setFloat64(offset, now, true)
+  dataView.setFloat64(offset + 8, bootMs, true)
+  dataView.setFloat64(offset + 16, awakeMs, true)
 }
 
 // The parts that most steps have are written through one DataView, which takes half as long as field by field.
@@ -173,31 +173,31 @@ const END_BYTES = 18
 /** `writeCause` for a received message. */
 export const writeMessage = (
   w: Writer,
-  { connection, raw, message, now, bootMs, awakeMs }: Received,
+  { connection, raw, message, now, bootMs, awakeMs }: MessageReceivedEvent,
 ): void => {
   const { front, middle, data } = raw
-  const at = w.length
-  const frontAt = at + MESSAGE_HEAD_BYTES
+  const offset = w.length
+  const frontAt = offset + MESSAGE_HEAD_BYTES
   const middleAt = frontAt + front.length
   const dataAt = middleAt + middle.length
   const end = dataAt + data.length
-  const out = w.reserve(end + STAMP_BYTES - at)
-  const to = viewOf(out)
-  to.setUint8(at, TAG.message)
-  to.setInt32(at + 1, connection, true)
-  to.setBigUint64(at + 5, raw.seq, true)
-  to.setBigUint64(at + 13, raw.tid, true)
-  to.setUint16(at + 21, raw.type, true)
-  to.setUint16(at + 23, raw.priority, true)
-  to.setUint16(at + 25, raw.version, true)
-  to.setUint16(at + 27, raw.compat, true)
-  to.setUint32(at + 29, middleAt - frontAt, true)
-  to.setUint32(at + 33, dataAt - middleAt, true)
-  to.setUint32(at + 37, end - dataAt, true)
+  const out = w.reserve(end + STAMP_BYTES - offset)
+  const dataView = viewOf(out)
+  dataView.setUint8(offset, TAG.message)
+  dataView.setInt32(offset + 1, connection, true)
+  dataView.setBigUint64(offset + 5, raw.seq, true)
+  dataView.setBigUint64(offset + 13, raw.tid, true)
+  dataView.setUint16(offset + 21, raw.type, true)
+  dataView.setUint16(offset + 23, raw.priority, true)
+  dataView.setUint16(offset + 25, raw.version, true)
+  dataView.setUint16(offset + 27, raw.compat, true)
+  dataView.setUint32(offset + 29, middleAt - frontAt, true)
+  dataView.setUint32(offset + 33, dataAt - middleAt, true)
+  dataView.setUint32(offset + 37, end - dataAt, true)
   out.set(front, frontAt)
   if (dataAt > middleAt) out.set(middle, middleAt)
   if (end > dataAt) out.set(data, dataAt)
-  setStamp(to, end, now, bootMs, awakeMs)
+  setStamp(dataView, end, now, bootMs, awakeMs)
   if (!mayHaveSecret(message)) return
   hideInMessage(message, raw, {
     front: out.subarray(frontAt, middleAt),
@@ -207,14 +207,14 @@ export const writeMessage = (
 
 const writeEnd = (w: Writer, outcome: Outcome): void => {
   const digest = typeof outcome === 'string' ? NO_DIGEST : outcome
-  const to = viewOf(w.reserve(END_BYTES))
-  const at = w.length - END_BYTES
-  to.setUint8(at, TAG.end)
-  to.setUint8(at + 1, typeof outcome === 'string' ? OUTCOMES.indexOf(outcome) : 0)
-  to.setInt32(at + 2, digest.state, true)
-  to.setInt32(at + 6, digest.writes, true)
-  to.setInt32(at + 10, digest.messages, true)
-  to.setInt32(at + 14, digest.timers, true)
+  const dataView = viewOf(w.reserve(END_BYTES))
+  const offset = w.length - END_BYTES
+  dataView.setUint8(offset, TAG.end)
+  dataView.setUint8(offset + 1, typeof outcome === 'string' ? OUTCOMES.indexOf(outcome) : 0)
+  dataView.setInt32(offset + 2, digest.state, true)
+  dataView.setInt32(offset + 6, digest.writes, true)
+  dataView.setInt32(offset + 10, digest.messages, true)
+  dataView.setInt32(offset + 14, digest.timers, true)
 }
 
 const NO_DIGEST: Digest = { state: 0, writes: 0, messages: 0, timers: 0 }
@@ -282,9 +282,9 @@ const readStep = (r: Reader): StepRecord => {
     else if (tag === TAG.note) notes.push(readValue(r) as Note)
     else if (tag === TAG.tap) tapped.push([r.string(), readValue(r)])
     else r.bad(`unknown part of a step ${tag}`)
-  const how = OUTCOMES[r.u8()] ?? 'failed'
+  const outcomeName = OUTCOMES[r.u8()] ?? 'failed'
   const digest = { state: r.i32(), writes: r.i32(), messages: r.i32(), timers: r.i32() }
-  return { cause, values, notes, tapped, outcome: how === 'done' ? digest : how }
+  return { cause, values, notes, tapped, outcome: outcomeName === 'done' ? digest : outcomeName }
 }
 
 /** Decodes the steps of a block. Errors: a description of what is wrong with its bytes. */

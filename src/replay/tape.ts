@@ -26,7 +26,7 @@ import {
   type Listing,
   type Note,
   type Inputs,
-  type Received,
+  type MessageReceivedEvent,
   writeMessage,
   writeCause,
   writeRest,
@@ -53,7 +53,7 @@ interface StepInputs extends Inputs {
 interface BufferedStep {
   readonly cause: Cause
   /** The cause again, if it is a message. Testing the kind of the event later would take longer. */
-  message: Received | undefined
+  message: MessageReceivedEvent | undefined
   /** Most steps have no inputs. */
   inputs: StepInputs | undefined
   /** The result of the step, or why it did not complete. */
@@ -212,36 +212,36 @@ export class Tape {
     }
   }
 
-  private note(note: Note): void {
-    if (this.current !== undefined) inputsOf(this.current).notes.push(note)
+  private addNote(addNote: Note): void {
+    if (this.current !== undefined) inputsOf(this.current).notes.push(addNote)
   }
 
   private recordingDisk(): Disk {
     const { disk } = this
     const get = (key: string): Buffer | undefined => disk.get(key)
     return {
-      get: (key) => this.value(key, get),
+      get: (key) => this.readAndRecordValue(key, get),
       has: (key) => {
         const is = this.read(key, () => disk.has(key))
-        if (!this.knownKeys.has(key)) this.note({ of: 'has', key, is })
+        if (!this.knownKeys.has(key)) this.addNote({ of: 'has', key, is })
         return is
       },
       keys: (prefix) => {
-        const listing = this.listing('keys', prefix)
+        const listing = this.startListing('keys', prefix)
         const keys = this.read(listing, () => disk.keys?.(prefix))
         if (keys === undefined) listing.end = 'absent'
-        return keys && this.listed(listing, keys, (key) => key)
+        return keys && this.recordListing(listing, keys, (key) => key)
       },
       entries: (from) => this.entries(from),
     }
   }
 
-  private value<A extends Buffer | undefined>(key: string, from: (key: string) => A): A {
+  private readAndRecordValue<A extends Buffer | undefined>(key: string, from: (key: string) => A): A {
     let value: A
     try {
       value = from(key)
     } catch (error) {
-      this.note({ of: 'failure', key, why: this.failureOf(error) })
+      this.addNote({ of: 'failure', key, why: this.failureOf(error) })
       throw error
     }
     if (this.current === undefined || this.knownKeys.has(key)) return value
@@ -252,19 +252,23 @@ export class Tape {
     return value
   }
 
-  private listing(of: Listing['of'], from: string): Listing {
+  private startListing(of: Listing['of'], from: string): Listing {
     const listing: Listing = { of, from, keys: [], end: 'unknown' }
-    this.note(listing)
+    this.addNote(listing)
     return listing
   }
 
   private *entries(from: string): Generator<DiskEntry> {
     const all = this.disk.entries(from)
-    for (const { key, value } of this.listed(this.listing('entries', from), all, ({ key }) => key))
-      yield { key, value: () => this.value(key, () => value()) }
+    for (const { key, value } of this.recordListing(
+      this.startListing('entries', from),
+      all,
+      ({ key }) => key,
+    ))
+      yield { key, value: () => this.readAndRecordValue(key, () => value()) }
   }
 
-  private *listed<A>(listing: Listing, items: Iterable<A>, keyOf: (item: A) => string): Generator<A> {
+  private *recordListing<A>(listing: Listing, items: Iterable<A>, keyOf: (item: A) => string): Generator<A> {
     try {
       for (const item of items) {
         if (this.current !== undefined) listing.keys.push(keyOf(item))
@@ -283,7 +287,7 @@ export class Tape {
       return from()
     } catch (error) {
       const why = this.failureOf(error)
-      if (typeof what === 'string') this.note({ of: 'failure', key: what, why })
+      if (typeof what === 'string') this.addNote({ of: 'failure', key: what, why })
       else what.end = why
       throw error
     }

@@ -7,7 +7,7 @@ import { Options } from '../config/options.ts'
 import { commandOfSignature } from '../monitor/command/registry.ts'
 import { RequestTable } from '../monitor/request/request-table.ts'
 import { WaiterTable } from '../monitor/request/waiter-table.ts'
-import { HIDDEN } from './redact.ts'
+import { PLACEHOLDER } from './redact.ts'
 
 interface Kind {
   /** The name of the kind in recordings. */
@@ -17,7 +17,7 @@ interface Kind {
   readonly make: (parts: readonly unknown[]) => unknown
 }
 
-const kind = <A, Part>(
+const defineKind = <A, Part>(
   name: string,
   is: (value: unknown) => value is A,
   partsOf: (value: A) => readonly Part[],
@@ -30,18 +30,18 @@ const kind = <A, Part>(
 })
 
 /** Flattens entries to alternating keys and values, which take less space than pairs. */
-const flat = (entries: Iterable<readonly [unknown, unknown]>): readonly unknown[] => {
+const flattenEntries = (entries: Iterable<readonly [unknown, unknown]>): readonly unknown[] => {
   const parts: unknown[] = []
   for (const [key, value] of entries) parts.push(key, value)
   return parts
 }
 
-const ofEntries = (
+const defineMapKind = (
   name: string,
   is: (value: unknown) => value is Iterable<readonly [unknown, unknown]>,
   make: (entries: (readonly [never, never])[]) => unknown,
 ): Kind =>
-  kind(name, is, flat, (parts) =>
+  defineKind(name, is, flattenEntries, (parts) =>
     // The keys and values go back into the kind of collection that they were taken from.
     make(
       Array.from({ length: parts.length / 2 }, (_, i) => [parts[2 * i], parts[2 * i + 1]] as [never, never]),
@@ -52,7 +52,7 @@ const SECRET_OPTION = 'monclave_metrics_token'
 
 const optionParts = ({ identity, values }: Options): readonly Pick<Options, 'identity' | 'values'>[] => {
   const token = [...(values.get(SECRET_OPTION) ?? [])]
-  const hidden = new Map(token.map(([level, text]) => [level, HIDDEN.repeat(String(text).length)]))
+  const hidden = new Map(token.map(([level, text]) => [level, PLACEHOLDER.repeat(String(text).length)]))
   return [{ identity, values: token.length === 0 ? values : new Map(values).set(SECRET_OPTION, hidden) }]
 }
 
@@ -63,71 +63,72 @@ const isCommand = (value: unknown): value is { readonly signature: string } =>
   'signature' in value &&
   Object.values(value).some((field) => typeof field === 'function')
 
-const only = <A>([part]: readonly A[]): A => expectDefined(part, 'the one part of an object')
+const onlyPart = <A>([part]: readonly A[]): A => expectDefined(part, 'the one part of an object')
 
-export const COMMAND: Kind = kind(
+export const COMMAND_KIND: Kind = defineKind(
   'Command',
   isCommand,
   ({ signature }) => [signature],
-  (parts) => expectDefined(commandOfSignature({ signature: only(parts) }), `the command '${only(parts)}'`),
+  (parts) =>
+    expectDefined(commandOfSignature({ signature: onlyPart(parts) }), `the command '${onlyPart(parts)}'`),
 )
 
 export const KINDS: readonly Kind[] = [
-  kind(
+  defineKind(
     'Array',
     Array.isArray,
     (items): readonly unknown[] => items,
     (items) => items,
   ),
-  ofEntries(
+  defineMapKind(
     'Map',
     (value) => value instanceof Map,
     (entries) => new Map(entries),
   ),
-  kind(
+  defineKind(
     'Set',
     (value) => value instanceof Set,
     (set): readonly unknown[] => [...set],
     (items) => new Set(items),
   ),
-  ofEntries(
+  defineMapKind(
     'Table',
     (value) => value instanceof Table,
     (entries) => Table.of(entries),
   ),
-  ofEntries(
+  defineMapKind(
     'SharedMap',
     (value) => value instanceof SharedMap,
     (entries) => SharedMap.of(entries),
   ),
-  ofEntries(
+  defineMapKind(
     'RequestTable',
     (value) => value instanceof RequestTable,
     (entries) => RequestTable.of(entries),
   ),
-  kind(
+  defineKind(
     'WaiterTable',
     (value) => value instanceof WaiterTable,
     (table) => [...table.values()],
     (waiters) => WaiterTable.of(waiters),
   ),
-  kind(
+  defineKind(
     'Options',
     (value) => value instanceof Options,
     optionParts,
-    (parts) => Options.of(only(parts).identity, only(parts).values),
+    (parts) => Options.of(onlyPart(parts).identity, onlyPart(parts).values),
   ),
-  kind(
+  defineKind(
     'JsonNumber',
     (value) => value instanceof JsonNumber,
     ({ text }) => [text],
-    (parts) => new JsonNumber(only(parts)),
+    (parts) => new JsonNumber(onlyPart(parts)),
   ),
-  kind(
+  defineKind(
     'JsonSections',
     (value) => value instanceof JsonSections,
     ({ name, items }) => [{ name, items }],
-    (parts) => new JsonSections(only(parts).name, only(parts).items),
+    (parts) => new JsonSections(onlyPart(parts).name, onlyPart(parts).items),
   ),
-  COMMAND,
+  COMMAND_KIND,
 ]

@@ -9,11 +9,11 @@
 import { invariant, expectDefined } from '../base/assert.ts'
 import type { Reader } from '../codec/reader.ts'
 import type { Writer } from '../codec/writer.ts'
-import { presentField } from './older-names.ts'
+import { migrateField } from './older-names.ts'
 import { withSender } from './older-session.ts'
 import { hideInTransaction, isTransaction } from './redact.ts'
-import { redacted } from './redact-value.ts'
-import { COMMAND, KINDS } from './value-kinds.ts'
+import { redactObject } from './redact-value.ts'
+import { COMMAND_KIND, KINDS } from './value-kinds.ts'
 
 const TAG = {
   end: 0,
@@ -45,7 +45,7 @@ interface OpenObject {
 
 /** Writes one value, in as many chunks as the caller likes: the value must not change meanwhile. */
 export class ValueWriter {
-  private readonly numbers = new Map<object, number>()
+  private readonly objectNumbers = new Map<object, number>()
   private readonly nameLists = new Map<string, number>()
   private readonly open: OpenObject[] = []
   private first: readonly [unknown] | undefined
@@ -72,14 +72,14 @@ export class ValueWriter {
       writePrimitive(w, value)
       return
     }
-    const number = this.numbers.get(value)
+    const number = this.objectNumbers.get(value)
     if (number !== undefined) {
       w.u8(TAG.again)
       w.u32(number)
     } else if (Buffer.isBuffer(value)) {
       w.u8(TAG.bytes)
       writeCopy(w, value, (copy) => isTransaction(copy) && hideInTransaction(copy))
-      this.numbers.set(value, this.numbers.size)
+      this.objectNumbers.set(value, this.objectNumbers.size)
     } else this.open.push(openObject(value))
   }
 
@@ -95,7 +95,7 @@ export class ValueWriter {
     w.u8(tag)
     w.u32(number)
     if (tag === TAG.made) w.u32(parts.length)
-    this.numbers.set(value, this.numbers.size)
+    this.objectNumbers.set(value, this.objectNumbers.size)
     this.open.pop()
   }
 }
@@ -113,8 +113,8 @@ const isPlain = (value: object): value is Readonly<Record<string, unknown>> =>
   Object.getPrototypeOf(value) === Object.prototype
 
 const openObject = (value: object): OpenObject => {
-  if (isPlain(value) && COMMAND.partsOf(value) === undefined) {
-    const redactedFields = redacted(value)
+  if (isPlain(value) && COMMAND_KIND.partsOf(value) === undefined) {
+    const redactedFields = redactObject(value)
     return {
       value,
       tag: TAG.object,
@@ -186,22 +186,22 @@ const makeKind: KindBuilder = (name, parts) =>
 /** Inverse of `writeValue`. Errors: in `r` for malformed bytes; asserts on an object that this release cannot rebuild. */
 export const readValue = (r: Reader, make = makeKind): unknown => {
   const stack: unknown[] = []
-  const numbered: unknown[] = []
+  const numberedValues: unknown[] = []
   const nameLists: (readonly string[])[] = []
   const push = (value: unknown): void => {
     stack.push(value)
-    numbered.push(value)
+    numberedValues.push(value)
   }
   const pop = (count: number): readonly unknown[] => stack.splice(stack.length - count)
   for (let tag = r.u8(); tag !== TAG.end; tag = r.u8())
     if (tag === TAG.names) nameLists.push(r.array(r.string))
-    else if (tag === TAG.again) stack.push(numbered[r.u32()])
+    else if (tag === TAG.again) stack.push(numberedValues[r.u32()])
     else if (tag === TAG.bytes) push(r.blob())
     else if (tag === TAG.made) push(make(nameLists[r.u32()]?.[0] ?? '', pop(r.u32())))
     else if (tag === TAG.object) {
       const names = nameLists[r.u32()] ?? []
       const parts = pop(names.length)
-      push(withSender(Object.fromEntries(names.map((name, i) => presentField(name, parts[i])))))
+      push(withSender(Object.fromEntries(names.map((name, i) => migrateField(name, parts[i])))))
     } else stack.push(readPrimitive(r, tag))
   if (stack.length !== 1) r.bad(`${stack.length} values instead of one`)
   return stack[0]

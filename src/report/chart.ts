@@ -11,9 +11,9 @@ const leavesOf = (node: StateNode): readonly StateNode[] => {
 const nameOf = ({ path }: StateNode): string => path.join('.')
 
 /** The innermost state that a machine reaches when it enters `node`. */
-const entered = (node: StateNode): StateNode => {
+const initialLeafOf = (node: StateNode): StateNode => {
   const [first] = node.initial.target
-  return Object.keys(node.states).length === 0 || first === undefined ? node : entered(first)
+  return Object.keys(node.states).length === 0 || first === undefined ? node : initialLeafOf(first)
 }
 
 /** A transition from one mode. */
@@ -35,15 +35,15 @@ const transitionsOf = (machine: AnyStateMachine): readonly Transition[] =>
     const handled = new Set<string>()
     const found: Transition[] = []
     for (let node: StateNode | undefined = leaf; node !== undefined; node = node.parent) {
-      const own = [...node.transitions].filter(([event]) => !handled.has(event))
-      for (const [event, transitions] of own) {
+      const newTransitions = [...node.transitions].filter(([event]) => !handled.has(event))
+      for (const [event, transitions] of newTransitions) {
         handled.add(event)
         for (const { target, actions } of transitions) {
           const next = target?.[0]
           found.push({
             from,
             event,
-            to: next === undefined ? from : nameOf(entered(next)),
+            to: next === undefined ? from : nameOf(initialLeafOf(next)),
             hasActions: actions.length > 0,
           })
         }
@@ -52,7 +52,7 @@ const transitionsOf = (machine: AnyStateMachine): readonly Transition[] =>
     return found
   })
 
-const arrow = ({ from, event, to }: Transition): string => `${from} -${event}-> ${to}`
+const arrowText = ({ from, event, to }: Transition): string => `${from} -${event}-> ${to}`
 
 /**
  * Returns the transitions of the election's statechart that are visible in the specification.
@@ -65,7 +65,7 @@ export const electionArrows = (machine: AnyStateMachine): ReadonlySet<string> =>
     transitionsOf(machine)
       .filter(({ hasActions, event }) => hasActions && event !== 'EpochPersisted')
       .filter(({ from, event }) => from !== 'probing' || event !== 'Bootstrap')
-      .map(arrow),
+      .map(arrowText),
   )
 
 /** Returns the transitions of the Paxos statechart, except those to and from `shutdown`, a state that the specification does not have. */
@@ -73,5 +73,5 @@ export const paxosArrows = (machine: AnyStateMachine): ReadonlySet<string> =>
   new Set(
     transitionsOf(machine)
       .filter(({ from, to }) => from !== 'shutdown' && to !== 'shutdown')
-      .map(arrow),
+      .map(arrowText),
   )

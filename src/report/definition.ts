@@ -9,14 +9,14 @@ export interface SpecText {
   readonly names: string
 }
 
-const HEAD = /^(\w+)(\([^=]*\))? ==/
+const DEFINITION_START = /^(\w+)(\([^=]*\))? ==/
 /** Matches the comments and RECURSIVE declarations that precede an operator. */
-const LEAD = /^(\\\*|RECURSIVE )/
+const PREAMBLE_LINE = /^(\\\*|RECURSIVE )/
 
 /** Extracts the operators of a module, each with its preceding comment. */
 export const definitionsOf = (module: string, text: string): readonly Definition[] => {
   const found: Definition[] = []
-  let lead: string[] = []
+  let preamble: string[] = []
   let body: string[] | null = null
   let head: Omit<Definition, 'text'> | null = null
   const close = (): void => {
@@ -25,16 +25,16 @@ export const definitionsOf = (module: string, text: string): readonly Definition
     body = null
   }
   for (const [at, line] of text.split('\n').entries()) {
-    const name = HEAD.exec(line)?.[1]
+    const name = DEFINITION_START.exec(line)?.[1]
     if (name !== undefined) {
       close()
       head = { name, module, line: at + 1 }
-      body = [...lead, line]
-      lead = []
+      body = [...preamble, line]
+      preamble = []
     } else if (body !== null && line.startsWith(' ')) body.push(line)
     else {
       close()
-      lead = LEAD.test(line) ? [...lead, line] : []
+      preamble = PREAMBLE_LINE.test(line) ? [...preamble, line] : []
     }
   }
   close()

@@ -22,8 +22,8 @@ const sendersOf = (
 ): readonly (LinePosition | undefined)[][] => {
   const senders = perNode.map((lines) => lines.map((): LinePosition | undefined => undefined))
   for (const { sent, received } of messages) {
-    const own = received === undefined ? undefined : senders[received.monitor]
-    if (own !== undefined && received !== undefined) own[received.at] = sent
+    const monitorEntries = received === undefined ? undefined : senders[received.monitor]
+    if (monitorEntries !== undefined && received !== undefined) monitorEntries[received.at] = sent
   }
   return senders
 }
@@ -35,19 +35,20 @@ const lamportTimes = (perNode: PerNode, senders: readonly (LinePosition | undefi
     sender === undefined || (next[sender.monitor] ?? 0) > sender.at
   /** Assigns times to a monitor's lines until a line depends on a sender that has no time yet; returns the number assigned. */
   const advance = (monitor: number, isForced: boolean): number => {
-    const own = times[monitor] ?? new Int32Array()
+    const monitorEntries = times[monitor] ?? new Int32Array()
     const first = next[monitor] ?? 0
     let line = first
-    for (; line < own.length; line++) {
+    for (; line < monitorEntries.length; line++) {
       const sender = senders[monitor]?.[line]
       if (!isReady(sender) && !(isForced && line === first)) break
       const sentTime = sender !== undefined && isReady(sender) ? at(times, sender) : 0
-      own[line] = Math.max(own[line - 1] ?? 0, sentTime) + 1
+      monitorEntries[line] = Math.max(monitorEntries[line - 1] ?? 0, sentTime) + 1
       next[monitor] = line + 1
     }
     return line - first
   }
-  const isDone = (): boolean => times.every((own, monitor) => next[monitor] === own.length)
+  const isDone = (): boolean =>
+    times.every((monitorEntries, monitor) => next[monitor] === monitorEntries.length)
   while (!isDone()) {
     const taken = times.reduce((sum, _, monitor) => sum + advance(monitor, false), 0)
     // Breaks a dependency cycle, which occurs only if lines contradict each other, as in a damaged trace.
@@ -63,16 +64,16 @@ const delayStarts = (
   messages: readonly Message[],
   times: Times,
 ): void => {
-  const end = Math.max(0, ...times.map((own) => own.at(-1) ?? 0))
+  const end = Math.max(0, ...times.map((monitorEntries) => monitorEntries.at(-1) ?? 0))
   /** The time at which a message of each line is first received. */
-  const firstReceived = times.map((own) => new Int32Array(own.length).fill(end + 1))
+  const firstReceived = times.map((monitorEntries) => new Int32Array(monitorEntries.length).fill(end + 1))
   for (const { sent, received } of messages) {
-    const own = sent === undefined ? undefined : firstReceived[sent.monitor]
-    if (own !== undefined && sent !== undefined && received !== undefined)
-      own[sent.at] = Math.min(own[sent.at] ?? 0, at(times, received))
+    const monitorEntries = sent === undefined ? undefined : firstReceived[sent.monitor]
+    if (monitorEntries !== undefined && sent !== undefined && received !== undefined)
+      monitorEntries[sent.at] = Math.min(monitorEntries[sent.at] ?? 0, at(times, received))
   }
   for (const [monitor, lines] of perNode.entries()) {
-    const own = times[monitor] ?? new Int32Array()
+    const monitorEntries = times[monitor] ?? new Int32Array()
     for (const [start, { n }] of lines.entries()) {
       if (n !== 0) continue
       let until = start
@@ -82,10 +83,11 @@ const delayStarts = (
         (until === start || lines[until]?.n !== 0)
       )
         until++
-      let delay = (own[until] ?? end + 1) - 1 - (own[until - 1] ?? 0)
+      let delay = (monitorEntries[until] ?? end + 1) - 1 - (monitorEntries[until - 1] ?? 0)
       for (let line = start; line < until; line++)
-        delay = Math.min(delay, (firstReceived[monitor]?.[line] ?? 0) - 1 - (own[line] ?? 0))
-      for (let line = start; line < until; line++) own[line] = (own[line] ?? 0) + Math.max(0, delay)
+        delay = Math.min(delay, (firstReceived[monitor]?.[line] ?? 0) - 1 - (monitorEntries[line] ?? 0))
+      for (let line = start; line < until; line++)
+        monitorEntries[line] = (monitorEntries[line] ?? 0) + Math.max(0, delay)
     }
   }
 }

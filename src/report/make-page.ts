@@ -54,7 +54,7 @@ class StringTable {
  * Strips the role from `mode` if it is the same as in `before`: returns `refresh`, not `leader.refresh`, when the monitor was leader
  * already.
  */
-const newPart = (before: string, mode: string): string => {
+const withoutUnchangedRole = (before: string, mode: string): string => {
   const [role = ''] = before.split('.')
   return mode.startsWith(`${role}.`) ? mode.slice(role.length + 1) : mode
 }
@@ -66,7 +66,7 @@ const noteOf = ({ before, after }: TraceLine): string => {
     return was === is || !(name in after) ? [] : [text(is)]
   }
   return [
-    ...describeChange('mode', (mode) => newPart(String(before['mode']), mode)),
+    ...describeChange('mode', (mode) => withoutUnchangedRole(String(before['mode']), mode)),
     ...describeChange('epoch', (epoch) => `epoch ${epoch}`),
     ...describeChange('lastCommitted', (version) => `v${version}`),
   ].join(', ')
@@ -91,14 +91,14 @@ const columnsOf = (
   for (const { monitor, at } of events) {
     const lines = expectDefined(perNode[monitor], 'the lines of a monitor')
     const line = expectDefined(lines[at], 'a line')
-    const own = expectDefined(last[monitor], 'a monitor')
-    if (line.n === 0) own.paxos = ''
-    own[line.machine] = String(line.after['mode'])
+    const monitorModes = expectDefined(last[monitor], 'a monitor')
+    if (line.n === 0) monitorModes.paxos = ''
+    monitorModes[line.machine] = String(line.after['mode'])
     // A killed process leaves no last line; the first line of the next process shows that it ended.
     const isLast = lines[at + 1]?.n === 0
     columns.monitor.push(monitor)
     columns.action.push(actions.indexOf(`${line.machine} ${line.action}`))
-    columns.mode.push(modes.indexOf(isLast ? 'down' : modeOf(own.election, own.paxos)))
+    columns.mode.push(modes.indexOf(isLast ? 'down' : modeOf(monitorModes.election, monitorModes.paxos)))
     columns.note.push(notes.indexOf(noteOf(line)))
   }
   return { columns, actions, modes, notes }
@@ -174,7 +174,7 @@ export const verdictFits = (
   checks.every(({ rejected }) => rejected.every(({ node, line }) => line >= 0 && line < (lines[node] ?? 0)))
 
 /** Builds the page's data from the traces. Shape: `monitors` and `perNode` have the same length. */
-export const makePage = (recording: Recording): Page => {
+export const buildPage = (recording: Recording): Page => {
   const { title, monitors, perNode, spec } = recording
   invariant(monitors.length === perNode.length, 'a monitor without lines, or lines without a monitor')
   const messages = matchMessages(perNode)

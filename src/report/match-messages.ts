@@ -48,7 +48,7 @@ const kindOf = ({ action, args }: TraceLine): string | null => {
 const TERM_START_ACTIONS: ReadonlySet<string> = new Set(['LeaderInit', 'PeonInit'])
 
 /** Maps each rank to a monitor's index. A monitor's rank is taken from its last quorum or, if it had none, from the order of the files. */
-const byRank = (perNode: PerNode): ReadonlyMap<number, number> => {
+const indexesByRank = (perNode: PerNode): ReadonlyMap<number, number> => {
   const ranks = perNode.map(
     (lines) => lines.findLast(({ action }) => TERM_START_ACTIONS.has(action))?.args['rank'],
   )
@@ -72,17 +72,17 @@ class Direction {
   private last = -1
 
   send(key: string, number: number): void {
-    const same = this.byContent.get(key)
-    if (same === undefined) this.byContent.set(key, { indexes: [number], next: 0 })
-    else same.indexes.push(number)
+    const equalMessages = this.byContent.get(key)
+    if (equalMessages === undefined) this.byContent.set(key, { indexes: [number], next: 0 })
+    else equalMessages.indexes.push(number)
   }
 
   /** The index of the message that arrives, or undefined when no equal message is in transit. */
   receive(key: string): number | undefined {
-    const same = this.byContent.get(key)
-    if (same === undefined) return undefined
-    while ((same.indexes[same.next] ?? Infinity) <= this.last) same.next++
-    const number = same.indexes[same.next]
+    const equalMessages = this.byContent.get(key)
+    if (equalMessages === undefined) return undefined
+    while ((equalMessages.indexes[equalMessages.next] ?? Infinity) <= this.last) equalMessages.next++
+    const number = equalMessages.indexes[equalMessages.next]
     if (number === undefined) return undefined
     this.last = number
     return number
@@ -94,7 +94,7 @@ class Direction {
  * last.
  */
 export const matchMessages = (perNode: PerNode): readonly Message[] => {
-  const indexes = byRank(perNode)
+  const indexes = indexesByRank(perNode)
   const indexOfRank = (rank: unknown): number => indexes.get(Number(rank)) ?? -1
   const messages: Message[] = []
   const directions = new Map<string, Direction>()

@@ -8,14 +8,14 @@ import type { Page } from './make-page.ts'
 /** Marks the place of the data in the template. */
 const DATA_MARKER = '<!-- data -->'
 
-const packed = (name: string, value: unknown): string =>
+const packElement = (name: string, value: unknown): string =>
   `<script type="text/plain" id="${name}">${deflateSync(JSON.stringify(value)).toString('base64')}</script>`
 
 /** Returns the page as HTML. */
 export const packPage = (template: string, { data, lines }: Page): string => {
   const blocks: string[] = []
   for (let first = 0; first < lines.length; first += data.linesPerBlock)
-    blocks.push(packed(`block-${blocks.length}`, lines.slice(first, first + data.linesPerBlock)))
+    blocks.push(packElement(`block-${blocks.length}`, lines.slice(first, first + data.linesPerBlock)))
   // The replacement is a function, because `replace` would interpret dollar signs in a string.
-  return template.replace(DATA_MARKER, () => [packed('data', data), ...blocks].join('\n'))
+  return template.replace(DATA_MARKER, () => [packElement('data', data), ...blocks].join('\n'))
 }

@@ -19,12 +19,12 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type { Parameter } from './command-signature.ts'
-import { isFlagGiven, wordOfFlag } from './consent.ts'
+import { isFlagGiven, flagSpellingOf } from './consent.ts'
 import type { CommandReply } from './contract.ts'
 import { ERRNO } from './errno.ts'
 import { failed } from './reply.ts'
 
-type WordOf<S extends string> = S extends `${infer Word} ${infer Rest}` ? Word | WordOf<Rest> : S
+type TokenOf<S extends string> = S extends `${infer Word} ${infer Rest}` ? Word | TokenOf<Rest> : S
 
 type ValueOf<
   P extends string,
@@ -55,45 +55,45 @@ type ArgOf<P extends string> = P extends string
 
 /** The arguments that a command with this signature receives. */
 export type ArgsOf<S extends string> = {
-  readonly [P in Extract<WordOf<S>, `${string}name=${string}`> as ValueOf<P, 'name'> & string]: ArgOf<P>
+  readonly [P in Extract<TokenOf<S>, `${string}name=${string}`> as ValueOf<P, 'name'> & string]: ArgOf<P>
 }
 
-const INTEGER = (v: unknown): number | undefined =>
+const parseInteger = (v: unknown): number | undefined =>
   typeof v === 'number' && Number.isSafeInteger(v) ? v : undefined
 
-const FLOAT = (v: unknown): number | undefined =>
+const parseFiniteNumber = (v: unknown): number | undefined =>
   typeof v === 'number' && Number.isFinite(v) ? v : undefined
 
-const TEXT = (v: unknown): string | undefined => (typeof v === 'string' ? v : undefined)
+const parseText = (v: unknown): string | undefined => (typeof v === 'string' ? v : undefined)
 
 const PARSERS: ReadonlyMap<string, (value: unknown) => unknown> = new Map<
   string,
   (value: unknown) => unknown
 >([
-  ['CephInt', INTEGER],
-  ['CephOsdName', INTEGER],
-  ['CephFloat', FLOAT],
+  ['CephInt', parseInteger],
+  ['CephOsdName', parseInteger],
+  ['CephFloat', parseFiniteNumber],
 ])
 
 const parserOf = (parameter: Parameter): ((value: unknown) => unknown) => {
   const type = parameter.get('type') ?? ''
-  if (type === 'CephBool') return flagParser(wordOfFlag(parameter.get('name') ?? ''))
+  if (type === 'CephBool') return flagParser(flagSpellingOf(parameter.get('name') ?? ''))
   const choices = parameter.get('strings') ?? ''
-  return choices.startsWith('--') ? choiceParser(choices) : (PARSERS.get(type) ?? TEXT)
+  return choices.startsWith('--') ? choiceParser(choices) : (PARSERS.get(type) ?? parseText)
 }
 
 const flagParser =
-  (word: string) =>
+  (spelling: string) =>
   (value: unknown): boolean | undefined =>
-    isFlagGiven(word, value)
+    isFlagGiven(spelling, value)
 
 const choiceParser =
-  (word: string) =>
+  (spelling: string) =>
   (value: unknown): boolean | undefined =>
-    isFlagGiven(word, value) ?? (typeof value === 'string' ? false : undefined)
+    isFlagGiven(spelling, value) ?? (typeof value === 'string' ? false : undefined)
 
 /** Decodes an argument; undefined if `value` does not match the parameter's type. */
-const valueOf = (parameter: Parameter, value: unknown): unknown => {
+const decodeValue = (parameter: Parameter, value: unknown): unknown => {
   const parse = parserOf(parameter)
   if (!parameter.has('n')) return parse(value)
   // As in Ceph, only a list of strings may be empty.
@@ -120,7 +120,7 @@ export const decodeArguments = (
   for (const parameter of parameters) {
     const name = parameter.get('name') ?? ''
     const given = fields.get(name)
-    const value = given === undefined ? valueIfMissing(parameter) : { value: valueOf(parameter, given) }
+    const value = given === undefined ? valueIfMissing(parameter) : { value: decodeValue(parameter, given) }
     if (value === undefined || (given !== undefined && value.value === undefined))
       return E.left(failed(ERRNO.EINVAL, `bad or missing field '${name}'`))
     args[name] = value.value

@@ -10,7 +10,7 @@ import { withEntry } from '../base/ordered.ts'
 import type { MonCommand } from '../codec/type/mon-command.ts'
 import { RELEASE } from '../codec/type/release.ts'
 import { parameterEntries, parseSignature, type Parameter } from './command-signature.ts'
-import { wordOfFlag } from './consent.ts'
+import { flagSpellingOf } from './consent.ts'
 
 const NUMBER_DIGITS = 3
 
@@ -28,7 +28,7 @@ export const commandDescriptions = (
   release: number,
   support: ClientSupport = {},
 ): Json =>
-  numbered(
+  numberDescriptions(
     commands.map(({ signature, help, module, perms, flags }) => ({
       sig: signatureJson(signature, release, support),
       help,
@@ -42,7 +42,9 @@ type TellDescription = Pick<MonCommand, 'signature' | 'help'>
 
 /** Descriptions of the admin socket's commands: signature and help only. */
 export const tellDescriptions = (commands: readonly TellDescription[], release: number): Json =>
-  numbered(commands.map(({ signature, help }) => ({ sig: signatureJson(signature, release), help })))
+  numberDescriptions(
+    commands.map(({ signature, help }) => ({ sig: signatureJson(signature, release), help })),
+  )
 
 /** Returns the output of `help`: the prefix and help text of each command that has a help text. */
 export const tellHelp = (commands: readonly TellDescription[]): Json =>
@@ -52,7 +54,7 @@ export const tellHelp = (commands: readonly TellDescription[]): Json =>
       .map(({ signature, help }) => [parseSignature(signature).prefix, help] as const),
   )
 
-const numbered = (descriptions: readonly Json[]): Json =>
+const numberDescriptions = (descriptions: readonly Json[]): Json =>
   new Map(descriptions.map((json, i) => [`cmd${String(i).padStart(NUMBER_DIGITS, '0')}`, json] as const))
 
 const signatureJson = (
@@ -61,14 +63,14 @@ const signatureJson = (
   { knowsBool = true, knowsPositional = true }: ClientSupport = {},
 ): Json => {
   // Older releases write the values of `BOOLEANS` as strings, spelled as in Ceph's sources, typos included.
-  const isBool = release >= RELEASE.tentacle && knowsPositional
+  const usesJsonBooleans = release >= RELEASE.tentacle && knowsPositional
   return parseSignature(signature).parts.map((part) => {
     if (typeof part === 'string') return part
     const entries = parameterEntries(knowsBool ? part : withoutBool(part))
     return new Map(
       entries
         .filter(([key]) => knowsPositional || key !== 'positional')
-        .map(([key, value]) => [key, isBool && BOOLEANS.includes(key) ? value === 'true' : value]),
+        .map(([key, value]) => [key, usesJsonBooleans && BOOLEANS.includes(key) ? value === 'true' : value]),
     )
   })
 }
@@ -77,6 +79,6 @@ const BOOLEANS = ['req', 'positional']
 
 const withoutBool = (parameter: Parameter): Parameter => {
   if (parameter.get('type') !== 'CephBool') return parameter
-  const word = wordOfFlag(parameter.get('name') ?? '')
-  return withEntry(withEntry(parameter, 'type', 'CephChoices'), 'strings', word)
+  const flagSpelling = flagSpellingOf(parameter.get('name') ?? '')
+  return withEntry(withEntry(parameter, 'type', 'CephChoices'), 'strings', flagSpelling)
 }

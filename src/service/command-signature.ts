@@ -38,18 +38,18 @@ const parseParameter = (word: string): Parameter =>
   )
 
 // Splits a signature into tokens. Some of Ceph's signatures end in a space, which must not produce an empty token.
-const wordsOf = (command: string): readonly string[] => command.trimEnd().split(' ')
+const tokensOf = (command: string): readonly string[] => command.trimEnd().split(' ')
 
 /** Returns the prefix of `command`, a signature in text form. */
 export const prefixOf = (command: string): string => {
-  const words = wordsOf(command)
+  const words = tokensOf(command)
   const first = words.findIndex(isParameter)
   return words.slice(0, first < 0 ? words.length : first).join(' ')
 }
 
 /** Parses `command`, a signature in text form. */
 export const parseSignature = (command: string): Signature => {
-  const parts = wordsOf(command).map((word) => (isParameter(word) ? parseParameter(word) : word))
+  const parts = tokensOf(command).map((word) => (isParameter(word) ? parseParameter(word) : word))
   return {
     prefix: prefixOf(command),
     parts,
@@ -59,17 +59,17 @@ export const parseSignature = (command: string): Signature => {
 
 const SINCE = /,since=(\d+)/
 const UNTIL = /,until=(\d+)/
-const MARKS = /,(since|until)=\d+/g
+const RELEASE_ANNOTATIONS = /,(since|until)=\d+/g
 const NEW_CHOICE = /\|([^|,]+)@(\d+)/g
-const ANY_MARK = /,since=|,until=|@\d/
+const ANY_ANNOTATION = /,since=|,until=|@\d/
 
 /** The form of `signature` in `release`, without the release annotations. */
 export const signatureAt = (signature: string, release: number): string =>
-  ANY_MARK.test(signature)
+  ANY_ANNOTATION.test(signature)
     ? signature
         .split(' ')
-        .filter((word) => isOffered(offeredOf(word), release))
-        .map((word) => word.replaceAll(MARKS, ''))
+        .filter((word) => isOffered(releaseRangeOf(word), release))
+        .map((word) => word.replaceAll(RELEASE_ANNOTATIONS, ''))
         .join(' ')
         // Some of Ceph's signatures ended in a space before a parameter was appended, which leaves two spaces.
         .replace('  ', ' ')
@@ -78,7 +78,7 @@ export const signatureAt = (signature: string, release: number): string =>
         )
     : signature
 
-const offeredOf = (word: string): Offered => ({
+const releaseRangeOf = (word: string): Offered => ({
   since: releaseIn(SINCE.exec(word)),
   until: releaseIn(UNTIL.exec(word)),
 })

@@ -6,8 +6,8 @@
  */
 
 /** The command-line spelling of the flag named `name`: `--yes-i-really-mean-it` for `yes_i_really_mean_it`. */
-export const wordOfFlag = (name: string): string => `--${name.replaceAll('_', '-')}`
+export const flagSpellingOf = (name: string): string => `--${name.replaceAll('_', '-')}`
 
 /** Whether `value` sets the flag with this `spelling`; undefined if `value` is neither that string nor a boolean. */
-export const isFlagGiven = (word: string, value: unknown): boolean | undefined =>
-  value === word ? true : typeof value === 'boolean' ? value : undefined
+export const isFlagGiven = (spelling: string, value: unknown): boolean | undefined =>
+  value === spelling ? true : typeof value === 'boolean' ? value : undefined

@@ -11,13 +11,13 @@ export const clusterLog = (level: LogLevel, text: string): ServiceEffect => ({
 })
 
 /** Completes a request without a reply: nothing changes, and a peon that forwarded the request drops it. */
-export const ignored = (request: Request): Extract<QueryResult, { _tag: 'Replied' }> => ({
+export const ignoreRequest = (request: Request): Extract<QueryResult, { _tag: 'Replied' }> => ({
   _tag: 'Replied',
   effects: [{ _tag: 'NoReply', request }],
 })
 
 /** Rejects a daemon's message that has invalid content: nothing changes, no reply is sent, and the reason is logged. */
-export const rejectedAsInvalid = (
+export const rejectAsInvalid = (
   request: Request,
   why: string,
 ): Extract<UpdateResult, { _tag: 'Replied' }> => ({

@@ -4,7 +4,7 @@
  *
  * Source: ceph src/mon/PaxosService.h put_version, put_last_committed, put_version_full, put_version_latest_full.
  */
-import { encoded } from '../codec/writer.ts'
+import { toBytes } from '../codec/writer.ts'
 import { encodeHealthCheckMap, type HealthCheckMap } from '../codec/type/health.ts'
 import { RELEASE } from '../codec/type/release.ts'
 import { put, putU64, type Op } from '../store/transaction.ts'
@@ -35,7 +35,7 @@ export const putHealth = (service: ServiceName, checks: HealthCheckMap): Op =>
   put(
     'health',
     service,
-    encoded((w) => encodeHealthCheckMap(w, checks)),
+    toBytes((w) => encodeHealthCheckMap(w, checks)),
   )
 
 /** `putHealth` for a service without health checks: an empty map from release 20 on, nothing before. */

@@ -37,7 +37,7 @@ export const ERRNO = {
   ECANCELED: 125,
 } as const
 
-const TEXT: ReadonlyMap<number, string> = new Map([
+const ERRNO_TEXTS: ReadonlyMap<number, string> = new Map([
   [1, 'Operation not permitted'],
   [2, 'No such file or directory'],
   [4, 'Interrupted system call'],
@@ -81,13 +81,13 @@ const TEXT: ReadonlyMap<number, string> = new Map([
   [125, 'Operation canceled'],
 ])
 
-const NAMES = new Map<number, string>(Object.entries(ERRNO).map(([name, number]) => [number, name]))
+const ERRNO_NAMES = new Map<number, string>(Object.entries(ERRNO).map(([name, number]) => [number, name]))
 
 /** Returns an errno's name, such as `EINVAL` for 22 or -22; the number itself if the errno is not listed here. */
-export const errnoName = (code: number): string => NAMES.get(Math.abs(code)) ?? `${Math.abs(code)}`
+export const errnoName = (code: number): string => ERRNO_NAMES.get(Math.abs(code)) ?? `${Math.abs(code)}`
 
 /** Formats an errno, such as `(22) Invalid argument` for 22 or -22. Source: ceph src/common/errno.cc cpp_strerror. */
 export const printErrno = (code: number): string => {
   const errno = Math.abs(code)
-  return `(${errno}) ${TEXT.get(errno) ?? `Unknown error ${errno}`}`
+  return `(${errno}) ${ERRNO_TEXTS.get(errno) ?? `Unknown error ${errno}`}`
 }

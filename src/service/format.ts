@@ -1,5 +1,5 @@
 /** The output formats of command replies. Source: ceph src/common/Formatter.cc Formatter::create. */
-const STRUCTURED = [
+const STRUCTURED_FORMATS = [
   'json',
   'json-pretty',
   'xml',
@@ -10,7 +10,8 @@ const STRUCTURED = [
   'html-pretty',
 ] as const
 
-export type Format = 'plain' | (typeof STRUCTURED)[number]
+export type Format = 'plain' | (typeof STRUCTURED_FORMATS)[number]
 
 /** The structured format of this name; undefined for `plain` and unknown names. */
-export const structuredFormat = (name: string): Format | undefined => STRUCTURED.find((one) => one === name)
+export const structuredFormat = (name: string): Format | undefined =>
+  STRUCTURED_FORMATS.find((one) => one === name)

@@ -11,13 +11,13 @@
 export type Load = 'usual' | 'overload' | 'behind'
 
 export const WAITING_MAX = 1000
-const EXTRA_MS = 300_000
+const EXTRA_GRACE_MS = 300_000
 
 /** Returns the extra beacon grace for OSDs. It applies under any load, as their peers report a failure long before the beacon timeout. */
-export const extraForOsdsMs = (load: Load): number => (load === 'usual' ? 0 : EXTRA_MS)
+export const extraOsdGraceMs = (load: Load): number => (load === 'usual' ? 0 : EXTRA_GRACE_MS)
 
 /**
  * Returns the extra beacon grace for daemons whose failure is detected only by missing beacons. Many logins alone must not delay their
  * failover.
  */
-export const extraForOthersMs = (load: Load): number => (load === 'behind' ? EXTRA_MS : 0)
+export const extraMgrMdsGraceMs = (load: Load): number => (load === 'behind' ? EXTRA_GRACE_MS : 0)

@@ -17,14 +17,14 @@ import { failed } from './reply.ts'
  */
 export const CHANGES_MAX = 20_000
 
-export const tooMany = (count: number, what: string): CommandReply =>
+export const tooManyChangesError = (count: number, what: string): CommandReply =>
   failed(ERRNO.E2BIG, `the input has ${count} ${what}, and the limit is ${CHANGES_MAX}: split the file`)
 
 /**
  * Calls `update` with the result of `work`, after running `work` as a job if it is too long for one step. The result may therefore have
  * been computed from an earlier state. A command calls this at most once.
  */
-export const withLoaded = <A>(
+export const updateAfterLoading = <A>(
   { store }: Context,
   { loaded }: Request,
   work: StoreWork<A>,

@@ -20,7 +20,7 @@ export const OUTPUT_BYTES_MAX = 120 << 20
 
 export const longReply = (work: StoreWork<CommandReply>): LongReply => ({ work })
 
-export function* completed(reply: Output): StoreWork<CommandReply> {
+export function* completeReply(reply: Output): StoreWork<CommandReply> {
   return 'work' in reply ? yield* reply.work : reply
 }
 
@@ -53,12 +53,12 @@ export function* outputOf(command: ParsedCommand, fragments: Iterable<string>, e
     chunks.push(chunk)
     bytes += chunk.length
     text = ''
-    if (bytes > OUTPUT_BYTES_MAX) return tooLong(command)
+    if (bytes > OUTPUT_BYTES_MAX) return outputTooLongError(command)
   }
   return output(Buffer.concat([...chunks, wireBytes(text + end)]))
 }
 
-const tooLong = ({ prefix, format }: ParsedCommand): CommandReply =>
+const outputTooLongError = ({ prefix, format }: ParsedCommand): CommandReply =>
   failed(
     ERRNO.EFBIG,
     `the output of '${prefix}' in the format ${format} has more than ${OUTPUT_BYTES_MAX >> 20} MiB: ${format === 'json' ? 'ask for a part of it' : 'use the format json'}`,

@@ -29,17 +29,17 @@ export interface MessageRule {
 
 const need = (service: string, perms: string): Need => ({ service, perms })
 
-const EVERYBODY: MessageRule = { from: 'anybody' }
-const PEER: MessageRule = { from: 'mon' }
-const OSD: MessageRule = { from: 'osd', needs: need('osd', 'x'), service: 'osdmap' }
-const MDS: MessageRule = { from: 'mds', needs: need('mds', 'x'), service: 'mdsmap' }
-const ACTIVE_MGR: MessageRule = { from: 'active mgr' }
+const FROM_ANYBODY: MessageRule = { from: 'anybody' }
+const FROM_MON: MessageRule = { from: 'mon' }
+const FROM_OSD: MessageRule = { from: 'osd', needs: need('osd', 'x'), service: 'osdmap' }
+const FROM_MDS: MessageRule = { from: 'mds', needs: need('mds', 'x'), service: 'mdsmap' }
+const FROM_ACTIVE_MGR: MessageRule = { from: 'active mgr' }
 const READ_PG: MessageRule = { from: 'anybody', needs: need('pg', 'r'), service: 'mgrstat' }
 
 /** The rule for each accepted message type. Types that are not listed here are only sent by a monitor, never accepted. */
 const RULES = {
-  MPing: EVERYBODY,
-  MMonGetMap: EVERYBODY,
+  MPing: FROM_ANYBODY,
+  MMonGetMap: FROM_ANYBODY,
   MAuth: { from: 'anybody', service: 'auth' },
   MMonSubscribe: { from: 'anybody', checkedBy: 'each subscription' },
   MMonCommand: { from: 'anybody', checkedBy: 'the command' },
@@ -64,38 +64,38 @@ const RULES = {
     service: 'osdmap',
   },
 
-  MOSDBoot: OSD,
-  MOSDAlive: OSD,
-  MOSDBeacon: OSD,
-  MOSDFull: OSD,
-  MOSDFailure: OSD,
-  MOSDMarkMeDown: OSD,
-  MOSDMarkMeDead: OSD,
-  MOSDPGTemp: OSD,
-  MOSDPGCreated: OSD,
-  MOSDPGReadyToMerge: OSD,
-  MMDSBeacon: MDS,
-  MMDSLoadTargets: MDS,
+  MOSDBoot: FROM_OSD,
+  MOSDAlive: FROM_OSD,
+  MOSDBeacon: FROM_OSD,
+  MOSDFull: FROM_OSD,
+  MOSDFailure: FROM_OSD,
+  MOSDMarkMeDown: FROM_OSD,
+  MOSDMarkMeDead: FROM_OSD,
+  MOSDPGTemp: FROM_OSD,
+  MOSDPGCreated: FROM_OSD,
+  MOSDPGReadyToMerge: FROM_OSD,
+  MMDSBeacon: FROM_MDS,
+  MMDSLoadTargets: FROM_MDS,
   MMgrBeacon: { from: 'mgr', needs: need('mgr', 'x'), service: 'mgr' },
   MMonMgrReport: { from: 'mgr', needs: need('mgr', 'x'), service: 'mgrstat' },
 
-  MMgrConfigure: ACTIVE_MGR,
-  MMgrCommandReply: ACTIVE_MGR,
-  MCommandReply: ACTIVE_MGR,
+  MMgrConfigure: FROM_ACTIVE_MGR,
+  MMgrCommandReply: FROM_ACTIVE_MGR,
+  MCommandReply: FROM_ACTIVE_MGR,
 
   MMonGlobalID: { from: 'mon', service: 'auth' },
   MMonUsedPendingKeys: { from: 'mon', service: 'auth' },
   MMonJoin: { from: 'mon', needs: need('mon', 'wx'), service: 'monmap' },
   MMonHealthChecks: { from: 'mon', service: 'health' },
-  MMonProbe: PEER,
-  MMonElection: PEER,
-  MMonPaxos: PEER,
-  MMonPing: PEER,
-  MMonSync: PEER,
-  MTimeCheck2: PEER,
-  MMonScrub: PEER,
-  MForward: PEER,
-  MRoute: PEER,
+  MMonProbe: FROM_MON,
+  MMonElection: FROM_MON,
+  MMonPaxos: FROM_MON,
+  MMonPing: FROM_MON,
+  MMonSync: FROM_MON,
+  MTimeCheck2: FROM_MON,
+  MMonScrub: FROM_MON,
+  MForward: FROM_MON,
+  MRoute: FROM_MON,
 } as const satisfies { readonly [T in Message['_tag']]?: MessageRule }
 
 /** The messages that a monitor receives; message-repeat.ts lists when each of them is resent. */
@@ -110,7 +110,7 @@ export const messageRefusal = (rule: MessageRule, { session, message }: Request)
     return `only ${SENDERS[rule.from]} may send it`
   if (rule.needs === undefined || mayDo(session, rule.needs)) return undefined
   const about = rule.aboutEntity?.(message)
-  return about !== undefined && isSame(about, session.identity.entityName)
+  return about !== undefined && isSameEntity(about, session.identity.entityName)
     ? undefined
     : `it needs ${rule.needs.service} ${rule.needs.perms}`
 }
@@ -124,4 +124,5 @@ const SENDERS: Readonly<Record<MessageRule['from'], string>> = {
   'active mgr': 'the manager that this monitor has connected to',
 }
 
-const isSame = (a: EntityName, b: EntityName | undefined): boolean => a.type === b?.type && a.id === b.id
+const isSameEntity = (a: EntityName, b: EntityName | undefined): boolean =>
+  a.type === b?.type && a.id === b.id

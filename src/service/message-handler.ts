@@ -11,7 +11,7 @@ import type {
   ServicePendings,
   UpdateResult,
 } from './contract.ts'
-import { ignored } from './effects.ts'
+import { ignoreRequest } from './effects.ts'
 
 // These are methods, so that a handler of one message type can be looked up as a handler of any message.
 export interface MessageHandler<M extends Message> {
@@ -36,10 +36,10 @@ export const dispatchMessages = (
   return {
     preprocessQuery: (context, request) => {
       const handler = handlerOf(request)
-      if (handler === undefined) return ignored(request)
+      if (handler === undefined) return ignoreRequest(request)
       return handler.query?.(context, request, request.message) ?? NEEDS_UPDATE
     },
     prepareUpdate: (context, pendings, request) =>
-      handlerOf(request)?.update?.(context, pendings, request, request.message) ?? ignored(request),
+      handlerOf(request)?.update?.(context, pendings, request, request.message) ?? ignoreRequest(request),
   }
 }

@@ -78,7 +78,7 @@ const senderOf = ({ type, num }: EntityNumber, name: EntityName): Sender => {
 }
 
 /** Returns the session fields that identify an authenticated peer. */
-export const identified = <I extends AuthIdentity>(
+export const senderFieldsOf = <I extends AuthIdentity>(
   claimed: EntityNumber,
   identity: I,
 ): Pick<Session, 'sender' | 'claimed'> & { readonly identity: I } => ({

@@ -20,7 +20,7 @@ export interface Share {
 /** `field` returns a command argument as text; the items of a list are joined by commas. */
 type Rule = (field: (name: string) => string) => Share | undefined
 
-const ofOsd = (group: string, name: string): Share | undefined => {
+const shareOfOsd = (group: string, name: string): Share | undefined => {
   const id = /^(?:osd\.)?(\d+)$/.exec(name)?.[1]
   return id === undefined ? undefined : { group, key: String(Number(id)) }
 }
@@ -58,11 +58,11 @@ const RULES: readonly (readonly [prefixes: readonly string[], Rule])[] = [
   [['osd pool rm', 'osd pool delete'], (field) => ({ group: 'old pool', key: field('pool') })],
   [['osd pool mksnap'], (field) => ({ group: 'pool snapshot', key: `${field('pool')} ${field('snap')}` })],
   [['osd new', 'osd create'], () => ({ group: 'device' })],
-  [['osd crush create-or-move'], (field) => ofOsd('device', field('id'))],
-  [['osd crush set-device-class'], (field) => ofOsd('device', field('ids'))],
-  [['osd crush weight-set reweight-compat'], (field) => ofOsd('weight set', field('item'))],
-  [['osd reweight', 'osd primary-affinity'], (field) => ofOsd('weight', field('id'))],
-  [['osd in', 'osd out'], (field) => ofOsd('weight', field('ids'))],
+  [['osd crush create-or-move'], (field) => shareOfOsd('device', field('id'))],
+  [['osd crush set-device-class'], (field) => shareOfOsd('device', field('ids'))],
+  [['osd crush weight-set reweight-compat'], (field) => shareOfOsd('weight set', field('item'))],
+  [['osd reweight', 'osd primary-affinity'], (field) => shareOfOsd('weight', field('id'))],
+  [['osd in', 'osd out'], (field) => shareOfOsd('weight', field('ids'))],
   [
     [
       'osd pg-upmap-items',
@@ -86,7 +86,7 @@ export const SHARING: ReadonlyMap<string, Rule> = new Map(
   RULES.flatMap(([prefixes, rule]) => prefixes.map((prefix) => [prefix, rule] as const)),
 )
 
-const ofPoolOp = ({ op, name, pool, snapId }: MPoolOp): Share | undefined => {
+const shareOfPoolOp = ({ op, name, pool, snapId }: MPoolOp): Share | undefined => {
   if (op === POOL_OP.CREATE) return { group: 'new pool', key: name }
   if (op === POOL_OP.CREATE_UNMANAGED_SNAP) return { group: 'snapshot' }
   return op === POOL_OP.DELETE_UNMANAGED_SNAP ? { group: 'snapshot', key: `${pool} ${snapId}` } : undefined
@@ -100,5 +100,5 @@ const textOf = (value: unknown): string =>
 
 export const shareOf = ({ message, command }: Request): Share | undefined =>
   message._tag === 'MPoolOp'
-    ? ofPoolOp(message)
+    ? shareOfPoolOp(message)
     : command && SHARING.get(command.prefix)?.((name) => textOf(command.fields.get(name)))

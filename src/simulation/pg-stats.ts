@@ -10,7 +10,7 @@ import { encodePgId } from '../codec/type/pg.ts'
 import { encodePgKey } from '../codec/type/pg-key.ts'
 import { encodeUtime, type Utime, UTIME_ZERO } from '../codec/type/utime.ts'
 import { encodeUuid } from '../codec/type/uuid.ts'
-import { encoded, type Writer } from '../codec/writer.ts'
+import { toBytes, type Writer } from '../codec/writer.ts'
 import { POOL_TYPE } from '../map/osd-map/constant.ts'
 import type { OsdMap } from '../map/osd-map/osd-map.ts'
 import {
@@ -137,7 +137,7 @@ export const pgStatsMessage = (report: Report): RawMessage => {
   const { map, osd, usage, pgs, seq } = report
   const upFrom = map.osds[osd]?.info.upFrom ?? 0
   const available = roundedBigint(Math.max(0, usage.total - usage.used))
-  const front = encoded((w) => {
+  const front = toBytes((w) => {
     encodePaxosPrefix(w, 0n)
     encodeUuid(w, map.fsid)
     encodeOsdStat(w, {

@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { systemError } from '../node/os/system-error.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 
 export const PLAN_FILE = 'simulation.json'
 /** The first osdmap, for `ceph-mon --mkfs`. */
@@ -42,7 +42,7 @@ export type Plan = t.TypeOf<typeof Plan>
 /** Errors: a message for the user. */
 export const readPlan = (directory: string): E.Either<string, Plan> => {
   const path = join(directory, PLAN_FILE)
-  const text = systemError(() => readFileSync(path, 'utf8'))
+  const text = trySystemCall(() => readFileSync(path, 'utf8'))
   const json = E.flatMap(text, (found) =>
     E.tryCatch(
       (): unknown => JSON.parse(found),
@@ -60,7 +60,7 @@ export const readPlan = (directory: string): E.Either<string, Plan> => {
 export const writePlan = (directory: string, plan: Plan): E.Either<string, void> => {
   const path = join(directory, PLAN_FILE)
   return E.mapLeft((why: string) => `${path}: ${why}`)(
-    systemError(() => {
+    trySystemCall(() => {
       writeFileSync(`${path}.new`, JSON.stringify(plan), { mode: SECRET_MODE, flush: true })
       renameSync(`${path}.new`, path)
     }),

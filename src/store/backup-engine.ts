@@ -15,7 +15,7 @@ interface EngineBackup {
 }
 
 /** Writes the newest backup in `directory` as a database to the directory `path`, verifying all checksums. */
-export const extractNewest =
+export const extractNewestBackup =
   (library: RocksdbLibrary, directory: string, path: string): TE.TaskEither<Error, EngineBackup> =>
   async () => {
     const { backupEngine } = library
@@ -26,7 +26,8 @@ export const extractNewest =
     if (E.isLeft(opened)) return opened
     const engine = expectDefined(opened.right ?? undefined, 'a backup engine')
     const newest = newestBackup(library, engine)
-    const extracted = newest === undefined ? E.left(NO_COMPLETE_BACKUP) : await extract(library, engine, path)
+    const extracted =
+      newest === undefined ? E.left(NO_COMPLETE_BACKUP) : await restoreNewestBackup(library, engine, path)
     backupEngine.close(engine)
     return newest === undefined ? E.left(NO_COMPLETE_BACKUP) : E.map(() => newest)(extracted)
   }
@@ -45,7 +46,7 @@ const newestBackup = ({ backupEngine }: RocksdbLibrary, engine: Pointer): Engine
 }
 
 /** Restores the newest backup to `path`. The engine verifies the checksum of each file that it copies. */
-const extract = async (
+const restoreNewestBackup = async (
   library: RocksdbLibrary,
   engine: Pointer,
   path: string,

@@ -29,7 +29,7 @@ export const withChanges = (changes: Changes, ops: readonly Op[]): Changes => {
 }
 
 /** Returns whether a key of `prefix` that begins with `start` may have changed. */
-export const touches = (changes: Changes, prefix: string, start = ''): boolean => {
+export const hasChangedKey = (changes: Changes, prefix: string, start = ''): boolean => {
   if (changes === 'everything') return true
   const keys = changes.get(prefix)
   return keys === 'all' || keys?.some((key) => key.startsWith(start)) === true

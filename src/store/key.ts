@@ -13,12 +13,12 @@ export const splitKey = (combined: string): readonly [prefix: string, key: strin
 }
 
 /** Encodes a u64 as a store value: 8 bytes, little endian. */
-export const storedU64 = (n: bigint): Buffer => {
+export const encodeStoredU64 = (n: bigint): Buffer => {
   const bytes = Buffer.alloc(8)
   bytes.writeBigUInt64LE(n)
   return bytes
 }
 
-/** Inverse of `storedU64`; 0 for an absent or short value, as a monitor's get() reads it. */
+/** Inverse of `encodeStoredU64`; 0 for an absent or short value, as a monitor's get() reads it. */
 export const u64Of = (bytes: Buffer | undefined): bigint =>
   bytes === undefined || bytes.length < 8 ? 0n : bytes.readBigUInt64LE(0)

@@ -34,7 +34,7 @@ type Entry = readonly [key: string, value: Buffer]
  * Calls `visit` for each entry of `range`, in order, until `visit` returns false. `range` must start at `from`, or at its first key if
  * `from` is undefined. An entry that is written meanwhile is seen at most once, with its old or its new value.
  */
-export function* eachInRange(
+export function* forEachInRange(
   range: (store: StoreView, from?: string) => Iterable<Entry>,
   visit: (key: string, value: Buffer) => unknown,
 ): StoreWork<void> {

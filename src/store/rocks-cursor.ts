@@ -19,7 +19,7 @@ export class Cursor {
     const { library, iterator, length } = this
     return library.iteratorValid(iterator) !== 0
       ? E.right(this.copyOf(library.iteratorKey(iterator, length)))
-      : iteratorEnd(library, iterator)
+      : readIteratorError(library, iterator)
   }
 
   /** Returns the value of the key at this position. */
@@ -52,7 +52,7 @@ export class Cursor {
 }
 
 /** Returns the error that stopped the iterator, or undefined if the iterator reached the end. */
-const iteratorEnd = (library: RocksdbLibrary, iterator: Pointer): E.Either<Error, undefined> =>
+const readIteratorError = (library: RocksdbLibrary, iterator: Pointer): E.Either<Error, undefined> =>
   callSync(library, (error) => {
     library.iteratorError(iterator, error)
   })

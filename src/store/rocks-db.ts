@@ -27,7 +27,7 @@ const TOO_MANY_OPEN_FILES = E.left(
   new Error('too many open files for a flush: raise the limit, or try again later'),
 )
 
-const canOpen = (count: number): boolean => {
+const canOpenFiles = (count: number): boolean => {
   const opened = Array.from({ length: count }, () => E.tryCatch(() => openSync(devNull, 'r'), E.toError))
   opened.forEach(E.map(closeSync))
   return opened.every(E.isRight)
@@ -172,7 +172,7 @@ class RocksDb {
 
   /** Reads `key` into the block cache. */
   load(key: Buffer, isUrgent: boolean): TE.TaskEither<Error, void> {
-    return this.operation(() =>
+    return this.trackOperation(() =>
       this.loads.get(key.toString('latin1'), isUrgent, () =>
         this.readScheduler.schedule('value', isUrgent, () => this.loadValue(key)),
       ),
@@ -195,7 +195,7 @@ class RocksDb {
     isUrgent: boolean,
     visit: (key: Buffer, valueBytes: number) => boolean,
   ): TE.TaskEither<Error, void> {
-    return this.operation(async () => {
+    return this.trackOperation(async () => {
       const walk = new Walk(this.library, this.db, from, visit)
       let hasMore: E.Either<Error, boolean> = E.right(true)
       const continueWalk = async (): Promise<boolean> => {
@@ -215,7 +215,7 @@ class RocksDb {
   /** Applies `ops` atomically, in order. With `sync`, they and all earlier writes are on disk when the task completes. */
   write(ops: readonly BatchOp[], { sync }: { readonly sync: boolean }): TE.TaskEither<Error, void> {
     const { library, db } = this
-    return this.operation(async () => {
+    return this.trackOperation(async () => {
       if (ops.length === 0)
         return sync
           ? callAsync(library, (error, done) => {
@@ -254,11 +254,11 @@ class RocksDb {
   /** Empties the block cache, and starts to flush the memtable to an SST file. */
   dropCaches(): TE.TaskEither<Error, void> {
     const { library, db, cache } = this
-    return this.operation(() => {
+    return this.trackOperation(() => {
       this.dropSpareBatch()
       library.cacheSetCapacity(cache, 0)
       library.cacheSetCapacity(cache, STORE_LIMITS.blockCacheBytes)
-      if (!canOpen(FLUSH_FILES)) return Promise.resolve(TOO_MANY_OPEN_FILES)
+      if (!canOpenFiles(FLUSH_FILES)) return Promise.resolve(TOO_MANY_OPEN_FILES)
       return callAsync(library, (error, done) => {
         library.flush.async(db, library.backgroundFlush, error, done)
       })
@@ -270,7 +270,7 @@ class RocksDb {
    * while one is still queued share it. RocksDB does not report whether a compaction succeeded.
    */
   compact(range?: readonly [from: Buffer, until: Buffer]): TE.TaskEither<Error, void> {
-    return this.operation(() => {
+    return this.trackOperation(() => {
       if (range === undefined && this.queuedFullCompaction !== undefined) return this.queuedFullCompaction
       const compacted = this.compacting.then(() => {
         if (range === undefined) this.queuedFullCompaction = undefined
@@ -286,7 +286,7 @@ class RocksDb {
     const { library, db } = this
     const [from, until] = range ?? [null, null]
     if (this.isClosing) return E.left(DB_CLOSED)
-    if (!canOpen(FLUSH_FILES)) return TOO_MANY_OPEN_FILES
+    if (!canOpenFiles(FLUSH_FILES)) return TOO_MANY_OPEN_FILES
     const { measures } = this
     const startMs = performance.now()
     if (range === undefined) measures.wholeCompactions += 1
@@ -307,7 +307,7 @@ class RocksDb {
   /** Copies the database as it is now to the directory `path`, which must not exist. Writes continue. */
   checkpoint(path: string): TE.TaskEither<Error, void> {
     const { library, db } = this
-    return this.operation(async () => {
+    return this.trackOperation(async () => {
       const error: ErrorOut = [null]
       const checkpoints = resultOrError(library, error, library.checkpointsOf(db, error))
       if (E.isLeft(checkpoints)) return checkpoints
@@ -344,7 +344,7 @@ class RocksDb {
     return this.isClosing ? E.left(DB_CLOSED) : result
   }
 
-  private operation<A>(run: () => Promise<E.Either<Error, A>>): TE.TaskEither<Error, A> {
+  private trackOperation<A>(run: () => Promise<E.Either<Error, A>>): TE.TaskEither<Error, A> {
     return () => {
       if (this.isClosing) return Promise.resolve(E.left(DB_CLOSED))
       const result = run()

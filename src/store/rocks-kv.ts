@@ -64,7 +64,7 @@ export const openRocksKv = (
   options.create || existsSync(path)
     ? pipe(
         openRocksDb(library, path, options),
-        TE.bimap(storeError(path), (db) => kvOf(db, path, NODE_TIME, STORE_LIMITS)),
+        TE.bimap(toStoreError(path), (db) => kvOf(db, path, NODE_TIME, STORE_LIMITS)),
       )
     : TE.left({ _tag: 'StoreMissing', path })
 
@@ -75,7 +75,7 @@ export const openRocksKv = (
 const LOCK_HELD_ERROR =
   /while lock file: .*: (?:resource temporarily unavailable|permission denied)|lock hold/i
 
-const storeError =
+const toStoreError =
   (path: string) =>
   (cause: Error): StoreError => {
     if (cause === DB_CLOSED) return { _tag: 'StoreClosed', path }
@@ -115,12 +115,12 @@ export const kvOf = (db: Database, path: string, time: Time, limits: StoreLimits
     small: new SmallValues(),
   }
   const closed: StoreError = { _tag: 'StoreClosed', path }
-  const disk = rocksDisk(db, caches, () => (isOpen ? undefined : closed), storeError(path))
+  const disk = rocksDisk(db, caches, () => (isOpen ? undefined : closed), toStoreError(path))
 
   const whenOpen =
     <A>(task: TE.TaskEither<Error, A>): TE.TaskEither<StoreError, A> =>
     () =>
-      isOpen ? TE.mapLeft(storeError(path))(task)() : Promise.resolve(E.left({ _tag: 'StoreClosed', path }))
+      isOpen ? TE.mapLeft(toStoreError(path))(task)() : Promise.resolve(E.left({ _tag: 'StoreClosed', path }))
 
   const write = async (group: readonly QueuedCommit[]): Promise<void> => {
     const result = writeFailure ?? (await writeGroup(db, path, group))
@@ -144,7 +144,7 @@ export const kvOf = (db: Database, path: string, time: Time, limits: StoreLimits
       new Promise((settle) => {
         if (!isOpen) settle(E.left({ _tag: 'StoreClosed', path }))
         else if (queue.length >= QUEUE_MAX)
-          settle(E.left(storeError(path)(new Error('commit queue is full'))))
+          settle(E.left(toStoreError(path)(new Error('commit queue is full'))))
         else {
           queue.push({ transaction, sync, settle })
           if (sync || transaction.bytes > GATHER_BYTES_MAX) void flush()
@@ -197,7 +197,7 @@ const writeGroup = (
 ): Promise<E.Either<StoreError, void>> => {
   const ops = group.flatMap((queued) => queued.transaction.ops.flatMap(batchOps))
   const sync = group.some((queued) => queued.sync)
-  return TE.mapLeft(storeError(path))(db.write(ops, { sync }))()
+  return TE.mapLeft(toStoreError(path))(db.write(ops, { sync }))()
 }
 
 const requestCompactions = (compactions: Compactions, group: readonly QueuedCommit[]): void => {

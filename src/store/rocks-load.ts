@@ -96,7 +96,7 @@ export interface StoreCaches {
 /** Updates what is kept in memory besides the block cache, after each write. */
 export const updateCaches = ({ names, small }: StoreCaches, { ops }: Transaction): void => {
   names.written(ops)
-  small.written(ops)
+  small.invalidate(ops)
 }
 
 /**

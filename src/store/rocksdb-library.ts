@@ -135,7 +135,7 @@ export const loadRocksdb = (path: string): E.Either<Error, RocksdbLibrary> => {
   if (E.isLeft(checkedPath)) return checkedPath
   return E.tryCatch(() => {
     // Bind lazily: most of the symbols that the library itself uses are never needed, so each is resolved at its first use.
-    const library = declare(koffi.load(path, { lazy: true }))
+    const library = bindLibrary(koffi.load(path, { lazy: true }))
     loadedLibraries.set(path, library)
     return library
   }, E.toError)
@@ -152,13 +152,13 @@ const ERROR_OUT = koffi.inout('void **')
 const RESTORE_NEWEST = 'backup_engine_restore_db_from_latest_backup'
 
 type Type = Parameters<typeof koffi.out>[0]
-type Declare = (
+type BindFunction = (
   name: string,
   result: Type,
   ...args: Type[]
 ) => ReturnType<ReturnType<typeof koffi.load>['func']>
 
-const declareCaches = (bind: Declare) => {
+const bindCacheFunctions = (bind: BindFunction) => {
   const set = (name: string, object: Pointer, type: Type, value: Pointer | number): void =>
     void bind(name, 'void', POINTER, type)(object, value)
   const create = (kind: string): (() => Pointer) => bind(`${kind}_create`, POINTER)
@@ -185,7 +185,7 @@ const declareCaches = (bind: Declare) => {
 }
 
 /** Binds all functions of the interface. Throws if the library lacks one of them. */
-const declare = (library: ReturnType<typeof koffi.load>): RocksdbLibrary => {
+const bindLibrary = (library: ReturnType<typeof koffi.load>): RocksdbLibrary => {
   const bind = (name: string, result: Type, ...args: Type[]): ReturnType<typeof library.func> =>
     library.func(`rocksdb_${name}`, result, args)
   const bindVoid = (name: string, ...args: Type[]): ReturnType<typeof library.func> =>
@@ -208,7 +208,7 @@ const declare = (library: ReturnType<typeof koffi.load>): RocksdbLibrary => {
     openReadOnly: bind('open_for_read_only', POINTER, POINTER, 'str', FLAG, ERROR_OUT),
     close: bindVoid('close', POINTER),
     write: bindVoid('write', POINTER, POINTER, POINTER, ERROR_OUT),
-    ...declareCaches(bind),
+    ...bindCacheFunctions(bind),
     flushWal: bindVoid('flush_wal', POINTER, FLAG, ERROR_OUT),
     compactRange: bindVoid('compact_range', POINTER, POINTER, SIZE, POINTER, SIZE),
     disableManualCompaction: bindVoid('disable_manual_compaction', POINTER),

@@ -24,19 +24,20 @@ export class SmallValues {
   /** Returns the value on disk at `key`; calls `read` when it is not cached. */
   get(key: string, read: () => E.Either<Error, Buffer | undefined>): E.Either<Error, Buffer | undefined> {
     const cached = this.cached.get(key)
-    if (cached === undefined) return E.map((value: Buffer | undefined) => this.keep(key, { value }))(read())
+    if (cached === undefined)
+      return E.map((value: Buffer | undefined) => this.cacheValue(key, { value }))(read())
     this.cached.delete(key)
-    return E.right(this.keep(key, cached))
+    return E.right(this.cacheValue(key, cached))
   }
 
   /** Drops the values that a write may have changed. */
-  written(ops: readonly Op[]): void {
+  invalidate(ops: readonly Op[]): void {
     for (const op of ops)
       if (op.type === 'eraseRange') this.cached.clear()
       else this.cached.delete(combinedKey(op.prefix, op.key))
   }
 
-  private keep(key: string, cached: CachedValue): Buffer | undefined {
+  private cacheValue(key: string, cached: CachedValue): Buffer | undefined {
     const { value } = cached
     if (value !== undefined && value.length > VALUE_BYTES_MAX) return value
     this.cached.set(key, cached)

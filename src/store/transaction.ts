@@ -7,8 +7,8 @@
  */
 import { wireLength } from '../base/text.ts'
 import type { Reader } from '../codec/reader.ts'
-import { encoded, type Writer } from '../codec/writer.ts'
-import { storedU64 } from './key.ts'
+import { toBytes, type Writer } from '../codec/writer.ts'
+import { encodeStoredU64 } from './key.ts'
 
 const EMPTY_BUFFER = Buffer.alloc(0)
 const OP_TYPE = { put: 1, erase: 2, compact: 3, eraseRange: 4 } as const
@@ -36,7 +36,7 @@ const BYTES_BASE = 26
 const BYTES_PER_OP = 23
 
 export const put = (prefix: string, key: string, value: Buffer): Op => ({ type: 'put', prefix, key, value })
-export const putU64 = (prefix: string, key: string, n: bigint): Op => put(prefix, key, storedU64(n))
+export const putU64 = (prefix: string, key: string, n: bigint): Op => put(prefix, key, encodeStoredU64(n))
 export const erase = (prefix: string, key: string): Op => ({ type: 'erase', prefix, key })
 export const eraseRange = (prefix: string, key: string, endKey: string): Op => ({
   type: 'eraseRange',
@@ -111,4 +111,4 @@ export const decodeTransaction = (r: Reader): Transaction =>
   r.versioned(2, () => ({ ops: r.array(decodeOp), bytes: r.u64(), keys: r.u64() }))
 
 export const transactionBytes = (t: Transaction): Buffer =>
-  encoded((w) => encodeTransaction(w, t), bytesOfOps(t.ops))
+  toBytes((w) => encodeTransaction(w, t), bytesOfOps(t.ops))

@@ -2,7 +2,7 @@
  * The store as the monitor's pure code reads it: the result of all writes so far, in order. `apply` returns the next view,
  * which shares almost all of its memory with the old one.
  *
- * A view over a disk holds only the writes that are not on disk yet; `flushed` drops the oldest one once it is on disk. The
+ * A view over a disk holds only the writes that are not on disk yet; `withOldestFlushed` drops the oldest one once it is on disk. The
  * monitor is the only writer, so an entry in the view is always newer than the one on disk. Only the newest such view may
  * be read.
  *
@@ -10,7 +10,7 @@
  */
 import { BTree } from '../base/btree.ts'
 import { byBytes, byCodeUnits, byteOrderKey } from '../base/ordered.ts'
-import { unshared } from '../base/unshared.ts'
+import { unshare } from '../base/unshared.ts'
 import type { Disk, DiskEntry } from './disk.ts'
 import { combinedKey, splitKey, u64Of } from './key.ts'
 import type { Op, Transaction } from './transaction.ts'
@@ -60,7 +60,7 @@ export class StoreView {
   get(prefix: string, key: string): Buffer | undefined {
     const combined = combinedKey(prefix, key)
     const written = this.tree.get(byteOrderKey(combined))
-    if (written !== undefined) return written.value && unshared(written.value)
+    if (written !== undefined) return written.value && unshare(written.value)
     return this.isErased(combined) ? undefined : this.disk?.get(combined)
   }
 
@@ -78,13 +78,18 @@ export class StoreView {
 
   /** Yields the entries of `prefix` with from ≤ key (and < until), in byte order. */
   *range(prefix: string, from = '', until?: string): Generator<readonly [key: string, value: Buffer]> {
-    for (const { key, value } of this.between(prefix, from, until)) yield [splitKey(key)[1], value()]
+    for (const { key, value } of this.entriesBetween(prefix, from, until)) yield [splitKey(key)[1], value()]
   }
 
   /** Yields the keys of `prefix` that start with `start`, in byte order. No value is copied. */
   *keys(prefix: string, start = ''): Generator<string> {
     const all = start === '' ? this.disk?.keys?.(prefix) : undefined
-    for (const { key: combined } of this.between(prefix, start, undefined, all && withoutValues(all))) {
+    for (const { key: combined } of this.entriesBetween(
+      prefix,
+      start,
+      undefined,
+      all && withoutValues(all),
+    )) {
       const [, key] = splitKey(combined)
       if (!key.startsWith(start)) return
       yield key
@@ -128,7 +133,7 @@ export class StoreView {
   }
 
   /** Returns the view without its oldest transaction, which is on disk now. */
-  flushed(): StoreView {
+  withOldestFlushed(): StoreView {
     const [oldest, ...rest] = this.unflushed
     if (oldest === undefined) return this
     if (rest.length === 0) return new StoreView(StoreView.empty.tree, this.disk)
@@ -147,7 +152,7 @@ export class StoreView {
     )
   }
 
-  private *between(
+  private *entriesBetween(
     prefix: string,
     from: string,
     until: string | undefined,
@@ -168,7 +173,7 @@ export class StoreView {
       for (; next.done !== true; next = written.next()) {
         const { key: writtenKey, value } = next.value
         if (key !== undefined && byBytes(writtenKey, key) >= 0) return
-        if (value !== undefined) yield { key: writtenKey, value: () => unshared(value) }
+        if (value !== undefined) yield { key: writtenKey, value: () => unshare(value) }
       }
     }
     for (const entry of onDisk ?? []) {
@@ -188,7 +193,7 @@ const EMPTY_BUFFER = Buffer.alloc(0)
 
 const applyOp = (tree: Tree, op: Op): void => {
   const key = combinedKey(op.prefix, op.key)
-  if (op.type === 'put') tree.set(byteOrderKey(key), { key, value: unshared(op.value) })
+  if (op.type === 'put') tree.set(byteOrderKey(key), { key, value: unshare(op.value) })
   else if (op.type === 'erase') tree.delete(byteOrderKey(key))
   else if (op.type === 'eraseRange')
     tree.deleteRange(byteOrderKey(key), byteOrderKey(combinedKey(op.prefix, op.endKey)), false)

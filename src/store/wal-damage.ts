@@ -8,5 +8,5 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 /** Returns RocksDB's first corruption report for the newly opened store at `path`. Throws if the LOG file cannot be read. */
-export const walDamage = (path: string): string | undefined =>
+export const findWalDamage = (path: string): string | undefined =>
   /\/(\d+\.log: dropping \d+ bytes; .*)/.exec(readFileSync(join(path, 'LOG'), 'utf8'))?.[1]

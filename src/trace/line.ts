@@ -53,7 +53,7 @@ class SequenceChecker {
    * Returns an error if the line's message is out of order. Steps without a message, and messages without a sequence number, are always
    * valid.
    */
-  orderError({ received, action }: TraceLine): string | undefined {
+  checkOrder({ received, action }: TraceLine): string | undefined {
     if (received === undefined || received.seq === '0') return undefined
     const session = `${received.connection}.${received.session}`
     const last = this.last.get(session)
@@ -90,7 +90,7 @@ export const parseTraceLines = (text: string): E.Either<string, readonly TraceLi
     if (line.right.n !== 0 && line.right.n !== previous + 1)
       return E.left(`line ${at + 1} is numbered ${line.right.n} after ${previous}`)
     if (line.right.n === 0) sessions = new SequenceChecker()
-    const problem = sessions.orderError(line.right)
+    const problem = sessions.checkOrder(line.right)
     if (problem !== undefined) return E.left(`line ${at + 1}: ${problem}`)
     lines.push(line.right)
   }

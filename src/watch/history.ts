@@ -15,7 +15,7 @@ import { PAXOS_OP } from '../message/mon-paxos.ts'
 import type { MonitorEvent } from '../monitor/event.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import { SERVICE_ORDER } from '../service/contract.ts'
-import { levelMark } from '../service/log/level.ts'
+import { levelLabelOf } from '../service/log/level.ts'
 import type { Election, Proposal } from './peer-report.ts'
 
 export const ELECTIONS_MAX = 20
@@ -54,8 +54,8 @@ interface ProposalInProgress {
 }
 
 /** Appends new items to a list and keeps only the newest `max`. */
-const newest = <A>(kept: readonly A[], added: readonly A[], max: number): readonly A[] =>
-  added.length === 0 ? kept : [...kept, ...added].slice(-max)
+const appendBounded = <A>(retained: readonly A[], added: readonly A[], max: number): readonly A[] =>
+  added.length === 0 ? retained : [...retained, ...added].slice(-max)
 
 export class History {
   elections: readonly Election[] = []
@@ -65,12 +65,12 @@ export class History {
   /** Proposals whose quorum ended before they were committed. */
   abandonedCount = 0
   /** When and why this monitor last left a quorum, or started; undefined until the first step. */
-  private left: (Cause & { readonly sinceMs: number }) | undefined
+  private lastDeparture: (Cause & { readonly sinceMs: number }) | undefined
   private inProgress: ProposalInProgress | undefined
 
   /** When this monitor last left a quorum, or started, by the monotonic clock. */
   get leftMs(): number {
-    return this.left?.sinceMs ?? 0
+    return this.lastDeparture?.sinceMs ?? 0
   }
 
   /** Records a step. Returns the proposal that was committed in this step, if any. */
@@ -85,20 +85,20 @@ export class History {
 
   private followQuorum(step: Step): void {
     const { before, after, event } = step
-    this.left ??= {
+    this.lastDeparture ??= {
       why: `mon.${after.config.name} has started`,
       isHearsay: false,
       sinceMs: event.awakeMs,
     }
     if (before.quorum === after.quorum) return
-    if (before.quorum.ranks.length > 0) this.left = { ...whyLeft(step), sinceMs: event.awakeMs }
+    if (before.quorum.ranks.length > 0) this.lastDeparture = { ...whyLeft(step), sinceMs: event.awakeMs }
     const { ranks, epoch, leader } = after.quorum
     if (ranks.length === 0) return
     const nameOf = (rank: number): string => after.monmap.ranks[rank] ?? `rank ${rank}`
-    const { sinceMs, ...cause } = this.left
+    const { sinceMs, ...cause } = this.lastDeparture
     const election = { atMs: event.now, epoch, leader: nameOf(leader), members: ranks.map(nameOf) }
     const tookMs = event.awakeMs - sinceMs
-    this.elections = newest(this.elections, [{ ...election, ...cause, tookMs }], ELECTIONS_MAX)
+    this.elections = appendBounded(this.elections, [{ ...election, ...cause, tookMs }], ELECTIONS_MAX)
   }
 
   private followProposal(step: Step): Proposal | undefined {
@@ -159,7 +159,7 @@ export class History {
       commitMs: event.awakeMs - sinceMs,
       applyMs: endedAwakeMs - event.awakeMs,
     }
-    this.proposals = newest(this.proposals, [proposal], PROPOSALS_MAX)
+    this.proposals = appendBounded(this.proposals, [proposal], PROPOSALS_MAX)
     return proposal
   }
 
@@ -168,21 +168,21 @@ export class History {
     const { logm } = after.services
     if (logm === before.services.logm) return
     const isFirst = before.services.logm.lastCommitted === 0n
-    const kept = (logm.summary.tailByChannel.get(CHANNEL) ?? []).map(([, entry]) => entry)
-    const fresh = (isFirst && kept.length > 0 ? kept : logm.fresh).filter(
+    const retained = (logm.summary.tailByChannel.get(CHANNEL) ?? []).map(([, entry]) => entry)
+    const fresh = (isFirst && retained.length > 0 ? retained : logm.fresh).filter(
       ({ channel, prio }) => (channel === CHANNEL || channel === '') && prio !== CLOG.debug,
     )
-    this.lines = newest(this.lines, fresh.map(lineOf), LINES_MAX)
+    this.lines = appendBounded(this.lines, fresh.map(lineOf), LINES_MAX)
   }
 
   /** Accumulates the counts of refused logins, which the monitor's state resets every minute. */
   private followRefusals({ before, after }: Step): void {
     const { refusalLog } = after
     if (refusalLog === before.refusalLog) return
-    const isSame = refusalLog.sinceMs === before.refusalLog.sinceMs
+    const isSameInterval = refusalLog.sinceMs === before.refusalLog.sinceMs
     for (const [kind, count] of refusalLog.counts) {
-      const more = count - (isSame ? (before.refusalLog.counts.get(kind) ?? 0) : 0)
-      if (more > 0) this.refusals.set(kind, (this.refusals.get(kind) ?? 0) + more)
+      const increase = count - (isSameInterval ? (before.refusalLog.counts.get(kind) ?? 0) : 0)
+      if (increase > 0) this.refusals.set(kind, (this.refusals.get(kind) ?? 0) + increase)
     }
   }
 }
@@ -197,6 +197,6 @@ const whyLeft = ({ before, after, event }: Step): Cause => {
 const lineOf = ({ stamp, name, prio, msg }: LogEntry): LogLine => ({
   atMs: msOfUtime(stamp),
   who: printEntityName(name),
-  level: levelMark(prio),
+  level: levelLabelOf(prio),
   text: msg,
 })

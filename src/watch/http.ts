@@ -82,14 +82,14 @@ export const listenHttp = (options: HttpOptions): TE.TaskEither<Error, HttpServe
         handleRequest(options, readers, request, response).catch(() => response.destroy())
       })
       server.maxConnections = CONNECTIONS_MAX
-      const port = await listening(server, options.address)
+      const port = await listenOn(server, options.address)
       server.on('error', options.onError)
       return serverOf(server, readers, port)
     },
     (cause) => (cause instanceof Error ? cause : new Error(String(cause))),
   )
 
-const listening = (server: Server, { host, port }: WatchAddress): Promise<number> =>
+const listenOn = (server: Server, { host, port }: WatchAddress): Promise<number> =>
   new Promise((resolve, reject) => {
     server.once('error', reject)
     server.listen(port, host, () => {
@@ -130,7 +130,7 @@ const refuse = (
   response: ServerResponse,
   status: number,
   why: string,
-  more: Readonly<Record<string, string>> = {},
+  extraHeaders: Readonly<Record<string, string>> = {},
 ): void => {
   response.writeHead(status, {
     ...HEADERS,
@@ -138,7 +138,7 @@ const refuse = (
     'Content-Security-Policy': DENY_ALL_POLICY,
     // The rest of the request, such as a body, is not read.
     Connection: 'close',
-    ...more,
+    ...extraHeaders,
   })
   response.end(`${why}\n`)
 }

@@ -18,13 +18,13 @@ export interface StepClocks {
 }
 
 /** The fields of an event that determine its name. */
-type Named =
+type NamedEvent =
   | Pick<Extract<MonitorEvent, { _tag: 'TimerFired' }>, '_tag' | 'timer'>
   | Pick<Extract<MonitorEvent, { _tag: 'MessageReceived' }>, '_tag' | 'message'>
   | Pick<Extract<MonitorEvent, { _tag: 'Resume' }>, '_tag' | 'runnable'>
   | { readonly _tag: Exclude<MonitorEvent['_tag'], 'Resume' | 'TimerFired' | 'MessageReceived'> }
 
-const nameOf = (event: Named): string => {
+const nameOf = (event: NamedEvent): string => {
   if (event._tag === 'Resume') return typeof event.runnable === 'number' ? 'job' : `queue ${event.runnable}`
   if (event._tag === 'TimerFired') return `timer ${event.timer}`
   return event._tag === 'MessageReceived' ? event.message._tag : event._tag
@@ -41,18 +41,18 @@ export class LongSteps {
   }
 
   /** Runs and times `handle`. A step that throws, because it has to wait for the disk, is measured too. */
-  measure<E extends Named, A>(event: E, handle: (event: E) => A): A {
+  measure<E extends NamedEvent, A>(event: E, handle: (event: E) => A): A {
     const { awakeMs, threadMs } = this.clocks
     const beganMs = awakeMs()
     if (beganMs - this.readAtMs >= GRAIN_MS) [this.readAtMs, this.threadMs] = [beganMs, threadMs()]
     try {
       return handle(event)
     } finally {
-      if (awakeMs() - beganMs >= LONG_MS) this.note(nameOf(event), threadMs() - this.threadMs)
+      if (awakeMs() - beganMs >= LONG_MS) this.recordStep(nameOf(event), threadMs() - this.threadMs)
     }
   }
 
-  private note(name: string, ms: number): void {
+  private recordStep(name: string, ms: number): void {
     if (ms >= LONG_MS && ms > (this.longest.get(name) ?? 0)) this.longest.set(name, ms)
   }
 

@@ -4,15 +4,15 @@ import { ELECTIONS_MAX, PROPOSALS_MAX } from './history.ts'
 import type { Election, Proposal } from './peer-report.ts'
 
 /** Groups the items of all reports by `numberOf`, the highest first; within a group the items keep the order of the reports. */
-const grouped = <A>(
+const groupByNumber = <A>(
   reports: readonly (readonly A[])[],
   numberOf: (item: A) => number,
 ): readonly (readonly [A, ...A[]])[] => {
   const groups = new Map<number, [A, ...A[]]>()
   for (const item of reports.flat()) {
-    const same = groups.get(numberOf(item))
-    if (same === undefined) groups.set(numberOf(item), [item])
-    else same.push(item)
+    const groupItems = groups.get(numberOf(item))
+    if (groupItems === undefined) groups.set(numberOf(item), [item])
+    else groupItems.push(item)
   }
   return [...groups].sort(([a], [b]) => byNumber(b, a)).map(([, group]) => group)
 }
@@ -22,18 +22,18 @@ const grouped = <A>(
  * no quorum only while no monitor was in one.
  */
 export const mergeElections = (reports: readonly (readonly Election[])[]): readonly Election[] =>
-  grouped(reports, ({ epoch }) => epoch)
+  groupByNumber(reports, ({ epoch }) => epoch)
     .slice(0, ELECTIONS_MAX)
-    .map((same) => ({
-      ...(same.find(({ isHearsay }) => !isHearsay) ?? same[0]),
-      tookMs: Math.min(...same.map(({ tookMs }) => tookMs)),
+    .map((groupItems) => ({
+      ...(groupItems.find(({ isHearsay }) => !isHearsay) ?? groupItems[0]),
+      tookMs: Math.min(...groupItems.map(({ tookMs }) => tookMs)),
     }))
 
 /** Merges the reports of each proposal, preferring the leader's report. */
 export const mergeProposals = (reports: readonly (readonly Proposal[])[]): readonly Proposal[] =>
-  grouped(reports, ({ version }) => version)
+  groupByNumber(reports, ({ version }) => version)
     .slice(0, PROPOSALS_MAX)
-    .map((same) => same.find(({ diskMs }) => diskMs !== undefined) ?? same[0])
+    .map((groupItems) => groupItems.find(({ diskMs }) => diskMs !== undefined) ?? groupItems[0])
 
 /** The median time of a monitor's proposals, from BEGIN to the commit; null when there are none. */
 export const medianCommitMs = (proposals: readonly Proposal[]): number | null => {

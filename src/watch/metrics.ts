@@ -28,12 +28,12 @@ interface MetricsOptions {
 
 type Registers = (Registry | Registry<OpenMetricsContentType>)[]
 
-const SECONDS = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5]
+const LATENCY_BUCKETS_SECONDS = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5]
 /**
  * How often the event loop's delay is sampled; the interval itself is subtracted from the result. Each sample wakes an idle
  * process.
  */
-const LOOP_MS = 200
+const LOOP_SAMPLE_INTERVAL_MS = 200
 const NS_PER_MS = 1e6
 
 /** The metrics that are recorded as events occur; READINGS has the others. */
@@ -61,9 +61,9 @@ export const RECORDED_METRICS = {
 export class Metrics {
   // The library renames counters permanently when it prints them as OpenMetrics, so each format has its own metrics.
   private readonly text = new Registry()
-  private readonly open = new Registry<OpenMetricsContentType>()
+  private readonly openMetricsRegistry = new Registry<OpenMetricsContentType>()
   private readonly latencies: readonly Histogram<'stage'>[]
-  private readonly loop = monitorEventLoopDelay({ resolution: LOOP_MS })
+  private readonly loop = monitorEventLoopDelay({ resolution: LOOP_SAMPLE_INTERVAL_MS })
 
   constructor({ state, clocks, history, traffic, storeReads, droppedLines, longSteps }: MetricsOptions) {
     const readInput = (): ReadingInput => ({
@@ -74,12 +74,14 @@ export class Metrics {
       storeReads,
       droppedLines,
     })
-    this.open.setContentType(Registry.OPENMETRICS_CONTENT_TYPE)
-    const formats: readonly Registers[] = [[this.text], [this.open]]
+    this.openMetricsRegistry.setContentType(Registry.OPENMETRICS_CONTENT_TYPE)
+    const formats: readonly Registers[] = [[this.text], [this.openMetricsRegistry]]
     this.latencies = formats.map((registers) => {
       for (const reading of READINGS)
         register(
-          registers.includes(this.open) ? { ...reading, kind: reading.openKind ?? reading.kind } : reading,
+          registers.includes(this.openMetricsRegistry)
+            ? { ...reading, kind: reading.openKind ?? reading.kind }
+            : reading,
           registers,
           readInput,
         )
@@ -87,7 +89,7 @@ export class Metrics {
       registerLongSteps(longSteps, registers)
       return new Histogram({
         ...RECORDED_METRICS.proposal,
-        buckets: SECONDS,
+        buckets: LATENCY_BUCKETS_SECONDS,
         registers,
       })
     })
@@ -102,7 +104,7 @@ export class Metrics {
 
   /** Formats all metrics, as OpenMetrics if that is among the `accepted` media types. */
   async print(accepted: string): Promise<Document> {
-    const registry = accepted.includes('application/openmetrics-text') ? this.open : this.text
+    const registry = accepted.includes('application/openmetrics-text') ? this.openMetricsRegistry : this.text
     return { type: registry.contentType, text: await registry.metrics() }
   }
 
@@ -116,7 +118,7 @@ export class Metrics {
       ...RECORDED_METRICS.loop,
       registers,
       collect() {
-        this.set(Math.max(0, loop.max / NS_PER_MS - LOOP_MS) / 1000)
+        this.set(Math.max(0, loop.max / NS_PER_MS - LOOP_SAMPLE_INTERVAL_MS) / 1000)
         loop.reset()
       },
     })

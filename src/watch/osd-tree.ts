@@ -71,35 +71,35 @@ const osdRow = (map: OsdMap, { id, depth, weight }: TreeItem): OsdRow => ({
 export const osdTreeOf = (map: OsdMap): OsdTree => {
   const { crush } = map
   const items = crushTree(crush)
-  const placed = new Set(items.map(({ id }) => id))
-  const strays = osdIds(map).filter((id) => !placed.has(id))
+  const idsInTree = new Set(items.map(({ id }) => id))
+  const strays = osdIds(map).filter((id) => !idsInTree.has(id))
   const all = [...items, ...strays.map((id) => ({ id, parent: 0, depth: 0, weight: 0, children: [] }))]
   const isLarge = countOsds(map) > OSDS_SHOWN_MAX
   const rows: (BucketRow | OsdRow)[] = []
   /** The counts of the buckets above the current row, by depth. */
-  const above: Mutable<Counts>[] = []
+  const ancestorCounts: Mutable<Counts>[] = []
   for (const item of all) {
-    above.length = item.depth
+    ancestorCounts.length = item.depth
     if (item.id < 0) {
       const counts = { osds: 0, up: 0, in: 0 }
-      above.push(counts)
+      ancestorCounts.push(counts)
       const type = crush.typeNames.get(bucketOf(crush, item.id)?.type ?? 0) ?? ''
       const name = crush.itemNames.get(item.id) ?? ''
       rows.push({ depth: item.depth, name, weight: item.weight, type, counts })
       continue
     }
     const row = osdRow(map, item)
-    for (const counts of above) {
+    for (const counts of ancestorCounts) {
       counts.osds += 1
       counts.up += Number(row.state === 'up')
       counts.in += Number(row.isIn)
     }
     if (!isLarge || row.state !== 'up' || !row.isIn) rows.push(row)
   }
-  const shown = rows.slice(0, ROWS_MAX)
+  const shownRows = rows.slice(0, ROWS_MAX)
   return {
     counts: { osds: countOsds(map), up: countUpOsds(map), in: countInOsds(map) },
-    rows: shown,
-    hiddenCount: all.length - shown.length,
+    rows: shownRows,
+    hiddenCount: all.length - shownRows.length,
   }
 }

@@ -17,7 +17,7 @@ import { parsePeerReport, peerReportOf, type Proposal, type PeerReport } from '.
 
 const REQUEST = '{"prefix":"monclave seen"}'
 const SILENT_MS = 3000
-const NOTHING = Buffer.alloc(0)
+const EMPTY_BUFFER = Buffer.alloc(0)
 
 interface PeerPollerOptions {
   readonly state: () => MonitorState
@@ -42,7 +42,7 @@ interface Peer extends Omit<PeerReply, 'isSilent'> {
     { readonly tid: bigint; readonly atMs: number; readonly sinceMs: number } | undefined
 }
 
-const UNKNOWN: Peer = { report: undefined, heardMs: -Infinity, pendingRequest: undefined }
+const UNPOLLED_PEER: Peer = { report: undefined, heardMs: -Infinity, pendingRequest: undefined }
 
 export class PeerPoller {
   readonly history = new History()
@@ -65,7 +65,7 @@ export class PeerPoller {
     const awakeMs = this.options.awakeMs()
     for (const name of this.peers.keys()) if (!monmap.mons.has(name)) this.peers.delete(name)
     for (const [rank, name] of monmap.ranks.entries()) {
-      const peer = this.peers.get(name) ?? UNKNOWN
+      const peer = this.peers.get(name) ?? UNPOLLED_PEER
       const isWaiting = peer.pendingRequest !== undefined && awakeMs - peer.pendingRequest.atMs < SILENT_MS
       const isMonclave = services.monmap.metadata.get(rank)?.has(NEWEST_RELEASE_FIELD) === true
       if (name === config.name || !isMonclave || liveness.unreachable.has(name) || isWaiting) continue
@@ -74,7 +74,7 @@ export class PeerPoller {
         ...peer,
         pendingRequest: { tid, atMs: awakeMs, sinceMs: peer.pendingRequest?.sinceMs ?? awakeMs },
       })
-      const message = { _tag: 'MCommand', fsid: config.fsid, cmd: [REQUEST], data: NOTHING } as const
+      const message = { _tag: 'MCommand', fsid: config.fsid, cmd: [REQUEST], data: EMPTY_BUFFER } as const
       this.options.send({
         _tag: 'SendToMon',
         addrs: addrsOfRank(monmap, rank),
@@ -108,7 +108,7 @@ export class PeerPoller {
     if (sender === undefined) return false
     if (message._tag === 'MCommandReply') {
       const name = monOfAddrs(state.monmap, sender.addrs)?.name
-      if (name !== undefined) this.onReply(name, tid, message.result === 0 ? message.data : NOTHING)
+      if (name !== undefined) this.onReply(name, tid, message.result === 0 ? message.data : EMPTY_BUFFER)
       return true
     }
     if (message._tag !== 'MCommand' || message.cmd.join('') !== REQUEST) return false

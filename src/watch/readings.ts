@@ -3,7 +3,7 @@ import { optionsOf } from '../monitor/context.ts'
 import { ownRelease } from '../monitor/release.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import type { CounterPath } from '../monitor/tell/counter-table.ts'
-import { keptOsdmaps, TRIM_HOLDS, whyKept } from '../service/osdmap/untrimmed.ts'
+import { countKeptOsdmaps, TRIM_HOLDS, explainUntrimmedMaps } from '../service/osdmap/untrimmed.ts'
 import type { ReadCounts } from '../store/kv.ts'
 import type { History } from './history.ts'
 import type { Traffic } from './traffic.ts'
@@ -36,7 +36,7 @@ export interface Reading {
 
 const PHASES = ['probing', 'synchronizing', 'electing', 'leader', 'peon'] as const
 
-const counted = (
+const readCounters = (
   { state }: ReadingInput,
   label: string,
   paths: Readonly<Record<string, CounterPath>>,
@@ -44,7 +44,7 @@ const counted = (
   Object.entries(paths).map(([value, path]) => [state.counters[path] ?? 0, { [label]: value }])
 
 const sessionEvents = (input: ReadingInput): readonly Value[] =>
-  counted(input, 'event', {
+  readCounters(input, 'event', {
     opened: 'mon.session_add',
     closed: 'mon.session_rm',
     trimmed: 'mon.session_trim',
@@ -95,7 +95,7 @@ const QUORUM: readonly Reading[] = [
     kind: 'counter',
     labels: ['event'],
     read: (input) =>
-      counted(input, 'event', {
+      readCounters(input, 'event', {
         joined: 'mon.num_elections',
         called: 'mon.election_call',
         won: 'mon.election_win',
@@ -147,7 +147,7 @@ const PAXOS: readonly Reading[] = [
     kind: 'counter',
     labels: ['awaited'],
     read: (input) =>
-      counted(input, 'awaited', {
+      readCounters(input, 'awaited', {
         collect: 'paxos.collect_timeout',
         accept: 'paxos.accept_timeout',
         lease: 'paxos.lease_timeout',
@@ -214,7 +214,7 @@ const NETWORK: readonly Reading[] = [
   },
 ]
 
-const ofDisk = (
+const diskReading = (
   read: (disk: NonNullable<MonitorState['disk']>) => number,
 ): ((input: ReadingInput) => readonly Value[]) => {
   return ({ state: { disk } }) => (disk === undefined ? [] : [[read(disk)]])
@@ -225,7 +225,7 @@ const PROCESS: readonly Reading[] = [
     name: 'store_bytes',
     help: "Size of the store's files",
     kind: 'gauge',
-    read: ofDisk(({ storeBytes }) => storeBytes),
+    read: diskReading(({ storeBytes }) => storeBytes),
   },
   {
     name: 'store_reads_total',
@@ -247,13 +247,13 @@ const PROCESS: readonly Reading[] = [
     name: 'disk_bytes',
     help: 'Size of the file system with the data directory',
     kind: 'gauge',
-    read: ofDisk(({ totalBytes }) => totalBytes),
+    read: diskReading(({ totalBytes }) => totalBytes),
   },
   {
     name: 'disk_available_bytes',
     help: 'Free space on the file system with the data directory',
     kind: 'gauge',
-    read: ofDisk(({ availableBytes }) => availableBytes),
+    read: diskReading(({ availableBytes }) => availableBytes),
   },
   {
     name: 'store_writes_pending',
@@ -297,7 +297,7 @@ const TRIMMING: readonly Reading[] = [
     name: 'osdmaps_kept',
     help: 'Epochs of the osdmap in the store',
     kind: 'gauge',
-    read: ({ state }) => [[keptOsdmaps(state.services.osdmap)]],
+    read: ({ state }) => [[countKeptOsdmaps(state.services.osdmap)]],
   },
   {
     name: 'osdmap_trim_held',
@@ -306,7 +306,7 @@ const TRIMMING: readonly Reading[] = [
     labels: ['cause'],
     read: ({ state }) => {
       if (state.pendings === undefined) return []
-      const holds = whyKept(
+      const holds = explainUntrimmedMaps(
         { options: optionsOf(state), committed: state.services },
         state.pendings.osdmap.notes,
       )

@@ -36,7 +36,7 @@ interface ViewInput {
   readonly clocks: Clocks
 }
 
-type Reach = 'up' | 'down' | 'unknown'
+type LinkState = 'up' | 'down' | 'unknown'
 
 interface MonitorView {
   readonly name: string
@@ -62,7 +62,7 @@ interface View {
   readonly fsid: string
   readonly quorum: { readonly epoch: number; readonly sinceMs: number; readonly leader: string | null }
   readonly monitors: readonly MonitorView[]
-  readonly links: readonly { readonly between: readonly [string, string]; readonly reach: Reach }[]
+  readonly links: readonly { readonly between: readonly [string, string]; readonly reach: LinkState }[]
   readonly lastCommitted: number
   /** Null while the health cannot be read. */
   readonly health: {
@@ -83,11 +83,11 @@ interface View {
 export const viewOf = (input: ViewInput): View => {
   const { state, history, replies, health, clocks } = input
   const { config, monmap, phase } = state
-  const own = peerReportOf(state, history)
-  const reports = new Map([[config.name, own], ...currentReports(state, replies)])
+  const ownReport = peerReportOf(state, history)
+  const reports = new Map([[config.name, ownReport], ...currentReports(state, replies)])
   // Unreachable peers are included here: the history that they reported remains valid.
-  const allReports = [own, ...[...replies.values()].flatMap(({ report }) => report ?? [])]
-  const quorum = newestQuorum(input, own)
+  const allReports = [ownReport, ...[...replies.values()].flatMap(({ report }) => report ?? [])]
+  const quorum = newestQuorum(input, ownReport)
   return {
     self: { name: config.name, phase, startedMs: config.startedMs },
     nowMs: clocks.now,
@@ -126,12 +126,15 @@ const currentReports = (
  * The quorum of the highest epoch that any monitor is in. Replies from before this monitor left its own quorum are ignored:
  * they may be about that quorum, which has ended.
  */
-const newestQuorum = ({ replies, history }: ViewInput, own: PeerReport): PeerReport['quorum'] => {
+const newestQuorum = ({ replies, history }: ViewInput, ownReport: PeerReport): PeerReport['quorum'] => {
   const others = [...replies.values()].flatMap(({ report, heardMs, isSilent }) =>
     report === undefined || isSilent || heardMs <= history.leftMs ? [] : [report.quorum],
   )
-  const formed = [own.quorum, ...others].filter(({ members }) => members.length > 0)
-  return formed.reduce((newest, one) => (one.epoch > newest.epoch ? one : newest), formed[0] ?? own.quorum)
+  const formedQuorums = [ownReport.quorum, ...others].filter(({ members }) => members.length > 0)
+  return formedQuorums.reduce(
+    (newest, one) => (one.epoch > newest.epoch ? one : newest),
+    formedQuorums[0] ?? ownReport.quorum,
+  )
 }
 
 const monitorView = (
@@ -142,14 +145,14 @@ const monitorView = (
 ): MonitorView => {
   const { monmap, services, liveness, timecheck } = state
   const name = monmap.ranks[rank] ?? ''
-  const facts = services.monmap.metadata.get(rank)
+  const metadata = services.monmap.metadata.get(rank)
   const [address] = addrsOfRank(monmap, rank)
   const skew = timecheck.skews.get(rank)
   return {
     name,
     address: address === undefined ? '' : printAddr(address).replace(/^v[12]:|\/\d+$/g, ''),
-    host: facts?.get('hostname') ?? '',
-    version: report?.version ?? facts?.get('ceph_version_short') ?? '',
+    host: metadata?.get('hostname') ?? '',
+    version: report?.version ?? metadata?.get('ceph_version_short') ?? '',
     role: !members.includes(name) ? 'outside' : name === leader ? 'leader' : 'peon',
     phase: report?.phase ?? '',
     isAway: liveness.unreachable.has(name) || replies.get(name)?.isSilent === true,
@@ -176,13 +179,13 @@ const reachBetween = (
   reports: ReadonlyMap<string, PeerReport>,
   i: number,
   j: number,
-): Reach => {
-  const verdicts = [heardBy(state, reports, i, j), heardBy(state, reports, j, i)]
+): LinkState => {
+  const verdicts = [canReach(state, reports, i, j), canReach(state, reports, j, i)]
   return verdicts.includes(false) ? 'down' : verdicts.includes(true) ? 'up' : 'unknown'
 }
 
 /** Whether the monitor of rank `by` can reach the monitor of rank `of`, according to its own report, or else to our connection tracker. */
-const heardBy = (
+const canReach = (
   { monmap, liveness, quorum, tracker }: MonitorState,
   reports: ReadonlyMap<string, PeerReport>,
   by: number,

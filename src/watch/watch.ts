@@ -48,7 +48,7 @@ interface WatchOptions {
 }
 
 /** The cached stream event with the OSD tree, and the parts of the osdmap from which it was built. */
-interface Osds {
+interface OsdTreeEvent {
   readonly crush: object
   readonly osds: object
   readonly event: StreamEvent
@@ -61,11 +61,11 @@ export class Watch {
   private readonly metrics: Metrics
   private server: HttpServer | undefined
   private health: Health | undefined
-  private osds: Osds | undefined
+  private osds: OsdTreeEvent | undefined
   /** The last version that was sent to the readers. */
-  private sentOsds: Osds | undefined
-  private readonly regular: NodeJS.Timeout
-  private soon: NodeJS.Timeout | undefined
+  private sentOsds: OsdTreeEvent | undefined
+  private readonly pollTimer: NodeJS.Timeout
+  private publishTimer: NodeJS.Timeout | undefined
 
   private constructor(options: WatchOptions) {
     this.options = options
@@ -81,7 +81,7 @@ export class Watch {
       droppedLines,
       longSteps,
     })
-    this.regular = setInterval(() => this.pollPeers(), VIEW_MS)
+    this.pollTimer = setInterval(() => this.pollPeers(), VIEW_MS)
   }
 
   /** Starts the HTTP server. Errors: a message for the operator. */
@@ -136,7 +136,7 @@ export class Watch {
   }
 
   /** Called after each step, with the proposal that was committed in it, if any. */
-  stepped({ before, after }: Step, proposal: Proposal | undefined): void {
+  onStep({ before, after }: Step, proposal: Proposal | undefined): void {
     if (proposal !== undefined) this.metrics.observe(proposal)
     if (before.quorum !== after.quorum || before.liveness.unreachable !== after.liveness.unreachable)
       this.pollPeers()
@@ -153,8 +153,8 @@ export class Watch {
   }
 
   private stop(): void {
-    clearInterval(this.regular)
-    clearTimeout(this.soon)
+    clearInterval(this.pollTimer)
+    clearTimeout(this.publishTimer)
     this.metrics.close()
   }
 
@@ -170,11 +170,11 @@ export class Watch {
   }
 
   private publishSoon(): void {
-    if (this.hasReaders) this.soon ??= setTimeout(() => this.publish(), SOON_MS)
+    if (this.hasReaders) this.publishTimer ??= setTimeout(() => this.publish(), SOON_MS)
   }
 
   private publish(): void {
-    this.soon = undefined
+    this.publishTimer = undefined
     const osds = this.readOsds()
     if (osds !== this.sentOsds) this.server?.publish(osds.event)
     this.sentOsds = osds
@@ -196,7 +196,7 @@ export class Watch {
   }
 
   /** The event with the OSD tree. It is rebuilt only when the OSDs have changed: there may be thousands. */
-  private readOsds(): Osds {
+  private readOsds(): OsdTreeEvent {
     const { map } = this.options.state().services.osdmap
     const { crush, osds } = map
     if (this.osds?.crush !== crush || this.osds.osds !== osds)

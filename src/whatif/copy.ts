@@ -16,7 +16,7 @@ import type { OsdMap } from '../map/osd-map/osd-map.ts'
 import { NO_OBJECTS } from '../map/pg-map-digest/object-stat-sum.ts'
 import { EMPTY_PG_MAP_DIGEST, type PgMapDigest } from '../map/pg-map-digest/pg-map-digest.ts'
 import { NO_POOL_STAT } from '../map/pg-map-digest/pool-stat.ts'
-import { factsOfRelease } from '../map/release.ts'
+import { releaseInfoOf } from '../map/release.ts'
 import { findKnownCommand, withArguments } from '../monitor/command/registry.ts'
 import { parseCommand } from '../service/command-parse.ts'
 import type { ServiceCommand } from '../service/command.ts'
@@ -29,7 +29,7 @@ import type {
   ServicePendings,
 } from '../service/contract.ts'
 import { ERRNO } from '../service/errno.ts'
-import { completed } from '../service/long-reply.ts'
+import { completeReply } from '../service/long-reply.ts'
 import { encodePending } from '../service/osdmap/encode.ts'
 import { createPending, withInc } from '../service/osdmap/pending.ts'
 import { type CreatingPgs, NO_CREATING_PGS } from '../service/osdmap/pg/creating-pgs/creating-pgs.ts'
@@ -37,7 +37,7 @@ import { updateFromPaxos } from '../service/osdmap/refresh.ts'
 import type { OsdmapPending } from '../service/osdmap/state.ts'
 import { INITIAL_SERVICES, SERVICES } from '../service/registry.ts'
 import { failed } from '../service/reply.ts'
-import { identified, MON_IDENTITY, type Session } from '../service/sender.ts'
+import { senderFieldsOf, MON_IDENTITY, type Session } from '../service/sender.ts'
 import { finishWorkOn } from '../store/long-range.ts'
 import { put, transactionOf } from '../store/transaction.ts'
 import { StoreView } from '../store/view.ts'
@@ -50,7 +50,7 @@ export const mapOf = (copy: Context): OsdMap => copy.committed.osdmap.map
 
 /** The release whose rules apply. */
 const releaseOfSnapshot = ({ map, monmap }: Snapshot): number =>
-  factsOfRelease(Math.max(monmap?.minMonRelease ?? map.requireOsdRelease, RELEASE.pacific)).release
+  releaseInfoOf(Math.max(monmap?.minMonRelease ?? map.requireOsdRelease, RELEASE.pacific)).release
 
 const allCreated = ({ epoch, pools }: OsdMap): CreatingPgs => ({
   ...NO_CREATING_PGS,
@@ -90,7 +90,7 @@ const IDENTITY = { cluster: 'ceph', type: 'mon', id: 'whatif', host: '', pid: 0,
 export const copyOf = (snapshot: Snapshot, settings: readonly Setting[], now: number): Context => {
   const { map, monmap = EMPTY_MON_MAP } = snapshot
   const release = releaseOfSnapshot(snapshot)
-  const { connectionFeatures: conFeatures, monFeatures } = factsOfRelease(release)
+  const { connectionFeatures: conFeatures, monFeatures } = releaseInfoOf(release)
   const { options } = Options.of(IDENTITY).withAll('override', [...(snapshot.settings ?? []), ...settings])
   const versions = { firstCommitted: BigInt(map.epoch), lastCommitted: BigInt(map.epoch) }
   const { osdmap, mdsmap, mgrstat } = INITIAL_SERVICES
@@ -169,13 +169,13 @@ const pendingsOf = (copy: Context): ServicePendings => ({
 
 const SESSION: Session = {
   id: 0,
-  ...identified(
+  ...senderFieldsOf(
     { type: ENTITY_TYPE.client, num: 0n },
     { ...MON_IDENTITY, entityName: { type: ENTITY_TYPE.client, id: 'admin' } },
   ),
   addrs: [BLANK_ADDR],
   socketAddr: BLANK_ADDR,
-  features: factsOfRelease(RELEASE.tentacle).connectionFeatures,
+  features: releaseInfoOf(RELEASE.tentacle).connectionFeatures,
   isRouted: false,
 }
 
@@ -230,7 +230,7 @@ const dispatch = (
   const { copy } = leader
   const { definition, request, command } = resolved
   const output = definition.query?.(copy, request, command)
-  if (output !== undefined) return [leader, finishWorkOn(copy.store, completed(output))]
+  if (output !== undefined) return [leader, finishWorkOn(copy.store, completeReply(output))]
   const before = leader.pendings ?? pendingsOf(copy)
   const update = expectDefined(definition.update, `an update of ${command.prefix}`)
   const result = update(copy, before, request, command)

@@ -3,7 +3,7 @@ import { HEALTH, type HealthCheck, type HealthCheckMap } from '../codec/type/hea
 import { OSD_STATE } from '../map/osd-map/constant.ts'
 import { countInOsds, osdOf } from '../map/osd-map/osd-map.ts'
 import type { Context } from '../service/contract.ts'
-import { checkOfRelease } from '../service/osdmap/health-release.ts'
+import { checkReleaseHealth } from '../service/osdmap/health-release.ts'
 import { checkOsdMapHealth } from '../service/osdmap/health.ts'
 import { mapOf, withEpoch } from './copy.ts'
 import { type Level, levelOf, type OsdChange } from './fullness.ts'
@@ -59,7 +59,7 @@ const checksOf = (copy: Context, pools: readonly Conditions[]): HealthCheckMap =
   const max = copy.options.int('mon_max_pg_per_osd')
   return new Map([
     ...checkOsdMapHealth(copy.options, map),
-    ...checkOfRelease(copy, map),
+    ...checkReleaseHealth(copy, map),
     ...warning('PG_AVAILABILITY', inactive, `Reduced data availability: ${inactive} pgs inactive`),
     ...warning('PG_DEGRADED', undersized, `Degraded data redundancy: ${undersized} pgs degraded`),
     ...warning(

@@ -9,7 +9,7 @@ import { cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } 
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { once } from 'node:events'
-import { encoded } from '../../src/codec/writer.ts'
+import { toBytes } from '../../src/codec/writer.ts'
 import { encodeCompatSet } from '../../src/codec/type/compat-set.ts'
 import { SUPPORTED_COMPAT } from '../../src/codec/type/mon-compat.ts'
 import { firstPort } from './ports.ts'
@@ -73,7 +73,7 @@ const DAMAGES: readonly Damage[] = [
       const written = join(directory, 'feature_set')
       writeFileSync(
         written,
-        encoded((w) => encodeCompatSet(w, { ...SUPPORTED_COMPAT, incompat })),
+        toBytes((w) => encodeCompatSet(w, { ...SUPPORTED_COMPAT, incompat })),
       )
       const set = ['set', 'monitor', 'feature_set', 'in', written]
       execFileSync('ceph-kvstore-tool', ['rocksdb', join(data, 'store.db'), ...set], { stdio: 'ignore' })

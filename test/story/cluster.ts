@@ -7,7 +7,7 @@
  */
 import {
   messageEvent as electionMessageEvent,
-  outgoing,
+  outgoingItemsOf,
   type ElectionMessage,
 } from '../../conformance/election/world.ts'
 import { invariant, expectDefined } from '../../src/base/assert.ts'
@@ -156,7 +156,8 @@ export class StoryCluster {
     const [after, effects] = electionStep(monitor.election, event)
     monitor.election = after
     for (const effect of effects) {
-      for (const item of outgoing(effect)) if (item.kind !== 'write') this.send(monitor, rank(item.to), item)
+      for (const item of outgoingItemsOf(effect))
+        if (item.kind !== 'write') this.send(monitor, rank(item.to), item)
       if (effect._tag === 'PersistEpoch') {
         this.write(monitor, [putU64('monitor', 'election_epoch', BigInt(effect.epoch))])
         this.next.push(() => this.elect(monitor, { _tag: 'EpochPersisted', epoch: effect.epoch }))

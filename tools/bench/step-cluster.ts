@@ -8,7 +8,7 @@ import { releaseOfName } from '../../src/codec/type/release.ts'
 import { osdMapBytes } from '../../src/map/osd-map/codec.ts'
 import { type OsdMap, type UpmapItems } from '../../src/map/osd-map/osd-map.ts'
 import { placementOf } from '../../src/map/osd-map/placement.ts'
-import { factsOfRelease } from '../../src/map/release.ts'
+import { releaseInfoOf } from '../../src/map/release.ts'
 import { encodeMessage, type Message } from '../../src/message/message.ts'
 import { put, transactionOf } from '../../src/store/transaction.ts'
 import { NO_CREATING_PGS } from '../../src/service/osdmap/pg/creating-pgs/creating-pgs.ts'
@@ -44,7 +44,7 @@ export const [OSDS, PGS, CLIENTS] = [options.osds, options.pgs, options.clients]
 ]
 export const RELEASE_NUMBER = expectDefined(releaseOfName(options.release), `a release '${options.release}'`)
 /** Those of all daemons and clients. */
-export const FEATURES = factsOfRelease(RELEASE_NUMBER).connectionFeatures
+export const FEATURES = releaseInfoOf(RELEASE_NUMBER).connectionFeatures
 /** Until silent OSDs are marked down, and then out; in place of 15 and 10 minutes. */
 export const TIMEOUT_S = 120
 export const FIRST_OSD = 1_000_000

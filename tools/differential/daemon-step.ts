@@ -6,7 +6,7 @@ import { defaultCompatOf, withInlineData } from '../../src/map/fs-map/compat.ts'
 import { MDS_STATE } from '../../src/map/fs-map/mds-info.ts'
 import { NO_OSD_STAT } from '../../src/map/pg-map-digest/osd-stat.ts'
 import { NO_POOL_STAT } from '../../src/map/pg-map-digest/pool-stat.ts'
-import { factsOfRelease } from '../../src/map/release.ts'
+import { releaseInfoOf } from '../../src/map/release.ts'
 import type { Message } from '../../src/message/message.ts'
 import { managerReport, moduleOption } from '../light/manager-message.ts'
 import type { Identity } from './session.ts'
@@ -40,7 +40,7 @@ const boot: Sender = async ({ fsid, release, serial, json }, step) => {
   const osd = osds.find((each) => each.osd === id)
   if (osd?.up !== 0) return undefined
   const at = (offset: number): EntityAddrvec => daemonAddrs(4 * id + offset, serial)
-  const { connectionFeatures, version } = factsOfRelease(release)
+  const { connectionFeatures, version } = releaseInfoOf(release)
   const message: Message = {
     _tag: 'MOSDBoot',
     version: BigInt(epoch),
@@ -104,7 +104,7 @@ const mdsBeacon: Sender = async ({ fsid, release, serial, json }, step) => {
     health:
       metric === undefined ? [] : [{ type: Number(metric), severity: HEALTH.ERR, message: 'a', metadata }],
     compat: withInlineData(defaultCompatOf(release)),
-    mdsFeatures: factsOfRelease(release).connectionFeatures,
+    mdsFeatures: releaseInfoOf(release).connectionFeatures,
   }
   return { entity: `mds.${name}`, daemon: { num: -1n, addrs: daemonAddrs(100 + Number(id), gid) }, message }
 }
@@ -136,7 +136,7 @@ const mgrBeacon: Sender = async ({ fsid, release, serial, json }, step) => {
     metadata: new Map([['hostname', name]]),
     services: new Map(available ? [['x', 'http://192.0.2.1/']] : []),
     clients: available ? [{ name: 'x', addrs: daemonAddrs(201, gid) }] : [],
-    mgrFeatures: factsOfRelease(release).connectionFeatures,
+    mgrFeatures: releaseInfoOf(release).connectionFeatures,
   })
 }
 

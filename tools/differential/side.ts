@@ -12,7 +12,7 @@ import { expectDefined } from '../../src/base/assert.ts'
 import { entityAddr } from '../../src/codec/type/entity-addr.ts'
 import { parseEntityName } from '../../src/codec/type/entity-name.ts'
 import { releaseName } from '../../src/codec/type/release.ts'
-import { factsOfRelease } from '../../src/map/release.ts'
+import { releaseInfoOf } from '../../src/map/release.ts'
 import type { Message } from '../../src/message/message.ts'
 import type { CephRelease } from '../harness/real/ceph-release.ts'
 import {
@@ -269,7 +269,7 @@ export class Side {
     return new Session([entityAddr('msgr2', '127.0.0.1', this.port + rank, 0)], {
       entityName: expectDefined(parseEntityName(entity), entity),
       key: expectDefined(key, `the key of ${entity}`),
-      features: factsOfRelease(this.release).connectionFeatures,
+      features: releaseInfoOf(this.release).connectionFeatures,
       daemon,
     })
   }

@@ -1,5 +1,5 @@
 /** The messages that a light manager sends to the monitors, with the sizes of a real manager's. */
-import { encoded } from '../../src/codec/writer.ts'
+import { toBytes } from '../../src/codec/writer.ts'
 import type { ModuleInfo, ModuleOption } from '../../src/map/mgr-map/module-info.ts'
 import {
   EMPTY_PG_MAP_DIGEST,
@@ -68,6 +68,6 @@ export const managerReport = (count: number, changes: Partial<PgMapDigest> = {})
     serviceMapBytes: Buffer.alloc(0),
     progressEvents: new Map(),
     gid: 0n,
-    digestBytes: encoded((w) => encodePgMapDigest(w, digest)),
+    digestBytes: toBytes((w) => encodePgMapDigest(w, digest)),
   }
 }

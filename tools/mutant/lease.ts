@@ -92,6 +92,10 @@ export const LEASES: MutantKind = {
     detector('IdlePeonsAreSilent', 'areIdle ? 2 : 1', '1', 'liveness'),
     lease('DesertedLeaderReads', 'hasLostMajority(turn) ? Infinity : turn.now', 'turn.now'),
     lease('UpgradeForgets', 'epoch > strictEpoch + 1n', 'false'),
-    lease('VoteHidesCaution', 'noteBytes({ ...EMPTY_NOTE, cautionMs: cautionMs(turn) })', 'noteBytes(EMPTY_NOTE)'),
+    lease(
+      'VoteHidesCaution',
+      'noteBytes({ ...EMPTY_NOTE, cautionMs: cautionMs(turn) })',
+      'noteBytes(EMPTY_NOTE)',
+    ),
   ],
 }

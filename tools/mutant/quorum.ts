@@ -94,10 +94,10 @@ export const CONSENSUS: MutantKind = {
     ),
     inFile('paxos/lease.ts')('RepeatedLeaseCounts', ' || isOvertaken', ''),
     handler('RestartForgetsEpoch', 'initialEpoch(event.persistedEpoch)', 'initialEpoch(epoch(0))'),
-    handler('VotesOutliveEpoch', 'storedEpoch: to, ackedMe: OUTSIDE.ackedMe,', 'storedEpoch: to,'),
+    handler('VotesOutliveEpoch', 'storedEpoch: to, ackedMe: OUTSIDE_QUORUM.ackedMe,', 'storedEpoch: to,'),
     handler(
       'VoterKeepsOwnVotes',
-      '  leaderScores: senderScores,\n  ackedMe: OUTSIDE.ackedMe,\n',
+      '  leaderScores: senderScores,\n  ackedMe: OUTSIDE_QUORUM.ackedMe,\n',
       '  leaderScores: senderScores,\n',
     ),
   ],

@@ -81,7 +81,7 @@ export const COPIES: MutantKind = {
     requester('KeepsAccepted', ', eraseUnaccepted(lastVersion)]', ']'),
     requester('TakesPromise', "  'last_pn',\n  'accepted_pn',\n", "  'last_pn',\n"),
     drop('DropForgetsPromise', "  putU64(PAXOS_PREFIX, 'accepted_pn', acceptedPn),\n", ''),
-    inFile('monitor/start.ts')('HalfCopyKept', '  dropHalfCopied(turn)\n', ''),
+    inFile('monitor/start.ts')('HalfCopyKept', '  dropHalfSyncedStore(turn)\n', ''),
     requester('AbortedCopyKept', '  if (requester.full) dropStore(turn)\n', ''),
     inFile('monitor/sync/state.ts')('PrefixLeftOut', "  'health',\n", ''),
     // The requester would apply one value more, to the same result. It is found because MonSync begins at the store's version.
@@ -95,7 +95,7 @@ export const COPIES: MutantKind = {
       'lastCommitted } = versionsIn(store)',
       'lastCommitted } = turn.state.paxos.stored',
     ),
-    provider('EndsBeforeLastValue', '!more && lastCommitted >= paxosLast', '!more'),
+    provider('EndsBeforeLastValue', '!hasMoreKeys && lastCommitted >= paxosLast', '!hasMoreKeys'),
     requester('ChunkDoesNotExtendTimeout', '    restartTimeout(turn)\n  }', '  }', 'liveness'),
     provider(
       'ProviderForgetsSlowPeer',

@@ -5,15 +5,15 @@
  */
 import assert from 'node:assert/strict'
 import { expectDefined } from '../../src/base/assert.ts'
-import { checkedContents } from '../../src/backup/contents.ts'
+import { readVerifiedContents } from '../../src/backup/contents.ts'
 import { guardsOf, joinHistories } from '../../src/backup/preflight.ts'
 import { acceptedOps } from '../../src/backup/recover/recover.ts'
 import { type RecoveryFacts, type PeerStatus, recoveryRefusal } from '../../src/backup/recover/verdict.ts'
-import { renew } from '../../src/backup/renew.ts'
+import { renewStore } from '../../src/backup/renew.ts'
 import { isDisallowed } from '../../src/map/mon-map/mon-map.ts'
 import { minQuorum } from '../../src/map/mon-map/rank.ts'
-import { leftQuorum } from '../../src/monitor/quorum/lost-majority.ts'
-import { isHalfCopied } from '../../src/monitor/sync/drop.ts'
+import { readQuorumLoss } from '../../src/monitor/quorum/lost-majority.ts'
+import { isSyncIncomplete } from '../../src/monitor/sync/drop.ts'
 import { UNCONFIRMED } from '../../src/service/osdmap/restored.ts'
 import { type Op, transactionOf } from '../../src/store/transaction.ts'
 import type { StoreView } from '../../src/store/view.ts'
@@ -28,7 +28,7 @@ const LEARNS_MS = 4000
 const versionOf = (store: StoreView): bigint => store.u64('paxos', 'last_committed')
 
 const isComplete = ({ disk: { current } }: Monitor): boolean =>
-  !isHalfCopied(current) && versionOf(current) > 1n
+  !isSyncIncomplete(current) && versionOf(current) > 1n
 
 const renewed = async (
   run: FaultRun,
@@ -41,7 +41,7 @@ const renewed = async (
   const findings = {
     history,
     ...guardsOf(store, history, [], undefined),
-    fsMap: checkedContents(store, 'the store').fsMap,
+    fsMap: readVerifiedContents(store, 'the store').fsMap,
   }
   const names = left.map(({ name }) => name)
   const kv = memoryKv(stored)
@@ -53,7 +53,7 @@ const renewed = async (
     isOfVault: false,
     nowMs: Math.floor(run.cluster.now),
   }
-  await renew(kv, store, request, first, () => undefined)
+  await renewStore(kv, store, request, first, () => undefined)
   return copyOf(kv)
 }
 
@@ -125,7 +125,7 @@ const examine = async (
   mon.shutdown()
   await run.cluster.until(() => !mon.up)
   const stored = mon.disk.current
-  const { osdmap } = checkedContents(stored, mon.name)
+  const { osdmap } = readVerifiedContents(stored, mon.name)
   const others = [
     ...lost.map(({ name }): PeerStatus => ({ name, is: 'silent' })),
     ...left
@@ -137,7 +137,7 @@ const examine = async (
     name: mon.name,
     version: newest(mon),
     osdmapEpoch: osdmap.epoch,
-    left: leftQuorum(stored),
+    left: readQuorumLoss(stored),
     others,
     osdsEpoch: 0,
   }

@@ -4,7 +4,7 @@ import { encodePgId } from '../../src/codec/type/pg.ts'
 import { type PgKey, pgKey } from '../../src/codec/type/pg-key.ts'
 import { RELEASE } from '../../src/codec/type/release.ts'
 import { UTIME_ZERO } from '../../src/codec/type/utime.ts'
-import { encoded, type Writer } from '../../src/codec/writer.ts'
+import { toBytes, type Writer } from '../../src/codec/writer.ts'
 import { osdMapBytes } from '../../src/map/osd-map/codec.ts'
 import { OSD_STATE, OSD_WEIGHT_IN, POOL_TYPE } from '../../src/map/osd-map/constant.ts'
 import { initialOsdMap } from '../../src/map/osd-map/initial.ts'
@@ -122,7 +122,7 @@ export const largeDumps = (osds: number): Dumps => {
   const map = withUpmaps(mapWith(osds), random)
   return {
     osdmap: osdMapBytes(map),
-    pgmap: encoded((w) => w.versioned(8, 8, () => encodePgMap(w, map, random))),
+    pgmap: toBytes((w) => w.versioned(8, 8, () => encodePgMap(w, map, random))),
     'config.json': Buffer.from('[]'),
     'fs.json': Buffer.from('[]'),
   }

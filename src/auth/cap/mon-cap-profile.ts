@@ -34,7 +34,7 @@ const equal = (value: string): StringConstraint => ({ match: 'equal', value })
 const prefix = (value: string): StringConstraint => ({ match: 'prefix', value })
 const regex = (value: string): StringConstraint => ({ match: 'regex', value })
 
-const ANYTHING = prefix('')
+const ANY_VALUE = prefix('')
 // The address of a single client has a nonce. Without a nonce, or with nonce 0, an address means the whole host.
 const SINGLE_CLIENT_ADDRESS = regex('[^/]+/0*[1-9][0-9]*')
 const RBD_PROFILES: StringConstraint = { match: 'rbdProfiles', value: 'profile rbd…' }
@@ -43,22 +43,30 @@ const READ_MON = service('mon', r)
 const READ_MAPS = [READ_MON, service('osd', r)]
 const READ_PGS = [...READ_MAPS, service('pg', r)]
 const READ_FS = [READ_MON, service('mds', r), service('osd', r), service('pg', r)]
-const FENCE = { addr: SINGLE_CLIENT_ADDRESS }
-const FENCE_OPTIONS = { expire: ANYTHING }
-const BLOCKLIST_ADD = exactCommand('osd blocklist', { blocklistop: equal('add'), ...FENCE }, FENCE_OPTIONS)
-const BLACKLIST_ADD = exactCommand('osd blacklist', { blacklistop: equal('add'), ...FENCE }, FENCE_OPTIONS)
+const BLOCKLIST_ARGS = { addr: SINGLE_CLIENT_ADDRESS }
+const BLOCKLIST_OPTIONAL_ARGS = { expire: ANY_VALUE }
+const BLOCKLIST_ADD = exactCommand(
+  'osd blocklist',
+  { blocklistop: equal('add'), ...BLOCKLIST_ARGS },
+  BLOCKLIST_OPTIONAL_ARGS,
+)
+const BLACKLIST_ADD = exactCommand(
+  'osd blacklist',
+  { blacklistop: equal('add'), ...BLOCKLIST_ARGS },
+  BLOCKLIST_OPTIONAL_ARGS,
+)
 
 // Allows `auth get-or-create`, but refuses capabilities for services that the constraints do not list.
 const getOrCreate = (constraints: Args, optional: Args = {}): MonCapGrant =>
   exactCommand('auth get-or-create', constraints, optional)
 
-const bootstrap = (...grants: readonly MonCapGrant[]): readonly MonCapGrant[] => [
+const bootstrapGrants = (...grants: readonly MonCapGrant[]): readonly MonCapGrant[] => [
   ...READ_MAPS,
   command('mon getmap'),
   ...grants,
 ]
 
-const bootstrapRbd = (monProfile: string): readonly MonCapGrant[] => [
+const bootstrapRbdGrants = (monProfile: string): readonly MonCapGrant[] => [
   READ_MON,
   getOrCreate(
     { entity: prefix('client.'), caps_mon: equal(`profile ${monProfile}`), caps_osd: RBD_PROFILES },
@@ -103,10 +111,10 @@ const PROFILES: ReadonlyMap<string, readonly MonCapGrant[]> = new Map([
       ),
     ],
   ],
-  ['bootstrap-osd', bootstrap(command('osd new'), command('osd purge-new'))],
+  ['bootstrap-osd', bootstrapGrants(command('osd new'), command('osd purge-new'))],
   [
     'bootstrap-mds',
-    bootstrap(
+    bootstrapGrants(
       getOrCreate({
         entity: prefix('mds.'),
         caps_mon: equal('allow profile mds'),
@@ -118,13 +126,13 @@ const PROFILES: ReadonlyMap<string, readonly MonCapGrant[]> = new Map([
   [
     'bootstrap-mgr',
     // A manager may have any capability for the other services.
-    bootstrap(
+    bootstrapGrants(
       command('auth get-or-create', { entity: prefix('mgr.'), caps_mon: equal('allow profile mgr') }),
     ),
   ],
   [
     'bootstrap-rgw',
-    bootstrap(
+    bootstrapGrants(
       getOrCreate({
         entity: prefix('client.rgw.'),
         caps_mon: equal('allow rw'),
@@ -132,8 +140,8 @@ const PROFILES: ReadonlyMap<string, readonly MonCapGrant[]> = new Map([
       }),
     ),
   ],
-  ['bootstrap-rbd', bootstrapRbd('rbd')],
-  ['bootstrap-rbd-mirror', bootstrapRbd('rbd-mirror')],
+  ['bootstrap-rbd', bootstrapRbdGrants('rbd')],
+  ['bootstrap-rbd-mirror', bootstrapRbdGrants('rbd-mirror')],
   ['fs-client', READ_FS],
   ['simple-rados-client', READ_PGS],
   ['simple-rados-client-with-blocklist', [...READ_PGS, BLOCKLIST_ADD]],

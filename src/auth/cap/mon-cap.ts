@@ -61,7 +61,7 @@ export const isCapable = (cap: MonCap, request: AccessRequest): boolean => {
   for (const grant of cap.grants) {
     if (grant.network !== undefined && !networkContains(grant.network, request.address)) continue
     if (isAllowAllGrant(grant)) return true
-    allowed |= allowedBy(grant, request)
+    allowed |= allowedBitsOf(grant, request)
     if ((allowed & requiredBits) === requiredBits) return true
   }
   return false
@@ -69,16 +69,19 @@ export const isCapable = (cap: MonCap, request: AccessRequest): boolean => {
 
 // Returns the permission bits that `grant` gives for `request`. The caller has checked the grant's network; the grants inside a profile
 // have no network.
-const allowedBy = (grant: MonCapGrant, request: AccessRequest): number => {
+const allowedBitsOf = (grant: MonCapGrant, request: AccessRequest): number => {
   if (grant.profile !== undefined)
-    return expandProfile(grant.profile, request.entity).reduce((bits, g) => bits | allowedBy(g, request), 0)
+    return expandProfile(grant.profile, request.entity).reduce(
+      (bits, g) => bits | allowedBitsOf(g, request),
+      0,
+    )
   if (grant.service !== undefined) return grant.service === request.service ? grant.allow : 0
-  if (grant.command !== undefined) return commandAllowed(grant, request) ? CAP_ALL : 0
+  if (grant.command !== undefined) return isCommandAllowed(grant, request) ? CAP_ALL : 0
   // The config-key store holds secrets: only `allow *` and explicit grants give access to it.
   return request.service === 'config-key' ? 0 : grant.allow
 }
 
-const commandAllowed = (grant: MonCapGrant, { command, args = NO_ARGS }: AccessRequest): boolean =>
+const isCommandAllowed = (grant: MonCapGrant, { command, args = NO_ARGS }: AccessRequest): boolean =>
   grant.command === command &&
   [...(grant.constraints ?? [])].every(([name, constraint]) => {
     const value = args.get(name)

@@ -39,14 +39,14 @@ export const matchesPosixExtended = (pattern: string, text: string): boolean => 
 
 const runAutomaton = (steps: Steps, text: Uint8Array): boolean => {
   // For each step, and for the place after the last step: the last position in the text at which it was reached.
-  const reached = new Int32Array(steps.length + 1).fill(-1)
+  const reachedAtPosition = new Int32Array(steps.length + 1).fill(-1)
   let activeSteps = [0]
   for (let at = 0; at <= text.length && activeSteps.length > 0; at++) {
     const byte = text[at]
     const next: number[] = []
     for (let stepIndex = activeSteps.pop(); stepIndex !== undefined; stepIndex = activeSteps.pop()) {
-      if (reached[stepIndex] === at) continue
-      reached[stepIndex] = at
+      if (reachedAtPosition[stepIndex] === at) continue
+      reachedAtPosition[stepIndex] = at
       const step = steps[stepIndex]
       if (step === undefined) continue
       if (step._tag === 'Go') for (const offset of step.to) activeSteps.push(stepIndex + offset)
@@ -56,31 +56,31 @@ const runAutomaton = (steps: Steps, text: Uint8Array): boolean => {
     }
     activeSteps = next
   }
-  return reached[steps.length] === text.length
+  return reachedAtPosition[steps.length] === text.length
 }
 
-const go = (...to: readonly number[]): Step => ({ _tag: 'Go', to })
+const goStep = (...to: readonly number[]): Step => ({ _tag: 'Go', to })
 
 /** Returns a step that consumes one byte in `ranges`, which lists the first and last character of each range: 'AZaz' means [A-Za-z]. */
-const take = (ranges: string, negated = false): Step => {
+const takeStep = (ranges: string, negated = false): Step => {
   const bytes = new Uint8Array(256).fill(negated ? 1 : 0)
   for (let i = 0; i < ranges.length; i += 2)
     bytes.fill(negated ? 0 : 1, ranges.charCodeAt(i), ranges.charCodeAt(i + 1) + 1)
   return { _tag: 'Take', bytes }
 }
 
-const copies = (count: number, steps: Steps): Steps => Array.from({ length: count }, () => steps).flat()
+const concatCopies = (count: number, steps: Steps): Steps => Array.from({ length: count }, () => steps).flat()
 
 const repeat = (steps: Steps, [least, most]: Bounds): Steps | undefined => {
   const count = most === Infinity ? least : most
   // Each copy counts one extra step, because `steps` can be empty.
   if (most < least || count * (steps.length + 1) > STEPS_MAX) return undefined
-  const optional = [go(1, steps.length + 1), ...steps]
-  if (most !== Infinity) return [...copies(least, steps), ...copies(most - least, optional)]
+  const optional = [goStep(1, steps.length + 1), ...steps]
+  if (most !== Infinity) return [...concatCopies(least, steps), ...concatCopies(most - least, optional)]
   // The last copy jumps back to its beginning.
   return least === 0
-    ? [go(1, steps.length + 2), ...steps, go(-steps.length, 1)]
-    : [...copies(least, steps), go(-steps.length, 1)]
+    ? [goStep(1, steps.length + 2), ...steps, goStep(-steps.length, 1)]
+    : [...concatCopies(least, steps), goStep(-steps.length, 1)]
 }
 
 const CLASSES: ReadonlyMap<string, string> = new Map([
@@ -101,7 +101,7 @@ const CLASSES: ReadonlyMap<string, string> = new Map([
 const BRACKET_ITEM = /\[:([a-z]+):\]|([^])-(\[:[a-z]+:\]|[^])|[^]/g
 
 // Compiles a bracket expression. Inside the brackets, a backslash and a leading or trailing dash are ordinary characters.
-const bracket = (negation: string, items: string): Step | undefined => {
+const compileBracket = (negation: string, items: string): Step | undefined => {
   const ranges = [...items.matchAll(BRACKET_ITEM)].map(
     ({ 0: item, 1: name, 2: first = item, 3: last = item, index }) => {
       if (name !== undefined) return CLASSES.get(name)
@@ -109,7 +109,7 @@ const bracket = (negation: string, items: string): Step | undefined => {
       return last.length === 1 && first <= last ? first + last : undefined
     },
   )
-  return ranges.includes(undefined) ? undefined : take(ranges.join(''), negation !== '')
+  return ranges.includes(undefined) ? undefined : takeStep(ranges.join(''), negation !== '')
 }
 
 // A token is one of: a bracket expression, in which a leading ^ always negates and a leading ] is always an ordinary character;
@@ -130,12 +130,12 @@ const boundsOf = ([, , , , sign = '', least, comma, most]: RegExpExecArray): Bou
 }
 
 const stepOf = ([char, negation = '', items, escaped]: RegExpExecArray): Step | undefined => {
-  if (items !== undefined) return bracket(negation, items)
-  if (escaped !== undefined) return take(escaped + escaped)
+  if (items !== undefined) return compileBracket(negation, items)
+  if (escaped !== undefined) return takeStep(escaped + escaped)
   if (char === '^') return { _tag: 'Begin' }
   if (char === '$') return { _tag: 'End' }
-  if (char === '.') return take('\x00\xff')
-  return '[{\\'.includes(char) ? undefined : take(char + char)
+  if (char === '.') return takeStep('\x00\xff')
+  return '[{\\'.includes(char) ? undefined : takeStep(char + char)
 }
 
 /** The whole expression, or a part in parentheses: `sequence` is its last alternative, `before` the alternatives before it. */
@@ -146,29 +146,31 @@ interface Group {
 
 const stepsOf = ({ before, sequence }: Group): Steps => {
   const last = sequence.flat()
-  return before === undefined ? last : [go(1, before.length + 2), ...before, go(last.length + 1), ...last]
+  return before === undefined
+    ? last
+    : [goStep(1, before.length + 2), ...before, goStep(last.length + 1), ...last]
 }
 
 /** Compiles `expression` to steps; returns undefined if it is invalid or too large. */
 const compile = (expression: string): Steps | undefined => {
   if (expression.length > STEPS_MAX) return undefined
-  const outer: Group[] = []
+  const outerGroups: Group[] = []
   let group: Group = { sequence: [] }
   // Whether a repetition may follow: not at the beginning of an alternative, nor after an anchor.
   let repeatable = false
   // How many steps repetitions have added.
-  let added = 0
+  let addedSteps = 0
   for (const token of expression.matchAll(TOKEN)) {
     const [char] = token
     const bounds = boundsOf(token)
     if (char === '(') {
-      outer.push(group)
+      outerGroups.push(group)
       group = { sequence: [] }
     } else if (char === '|') {
       group = { before: stepsOf(group), sequence: [] }
     } else if (char === ')') {
       const inner = stepsOf(group)
-      const parent = outer.pop()
+      const parent = outerGroups.pop()
       if (parent === undefined) return undefined
       parent.sequence.push(inner)
       group = parent
@@ -176,8 +178,8 @@ const compile = (expression: string): Steps | undefined => {
       const operand = repeatable ? group.sequence.pop() : undefined
       const steps = operand && repeat(operand, bounds)
       if (operand === undefined || steps === undefined) return undefined
-      added += steps.length - operand.length
-      if (added > STEPS_MAX) return undefined
+      addedSteps += steps.length - operand.length
+      if (addedSteps > STEPS_MAX) return undefined
       group.sequence.push(steps)
     } else {
       const step = stepOf(token)
@@ -187,5 +189,5 @@ const compile = (expression: string): Steps | undefined => {
     repeatable = !'(|^$'.includes(char)
   }
   const steps = stepsOf(group)
-  return outer.length > 0 || steps.length > STEPS_MAX ? undefined : steps
+  return outerGroups.length > 0 || steps.length > STEPS_MAX ? undefined : steps
 }

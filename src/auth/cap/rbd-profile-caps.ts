@@ -12,13 +12,13 @@ import { grantList, keyword, spaces, str } from './cap-grammar.ts'
 import { after, mapOption, opt, parseWhole, seq } from './peg.ts'
 
 const rbdName = mapOption(str, (name) => (name.startsWith('rbd') ? name : undefined))
-const value = (key: string) => opt(after(seq(spaces, keyword(key)), str))
+const optionalAttribute = (key: string) => opt(after(seq(spaces, keyword(key)), str))
 
 const profile = seq(
   opt(spaces),
   after(keyword('profile'), rbdName),
-  value('pool'),
-  value('namespace'),
+  optionalAttribute('pool'),
+  optionalAttribute('namespace'),
   opt(spaces),
 )
 

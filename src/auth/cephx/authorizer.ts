@@ -9,7 +9,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type { Reader } from '../../codec/reader.ts'
-import { encoded, type Writer } from '../../codec/writer.ts'
+import { toBytes, type Writer } from '../../codec/writer.ts'
 import { type Entropy, recordedResult } from '../entropy.ts'
 import {
   AUTH_MODE,
@@ -78,7 +78,7 @@ export const buildAuthorizer = (
   nonce: bigint,
   serverChallenge: bigint | undefined,
 ): Buffer =>
-  encoded((w) => {
+  toBytes((w) => {
     w.u8(AUTH_MODE.authorizer)
     w.u64(globalId)
     w.u32(ticket.serviceId)

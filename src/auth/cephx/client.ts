@@ -9,7 +9,7 @@ import { decodeFrom, Reader } from '../../codec/reader.ts'
 import { CRYPTO_TYPE } from '../../codec/type/crypto-type.ts'
 import { encodeEntityName, ENTITY_TYPE, type EntityName } from '../../codec/type/entity-name.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import { NO_CAPS } from './auth-ticket.ts'
 import { buildAuthorizer } from './authorizer.ts'
 import {
@@ -36,17 +36,17 @@ import {
   buildTicketBlob,
   readTicketReply,
   type ServiceTicket,
-  sessionAuthInfo,
+  createSessionAuthInfo,
 } from './service-ticket.ts'
 
 const CONNECTION_SECRET_BYTES = 64
 
-const malformed = (what: string): E.Either<AuthFailure, never> => E.left({ _tag: 'AuthMalformed', what })
-const unexpectedMore = (): E.Either<AuthFailure, never> => malformed('unexpected AUTH_REPLY_MORE')
-const unexpectedDone = (): E.Either<AuthFailure, never> => malformed('unexpected AUTH_DONE')
+const malformedError = (what: string): E.Either<AuthFailure, never> => E.left({ _tag: 'AuthMalformed', what })
+const rejectUnexpectedMore = (): E.Either<AuthFailure, never> => malformedError('unexpected AUTH_REPLY_MORE')
+const rejectUnexpectedDone = (): E.Either<AuthFailure, never> => malformedError('unexpected AUTH_DONE')
 
 /** Returns whether the connection secret has the length that the mode requires: 64 bytes in secure mode, 0 in crc mode. */
-const isSecretFor = (mode: number, secret: Buffer): boolean =>
+const isValidSecretForMode = (mode: number, secret: Buffer): boolean =>
   secret.length === (mode === CON_MODE.secure ? CONNECTION_SECRET_BYTES : 0)
 
 // ── an entity connects to a monitor ──
@@ -89,22 +89,22 @@ export const entityClient = (
   }
   const awaitingDone: EntityClient = {
     request,
-    more: unexpectedMore,
+    more: rejectUnexpectedMore,
     done: (done) => decodeEntityAuthDone(credentials, done),
   }
   return {
     request,
-    done: unexpectedDone,
+    done: rejectUnexpectedDone,
     more: (payload) => {
       const challenge = decodeFrom(decodeServerChallenge, payload)
-      if (E.isLeft(challenge)) return malformed('invalid server challenge')
+      if (E.isLeft(challenge)) return malformedError('invalid server challenge')
       return E.right({ payload: encodeProof(credentials, challenge.right, entropy), next: awaitingDone })
     },
   }
 }
 
 const encodeMonAuthRequest = (entityName: EntityName, globalId: bigint): Buffer =>
-  encoded((w) => {
+  toBytes((w) => {
     w.u8(AUTH_MODE.mon)
     encodeEntityName(w, entityName)
     w.u64(globalId)
@@ -112,7 +112,7 @@ const encodeMonAuthRequest = (entityName: EntityName, globalId: bigint): Buffer 
 
 const encodeProof = (credentials: EntityCredentials, serverChallenge: bigint, entropy: Buffer): Buffer => {
   const clientChallenge = entropyU64(entropy, 'client challenge')
-  return encoded((w) => {
+  return toBytes((w) => {
     encodeRequestHeader(w, CEPHX_GET_AUTH_SESSION_KEY)
     encodeAuthenticate(w, {
       structV: AUTHENTICATE_VERSION,
@@ -131,17 +131,18 @@ const decodeEntityAuthDone = (
   const r = new Reader(payload)
   const { status } = decodeResponseHeader(r)
   if (status !== 0) return E.left({ _tag: 'AuthRefused', result: status, method: AUTH_METHOD.cephx })
-  const old = credentials.oldTicket
-  const oldKeys = new Map(old === undefined ? [] : [[ENTITY_TYPE.auth, old.sessionKey] as const])
+  const oldTicket = credentials.oldTicket
+  const oldKeys = new Map(oldTicket === undefined ? [] : [[ENTITY_TYPE.auth, oldTicket.sessionKey] as const])
   const reply = readTicketReply(r, credentials.key, oldKeys)
   const auth = E.isRight(reply) ? reply.right.find((t) => t.serviceId === ENTITY_TYPE.auth) : undefined
-  if (E.isLeft(reply) || auth === undefined) return malformed('invalid auth ticket')
+  if (E.isLeft(reply) || auth === undefined) return malformedError('invalid auth ticket')
   const secret = readBoxedBlob(r, auth.sessionKey, USAGE.connectionSecret, (body) => body.blob())
-  if (E.isLeft(secret) || !isSecretFor(mode, secret.right)) return malformed('invalid connection secret')
+  if (E.isLeft(secret) || !isValidSecretForMode(mode, secret.right))
+    return malformedError('invalid connection secret')
   const extra = r.blob()
   const serviceTickets =
     extra.length === 0 ? E.right([]) : readTicketReply(new Reader(extra), auth.sessionKey, new Map())
-  if (r.failed || E.isLeft(serviceTickets)) return malformed('invalid service tickets')
+  if (r.failed || E.isLeft(serviceTickets)) return malformedError('invalid service tickets')
   return E.right({
     globalId,
     sessionKey: auth.sessionKey.secret,
@@ -168,13 +169,13 @@ export const authorizerClient = (
   const done: AuthClient['done'] = (frame) => decodeAuthorizerDone(ticket.sessionKey, nonce, frame)
   return {
     request,
-    done: unexpectedDone,
+    done: rejectUnexpectedDone,
     more: (payload) => {
       const challenge = unseal(ticket.sessionKey, USAGE.authorizeChallenge, payload, decodeServerChallenge)
-      if (E.isLeft(challenge)) return malformed('invalid authorizer challenge')
+      if (E.isLeft(challenge)) return malformedError('invalid authorizer challenge')
       return E.right({
         payload: buildAuthorizer(ticket, globalId, nonce, challenge.right),
-        next: { request, more: unexpectedMore, done },
+        next: { request, more: rejectUnexpectedMore, done },
       })
     },
   }
@@ -187,9 +188,9 @@ const decodeAuthorizerDone = (
 ): E.Either<AuthFailure, AuthSecrets> => {
   const reply = readSealedBlob(new Reader(payload), sessionKey, USAGE.authorizeReply, decodeAuthorizeReply)
   if (E.isLeft(reply) || reply.right.noncePlusOne !== plusOne(nonce))
-    return malformed('invalid authorizer reply')
+    return malformedError('invalid authorizer reply')
   const { connectionSecret } = reply.right
-  if (!isSecretFor(mode, connectionSecret)) return malformed('invalid connection secret')
+  if (!isValidSecretForMode(mode, connectionSecret)) return malformedError('invalid connection secret')
   return E.right({ globalId, sessionKey: sessionKey.secret, connectionSecret })
 }
 
@@ -205,7 +206,7 @@ export const monAuthorizerClient = (
   serviceTicketTtlSeconds: number,
   event: { readonly now: number; readonly entropy: Buffer },
 ): AuthClient => {
-  const info = sessionAuthInfo(
+  const info = createSessionAuthInfo(
     ENTITY_TYPE.mon,
     { id: SECRET_ID_SHARED, secret: monKey, ttlSeconds: serviceTicketTtlSeconds },
     { name: MON_ENTITY, globalId: 0n, caps: NO_CAPS },
@@ -246,7 +247,7 @@ export const serviceAuthorizerClient = (
 
 const noneClient = (modes: readonly number[], payload: Buffer): AuthClient => ({
   request: { method: AUTH_METHOD.none, modes: modes.filter((mode) => mode === CON_MODE.crc), payload },
-  more: unexpectedMore,
+  more: rejectUnexpectedMore,
   done: ({ globalId }) => E.right({ globalId, sessionKey: undefined, connectionSecret: Buffer.alloc(0) }),
 })
 
@@ -265,7 +266,7 @@ export const authorizerNoneClient = (
 ): AuthClient =>
   noneClient(
     modes,
-    encoded((w) => {
+    toBytes((w) => {
       w.u8(AUTH_MODE.authorizer)
       encodeEntityName(w, entityName)
       w.u64(globalId)

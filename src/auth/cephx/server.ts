@@ -14,7 +14,7 @@ import { decodeFrom, Reader } from '../../codec/reader.ts'
 import { cryptoTypeName } from '../../codec/type/crypto-type.ts'
 import { ENTITY_TYPE, type EntityName } from '../../codec/type/entity-name.ts'
 import type { Utime } from '../../codec/type/utime.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import { NO_CAPS } from './auth-ticket.ts'
 import {
   CEPHX_GET_AUTH_SESSION_KEY,
@@ -38,7 +38,7 @@ import {
   buildSessionAuthInfo,
   openTicketBlob,
   type SessionAuthInfo,
-  sessionAuthInfo,
+  createSessionAuthInfo,
   writeTicketReply,
 } from './service-ticket.ts'
 
@@ -96,9 +96,9 @@ export const authenticateClient = (
   if (E.isLeft(entity)) return entity
   const reclaim = verifyOldTicket(claim, request.right, context)
   if (E.isLeft(reclaim)) return reclaim
-  const info = authTicket(claim, entity.right.key.type, context)
+  const info = issueAuthTicket(claim, entity.right.key.type, context)
   if (info === undefined)
-    return refused('NoServiceKeys', AUTH_ERRNO.EIO, 'there is no key to seal its ticket with')
+    return refuse('NoServiceKeys', AUTH_ERRNO.EIO, 'there is no key to seal its ticket with')
   const caps = monCapOf(context.keys, claim.entityName)
   if (E.isLeft(caps)) return caps
   return E.right({
@@ -108,16 +108,16 @@ export const authenticateClient = (
   })
 }
 
-const refused = (...what: Parameters<typeof refusal>): E.Either<Refusal, never> => E.left(refusal(...what))
+const refuse = (...what: Parameters<typeof refusal>): E.Either<Refusal, never> => E.left(refusal(...what))
 
 const decodeRequest = (payload: Buffer): E.Either<Refusal, CephxAuthenticate> => {
   const r = new Reader(payload)
   const requestType = decodeRequestHeader(r)
-  if (r.failed) return refused('Malformed', AUTH_ERRNO.EPERM, 'truncated proof')
+  if (r.failed) return refuse('Malformed', AUTH_ERRNO.EPERM, 'truncated proof')
   if (requestType !== CEPHX_GET_AUTH_SESSION_KEY)
-    return refused('Malformed', AUTH_ERRNO.EINVAL, `unexpected request ${requestType} instead of a proof`)
+    return refuse('Malformed', AUTH_ERRNO.EINVAL, `unexpected request ${requestType} instead of a proof`)
   const decoded = decodeFrom(decodeAuthenticate, r.rest())
-  return E.isLeft(decoded) ? refused('Malformed', AUTH_ERRNO.EPERM, 'malformed proof') : decoded
+  return E.isLeft(decoded) ? refuse('Malformed', AUTH_ERRNO.EPERM, 'malformed proof') : decoded
 }
 
 const verifyProof = (
@@ -126,13 +126,13 @@ const verifyProof = (
   { keys, options, entropy }: CephxContext,
 ): E.Either<Refusal, EntityAuth> => {
   const auth = authOf(keys, entityName)
-  if (auth === undefined) return refused('UnknownEntity', AUTH_ERRNO.EACCES, 'unknown entity')
+  if (auth === undefined) return refuse('UnknownEntity', AUTH_ERRNO.EACCES, 'unknown entity')
   if (!isUsableKey(auth.key))
-    return refused('WrongKey', AUTH_ERRNO.EACCES, 'the stored key of this entity is unusable')
+    return refuse('WrongKey', AUTH_ERRNO.EACCES, 'the stored key of this entity is unusable')
   const candidates = pendingKeyOf(auth) === undefined ? [auth] : [auth, withPendingKeyPromoted(auth)]
   const allowedKeys = candidates.filter(({ key }) => isUsableKey(key) && options.loginCiphers.has(key.type))
   if (allowedKeys.length === 0)
-    return refused(
+    return refuse(
       'WrongKey',
       AUTH_ERRNO.EACCES,
       `keys of type ${cryptoTypeName(auth.key.type)} are not allowed`,
@@ -143,7 +143,7 @@ const verifyProof = (
     ),
   )
   return proved === undefined
-    ? refused('WrongKey', AUTH_ERRNO.EACCES, 'wrong key, or proof for a different challenge')
+    ? refuse('WrongKey', AUTH_ERRNO.EACCES, 'wrong key, or proof for a different challenge')
     : E.right(proved)
 }
 
@@ -161,7 +161,7 @@ const verifyOldTicket = (
   const isLegacy = request.structV < 3
   if (claim.isNewGlobalId) {
     if (request.oldTicket.blob.length > 0)
-      return refused('BadTicket', AUTH_ERRNO.EINVAL, 'it sent an old ticket, but no global_id')
+      return refuse('BadTicket', AUTH_ERRNO.EINVAL, 'it sent an old ticket, but no global_id')
     return E.right({ globalIdStatus: isLegacy ? 'NEW_NOT_EXPOSED' : 'NEW_OK', oldSessionKey: undefined })
   }
   const oldSessionKey = sessionKeyOfOldTicket(claim, request, context)
@@ -169,7 +169,7 @@ const verifyOldTicket = (
     return E.right({ globalIdStatus: 'RECLAIM_OK', oldSessionKey: oldSessionKey.right })
   return isLegacy && context.options.allowInsecureGlobalIdReclaim
     ? E.right({ globalIdStatus: 'RECLAIM_INSECURE', oldSessionKey: undefined })
-    : refused(
+    : refuse(
         'BadTicket',
         AUTH_ERRNO.EACCES,
         `attempt to reclaim global_id ${claim.globalId} ${oldSessionKey.left}`,
@@ -185,14 +185,14 @@ const sessionKeyOfOldTicket = (
   if (oldTicket.blob.length === 0) return E.left('without a ticket')
   const secret = serviceSecretById(keys, ENTITY_TYPE.auth, oldTicket.secretId)
   if (E.isLeft(secret)) return E.left(`with a ticket sealed with ${secret.left}`)
-  const opened = recordedResult(entropy, 'unseal', () => openTicketBlob(secret.right, oldTicket))
-  if (E.isLeft(opened)) return E.left(`with a ticket that cannot be decrypted: ${opened.left.what}`)
-  const { ticket, sessionKey } = opened.right
+  const ticketInfo = recordedResult(entropy, 'unseal', () => openTicketBlob(secret.right, oldTicket))
+  if (E.isLeft(ticketInfo)) return E.left(`with a ticket that cannot be decrypted: ${ticketInfo.left.what}`)
+  const { ticket, sessionKey } = ticketInfo.right
   if (ticket.globalId !== claim.globalId) return E.left(`with the ticket of global_id ${ticket.globalId}`)
   return isUsableKey(sessionKey) ? E.right(sessionKey) : E.left('with a ticket whose session key is unusable')
 }
 
-const authTicket = (
+const issueAuthTicket = (
   claim: CephxClaim,
   keyType: number,
   context: CephxContext,
@@ -200,7 +200,7 @@ const authTicket = (
   const { keys, options, now, entropy } = context
   const secret = currentServiceSecret(keys, options, ENTITY_TYPE.auth, now)
   if (secret === undefined || !isUsableKey(secret.key)) return undefined
-  return sessionAuthInfo(
+  return createSessionAuthInfo(
     ENTITY_TYPE.auth,
     { ...secret, secret: secret.key },
     { name: claim.entityName, globalId: claim.globalId, caps: NO_CAPS },
@@ -212,10 +212,10 @@ const monCapOf = (keys: KeyServer, name: EntityName): E.Either<Refusal, MonCap> 
   const caps = capsOf(keys, name, 'mon')
   const text = caps === undefined ? undefined : capsText(caps)
   if (text === undefined || text === '')
-    return refused('NoCapability', AUTH_ERRNO.EACCES, 'it has no capability for monitors')
+    return refuse('NoCapability', AUTH_ERRNO.EACCES, 'it has no capability for monitors')
   const parsed = parseMonCap(text)
   return E.isLeft(parsed)
-    ? refused('NoCapability', AUTH_ERRNO.EACCES, `its capability for monitors cannot be parsed: '${text}'`)
+    ? refuse('NoCapability', AUTH_ERRNO.EACCES, `its capability for monitors cannot be parsed: '${text}'`)
     : parsed
 }
 
@@ -229,14 +229,18 @@ const writeGrant = (
   const { sessionKey } = info
   const secretBytes = request.otherKeys === 0 ? undefined : context.connectionSecretBytes
   const connectionSecret = entropyBytes(context.entropy, 'connection secret', secretBytes ?? 0)
-  const payload = encoded((w) => {
+  const payload = toBytes((w) => {
     encodeResponseHeader(w, { requestType: CEPHX_GET_AUTH_SESSION_KEY, status: 0 })
     writeTicketReply(w, entityKey, [info], oldSessionKey)
     if (request.otherKeys === 0) return
     if (secretBytes === undefined) w.blob(EMPTY_BUFFER)
     else writeBoxedBlob(w, sessionKey, USAGE.connectionSecret, (body) => body.blob(connectionSecret))
-    const extra = serviceTickets(request.otherKeys, info, context)
-    w.blob(extra.length === 0 ? EMPTY_BUFFER : encoded((out) => writeTicketReply(out, sessionKey, extra)))
+    const extraTickets = buildServiceTickets(request.otherKeys, info, context)
+    w.blob(
+      extraTickets.length === 0
+        ? EMPTY_BUFFER
+        : toBytes((out) => writeTicketReply(out, sessionKey, extraTickets)),
+    )
   })
   return { payload, sessionKey, connectionSecret, globalIdStatus }
 }
@@ -248,7 +252,7 @@ const writeGrant = (
  * Differs (safe): when a client requests a ticket for a service that has no rotating keys while it authenticates, the reply omits that
  * ticket. Ceph sends a malformed reply.
  */
-export const serviceTickets = (
+export const buildServiceTickets = (
   keys: number,
   { ticket, sessionKey }: CephxServiceTicketInfo,
   context: Pick<CephxContext, 'keys' | 'options' | 'now' | 'entropy'>,

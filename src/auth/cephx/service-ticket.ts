@@ -10,7 +10,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { decodeFrom, Reader } from '../../codec/reader.ts'
 import { addSeconds, type Utime, UTIME_ZERO } from '../../codec/type/utime.ts'
-import { encoded, type Writer } from '../../codec/writer.ts'
+import { toBytes, type Writer } from '../../codec/writer.ts'
 import type { AuthTicket } from './auth-ticket.ts'
 import {
   type CephxServiceTicketInfo,
@@ -63,7 +63,7 @@ export const buildSessionAuthInfo = (
   if (secret === undefined || caps === undefined || !isUsableKey(secret.key)) return undefined
   // Use the older of the two key types, which is the one with the lower number.
   const keyType = Math.min(params.keyType, secret.key.type)
-  return sessionAuthInfo(
+  return createSessionAuthInfo(
     serviceId,
     { ...secret, secret: secret.key },
     { ...parent, caps },
@@ -72,7 +72,7 @@ export const buildSessionAuthInfo = (
 }
 
 /** Creates a ticket from its parts, with a session key of type `keyType`. */
-export const sessionAuthInfo = (
+export const createSessionAuthInfo = (
   serviceId: number,
   serviceKey: { readonly id: bigint; readonly secret: CryptoKey; readonly ttlSeconds: number },
   principal: Pick<AuthTicket, 'name' | 'globalId' | 'caps'>,
@@ -121,7 +121,7 @@ export const writeTicketReply = (
     out.u32(info.serviceId)
     out.u8(1)
     writeSealedBlob(out, principalKey, USAGE.serviceTicket, (body) => encodeServiceTicket(body, info))
-    const blob = encoded((inner) => encodeTicketBlob(inner, buildTicketBlob(info)))
+    const blob = toBytes((inner) => encodeTicketBlob(inner, buildTicketBlob(info)))
     out.bool(oldSessionKey !== undefined)
     if (oldSessionKey === undefined) out.blob(blob)
     else writeSealedBlob(out, oldSessionKey, USAGE.ticketBlob, (body) => body.blob(blob))
@@ -147,17 +147,17 @@ export const readTicketReply = (
 ): E.Either<UnsealError, readonly ServiceTicket[]> => {
   r.u8()
   const count = r.count()
-  if (count > TICKETS_MAX) return malformed(`too many tickets in one reply: ${count}`)
+  if (count > TICKETS_MAX) return malformedError(`too many tickets in one reply: ${count}`)
   const tickets: ServiceTicket[] = []
   for (let i = 0; i < count && !r.failed; i++) {
     const ticket = readOneTicket(r, principalKey, oldSessionKeys)
     if (E.isLeft(ticket)) return ticket
     tickets.push(ticket.right)
   }
-  return r.failed ? malformed('malformed ticket reply') : E.right(tickets)
+  return r.failed ? malformedError('malformed ticket reply') : E.right(tickets)
 }
 
-const malformed = (what: string): E.Either<UnsealError, never> => E.left({ _tag: 'Unsealable', what })
+const malformedError = (what: string): E.Either<UnsealError, never> => E.left({ _tag: 'Unsealable', what })
 
 const readOneTicket = (
   r: Reader,
@@ -173,7 +173,7 @@ const readOneTicket = (
     : E.right<UnsealError, Buffer>(r.blob())
   if (E.isLeft(blob)) return blob
   const ticket = decodeFrom(decodeTicketBlob, blob.right)
-  if (E.isLeft(ticket)) return malformed('malformed ticket blob')
+  if (E.isLeft(ticket)) return malformedError('malformed ticket blob')
   return E.right({ serviceId, ...forPrincipal.right, ticket: ticket.right })
 }
 
@@ -182,5 +182,5 @@ const readDoublySealedTicket = (
   oldSessionKey: CryptoKey | undefined,
 ): E.Either<UnsealError, Buffer> =>
   oldSessionKey === undefined
-    ? malformed('ticket sealed with an unknown session key')
+    ? malformedError('ticket sealed with an unknown session key')
     : readSealedBlob(r, oldSessionKey, USAGE.ticketBlob, (body) => body.blob())

@@ -14,7 +14,7 @@ import * as TE from 'fp-ts/lib/TaskEither.js'
 import { promises as fs, type StatsFs } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { printKeyring } from '../../auth/keyring.ts'
-import type { BackupRequest, BackupOutcome, KeepRules } from '../../monitor/backup/state.ts'
+import type { BackupRequest, BackupOutcome, RetentionRules } from '../../monitor/backup/state.ts'
 import { describeStoreError } from '../../store/kv.ts'
 import { openKv } from '../../node/open-kv.ts'
 import type { MonitorSetup } from '../../node/setup.ts'
@@ -23,10 +23,10 @@ import { DIRECTORY_MODE, FILE_MODE, makeDirectory, sync, syncTree } from '../fil
 import { backupName, backupsOf, backupsToKeep } from './keep.ts'
 import { backupsIn, type DescribedBackup, filesIn, MANIFEST, type Manifest, sha256Of } from './manifest.ts'
 
-const UNFINISHED = '.unfinished'
+const UNFINISHED_SUFFIX = '.unfinished'
 const KEYRING = 'keyring'
 /** The files to copy from the data directory besides the store. Not every Ceph release creates all of these files. */
-const FILES = [KEYRING, 'kv_backend', 'min_mon_release', 'ceph_version_when_created', 'created_at']
+const COPIED_FILES = [KEYRING, 'kv_backend', 'min_mon_release', 'ceph_version_when_created', 'created_at']
 
 type Setup = Pick<MonitorSetup, 'options' | 'kv' | 'monmap' | 'keyring'>
 
@@ -46,7 +46,7 @@ export const backUp = async (setup: Setup, request: BackupRequest, now: number):
     (why: string): BackupOutcome => ({ ...known, failure: `${directory}: ${why}` })
   const before = await tryDiskIo(async () => {
     if (make !== undefined) await makeDirectory(directory, DIRECTORY_MODE)
-    return ownBackups(setup, directory)
+    return listOwnBackups(setup, directory)
   })()
   if (E.isLeft(before)) return failedWith(EMPTY_OUTCOME)(before.left)
   const newest = before.right.find(({ madeMs }) => madeMs <= now)
@@ -59,12 +59,12 @@ export const backUp = async (setup: Setup, request: BackupRequest, now: number):
     outcome = { ...outcome, made: made.right, newestMs: now }
   }
   if (keep === undefined) return outcome
-  const cleaned = await tryDiskIo(() => cleanUp(setup, directory, keep))()
+  const cleaned = await tryDiskIo(() => removeOldBackups(setup, directory, keep))()
   return E.isLeft(cleaned) ? failedWith(outcome)(cleaned.left) : { ...outcome, ...cleaned.right }
 }
 
 /** Lists this monitor's backups. Filters by fsid, because a monitor of another cluster may use the same name and directory. */
-const ownBackups = async (
+const listOwnBackups = async (
   { options, monmap }: Setup,
   directory: string,
 ): Promise<readonly DescribedBackup[]> =>
@@ -82,7 +82,7 @@ const makeBackup = (
 ): TE.TaskEither<string, CreatedBackup> => {
   const monitor = setup.options.identity.id
   const path = join(directory, backupName(monitor, now))
-  const unfinished = `${path}${UNFINISHED}`
+  const unfinished = `${path}${UNFINISHED_SUFFIX}`
   return pipe(
     tryDiskIo(() => removeUnfinished(monitor, directory)),
     TE.flatMap(() => tryDiskIo(() => fs.statfs(directory))),
@@ -90,7 +90,7 @@ const makeBackup = (
     TE.flatMap(() => tryDiskIo(() => fs.mkdir(unfinished, { mode: DIRECTORY_MODE }))),
     TE.flatMap(() => TE.mapLeft(describeStoreError)(setup.kv.checkpoint(join(unfinished, 'store.db')))),
     TE.flatMap(() => checkOpens(join(unfinished, 'store.db'))),
-    TE.flatMap(() => tryDiskIo(() => finish(setup, unfinished, path, now, ranks))),
+    TE.flatMap(() => tryDiskIo(() => finalizeBackup(setup, unfinished, path, now, ranks))),
     TE.orElse((why) =>
       pipe(
         tryDiskIo(() => fs.rm(unfinished, { recursive: true, force: true })),
@@ -111,12 +111,13 @@ const checkOpens = (store: string): TE.TaskEither<string, void> =>
 type CreatedBackup = NonNullable<BackupOutcome['made']>
 
 const removeUnfinished = async (monitor: string, directory: string): Promise<void> => {
-  const names = (await fs.readdir(directory)).filter((name) => name.endsWith(UNFINISHED))
-  const own = backupsOf(
+  const names = (await fs.readdir(directory)).filter((name) => name.endsWith(UNFINISHED_SUFFIX))
+  const unfinishedBackups = backupsOf(
     monitor,
-    names.map((name) => name.slice(0, -UNFINISHED.length)),
+    names.map((name) => name.slice(0, -UNFINISHED_SUFFIX.length)),
   )
-  for (const { name } of own) await fs.rm(join(directory, `${name}${UNFINISHED}`), { recursive: true })
+  for (const { name } of unfinishedBackups)
+    await fs.rm(join(directory, `${name}${UNFINISHED_SUFFIX}`), { recursive: true })
 }
 
 const checkFreeSpace =
@@ -130,7 +131,7 @@ const checkFreeSpace =
   }
 
 /** Adds the other files of the data directory and the manifest, and renames the backup to its final name. */
-const finish = async (
+const finalizeBackup = async (
   setup: Setup,
   unfinished: string,
   path: string,
@@ -144,7 +145,7 @@ const finish = async (
     files[name] = (await fs.stat(join(unfinished, name))).size
     if (!name.endsWith('.sst')) sha256[name] = await sha256Of(join(unfinished, name))
   }
-  const [newest] = await ownBackups(setup, dirname(path))
+  const [newest] = await listOwnBackups(setup, dirname(path))
   const manifest: Manifest = {
     monitor: setup.options.identity.id,
     fsid: setup.monmap.fsid,
@@ -154,7 +155,7 @@ const finish = async (
     files,
     sha256,
   }
-  await write(join(unfinished, MANIFEST), `${JSON.stringify(manifest, undefined, 2)}\n`)
+  await writePrivateFile(join(unfinished, MANIFEST), `${JSON.stringify(manifest, undefined, 2)}\n`)
   // RocksDB before 9.4 may hard-link a write-ahead log that is not synced (github.com/facebook/rocksdb/pull/12731).
   await syncTree(unfinished)
   await fs.rename(unfinished, path)
@@ -165,13 +166,14 @@ const finish = async (
 const copyFiles = async ({ options, keyring }: Setup, target: string): Promise<void> => {
   const source = options.string('mon_data')
   const names = new Set(await fs.readdir(source))
-  for (const name of FILES)
-    if (names.has(name)) await write(join(target, name), await fs.readFile(join(source, name)))
+  for (const name of COPIED_FILES)
+    if (names.has(name)) await writePrivateFile(join(target, name), await fs.readFile(join(source, name)))
   // Include the keyring even if it is kept outside the data directory, so that the backup is self-contained.
-  if (keyring.size > 0 && !names.has(KEYRING)) await write(join(target, KEYRING), printKeyring(keyring))
+  if (keyring.size > 0 && !names.has(KEYRING))
+    await writePrivateFile(join(target, KEYRING), printKeyring(keyring))
 }
 
-const write = (path: string, text: string | Buffer): Promise<void> =>
+const writePrivateFile = (path: string, text: string | Buffer): Promise<void> =>
   fs.writeFile(path, text, { mode: FILE_MODE, flush: true })
 
 /**
@@ -185,12 +187,12 @@ const hasOnlyBackupFiles = async (path: string, { files }: Manifest): Promise<bo
 /**
  * Removes the backups that the retention rules do not keep. Removes the oldest first, so that an interruption leaves the newest backups.
  */
-const cleanUp = async (
+const removeOldBackups = async (
   setup: Setup,
   directory: string,
-  rules: KeepRules,
+  rules: RetentionRules,
 ): Promise<Pick<BackupOutcome, 'kept' | 'removed'>> => {
-  const all = await ownBackups(setup, directory)
+  const all = await listOwnBackups(setup, directory)
   const kept = backupsToKeep(all, rules)
   let removed = 0
   for (const backup of all.toReversed()) {
@@ -204,6 +206,6 @@ const cleanUp = async (
 
 /** Deletes a backup. Renames it first, so that a partly deleted backup is not mistaken for a complete one. */
 const removeBackup = async (path: string): Promise<void> => {
-  await fs.rename(path, `${path}${UNFINISHED}`)
-  await fs.rm(`${path}${UNFINISHED}`, { recursive: true })
+  await fs.rename(path, `${path}${UNFINISHED_SUFFIX}`)
+  await fs.rm(`${path}${UNFINISHED_SUFFIX}`, { recursive: true })
 }

@@ -1,5 +1,5 @@
 /** The naming and retention of backups. */
-import type { KeepRules } from '../../monitor/backup/state.ts'
+import type { RetentionRules } from '../../monitor/backup/state.ts'
 
 export interface Backup {
   /** The name of the backup's directory: the monitor's name and the time of creation. */
@@ -10,7 +10,7 @@ export interface Backup {
 const HOUR_MS = 3_600_000
 const DAY_MS = 24 * HOUR_MS
 
-const TIME = /^(\d{4}-\d\d-\d\d)T(\d\d)-(\d\d)-(\d\d\.\d{3}Z)$/
+const TIME_PATTERN = /^(\d{4}-\d\d-\d\d)T(\d\d)-(\d\d)-(\d\d\.\d{3}Z)$/
 
 /**
  * Returns a name such as `a-2026-12-21T22-17-26.123Z`. Such names sort by time and contain no colons, which `rsync` and `scp` interpret as
@@ -28,7 +28,7 @@ export const backupsOf = (monitor: string, names: readonly string[]): readonly B
     .sort((a, b) => b.madeMs - a.madeMs)
 
 const timeOf = (text: string): number =>
-  TIME.test(text) ? Date.parse(text.replace(TIME, '$1T$2:$3:$4')) : NaN
+  TIME_PATTERN.test(text) ? Date.parse(text.replace(TIME_PATTERN, '$1T$2:$3:$4')) : NaN
 
 /**
  * Selects the backups to keep from `backups`, which are sorted newest first: the `last` newest backups, then the newest backup of each
@@ -36,7 +36,7 @@ const timeOf = (text: string): number =>
  */
 export const backupsToKeep = (
   backups: readonly Backup[],
-  { last, hourly, daily }: KeepRules,
+  { last, hourly, daily }: RetentionRules,
 ): readonly Backup[] => {
   const newest = backups.slice(0, Math.max(last, 1))
   const hours = newestOfEach(backups.slice(newest.length), HOUR_MS, hourly)

@@ -8,13 +8,13 @@ import { dirname, join } from 'node:path'
 import { shellWord } from '../../base/shell-word.ts'
 import { monKeyOf } from '../../auth/key-server.ts'
 import { STORE } from '../../node/new-store.ts'
-import { ownKeyring } from '../../client/mon-keyring.ts'
+import { readMonKeyring } from '../../client/mon-keyring.ts'
 import { asMonitor, type Caller, PeerLink } from '../../client/peer-link.ts'
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import type { MonInfo, MonMap } from '../../map/mon-map/mon-map.ts'
 import { encodeMessage } from '../../message/message.ts'
 import { PROBE_OP } from '../../message/mon-probe.ts'
-import { leftQuorum } from '../../monitor/quorum/lost-majority.ts'
+import { readQuorumLoss } from '../../monitor/quorum/lost-majority.ts'
 import { probeOf } from '../../monitor/quorum/probe.ts'
 import { openKv } from '../../node/open-kv.ts'
 import { now } from '../../node/os/clock.ts'
@@ -25,17 +25,17 @@ import { describeStoreError, type Kv } from '../../store/kv.ts'
 import { type Op, putU64, transactionOf } from '../../store/transaction.ts'
 import { StoreView } from '../../store/view.ts'
 import { isListening } from '../alive.ts'
-import { checkedContents } from '../contents.ts'
+import { readVerifiedContents } from '../contents.ts'
 import { rightOf, type Say } from '../errors.ts'
 import { preservedPath, chownTree, sync, syncTree } from '../files.ts'
 import {
   checkCluster,
-  examine,
+  examineCluster,
   type CommonOptions,
   type CommandContext,
   commandContextOf,
 } from '../preflight.ts'
-import { renew } from '../renew.ts'
+import { renewStore } from '../renew.ts'
 import { inScope } from '../scope.ts'
 import { stretchRows } from '../stretch.ts'
 import { DRY_RUN_TEXT, printRows } from '../text.ts'
@@ -48,15 +48,15 @@ export type RecoverOptions = CommonOptions & Consent
 /** Runs `monclave recover`, and returns the final message for the user. */
 export const recover = (request: RecoverOptions, say: Say): Promise<string> =>
   inScope(async (scope) => {
-    const setting = commandContextOf(request, scope, say)
-    const directory = setting.options.string('mon_data')
+    const context = commandContextOf(request, scope, say)
+    const directory = context.options.string('mon_data')
     const kv = rightOf(await openKv(join(directory, STORE), { create: false })(), (error) =>
       error._tag === 'StoreLocked'
         ? `mon.${request.id} runs: stop it first, with systemctl stop ${shellWord(`ceph-mon@${request.id}`)}`
         : describeStoreError(error),
     )
     try {
-      return await withStore(kv, setting, request)
+      return await recoverStore(kv, context, request)
     } finally {
       await kv.close()
       // Opening a store writes files, and the monitor's user must be able to read them. Both directories may be symbolic links.
@@ -76,27 +76,27 @@ export const acceptedOps = (store: StoreView): readonly Op[] => {
     : [...acceptedTransaction(accepted.value).ops, putU64(PAXOS_PREFIX, 'last_committed', lastCommitted + 1n)]
 }
 
-const withStore = async (kv: Kv, setting: CommandContext, request: RecoverOptions): Promise<string> => {
-  const { options, say } = setting
+const recoverStore = async (kv: Kv, context: CommandContext, request: RecoverOptions): Promise<string> => {
+  const { options, say } = context
   const { id: name } = request
   const stored = StoreView.over(kv.disk)
   const accepted = acceptedOps(stored)
   const store = stored.apply(transactionOf(accepted))
-  const origin = { name: `mon.${name}`, store, contents: checkedContents(store, `mon.${name}`) }
+  const origin = { name: `mon.${name}`, store, contents: readVerifiedContents(store, `mon.${name}`) }
   const { monmap, keys, osdmap } = origin.contents
-  const keyring = rightOf(ownKeyring(options))
-  const own = monmap.mons.get(name)
-  if (own === undefined)
+  const keyring = rightOf(readMonKeyring(options))
+  const thisMon = monmap.mons.get(name)
+  if (thisMon === undefined)
     throw new Error(`mon.${name} was removed from the cluster, which has ${monmap.ranks.join(', ')}`)
-  const further = await checkCluster(setting, origin)
+  const unknownMonitors = await checkCluster(context, origin)
   const caller = asMonitor(
     keyring.size === 0 ? undefined : monKeyOf({ data: keys, keyring }, authOptions(options, monmap.ciphers)),
-    own.publicAddrs,
+    thisMon.publicAddrs,
   )
   const [findings, ...others] = await Promise.all([
-    examine(setting, origin),
+    examineCluster(context, origin),
     ...[...monmap.mons.values()]
-      .filter((mon) => mon !== own)
+      .filter((mon) => mon !== thisMon)
       .map((mon) => probePeer(mon, caller, name, monmap)),
   ])
   const version = store.u64(PAXOS_PREFIX, 'last_committed')
@@ -104,7 +104,7 @@ const withStore = async (kv: Kv, setting: CommandContext, request: RecoverOption
     name,
     version,
     osdmapEpoch: osdmap.epoch,
-    left: leftQuorum(stored),
+    left: readQuorumLoss(stored),
     others,
     osdsEpoch: findings.osdsEpoch,
   }
@@ -126,10 +126,10 @@ const withStore = async (kv: Kv, setting: CommandContext, request: RecoverOption
   const first = accepted.filter(
     ({ prefix }) => prefix !== 'osdmap' || findings.history.lastKeptEpoch !== undefined,
   )
-  await renew(
+  await renewStore(
     kv,
     store,
-    { ...findings, names, further, later: [], isOfVault: false, nowMs: now() },
+    { ...findings, names, further: unknownMonitors, later: [], isOfVault: false, nowMs: now() },
     first,
     say,
   )
@@ -139,11 +139,11 @@ const withStore = async (kv: Kv, setting: CommandContext, request: RecoverOption
 const probePeer = async (
   { name, publicAddrs: addrs }: MonInfo,
   caller: Caller,
-  own: string,
+  ownName: string,
   monmap: MonMap,
 ): Promise<PeerStatus> => {
   const link = new PeerLink(caller, { type: ENTITY_TYPE.mon, addrs })
-  const probe = encodeMessage(probeOf(monmap.fsid, own, monmap.minMonRelease), { tid: 0n })
+  const probe = encodeMessage(probeOf(monmap.fsid, ownName, monmap.minMonRelease), { tid: 0n })
   const reply = await link.ask(probe, REPLY_MS_MAX, (m) =>
     m._tag === 'MMonProbe' && m.op === PROBE_OP.REPLY ? m : undefined,
   )

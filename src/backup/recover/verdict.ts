@@ -4,7 +4,7 @@
  */
 import { shellWord } from '../../base/shell-word.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
-import type { LeftQuorum } from '../../monitor/quorum/lost-majority.ts'
+import type { QuorumLoss } from '../../monitor/quorum/lost-majority.ts'
 import { type Row, printTime } from '../text.ts'
 
 /** The status of another monitor. `not running`: its host refuses the connection. */
@@ -18,7 +18,7 @@ export interface RecoveryFacts {
   /** The last Paxos version, including a value that is accepted but not committed. */
   readonly version: bigint
   readonly osdmapEpoch: number
-  readonly left: LeftQuorum | undefined
+  readonly left: QuorumLoss | undefined
   readonly others: readonly PeerStatus[]
   /** The highest osdmap epoch that an OSD has reported. */
   readonly osdsEpoch: number
@@ -37,7 +37,7 @@ const namesOf = (peers: readonly PeerStatus[]): string => peers.map(({ name }) =
  */
 const SILENCE_MS_MAX = 8000
 
-const mayLackWrites = ({ name, left, osdsEpoch, osdmapEpoch }: RecoveryFacts): string | undefined => {
+const writeLossWarning = ({ name, left, osdsEpoch, osdmapEpoch }: RecoveryFacts): string | undefined => {
   if (osdsEpoch > osdmapEpoch)
     return `OSDs have osdmap ${osdsEpoch} and mon.${name} has ${osdmapEpoch}: the others went on without it`
   if (left === undefined)
@@ -64,29 +64,29 @@ export const recoveryRefusal = (facts: RecoveryFacts, { lost, acceptLoss }: Cons
   const alive = peersThatAre('alive')
   if (alive.length + 1 >= minQuorum(others.length + 1))
     return `a majority is left: start mon.${name}, and a quorum will form`
-  const named = alive.filter((one) => lost.includes(one.name))
-  if (named.length > 0)
-    return `${namesOf(named)}: named as lost, but answers. Stop it, or leave it out of --lost.`
+  const aliveButListed = alive.filter((one) => lost.includes(one.name))
+  if (aliveButListed.length > 0)
+    return `${namesOf(aliveButListed)}: named as lost, but answers. Stop it, or leave it out of --lost.`
   const newer = alive.find((one) => one.is === 'alive' && one.version > version)
   if (newer !== undefined)
     return `mon.${newer.name} has newer data: start mon.${name} again, and recover with mon.${newer.name}`
-  const doubtful = peersThatAre('silent').filter((one) => !lost.includes(one.name))
-  if (doubtful.length > 0)
+  const silentUnlisted = peersThatAre('silent').filter((one) => !lost.includes(one.name))
+  if (silentUnlisted.length > 0)
     return (
-      `${namesOf(doubtful)}: no answer, so perhaps only unreachable from here, and two quorums would destroy the cluster. ` +
-      `Make sure that they are permanently lost, then add --lost ${doubtful.map((one) => shellWord(one.name)).join(' ')}`
+      `${namesOf(silentUnlisted)}: no answer, so perhaps only unreachable from here, and two quorums would destroy the cluster. ` +
+      `Make sure that they are permanently lost, then add --lost ${silentUnlisted.map((one) => shellWord(one.name)).join(' ')}`
     )
   // More monitors are unreachable than are needed to lose the quorum, so one of them may be a survivor that was only stopped.
-  const unnamed = peersThatAre('not running').filter((one) => !lost.includes(one.name))
-  if (unnamed.length > 0 && alive.length + 2 < minQuorum(others.length + 1))
+  const stoppedUnlisted = peersThatAre('not running').filter((one) => !lost.includes(one.name))
+  if (stoppedUnlisted.length > 0 && alive.length + 2 < minQuorum(others.length + 1))
     return (
-      `${namesOf(unnamed)}: not running, but perhaps not lost, and two recoveries would create two quorums. ` +
-      `Start every other survivor, or make sure that they are permanently lost and add --lost ${unnamed.map((one) => shellWord(one.name)).join(' ')}`
+      `${namesOf(stoppedUnlisted)}: not running, but perhaps not lost, and two recoveries would create two quorums. ` +
+      `Start every other survivor, or make sure that they are permanently lost and add --lost ${stoppedUnlisted.map((one) => shellWord(one.name)).join(' ')}`
     )
-  const lack = mayLackWrites(facts)
-  return lack === undefined || acceptLoss
+  const lossWarning = writeLossWarning(facts)
+  return lossWarning === undefined || acceptLoss
     ? undefined
-    : `${lack}. Keys, settings and file systems of that time would be lost; the osdmap is taken from the OSDs. ` +
+    : `${lossWarning}. Keys, settings and file systems of that time would be lost; the osdmap is taken from the OSDs. ` +
         "If there is a vault, 'monclave restore' has them. To continue without them, add --accept-loss"
 }
 
@@ -102,7 +102,7 @@ export const factRows = (facts: RecoveryFacts): readonly Row[] => [
   ...facts.others.map((peer): Row => [`mon.${peer.name}`, peerStatusText(peer)]),
   [
     'writes',
-    mayLackWrites(facts) ??
+    writeLossWarning(facts) ??
       `mon.${facts.name} has those that were acknowledged before ${printTime(facts.left?.confirmedMs ?? 0)}, when its quorum last answered. ` +
         'It cannot know whether the others went on without it after that: such writes are lost',
   ],

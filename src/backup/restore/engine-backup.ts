@@ -10,8 +10,8 @@ import { join } from 'node:path'
 import { DIRECTORY_MODE } from '../files.ts'
 import { MANIFEST, type Manifest } from '../make/manifest.ts'
 import { rocksdbLibrary } from '../../node/rocksdb.ts'
-import { systemError } from '../../node/os/system-error.ts'
-import { extractNewest } from '../../store/backup-engine.ts'
+import { trySystemCall } from '../../node/os/system-error.ts'
+import { extractNewestBackup } from '../../store/backup-engine.ts'
 import { STORE } from '../../node/new-store.ts'
 
 export const isEngineBackup = (directory: string): boolean =>
@@ -21,7 +21,7 @@ export const isEngineBackup = (directory: string): boolean =>
 export const extractBackup = (from: string, path: string): TE.TaskEither<string, string> =>
   pipe(
     TE.fromEither(
-      systemError(() => {
+      trySystemCall(() => {
         rmSync(path, { recursive: true, force: true })
         mkdirSync(path, { mode: DIRECTORY_MODE })
       }),
@@ -29,7 +29,7 @@ export const extractBackup = (from: string, path: string): TE.TaskEither<string,
     TE.flatMap(() =>
       pipe(
         rocksdbLibrary,
-        TE.flatMap((library) => extractNewest(library, from, join(path, STORE))),
+        TE.flatMap((library) => extractNewestBackup(library, from, join(path, STORE))),
         TE.mapLeft(({ message }) => message),
       ),
     ),
@@ -44,7 +44,7 @@ export const extractBackup = (from: string, path: string): TE.TaskEither<string,
       // Ceph reports a backup as successful even without the keyring.
       if (!existsSync(keyring)) return E.left(`${keyring} is missing: put the monitors' keyring there`)
       const manifest: Manifest = { monitor: '', fsid: '', made: new Date(madeMs).toISOString(), files: {} }
-      return systemError(() => {
+      return trySystemCall(() => {
         copyFileSync(keyring, join(path, 'keyring'))
         writeFileSync(join(path, 'kv_backend'), 'rocksdb\n')
         writeFileSync(join(path, MANIFEST), JSON.stringify(manifest))

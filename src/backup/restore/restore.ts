@@ -18,7 +18,7 @@ import { printAddrvec } from '../../codec/type/entity-addr.ts'
 import type { MonMap } from '../../map/mon-map/mon-map.ts'
 import { now } from '../../node/os/clock.ts'
 import { makeDirectoryPrivate } from '../../node/os/private-directory.ts'
-import { systemError } from '../../node/os/system-error.ts'
+import { trySystemCall } from '../../node/os/system-error.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { KV_PREFIX } from '../../service/kv/state.ts'
 import { UNCONFIRMED } from '../../service/osdmap/restored.ts'
@@ -37,19 +37,19 @@ import {
 } from '../files.ts'
 import {
   checkCluster,
-  examine,
+  examineCluster,
   type CommonOptions,
   type Origin,
   type CommandContext,
   commandContextOf,
 } from '../preflight.ts'
-import { renew, type Renewal } from '../renew.ts'
+import { renewStore, type Renewal } from '../renew.ts'
 import { inScope } from '../scope.ts'
 import { stretchRows } from '../stretch.ts'
 import { DRY_RUN_TEXT, printRows, printTime } from '../text.ts'
 import { lineageOf } from '../timeline.ts'
 import { extractBackup, isEngineBackup } from './engine-backup.ts'
-import { directorySource, findBackup, type Source, vaultSource } from './source.ts'
+import { openDirectorySource, findBackup, type Source, openVaultSource } from './source.ts'
 
 export interface RestoreOptions extends CommonOptions {
   /** The file with the private key of a vault. */
@@ -63,24 +63,24 @@ const PARENT_MODE = 0o755
 /** Runs `monclave restore`, and returns the final message for the user. `given` is a backup, a directory of backups, or a vault. */
 export const restore = (given: string | undefined, request: RestoreOptions, say: Say): Promise<string> =>
   inScope(async (scope) => {
-    const setting = commandContextOf(request, scope, say)
-    const target = resolveLinks(setting.options.string('mon_data'))
-    let made: Promise<string> | undefined
-    const workspace = (): Promise<string> => (made ??= makeWorkspace(setting, target))
+    const context = commandContextOf(request, scope, say)
+    const target = resolveLinks(context.options.string('mon_data'))
+    let workspacePromise: Promise<string> | undefined
+    const workspace = (): Promise<string> => (workspacePromise ??= makeWorkspace(context, target))
     const source = await sourceOf(
-      setting,
+      context,
       request,
-      given ?? setting.options.string('mon_backup_path'),
+      given ?? context.options.string('mon_backup_path'),
       workspace,
     )
     const { monmap } = source.contents
-    const existingStore = await readExistingStore(setting, target)
-    const further = await checkCluster(setting, source, existingStore?.contents.monmap)
-    await checkTarget(setting, target, monmap, existingStore)
+    const existingStore = await readExistingStore(context, target)
+    const unknownMonitors = await checkCluster(context, source, existingStore?.contents.monmap)
+    await checkTarget(context, target, monmap, existingStore)
     const later = [...source.later, ...(existingStore === undefined ? [] : [existingStore.store])]
-    const findings = await examine(setting, source, later)
-    const newer = existingStore && newerText(existingStore, source)
-    const aside = existsSync(target) ? preservedPath(target) : undefined
+    const findings = await examineCluster(context, source, later)
+    const newerStoreWarning = existingStore && newerText(existingStore, source)
+    const preservedDirectory = existsSync(target) ? preservedPath(target) : undefined
     const owner = ownerOf(target, source)
     const age = `${printTime(source.madeMs)}, ${Math.round((now() - source.madeMs) / MINUTE_MS)} minutes ago`
     say(
@@ -89,33 +89,35 @@ export const restore = (given: string | undefined, request: RestoreOptions, say:
         ['contents', contentsText(source.contents)],
         ...findings.rows,
         ['lost', `changes to keys, settings and file systems since ${printTime(source.madeMs)}`],
-        ...(newer === undefined ? [] : [['WARNING', newer] as const]),
+        ...(newerStoreWarning === undefined ? [] : [['WARNING', newerStoreWarning] as const]),
         ['monitors', monitorsText(request.id, monmap)],
         ...stretchRows(monmap, findings.history.newest, [request.id]),
         [
           'directory',
-          aside === undefined ? `${target} is created` : `${target} is replaced, and kept as ${aside}`,
+          preservedDirectory === undefined
+            ? `${target} is created`
+            : `${target} is replaced, and kept as ${preservedDirectory}`,
         ],
         ['owner', `uid ${owner.uid}, gid ${owner.gid}`],
       ]),
     )
     if (!request.yes) return DRY_RUN_TEXT
-    if (newer !== undefined && !request.acceptLoss && !isUnconfirmed(existingStore))
+    if (newerStoreWarning !== undefined && !request.acceptLoss && !isUnconfirmed(existingStore))
       throw new Error(
         `${target} has a newer store, and nothing has been changed. To replace it, add --accept-loss`,
       )
     const renewal = {
       ...findings,
       names: [request.id],
-      further,
+      further: unknownMonitors,
       later,
       isOfVault: request.key !== undefined,
       nowMs: now(),
     }
-    const fresh = join(await workspace(), 'data')
-    await prepare(source, renewal, fresh, owner, say).catch(rethrowWithPrefix(target))
-    if (aside !== undefined) setAside(target, aside)
-    renameSync(fresh, target)
+    const newDirectory = join(await workspace(), 'data')
+    await prepareDataDirectory(source, renewal, newDirectory, owner, say).catch(rethrowWithPrefix(target))
+    if (preservedDirectory !== undefined) setAside(target, preservedDirectory)
+    renameSync(newDirectory, target)
     await sync(dirname(target))
     return `mon.${request.id} is restored: start it, then any OSDs that were stopped`
   })
@@ -142,18 +144,18 @@ const makeWorkspace = async ({ scope }: CommandContext, target: string): Promise
 }
 
 const sourceOf = async (
-  setting: CommandContext,
+  context: CommandContext,
   { key, timeline }: RestoreOptions,
   from: string,
   workspace: () => Promise<string>,
 ): Promise<Source> => {
   if (key !== undefined)
-    return vaultSource(setting, { where: from, key, timeline, fsid: setting.options.string('fsid') })
+    return openVaultSource(context, { where: from, key, timeline, fsid: context.options.string('fsid') })
   if (timeline !== undefined)
     throw new Error('--timeline is for a vault, with --key: choose a backup by its directory')
-  if (!isEngineBackup(from)) return directorySource(setting, await findBackup(setting, from))
+  if (!isEngineBackup(from)) return openDirectorySource(context, await findBackup(context, from))
   const extracted = rightOf(await extractBackup(from, join(await workspace(), 'extracted'))())
-  return { ...(await directorySource(setting, extracted)), name: from, owner: statSync(from) }
+  return { ...(await openDirectorySource(context, extracted)), name: from, owner: statSync(from) }
 }
 
 /** Opens the existing store in the target directory; returns undefined if the store is missing or unreadable. */
@@ -213,45 +215,45 @@ const newerText = (existingStore: Origin, { store }: Source): string | undefined
 
 const monitorsText = (monitor: string, monmap: MonMap): string => {
   const others = monmap.ranks.filter((name) => name !== monitor)
-  const own = `mon.${monitor} at ${printAddrvec(monmap.mons.get(monitor)?.publicAddrs ?? [])}`
+  const thisMonText = `mon.${monitor} at ${printAddrvec(monmap.mons.get(monitor)?.publicAddrs ?? [])}`
   return others.length === 0
-    ? own
-    : `only ${own}. mon.${others.join(', mon.')} must never run again with the old directories: recreate these monitors as described in docs/operating.md`
+    ? thisMonText
+    : `only ${thisMonText}. mon.${others.join(', mon.')} must never run again with the old directories: recreate these monitors as described in docs/operating.md`
 }
 
 /** Guesses which user runs the monitor. Prefers any user to root, who may own a directory merely by having created or downloaded it. */
 const ownerOf = (target: string, source: Source): Owner => {
-  const own = { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 }
+  const processOwner = { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 }
   let parent = dirname(target)
   while (!existsSync(parent)) parent = dirname(parent)
-  const owners = [own, statSync(target, { throwIfNoEntry: false }), statSync(parent), source.owner]
-  return owners.find((owner) => owner !== undefined && owner.uid !== 0) ?? own
+  const owners = [processOwner, statSync(target, { throwIfNoEntry: false }), statSync(parent), source.owner]
+  return owners.find((owner) => owner !== undefined && owner.uid !== 0) ?? processOwner
 }
 
 /** EBUSY, as systemError prints it. */
-const IN_USE = '(16)'
-const MOUNT_POINT =
+const EBUSY_PREFIX = '(16)'
+const MOUNT_POINT_HINT =
   '. A mount point cannot be replaced: if this is a container, run the command outside of it.'
 
-const setAside = (target: string, aside: string): void =>
+const setAside = (target: string, preservedDirectory: string): void =>
   rightOf(
-    systemError(() => renameSync(target, aside)),
-    (why) => `${target}: ${why}${why.startsWith(IN_USE) ? MOUNT_POINT : ''}`,
+    trySystemCall(() => renameSync(target, preservedDirectory)),
+    (why) => `${target}: ${why}${why.startsWith(EBUSY_PREFIX) ? MOUNT_POINT_HINT : ''}`,
   )
 
-const prepare = async (
+const prepareDataDirectory = async (
   source: Source,
   renewal: Renewal,
-  fresh: string,
+  newDirectory: string,
   owner: Owner,
   say: Say,
 ): Promise<void> => {
-  await source.copyTo(fresh)
+  await source.copyTo(newDirectory)
   await inScope(async ({ open }) => {
-    const kv = await open(join(fresh, STORE), { readOnly: false })
-    await renew(kv, source.store, renewal, [], say)
+    const kv = await open(join(newDirectory, STORE), { readOnly: false })
+    await renewStore(kv, source.store, renewal, [], say)
   })
-  makeDirectoryPrivate(fresh)
-  chownTree(owner, fresh)
-  await syncTree(fresh)
+  makeDirectoryPrivate(newDirectory)
+  chownTree(owner, newDirectory)
+  await syncTree(newDirectory)
 }

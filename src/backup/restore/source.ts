@@ -14,7 +14,7 @@ import { UUID_ZERO } from '../../codec/type/uuid.ts'
 import { describeStoreError } from '../../store/kv.ts'
 import { type Op, put, transactionOf } from '../../store/transaction.ts'
 import { StoreView } from '../../store/view.ts'
-import { checkedContents, contentsOf } from '../contents.ts'
+import { readVerifiedContents, contentsOf } from '../contents.ts'
 import { messageOf, rightOf } from '../errors.ts'
 import { DIRECTORY_MODE, FILE_MODE, type Owner } from '../files.ts'
 import { backupsIn, MANIFEST, type Manifest, readManifest, sha256Of } from '../make/manifest.ts'
@@ -43,13 +43,13 @@ export const findBackup = async (
     throw new Error(`${from} is a vault: specify its private key with --key FILE`)
   const fsid = options.string('fsid')
   const { described, unreadable } = await backupsIn(from, id)
-  const own = described.filter(({ manifest }) => fsid === UUID_ZERO || manifest.fsid === fsid)
-  const clusters = [...new Set(own.map(({ manifest }) => manifest.fsid))]
+  const clusterBackups = described.filter(({ manifest }) => fsid === UUID_ZERO || manifest.fsid === fsid)
+  const clusters = [...new Set(clusterBackups.map(({ manifest }) => manifest.fsid))]
   if (clusters.length > 1)
     throw new Error(
       `${from} contains backups of several clusters (${clusters.join(', ')}): set fsid in ceph.conf to choose one`,
     )
-  const [newest] = own
+  const [newest] = clusterBackups
   const damaged = unreadable.find(({ madeMs }) => madeMs > (newest?.madeMs ?? 0))
   if (damaged !== undefined)
     throw new Error(
@@ -75,12 +75,12 @@ const checkFiles = async (path: string, { files, sha256 = {} }: Manifest): Promi
 /** Checks the keyring that the restored monitor will find. */
 const checkKeyring = ({ options }: CommandContext, path: string): void => {
   if (!isKeyringRequired(options)) return
-  const own = join(path, 'keyring')
-  const file = existsSync(own) ? own : keyringPath(options)
+  const backupKeyring = join(path, 'keyring')
+  const file = existsSync(backupKeyring) ? backupKeyring : keyringPath(options)
   // A keyring in the old data directory is moved away with that directory.
-  const isKept = file === own || file?.startsWith(join(options.string('mon_data'), '/')) === false
+  const isKept = file === backupKeyring || file?.startsWith(join(options.string('mon_data'), '/')) === false
   const keys = file !== undefined && isKept ? readKeyring(file) : undefined
-  const remedy = `${own} is missing or damaged: put a keyring with the key of mon. there`
+  const remedy = `${backupKeyring} is missing or damaged: put a keyring with the key of mon. there`
   if (keys !== undefined && E.isLeft(keys)) throw new Error(`${remedy} (${keys.left})`)
   const auth = keys && entryOf(keys.right, MON_ENTITY)
   if (auth === undefined || !isUsableKey(auth.key)) throw new Error(remedy)
@@ -96,24 +96,27 @@ const openStore = ({ scope, request, say }: CommandContext, store: string, isStr
   })
 
 /** Opens and verifies a backup, or a copy of a data directory. */
-export const directorySource = async (setting: CommandContext, given: string): Promise<Source> => {
+export const openDirectorySource = async (context: CommandContext, given: string): Promise<Source> => {
   const path = await fs.realpath(given)
   const manifest = existsSync(join(path, MANIFEST)) ? rightOf(await readManifest(path)) : undefined
   if (manifest !== undefined) await checkFiles(path, manifest)
-  checkKeyring(setting, path)
+  checkKeyring(context, path)
   // A checkpoint's write-ahead log may end in the middle of a later commit (github.com/facebook/rocksdb/pull/12671).
   const isStrict = manifest?.sha256 === undefined
-  const store = StoreView.over((await openStore(setting, join(path, STORE), isStrict)).disk)
-  const contents = checkedContents(store, path)
+  const store = StoreView.over((await openStore(context, join(path, STORE), isStrict)).disk)
+  const contents = readVerifiedContents(store, path)
   // File times only show when the directory was last copied. A store is at least as new as its maps.
-  const mappedMs = Math.max(msOfUtime(contents.osdmap.modified), msOfUtime(contents.monmap.lastChanged))
+  const lastMapChangeAtMs = Math.max(
+    msOfUtime(contents.osdmap.modified),
+    msOfUtime(contents.monmap.lastChanged),
+  )
   // Closing the file LOCK would release this process's lock on it.
   const filter = (file: string): boolean => ![MANIFEST, 'LOCK'].includes(basename(file))
   return {
     name: path,
     store,
     contents,
-    madeMs: manifest === undefined ? mappedMs : Date.parse(manifest.made),
+    madeMs: manifest === undefined ? lastMapChangeAtMs : Date.parse(manifest.made),
     owner: statSync(path),
     later: [],
     copyTo: (directory) => fs.cp(path, directory, { recursive: true, dereference: true, filter }),
@@ -132,8 +135,11 @@ const writeInBatches = (path: string, ops: readonly Op[]): Promise<void> =>
   })
 
 /** Reads a vault and decrypts it in memory; only `copyTo` writes its contents to disk. */
-export const vaultSource = async ({ say }: CommandContext, opening: ReadVaultOptions): Promise<Source> => {
-  const { store, osdmaps, mark, later, timelineAmbiguity } = await readVault(opening, say)
+export const openVaultSource = async (
+  { say }: CommandContext,
+  readOptions: ReadVaultOptions,
+): Promise<Source> => {
+  const { store, osdmaps, mark, later, timelineAmbiguity } = await readVault(readOptions, say)
   if (timelineAmbiguity !== undefined) throw new Error(timelineAmbiguity)
   const copyTo = async (directory: string): Promise<void> => {
     await fs.mkdir(directory, { mode: DIRECTORY_MODE })
@@ -145,7 +151,7 @@ export const vaultSource = async ({ say }: CommandContext, opening: ReadVaultOpt
       await fs.writeFile(join(directory, name), text, { mode: FILE_MODE })
   }
   return {
-    name: opening.where,
+    name: readOptions.where,
     store,
     osdmaps,
     contents: contentsOf(store),

@@ -48,7 +48,7 @@ const redirectOf = (error: unknown): string | undefined => {
 }
 
 /** Returns a function that creates clients for one bucket. */
-export const clientsOf = (settings: BucketSettings, env: NodeJS.ProcessEnv) => {
+export const clientFactoryOf = (settings: BucketSettings, env: NodeJS.ProcessEnv) => {
   const { endpoint, forcePathStyle } = settings
   const agents = agentsOf(settings, env)
   let { region } = settings
@@ -80,13 +80,13 @@ export const clientsOf = (settings: BucketSettings, env: NodeJS.ProcessEnv) => {
     // The client's own `followRegionRedirects` does not remember the region, and so would send each part twice.
     client.middlewareStack.add(
       (next) => async (args) => {
-        const used = region
+        const usedRegion = region
         try {
           return await next(args)
         } catch (error) {
-          const named = redirectOf(error)
-          if (named === undefined || named === used) throw error
-          region = named
+          const bucketRegion = redirectOf(error)
+          if (bucketRegion === undefined || bucketRegion === usedRegion) throw error
+          region = bucketRegion
           return next(args)
         }
       },

@@ -32,9 +32,9 @@ interface Setting {
 }
 
 const valueOf = (env: Environment, ...names: readonly string[]): string | undefined =>
-  variable(env, ...names)?.value
+  findVariable(env, ...names)?.value
 
-const variable = (env: Environment, ...names: readonly string[]): Setting | undefined =>
+const findVariable = (env: Environment, ...names: readonly string[]): Setting | undefined =>
   names.map((source) => ({ source, value: env[source] ?? '' })).find(({ value }) => value !== '')
 
 const readProfile = async (env: Environment) => {
@@ -86,7 +86,8 @@ export const credentialsOf = async (env: Environment) => {
 
 const profileEndpoint = (env: Environment, profile: Profile): Setting | undefined => {
   const ignored =
-    variable(env, 'AWS_IGNORE_CONFIGURED_ENDPOINT_URLS') ?? profile.setting('ignore_configured_endpoint_urls')
+    findVariable(env, 'AWS_IGNORE_CONFIGURED_ENDPOINT_URLS') ??
+    profile.setting('ignore_configured_endpoint_urls')
   if (ignored?.value === 'true') return undefined
   const services = profile.setting('services')
   const section = services === undefined ? {} : profile.sections[`services.${services.value}`]
@@ -98,14 +99,15 @@ const profileEndpoint = (env: Environment, profile: Profile): Setting | undefine
 }
 
 const endpointOf = (env: Environment, profile: Profile): string | undefined => {
-  const endpoint = variable(env, 'AWS_ENDPOINT_URL_S3', 'AWS_ENDPOINT_URL') ?? profileEndpoint(env, profile)
+  const endpoint =
+    findVariable(env, 'AWS_ENDPOINT_URL_S3', 'AWS_ENDPOINT_URL') ?? profileEndpoint(env, profile)
   if (endpoint !== undefined && !(/^https?:\/\//.test(endpoint.value) && URL.canParse(endpoint.value)))
     throw new Error(`${endpoint.source} is ${endpoint.value}, and not an address such as https://HOST`)
   return endpoint?.value
 }
 
 const isPathStyle = (env: Environment, profile: Profile, endpoint: string | undefined): boolean => {
-  const style = variable(env, 'AWS_S3_ADDRESSING_STYLE') ?? profile.setting('s3.addressing_style')
+  const style = findVariable(env, 'AWS_S3_ADDRESSING_STYLE') ?? profile.setting('s3.addressing_style')
   if (style === undefined || style.value === 'auto') return endpoint !== undefined
   if (style.value !== 'path' && style.value !== 'virtual')
     throw new Error(`${style.source} is ${style.value}, and neither path nor virtual`)
@@ -124,7 +126,7 @@ const readBundle = async ({ source, value }: Setting): Promise<string> => {
  * Node.js's root certificates and NODE_EXTRA_CA_CERTS.
  */
 const authoritiesOf = async (env: Environment, profile: Profile): Promise<readonly string[] | undefined> => {
-  const bundle = variable(env, 'AWS_CA_BUNDLE') ?? profile.setting('ca_bundle')
+  const bundle = findVariable(env, 'AWS_CA_BUNDLE') ?? profile.setting('ca_bundle')
   if (bundle === undefined && valueOf(env, 'SSL_CERT_FILE') === undefined) return undefined
   // These variables are also set for other programs, so a missing file is not an error.
   const shared = ['SSL_CERT_FILE', 'NODE_EXTRA_CA_CERTS']
@@ -150,7 +152,8 @@ export const bucketSettings = async (where: string, env: Environment): Promise<B
     prefix: parts.map((part) => `${part}/`).join(''),
     endpoint,
     region:
-      (variable(env, 'AWS_REGION', 'AWS_DEFAULT_REGION') ?? profile.setting('region'))?.value ?? 'us-east-1',
+      (findVariable(env, 'AWS_REGION', 'AWS_DEFAULT_REGION') ?? profile.setting('region'))?.value ??
+      'us-east-1',
     forcePathStyle: isPathStyle(env, profile, endpoint),
     authorities: endpoint?.startsWith('http:') === true ? undefined : await authoritiesOf(env, profile),
   }

@@ -13,22 +13,22 @@ import {
 } from '@aws-sdk/client-s3'
 import { Upload } from '@aws-sdk/lib-storage'
 import { Readable } from 'node:stream'
-import { clientsOf, type RequestLimits } from './bucket-client.ts'
+import { clientFactoryOf, type RequestLimits } from './bucket-client.ts'
 import { bucketSettings, credentialsOf } from './bucket-settings.ts'
-import type { Place } from './place.ts'
+import type { StorageBackend } from './place.ts'
 
 const SMALL_BYTES_MAX = 2 ** 20
 const PART_BYTES = 8 * 2 ** 20
 const PARTS_AT_ONCE = 2
 
-const SMALL: RequestLimits = { timeoutMs: 120_000, attempts: 5 }
+const SMALL_REQUEST: RequestLimits = { timeoutMs: 120_000, attempts: 5 }
 /**
  * The limits for multipart uploads. The timeout allows for two concurrent parts at 20 kB/s. An idle timeout alone would not work: the
  * sender sees no progress while the buffers of the kernel or of a proxy drain. The additional attempts cover a short outage, which would
  * otherwise restart a large transfer.
  */
 const LARGE_UPLOAD: RequestLimits = { timeoutMs: 900_000, attempts: 15 }
-const LARGE_DOWNLOAD: RequestLimits = { ...LARGE_UPLOAD, timeoutMs: SMALL.timeoutMs }
+const LARGE_DOWNLOAD: RequestLimits = { ...LARGE_UPLOAD, timeoutMs: SMALL_REQUEST.timeoutMs }
 
 interface Location {
   readonly Bucket: string
@@ -79,7 +79,7 @@ async function* download(
       return
     } catch (error) {
       failures = received > receivedBefore ? 1 : failures + 1
-      if (failures === SMALL.attempts) throw error
+      if (failures === SMALL_REQUEST.attempts) throw error
     }
   }
 }
@@ -110,34 +110,38 @@ const abortUploads = async (client: S3Client, Bucket: string, Prefix: string): P
 }
 
 /** OpenSSL's error codes for a certificate whose authority is not trusted. */
-const UNTRUSTED = /SELF_SIGNED|UNABLE_TO_(?:GET_ISSUER|VERIFY_LEAF)/
+const UNTRUSTED_CA_CODES = /SELF_SIGNED|UNABLE_TO_(?:GET_ISSUER|VERIFY_LEAF)/
 
 const reasonOf = (error: unknown): string => {
   const why = String(error)
     .replace(/^Error: /, '')
     .split('\n', 1)
     .join()
-  const isUntrusted = error instanceof Error && 'code' in error && UNTRUSTED.test(String(error.code))
+  const isUntrusted = error instanceof Error && 'code' in error && UNTRUSTED_CA_CODES.test(String(error.code))
   return isUntrusted ? `${why}; to trust its authority, set AWS_CA_BUNDLE=FILE` : why
 }
 
-export const bucketAt = async (where: string, env: NodeJS.ProcessEnv): Promise<Place> => {
+export const bucketAt = async (where: string, env: NodeJS.ProcessEnv): Promise<StorageBackend> => {
   const settings = await bucketSettings(where, env)
   const { bucket: Bucket, prefix } = settings
   await credentialsOf(env)
-  const clientOf = clientsOf(settings, env)
-  const [client, uploader, downloader] = [clientOf(SMALL), clientOf(LARGE_UPLOAD), clientOf(LARGE_DOWNLOAD)]
-  const at = (name: string): Location => ({ Bucket, Key: prefix + name })
-  const failed =
+  const clientOf = clientFactoryOf(settings, env)
+  const [client, uploader, downloader] = [
+    clientOf(SMALL_REQUEST),
+    clientOf(LARGE_UPLOAD),
+    clientOf(LARGE_DOWNLOAD),
+  ]
+  const locationOf = (name: string): Location => ({ Bucket, Key: prefix + name })
+  const rethrowFailureTo =
     (action: string) =>
     (error: unknown): never => {
       throw new Error(`cannot ${action} in bucket ${Bucket}: ${reasonOf(error)}`, { cause: error })
     }
-  const write: Place['write'] = async (name, bytes) => {
+  const write: StorageBackend['write'] = async (name, bytes) => {
     const Body = bytes instanceof Uint8Array ? bytes : await bodyOf(bytes)
     const upload = new Upload({
       client: Body instanceof Readable || Body.length > SMALL_BYTES_MAX ? uploader : client,
-      params: { ...at(name), Body },
+      params: { ...locationOf(name), Body },
       partSize: PART_BYTES,
       queueSize: PARTS_AT_ONCE,
       // If the library's own abort failed, its error would replace that of the upload.
@@ -149,7 +153,9 @@ export const bucketAt = async (where: string, env: NodeJS.ProcessEnv): Promise<P
       const { uploadId: UploadId } = upload
       // If the abort fails too, `abortUploads` discards the parts before the next base is written.
       if (UploadId !== undefined)
-        await client.send(new AbortMultipartUploadCommand({ ...at(name), UploadId })).catch(() => undefined)
+        await client
+          .send(new AbortMultipartUploadCommand({ ...locationOf(name), UploadId }))
+          .catch(() => undefined)
       throw error
     }
   }
@@ -157,20 +163,20 @@ export const bucketAt = async (where: string, env: NodeJS.ProcessEnv): Promise<P
     list: (start) =>
       list(client, Bucket, prefix + start).then(
         (keys) => keys.map((key) => key.slice(prefix.length)),
-        failed('list the objects'),
+        rethrowFailureTo('list the objects'),
       ),
     async *read(name) {
       try {
-        yield* download((bytes) => (bytes > SMALL_BYTES_MAX ? downloader : client), at(name))
+        yield* download((bytes) => (bytes > SMALL_BYTES_MAX ? downloader : client), locationOf(name))
       } catch (error) {
-        failed(`read ${name}`)(error)
+        rethrowFailureTo(`read ${name}`)(error)
       }
     },
-    write: (name, bytes) => write(name, bytes).catch(failed(`write ${name}`)),
+    write: (name, bytes) => write(name, bytes).catch(rethrowFailureTo(`write ${name}`)),
     remove: async (name) => {
-      await client.send(new DeleteObjectCommand(at(name))).catch(failed(`remove ${name}`))
+      await client.send(new DeleteObjectCommand(locationOf(name))).catch(rethrowFailureTo(`remove ${name}`))
     },
     abortUploads: (start) =>
-      abortUploads(client, Bucket, prefix + start).catch(failed('abort unfinished uploads')),
+      abortUploads(client, Bucket, prefix + start).catch(rethrowFailureTo('abort unfinished uploads')),
   }
 }

@@ -11,9 +11,9 @@
 import { type Backup, backupName, backupsOf } from '../make/keep.ts'
 import { FIRST_TIMELINE } from '../timeline.ts'
 
-const OBJECT = /^(([\da-f-]{36})(?:-t(\d+)-c(\d+)-v(\d+))?)-\d{4}-[\dT.-]{18}Z\.\d{6}\.age$/
-const SUFFIX = '.000000.age'.length
-const TIMELINE = /^[\da-f-]{36}\.timeline-(\d+)-([\da-f]+)$/
+const OBJECT_PATTERN = /^(([\da-f-]{36})(?:-t(\d+)-c(\d+)-v(\d+))?)-\d{4}-[\dT.-]{18}Z\.\d{6}\.age$/
+const SUFFIX_LENGTH = '.000000.age'.length
+const TIMELINE_PATTERN = /^[\da-f-]{36}\.timeline-(\d+)-([\da-f]+)$/
 
 export interface Chain extends Backup {
   readonly fsid: string
@@ -41,8 +41,8 @@ export const objectName = (chain: string, number: number): string =>
 export const chainsOf = (names: readonly string[]): readonly Chain[] => {
   const chains = new Map<string, Chain & { readonly objects: string[] }>()
   for (const name of names.toSorted()) {
-    const [, start = '', fsid, timeline = 1, sequence = 0, version = 0] = OBJECT.exec(name) ?? []
-    const [base] = backupsOf(start, [name.slice(0, -SUFFIX)])
+    const [, start = '', fsid, timeline = 1, sequence = 0, version = 0] = OBJECT_PATTERN.exec(name) ?? []
+    const [base] = backupsOf(start, [name.slice(0, -SUFFIX_LENGTH)])
     if (fsid === undefined || base === undefined) continue
     const numbers = { timeline: Number(timeline), sequence: Number(sequence), version: BigInt(version) }
     if (!chains.has(base.name)) chains.set(base.name, { ...base, fsid, ...numbers, objects: [] })
@@ -66,7 +66,7 @@ export const timelinesOf = (names: readonly string[]): readonly Timeline[] =>
   [
     { number: 1, id: FIRST_TIMELINE },
     ...names.flatMap((name) => {
-      const [, number, id] = TIMELINE.exec(name) ?? []
+      const [, number, id] = TIMELINE_PATTERN.exec(name) ?? []
       return id === undefined ? [] : [{ number: Number(number), id }]
     }),
   ].sort((a, b) => a.number - b.number)

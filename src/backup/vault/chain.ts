@@ -11,30 +11,30 @@ import type { Op } from '../../store/transaction.ts'
 import { expectDefined } from '../../base/assert.ts'
 import { rethrowWithPrefix, messageOf } from '../errors.ts'
 import { type Chain, chainName, chainsOf, objectName, timelineName, timelinesOf } from './catalog.ts'
-import { decodeObject, encodeObject, type Mark } from './object.ts'
-import type { Place } from './place.ts'
+import { decodeObject, encodeObject, type ObjectMetadata } from './object.ts'
+import type { StorageBackend } from './place.ts'
 
-const KEEP = { last: 3, hourly: 0, daily: 28 }
+const KEEP_RULES = { last: 3, hourly: 0, daily: 28 }
 /** A new chain begins after this many objects or after a day, because a restore must read every object of a chain. */
 const OBJECTS_MAX = 5000
 const DAY_MS = 86_400_000
 const READ_AT_ONCE = 16
 /** The interval at which the writer lists its chain to verify that no object is missing. */
-const LIST_MS = 30_000
+const LIST_INTERVAL_MS = 30_000
 
 /** The store belongs to a timeline that a restore or recovery has abandoned. */
 export class AbandonedTimelineError extends Error {}
 
 export class ChainWriter {
-  private readonly place: Place
+  private readonly storage: StorageBackend
   private readonly encrypter = new Encrypter()
   private chain: { readonly name: string; readonly sinceMs: number; readonly length: number } | undefined
-  private listedMs = 0
+  private listedAtMs = 0
   /** The Paxos version of the last object written. */
   private version = 0n
 
-  constructor(place: Place, recipients: readonly string[]) {
-    this.place = place
+  constructor(storage: StorageBackend, recipients: readonly string[]) {
+    this.storage = storage
     if (recipients.every((recipient) => /^age1tag(?:pq)?1/.test(recipient)))
       throw new Error(
         "Monclave cannot restore with a hardware key: add a --recipient that 'monclave vault key FILE' has printed",
@@ -56,9 +56,14 @@ export class ChainWriter {
   }
 
   /** Begins a new chain; returns its name. Rejects with AbandonedTimelineError if the timeline was abandoned. */
-  async base(fsid: string, lineage: readonly string[], ops: readonly Op[], mark: Mark): Promise<string> {
+  async writeBase(
+    fsid: string,
+    lineage: readonly string[],
+    ops: readonly Op[],
+    metadata: ObjectMetadata,
+  ): Promise<string> {
     this.chain = undefined
-    const names = await this.place.list(fsid)
+    const names = await this.storage.list(fsid)
     const timelines = timelinesOf(names)
     const current = expectDefined(timelines.at(-1), 'a timeline')
     const [newest] = chainsOf(names)
@@ -71,33 +76,33 @@ export class ChainWriter {
     // A difference of one is tolerated, because a peon may be one commit behind.
     const isRolledBack =
       newest?.timeline === current.number &&
-      [this.version, newest.version].some((had) => had > mark.version + 1n)
+      [this.version, newest.version].some((storedVersion) => storedVersion > metadata.version + 1n)
     let timeline = Math.max(current.number, newest?.timeline ?? 0)
     for (const id of added.length === 0 && isRolledBack ? [current.id] : added)
-      await this.store(timelineName(fsid, { number: ++timeline, id }), Readable.from([]))
+      await this.writeVerified(timelineName(fsid, { number: ++timeline, id }), Readable.from([]))
     const name = chainName({
       fsid,
       timeline,
       sequence: (newest?.sequence ?? 0) + 1,
-      version: mark.version,
-      madeMs: mark.atMs,
+      version: metadata.version,
+      madeMs: metadata.atMs,
     })
-    this.chain = { name, sinceMs: mark.atMs, length: 0 }
-    await this.add(ops, mark)
+    this.chain = { name, sinceMs: metadata.atMs, length: 0 }
+    await this.add(ops, metadata)
     return name
   }
 
-  async add(ops: readonly Op[], mark: Mark): Promise<void> {
+  async add(ops: readonly Op[], metadata: ObjectMetadata): Promise<void> {
     const { chain } = this
     if (chain === undefined) throw new Error('the chain has no base')
     this.chain = undefined
     const name = objectName(chain.name, chain.length)
-    await this.store(name, encodeObject(this.encrypter, name, ops, mark))
-    this.version = mark.version
-    if (chain.length === 0 || Math.abs(mark.atMs - this.listedMs) >= LIST_MS) {
-      const missing = missingOf(chain.name, await this.place.list(chain.name), chain.length + 1)
+    await this.writeVerified(name, encodeObject(this.encrypter, name, ops, metadata))
+    this.version = metadata.version
+    if (chain.length === 0 || Math.abs(metadata.atMs - this.listedAtMs) >= LIST_INTERVAL_MS) {
+      const missing = firstMissingObject(chain.name, await this.storage.list(chain.name), chain.length + 1)
       if (missing !== undefined) throw new Error(`${missing} was written, but is not listed`)
-      this.listedMs = mark.atMs
+      this.listedAtMs = metadata.atMs
     }
     this.chain = { ...chain, length: chain.length + 1 }
   }
@@ -106,27 +111,27 @@ export class ChainWriter {
    * Writes an object and reads it back. If that check fails, the object is deleted, because a corrupt last object would block a restore
    * from the earlier objects.
    */
-  private async store(name: string, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+  private async writeVerified(name: string, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const [written, read] = [createHash('sha256'), createHash('sha256')]
-    const hashed = async function* (): AsyncIterable<Uint8Array> {
+    const hashChunks = async function* (): AsyncIterable<Uint8Array> {
       for await (const chunk of chunks) {
         written.update(chunk)
         yield chunk
       }
     }
-    await this.place.write(name, hashed())
+    await this.storage.write(name, hashChunks())
     try {
-      for await (const chunk of this.place.read(name)) read.update(chunk)
+      for await (const chunk of this.storage.read(name)) read.update(chunk)
       if (!read.digest().equals(written.digest())) throw new Error(`${name} reads back with other contents`)
     } catch (error) {
-      await this.place.remove(name).catch(rethrowWithPrefix(messageOf(error)))
+      await this.storage.remove(name).catch(rethrowWithPrefix(messageOf(error)))
       throw error
     }
   }
 
   /** Aborts this cluster's incomplete uploads, which a vault process leaves behind when it is killed or disconnected. */
   async abortUploads(fsid: string): Promise<void> {
-    await this.place.abortUploads?.(fsid)
+    await this.storage.abortUploads?.(fsid)
   }
 
   /**
@@ -134,25 +139,25 @@ export class ChainWriter {
    * readable.
    */
   async removeOldChains(fsid: string): Promise<void> {
-    const all = chainsOf(await this.place.list(fsid))
+    const all = chainsOf(await this.storage.list(fsid))
     const chains = all.filter(({ timeline }) => timeline === all[0]?.timeline)
-    const kept = backupsToKeep(chains, KEEP)
+    const kept = backupsToKeep(chains, KEEP_RULES)
     for (const { objects } of chains.filter((one) => !kept.includes(one) && one.name !== this.chain?.name))
-      for (const name of objects.toReversed()) await this.place.remove(name)
+      for (const name of objects.toReversed()) await this.storage.remove(name)
   }
 }
 
-const missingOf = (chain: string, names: readonly string[], length: number): string | undefined => {
+const firstMissingObject = (chain: string, names: readonly string[], length: number): string | undefined => {
   const listed = new Set(names)
   return Array.from({ length }, (_, number) => objectName(chain, number)).find((name) => !listed.has(name))
 }
 
 export class ChainReader {
-  private readonly place: Place
+  private readonly storage: StorageBackend
   private readonly decrypter = new Decrypter()
 
-  constructor(place: Place, identities: readonly string[]) {
-    this.place = place
+  constructor(storage: StorageBackend, identities: readonly string[]) {
+    this.storage = storage
     for (const identity of identities) this.decrypter.addIdentity(identity)
   }
 
@@ -160,35 +165,44 @@ export class ChainReader {
    * Calls `take` with the operations of each object, in order, and with the number of objects so far. The base is delivered in
    * several calls, as it is read. If this method rejects, the caller must discard the operations that it has received.
    */
-  async read({ name, objects }: Chain, take: (ops: readonly Op[], count: number) => void): Promise<Mark> {
-    const missing = missingOf(name, objects, objects.length)
+  async read(
+    { name, objects }: Chain,
+    take: (ops: readonly Op[], count: number) => void,
+  ): Promise<ObjectMetadata> {
+    const missing = firstMissingObject(name, objects, objects.length)
     if (missing !== undefined)
       throw new Error(
         `${missing} is missing: to restore the state before that object, move the later objects away`,
       )
-    let mark = await this.open(expectDefined(objects[0], 'the base of a chain'), (ops) => take(ops, 1))
+    let metadata = await this.decryptObject(expectDefined(objects[0], 'the base of a chain'), (ops) =>
+      take(ops, 1),
+    )
     for (let at = 1; at < objects.length; at += READ_AT_ONCE) {
-      const read = await Promise.all(objects.slice(at, at + READ_AT_ONCE).map((one) => this.collect(one)))
+      const read = await Promise.all(
+        objects.slice(at, at + READ_AT_ONCE).map((one) => this.readWholeObject(one)),
+      )
       for (const [i, object] of read.entries()) {
         take(object.ops, at + i + 1)
-        mark = object.mark
+        metadata = object.metadata
       }
     }
-    return mark
+    return metadata
   }
 
   /** Returns the metadata of a chain's last object, without reading the other objects. */
-  end({ objects }: Chain): Promise<Mark> {
-    return this.open(expectDefined(objects.at(-1), 'an object of a chain'), () => undefined)
+  readLastMetadata({ objects }: Chain): Promise<ObjectMetadata> {
+    return this.decryptObject(expectDefined(objects.at(-1), 'an object of a chain'), () => undefined)
   }
 
-  private async collect(name: string): Promise<{ readonly ops: readonly Op[]; readonly mark: Mark }> {
+  private async readWholeObject(
+    name: string,
+  ): Promise<{ readonly ops: readonly Op[]; readonly metadata: ObjectMetadata }> {
     const batches: (readonly Op[])[] = []
-    const mark = await this.open(name, (ops) => batches.push(ops))
-    return { ops: batches.flat(), mark }
+    const metadata = await this.decryptObject(name, (ops) => batches.push(ops))
+    return { ops: batches.flat(), metadata }
   }
 
-  private open(name: string, take: (ops: readonly Op[]) => void): Promise<Mark> {
-    return decodeObject(this.decrypter, name, this.place.read(name), take)
+  private decryptObject(name: string, take: (ops: readonly Op[]) => void): Promise<ObjectMetadata> {
+    return decodeObject(this.decrypter, name, this.storage.read(name), take)
   }
 }

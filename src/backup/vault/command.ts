@@ -4,7 +4,7 @@ import { hostname } from 'node:os'
 import { finishCommand } from '../errors.ts'
 import type * as Vault from './vault.ts'
 
-const PLACE = 'a directory, s3://BUCKET/PATH or https://HOST/BUCKET/PATH'
+const LOCATION_HELP = 'a directory, s3://BUCKET/PATH or https://HOST/BUCKET/PATH'
 
 /** Builds the command, which passes its exit code to `finish`, and its messages to `say` and `sayError`. */
 export const vaultCommand = (
@@ -26,22 +26,22 @@ export const vaultCommand = (
   vault
     .command('run')
     .description('follow the monitors, Monclave’s or Ceph’s, and write their changes to the vault')
-    .argument('<place>', PLACE)
+    .argument('<place>', LOCATION_HELP)
     .requiredOption('-r, --recipient <key...>', 'public keys; the private key of each opens the vault')
     .requiredOption('-k, --keyring <file>', 'a keyring with the key of mon.')
     .option('-c, --conf <file>', 'the configuration with mon_host (default: as ceph)')
     .option('--name <name>', 'the name of this vault in the cluster’s health', hostname())
-    .action((place: string, request: Vault.RunVaultOptions) =>
-      run(({ runVault }) => runVault(place, request, say)),
+    .action((location: string, request: Vault.RunVaultOptions) =>
+      run(({ runVault }) => runVault(location, request, say)),
     )
   vault
     .command('check')
     .description('read a vault as a restore would, and summarize its contents')
-    .argument('<place>', PLACE)
+    .argument('<place>', LOCATION_HELP)
     .requiredOption('--key <file>', 'the private key')
     .option('--timeline <number>', 'the timeline to read (default: the newest)')
-    .action((place: string, request: Vault.CheckVaultOptions) =>
-      run(({ checkVault }) => checkVault(place, request, say)),
+    .action((location: string, request: Vault.CheckVaultOptions) =>
+      run(({ checkVault }) => checkVault(location, request, say)),
     )
   return vault
 }

@@ -51,7 +51,7 @@ interface FollowerOptions {
 }
 
 export class Follower {
-  private readonly request: FollowerOptions
+  private readonly options: FollowerOptions
   private readonly queue: WriteQueue
   private copy: Copy | undefined
   private monmap: MonMap | undefined
@@ -64,21 +64,21 @@ export class Follower {
   private announcement: Promise<void> | undefined
   private readonly lastMessages = new Map<string, string>()
 
-  constructor(request: FollowerOptions) {
-    this.request = request
-    this.queue = new WriteQueue(request)
+  constructor(options: FollowerOptions) {
+    this.options = options
+    this.queue = new WriteQueue(options)
   }
 
   /** Follows one monitor after another, forever. */
   async run(): Promise<never> {
-    const { key, name, hosts } = this.request
+    const { key, name, hosts } = this.options
     // Monitors never connect to an address of type `any`. The address is the same at each start, so that monitors keep one session for the
     // vault.
-    const own = [withNonce(withType(BLANK_ADDR, 'any'), crc32c(1, Buffer.from(name)))]
+    const vaultAddrs = [withNonce(withType(BLANK_ADDR, 'any'), crc32c(1, Buffer.from(name)))]
     for (;;) {
       const listed = [...(this.monmap?.mons.values() ?? [])].map(({ publicAddrs }) => publicAddrs)
       for (const [text, addrs] of new Map([...listed, ...hosts].map((one) => [printAddrvec(one), one]))) {
-        const link = new PeerLink(asMonitor(key, own), { type: ENTITY_TYPE.mon, addrs })
+        const link = new PeerLink(asMonitor(key, vaultAddrs), { type: ENTITY_TYPE.mon, addrs })
         await this.follow(link, addrs).catch((error: unknown) =>
           this.sayOnce(text, `the monitor at ${text}: ${E.toError(error).message}`),
         )
@@ -90,7 +90,7 @@ export class Follower {
 
   private async follow(link: PeerLink, addrs: EntityAddrvec): Promise<never> {
     for (let polls = 0; ; polls++) {
-      if (polls % POLLS_PER_CHECK === 0) await this.check(link)
+      if (polls % POLLS_PER_CHECK === 0) await this.checkQuorum(link)
       this.refuseAbandoned(this.monmapId)
       this.sayOnce(printAddrvec(addrs), `following the monitor at ${printAddrvec(addrs)}`)
       const copy = await this.read(link)
@@ -103,7 +103,7 @@ export class Follower {
 
   private enqueue(copy: Copy, addrs: EntityAddrvec, monmap: MonMap): void {
     const { monmapId } = this
-    const polledMs = awakeMs()
+    const polledAtMs = awakeMs()
     // Record the monmap now: writing the first base may take a long time, and the configured monitor may fail in the meantime.
     this.monmap ??= monmap
     const onWritten = (error?: unknown): void => {
@@ -113,7 +113,7 @@ export class Follower {
       }
       this.monmap = monmap
       if (error !== undefined) this.sayOnce('place', `the vault cannot be written: ${messageOf(error)}`)
-      else if (copy === this.copy && awakeMs() - polledMs < LAG_MS_MAX) {
+      else if (copy === this.copy && awakeMs() - polledAtMs < LAG_MS_MAX) {
         this.sayOnce('place', 'the vault is up to date')
         this.sendHeartbeatIfDue(copy, addrs, monmap.fsid)
       } else this.lastMessages.delete('place')
@@ -130,7 +130,7 @@ export class Follower {
    * Verifies that the monitor is in the quorum. Discards the copy if the monmap has changed, because the commits may then belong to another
    * timeline, whatever their versions.
    */
-  private async check(link: PeerLink): Promise<void> {
+  private async checkQuorum(link: PeerLink): Promise<void> {
     const monmapId = await requireQuorum(link)
     this.refuseAbandoned(monmapId)
     if (monmapId !== this.monmapId) this.copy = undefined
@@ -146,24 +146,24 @@ export class Follower {
     }
     const replica = new Replica()
     const commits: (readonly Op[])[] = []
-    let [count, lastProgressMs] = [0, awakeMs()]
+    let [count, lastProgressAtMs] = [0, awakeMs()]
     const entries = (ops: readonly Op[]): void => {
-      replica.take(ops)
+      replica.applyOps(ops)
       count += ops.length
-      if (awakeMs() - lastProgressMs < PROGRESS_MS) return
-      lastProgressMs = awakeMs()
-      this.request.say(`copying the store: ${count} keys, now in ${ops.at(-1)?.prefix ?? ''}`)
+      if (awakeMs() - lastProgressAtMs < PROGRESS_MS) return
+      lastProgressAtMs = awakeMs()
+      this.options.say(`copying the store: ${count} keys, now in ${ops.at(-1)?.prefix ?? ''}`)
     }
     const version = await readStore(link, undefined, { entries, commit: (ops) => commits.push(ops) })
     if (version === undefined) throw new Error('it has aborted the store sync')
-    for (const ops of commits) replica.take(ops)
+    for (const ops of commits) replica.applyOps(ops)
     this.heartbeat = { atMs: -Infinity }
     return (this.copy = new Copy(replica, version))
   }
 
   private sendHeartbeatIfDue({ replica }: Copy, addrs: EntityAddrvec, fsid: string): void {
     if (awakeMs() - this.heartbeat.atMs < VAULT_HEARTBEAT_MS) return
-    const key = VAULT_KEYS + this.request.name
+    const key = VAULT_KEYS + this.options.name
     // If the last heartbeat is missing from the replica, the monitors were rolled back, and their new commits do not apply to this copy.
     if (
       this.heartbeat.text !== undefined &&
@@ -175,14 +175,14 @@ export class Follower {
     const heartbeat: typeof this.heartbeat = (this.heartbeat = { atMs: awakeMs() })
     const val = new Date(now()).toISOString()
     void Promise.resolve(this.announcement).then(async () => {
-      if (await this.report(val, addrs, fsid)) heartbeat.text = val
+      if (await this.setHeartbeatKey(val, addrs, fsid)) heartbeat.text = val
     })
   }
 
   private announceIfNew({ replica }: Copy, addrs: EntityAddrvec, fsid: string): void {
     if (this.announcement !== undefined || this.heartbeat.atMs !== -Infinity) return
-    if (replica.store.has(KV_PREFIX, VAULT_KEYS + this.request.name)) return
-    this.announcement = this.report(VAULT_STARTED + new Date(now()).toISOString(), addrs, fsid).then(
+    if (replica.store.has(KV_PREFIX, VAULT_KEYS + this.options.name)) return
+    this.announcement = this.setHeartbeatKey(VAULT_STARTED + new Date(now()).toISOString(), addrs, fsid).then(
       (isSet) => {
         if (!isSet) this.announcement = undefined
       },
@@ -190,9 +190,9 @@ export class Follower {
   }
 
   /** Sets this vault's config-key; returns false on failure. */
-  private async report(val: string, addrs: EntityAddrvec, fsid: string): Promise<boolean> {
-    const key = VAULT_KEYS + this.request.name
-    const target = { addrs, entityName: MON_ENTITY, key: this.request.key, timeoutMs: VAULT_HEARTBEAT_MS / 2 }
+  private async setHeartbeatKey(val: string, addrs: EntityAddrvec, fsid: string): Promise<boolean> {
+    const key = VAULT_KEYS + this.options.name
+    const target = { addrs, entityName: MON_ENTITY, key: this.options.key, timeoutMs: VAULT_HEARTBEAT_MS / 2 }
     const reply = await askMonitor(target, {
       fsid,
       command: { prefix: 'config-key set', key, val },
@@ -205,7 +205,7 @@ export class Follower {
   }
 
   private sayOnce(subject: string, text: string): void {
-    if (this.lastMessages.get(subject) !== text) this.request.say(text)
+    if (this.lastMessages.get(subject) !== text) this.options.say(text)
     this.lastMessages.set(subject, text)
   }
 }

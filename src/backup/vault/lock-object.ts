@@ -5,40 +5,40 @@
  */
 import { randomUUID } from 'node:crypto'
 import { text as readText } from 'node:stream/consumers'
-import type { Place } from './place.ts'
+import type { StorageBackend } from './place.ts'
 
-const LOCK = '.lock'
+const LOCK_OBJECT = '.lock'
 
 class LockedError extends Error {}
 
-export const withLockObject = (place: Place, name: string): Place => {
-  const own = `${name}\n${randomUUID()}\n`
+export const withLockObject = (storage: StorageBackend, name: string): StorageBackend => {
+  const lockText = `${name}\n${randomUUID()}\n`
   let wasTaken = false
-  const read = (): Promise<string> => readText(place.read(LOCK))
+  const read = (): Promise<string> => readText(storage.read(LOCK_OBJECT))
   const find = async (): Promise<string | undefined> =>
-    (await place.list(LOCK)).includes(LOCK) ? read() : undefined
-  const hold = async (): Promise<void> => {
+    (await storage.list(LOCK_OBJECT)).includes(LOCK_OBJECT) ? read() : undefined
+  const ensureLock = async (): Promise<void> => {
     let text = await (wasTaken ? read().catch(find) : find())
     if (text === undefined || (!wasTaken && text.startsWith(`${name}\n`))) {
-      await place.write(LOCK, Buffer.from(own))
+      await storage.write(LOCK_OBJECT, Buffer.from(lockText))
       wasTaken = true
       text = await read()
     }
-    if (text !== own)
+    if (text !== lockText)
       throw new LockedError(
         `another vault writes to this location, with the name ${text.split('\n', 1).join()}: give each vault its own path. ` +
-          `If the other vault has stopped, start this vault with the same --name, or delete the object ${LOCK}`,
+          `If the other vault has stopped, start this vault with the same --name, or delete the object ${LOCK_OBJECT}`,
       )
   }
   return {
-    ...place,
+    ...storage,
     // If the server is unreachable, the first write tries again and reports the error.
     claim: () =>
-      hold().catch((error: unknown) => {
+      ensureLock().catch((error: unknown) => {
         if (error instanceof LockedError) throw error
       }),
-    write: (object, bytes) => hold().then(() => place.write(object, bytes)),
-    remove: (object) => hold().then(() => place.remove(object)),
-    abortUploads: (start) => hold().then(() => place.abortUploads?.(start)),
+    write: (object, bytes) => ensureLock().then(() => storage.write(object, bytes)),
+    remove: (object) => ensureLock().then(() => storage.remove(object)),
+    abortUploads: (start) => ensureLock().then(() => storage.abortUploads?.(start)),
   }
 }

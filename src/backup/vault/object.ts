@@ -10,7 +10,7 @@ import { ReadableStream } from 'node:stream/web'
 import { createGunzip, createGzip } from 'node:zlib'
 import { copyOf } from '../../base/unshared.ts'
 import { decodeWhole } from '../../codec/reader.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import { ByteQueue } from '../../net/byte-queue.ts'
 import { decodeOp, encodeOp, type Op, put, transactionOf } from '../../store/transaction.ts'
 import { messageOf } from '../errors.ts'
@@ -31,7 +31,7 @@ const TRAILER_BYTES = 16
 const U32_MAX = 2 ** 32 - 1
 
 /** The metadata of an object: the point to which a restore that ends with this object returns the cluster. */
-export interface Mark {
+export interface ObjectMetadata {
   readonly atMs: number
   /** The Paxos version. */
   readonly version: bigint
@@ -57,13 +57,13 @@ export function* batchesOf(ops: Iterable<Op>, bytesMax: number): Generator<reado
 }
 
 /** Pipes `chunks` through `transform`. Errors reach the reader of the result, because `pipeline` destroys `transform` with the error. */
-const through = (chunks: Iterable<Uint8Array> | Chunks, transform: Transform): AsyncIterable<Buffer> =>
+const pipeThrough = (chunks: Iterable<Uint8Array> | Chunks, transform: Transform): AsyncIterable<Buffer> =>
   pipeline(chunks, transform, () => undefined)
 
 /** Yields the same bytes as `transactionBytes`, in chunks. `ops` must contain no compactions, which `transactionOf` does not count. */
 function* transactionChunks(ops: readonly Op[]): Generator<Buffer> {
   const { bytes, keys } = transactionOf(ops)
-  yield encoded((w) => {
+  yield toBytes((w) => {
     w.u8(VERSION.current)
     w.u8(VERSION.compatible)
     // The length of a base above 4 GiB does not fit. `decodeOps` needs only the number of operations.
@@ -71,10 +71,10 @@ function* transactionChunks(ops: readonly Op[]): Generator<Buffer> {
     w.u32(ops.length)
   })
   for (const batch of batchesOf(ops, BATCH_BYTES))
-    yield encoded((w) => {
+    yield toBytes((w) => {
       for (const op of batch) encodeOp(w, op)
     })
-  yield encoded((w) => {
+  yield toBytes((w) => {
     w.u64(bytes)
     w.u64(keys)
   })
@@ -85,13 +85,13 @@ export async function* encodeObject(
   encrypter: Encrypter,
   name: string,
   ops: readonly Op[],
-  mark: Mark,
+  mark: ObjectMetadata,
 ): Chunks {
   const metadata = Object.entries({ ...mark, name, format: FORMAT }).map(([key, value]) =>
     put(METADATA_PREFIX, key, Buffer.from(String(value))),
   )
   const plain = transactionChunks([...metadata, ...ops.filter(({ type }) => type !== 'compact')])
-  yield* await encrypter.encrypt(ReadableStream.from(through(plain, createGzip(ZLIB_OPTIONS))))
+  yield* await encrypter.encrypt(ReadableStream.from(pipeThrough(plain, createGzip(ZLIB_OPTIONS))))
 }
 
 /**
@@ -109,7 +109,7 @@ async function* plainChunks(decrypter: Decrypter, name: string, stored: Chunks):
     }
   })()
   try {
-    yield* through(await decrypter.decrypt(ReadableStream.from(source)), createGunzip(ZLIB_OPTIONS))
+    yield* pipeThrough(await decrypter.decrypt(ReadableStream.from(source)), createGunzip(ZLIB_OPTIONS))
   } catch (error) {
     if (error === readError) throw error
     throw new Error(`${name} is damaged, or not for this key: ${messageOf(error)}`, { cause: error })
@@ -158,7 +158,7 @@ export const decodeObject = async (
   name: string,
   stored: Chunks,
   take: (ops: readonly Op[]) => void,
-): Promise<Mark> => {
+): Promise<ObjectMetadata> => {
   const metadata = new Map<string, string>()
   const isTransaction = await decodeOps(plainChunks(decrypter, name, stored), (ops) => {
     for (const op of ops)

@@ -4,7 +4,7 @@ import { readdir, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DIRECTORY_MODE, FILE_MODE, makeDirectory, sync, tryLock } from '../files.ts'
 
-export interface Place {
+export interface StorageBackend {
   /** Locks the storage before the first write. Rejects if another vault process holds the lock. */
   readonly claim?: () => Promise<void>
   /** Lists the object names that begin with `start`. */
@@ -20,26 +20,26 @@ export interface Place {
 
 export const isBucket = (where: string): boolean => /^(?:https?|s3):\/\//i.test(where)
 
-export const placeAt = async (where: string, env: NodeJS.ProcessEnv): Promise<Place> => {
+export const openStorage = async (where: string, env: NodeJS.ProcessEnv): Promise<StorageBackend> => {
   // The S3 client is large, so it is imported lazily.
   if (isBucket(where)) return (await import('./bucket.ts')).bucketAt(where, env)
   if (/^[^/:]+:/.test(where))
     throw new Error(
       `${where} is neither s3://BUCKET/PATH nor https://HOST/BUCKET/PATH; for a local directory, write ./${where}`,
     )
-  return directoryAt(where)
+  return directoryStorage(where)
 }
 
-const directoryAt = (directory: string): Place => {
+const directoryStorage = (directory: string): StorageBackend => {
   const path = join(directory, '.lock')
-  let held: { readonly file: number; readonly stats: Stats } | undefined
+  let heldLock: { readonly file: number; readonly stats: Stats } | undefined
   const lock = (): void => {
-    if (held !== undefined) closeSync(held.file)
-    held = undefined
+    if (heldLock !== undefined) closeSync(heldLock.file)
+    heldLock = undefined
     const file = tryLock(path)
     if (file === undefined)
       throw new Error(`another vault writes to ${directory}: give each a directory of its own`)
-    held = { file, stats: fstatSync(file) }
+    heldLock = { file, stats: fstatSync(file) }
   }
   return {
     claim: () => makeDirectory(directory, DIRECTORY_MODE).then(lock),
@@ -51,7 +51,7 @@ const directoryAt = (directory: string): Place => {
       const found = statSync(path, { throwIfNoEntry: false })
       if (found === undefined)
         throw new Error(`${directory} was removed or unmounted: bring it back, or restart the vault`)
-      if (found.ino !== held?.stats.ino || found.dev !== held.stats.dev) lock()
+      if (found.ino !== heldLock?.stats.ino || found.dev !== heldLock.stats.dev) lock()
       const unfinished = join(directory, '.unfinished')
       await writeFile(unfinished, bytes, { mode: FILE_MODE, flush: true })
       await rename(unfinished, join(directory, name))

@@ -10,14 +10,14 @@ import { KV_PREFIX } from '../../service/kv/state.ts'
 import { put, putU64, transactionOf } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
 import { rethrowWithPrefix, messageOf, rightOf, type Say } from '../errors.ts'
-import { boundOps, historyOf, type OsdmapSource, mapsIn } from '../history.ts'
+import { epochRangeOps, historyOf, type OsdmapSource, osdmapSourceOf } from '../history.ts'
 import { printTime } from '../text.ts'
 import { FORK_KEY } from '../timeline.ts'
 import { type Chain, chainsOf } from './catalog.ts'
 import { ChainReader } from './chain.ts'
-import type { Mark } from './object.ts'
+import type { ObjectMetadata } from './object.ts'
 import { Replica } from './replica.ts'
-import { placeAt } from './place.ts'
+import { openStorage } from './place.ts'
 
 export interface ReadVaultOptions {
   readonly where: string
@@ -33,7 +33,7 @@ interface State {
   /** Contains only the newest osdmap; the history is in `osdmaps`. */
   readonly store: StoreView
   readonly osdmaps: OsdmapSource
-  readonly mark: Mark
+  readonly mark: ObjectMetadata
 }
 
 interface VaultContents extends State {
@@ -43,17 +43,24 @@ interface VaultContents extends State {
   readonly timelineAmbiguity: string | undefined
 }
 
-const OBJECTS_PER_LINE = 500
+const OBJECTS_PER_PROGRESS_LINE = 500
 
-export const readVault = async (opening: ReadVaultOptions, say: Say): Promise<VaultContents> => {
-  const identities = fileText(await readFile(opening.key)).match(/AGE-SECRET-KEY-[\w-]+/g)
+export const readVault = async (readOptions: ReadVaultOptions, say: Say): Promise<VaultContents> => {
+  const identities = fileText(await readFile(readOptions.key)).match(/AGE-SECRET-KEY-[\w-]+/g)
   if (identities === null)
-    throw new Error(`${opening.key} has no private key: a line that begins with AGE-SECRET-KEY-`)
-  const place = await placeAt(opening.where, process.env)
-  return place
+    throw new Error(`${readOptions.key} has no private key: a line that begins with AGE-SECRET-KEY-`)
+  const storage = await openStorage(readOptions.where, process.env)
+  return storage
     .list('')
-    .then((names) => choose(new ChainReader(place, identities), headsOf(names, opening.fsid), opening, say))
-    .catch(rethrowWithPrefix(opening.where))
+    .then((names) =>
+      readChosenTimeline(
+        new ChainReader(storage, identities),
+        headsOf(names, readOptions.fsid),
+        readOptions,
+        say,
+      ),
+    )
+    .catch(rethrowWithPrefix(readOptions.where))
 }
 
 /** Returns the newest chain of each timeline, newest first. */
@@ -69,7 +76,7 @@ const headsOf = (names: readonly string[], fsid: string): readonly Chain[] => {
   return chains.filter(({ timeline }, i) => timeline !== chains[i - 1]?.timeline)
 }
 
-const choose = async (
+const readChosenTimeline = async (
   reader: ChainReader,
   heads: readonly Chain[],
   { timeline }: ReadVaultOptions,
@@ -81,23 +88,24 @@ const choose = async (
     throw new Error(
       `there is no timeline ${timeline ?? ''}; the timelines are ${heads.map((head) => head.timeline).join(', ')}`,
     )
-  const state = await stateOf(reader, chosen, say)
+  const state = await readChainState(reader, chosen, say)
   if (previous === undefined) return { ...state, later: [], timelineAmbiguity: undefined }
   // Damage to one timeline must not prevent another from being restored.
-  const unreadable =
+  const reportUnreadable =
     (head: Chain) =>
     (error: unknown): undefined => {
       say(`timeline ${head.timeline} cannot be read: ${messageOf(error)}`)
       return undefined
     }
-  const ends: (Mark | undefined)[] = []
+  const ends: (ObjectMetadata | undefined)[] = []
   for (const head of heads) {
-    const end = await reader.end(head).catch(unreadable(head))
+    const end = await reader.readLastMetadata(head).catch(reportUnreadable(head))
     ends.push(end)
     if (end !== undefined)
       say(`timeline ${head.timeline} ends at ${printTime(end.atMs)}, with commit ${end.version}`)
   }
-  const later = chosen === newest ? undefined : await stateOf(reader, newest, say).catch(unreadable(newest))
+  const later =
+    chosen === newest ? undefined : await readChainState(reader, newest, say).catch(reportUnreadable(newest))
   const fork = Math.min(
     Number(state.store.get(KV_PREFIX, FORK_KEY)?.toString() ?? Infinity),
     Number(newest.version),
@@ -109,20 +117,20 @@ const choose = async (
   return { ...state, later: later === undefined ? [] : [later.store], timelineAmbiguity }
 }
 
-const stateOf = async (reader: ChainReader, chain: Chain, say: Say): Promise<State> => {
+const readChainState = async (reader: ChainReader, chain: Chain, say: Say): Promise<State> => {
   const replica = new Replica()
   const mark = await reader.read(chain, (ops, count) => {
-    replica.take(ops)
-    if (count % OBJECTS_PER_LINE === 0) say(`${count} of ${chain.objects.length} objects read`)
+    replica.applyOps(ops)
+    if (count % OBJECTS_PER_PROGRESS_LINE === 0) say(`${count} of ${chain.objects.length} objects read`)
   })
-  const osdmaps = mapsIn(replica.store, 'the vault')
+  const osdmaps = osdmapSourceOf(replica.store, 'the vault')
   const history = historyOf([osdmaps])
   const { epoch } = history.newest
   if (epoch < osdmaps.last)
     say(`the osdmaps after ${epoch} cannot be rebuilt from the journal; the OSDs have them`)
   if (!history.isWhole) say(`the vault lacks the osdmaps before ${history.first}; the OSDs have them`)
   const ops = [
-    ...boundOps(replica.store, { ...history, first: epoch }),
+    ...epochRangeOps(replica.store, { ...history, first: epoch }),
     put('osdmap', `full_${epoch}`, osdmaps.full(epoch) ?? osdMapBytes(history.newest)),
     ...identityOps(rightOf(loadMonmap(replica.store)).fsid),
     putU64('monitor', 'joined', 1n),

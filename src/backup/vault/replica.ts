@@ -3,7 +3,7 @@ import { erase, type Op, put, transactionOf } from '../../store/transaction.ts'
 import { StoreView } from '../../store/view.ts'
 
 /** Prefixes whose every change is journaled. */
-const JOURNALED = new Set([
+const JOURNALED_PREFIXES = new Set([
   'auth',
   'config',
   'kv',
@@ -20,18 +20,18 @@ const JOURNALED = new Set([
   'osd_snap',
 ])
 /** Prefixes that are stored only in a base: their data changes every few seconds, and daemons report it again. */
-const IN_BASE = new Set(['health', 'mgrstat'])
+const BASE_ONLY_PREFIXES = new Set(['health', 'mgrstat'])
 /** Prefixes of which only the newest version is retained. */
-const WITHOUT_HISTORY = new Set(['kv', 'mdsmap', 'mgr', 'mgrstat'])
+const LATEST_ONLY_PREFIXES = new Set(['kv', 'mdsmap', 'mgr', 'mgrstat'])
 
 const versionOf = ({ prefix, key }: Op): number | undefined => {
   const [, digits] = /^(\d+)$/.exec(key) ?? []
-  return digits !== undefined && WITHOUT_HISTORY.has(prefix) ? Number(digits) : undefined
+  return digits !== undefined && LATEST_ONLY_PREFIXES.has(prefix) ? Number(digits) : undefined
 }
 
 /** Whether this operation of a commit is written to the chain after its base. Of the osdmaps, only the incrementals are. */
 export const isJournaled = ({ type, prefix, key }: Op): boolean =>
-  JOURNALED.has(prefix) || (prefix === 'osdmap' && type === 'put' && /^\d+$/.test(key))
+  JOURNALED_PREFIXES.has(prefix) || (prefix === 'osdmap' && type === 'put' && /^\d+$/.test(key))
 
 export class Replica {
   store = StoreView.empty
@@ -40,7 +40,7 @@ export class Replica {
   private readonly fulls = new Set<number>()
 
   /** Applies the operations that pass the filter. */
-  take(ops: readonly Op[]): void {
+  applyOps(ops: readonly Op[]): void {
     const changes = ops.flatMap((op) => this.changesFor(op))
     // All other maps can be computed from the oldest full map and the incrementals. A trim writes the full map of the new first epoch.
     const between = [...this.fulls].sort((a, b) => a - b).slice(1, -1)
@@ -64,7 +64,8 @@ export class Replica {
       return epoch !== undefined || /^(?:\d+|first_committed)$/.test(key) ? [op] : []
     }
     const version = versionOf(op)
-    if (version === undefined) return JOURNALED.has(prefix) || IN_BASE.has(prefix) ? [op] : []
+    if (version === undefined)
+      return JOURNALED_PREFIXES.has(prefix) || BASE_ONLY_PREFIXES.has(prefix) ? [op] : []
     const before = this.newest.get(prefix)
     if (type !== 'put' || version < (before?.version ?? 0)) return []
     this.newest.set(prefix, { version, key })

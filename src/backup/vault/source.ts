@@ -49,7 +49,7 @@ export const requireQuorum = async (link: PeerLink): Promise<string> => {
   return `${monmap.epoch} ${monmap.modified}`
 }
 
-const ask = async (link: PeerLink, op: number, fields: Partial<MMonSync>): Promise<MMonSync> => {
+const sendSyncRequest = async (link: PeerLink, op: number, fields: Partial<MMonSync>): Promise<MMonSync> => {
   const blank = { cookie: 0n, lastCommitted: 0n, lastKey: ['', ''], chunk: Buffer.alloc(0) } as const
   const message = encodeMessage({ _tag: 'MMonSync', op, ...blank, ...fields }, { tid: 0n })
   const ms = op === SYNC_OP.GET_CHUNK ? CHUNK_MS_MAX : PING_MS_MAX
@@ -79,17 +79,17 @@ export const readStore = async (
   handlers: StoreHandlers,
 ): Promise<bigint | undefined> => {
   const first = since === undefined ? SYNC_OP.GET_COOKIE_FULL : SYNC_OP.GET_COOKIE_RECENT
-  let reply = await ask(link, first, { lastCommitted: since ?? 0n })
+  let reply = await sendSyncRequest(link, first, { lastCommitted: since ?? 0n })
   const { cookie } = reply
   let version = reply.lastCommitted
   while (reply.op === SYNC_OP.COOKIE || reply.op === SYNC_OP.CHUNK) {
-    reply = await ask(link, SYNC_OP.GET_CHUNK, { cookie })
+    reply = await sendSyncRequest(link, SYNC_OP.GET_CHUNK, { cookie })
     if (reply.op === SYNC_OP.NO_COOKIE) break
     const ops = opsIn(reply.chunk)
     // Committed values come first in a chunk; a later entry with the same key may be an uncommitted value.
     while (version < reply.lastCommitted) {
-      const wanted = String(++version)
-      const op = ops.find(({ prefix, key }) => prefix === PAXOS_PREFIX && key === wanted)
+      const versionKey = String(++version)
+      const op = ops.find(({ prefix, key }) => prefix === PAXOS_PREFIX && key === versionKey)
       handlers.commit(opsIn(op?.type === 'put' ? op.value : undefined), version)
     }
     handlers.entries(ops)

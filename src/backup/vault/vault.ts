@@ -18,7 +18,7 @@ import { printTime } from '../text.ts'
 import { ChainWriter } from './chain.ts'
 import { Follower } from './follow.ts'
 import { withLockObject } from './lock-object.ts'
-import { isBucket, placeAt } from './place.ts'
+import { isBucket, openStorage } from './place.ts'
 import { type ReadVaultOptions, readVault } from './read.ts'
 
 /** Writes a private key, as age-keygen does; returns the public key. */
@@ -42,9 +42,9 @@ export const runVault = async (
   { recipient, keyring: file, name, ...config }: RunVaultOptions,
   say: Say,
 ): Promise<never> => {
-  const found = await placeAt(where, process.env)
-  const place = isBucket(where) ? withLockObject(found, name) : found
-  const writer = new ChainWriter(place, recipient)
+  const unlockedStorage = await openStorage(where, process.env)
+  const storage = isBucket(where) ? withLockObject(unlockedStorage, name) : unlockedStorage
+  const writer = new ChainWriter(storage, recipient)
   const { options, conf } = rightOf(
     loadOptions({ ...config, id: 'admin', settings: [], problems: [] }, process.env, 'client'),
   )
@@ -53,7 +53,7 @@ export const runVault = async (
   )
   const auth = entryOf(rightOf(readKeyring(file)), MON_ENTITY)
   if (auth === undefined) throw new Error(`${file} has no key of mon.: 'ceph auth get mon. -o FILE' saves it`)
-  await place.claim?.()
+  await storage.claim?.()
   if (isBucket(where))
     say('the bucket must not be in this cluster: without monitors, its gateways do not start')
   return new Follower({

@@ -31,7 +31,7 @@ export class Copy {
   }
 
   commit(ops: readonly Op[], version: bigint): void {
-    this.replica.take(ops)
+    this.replica.applyOps(ops)
     this.version = version
     const { unwritten } = this
     if (unwritten === undefined) return
@@ -68,14 +68,14 @@ interface WriteQueueOptions {
 }
 
 export class WriteQueue {
-  private readonly request: WriteQueueOptions
+  private readonly options: WriteQueueOptions
   /** The next poll to write. Only the newest poll is kept, because it includes the changes of all earlier polls. */
   private waiting: Poll | undefined
   private isWriting = false
   private abortFailure = ''
 
-  constructor(request: WriteQueueOptions) {
-    this.request = request
+  constructor(options: WriteQueueOptions) {
+    this.options = options
   }
 
   add(poll: Poll): void {
@@ -90,7 +90,7 @@ export class WriteQueue {
       poll.onWritten(error)
       if (error === undefined || error instanceof AbandonedTimelineError) continue
       this.waiting ??= poll
-      await sleep(this.request.retryMs ?? RETRY_MS)
+      await sleep(this.options.retryMs ?? RETRY_MS)
     }
     this.isWriting = false
   }
@@ -102,12 +102,12 @@ export class WriteQueue {
   }
 
   private async write({ copy, fsid, atMs }: Poll): Promise<void> {
-    const { writer, keyring, say } = this.request
+    const { writer, keyring, say } = this.options
     // The copy changes during each await, so everything is read from it before the first await.
-    const mark = { atMs, version: copy.version, keyring }
+    const metadata = { atMs, version: copy.version, keyring }
     const unwritten = copy.takeUnwritten()
     if (unwritten !== undefined && !writer.needsBase(atMs))
-      return unwritten.length === 0 ? undefined : writer.add(unwritten, mark)
+      return unwritten.length === 0 ? undefined : writer.add(unwritten, metadata)
     const [lineage, ops] = [lineageOf(copy.replica.store), copy.replica.ops()]
     await writer.abortUploads(fsid).catch((error: unknown) => {
       if (messageOf(error) !== this.abortFailure) say((this.abortFailure = messageOf(error)))
@@ -115,7 +115,7 @@ export class WriteQueue {
     const bytes = Number(transactionOf(ops).bytes)
     if (bytes >= LARGE_BASE_BYTES)
       say(`writing a base of ${Math.round(bytes / 1e6)} MB before compression, and reading it back`)
-    say(`wrote the base ${await writer.base(fsid, lineage, ops, mark)}`)
+    say(`wrote the base ${await writer.writeBase(fsid, lineage, ops, metadata)}`)
     writer
       .removeOldChains(fsid)
       .catch((error: unknown) => say(`old chains cannot be removed: ${messageOf(error)}`))

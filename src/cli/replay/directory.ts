@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { systemError } from '../../node/os/system-error.ts'
+import { trySystemCall } from '../../node/os/system-error.ts'
 import { parseFile, parseFileName } from '../../replay/file.ts'
 import { MonitorReplay, type ReplayResult, type ReplaySettings } from '../../replay/replay.ts'
 
@@ -14,7 +14,7 @@ export interface RecordedMonitor {
 
 /** Lists the monitors recorded in `directory`, in alphabetical order. Errors: system errors, and a directory without a recording. */
 export const monitorsIn = (directory: string): E.Either<string, readonly RecordedMonitor[]> => {
-  const files = systemError(() => readdirSync(directory).sort())
+  const files = trySystemCall(() => readdirSync(directory).sort())
   if (E.isLeft(files)) return E.left(`${directory}: ${files.left}`)
   const names = [...new Set(files.right.flatMap((file) => parseFileName(file)?.name ?? []))]
   if (names.length === 0)
@@ -43,7 +43,7 @@ export const replayFiles = (
   const replay = new MonitorReplay(settings)
   for (const path of paths) {
     const file = E.flatMap(
-      systemError(() => readFileSync(path)),
+      trySystemCall(() => readFileSync(path)),
       parseFile,
     )
     if (E.isLeft(file)) return E.left(`${path}: ${file.left}`)

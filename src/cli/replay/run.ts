@@ -4,7 +4,7 @@ import { basename, join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { Options } from '../../config/options.ts'
 import { screenOn } from '../../launch/screen.ts'
-import { systemError } from '../../node/os/system-error.ts'
+import { trySystemCall } from '../../node/os/system-error.ts'
 import { outcomeLines, printCause, printFinding, printResult } from '../../replay/describe.ts'
 import type { ReplayedStep, ReplayResult, ReplaySettings } from '../../replay/replay.ts'
 import type { TraceLine } from '../../trace/line.ts'
@@ -28,26 +28,29 @@ export const runReplay = (directory: string, args: ReplayArguments): number => {
     E.flatMap(monitorsIn(directory), (monitors) =>
       args.show === undefined
         ? replayAll(basename(resolve(directory)), monitors, options, args)
-        : show(monitors, options, args.show),
+        : showSteps(monitors, options, args.show),
     ),
   )
   if (E.isLeft(code)) errors.print(code.left)
   return E.isLeft(code) ? EXIT.error : code.right
 }
 
-const optionsOf = (words: readonly string[]): E.Either<string, OptionTexts> => {
+const optionsOf = (assignments: readonly string[]): E.Either<string, OptionTexts> => {
   const options = new Map<string, string>()
   const defaults = Options.of({ cluster: 'ceph', type: 'mon', id: '', host: '', pid: 0 })
-  for (const word of words) {
-    const at = word.indexOf('=')
-    if (at < 0) return E.left(`--option ${word}: expected NAME=VALUE, such as mon_lease=2`)
-    const [name, text] = [word.slice(0, at).trim().replace(/[ -]/g, '_'), word.slice(at + 1).trim()]
+  for (const assignment of assignments) {
+    const at = assignment.indexOf('=')
+    if (at < 0) return E.left(`--option ${assignment}: expected NAME=VALUE, such as mon_lease=2`)
+    const [name, text] = [
+      assignment.slice(0, at).trim().replace(/[ -]/g, '_'),
+      assignment.slice(at + 1).trim(),
+    ]
     const set = defaults.with('override', name, text)
     if (E.isLeft(set))
       return E.left(
         set.left._tag === 'InvalidValue'
-          ? `--option ${word}: not a value of this option${set.left.why === '' ? '' : `: ${set.left.why}`}`
-          : `--option ${word}: there is no such option; monclave ceph config ls lists them`,
+          ? `--option ${assignment}: not a value of this option${set.left.why === '' ? '' : `: ${set.left.why}`}`
+          : `--option ${assignment}: there is no such option; monclave ceph config ls lists them`,
       )
     options.set(name, text)
   }
@@ -68,7 +71,7 @@ const replay = (
   return result
 }
 
-const show = (
+const showSteps = (
   monitors: readonly RecordedMonitor[],
   options: OptionTexts,
   selection: string,
@@ -138,7 +141,7 @@ class Trace {
   }
 }
 
-interface Replayed {
+interface ReplayedMonitor {
   readonly name: string
   readonly result: ReplayResult
   readonly trace: Trace
@@ -150,7 +153,7 @@ const replayAll = (
   options: OptionTexts,
   { out, traces }: ReplayArguments,
 ): E.Either<string, number> => {
-  const all: Replayed[] = []
+  const replays: ReplayedMonitor[] = []
   for (const monitor of monitors) {
     const { name } = monitor
     const trace = new Trace(Math.floor(EVENTS_MAX / monitors.length))
@@ -158,17 +161,17 @@ const replayAll = (
     if (E.isLeft(result)) return result
     print(printResult(name, result.right))
     for (const line of explainFindings(monitor, options, result.right)) print(`  ${line}`)
-    all.push({ name, result: result.right, trace })
+    replays.push({ name, result: result.right, trace })
   }
-  if (all.every(({ result }) => result.replayedCount === 0))
+  if (replays.every(({ result }) => result.replayedCount === 0))
     return E.left(
       'no step can be replayed: a file needs the start of its process, a whole state, or the file before it',
     )
-  const written = traces === undefined ? E.right(undefined) : writeTraces(traces, all)
+  const written = traces === undefined ? E.right(undefined) : writeTraces(traces, replays)
   if (E.isLeft(written)) return E.left(`${traces ?? ''}: ${written.left}`)
   const changed = [...options].map(([name, text]) => `${name}=${text}`).join(' ')
-  const page = writeReplayPage(changed === '' ? title : `${title} with ${changed}`, all, out)
-  return E.map(() => (all.some(({ result }) => result.findingCount > 0) ? EXIT.differs : EXIT.same))(page)
+  const page = writeReplayPage(changed === '' ? title : `${title} with ${changed}`, replays, out)
+  return E.map(() => (replays.some(({ result }) => result.findingCount > 0) ? EXIT.differs : EXIT.same))(page)
 }
 
 /** Describes the step of each finding; with `--option`, also how its effects differ from those without the option. */
@@ -194,7 +197,7 @@ const explainFindings = (
       finding._tag === 'Fails'
         ? stackOf(finding.error)
         : finding._tag === 'Differs' && step !== undefined
-          ? changes(unchanged?.get(number), step, `--show ${monitor.name}:${number}`)
+          ? diffEffects(unchanged?.get(number), step, `--show ${monitor.name}:${number}`)
           : []
     return [
       step === undefined ? `step ${number}` : printCause(step),
@@ -214,7 +217,7 @@ const stackOf = (error: unknown): readonly string[] =>
  * Returns the diff between the effects of two replays of a step. A recording stores only hashes of effects, so without `--option` there is
  * no baseline to compare with.
  */
-const changes = (
+const diffEffects = (
   unchanged: ReplayedStep | undefined,
   changed: ReplayedStep,
   showHint: string,
@@ -222,27 +225,39 @@ const changes = (
   const [before = [], after = []] = [unchanged, changed].map((step) =>
     (step === undefined ? [] : outcomeLines(step)).filter((line) => !line.startsWith('log ')),
   )
-  const only = (sign: string, lines: readonly string[], others: ReadonlySet<string>): readonly string[] => {
-    const own = lines.filter((line) => !others.has(line))
-    const left = own.length - CHANGED_LINES_MAX
-    return [...own.slice(0, CHANGED_LINES_MAX), ...(left > 0 ? [`… and ${left} more: ${showHint}`] : [])].map(
-      (line) => `${sign} ${line}`,
-    )
+  const formatUniqueLines = (
+    sign: string,
+    lines: readonly string[],
+    others: ReadonlySet<string>,
+  ): readonly string[] => {
+    const uniqueLines = lines.filter((line) => !others.has(line))
+    const omittedCount = uniqueLines.length - CHANGED_LINES_MAX
+    return [
+      ...uniqueLines.slice(0, CHANGED_LINES_MAX),
+      ...(omittedCount > 0 ? [`… and ${omittedCount} more: ${showHint}`] : []),
+    ].map((line) => `${sign} ${line}`)
   }
-  return [...only('-', before, new Set(after)), ...only('+', after, new Set(before))]
+  return [
+    ...formatUniqueLines('-', before, new Set(after)),
+    ...formatUniqueLines('+', after, new Set(before)),
+  ]
 }
 
-const writeTraces = (directory: string, all: readonly Replayed[]): E.Either<string, void> =>
-  systemError(() => {
+const writeTraces = (directory: string, replays: readonly ReplayedMonitor[]): E.Either<string, void> =>
+  trySystemCall(() => {
     mkdirSync(directory, { recursive: true })
-    for (const { name, trace } of all) {
+    for (const { name, trace } of replays) {
       const text = trace.retainedLines().map((line) => `${JSON.stringify(line)}\n`)
       writeFileSync(join(directory, name + TRACE_SUFFIX), text.join(''), { mode: OUTPUT_MODE })
     }
   })
 
-const writeReplayPage = (title: string, all: readonly Replayed[], out: string): E.Either<string, void> => {
-  const traced = all.filter(({ trace }) => trace.retainedLines().length > 0)
+const writeReplayPage = (
+  title: string,
+  replays: readonly ReplayedMonitor[],
+  out: string,
+): E.Either<string, void> => {
+  const traced = replays.filter(({ trace }) => trace.retainedLines().length > 0)
   if (traced.length === 0)
     return E.right(void print('no page: no step of the election or of Paxos is replayed'))
   const traces = {

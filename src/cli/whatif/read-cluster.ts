@@ -19,7 +19,7 @@ interface ClusterDumps {
 
 const JSON_FORMAT = { format: 'json' }
 
-const dumpsAt = async (target: MonTarget): Promise<E.Either<string, ClusterDumps>> => {
+const fetchDumps = async (target: MonTarget): Promise<E.Either<string, ClusterDumps>> => {
   const map = await askMonMap(target)()
   if (E.isLeft(map)) return map
   const { fsid, ranks } = map.right
@@ -31,7 +31,7 @@ const dumpsAt = async (target: MonTarget): Promise<E.Either<string, ClusterDumps
     return code < 0 ? E.left(`${prefix}: Error ${errnoName(code)}: ${text}`) : E.right(data)
   }
   const problems: string[] = []
-  const optional = async (prefix: ReadCommand, args = {}): Promise<Buffer | undefined> => {
+  const readOptional = async (prefix: ReadCommand, args = {}): Promise<Buffer | undefined> => {
     const reply = await read(prefix, args)
     if (E.isRight(reply)) return reply.right
     problems.push(reply.left)
@@ -40,21 +40,21 @@ const dumpsAt = async (target: MonTarget): Promise<E.Either<string, ClusterDumps
   const osdmap = await read('osd getmap')
   if (E.isLeft(osdmap)) return osdmap
   // Without an active manager, a monitor would block the commands that it forwards to the manager.
-  const managers = await optional('mgr stat', JSON_FORMAT)
+  const managers = await readOptional('mgr stat', JSON_FORMAT)
   const hasManager = /"available":\s?true/.test(managers?.toString() ?? '')
   if (managers !== undefined && !hasManager) problems.push('no manager is active')
-  const pgmap = hasManager ? await optional('pg getmap') : undefined
+  const pgmap = hasManager ? await readOptional('pg getmap') : undefined
   const runningConfig =
     pgmap === undefined
       ? undefined
-      : await optional('config show', { who: `mon.${ranks[0] ?? ''}`, ...JSON_FORMAT })
+      : await readOptional('config show', { who: `mon.${ranks[0] ?? ''}`, ...JSON_FORMAT })
   const dumps = {
     'dumps.json': manifestFile(),
     osdmap: osdmap.right,
-    monmap: await optional('mon getmap'),
+    monmap: await readOptional('mon getmap'),
     pgmap,
-    'config.json': configFile(await optional('config dump', JSON_FORMAT), runningConfig),
-    'fs.json': await optional('fs ls', JSON_FORMAT),
+    'config.json': configFile(await readOptional('config dump', JSON_FORMAT), runningConfig),
+    'fs.json': await readOptional('fs ls', JSON_FORMAT),
   }
   return E.right({ dumps, problems })
 }
@@ -63,7 +63,7 @@ const dumpsAt = async (target: MonTarget): Promise<E.Either<string, ClusterDumps
 export const readCluster = async (targets: readonly MonTarget[]): Promise<E.Either<string, ClusterDumps>> => {
   let result: E.Either<string, ClusterDumps> = E.left('no monitor')
   for (const target of targets) {
-    result = await dumpsAt(target)
+    result = await fetchDumps(target)
     if (E.isRight(result)) break
   }
   return result

@@ -10,7 +10,7 @@ import { splitArgument } from '../../config/split-argument.ts'
 import { optionNameOf } from '../../config/option.ts'
 import { parseSettings } from '../../launch/settings.ts'
 import { now } from '../../node/os/clock.ts'
-import { systemError } from '../../node/os/system-error.ts'
+import { trySystemCall } from '../../node/os/system-error.ts'
 import { type Dumps, snapshotOf } from '../../whatif/dumps.ts'
 import { rehearsalJson } from '../../whatif/json.ts'
 import { printRehearsal } from '../../whatif/print.ts'
@@ -29,17 +29,21 @@ interface Arguments extends CephArguments {
 }
 
 const parseArguments = (argv: readonly string[]): E.Either<string, Arguments> => {
-  const own = new Map<string, string[]>(['--from', '--save', '--set'].map((name) => [name, []]))
+  const optionValues = new Map<string, string[]>(['--from', '--save', '--set'].map((name) => [name, []]))
   const rest: string[] = []
   for (let at = 0; at < argv.length; at++) {
-    const word = argv[at] ?? ''
-    const { name, inline } = splitArgument(word)
-    const values = own.get(name)
-    const value = values === undefined ? word : (inline ?? argv[++at])
-    if (value === undefined) return E.left(`${word} needs a value`)
+    const argument = argv[at] ?? ''
+    const { name, inline } = splitArgument(argument)
+    const values = optionValues.get(name)
+    const value = values === undefined ? argument : (inline ?? argv[++at])
+    if (value === undefined) return E.left(`${argument} needs a value`)
     ;(values ?? rest).push(value)
   }
-  const [from, save, set = []] = [own.get('--from')?.at(-1), own.get('--save')?.at(-1), own.get('--set')]
+  const [from, save, set = []] = [
+    optionValues.get('--from')?.at(-1),
+    optionValues.get('--save')?.at(-1),
+    optionValues.get('--set'),
+  ]
   return E.flatMap(parseCephArguments(argumentsOf(process.env, rest)), (args) => {
     if (!['plain', 'json', 'json-pretty'].includes(args.format ?? 'plain'))
       return E.left(`--format ${args.format ?? ''}: choose from plain, json, json-pretty`)
@@ -49,13 +53,13 @@ const parseArguments = (argv: readonly string[]): E.Either<string, Arguments> =>
   })
 }
 
-const questionOf = ({ words, set, inFile }: Arguments): E.Either<string, RehearsalRequest> =>
+const requestOf = ({ words, set, inFile }: Arguments): E.Either<string, RehearsalRequest> =>
   pipe(
     E.bindTo('steps')(stepsOf(words)),
     E.bind('given', () => parseSettings(set)),
     E.bind('input', () =>
       E.mapLeft((why: string) => `-i ${inFile ?? ''}: ${why}`)(
-        systemError(() =>
+        trySystemCall(() =>
           inFile === undefined ? Buffer.alloc(0) : readFileSync(inFile === '-' ? STDIN : inFile),
         ),
       ),
@@ -91,17 +95,19 @@ const dumpsOf = (args: Arguments): TE.TaskEither<string, Dumps> =>
 const report = ({ format = 'plain', outFile }: Arguments, rehearsal: Rehearsal): E.Either<string, number> => {
   const { prediction, replies } = rehearsal
   const last = replies.at(-1)
-  let printed = rehearsal
+  let rehearsalToPrint = rehearsal
   if (outFile !== undefined && outFile !== '-' && last !== undefined && prediction !== undefined) {
-    const written = systemError(() => writeFileSync(outFile, last.reply.data))
+    const written = trySystemCall(() => writeFileSync(outFile, last.reply.data))
     if (E.isLeft(written)) return E.left(`-o ${outFile}: ${written.left}`)
     const reply = { ...last.reply, data: Buffer.alloc(0) }
-    printed = { ...rehearsal, replies: replies.with(-1, { ...last, reply }) }
+    rehearsalToPrint = { ...rehearsal, replies: replies.with(-1, { ...last, reply }) }
   }
   const indent = format === 'json' ? undefined : 2
   print(
     process.stdout,
-    format === 'plain' ? printRehearsal(printed) : JSON.stringify(rehearsalJson(printed), undefined, indent),
+    format === 'plain'
+      ? printRehearsal(rehearsalToPrint)
+      : JSON.stringify(rehearsalJson(rehearsalToPrint), undefined, indent),
   )
   if (prediction === undefined) return E.right(EXIT.refused)
   return E.right(prediction.unavailable.length === 0 ? EXIT.available : EXIT.unavailable)
@@ -113,8 +119,8 @@ const execute = async (args: Arguments, help: string): Promise<E.Either<string, 
     return E.right(EXIT.available)
   }
   if (args.words.length === 0 && args.save === undefined) return E.left(help.trimEnd())
-  const question = questionOf(args)
-  if (E.isLeft(question)) return question
+  const request = requestOf(args)
+  if (E.isLeft(request)) return request
   const dumps = await dumpsOf(args)()
   if (E.isLeft(dumps)) return dumps
   if (args.save !== undefined) print(process.stderr, `saved the dumps in ${args.save}`)
@@ -122,7 +128,7 @@ const execute = async (args: Arguments, help: string): Promise<E.Either<string, 
   return pipe(
     snapshotOf(dumps.right),
     E.mapLeft((why) => (args.from === undefined ? why : `--from ${args.from}: ${why}`)),
-    E.flatMap((snapshot) => rehearse(snapshot, question.right)),
+    E.flatMap((snapshot) => rehearse(snapshot, request.right)),
     E.flatMap((rehearsal) => report(args, rehearsal)),
   )
 }

@@ -4,7 +4,7 @@
  */
 import { expectDefined } from '../../base/assert.ts'
 import { Reader } from '../reader.ts'
-import { encoded } from '../writer.ts'
+import { toBytes } from '../writer.ts'
 import type { EntityAddr } from './entity-addr.ts'
 
 declare const brand: unique symbol
@@ -15,7 +15,7 @@ export type AddrKey = string & { readonly [brand]: 'AddrKey' }
  * Source: ceph src/msg/msg_types.h operator< of entity_addr_t.
  */
 export const addrKey = (addr: EntityAddr): AddrKey =>
-  encoded((w) => {
+  toBytes((w) => {
     w.u32(addr.type)
     w.u32(addr.nonce)
     w.raw(addr.sockaddr)

@@ -61,22 +61,22 @@ export const encodeCompatSet = (w: Writer, set: CompatSet): void => {
  * Returns whether a program with the features `supported` may read data with the features `required`: the program must support all
  * incompatible features.
  */
-export const isReadableBy = (other: CompatSet, own: CompatSet): boolean =>
-  [...other.incompat.keys()].every((id) => own.incompat.has(id))
+export const isReadableBy = (required: CompatSet, supported: CompatSet): boolean =>
+  [...required.incompat.keys()].every((id) => supported.incompat.has(id))
 
 /** Returns whether a program with the features `supported` may also modify data with the features `required`. */
-export const isWriteableBy = (other: CompatSet, own: CompatSet): boolean =>
-  isReadableBy(other, own) && [...other.roCompat.keys()].every((id) => own.roCompat.has(id))
+export const isWriteableBy = (required: CompatSet, supported: CompatSet): boolean =>
+  isReadableBy(required, supported) && [...required.roCompat.keys()].every((id) => supported.roCompat.has(id))
 
 /** Prints the features in `required` that `supported` lacks, as `compat={},rocompat={},incompat={ID=NAME,…}`. */
-export const unsupportedFeatures = (other: CompatSet, own: CompatSet): string => {
+export const printUnsupportedFeatures = (required: CompatSet, supported: CompatSet): string => {
   const printMissing = (theirs: CompatFeatures, ours: CompatFeatures): string =>
     sortedEntries(theirs, byBigint)
       .filter(([id]) => !ours.has(id))
       .map(([id, name]) => `${id}=${name}`)
       .join(',')
   return (
-    `compat={${printMissing(other.compat, own.compat)}},rocompat={${printMissing(other.roCompat, own.roCompat)}},` +
-    `incompat={${printMissing(other.incompat, own.incompat)}}`
+    `compat={${printMissing(required.compat, supported.compat)}},rocompat={${printMissing(required.roCompat, supported.roCompat)}},` +
+    `incompat={${printMissing(required.incompat, supported.incompat)}}`
   )
 }

@@ -39,13 +39,13 @@ export const decodeConnectionReport = (r: Reader): ConnectionReport =>
     version: r.u64(),
   }))
 
-const putRank = (w: Writer, rank: number): void => w.i32(rank)
+const encodeRank = (w: Writer, rank: number): void => w.i32(rank)
 
 export const encodeConnectionReport = (w: Writer, report: ConnectionReport): void =>
   w.versioned(1, 1, () => {
     w.i32(report.rank)
-    w.map(report.current, byNumber, putRank, (out, alive) => out.bool(alive))
-    w.map(report.history, byNumber, putRank, (out, score) => out.f64(score))
+    w.map(report.current, byNumber, encodeRank, (out, alive) => out.bool(alive))
+    w.map(report.history, byNumber, encodeRank, (out, score) => out.f64(score))
     w.u32(report.epoch)
     w.u64(report.version)
   })
@@ -65,5 +65,5 @@ export const encodeConnectionTracker = (w: Writer, tracker: ConnectionTracker): 
     w.u32(tracker.epoch)
     w.u64(tracker.version)
     w.f64(tracker.halfLife)
-    w.map(tracker.reports, byNumber, putRank, encodeConnectionReport)
+    w.map(tracker.reports, byNumber, encodeRank, encodeConnectionReport)
   })

@@ -11,7 +11,7 @@ import { isIPv4, isIPv6, SocketAddress } from 'node:net'
 import { expectDefined } from '../../base/assert.ts'
 import { copyOf } from '../../base/unshared.ts'
 import type { Reader } from '../reader.ts'
-import { encoded, type Writer } from '../writer.ts'
+import { toBytes, type Writer } from '../writer.ts'
 
 /** Address types. `cidr` denotes an address range, whose nonce is the prefix length. */
 export const ADDR_TYPE = { none: 0, legacy: 1, msgr2: 2, any: 3, cidr: 4 } as const
@@ -212,12 +212,12 @@ export const parseAddrvec = (text: string, defaultType: AddrType = 'msgr2'): Ent
 }
 
 // An IPv6 address without brackets cannot have a port: it would be ambiguous where the port starts.
-const ADDR =
+const ADDR_PATTERN =
   /^(?:(v1|v2|any):)?(?:(?:\[([0-9a-fA-F:.]+)\]|([0-9.]+))(?::(\d{1,5}))?|([0-9a-fA-F]*:[0-9a-fA-F:.]*))(?:\/(\d{1,10}))?$/
 
 /** Parses one address of the form `v2:ip:port/nonce`; type, port and nonce are optional. */
 export const parseAddr = (text: string, defaultType: AddrType = 'msgr2'): EntityAddr | undefined => {
-  const match = ADDR.exec(text)
+  const match = ADDR_PATTERN.exec(text)
   if (match === null) return undefined
   const [, prefix, bracketed, ip4, portText, bare, nonceText] = match
   const ip6 = bracketed ?? bare
@@ -240,7 +240,7 @@ export const sameAddrvec = (a: EntityAddrvec, b: EntityAddrvec): boolean =>
 export const compareAddr = (a: EntityAddr, b: EntityAddr): number => nativeBytes(a).compare(nativeBytes(b))
 
 const nativeBytes = (addr: EntityAddr): Buffer =>
-  encoded((w) => {
+  toBytes((w) => {
     w.u32(addr.type)
     w.u32(addr.nonce)
     w.raw(addr.sockaddr)

@@ -8,7 +8,7 @@
  */
 import { crc32c } from '../crc32c.ts'
 import type { Reader } from '../reader.ts'
-import { encoded, type Writer } from '../writer.ts'
+import { toBytes, type Writer } from '../writer.ts'
 import { decodeEntityNumber, encodeEntityNumber, type EntityNumber } from './entity-name.ts'
 
 export interface MessageHeader {
@@ -30,7 +30,7 @@ export const MESSAGE_CRC_SEED = 0
 const CRC_BYTES = 4
 
 export const encodeMessageHeader = (w: Writer, header: MessageHeader): void => {
-  const bytes = encoded((h) => {
+  const bytes = toBytes((h) => {
     h.u64(header.seq)
     h.u64(header.tid)
     h.u16(header.type)

@@ -4,7 +4,7 @@
  */
 import { expectDefined } from '../../base/assert.ts'
 import { Reader } from '../reader.ts'
-import { encoded, type Writer } from '../writer.ts'
+import { toBytes, type Writer } from '../writer.ts'
 import { decodeEntityAddrvec, encodeEntityAddrvec, type EntityAddrvec } from './entity-addr.ts'
 
 declare const brand: unique symbol
@@ -12,7 +12,7 @@ declare const brand: unique symbol
 export type PackedAddrs = string & { readonly [brand]: 'PackedAddrs' }
 
 export const packAddrs = (addrs: EntityAddrvec): PackedAddrs =>
-  encoded((w) => {
+  toBytes((w) => {
     encodeEntityAddrvec(w, addrs)
   }).toString('latin1') as PackedAddrs
 
@@ -33,14 +33,14 @@ export const decodePackedAddrs = (r: Reader): PackedAddrs =>
 /** Decodes an array of addrvecs. The results are slices of one string, which are cheaper to allocate and collect than separate strings. */
 export const decodePackedAddrsArray = (r: Reader): readonly PackedAddrs[] => {
   const bytes = r.peekRest()
-  const ends = endsOfArray(bytes)
+  const ends = findElementEnds(bytes)
   if (ends === undefined) return r.array(decodePackedAddrs)
   const text = r.raw(ends.at(-1) ?? COUNT_BYTES).toString('latin1')
   return ends.map((end, i) => text.slice(ends[i - 1] ?? COUNT_BYTES, end) as PackedAddrs)
 }
 
 /** Returns the end offset of each element; undefined unless all are encoded as `packAddrs` would write them. */
-const endsOfArray = (bytes: Buffer): readonly number[] | undefined => {
+const findElementEnds = (bytes: Buffer): readonly number[] | undefined => {
   if (bytes.length < COUNT_BYTES) return undefined
   const ends: number[] = []
   for (let [left, at] = [bytes.readUInt32LE(0), COUNT_BYTES]; left > 0; left--) {

@@ -36,7 +36,7 @@ type BucketHeader = Pick<CrushBucket, 'id' | 'type' | 'hash' | 'weight'>
  * Builds a bucket with the algorithm `alg`. The caller passes the total weight, because Ceph adjusts that weight incrementally.
  * Shape: a uniform bucket uses the weight of its first item for all items.
  */
-export const bucketWith = (
+export const buildBucket = (
   { id, type, hash, weight }: BucketHeader,
   alg: BucketAlg,
   { items, weights: itemWeights }: BucketContent,
@@ -116,8 +116,8 @@ const strawsOf = (weights: readonly number[], version: number): readonly number[
   const weightAt = (rank: number): number => weights[order[rank] ?? 0] ?? 0
   let remaining = weights.length
   let straw = 1
-  let below = 0
-  let last = 0
+  let weightBelow = 0
+  let previousWeight = 0
   for (const [rank, position] of order.entries()) {
     const weight = weightAt(rank)
     if (weight === 0) {
@@ -127,13 +127,13 @@ const strawsOf = (weights: readonly number[], version: number): readonly number[
     straws[position] = Math.trunc(straw * STRAW_ONE) >>> 0
     const next = weightAt(rank + 1)
     if (rank + 1 === order.length || (version === 0 && next === weight)) continue
-    below += (weight - last) * remaining
+    weightBelow += (weight - previousWeight) * remaining
     remaining -= version === 0 ? countEqualWeights(order, weightAt, rank + 1) : 1
     // Ceph multiplies in 32 bits.
-    const above = Math.imul(remaining, next - weight) >>> 0
-    const share = below / (below + above)
+    const weightAbove = Math.imul(remaining, next - weight) >>> 0
+    const share = weightBelow / (weightBelow + weightAbove)
     straw *= remaining === 0 ? 1 : Math.pow(1 / share, 1 / remaining)
-    last = weight
+    previousWeight = weight
   }
   return straws
 }

@@ -55,7 +55,7 @@ export const isOut = ({ weights, x, witness }: ChooseContext, device: number): b
   return weight === 0 || (hash2(x, device) & 0xffff) >= weight
 }
 
-export const argOf = (context: ChooseContext, bucket: CrushBucket): ChooseArg | undefined =>
+export const chooseArgOf = (context: ChooseContext, bucket: CrushBucket): ChooseArg | undefined =>
   context.chooseArgs?.get(-1 - bucket.id)
 
 const typeOf = (map: CrushMap, item: number): number => (item >= 0 ? 0 : (bucketOf(map, item)?.type ?? -1))
@@ -81,14 +81,14 @@ export const chooseFirstn = (
   count: number,
 ): number => {
   let filled = outpos
-  let room = count
-  for (let rep = context.stable ? 0 : outpos; rep < call.numrep && room > 0; rep++) {
+  let freeSlots = count
+  for (let rep = context.stable ? 0 : outpos; rep < call.numrep && freeSlots > 0; rep++) {
     if (exceedsEffort(context)) break
-    const item = placeReplica(context, call, rep, filled, room)
+    const item = placeReplica(context, call, rep, filled, freeSlots)
     if (item === undefined) continue
     call.out[filled] = item
     filled++
-    room--
+    freeSlots--
   }
   return filled
 }
@@ -100,7 +100,7 @@ const placeReplica = (
   call: FirstnCall,
   rep: number,
   outpos: number,
-  room: number,
+  freeSlots: number,
 ): number | undefined => {
   const { map, x, localRetries, localFallbackRetries } = context
   let ftotal = 0
@@ -116,7 +116,7 @@ const placeReplica = (
         const exhaustive = localFallbackRetries > 0 && flocal >= size >> 1 && flocal > localFallbackRetries
         const item = exhaustive
           ? chooseByPermutation(bucket, x, r)
-          : chooseFromBucket(bucket, x, r, argOf(context, bucket), outpos)
+          : chooseFromBucket(bucket, x, r, chooseArgOf(context, bucket), outpos)
         context.witness?.onChoice(bucket, x, r, item)
         if (item >= map.maxDevices) return undefined
         if (typeOf(map, item) !== call.type) {
@@ -126,7 +126,7 @@ const placeReplica = (
           continue
         }
         collide = call.out.lastIndexOf(item, outpos - 1) >= 0 && outpos > 0
-        if (!collide && isUsable(context, call, item, r, outpos, room)) return item
+        if (!collide && isUsable(context, call, item, r, outpos, freeSlots)) return item
       }
       ftotal++
       flocal++
@@ -145,14 +145,14 @@ const isUsable = (
   item: number,
   r: number,
   outpos: number,
-  room: number,
+  freeSlots: number,
 ): boolean => {
   if (call.leaves !== undefined) {
-    const below = bucketOf(context.map, item)
-    if (item >= 0 || below === undefined) call.leaves[outpos] = item
+    const childBucket = bucketOf(context.map, item)
+    if (item >= 0 || childBucket === undefined) call.leaves[outpos] = item
     else {
       const leaf: FirstnCall = {
-        bucket: below,
+        bucket: childBucket,
         numrep: context.stable ? 1 : outpos + 1,
         type: 0,
         out: call.leaves,
@@ -161,7 +161,7 @@ const isUsable = (
         recurseTries: 0,
         parentR: context.varyR > 0 ? r >> (context.varyR - 1) : 0,
       }
-      if (chooseFirstn(context, leaf, outpos, room) <= outpos) return false
+      if (chooseFirstn(context, leaf, outpos, freeSlots) <= outpos) return false
     }
   }
   return item < 0 || !isOut(context, item)
@@ -220,7 +220,7 @@ const placeShard = (
     // A uniform bucket whose size is a multiple of `numrep` would otherwise repeat its choices in later rounds.
     const stride = bucket.alg === 'uniform' && size % call.numrep === 0 ? call.numrep + 1 : call.numrep
     const r = rep + call.parentR + stride * ftotal
-    const item = chooseFromBucket(bucket, x, r, argOf(context, bucket), begin)
+    const item = chooseFromBucket(bucket, x, r, chooseArgOf(context, bucket), begin)
     context.witness?.onChoice(bucket, x, r, item)
     if (item >= map.maxDevices) return CRUSH_ITEM_NONE
     if (typeOf(map, item) !== call.type) {
@@ -243,13 +243,13 @@ const placeLeaf = (
   r: number,
 ): boolean => {
   const leaves = call.leaves ?? []
-  const below = bucketOf(context.map, item)
-  if (item >= 0 || below === undefined) {
+  const childBucket = bucketOf(context.map, item)
+  if (item >= 0 || childBucket === undefined) {
     leaves[rep] = item
     return true
   }
   const leaf: IndepCall = {
-    bucket: below,
+    bucket: childBucket,
     numrep: call.numrep,
     type: 0,
     out: leaves,

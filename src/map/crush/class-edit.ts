@@ -3,7 +3,7 @@ import type { CrushDraft } from './draft.ts'
 import { rebuildShadows } from './shadow.ts'
 
 export const classIdOfName = (draft: CrushDraft, name: string): number | undefined =>
-  [...draft.classNames].find(([, known]) => known === name)?.[0]
+  [...draft.classNames].find(([, className]) => className === name)?.[0]
 
 /** Creates the class `name` unless it exists, and returns its id. */
 export const createClass = (draft: CrushDraft, name: string): number => {

@@ -11,7 +11,7 @@
 import { expectDefined } from '../../base/assert.ts'
 import { byBigint, byNumber } from '../../base/ordered.ts'
 import type { Reader } from '../../codec/reader.ts'
-import { encoded, type Writer } from '../../codec/writer.ts'
+import { toBytes, type Writer } from '../../codec/writer.ts'
 import {
   BUCKET_ALG,
   type BucketAlg,
@@ -85,9 +85,9 @@ const decodeNumbers = (r: Reader, count: number, item: () => number): number[] =
     r.fail({ _tag: 'TooManyElements', at: r.offset, count, have: r.remaining })
     return []
   }
-  const all = new Array<number>(count)
-  for (let i = 0; i < count; i++) all[i] = item()
-  return all
+  const numbers = new Array<number>(count)
+  for (let i = 0; i < count; i++) numbers[i] = item()
+  return numbers
 }
 
 const ALG_NAMES: ReadonlyMap<number, BucketAlg> = new Map(
@@ -156,16 +156,17 @@ const decodeNames = (r: Reader): Map<number, string> =>
 const decodeTunables = (r: Reader): CrushTunables => {
   const legacy = TUNABLES_LEGACY
   const hasTunables = r.remaining > 0
-  const next = (read: () => number, defaultValue: number): number => (r.remaining > 0 ? read() : defaultValue)
+  const readOrDefault = (read: () => number, defaultValue: number): number =>
+    r.remaining > 0 ? read() : defaultValue
   return {
     chooseLocalTries: hasTunables ? r.u32() : legacy.chooseLocalTries,
     chooseLocalFallbackTries: hasTunables ? r.u32() : legacy.chooseLocalFallbackTries,
     chooseTotalTries: hasTunables ? r.u32() : legacy.chooseTotalTries,
-    chooseleafDescendOnce: next(r.u32, legacy.chooseleafDescendOnce),
-    chooseleafVaryR: next(r.u8, legacy.chooseleafVaryR),
-    strawCalcVersion: next(r.u8, legacy.strawCalcVersion),
-    allowedBucketAlgs: next(r.u32, legacy.allowedBucketAlgs),
-    chooseleafStable: next(r.u8, legacy.chooseleafStable),
+    chooseleafDescendOnce: readOrDefault(r.u32, legacy.chooseleafDescendOnce),
+    chooseleafVaryR: readOrDefault(r.u8, legacy.chooseleafVaryR),
+    strawCalcVersion: readOrDefault(r.u8, legacy.strawCalcVersion),
+    allowedBucketAlgs: readOrDefault(r.u32, legacy.allowedBucketAlgs),
+    chooseleafStable: readOrDefault(r.u8, legacy.chooseleafStable),
     msrDescents: legacy.msrDescents,
     msrCollisionTries: legacy.msrCollisionTries,
   }
@@ -188,14 +189,14 @@ const decodeChooseArgs = (
     if (arg.ids.length > 0 && arg.ids.length !== bucket.items.length) r.bad(`choose_args ids of ${index}`)
     validArgs.set(
       index,
-      arg.weightSet.length === positions ? { ...arg, weightSet: fittedWeightSet(arg, bucket) } : arg,
+      arg.weightSet.length === positions ? { ...arg, weightSet: resizeWeightSet(arg, bucket) } : arg,
     )
   }
   return validArgs
 }
 
 // Pads or truncates each row of a weight set to one weight per item, as Ceph does when it decodes a map.
-const fittedWeightSet = (arg: ChooseArg, bucket: CrushBucket): readonly (readonly number[])[] =>
+const resizeWeightSet = (arg: ChooseArg, bucket: CrushBucket): readonly (readonly number[])[] =>
   arg.weightSet.map((row) => bucket.items.map((_, i) => row[i] ?? 0))
 
 export const encodeCrushMap = (w: Writer, map: CrushMap, hasMsr = false): void => {
@@ -296,12 +297,12 @@ const encodeTunables = (w: Writer, t: CrushTunables): void => {
 }
 
 const encodeChooseArgs = (w: Writer, args: ReadonlyMap<number, ChooseArg>): void => {
-  const filled = new Map([...args].filter(([, arg]) => arg.weightSet.length > 0 || arg.ids.length > 0))
-  w.map(filled, byNumber, u32, (out, arg) => {
+  const nonEmptyArgs = new Map([...args].filter(([, arg]) => arg.weightSet.length > 0 || arg.ids.length > 0))
+  w.map(nonEmptyArgs, byNumber, u32, (out, arg) => {
     out.array(arg.weightSet, (row, weights) => row.array(weights, u32))
     out.array(arg.ids, i32)
   })
 }
 
 /** Encodes a map in the format of `ceph osd getcrushmap`. */
-export const crushMapBytes = (map: CrushMap): Buffer => encoded((w) => encodeCrushMap(w, map))
+export const crushMapBytes = (map: CrushMap): Buffer => toBytes((w) => encodeCrushMap(w, map))

@@ -30,7 +30,7 @@ export const findRule = (map: CrushMap, ruleset: number, type: number, size: num
 }
 
 // The parameters that the set_* steps of a rule can change.
-interface Settings {
+interface RuleSettings {
   readonly chooseTries: number
   /** 0 to use the tunables. */
   readonly leafTries: number
@@ -68,7 +68,7 @@ type MappingInput = Pick<ChooseContext, 'map' | 'x' | 'weights' | 'chooseArgs' |
 export const runRule = (input: MappingInput, ruleId: number, resultMax: number): readonly number[] => {
   const { map } = input
   const { tunables } = map
-  let settings: Settings = {
+  let settings: RuleSettings = {
     // `choose_total_tries` counts only the retries, so the first try is added.
     chooseTries: tunables.chooseTotalTries + 1,
     leafTries: 0,
@@ -81,14 +81,14 @@ export const runRule = (input: MappingInput, ruleId: number, resultMax: number):
   if (rule !== undefined && isMsrRule(rule))
     return runMsrRule({ ...input, ...settings, stable: settings.stable !== 0 }, rule, resultMax)
   const result: number[] = []
-  let working: readonly number[] = []
+  let workingSet: readonly number[] = []
   for (const step of rule?.steps ?? []) {
-    if (step.op === RULE_OP.take) working = isItem(map, step.arg1) ? [step.arg1] : working
+    if (step.op === RULE_OP.take) workingSet = isItem(map, step.arg1) ? [step.arg1] : workingSet
     else if (step.op === RULE_OP.emit) {
-      append(result, working.slice(0, resultMax - result.length))
-      working = []
+      append(result, workingSet.slice(0, resultMax - result.length))
+      workingSet = []
     } else if (!CHOOSE_OPS.has(step.op)) settings = applySetting(settings, step)
-    else if (working.length > 0) working = chooseStep(input, settings, step, working, resultMax)
+    else if (workingSet.length > 0) workingSet = chooseStep(input, settings, step, workingSet, resultMax)
   }
   return result
 }
@@ -96,7 +96,7 @@ export const runRule = (input: MappingInput, ruleId: number, resultMax: number):
 const isItem = (map: CrushMap, item: number): boolean =>
   item >= 0 ? item < map.maxDevices : bucketOf(map, item) !== undefined
 
-const applySetting = (settings: Settings, { op, arg1 }: CrushRuleStep): Settings => {
+const applySetting = (settings: RuleSettings, { op, arg1 }: CrushRuleStep): RuleSettings => {
   switch (op) {
     case RULE_OP.set_choose_tries:
       return arg1 > 0 ? { ...settings, chooseTries: arg1 } : settings
@@ -119,9 +119,9 @@ const applySetting = (settings: Settings, { op, arg1 }: CrushRuleStep): Settings
 // placement, so objects are written out field by field: an object spread would take a third of the total time.
 const chooseStep = (
   { map, x, weights, chooseArgs, effort, witness }: MappingInput,
-  settings: Settings,
+  settings: RuleSettings,
   step: CrushRuleStep,
-  working: readonly number[],
+  workingSet: readonly number[],
   resultMax: number,
 ): readonly number[] => {
   const { localRetries, localFallbackRetries, varyR } = settings
@@ -144,15 +144,15 @@ const chooseStep = (
   const defaultLeafTries = firstn && map.tunables.chooseleafDescendOnce === 0 ? settings.chooseTries : 1
   const recurseTries = settings.leafTries > 0 ? settings.leafTries : defaultLeafTries
   const next: number[] = []
-  for (const id of working) {
+  for (const id of workingSet) {
     const bucket = bucketOf(map, id)
     if (numrep <= 0 || bucket === undefined) continue
     const out: number[] = []
     const leaves: number[] | undefined = toLeaves ? [] : undefined
     const tries = settings.chooseTries
     const call = { bucket, numrep, type: step.arg2, out, leaves, tries, recurseTries, parentR: 0 }
-    const room = resultMax - next.length
-    const count = firstn ? chooseFirstn(context, call, 0, room) : Math.min(numrep, room)
+    const freeSlots = resultMax - next.length
+    const count = firstn ? chooseFirstn(context, call, 0, freeSlots) : Math.min(numrep, freeSlots)
     if (!firstn) chooseIndep(context, call, 0, count)
     append(next, (leaves ?? out).slice(0, count))
   }

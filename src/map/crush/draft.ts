@@ -6,7 +6,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../base/assert.ts'
-import { bucketWith, type BucketContent, contentOf, defaultAlg, isSameStraw2 } from './bucket.ts'
+import { buildBucket, type BucketContent, contentOf, defaultAlg, isSameStraw2 } from './bucket.ts'
 import {
   type BucketAlg,
   type ChooseArg,
@@ -44,7 +44,7 @@ export class CrushDraft {
   classBuckets: Map<number, ReadonlyMap<number, number>>
   readonly chooseArgs: Map<bigint, Map<number, ChooseArg>>
   private hasStaleWeightSets = false
-  /** Item → ids of the buckets that hold it; see `withFixedShape`. */
+  /** Item → ids of the buckets that hold it; see `withParentIndex`. */
   private parentIds: ReadonlyMap<number, readonly number[]> | undefined
 
   constructor(map: CrushMap) {
@@ -105,7 +105,7 @@ export class CrushDraft {
   }
 
   idOfName(name: string): number | undefined {
-    for (const [id, known] of this.itemNames) if (known === name) return id
+    for (const [id, itemName] of this.itemNames) if (itemName === name) return id
     return undefined
   }
 
@@ -120,7 +120,7 @@ export class CrushDraft {
    * Runs `edit` with an index of each item's parents, so that `parentsOf` need not search all buckets. `edit` may change weights, but must
    * not add or remove items.
    */
-  withFixedShape(edit: () => void): void {
+  withParentIndex(edit: () => void): void {
     const parentIds = new Map<number, number[]>()
     for (const bucket of this.buckets)
       for (const item of bucket?.items ?? []) {
@@ -155,8 +155,8 @@ export class CrushDraft {
   /** Creates a bucket with this id, without weight sets. If `previous` equals the new bucket, `previous` is reused. */
   putBucket(id: number, type: number, alg: BucketAlg, content: BucketContent, previous?: CrushBucket): void {
     while (-1 - id >= this.buckets.length) this.grow()
-    const head = { id, type, hash: CRUSH_HASH_RJENKINS1, weight: content.weights.reduce(sum, 0) }
-    const bucket = bucketWith(head, alg, content, this.tunables.strawCalcVersion)
+    const header = { id, type, hash: CRUSH_HASH_RJENKINS1, weight: content.weights.reduce(sum, 0) }
+    const bucket = buildBucket(header, alg, content, this.tunables.strawCalcVersion)
     this.buckets[-1 - id] = previous !== undefined && isSameStraw2(previous, bucket) ? previous : bucket
   }
 
@@ -179,12 +179,16 @@ export class CrushDraft {
     for (const args of this.chooseArgs.values()) args.delete(-1 - id)
   }
 
-  // Replaces the content of a bucket and adds `added` to its weight.
-  private replaceContent(id: number, change: (content: BucketContent) => BucketContent, added: number): void {
+  // Replaces the content of a bucket and adds `weightDelta` to its weight.
+  private replaceContent(
+    id: number,
+    change: (content: BucketContent) => BucketContent,
+    weightDelta: number,
+  ): void {
     const bucket = expectDefined(this.bucket(id), `CRUSH bucket ${id}`)
-    const head = { id, type: bucket.type, hash: bucket.hash, weight: bucket.weight + added }
+    const header = { id, type: bucket.type, hash: bucket.hash, weight: bucket.weight + weightDelta }
     const content = change(contentOf(bucket))
-    this.buckets[-1 - id] = bucketWith(head, bucket.alg, content, this.tunables.strawCalcVersion)
+    this.buckets[-1 - id] = buildBucket(header, bucket.alg, content, this.tunables.strawCalcVersion)
   }
 
   /** Appends an item to a bucket and to its weight sets. The bucket must be able to grow; see `canGrow`. */
@@ -194,7 +198,7 @@ export class CrushDraft {
       ({ items, weights }) => ({ items: [...items, item], weights: [...weights, weight] }),
       weight,
     )
-    this.changeArgs(bucketId, ({ weightSet, ids }) => ({
+    this.updateChooseArgs(bucketId, ({ weightSet, ids }) => ({
       weightSet: weightSet.map((row) => [...row, weight]),
       ids: ids.length === 0 ? ids : [...ids, item],
     }))
@@ -210,13 +214,13 @@ export class CrushDraft {
       ({ items, weights }) => ({ items: without(items), weights: without(weights) }),
       -Math.min(bucket.weight, itemWeight(bucket, position)),
     )
-    this.changeArgs(bucketId, ({ weightSet, ids }) => ({
+    this.updateChooseArgs(bucketId, ({ weightSet, ids }) => ({
       weightSet: weightSet.map(without),
       ids: without(ids),
     }))
   }
 
-  private changeArgs(bucketId: number, change: (arg: ChooseArg) => ChooseArg): void {
+  private updateChooseArgs(bucketId: number, change: (arg: ChooseArg) => ChooseArg): void {
     for (const args of this.chooseArgs.values()) {
       const arg = args.get(-1 - bucketId)
       if (arg !== undefined) args.set(-1 - bucketId, change(arg))
@@ -244,12 +248,12 @@ export class CrushDraft {
       bucketId,
       ({ items, weights }) => ({
         items,
-        weights: weights.map((own, i) => (isUniform || i === position ? weight : own)),
+        weights: weights.map((oldWeight, i) => (isUniform || i === position ? weight : oldWeight)),
       }),
       change,
     )
     if (weightSets)
-      this.changeArgs(bucketId, (arg) => ({
+      this.updateChooseArgs(bucketId, (arg) => ({
         ...arg,
         weightSet: arg.weightSet.map((row) => row.with(position, weight)),
       }))
@@ -259,8 +263,8 @@ export class CrushDraft {
 
   /** Propagates a bucket's weight to its ancestors. */
   propagateWeight(bucketId: number): void {
-    const own = this.bucket(bucketId)?.weight ?? 0
-    for (const parent of this.parentsOf(bucketId)) this.setWeight(parent.id, bucketId, own, false)
+    const bucketWeight = this.bucket(bucketId)?.weight ?? 0
+    for (const parent of this.parentsOf(bucketId)) this.setWeight(parent.id, bucketId, bucketWeight, false)
   }
 
   /** Whether `item` is `root` or below it. */

@@ -66,7 +66,7 @@ export const crushRuleJson = (map: CrushMap, id: number, rule: CrushRule, releas
 })
 
 const stepJson = (map: CrushMap, { op, arg1, arg2 }: CrushRule['steps'][number]): JsonRecord => {
-  const choose = (name: string): JsonRecord => ({
+  const chooseStepJson = (name: string): JsonRecord => ({
     op: name,
     num: arg1,
     type: map.typeNames.get(arg2) ?? '',
@@ -79,19 +79,19 @@ const stepJson = (map: CrushMap, { op, arg1, arg2 }: CrushRule['steps'][number])
     case RULE_OP.emit:
       return { op: 'emit' }
     case RULE_OP.choose_firstn:
-      return choose('choose_firstn')
+      return chooseStepJson('choose_firstn')
     case RULE_OP.choose_indep:
-      return choose('choose_indep')
+      return chooseStepJson('choose_indep')
     case RULE_OP.chooseleaf_firstn:
-      return choose('chooseleaf_firstn')
+      return chooseStepJson('chooseleaf_firstn')
     case RULE_OP.chooseleaf_indep:
-      return choose('chooseleaf_indep')
+      return chooseStepJson('chooseleaf_indep')
     case RULE_OP.set_choose_tries:
       return { op: 'set_choose_tries', num: arg1 }
     case RULE_OP.set_chooseleaf_tries:
       return { op: 'set_chooseleaf_tries', num: arg1 }
     case RULE_OP.choose_msr:
-      return choose('choosemsr')
+      return chooseStepJson('choosemsr')
     default:
       return { opcode: op, arg1, arg2 }
   }
@@ -100,7 +100,7 @@ const stepJson = (map: CrushMap, { op, arg1, arg2 }: CrushRule['steps'][number])
 export const crushTunablesJson = (map: CrushMap, release: number): JsonRecord => {
   const supportsMsr = release >= SINCE.msrRules
   const { tunables } = map
-  const needs = crushRequirement(map)
+  const requirement = crushRequirement(map)
   const profile = tunablesProfile(tunables)
   return {
     choose_local_tries: tunables.chooseLocalTries,
@@ -118,15 +118,15 @@ export const crushTunablesJson = (map: CrushMap, release: number): JsonRecord =>
     optimal_tunables: Number(profile === 'jewel'),
     legacy_tunables: Number(profile === 'argonaut'),
     minimum_required_version: minRequiredVersion(map),
-    require_feature_tunables: Number(needs.tunables),
-    require_feature_tunables2: Number(needs.tunables2),
-    has_v2_rules: Number(needs.v2Rules),
-    require_feature_tunables3: Number(needs.tunables3),
-    has_v3_rules: Number(needs.v3Rules),
-    has_v4_buckets: Number(needs.straw2Buckets),
-    require_feature_tunables5: Number(needs.tunables5),
-    has_v5_rules: Number(needs.v5Rules),
-    ...(supportsMsr ? { has_msr_rules: Number(needs.msrRules) } : {}),
+    require_feature_tunables: Number(requirement.tunables),
+    require_feature_tunables2: Number(requirement.tunables2),
+    has_v2_rules: Number(requirement.v2Rules),
+    require_feature_tunables3: Number(requirement.tunables3),
+    has_v3_rules: Number(requirement.v3Rules),
+    has_v4_buckets: Number(requirement.straw2Buckets),
+    require_feature_tunables5: Number(requirement.tunables5),
+    has_v5_rules: Number(requirement.v5Rules),
+    ...(supportsMsr ? { has_msr_rules: Number(requirement.msrRules) } : {}),
   }
 }
 

@@ -144,8 +144,8 @@ export const hashBytes = (bytes: Buffer): number => {
   let a = GOLDEN_RATIO
   let b = GOLDEN_RATIO
   let c = 0
-  const whole = bytes.length - (bytes.length % BLOCK_BYTES)
-  for (let at = 0; at < whole; at += BLOCK_BYTES) {
+  const fullBlockBytes = bytes.length - (bytes.length % BLOCK_BYTES)
+  for (let at = 0; at < fullBlockBytes; at += BLOCK_BYTES) {
     mix(a + bytes.readUInt32LE(at), b + bytes.readUInt32LE(at + 4), c + bytes.readUInt32LE(at + 8))
     a = outA
     b = outB
@@ -154,7 +154,7 @@ export const hashBytes = (bytes: Buffer): number => {
   // The lowest byte of c is reserved for the length: the remaining bytes fill a and b from their lowest byte, c from its
   // second.
   const tail = Buffer.alloc(BLOCK_BYTES + 1)
-  bytes.copy(tail, 0, whole)
+  bytes.copy(tail, 0, fullBlockBytes)
   mix(a + tail.readUInt32LE(0), b + tail.readUInt32LE(4), c + bytes.length + tail.readUIntLE(8, 3) * 256)
   return outC >>> 0
 }

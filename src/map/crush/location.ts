@@ -20,7 +20,7 @@ interface LocationIndex {
 }
 
 // Builds the index of a map. The result is cached, because a cluster-wide change looks up the location of every OSD.
-const indexOf = memoize((map: CrushMap): LocationIndex => {
+const locationIndexOf = memoize((map: CrushMap): LocationIndex => {
   const parents = new Map<number, CrushBucket>()
   for (const bucket of map.buckets)
     if (bucket !== undefined && !isShadowItem(map, bucket.id))
@@ -31,13 +31,14 @@ const indexOf = memoize((map: CrushMap): LocationIndex => {
 })
 
 /** The bucket with the lowest index that holds `id`, shadow buckets excluded. */
-export const parentOf = (map: CrushMap, id: number): CrushBucket | undefined => indexOf(map).parents.get(id)
+export const parentOf = (map: CrushMap, id: number): CrushBucket | undefined =>
+  locationIndexOf(map).parents.get(id)
 
 /** Type and name of every bucket above `id`, nearest first. */
 const locationOf = (map: CrushMap, id: number): readonly (readonly [type: string, name: string])[] => {
   const path: [string, string][] = []
-  for (let at = parentOf(map, id); at !== undefined; at = parentOf(map, at.id))
-    path.push([map.typeNames.get(at.type) ?? '', map.itemNames.get(at.id) ?? ''])
+  for (let ancestor = parentOf(map, id); ancestor !== undefined; ancestor = parentOf(map, ancestor.id))
+    path.push([map.typeNames.get(ancestor.type) ?? '', map.itemNames.get(ancestor.id) ?? ''])
   return path
 }
 
@@ -48,12 +49,12 @@ export const printLocation = (map: CrushMap, id: number): string => {
 }
 
 const printPath = (map: CrushMap, bucket: CrushBucket): string => {
-  const { paths } = indexOf(map)
+  const { paths } = locationIndexOf(map)
   const cached = paths.get(bucket.id)
   if (cached !== undefined) return cached
-  const above = printLocation(map, bucket.id)
-  const own = `${map.typeNames.get(bucket.type) ?? ''}=${map.itemNames.get(bucket.id) ?? ''}`
-  const path = above === '' ? own : `${above},${own}`
+  const parentPath = printLocation(map, bucket.id)
+  const segment = `${map.typeNames.get(bucket.type) ?? ''}=${map.itemNames.get(bucket.id) ?? ''}`
+  const path = parentPath === '' ? segment : `${parentPath},${segment}`
   paths.set(bucket.id, path)
   return path
 }
@@ -65,13 +66,14 @@ export const locationMap = (map: CrushMap, id: number): ReadonlyMap<string, stri
 /** The name of the bucket of type `typeName` above `id`. If there are several such buckets, the highest is used. */
 export const ancestorName = (map: CrushMap, id: number, typeName: string): string | undefined => {
   let name: string | undefined
-  for (let at = parentOf(map, id); at !== undefined; at = parentOf(map, at.id))
-    if ((map.typeNames.get(at.type) ?? '') === typeName) name = map.itemNames.get(at.id) ?? ''
+  for (let ancestor = parentOf(map, id); ancestor !== undefined; ancestor = parentOf(map, ancestor.id))
+    if ((map.typeNames.get(ancestor.type) ?? '') === typeName) name = map.itemNames.get(ancestor.id) ?? ''
   return name
 }
 
 /** Id of the item called `name`. */
-export const itemIdOfName = (map: CrushMap, name: string): number | undefined => indexOf(map).ids.get(name)
+export const itemIdOfName = (map: CrushMap, name: string): number | undefined =>
+  locationIndexOf(map).ids.get(name)
 
 /** Devices at or below `id`, lowest first. Source: CrushWrapper::get_leaves. */
 export const devicesUnder = (map: CrushMap, id: number): readonly number[] =>
@@ -80,7 +82,7 @@ export const devicesUnder = (map: CrushMap, id: number): readonly number[] =>
 /** The devices that a rule may choose. Rules that begin at the same items have the same set. */
 export const devicesOfRule = (map: CrushMap, rule: number): ReadonlySet<number> => {
   const roots = (map.rules[rule]?.steps ?? []).flatMap(({ op, arg1 }) => (op === RULE_OP.take ? [arg1] : []))
-  const { devicesByRoots } = indexOf(map)
+  const { devicesByRoots } = locationIndexOf(map)
   const devices =
     devicesByRoots.get(roots.join()) ?? new Set(roots.flatMap((root) => collectDevices(map, root)))
   devicesByRoots.set(roots.join(), devices)

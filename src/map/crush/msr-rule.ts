@@ -10,7 +10,7 @@
  * Source: ceph src/crush/mapper.c crush_msr_do_rule, crush_msr_choose.
  */
 import { chooseFromBucket } from './choose-bucket.ts'
-import { argOf, type ChooseContext, isOut, exceedsEffort } from './choose.ts'
+import { chooseArgOf, type ChooseContext, isOut, exceedsEffort } from './choose.ts'
 import {
   bucketOf,
   CRUSH_ITEM_NONE,
@@ -71,13 +71,13 @@ const countOf = ({ arg1 }: CrushRuleStep, resultMax: number): number => (arg1 > 
 /** Like `runRule`, for an MSR rule. */
 export const runMsrRule = (context: ChooseContext, rule: CrushRule, resultMax: number): readonly number[] => {
   const { map } = context
-  const first = rule.steps.findIndex(({ op }) => !SETTING_OPS.includes(op))
-  const blocks = blocksOf(first < 0 ? [] : rule.steps.slice(first))
+  const firstBlockStep = rule.steps.findIndex(({ op }) => !SETTING_OPS.includes(op))
+  const blocks = blocksOf(firstBlockStep < 0 ? [] : rule.steps.slice(firstBlockStep))
   if (blocks === undefined) return []
-  const setting = (op: number, defaultValue: number): number =>
-    rule.steps.slice(0, first).findLast((step) => step.op === op)?.arg1 ?? defaultValue
-  const descents = setting(RULE_OP.set_msr_descents, map.tunables.msrDescents)
-  const collisionTries = setting(RULE_OP.set_msr_collision_tries, map.tunables.msrCollisionTries)
+  const settingOf = (op: number, defaultValue: number): number =>
+    rule.steps.slice(0, firstBlockStep).findLast((step) => step.op === op)?.arg1 ?? defaultValue
+  const descents = settingOf(RULE_OP.set_msr_descents, map.tunables.msrDescents)
+  const collisionTries = settingOf(RULE_OP.set_msr_collision_tries, map.tunables.msrCollisionTries)
   const isFirstn = rule.type === MSR_RULE_TYPE.firstn
   const result = Array.from({ length: resultMax }, () => CRUSH_ITEM_NONE)
   let placed = 0
@@ -95,7 +95,7 @@ export const runMsrRule = (context: ChooseContext, rule: CrushRule, resultMax: n
     const targetCount = placed + end - start
     if (root >= 0 && steps.length === 0 && placed < targetCount) emit(start, root)
     for (let pass = 0; bucket !== undefined && pass < descents && placed < targetCount; pass++)
-      fill(state, bucket, 0, { start, end, width }, pass)
+      fillRange(state, bucket, 0, { start, end, width }, pass)
     start = end
   }
   return isFirstn ? result.slice(0, placed) : result
@@ -105,7 +105,7 @@ export const runMsrRule = (context: ChooseContext, rule: CrushRule, resultMax: n
  * Fills as many positions of a range as possible with devices below `bucket`, using the steps from `depth` on. Returns the number of
  * filled positions.
  */
-const fill = (
+const fillRange = (
   state: BlockState,
   bucket: CrushBucket,
   depth: number,
@@ -117,12 +117,12 @@ const fill = (
   const leaves = state.taken.at(-1)
   if (step === undefined || taken === undefined || leaves === undefined) return 0
   const width = range.width / countOf(step, state.resultMax)
-  const unused: number[] = []
+  const unusedPositions: number[] = []
   let filled = 0
   for (let start = range.start, index = 0; start < range.end; start += width, index++) {
     const subrange: Subrange = { start, end: Math.min(start + width, range.end), width, index, whole: range }
     if (!leaves.slice(start, subrange.end).includes(CRUSH_ITEM_UNDEF)) continue
-    const item = pick(state, bucket, step.arg2, taken, subrange, pass)
+    const item = pickItem(state, bucket, step.arg2, taken, subrange, pass)
     if (item === undefined) continue
     if (step.arg2 === 0) {
       const isLast = width === 1 && depth + 1 === state.steps.length
@@ -132,23 +132,23 @@ const fill = (
       filled++
       continue
     }
-    const below = bucketOf(state.context.map, item)
-    if (below === undefined || depth + 1 === state.steps.length) continue
-    const filledBelow = fill(state, below, depth + 1, subrange, pass)
+    const childBucket = bucketOf(state.context.map, item)
+    if (childBucket === undefined || depth + 1 === state.steps.length) continue
+    const filledBelow = fillRange(state, childBucket, depth + 1, subrange, pass)
     filled += filledBelow
     if (taken.slice(start, subrange.end).includes(item)) continue
     const position = taken.indexOf(CRUSH_ITEM_UNDEF, start)
     taken[position] = item
-    if (filledBelow === 0) unused.push(position)
+    if (filledBelow === 0) unusedPositions.push(position)
   }
   // Release the items that yielded no device. They were reserved until now so that no other subrange chose them, which minimizes the
   // data movement when an OSD is marked out.
-  for (const position of unused) taken[position] = CRUSH_ITEM_UNDEF
+  for (const position of unusedPositions) taken[position] = CRUSH_ITEM_UNDEF
   return filled
 }
 
 /** Picks an item of `type` that no other subrange of the same range has chosen. */
-const pick = (
+const pickItem = (
   state: BlockState,
   bucket: CrushBucket,
   type: number,
@@ -176,7 +176,7 @@ const descend = (
 ): number | undefined => {
   let bucket: CrushBucket | undefined = from
   while (bucket !== undefined && bucket.items.length > 0 && !exceedsEffort(context, bucket.items.length)) {
-    const item = chooseFromBucket(bucket, context.x, r, argOf(context, bucket), index)
+    const item = chooseFromBucket(bucket, context.x, r, chooseArgOf(context, bucket), index)
     if (item >= 0) return item
     bucket = bucketOf(context.map, item)
     if (bucket?.type === type) return item

@@ -88,9 +88,9 @@ const removeBelow = (
       unlinkItem(draft, ancestor, item)
       found = true
     } else if (child < 0) {
-      const below = removeBelow(draft, item, child)
-      if (E.isLeft(below)) return below
-      found = found || below.right
+      const foundBelow = removeBelow(draft, item, child)
+      if (E.isLeft(foundBelow)) return foundBelow
+      found = found || foundBelow.right
     }
   return E.right(found)
 }

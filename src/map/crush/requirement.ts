@@ -67,9 +67,9 @@ export const crushRequirement = (map: CrushMap): CrushRequirement => {
 
 const hasIncompatibleChooseArgs = ({ chooseArgs }: CrushMap): boolean => {
   if (chooseArgs.size === 0) return false
-  const common = chooseArgs.get(DEFAULT_CHOOSE_ARGS)
-  if (chooseArgs.size > 1 || common === undefined) return true
-  return [...common.values()].some(
+  const defaultArgs = chooseArgs.get(DEFAULT_CHOOSE_ARGS)
+  if (chooseArgs.size > 1 || defaultArgs === undefined) return true
+  return [...defaultArgs.values()].some(
     ({ weightSet, ids }) =>
       (weightSet.length !== 0 || ids.length !== 0) && (weightSet.length !== 1 || ids.length !== 0),
   )
@@ -77,12 +77,12 @@ const hasIncompatibleChooseArgs = ({ chooseArgs }: CrushMap): boolean => {
 
 /** The oldest release whose clients can use the map. Source: CrushWrapper::get_min_required_version. */
 export const minRequiredVersion = (map: CrushMap): string => {
-  const needs = crushRequirement(map)
-  if (needs.msrRules) return 'squid'
-  if (needs.v5Rules || needs.tunables5) return 'jewel'
-  if (needs.straw2Buckets) return 'hammer'
-  if (needs.tunables3) return 'firefly'
-  return needs.tunables2 || needs.tunables ? 'bobtail' : 'argonaut'
+  const requirement = crushRequirement(map)
+  if (requirement.msrRules) return 'squid'
+  if (requirement.v5Rules || requirement.tunables5) return 'jewel'
+  if (requirement.straw2Buckets) return 'hammer'
+  if (requirement.tunables3) return 'firefly'
+  return requirement.tunables2 || requirement.tunables ? 'bobtail' : 'argonaut'
 }
 
 const LEGACY_ALGS = 0b10110
@@ -90,7 +90,7 @@ const STRAW2_ALGS = 0b110110
 
 type TunablesProfile = Omit<CrushTunables, 'strawCalcVersion' | 'msrDescents' | 'msrCollisionTries'>
 
-const profile = (
+const createProfile = (
   tries: readonly [number, number, number],
   [descendOnce, varyR, stable]: readonly [number, number, number],
   allowedBucketAlgs: number,
@@ -109,11 +109,11 @@ const MODERN_TRIES = [0, 0, 50] as const
 
 /** Named sets of tunables, the newest first; none of them sets straw_calc_version. */
 export const TUNABLES_PROFILES: ReadonlyMap<string, TunablesProfile> = new Map([
-  ['jewel', profile(MODERN_TRIES, [1, 1, 1], STRAW2_ALGS)],
-  ['hammer', profile(MODERN_TRIES, [1, 1, 0], STRAW2_ALGS)],
-  ['firefly', profile(MODERN_TRIES, [1, 1, 0], LEGACY_ALGS)],
-  ['bobtail', profile(MODERN_TRIES, [1, 0, 0], LEGACY_ALGS)],
-  ['argonaut', profile(LEGACY_TRIES, [0, 0, 0], LEGACY_ALGS)],
+  ['jewel', createProfile(MODERN_TRIES, [1, 1, 1], STRAW2_ALGS)],
+  ['hammer', createProfile(MODERN_TRIES, [1, 1, 0], STRAW2_ALGS)],
+  ['firefly', createProfile(MODERN_TRIES, [1, 1, 0], LEGACY_ALGS)],
+  ['bobtail', createProfile(MODERN_TRIES, [1, 0, 0], LEGACY_ALGS)],
+  ['argonaut', createProfile(LEGACY_TRIES, [0, 0, 0], LEGACY_ALGS)],
 ])
 
 /** Name of the profile that `tunables` match; `unknown` when they match none. */

@@ -43,8 +43,8 @@ export const reweightSubtree = (
     let hasChanged = false
     for (const item of draft.bucket(bucketId)?.items ?? []) {
       if (item < 0 && !reweightBucket(item)) continue
-      const own = item < 0 ? (draft.bucket(item)?.weight ?? 0) : weight
-      draft.setWeightInside(bucketId, item, own, weightSets && item >= 0)
+      const newWeight = item < 0 ? (draft.bucket(item)?.weight ?? 0) : weight
+      draft.setWeightInside(bucketId, item, newWeight, weightSets && item >= 0)
       hasChanged = true
     }
     // A bucket may also be linked outside of the subtree.
@@ -52,21 +52,22 @@ export const reweightSubtree = (
       draft.propagateWeight(bucketId)
     return hasChanged
   }
-  draft.withFixedShape(() => reweightBucket(id))
+  draft.withParentIndex(() => reweightBucket(id))
   rebuildShadows(draft)
   return EDIT_OK
 }
 
 /** Sets the weight of every bucket to the sum of its items. Source: CrushWrapper::reweight. */
 export const reweightAll = (draft: CrushDraft): void => {
-  const sum = (id: number): number => {
+  const recomputeWeight = (id: number): number => {
     const bucket = draft.bucket(id)
-    for (const item of bucket?.items ?? []) if (item < 0) draft.setWeightInside(id, item, sum(item), false)
+    for (const item of bucket?.items ?? [])
+      if (item < 0) draft.setWeightInside(id, item, recomputeWeight(item), false)
     return draft.bucket(id)?.weight ?? 0
   }
-  draft.withFixedShape(() => {
+  draft.withParentIndex(() => {
     for (const bucket of draft.buckets)
-      if (bucket !== undefined && draft.parentsOf(bucket.id).length === 0) sum(bucket.id)
+      if (bucket !== undefined && draft.parentsOf(bucket.id).length === 0) recomputeWeight(bucket.id)
   })
   rebuildShadows(draft)
 }

@@ -42,10 +42,10 @@ const RULES_MAX = 256
 export const hasRoomForRule = ({ rules }: CrushDraft): boolean =>
   rules.length < RULES_MAX || rules.some((rule) => rule === undefined)
 
-const addRule = (draft: CrushDraft, name: string, make: (id: number) => CrushRule): number => {
-  const free = draft.rules.findIndex((other) => other === undefined)
-  const id = free < 0 ? draft.rules.length : free
-  draft.rules[id] = make(id)
+const addRule = (draft: CrushDraft, name: string, createRule: (id: number) => CrushRule): number => {
+  const freeSlot = draft.rules.findIndex((other) => other === undefined)
+  const id = freeSlot < 0 ? draft.rules.length : freeSlot
+  draft.rules[id] = createRule(id)
   draft.ruleNames.set(id, name)
   return id
 }

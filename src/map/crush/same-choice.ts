@@ -19,7 +19,7 @@ const NEVER: ChoiceCheck = () => false
 const isEqual = (a: unknown, b: unknown): boolean => a === b || JSON.stringify(a) === JSON.stringify(b)
 
 /** The weights that a bucket draws with; undefined unless it is straw2, uses its items' own ids, and has one row of weights. */
-const plainWeights = (bucket: CrushBucket, arg: ChooseArg | undefined): readonly number[] | undefined =>
+const straw2WeightsOf = (bucket: CrushBucket, arg: ChooseArg | undefined): readonly number[] | undefined =>
   bucket.alg !== 'straw2' || (arg !== undefined && (arg.ids.length > 0 || arg.weightSet.length > 1))
     ? undefined
     : (arg?.weightSet[0] ?? bucket.itemWeights)
@@ -27,23 +27,27 @@ const plainWeights = (bucket: CrushBucket, arg: ChooseArg | undefined): readonly
 // Creates the `ChoiceCheck` for a bucket. An item's straw depends only on that item's weight, and never gets shorter when the weight
 // rises. So the chosen item still wins if its weight has not fallen, and every item whose weight has risen still has a shorter straw.
 const choiceCheckOf = (old: MapInputs, next: MapInputs, bucket: CrushBucket): ChoiceCheck => {
-  const changed = bucketOf(next.map, bucket.id)
+  const changedBucket = bucketOf(next.map, bucket.id)
   const [oldArg, arg] = [old, next].map(({ chooseArgs }) => chooseArgs?.get(-1 - bucket.id))
-  if (isEqual(bucket, changed) && isEqual(oldArg, arg)) return ALWAYS
+  if (isEqual(bucket, changedBucket) && isEqual(oldArg, arg)) return ALWAYS
   const { items } = bucket
-  if (changed === undefined || !sameNumbers(items, changed.items) || new Set(items).size < items.length)
+  if (
+    changedBucket === undefined ||
+    !sameNumbers(items, changedBucket.items) ||
+    new Set(items).size < items.length
+  )
     return NEVER
-  const [before, after] = [plainWeights(bucket, oldArg), plainWeights(changed, arg)]
+  const [before, after] = [straw2WeightsOf(bucket, oldArg), straw2WeightsOf(changedBucket, arg)]
   if (before === undefined || after === undefined) return NEVER
   const weights = new Map(items.map((item, i) => [item, after[i] ?? 0]))
-  const fallen = new Set(items.filter((_, i) => (after[i] ?? 0) < (before[i] ?? 0)))
-  const risen = items.filter((_, i) => (after[i] ?? 0) > (before[i] ?? 0))
+  const lighterItems = new Set(items.filter((_, i) => (after[i] ?? 0) < (before[i] ?? 0)))
+  const heavierItems = items.filter((_, i) => (after[i] ?? 0) > (before[i] ?? 0))
   const draw = (x: number, r: number, item: number): number => straw2Draw(x, item, r, weights.get(item) ?? 0)
   return (x, r, item) => {
-    if (fallen.has(item)) return false
-    if (risen.length === 0) return true
-    const longest = draw(x, r, item)
-    return risen.every((other) => other === item || draw(x, r, other) < longest)
+    if (lighterItems.has(item)) return false
+    if (heavierItems.length === 0) return true
+    const winningDraw = draw(x, r, item)
+    return heavierItems.every((other) => other === item || draw(x, r, other) < winningDraw)
   }
 }
 
@@ -55,9 +59,11 @@ const hasSameShape = (old: CrushMap, next: CrushMap, ruleId: number): boolean =>
   const keepsItem = (item: number): boolean =>
     item >= 0 ? item < Math.min(old.maxDevices, next.maxDevices) : bucketOf(old, item) !== undefined
   const keepsBucket = ({ id, type, items }: CrushBucket): boolean => {
-    const changed = bucketOf(next, id)
+    const changedBucket = bucketOf(next, id)
     return (
-      changed?.type === type && (items.length > 0 || changed.items.length === 0) && items.every(keepsItem)
+      changedBucket?.type === type &&
+      (items.length > 0 || changedBucket.items.length === 0) &&
+      items.every(keepsItem)
     )
   }
   return (

@@ -15,7 +15,7 @@ import type { CrushDraft } from './draft.ts'
 /** Rebuilds all shadow trees of `draft`. This runs twice for each added OSD, so unchanged buckets are reused. */
 export const rebuildShadows = (draft: CrushDraft): void => {
   draft.recomputeWeightSets()
-  const before = draft.classBuckets
+  const previousShadowIds = draft.classBuckets
   const classOf = classesOfDevices(draft)
   dropUnusedClasses(draft)
   const old = new Map<number, CrushBucket>()
@@ -25,8 +25,16 @@ export const rebuildShadows = (draft: CrushDraft): void => {
   draft.itemNames.forEach((name, id) => {
     if (name.includes('~') && !old.has(id) && !copies.has(name)) copies.set(name, id)
   })
-  const unused = unusedIds(draft, before)
-  const rebuild: Rebuild = { draft, before, classOf, old, unused, sums: new Map(), copies }
+  const unused = generateUnusedIds(draft, previousShadowIds)
+  const rebuild: RebuildState = {
+    draft,
+    before: previousShadowIds,
+    classOf,
+    old,
+    unused,
+    sums: new Map(),
+    copies,
+  }
   for (const root of rootsOf(draft, false))
     for (const [deviceClass] of sortedEntries(draft.classNames, byNumber))
       cloneForClass(rebuild, root, deviceClass)
@@ -34,7 +42,7 @@ export const rebuildShadows = (draft: CrushDraft): void => {
 }
 
 /** The class id of each device, by device id. An array lookup takes a fraction of the time of a lookup in a large Map. */
-const classesOfDevices = (draft: CrushDraft): Rebuild['classOf'] => {
+const classesOfDevices = (draft: CrushDraft): RebuildState['classOf'] => {
   const classOf: (number | undefined)[] = []
   draft.deviceClasses.forEach((deviceClass, id) => {
     if (id >= 0) classOf[id] = deviceClass
@@ -79,7 +87,7 @@ const dropUnusedClasses = (draft: CrushDraft): void => {
     if (!usedClasses.has(deviceClass)) draft.classNames.delete(deviceClass)
 }
 
-interface Rebuild {
+interface RebuildState {
   readonly draft: CrushDraft
   /** Bucket → class → the id that its shadow bucket had before the rebuild. */
   readonly before: ReadonlyMap<number, ReadonlyMap<number, number>>
@@ -93,7 +101,7 @@ interface Rebuild {
   readonly sums: Map<bigint, Map<number, readonly number[]>>
 }
 
-const cloneForClass = (rebuild: Rebuild, originalId: number, deviceClass: number): number => {
+const cloneForClass = (rebuild: RebuildState, originalId: number, deviceClass: number): number => {
   const { draft } = rebuild
   const name = `${draft.itemNames.get(originalId) ?? ''}~${draft.classNames.get(deviceClass) ?? ''}`
   const existing = rebuild.copies.get(name)
@@ -122,30 +130,32 @@ interface ShadowContent extends BucketContent {
   readonly positions: readonly number[]
 }
 
-const contentOfCopy = (rebuild: Rebuild, original: CrushBucket, deviceClass: number): ShadowContent => {
+const contentOfCopy = (rebuild: RebuildState, original: CrushBucket, deviceClass: number): ShadowContent => {
   const items: number[] = []
   const weights: number[] = []
   const positions: number[] = []
   for (let position = 0; position < original.items.length; position++) {
-    const own = original.items[position] ?? 0
-    if (own >= 0 && rebuild.classOf[own] !== deviceClass) continue
-    const item = own >= 0 ? own : cloneForClass(rebuild, own, deviceClass)
+    const originalItem = original.items[position] ?? 0
+    if (originalItem >= 0 && rebuild.classOf[originalItem] !== deviceClass) continue
+    const item = originalItem >= 0 ? originalItem : cloneForClass(rebuild, originalItem, deviceClass)
     items.push(item)
-    weights.push(own >= 0 ? itemWeight(original, position) : (rebuild.draft.bucket(item)?.weight ?? 0))
+    weights.push(
+      originalItem >= 0 ? itemWeight(original, position) : (rebuild.draft.bucket(item)?.weight ?? 0),
+    )
     positions.push(position)
   }
   return { items, weights, positions }
 }
 
 // Yields the free bucket ids, except those of former shadow buckets, which may need their ids again.
-function* unusedIds(draft: CrushDraft, before: Rebuild['before']): Generator<number, never> {
+function* generateUnusedIds(draft: CrushDraft, before: RebuildState['before']): Generator<number, never> {
   const used = new Set<number>()
   for (const classes of before.values()) for (const id of classes.values()) used.add(id)
   for (let id = -1; ; id--) if (draft.bucket(id) === undefined && !used.has(id)) yield id
 }
 
 const copyWeightSets = (
-  { draft, sums }: Rebuild,
+  { draft, sums }: RebuildState,
   originalId: number,
   copyId: number,
   { items, positions }: ShadowContent,

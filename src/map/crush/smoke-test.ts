@@ -7,7 +7,7 @@
  * accepts a map with faults that these inputs do not reach, and crashes later.
  * Source: ceph src/crush/CrushTester.cc CrushTester::test_with_fork.
  */
-import { bucketWith, contentOf } from './bucket.ts'
+import { buildBucket, contentOf } from './bucket.ts'
 import {
   CRUSH_HASH_RJENKINS1,
   type CrushBucket,
@@ -21,25 +21,26 @@ import { isShadowItem } from './location.ts'
 import { ANY_SIZE } from './rule-edit.ts'
 
 /** Returns an error message about the first invalid bucket, name, class or weight set; undefined when all are valid. */
-export const crushFault = (map: CrushMap): string | undefined => {
+export const findCrushFault = (map: CrushMap): string | undefined => {
   for (const [index, bucket] of map.buckets.entries()) {
-    const fault = bucket === undefined ? undefined : bucketFault(map, index, bucket)
+    const fault = bucket === undefined ? undefined : findBucketFault(map, index, bucket)
     if (fault !== undefined) return fault
   }
-  return tableFault(map)
+  return findTableFault(map)
 }
 
-const bucketFault = (map: CrushMap, index: number, bucket: CrushBucket): string | undefined => {
+const findBucketFault = (map: CrushMap, index: number, bucket: CrushBucket): string | undefined => {
   const { id, items, hash } = bucket
   if (id !== -1 - index) return `bucket ${id} is in the place of ${-1 - index}`
   if (hash !== CRUSH_HASH_RJENKINS1) return `bucket ${id} has the unknown hash ${hash}`
   const missing = items.find((item) => item < 0 && map.buckets[-1 - item] === undefined)
   if (missing !== undefined) return `bucket ${id} holds ${missing}, which does not exist`
   const isShadow = isShadowItem(map, id)
-  const other = items.find((item) => item < 0 && isShadowItem(map, item) !== isShadow)
-  if (other !== undefined) return `bucket ${id} holds ${other}, and only one of them is a shadow`
+  const mismatchedItem = items.find((item) => item < 0 && isShadowItem(map, item) !== isShadow)
+  if (mismatchedItem !== undefined)
+    return `bucket ${id} holds ${mismatchedItem}, and only one of them is a shadow`
   if (bucket.alg !== 'tree') return undefined
-  const { nodeWeights } = bucketWith(bucket, 'tree', contentOf(bucket), 0) as typeof bucket
+  const { nodeWeights } = buildBucket(bucket, 'tree', contentOf(bucket), 0) as typeof bucket
   return nodeWeights.length === bucket.nodeWeights.length &&
     nodeWeights.every((weight, node) => weight === bucket.nodeWeights[node])
     ? undefined
@@ -51,7 +52,7 @@ const DEVICES_MAX = 100_000
 const TYPE_MAX = 0xffff
 const CLASS_ID_MAX = 0x7fff_fffe
 
-const tableFault = (map: CrushMap): string | undefined => {
+const findTableFault = (map: CrushMap): string | undefined => {
   const { typeNames, itemNames, ruleNames, classNames, classBuckets, chooseArgs } = map
   if (map.maxDevices > DEVICES_MAX) return `there cannot be a device ${map.maxDevices - 1}`
   if ([itemNames, ruleNames, classNames].some((names) => [...names.values()].includes('')))
@@ -82,20 +83,20 @@ interface SubtreeSize {
   readonly levels: number
 }
 
-const DEVICE: SubtreeSize = { paths: 1, levels: 0 }
-const UNBOUNDED: SubtreeSize = { paths: Infinity, levels: Infinity }
+const DEVICE_SIZE: SubtreeSize = { paths: 1, levels: 0 }
+const UNBOUNDED_SIZE: SubtreeSize = { paths: Infinity, levels: Infinity }
 
-/** Returns an error message if the hierarchy has a cycle, or is too deep or too large. The map must have passed `crushFault`. */
-export const hierarchyFault = ({ buckets }: CrushMap): string | undefined => {
+/** Returns an error message if the hierarchy has a cycle, or is too deep or too large. The map must have passed `findCrushFault`. */
+export const findHierarchyFault = ({ buckets }: CrushMap): string | undefined => {
   const sizes = new Map<number, SubtreeSize>()
   const ancestors = new Set<number>()
   const subtreeSize = (id: number): SubtreeSize => {
-    if (id >= 0) return DEVICE
+    if (id >= 0) return DEVICE_SIZE
     const existing = sizes.get(id)
     if (existing !== undefined) return existing
-    if (ancestors.has(id) || ancestors.size > LEVELS_MAX) return UNBOUNDED
+    if (ancestors.has(id) || ancestors.size > LEVELS_MAX) return UNBOUNDED_SIZE
     ancestors.add(id)
-    let { paths, levels } = DEVICE
+    let { paths, levels } = DEVICE_SIZE
     for (const item of buckets[-1 - id]?.items ?? []) {
       const child = subtreeSize(item)
       paths += child.paths
@@ -143,20 +144,20 @@ const USUAL_SIZE_MAX = 10
 const sizesOf = ({ minSize, maxSize }: CrushRule): ReadonlySet<number> =>
   new Set([minSize, maxSize === ANY_SIZE[1] ? USUAL_SIZE_MAX : maxSize])
 
-/** Whether every rule maps the test inputs within the limits on retries and work. The map must have passed `crushFault`. */
-export const mapsInTime = (map: CrushMap): boolean => {
+/** Whether every rule maps the test inputs within the limits on retries and work. The map must have passed `findCrushFault`. */
+export const mapsWithinWorkLimit = (map: CrushMap): boolean => {
   if (triesOf(map).some((tries) => tries > TRIES_MAX)) return false
   const weights: number[] = []
   for (const bucket of map.buckets)
     for (const item of bucket?.items ?? []) if (item >= 0) weights[item] = WEIGHT_ONE
-  let spent = 0
-  for (let x = 0; x <= TEST_INPUTS && spent < TEST_EFFORT_MAX; x++)
+  let effortSpent = 0
+  for (let x = 0; x <= TEST_INPUTS && effortSpent < TEST_EFFORT_MAX; x++)
     for (const [id, rule] of map.rules.entries())
       for (const size of rule === undefined ? [] : sizesOf(rule)) {
         const effort = { left: MAPPING_EFFORT_MAX }
         runRule({ map, x, weights, chooseArgs: undefined, effort }, id, size)
         if (effort.left < 0) return false
-        spent += MAPPING_EFFORT_MAX - effort.left
+        effortSpent += MAPPING_EFFORT_MAX - effort.left
       }
   return true
 }

@@ -3,9 +3,9 @@ import type { CrushMap } from './crush-map.ts'
 
 const [U8_MAX, U16_MAX, I32_MAX] = [0xff, 0xffff, 0x7fff_ffff]
 
-const rangeError = (what: string, number: number, min: number, max: number): string | undefined =>
+const rangeError = (subject: string, number: number, min: number, max: number): string | undefined =>
   number < min || number > max
-    ? `a crush map cannot have ${what} ${number}; the range is ${min} to ${max}`
+    ? `a crush map cannot have ${subject} ${number}; the range is ${min} to ${max}`
     : undefined
 
 /**
@@ -17,15 +17,15 @@ export const whyNotStorable = ({
   rules,
   maxDevices,
 }: Pick<CrushMap, 'buckets' | 'rules' | 'maxDevices'>): string | undefined => {
-  let why = rangeError('the device', maxDevices - 1, -1, I32_MAX - 1)
-  for (const bucket of buckets) why ??= rangeError('a bucket of type', bucket?.type ?? 0, 0, U16_MAX)
+  let reason = rangeError('the device', maxDevices - 1, -1, I32_MAX - 1)
+  for (const bucket of buckets) reason ??= rangeError('a bucket of type', bucket?.type ?? 0, 0, U16_MAX)
   for (const rule of rules) {
     if (rule === undefined) continue
-    why ??=
+    reason ??=
       rangeError('the rule', rule.ruleset, 0, U8_MAX) ??
       rangeError('a rule for size', rule.maxSize, 0, U8_MAX)
     for (const { arg1 } of rule.steps)
-      why ??= rangeError('a rule step with the number', arg1, -I32_MAX - 1, I32_MAX)
+      reason ??= rangeError('a rule step with the number', arg1, -I32_MAX - 1, I32_MAX)
   }
-  return why
+  return reason
 }

@@ -30,10 +30,10 @@ export const crushTree = (map: CrushMap, options: TreeOptions = {}): readonly Tr
   const roots = options.root === undefined ? rootsOf(map, options.showShadow ?? false) : [options.root]
   const items: TreeItem[] = []
   const walk = (id: number, parent: number, depth: number, weight: number): void => {
-    const below = shownChildren(map, options, id)
+    const children = shownChildren(map, options, id)
     // Ceph lists the children in reverse order.
-    items.push({ id, parent, depth, weight, children: below.map((item) => item.id).reverse() })
-    for (const item of below) walk(item.id, id, depth + 1, item.weight)
+    items.push({ id, parent, depth, weight, children: children.map((item) => item.id).reverse() })
+    for (const item of children) walk(item.id, id, depth + 1, item.weight)
   }
   for (const root of roots) if (isShown(map, options, root)) walk(root, 0, 0, bucketWeight(map, root))
   return items
@@ -61,11 +61,11 @@ const isShown = (map: CrushMap, options: TreeOptions, id: number): boolean => {
     : (bucketOf(map, id)?.items ?? []).some((item) => isShown(map, options, item))
 }
 
-const DIGITS = 8
+const OSD_ID_DIGITS = 8
 
 const sortKey = (map: CrushMap, id: number): string =>
   id >= 0
-    ? `${classOfItem(map, id) ?? ''}_osd.${String(id).padStart(DIGITS, '0')}`
+    ? `${classOfItem(map, id) ?? ''}_osd.${String(id).padStart(OSD_ID_DIGITS, '0')}`
     : `_${map.itemNames.get(id) ?? ''}`
 
 /** Name of the device class of an item. */
@@ -75,9 +75,9 @@ export const classOfItem = (map: CrushMap, id: number): string | undefined =>
 const shownChildren = (
   map: CrushMap,
   options: TreeOptions,
-  at: number,
+  bucketId: number,
 ): readonly Pick<TreeItem, 'id' | 'weight'>[] => {
-  const bucket = at >= 0 ? undefined : bucketOf(map, at)
+  const bucket = bucketId >= 0 ? undefined : bucketOf(map, bucketId)
   if (bucket === undefined) return []
   return bucket.items
     .map((id, position) => ({ id, weight: itemWeight(bucket, position) / WEIGHT_ONE, key: sortKey(map, id) }))

@@ -7,8 +7,8 @@ import { bucketOf, type CrushMap, type CrushRuleStep, RULE_OP } from './crush-ma
 import { devicesUnder } from './location.ts'
 import { ruleWeights } from './rule-weight.ts'
 
-const CHOOSELEAF: readonly number[] = [RULE_OP.chooseleaf_firstn, RULE_OP.chooseleaf_indep]
-const CHOOSE: readonly number[] = [RULE_OP.choose_firstn, RULE_OP.choose_indep]
+const CHOOSELEAF_OPS: readonly number[] = [RULE_OP.chooseleaf_firstn, RULE_OP.chooseleaf_indep]
+const CHOOSE_OPS: readonly number[] = [RULE_OP.choose_firstn, RULE_OP.choose_indep]
 
 /** Whether each OSD has a non-zero weight under the roots that the rule takes. The rule must exist. */
 export const haveWeights = (map: CrushMap, ruleId: number, osds: readonly number[]): boolean => {
@@ -27,8 +27,8 @@ export const allowsOsds = (
   if (steps === undefined) return false
   const roots = steps.filter(({ op }) => op === RULE_OP.take).map(({ arg1 }) => arg1)
   return (
-    steps.every((step) => hasDomainsFor(map, roots, step, poolSize, osds)) &&
-    followsTakes(map, steps, poolSize, osds)
+    steps.every((step) => satisfiesFailureDomains(map, roots, step, poolSize, osds)) &&
+    matchesTakeSteps(map, steps, poolSize, osds)
   )
 }
 
@@ -82,7 +82,7 @@ const domainsBelow = (map: CrushMap, root: number, type: number): ReadonlyMap<nu
 
 const countOf = ({ arg1 }: CrushRuleStep, poolSize: number): number => (arg1 <= 0 ? arg1 + poolSize : arg1)
 
-const hasDomainsFor = (
+const satisfiesFailureDomains = (
   map: CrushMap,
   roots: readonly number[],
   step: CrushRuleStep,
@@ -90,8 +90,8 @@ const hasDomainsFor = (
   osds: readonly number[],
 ): boolean => {
   const type = step.arg2
-  const isLeaf = CHOOSELEAF.includes(step.op)
-  if (type === 0 || !(isLeaf || CHOOSE.includes(step.op))) return true
+  const isLeaf = CHOOSELEAF_OPS.includes(step.op)
+  if (type === 0 || !(isLeaf || CHOOSE_OPS.includes(step.op))) return true
   const domains = [...new Set(osds)].flatMap(
     (osd) => roots.map((root) => domainOf(map, root, type, osd)).find((id) => id !== undefined) ?? [],
   )
@@ -100,7 +100,7 @@ const hasDomainsFor = (
 }
 
 /** Whether each OSD is under the right root: a rule with several `take` steps fills the result positions root by root. */
-const followsTakes = (
+const matchesTakeSteps = (
   map: CrushMap,
   steps: readonly CrushRuleStep[],
   poolSize: number,
@@ -116,7 +116,8 @@ const followsTakes = (
       if (root < 0 && !osds.slice(position, position + count).every((osd) => devices.has(osd))) return false
       position += count
       count = 1
-    } else if (CHOOSELEAF.includes(step.op) || CHOOSE.includes(step.op)) count *= countOf(step, poolSize)
+    } else if (CHOOSELEAF_OPS.includes(step.op) || CHOOSE_OPS.includes(step.op))
+      count *= countOf(step, poolSize)
   }
   return true
 }

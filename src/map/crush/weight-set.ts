@@ -22,7 +22,7 @@ interface Hierarchy {
 type WeightSet = Map<number, ChooseArg>
 type Rows = ChooseArg['weightSet']
 
-const ownRows = (bucket: CrushBucket, positions: number): Rows => {
+const crushWeightRows = (bucket: CrushBucket, positions: number): Rows => {
   const row = bucket.items.map((_, position) => itemWeight(bucket, position))
   return Array.from({ length: positions }, () => row)
 }
@@ -44,13 +44,13 @@ const addMissingBuckets = (
   args: WeightSet,
   positions: number,
 ): readonly CrushBucket[] => {
-  const filled = buckets.filter(
+  const missingBuckets = buckets.filter(
     (bucket, index) => bucket?.alg === 'straw2' && (args.get(index)?.weightSet ?? []).length === 0,
   )
-  return filled.flatMap((bucket) => {
+  return missingBuckets.flatMap((bucket) => {
     if (bucket === undefined) return []
     const index = -1 - bucket.id
-    args.set(index, { weightSet: ownRows(bucket, positions), ids: args.get(index)?.ids ?? [] })
+    args.set(index, { weightSet: crushWeightRows(bucket, positions), ids: args.get(index)?.ids ?? [] })
     return [bucket]
   })
 }
@@ -118,17 +118,17 @@ const recomputeSums = (
 ): readonly number[] => {
   const cached = sums.get(bucket.id)
   if (cached !== undefined) return cached
-  const below = bucket.items.map((item) => {
+  const childSums = bucket.items.map((item) => {
     const child = hierarchy.buckets[-1 - item]
     return child === undefined ? undefined : recomputeSums(hierarchy, args, sums, child)
   })
   const index = -1 - bucket.id
   const arg = args.get(index)
-  const rows = (arg?.weightSet ?? ownRows(bucket, positionsOf(args))).map((row, i) =>
-    row.map((weight, position) => below[position]?.[i] ?? weight),
+  const rows = (arg?.weightSet ?? crushWeightRows(bucket, positionsOf(args))).map((row, i) =>
+    row.map((weight, position) => childSums[position]?.[i] ?? weight),
   )
   if (arg !== undefined) args.set(index, { ...arg, weightSet: rows })
-  const own = sumsOf(rows)
-  sums.set(bucket.id, own)
-  return own
+  const bucketSums = sumsOf(rows)
+  sums.set(bucket.id, bucketSums)
+  return bucketSums
 }

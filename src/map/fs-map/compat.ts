@@ -16,7 +16,7 @@ const MDS_FEATURE_INCOMPAT = {
   snaprealmV2: 10n,
 } as const
 
-const NAMES: ReadonlyMap<bigint, string> = new Map([
+const FEATURE_NAMES: ReadonlyMap<bigint, string> = new Map([
   [MDS_FEATURE_INCOMPAT.base, 'base v0.20'],
   [MDS_FEATURE_INCOMPAT.clientRanges, 'client writeable ranges'],
   [MDS_FEATURE_INCOMPAT.fileLayout, 'default file layouts on dirs'],
@@ -29,20 +29,20 @@ const NAMES: ReadonlyMap<bigint, string> = new Map([
   [MDS_FEATURE_INCOMPAT.snaprealmV2, 'snaprealm v2'],
 ])
 
-const SINCE_SQUID: CompatFeatures = new Map([
+const FEATURES_SINCE_SQUID: CompatFeatures = new Map([
   [11n, 'minor log segments'],
   [12n, 'quiesce subvolumes'],
 ])
 
-const withIncompat = (ids: Iterable<bigint>): CompatSet => ({
+const compatSetOf = (ids: Iterable<bigint>): CompatSet => ({
   compat: new Map(),
   roCompat: new Map(),
-  incompat: new Map([...ids].map((id) => [id, NAMES.get(id) ?? ''])),
+  incompat: new Map([...ids].map((id) => [id, FEATURE_NAMES.get(id) ?? ''])),
 })
 
 /** The compat set of a new file system: all features except inline data. */
-export const MDS_COMPAT_DEFAULT = withIncompat(
-  [...NAMES.keys()].filter((id) => id !== MDS_FEATURE_INCOMPAT.inline),
+export const MDS_COMPAT_DEFAULT = compatSetOf(
+  [...FEATURE_NAMES.keys()].filter((id) => id !== MDS_FEATURE_INCOMPAT.inline),
 )
 
 /** `set` with the inline data feature added. */
@@ -50,7 +50,7 @@ export const withInlineData = (set: CompatSet): CompatSet => {
   const { inline } = MDS_FEATURE_INCOMPAT
   return set.incompat.has(inline)
     ? set
-    : { ...set, incompat: withEntry(set.incompat, inline, NAMES.get(inline) ?? '') }
+    : { ...set, incompat: withEntry(set.incompat, inline, FEATURE_NAMES.get(inline) ?? '') }
 }
 
 /** The default compat set in a new cluster of `release`. */
@@ -59,5 +59,5 @@ export const defaultCompatOf = (release: number): CompatSet =>
     ? MDS_COMPAT_DEFAULT
     : {
         ...MDS_COMPAT_DEFAULT,
-        incompat: new Map([...MDS_COMPAT_DEFAULT.incompat, ...SINCE_SQUID]),
+        incompat: new Map([...MDS_COMPAT_DEFAULT.incompat, ...FEATURES_SINCE_SQUID]),
       }

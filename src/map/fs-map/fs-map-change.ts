@@ -64,14 +64,14 @@ const withAssignedDaemon = (map: FsMap, gid: bigint, fscid: number): FsMap => ({
   standbyEpochs: withoutEntry(map.standbyEpochs, gid),
 })
 
-const mergedCompat = (ours: CompatSet, theirs: CompatSet): CompatSet => ({
+const mergeCompatSets = (ours: CompatSet, theirs: CompatSet): CompatSet => ({
   compat: new Map([...theirs.compat, ...ours.compat]),
   roCompat: new Map([...theirs.roCompat, ...ours.roCompat]),
   incompat: new Map([...theirs.incompat, ...ours.incompat]),
 })
 
 /** Assigns a rank to a standby daemon or to the rank's standby-replay daemon. The rank is new, stopped or failed. */
-export const promote = (map: FsMap, gid: bigint, fscid: number, rank: number): FsMap => {
+export const assignRank = (map: FsMap, gid: bigint, fscid: number, rank: number): FsMap => {
   const { mdsMap } = expectDefined(map.filesystems.get(fscid), `file system ${fscid}`)
   const info = expectDefined(daemonOf(map, gid), `MDS ${gid}`)
   const state = mdsMap.stopped.has(rank)
@@ -82,7 +82,7 @@ export const promote = (map: FsMap, gid: bigint, fscid: number, rank: number): F
   return withMdsMap(withAssignedDaemon(map, gid, fscid), fscid, {
     compat: isWriteableBy(info.compat, mdsMap.compat)
       ? mdsMap.compat
-      : mergedCompat(mdsMap.compat, info.compat),
+      : mergeCompatSets(mdsMap.compat, info.compat),
     mdsInfo: withEntry(mdsMap.mdsInfo, gid, { ...info, rank, state, inc: map.epoch }),
     in: withItem(mdsMap.in, rank),
     up: withEntry(mdsMap.up, rank, gid),
@@ -110,19 +110,19 @@ export const assignStandbyReplay = (map: FsMap, gid: bigint, fscid: number, rank
  */
 export const withoutDaemon = (map: FsMap, gid: bigint, blocklistEpoch: number, mayStop = false): FsMap => {
   const fs = filesystemOfDaemon(map, gid)
-  const gone: FsMap = {
+  const nextMap: FsMap = {
     ...map,
     mdsRoles: withoutEntry(map.mdsRoles, gid),
     standbyDaemons: withoutEntry(map.standbyDaemons, gid),
     standbyEpochs: withoutEntry(map.standbyEpochs, gid),
   }
-  if (fs === undefined) return gone
+  if (fs === undefined) return nextMap
   const { mdsMap } = fs
   const { rank, state } = expectDefined(mdsMap.mdsInfo.get(gid), `MDS ${gid}`)
   const lastFailureOsdEpoch = Math.max(mdsMap.lastFailureOsdEpoch, blocklistEpoch)
   const change = { mdsInfo: withoutEntry(mdsMap.mdsInfo, gid), lastFailureOsdEpoch }
-  if (state === MDS_STATE.STANDBY_REPLAY) return withMdsMap(gone, fs.fscid, change)
-  return withMdsMap(gone, fs.fscid, {
+  if (state === MDS_STATE.STANDBY_REPLAY) return withMdsMap(nextMap, fs.fscid, change)
+  return withMdsMap(nextMap, fs.fscid, {
     ...change,
     up: withoutEntry(mdsMap.up, rank),
     ...(state === MDS_STATE.CREATING
@@ -137,9 +137,9 @@ export const withoutDaemon = (map: FsMap, gid: bigint, blocklistEpoch: number, m
 export const withDamagedRank = (map: FsMap, gid: bigint, blocklistEpoch: number): FsMap => {
   const { fscid, mdsMap } = expectDefined(filesystemOfDaemon(map, gid), `file system of MDS ${gid}`)
   const { rank } = expectDefined(mdsMap.mdsInfo.get(gid), `MDS ${gid}`)
-  const gone = withoutDaemon(map, gid, blocklistEpoch)
-  const { failed, damaged } = expectDefined(gone.filesystems.get(fscid), `file system ${fscid}`).mdsMap
-  return withMdsMap(gone, fscid, { failed: withoutItem(failed, rank), damaged: withItem(damaged, rank) })
+  const nextMap = withoutDaemon(map, gid, blocklistEpoch)
+  const { failed, damaged } = expectDefined(nextMap.filesystems.get(fscid), `file system ${fscid}`).mdsMap
+  return withMdsMap(nextMap, fscid, { failed: withoutItem(failed, rank), damaged: withItem(damaged, rank) })
 }
 
 /** Removes a daemon that has stopped its rank cleanly, and the rank's standby-replay daemons. */
@@ -163,12 +163,12 @@ export const withStoppedRank = (map: FsMap, gid: bigint): FsMap => {
 
 /** Removes a file system, which must have no daemons left, and clears `joinFscid` (mds_join_fs) of the daemons that prefer it. */
 export const withoutFilesystem = (map: FsMap, fscid: number): FsMap => {
-  const gone: FsMap = {
+  const nextMap: FsMap = {
     ...map,
     filesystems: withoutEntry(map.filesystems, fscid),
     legacyClientFscid: map.legacyClientFscid === fscid ? FSCID_NONE : map.legacyClientFscid,
   }
-  return [...gone.mdsRoles.keys()]
-    .filter((gid) => daemonOf(gone, gid)?.joinFscid === fscid)
-    .reduce((next, gid) => withDaemon(next, gid, { joinFscid: FSCID_NONE }), gone)
+  return [...nextMap.mdsRoles.keys()]
+    .filter((gid) => daemonOf(nextMap, gid)?.joinFscid === fscid)
+    .reduce((next, gid) => withDaemon(next, gid, { joinFscid: FSCID_NONE }), nextMap)
 }

@@ -9,7 +9,7 @@ import { FSCID_NONE, type MdsInfo } from './mds-info.ts'
 import { MDSMAP_FLAG } from './mds-map.ts'
 import { standbyReplayOf, hasFlag, isFrozen, isLaggy } from './mds-map-query.ts'
 
-export const filesystemNamed = ({ filesystems }: FsMap, name: string): Filesystem | undefined =>
+export const findFilesystemByName = ({ filesystems }: FsMap, name: string): Filesystem | undefined =>
   [...filesystems.values()].find((fs) => fs.mdsMap.fsName === name)
 
 /** The file system in which a daemon holds a rank or is in standby-replay; undefined for a standby daemon. */
@@ -26,7 +26,7 @@ export const allDaemons = ({ standbyDaemons, filesystems }: FsMap): readonly Mds
     byBigint,
   ).map(([, info]) => info)
 
-export const daemonNamed = (map: FsMap, name: string): MdsInfo | undefined =>
+export const findDaemonByName = (map: FsMap, name: string): MdsInfo | undefined =>
   allDaemons(map).find((info) => info.name === name)
 
 /**

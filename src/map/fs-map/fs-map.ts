@@ -12,7 +12,7 @@ import { byBigint, byNumber } from '../../base/ordered.ts'
 import { decodeFrom, type Reader } from '../../codec/reader.ts'
 import { type CompatSet, decodeCompatSet, encodeCompatSet } from '../../codec/type/compat-set.ts'
 import { decodeUtime, encodeUtime, type Utime } from '../../codec/type/utime.ts'
-import { encoded, type Writer } from '../../codec/writer.ts'
+import { toBytes, type Writer } from '../../codec/writer.ts'
 import { MDS_COMPAT_DEFAULT } from './compat.ts'
 import { decodeMdsInfo, encodeMdsInfo, FSCID_NONE, type MdsInfo } from './mds-info.ts'
 import { decodeMdsMap, EMPTY_MDS_MAP, type MdsMap, mdsMapBytes } from './mds-map.ts'
@@ -117,4 +117,4 @@ export const encodeFsMap = (w: Writer, map: FsMap): void =>
     if (map.btime !== undefined) encodeUtime(w, map.btime)
   })
 
-export const fsMapBytes = (map: FsMap): Buffer => encoded((w) => encodeFsMap(w, map))
+export const fsMapBytes = (map: FsMap): Buffer => toBytes((w) => encodeFsMap(w, map))

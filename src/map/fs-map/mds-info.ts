@@ -106,7 +106,7 @@ const STRUCT_V_OLD = 7
 export const decodeMdsInfo = (r: Reader): MdsInfo =>
   r.versioned(STRUCT_V, (structV) => {
     if (!r.failed && structV < STRUCT_V_OLDEST) r.bad(`unsupported mds_info_t version ${structV}`)
-    const head = {
+    const leadingFields = {
       gid: r.u64(),
       name: r.string(),
       rank: r.i32(),
@@ -118,11 +118,11 @@ export const decodeMdsInfo = (r: Reader): MdsInfo =>
     }
     r.i32()
     r.string()
-    const tail = { exportTargets: r.set(r.i32), mdsFeatures: r.u64(), joinFscid: r.i32() }
+    const middleFields = { exportTargets: r.set(r.i32), mdsFeatures: r.u64(), joinFscid: r.i32() }
     r.bool()
     return {
-      ...head,
-      ...tail,
+      ...leadingFields,
+      ...middleFields,
       flags: r.u64(),
       compat: structV >= STRUCT_V ? decodeCompatSet(r) : MDS_COMPAT_DEFAULT,
     }

@@ -15,7 +15,7 @@ import {
 } from '../../codec/type/feature-bitset.ts'
 import { readsOldMaps } from '../../codec/type/feature.ts'
 import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '../../codec/type/utime.ts'
-import { encoded, type Writer } from '../../codec/writer.ts'
+import { toBytes, type Writer } from '../../codec/writer.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import { MDS_COMPAT_DEFAULT } from './compat.ts'
 import { decodeMdsInfo, encodeMdsInfo, encodeOldMdsInfo, type MdsInfo } from './mds-info.ts'
@@ -132,7 +132,7 @@ const EXTENDED_V_QUIESCE_DB = 19
 
 export const decodeMdsMap = (r: Reader): MdsMap =>
   r.versioned(STRUCT_V, () => {
-    const head = {
+    const leadingFields = {
       epoch: r.u32(),
       flags: r.u32(),
       lastFailure: r.u32(),
@@ -147,7 +147,7 @@ export const decodeMdsMap = (r: Reader): MdsMap =>
     }
     const extendedV = r.u16()
     if (!r.failed && extendedV < EXTENDED_V) r.bad(`unsupported MDSMap extended version ${extendedV}`)
-    const ranks = {
+    const middleFields = {
       compat: decodeCompatSet(r),
       metadataPool: r.i64(),
       created: decodeUtime(r),
@@ -158,7 +158,12 @@ export const decodeMdsMap = (r: Reader): MdsMap =>
     r.map(r.i32, r.i32)
     const rest = decodeRest(r)
     const hasExtras = extendedV >= EXTENDED_V_RANK_MASK
-    return { ...head, ...ranks, ...rest, ...(hasExtras ? { extras: decodeExtras(r, extendedV) } : {}) }
+    return {
+      ...leadingFields,
+      ...middleFields,
+      ...rest,
+      ...(hasExtras ? { extras: decodeExtras(r, extendedV) } : {}),
+    }
   })
 
 const decodeExtras = (r: Reader, extendedV: number): MdsMapExtras => ({
@@ -248,8 +253,8 @@ const encodeExtras = (w: Writer, { balRankMask, maxXattrSize, quiesceDb }: MdsMa
   w.set(quiesceDb.members, byBigint, (out, gid) => out.u64(gid))
 }
 
-export const mdsMapBytes = (map: MdsMap): Buffer => encoded((w) => encodeMdsMap(w, map))
+export const mdsMapBytes = (map: MdsMap): Buffer => toBytes((w) => encodeMdsMap(w, map))
 
 /** Encodes the map for a peer with these features. */
 export const mdsMapBytesFor = (map: MdsMap, features: bigint): Buffer =>
-  encoded((w) => encodeMdsMap(w, map, readsOldMaps(features) ? encodeOldMdsInfo : encodeMdsInfo))
+  toBytes((w) => encodeMdsMap(w, map, readsOldMaps(features) ? encodeOldMdsInfo : encodeMdsInfo))

@@ -15,7 +15,7 @@ import type { Reader } from '../../codec/reader.ts'
 import { decodeEntityAddrvec, encodeEntityAddrvec, type EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import { decodeStringMap, encodeStringMap, type StringMap } from '../../codec/type/string-map.ts'
 import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '../../codec/type/utime.ts'
-import { encoded, type Writer } from '../../codec/writer.ts'
+import { toBytes, type Writer } from '../../codec/writer.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import { SINCE } from '../release-rule.ts'
 import { decodeModuleInfo, encodeModuleInfo, type ModuleInfo } from './module-info.ts'
@@ -248,4 +248,4 @@ export const encodeMgrMap = (w: Writer, map: MgrMap): void =>
     w.set(map.control.forceDisabledModules, byBytes, putString)
   })
 
-export const mgrMapBytes = (map: MgrMap): Buffer => encoded((w) => encodeMgrMap(w, map))
+export const mgrMapBytes = (map: MgrMap): Buffer => toBytes((w) => encodeMgrMap(w, map))

@@ -28,14 +28,14 @@ const ranksAreExplicit = (map: MonMap): boolean => (requiredMonFeatures(map) & M
 
 /** `map` with min_mon_release raised to `release`, and with `monFeatures` added to the persistent features; nothing is removed. */
 export const withRaisedRelease = (map: MonMap, release: number, monFeatures: bigint): MonMap => {
-  const raised = {
+  const raisedMap = {
     ...map,
     minMonRelease: Math.max(map.minMonRelease, release),
     persistentFeatures: map.persistentFeatures | monFeatures,
   }
-  if ((monFeatures & MON_FEATURE.cephxAes256k) === 0n || map.ciphers !== undefined) return raised
+  if ((monFeatures & MON_FEATURE.cephxAes256k) === 0n || map.ciphers !== undefined) return raisedMap
   const mons = new Map([...map.mons].map(([name, mon]) => [name, { timeAdded: UTIME_ZERO, ...mon }]))
-  return { ...raised, mons, ciphers: UPGRADED_CIPHERS }
+  return { ...raisedMap, mons, ciphers: UPGRADED_CIPHERS }
 }
 
 /** Whether the map records when each monitor was added. Ceph does so since 19.2.4, whose maps have no cipher policy yet. */
@@ -52,8 +52,8 @@ export const addMon = (map: MonMap, mon: MonInfo, now = UTIME_ZERO): MonMap => {
     monOfAddrs(map, mon.publicAddrs) === undefined,
     `an address of mon.${mon.name} is already in the monmap`,
   )
-  const added = recordsTimeAdded(map) ? { timeAdded: now, ...mon } : mon
-  const mons = withEntry(map.mons, mon.name, added)
+  const newMon = recordsTimeAdded(map) ? { timeAdded: now, ...mon } : mon
+  const mons = withEntry(map.mons, mon.name, newMon)
   const isTiebreaker = map.stretchModeEnabled && mon.name === map.tiebreakerMon
   return {
     ...map,
@@ -82,16 +82,16 @@ export const removeMon = (map: MonMap, name: string): MonMap => {
  * the tiebreaker are allowed again, because otherwise no quorum could form.
  */
 export const withOnlyMons = (map: MonMap, names: readonly string[]): MonMap => {
-  const reduced = {
+  const reducedMap = {
     ...map.ranks.filter((name) => !names.includes(name)).reduce(removeMon, map),
     // No monitor is left that could still refer to a removed rank.
     removedRanks: new Set<number>(),
     stretchMarkedDownMons: new Set(names.filter((name) => map.stretchMarkedDownMons.has(name))),
   }
-  return names.some((name) => !isDisallowed(reduced, name))
-    ? reduced
+  return names.some((name) => !isDisallowed(reducedMap, name))
+    ? reducedMap
     : {
-        ...reduced,
+        ...reducedMap,
         stretchMarkedDownMons: new Set(),
         disallowedLeaders: new Set(names.filter((name) => name === map.tiebreakerMon)),
       }
@@ -115,7 +115,7 @@ export const replaceMon = (map: MonMap, mon: MonInfo): MonMap => {
 }
 
 /** Moves monitor `name` to `rank`; the others keep their order. Returns `map` unchanged when the rank does not exist. */
-export const withRankOf = (map: MonMap, name: string, rank: number): MonMap => {
+export const withMonAtRank = (map: MonMap, name: string, rank: number): MonMap => {
   invariant(map.mons.has(name), `mon.${name} is not in the monmap`)
   if (rank < 0 || rank >= map.ranks.length) return map
   const others = map.ranks.filter((other) => other !== name)
@@ -137,10 +137,10 @@ export const initialMonMap = (fsid: string, mons: readonly MonInfo[], now: Utime
 
 /** Changes the addresses of monitors. `moves` maps names to new addresses; unknown names are ignored. */
 export const moveMons = (map: MonMap, moves: ReadonlyMap<string, EntityAddrvec>): MonMap => {
-  let moved = map
+  let movedMap = map
   for (const [name, publicAddrs] of moves) {
-    const mon = moved.mons.get(name)
-    if (mon !== undefined) moved = replaceMon(moved, { ...mon, publicAddrs })
+    const mon = movedMap.mons.get(name)
+    if (mon !== undefined) movedMap = replaceMon(movedMap, { ...mon, publicAddrs })
   }
-  return moved
+  return movedMap
 }

@@ -19,7 +19,7 @@ export const MON_FEATURE = {
   nvmeofBeaconDiff: 1n << 32n,
 } as const
 
-const NAMES: ReadonlyMap<bigint, string> = new Map([
+const FEATURE_NAMES: ReadonlyMap<bigint, string> = new Map([
   [MON_FEATURE.kraken, 'kraken'],
   [MON_FEATURE.luminous, 'luminous'],
   [MON_FEATURE.mimic, 'mimic'],
@@ -40,20 +40,21 @@ const NAMES: ReadonlyMap<bigint, string> = new Map([
 
 /** The features of a set, lowest bit first; `unknown` for a bit without a name. */
 export const monFeatureNames = (features: bigint): readonly string[] =>
-  monFeatureBits(features).map((bit) => NAMES.get(bit) ?? 'unknown')
+  monFeatureBits(features).map((bit) => FEATURE_NAMES.get(bit) ?? 'unknown')
 
 /** The single-bit features of a set, lowest first. */
 export const monFeatureBits = (features: bigint): readonly bigint[] =>
   Array.from({ length: 64 }, (_, i) => 1n << BigInt(i)).filter((bit) => (features & bit) !== 0n)
 
 /** Formats a feature as `--with-value` prints it, such as `kraken(1)`. */
-export const monFeatureNameWithValue = (bit: bigint): string => `${NAMES.get(bit) ?? 'unknown'}(${bit})`
+export const monFeatureNameWithValue = (bit: bigint): string =>
+  `${FEATURE_NAMES.get(bit) ?? 'unknown'}(${bit})`
 
 /** The feature called `name`; undefined for an unknown name. */
 export const monFeatureOfName = (name: string): bigint | undefined =>
-  [...NAMES].find(([, known]) => known === name)?.[0]
+  [...FEATURE_NAMES].find(([, featureName]) => featureName === name)?.[0]
 
-const RELEASES = [
+const RELEASE_BY_FEATURE = [
   [MON_FEATURE.umbrella, RELEASE.umbrella],
   [MON_FEATURE.tentacle, RELEASE.tentacle],
   [MON_FEATURE.squid, RELEASE.squid],
@@ -69,4 +70,4 @@ const RELEASES = [
 
 /** The newest release whose feature is in the set. Source: ceph src/mon/mon_types.h infer_ceph_release_from_mon_features. */
 export const releaseOfMonFeatures = (features: bigint): number =>
-  RELEASES.find(([bit]) => (features & bit) !== 0n)?.[1] ?? RELEASE.unknown
+  RELEASE_BY_FEATURE.find(([bit]) => (features & bit) !== 0n)?.[1] ?? RELEASE.unknown

@@ -22,7 +22,7 @@ import { readsOldMaps } from '../../codec/type/feature.ts'
 import { decodeMonFeature, encodeMonFeature } from '../../codec/type/mon-feature.ts'
 import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '../../codec/type/utime.ts'
 import { decodeUuid, encodeUuid, UUID_ZERO } from '../../codec/type/uuid.ts'
-import { encodedOnce, type Writer } from '../../codec/writer.ts'
+import { memoizeEncoder, type Writer } from '../../codec/writer.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import { type CipherPolicy, decodeCipherPolicy, encodeCipherPolicy } from './cipher-policy.ts'
 import { releaseOfMonFeatures } from './mon-feature.ts'
@@ -178,10 +178,10 @@ const encodeOldMonMap = (w: Writer, map: MonMap): void => {
 }
 
 // The encodings are cached, because every client gets the map twice when it connects.
-const oldMonMapBytes = encodedOnce(encodeOldMonMap)
+const oldMonMapBytes = memoizeEncoder(encodeOldMonMap)
 
 /** Encodes the map. These bytes are sent to peers, stored, and compared in probes. */
-export const monMapBytes = encodedOnce(encodeMonMap)
+export const monMapBytes = memoizeEncoder(encodeMonMap)
 
 /** Encodes the map for a peer with these features. */
 export const monMapBytesFor = (map: MonMap, features: bigint): Buffer =>

@@ -11,7 +11,7 @@ import type { MonInfo, MonMap } from './mon-map.ts'
 import { monOfRank } from './rank.ts'
 import { expectDefined } from '../../base/assert.ts'
 
-const inRankOrder = (map: MonMap): readonly MonInfo[] =>
+const monsInRankOrder = (map: MonMap): readonly MonInfo[] =>
   map.ranks.map((name, rank) => expectDefined(monOfRank(map, rank), `mon.${name} of rank ${rank}`))
 
 const joinNames = (names: ReadonlySet<string>): string => [...names].sort(byBytes).join(',')
@@ -41,7 +41,7 @@ export const printMonMap = (map: MonMap): string => {
     ...(stretchModeEnabled || map.disallowedLeaders.size > 0
       ? [`disallowed_leaders ${joinNames(map.disallowedLeaders)}`]
       : []),
-    ...inRankOrder(map).map((mon, rank) => {
+    ...monsInRankOrder(map).map((mon, rank) => {
       const location = mon.crushLoc.size > 0 ? `; crush_location ${printLocation(mon.crushLoc)}` : ''
       return `${rank}: ${printAddrvec(mon.publicAddrs)} mon.${mon.name}${location}`
     }),
@@ -103,7 +103,7 @@ export const monMapJson = (map: MonMap): JsonRecord => ({
     persistent: monFeatureNames(map.persistentFeatures),
     optional: monFeatureNames(map.optionalFeatures),
   },
-  mons: inRankOrder(map).map((mon, rank) => monJson(mon, rank, hasTentacleFormat(map))),
+  mons: monsInRankOrder(map).map((mon, rank) => monJson(mon, rank, hasTentacleFormat(map))),
 })
 
 const monJson = (mon: MonInfo, rank: number, isTentacleFormat: boolean): JsonRecord => ({

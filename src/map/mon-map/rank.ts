@@ -31,7 +31,7 @@ export const monOfAddrs = (map: MonMap, addrs: EntityAddrvec): MonInfo | undefin
 
 /** The monitor that has `addr`, type and nonce included. */
 export const monOfAddr = (map: MonMap, addr: EntityAddr): MonInfo | undefined =>
-  [...map.mons.values()].find((mon) => mon.publicAddrs.some((own) => sameAddr(own, addr)))
+  [...map.mons.values()].find((mon) => mon.publicAddrs.some((monAddr) => sameAddr(monAddr, addr)))
 
 /** Rank of the monitor that has any of `addrs`; -1 if there is no such monitor. */
 export const rankOfAddrs = (map: MonMap, addrs: EntityAddrvec): number => {

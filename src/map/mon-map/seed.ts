@@ -29,18 +29,18 @@ export const withMembers = (
   ownName: string,
   addrs: EntityAddrvec,
 ): { readonly map: MonMap; readonly removed: readonly EntityAddrvec[] } => {
-  const others = [...map.mons.values()].filter(({ name }) => !members.includes(name))
-  const kept = others.reduce((rest, { name }) => removeMon(rest, name), map)
-  const all = members.reduce(
+  const nonMembers = [...map.mons.values()].filter(({ name }) => !members.includes(name))
+  const prunedMap = nonMembers.reduce((rest, { name }) => removeMon(rest, name), map)
+  const completedMap = members.reduce(
     (current, name, i) =>
       current.mons.has(name)
         ? current
         : addMon(current, monInfo(name, name === ownName ? addrs : [placeholderAddr(i + 1)])),
-    kept,
+    prunedMap,
   )
   return {
-    map: { ...all, ranks: ranksByAddr(all.mons), removedRanks: map.removedRanks },
-    removed: others.map(({ publicAddrs }) => publicAddrs),
+    map: { ...completedMap, ranks: ranksByAddr(completedMap.mons), removedRanks: map.removedRanks },
+    removed: nonMembers.map(({ publicAddrs }) => publicAddrs),
   }
 }
 

@@ -97,12 +97,12 @@ export const applyOsdChanges = (map: OsdMap, inc: Incremental): E.Either<DecodeE
     last?.hadPrimaryAffinity === hadPrimaryAffinity &&
     OSD_FIELDS.every((field) => last.inc[field] === inc[field])
   if (isSame) return last.result
-  const result = changedOsds(map, inc)
+  const result = computeOsdChanges(map, inc)
   lastApplied.set(osds, { inc, hadPrimaryAffinity, result })
   return result
 }
 
-const changedOsds = (map: OsdMap, inc: Incremental): E.Either<DecodeError, OsdPart> => {
+const computeOsdChanges = (map: OsdMap, inc: Incremental): E.Either<DecodeError, OsdPart> => {
   const { osds, hasPrimaryAffinity } = map
   if (!touchesOsds(inc)) return E.right({ osds, hasPrimaryAffinity })
   const edits = new OsdEdits(osds, inc.newMaxOsd >= 0 ? inc.newMaxOsd : osds.length)

@@ -57,13 +57,13 @@ export const applyIncremental = (
     ...osds.right,
     ...applyPlacement(base, inc),
   }
-  return applyCrush({ ...next, ...applyReleases(next, inc), ...applyRest(base, inc) }, inc)
+  return applyCrush({ ...next, ...applyReleases(next, inc), ...applyRemainingFields(base, inc) }, inc)
 }
 
 const badValue = (what: string): E.Either<DecodeError, never> => E.left({ _tag: 'BadValue', at: 0, what })
 
 /** `map` with `changes` set first and `removed` deleted afterwards. */
-const updated = <K, V>(
+const withChanges = <K, V>(
   map: ReadonlyMap<K, V>,
   changes: ReadonlyMap<K, V>,
   removed: Iterable<K> = [],
@@ -99,8 +99,8 @@ const applyPools = (map: OsdMap, inc: Incremental) => {
   const changed = new Map([...inc.newPools].map(([id, pool]) => [id, { ...pool, lastChange: inc.epoch }]))
   return {
     poolMax: inc.newPoolMax === -1n ? map.poolMax : Number(inc.newPoolMax),
-    pools: updated(map.pools, changed, inc.oldPools),
-    poolNames: updated(map.poolNames, inc.newPoolNames, inc.oldPools),
+    pools: withChanges(map.pools, changed, inc.oldPools),
+    poolNames: withChanges(map.poolNames, inc.newPoolNames, inc.oldPools),
     newRemovedSnaps: inc.newRemovedSnaps,
     newPurgedSnaps: inc.newPurgedSnaps,
     removedSnapsQueue: nextSnapsQueue(map, inc),
@@ -122,64 +122,67 @@ const nextSnapsQueue = (map: OsdMap, inc: Incremental): ReadonlyMap<bigint, Snap
   for (const [pool, removed] of inc.newRemovedSnaps)
     queue.set(pool, unionSnaps(queue.get(pool) ?? NO_SNAPS, removed))
   for (const [pool, purged] of inc.newPurgedSnaps) {
-    const left = subtractSnaps(queue.get(pool) ?? NO_SNAPS, purged)
-    if (left.length === 0) queue.delete(pool)
-    else queue.set(pool, left)
+    const remainingSnaps = subtractSnaps(queue.get(pool) ?? NO_SNAPS, purged)
+    if (remainingSnaps.length === 0) queue.delete(pool)
+    else queue.set(pool, remainingSnaps)
   }
   return queue
 }
 
 const isPacked = <V>(map: ReadonlyMap<PgKey, V>): map is PackedPgMap<V> => map instanceof PackedPgMap
 
-const updatedPgMap = <V>(
+const withPgChanges = <V>(
   map: ReadonlyMap<PgKey, V>,
   changes: ReadonlyMap<PgKey, V>,
   removed: Iterable<PgKey>,
 ): ReadonlyMap<PgKey, V> => {
   const removedKeys = [...removed]
   if (changes.size + removedKeys.length === 0) return map
-  return (isPacked(map) ? map.updated(changes, removedKeys) : undefined) ?? updated(map, changes, removedKeys)
+  return (
+    (isPacked(map) ? map.withChanges(changes, removedKeys) : undefined) ??
+    withChanges(map, changes, removedKeys)
+  )
 }
 
 const applyPlacement = (map: OsdMap, inc: Incremental) => ({
-  pgTemp: updatedPgMap(
+  pgTemp: withPgChanges(
     map.pgTemp,
     inc.newPgTemp,
     keysWhere(inc.newPgTemp, (osds) => osds.length === 0),
   ),
-  primaryTemp: updatedPgMap(
+  primaryTemp: withPgChanges(
     map.primaryTemp,
     inc.newPrimaryTemp,
     keysWhere(inc.newPrimaryTemp, (osd) => osd === -1),
   ),
-  pgUpmap: updatedPgMap(map.pgUpmap, inc.newPgUpmap, inc.oldPgUpmap),
-  pgUpmapItems: updatedPgMap(map.pgUpmapItems, inc.newPgUpmapItems, inc.oldPgUpmapItems),
-  pgUpmapPrimaries: updatedPgMap(map.pgUpmapPrimaries, inc.newPgUpmapPrimaries, inc.oldPgUpmapPrimaries),
+  pgUpmap: withPgChanges(map.pgUpmap, inc.newPgUpmap, inc.oldPgUpmap),
+  pgUpmapItems: withPgChanges(map.pgUpmapItems, inc.newPgUpmapItems, inc.oldPgUpmapItems),
+  pgUpmapPrimaries: withPgChanges(map.pgUpmapPrimaries, inc.newPgUpmapPrimaries, inc.oldPgUpmapPrimaries),
 })
 
 const applyReleases = (map: OsdMap, inc: Incremental): Partial<OsdMap> => {
-  const client =
+  const clientChange =
     inc.newRequireMinCompatClient !== RELEASE.unchanged && inc.newRequireMinCompatClient > RELEASE.unknown
       ? { requireMinCompatClient: inc.newRequireMinCompatClient }
       : {}
   const release = inc.newRequireOsdRelease
-  if (release === RELEASE.unchanged) return client
-  const cleared =
+  if (release === RELEASE.unchanged) return clientChange
+  const luminousFlags =
     release >= RELEASE.luminous
       ? (map.flags & ~OSDMAP_LEGACY_REQUIRE_FLAGS) | OSDMAP_FLAG.RECOVERY_DELETES
       : map.flags
-  const flags = release >= RELEASE.nautilus ? cleared | OSDMAP_FLAG.PGLOG_HARDLIMIT : cleared
-  return { ...client, requireOsdRelease: release, flags }
+  const flags = release >= RELEASE.nautilus ? luminousFlags | OSDMAP_FLAG.PGLOG_HARDLIMIT : luminousFlags
+  return { ...clientChange, requireOsdRelease: release, flags }
 }
 
-const changedTime = (newTime: Utime, previous: Utime): Utime =>
+const newTimeOr = (newTime: Utime, previous: Utime): Utime =>
   newTime.sec === 0 && newTime.nsec === 0 ? previous : newTime
 // Returns the new ratio in single precision, as on the wire. A negative ratio means that the previous ratio stays.
-const changedRatio = (ratio: number, previous: number): number => (ratio >= 0 ? Math.fround(ratio) : previous)
+const newRatioOr = (ratio: number, previous: number): number => (ratio >= 0 ? Math.fround(ratio) : previous)
 
-const applyRest = (map: OsdMap, inc: Incremental) => ({
-  lastUpChange: changedTime(inc.newLastUpChange, map.lastUpChange),
-  lastInChange: changedTime(inc.newLastInChange, map.lastInChange),
+const applyRemainingFields = (map: OsdMap, inc: Incremental) => ({
+  lastUpChange: newTimeOr(inc.newLastUpChange, map.lastUpChange),
+  lastInChange: newTimeOr(inc.newLastInChange, map.lastInChange),
   erasureCodeProfiles: withProfiles(map, inc),
   blocklist: withBlocklist(map.blocklist, inc.newBlocklist, inc.oldBlocklist),
   rangeBlocklist: withBlocklist(map.rangeBlocklist, inc.newRangeBlocklist, inc.oldRangeBlocklist),
@@ -187,16 +190,16 @@ const applyRest = (map: OsdMap, inc: Incremental) => ({
   deviceClassFlags: withFlags(map.deviceClassFlags, inc.newDeviceClassFlags),
   clusterSnapshot: inc.clusterSnapshot,
   clusterSnapshotEpoch: inc.clusterSnapshot === '' ? 0 : inc.epoch,
-  nearfullRatio: changedRatio(inc.newNearfullRatio, map.nearfullRatio),
-  backfillfullRatio: changedRatio(inc.newBackfillfullRatio, map.backfillfullRatio),
-  fullRatio: changedRatio(inc.newFullRatio, map.fullRatio),
+  nearfullRatio: newRatioOr(inc.newNearfullRatio, map.nearfullRatio),
+  backfillfullRatio: newRatioOr(inc.newBackfillfullRatio, map.backfillfullRatio),
+  fullRatio: newRatioOr(inc.newFullRatio, map.fullRatio),
   stretchMode: inc.changeStretchMode ? inc.newStretchMode : map.stretchMode,
 })
 
 // Applies the changes of erasure-code profiles. Removals come first, so that one incremental can replace a profile.
 const withProfiles = (map: OsdMap, inc: Incremental): OsdMap['erasureCodeProfiles'] =>
-  updated(
-    updated<string, StringMap>(map.erasureCodeProfiles, new Map(), inc.oldErasureCodeProfiles),
+  withChanges(
+    withChanges<string, StringMap>(map.erasureCodeProfiles, new Map(), inc.oldErasureCodeProfiles),
     inc.newErasureCodeProfiles,
   )
 
@@ -205,13 +208,13 @@ const withBlocklist = <K, V>(
   list: ReadonlyMap<K, V>,
   added: ReadonlyMap<K, V>,
   removed: readonly K[],
-): ReadonlyMap<K, V> => updated(list, new Map([...added].filter(([addr]) => !list.has(addr))), removed)
+): ReadonlyMap<K, V> => withChanges(list, new Map([...added].filter(([addr]) => !list.has(addr))), removed)
 
 const withFlags = (
   flags: ReadonlyMap<number, number>,
   changes: ReadonlyMap<number, number>,
 ): ReadonlyMap<number, number> =>
-  updated(
+  withChanges(
     flags,
     changes,
     keysWhere(changes, (bits) => bits === 0),
@@ -221,7 +224,7 @@ const withFlags = (
  * Caches a decoder's result for each buffer. A leader applies its pending incremental several times, and the caches of a map are keyed by
  * object identity, so each decoding must return the same object.
  */
-export const decodedOnce = <A>(decode: (bytes: Buffer) => A): ((bytes: Buffer) => A) => {
+export const memoizeDecoder = <A>(decode: (bytes: Buffer) => A): ((bytes: Buffer) => A) => {
   const decoded = new WeakMap<Buffer, A>()
   return (bytes) => {
     const value = decoded.get(bytes) ?? decode(bytes)
@@ -230,7 +233,7 @@ export const decodedOnce = <A>(decode: (bytes: Buffer) => A): ((bytes: Buffer) =
   }
 }
 
-const crushOf = decodedOnce((bytes) => decodeFrom(decodeCrushMap, bytes))
+const crushOf = memoizeDecoder((bytes) => decodeFrom(decodeCrushMap, bytes))
 
 // Applies the new CRUSH map. This step comes last, because it deletes the flags of device classes that no longer exist.
 const applyCrush = (map: OsdMap, inc: Incremental): E.Either<DecodeError, OsdMap> => {

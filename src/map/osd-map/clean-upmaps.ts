@@ -39,15 +39,15 @@ export function* withCleanUpmaps(old: OsdMap, next: OsdMap, inc: Incremental): W
 const pgsToValidate = (old: OsdMap, next: OsdMap, inc: Incremental): Iterable<PgKey> => {
   const upmapTables = [next.pgUpmap, next.pgUpmapItems, next.pgUpmapPrimaries]
   if (upmapTables.every(({ size }) => size === 0)) return []
-  const all = (): readonly PgKey[] => [
+  const allUpmappedPgs = (): readonly PgKey[] => [
     ...next.pgUpmap.keys(),
     ...next.pgUpmapItems.keys(),
     ...next.pgUpmapPrimaries.keys(),
   ]
-  if (!hasSameCrushInputs(old, next)) return all()
+  if (!hasSameCrushInputs(old, next)) return allUpmappedPgs()
   const pools = new Set([...inc.newPools.keys(), ...inc.oldPools])
   return new Set([
-    ...(pools.size === 0 ? [] : all().filter((pg) => pools.has(poolOfPgKey(pg)))),
+    ...(pools.size === 0 ? [] : allUpmappedPgs().filter((pg) => pools.has(poolOfPgKey(pg)))),
     ...[inc.newPgUpmap, inc.newPgUpmapItems, inc.newPgUpmapPrimaries, inc.oldPgUpmap, inc.oldPgUpmapItems]
       .flatMap((changed) => [...changed.keys()])
       .filter((pg) => upmapTables.some((table) => table.has(pg))),
@@ -66,10 +66,10 @@ export function* withCleanPrimaries(old: OsdMap, next: OsdMap, inc: Incremental)
     newPgUpmapPrimaries.delete(pg)
     oldPgUpmapPrimaries.add(pg)
   }
-  const merging = new Set<bigint>()
+  const mergingPools = new Set<bigint>()
   for (const pg of pgsToValidate(old, next, inc)) {
     const primary = next.pgUpmapPrimaries.get(pg)
-    if (isMerging(next, pg)) merging.add(poolOfPgKey(pg))
+    if (isMerging(next, pg)) mergingPools.add(poolOfPgKey(pg))
     else if (
       primary !== undefined &&
       (validUpmapItems(next, pg) === 'none' || mappedOsds(next, pg).raw.indexOf(primary) < 1)
@@ -77,8 +77,8 @@ export function* withCleanPrimaries(old: OsdMap, next: OsdMap, inc: Incremental)
       remove(pg)
     yield 1
   }
-  if (merging.size > 0)
-    for (const pg of next.pgUpmapPrimaries.keys()) if (merging.has(poolOfPgKey(pg))) remove(pg)
+  if (mergingPools.size > 0)
+    for (const pg of next.pgUpmapPrimaries.keys()) if (mergingPools.has(poolOfPgKey(pg))) remove(pg)
   return { ...inc, newPgUpmapPrimaries, oldPgUpmapPrimaries }
 }
 
@@ -97,9 +97,8 @@ const validUpmapItems = (map: OsdMap, pg: PgKey): UpmapItems | 'none' => {
   const isOut = (osd: number): boolean => map.osds[osd]?.weight === OSD_WEIGHT_OUT
   if (mapped.some(isOut) || !allowsOsds(map.crush, pool.crushRule, pool.size, mapped)) return 'none'
   if (!haveWeights(map.crush, pool.crushRule, mapped)) return 'none'
-  const explicit = map.pgUpmap.get(pg)
-  if (explicit !== undefined && (explicit.join() === raw.join() || explicit.length !== pool.size))
-    return 'none'
+  const pgUpmap = map.pgUpmap.get(pg)
+  if (pgUpmap !== undefined && (pgUpmap.join() === raw.join() || pgUpmap.length !== pool.size)) return 'none'
   const items = map.pgUpmapItems.get(pg)
   if (items === undefined) return []
   const validItems = items.filter(([from, to]) => raw.includes(from) && !isOut(to))

@@ -15,7 +15,7 @@ import { decodeFrom, decodeWhole, type Reader } from '../../codec/reader.ts'
 import { decodePackedAddrsArray, NO_ADDRS } from '../../codec/type/packed-addrs.ts'
 import { decodeUtime, encodeUtime } from '../../codec/type/utime.ts'
 import { decodeUuid, encodeUuid } from '../../codec/type/uuid.ts'
-import { encoded, encodedOnce, versionedChunks, type Writer } from '../../codec/writer.ts'
+import { toBytes, memoizeEncoder, wrapVersionedChunks, type Writer } from '../../codec/writer.ts'
 import { decodeCrushMap, crushMapBytes } from '../crush/codec.ts'
 import type { CrushMap } from '../crush/crush-map.ts'
 import { RELEASE } from '../../codec/type/release.ts'
@@ -30,7 +30,7 @@ import {
   OSD_PAIRS,
 } from './pg-overrides.ts'
 import * as field from './field-codec.ts'
-import { formOfFeatures, type MapForm, mapFeaturesOf } from './map-form.ts'
+import { encodingOfFeatures, type MapEncoding, mapFeaturesOf } from './map-form.ts'
 import { type ColumnBytes, type ColumnName, recordChangedCopy, osdColumns } from './osd-column.ts'
 import { decodeOsdInfo, decodeOsdXinfo } from './osd-info.ts'
 import { NO_OSD, NO_STRETCH_MODE, type Osd, type OsdMap, type StretchMode } from './osd-map.ts'
@@ -49,7 +49,7 @@ const NO_ELEMENTS = Buffer.alloc(4)
  */
 export const osdMapBytes = (map: OsdMap, features = mapFeaturesOf(map.requireOsdRelease)): Buffer => {
   const chunks = osdMapChunks(map, features)
-  const crc = encoded((w) => void w.u32(crcOfChunks(chunks)))
+  const crc = toBytes((w) => void w.u32(crcOfChunks(chunks)))
   return Buffer.concat([...chunks, crc])
 }
 
@@ -63,15 +63,15 @@ const crcOfChunks = (chunks: readonly Buffer[]): number =>
 // The encoded map without its checksum, in chunks.
 const osdMapChunks = (map: OsdMap, features: bigint): readonly Buffer[] => {
   const columns = osdColumns(map.osds)
-  const peerForm = formOfFeatures(features)
+  const peerForm = encodingOfFeatures(features)
   // Existing upmap primaries are encoded for every client, because a client without them would use the wrong primary.
   const form = { ...peerForm, hasUpmapPrimaries: peerForm.hasUpmapPrimaries || map.pgUpmapPrimaries.size > 0 }
   const clientV = form.hasUpmapPrimaries ? CLIENT_V_REEF : CLIENT_V
   const sections = [
-    ...versionedChunks(clientV, 1, clientSection(map, columns, form)),
-    ...versionedChunks(osdSectionVersion(map), 1, osdSection(map, columns)),
+    ...wrapVersionedChunks(clientV, 1, clientSection(map, columns, form)),
+    ...wrapVersionedChunks(osdSectionVersion(map), 1, osdSection(map, columns)),
   ]
-  return versionedChunks(8, 7, sections, CRC_BYTES)
+  return wrapVersionedChunks(8, 7, sections, CRC_BYTES)
 }
 
 /** The checksum at the end of a full map's bytes: the `full_crc` of the incremental that produces this map. */
@@ -106,7 +106,7 @@ const decodeVerified = (bytes: Buffer, options: DecodeOptions): E.Either<DecodeE
     return actual === osdMapCrc(bytes)
       ? E.right(map)
       : E.left({ _tag: 'BadValue', at: bytes.length - CRC_BYTES, what })
-  })(decodeWhole((r) => decodeWith(r, options), bytes))
+  })(decodeWhole((r) => decodeWithOptions(r, options), bytes))
 
 const osdSectionVersion = (map: OsdMap): number => {
   if (map.rangeBlocklist.size > 0) return OSD_V_RANGE_BLOCKLIST
@@ -116,13 +116,13 @@ const osdSectionVersion = (map: OsdMap): number => {
 type Columns = readonly ColumnBytes[]
 
 // Encodes a per-OSD vector: its length, then one element for each OSD.
-const vector = (map: OsdMap, columns: Columns, name: ColumnName): readonly Buffer[] => [
-  encoded((w) => void w.u32(map.osds.length)),
+const encodeVector = (map: OsdMap, columns: Columns, name: ColumnName): readonly Buffer[] => [
+  toBytes((w) => void w.u32(map.osds.length)),
   ...columns.map((run) => run[name]),
 ]
 
-const clientSection = (map: OsdMap, columns: Columns, form: MapForm): readonly Buffer[] => [
-  encoded((w) => {
+const clientSection = (map: OsdMap, columns: Columns, form: MapEncoding): readonly Buffer[] => [
+  toBytes((w) => {
     encodeUuid(w, map.fsid)
     w.u32(map.epoch)
     encodeUtime(w, map.created)
@@ -133,19 +133,19 @@ const clientSection = (map: OsdMap, columns: Columns, form: MapForm): readonly B
     w.u32(map.flags)
     w.i32(map.osds.length)
   }),
-  ...vector(map, columns, 'state'),
-  ...vector(map, columns, 'weight'),
-  ...vector(map, columns, 'clientAddrs'),
+  ...encodeVector(map, columns, 'state'),
+  ...encodeVector(map, columns, 'weight'),
+  ...encodeVector(map, columns, 'clientAddrs'),
   overrideBytes(map.pgTemp, OSD_LIST),
   overrideBytes(map.primaryTemp, ONE_OSD),
-  ...(map.hasPrimaryAffinity ? vector(map, columns, 'primaryAffinity') : [NO_ELEMENTS]),
+  ...(map.hasPrimaryAffinity ? encodeVector(map, columns, 'primaryAffinity') : [NO_ELEMENTS]),
   ...crushChunks(map.crush),
-  encoded((w) => {
+  toBytes((w) => {
     field.encodeProfiles(w, map.erasureCodeProfiles)
   }),
   overrideBytes(map.pgUpmap, OSD_LIST),
   overrideBytes(map.pgUpmapItems, OSD_PAIRS),
-  encoded((w) => {
+  toBytes((w) => {
     w.u32(map.crushVersion)
     field.encodePoolSnaps(w, map.newRemovedSnaps)
     field.encodePoolSnaps(w, map.newPurgedSnaps)
@@ -156,26 +156,26 @@ const clientSection = (map: OsdMap, columns: Columns, form: MapForm): readonly B
 ]
 
 const osdSection = (map: OsdMap, columns: Columns): readonly Buffer[] => [
-  ...vector(map, columns, 'hbBackAddrs'),
-  ...vector(map, columns, 'info'),
+  ...encodeVector(map, columns, 'hbBackAddrs'),
+  ...encodeVector(map, columns, 'info'),
   blocklistBytes(map.blocklist),
-  ...vector(map, columns, 'clusterAddrs'),
-  encoded((w) => {
+  ...encodeVector(map, columns, 'clusterAddrs'),
+  toBytes((w) => {
     w.u32(map.clusterSnapshotEpoch)
     w.string(map.clusterSnapshot)
   }),
-  ...vector(map, columns, 'uuid'),
-  ...vector(map, columns, 'xinfo'),
-  ...vector(map, columns, 'hbFrontAddrs'),
-  encoded((w) => {
-    encodeRest(w, map)
+  ...encodeVector(map, columns, 'uuid'),
+  ...encodeVector(map, columns, 'xinfo'),
+  ...encodeVector(map, columns, 'hbFrontAddrs'),
+  toBytes((w) => {
+    encodeOsdSectionTail(w, map)
   }),
 ]
 
 // Encodes the blocklist. The result is cached, because after a power failure the blocklist has an entry for each CephFS or RBD client.
-const blocklistBytes = encodedOnce(field.encodeBlocklist)
+const blocklistBytes = memoizeEncoder(field.encodeBlocklist)
 
-const encodeRest = (w: Writer, map: OsdMap): void => {
+const encodeOsdSectionTail = (w: Writer, map: OsdMap): void => {
   w.f32(map.nearfullRatio)
   w.f32(map.fullRatio)
   w.f32(map.backfillfullRatio)
@@ -200,28 +200,28 @@ const encodeStretchMode = (w: Writer, stretch: StretchMode): void => {
 /** Encodes a CRUSH map with a length prefix. The result is cached, because the CRUSH map rarely changes and is part of every full map. */
 export const crushChunks = memoize((crush: CrushMap): readonly Buffer[] => {
   const bytes = crushMapBytes(crush)
-  return [encoded((w) => void w.u32(bytes.length)), bytes]
+  return [toBytes((w) => void w.u32(bytes.length)), bytes]
 })
 
 /** Decodes a full map without verifying its checksum; see `osdMapOf`. */
-export const decodeOsdMap = (r: Reader): OsdMap => decodeWith(r, PLAIN_DECODING)
+export const decodeOsdMap = (r: Reader): OsdMap => decodeWithOptions(r, PLAIN_DECODING)
 
-const decodeWith = (r: Reader, options: DecodeOptions): OsdMap =>
+const decodeWithOptions = (r: Reader, options: DecodeOptions): OsdMap =>
   r.versioned(8, (structV) => {
     if (!r.failed && structV < 8) r.bad(`unsupported OSDMap version ${structV}`)
-    const client = r.versioned(CLIENT_V_REEF, (clientV) => decodeClientSection(r, clientV, options))
-    const rest = r.versioned(OSD_V_RANGE_BLOCKLIST, (osdV) => decodeOsdSection(r, osdV, options))
+    const clientPart = r.versioned(CLIENT_V_REEF, (clientV) => decodeClientSection(r, clientV, options))
+    const osdPart = r.versioned(OSD_V_RANGE_BLOCKLIST, (osdV) => decodeOsdSection(r, osdV, options))
     r.u32()
-    const map = joinSections(r, client, rest)
+    const map = joinSections(r, clientPart, osdPart)
     if (options.previous !== undefined) recordChangedCopy(options.previous.osds, map.osds)
     return map
   })
 
 /** Skips `chunks` if the reader's next bytes equal them, and returns whether it did. */
 const skipIfEqual = (r: Reader, chunks: readonly Buffer[]): boolean => {
-  const ahead = r.peekRest()
+  const remainingBytes = r.peekRest()
   let at = 0
-  if (!chunks.every((chunk) => chunk.equals(ahead.subarray(at, (at += chunk.length))))) return false
+  if (!chunks.every((chunk) => chunk.equals(remainingBytes.subarray(at, (at += chunk.length))))) return false
   r.skip(at)
   return true
 }
@@ -232,7 +232,7 @@ const decodeColumn = <N extends ColumnName>(
   name: N,
   decode: (r: Reader) => readonly Osd[N][],
 ): readonly Osd[N][] =>
-  previous !== undefined && skipIfEqual(r, vector(previous, osdColumns(previous.osds), name))
+  previous !== undefined && skipIfEqual(r, encodeVector(previous, osdColumns(previous.osds), name))
     ? previous.osds.map((osd) => osd[name])
     : decode(r)
 
@@ -323,49 +323,49 @@ const decodeStretchMode = (r: Reader): StretchMode => ({
   bucket: r.i32(),
 })
 
-const joinSections = (r: Reader, client: ClientSection, rest: OsdSection): OsdMap => {
-  const { maxOsd } = client
+const joinSections = (r: Reader, clientPart: ClientSection, osdPart: OsdSection): OsdMap => {
+  const { maxOsd } = clientPart
   const columns: readonly (readonly unknown[])[] = [
-    client.states,
-    client.weights,
-    client.clientAddrs,
-    rest.hbBackAddrs,
-    rest.infos,
-    rest.clusterAddrs,
-    rest.uuids,
-    rest.xinfos,
-    rest.hbFrontAddrs,
+    clientPart.states,
+    clientPart.weights,
+    clientPart.clientAddrs,
+    osdPart.hbBackAddrs,
+    osdPart.infos,
+    osdPart.clusterAddrs,
+    osdPart.uuids,
+    osdPart.xinfos,
+    osdPart.hbFrontAddrs,
   ]
   if (columns.some((column) => column.length !== maxOsd)) r.bad(`vector length is not max_osd ${maxOsd}`)
-  const hasPrimaryAffinity = client.affinities.length > 0
-  const osds = client.states.map((state, i): Osd => ({
+  const hasPrimaryAffinity = clientPart.affinities.length > 0
+  const osds = clientPart.states.map((state, i): Osd => ({
     state,
-    weight: client.weights[i] ?? NO_OSD.weight,
-    primaryAffinity: client.affinities[i] ?? NO_OSD.primaryAffinity,
-    uuid: rest.uuids[i] ?? NO_OSD.uuid,
-    info: rest.infos[i] ?? NO_OSD.info,
-    xinfo: rest.xinfos[i] ?? NO_OSD.xinfo,
-    clientAddrs: client.clientAddrs[i] ?? NO_ADDRS,
-    clusterAddrs: rest.clusterAddrs[i] ?? NO_ADDRS,
-    hbBackAddrs: rest.hbBackAddrs[i] ?? NO_ADDRS,
-    hbFrontAddrs: rest.hbFrontAddrs[i] ?? NO_ADDRS,
+    weight: clientPart.weights[i] ?? NO_OSD.weight,
+    primaryAffinity: clientPart.affinities[i] ?? NO_OSD.primaryAffinity,
+    uuid: osdPart.uuids[i] ?? NO_OSD.uuid,
+    info: osdPart.infos[i] ?? NO_OSD.info,
+    xinfo: osdPart.xinfos[i] ?? NO_OSD.xinfo,
+    clientAddrs: clientPart.clientAddrs[i] ?? NO_ADDRS,
+    clusterAddrs: osdPart.clusterAddrs[i] ?? NO_ADDRS,
+    hbBackAddrs: osdPart.hbBackAddrs[i] ?? NO_ADDRS,
+    hbFrontAddrs: osdPart.hbFrontAddrs[i] ?? NO_ADDRS,
   }))
   return {
-    ...client.map,
-    flags: flagsOfRelease(client.map.flags, rest.more.requireOsdRelease),
+    ...clientPart.map,
+    flags: flagsOfRelease(clientPart.map.flags, osdPart.more.requireOsdRelease),
     osds,
     hasPrimaryAffinity,
-    ...client.placement,
-    ...client.more,
-    blocklist: rest.blocklist,
-    ...rest.snapshot,
-    ...rest.more,
+    ...clientPart.placement,
+    ...clientPart.more,
+    blocklist: osdPart.blocklist,
+    ...osdPart.snapshot,
+    ...osdPart.more,
   }
 }
 
 // Adds the flags that require_osd_release implies, whatever is stored, and removes the legacy flags that it replaces.
 const flagsOfRelease = (flags: number, release: number): number => {
-  const limit = release >= RELEASE.nautilus ? flags | OSDMAP_FLAG.PGLOG_HARDLIMIT : flags
-  if (release < RELEASE.luminous) return limit
-  return (limit & ~OSDMAP_LEGACY_REQUIRE_FLAGS) | OSDMAP_FLAG.RECOVERY_DELETES
+  const withHardLimit = release >= RELEASE.nautilus ? flags | OSDMAP_FLAG.PGLOG_HARDLIMIT : flags
+  if (release < RELEASE.luminous) return withHardLimit
+  return (withHardLimit & ~OSDMAP_LEGACY_REQUIRE_FLAGS) | OSDMAP_FLAG.RECOVERY_DELETES
 }

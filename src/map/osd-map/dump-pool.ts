@@ -136,12 +136,12 @@ const applicationsJson = (pool: Pool): ReadonlyMap<string, Json> =>
     ),
   )
 
-const RJENKINS = 2
+const OBJECT_HASH_RJENKINS = 2
 const objectHashName = (hash: number): string =>
-  hash === RJENKINS ? 'rjenkins' : hash === 1 ? 'linux' : 'unknown'
+  hash === OBJECT_HASH_RJENKINS ? 'rjenkins' : hash === 1 ? 'linux' : 'unknown'
 
 // The text with a leading space if the condition holds; otherwise the empty string.
-const when = (condition: boolean, text: string): string => (condition ? ` ${text}` : '')
+const textIf = (condition: boolean, text: string): string => (condition ? ` ${text}` : '')
 
 /** Prints a pool's settings: the text after `pool 1 'name' ` in `ceph osd dump`. */
 export const printPool = (pool: Pool): string => {
@@ -153,28 +153,28 @@ export const printPool = (pool: Pool): string => {
   ]
   const parts = [
     type,
-    when(pool.type === POOL_TYPE.erasure, `profile ${pool.erasureCodeProfile}`),
+    textIf(pool.type === POOL_TYPE.erasure, `profile ${pool.erasureCodeProfile}`),
     ` size ${pool.size} min_size ${pool.minSize} crush_rule ${pool.crushRule}`,
     ` object_hash ${objectHashName(pool.objectHash)} pg_num ${pool.pgNum} pgp_num ${pool.pgpNum}`,
-    when(pool.pgNumTarget !== pool.pgNum, `pg_num_target ${pool.pgNumTarget}`),
-    when(pool.pgpNumTarget !== pool.pgpNum, `pgp_num_target ${pool.pgpNumTarget}`),
-    when(pool.pgNumPending !== pool.pgNum, `pg_num_pending ${pool.pgNumPending}`),
-    when(pool.pgAutoscaleMode !== 0xff, `autoscale_mode ${autoscaleModeName(pool.pgAutoscaleMode)}`),
+    textIf(pool.pgNumTarget !== pool.pgNum, `pg_num_target ${pool.pgNumTarget}`),
+    textIf(pool.pgpNumTarget !== pool.pgpNum, `pgp_num_target ${pool.pgpNumTarget}`),
+    textIf(pool.pgNumPending !== pool.pgNum, `pg_num_pending ${pool.pgNumPending}`),
+    textIf(pool.pgAutoscaleMode !== 0xff, `autoscale_mode ${autoscaleModeName(pool.pgAutoscaleMode)}`),
     ` last_change ${pool.lastChange}`,
-    when(
+    textIf(
       resends.some((epoch) => epoch !== 0),
       `lfor ${resends.join('/')}`,
     ),
-    when(pool.auid !== 0n, `owner ${pool.auid}`),
-    when(pool.flags !== 0n, `flags ${poolFlagNames(pool.flags).join(',')}`),
-    when(pool.quotaMaxBytes !== 0n, `max_bytes ${pool.quotaMaxBytes}`),
-    when(pool.quotaMaxObjects !== 0n, `max_objects ${pool.quotaMaxObjects}`),
+    textIf(pool.auid !== 0n, `owner ${pool.auid}`),
+    textIf(pool.flags !== 0n, `flags ${poolFlagNames(pool.flags).join(',')}`),
+    textIf(pool.quotaMaxBytes !== 0n, `max_bytes ${pool.quotaMaxBytes}`),
+    textIf(pool.quotaMaxObjects !== 0n, `max_objects ${pool.quotaMaxObjects}`),
     printCaching(pool),
     ` stripe_width ${pool.stripeWidth}`,
-    when(pool.expectedNumObjects !== 0n, `expected_num_objects ${pool.expectedNumObjects}`),
-    when(pool.fastRead, 'fast_read 1'),
+    textIf(pool.expectedNumObjects !== 0n, `expected_num_objects ${pool.expectedNumObjects}`),
+    textIf(pool.fastRead, 'fast_read 1'),
     printPoolOptions(pool.options, printGeneral),
-    when(
+    textIf(
       pool.applicationMetadata.size > 0,
       `application ${[...pool.applicationMetadata.keys()].sort(byBytes).join(',')}`,
     ),
@@ -184,23 +184,23 @@ export const printPool = (pool: Pool): string => {
 
 const printCaching = (pool: Pool): string =>
   [
-    when(pool.tiers.size > 0, `tiers ${[...pool.tiers].sort(byBigint).join(',')}`),
-    when(pool.tierOf >= 0n, `tier_of ${pool.tierOf}`),
-    when(pool.readTier >= 0n, `read_tier ${pool.readTier}`),
-    when(pool.writeTier >= 0n, `write_tier ${pool.writeTier}`),
-    when(pool.cacheMode !== 0, `cache_mode ${cacheModeName(pool.cacheMode)}`),
-    when(pool.targetMaxBytes !== 0n, `target_bytes ${pool.targetMaxBytes}`),
-    when(pool.targetMaxObjects !== 0n, `target_objects ${pool.targetMaxObjects}`),
-    when(
+    textIf(pool.tiers.size > 0, `tiers ${[...pool.tiers].sort(byBigint).join(',')}`),
+    textIf(pool.tierOf >= 0n, `tier_of ${pool.tierOf}`),
+    textIf(pool.readTier >= 0n, `read_tier ${pool.readTier}`),
+    textIf(pool.writeTier >= 0n, `write_tier ${pool.writeTier}`),
+    textIf(pool.cacheMode !== 0, `cache_mode ${cacheModeName(pool.cacheMode)}`),
+    textIf(pool.targetMaxBytes !== 0n, `target_bytes ${pool.targetMaxBytes}`),
+    textIf(pool.targetMaxObjects !== 0n, `target_objects ${pool.targetMaxObjects}`),
+    textIf(
       pool.hitSetParams.type !== 'none',
       `hit_set ${printHitSetParams(pool.hitSetParams)} ${pool.hitSetPeriodSec}s x${pool.hitSetCount}` +
         ` decay_rate ${pool.hitSetGradeDecayRate} search_last_n ${pool.hitSetSearchLastN}`,
     ),
-    when(
+    textIf(
       pool.minReadRecencyForPromote !== 0,
       `min_read_recency_for_promote ${pool.minReadRecencyForPromote}`,
     ),
-    when(
+    textIf(
       pool.minWriteRecencyForPromote !== 0,
       `min_write_recency_for_promote ${pool.minWriteRecencyForPromote}`,
     ),

@@ -19,7 +19,7 @@ import {
 import { decodeStringMap, encodeStringMap, type StringMap } from '../../codec/type/string-map.ts'
 import { decodeUtime, encodeUtime, type Utime } from '../../codec/type/utime.ts'
 import type { Writer } from '../../codec/writer.ts'
-import type { MapForm } from './map-form.ts'
+import type { MapEncoding } from './map-form.ts'
 import type { UpmapItems } from './osd-map.ts'
 import { decodePool, encodePool, type Pool } from './pool.ts'
 
@@ -56,7 +56,7 @@ export const encodeByPg = <V>(
 }
 
 export const decodePools = (r: Reader): Map<bigint, Pool> => r.map(r.i64, decodePool)
-export const encodePools = (w: Writer, pools: ReadonlyMap<bigint, Pool>, form: MapForm): void =>
+export const encodePools = (w: Writer, pools: ReadonlyMap<bigint, Pool>, form: MapEncoding): void =>
   encodeByPool(w, pools, (out, pool) => {
     encodePool(out, pool, form)
   })

@@ -20,20 +20,20 @@ export type HitSetParams =
 
 export const NO_HIT_SET: HitSetParams = { type: 'none' }
 
-const TYPES = ['none', 'explicit_hash', 'explicit_object', 'bloom'] as const
+const HIT_SET_TYPES = ['none', 'explicit_hash', 'explicit_object', 'bloom'] as const
 
 export const decodeHitSetParams = (r: Reader): HitSetParams =>
   r.versioned(1, () => {
-    const number = r.u8()
-    const type = TYPES[number]
-    if (type === undefined) r.bad(`unknown hit set type ${number}`)
+    const typeId = r.u8()
+    const type = HIT_SET_TYPES[typeId]
+    if (type === undefined) r.bad(`unknown hit set type ${typeId}`)
     if (type !== 'bloom') return { type: type ?? 'none' }
     return r.versioned(1, () => ({ type, fppMicro: r.u32(), targetSize: r.u64(), seed: r.u64() }))
   })
 
 export const encodeHitSetParams = (w: Writer, params: HitSetParams): void =>
   w.versioned(1, 1, () => {
-    w.u8(TYPES.indexOf(params.type))
+    w.u8(HIT_SET_TYPES.indexOf(params.type))
     if (params.type !== 'bloom') return
     w.versioned(1, 1, () => {
       w.u32(params.fppMicro)

@@ -15,10 +15,10 @@ import type { DecodeError } from '../../codec/error.ts'
 import { decodeWhole, type Reader } from '../../codec/reader.ts'
 import { decodeUtime, encodeUtime } from '../../codec/type/utime.ts'
 import { decodeUuid, encodeUuid } from '../../codec/type/uuid.ts'
-import { encoded, type Writer } from '../../codec/writer.ts'
+import { toBytes, type Writer } from '../../codec/writer.ts'
 import * as field from './field-codec.ts'
 import type { Incremental } from './incremental.ts'
-import { formOfFeatures, type MapForm } from './map-form.ts'
+import { encodingOfFeatures, type MapEncoding } from './map-form.ts'
 import { decodeOsdXinfo, encodeOsdXinfo } from './osd-info.ts'
 import { NO_STRETCH_MODE } from './osd-map.ts'
 
@@ -31,8 +31,8 @@ const CRC_BYTES = 4
 
 /** Encodes `inc`. `fullCrc` is the checksum of the resulting full map; see `osdMapCrc`. */
 export const incrementalBytes = (inc: Incremental, fullCrc: number): Buffer => {
-  const form = formOfFeatures(inc.encodeFeatures)
-  const bytes = encoded((w) =>
+  const form = encodingOfFeatures(inc.encodeFeatures)
+  const bytes = toBytes((w) =>
     w.versioned(8, 7, () => {
       w.versioned(form.hasUpmapPrimaries ? CLIENT_V_REEF : CLIENT_V, 1, () => {
         encodeClientSection(w, inc, form)
@@ -68,15 +68,15 @@ export const incrementalOf = (bytes: Buffer): E.Either<DecodeError, Incremental>
     return E.left({ _tag: 'BadValue', at, what: `Incremental crc ${stored} instead of ${actual}` })
   })(decodeWhole(decodeIncremental, bytes))
 
-const rangeBlocklistChanges = (inc: Incremental): boolean =>
+const changesRangeBlocklist = (inc: Incremental): boolean =>
   inc.newRangeBlocklist.size > 0 || inc.oldRangeBlocklist.length > 0
 
 const osdSectionVersion = (inc: Incremental): number => {
-  if (rangeBlocklistChanges(inc)) return OSD_V_RANGE_BLOCKLIST
+  if (changesRangeBlocklist(inc)) return OSD_V_RANGE_BLOCKLIST
   return inc.changeStretchMode ? OSD_V_STRETCH : OSD_V
 }
 
-const encodeClientSection = (w: Writer, inc: Incremental, form: MapForm): void => {
+const encodeClientSection = (w: Writer, inc: Incremental, form: MapEncoding): void => {
   encodeUuid(w, inc.fsid)
   w.u32(inc.epoch)
   encodeUtime(w, inc.modified)
@@ -153,11 +153,11 @@ const encodeStretchChange = (w: Writer, inc: Incremental): void => {
 export const decodeIncremental = (r: Reader): Incremental =>
   r.versioned(8, (structV) => {
     if (!r.failed && structV < 8) r.bad(`unsupported OSDMap::Incremental version ${structV}`)
-    const client = r.versioned(CLIENT_V_REEF, (clientV) => decodeClientSection(r, clientV))
-    const rest = r.versioned(OSD_V_RANGE_BLOCKLIST, (osdV) => decodeOsdSection(r, osdV))
+    const clientPart = r.versioned(CLIENT_V_REEF, (clientV) => decodeClientSection(r, clientV))
+    const osdPart = r.versioned(OSD_V_RANGE_BLOCKLIST, (osdV) => decodeOsdSection(r, osdV))
     r.u32()
     r.u32()
-    return { ...client, ...rest }
+    return { ...clientPart, ...osdPart }
   })
 
 const decodeClientSection = (r: Reader, structV: number) => {
@@ -222,12 +222,12 @@ const decodeOsdSection = (r: Reader, structV: number) => {
     newCrushNodeFlags: field.decodeU32ById(r),
     newDeviceClassFlags: field.decodeU32ById(r),
   }
-  const ranges = structV >= OSD_V_RANGE_BLOCKLIST
+  const hasRangeBlocklist = structV >= OSD_V_RANGE_BLOCKLIST
   return {
     ...fields,
     ...(structV >= OSD_V_STRETCH ? decodeStretchChange(r) : NO_STRETCH_CHANGE),
-    newRangeBlocklist: ranges ? field.decodeBlocklist(r) : new Map<never, never>(),
-    oldRangeBlocklist: ranges ? r.array(field.decodeAddrKey) : [],
+    newRangeBlocklist: hasRangeBlocklist ? field.decodeBlocklist(r) : new Map<never, never>(),
+    oldRangeBlocklist: hasRangeBlocklist ? r.array(field.decodeAddrKey) : [],
   }
 }
 

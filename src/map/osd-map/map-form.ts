@@ -20,17 +20,17 @@ export const mapFeaturesOf = (release: number): bigint =>
  * The features that maps are encoded with for OSDs of `release` and that a peer with `features` lacks. Features older than
  * release 18 are left out: a peer that lacks them gets the legacy encoding of old-codec.ts.
  */
-export const lackingMapFeatures = (release: number, features: bigint): bigint =>
+export const missingMapFeatures = (release: number, features: bigint): bigint =>
   mapFeaturesOf(release) & (SERVER_REEF | SERVER_TENTACLE) & ~features
 
-export interface MapForm {
+export interface MapEncoding {
   /** Manually chosen primaries (pg_upmap_primaries). */
   readonly hasUpmapPrimaries: boolean
   /** Shards of a pool that are never primary (nonprimary_shards). */
   readonly hasNonprimaryShards: boolean
 }
 
-export const formOfFeatures = (features: bigint): MapForm => ({
+export const encodingOfFeatures = (features: bigint): MapEncoding => ({
   // In release 16 the SERVER_REEF bit has another meaning. Peers of that release are recognized by their other bits, which maps are never
   // encoded with.
   hasUpmapPrimaries: (features & SERVER_REEF) !== 0n && (features & ~mapFeaturesOf(RELEASE.tentacle)) === 0n,

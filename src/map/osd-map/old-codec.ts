@@ -9,7 +9,7 @@ import { encodeOnlyLegacyAddr } from '../../codec/type/entity-addr.ts'
 import { unpackAddrs } from '../../codec/type/packed-addrs.ts'
 import { encodeUtime } from '../../codec/type/utime.ts'
 import { encodeUuid } from '../../codec/type/uuid.ts'
-import { encodedOnce, type Writer } from '../../codec/writer.ts'
+import { memoizeEncoder, type Writer } from '../../codec/writer.ts'
 import { crushChunks } from './codec.ts'
 import * as field from './field-codec.ts'
 import type { OsdMap } from './osd-map.ts'
@@ -18,7 +18,7 @@ import { encodeOldPool } from './pool.ts'
 const CLIENT_V = 6
 
 // Encodes a map for old kernels. The result is cached, because all these clients need the same, newest map.
-export const oldOsdMapBytes = encodedOnce((w, map: OsdMap) => encodeOldOsdMap(w, map))
+export const oldOsdMapBytes = memoizeEncoder((w, map: OsdMap) => encodeOldOsdMap(w, map))
 
 const encodeOldOsdMap = (w: Writer, map: OsdMap): void =>
   w.versioned(8, 7, () =>

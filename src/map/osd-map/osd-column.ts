@@ -13,8 +13,8 @@ import type { Osd } from './osd-map.ts'
 
 const RUN_LENGTH = 128
 
-const encodeAddrs = (run: readonly Osd[], of: (osd: Osd) => PackedAddrs): Buffer =>
-  Buffer.from(run.map(of).join(''), 'latin1')
+const encodeAddrs = (run: readonly Osd[], addrsOf: (osd: Osd) => PackedAddrs): Buffer =>
+  Buffer.from(run.map(addrsOf).join(''), 'latin1')
 
 // Encodes one element of `size` bytes for each OSD.
 const encodeElements = (
@@ -28,7 +28,7 @@ const encodeElements = (
 }
 
 /** The encoder of each column, by the name of the field in `Osd`. */
-const COLUMNS = {
+const COLUMN_ENCODERS = {
   state: (run: readonly Osd[]) =>
     encodeElements(run, 4, (bytes, at, { state }) => bytes.writeUInt32LE(state, at)),
   weight: (run: readonly Osd[]) =>
@@ -52,7 +52,7 @@ const COLUMNS = {
     }),
   hbFrontAddrs: (run: readonly Osd[]) => encodeAddrs(run, ({ hbFrontAddrs }) => hbFrontAddrs),
 } as const satisfies Partial<Record<keyof Osd, (run: readonly Osd[]) => Buffer>>
-export type ColumnName = keyof typeof COLUMNS
+export type ColumnName = keyof typeof COLUMN_ENCODERS
 export type ColumnBytes = Readonly<Record<ColumnName, Buffer>>
 
 interface Run {
@@ -100,7 +100,9 @@ const isSameRun = (run: readonly Osd[], osds: readonly Osd[], from: number, end:
 
 const encodeRun = (run: readonly Osd[], before: Run | undefined): ColumnBytes => {
   const column = (name: ColumnName): Buffer =>
-    before !== undefined && isSameColumn(before.osds, run, name) ? before.bytes[name] : COLUMNS[name](run)
+    before !== undefined && isSameColumn(before.osds, run, name)
+      ? before.bytes[name]
+      : COLUMN_ENCODERS[name](run)
   return {
     state: column('state'),
     weight: column('weight'),

@@ -91,7 +91,7 @@ export const NO_OSD_XINFO: OsdXinfo = {
 const PROBABILITY_ONE = 2 ** 32
 
 // Converts a probability to a u32 in single precision, and truncates it as Ceph does on x86, where 1.0 becomes 0.
-const probabilityWord = (probability: number): number =>
+const encodeProbability = (probability: number): number =>
   Math.trunc(Math.fround(Math.fround(probability) * PROBABILITY_ONE)) % PROBABILITY_ONE
 
 export const decodeOsdXinfo = (r: Reader): OsdXinfo =>
@@ -116,7 +116,7 @@ export const writeOsdXinfo = (bytes: Buffer, at: number, xinfo: OsdXinfo): void 
   bytes.writeUInt32LE(XINFO_BYTES - ENVELOPE_BYTES, at + 2)
   bytes.writeUInt32LE(xinfo.downStamp.sec, at + 6)
   bytes.writeUInt32LE(xinfo.downStamp.nsec, at + 10)
-  bytes.writeUInt32LE(probabilityWord(xinfo.laggyProbability), at + 14)
+  bytes.writeUInt32LE(encodeProbability(xinfo.laggyProbability), at + 14)
   bytes.writeUInt32LE(xinfo.laggyIntervalSec, at + 18)
   writeU64(bytes, at + 22, xinfo.features)
   bytes.writeUInt32LE(xinfo.oldWeight, at + 30)

@@ -210,6 +210,6 @@ export const countInOsds = (map: OsdMap): number => countsOf(map).in
 
 /** Id of the pool called `name`. */
 export const poolIdOfName = (map: OsdMap, name: string): bigint | undefined => {
-  for (const [id, known] of map.poolNames) if (known === name) return id
+  for (const [id, poolName] of map.poolNames) if (poolName === name) return id
   return undefined
 }

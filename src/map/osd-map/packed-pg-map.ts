@@ -6,7 +6,7 @@
  * Grammar: map pg_t → value, as in codec/type/pg.ts.
  */
 import { encodePgKey, type PgKey } from '../../codec/type/pg-key.ts'
-import { encoded, type Writer } from '../../codec/writer.ts'
+import { toBytes, type Writer } from '../../codec/writer.ts'
 
 /** The codec of the map's values. */
 export interface PgValueCodec<V> {
@@ -16,7 +16,7 @@ export interface PgValueCodec<V> {
   readonly encode: (w: Writer, value: V) => void
 }
 
-interface Packed {
+interface PackedEntries {
   readonly bytes: Buffer
   /** The keys in ascending order, as JavaScript numbers: pool × 2³² + seed. */
   readonly numericKeys: Float64Array
@@ -27,14 +27,14 @@ interface Packed {
 const WORD_BYTES = 4
 const PG_BYTES = 17
 const [POOL_AT, SEED_AT, PREFERRED_AT] = [1, 9, 13]
-const SEEDS = 2 ** 32
+const SEEDS_PER_POOL = 2 ** 32
 
 /** An immutable map of PGs. It extends Map because the recorder tests `instanceof Map`. Keys are iterated in ascending order. */
 export class PackedPgMap<V> extends Map<PgKey, V> {
   private readonly value: PgValueCodec<V>
-  private readonly packed: Packed
+  private readonly packed: PackedEntries
 
-  private constructor(value: PgValueCodec<V>, packed: Packed) {
+  private constructor(value: PgValueCodec<V>, packed: PackedEntries) {
     super()
     this.value = value
     this.packed = packed
@@ -50,16 +50,17 @@ export class PackedPgMap<V> extends Map<PgKey, V> {
     if (count * PG_BYTES > bytes.length) return undefined
     const [numericKeys, offsets] = [new Float64Array(count), new Uint32Array(count + 1)]
     let at = WORD_BYTES
-    let last = -1
+    let previousKey = -1
     for (let entry = 0; entry < count; entry++) {
       if (at + PG_BYTES + WORD_BYTES > bytes.length) return undefined
-      const numericKey = view.getUint32(at + POOL_AT, true) * SEEDS + view.getUint32(at + SEED_AT, true)
+      const numericKey =
+        view.getUint32(at + POOL_AT, true) * SEEDS_PER_POOL + view.getUint32(at + SEED_AT, true)
       const isCanonical =
         bytes[at] === 1 &&
         view.getUint32(at + POOL_AT + WORD_BYTES) === 0 &&
         view.getInt32(at + PREFERRED_AT) === -1
-      if (!isCanonical || numericKey <= last || numericKey > Number.MAX_SAFE_INTEGER) return undefined
-      numericKeys[entry] = last = numericKey
+      if (!isCanonical || numericKey <= previousKey || numericKey > Number.MAX_SAFE_INTEGER) return undefined
+      numericKeys[entry] = previousKey = numericKey
       offsets[entry] = at
       at += PG_BYTES + WORD_BYTES + (value.elementBytes ?? 0) * view.getUint32(at + PG_BYTES, true)
     }
@@ -88,12 +89,12 @@ export class PackedPgMap<V> extends Map<PgKey, V> {
   }
 
   /** A new map with `changes` set first and `removed` deleted afterwards. Undefined when a key is not a safe integer. */
-  updated(changes: ReadonlyMap<PgKey, V>, removed: readonly PgKey[]): PackedPgMap<V> | undefined {
+  withChanges(changes: ReadonlyMap<PgKey, V>, removed: readonly PgKey[]): PackedPgMap<V> | undefined {
     const values = new Map<number, V | undefined>()
     changes.forEach((value, key) => values.set(Number(key), value))
     for (const key of removed) values.set(Number(key), undefined)
-    const changed = new Float64Array([...values.keys()]).sort()
-    if ((changed.at(-1) ?? 0) > Number.MAX_SAFE_INTEGER) return undefined
+    const changedKeys = new Float64Array([...values.keys()]).sort()
+    if ((changedKeys.at(-1) ?? 0) > Number.MAX_SAFE_INTEGER) return undefined
     const old = this.packed
     const capacity = this.size + changes.size
     const [numericKeys, offsets] = [new Float64Array(capacity), new Uint32Array(capacity + 1)]
@@ -108,10 +109,10 @@ export class PackedPgMap<V> extends Map<PgKey, V> {
         offsets[count++] = this.startOf(oldIndex) + shift
       }
     }
-    const bytes = encoded(
+    const bytes = toBytes(
       (w) => {
         w.u32(0)
-        changed.forEach((numericKey) => {
+        changedKeys.forEach((numericKey) => {
           copyUntil(w, this.lowerBound(numericKey))
           if (old.numericKeys[oldIndex] === numericKey) oldIndex++
           const value = values.get(numericKey)
@@ -123,7 +124,7 @@ export class PackedPgMap<V> extends Map<PgKey, V> {
         })
         copyUntil(w, this.size)
       },
-      old.bytes.length + changes.size * USUAL_ENTRY_BYTES,
+      old.bytes.length + changes.size * TYPICAL_ENTRY_BYTES,
     )
     bytes.writeUInt32LE(count)
     offsets[count] = bytes.length
@@ -177,7 +178,7 @@ export class PackedPgMap<V> extends Map<PgKey, V> {
 }
 
 /** The size of an entry for a PG with three OSDs. */
-const USUAL_ENTRY_BYTES = PG_BYTES + 4 * WORD_BYTES
+const TYPICAL_ENTRY_BYTES = PG_BYTES + 4 * WORD_BYTES
 
 // Converts a numeric key back to a PgKey. The cast is safe: the number was converted from a PgKey without loss.
 const keyOf = (numericKey: number): PgKey => BigInt(numericKey) as PgKey

@@ -5,7 +5,7 @@
 import { Memo } from '../../base/memo.ts'
 import type { Reader } from '../../codec/reader.ts'
 import { decodePgKey, type PgKey } from '../../codec/type/pg-key.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import { decodeItems, decodeOsdList, encodeByPg, encodeItems, encodeOsdList, putI32 } from './field-codec.ts'
 import type { OsdMap, UpmapItems } from './osd-map.ts'
 import { type PgValueCodec, PackedPgMap } from './packed-pg-map.ts'
@@ -62,12 +62,12 @@ const encodings = new Memo<PgOverrides<unknown>, Buffer>()
 
 export const overrideBytes = <V>(map: PgOverrides<V>, codec: OverrideCodec<V>): Buffer => {
   if (map instanceof PackedPgMap) return map.bytes
-  const bytes = encodings.get(map) ?? encoded((w) => encodeByPg(w, map, codec.encode))
+  const bytes = encodings.get(map) ?? toBytes((w) => encodeByPg(w, map, codec.encode))
   encodings.set(map, bytes)
   return bytes
 }
 
-const packedIfLarge = <V>(map: PgOverrides<V>, codec: OverrideCodec<V>): PgOverrides<V> => {
+const packIfLarge = <V>(map: PgOverrides<V>, codec: OverrideCodec<V>): PgOverrides<V> => {
   const isLarge = map.size >= PACKED_SIZE_MIN
   if (isLarge === map instanceof PackedPgMap) return map
   return isLarge ? (PackedPgMap.of(codec, overrideBytes(map, codec)) ?? map) : new Map(map)
@@ -76,9 +76,9 @@ const packedIfLarge = <V>(map: PgOverrides<V>, codec: OverrideCodec<V>): PgOverr
 /** The same osdmap with its large override tables packed, and its small ones as ordinary Maps. */
 export const withPackedOverrides = (map: OsdMap): OsdMap => ({
   ...map,
-  pgTemp: packedIfLarge(map.pgTemp, OSD_LIST),
-  primaryTemp: packedIfLarge(map.primaryTemp, ONE_OSD),
-  pgUpmap: packedIfLarge(map.pgUpmap, OSD_LIST),
-  pgUpmapItems: packedIfLarge(map.pgUpmapItems, OSD_PAIRS),
-  pgUpmapPrimaries: packedIfLarge(map.pgUpmapPrimaries, ONE_OSD),
+  pgTemp: packIfLarge(map.pgTemp, OSD_LIST),
+  primaryTemp: packIfLarge(map.primaryTemp, ONE_OSD),
+  pgUpmap: packIfLarge(map.pgUpmap, OSD_LIST),
+  pgUpmapItems: packIfLarge(map.pgUpmapItems, OSD_PAIRS),
+  pgUpmapPrimaries: packIfLarge(map.pgUpmapPrimaries, ONE_OSD),
 })

@@ -54,7 +54,7 @@ export const POOL_OPTIONS: readonly (readonly [name: string, type: PoolOptionTyp
 
 /** Key of an option; undefined for an unknown name. */
 export const poolOptionKey = (name: string): number | undefined => {
-  const key = POOL_OPTIONS.findIndex(([known]) => known === name)
+  const key = POOL_OPTIONS.findIndex(([optionName]) => optionName === name)
   return key < 0 ? undefined : key
 }
 

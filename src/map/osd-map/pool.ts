@@ -19,7 +19,7 @@ import type { Writer } from '../../codec/writer.ts'
 import { CRUSH_ITEM_NONE } from '../crush/crush-map.ts'
 import { POOL_FLAG } from './constant.ts'
 import { decodeHitSetParams, encodeHitSetParams, type HitSetParams, NO_HIT_SET } from './hit-set-params.ts'
-import type { MapForm } from './map-form.ts'
+import type { MapEncoding } from './map-form.ts'
 import { decodePgMergeMeta, encodePgMergeMeta, NO_PG_MERGE, type PgMergeMeta } from './pg-merge-meta.ts'
 import { decodePoolSnap, encodePoolSnap, type PoolSnap } from './pool-snap.ts'
 import {
@@ -280,7 +280,7 @@ const decodeStretch = (r: Reader) => ({
   peeringCrushMandatoryMember: r.i32(),
 })
 
-export const encodePool = (w: Writer, pool: Pool, { hasNonprimaryShards }: MapForm): void => {
+export const encodePool = (w: Writer, pool: Pool, { hasNonprimaryShards }: MapEncoding): void => {
   const stretch = isStretchPool(pool)
   const version = stretch ? VERSION_STRETCH : VERSION_OLDEST
   w.versioned(hasNonprimaryShards ? VERSION_TENTACLE : version, COMPAT, () => {

@@ -86,15 +86,15 @@ const distributionOf = (map: OsdMap, pool: bigint, pgNum: number): PgDistributio
   const pgCounts = new Map<number, number>()
   const primaries = new Map<number, number>()
   const actingPrimaries = new Map<number, number>()
-  const count = (counts: Map<number, number>, osd: number): void =>
+  const increment = (counts: Map<number, number>, osd: number): void =>
     void counts.set(osd, (counts.get(osd) ?? 0) + 1)
   let zeroAffinityPg: PgKey | undefined
   for (let seed = 0; seed < pgNum; seed++) {
     const pg = pgKey({ pool, seed })
     const { up, upPrimary, acting, actingPrimary } = placementOf(map, pg)
-    for (const osd of up) count(pgCounts, osd)
-    count(primaries, upPrimary)
-    if (up.length > 0) count(actingPrimaries, actingPrimary)
+    for (const osd of up) increment(pgCounts, osd)
+    increment(primaries, upPrimary)
+    if (up.length > 0) increment(actingPrimaries, actingPrimary)
     if (acting.every((osd) => affinityOf(map, osd) === 0)) zeroAffinityPg ??= pg
   }
   return { pgCounts, primaries, actingPrimaries, zeroAffinityPg }
@@ -108,10 +108,10 @@ const balanceOf = (map: OsdMap, id: bigint, pool: Pool, release: number): ReadBa
   return distribution.pgCounts.size === 0 ? undefined : balanceByCount(map, id, pool, distribution)
 }
 
-const unscored = (why: string): ReadBalance => ({ _tag: 'Unscored', why })
+const createUnscored = (why: string): ReadBalance => ({ _tag: 'Unscored', why })
 
 /** Totals over the OSDs that the pool's rule chooses from. */
-interface Totals {
+interface RuleTotals {
   readonly weight: number
   readonly affinity: number
   readonly weightedAffinity: number
@@ -125,8 +125,8 @@ interface Totals {
   readonly hasZeroAffinityPrimary: boolean
 }
 
-const totalsOf = (map: OsdMap, pool: Pool, { primaries, actingPrimaries }: PgDistribution): Totals => {
-  let totals: Totals = {
+const totalsOf = (map: OsdMap, pool: Pool, { primaries, actingPrimaries }: PgDistribution): RuleTotals => {
+  let totals: RuleTotals = {
     weight: 0,
     affinity: 0,
     weightedAffinity: 0,
@@ -160,29 +160,29 @@ const balanceByCount = (
   pool: Pool,
   distribution: PgDistribution,
 ): ReadBalance | undefined => {
-  const osds = distribution.pgCounts.size
+  const osdCount = distribution.pgCounts.size
   const totals = totalsOf(map, pool, distribution)
-  if (totals.affinity === 0) return unscored(`pool ${id} has primary_affinity set to zero on all OSDs`)
+  if (totals.affinity === 0) return createUnscored(`pool ${id} has primary_affinity set to zero on all OSDs`)
   if (f32(totals.weightedAffinity / totals.weight) < 1 / pool.size)
-    return unscored(
+    return createUnscored(
       `pool ${id} average primary affinity is lower than ${(1 / pool.size).toFixed(2)},` +
         ' read balance score is not reliable',
     )
   if (distribution.zeroAffinityPg !== undefined)
-    return unscored(
+    return createUnscored(
       `pool ${id} has some PGs where all OSDs are with primary_affinity 0` +
         ` (at least pg ${printPgKey(distribution.zeroAffinityPg)}), read balance score may not be reliable`,
     )
   // The total weight is NaN if none of the rule's OSDs has a weight.
   if (!(totals.weight > 0)) return undefined
-  const average = f32(pool.pgNum / osds)
+  const average = f32(pool.pgNum / osdCount)
   const rawStable = roundToHundredths(f32(totals.mostPrimaries / average))
   const rawActing = roundToHundredths(
     totals.hasZeroAffinityPrimary
-      ? f32(totals.mostPerAffinity * f32(totals.affinity / osds))
+      ? f32(totals.mostPerAffinity * f32(totals.affinity / osdCount))
       : f32(totals.mostActing / average),
   )
-  const optimal = roundToHundredths(f32(osds / totals.nonZeroAffinityCount))
+  const optimal = roundToHundredths(f32(osdCount / totals.nonZeroAffinityCount))
   return {
     _tag: 'Scored',
     type: 'Fair distribution',
@@ -222,20 +222,20 @@ const balanceByLoad = (
   { pgCounts, primaries, actingPrimaries }: PgDistribution,
   readRatio: number,
 ): ReadBalance => {
-  const copies = [...pgCounts.values()].reduce((sum, count) => sum + count, 0)
-  if (copies !== pgNum * size)
-    return unscored(
-      `ERROR: pool ${id} has ${copies} PG OSD legs, expected ${pgNum * size}` +
+  const replicaCount = [...pgCounts.values()].reduce((sum, count) => sum + count, 0)
+  if (replicaCount !== pgNum * size)
+    return createUnscored(
+      `ERROR: pool ${id} has ${replicaCount} PG OSD legs, expected ${pgNum * size}` +
         " - Can't calculate size-optimal read balancer score",
     )
   if (readRatio < 1 || readRatio > PERCENT)
-    return unscored(
+    return createUnscored(
       `ERROR: pool ${id} has invalid read_ratio ${readRatio} - Can't calculate size-optimal read balancer score`,
     )
   // A primary serves reads and writes; the other replicas serve only writes.
-  const writes = PERCENT - readRatio
-  const average = Math.floor((pgNum * ((size - 1) * writes + PERCENT)) / pgCounts.size)
-  const mostLoaded = (counts: ReadonlyMap<number, number>): OsdLoad =>
+  const writePercent = PERCENT - readRatio
+  const average = Math.floor((pgNum * ((size - 1) * writePercent + PERCENT)) / pgCounts.size)
+  const findMostLoadedOsd = (counts: ReadonlyMap<number, number>): OsdLoad =>
     [...pgCounts.keys()]
       .sort((a, b) => a - b)
       .map((osd): OsdLoad => {
@@ -244,16 +244,16 @@ const balanceByLoad = (
           osd,
           pgs,
           primaries: primaryCount,
-          load: (pgs - primaryCount) * writes + primaryCount * PERCENT,
+          load: (pgs - primaryCount) * writePercent + primaryCount * PERCENT,
         }
       })
-      .reduce((busiest, one) => (one.load > busiest.load ? one : busiest), {
+      .reduce((busiest, candidate) => (candidate.load > busiest.load ? candidate : busiest), {
         osd: -1,
         pgs: 0,
         primaries: 0,
         load: 0,
       })
-  const [stable, acting] = [mostLoaded(primaries), mostLoaded(actingPrimaries)]
+  const [stable, acting] = [findMostLoadedOsd(primaries), findMostLoadedOsd(actingPrimaries)]
   const hasCustomAffinity = [...pgCounts.keys()].some((osd) => affinityOf(map, osd) !== 1)
   return {
     _tag: 'Scored',

@@ -3,9 +3,9 @@ import { osdIsUp, type OsdMap } from './osd-map.ts'
 
 /** The features that all up OSDs have in common; 0 when none is up. OSDs that have not reported their features are ignored. */
 export const upOsdFeatures = (map: OsdMap): bigint => {
-  const reported = [...map.osds.keys()]
+  const reportedFeatures = [...map.osds.keys()]
     .filter((osd) => osdIsUp(map, osd))
     .map((osd) => map.osds[osd]?.xinfo.features ?? 0n)
     .filter((features) => features !== 0n)
-  return reported.length === 0 ? 0n : reported.reduce((all, features) => all & features)
+  return reportedFeatures.length === 0 ? 0n : reportedFeatures.reduce((all, features) => all & features)
 }

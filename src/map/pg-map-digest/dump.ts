@@ -8,7 +8,7 @@
 import { type Json, jsonFloat, type JsonRecord, JsonSections } from '../../base/json.ts'
 import { byBigint, byBytes, byNumber, sortedEntries } from '../../base/ordered.ts'
 import type { ObjectStatSum } from './object-stat-sum.ts'
-import { type HeartbeatTimes, kib, type OsdStat, type PingTimes } from './osd-stat.ts'
+import { type HeartbeatTimes, toKib, type OsdStat, type PingTimes } from './osd-stat.ts'
 import type { PgMapDigest } from './pg-map-digest.ts'
 import { pgStateName } from './pg-state.ts'
 import type { PoolStat } from './pool-stat.ts'
@@ -126,12 +126,12 @@ const osdStatJson = (stat: OsdStat): JsonRecord => {
     num_osds: stat.numOsds,
     num_per_pool_osds: stat.numPerPoolOsds,
     num_per_pool_omap_osds: stat.numPerPoolOmapOsds,
-    kb: kib(statfs.total),
-    kb_used: kib(usedRaw(statfs)),
-    kb_used_data: kib(statfs.allocated),
-    kb_used_omap: kib(statfs.omapAllocated),
-    kb_used_meta: kib(statfs.internalMetadata),
-    kb_avail: kib(statfs.available),
+    kb: toKib(statfs.total),
+    kb_used: toKib(usedRaw(statfs)),
+    kb_used_data: toKib(statfs.allocated),
+    kb_used_omap: toKib(statfs.omapAllocated),
+    kb_used_meta: toKib(statfs.internalMetadata),
+    kb_avail: toKib(statfs.available),
     statfs: storeJson(statfs),
     hb_peers: stat.hbPeers,
     snap_trim_queue_len: stat.snapTrimQueueLen,
@@ -155,7 +155,7 @@ const osdStatJson = (stat: OsdStat): JsonRecord => {
 
 const pingsJson = (osd: number, { lastUpdateSec, back, front }: HeartbeatTimes): JsonRecord => ({
   osd,
-  'last update': clockText(lastUpdateSec),
+  'last update': formatCtime(lastUpdateSec),
   interfaces: [pingJson('back', back), ...(front.average[0] === 0 ? [] : [pingJson('front', front)])],
 })
 
@@ -163,19 +163,19 @@ const PERIODS = ['1min', '5min', '15min'] as const
 const US_PER_MS = 1000
 
 const pingJson = (name: string, { average, min, max, last }: PingTimes): JsonRecord => {
-  const ofPeriods = (times: readonly number[]): Json =>
+  const timesByPeriod = (times: readonly number[]): Json =>
     Object.fromEntries(PERIODS.map((period, i) => [period, jsonFloat((times[i] ?? 0) / US_PER_MS)]))
   return {
     interface: name,
-    average: ofPeriods(average),
-    min: ofPeriods(min),
-    max: ofPeriods(max),
+    average: timesByPeriod(average),
+    min: timesByPeriod(min),
+    max: timesByPeriod(max),
     last: jsonFloat(last / US_PER_MS),
   }
 }
 
 /** Formats a Unix time like ctime(3), but in UTC: `Mon Dec 21 19:18:05 2026`. */
-const clockText = (seconds: number): string => {
+const formatCtime = (seconds: number): string => {
   const [weekday = '', day = '', month = '', year = '', time = ''] = new Date(seconds * 1000)
     .toUTCString()
     .replace(',', '')

@@ -97,9 +97,9 @@ export const decodeOsdStat = (r: Reader): OsdStat =>
   r.versioned(STRUCT_V, (structV) => {
     if (!r.failed && structV < STRUCT_V) r.bad(`unsupported osd_stat_t version ${structV}`)
     r.raw(3 * 8)
-    const head = { snapTrimQueueLen: r.u32(), numSnapTrimming: r.u32(), hbPeers: r.array(r.i32) }
+    const leadingFields = { snapTrimQueueLen: r.u32(), numSnapTrimming: r.u32(), hbPeers: r.array(r.i32) }
     r.array(r.i32)
-    const load = {
+    const middleFields = {
       opQueueAgeHist: decodePow2Hist(r),
       perfStat: decodePerfStat(r),
       upFrom: r.u32(),
@@ -108,8 +108,8 @@ export const decodeOsdStat = (r: Reader): OsdStat =>
     }
     r.raw(3 * 8)
     return {
-      ...head,
-      ...load,
+      ...leadingFields,
+      ...middleFields,
       statfs: decodeStoreStatfs(r),
       osAlerts: r.map(r.i32, decodeStringMap),
       numShardsRepaired: r.i64(),
@@ -135,14 +135,14 @@ const decodeHeartbeat = (r: Reader): HeartbeatTimes => ({
   front: decodePings(r),
 })
 
-export const kib = (bytes: bigint): bigint => bytes >> 10n
+export const toKib = (bytes: bigint): bigint => bytes >> 10n
 
 export const encodeOsdStat = (w: Writer, stat: OsdStat): void =>
   w.versioned(STRUCT_V, COMPAT, () => {
     const { statfs } = stat
-    w.i64(kib(statfs.total))
-    w.i64(kib(usedRaw(statfs)))
-    w.i64(kib(statfs.available))
+    w.i64(toKib(statfs.total))
+    w.i64(toKib(usedRaw(statfs)))
+    w.i64(toKib(statfs.available))
     w.u32(stat.snapTrimQueueLen)
     w.u32(stat.numSnapTrimming)
     w.array(stat.hbPeers, (out, osd) => out.i32(osd))
@@ -153,9 +153,9 @@ export const encodeOsdStat = (w: Writer, stat: OsdStat): void =>
     w.u32(stat.upFrom)
     w.u64(stat.seq)
     w.u32(stat.numPgs)
-    w.i64(kib(statfs.allocated))
-    w.i64(kib(statfs.omapAllocated))
-    w.i64(kib(statfs.internalMetadata))
+    w.i64(toKib(statfs.allocated))
+    w.i64(toKib(statfs.omapAllocated))
+    w.i64(toKib(statfs.internalMetadata))
     encodeStoreStatfs(w, statfs)
     w.map(stat.osAlerts, byNumber, (out, osd) => out.i32(osd), encodeStringMap)
     w.i64(stat.numShardsRepaired)
@@ -167,8 +167,8 @@ export const encodeOsdStat = (w: Writer, stat: OsdStat): void =>
 
 const encodeHeartbeat = (w: Writer, times: HeartbeatTimes): void => {
   w.u32(times.lastUpdateSec)
-  for (const side of [times.back, times.front]) {
-    ;[...side.average, ...side.min, ...side.max].forEach(w.u32)
-    w.u32(side.last)
+  for (const pingTimes of [times.back, times.front]) {
+    ;[...pingTimes.average, ...pingTimes.min, ...pingTimes.max].forEach(w.u32)
+    w.u32(pingTimes.last)
   }
 }

@@ -2,7 +2,7 @@
 import { expectDefined } from '../../base/assert.ts'
 
 // The state bits and their names, in the order in which they appear in a state's text.
-const NAMES: readonly (readonly [bit: number, name: string])[] = [
+const STATE_NAMES: readonly (readonly [bit: number, name: string])[] = [
   [17, 'stale'],
   [0, 'creating'],
   [1, 'active'],
@@ -40,7 +40,7 @@ const NAMES: readonly (readonly [bit: number, name: string])[] = [
 
 /** Formats a PG state, such as `active+clean`; `unknown` if no bit is set. */
 export const pgStateName = (state: bigint): string => {
-  const names = NAMES.filter(([bit]) => (state & (1n << BigInt(bit))) !== 0n).map(([, name]) => name)
+  const names = STATE_NAMES.filter(([bit]) => (state & (1n << BigInt(bit))) !== 0n).map(([, name]) => name)
   return names.length === 0 ? 'unknown' : names.join('+')
 }
 
@@ -48,6 +48,6 @@ export const pgStateName = (state: bigint): string => {
 export const pgStateBit = (name: string): number =>
   1 <<
   expectDefined(
-    NAMES.find(([, other]) => other === name),
+    STATE_NAMES.find(([, other]) => other === name),
     `a PG state ${name}`,
   )[0]

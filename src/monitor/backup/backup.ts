@@ -49,7 +49,7 @@ export const scheduleBackups = (turn: Turn<'backup'>): void => {
   if (
     isMember &&
     backupMs > 0 &&
-    (isDue(backup, turn.now, backupMs) || ranksOf(turn.state) !== (backup.ranks ?? ''))
+    (isDue(backup, turn.now, backupMs) || mdsRankCountsOf(turn.state) !== (backup.ranks ?? ''))
   )
     enqueueJob(turn, { work: 'scheduled', requester: undefined })
   else if (cleanupMs > 0 && turn.now >= (backup.cleanedMs ?? 0) + cleanupMs)
@@ -60,7 +60,7 @@ export const scheduleBackups = (turn: Turn<'backup'>): void => {
  * Returns the number of MDS ranks of each file system, as text. A change triggers a backup: a restore cannot learn the ranks from the OSDs,
  * and an fsmap that lacks a rank loses that rank's files.
  */
-const ranksOf = ({ services }: MonitorState): string =>
+const mdsRankCountsOf = ({ services }: MonitorState): string =>
   [...services.mdsmap.map.filesystems.values()]
     .map(({ mdsMap }) => `${mdsMap.fsName}=${mdsMap.in.size}`)
     .join(' ')
@@ -80,7 +80,7 @@ const enqueueJob = (turn: Turn<'backup'>, job: BackupJob): void => {
 const startJob = (turn: Turn<'backup'>, { work }: BackupJob): void => {
   const { backup } = turn.state
   if (work !== 'cleanup')
-    turn.update({ backup: { ...backup, triedMs: turn.now, ranks: ranksOf(turn.state) } })
+    turn.update({ backup: { ...backup, triedMs: turn.now, ranks: mdsRankCountsOf(turn.state) } })
   turn.emit({ _tag: 'Maintain', task: backupRequestOf(turn, work) })
 }
 
@@ -96,14 +96,14 @@ const backupRequestOf = ({ state, now }: Turn, work: BackupWork): BackupRequest 
     directory: options.string('mon_backup_path'),
     make:
       work === 'cleanup' ? undefined : { unlessSinceMs: work === 'scheduled' ? now - backupMs : Infinity },
-    ranks: ranksOf(state),
+    ranks: mdsRankCountsOf(state),
     availMin: options.int('mon_backup_min_avail'),
     keep: work === 'cleanup' || (work === 'scheduled' && cleanupMs === 0) ? keep : undefined,
   }
 }
 
 /** Records and reports the outcome of the running job, which is the first in the queue, and starts the next job. */
-export const backupEnded = (turn: Turn<'backup' | 'request'>, outcome: BackupOutcome): void => {
+export const handleBackupEnded = (turn: Turn<'backup' | 'request'>, outcome: BackupOutcome): void => {
   const { backup } = turn.state
   const [done, ...jobs] = backup.jobs
   if (done === undefined) return

@@ -35,7 +35,7 @@ export const NO_BACKUPS: BackupState = {
 }
 
 /** The retention policy: how many of the newest backups, of the hourly backups and of the daily backups to keep. */
-export interface KeepRules {
+export interface RetentionRules {
   readonly last: number
   readonly hourly: number
   readonly daily: number
@@ -51,7 +51,7 @@ export interface BackupRequest {
   /** No backup is created when the free space of the disk is at or below this percentage. */
   readonly availMin: number
   /** If set, the backups that these rules do not keep are removed afterwards. */
-  readonly keep: KeepRules | undefined
+  readonly keep: RetentionRules | undefined
 }
 
 export interface BackupOutcome {

@@ -1,7 +1,7 @@
 /** Command tables (this monitor's, the leader's, the manager's), and how to find a prefix in one. */
 import { memoize } from '../../base/memo.ts'
 import { encodeCommandTable, type MonCommand } from '../../codec/type/mon-command.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import { parseSignature } from '../../service/command-signature.ts'
 import type { ParsedCommand } from '../../service/contract.ts'
 
@@ -10,7 +10,7 @@ interface Entry {
   readonly argumentNames: ReadonlySet<string>
 }
 
-const indexOf = memoize((table: readonly MonCommand[]): ReadonlyMap<string, Entry> => {
+const prefixIndexOf = memoize((table: readonly MonCommand[]): ReadonlyMap<string, Entry> => {
   const index = new Map<string, Entry>()
   for (const command of table) {
     const { prefix, parameters } = parseSignature(command.signature)
@@ -27,23 +27,23 @@ const indexOf = memoize((table: readonly MonCommand[]): ReadonlyMap<string, Entr
 
 /** Encodes a command table for the leader's victory message. The result is cached for each table. */
 export const tableBytes = memoize((table: readonly MonCommand[]) =>
-  encoded((w) => encodeCommandTable(w, table)),
+  toBytes((w) => encodeCommandTable(w, table)),
 )
 
 /** The table's first entry for `prefix`. */
 export const findCommand = (table: readonly MonCommand[], prefix: string): MonCommand | undefined =>
-  indexOf(table).get(prefix)?.command
+  prefixIndexOf(table).get(prefix)?.command
 
 /** Whether a signature of the command `prefix` declares the argument `name`. */
 export const hasArgument = (table: readonly MonCommand[], prefix: string, name: string): boolean =>
-  indexOf(table).get(prefix)?.argumentNames.has(name) === true
+  prefixIndexOf(table).get(prefix)?.argumentNames.has(name) === true
 
 /**
  * Returns `command` without the fields that none of its signatures declares. Capabilities do not check such fields, so no handler may read
  * them.
  */
-export const withSignedFields = (command: ParsedCommand, table: readonly MonCommand[]): ParsedCommand => {
-  const names = indexOf(table).get(command.prefix)?.argumentNames
+export const withDeclaredFields = (command: ParsedCommand, table: readonly MonCommand[]): ParsedCommand => {
+  const names = prefixIndexOf(table).get(command.prefix)?.argumentNames
   const ignoredFields = [...command.fields.keys()].filter((name) => names?.has(name) !== true)
   if (ignoredFields.length === 0) return command
   const fields = new Map([...command.fields].filter(([name]) => names?.has(name)))

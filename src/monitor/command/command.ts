@@ -28,7 +28,7 @@ import { wait } from '../request/waiter.ts'
 import { isOldClientTell, runOldClientTell } from '../tell/tell.ts'
 import type { TellOwner } from '../tell/tell-command.ts'
 import type { Turn } from '../turn.ts'
-import { findCommand, withSignedFields } from './command-table.ts'
+import { findCommand, withDeclaredFields } from './command-table.ts'
 import type { MonitorCommand } from './monitor-command.ts'
 import {
   findKnownCommand,
@@ -38,7 +38,7 @@ import {
   withArguments,
 } from './registry.ts'
 
-const finish = (turn: Turn<'request'>, request: Request, reply: Output): void =>
+const sendReply = (turn: Turn<'request'>, request: Request, reply: Output): void =>
   runServiceEffects(turn, [replyEffect(request, reply)])
 
 export const handleCommand = (
@@ -47,14 +47,14 @@ export const handleCommand = (
   message: MMonCommand,
 ): void => {
   if (message.fsid !== turn.state.config.fsid) {
-    finish(turn, request, failed(ERRNO.EPERM, 'wrong fsid'))
+    sendReply(turn, request, failed(ERRNO.EPERM, 'wrong fsid'))
     return
   }
   const parsed = parseCommand(message.cmd, message.data)
-  if (E.isLeft(parsed)) finish(turn, request, parsed.left)
+  if (E.isLeft(parsed)) sendReply(turn, request, parsed.left)
   else if (parsed.right.prefix === 'get_command_descriptions')
-    finish(turn, withCommand(request, parsed.right), descriptions(turn, request))
-  else lookUp(turn, request, parsed.right, message)
+    sendReply(turn, withCommand(request, parsed.right), descriptionsReply(turn, request))
+  else routeCommand(turn, request, parsed.right, message)
 }
 
 // Cached, because every run of the `ceph` program requests the descriptions of a thousand commands.
@@ -63,7 +63,7 @@ const descriptionCache = new Memo<
   { readonly of: readonly unknown[]; readonly reply: CommandReply }
 >()
 
-const descriptions = (turn: Turn, { session }: Request): CommandReply => {
+const descriptionsReply = (turn: Turn, { session }: Request): CommandReply => {
   const { services, leaderCommands } = turn.state
   const release = releaseOf(turn.state)
   const knowsPositional = hasFeature(session.features, FEATURE.SERVER_QUINCY)
@@ -81,7 +81,7 @@ const withCommand = (request: Request, command: ParsedCommand, signature = comma
   command: Object.assign({ signature, args: undefined }, command),
 })
 
-const lookUp = (
+const routeCommand = (
   turn: Turn<'request' | 'commit' | 'mgrClient' | TellOwner>,
   request: Request,
   parsed: ParsedCommand,
@@ -90,12 +90,12 @@ const lookUp = (
   const { services, leaderCommands, phase } = turn.state
   const mgrCommands = services.mgr.commandDescs
   const monTable = monCommands(releaseOf(turn.state))
-  const own = findCommand(monTable, parsed.prefix)
-  const ofMgr = findCommand(mgrCommands, parsed.prefix)
-  const ofLeader = findCommand(leaderCommands, parsed.prefix) ?? ofMgr
-  if (ofLeader === undefined) {
+  const localEntry = findCommand(monTable, parsed.prefix)
+  const mgrEntry = findCommand(mgrCommands, parsed.prefix)
+  const leaderEntry = findCommand(leaderCommands, parsed.prefix) ?? mgrEntry
+  if (leaderEntry === undefined) {
     // The command is not attached to the request, so that it is not logged: any part of it, even the name, may be a mistyped secret.
-    finish(turn, request, failed(ERRNO.EINVAL, 'command not known'))
+    sendReply(turn, request, failed(ERRNO.EINVAL, 'command not known'))
     return
   }
   turn.log(10, () => {
@@ -103,29 +103,29 @@ const lookUp = (
     const { isRouted, features } = request.session
     return `handle_command ${isRouted ? `forward(${text} con_features ${features})` : text}`
   })
-  const entry = own ?? ofMgr
-  if (entry === undefined || (phase === 'peon' && !isCompatible(entry, ofLeader))) {
+  const entry = localEntry ?? mgrEntry
+  if (entry === undefined || (phase === 'peon' && !isCompatible(entry, leaderEntry))) {
     // A leader of another release may define other commands: forward the request, or wait until there is a leader.
     if (phase === 'peon') forwardToLeader(turn, request)
     else wait(turn, { _tag: 'Quorum' }, request)
     return
   }
   const isForMgr = (entry.flags & COMMAND_FLAG.mgr) !== 0n
-  const command = withSignedFields(parsed, isForMgr ? mgrCommands : monTable)
+  const command = withDeclaredFields(parsed, isForMgr ? mgrCommands : monTable)
   const undecodedRequest = withCommand(request, command, entry.signature)
-  const refusal = whyRefused(turn, undecodedRequest, command, entry)
-  if (refusal !== undefined) finish(turn, undecodedRequest, refusal)
+  const refusal = authorizeCommand(turn, undecodedRequest, command, entry)
+  if (refusal !== undefined) sendReply(turn, undecodedRequest, refusal)
   else if (isForMgr) forwardToMgr(turn, undecodedRequest, command, message)
   else if (isOldClientTell(undecodedRequest.session, command))
-    finish(turn, undecodedRequest, runOldClientTell(turn, undecodedRequest.session, command))
-  else begin(turn, undecodedRequest, command)
+    sendReply(turn, undecodedRequest, runOldClientTell(turn, undecodedRequest.session, command))
+  else decodeAndRun(turn, undecodedRequest, command)
 }
 
 const isCompatible = (a: MonCommand, b: MonCommand): boolean =>
   a.signature === b.signature && a.module === b.module && a.perms === b.perms
 
 /** Returns an error reply if the command is obsolete or not permitted, otherwise undefined. Also writes the audit log entry. */
-const whyRefused = (
+const authorizeCommand = (
   turn: Turn,
   request: Request,
   command: ParsedCommand,
@@ -153,7 +153,7 @@ const whyRefused = (
   return allowed ? undefined : failed(ERRNO.EACCES, 'access denied')
 }
 
-const begin = (
+const decodeAndRun = (
   turn: Turn<'request' | 'commit' | 'mgrClient'>,
   undecodedRequest: Request,
   parsed: ParsedCommand,
@@ -161,7 +161,7 @@ const begin = (
   const definition = findKnownCommand(parsed, releaseOf(turn.state))
   if (definition === undefined) return
   const command = withArguments(definition, parsed)
-  if (E.isLeft(command)) finish(turn, undecodedRequest, command.left)
+  if (E.isLeft(command)) sendReply(turn, undecodedRequest, command.left)
   else
     runCommand(
       turn,
@@ -198,6 +198,6 @@ const handleLocally = (turn: Turn<'request'>, request: Request, definition: Moni
   else if (request.command !== undefined) {
     const reply = definition.run(turn.state, contextOf(turn), request.command, request.session)
     if (definition.task !== undefined) turn.defer(definition.task)
-    finish(turn, request, reply)
+    sendReply(turn, request, reply)
   }
 }

@@ -14,10 +14,10 @@ export const features = monitorCommand({
   perms: 'r',
   isLeaderOnly: true,
   run: (state, _context, command) => {
-    const all = [...state.peerFeatureMaps.values()].reduce((map, bytes) => {
+    const quorumFeatures = [...state.peerFeatureMaps.values()].reduce((map, bytes) => {
       const decoded = decodeFrom(decodeFeatureMap, bytes)
       return E.isRight(decoded) ? mergeFeatureMaps(map, decoded.right) : map
     }, state.features)
-    return prettyOutput(command, featureMapJson(all, releaseOf(state)))
+    return prettyOutput(command, featureMapJson(quorumFeatures, releaseOf(state)))
   },
 })

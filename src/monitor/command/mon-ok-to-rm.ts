@@ -13,8 +13,9 @@ export const monOkToRm = monitorCommand({
     if (!fields.has('id')) return failed(ERRNO.EINVAL, 'must specify a monitor id')
     const rank = monmap.ranks.indexOf(id)
     if (rank < 0) return done(`mon.${id} does not exist`)
-    const breaks = quorum.ranks.includes(rank) && quorum.ranks.length - 1 < minQuorum(monmap.ranks.length - 1)
-    return breaks
+    const breaksQuorum =
+      quorum.ranks.includes(rank) && quorum.ranks.length - 1 < minQuorum(monmap.ranks.length - 1)
+    return breaksQuorum
       ? failed(ERRNO.EBUSY, `removing mon.${id} would break quorum`)
       : done(`safe to remove mon.${id}`)
   },

@@ -48,7 +48,7 @@ import { quorumStatus } from './quorum-status.ts'
 import { report } from './report.ts'
 import { status } from './status.ts'
 import { timeSyncStatus } from './time-sync-status.ts'
-import { UNRECOGNIZED } from './unrecognized.ts'
+import { TELL_ONLY_COMMANDS } from './unrecognized.ts'
 import { version } from './version.ts'
 import { versions } from './versions.ts'
 
@@ -92,7 +92,7 @@ export const ALL_COMMANDS: readonly KnownCommand[] = [
   monCountMetadata,
   monVersions,
   versions,
-  ...UNRECOGNIZED,
+  ...TELL_ONLY_COMMANDS,
 ]
 
 const REGISTRY = new CommandRegistry(ALL_COMMANDS, ORDER)

@@ -36,20 +36,22 @@ const tagOf = (tags: readonly string[]): string => {
 }
 
 // Differs (output): A peon handles `ceph report` itself, with empty lists of clean epochs; Ceph's peon forwards it to the leader.
-const cleanEpochsJson = (notes: LeaderNotes | undefined, map: OsdMap): JsonRecord => ({
-  min_last_epoch_clean: notes === undefined ? map.epoch : oldestNeededEpoch(notes, map),
+const cleanEpochsJson = (leaderState: LeaderNotes | undefined, map: OsdMap): JsonRecord => ({
+  min_last_epoch_clean: leaderState === undefined ? map.epoch : oldestNeededEpoch(leaderState, map),
   last_epoch_clean: {
-    per_pool: sortedEntries(notes?.cleanEpochs ?? new Map<bigint, CleanEpochs>(), byBigint).map(
+    per_pool: sortedEntries(leaderState?.cleanEpochs ?? new Map<bigint, CleanEpochs>(), byBigint).map(
       ([pool, epochs]) => ({
         poolid: pool,
         floor: lowestCleanEpoch(epochs, map.pools.get(pool)?.pgNum ?? 0),
       }),
     ),
   },
-  osd_epochs: sortedEntries(notes?.osdEpochs ?? new Map<number, number>(), byNumber).map(([id, epoch]) => ({
-    id,
-    epoch,
-  })),
+  osd_epochs: sortedEntries(leaderState?.osdEpochs ?? new Map<number, number>(), byNumber).map(
+    ([id, epoch]) => ({
+      id,
+      epoch,
+    }),
+  ),
 })
 
 // Lists the epochs whose full osdmaps survived pruning.
@@ -89,7 +91,7 @@ export const report = monitorCommand({
     const { version, commit } = ownRelease(state)
     const health = healthOf(context)
     const pinned = pinnedEpochs(context.store)
-    function* all(): StoreWork<JsonRecord> {
+    function* buildReport(): StoreWork<JsonRecord> {
       return {
         cluster_fingerprint: fingerprint === undefined ? UUID_ZERO : uuidOfBytes(fingerprint),
         version,
@@ -127,7 +129,7 @@ export const report = monitorCommand({
       }
     }
     return longReply(
-      mapWorkResult(longStructured(command, all()), (reply) => ({
+      mapWorkResult(longStructured(command, buildReport()), (reply) => ({
         ...reply,
         text: `report ${crc32c(REPORT_CRC_SEED, reply.data)}`,
       })),

@@ -11,7 +11,7 @@ import type { Offered } from '../../service/offered.ts'
 import { failed } from '../../service/reply.ts'
 import { type MonitorCommand, monitorCommand } from './monitor-command.ts'
 
-const unrecognized = (
+const tellOnlyCommand = (
   signature: string,
   help: string,
   perms: string,
@@ -27,62 +27,64 @@ const unrecognized = (
     run: () => failed(ERRNO.EINVAL, 'unrecognized command'),
   })
 
-export const UNRECOGNIZED: readonly MonitorCommand[] = [
-  unrecognized('scrub', 'scrub the monitor stores', 'rw', {
+export const TELL_ONLY_COMMANDS: readonly MonitorCommand[] = [
+  tellOnlyCommand('scrub', 'scrub the monitor stores', 'rw', {
     flags: COMMAND_FLAG.obsolete,
     until: RELEASE.pacific,
   }),
-  unrecognized('compact', "cause compaction of monitor's leveldb/rocksdb storage", 'rw', {
+  tellOnlyCommand('compact', "cause compaction of monitor's leveldb/rocksdb storage", 'rw', {
     until: RELEASE.squid,
   }),
-  unrecognized('compact', "cause compaction of monitor's RocksDB storage", 'rw', { since: RELEASE.tentacle }),
-  unrecognized(
+  tellOnlyCommand('compact', "cause compaction of monitor's RocksDB storage", 'rw', {
+    since: RELEASE.tentacle,
+  }),
+  tellOnlyCommand(
     'tell name=target,type=CephName name=args,type=CephString,n=N',
     'send a command to a specific daemon',
     'rw',
     { flags: 0n },
   ),
-  unrecognized(
+  tellOnlyCommand(
     'injectargs name=injected_args,type=CephString,n=N',
     'inject config arguments into monitor',
     'rw',
   ),
-  unrecognized(
+  tellOnlyCommand(
     'smart name=devid,type=CephString,req=false',
     'Query health metrics for underlying device',
     'rw',
   ),
-  unrecognized('mon_status', 'report status of monitors', 'r'),
-  unrecognized(
+  tellOnlyCommand('mon_status', 'report status of monitors', 'r'),
+  tellOnlyCommand(
     'heap name=heapcmd,type=CephChoices,strings=dump|start_profiler|stop_profiler|release|stats name=value,type=CephString,req=false',
     'show heap usage info (available only if compiled with tcmalloc)',
     'rw',
   ),
-  unrecognized('connection scores dump', 'show the scores used in connectivity-based elections', 'rwx'),
-  unrecognized('connection scores reset', 'reset the scores used in connectivity-based elections', 'rwx'),
-  unrecognized(
+  tellOnlyCommand('connection scores dump', 'show the scores used in connectivity-based elections', 'rwx'),
+  tellOnlyCommand('connection scores reset', 'reset the scores used in connectivity-based elections', 'rwx'),
+  tellOnlyCommand(
     'sync_force name=validate,type=CephChoices,strings=--yes-i-really-mean-it,req=false,until=16 name=yes_i_really_mean_it,type=CephBool,req=false,since=17',
     'force sync of and clear monitor store',
     'rw',
   ),
-  unrecognized(
+  tellOnlyCommand(
     'add_bootstrap_peer_hint name=addr,type=CephIPAddr',
     'add peer address as potential bootstrap peer for cluster bringup',
     'rw',
   ),
-  unrecognized(
+  tellOnlyCommand(
     'add_bootstrap_peer_hintv name=addrv,type=CephString',
     'add peer address vector as potential bootstrap peer for cluster bringup',
     'rw',
   ),
-  unrecognized('quorum enter ', 'force monitor back into quorum', 'rw'),
-  unrecognized('quorum exit', 'force monitor out of the quorum', 'rw'),
-  unrecognized('ops', 'show the ops currently in flight', 'r'),
-  unrecognized('sessions', 'list existing sessions', 'r'),
-  unrecognized('dump_historic_ops', 'show recent ops', 'r'),
-  unrecognized('dump_historic_ops_by_duration', 'show recent ops sorted by duration', 'r', {
+  tellOnlyCommand('quorum enter ', 'force monitor back into quorum', 'rw'),
+  tellOnlyCommand('quorum exit', 'force monitor out of the quorum', 'rw'),
+  tellOnlyCommand('ops', 'show the ops currently in flight', 'r'),
+  tellOnlyCommand('sessions', 'list existing sessions', 'r'),
+  tellOnlyCommand('dump_historic_ops', 'show recent ops', 'r'),
+  tellOnlyCommand('dump_historic_ops_by_duration', 'show recent ops sorted by duration', 'r', {
     since: RELEASE.squid,
   }),
-  unrecognized('dump_historic_slow_ops', 'show recent slow ops', 'r'),
-  unrecognized('dump_ops_in_flight', 'show the ops currently in flight', 'r', { since: RELEASE.squid }),
+  tellOnlyCommand('dump_historic_slow_ops', 'show recent slow ops', 'r'),
+  tellOnlyCommand('dump_ops_in_flight', 'show the ops currently in flight', 'r', { since: RELEASE.squid }),
 ]

@@ -29,7 +29,7 @@ export const NO_LOCKS: Locks = { groups: new Map(), keys: new Map(), blocked: ne
 
 /** Special groups: a service was changed by a write that belongs to no group, or only by daemons' messages and ticks. */
 const NO_GROUP = 'none'
-const DAEMONS = 'daemons'
+const DAEMON_GROUP = 'daemons'
 
 /** Every handler reads these services, through the options and the release. */
 const READ_BY_ALL: readonly ServiceName[] = ['monmap', 'config', 'kv']
@@ -41,22 +41,22 @@ const keyOf = (share: Share | undefined): string | undefined =>
 export const withLocks = (
   locks: Locks,
   changed: Partial<ServicePendings>,
-  by: Share | undefined | 'daemon',
+  author: Share | undefined | 'daemon',
 ): Locks => {
   let { groups } = locks
   for (const service of SERVICE_ORDER) {
     if (changed[service] === undefined || service === 'logm') continue
-    const group = by === 'daemon' ? (groups.get(service) ?? DAEMONS) : (by?.group ?? NO_GROUP)
+    const group = author === 'daemon' ? (groups.get(service) ?? DAEMON_GROUP) : (author?.group ?? NO_GROUP)
     if (groups.get(service) !== group) groups = withEntry(groups, service, group)
   }
-  const key = by === 'daemon' ? undefined : keyOf(by)
+  const key = author === 'daemon' ? undefined : keyOf(author)
   return { ...locks, groups, keys: key === undefined ? locks.keys : withEntry(locks.keys, key, true) }
 }
 
 /** Whether ticks and daemons' messages to `service` must wait for the next proposal, because they also read the committed state. */
 export const isLockedByClient = ({ groups }: Locks, service: ServiceName): boolean => {
-  const group = groups.get(service) ?? DAEMONS
-  return service === 'osdmap' ? group === NO_GROUP : group !== DAEMONS
+  const group = groups.get(service) ?? DAEMON_GROUP
+  return service === 'osdmap' ? group === NO_GROUP : group !== DAEMON_GROUP
 }
 
 export const withBlocked = (locks: Locks, service: ServiceName): Locks => ({
@@ -71,7 +71,7 @@ interface Write<A> {
 }
 
 /** Runs a write and returns its result, or undefined if the write conflicts with the open proposal and must wait for the next one. */
-export const unlessConflicting = <A>(
+export const runUnlessConflicting = <A>(
   { groups, keys, blocked }: Locks,
   context: Context,
   pendings: ServicePendings,
@@ -80,18 +80,23 @@ export const unlessConflicting = <A>(
   const locked = [...groups]
     .filter(
       ([name, group]) =>
-        share === undefined || (group !== share.group && !(name === 'osdmap' && group === DAEMONS)),
+        share === undefined || (group !== share.group && !(name === 'osdmap' && group === DAEMON_GROUP)),
     )
     .map(([name]) => name)
   const key = keyOf(share)
   if (blocked.has(service) || locked.includes(service) || (key !== undefined && keys.has(key)))
     return undefined
-  if (READ_BY_ALL.some((name) => [NO_GROUP, DAEMONS].includes(groups.get(name) ?? ''))) return undefined
+  if (READ_BY_ALL.some((name) => [NO_GROUP, DAEMON_GROUP].includes(groups.get(name) ?? ''))) return undefined
   if (locked.length === 0) return run(context, pendings)
-  const read = new Set<string | symbol>()
-  const observed = <T extends object>(target: T): T =>
-    new Proxy(target, { get: (all, name) => (read.add(name), Reflect.get(all, name)) })
-  const result = run(observed({ ...context, committed: observed(context.committed) }), observed(pendings))
+  const readNames = new Set<string | symbol>()
+  const trackReads = <T extends object>(target: T): T =>
+    new Proxy(target, { get: (all, name) => (readNames.add(name), Reflect.get(all, name)) })
+  const result = run(
+    trackReads({ ...context, committed: trackReads(context.committed) }),
+    trackReads(pendings),
+  )
   // The kv service keeps its data only in the store, so any read of the store counts as a read of kv.
-  return locked.some((name) => read.has(name) || (name === 'kv' && read.has('store'))) ? undefined : result
+  return locked.some((name) => readNames.has(name) || (name === 'kv' && readNames.has('store')))
+    ? undefined
+    : result
 }

@@ -17,7 +17,7 @@ import { UTIME_ZERO } from '../../codec/type/utime.ts'
 import { rankOfAddrs } from '../../map/mon-map/rank.ts'
 import { PAXOS_OP, type PaxosOp } from '../../message/mon-paxos.ts'
 import { isPaxosMessage, NO_PN, type PaxosMessage } from '../../paxos/message.ts'
-import type { Stored } from '../../paxos/state.ts'
+import type { PersistentState } from '../../paxos/state.ts'
 import type { MonitorEffect } from '../effect.ts'
 import { holdAccept } from '../lease/reader.ts'
 import { sendToRank } from '../quorum/peer.ts'
@@ -40,9 +40,9 @@ const withLeaseFields = (
 })
 
 /** Splits a packed message into its two original messages. Returns undefined if `m` is not packed. */
-export const unpacked = (
+export const unpackMessage = (
   m: PaxosMessage,
-  { accepted, lastCommitted }: Stored,
+  { accepted, lastCommitted }: PersistentState,
 ): readonly [PaxosMessage, PaxosMessage] | undefined => {
   if (m.leaseTimestamp.sec === 0) return undefined
   if (m.op === PAXOS_OP.ACCEPT)
@@ -69,33 +69,37 @@ const sendsPaxos = (effect: MonitorEffect): effect is PaxosSend =>
   effect.message._tag === 'MMonPaxos' &&
   isPaxosMessage(effect.message)
 
-const sends = (effect: MonitorEffect | undefined, op: PaxosOp): effect is PaxosSend =>
+const sendsPaxosOp = (effect: MonitorEffect | undefined, op: PaxosOp): effect is PaxosSend =>
   effect !== undefined && sendsPaxos(effect) && effect.message.op === op
 
 /** Returns the effects of a leader's step with each LEASE merged into the preceding COMMIT to the same peon. */
-export const packed = (state: MonitorState, effects: readonly MonitorEffect[]): readonly MonitorEffect[] => {
+export const packEffects = (
+  state: MonitorState,
+  effects: readonly MonitorEffect[],
+): readonly MonitorEffect[] => {
   const { lease, quorum } = state
-  if (lease.rule !== 'strict' || !effects.some((effect) => sends(effect, PAXOS_OP.COMMIT))) return effects
+  if (lease.rule !== 'strict' || !effects.some((effect) => sendsPaxosOp(effect, PAXOS_OP.COMMIT)))
+    return effects
   const result: MonitorEffect[] = []
   /** Rank → the index in `result` of the last Paxos message to that rank. */
-  const lastTo = new Map<number, number>()
+  const lastIndexByRank = new Map<number, number>()
   /** COMMIT → its packed form. All peons get the same object, so that it is encoded only once. */
-  const carriers = new Map<PaxosMessage, PaxosMessage>()
+  const packedCommits = new Map<PaxosMessage, PaxosMessage>()
   for (const effect of effects) {
     if (sendsPaxos(effect)) {
       const rank = rankOfAddrs(effectiveMonmap(state), effect.addrs)
-      const at = lastTo.get(rank) ?? result.length
-      const commit = result[at]
+      const commitIndex = lastIndexByRank.get(rank) ?? result.length
+      const commit = result[commitIndex]
       const mayPack =
         effect.message.op === PAXOS_OP.LEASE && lease.unpackingVoters.get(rank) === quorum.epoch - 1
-      if (mayPack && sends(commit, PAXOS_OP.COMMIT) && commit.message.pn !== NO_PN) {
-        const message = carriers.get(commit.message) ?? withLeaseFields(commit.message, effect.message)
-        carriers.set(commit.message, message)
-        result[at] = { ...commit, message }
-        lastTo.delete(rank)
+      if (mayPack && sendsPaxosOp(commit, PAXOS_OP.COMMIT) && commit.message.pn !== NO_PN) {
+        const message = packedCommits.get(commit.message) ?? withLeaseFields(commit.message, effect.message)
+        packedCommits.set(commit.message, message)
+        result[commitIndex] = { ...commit, message }
+        lastIndexByRank.delete(rank)
         continue
       }
-      lastTo.set(rank, result.length)
+      lastIndexByRank.set(rank, result.length)
     }
     result.push(effect)
   }
@@ -118,11 +122,15 @@ export const sendPaxos = (turn: Turn<'lease'>, to: Rank, message: PaxosMessage, 
   sendDeferredAck(turn)
   if (message.op === PAXOS_OP.LEASE_ACK) {
     // Send a LEASE_ACK with changed features at once: `ceph features` shows them.
-    const waits = mayWait && lease.reportedFeatures?.equals(message.featureMap) === true
+    const isDeferred = mayWait && lease.reportedFeatures?.equals(message.featureMap) === true
     turn.update({
-      lease: { ...lease, deferredAck: waits ? message : undefined, reportedFeatures: message.featureMap },
+      lease: {
+        ...lease,
+        deferredAck: isDeferred ? message : undefined,
+        reportedFeatures: message.featureMap,
+      },
     })
-    if (waits) return
+    if (isDeferred) return
   }
   if (!isHeld) sendToRank(turn, to, message)
 }

@@ -4,7 +4,7 @@
  */
 import { rank } from '../../base/brand.ts'
 import { printUtime, utimeOfMs } from '../../codec/type/utime.ts'
-import { encoded, encodedOnce } from '../../codec/writer.ts'
+import { toBytes, memoizeEncoder } from '../../codec/writer.ts'
 import type { LoseElection, WinElection } from '../../election/effect.ts'
 import { encodeFeatureMap } from '../../codec/type/feature-map.ts'
 import { encodeMonMetadata } from '../../codec/type/mon-metadata.ts'
@@ -22,7 +22,7 @@ import { type Op, put } from '../../store/transaction.ts'
 import { withRepliesAfter, withRepliesIn } from './reply-memory.ts'
 import { paxosOptions } from './paxos-options.ts'
 import { paxosLeaseNote, handleLeaseNote } from '../lease/lease.ts'
-import { sendPaxos, unpacked } from './packing.ts'
+import { sendPaxos, unpackMessage } from './packing.ts'
 import { rankOfConnection } from '../quorum/peer.ts'
 import { allowedSkew } from '../quorum/skew.ts'
 import type { AveragePath } from '../tell/counter-table.ts'
@@ -45,7 +45,8 @@ export const runPaxos = (turn: Turn<'commit' | 'lease'>, event: PaxosEvent, isPa
   turn.log(10, () => `${event._tag}: ${before.mode} -> ${after.mode}`, 'paxos')
 
   for (const effect of effects)
-    if (effect._tag === 'Store') write(turn, withoutKnownValue(before, effect), latencyOf(event, effect))
+    if (effect._tag === 'Store')
+      writeToStore(turn, withoutStoredValue(before, effect), latencyOf(event, effect))
     else if (effect._tag === 'Send') sendPaxos(turn, effect.to, effect.message, isPacked)
     else runEffect(turn, effect)
   // Restart the lease timeout: a busy leader may propose seconds after its last lease, and has its own timeout for the commit. No read
@@ -55,14 +56,14 @@ export const runPaxos = (turn: Turn<'commit' | 'lease'>, event: PaxosEvent, isPa
 }
 
 /** Omits the write of a committed value that is already in the store: the value was stored under the same key when it was accepted. */
-const withoutKnownValue = (
+const withoutStoredValue = (
   { stored: { accepted, lastCommitted } }: PaxosState,
   effect: StoreEffect,
 ): StoreEffect => {
   if (effect.durable || accepted === undefined) return effect
-  const isKnown = (op: Op): boolean =>
+  const isAlreadyStored = (op: Op): boolean =>
     op.type === 'put' && op.value === accepted.value && op.key === `${lastCommitted + 1n}`
-  return { ...effect, ops: effect.ops.filter((op) => !isKnown(op)) }
+  return { ...effect, ops: effect.ops.filter((op) => !isAlreadyStored(op)) }
 }
 
 const runEffect = (
@@ -107,12 +108,12 @@ const runEffect = (
  * A monitor that is alone in its quorum always syncs its commits: ceph-mon may be the next to run on this store, and when alone it discards
  * values that were accepted but not committed.
  */
-const write = (
+const writeToStore = (
   turn: Turn<'commit'>,
-  { ops, durable: isNeeded, then }: StoreEffect,
+  { ops, durable: needsDurability, then }: StoreEffect,
   latency: AveragePath,
 ): void => {
-  const durable = isNeeded || (then !== undefined && turn.state.paxos.term.quorum.length === 1)
+  const durable = needsDurability || (then !== undefined && turn.state.paxos.term.quorum.length === 1)
   // The write of an accepted value touches only Paxos keys. The write of a commit also includes the operations inside the value.
   turn.update({
     replies: withRepliesIn(turn.state.replies, ops),
@@ -125,15 +126,15 @@ const write = (
 
 /** Begins a Paxos term in a new quorum. The leader proposes the metadata that its members reported. */
 export const beginTerm = (turn: Turn<'commit' | 'lease'>, outcome: WinElection | LoseElection): void => {
-  const { rank: own, monmap, services } = turn.state
+  const { rank: ownRank, monmap, services } = turn.state
   const isLeader = outcome._tag === 'WinElection'
-  const leader = isLeader ? own : outcome.leader
+  const leader = isLeader ? ownRank : outcome.leader
   const { epoch, quorum } = outcome
-  const term = { epoch, rank: rank(own), leader: rank(leader), quorum, monCount: monmap.ranks.length }
+  const term = { epoch, rank: rank(ownRank), leader: rank(leader), quorum, monCount: monmap.ranks.length }
   if (isLeader) {
     // For monitors outside the quorum, keep the last known metadata.
     const metadata = new Map([...services.monmap.metadata, ...outcome.metadata])
-    const value = encoded((w) => encodeMonMetadata(w, metadata))
+    const value = toBytes((w) => encodeMonMetadata(w, metadata))
     turn.update({ extraOps: [put('monitor_store', 'last_metadata', value)] })
   }
   runPaxos(turn, { _tag: isLeader ? 'LeaderInit' : 'PeonInit', term, now: turn.now })
@@ -203,16 +204,16 @@ export const handlePaxos = (
     messageEvent(
       rank(from),
       message,
-      message.op === PAXOS_OP.LEASE ? featureMapBytes(state.features) : NOTHING,
+      message.op === PAXOS_OP.LEASE ? featureMapBytes(state.features) : NO_FEATURES,
       turn.now,
     )
-  const [first, second] = unpacked(m, state.paxos.stored) ?? [m]
+  const [first, second] = unpackMessage(m, state.paxos.stored) ?? [m]
   if (!handleLeaseNote(turn, from, first)) runPaxos(turn, eventOf(first))
   // Deferred, so that the services load the commit before the lease lets clients read.
   if (second !== undefined && !handleLeaseNote(turn, from, second))
     turn.defer({ _tag: 'Paxos', event: eventOf(second), isPacked: true })
 }
 
-const NOTHING = Buffer.alloc(0)
+const NO_FEATURES = Buffer.alloc(0)
 
-const featureMapBytes = encodedOnce(encodeFeatureMap)
+const featureMapBytes = memoizeEncoder(encodeFeatureMap)

@@ -47,12 +47,13 @@ export const isWriteable = (turn: Turn): boolean =>
   turn.state.pendings !== undefined &&
   paxosWriteable(turn.state.paxos, writeClockMs(turn))
 
-const isEmpty = ({ state }: Turn): boolean =>
+const hasNothingToPropose = ({ state }: Turn): boolean =>
   state.dirty.size === 0 && state.afterCommit.length === 0 && !state.mustPropose
 
 /** Whether requests may join the next proposal. A full batch refuses requests only if it has changes: an empty batch is never proposed. */
-export const takesRequests = (turn: Turn): boolean =>
-  isWriteable(turn) && (turn.state.batchBytes < limitsOf(turn.state).batchBytesMax || isEmpty(turn))
+export const acceptsRequests = (turn: Turn): boolean =>
+  isWriteable(turn) &&
+  (turn.state.batchBytes < limitsOf(turn.state).batchBytesMax || hasNothingToPropose(turn))
 
 /** Closes the batch if a request of `bytes` does not fit, so that smaller requests do not overtake that request. */
 export const closeBatchUnlessFits = (turn: Turn<'commit'>, bytes: number): void => {
@@ -80,7 +81,7 @@ export const markDirty = (
 }
 
 /** Records that the sender of `request` is waiting for the next proposal, unless the request may be delayed for batching. */
-export const awaitProposal = (turn: Turn<'commit'>, request: Request): void => {
+export const markProposalAwaited = (turn: Turn<'commit'>, request: Request): void => {
   if (!turn.state.isAwaited && needsPromptCommit(request)) turn.update({ isAwaited: true })
 }
 
@@ -92,7 +93,7 @@ const mayPropose = (turn: Turn): boolean => isWriteable(turn) && turn.state.late
  */
 export const maybePropose = (turn: Turn<'commit'>): void => {
   const { state } = turn
-  if (isEmpty(turn) || !mayPropose(turn) || !isProposable(state.paxos)) return
+  if (hasNothingToPropose(turn) || !mayPropose(turn) || !isProposable(state.paxos)) return
   if (state.proposeDueMs !== undefined && state.proposeDueMs <= turn.awakeMs) return
   const delayMs = proposeDelayMs(turn)
   if (delayMs <= 0) propose(turn)
@@ -100,19 +101,19 @@ export const maybePropose = (turn: Turn<'commit'>): void => {
     state.proposeDueMs === undefined ||
     turn.awakeMs + delayMs < state.proposeDueMs - TIMER_GAIN_MS_MIN
   )
-    proposeIn(turn, delayMs)
+    startProposeTimer(turn, delayMs)
 }
 
 /** A running timer is restarted only if it then fires at least this much sooner. */
 const TIMER_GAIN_MS_MIN = 10
 
-const proposeIn = (turn: Turn<'commit'>, ms: number): void => {
+const startProposeTimer = (turn: Turn<'commit'>, ms: number): void => {
   turn.update({ proposeDueMs: turn.awakeMs + ms })
   turn.emit({ _tag: 'StartTimer', timer: 'propose', ms })
 }
 
 /** Handles the propose timer: the batching delay is over, so the pending changes are proposed. */
-export const proposeTimeout = (turn: Turn<'commit'>): void => {
+export const handleProposeTimeout = (turn: Turn<'commit'>): void => {
   turn.update({ proposeDueMs: undefined })
   if (mayPropose(turn)) propose(turn)
 }
@@ -143,7 +144,7 @@ const propose = (turn: Turn<'commit'>): void => {
 }
 
 /** Proposes the result of the encoding job. If Paxos cannot accept a proposal now, the values stay pending. */
-export const encodingDone = (turn: Turn<'commit'>, outcome: JobOutcome): void => {
+export const handleEncodingDone = (turn: Turn<'commit'>, outcome: JobOutcome): void => {
   turn.update({ encodingJob: undefined })
   // The job ran `encodeServices`, so its result has this type.
   if (isWriteable(turn) && isProposable(turn.state.paxos))
@@ -254,7 +255,7 @@ export const endProposals = (turn: Turn<'commit'>): void => {
 export const createPendings = (turn: Turn<'commit'>): void => renewPendings(turn, () => true)
 
 /** After a commit, recreates the pending values that were proposed or that depend on changed services. */
-export const renewProposed = (turn: Turn<'commit'>, proposed: ReadonlySet<ServiceName>): void => {
+export const renewPendingsAfterCommit = (turn: Turn<'commit'>, proposed: ReadonlySet<ServiceName>): void => {
   const { services, pendingsBase } = turn.state
   const isNew = (name: ServiceName): boolean => proposed.has(name) || services[name] !== pendingsBase?.[name]
   // The monmap's pending value contains the current time, so it is always renewed. A new monmap may raise the release, on which any value
@@ -269,21 +270,22 @@ export const renewProposed = (turn: Turn<'commit'>, proposed: ReadonlySet<Servic
 const renewPendings = (turn: Turn<'commit'>, mustRenew: (name: ServiceName) => boolean): void => {
   const { pendings: last, services, formerNotes } = turn.state
   const context = contextOf(turn)
-  const next = <N extends ServiceName>(name: N): ServicePendings[N] =>
+  const pendingOf = <N extends ServiceName>(name: N): ServicePendings[N] =>
     last === undefined || mustRenew(name) ? SERVICES[name].createPending(context, last?.[name]) : last[name]
   turn.update({
     pendings: {
-      mdsmap: next('mdsmap'),
-      monmap: next('monmap'),
-      osdmap: last === undefined ? withFormerNotes(context, next('osdmap'), formerNotes) : next('osdmap'),
-      logm: next('logm'),
-      auth: next('auth'),
-      mgr: next('mgr'),
-      mgrstat: next('mgrstat'),
-      health: next('health'),
-      config: next('config'),
-      kv: next('kv'),
-      nvmeofgw: next('nvmeofgw'),
+      mdsmap: pendingOf('mdsmap'),
+      monmap: pendingOf('monmap'),
+      osdmap:
+        last === undefined ? withFormerNotes(context, pendingOf('osdmap'), formerNotes) : pendingOf('osdmap'),
+      logm: pendingOf('logm'),
+      auth: pendingOf('auth'),
+      mgr: pendingOf('mgr'),
+      mgrstat: pendingOf('mgrstat'),
+      health: pendingOf('health'),
+      config: pendingOf('config'),
+      kv: pendingOf('kv'),
+      nvmeofgw: pendingOf('nvmeofgw'),
     },
     pendingsBase: services,
     formerNotes: undefined,

@@ -11,7 +11,7 @@ import {
   type ServiceStates,
 } from '../../service/contract.ts'
 import { SERVICES } from '../../service/registry.ts'
-import { type Changes, NO_CHANGES, touches } from '../../store/changes.ts'
+import { type Changes, NO_CHANGES, hasChangedKey } from '../../store/changes.ts'
 import { contextOf } from '../context.ts'
 import { isFirstMapWithSameMonitors } from '../quorum/first-monmap.ts'
 import { beginPings } from '../quorum/ping.ts'
@@ -21,7 +21,7 @@ import type { Turn } from '../turn.ts'
 /**
  * Reloads the changed services. A new monmap ends the quorum and restarts probing, unless it is the first map and lists the same monitors.
  */
-export const refresh = (turn: Turn<'commit' | 'quorum'>, { then }: Refresh): void => {
+export const refreshServices = (turn: Turn<'commit' | 'quorum'>, { then }: Refresh): void => {
   const { services: before, monmap, unread: changes } = turn.state
   const changed = new Map<ServiceName, readonly ServiceEffect[]>()
   turn.update({ unread: NO_CHANGES })
@@ -45,10 +45,10 @@ const refreshService = (
   name: ServiceName,
   changes: Changes,
 ): readonly ServiceEffect[] | undefined => {
-  if (!SERVICES[name].reads.some((prefix) => touches(changes, prefix))) return undefined
+  if (!SERVICES[name].reads.some((prefix) => hasChangedKey(changes, prefix))) return undefined
   const { services } = turn.state
   const before = services[name]
-  const after = updatedService(contextOf(turn), name, changes)
+  const after = updateServiceFromPaxos(contextOf(turn), name, changes)
   if (after === before) return undefined
   turn.update({ services: { ...services, [name]: after } })
   turn.log(10, () => `updated ${name} to ${after.lastCommitted}`)
@@ -61,7 +61,7 @@ const refreshService = (
   return effectsOf(contextOf(turn), name, before)
 }
 
-const updatedService = <N extends ServiceName>(
+const updateServiceFromPaxos = <N extends ServiceName>(
   context: Context,
   name: N,
   changes: Changes,

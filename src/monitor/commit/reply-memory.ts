@@ -16,7 +16,7 @@ import {
   encodeRememberedReplies,
   type RememberedReply,
 } from '../../codec/type/remembered-reply.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import { eraseRange, put, type Op } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
 
@@ -70,12 +70,12 @@ export const replyOps = (
   replies: readonly RememberedReply[],
 ): readonly Op[] => {
   if (replies.length === 0) return []
-  const value = encoded((w) => encodeRememberedReplies(w, replies))
+  const value = toBytes((w) => encodeRememberedReplies(w, replies))
   const putReplies = put(REQUEST_PREFIX, keyOf(version), value)
   const erasedMin = value.length > UNERASED_BYTES_MAX ? 1n : VERSIONS_ERASED_MIN
-  const until = versions.entries().next().value?.[0] ?? 0n
-  return storedFrom > 0n && storedFrom + erasedMin <= until
-    ? [eraseRange(REQUEST_PREFIX, '', keyOf(until)), putReplies]
+  const oldestCachedVersion = versions.entries().next().value?.[0] ?? 0n
+  return storedFrom > 0n && storedFrom + erasedMin <= oldestCachedVersion
+    ? [eraseRange(REQUEST_PREFIX, '', keyOf(oldestCachedVersion)), putReplies]
     : [putReplies]
 }
 
@@ -102,13 +102,13 @@ const withVersions = (
     const version = /^\d+$/.test(key) ? BigInt(key) : 0n
     // Skip entries that cannot be decoded: a later release wrote them. Their replies stay unknown, like the replies of Ceph's monitors.
     if (E.isLeft(replies) || version === 0n || memory.versions.has(version)) continue
-    const unknown = replies.right.filter(({ id }) => !memory.byId.has(id))
-    for (const { id, code, text, data } of unknown) {
+    const newReplies = replies.right.filter(({ id }) => !memory.byId.has(id))
+    for (const { id, code, text, data } of newReplies) {
       // The fields are listed because a spread would use more memory.
       added.push([id, { id, code, text, data, version }])
       bytes += text.length + data.length
     }
-    versions.push([version, unknown.map(({ id }) => id)])
+    versions.push([version, newReplies.map(({ id }) => id)])
     if (storedFrom === 0n) storedFrom = version
   }
   const tables = { byId: memory.byId.withAll(added), versions: memory.versions.withAll(versions) }
@@ -120,7 +120,7 @@ const withVersions = (
 }
 
 /** Ages the cache by one tick and expires old replies. Time outside a quorum does not count, because no client can get its reply then. */
-export const repliesAfterTick = (memory: ReplyMemory, tickMs: number): ReplyMemory => {
+export const ageReplyCache = (memory: ReplyMemory, tickMs: number): ReplyMemory => {
   const newest = memory.versions.lastKey ?? 0n
   const [past, ticks] = fifoTake(fifoPush(memory.ticks, newest), memory.ticks.length - REMEMBERED_MS / tickMs)
   const [expired, unstored] = [past.at(-1) ?? 0n, newest - VERSIONS_KEPT]
@@ -151,4 +151,4 @@ export const withRepliesAfter = (memory: ReplyMemory, store: StoreView, version:
   withVersions(memory, [...store.range(REQUEST_PREFIX, keyOf(version + 1n))])
 
 /** Loads the cache from the store when the monitor starts. */
-export const storedReplies = (store: StoreView): ReplyMemory => withRepliesAfter(NO_REPLIES, store, 0n)
+export const loadReplies = (store: StoreView): ReplyMemory => withRepliesAfter(NO_REPLIES, store, 0n)

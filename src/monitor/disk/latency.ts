@@ -14,16 +14,16 @@ import { minQuorum } from '../../map/mon-map/rank.ts'
 import { usesFastTimeouts } from '../liveness/failure-detector.ts'
 import { maxBusyMs, isOverloaded } from '../liveness/overload.ts'
 import type { Turn } from '../turn.ts'
-import { REPORT_VALID_MS, FAST_MS, broadcastStatus, testDisk, updateDisk } from './peer.ts'
+import { REPORT_VALID_MS, FAST_SYNC_MS, broadcastStatus, testDisk, updateDisk } from './peer.ts'
 
 const ROUND_MS = 250
 const STATUS_INTERVAL_MS = 2 * ROUND_MS
 /** A write that has waited this long is slow. One round less than a second, because a write begins between two rounds. */
-const SLOW_MS = 1000 - ROUND_MS
+const SLOW_WRITE_MS = 1000 - ROUND_MS
 /** The delay after which a monitor withdraws, as a multiple of monclave_silence; higher when the whole cluster is overloaded. */
 const WITHDRAW_FACTOR = { usual: 1.5, overload: 5 }
 /** The delay after which a disk is reported as slow although its monitor stays in the quorum. */
-const REPORT_MS = 3000
+const REPORT_AFTER_MS = 3000
 /**
  * How long a disk must be fast to count as healthy again. Each withdrawal within `REPEAT_WINDOW_MS` of the last rejoin multiplies this time
  * by `RECOVERY_FACTOR`.
@@ -38,7 +38,7 @@ const NO_QUORUM_MS = 20_000
 /** The minimum time until the next withdrawal, if the last withdrawal left the peers without a quorum. */
 const WITHDRAW_RETRY_MS = 3_600_000
 /** An idle member whose last sync was slow tests its disk only at this interval, because a test delays the next commit. */
-const TEST_MS = 5000
+const TEST_INTERVAL_MS = 5000
 
 /** Called at the end of each step: keeps the timer running while a sync is in progress or the status is not `well`. */
 export const watchDisk = (turn: Turn<'disk'>): void => {
@@ -49,7 +49,7 @@ export const watchDisk = (turn: Turn<'disk'>): void => {
   turn.emit({ _tag: 'StartTimer', timer: 'disk', ms: ROUND_MS })
 }
 
-export const diskRound = (turn: Turn<'disk'>): void => {
+export const runDiskRound = (turn: Turn<'disk'>): void => {
   countRound(turn)
   const { status: before, statusSentMs, fastMs } = turn.state.diskLatency
   const status = nextStatus(turn)
@@ -59,7 +59,7 @@ export const diskRound = (turn: Turn<'disk'>): void => {
     broadcastStatus(turn)
   if (status === 'withdrawn' && before !== 'withdrawn') withdraw(turn)
   if (before === 'withdrawn' && status !== 'withdrawn') rejoin(turn)
-  if (status === 'withdrawn' || fastMs >= TEST_MS) testDisk(turn)
+  if (status === 'withdrawn' || fastMs >= TEST_INTERVAL_MS) testDisk(turn)
 }
 
 const countRound = (turn: Turn<'disk'>): void => {
@@ -67,20 +67,20 @@ const countRound = (turn: Turn<'disk'>): void => {
   const oldest = writes.find(({ durable }) => durable)?.write
   const waitedMs = oldest !== undefined && oldest === last.oldest ? last.waitedMs + ROUND_MS : 0
   const delayMs = last.status === 'well' ? waitedMs : last.delayMs + Math.min(waitedMs, ROUND_MS)
-  const fastMs = waitedMs >= FAST_MS ? 0 : last.fastMs + ROUND_MS
+  const fastMs = waitedMs >= FAST_SYNC_MS ? 0 : last.fastMs + ROUND_MS
   updateDisk(turn, { isWatched: false, oldest, waitedMs, delayMs, fastMs })
 }
 
 const nextStatus = (turn: Turn): DiskStatus => {
   const { status, waitedMs, delayMs, fastMs, withdrawals, lastSyncMs } = turn.state.diskLatency
-  if (status === 'well') return waitedMs >= SLOW_MS ? 'suspect' : 'well'
+  if (status === 'well') return waitedMs >= SLOW_WRITE_MS ? 'suspect' : 'well'
   const repeatCount = status === 'withdrawn' ? withdrawals - 1 : 0
   const recoveryMs = Math.min(RECOVERY_MS * RECOVERY_FACTOR ** repeatCount, REPEAT_WINDOW_MS)
-  if (fastMs >= recoveryMs && lastSyncMs < FAST_MS && waitedMs === 0) return 'well'
+  if (fastMs >= recoveryMs && lastSyncMs < FAST_SYNC_MS && waitedMs === 0) return 'well'
   if (status === 'withdrawn')
     return hasFastMajority(turn, REPORT_VALID_MS) && !peersLackQuorum(turn) ? status : 'slow'
   if (mustWithdraw(turn)) return 'withdrawn'
-  return delayMs >= REPORT_MS ? 'slow' : status
+  return delayMs >= REPORT_AFTER_MS ? 'slow' : status
 }
 
 const hasFastMajority = ({ state: { monmap, diskLatency }, awakeMs }: Turn, withinMs: number): boolean =>
@@ -105,7 +105,7 @@ const mustWithdraw = (turn: Turn): boolean => {
   const limitMs = Math.max(factor * config.options.ms('monclave_silence'), maxBusyMs(turn) / 2)
   return (
     mayWithdrawNow(turn) &&
-    diskLatency.waitedMs >= SLOW_MS &&
+    diskLatency.waitedMs >= SLOW_WRITE_MS &&
     diskLatency.delayMs >= limitMs &&
     turn.awakeMs >= diskLatency.neededUntilMs &&
     lease.rule !== 'ceph' &&

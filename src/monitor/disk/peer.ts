@@ -6,14 +6,14 @@ import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import type { DiskStatus } from '../../codec/type/peer-note.ts'
 import { describeDisk } from '../../service/health/slow-disk.ts'
 import { erase } from '../../store/transaction.ts'
-import { peerHeard, peerLeft } from '../liveness/failure-detector.ts'
+import { markPeerAlive, handlePeerLeft } from '../liveness/failure-detector.ts'
 import { sendNote } from '../quorum/peer-note.ts'
 import { isCephMon } from '../release.ts'
 import type { Turn } from '../turn.ts'
 import type { DiskLatency } from './state.ts'
 
 /** A sync that takes less than this is fast. */
-export const FAST_MS = 500
+export const FAST_SYNC_MS = 500
 /** A peer's report about its disk is valid for this long. */
 export const REPORT_VALID_MS = 3000
 
@@ -28,21 +28,21 @@ export const testDisk = (turn: Turn): void => {
 /**
  * Tests a slow disk before a sync of recent Paxos values. The sync waits for the test, so a monitor that is still slow withdraws instead.
  */
-export const testDiskBeforeCopy = (turn: Turn): void => {
+export const testDiskBeforeSync = (turn: Turn): void => {
   if (turn.state.diskLatency.status !== 'well') testDisk(turn)
 }
 
 export const broadcastStatus = (turn: Turn<'disk'>): void => {
-  const { monmap, config, rank: own, diskLatency } = turn.state
+  const { monmap, config, rank: ownRank, diskLatency } = turn.state
   const { status } = diskLatency
   updateDisk(turn, { statusSentMs: turn.awakeMs })
-  noteStatus(turn, config.name, status)
-  if (own < 0) return
+  recordStatus(turn, config.name, status)
+  if (ownRank < 0) return
   for (const [rank, name] of monmap.ranks.entries())
-    if (rank !== own && !isCephMon(turn.state, name)) sendNote(turn, rank, { _tag: 'DiskStatus', status })
+    if (rank !== ownRank && !isCephMon(turn.state, name)) sendNote(turn, rank, { _tag: 'DiskStatus', status })
 }
 
-const noteStatus = (turn: Turn<'disk'>, name: string, status: DiskStatus): void => {
+const recordStatus = (turn: Turn<'disk'>, name: string, status: DiskStatus): void => {
   const { slow } = turn.state.diskLatency
   if (status === 'suspect') return
   if (status !== (slow.get(name)?.status ?? 'well')) turn.log(0, `mon.${name} ${describeDisk(status)}`)
@@ -54,9 +54,9 @@ const noteStatus = (turn: Turn<'disk'>, name: string, status: DiskStatus): void 
 
 export const handleDiskStatus = (turn: Turn<'disk' | 'liveness'>, from: number, status: DiskStatus): void => {
   const name = turn.state.monmap.ranks[from] ?? ''
-  noteStatus(turn, name, status)
-  if (status === 'withdrawn') peerLeft(turn, from, describeDisk(status))
-  else peerHeard(turn, from)
+  recordStatus(turn, name, status)
+  if (status === 'withdrawn') handlePeerLeft(turn, from, describeDisk(status))
+  else markPeerAlive(turn, from)
   if (status === 'well') return
   const { requesters, fastPeers } = turn.state.diskLatency
   updateDisk(turn, {
@@ -67,12 +67,12 @@ export const handleDiskStatus = (turn: Turn<'disk' | 'liveness'>, from: number, 
 }
 
 /** Records that a durable write took `tookMs`. If it was fast, replies to the peers that are waiting for a disk test. */
-export const syncDone = (turn: Turn<'disk'>, tookMs: number): void => {
+export const handleDurableWriteDone = (turn: Turn<'disk'>, tookMs: number): void => {
   const { diskLatency, monmap, quorum } = turn.state
   const { requesters, status } = diskLatency
   if (requesters.size === 0 && status === 'well') return
   updateDisk(turn, { requesters: new Set(), lastSyncMs: tookMs })
-  if (tookMs >= FAST_MS || status === 'slow' || status === 'withdrawn') return
+  if (tookMs >= FAST_SYNC_MS || status === 'slow' || status === 'withdrawn') return
   for (const [rank, name] of monmap.ranks.entries())
     if (requesters.has(name)) sendNote(turn, rank, { _tag: 'DiskIsFast', hasQuorum: quorum.ranks.length > 0 })
 }
@@ -84,8 +84,8 @@ export const handleDiskIsFast = (turn: Turn<'disk'>, from: number, hasQuorum: bo
 }
 
 /** Removes the status of monitors whose last report has expired. */
-export const forgetSilentDisks = (turn: Turn<'disk'>): void => {
+export const expireDiskReports = (turn: Turn<'disk'>): void => {
   const { slow } = turn.state.diskLatency
-  const heard = [...slow].filter(([, { heardMs }]) => turn.awakeMs - heardMs < REPORT_VALID_MS)
-  if (heard.length < slow.size) updateDisk(turn, { slow: new Map(heard) })
+  const unexpired = [...slow].filter(([, { heardMs }]) => turn.awakeMs - heardMs < REPORT_VALID_MS)
+  if (unexpired.length < slow.size) updateDisk(turn, { slow: new Map(unexpired) })
 }

@@ -55,4 +55,4 @@ export const isWithdrawn = ({ diskLatency }: { readonly diskLatency: DiskLatency
   diskLatency.status === 'withdrawn'
 
 /** The reason that a withdrawn monitor gives when it closes client connections. */
-export const WITHDRAWN = 'this monitor has left the quorum because its disk is slow'
+export const WITHDRAWN_REASON = 'this monitor has left the quorum because its disk is slow'

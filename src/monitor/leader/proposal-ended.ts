@@ -5,9 +5,9 @@ import { SERVICES } from '../../service/registry.ts'
 import { failed } from '../../service/reply.ts'
 import { limitsOf } from '../limits.ts'
 import { logMaps } from '../log/map-log.ts'
-import { renewProposed } from '../commit/proposal.ts'
+import { renewPendingsAfterCommit } from '../commit/proposal.ts'
 import { applyUpdate } from '../request/update.ts'
-import { afterCommit } from '../request/reply-queue.ts'
+import { runCommitEffects } from '../request/reply-queue.ts'
 import { internalErrorReply, logInternalError } from '../request/contain.ts'
 import { requestsIn } from '../request/under-way.ts'
 import type { Task } from '../task.ts'
@@ -18,12 +18,12 @@ import { contextOf } from '../context.ts'
  * Finishes a proposal that is committed and loaded by every service. Paxos reports the end of its recovery in the same way; in that case
  * there is no proposal, and becomeActive creates the pending values.
  */
-export const proposalCommitted = (turn: Turn<'commit' | 'request'>): void => {
+export const handleProposalCommitted = (turn: Turn<'commit' | 'request'>): void => {
   const { proposal } = turn.state
   if (proposal === undefined) return
   turn.update({ proposal: undefined, prepared: Table.empty(), lastCommitMs: turn.steadyMs })
-  renewProposed(turn, proposal.services)
-  afterCommit(turn, proposal.afterCommit)
+  renewPendingsAfterCommit(turn, proposal.services)
+  runCommitEffects(turn, proposal.afterCommit)
   if (!turn.state.areServicesActive) return
   logMaps(turn, proposal.services)
   for (const name of proposal.services) {
@@ -34,13 +34,13 @@ export const proposalCommitted = (turn: Turn<'commit' | 'request'>): void => {
 }
 
 /** Fails the requests of a proposal that could not be encoded or is too large. */
-export const proposalFailed = (
+export const handleProposalFailed = (
   turn: Turn<'request'>,
   { what, why, effects }: Extract<Task, { _tag: 'ProposalFailed' }>,
 ): void => {
   if ('error' in why) {
     logInternalError(turn, what, why.error)
-    afterCommit(
+    runCommitEffects(
       turn,
       requestsIn(effects).map((request) => internalErrorReply(request)),
     )
@@ -49,7 +49,7 @@ export const proposalFailed = (
   const text = `the change needs ${why.valueBytes} bytes, and at most ${limitsOf(turn.state).valueBytesMax} can be committed at once`
   turn.log(0, `${what} has failed: ${text}`)
   const reply = failed(ERRNO.EFBIG, `${text}: split it`)
-  afterCommit(
+  runCommitEffects(
     turn,
     requestsIn(effects).map((request) => internalErrorReply(request, reply)),
   )

@@ -1,6 +1,6 @@
 /** Periodic work of the services, on a leader that can write. Source: ceph src/mon/Monitor.cc Monitor::tick. */
 import { SERVICE_ORDER, type ServiceName } from '../../service/contract.ts'
-import { areVersionsDue, versionsNow } from '../../service/health/old-version.ts'
+import { areVersionsDue, updateVersions } from '../../service/health/old-version.ts'
 import { SERVICES } from '../../service/registry.ts'
 import { contextOf } from '../context.ts'
 import type { Turn } from '../turn.ts'
@@ -35,7 +35,7 @@ export const tickServices = (turn: Turn<'commit' | 'request'>): void => {
 export const readVersions = (turn: Turn<'commit'>): void => {
   const { pendings } = turn.state
   if (pendings === undefined) return
-  const versions = versionsNow(contextOf(turn), pendings.health.versions)
+  const versions = updateVersions(contextOf(turn), pendings.health.versions)
   turn.update({ pendings: { ...pendings, health: { ...pendings.health, versions } } })
 }
 

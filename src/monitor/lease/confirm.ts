@@ -12,7 +12,7 @@ import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import type { Confirmations } from './state.ts'
 
-interface Numbered {
+interface ConfirmationId {
   readonly epoch: number
   readonly number: number
 }
@@ -28,7 +28,7 @@ export const requestConfirmation = (turn: Turn): void => {
   if (turn.state.lease.confirmations.ackedBy.length === 0) turn.defer({ _tag: 'AskConfirmation' })
 }
 
-const update = (turn: Turn<'lease'>, patch: Partial<Confirmations>): void => {
+const updateConfirmations = (turn: Turn<'lease'>, patch: Partial<Confirmations>): void => {
   const { lease } = turn.state
   turn.update({ lease: { ...lease, confirmations: { ...lease.confirmations, ...patch } } })
 }
@@ -37,7 +37,7 @@ const update = (turn: Turn<'lease'>, patch: Partial<Confirmations>): void => {
 export const askConfirmation = (turn: Turn<'lease'>): void => {
   const { lease, rank } = turn.state
   if (lease.rule !== 'strict' || lease.confirmations.ackedBy.length > 0) return
-  update(turn, { started: nextConfirmation(turn.state), ackedBy: [rank] })
+  updateConfirmations(turn, { started: nextConfirmation(turn.state), ackedBy: [rank] })
   sendConfirm(turn)
 }
 
@@ -57,31 +57,33 @@ const isCurrent = ({ quorum }: MonitorState, from: number, epoch: number): boole
  * Handles Confirm: replies at once if this monitor's reply suffices, otherwise after the leader's own next confirmation. Source:
  * `TakeConfirm` in spec/MonRead.tla.
  */
-export const takeConfirm = (turn: Turn<'lease'>, from: number, { epoch, number }: Numbered): void => {
+export const takeConfirm = (turn: Turn<'lease'>, from: number, { epoch, number }: ConfirmationId): void => {
   const { lease, phase, monmap } = turn.state
   const { owed } = lease.confirmations
   if (!isCurrent(turn.state, from, epoch)) return
   if (phase === 'peon' || minQuorum(monmap.ranks.length) <= 2)
     sendNote(turn, from, { _tag: 'Confirmed', epoch, number })
   else if (number > (owed.get(from)?.number ?? 0)) {
-    update(turn, { owed: withEntry(owed, from, { number, after: nextConfirmation(turn.state) }) })
+    updateConfirmations(turn, {
+      owed: withEntry(owed, from, { number, after: nextConfirmation(turn.state) }),
+    })
     requestConfirmation(turn)
   }
 }
 
 /** Handles Confirmed, and completes the confirmation once it has enough replies. Source: `TakeConfirmed` in spec/MonRead.tla. */
-export const takeConfirmed = (turn: Turn<'lease'>, from: number, { epoch, number }: Numbered): void => {
+export const takeConfirmed = (turn: Turn<'lease'>, from: number, { epoch, number }: ConfirmationId): void => {
   const { lease, phase, monmap } = turn.state
   const { started, ackedBy, owed } = lease.confirmations
   if (!isCurrent(turn.state, from, epoch) || number !== started) return
   if (ackedBy.length === 0 || ackedBy.includes(from)) return
   if (phase === 'leader' && ackedBy.length + 1 < minQuorum(monmap.ranks.length)) {
-    update(turn, { ackedBy: [...ackedBy, from] })
+    updateConfirmations(turn, { ackedBy: [...ackedBy, from] })
     return
   }
-  const later = new Map([...owed].filter(([, { after }]) => after > started))
-  update(turn, { done: started, ackedBy: [], owed: later })
-  for (const [peon, asked] of owed)
-    if (!later.has(peon)) sendNote(turn, peon, { _tag: 'Confirmed', epoch, number: asked.number })
-  if (later.size > 0) requestConfirmation(turn)
+  const stillOwed = new Map([...owed].filter(([, { after }]) => after > started))
+  updateConfirmations(turn, { done: started, ackedBy: [], owed: stillOwed })
+  for (const [peon, request] of owed)
+    if (!stillOwed.has(peon)) sendNote(turn, peon, { _tag: 'Confirmed', epoch, number: request.number })
+  if (stillOwed.size > 0) requestConfirmation(turn)
 }

@@ -13,7 +13,7 @@ import type { Epoch } from '../../base/brand.ts'
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import { decodeFrom } from '../../codec/reader.ts'
 import { decodeLeaseNote, encodeLeaseNote, type LeaseNote } from '../../codec/type/lease-note.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import type { LoseElection, WinElection } from '../../election/effect.ts'
 import { addrsOfRank, minQuorum } from '../../map/mon-map/rank.ts'
 import { PAXOS_OP, type MMonPaxos, type PaxosOp } from '../../message/mon-paxos.ts'
@@ -21,8 +21,8 @@ import { paxosMessage } from '../../paxos/message.ts'
 import { putU64 } from '../../store/transaction.ts'
 import {
   countSilence,
-  noteDelay,
-  peerHeard,
+  recordDelay,
+  markPeerAlive,
   rescaleSilence,
   startCountingSilence,
   startLeaderTimer,
@@ -31,7 +31,7 @@ import { effectiveMonmap } from '../quorum/move.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { areRoundsIdle, isIdle } from './idle.ts'
-import { supportsStrictRule, lengthMs, roundMs } from './option.ts'
+import { supportsStrictLeases, leaseLengthMs, roundMs } from './option.ts'
 import { grantedUntilMs, LEASE_MS_MAX, provenUntilMs, waitMs, withSent } from './rule.ts'
 import { NO_LEASES, type LeaseState } from './state.ts'
 
@@ -49,7 +49,7 @@ const EMPTY_NOTE: LeaseNote = {
   supportsPackedLease: true,
 }
 
-const noteBytes = (note: LeaseNote): Buffer => encoded((w) => encodeLeaseNote(w, note))
+const noteBytes = (note: LeaseNote): Buffer => toBytes((w) => encodeLeaseNote(w, note))
 
 const driftOf = (turn: Turn): number => turn.state.config.options.float('monclave_clock_drift')
 
@@ -71,33 +71,37 @@ export const startLeases = (turn: Turn<'lease'>): void => {
   const epoch = store.u64('monitor', 'election_epoch')
   const strictEpoch = store.u64('monitor', 'strict_lease_epoch')
   // The next election is one epoch later, the next quorum two.
-  const mayHaveUsedCephRule = epoch > strictEpoch + 1n
+  const mayHaveUsedCephLeases = epoch > strictEpoch + 1n
   turn.update({
     lease: {
       ...turn.state.lease,
       unknownReadersUntilMs: strictEpoch > 0n ? turn.awakeMs + waitMs(LEASE_MS_MAX, driftOf(turn)) : 0,
-      cautionUntilMs: mayHaveUsedCephRule ? turn.awakeMs + CEPH_CAUTION_MS : 0,
+      cautionUntilMs: mayHaveUsedCephLeases ? turn.awakeMs + CEPH_CAUTION_MS : 0,
     },
   })
 }
 
 /** The lease note in this monitor's votes; empty if it supports only Ceph's lease protocol. */
 export const voteNote = (turn: Turn): Buffer =>
-  supportsStrictRule(turn.state.config.options)
+  supportsStrictLeases(turn.state.config.options)
     ? noteBytes({ ...EMPTY_NOTE, cautionMs: cautionMs(turn) })
     : Buffer.alloc(0)
 
 /** Records the lease note of a vote for this monitor. */
-export const noteVoter = (turn: Turn<'lease'>, rank: number, epoch: Epoch, bytes: Buffer): void => {
+export const recordVoteNote = (turn: Turn<'lease'>, rank: number, epoch: Epoch, bytes: Buffer): void => {
   const note = readNote(bytes)
   if (note === undefined) return
   const { lease } = turn.state
-  const able = new Map(lease.strictVoters).set(rank, epoch)
-  const unpacking = note.supportsPackedLease
+  const newStrictVoters = new Map(lease.strictVoters).set(rank, epoch)
+  const newUnpackingVoters = note.supportsPackedLease
     ? withEntry(lease.unpackingVoters, rank, epoch)
     : withoutEntry(lease.unpackingVoters, rank)
   turn.update({
-    lease: { ...withCaution(turn, lease, note), strictVoters: able, unpackingVoters: unpacking },
+    lease: {
+      ...withCaution(turn, lease, note),
+      strictVoters: newStrictVoters,
+      unpackingVoters: newUnpackingVoters,
+    },
   })
 }
 
@@ -117,17 +121,17 @@ export const beginLeases = (turn: Turn<'lease' | 'liveness'>, outcome: WinElecti
   const { lease, rank, config } = turn.state
   const isStrict =
     outcome._tag === 'WinElection' &&
-    supportsStrictRule(config.options) &&
+    supportsStrictLeases(config.options) &&
     outcome.quorum.every((member) => member === rank || lease.strictVoters.get(member) === outcome.epoch - 1)
   const rule = outcome._tag === 'WinElection' ? 'ceph' : 'none'
   turn.update({ lease: { ...lease, rule, strictVoters: new Map() } })
   if (!isStrict) return
-  followStrictRule(turn)
+  switchToStrictProtocol(turn)
   askForLease(turn)
 }
 
 /** Switches to the strict protocol. Writes `strict_lease_epoch`, which must be on disk before any lease is granted or acknowledged. */
-const followStrictRule = (turn: Turn<'lease'>): void => {
+const switchToStrictProtocol = (turn: Turn<'lease'>): void => {
   if (turn.state.lease.rule === 'strict') return
   turn.write([putU64('monitor', 'strict_lease_epoch', BigInt(turn.state.quorum.epoch))], true)
   const { lease, nextWrite } = turn.state
@@ -170,7 +174,7 @@ const LAST_READ_UPDATE_MS = 1000
 const LEASE_REQUEST_INTERVAL_MS = 50
 
 /** Called for each read request: renews an expired lease at once, and keeps lease renewals frequent for a while. */
-export const wantLease = (turn: Turn): void => {
+export const requestLeaseForRead = (turn: Turn): void => {
   const { rule, lastReadMs, readUntilMs } = turn.state.lease
   // A quorum of one needs no lease.
   if (rule !== 'strict' || turn.state.quorum.ranks.length === 1) return
@@ -178,22 +182,22 @@ export const wantLease = (turn: Turn): void => {
     turn.defer({ _tag: 'LeaseWanted' })
 }
 
-export const leaseWanted = (turn: Turn<'lease' | 'liveness'>): void => {
-  const isFirst = isIdle(turn)
-  noteRead(turn)
+export const handleLeaseWanted = (turn: Turn<'lease' | 'liveness'>): void => {
+  const wasIdle = isIdle(turn)
+  recordRead(turn)
   const { lease, phase, quorum } = turn.state
-  if (lease.rule !== 'strict' || (turn.bootMs < lease.readUntilMs && !isFirst)) return
+  if (lease.rule !== 'strict' || (turn.bootMs < lease.readUntilMs && !wasIdle)) return
   if (phase === 'leader') askForLease(turn)
   else if (turn.awakeMs - lease.leaseRequestedMs >= LEASE_REQUEST_INTERVAL_MS) {
     turn.update({ lease: { ...lease, leaseRequestedMs: turn.awakeMs } })
     const number = lease.sent.at(-1)?.number ?? 0
-    send(turn, quorum.leader, PAXOS_OP.LEASE_ACK, { ...EMPTY_NOTE, number, isWanted: true })
+    sendLeaseMessage(turn, quorum.leader, PAXOS_OP.LEASE_ACK, { ...EMPTY_NOTE, number, isWanted: true })
     // The leader replies at once, so a missing reply counts as silence.
-    if (isFirst) startLeaderTimer(turn, 0)
+    if (wasIdle) startLeaderTimer(turn, 0)
   }
 }
 
-const noteRead = (turn: Turn<'lease'>): void => {
+const recordRead = (turn: Turn<'lease'>): void => {
   const { lease } = turn.state
   if (turn.awakeMs - lease.lastReadMs >= LAST_READ_UPDATE_MS)
     turn.update({ lease: { ...lease, lastReadMs: turn.awakeMs } })
@@ -204,22 +208,22 @@ const noteRead = (turn: Turn<'lease'>): void => {
  * no client reads, the leader stops sending strict LEASE messages, after a last LEASE that announces this to the peons. Paxos's own leases
  * are as frequent as these rounds, and suffice for failure detection.
  */
-export const leaseRound = (turn: Turn<'lease' | 'liveness'>): void => {
+export const runLeaseRound = (turn: Turn<'lease' | 'liveness'>): void => {
   countSilence(turn)
   if (turn.state.phase !== 'leader') return
   const areIdle = areRoundsIdle(turn)
-  startRound(turn, roundMs(turn.state.config.options, areIdle))
+  startRoundTimer(turn, roundMs(turn.state.config.options, areIdle))
   if (!areIdle) askForLease(turn)
 }
 
-const startRound = (turn: Turn, ms: number): void =>
+const startRoundTimer = (turn: Turn, ms: number): void =>
   turn.emit({ _tag: 'StartTimer', timer: 'strictLease', ms })
 
 /** The leader asks its quorum for the next lease. Source: `AskLease` in spec/MonLease.tla. */
 export const askForLease = (turn: Turn<'lease' | 'liveness'>): void => {
   const { lease, quorum, rank, config } = turn.state
   if (lease.rule !== 'strict' || quorum.ranks.length === 1) return
-  const length = lengthMs(config.options)
+  const length = leaseLengthMs(config.options)
   const last = lease.sent.at(-1)
   // Acknowledgements of the last LEASE can still complete a majority and extend the lease.
   if (last !== undefined && !isAckedByMajority(turn.state) && turn.bootMs < last.atMs + last.lengthMs) return
@@ -230,17 +234,18 @@ export const askForLease = (turn: Turn<'lease' | 'liveness'>): void => {
   rescaleSilence(turn, nextMs)
   turn.update({ lease: { ...lease, sent, ackedBy: new Map(), readers, nextMs } })
   const note = { ...EMPTY_NOTE, number, lengthMs: length, nextMs, cautionMs: cautionMs(turn) }
-  for (const member of quorum.ranks) if (member !== rank) send(turn, member, PAXOS_OP.LEASE, note)
-  startRound(turn, nextMs)
+  for (const member of quorum.ranks) if (member !== rank) sendLeaseMessage(turn, member, PAXOS_OP.LEASE, note)
+  startRoundTimer(turn, nextMs)
 }
 
 /** The leader sends a peon the remaining time of the lease that a majority has acknowledged. Source: `Grant` in spec/MonLease.tla. */
-export const grant = (turn: Turn, rank: number, number: number): void => {
+export const grantLease = (turn: Turn, rank: number, number: number): void => {
   const leftMs = Math.floor(turn.state.lease.readUntilMs - turn.bootMs)
-  if (leftMs > 0) send(turn, rank, PAXOS_OP.LEASE, { ...EMPTY_NOTE, number, lastAckedNumber: number, leftMs })
+  if (leftMs > 0)
+    sendLeaseMessage(turn, rank, PAXOS_OP.LEASE, { ...EMPTY_NOTE, number, lastAckedNumber: number, leftMs })
 }
 
-const send = (turn: Turn, rank: number, op: PaxosOp, note: LeaseNote): void => {
+const sendLeaseMessage = (turn: Turn, rank: number, op: PaxosOp, note: LeaseNote): void => {
   const { lease, writes, quorum } = turn.state
   turn.emit({
     _tag: 'SendToMon',
@@ -256,7 +261,7 @@ const send = (turn: Turn, rank: number, op: PaxosOp, note: LeaseNote): void => {
  * to Paxos.
  */
 export const handleLeaseNote = (turn: Turn<'lease' | 'liveness'>, from: number, m: MMonPaxos): boolean => {
-  peerHeard(turn, from)
+  markPeerAlive(turn, from)
   const { phase, quorum } = turn.state
   if (phase === 'peon' && m.op === PAXOS_OP.LEASE && from === quorum.leader) {
     const note = readNote(m.latestValue)
@@ -264,13 +269,13 @@ export const handleLeaseNote = (turn: Turn<'lease' | 'liveness'>, from: number, 
       turn.update({ lease: { ...turn.state.lease, rule: 'ceph' } })
       return false
     }
-    followStrictRule(turn)
+    switchToStrictProtocol(turn)
     if (note.number === 0) {
       startLeaderTimer(turn, turn.state.lease.nextMs)
       return false
     }
     const { sent, nextMs } = turn.state.lease
-    if (nextMs < LEASE_MS_MAX) noteDelay(turn, turn.bootMs - (sent.at(-1)?.atMs ?? Infinity) - nextMs)
+    if (nextMs < LEASE_MS_MAX) recordDelay(turn, turn.bootMs - (sent.at(-1)?.atMs ?? Infinity) - nextMs)
     takeLease(turn, from, note)
     return true
   }
@@ -303,7 +308,7 @@ const takeLease = (turn: Turn<'lease'>, from: number, note: LeaseNote): void => 
   turn.update({ lease: { ...withCaution(turn, lease, note), sent, readers, nextMs: note.nextMs } })
   // Waiting requests count too: a request that arrived before this monitor knew the protocol has not asked for a lease.
   const isWanted = !isIdle(turn) || turn.state.waiters.size > 0
-  send(turn, from, PAXOS_OP.LEASE_ACK, { ...EMPTY_NOTE, number: note.number, isWanted })
+  sendLeaseMessage(turn, from, PAXOS_OP.LEASE_ACK, { ...EMPTY_NOTE, number: note.number, isWanted })
   startLeaderTimer(turn, note.nextMs)
 }
 
@@ -314,14 +319,14 @@ const takeLease = (turn: Turn<'lease'>, from: number, note: LeaseNote): void => 
  * Source: `TakeAck` in spec/MonLease.tla.
  */
 const takeAck = (turn: Turn<'lease' | 'liveness'>, from: number, { number, isWanted }: LeaseNote): void => {
-  const isFirst = isIdle(turn)
-  if (isWanted) noteRead(turn)
+  const wasIdle = isIdle(turn)
+  if (isWanted) recordRead(turn)
   const { lease } = turn.state
   const last = lease.sent.at(-1)
   if (last === undefined || number !== last.number || isAckedByMajority(turn.state)) {
     if (!isWanted) return
-    const isRecent = !isFirst && last !== undefined && turn.bootMs - last.atMs < last.lengthMs / 2
-    if (isRecent && number > 0 && number <= last.number) grant(turn, from, number)
+    const isRecent = !wasIdle && last !== undefined && turn.bootMs - last.atMs < last.lengthMs / 2
+    if (isRecent && number > 0 && number <= last.number) grantLease(turn, from, number)
     else askForLease(turn)
     return
   }
@@ -329,7 +334,7 @@ const takeAck = (turn: Turn<'lease' | 'liveness'>, from: number, { number, isWan
   turn.update({ lease: { ...lease, ackedBy } })
   if (!isAckedByMajority(turn.state)) return
   turn.update({ lease: { ...turn.state.lease, readUntilMs: provenUntilMs(lease) } })
-  for (const [peon, wants] of ackedBy) if (wants) grant(turn, peon, number)
+  for (const [peon, wants] of ackedBy) if (wants) grantLease(turn, peon, number)
 }
 
 /** Whether a majority of the monmap, this leader included, has acknowledged the last LEASE. */

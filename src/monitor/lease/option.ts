@@ -12,11 +12,12 @@ const CEPH_TIMER_OPTIONS = [
 ] as const
 
 /** Whether this monitor uses the strict lease protocol, provided that all other members of its quorum support it. */
-export const supportsStrictRule = (options: Options): boolean =>
+export const supportsStrictLeases = (options: Options): boolean =>
   options.bool('monclave_strict_lease') &&
   CEPH_TIMER_OPTIONS.every((name) => options.levelOf(name) === 'default')
 
-export const lengthMs = (options: Options): number => Math.min(options.ms('monclave_lease'), LEASE_MS_MAX)
+export const leaseLengthMs = (options: Options): number =>
+  Math.min(options.ms('monclave_lease'), LEASE_MS_MAX)
 
 /** How many LEASE requests a leader sends during the length of one lease. */
 const ROUNDS_PER_LEASE = 2
@@ -25,4 +26,4 @@ const ROUNDS_PER_LEASE = 2
 const IDLE_ROUND_MS = 3000
 
 export const roundMs = (options: Options, isIdle: boolean): number =>
-  isIdle ? Math.max(IDLE_ROUND_MS, lengthMs(options)) : lengthMs(options) / ROUNDS_PER_LEASE
+  isIdle ? Math.max(IDLE_ROUND_MS, leaseLengthMs(options)) : leaseLengthMs(options) / ROUNDS_PER_LEASE

@@ -6,7 +6,7 @@
  * Source: `MayAccept` in spec/MonLease.tla.
  */
 import type { Rank } from '../../base/brand.ts'
-import type { Written } from '../../paxos/event.ts'
+import type { ProposalId } from '../../paxos/event.ts'
 import type { PaxosMessage } from '../../paxos/message.ts'
 import type { Turn } from '../turn.ts'
 import { NOTHING_HELD } from './state.ts'
@@ -27,7 +27,7 @@ export const holdAccept = (turn: Turn<'lease'>, to: Rank, message: PaxosMessage)
 /** Like `holdAccept`, for the leader's own accept, which is the completed write of the proposed value. */
 export const holdWritten = (
   turn: Turn<'lease'>,
-  event: { readonly _tag: 'BeginWritten' } & Written,
+  event: { readonly _tag: 'BeginWritten' } & ProposalId,
 ): boolean => hold(turn, ({ accepts }) => ({ accepts, written: event }))
 
 type HeldAccepts = Turn['state']['lease']['held']

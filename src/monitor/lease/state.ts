@@ -5,7 +5,7 @@
  *         the machine sleeps. How long it waits for other monitors to stop reading is measured by `awakeMs`, which does not.
  */
 import type { Epoch, Rank } from '../../base/brand.ts'
-import type { Written } from '../../paxos/event.ts'
+import type { ProposalId } from '../../paxos/event.ts'
 import type { PaxosMessage } from '../../paxos/message.ts'
 
 /** A LEASE or its acknowledgement: the number, when it was sent, and how long the lease is. */
@@ -19,7 +19,7 @@ export interface SentLease {
 interface HeldAccepts {
   readonly accepts: readonly { readonly to: Rank; readonly message: PaxosMessage }[]
   /** The completed write of the leader's own proposal. */
-  readonly written: ({ readonly _tag: 'BeginWritten' } & Written) | undefined
+  readonly written: ({ readonly _tag: 'BeginWritten' } & ProposalId) | undefined
 }
 
 /** The state of read confirmations; see confirm.ts. The numbering continues in the next quorum, because requests wait across elections. */

@@ -16,7 +16,7 @@
 import type { EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import { rankOfAddrs } from '../../map/mon-map/rank.ts'
 import { areRoundsIdle } from '../lease/idle.ts'
-import { supportsStrictRule, roundMs } from '../lease/option.ts'
+import { supportsStrictLeases, roundMs } from '../lease/option.ts'
 import { LEASE_MS_MAX } from '../lease/rule.ts'
 import { effectiveMonmap } from '../quorum/move.ts'
 import { ping } from '../quorum/ping.ts'
@@ -29,17 +29,17 @@ import { FLAPS_TOLERATED, silenceTimeoutMs } from './timeout.ts'
 const GRACE_MS = 50
 /** A monitor that is heard again within this time after its timeout has flapped. */
 const FLAP_WINDOW_MS = 1500
-/** Flaps expire after this time without another flap, and without a delay of half the timeout; see `noteDelay`. */
+/** Flaps expire after this time without another flap, and without a delay of half the timeout; see `recordDelay`. */
 const FLAP_EXPIRY_MS = 60_000
 /** How many earlier flaps are kept in addition to a new flap. More would not raise the timeout any further. */
 const FLAPS_KEPT = 4
 
-const update = (turn: Turn<'liveness'>, patch: Partial<LivenessState>): void =>
+const updateLiveness = (turn: Turn<'liveness'>, patch: Partial<LivenessState>): void =>
   turn.update({ liveness: { ...turn.state.liveness, ...patch } })
 
 /** Whether timers may be shorter than Ceph's: no monitor outside the quorum can still hold a lease under Ceph's protocol. */
 export const usesFastTimeouts = (turn: Turn): boolean =>
-  supportsStrictRule(turn.state.config.options) && turn.awakeMs >= turn.state.lease.cautionUntilMs
+  supportsStrictLeases(turn.state.config.options) && turn.awakeMs >= turn.state.lease.cautionUntilMs
 
 /** Whether this monitor's quorum ends if `rank` fails: a leader depends on all its peons, a peon on its leader. */
 const dependsOn = (turn: Turn, rank: number): boolean => {
@@ -51,15 +51,15 @@ const dependsOn = (turn: Turn, rank: number): boolean => {
 }
 
 /** Handles a lost or failed connection to a peer monitor: a refusal marks the peer as gone, and any other loss triggers a ping. */
-export const peerLost = (turn: Turn<'liveness'>, addrs: EntityAddrvec, isRefused: boolean): void => {
+export const handlePeerLost = (turn: Turn<'liveness'>, addrs: EntityAddrvec, isRefused: boolean): void => {
   const rank = rankOfAddrs(effectiveMonmap(turn.state), addrs)
   if (rank < 0) return
-  if (isRefused) peerLeft(turn, rank, 'refuses connections')
+  if (isRefused) handlePeerLeft(turn, rank, 'refuses connections')
   else if (dependsOn(turn, rank) && usesFastTimeouts(turn)) ping(turn, rank)
 }
 
 /** Stops waiting for a peer that is known to have left elections and Paxos. `reason` is logged as `mon.NAME <reason>`. */
-export const peerLeft = (turn: Turn<'liveness'>, rank: number, reason: string): void => {
+export const handlePeerLeft = (turn: Turn<'liveness'>, rank: number, reason: string): void => {
   const name = turn.state.monmap.ranks[rank] ?? ''
   const wasReachable = !turn.state.liveness.unreachable.has(name)
   markUnreachable(turn, name, -Infinity)
@@ -71,11 +71,11 @@ export const peerLeft = (turn: Turn<'liveness'>, rank: number, reason: string): 
 
 const markUnreachable = (turn: Turn<'liveness'>, name: string, atMs: number): void => {
   const { unreachable } = turn.state.liveness
-  if (!unreachable.has(name)) update(turn, { unreachable: new Map(unreachable).set(name, atMs) })
+  if (!unreachable.has(name)) updateLiveness(turn, { unreachable: new Map(unreachable).set(name, atMs) })
 }
 
 /** Marks a peer monitor as reachable when a message from it arrives, and records a flap if the peer had just timed out. */
-export const peerHeard = (turn: Turn<'liveness'>, rank: number): void => {
+export const markPeerAlive = (turn: Turn<'liveness'>, rank: number): void => {
   const { liveness, lease, monmap } = turn.state
   const name = monmap.ranks[rank]
   if (name === undefined) return
@@ -87,16 +87,19 @@ export const peerHeard = (turn: Turn<'liveness'>, rank: number): void => {
     // Monitors that return together have flapped for the same reason, so they count as one flap.
     const isNewFlap =
       awakeMs - timedOutMs < FLAP_WINDOW_MS && awakeMs - (recent.at(-1) ?? -Infinity) >= FLAP_WINDOW_MS
-    update(turn, { unreachable, flapsMs: isNewFlap ? [...recent.slice(-FLAPS_KEPT), awakeMs] : recent })
+    updateLiveness(turn, {
+      unreachable,
+      flapsMs: isNewFlap ? [...recent.slice(-FLAPS_KEPT), awakeMs] : recent,
+    })
   }
   const rounds = liveness.silentRounds.get(rank) ?? 0
   if (rounds === 0) return
-  if (lease.nextMs < LEASE_MS_MAX) noteDelay(turn, (rounds - 1) * lease.nextMs)
+  if (lease.nextMs < LEASE_MS_MAX) recordDelay(turn, (rounds - 1) * lease.nextMs)
   resetSilence(turn, rank)
 }
 
 const resetSilence = (turn: Turn<'liveness'>, rank: number): void =>
-  update(turn, { silentRounds: new Map(turn.state.liveness.silentRounds).set(rank, 0) })
+  updateLiveness(turn, { silentRounds: new Map(turn.state.liveness.silentRounds).set(rank, 0) })
 
 /**
  * Starts watching a peon at its first acknowledgement of the term. That acknowledgement waits for the disks, so only Paxos's timeouts apply
@@ -108,13 +111,13 @@ export const startCountingSilence = (turn: Turn<'liveness'>, rank: number): void
 
 /** Clears the silence counters when the quorum ends. */
 export const stopCountingSilence = (turn: Turn<'liveness'>): void =>
-  update(turn, { silentRounds: INITIAL_LIVENESS.silentRounds })
+  updateLiveness(turn, { silentRounds: INITIAL_LIVENESS.silentRounds })
 
 /** Records that a lease round's message was `ms` late. While long delays continue, the flaps that raised the timeout do not expire. */
-export const noteDelay = (turn: Turn<'liveness'>, ms: number): void => {
+export const recordDelay = (turn: Turn<'liveness'>, ms: number): void => {
   const { liveness, config } = turn.state
   if (2 * ms >= config.options.ms('monclave_silence') && recentFlaps(turn).length > FLAPS_TOLERATED)
-    update(turn, { flapsMs: liveness.flapsMs.with(-1, turn.awakeMs) })
+    updateLiveness(turn, { flapsMs: liveness.flapsMs.with(-1, turn.awakeMs) })
 }
 
 /**
@@ -127,7 +130,7 @@ export const rescaleSilence = (turn: Turn<'liveness'>, nextMs: number): void => 
   const scaled = [...liveness.silentRounds].map(
     ([rank, count]) => [rank, (count * lease.nextMs) / nextMs] as const,
   )
-  update(turn, { silentRounds: new Map(scaled) })
+  updateLiveness(turn, { silentRounds: new Map(scaled) })
 }
 
 const recentFlaps = ({ state: { liveness }, awakeMs }: Turn): readonly number[] =>
@@ -171,13 +174,13 @@ export const countSilence = (turn: Turn<'liveness'>): void => {
   const silentRounds = new Map(
     watched.map((member) => [member, (liveness.silentRounds.get(member) ?? 0) + 1]),
   )
-  update(turn, { silentRounds })
+  updateLiveness(turn, { silentRounds })
   const areIdle = areRoundsIdle(turn)
-  const round = roundMs(turn.state.config.options, areIdle)
+  const roundLengthMs = roundMs(turn.state.config.options, areIdle)
   // A member may have replied at the beginning of the first counted round. Idle peons reply once per round, but on a different timer, so
   // two rounds can fall between two replies.
   const maxRounds = (member: number): number =>
-    isLeader ? Math.max(areIdle ? 2 : 1, timeoutMs(turn, member) / round) : 1
+    isLeader ? Math.max(areIdle ? 2 : 1, timeoutMs(turn, member) / roundLengthMs) : 1
   const silent = watched.filter((member) => (silentRounds.get(member) ?? 0) > maxRounds(member))
   if (silent.length === 0) {
     if (!isLeader) startLeaderTimer(turn, 0)
@@ -189,13 +192,15 @@ export const countSilence = (turn: Turn<'liveness'>): void => {
 }
 
 /** Makes the next election wait for a monitor that is known to be reachable: it has voted too late, or has just finished a store sync. */
-export const noteLateVoter = (turn: Turn<'liveness'>, rank: number): void => {
+export const recordLateVoter = (turn: Turn<'liveness'>, rank: number): void => {
   const { liveness, quorum } = turn.state
-  if (!quorum.ranks.includes(rank)) update(turn, { lateVoters: new Set(liveness.lateVoters).add(rank) })
+  if (!quorum.ranks.includes(rank))
+    updateLiveness(turn, { lateVoters: new Set(liveness.lateVoters).add(rank) })
 }
 
 /** Clears the set of late voters when a quorum has formed. */
-export const forgetLateVoters = (turn: Turn<'liveness'>): void => update(turn, { lateVoters: new Set() })
+export const forgetLateVoters = (turn: Turn<'liveness'>): void =>
+  updateLiveness(turn, { lateVoters: new Set() })
 
 /** Shortens the wait for the remaining votes, once a majority has voted. */
 export const shortenVoteWait = (turn: Turn): void => {

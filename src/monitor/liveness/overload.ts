@@ -34,10 +34,10 @@ const countEvent = (turn: Turn<'liveness'>): void => {
     turn.update({ liveness: { ...state.liveness, overloadDrainedMs } })
 }
 
-export const noteLogin = countEvent
+export const countLogin = countEvent
 
 /** Counts an OSD's request towards overload. Beacons are excluded, because a large cluster sends them all the time. */
-export const noteRequest = (turn: Turn<'liveness'>, { session, message }: Request): void => {
+export const countOsdRequest = (turn: Turn<'liveness'>, { session, message }: Request): void => {
   if (message._tag !== 'MOSDBeacon' && session.sender.kind === 'osd') countEvent(turn)
 }
 

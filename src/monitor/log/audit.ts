@@ -30,14 +30,14 @@ export const auditSubject = (request: Request, release: number): string =>
   `${auditSource(request)}cmd=${release >= RELEASE.tentacle ? `${textOf(request)} ` : `[${textOf(request)}]`}`
 
 // Truncates text for the audit log. Every monitor stores the line, so an unauthorized client could otherwise fill their disks.
-export const shortened = (text: string): string =>
+export const truncateForAudit = (text: string): string =>
   text.length <= AUDIT_TEXT_MAX ? text : `${text.slice(0, AUDIT_TEXT_MAX)}… (${text.length} characters)`
 
 const textOf = ({ command }: Request): string =>
-  command === undefined ? '' : shortened(commandForLog(command))
+  command === undefined ? '' : truncateForAudit(commandForLog(command))
 
 /** The audit line of a committed change, without the command if that may hold a secret. */
-export const auditFinished = (request: Request): string => {
+export const auditFinishedLine = (request: Request): string => {
   const prefix = request.command?.prefix ?? ''
   return auditSource(request) + (isAudited(prefix) ? `cmd='[${textOf(request)}]': finished` : '')
 }

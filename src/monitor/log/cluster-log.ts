@@ -15,7 +15,7 @@ import type { Request, Session } from '../../service/contract.ts'
 import type { MonitorState } from '../state.ts'
 import type { ClusterLogTask } from '../task.ts'
 import type { Turn } from '../turn.ts'
-import { identified, MON_IDENTITY } from '../../service/sender.ts'
+import { senderFieldsOf, MON_IDENTITY } from '../../service/sender.ts'
 
 const LOG_QUEUE_MAX = 20_000
 /**
@@ -81,7 +81,7 @@ export const logRequest = (state: MonitorState, entries: readonly LogEntry[]): R
 /** Creates the session through which the monitor acts as its own client. */
 const selfSession = ({ config, rank, election }: MonitorState): Session => ({
   id: SELF_SESSION,
-  ...identified({ type: ENTITY_TYPE.mon, num: BigInt(rank) }, MON_IDENTITY),
+  ...senderFieldsOf({ type: ENTITY_TYPE.mon, num: BigInt(rank) }, MON_IDENTITY),
   addrs: config.addrs,
   socketAddr: BLANK_ADDR,
   features: election.self.connectionFeatures,

@@ -8,7 +8,7 @@
 import { storedHealth, gatherHealth, healthOf } from '../../service/health/gather.ts'
 import {
   HEALTHY_AGAIN,
-  type Logged,
+  type HealthLogUpdate,
   type LoggedChecks,
   logChange,
   logDelayed,
@@ -30,13 +30,13 @@ export interface HealthLogState {
 
 export const NO_HEALTH_LOG: HealthLogState = { checks: new Map(), overall: undefined }
 
-const write = (turn: Turn, lines: readonly LogLine[]): void => {
+const writeLines = (turn: Turn, lines: readonly LogLine[]): void => {
   for (const { level, text } of lines) turn.clusterLog('cluster', level, text)
 }
 
-const writeLogged = (turn: Turn<'log'>, { lines, logged }: Logged): void => {
+const recordAndWriteLines = (turn: Turn<'log'>, { lines, logged }: HealthLogUpdate): void => {
   turn.update({ healthLog: { ...turn.state.healthLog, checks: logged } })
-  write(turn, lines)
+  writeLines(turn, lines)
 }
 
 const logTime = (turn: Turn): LogTime => ({
@@ -51,7 +51,7 @@ export const logProposedHealth = (turn: Turn<'log'>, ops: readonly Op[]): void =
   if (changes.length === 0 || !optionsOf(turn.state).bool('mon_health_to_clog')) return
   const proposed = store.apply(transactionOf(changes))
   for (const name of SERVICE_ORDER)
-    writeLogged(
+    recordAndWriteLines(
       turn,
       logChange(
         turn.state.healthLog.checks,
@@ -61,7 +61,7 @@ export const logProposedHealth = (turn: Turn<'log'>, ops: readonly Op[]): void =
       ),
     )
   if (gatherHealth({ store }).size > 0 && gatherHealth({ store: proposed }).size === 0)
-    write(turn, [HEALTHY_AGAIN])
+    writeLines(turn, [HEALTHY_AGAIN])
 }
 
 // Whether `op` changes stored health checks. Most proposals write checks that are identical to the stored checks.
@@ -73,7 +73,7 @@ export const logDelayedHealth = (turn: Turn<'log'>): void => {
   const { healthLog, store, proposal } = turn.state
   // Skip during a proposal: its changes have been logged already, but are not in the store yet.
   if (healthLog.checks.size > 0 && proposal === undefined)
-    writeLogged(turn, logDelayed(healthLog.checks, gatherHealth({ store }), logTime(turn)))
+    recordAndWriteLines(turn, logDelayed(healthLog.checks, gatherHealth({ store }), logTime(turn)))
 }
 
 /** Logs the overall health now, and again at the next multiple of the interval. */
@@ -83,7 +83,7 @@ export const logOverallHealth = (turn: Turn<'log'>): void => {
   const detail = optionsOf(turn.state).bool('mon_health_detail_to_clog')
   const { lines, summary } = logOverall(healthOf(contextOf(turn)), turn.now, healthLog.overall, detail)
   turn.update({ healthLog: { ...healthLog, overall: summary } })
-  write(turn, lines)
+  writeLines(turn, lines)
   scheduleOverallHealth(turn)
 }
 

@@ -48,11 +48,12 @@ export const logRefusal = (
   tickRefusals(turn)
   const { counts, sinceMs } = turn.state.refusalLog
   const count = (counts.get(kind) ?? 0) + 1
-  const since = counts.size === 0 ? turn.steadyMs : sinceMs
-  turn.update({ refusalLog: { sinceMs: since, counts: new Map([...counts, [kind, count]]) } })
-  const who = entityName === undefined ? 'a peer' : oneLine(printEntityName(entityName), ENTITY_CHARS_MAX)
+  const windowStartMs = counts.size === 0 ? turn.steadyMs : sinceMs
+  turn.update({ refusalLog: { sinceMs: windowStartMs, counts: new Map([...counts, [kind, count]]) } })
+  const peerName =
+    entityName === undefined ? 'a peer' : oneLine(printEntityName(entityName), ENTITY_CHARS_MAX)
   const level = count <= REFUSAL_LINES_MAX ? LEVELS[kind] : OVERFLOW_LEVEL
-  turn.log(level, `${who} at ${printAddr(addr)} refused with ${result}: ${why}`, 'auth')
+  turn.log(level, `${peerName} at ${printAddr(addr)} refused with ${result}: ${why}`, 'auth')
 }
 
 /** At the end of a window, logs how many lines of each kind were omitted, and resets the counts. */
@@ -61,11 +62,11 @@ export const tickRefusals = (turn: Turn<'log'>): void => {
   const ageMs = turn.steadyMs - sinceMs
   if (counts.size === 0 || ageMs < REFUSAL_WINDOW_MS) return
   for (const [kind, count] of counts) {
-    const more = count - REFUSAL_LINES_MAX
-    if (more > 0)
+    const omittedCount = count - REFUSAL_LINES_MAX
+    if (omittedCount > 0)
       turn.log(
         LEVELS[kind],
-        `${more} more refusals within a minute: ${kind}; debug_auth 10 logs each one`,
+        `${omittedCount} more refusals within a minute: ${kind}; debug_auth 10 logs each one`,
         'auth',
       )
   }

@@ -56,7 +56,7 @@ export const tracePaxos = (
 // Emits a trace line. If the step has a sender, adds the identity of the message that this turn handles.
 const record = (turn: Turn, line: TraceStep): void => {
   const { received, state } = turn
-  const about =
+  const messageFields =
     received === undefined || !('from' in line.args)
       ? {}
       : {
@@ -66,5 +66,5 @@ const record = (turn: Turn, line: TraceStep): void => {
             seq: received.seq.toString(),
           },
         }
-  turn.emit({ _tag: 'Trace', line: { ...line, ...about } })
+  turn.emit({ _tag: 'Trace', line: { ...line, ...messageFields } })
 }

@@ -25,18 +25,21 @@ const unmarkNumbers = (json: string): string =>
   )
 
 // Matches a lone surrogate as JSON.stringify escapes it. Any preceding backslashes come in pairs.
-const ESCAPED_HALF = /(?<!\\)((?:\\\\)*)\\ud[89a-f][0-9a-f]{2}/g
+const ESCAPED_LONE_SURROGATE = /(?<!\\)((?:\\\\)*)\\ud[89a-f][0-9a-f]{2}/g
 const REPLACEMENT = '$1\u{fffd}'
 
 /** The JSON text of `command`, with only its prefix, its format and its remaining arguments. */
 export const authorizedJson = ({ text, fields }: ParsedCommand): string => {
   const json = strictJson(text)
   invariant(E.isRight(json), 'a parsed command is not JSON')
-  const given = t.UnknownRecord.decode(JSON.parse(markNumbers(json.right)))
-  invariant(E.isRight(given), 'a parsed command is not a JSON object')
-  const authorized = Object.entries(given.right).filter(([marked]) => {
+  const markedFields = t.UnknownRecord.decode(JSON.parse(markNumbers(json.right)))
+  invariant(E.isRight(markedFields), 'a parsed command is not a JSON object')
+  const authorized = Object.entries(markedFields.right).filter(([marked]) => {
     const name = marked.slice(1)
     return name === 'prefix' || name === 'format' || fields.has(name)
   })
-  return unmarkNumbers(JSON.stringify(Object.fromEntries(authorized))).replace(ESCAPED_HALF, REPLACEMENT)
+  return unmarkNumbers(JSON.stringify(Object.fromEntries(authorized))).replace(
+    ESCAPED_LONE_SURROGATE,
+    REPLACEMENT,
+  )
 }

@@ -2,7 +2,7 @@
  * Proxies manager commands that were sent to a monitor, as old clients do: forwards each command to the active manager and returns the
  * reply to the client. Commands wait while no manager is active.
  *
- * Limits: mon_client_bytes × mon_mgr_proxy_client_bytes_ratio bytes and COMMANDS_MAX commands in flight; `COMMAND_MS_MAX`
+ * Limits: mon_client_bytes × mon_mgr_proxy_client_bytes_ratio bytes and COMMANDS_MAX commands in flight; `COMMAND_TIMEOUT_MS`
  *         until a reply; SENDS_MAX sessions that end without a reply; OUTPUT_BYTES_MAX of output.
  * Differs (refuses): Ceph limits only the bytes of the commands that a monitor forwards to the manager, and keeps those of
  *          disconnected clients; this monitor also limits their number, time, resends and output, and drops those of
@@ -24,7 +24,7 @@ import type { MgrCommand } from './state.ts'
 
 export const COMMANDS_MAX = 1024
 /** The timeout for a reply. It is long enough for a module that moves data; after that the command is presumed lost. */
-export const COMMAND_MS_MAX = 3_600_000
+export const COMMAND_TIMEOUT_MS = 3_600_000
 /** How often a command is sent at most. Output that is too large for a frame would otherwise reset the session forever. */
 export const SENDS_MAX = 10
 /** The maximum output size. The reply must fit into one frame, even when the leader wraps it in a message to a peon. */
@@ -38,7 +38,7 @@ export const forwardToMgr = (
   message: MMonCommand,
 ): void => {
   if (!hasRoom(turn, request)) {
-    finish(turn, request, message, failed(ERRNO.EAGAIN, 'hit limit on proxied mgr commands'))
+    sendCommandAck(turn, request, message, failed(ERRNO.EAGAIN, 'hit limit on proxied mgr commands'))
     return
   }
   const { mgrClient } = turn.state
@@ -49,7 +49,7 @@ export const forwardToMgr = (
   })
   const connection = mgrClient.session?.connection
   if (connection === undefined) turn.log(5, () => `mgr command ${tid} waits for an active manager`)
-  else send(turn, connection, tid, proxied)
+  else sendCommand(turn, connection, tid, proxied)
 }
 
 const hasRoom = ({ state }: Turn, request: Request): boolean => {
@@ -62,7 +62,7 @@ const hasRoom = ({ state }: Turn, request: Request): boolean => {
 }
 
 // Sends a command to the manager. The fsid is zero, because the manager treats a command with the cluster's fsid as `ceph tell`.
-const send = (turn: Turn<'mgrClient'>, connection: number, tid: bigint, command: MgrCommand): void => {
+const sendCommand = (turn: Turn<'mgrClient'>, connection: number, tid: bigint, command: MgrCommand): void => {
   const { mgrClient, services } = turn.state
   const sent = { ...command, sendCount: command.sendCount + 1 }
   turn.update({ mgrClient: { ...mgrClient, commands: mgrClient.commands.with(tid, sent) } })
@@ -75,7 +75,7 @@ const send = (turn: Turn<'mgrClient'>, connection: number, tid: bigint, command:
 /** Resends all outstanding commands when a new session opens, or fails those that have been sent SENDS_MAX times. */
 export const resendCommands = (turn: Turn<'mgrClient' | 'request'>, connection: number): void => {
   for (const [tid, command] of turn.state.mgrClient.commands)
-    if (command.sendCount < SENDS_MAX) send(turn, connection, tid, command)
+    if (command.sendCount < SENDS_MAX) sendCommand(turn, connection, tid, command)
     else
       completeCommand(
         turn,
@@ -100,11 +100,11 @@ export const handleCommandReply = (
 /** Fails the commands that have waited for too long. */
 export const expireCommands = (turn: Turn<'mgrClient' | 'request'>): void => {
   for (const [tid, { sinceMs }] of turn.state.mgrClient.commands)
-    if (turn.steadyMs - sinceMs > COMMAND_MS_MAX)
+    if (turn.steadyMs - sinceMs > COMMAND_TIMEOUT_MS)
       completeCommand(
         turn,
         tid,
-        failed(ERRNO.ETIMEDOUT, `no reply from the manager within ${COMMAND_MS_MAX / 1000} s`),
+        failed(ERRNO.ETIMEDOUT, `no reply from the manager within ${COMMAND_TIMEOUT_MS / 1000} s`),
       )
 }
 
@@ -117,10 +117,10 @@ const completeCommand = (turn: Turn<'mgrClient' | 'request'>, tid: bigint, outco
   }
   turn.update({ mgrClient: { ...mgrClient, commands: mgrClient.commands.without(tid) } })
   const { request, message } = command
-  runContained(turn, request, () => finish(turn, request, message, outcome))
+  runContained(turn, request, () => sendCommandAck(turn, request, message, outcome))
 }
 
-const finish = (
+const sendCommandAck = (
   turn: Turn<'request'>,
   request: Request,
   { cmd }: MMonCommand,

@@ -10,7 +10,7 @@
  */
 import { byBytes, byNumber } from '../../base/ordered.ts'
 import { encodeStringMap } from '../../codec/type/string-map.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import { LEVELS } from '../../config/options.ts'
 import { type DaemonHealthMetric, HEALTH_METRIC } from '../../codec/type/daemon-health-metric.ts'
 import type { MMgrOpen } from '../../message/mgr-open.ts'
@@ -22,20 +22,20 @@ import { countersOf } from '../tell/perf-counter.ts'
 import type { MonitorState } from '../state.ts'
 import type { MgrSession } from './state.ts'
 
-const NOTHING = Buffer.alloc(0)
+const NO_BYTES = Buffer.alloc(0)
 
 // Options that are not reported: `fsid` and `host` identify the daemon, and the manager's clients must not see the token.
-const UNREPORTED: ReadonlySet<string> = new Set(['fsid', 'host', 'monclave_metrics_token'])
+const UNREPORTED_OPTIONS: ReadonlySet<string> = new Set(['fsid', 'host', 'monclave_metrics_token'])
 
 /** This monitor's options, as the manager's `config show` needs them. */
 export const configBytes = (state: MonitorState): Buffer => {
   const { config, services } = state
   const { options, name } = config
-  const levelTexts = new Map([...options.levelTexts()].filter(([option]) => !UNREPORTED.has(option)))
+  const levelTexts = new Map([...options.levelTexts()].filter(([option]) => !UNREPORTED_OPTIONS.has(option)))
   const ignored = [...ownConfig(services, name, optionsOf(state).string('host'))].filter(
-    ([option]) => !UNREPORTED.has(option) && levelTexts.get(option)?.has('mon') !== true,
+    ([option]) => !UNREPORTED_OPTIONS.has(option) && levelTexts.get(option)?.has('mon') !== true,
   )
-  return encoded((w) => {
+  return toBytes((w) => {
     w.map(
       levelTexts,
       byBytes,
@@ -58,7 +58,7 @@ export const openingMessage = (state: MonitorState, config: Buffer): MMgrOpen =>
   serviceName: '',
   serviceDaemon: undefined,
   config,
-  configDefaults: encoded((w) => encodeStringMap(w, state.config.options.defaultTexts())),
+  configDefaults: toBytes((w) => encodeStringMap(w, state.config.options.defaultTexts())),
 })
 
 /** The next report of a session, and the updated session. */
@@ -77,7 +77,7 @@ export const reportOf = (
     _tag: 'MMgrReport',
     daemonName: state.config.name,
     declared: counters.filter(({ path }) => !session.declared.has(path)),
-    values: encoded((w) =>
+    values: toBytes((w) =>
       w.versioned(1, 1, () => {
         for (const { kind, value } of counters) writeAmount(w, kind, value(state))
       }),
@@ -85,8 +85,8 @@ export const reportOf = (
     undeclared: [...session.declared].filter((path) => !declared.has(path)),
     serviceName: '',
     daemonStatus: undefined,
-    healthMetrics: [slowOps(state, steadyMs)],
-    config: config.equals(session.config) ? NOTHING : config,
+    healthMetrics: [slowOpsMetric(state, steadyMs)],
+    config: config.equals(session.config) ? NO_BYTES : config,
     // Sent once per session: it makes the manager list this monitor among its services, like Ceph's monitors.
     taskStatus: session.declared.size === 0 ? new Map() : undefined,
   }
@@ -94,7 +94,10 @@ export const reportOf = (
 }
 
 /** The metric of requests that have waited for the quorum, the leader or the manager for longer than mon_op_complaint_time. */
-const slowOps = ({ config, waiters, mgrClient }: MonitorState, steadyMs: number): DaemonHealthMetric => {
+const slowOpsMetric = (
+  { config, waiters, mgrClient }: MonitorState,
+  steadyMs: number,
+): DaemonHealthMetric => {
   const tooOldMs = config.options.ms('mon_op_complaint_time')
   const agesMs = [...waiters.values(), ...mgrClient.commands.values()]
     .map(({ sinceMs }) => steadyMs - sinceMs)

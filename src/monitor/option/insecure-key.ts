@@ -15,8 +15,8 @@ import { adoptOptions } from './adopt-options.ts'
 export const followCiphers = (turn: Turn<'option'>): void => {
   const { config, monmap } = turn.state
   if (monmap.ciphers === undefined) return
-  const allows = monmap.ciphers.allowed.has(CRYPTO_TYPE.aes)
-  const options = config.options.with('default', 'mon_auth_allow_insecure_key', String(allows))
+  const allowsAes = monmap.ciphers.allowed.has(CRYPTO_TYPE.aes)
+  const options = config.options.with('default', 'mon_auth_allow_insecure_key', String(allowsAes))
   invariant(E.isRight(options), 'mon_auth_allow_insecure_key does not accept a boolean')
   adoptOptions(turn, options.right)
 }

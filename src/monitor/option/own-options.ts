@@ -15,7 +15,7 @@ import { adoptOptions } from './adopt-options.ts'
 import type { Turn } from '../turn.ts'
 
 // Describes an error without the value, which may be a password that was meant for another option.
-const describe = (error: OptionError): string =>
+const describeOptionError = (error: OptionError): string =>
   error._tag === 'InvalidValue'
     ? `failed to set ${error.name}: its value in the configuration database is invalid`
     : `failed to set ${error.name}`
@@ -31,10 +31,10 @@ export const adoptOwnConfig = (turn: Turn<'option'>, before: ServiceStates): voi
   const { options, errors } = current.withMonValues(
     new Map([...values].filter(([option]) => isAdopted(option))),
   )
-  for (const error of errors) turn.log(0, describe(error))
-  const earlier = ownConfig(before, name, host)
+  for (const error of errors) turn.log(0, describeOptionError(error))
+  const previousValues = ownConfig(before, name, host)
   for (const [option, value] of values)
-    if (MONITOR_PATH_OPTIONS.has(option) && earlier.get(option) !== value)
+    if (MONITOR_PATH_OPTIONS.has(option) && previousValues.get(option) !== value)
       turn.log(0, `${option} of the configuration database is ignored: ${PATH_OPTION_HINT}`)
   adoptOptions(turn, options)
 }

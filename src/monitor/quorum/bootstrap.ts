@@ -20,14 +20,14 @@ import { put } from '../../store/transaction.ts'
 import { isWithdrawn } from '../disk/state.ts'
 import { usesFastTimeouts } from '../liveness/failure-detector.ts'
 import { isCephMon, ownInfo, ownRelease } from '../release.ts'
-import { mustCopyFlag, lacksTooManyBytes, lastVersionFor } from '../sync/lacking.ts'
+import { mustSyncFlag, lacksTooManyBytes, lastVersionFor } from '../sync/lacking.ts'
 import { startElection } from './election.ts'
-import { noteLeftBehind, noteLostReply } from './lost-majority.ts'
-import { isMoving, noteMove, effectiveMonmap, dropFinishedMoves } from './move.ts'
+import { eraseRecordIfLeftBehind, handleLostMonitorReply } from './lost-majority.ts'
+import { isMoving, recordMove, effectiveMonmap, dropFinishedMoves } from './move.ts'
 import { sendToRank } from './peer.ts'
 import { decodePeerMonmap } from './peer-monmap.ts'
 import { enterPhase } from './phase.ts'
-import { beginPing, noteRanks } from './ping.ts'
+import { beginPing, resetScoresIfRanksChanged } from './ping.ts'
 import { mustProbeFirst, probeMessage, probePeers } from './probe.ts'
 import { leaveQuorum } from './quorum.ts'
 import type { Turn } from '../turn.ts'
@@ -41,13 +41,13 @@ export const bootstrap = (turn: Turn<'quorum'>, reason: string): void => {
   const { monmap } = turn.state
   if (monmap.epoch === 0) turn.update({ monmap: { ...monmap, ranks: ranksByAddr(monmap.mons) } })
   dropFinishedMoves(turn)
-  if (!noteRank(turn) || !knowsFormats(turn)) return
-  noteRanks(turn)
+  if (!updateRank(turn) || !checkFormats(turn)) return
+  resetScoresIfRanksChanged(turn)
   leaveQuorum(turn)
   enterPhase(turn, 'Bootstrap')
   const { rank, monmap: map } = turn.state
   const size = Math.max(map.ranks.length, 1)
-  const self = noteRelease(turn)
+  const self = updateRelease(turn)
   turn.defer({ _tag: 'Election', event: { _tag: 'Bootstrap', rank: toRank(Math.max(rank, 0)), size, self } })
   if (map.ranks.length === 1 && rank === 0 && !mustProbeFirst(turn)) {
     turn.defer({ _tag: 'Election', event: { _tag: 'StandaloneVictory' } })
@@ -62,19 +62,20 @@ export const bootstrap = (turn: Turn<'quorum'>, reason: string): void => {
  * Differs (safe): A monitor that finds its name at other addresses in a newer monmap restarts at those addresses. Ceph's monitor does so
  * only if it still has one of the addresses; otherwise it exits as if it had been removed, at each start.
  */
-const noteRank = (turn: Turn<'quorum'>): boolean => {
+const updateRank = (turn: Turn<'quorum'>): boolean => {
   const { state } = turn
   const { config } = state
   const monmap = effectiveMonmap(state)
-  const own = monmap.mons.get(config.name)?.publicAddrs ?? []
+  const ownAddrs = monmap.mons.get(config.name)?.publicAddrs ?? []
   const rank = rankOfAddrs(monmap, config.addrs)
-  const listed = monmap.epoch > 0 && own.length > 0 && !own.some(isBlankIp) ? own : undefined
-  if (listed === undefined && rank < 0 && state.rank >= 0 && state.hasEverJoined) {
+  const listedAddrs =
+    monmap.epoch > 0 && ownAddrs.length > 0 && !ownAddrs.some(isBlankIp) ? ownAddrs : undefined
+  if (listedAddrs === undefined && rank < 0 && state.rank >= 0 && state.hasEverJoined) {
     turn.emit({ _tag: 'Exit', code: 0, reason: 'this monitor was removed from the monmap' })
     enterPhase(turn, 'Shutdown')
     return false
   }
-  const addrs = listed ?? (rank >= 0 ? addrsOfRank(monmap, rank) : config.addrs)
+  const addrs = listedAddrs ?? (rank >= 0 ? addrsOfRank(monmap, rank) : config.addrs)
   if (!sameAddrvec(addrs, config.addrs)) {
     turn.write([put('mon_sync', 'temp_newer_monmap', monMapBytes(state.monmap))], true)
     turn.emit({
@@ -95,7 +96,7 @@ const noteRank = (turn: Turn<'quorum'>): boolean => {
 }
 
 /** Checks that this monitor understands the cluster's data. If it might lose data as the leader, exits and returns false. */
-const knowsFormats = (turn: Turn<'quorum'>): boolean => {
+const checkFormats = (turn: Turn<'quorum'>): boolean => {
   const unknown = unknownFormat(turn.state)
 
   const { minMonRelease } = turn.state.monmap
@@ -111,7 +112,7 @@ const knowsFormats = (turn: Turn<'quorum'>): boolean => {
 }
 
 /** Switches to the release that the monmap requires. Peers learn of the change from new connections and from this monitor's votes. */
-const noteRelease = (turn: Turn): PeerInfo => {
+const updateRelease = (turn: Turn): PeerInfo => {
   const { self: before } = turn.state.election
   const { release, monFeatures } = ownRelease(turn.state)
   if (before.release === release && before.monFeatures === monFeatures) return before
@@ -140,8 +141,8 @@ export const handleProbe = (turn: Turn<'quorum'>, connection: number, m: MMonPro
   }
   turn.log(10, () => `handle_probe ${m.op === PROBE_OP.PROBE ? 'of' : 'reply of'} mon.${m.name}`)
   const addrs = turn.state.monConnections.get(connection)?.addrs
-  if (addrs !== undefined && m.op === PROBE_OP.REPLY) noteLostReply(turn, m, addrs)
-  if (addrs !== undefined && m.op === PROBE_OP.PROBE) noteMove(turn, m, addrs)
+  if (addrs !== undefined && m.op === PROBE_OP.REPLY) handleLostMonitorReply(turn, m, addrs)
+  if (addrs !== undefined && m.op === PROBE_OP.PROBE) recordMove(turn, m, addrs)
   if (m.op === PROBE_OP.PROBE) handleProbeProbe(turn, connection, m)
   else if (m.op === PROBE_OP.REPLY) handleProbeReply(turn, connection, m)
   else if (m.op === PROBE_OP.MISSING_FEATURES) handleRefusal(turn, m)
@@ -154,12 +155,12 @@ export const handleProbe = (turn: Turn<'quorum'>, connection: number, m: MMonPro
  */
 const handleRefusal = (turn: Turn<'quorum'>, { name, release, requiredFeatures }: MMonProbe): void => {
   const { monmap, phase } = turn.state
-  const own = ownRelease(turn.state).release
+  const currentRelease = ownRelease(turn.state).release
   if (release > NEWEST_RELEASE.release) {
     const newest = `${NEWEST_RELEASE.release} (${releaseName(NEWEST_RELEASE.release)})`
     const why = `the cluster is of release ${release}, and the newest that this program knows is ${newest}`
     turn.log(0, `mon.${name} refuses this monitor: ${why}`)
-  } else if (release > own && phase === 'probing') {
+  } else if (release > currentRelease && phase === 'probing') {
     turn.update({ monmap: { ...monmap, minMonRelease: release } })
     turn.defer({ _tag: 'Bootstrap', reason: `mon.${name} requires release ${release}` })
   } else turn.log(0, `mon.${name} refuses this monitor: features ${requiredFeatures} required`)
@@ -188,7 +189,7 @@ const handleProbeProbe = (turn: Turn<'quorum'>, connection: number, m: MMonProbe
       monmapBytes: monMapBytes(state.monmap),
       paxosFirstVersion: firstCommitted,
       paxosLastVersion: lastVersionFor(turn, m),
-      requiredFeatures: mustCopyFlag(turn, m),
+      requiredFeatures: mustSyncFlag(turn, m),
     }),
   )
   const addrs = state.monConnections.get(connection)?.addrs ?? []
@@ -205,9 +206,9 @@ const handleProbeReply = (turn: Turn<'quorum'>, connection: number, m: MMonProbe
   const { phase } = turn.state
   const addrs = turn.state.monConnections.get(connection)?.addrs
   if (addrs === undefined || (phase !== 'probing' && phase !== 'electing')) return
-  noteLeftBehind(turn, m)
+  eraseRecordIfLeftBehind(turn, m)
   if (adoptNewerMap(turn, m) || learnPeer(turn, m, addrs) || phase !== 'probing') return
-  if (mustSync(turn, m, addrs)) return
+  if (startSyncIfBehind(turn, m, addrs)) return
   // A monitor that has moved waits until the quorum has updated the monmap. Its votes would only disturb Ceph's monitors, which cannot
   // reply to its new address.
   if (m.quorum.size > 0 && isMoving(turn.state)) return
@@ -246,19 +247,22 @@ const adoptNewerMap = (turn: Turn<'quorum'>, m: MMonProbe): boolean => {
 const learnPeer = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): boolean => {
   const { monmap, phase } = turn.state
   if (monmap.epoch !== 0) return false
-  const named = nameMon(monmap, m.name, addrs)
-  const known = named.mons.get(m.name)
-  const blank = known?.publicAddrs[0] === undefined || isBlankIp(known.publicAddrs[0])
-  const placed = known !== undefined && blank ? replaceMon(named, { ...known, publicAddrs: addrs }) : named
-  if (placed === monmap) return false
-  turn.update({ monmap: placed })
-  if (placed === named && phase !== 'electing') return false
+  const withName = nameMon(monmap, m.name, addrs)
+  const peerEntry = withName.mons.get(m.name)
+  const hasNoAddr = peerEntry?.publicAddrs[0] === undefined || isBlankIp(peerEntry.publicAddrs[0])
+  const withAddrs =
+    peerEntry !== undefined && hasNoAddr
+      ? replaceMon(withName, { ...peerEntry, publicAddrs: addrs })
+      : withName
+  if (withAddrs === monmap) return false
+  turn.update({ monmap: withAddrs })
+  if (withAddrs === withName && phase !== 'electing') return false
   turn.defer({ _tag: 'Bootstrap', reason: `learned mon.${m.name} at ${printAddrvec(addrs)}` })
   return true
 }
 
 /** Starts a store sync and returns true if this monitor is too far behind for the leader to bring it up to date. */
-const mustSync = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): boolean => {
+const startSyncIfBehind = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): boolean => {
   const { paxos, sync, config } = turn.state
   const last = paxos.stored.lastCommitted
   if (m.paxosLastVersion < sync.lastCommittedFloor) return false
@@ -302,7 +306,7 @@ const gatherQuorum = (turn: Turn<'quorum'>, m: MMonProbe): void => {
 }
 
 /** Restarts probing when no quorum was found in time. */
-export const probeTimeout = (turn: Turn<'quorum'>): void => {
+export const handleProbeTimeout = (turn: Turn<'quorum'>): void => {
   if (turn.state.phase !== 'probing' && turn.state.phase !== 'synchronizing') return
   turn.update({ hasProbeTimedOut: true })
   turn.defer({ _tag: 'Bootstrap', reason: 'probe timeout' })

@@ -37,33 +37,33 @@ export const withoutScores = (tracker: ConnectionTracker): ConnectionTracker => 
 // Scores start at 1: a peer is trusted until it fails.
 const FIRST_SCORE = 1
 
-const report = (
+const updateScore = (
   tracker: ConnectionTracker,
   peer: number,
   alive: boolean,
   seconds: number,
 ): ConnectionTracker => {
-  const own = ownReport(tracker)
+  const previousReport = ownReport(tracker)
   const share = seconds / (2 * tracker.halfLife)
-  const decayed = (own.history.get(peer) ?? FIRST_SCORE) * (1 - share)
+  const decayed = (previousReport.history.get(peer) ?? FIRST_SCORE) * (1 - share)
   const score = alive ? Math.min(1, decayed + share) : Math.max(0, decayed - share)
   const version = tracker.version + 1n
   const updated: ConnectionReport = {
-    ...own,
+    ...previousReport,
     version,
-    current: withEntry(own.current, peer, alive),
-    history: withEntry(own.history, peer, score),
+    current: withEntry(previousReport.current, peer, alive),
+    history: withEntry(previousReport.history, peer, score),
   }
   return { ...tracker, version, reports: withEntry(tracker.reports, tracker.rank, updated) }
 }
 
 /** Raises the score of `peer`, which has replied `seconds` after it was last scored. */
 export const reportLive = (tracker: ConnectionTracker, peer: number, seconds: number): ConnectionTracker =>
-  report(tracker, peer, true, seconds)
+  updateScore(tracker, peer, true, seconds)
 
 /** Lowers the score of `peer`, which has been silent for `seconds` since it was last scored. */
 export const reportDead = (tracker: ConnectionTracker, peer: number, seconds: number): ConnectionTracker =>
-  report(tracker, peer, false, seconds)
+  updateScore(tracker, peer, false, seconds)
 
 /** Whether `peer` was reachable when it was last scored; false if it has never been scored. */
 export const isLive = (tracker: ConnectionTracker, peer: number): boolean =>
@@ -91,15 +91,17 @@ const clampScore = (score: number): number => (score >= 0 ? Math.min(score, 1) :
 
 /** Returns `tracker` without data about ranks of `size` or above. Such ranks do not exist, and a peer could send millions of them. */
 export const withinRanks = (tracker: ConnectionTracker, size: number): ConnectionTracker => {
-  const known = <A>(map: ReadonlyMap<number, A>): readonly (readonly [number, A])[] =>
+  const entriesInRange = <A>(map: ReadonlyMap<number, A>): readonly (readonly [number, A])[] =>
     [...map].filter(([rank]) => rank >= 0 && rank < size)
-  const reports = known(tracker.reports).filter(([rank, { rank: own }]) => rank === own)
+  const reports = entriesInRange(tracker.reports).filter(
+    ([rank, { rank: reportRank }]) => rank === reportRank,
+  )
   return {
     ...tracker,
     reports: new Map(
       reports.map(([rank, r]) => {
-        const history = known(r.history).map(([peer, score]) => [peer, clampScore(score)] as const)
-        return [rank, { ...r, current: new Map(known(r.current)), history: new Map(history) }]
+        const history = entriesInRange(r.history).map(([peer, score]) => [peer, clampScore(score)] as const)
+        return [rank, { ...r, current: new Map(entriesInRange(r.current)), history: new Map(history) }]
       }),
     ),
   }

@@ -8,8 +8,8 @@ import { epoch as toEpoch, rank as toRank } from '../../base/brand.ts'
 import type { ElectionEvent } from '../../election/event.ts'
 import { ELECTION_OP, type MMonElection } from '../../message/mon-election.ts'
 import { putU64 } from '../../store/transaction.ts'
-import { noteVoter } from '../lease/lease.ts'
-import { noteLateVoter, peerHeard, shortenVoteWait } from '../liveness/failure-detector.ts'
+import { recordVoteNote } from '../lease/lease.ts'
+import { recordLateVoter, markPeerAlive, shortenVoteWait } from '../liveness/failure-detector.ts'
 import { traceRefusal } from '../log/trace.ts'
 import { isCatchingUp } from '../sync/back-pressure.ts'
 import type { Turn } from '../turn.ts'
@@ -17,7 +17,7 @@ import { runElection } from './election.ts'
 import { isMoving } from './move.ts'
 import { rankOfConnection } from './peer.ts'
 import { decodePeerMonmap } from './peer-monmap.ts'
-import { ignoresProposal, learnScores, scoresNow, scoresOfSender } from './peer-scores.ts'
+import { ignoresProposal, learnScores, currentScores, scoresOfSender } from './peer-scores.ts'
 import { beginPing } from './ping.ts'
 
 /**
@@ -32,7 +32,7 @@ export const handleElection = (
   const { state } = turn
   const from = rankOfConnection(turn, connection)
   if (state.participation === 'none' || m.fsid !== state.config.fsid || from < 0) return
-  peerHeard(turn, from)
+  markPeerAlive(turn, from)
   const event = m.op === ELECTION_OP.NAK ? undefined : eventOf(turn, from, connection, m)
   if (state.phase === 'probing' || state.phase === 'synchronizing') {
     // The election is idle in these phases and ignores the message; this call only records it in the trace.
@@ -76,10 +76,10 @@ export const handleElection = (
   }
   if (m.scoring.length > 0) learnScores(turn, from, m.scoring)
   beginPing(turn, from)
-  const withCurrentScores = 'scores' in event ? { ...event, scores: scoresNow(turn) } : event
-  if (event._tag === 'ReceiveAck') noteVoter(turn, from, event.epoch, m.sharing)
+  const withCurrentScores = 'scores' in event ? { ...event, scores: currentScores(turn) } : event
+  if (event._tag === 'ReceiveAck') recordVoteNote(turn, from, event.epoch, m.sharing)
   if (event._tag === 'ReceiveAck' ? state.phase === 'leader' : isCatchingUp(turn, from))
-    noteLateVoter(turn, from)
+    recordLateVoter(turn, from)
   if (withCurrentScores._tag === 'ReceivePropose' && ignoresProposal(turn, from))
     traceRefusal(turn, withCurrentScores)
   else runElection(turn, withCurrentScores)
@@ -139,7 +139,7 @@ const eventOf = (
         _tag: 'ReceivePropose',
         from,
         epoch,
-        scores: scoresNow(turn),
+        scores: currentScores(turn),
         senderScores: scoresOfSender(turn, rank, m),
       }
     case ELECTION_OP.ACK:
@@ -162,7 +162,7 @@ const eventOf = (
         monFeatures: m.monFeatures,
         release: m.release,
         commandBytes: m.sharing,
-        scores: scoresNow(turn),
+        scores: currentScores(turn),
       }
     default:
       return undefined

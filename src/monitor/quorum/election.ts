@@ -22,7 +22,7 @@ import { withEpoch } from './connection-tracker.ts'
 import { sendToRank } from './peer.ts'
 import { ping } from './ping.ts'
 import { probePeers } from './probe.ts'
-import { scoresNow, sharedScores, trackerBytes } from './peer-scores.ts'
+import { currentScores, sharedScores, trackerBytes } from './peer-scores.ts'
 import { enterPhase } from './phase.ts'
 import { leaveQuorum, loseElection, winElection } from './quorum.ts'
 import { traceElection } from '../log/trace.ts'
@@ -34,13 +34,14 @@ export const runElection = (turn: Turn<'quorum'>, event: ElectionEvent): void =>
   const [after, effects] = electionStep(before, event)
   const tracker = withEpoch(turn.state.tracker, after.epoch)
   // Empty scores are compared by length: after a recording is loaded, they are no longer the same constant object.
-  const areSame = after.scores === before.scores || after.scores.length + before.scores.length === 0
-  const stableTracker = areSame ? turn.state.stableTracker : tracker
+  const areScoresUnchanged =
+    after.scores === before.scores || after.scores.length + before.scores.length === 0
+  const stableTracker = areScoresUnchanged ? turn.state.stableTracker : tracker
   turn.update({ election: after, tracker, stableTracker })
   traceElection(turn, event, before, after, effects)
   turn.log(10, () => `${event._tag}: ${before.mode} e${before.epoch} -> ${after.mode} e${after.epoch}`)
 
-  if (callsElectionForPeer(event, effects)) logCall(turn)
+  if (callsElectionForPeer(event, effects)) logElectionCall(turn)
   for (const effect of effects) runEffect(turn, effect)
 }
 
@@ -50,7 +51,7 @@ const callsElectionForPeer = (event: ElectionEvent, effects: readonly ElectionEf
   (event._tag === 'ReceivePropose' || event._tag === 'ReceiveVictory') &&
   (['SendPropose', 'StartElectionTimer'] as const).every((tag) => effects.some(({ _tag }) => _tag === tag))
 
-const logCall = (turn: Turn): void =>
+const logElectionCall = (turn: Turn): void =>
   turn.clusterLog('cluster', 'info', `mon.${turn.state.config.name} calling monitor election`)
 
 const runEffect = (turn: Turn<'quorum'>, effect: ElectionEffect): void => {
@@ -143,7 +144,7 @@ const adoptLeaderCommands = (turn: Turn<'quorum'>, bytes: Buffer): void => {
   else turn.log(0, 'the command table of the new leader cannot be decoded; keeping the previous table')
 }
 
-const NOTHING = Buffer.alloc(0)
+const NO_BYTES = Buffer.alloc(0)
 
 const electionMessage = (
   turn: Turn,
@@ -161,7 +162,7 @@ const electionMessage = (
     monmapBytes: monMapBytes(monmap),
     quorum: new Set(),
     quorumFeatures: 0n,
-    sharing: NOTHING,
+    sharing: NO_BYTES,
     monFeatures,
     metadata: new Map(),
     release,
@@ -177,12 +178,12 @@ const electionMessage = (
  * Source: ceph src/mon/Monitor.cc Monitor::start_election; src/mon/ElectionLogic.cc ElectionLogic::start.
  */
 export const startElection = (turn: Turn<'quorum'>): void => {
-  logCall(turn)
+  logElectionCall(turn)
   turn.count('mon.election_call')
   joinElection(turn)
   const { participation } = turn.state
   if (participation === 'none') return
-  turn.defer({ _tag: 'Election', event: { _tag: 'StartElection', scores: scoresNow(turn) } })
+  turn.defer({ _tag: 'Election', event: { _tag: 'StartElection', scores: currentScores(turn) } })
   if (participation === 'leaving') turn.update({ participation: 'none' })
 }
 
@@ -193,14 +194,14 @@ export const startElection = (turn: Turn<'quorum'>): void => {
  * candidate calls the next election at once and keeps its voters, so a majority that needs one of those voters never forms.
  * Source: `Bootstrap` in spec/MonElection.tla.
  */
-export const electionTimeout = (turn: Turn): void => {
+export const handleElectionTimeout = (turn: Turn): void => {
   const { participation, hasEverJoined, election, monmap } = turn.state
   if (participation === 'none') return
   if (election.ackedMe.size > 1 && 2 * election.ackedMe.size <= monmap.ranks.length) {
     turn.defer({ _tag: 'Bootstrap', reason: 'only a minority has voted for this monitor' })
     return
   }
-  const scores = scoresNow(turn)
+  const scores = currentScores(turn)
   // Probe too: the peers ignore this monitor's proposals if their newer monmap omits it or lists it at another address.
   if (2 * election.ackedMe.size <= monmap.ranks.length) probePeers(turn)
   turn.defer({ _tag: 'Election', event: { _tag: 'ElectionTimeout', hasEverJoined, scores } })

@@ -4,15 +4,15 @@ import { putU64 } from '../../store/transaction.ts'
 import type { Turn } from '../turn.ts'
 
 /** Forgets the command line's CRUSH location once the monmap contains it, so that a later change by a command is not undone. */
-export const noteLocation = (turn: Turn<'quorum'>): void => {
+export const clearAppliedLocation = (turn: Turn<'quorum'>): void => {
   const { newLocation, monmap, config } = turn.state
-  const own = monmap.mons.get(config.name)
-  if (newLocation !== undefined && own !== undefined && sameEntries(newLocation, own.crushLoc))
+  const ownEntry = monmap.mons.get(config.name)
+  if (newLocation !== undefined && ownEntry !== undefined && sameEntries(newLocation, ownEntry.crushLoc))
     turn.update({ newLocation: undefined })
 }
 
 /** Records that a committed monmap contains this monitor. From then on, the process exits if it is removed from the monmap. */
-export const noteJoined = (turn: Turn<'quorum'>): void => {
+export const recordJoined = (turn: Turn<'quorum'>): void => {
   const { hasEverJoined, monmap, config } = turn.state
   if (hasEverJoined || monmap.epoch === 0 || !monmap.mons.has(config.name)) return
   turn.update({ hasEverJoined: true })

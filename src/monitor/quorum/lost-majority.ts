@@ -44,7 +44,7 @@ const timeOfDay = (turn: Turn, steadyMs: number): number =>
  *
  * Source: `Answer` in spec/MonRecover.tla.
  */
-export const notePingReply = (turn: Turn<'backup'>, connection: number, m: MMonPing): void => {
+export const recordPingReply = (turn: Turn<'backup'>, connection: number, m: MMonPing): void => {
   if (m.op !== MON_PING_OP.PING_REPLY || m.stamp.sec === 0) return
   const { backup, quorum } = turn.state
   const peer = decodeFrom(decodeConnectionTracker, m.tracker)
@@ -65,7 +65,7 @@ const eraseRecord = (turn: Turn): void => {
  *
  * Source: `IsUpToDate` in spec/MonRecover.tla.
  */
-export const noteLeaving = (turn: Turn): void => {
+export const recordQuorumLoss = (turn: Turn): void => {
   const { quorum, paxos, store, participation, backup, rank } = turn.state
   // After `quorum exit` or a withdrawal the other monitors continue, so erase any record, including one from an earlier election.
   if (participation !== 'full' || isWithdrawn(turn.state)) {
@@ -92,11 +92,11 @@ export const noteLeaving = (turn: Turn): void => {
 }
 
 /** Erases the record if a probe reply shows a quorum without this monitor: this monitor is then not a survivor of the last quorum. */
-export const noteLeftBehind = (turn: Turn, m: MMonProbe): void => {
+export const eraseRecordIfLeftBehind = (turn: Turn, m: MMonProbe): void => {
   if (m.quorum.size > 0 && !m.quorum.has(turn.state.rank)) eraseRecord(turn)
 }
 
-export interface LeftQuorum {
+export interface QuorumLoss {
   /** When the monitor noticed that it has no quorum. */
   readonly atMs: number
   /** The store contains every write that was acknowledged before this time; 0 if an older version of Monclave wrote the record. */
@@ -109,7 +109,7 @@ export interface LeftQuorum {
  * Returns the record of this monitor's loss of quorum. Returns undefined if the monitor was stopped or killed while in the quorum, or left
  * a quorum that continued. Each new quorum commits a value at once, which invalidates the record.
  */
-export const leftQuorum = (store: StoreView): LeftQuorum | undefined =>
+export const readQuorumLoss = (store: StoreView): QuorumLoss | undefined =>
   store.has('monitor', LEFT_AT_KEY) &&
   store.u64('monitor', LEFT_VERSION_KEY) === store.u64(PAXOS_PREFIX, 'last_committed')
     ? {
@@ -123,46 +123,46 @@ export const leftQuorum = (store: StoreView): LeftQuorum | undefined =>
  * The config-key that lists the lost monitors: the first line is the time at which probing stops, then one line of addresses per monitor.
  */
 const LOST_KEY = 'monclave/lost-monitors'
-const WATCH_MS = 30 * 86_400_000
-const LOST_MAX = 16
+const PROBE_DURATION_MS = 30 * 86_400_000
+const LOST_MONITORS_MAX = 16
 /**
  * The interval between probes. It can be long: a probe stays queued until the peer is back, and needs resending only after a session reset.
  */
-const REPROBE_MS = 60_000
+const REPROBE_INTERVAL_MS = 60_000
 
 export const lostMonitorsOp = (lost: readonly MonInfo[], now: number): Op => {
   const lines = [
-    new Date(now + WATCH_MS).toISOString(),
+    new Date(now + PROBE_DURATION_MS).toISOString(),
     ...lost.map(({ publicAddrs }) => printAddrvec(publicAddrs)),
   ]
   return put(KV_PREFIX, LOST_KEY, Buffer.from(lines.join('\n')))
 }
 
 /** Called at every tick: the leader probes the monitors that were removed as lost. */
-export const probeLost = (turn: Turn<'quorum'>): void => {
+export const probeLostMonitors = (turn: Turn<'quorum'>): void => {
   const { phase, store, monmap } = turn.state
   if (phase !== 'leader') return
   const [until = '', ...lines] =
     store
       .get(KV_PREFIX, LOST_KEY)
       ?.toString()
-      .split('\n', 1 + LOST_MAX) ?? []
+      .split('\n', 1 + LOST_MONITORS_MAX) ?? []
   for (const line of turn.now < Date.parse(until) ? lines : []) {
     const addrs = parseAddrvec(line)
     if (addrs === undefined || monOfAddrs(monmap, addrs) !== undefined) continue
     const { lostProbedMs } = turn.state
-    if (turn.steadyMs - (lostProbedMs.get(line) ?? 0) < REPROBE_MS) continue
+    if (turn.steadyMs - (lostProbedMs.get(line) ?? 0) < REPROBE_INTERVAL_MS) continue
     turn.update({ lostProbedMs: withEntry(lostProbedMs, line, turn.steadyMs) })
     sendToAddrs(turn, addrs, probeMessage(turn, PROBE_OP.PROBE))
   }
 }
 
-/** Handles a reply to `probeLost`. A removed monitor without a quorum probes this monitor in turn, learns of its removal, and exits. */
-export const noteLostReply = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): void => {
+/** Handles a reply to `probeLostMonitors`. A removed monitor without a quorum probes this monitor in turn, learns of its removal, and exits. */
+export const handleLostMonitorReply = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): void => {
   const { lostProbedMs, otherQuorum, monmap } = turn.state
-  const where = printAddrvec(addrs)
-  if (!lostProbedMs.has(where)) return
-  turn.update({ lostProbedMs: withoutEntry(lostProbedMs, where) })
+  const addrsText = printAddrvec(addrs)
+  if (!lostProbedMs.has(addrsText)) return
+  turn.update({ lostProbedMs: withoutEntry(lostProbedMs, addrsText) })
   if (m.quorum.size === 0 || monOfAddrs(monmap, addrs) !== undefined) return
-  turn.update({ otherQuorum: withEntry(otherQuorum, where, { name: m.name, heardMs: turn.steadyMs }) })
+  turn.update({ otherQuorum: withEntry(otherQuorum, addrsText, { name: m.name, heardMs: turn.steadyMs }) })
 }

@@ -61,33 +61,34 @@ export const dropFinishedMoves = (turn: Turn<'quorum'>): void => {
 }
 
 /** Handles the probe of a monitor at `addrs`. The probe may claim that its sender has moved, or contradict such a claim. */
-export const noteMove = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): void => {
+export const recordMove = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): void => {
   const { monmap, moves, config } = turn.state
   const from = monmap.mons.get(m.name)?.publicAddrs
-  const known = moves.get(m.name)
+  const knownMove = moves.get(m.name)
   if (from === undefined || monmap.epoch === 0 || m.name === config.name) return
   const owner = monOfAddrs(monmap, addrs)?.name
-  const claims = m.hasEverJoined && m.monmapBytes.equals(MOVED_NOTE) && owner === undefined
-  const contradicts = owner === m.name && known !== undefined && known.disputedMs === undefined
-  if (!claims && !contradicts) return
-  const rival = claims ? rivalOf(turn, m.name, addrs) : known?.to
-  const to = claims ? addrs : (known?.to ?? addrs)
-  const isStillDisputed = known?.disputedMs !== undefined && turn.awakeMs - known.disputedMs < DISPUTE_MS
-  const disputedMs = rival !== undefined ? turn.awakeMs : isStillDisputed ? known.disputedMs : undefined
+  const claimsMove = m.hasEverJoined && m.monmapBytes.equals(MOVED_NOTE) && owner === undefined
+  const contradictsMove = owner === m.name && knownMove !== undefined && knownMove.disputedMs === undefined
+  if (!claimsMove && !contradictsMove) return
+  const rival = claimsMove ? rivalOf(turn, m.name, addrs) : knownMove?.to
+  const to = claimsMove ? addrs : (knownMove?.to ?? addrs)
+  const isStillDisputed =
+    knownMove?.disputedMs !== undefined && turn.awakeMs - knownMove.disputedMs < DISPUTE_MS
+  const disputedMs = rival !== undefined ? turn.awakeMs : isStillDisputed ? knownMove.disputedMs : undefined
   turn.update({ moves: withEntry(moves, m.name, { from, to, disputedMs }) })
   if (rival !== undefined && !isStillDisputed) {
     const text = `two monitors are called mon.${m.name}, at ${printAddrvec(rival)} and ${printAddrvec(addrs)}`
     turn.log(0, `${text}: its address is not changed; stop the one with the copied directory`)
-  } else if (disputedMs === undefined && (known === undefined || known.disputedMs !== undefined))
+  } else if (disputedMs === undefined && (knownMove === undefined || knownMove.disputedMs !== undefined))
     turn.log(0, `mon.${m.name} has moved from ${printAddrvec(from)} to ${printAddrvec(addrs)}`)
 }
 
 /** Returns other addresses at which a monitor with this name is known to run, if any. */
 const rivalOf = ({ state }: Turn, name: string, addrs: EntityAddrvec): EntityAddrvec | undefined => {
   const { monmap, moves, quorum, outsideQuorum } = state
-  const known = moves.get(name)
-  if (known !== undefined && !sameAddrvec(known.to, addrs)) return known.to
-  if (known !== undefined && known.disputedMs === undefined) return undefined
+  const knownMove = moves.get(name)
+  if (knownMove !== undefined && !sameAddrvec(knownMove.to, addrs)) return knownMove.to
+  if (knownMove !== undefined && knownMove.disputedMs === undefined) return undefined
   const isAlive = outsideQuorum.has(name) || quorum.ranks.includes(monmap.ranks.indexOf(name))
   return isAlive ? monmap.mons.get(name)?.publicAddrs : undefined
 }

@@ -11,7 +11,7 @@ import {
   encodeConnectionTracker,
   type ConnectionTracker,
 } from '../../codec/type/connection-tracker.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import type { Scores } from '../../election/scores.ts'
 import { ELECTION_STRATEGY } from '../../map/mon-map/mon-map.ts'
 import { SINCE } from '../../map/release-rule.ts'
@@ -21,7 +21,7 @@ import { receivePeerReport, withinRanks } from './connection-tracker.ts'
 import { electionScores, keepsLeader } from './strategy.ts'
 
 export const trackerBytes = (tracker: ConnectionTracker): Buffer =>
-  encoded((w) => encodeConnectionTracker(w, tracker))
+  toBytes((w) => encodeConnectionTracker(w, tracker))
 
 /** A peer's reports on connections between monitors of the monmap; undefined when they cannot be decoded. */
 const peerTracker = (turn: Turn, from: number, bytes: Buffer): ConnectionTracker | undefined => {
@@ -43,23 +43,23 @@ export const learnScores = (
 }
 
 /** How this monitor scores each rank now. */
-export const scoresNow = (turn: Turn): Scores => electionScores(turn.state.monmap, turn.state.tracker)
+export const currentScores = (turn: Turn): Scores => electionScores(turn.state.monmap, turn.state.tracker)
 
-const isByConnectivity = (turn: Turn): boolean =>
+const usesConnectivityStrategy = (turn: Turn): boolean =>
   turn.state.monmap.strategy === ELECTION_STRATEGY.connectivity
 
 /** Returns the scores of a PROPOSE's sender: from the message in the `connectivity` strategy, otherwise derived from the monmap. */
 export const scoresOfSender = (turn: Turn, from: number, { sharing }: MMonElection): Scores => {
-  if (!isByConnectivity(turn) || sharing.length === 0) return scoresNow(turn)
+  if (!usesConnectivityStrategy(turn) || sharing.length === 0) return currentScores(turn)
   const tracker = peerTracker(turn, from, sharing)
-  return tracker === undefined ? scoresNow(turn) : electionScores(turn.state.monmap, tracker)
+  return tracker === undefined ? currentScores(turn) : electionScores(turn.state.monmap, tracker)
 }
 
-const NOTHING = Buffer.alloc(0)
+const NO_BYTES = Buffer.alloc(0)
 
 /** Encodes the connection reports for this monitor's PROPOSE messages, as they were when it became a candidate. */
 export const sharedScores = (turn: Turn): Buffer =>
-  isByConnectivity(turn) ? trackerBytes(turn.state.stableTracker) : NOTHING
+  usesConnectivityStrategy(turn) ? trackerBytes(turn.state.stableTracker) : NO_BYTES
 
 /**
  * Whether to ignore a PROPOSE. A peon ignores it if the sender is outside the quorum and the peon would vote as before. The tiebreaker
@@ -72,11 +72,11 @@ export const ignoresProposal = (turn: Turn, from: number): boolean => {
     monmap.stretchMarkedDownMons.has(monmap.ranks[from] ?? '') &&
     monmap.minMonRelease >= SINCE.tiebreakerIgnoresLostSite
   )
-    return isByConnectivity(turn)
+    return usesConnectivityStrategy(turn)
   return (
-    isByConnectivity(turn) &&
+    usesConnectivityStrategy(turn) &&
     phase === 'peon' &&
     !quorum.ranks.some((member) => member === from) &&
-    keepsLeader(scoresNow(turn), quorum.leader, config.options.float('mon_elector_ignore_propose_margin'))
+    keepsLeader(currentScores(turn), quorum.leader, config.options.float('mon_elector_ignore_propose_margin'))
   )
 }

@@ -40,13 +40,13 @@ const PHASES = ['probing', 'synchronizing', 'electing', 'leader', 'peon', 'shutd
 const snapshotOf = new Map(
   PHASES.map((phase) => [phase, phaseMachine.resolveState({ value: phase, context: {} })]),
 )
-const driven = drive(phaseMachine)
+const phaseDriver = drive(phaseMachine)
 
 /** The phase after `type`; undefined when `phase` does not expect that event. */
 export const nextPhase = (phase: Phase, type: PhaseEvent): Phase | undefined => {
   const before = expectDefined(snapshotOf.get(phase), `the phase ${phase}`)
   if (!before.can({ type })) return undefined
-  const [after] = driven.next(before, { type })
+  const [after] = phaseDriver.next(before, { type })
   return after.value
 }
 

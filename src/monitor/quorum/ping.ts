@@ -26,7 +26,7 @@ import type { Turn } from '../turn.ts'
  *          new ranks.
  * Source: ceph src/mon/Elector.cc Elector::notify_rank_removed, notify_rank_changed.
  */
-export const noteRanks = (turn: Turn<'quorum'>): void => {
+export const resetScoresIfRanksChanged = (turn: Turn<'quorum'>): void => {
   const { pings, monmap, rank, tracker } = turn.state
   if (pings.ranks.join() === monmap.ranks.join()) return
   const isFirst = pings.ranks.length === 0 && tracker.rank === Math.max(rank, 0)
@@ -43,10 +43,10 @@ export const noteRanks = (turn: Turn<'quorum'>): void => {
  * feature that all monitors support them.
  */
 export const beginPing = (turn: Turn<'quorum'>, rank: number): void => {
-  const { pings, rank: own, monmap, tracker, config } = turn.state
-  if (rank === own || (monmap.persistentFeatures & MON_FEATURE.pinging) === 0n) return
+  const { pings, rank: ownRank, monmap, tracker, config } = turn.state
+  if (rank === ownRank || (monmap.persistentFeatures & MON_FEATURE.pinging) === 0n) return
   if (pings.lastAckMs.has(rank) && isLive(tracker, rank)) return
-  const first = pings.lastAckMs.size === 0
+  const isFirstPeer = pings.lastAckMs.size === 0
   turn.update({
     tracker: reportLive(tracker, rank, 0),
     pings: {
@@ -56,7 +56,7 @@ export const beginPing = (turn: Turn<'quorum'>, rank: number): void => {
     },
   })
   ping(turn, rank)
-  if (first) turn.emit({ _tag: 'StartTimer', timer: 'ping', ms: periodMs(monmap, config.options) })
+  if (isFirstPeer) turn.emit({ _tag: 'StartTimer', timer: 'ping', ms: periodMs(monmap, config.options) })
 }
 
 /** Starts pinging the members of the current quorum; called when the first monmap is committed. */
@@ -80,19 +80,19 @@ export const ping = (turn: Turn, rank: number): void =>
   })
 
 /** Handles the ping timer: pings again, and lowers the scores of peers that have been silent for too long. */
-export const pingTimer = (turn: Turn<'quorum'>): void => {
+export const handlePingTimer = (turn: Turn<'quorum'>): void => {
   const { monmap, config } = turn.state
   const ms = periodMs(monmap, config.options)
   const timeoutMs = Math.max(config.options.ms('mon_elector_ping_timeout'), 2 * ms)
   for (const [rank, lastAckMs] of turn.state.pings.lastAckMs) {
     if (rank >= monmap.ranks.length || isWithdrawn(turn.state)) continue
-    if (turn.steadyMs - lastAckMs > timeoutMs) score(turn, rank, false)
+    if (turn.steadyMs - lastAckMs > timeoutMs) scorePeer(turn, rank, false)
     ping(turn, rank)
   }
   turn.emit({ _tag: 'StartTimer', timer: 'ping', ms })
 }
 
-const score = (turn: Turn<'quorum'>, rank: number, alive: boolean): void => {
+const scorePeer = (turn: Turn<'quorum'>, rank: number, alive: boolean): void => {
   const { pings, tracker, config } = turn.state
   const seconds = Math.max(0, turn.steadyMs - (pings.scoredMs.get(rank) ?? turn.steadyMs)) / 1000
   const next = alive ? reportLive(tracker, rank, seconds) : reportDead(tracker, rank, seconds)
@@ -106,13 +106,13 @@ const score = (turn: Turn<'quorum'>, rank: number, alive: boolean): void => {
 }
 
 /** Round trips below this threshold do not affect any timeout. */
-const FAR_MS = 200
+const LONG_ROUND_TRIP_MS = 200
 
 /** Records a round-trip time. A sudden rise is measured again at once, because the ping may just have been delayed by an outage. */
-const noteRoundTrip = (turn: Turn<'quorum'>, rank: number, ms: number): void => {
+const recordRoundTrip = (turn: Turn<'quorum'>, rank: number, ms: number): void => {
   const { pings } = turn.state
   turn.update({ pings: { ...pings, roundTripMs: new Map(pings.roundTripMs).set(rank, ms) } })
-  if (ms > Math.max(FAR_MS, 2 * (pings.roundTripMs.get(rank) ?? 0))) ping(turn, rank)
+  if (ms > Math.max(LONG_ROUND_TRIP_MS, 2 * (pings.roundTripMs.get(rank) ?? 0))) ping(turn, rank)
 }
 
 export const handleMonPing = (turn: Turn<'quorum'>, connection: number, m: MMonPing): void => {
@@ -130,8 +130,8 @@ export const handleMonPing = (turn: Turn<'quorum'>, connection: number, m: MMonP
     })
     return
   }
-  score(turn, from, true)
-  if (m.stamp.sec > 0) noteRoundTrip(turn, from, turn.steadyMs - msOfUtime(m.stamp))
+  scorePeer(turn, from, true)
+  if (m.stamp.sec > 0) recordRoundTrip(turn, from, turn.steadyMs - msOfUtime(m.stamp))
   const { pings, election } = turn.state
   turn.update({ pings: { ...pings, lastAckMs: new Map(pings.lastAckMs).set(from, turn.steadyMs) } })
   if (election.mode === 'deferring' && election.leaderAcked === from && peer.epoch > election.epoch)

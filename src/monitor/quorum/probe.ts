@@ -11,7 +11,7 @@ import type { Turn } from '../turn.ts'
 import { isMoving, MOVED_NOTE, effectiveMonmap } from './move.ts'
 import { sendToAddrs, sendToRank } from './peer.ts'
 
-const NOTHING = Buffer.alloc(0)
+const NO_BYTES = Buffer.alloc(0)
 
 export const probeOf = (fsid: string, name: string, release: number): MMonProbe => ({
   _tag: 'MMonProbe',
@@ -19,7 +19,7 @@ export const probeOf = (fsid: string, name: string, release: number): MMonProbe 
   op: PROBE_OP.PROBE,
   name,
   quorum: new Set(),
-  monmapBytes: NOTHING,
+  monmapBytes: NO_BYTES,
   hasEverJoined: true,
   paxosFirstVersion: 0n,
   paxosLastVersion: 0n,

@@ -7,7 +7,7 @@ import type { LoseElection, WinElection } from '../../election/effect.ts'
 import type { QuorumView } from '../../service/contract.ts'
 import { ownMetadata } from '../release.ts'
 import type { Turn } from '../turn.ts'
-import { noteLeaving } from './lost-majority.ts'
+import { recordQuorumLoss } from './lost-majority.ts'
 import { enterPhase } from './phase.ts'
 
 export const NO_QUORUM: QuorumView = {
@@ -24,7 +24,7 @@ export const NO_QUORUM: QuorumView = {
 export const leaveQuorum = (turn: Turn<'quorum'>): void => {
   const { quorum, exitedQuorumMs, election, timecheck } = turn.state
   turn.emit({ _tag: 'StopTimer', timer: 'timecheck' })
-  noteLeaving(turn)
+  recordQuorumLoss(turn)
   turn.update({
     exitedQuorumMs: quorum.ranks.length > 0 ? turn.steadyMs : exitedQuorumMs,
     quorum: { ...NO_QUORUM, leader: quorum.leader, epoch: election.epoch },
@@ -54,7 +54,7 @@ export const loseElection = (turn: Turn<'quorum'>, outcome: LoseElection): void 
 const formQuorum = (
   turn: Turn<'quorum'>,
   outcome: WinElection | LoseElection,
-  who: Pick<QuorumView, 'leader' | 'metadata'>,
+  leaderAndMetadata: Pick<QuorumView, 'leader' | 'metadata'>,
 ): void => {
   turn.update({
     exitedQuorumMs: 0,
@@ -67,7 +67,7 @@ const formQuorum = (
       monFeatures: outcome.monFeatures,
       minRelease: outcome.release,
       sinceMs: turn.steadyMs,
-      ...who,
+      ...leaderAndMetadata,
     },
   })
   turn.defer({ _tag: 'QuorumFormed', outcome })

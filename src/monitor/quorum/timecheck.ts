@@ -17,21 +17,21 @@ import type { Turn } from '../turn.ts'
 
 const TIMEOUT_ROUNDS = 3
 const LATENCY_WEIGHT_OLD = 0.8
-const STEP_MS_MIN = 1000
+const CLOCK_STEP_MS_MIN = 1000
 
 /** Resets the round number in a new quorum. A leader also starts the first round, if there are other monitors. */
 export const startTimecheck = (turn: Turn<'quorum'>): void => {
   turn.update({ timecheck: NO_TIMECHECK })
-  if (turn.state.monmap.ranks.length > 1) timecheckRound(turn)
+  if (turn.state.monmap.ranks.length > 1) runTimecheckRound(turn)
 }
 
 /** Called at every tick: starts a round at once if the leader's wall clock has jumped. */
 export const checkOwnClock = (turn: Turn<'quorum'>): void => {
   const { steppedAtRoundMs = steppedMs(turn) } = turn.state.timecheck
-  if (Math.abs(steppedMs(turn) - steppedAtRoundMs) > STEP_MS_MIN) timecheckRound(turn)
+  if (Math.abs(steppedMs(turn) - steppedAtRoundMs) > CLOCK_STEP_MS_MIN) runTimecheckRound(turn)
 }
 
-export const timecheckRound = (turn: Turn<'quorum'>): void => {
+export const runTimecheckRound = (turn: Turn<'quorum'>): void => {
   const { state } = turn
   const { options } = state.config
   if (state.phase !== 'leader') return
@@ -55,7 +55,7 @@ const pingAllPeons = (turn: Turn<'quorum'>): void => {
       latencies: new Map(state.timecheck.latencies).set(state.rank, 0),
     },
   })
-  for (const rank of peers) sendToRank(turn, rank, timeCheck(turn, TIME_CHECK_OP.PING, roundNumber))
+  for (const rank of peers) sendToRank(turn, rank, timecheckMessage(turn, TIME_CHECK_OP.PING, roundNumber))
 }
 
 const scheduleRound = (turn: Turn): void => {
@@ -66,7 +66,7 @@ const scheduleRound = (turn: Turn): void => {
   turn.emit({ _tag: 'StartTimer', timer: 'timecheck', ms })
 }
 
-const timeCheck = (
+const timecheckMessage = (
   turn: Turn,
   op: number,
   round: bigint,
@@ -98,17 +98,22 @@ export const handleTimecheck = (turn: Turn<'quorum'>, connection: number, m: MTi
     return
   }
   turn.update({ timecheck: { ...timecheck, roundNumber: m.round } })
-  turn.send(connection, timeCheck(turn, TIME_CHECK_OP.PONG, m.round, { timestamp: utimeOfMs(turn.now) }))
+  turn.send(
+    connection,
+    timecheckMessage(turn, TIME_CHECK_OP.PONG, m.round, { timestamp: utimeOfMs(turn.now) }),
+  )
 }
 
 const handlePong = (turn: Turn<'quorum'>, from: number, m: MTimeCheck2): void => {
   const { timecheck } = turn.state
   const sentMs = timecheck.round?.waiting.get(from)
   if (timecheck.round === undefined || sentMs === undefined || m.round !== timecheck.roundNumber) return
-  const measured = (turn.steadyMs - sentMs) / 1000
-  const before = timecheck.latencies.get(from)
+  const measuredLatency = (turn.steadyMs - sentMs) / 1000
+  const previousLatency = timecheck.latencies.get(from)
   const latency =
-    before === undefined ? measured : before * LATENCY_WEIGHT_OLD + measured * (1 - LATENCY_WEIGHT_OLD)
+    previousLatency === undefined
+      ? measuredLatency
+      : previousLatency * LATENCY_WEIGHT_OLD + measuredLatency * (1 - LATENCY_WEIGHT_OLD)
   const delta = (msOfUtime(m.timestamp) - turn.now) / 1000
   const bound = Math.max(0, Math.abs(delta) - latency)
   warnOfSkew(turn, from, bound)
@@ -148,6 +153,6 @@ const finishRound = (turn: Turn<'quorum'>): void => {
   const { skews, latencies } = timecheck
   for (const rank of quorum.ranks)
     if (rank !== state.rank)
-      sendToRank(turn, rank, timeCheck(turn, TIME_CHECK_OP.REPORT, roundNumber, { skews, latencies }))
+      sendToRank(turn, rank, timecheckMessage(turn, TIME_CHECK_OP.REPORT, roundNumber, { skews, latencies }))
   if (skewed) scheduleRound(turn)
 }

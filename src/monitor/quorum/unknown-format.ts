@@ -17,8 +17,8 @@ import type { MonitorState } from '../state.ts'
 /** Describes a feature or field that this monitor does not understand, for an error message; undefined if there is none. */
 export const unknownFormat = ({ monmap, services, store }: MonitorState): string | undefined => {
   if (monmap.minMonRelease <= NEWEST_TESTED_RELEASE) return undefined
-  const unknown = monFeatureBits(monmap.persistentFeatures & ~NEWEST_RELEASE.monFeatures)
-  if (unknown.length > 0) return `the monitor feature ${unknown.join(' and ')}`
+  const unknownFeatures = monFeatureBits(monmap.persistentFeatures & ~NEWEST_RELEASE.monFeatures)
+  if (unknownFeatures.length > 0) return `the monitor feature ${unknownFeatures.join(' and ')}`
   const { osdmap, mdsmap, mgr } = services
   const stored = (service: string, version: bigint): Buffer | undefined =>
     store.get(service, version.toString())
@@ -28,6 +28,6 @@ export const unknownFormat = ({ monmap, services, store }: MonitorState): string
     ['fsmap', stored('mdsmap', mdsmap.lastCommitted), () => fsMapBytes(mdsmap.map)],
     ['mgrmap', stored('mgr', mgr.lastCommitted), () => mgrMapBytes(mgr.map)],
   ]
-  const short = maps.find(([, bytes, ours]) => bytes !== undefined && ours().length < bytes.length)
-  return short === undefined ? undefined : `a field of the ${short[0]}`
+  const truncatedMap = maps.find(([, bytes, ours]) => bytes !== undefined && ours().length < bytes.length)
+  return truncatedMap === undefined ? undefined : `a field of the ${truncatedMap[0]}`
 }

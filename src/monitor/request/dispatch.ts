@@ -16,14 +16,14 @@ import { handleProbe } from '../quorum/bootstrap.ts'
 import { handleCommand, resumeCommand } from '../command/command.ts'
 import { handleElection } from '../quorum/election-message.ts'
 import { handleForward, handleRoute } from './forward.ts'
-import { endIfNameless } from './forwarded-sender.ts'
+import { rejectIfNameless } from './forwarded-sender.ts'
 import { handlePaxos } from '../commit/paxos.ts'
-import { noteRequest } from '../liveness/overload.ts'
-import { notePingReply } from '../quorum/lost-majority.ts'
+import { countOsdRequest } from '../liveness/overload.ts'
+import { recordPingReply } from '../quorum/lost-majority.ts'
 import { handleMonPing } from '../quorum/ping.ts'
 import { readableFor, waitsToRead } from './may-read.ts'
 import { isWithdrawn } from '../disk/state.ts'
-import { takePeerNote } from './peer-note.ts'
+import { handlePeerNote } from './peer-note.ts'
 import { dispatchToService } from './service-dispatch.ts'
 import { wait } from './waiter.ts'
 import { runServiceEffects } from './service-effect.ts'
@@ -33,7 +33,7 @@ import { handleSubscribe } from '../session/subscription.ts'
 import { handleScrub } from '../scrub/scrub.ts'
 import { handleGetChunk, handleGetCookie } from '../sync/provider.ts'
 import { handleSyncReply } from '../sync/requester.ts'
-import { sendBack } from '../sync/send-back.ts'
+import { sendBackToProbing } from '../sync/send-back.ts'
 import { handleTell } from '../tell/tell.ts'
 import { handleTimecheck } from '../quorum/timecheck.ts'
 import type { Owner } from '../state.ts'
@@ -44,26 +44,26 @@ import { printSender } from '../../service/sender.ts'
 export const dispatch = (turn: Turn<Owner>, request: Request): void => {
   const { session, message } = request
   if (!session.isRouted && session.id >= 0 && !turn.state.sessions.has(session.id)) return
-  noteRequest(turn, request)
+  countOsdRequest(turn, request)
   if (disconnectOtherSiteOsd(turn, session)) return
   const rule = MESSAGE_RULES[message._tag]
   if (rule === undefined) {
     turn.log(1, `dropping unexpected ${message._tag} from ${printSender(session)}`)
     return
   }
-  if (endIfNameless(turn, request)) return
+  if (rejectIfNameless(turn, request)) return
   const why = messageRefusal(rule, request)
   if (why !== undefined) {
     drop(turn, request, `${message._tag} -- dropping: ${why}`)
     return
   }
-  if (message._tag === 'MMonPing' && takePeerNote(turn, session.id, message)) return
+  if (message._tag === 'MMonPing' && handlePeerNote(turn, session.id, message)) return
   // A monitor that has withdrawn because of a slow disk ignores messages: its replies would block, and peers would rely on its vote.
   if (isWithdrawn(turn.state) && session.id >= 0) return
   const fromMon = session.sender.kind === 'mon'
   if (!fromMon && turn.state.phase === 'synchronizing' && message._tag !== 'MPing')
     wait(turn, { _tag: 'Quorum' }, request)
-  else if (!handleBeforeReconnect(turn, request) && !mustReconnect(turn, request)) {
+  else if (!handleBeforeReconnect(turn, request) && !forceReconnect(turn, request)) {
     if (rule.service === undefined) handleMessage(turn, request)
     else dispatchToService(turn, rule.service, request)
   }
@@ -99,7 +99,7 @@ const handleBeforeReconnect = (turn: Turn<Owner>, request: Request): boolean => 
  *
  * Source: option auth_expose_insecure_global_id_reclaim.
  */
-const mustReconnect = (turn: Turn<Owner>, { session }: Request): boolean => {
+const forceReconnect = (turn: Turn<Owner>, { session }: Request): boolean => {
   if (session.identity.globalIdStatus !== 'NEW_NOT_EXPOSED') return false
   if (!turn.state.config.options.bool('auth_expose_insecure_global_id_reclaim')) return false
   turn.emit({
@@ -111,7 +111,7 @@ const mustReconnect = (turn: Turn<Owner>, { session }: Request): boolean => {
   return true
 }
 
-const VERSIONED: ReadonlyMap<string, ServiceName> = new Map([
+const SERVICE_BY_MAP_NAME: ReadonlyMap<string, ServiceName> = new Map([
   ['mdsmap', 'mdsmap'],
   ['fsmap', 'mdsmap'],
   ['osdmap', 'osdmap'],
@@ -121,7 +121,7 @@ const VERSIONED: ReadonlyMap<string, ServiceName> = new Map([
 const handleGetVersion = (turn: Turn<Owner>, request: Request): void => {
   const { message, session, tid } = request
   if (message._tag !== 'MMonGetVersion') return
-  const service = VERSIONED.get(message.what)
+  const service = SERVICE_BY_MAP_NAME.get(message.what)
   if (service === undefined) {
     turn.log(0, `invalid map type ${message.what}`)
     return
@@ -146,20 +146,20 @@ const handleGetVersion = (turn: Turn<Owner>, request: Request): void => {
  * The subscriptions that carry no version: a client requests version 0 from each new monitor, and accepts whatever version it receives.
  * Source: ceph src/mon/MonClient.cc MonClient::handle_config; src/mgr/MgrClient.cc MgrClient::handle_mgr_map.
  */
-const UNVERSIONED: readonly string[] = ['config', 'mgrmap']
+const UNVERSIONED_SUBSCRIPTIONS: readonly string[] = ['config', 'mgrmap']
 
 /**
- * Handles MMonSubscribe. If the client had an earlier session, its `UNVERSIONED` subscriptions wait like reads, so that the client never
+ * Handles MMonSubscribe. If the client had an earlier session, its `UNVERSIONED_SUBSCRIPTIONS` subscriptions wait like reads, so that the client never
  * receives an older state than before.
  */
 const subscribe = (turn: Turn<Owner>, request: Request, message: MMonSubscribe): void => {
   const part = (isRead: boolean): MMonSubscribe => ({
     ...message,
-    what: new Map([...message.what].filter(([what]) => UNVERSIONED.includes(what) === isRead)),
+    what: new Map([...message.what].filter(([what]) => UNVERSIONED_SUBSCRIPTIONS.includes(what) === isRead)),
   })
   const waits =
     request.session.identity.globalIdStatus.startsWith('RECLAIM') &&
-    UNVERSIONED.some((what) => message.what.has(what)) &&
+    UNVERSIONED_SUBSCRIPTIONS.some((what) => message.what.has(what)) &&
     waitsToRead(turn, { ...request, message: part(true) }, readableFor(request, 'config'))
   handleSubscribe(turn, request.session.id, waits ? part(false) : message)
 }
@@ -185,11 +185,11 @@ const handleMessage = (turn: Turn<Owner>, request: Request): void => {
       handleElection(turn, session.id, message)
       return
     case 'MMonPaxos':
-      if (!sendBack(turn, session.id, message)) handlePaxos(turn, session.id, message)
+      if (!sendBackToProbing(turn, session.id, message)) handlePaxos(turn, session.id, message)
       return
     case 'MMonPing':
       handleMonPing(turn, session.id, message)
-      notePingReply(turn, session.id, message)
+      recordPingReply(turn, session.id, message)
       return
     case 'MTimeCheck2':
       handleTimecheck(turn, session.id, message)

@@ -23,13 +23,13 @@ import { decodeMessage, encodeMessage } from '../../message/message.ts'
 import type { MRoute } from '../../message/route.ts'
 import type { Request, Session } from '../../service/contract.ts'
 import { nextConfirmation } from '../lease/confirm.ts'
-import { noteRequest } from '../liveness/overload.ts'
+import { countOsdRequest } from '../liveness/overload.ts'
 import { describeRequest } from '../log/audit.ts'
 import { logRequest } from '../log/cluster-log.ts'
 import { rankOfConnection, sendToRank } from '../quorum/peer.ts'
 import { limitsOf } from '../limits.ts'
 import { enqueueReplies } from './reply-queue.ts'
-import { noteEnd } from './op-history.ts'
+import { recordOpEnd } from './op-history.ts'
 import { bytesOf, RequestTable } from './request-table.ts'
 import { NO_FORWARDING } from './state.ts'
 import { waitInFront } from './waiter.ts'
@@ -202,8 +202,8 @@ export const handleRoute = (turn: Turn<'request' | 'liveness'>, connection: numb
   turn.log(10, () => `handle_route ${m.tid}`)
   turn.update({ routed: turn.state.routed.without(m.tid) })
   const { session } = routed.request
-  noteEnd(turn, routed.request, true)
-  noteRequest(turn, routed.request)
+  recordOpEnd(turn, routed.request, true)
+  countOsdRequest(turn, routed.request)
   if (m.embedded !== undefined) {
     const message = decodeMessage(m.embedded.message)
     if (E.isRight(message)) turn.send(session.id, message.right, m.embedded.message.tid)

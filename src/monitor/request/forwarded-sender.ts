@@ -21,7 +21,7 @@ import { monMapBytesFor } from '../../map/mon-map/mon-map.ts'
 import type { MForward } from '../../message/forward.ts'
 import type { Request, ServiceEffect } from '../../service/contract.ts'
 import { isRepeatedInNewSession } from '../../service/message-repeat.ts'
-import { claimOf, identified, NO_NAME, type Session } from '../../service/sender.ts'
+import { claimOf, senderFieldsOf, NO_NAME, type Session } from '../../service/sender.ts'
 import { rankOfConnection } from '../quorum/peer.ts'
 import type { Turn } from '../turn.ts'
 import { runServiceEffects } from './service-effect.ts'
@@ -33,10 +33,11 @@ export const forwardedSender = (
 ): Pick<Session, 'sender' | 'claimed' | 'identity'> => {
   const claimed = { type: m.clientType, num: m.embedded.src.num }
   const login = { globalId, globalIdStatus: 'NONE', caps } as const
-  if (m.entityName.type !== NO_NAME.type) return identified(claimed, { entityName: m.entityName, ...login })
+  if (m.entityName.type !== NO_NAME.type)
+    return senderFieldsOf(claimed, { entityName: m.entityName, ...login })
   // The peon's own request. A client with these capabilities gains nothing by this claim, because it may read the key `mon.`.
   if (claimed.type === ENTITY_TYPE.mon && m.clientCaps === ALLOW_ALL.text)
-    return identified(claimed, { entityName: MON_ENTITY, ...login })
+    return senderFieldsOf(claimed, { entityName: MON_ENTITY, ...login })
   return {
     sender: { kind: 'client' },
     claimed: claimOf(claimed),
@@ -73,7 +74,7 @@ const redirect = (turn: Turn, request: Request): ServiceEffect => {
  * if it resends such a message in a new session. Other messages are dropped: beacons and reports are resent on a timer, and although an
  * OSD sends MOSDMarkMeDown and MOSDMarkMeDead only once, it stops or restarts even without a reply.
  */
-export const endIfNameless = (turn: Turn<'request'>, request: Request): boolean => {
+export const rejectIfNameless = (turn: Turn<'request'>, request: Request): boolean => {
   if (request.session.identity.entityName !== undefined || runsWithoutName(request)) return false
   const { _tag } = request.message
   const isRedirected = isRepeatedInNewSession(_tag)

@@ -49,14 +49,14 @@ export const awaitJob = (
   { work, key }: { readonly work: StoreWork<unknown>; readonly key?: string },
 ): boolean => {
   const { jobs } = turn.state
-  const same = jobWithKey(turn, request, key)
+  const joinableJob = jobWithKey(turn, request, key)
   const canWait = request.message._tag !== 'MCommand'
-  if (same === undefined && !mayStartJob(turn, of, canWait ? JOBS_MAX : TELL_JOBS_MAX)) {
+  if (joinableJob === undefined && !mayStartJob(turn, of, canWait ? JOBS_MAX : TELL_JOBS_MAX)) {
     if (canWait) wait(turn, { _tag: 'JobFree', of }, request)
     return canWait
   }
-  const requests = fifoPush(same?.[1].requests ?? EMPTY_FIFO, request)
-  turn.update({ jobs: new Map(jobs).set(same?.[0] ?? turn.startJob(work), { of, key, requests }) })
+  const requests = fifoPush(joinableJob?.[1].requests ?? EMPTY_FIFO, request)
+  turn.update({ jobs: new Map(jobs).set(joinableJob?.[0] ?? turn.startJob(work), { of, key, requests }) })
   return true
 }
 

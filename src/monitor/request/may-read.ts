@@ -6,7 +6,7 @@
 import { isReadable as paxosReadable } from '../../paxos/readable.ts'
 import type { Request, ServiceName } from '../../service/contract.ts'
 import { isConfirmed, requestConfirmation } from '../lease/confirm.ts'
-import { readClockMs, wantLease } from '../lease/lease.ts'
+import { readClockMs, requestLeaseForRead } from '../lease/lease.ts'
 import type { Turn } from '../turn.ts'
 import type { Readable } from './state.ts'
 import { wait } from './waiter.ts'
@@ -33,7 +33,7 @@ export const isReadable = (turn: Turn, { service, version, confirmation = 0 }: R
 
 /** Makes the request wait unless it may read now; returns true if it waits. Leases are renewed only while requests reach this function. */
 export const waitsToRead = (turn: Turn<'request'>, request: Request, until: Readable): boolean => {
-  wantLease(turn)
+  requestLeaseForRead(turn)
   if (isReadable(turn, until)) return false
   wait(turn, until, request)
   return true

@@ -22,7 +22,7 @@ import { printEntityName } from '../../codec/type/entity-name.ts'
 import type { RememberedReply } from '../../codec/type/remembered-reply.ts'
 import type { Request, ServiceEffect, Session } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
-import { repliesAfterTick } from '../commit/reply-memory.ts'
+import { ageReplyCache } from '../commit/reply-memory.ts'
 import type { Turn } from '../turn.ts'
 
 // Caches the identity of each write, which is needed twice: when the write arrives, and when it is prepared.
@@ -33,14 +33,14 @@ const identities = new Memo<Request, bigint>('inputs')
  * a write, has no tid, or its sender cannot be recognized.
  */
 const identityOf = ({ entropy }: Turn, request: Request): bigint | undefined => {
-  const content = writeIn(request)
-  const from = content === undefined ? undefined : processOf(request.session)
+  const content = writeContentOf(request)
+  const from = content === undefined ? undefined : processIdentityOf(request.session)
   const name = request.session.identity.entityName
   if (content === undefined || from === undefined || name === undefined || request.tid === 0n)
     return undefined
-  const numbered = `${from} ${request.tid}`
-  const compute = (): bigint => fingerprint([printEntityName(name), numbered, ...content])
-  return identities.get(request) ?? identities.set(request, recordedResult(entropy, numbered, compute))
+  const processAndTid = `${from} ${request.tid}`
+  const compute = (): bigint => fingerprint([printEntityName(name), processAndTid, ...content])
+  return identities.get(request) ?? identities.set(request, recordedResult(entropy, processAndTid, compute))
 }
 
 export const isWrite = ({ message, definition }: Request): boolean =>
@@ -48,14 +48,14 @@ export const isWrite = ({ message, definition }: Request): boolean =>
 
 /** Whether the reply to `request` is committed, even if the request changes nothing: a late duplicate might otherwise change something. */
 export const isRemembered = (request: Request): boolean =>
-  isWrite(request) && request.tid !== 0n && processOf(request.session) !== undefined
+  isWrite(request) && request.tid !== 0n && processIdentityOf(request.session) !== undefined
 
 /** Whether `effects` refuse a request for lack of a capability. */
 export const isDenial = (effects: readonly ServiceEffect[]): boolean =>
   effects.some((effect) => effect._tag === 'Reply' && outcomeOf(effect)?.reply.code === -ERRNO.EPERM)
 
 /** Returns the content of a write, for its fingerprint; undefined for other requests. */
-const writeIn = ({ message, definition }: Request): readonly (string | Buffer)[] | undefined => {
+const writeContentOf = ({ message, definition }: Request): readonly (string | Buffer)[] | undefined => {
   if (message._tag === 'MPoolOp') {
     const { pool, op, snapId, name, crushRule } = message
     return [`${pool} ${op} ${snapId} ${crushRule}`, name]
@@ -65,7 +65,7 @@ const writeIn = ({ message, definition }: Request): readonly (string | Buffer)[]
     : undefined
 }
 
-const processOf = ({ sender, addrs, identity }: Session): string | undefined => {
+const processIdentityOf = ({ sender, addrs, identity }: Session): string | undefined => {
   if (sender.kind !== 'client') return identity.globalId === 0n ? undefined : `id ${identity.globalId}`
   const nonce = addrs.find((addr) => addr.nonce !== 0)?.nonce
   return nonce === undefined ? undefined : `nonce ${nonce}`
@@ -79,9 +79,9 @@ export const earlierOutcome = (turn: Turn, request: Request): ServiceEffect | 'P
   const { replies, prepared, paxos } = turn.state
   const id = identityOf(turn, request)
   if (id === undefined) return undefined
-  const known = replies.byId.get(id)
-  if (known !== undefined)
-    return known.version > paxos.stored.lastCommitted ? 'Pending' : effectOf(turn, request, known)
+  const storedReply = replies.byId.get(id)
+  if (storedReply !== undefined)
+    return storedReply.version > paxos.stored.lastCommitted ? 'Pending' : effectOf(turn, request, storedReply)
   if (prepared.has(id)) return 'Pending'
   return undefined
 }
@@ -102,10 +102,10 @@ const effectOf = (turn: Turn, request: Request, { code, text, data }: Remembered
 export const expireReplies = (turn: Turn<'commit'>): void => {
   const { replies, config, phase } = turn.state
   if (phase === 'leader' || phase === 'peon')
-    turn.update({ replies: repliesAfterTick(replies, config.options.ms('mon_tick_interval')) })
+    turn.update({ replies: ageReplyCache(replies, config.options.ms('mon_tick_interval')) })
 }
 
-const NOTHING = Buffer.alloc(0)
+const NO_BYTES = Buffer.alloc(0)
 
 /** Returns the replies in `effects`, with the identities of their requests, to be stored in the same Paxos value. */
 export const repliesIn = (turn: Turn, effects: readonly ServiceEffect[]): readonly RememberedReply[] =>
@@ -124,5 +124,5 @@ const outcomeOf = (effect: ServiceEffect): Outcome | undefined => {
   if (effect._tag === 'CommandReply') return { request: effect.request, reply: effect.reply }
   if (effect._tag !== 'Reply' || effect.message._tag !== 'MPoolOpReply') return undefined
   const { code, response } = effect.message
-  return { request: effect.request, reply: { code, text: '', data: response ?? NOTHING } }
+  return { request: effect.request, reply: { code, text: '', data: response ?? NO_BYTES } }
 }

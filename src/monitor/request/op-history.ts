@@ -55,10 +55,10 @@ export const opOf = (request: Request, receivedMs: number, isForwarded = false):
   }
 }
 
-export const msOf = ({ receivedMs, doneMs }: DoneOp): number => doneMs - receivedMs
+export const durationMsOf = ({ receivedMs, doneMs }: DoneOp): number => doneMs - receivedMs
 
 /** Records a request that has completed, with or without a reply. */
-export const noteEnd = (turn: Turn<'request'>, request: Request, isForwarded = false): void => {
+export const recordOpEnd = (turn: Turn<'request'>, request: Request, isForwarded = false): void => {
   const { steadyMs, state } = turn
   const { receivedMs = steadyMs } = request
   const { options } = state.config
@@ -67,7 +67,7 @@ export const noteEnd = (turn: Turn<'request'>, request: Request, isForwarded = f
   const { longest, slow } = state.opHistory
   const recent = recentOps(longest, steadyMs, options.ms('mon_op_history_duration'))
   const size = options.int('mon_op_history_size')
-  const isLong = recent.length < size || recent.some((op) => msOf(op) < ms)
+  const isLong = recent.length < size || recent.some((op) => durationMsOf(op) < ms)
   const isSlow = ms >= options.ms('mon_op_history_slow_op_threshold')
   if (isSlow) turn.count('trackedop.slow_ops_count')
   if (!isLong && !isSlow) return
@@ -76,7 +76,7 @@ export const noteEnd = (turn: Turn<'request'>, request: Request, isForwarded = f
     opHistory: {
       longest: isLong
         ? lastOf(
-            [...recent, op].sort((a, b) => msOf(a) - msOf(b)),
+            [...recent, op].sort((a, b) => durationMsOf(a) - durationMsOf(b)),
             size,
           )
         : recent,

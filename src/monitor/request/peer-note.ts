@@ -8,7 +8,7 @@ import { handleChunkRequest } from '../sync/back-pressure.ts'
 import type { Turn } from '../turn.ts'
 
 /** Handles the note in `m`. Returns false for an ordinary ping. */
-export const takePeerNote = (
+export const handlePeerNote = (
   turn: Turn<'lease' | 'liveness' | 'disk' | 'sync'>,
   connection: number,
   m: MMonPing,

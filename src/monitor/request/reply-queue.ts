@@ -26,7 +26,7 @@ export const ENDING_EFFECTS: ReadonlySet<ServiceEffect['_tag']> = new Set([
 ])
 
 /** Runs the effects of a commit: replies through their queue, everything else at once. */
-export const afterCommit = (turn: Turn<'request'>, effects: readonly ServiceEffect[]): void => {
+export const runCommitEffects = (turn: Turn<'request'>, effects: readonly ServiceEffect[]): void => {
   runServiceEffects(
     turn,
     effects.filter(({ _tag }) => !ENDING_EFFECTS.has(_tag)),
@@ -53,7 +53,7 @@ export const sendReplies = (turn: Turn<'request'>): void => {
   if (rest.length > 0) turn.schedule('replies')
 }
 
-export const requestJobDone = (turn: Turn<'request'>, id: number, outcome: JobOutcome): void => {
+export const handleRequestJobDone = (turn: Turn<'request'>, id: number, outcome: JobOutcome): void => {
   const job = expectDefined(turn.state.jobs.get(id), 'a job that has ended')
   const requests = fifoItems(job.requests).filter((request) => isAwaited(turn, request))
   turn.update({ jobs: withoutEntry(turn.state.jobs, id) })

@@ -19,9 +19,9 @@ export const mustWait = (state: MonitorState, connection: number): boolean => {
   const session = count === 0 ? undefined : sessions.get(connection)
   const option = session === undefined ? undefined : limitOf({ session })
   if (option === undefined) return false
-  const own = waiters.countOfSession(connection) + routed.countOfSession(connection)
+  const sessionCount = waiters.countOfSession(connection) + routed.countOfSession(connection)
   const { requestsMax } = limitsOf(state)
-  if (count >= requestsMax && own * sessions.size >= requestsMax) return true
+  if (count >= requestsMax && sessionCount * sessions.size >= requestsMax) return true
   const bytesMax = config.options.int(option)
-  return bytesMax > 0 && pendingBytes(state, option) >= (own > 0 ? bytesMax : 2 * bytesMax)
+  return bytesMax > 0 && pendingBytes(state, option) >= (sessionCount > 0 ? bytesMax : 2 * bytesMax)
 }

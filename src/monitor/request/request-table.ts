@@ -107,10 +107,13 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
     const request = entries.get(key)?.request
     if (request === undefined) return this
     const { id } = request.session
-    const left = sessions.get(id)?.without(key)
+    const remainingKeys = sessions.get(id)?.without(key)
     return new RequestTable({
       entries: entries.without(key),
-      sessions: left === undefined || left.size === 0 ? sessions.without(id) : sessions.with(id, left),
+      sessions:
+        remainingKeys === undefined || remainingKeys.size === 0
+          ? sessions.without(id)
+          : sessions.with(id, remainingKeys),
       bytes: withBytesOf(bytes, request, -1),
     })
   }

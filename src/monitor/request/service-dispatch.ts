@@ -20,10 +20,10 @@ import { MESSAGE_RULES } from '../../service/message-access.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { replyEffect, replied, failed } from '../../service/reply.ts'
 import { forwardToLeader } from './forward.ts'
-import { confirmationIn, noteNewerMap } from '../osds-ahead.ts'
-import { isLockedByClient, unlessConflicting, withBlocked } from '../commit/conflict.ts'
+import { restoreConfirmationOf, recordNewerOsdmap } from '../osds-ahead.ts'
+import { isLockedByClient, runUnlessConflicting, withBlocked } from '../commit/conflict.ts'
 import { earlierOutcome, isDenial, isRemembered, isWrite } from './once.ts'
-import { awaitProposal, closeBatchUnlessFits, markDirty, takesRequests } from '../commit/proposal.ts'
+import { markProposalAwaited, closeBatchUnlessFits, markDirty, acceptsRequests } from '../commit/proposal.ts'
 import { bytesOf } from './request-table.ts'
 import { applyUpdate } from './update.ts'
 import { runServiceEffects } from './service-effect.ts'
@@ -33,7 +33,7 @@ import type { Readable } from './state.ts'
 import { mustQueue, scheduleWaiters, wait } from './waiter.ts'
 import { contextOf } from '../context.ts'
 
-const queryOf = (context: Context, service: ServiceName, request: Request): QueryResult => {
+const runQuery = (context: Context, service: ServiceName, request: Request): QueryResult => {
   const { command } = request
   if (command === undefined) return SERVICES[service].preprocessQuery(context, request)
   const reply = request.definition?.query?.(context, request, command)
@@ -42,7 +42,7 @@ const queryOf = (context: Context, service: ServiceName, request: Request): Quer
     : { _tag: 'Replied', effects: [replyEffect(request, reply)] }
 }
 
-const updateOf = (
+const runUpdate = (
   context: Context,
   service: ServiceName,
   pendings: ServicePendings,
@@ -86,7 +86,7 @@ export const dispatchToService = (
     return
   }
   if (service === 'osdmap' && isAhead(turn, request)) {
-    noteNewerMap(turn, request, versionSeen(request))
+    recordNewerOsdmap(turn, request, versionSeen(request))
     // Only the leader can tell whether this peon lags behind or the OSD has a map that the quorum lacks.
     if (phase === 'peon' && !mustQueue(turn)) {
       forwardToLeader(turn, request)
@@ -105,7 +105,7 @@ export const dispatchToService = (
   // Forwarded requests keep their order, because the peon's barrier relies on it. They must not block the peon's connection while they
   // wait for the disk, because that connection also carries the next ACCEPT.
   if (!request.session.isRouted || turn.woken !== undefined) execute(turn, request, readable)
-  else if (mustQueue(turn) || !takesRequests(turn)) wait(turn, { _tag: 'Writeable' }, request)
+  else if (mustQueue(turn) || !acceptsRequests(turn)) wait(turn, { _tag: 'Writeable' }, request)
   else if (!turn.tryFromMemory(() => execute(turn, request, readable))) {
     wait(turn, { _tag: 'Writeable' }, request)
     scheduleWaiters(turn)
@@ -138,7 +138,7 @@ const execute = (turn: Turn<'request' | 'commit'>, request: Request, readable: R
     runServiceEffects(turn, [earlier])
     return
   }
-  const query = queryOf(contextOf(turn), service, request)
+  const query = runQuery(contextOf(turn), service, request)
   const outcome = query._tag === 'Replied' ? 'is answered' : 'needs an update'
   turn.log(10, () => `preprocess ${service}: ${nameOf(request)} ${outcome}`)
   if (query._tag === 'Replied' && !needsCommit(request, query.effects)) {
@@ -162,20 +162,20 @@ const prepare = (
   const { service } = readable
   const { pendings, locks, lateTick } = turn.state
   const mustWait = isWrite(request) ? lateTick === 'next' : isLockedByClient(locks, service)
-  if (takesRequests(turn) && !mustQueue(turn) && !mustWait) closeBatchUnlessFits(turn, bytesOf(request))
-  if (pendings === undefined || !takesRequests(turn) || mustQueue(turn) || mustWait) {
+  if (acceptsRequests(turn) && !mustQueue(turn) && !mustWait) closeBatchUnlessFits(turn, bytesOf(request))
+  if (pendings === undefined || !acceptsRequests(turn) || mustQueue(turn) || mustWait) {
     wait(turn, { _tag: isWrite(request) ? 'Unblocked' : 'Unlocked', service }, request)
     return
   }
   const isBlocked = isWrite(request) && locks.blocked.has(service)
   const run = (context: Context, open: ServicePendings): UpdateResult =>
-    query._tag === 'Replied' ? query : updateOf(context, service, open, request)
+    query._tag === 'Replied' ? query : runUpdate(context, service, open, request)
   const update = isWrite(request)
-    ? unlessConflicting(locks, contextOf(turn), pendings, { service, share: shareOf(request), run })
+    ? runUnlessConflicting(locks, contextOf(turn), pendings, { service, share: shareOf(request), run })
     : run(contextOf(turn), pendings)
   if (update === undefined) {
     if (!isBlocked) turn.update({ locks: withBlocked(locks, service) })
-    awaitProposal(turn, request)
+    markProposalAwaited(turn, request)
     wait(turn, { _tag: 'Unblocked', service }, request)
     return
   }
@@ -186,6 +186,6 @@ const prepare = (
   const isRead = update._tag === 'Replied' && !isRemembered(request)
   applyUpdate(turn, request, isRead ? { ...update, effects: [] } : update)
   if (isRead) replyWithoutCommit(turn, request, readable, update.effects)
-  const confirmation = confirmationIn(turn.state, request)
+  const confirmation = restoreConfirmationOf(turn.state, request)
   if (confirmation !== undefined) markDirty(turn, confirmation, [])
 }

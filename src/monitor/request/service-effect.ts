@@ -4,11 +4,11 @@ import { encodeMessage, type Message } from '../../message/message.ts'
 import type { Request, ServiceEffect } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { failed } from '../../service/reply.ts'
-import { auditFinished, replyForLog } from '../log/audit.ts'
+import { auditFinishedLine, replyForLog } from '../log/audit.ts'
 import type { Turn } from '../turn.ts'
 import { holdReport } from './held-report.ts'
 import { awaitJob, jobWithKey, TELL_JOBS_MAX } from './job.ts'
-import { noteEnd } from './op-history.ts'
+import { recordOpEnd } from './op-history.ts'
 
 export const runServiceEffects = (turn: Turn<'request'>, effects: readonly ServiceEffect[]): void => {
   for (const effect of effects) runServiceEffect(turn, effect)
@@ -16,7 +16,7 @@ export const runServiceEffects = (turn: Turn<'request'>, effects: readonly Servi
 
 /** Completes a request without a reply. If a peon has forwarded the request, an empty MRoute makes the peon drop it. */
 const endWithoutReply = (turn: Turn<'request'>, request: Request): void => {
-  noteEnd(turn, request)
+  recordOpEnd(turn, request)
   route(turn, request, undefined, 0)
 }
 
@@ -70,12 +70,12 @@ const replyLong = (
   turn: Turn<'request'>,
   { request, reply: long }: Extract<ServiceEffect, { _tag: 'LongReply' }>,
 ): void => {
-  const short =
+  const immediateResult =
     jobWithKey(turn, request, long.key) === undefined
       ? runWithinBudget(long.work, turn.state.store)
       : undefined
-  if (short === undefined && awaitJob(turn, request, 'output', long)) return
-  replyCommand(turn, { _tag: 'CommandReply', request, reply: short?.value ?? TOO_MANY_JOBS })
+  if (immediateResult === undefined && awaitJob(turn, request, 'output', long)) return
+  replyCommand(turn, { _tag: 'CommandReply', request, reply: immediateResult?.value ?? TOO_MANY_JOBS })
 }
 
 const TOO_MANY_JOBS = failed(ERRNO.EBUSY, `${TELL_JOBS_MAX} long outputs are being computed; try again later`)
@@ -107,7 +107,7 @@ const replyCommand = (
   })
   const service = definition?.service
   if (definition?.update !== undefined && outcome.code === 0 && turn.state.phase === 'leader')
-    turn.clusterLog('audit', 'info', auditFinished(request))
+    turn.clusterLog('audit', 'info', auditFinishedLine(request))
   reply(turn, request, {
     _tag: 'MMonCommandAck',
     version: service === undefined ? 0n : turn.state.services[service].lastCommitted,
@@ -120,7 +120,7 @@ const replyCommand = (
 
 /** Sends a reply to the client, through the peon that forwarded its request, if any. */
 export const reply = (turn: Turn<'request'>, request: Request, message: Message): void => {
-  noteEnd(turn, request)
+  recordOpEnd(turn, request)
   if (request.session.isRouted) route(turn, request, message, 0)
   else turn.send(request.session.id, message, request.tid)
 }
@@ -133,12 +133,12 @@ const route = (
   message: Message | undefined,
   sendOsdmapFirst: number,
 ): void => {
-  const back = turn.state.routeBack.get(request.session.id)
-  if (back === undefined) return
+  const returnRoute = turn.state.routeBack.get(request.session.id)
+  if (returnRoute === undefined) return
   turn.update({ routeBack: turn.state.routeBack.without(request.session.id) })
   const embedded =
     message === undefined
       ? undefined
       : { src: NO_SOURCE, message: encodeMessage(message, { tid: request.tid }) }
-  turn.send(back.connection, { _tag: 'MRoute', tid: back.tid, embedded, sendOsdmapFirst })
+  turn.send(returnRoute.connection, { _tag: 'MRoute', tid: returnRoute.tid, embedded, sendOsdmapFirst })
 }

@@ -13,7 +13,7 @@ import { bytesOf } from './request-table.ts'
 import { runServiceEffects } from './service-effect.ts'
 import { wait } from './waiter.ts'
 import type { Turn } from '../turn.ts'
-import { awaitProposal, markDirty } from '../commit/proposal.ts'
+import { markProposalAwaited, markDirty } from '../commit/proposal.ts'
 
 /** Updates the pending values without causing a proposal, for changes to the leader's in-memory state. */
 const keepPendings = (turn: Turn<'commit'>, pendings: Partial<ServicePendings> | undefined): void => {
@@ -38,13 +38,13 @@ export const applyUpdate = (
   request: Request | undefined,
   result: UpdateResult,
 ): void => {
-  const held = changesOsdmap(result) ? whyNoOsdmap(turn.state) : undefined
-  if (held !== undefined) {
-    holdBack(turn, request, held)
+  const holdReason = changesOsdmap(result) ? whyNoOsdmap(turn.state) : undefined
+  if (holdReason !== undefined) {
+    holdBack(turn, request, holdReason)
     return
   }
   if (needsProposal(result) && request !== undefined) {
-    awaitProposal(turn, request)
+    markProposalAwaited(turn, request)
     turn.update({ batchBytes: turn.state.batchBytes + bytesOf(request) })
   }
   if (needsProposal(result) && result.pendings !== undefined) {
@@ -73,7 +73,7 @@ export const applyUpdate = (
         wait(turn, { _tag: 'Committed', version: turn.state.paxos.stored.lastCommitted }, request)
       return
     case 'Prepared': {
-      const { now, later } = endedByCommit(request, result)
+      const { now, later } = splitEffectsAtCommit(request, result)
       markDirty(turn, result.pendings, later, repliesIn(turn, later))
       runServiceEffects(turn, now)
     }
@@ -85,7 +85,7 @@ export const applyUpdate = (
  * until then an election may undo the change, and the message must then be handled again, because its sender may never resend it
  * (service/message-repeat.ts).
  */
-const endedByCommit = (
+const splitEffectsAtCommit = (
   request: Request | undefined,
   { effects, afterCommit }: Extract<UpdateResult, { readonly _tag: 'Prepared' }>,
 ): { readonly now: readonly ServiceEffect[]; readonly later: readonly ServiceEffect[] } => {

@@ -99,17 +99,19 @@ export class WaiterTable {
     return waiter && { position, request: waiter.request }
   }
 
-  without(numbers: readonly number[]): WaiterTable {
+  without(positions: readonly number[]): WaiterTable {
     let { requests, groups } = this.parts
-    for (const number of numbers) {
+    for (const number of positions) {
       const waiter = requests.get(number)
       if (waiter === undefined) continue
       requests = requests.without(number)
       const key = keyOf(waiter.until)
-      const left = groups.get(key)?.without(number)
+      const remainingGroup = groups.get(key)?.without(number)
       groups =
-        left === undefined || left.size === 0 ? withoutEntry(groups, key) : withEntry(groups, key, left)
+        remainingGroup === undefined || remainingGroup.size === 0
+          ? withoutEntry(groups, key)
+          : withEntry(groups, key, remainingGroup)
     }
-    return numbers.length === 0 ? this : new WaiterTable({ requests, groups })
+    return positions.length === 0 ? this : new WaiterTable({ requests, groups })
   }
 }

@@ -1,6 +1,6 @@
 /** The queue `requests`: waiters whose condition holds are dispatched again, oldest first. Each waiter is handled in its own step. */
 import { isLockedByClient } from '../commit/conflict.ts'
-import { isWriteable, takesRequests } from '../commit/proposal.ts'
+import { isWriteable, acceptsRequests } from '../commit/proposal.ts'
 import { whyNoOsdmap } from '../osds-ahead.ts'
 import type { Turn } from '../turn.ts'
 import { mayStartJob } from './job.ts'
@@ -13,7 +13,7 @@ import { scheduleWaiters } from './waiter.ts'
  * step.
  * BATCH_BYTES_MAX ends a batch too, because then no waiter's condition holds.
  */
-const BATCH_MAX = 1500
+const BATCH_REQUESTS_MAX = 1500
 const BATCH_MS = 1000
 
 const holds = (turn: Turn, until: Condition): boolean => {
@@ -21,7 +21,7 @@ const holds = (turn: Turn, until: Condition): boolean => {
   if (until._tag === 'Quorum') return true
   if (until._tag === 'JobFree') return mayStartJob(turn, until.of)
   if (until._tag === 'Readable') return isReadable(turn, until)
-  if (!takesRequests(turn)) return false
+  if (!acceptsRequests(turn)) return false
   switch (until._tag) {
     case 'Writeable':
       return true
@@ -62,4 +62,4 @@ export const checkWaiters = (turn: Turn<'request'>): void => {
 
 /** Whether the next proposal should wait for requests that can be part of it. */
 export const isBatchOpen = ({ state: { backlog }, awakeMs }: Turn): boolean =>
-  backlog !== undefined && backlog.count < BATCH_MAX && awakeMs < backlog.sinceMs + BATCH_MS
+  backlog !== undefined && backlog.count < BATCH_REQUESTS_MAX && awakeMs < backlog.sinceMs + BATCH_MS

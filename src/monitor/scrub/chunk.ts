@@ -27,12 +27,17 @@ interface Chunk {
 /** Checksums the keys after `position`: at most `keysMax` keys (unlimited if 0 or less), stopping once `bytesMax` bytes are reached. */
 export const chunkAfter = (
   { state: { store }, entropy }: Turn,
-  place: ScrubPosition,
+  position: ScrubPosition,
   keysMax: number,
   bytesMax = Infinity,
-): Chunk => recordedResult(entropy, 'scrub', () => checksums(store, place, keysMax, bytesMax))
+): Chunk => recordedResult(entropy, 'scrub', () => computeChecksums(store, position, keysMax, bytesMax))
 
-const checksums = (store: StoreView, place: ScrubPosition, keysMax: number, bytesMax: number): Chunk => {
+const computeChecksums = (
+  store: StoreView,
+  position: ScrubPosition,
+  keysMax: number,
+  bytesMax: number,
+): Chunk => {
   const prefixCrc = new Map<string, number>()
   const prefixKeys = new Map<string, bigint>()
   let keyCount = 0
@@ -44,7 +49,7 @@ const checksums = (store: StoreView, place: ScrubPosition, keysMax: number, byte
     lastKey,
     isLast,
   })
-  for (const [prefix, key, value] of entriesAfter(store, place)) {
+  for (const [prefix, key, value] of entriesAfter(store, position)) {
     if ((keysMax > 0 && keyCount >= keysMax) || bytes >= bytesMax) return chunk(false)
     prefixCrc.set(prefix, crc32c(prefixCrc.get(prefix) ?? 0, value))
     prefixKeys.set(prefix, (prefixKeys.get(prefix) ?? 0n) + 1n)

@@ -24,7 +24,7 @@ const CHUNK_BYTES_MAX = 4 << 20
 
 const RETRY_MS = 1000
 
-const BEGINNING: ScrubPosition = ['', '']
+const START_POSITION: ScrubPosition = ['', '']
 
 /**
  * Returns the position at which to continue after a key. Ceph treats a position with an empty key as the beginning, and `mgr_command_descs`
@@ -52,23 +52,23 @@ export const forgetScrub = (turn: Turn<'scrub'>): void => {
 /** Starts a scrub on the leader, for `mon scrub`. */
 export const startScrub = (turn: Turn<'scrub'>): void => {
   if (turn.state.scrub !== undefined) turn.clusterLog('cluster', 'info', 'scrub already in progress')
-  else enqueue(turn, { _tag: 'Loading', place: BEGINNING })
+  else enqueue(turn, { _tag: 'Loading', place: START_POSITION })
 }
 
 /** Whether all members of the quorum are known to run Monclave, which the strict lease protocol implies. */
 const isAllMonclave = ({ state }: Turn): boolean => state.lease.rule === 'strict'
 
 /** Handles the `scrub` timer: starts the scheduled scrub, or retries a chunk to which a peon has not replied in time. */
-export const scrubTimeout = (turn: Turn<'scrub'>): void => {
+export const handleScrubTimer = (turn: Turn<'scrub'>): void => {
   const { scrub } = turn.state
-  if (scrub === undefined) compareAfter(turn, BEGINNING)
+  if (scrub === undefined) compareChunkAfter(turn, START_POSITION)
   else if (scrub._tag === 'Comparing') retryChunk(turn, scrub)
 }
 
 /** The queue `scrub`: reads the chunk that is due, on a leader or on a peon. */
 export const continueScrub = (turn: Turn<'scrub'>): void => {
   const { scrub } = turn.state
-  if (scrub?._tag === 'Loading') compareAfter(turn, scrub.place)
+  if (scrub?._tag === 'Loading') compareChunkAfter(turn, scrub.place)
   else if (scrub?._tag === 'Asked') sendChecksums(turn, scrub.connection, scrub.asked)
 }
 
@@ -78,10 +78,10 @@ export const continueScrub = (turn: Turn<'scrub'>): void => {
  */
 const retryChunk = (turn: Turn<'scrub'>, { version, place }: Comparison): void => {
   if (version === turn.state.paxos.stored.lastCommitted) startTimeout(turn)
-  else if (isAllMonclave(turn)) compareAfter(turn, place)
+  else if (isAllMonclave(turn)) compareChunkAfter(turn, place)
   else {
     turn.log(1, 'scrub_timeout restarting scrub')
-    compareAfter(turn, BEGINNING)
+    compareChunkAfter(turn, START_POSITION)
   }
 }
 
@@ -95,7 +95,7 @@ const enqueue = (turn: Turn<'scrub'>, scrub: ScrubState): void => {
   turn.schedule('scrub')
 }
 
-const compareAfter = (turn: Turn<'scrub'>, place: ScrubPosition): void => {
+const compareChunkAfter = (turn: Turn<'scrub'>, place: ScrubPosition): void => {
   const { paxos, quorum, rank, config } = turn.state
   const peons = quorum.ranks.filter((peer) => peer !== rank)
   if (peons.length === 0) {
@@ -145,7 +145,7 @@ export const handleScrub = (turn: Turn<'scrub'>, connection: number, m: MMonScru
 const sendChecksums = (turn: Turn<'scrub'>, connection: number, m: MMonScrub): void => {
   const { paxos } = turn.state
   // After an empty key, a Ceph leader has checked the first keys of the store again: see `positionAfter`.
-  const place = m.lastKey[1] === '' && !isAllMonclave(turn) ? BEGINNING : m.lastKey
+  const place = m.lastKey[1] === '' && !isAllMonclave(turn) ? START_POSITION : m.lastKey
   const { result, keyCount, lastKey } = chunkAfter(turn, place, m.keyCount)
   if (turn.state.scrub !== undefined) forgetScrub(turn)
   if (m.version === paxos.stored.lastCommitted)
@@ -172,15 +172,15 @@ const handleResult = (turn: Turn<'scrub'>, from: number, { version, result }: MM
 
 const logResults = (turn: Turn, { results }: Comparison): void => {
   const { rank, quorum } = turn.state
-  const own = expectDefined(results.get(rank), "the leader's own checksums")
-  const differing = sortedEntries(results, byNumber).filter(([, result]) => !sameResult(result, own))
+  const leaderResult = expectDefined(results.get(rank), "the leader's own checksums")
+  const differing = sortedEntries(results, byNumber).filter(([, result]) => !sameResult(result, leaderResult))
   for (const [peon, result] of differing)
     for (const text of [
       'scrub mismatch',
-      ` mon.${rank} ${printResult(own)}`,
+      ` mon.${rank} ${printResult(leaderResult)}`,
       ` mon.${peon} ${printResult(result)}`,
     ])
       turn.clusterLog('cluster', 'error', text)
   if (differing.length === 0)
-    turn.clusterLog('cluster', 'debug', `scrub ok on ${quorum.ranks.join(',')}: ${printResult(own)}`)
+    turn.clusterLog('cluster', 'debug', `scrub ok on ${quorum.ranks.join(',')}: ${printResult(leaderResult)}`)
 }

@@ -10,7 +10,7 @@ import { isKeyOf } from '../../auth/entity-auth.ts'
 import { authOf } from '../../auth/key-server.ts'
 import { STEP_ITEMS_MAX } from '../../base/work.ts'
 import type { ServiceStates } from '../../service/contract.ts'
-import { isWithdrawn, WITHDRAWN } from '../disk/state.ts'
+import { isWithdrawn, WITHDRAWN_REASON } from '../disk/state.ts'
 import type { MonitorState } from '../state.ts'
 import type { Refreshed } from '../task.ts'
 import type { Turn } from '../turn.ts'
@@ -23,12 +23,13 @@ const TIMEOUT_LEASES = 2
 
 export const expireSessions = (turn: Turn<'session'>): void => {
   const { exitedQuorumMs, config, sessions } = turn.state
-  const isLeftOut =
+  const isOutOfQuorumTooLong =
     exitedQuorumMs !== 0 && turn.steadyMs > exitedQuorumMs + TIMEOUT_LEASES * config.options.ms('mon_lease')
   let count = 0
   for (const [connection, session] of sessions) {
     if (session.sender.kind === 'mon') continue
-    const reason = whyExpired(turn, session) ?? (isLeftOut ? 'out of quorum for too long' : undefined)
+    const reason =
+      whyExpired(turn, session) ?? (isOutOfQuorumTooLong ? 'out of quorum for too long' : undefined)
     if (reason === undefined) continue
     if (++count > STEP_ITEMS_MAX) {
       turn.schedule('expiry')
@@ -56,7 +57,7 @@ export const disconnectOtherSiteOsds = (turn: Turn<'session'>, { before }: Refre
 
 const whyExpired = (turn: Turn, session: SessionState): string | undefined => {
   if (session.deadlineMs <= turn.steadyMs) return 'session timeout'
-  if (isWithdrawn(turn.state)) return WITHDRAWN
+  if (isWithdrawn(turn.state)) return WITHDRAWN_REASON
   // A client that still has access reconnects with its new key or capability.
   if (!isKeyCurrent(turn.state, session)) return 'its key or capability has changed'
   return isAtOtherSite(turn, session) ? OTHER_SITE : undefined
@@ -66,8 +67,8 @@ const isKeyCurrent = ({ phase, services, config }: MonitorState, { identity }: S
   const { proved } = identity
   // Outside a quorum, this monitor's keys may be outdated or missing.
   if (proved === undefined || (phase !== 'leader' && phase !== 'peon')) return true
-  const now = authOf({ data: services.auth.keys, keyring: config.keyring }, identity.entityName)
-  if (now === undefined || now === proved) return now !== undefined
-  const [caps, provedCaps] = [now.caps.get('mon'), proved.caps.get('mon')]
-  return isKeyOf(now, proved.key) && caps !== undefined && provedCaps?.equals(caps) === true
+  const currentAuth = authOf({ data: services.auth.keys, keyring: config.keyring }, identity.entityName)
+  if (currentAuth === undefined || currentAuth === proved) return currentAuth !== undefined
+  const [caps, provedCaps] = [currentAuth.caps.get('mon'), proved.caps.get('mon')]
+  return isKeyOf(currentAuth, proved.key) && caps !== undefined && provedCaps?.equals(caps) === true
 }

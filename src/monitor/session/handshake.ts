@@ -15,7 +15,7 @@ import { withCommittedMax } from '../../auth/global-id.ts'
 import type { EntityAddr } from '../../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { authOptions } from '../../service/auth/auth-options.ts'
-import { isWithdrawn, WITHDRAWN } from '../disk/state.ts'
+import { isWithdrawn, WITHDRAWN_REASON } from '../disk/state.ts'
 import type { MonitorEvent } from '../event.ts'
 import { isMoving } from '../quorum/move.ts'
 import type { MonitorState } from '../state.ts'
@@ -25,13 +25,13 @@ const AUTH_ATTEMPTS_MAX = 4096
 
 /** Returns the reason for refusing a new handshake, or undefined if it may proceed. */
 export const whyNoHandshake = (state: MonitorState, peerType: number): string | undefined => {
-  if (isWithdrawn(state) && peerType !== ENTITY_TYPE.mon) return WITHDRAWN
+  if (isWithdrawn(state) && peerType !== ENTITY_TYPE.mon) return WITHDRAWN_REASON
   return state.authAttempts.size >= AUTH_ATTEMPTS_MAX
     ? `more than ${AUTH_ATTEMPTS_MAX} open handshakes`
     : undefined
 }
 
-export const serverOf = (state: MonitorState): AuthServer => ({
+export const authServerOf = (state: MonitorState): AuthServer => ({
   keys: { data: state.services.auth.keys, keyring: state.config.keyring },
   options: authOptions(state.config.options, state.monmap.ciphers),
   globalIds: state.globalIds,
@@ -59,7 +59,7 @@ export const storeAuthStep = (
   })
 }
 
-const finish = (
+const finishAuthStep = (
   turn: Turn<'session'>,
   event: { readonly attempt: number; readonly socketAddr: EntityAddr },
   step: AuthStep,
@@ -81,7 +81,7 @@ export const handleAuthRequest = (
     turn.emit({ _tag: 'AuthReplyReady', attempt: event.attempt, reply })
     return
   }
-  finish(turn, event, startAuth(serverOf(state), event, authEvent(turn)))
+  finishAuthStep(turn, event, startAuth(authServerOf(state), event, authEvent(turn)))
 }
 
 export const handleAuthRequestMore = (
@@ -94,7 +94,7 @@ export const handleAuthRequestMore = (
     turn.emit({ _tag: 'AuthReplyReady', attempt: event.attempt, reply })
     return
   }
-  finish(turn, event, continueAuth(serverOf(turn.state), attempt, event.payload, authEvent(turn)))
+  finishAuthStep(turn, event, continueAuth(authServerOf(turn.state), attempt, event.payload, authEvent(turn)))
 }
 
 /** Forgets the handshake of a peer that disconnected before it was authenticated. */
@@ -104,7 +104,7 @@ export const closeAttempt = (turn: Turn<'session'>, attempt: number): void =>
 export const authEvent = (turn: Turn): AuthEvent => ({ now: turn.now, entropy: turn.entropy })
 
 /** Adopts the committed maximum, below which global ids may be assigned. */
-export const noteMaxGlobalId = (turn: Turn<'session'>): void => {
+export const adoptMaxGlobalId = (turn: Turn<'session'>): void => {
   const { globalIds, services } = turn.state
   turn.update({ globalIds: withCommittedMax(globalIds, services.auth.maxGlobalId) })
 }

@@ -2,7 +2,7 @@
  * Peers of the legacy protocol before their login: they may only log in, and ask for this monitor's status. All their other
  * messages are dropped unread.
  *
- * Limits: a status report is expensive, so at most one is created per `PONG_MS`, and sent to all peers that ask meanwhile.
+ * Limits: a status report is expensive, so at most one is created per `PONG_INTERVAL_MS`, and sent to all peers that ask meanwhile.
  * Differs (refuses): Without a quorum, Ceph keeps a client that logs in over msgr v1 waiting until the monitor's lease has ended;
  *          this monitor refuses it at once, as over msgr v2. Ceph also lets peers that have not logged in raise the limit of global
  *          ids; this monitor does not.
@@ -13,11 +13,11 @@ import { monMapBytesFor } from '../../map/mon-map/mon-map.ts'
 import { MAuth } from '../../message/auth.ts'
 import { MPing } from '../../message/ping.ts'
 import type { MonitorEvent } from '../event.ts'
-import { pong } from '../tell/tell.ts'
+import { pingReport } from '../tell/tell.ts'
 import type { Turn } from '../turn.ts'
-import { authEvent, storeAuthStep, serverOf, whyNoHandshake } from './handshake.ts'
+import { authEvent, storeAuthStep, authServerOf, whyNoHandshake } from './handshake.ts'
 
-const PONG_MS = 1000
+const PONG_INTERVAL_MS = 1000
 
 type LoginMessageReceived = Extract<MonitorEvent, { readonly _tag: 'LoginMessageReceived' }>
 
@@ -33,7 +33,7 @@ export const handleLoginMessage = (turn: Turn<'session'>, event: LoginMessageRec
 const logIn = (turn: Turn<'session'>, event: LoginMessageReceived, message: MAuth): void => {
   const { attempt: connection, tid, peerType } = event
   const { authAttempts, monmap } = turn.state
-  const server = serverOf(turn.state)
+  const server = authServerOf(turn.state)
   const { protocol, payload } = message
   const reason = protocol === 0 ? whyNoHandshake(turn.state, peerType) : undefined
   if (reason !== undefined) {
@@ -61,8 +61,8 @@ const logIn = (turn: Turn<'session'>, event: LoginMessageReceived, message: MAut
 const reportFor = (turn: Turn<'session'>): string => {
   const last = turn.state.pong
   const ageMs = turn.steadyMs - last.sinceMs
-  if (ageMs < PONG_MS) return last.report
-  const report = pong(turn)
+  if (ageMs < PONG_INTERVAL_MS) return last.report
+  const report = pingReport(turn)
   turn.update({ pong: { sinceMs: turn.steadyMs, report } })
   return report
 }

@@ -9,7 +9,7 @@ import { wireBytes } from '../../base/text.ts'
 import { SERVICE_ORDER } from '../../service/contract.ts'
 import { healthDetailText } from '../../service/health/status.ts'
 import { healthOf } from '../../service/health/gather.ts'
-import { type Changes, touches } from '../../store/changes.ts'
+import { type Changes, hasChangedKey } from '../../store/changes.ts'
 import type { SessionState } from './state.ts'
 import { monStatusJson } from '../status/mon-status.ts'
 import { storeSubscriptions } from './subscribers.ts'
@@ -59,12 +59,14 @@ const storedChecks = ({ state }: Turn): DigestHealth =>
 
 /** After a commit: sends a digest when the health has changed. */
 export const sendChangedHealth = (turn: Turn<'session'>, changes: Changes): void => {
-  if (!touches(changes, 'health')) return
+  if (!hasChangedKey(changes, 'health')) return
   const before = turn.state.digestHealth
   const stored = storedChecks(turn)
   const isSame = stored.every((checks, i) => {
-    const known = before[i]
-    return checks === known || (checks !== undefined && known !== undefined && checks.equals(known))
+    const sentChecks = before[i]
+    return (
+      checks === sentChecks || (checks !== undefined && sentChecks !== undefined && checks.equals(sentChecks))
+    )
   })
   if (!isSame && subscribersOf(turn).length > 0) turn.schedule('digest')
 }

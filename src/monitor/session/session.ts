@@ -12,9 +12,9 @@ import { countSession, type FeatureMap } from '../../codec/type/feature-map.ts'
 import type { Peer } from '../../net/contract.ts'
 import type { SessionState } from './state.ts'
 import { dropSubscriptions } from './subscribers.ts'
-import { noteUsedKey } from './used-key.ts'
+import { recordUsedKey } from './used-key.ts'
 import type { Turn } from '../turn.ts'
-import { claimToShow, identified, MON_IDENTITY } from '../../service/sender.ts'
+import { claimToShow, senderFieldsOf, MON_IDENTITY } from '../../service/sender.ts'
 
 /** Beyond this many sessions, new ones are refused. */
 export const SESSIONS_MAX = 20_000
@@ -42,7 +42,7 @@ export const openSession = (turn: Turn<'session'>, connection: number, peer: Pee
       : expectDefined(peer.identity, `identity of connection ${connection}`)
   const session: SessionState = {
     id: connection,
-    ...identified(peer, identity),
+    ...senderFieldsOf(peer, identity),
     addrs: peer.addrs,
     socketAddr: peer.socketAddr,
     features: peer.features,
@@ -55,13 +55,13 @@ export const openSession = (turn: Turn<'session'>, connection: number, peer: Pee
   }
   turn.update({
     sessions: turn.state.sessions.with(connection, session),
-    features: countedFeatures(turn.state.features, session, 1n),
+    features: withSessionCounted(turn.state.features, session, 1n),
   })
-  noteUsedKey(turn, session.identity)
+  recordUsedKey(turn, session.identity)
   turn.count('mon.session_add')
 }
 
-const countedFeatures = (counts: FeatureMap, session: SessionState, change: 1n | -1n): FeatureMap =>
+const withSessionCounted = (counts: FeatureMap, session: SessionState, change: 1n | -1n): FeatureMap =>
   session.sender.kind === 'mon'
     ? counts
     : countSession(counts, claimToShow(session.claimed).type, session.features, change)
@@ -81,7 +81,7 @@ export const closeSession = (turn: Turn<'session'>, connection: number): void =>
   if (session !== undefined) turn.count('mon.session_rm')
   turn.update({
     sessions: state.sessions.without(connection),
-    features: session === undefined ? state.features : countedFeatures(state.features, session, -1n),
+    features: session === undefined ? state.features : withSessionCounted(state.features, session, -1n),
     monConnections: withoutEntry(state.monConnections, connection),
   })
   turn.defer({ _tag: 'SessionClosed', connection })

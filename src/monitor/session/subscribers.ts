@@ -21,12 +21,12 @@ export const SUBSCRIPTION_RULES: readonly SubscriptionRule[] = SERVICE_ORDER.fla
   [...(SERVICES[service].subscriptions ?? [])].map(([name, needs]) => ({ name, service, needs })),
 )
 
-const BY_NAME = new Map(SUBSCRIPTION_RULES.map((rule) => [rule.name, rule]))
-const BY_PREFIX = SUBSCRIPTION_RULES.filter(({ name }) => /[:.]$/.test(name))
+const RULES_BY_NAME = new Map(SUBSCRIPTION_RULES.map((rule) => [rule.name, rule]))
+const PREFIX_RULES = SUBSCRIPTION_RULES.filter(({ name }) => /[:.]$/.test(name))
 
 /** Returns the rule for the subscription `what`, or undefined if no service declares it. */
 export const ruleOf = (what: string): SubscriptionRule | undefined =>
-  BY_NAME.get(what) ?? BY_PREFIX.find(({ name }) => what.startsWith(name))
+  RULES_BY_NAME.get(what) ?? PREFIX_RULES.find(({ name }) => what.startsWith(name))
 
 /** For each service, the sessions that have any subscription to it. */
 export type Subscribers = { readonly [N in ServiceName]?: Table<number, true> }
@@ -55,8 +55,13 @@ export const storeSubscriptions = (turn: Turn<'session'>, session: SessionState)
   turn.update({
     sessions: sessions.with(session.id, session),
     subscribers: changes.reduce((all, service) => {
-      const of = all[service] ?? Table.empty<number, true>()
-      return { ...all, [service]: after.has(service) ? of.with(session.id, true) : of.without(session.id) }
+      const serviceSubscribers = all[service] ?? Table.empty<number, true>()
+      return {
+        ...all,
+        [service]: after.has(service)
+          ? serviceSubscribers.with(session.id, true)
+          : serviceSubscribers.without(session.id),
+      }
     }, subscribers),
   })
 }

@@ -14,7 +14,7 @@ import { mayDo } from '../../service/access.ts'
 import { SERVICE_ORDER, type ServiceName } from '../../service/contract.ts'
 import { SERVICES } from '../../service/registry.ts'
 import { MGR_DIGEST, sendMgrDigests } from './mgr-digest.ts'
-import { newestIn } from './osdmap-push.ts'
+import { newestOsdmapEpochIn } from './osdmap-push.ts'
 import type { SessionState } from './state.ts'
 import { storeSubscriptions, ruleOf } from './subscribers.ts'
 import type { Turn } from '../turn.ts'
@@ -57,12 +57,12 @@ export const handleSubscribe = (turn: Turn<'session'>, connection: number, m: MM
     if (subscriptions.size < SUBSCRIPTIONS_MAX) subscriptions.set(what, item)
   }
   const osdmapStart = m.what.get('osdmap')?.start
-  const resent = osdmapStart !== undefined && BigInt(session.osdmapSent) > osdmapStart
+  const needsResend = osdmapStart !== undefined && BigInt(session.osdmapSent) > osdmapStart
   const updated: SessionState = {
     ...session,
     subscriptions,
     hostname: m.hostname === '' ? session.hostname : m.hostname.slice(0, NAME_CHARS_MAX),
-    osdmapSent: resent ? 0 : session.osdmapSent,
+    osdmapSent: needsResend ? 0 : session.osdmapSent,
   }
   storeSubscriptions(turn, updated)
   const names = permitted.map(([what]) => what).filter((what) => subscriptions.has(what))
@@ -95,7 +95,7 @@ const markBehind = (turn: Turn<'session'>, connection: number, what: string): vo
 }
 
 /** The queue `catchUp`: sends a chunk to the next session that is behind. */
-export const pushBehind = (turn: Turn<'session'>): void => {
+export const pushCatchUpChunk = (turn: Turn<'session'>): void => {
   const { unsent } = turn.state
   const [connection] = roundRobinKeys(unsent.behind, unsent.nextBehind)
   if (connection === undefined) return
@@ -119,7 +119,7 @@ const checkSubscription = (turn: Turn<'session'>, connection: number, what: stri
   // A full map does not count: an OSD may still need the epochs before it.
   const osdmapSent =
     name === 'osdmap' && subscription.start > 0n
-      ? newestIn(reply.messages, session.osdmapSent)
+      ? newestOsdmapEpochIn(reply.messages, session.osdmapSent)
       : session.osdmapSent
   if (subscription.onetime && reply.isPartial !== true) {
     subscriptions.delete(what)
@@ -166,8 +166,8 @@ export const pushUnsent = (turn: Turn<'session'>): void => {
       if (items >= STEP_ITEMS_MAX) break
       checked.push(connection)
       const names = [...(turn.state.sessions.get(connection)?.subscriptions.keys() ?? [])]
-      const ofService = names.filter((what) => ruleOf(what)?.service === service)
-      items += Math.max(1, checkSubscriptions(turn, connection, ofService))
+      const serviceNames = names.filter((what) => ruleOf(what)?.service === service)
+      items += Math.max(1, checkSubscriptions(turn, connection, serviceNames))
     }
     const { unsent } = turn.state
     const { [service]: _, ...others } = to
@@ -175,9 +175,13 @@ export const pushUnsent = (turn: Turn<'session'>): void => {
       turn.update({ unsent: { ...unsent, to: others, next: 0 } })
       continue
     }
-    const left = sessions.withoutAll(checked)
+    const uncheckedSessions = sessions.withoutAll(checked)
     turn.update({
-      unsent: { ...unsent, to: { ...others, [service]: left }, next: 1 + (checked.at(-1) ?? next - 1) },
+      unsent: {
+        ...unsent,
+        to: { ...others, [service]: uncheckedSessions },
+        next: 1 + (checked.at(-1) ?? next - 1),
+      },
     })
     turn.schedule('subscribers')
     return

@@ -1,12 +1,12 @@
 /** Records a pending key that an entity has used to log in here; the key is reported to the leader at the next tick. */
-import { stillPending, usedKeysOf } from '../../auth/used-key.ts'
+import { filterPendingKeys, usedKeysOf } from '../../auth/used-key.ts'
 import type { AuthIdentity } from '../../auth/contract.ts'
 import type { Turn } from '../turn.ts'
 
-export const noteUsedKey = (turn: Turn<'session'>, { entityName: name, proved }: AuthIdentity): void => {
+export const recordUsedKey = (turn: Turn<'session'>, { entityName: name, proved }: AuthIdentity): void => {
   const { services, usedPendingKeys } = turn.state
   if (proved === undefined) return
-  const [used] = stillPending(services.auth.keys.secrets, usedKeysOf([{ name, key: proved.key }]))
+  const [used] = filterPendingKeys(services.auth.keys.secrets, usedKeysOf([{ name, key: proved.key }]))
   if (used !== undefined) turn.update({ usedPendingKeys: usedKeysOf([...usedPendingKeys.values(), used]) })
 }
 
@@ -14,5 +14,7 @@ export const noteUsedKey = (turn: Turn<'session'>, { entityName: name, proved }:
 export const forgetUsedKeys = (turn: Turn<'session'>): void => {
   const { services, usedPendingKeys } = turn.state
   if (usedPendingKeys.size > 0)
-    turn.update({ usedPendingKeys: usedKeysOf(stillPending(services.auth.keys.secrets, usedPendingKeys)) })
+    turn.update({
+      usedPendingKeys: usedKeysOf(filterPendingKeys(services.auth.keys.secrets, usedPendingKeys)),
+    })
 }

@@ -42,7 +42,7 @@ export const clusterStatusJson = (state: MonitorState, context: Context, session
 
 const HEALTH_INDENT = '\n            '
 // Ceph separates the parts by a line with a single space.
-const BREAK = '\n \n'
+const SECTION_BREAK = '\n \n'
 const NAME_WIDTH_MIN = 3
 
 export const printClusterStatus = (state: MonitorState, context: Context, session: Session): string => {
@@ -59,14 +59,14 @@ export const printClusterStatus = (state: MonitorState, context: Context, sessio
     `    id:     ${context.fsid}\n`,
     isTentacle && context.monmap.stretchModeEnabled ? '    stretch_mode: ENABLED\n' : '',
     `    health: ${printHealth(healthOf(context), context.now, HEALTH_INDENT, HEALTH_INDENT)}\n`,
-    `${BREAK}  services:\n`,
+    `${SECTION_BREAK}  services:\n`,
     `    mon: ${spacing}${printMonSummary(state, context)}\n`,
     mgr.map.epoch > 0 ? `    mgr: ${spacing}${printMgrSummary(mgr.map, context.now)}\n` : '',
     mds === '' ? '' : `    mds: ${spacing}${mds}\n`,
     `    osd: ${spacing}${printOsdMapSummary(osdmap.map, context.now, ' '.repeat(width + 6))}`,
     printServices(mgrstat.serviceMap, width),
     printTasks(mgrstat.serviceMap),
-    `${BREAK}  data:\n`,
+    `${SECTION_BREAK}  data:\n`,
     printFsSummary(mdsmap.map),
     printPgMapSummary(mgrstat.digest),
     printProgress([...mgrstat.progressEvents.values()].filter((e) => e.addToCephS).map((e) => e.message)),
@@ -78,14 +78,14 @@ export const printClusterStatus = (state: MonitorState, context: Context, sessio
 
 const printMonSummary = (state: MonitorState, { steadyMs, release }: Context): string => {
   const { monmap, quorum } = state
-  const out = monmap.ranks.filter((_, rank) => !quorum.ranks.includes(rank))
+  const outOfQuorum = monmap.ranks.filter((_, rank) => !quorum.ranks.includes(rank))
   return (
     `${monmap.ranks.length} daemons, quorum ${quorumNames(state).join(',')} ` +
     `(age ${printTimespan(Math.max(0, steadyMs - quorum.sinceMs))})` +
     (release >= RELEASE.tentacle ? ` [leader: ${monmap.ranks[quorum.leader] ?? ''}]` : '') +
-    (out.length === 0 ? '' : `, out of quorum: ${out.join(', ')}`)
+    (outOfQuorum.length === 0 ? '' : `, out of quorum: ${outOfQuorum.join(', ')}`)
   )
 }
 
 const printProgress = (messages: readonly string[]): string =>
-  messages.length === 0 ? '' : `${BREAK}  progress:\n${messages.map((m) => `    ${m}\n`).join('')}`
+  messages.length === 0 ? '' : `${SECTION_BREAK}  progress:\n${messages.map((m) => `    ${m}\n`).join('')}`

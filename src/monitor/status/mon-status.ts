@@ -80,13 +80,13 @@ const syncJson = ({ phase, sync }: MonitorState): JsonRecord =>
       }
 
 /** Peer type → the features of its sessions. Source: ceph src/mon/mon_types.h FeatureMap::dump. */
-export const featureMapJson = (map: FeatureMap, ofCluster: number): ReadonlyMap<string, Json> =>
+export const featureMapJson = (map: FeatureMap, clusterRelease: number): ReadonlyMap<string, Json> =>
   new Map(
     sortedEntries(map, byNumber).map(([type, counts]) => [
       entityTypeName(type),
       [...counts].map(([features, num]) => ({
         features: `0x${features.toString(16)}`,
-        release: releaseName(releaseOfFeatures(features, ofCluster)),
+        release: releaseName(releaseOfFeatures(features, clusterRelease)),
         num,
       })),
     ]),

@@ -7,7 +7,7 @@ import { releaseName } from '../../codec/type/release.ts'
 import type { SessionState } from '../session/state.ts'
 import { claimToShow } from '../../service/sender.ts'
 
-export const sessionJson = (session: SessionState, ofCluster: number): JsonRecord => ({
+export const sessionJson = (session: SessionState, clusterRelease: number): JsonRecord => ({
   name: printEntityNumber(claimToShow(session.claimed)),
   // Ceph sets this field only for peers that log in under their own name; monitors are admitted by their shared key.
   entity_name: session.sender.kind === 'mon' ? '' : printEntityName(session.identity.entityName),
@@ -16,7 +16,7 @@ export const sessionJson = (session: SessionState, ofCluster: number): JsonRecor
   con_type: entityTypeName(claimToShow(session.claimed).type),
   con_features: session.features,
   con_features_hex: session.features.toString(16),
-  con_features_release: releaseName(releaseOfFeatures(session.features, ofCluster)),
+  con_features_release: releaseName(releaseOfFeatures(session.features, clusterRelease)),
   open: true,
   caps: { text: session.identity.caps.text },
   authenticated: true,

@@ -40,14 +40,14 @@ export function* versionsJson(context: Context): StoreWork<Json> {
   const osd = yield* countOsdMetadata(context, property)
   const mds = new Map(countMetadata(context.committed.mdsmap.metadata.values(), property))
   // From Reef on, kinds of daemons that the cluster does not have are omitted.
-  const own = Object.entries({ mon, mgr, osd, mds }).filter(
+  const coreKinds = Object.entries({ mon, mgr, osd, mds }).filter(
     ([, counts]) => context.release < SINCE.versionsWithoutEmpty || counts.size > 0,
   )
-  const others = otherServices(context.committed.mgrstat.serviceMap).map(([name, { daemons }]) => {
+  const otherKinds = otherServices(context.committed.mgrstat.serviceMap).map(([name, { daemons }]) => {
     const metadata = [...daemons.values()].map((daemon) => daemon.metadata)
     return [name, new Map(countMetadata(metadata, property))] as const
   })
-  const kinds = [...own, ...others]
+  const kinds = [...coreKinds, ...otherKinds]
   const overall = new Map<string, number>()
   for (const [, counts] of kinds)
     for (const [version, n] of counts) overall.set(version, (overall.get(version) ?? 0) + n)
@@ -55,7 +55,7 @@ export function* versionsJson(context: Context): StoreWork<Json> {
 }
 
 /** Groups the names of daemons by host. */
-const byHost = (
+const groupByHost = (
   daemons: Iterable<readonly [string, ReadonlyMap<string, string>]>,
 ): ReadonlyMap<string, string[]> => {
   const hosts = new Map<string, string[]>()
@@ -69,18 +69,18 @@ const byHost = (
 /** Lists the daemons of `type` (mon, osd, mds, mgr or all) by host. Returns undefined for `mds` if no MDS has ever registered. */
 export function* nodesJson(context: Context, type: string): StoreWork<Json | undefined> {
   const hasMds = hasMdsMetadata(context.store)
-  const mon = byHost(monMetadataOf(context))
+  const mon = groupByHost(monMetadataOf(context))
   const isListed = (id: number): boolean =>
     context.release < SINCE.nodesWithoutDestroyed ||
     (osdOf(context.committed.osdmap.map, id).state & OSD_STATE.DESTROYED) === 0
-  const osdNames = byHost(
+  const osdNames = groupByHost(
     [...(yield* metadataOfOsds(context, 'hostname'))]
       .filter(([id]) => isListed(id))
       .map(([id, fields]) => [String(id), fields] as const),
   )
   const osd = new Map([...osdNames].map(([host, ids]) => [host, ids.map(Number)]))
-  const mgr = byHost(context.committed.mgr.metadata)
-  const mds = byHost(
+  const mgr = groupByHost(context.committed.mgr.metadata)
+  const mds = groupByHost(
     allDaemons(context.committed.mdsmap.map).map(({ gid, name }) => [
       name,
       context.committed.mdsmap.metadata.get(gid) ?? new Map<string, string>(),

@@ -18,7 +18,7 @@ import type { SyncState } from './state.ts'
 /** The bounds of the pause between proposals. The maximum is Ceph's default paxos_propose_interval. */
 const PAUSE_MS = { min: 10, max: 1000 }
 /** After this time plus four request intervals without a request, the syncing monitor is assumed to have given up. */
-const QUIET_MS = 4000
+const REQUEST_TIMEOUT_MS = 4000
 
 /**
  * On the provider, notifies the leader of a chunk request. `roundMs` is the time since the peer's last request. Requests of the vault are
@@ -44,7 +44,7 @@ const recentChunk = ({
   },
   steadyMs,
 }: Turn): SyncState['lastChunk'] =>
-  lastChunk !== undefined && steadyMs - lastChunk.atMs <= QUIET_MS + 4 * lastChunk.roundMs
+  lastChunk !== undefined && steadyMs - lastChunk.atMs <= REQUEST_TIMEOUT_MS + 4 * lastChunk.roundMs
     ? lastChunk
     : undefined
 

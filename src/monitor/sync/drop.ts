@@ -5,32 +5,32 @@
  * time, so that no message to a peer refers to versions that no longer exist.
  */
 import { monMapBytes } from '../../map/mon-map/mon-map.ts'
-import { PAXOS_PREFIX, type Stored } from '../../paxos/state.ts'
+import { PAXOS_PREFIX, type PersistentState } from '../../paxos/state.ts'
 import { erase, type Op, put, putU64 } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { Turn } from '../turn.ts'
 import { ERASE_SYNCED } from './state.ts'
 
 /** Whether a full store sync has started, or was requested by `sync_force`, and has not finished. */
-export const isHalfCopied = (store: StoreView): boolean =>
+export const isSyncIncomplete = (store: StoreView): boolean =>
   store.u64('mon_sync', 'in_sync') !== 0n || store.u64('mon_sync', 'force_sync') !== 0n
 
 /** The operations that empty a store, except for its monitor's promises. */
-export const dropOps = ({ lastPn, acceptedPn }: Stored): readonly Op[] => [
+export const dropOps = ({ lastPn, acceptedPn }: PersistentState): readonly Op[] => [
   ...ERASE_SYNCED,
   putU64(PAXOS_PREFIX, 'last_pn', lastPn),
   putU64(PAXOS_PREFIX, 'accepted_pn', acceptedPn),
 ]
 
 /** Empties the store, except for this monitor's own data and a monmap to start with. `markerOps` are written in the same transaction. */
-export const dropStore = (turn: Turn, note: readonly Op[] = []): void => {
+export const dropStore = (turn: Turn, markerOps: readonly Op[] = []): void => {
   const monmap = put('mon_sync', 'latest_monmap', monMapBytes(turn.state.monmap))
-  turn.write([monmap, ...note, ...dropOps(turn.state.paxos.stored)], true)
+  turn.write([monmap, ...markerOps, ...dropOps(turn.state.paxos.stored)], true)
   turn.defer({ _tag: 'StoreChanged', action: 'StoreDropped' })
 }
 
 /** Marks the store, so that the next start clears it and syncs from a peer. Source: ceph src/mon/Monitor.cc Monitor::sync_force. */
-export const forceCopyAtNextStart = (turn: Turn<'sync'>): void => {
+export const forceSyncAtNextStart = (turn: Turn<'sync'>): void => {
   const { monmap, sync } = turn.state
   turn.write(
     [put('mon_sync', 'latest_monmap', monMapBytes(monmap)), putU64('mon_sync', 'force_sync', 1n)],
@@ -40,7 +40,7 @@ export const forceCopyAtNextStart = (turn: Turn<'sync'>): void => {
 }
 
 /** Removes the sync markers, because the store is consistent again and must be kept at the next start. */
-export const endCopy = (turn: Turn<'sync'>): void => {
+export const clearSyncMarkers = (turn: Turn<'sync'>): void => {
   turn.write(
     ['in_sync', 'force_sync', 'last_committed_floor'].map((key) => erase('mon_sync', key)),
     true,
@@ -54,7 +54,7 @@ export const endCopy = (turn: Turn<'sync'>): void => {
  * Removes the sync markers if the quorum has sent this monitor everything without a sync. Otherwise the next start would drop the values
  * that this monitor accepts from now on.
  */
-export const endUnnecessaryCopy = (turn: Turn<'sync'>): void => {
+export const endUnnecessarySync = (turn: Turn<'sync'>): void => {
   const { paxos, store, sync } = turn.state
-  if (!sync.isSyncForced && paxos.stored.lastCommitted > 0n && isHalfCopied(store)) endCopy(turn)
+  if (!sync.isSyncForced && paxos.stored.lastCommitted > 0n && isSyncIncomplete(store)) clearSyncMarkers(turn)
 }

@@ -19,24 +19,25 @@ import type { Turn } from '../turn.ts'
 import { paxosValues } from './values.ts'
 
 /** The flag in a probe reply's `requiredFeatures` that tells the prober to sync first. */
-const MUST_COPY = 1n << 63n
+const MUST_SYNC_FLAG = 1n << 63n
 
 /** Whether more than one version is missing. Copying in chunks does not help with a single value. */
-export const lacksSeveral = (own: bigint, peers: bigint): boolean => own + 1n < peers
+export const lacksSeveralVersions = (ownVersion: bigint, peerVersion: bigint): boolean =>
+  ownVersion + 1n < peerVersion
 
 /** Whether a peer with the version `last` is at most paxos_max_join_drift versions behind this monitor. */
 export const isWithinDrift = ({ state }: Turn, last: bigint): boolean =>
   last + BigInt(state.config.options.int('paxos_max_join_drift')) >= state.paxos.stored.lastCommitted
 
 /** Returns `requiredFeatures` for the reply to a probe. Reads at most SHARE_BYTES_MAX plus one value. */
-export const mustCopyFlag = (turn: Turn, { paxosLastVersion: last }: MMonProbe): bigint => {
+export const mustSyncFlag = (turn: Turn, { paxosLastVersion: last }: MMonProbe): bigint => {
   const { state } = turn
   const { lastCommitted } = state.paxos.stored
-  if (last === 0n || !lacksSeveral(last, lastCommitted) || !isWithinDrift(turn, last)) return 0n
+  if (last === 0n || !lacksSeveralVersions(last, lastCommitted) || !isWithinDrift(turn, last)) return 0n
   let bytes = 0
   for (const [, value] of paxosValues(state.store, last + 1n, lastCommitted)) {
     bytes += value.length
-    if (bytes > limitsOf(state).shareBytesMax) return MUST_COPY
+    if (bytes > limitsOf(state).shareBytesMax) return MUST_SYNC_FLAG
   }
   return 0n
 }
@@ -68,5 +69,5 @@ export const lastVersionFor = ({ state }: Turn, { name }: MMonProbe): bigint => 
 
 /** Whether a probe reply indicates that this monitor's missing values are too large for one message. */
 export const lacksTooManyBytes = ({ state }: Turn, reply: MMonProbe): boolean =>
-  reply.requiredFeatures === MUST_COPY &&
-  lacksSeveral(state.paxos.stored.lastCommitted, reply.paxosLastVersion)
+  reply.requiredFeatures === MUST_SYNC_FLAG &&
+  lacksSeveralVersions(state.paxos.stored.lastCommitted, reply.paxosLastVersion)

@@ -25,12 +25,12 @@ import { paxosValues } from './values.ts'
 
 const PROVIDERS_MAX = 16
 /** How many chunks are read ahead. Chunks differ in size, and a step that finds only part of its chunk in memory must be repeated. */
-const AHEAD_CHUNKS = 3
+const READ_AHEAD_CHUNKS = 3
 const COOKIE_EPOCH_SHIFT = 24n
 // A provider's timeout is twice the requester's.
 const TIMEOUT_FACTOR = 2
 
-const NOTHING = Buffer.alloc(0)
+const NO_BYTES = Buffer.alloc(0)
 
 const sendReply = (turn: Turn, connection: number, fields: Pick<MMonSync, 'op'> & Partial<MMonSync>): void =>
   turn.send(connection, {
@@ -38,7 +38,7 @@ const sendReply = (turn: Turn, connection: number, fields: Pick<MMonSync, 'op'> 
     cookie: 0n,
     lastCommitted: 0n,
     lastKey: ['', ''],
-    chunk: NOTHING,
+    chunk: NO_BYTES,
     ...fields,
   })
 
@@ -84,7 +84,7 @@ export const handleGetCookie = (turn: Turn<'sync'>, connection: number, m: MMonS
   })
   sendReply(turn, connection, { op: SYNC_OP.COOKIE, cookie, lastCommitted })
   reportChunkRequest(turn, connection, 0)
-  if (!full && lastCommitted < last) readAhead(turn, provider, AHEAD_CHUNKS * bytesMaxOf(turn))
+  if (!full && lastCommitted < last) readAhead(turn, provider, READ_AHEAD_CHUNKS * bytesMaxOf(turn))
 }
 
 export const handleGetChunk = (turn: Turn<'sync'>, connection: number, m: MMonSync): void => {
@@ -149,27 +149,27 @@ const nextChunk = (turn: Turn, provider: SyncProvider, paxosLast: bigint): Chunk
   // The values up to this version only keep the peer from falling further behind, so they do not count towards the chunk's size.
   const recentUntil = lastCommitted + paxosLast - provider.newest
   let recent = { bytes: 0, keys: 0 }
-  const full = (): boolean => bytes - recent.bytes >= bytesMax || ops.length - recent.keys >= keysMax
+  const isFull = (): boolean => bytes - recent.bytes >= bytesMax || ops.length - recent.keys >= keysMax
   for (const [version, value] of paxosValues(store, lastCommitted + 1n, paxosLast)) {
     const isRecent = version <= recentUntil && bytes < limitsOf(turn.state).newsBytesMax
     add(PAXOS_PREFIX, version.toString(), value)
     lastCommitted = version
     if (isRecent) recent = { bytes, keys: ops.length }
-    if (full()) break
+    if (isFull()) break
   }
-  let more = false
+  let hasMoreKeys = false
   if (provider.full)
     for (const [prefix, key, value] of store.after(lastKey)) {
       if (!SYNC_PREFIXES.includes(prefix) && prefix !== REQUEST_PREFIX) continue
-      if (full()) {
-        more = true
+      if (isFull()) {
+        hasMoreKeys = true
         break
       }
       add(prefix, key, value)
       lastKey = [prefix, key]
     }
-  const done = { ...provider, lastCommitted, newest: paxosLast, lastKey }
-  return { provider: done, ops, last: !more && lastCommitted >= paxosLast }
+  const nextProvider = { ...provider, lastCommitted, newest: paxosLast, lastKey }
+  return { provider: nextProvider, ops, last: !hasMoreKeys && lastCommitted >= paxosLast }
 }
 
 /** Forgets peers that have stopped requesting chunks. */

@@ -17,11 +17,11 @@ import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { putLastCommitted } from '../../paxos/value.ts'
 import { decodeTransaction, erase, type Op, putU64, transactionOf } from '../../store/transaction.ts'
 import { StoreView } from '../../store/view.ts'
-import { testDiskBeforeCopy } from '../disk/peer.ts'
+import { testDiskBeforeSync } from '../disk/peer.ts'
 import { limitsOf } from '../limits.ts'
 import { sendToAddrs } from '../quorum/peer.ts'
 import type { Turn } from '../turn.ts'
-import { dropStore, endCopy } from './drop.ts'
+import { dropStore, clearSyncMarkers } from './drop.ts'
 import type { SyncRequester } from './state.ts'
 import { paxosValues } from './values.ts'
 
@@ -30,16 +30,16 @@ export const syncStart = (turn: Turn<'sync'>, provider: EntityAddrvec, full: boo
   turn.log(0, `store sync (${full ? 'full' : 'recent'}) from ${printAddrvec(provider)}`)
   const last = state.paxos.stored.lastCommitted
   turn.update({ sync: { ...state.sync, requester: { provider, full, cookie: 0n, startVersion: 0n } } })
-  if (full) beginFull(turn, last)
-  else testDiskBeforeCopy(turn)
-  restartTimeout(turn, COOKIE_MS_MAX)
-  send(turn, {
+  if (full) beginFullSync(turn, last)
+  else testDiskBeforeSync(turn)
+  restartTimeout(turn, COOKIE_TIMEOUT_MS)
+  sendToProvider(turn, {
     op: full ? SYNC_OP.GET_COOKIE_FULL : SYNC_OP.GET_COOKIE_RECENT,
     lastCommitted: full ? 0n : last,
   })
 }
 
-const beginFull = (turn: Turn<'sync'>, last: bigint): void => {
+const beginFullSync = (turn: Turn<'sync'>, last: bigint): void => {
   const { sync } = turn.state
   const floor = sync.lastCommittedFloor > last ? sync.lastCommittedFloor : last
   turn.update({ sync: { ...sync, lastCommittedFloor: floor } })
@@ -55,9 +55,9 @@ const PROVIDER_PROMISE_KEYS: ReadonlySet<string> = new Set([
 ])
 
 /** The timeout for the cookie. It is short, because a provider issues a cookie at once, whereas reading a chunk may take long. */
-const COOKIE_MS_MAX = 10_000
+const COOKIE_TIMEOUT_MS = 10_000
 /** After a socket to the provider is lost, the time within which the provider must reply on a new socket. */
-const RECONNECT_MS_MAX = 5000
+const RECONNECT_TIMEOUT_MS = 5000
 
 const restartTimeout = (turn: Turn, msMax = Infinity): void => {
   const ms = Math.min(turn.state.config.options.ms('mon_sync_timeout'), msMax)
@@ -76,22 +76,22 @@ const isProvider = ({ state: { sync } }: Turn, addrs: EntityAddrvec): boolean =>
  * Differs (timing): During a store sync, a monitor notices within seconds that its provider is gone; Ceph's monitor notices it after
  * mon_sync_timeout, a minute.
  */
-export const providerLost = (turn: Turn, addrs: EntityAddrvec, isRefused: boolean): void => {
+export const handleProviderLost = (turn: Turn, addrs: EntityAddrvec, isRefused: boolean): void => {
   if (!isProvider(turn, addrs)) return
   if (isRefused) turn.defer({ _tag: 'Bootstrap', reason: 'the sync provider refuses connections' })
-  else restartTimeout(turn, RECONNECT_MS_MAX)
+  else restartTimeout(turn, RECONNECT_TIMEOUT_MS)
 }
 
 /** Aborts the sync if the session with its provider was reset: messages in flight are lost, so the last request will get no reply. */
-export const providerReset = (turn: Turn, connection: number): void => {
+export const handleProviderReset = (turn: Turn, connection: number): void => {
   const addrs = turn.state.monConnections.get(connection)?.addrs
   if (addrs !== undefined && isProvider(turn, addrs))
     turn.defer({ _tag: 'Bootstrap', reason: 'the session with the sync provider was reset' })
 }
 
-const NOTHING = Buffer.alloc(0)
+const NO_BYTES = Buffer.alloc(0)
 
-const send = (turn: Turn, fields: Pick<MMonSync, 'op'> & Partial<MMonSync>): void => {
+const sendToProvider = (turn: Turn, fields: Pick<MMonSync, 'op'> & Partial<MMonSync>): void => {
   const { requester } = turn.state.sync
   if (requester === undefined) return
   sendToAddrs(turn, requester.provider, {
@@ -99,7 +99,7 @@ const send = (turn: Turn, fields: Pick<MMonSync, 'op'> & Partial<MMonSync>): voi
     cookie: requester.cookie,
     lastCommitted: 0n,
     lastKey: ['', ''],
-    chunk: NOTHING,
+    chunk: NO_BYTES,
     ...fields,
   })
 }
@@ -109,9 +109,9 @@ export const handleSyncReply = (turn: Turn<'sync'>, connection: number, m: MMonS
   const { requester } = turn.state.sync
   const from = turn.state.monConnections.get(connection)?.addrs ?? []
   if (requester === undefined || !isProvider(turn, from)) {
-    const whose =
+    const explanation =
       requester === undefined ? 'no copy is under way' : `the provider is ${printAddrvec(requester.provider)}`
-    turn.log(1, `sync reply ${m.op} of ${printAddrvec(from)} ignored: ${whose}`)
+    turn.log(1, `sync reply ${m.op} of ${printAddrvec(from)} ignored: ${explanation}`)
     return
   }
   switch (m.op) {
@@ -124,7 +124,7 @@ export const handleSyncReply = (turn: Turn<'sync'>, connection: number, m: MMonS
         },
       })
       restartTimeout(turn)
-      send(turn, { op: SYNC_OP.GET_CHUNK })
+      sendToProvider(turn, { op: SYNC_OP.GET_CHUNK })
       return
     case SYNC_OP.CHUNK:
     case SYNC_OP.LAST_CHUNK:
@@ -147,7 +147,7 @@ const applyChunk = (turn: Turn<'sync'>, requester: SyncRequester, m: MMonSync): 
   const isLast = m.op === SYNC_OP.LAST_CHUNK
   if (!isLast) {
     // Request the next chunk before the write, which would delay the request. The provider then reads while this monitor writes.
-    send(turn, { op: SYNC_OP.GET_CHUNK })
+    sendToProvider(turn, { op: SYNC_OP.GET_CHUNK })
     restartTimeout(turn)
   }
   if (!requester.full) return void applyRecentChunk(turn, chunk, m)
@@ -169,7 +169,7 @@ const applyRecentChunk = (
   if (values === undefined) return void abortForMissingValues(turn, lastCommitted)
   turn.write([...chunk, ...values.ops, putLastCommitted(version(lastCommitted))], true)
   turn.defer({ _tag: 'StoreChanged', action: 'StoreReplaced' })
-  if (op === SYNC_OP.LAST_CHUNK) finish(turn)
+  if (op === SYNC_OP.LAST_CHUNK) finishSync(turn)
 }
 
 /**
@@ -191,7 +191,7 @@ export const applyValues = (turn: Turn<'sync'>): void => {
     return
   }
   turn.write([...values.ops, putLastCommitted(version(lastVersion)), eraseUnaccepted(lastVersion)], true)
-  finish(turn)
+  finishSync(turn)
 }
 
 const abortForMissingValues = (turn: Turn, last: bigint): void =>
@@ -223,8 +223,8 @@ const valuesAfter = (
 // Erases the value that the provider was about to commit, which a full sync may include. This monitor has not accepted it.
 const eraseUnaccepted = (last: bigint): Op => erase(PAXOS_PREFIX, (last + 1n).toString())
 
-const finish = (turn: Turn<'sync'>): void => {
-  endCopy(turn)
+const finishSync = (turn: Turn<'sync'>): void => {
+  clearSyncMarkers(turn)
   turn.emit({ _tag: 'StopTimer', timer: 'sync' })
   turn.defer({ _tag: 'StoreChanged', action: 'StoreReplaced' })
   turn.defer({ _tag: 'Refresh', then: undefined })

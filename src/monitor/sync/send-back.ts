@@ -20,14 +20,18 @@ import { rankOfConnection } from '../quorum/peer.ts'
 import { probeMessage } from '../quorum/probe.ts'
 import { isCephMon } from '../release.ts'
 import type { Turn } from '../turn.ts'
-import { isWithinDrift, lacksSeveral } from './lacking.ts'
+import { isWithinDrift, lacksSeveralVersions } from './lacking.ts'
 
 /** Makes the sender of `m` probe again if it is too far behind. Returns true in that case, and `m` must not be passed to Paxos. */
-export const sendBack = (turn: Turn<'sync'>, connection: number, m: MMonPaxos): boolean => {
+export const sendBackToProbing = (turn: Turn<'sync'>, connection: number, m: MMonPaxos): boolean => {
   const { phase, election, paxos, monmap, sync } = turn.state
   const { lastCommitted } = paxos.stored
-  const sharesAt = phase === 'leader' ? PAXOS_OP.LAST : phase === 'peon' ? PAXOS_OP.COLLECT : undefined
-  if (m.op !== sharesAt || m.epoch !== election.epoch || !lacksSeveral(m.lastCommitted, lastCommitted))
+  const expectedOp = phase === 'leader' ? PAXOS_OP.LAST : phase === 'peon' ? PAXOS_OP.COLLECT : undefined
+  if (
+    m.op !== expectedOp ||
+    m.epoch !== election.epoch ||
+    !lacksSeveralVersions(m.lastCommitted, lastCommitted)
+  )
     return false
   const from = rankOfConnection(turn, connection)
   const name = monmap.ranks[from]
@@ -40,7 +44,7 @@ export const sendBack = (turn: Turn<'sync'>, connection: number, m: MMonPaxos): 
   })
   turn.send(connection, probeMessage(turn, PROBE_OP.PROBE, { paxosFirstVersion: lastCommitted }))
   if (isCephMon(turn.state, name) && isWithinDrift(turn, m.lastCommitted))
-    turn.send(connection, replyForCopy(turn, m.lastCommitted))
+    turn.send(connection, syncForcingReply(turn, m.lastCommitted))
   turn.defer({ _tag: 'Bootstrap', reason })
   return true
 }
@@ -52,12 +56,12 @@ export const sendBack = (turn: Turn<'sync'>, connection: number, m: MMonPaxos): 
  *
  * Source: ceph src/mon/Monitor.cc handle_probe_reply, which does not check whether it has sent a probe.
  */
-const replyForCopy = (turn: Turn, peersLast: bigint): MMonProbe => {
+const syncForcingReply = (turn: Turn, peerVersion: bigint): MMonProbe => {
   const { monmap, paxos, config } = turn.state
   return probeMessage(turn, PROBE_OP.REPLY, {
     monmapBytes: monMapBytes(monmap),
     paxosFirstVersion: paxos.stored.firstCommitted,
-    paxosLastVersion: peersLast + BigInt(config.options.int('paxos_max_join_drift')) + 1n,
+    paxosLastVersion: peerVersion + BigInt(config.options.int('paxos_max_join_drift')) + 1n,
   })
 }
 

@@ -4,7 +4,7 @@
  * Source: ceph src/mon/Monitor.cc Monitor::do_admin_command.
  */
 import type { ParsedCommand } from '../../service/contract.ts'
-import { shortened } from '../log/audit.ts'
+import { truncateForAudit } from '../log/audit.ts'
 
 /** Returns the line to log before the command runs, and a function for the line to log afterwards. */
 export const auditLines = (
@@ -12,7 +12,7 @@ export const auditLines = (
 ): { readonly dispatch: string; readonly end: (isDone: boolean) => string } => {
   const { prefix } = command
   const source = `from='admin socket' entity='admin socket' `
-  const values = `args=[${shortened(tellValues(command).map(valueText).join(', '))}]`
+  const values = `args=[${truncateForAudit(tellValues(command).map(valueText).join(', '))}]`
   return {
     dispatch: `${source}cmd='${prefix}' ${values}: dispatch`,
     end: (isDone) => `${source}cmd=${prefix} ${values}: ${isDone ? 'finished' : 'aborted'}`,

@@ -39,12 +39,12 @@ const fromDigest =
     value(services.mgrstat.digest)
 
 // Source: ceph src/osd/osd_types.h PG_STATE_*.
-const ACTIVE = 1n << 1n
-const CLEAN = 1n << 2n
-const PEERING = 1n << 12n
+const PG_STATE_ACTIVE = 1n << 1n
+const PG_STATE_CLEAN = 1n << 2n
+const PG_STATE_PEERING = 1n << 12n
 
 /** Counts the PGs with all these bits in their state. */
-const pgsIn = (bits: bigint) =>
+const countPgsInState = (bits: bigint) =>
   fromDigest(({ numPgByState }) =>
     [...numPgByState].reduce((sum, [state, count]) => sum + ((state & bits) === bits ? count : 0), 0),
   )
@@ -88,9 +88,13 @@ export const CLUSTER_COUNTERS: readonly PerfCounter[] = [
     'Placement groups',
     fromDigest(({ numPg }) => numPg),
   ),
-  clusterGauge('num_pg_active_clean', 'Placement groups that are active and clean', pgsIn(ACTIVE | CLEAN)),
-  clusterGauge('num_pg_active', 'Active placement groups', pgsIn(ACTIVE)),
-  clusterGauge('num_pg_peering', 'Placement groups that are peering', pgsIn(PEERING)),
+  clusterGauge(
+    'num_pg_active_clean',
+    'Placement groups that are active and clean',
+    countPgsInState(PG_STATE_ACTIVE | PG_STATE_CLEAN),
+  ),
+  clusterGauge('num_pg_active', 'Active placement groups', countPgsInState(PG_STATE_ACTIVE)),
+  clusterGauge('num_pg_peering', 'Placement groups that are peering', countPgsInState(PG_STATE_PEERING)),
   clusterGauge(
     'num_object',
     'Objects',

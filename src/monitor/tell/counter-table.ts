@@ -13,7 +13,7 @@ const { interesting } = COUNTER_PRIORITY
 const { pacific, quincy, reef } = RELEASE
 const bytes = { unit: COUNTER_UNIT.bytes } as const
 /** Neither the manager nor ceph-exporter reads counters of this priority by default. */
-const local = { priority: 0 } as const
+const lowPriority = { priority: 0 } as const
 const worker = { labels: { id: '0' }, since: reef } as const
 const untilPacific = { until: pacific } as const
 const sinceQuincy = { since: quincy } as const
@@ -27,14 +27,17 @@ export const COUNTER_TABLE = {
     'Number of connections closed due to idleness',
     worker,
   ),
-  'AsyncMessenger::Worker-0.msgr_recv_messages': count('Network received messages', local),
-  'AsyncMessenger::Worker-0.msgr_send_messages': count('Network sent messages', local),
-  'AsyncMessenger::Worker-0.msgr_recv_bytes': count('Network received bytes', { ...local, ...bytes }),
-  'AsyncMessenger::Worker-0.msgr_send_bytes': count('Network sent bytes', { ...local, ...bytes }),
-  'AsyncMessenger::Worker-0.msgr_created_connections': count('Created connection number', local),
-  'AsyncMessenger::Worker-0.msgr_active_connections': count('Active connection number', local),
+  'AsyncMessenger::Worker-0.msgr_recv_messages': count('Network received messages', lowPriority),
+  'AsyncMessenger::Worker-0.msgr_send_messages': count('Network sent messages', lowPriority),
+  'AsyncMessenger::Worker-0.msgr_recv_bytes': count('Network received bytes', { ...lowPriority, ...bytes }),
+  'AsyncMessenger::Worker-0.msgr_send_bytes': count('Network sent bytes', { ...lowPriority, ...bytes }),
+  'AsyncMessenger::Worker-0.msgr_created_connections': count('Created connection number', lowPriority),
+  'AsyncMessenger::Worker-0.msgr_active_connections': count('Active connection number', lowPriority),
   // The CPU time of the event loop, which includes all other work too.
-  'AsyncMessenger::Worker-0.msgr_running_total_time': duration('The total time of thread running', local),
+  'AsyncMessenger::Worker-0.msgr_running_total_time': duration(
+    'The total time of thread running',
+    lowPriority,
+  ),
 
   'mon.session_add': count('Created sessions', { nick: 'sadd', priority: interesting }),
   'mon.session_rm': count('Removed sessions', { nick: 'srm', priority: interesting }),

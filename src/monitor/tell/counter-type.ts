@@ -60,12 +60,15 @@ export const duration = typeOf('sum', time)
 export const latency = typeOf('average', time | average)
 export const size = typeOf('average', u64 | average)
 
-export const plus = ({ count: n, sum }: Average, amount: number): Average => ({
+export const addSample = ({ count: n, sum }: Average, amount: number): Average => ({
   count: n + 1,
   sum: sum + amount,
 })
 
-export const minus = (a: Average, b: Average): Average => ({ count: a.count - b.count, sum: a.sum - b.sum })
+export const subtractAverage = (a: Average, b: Average): Average => ({
+  count: a.count - b.count,
+  sum: a.sum - b.sum,
+})
 
 const NS_PER_MS = 1e6
 const NS_DIGITS = 9

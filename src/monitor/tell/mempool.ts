@@ -7,8 +7,8 @@ import { RELEASE } from '../../codec/type/release.ts'
 import { isOffered, type Offered } from '../../service/offered.ts'
 
 const { quincy, reef, tentacle } = RELEASE
-const old = { until: quincy } as const
-const renamed = { since: reef } as const
+const untilQuincy = { until: quincy } as const
+const sinceReef = { since: reef } as const
 
 export const MEMPOOLS = new Map<string, Offered>([
   ['bloom_filter', {}],
@@ -17,14 +17,14 @@ export const MEMPOOLS = new Map<string, Offered>([
   ['bluestore_cache_onode', {}],
   ['bluestore_cache_meta', {}],
   ['bluestore_cache_other', {}],
-  ['bluestore_Buffer', old],
-  ['bluestore_Extent', old],
-  ['bluestore_Blob', old],
-  ['bluestore_SharedBlob', old],
-  ['bluestore_cache_buffer', renamed],
-  ['bluestore_extent', renamed],
-  ['bluestore_blob', renamed],
-  ['bluestore_shared_blob', renamed],
+  ['bluestore_Buffer', untilQuincy],
+  ['bluestore_Extent', untilQuincy],
+  ['bluestore_Blob', untilQuincy],
+  ['bluestore_SharedBlob', untilQuincy],
+  ['bluestore_cache_buffer', sinceReef],
+  ['bluestore_extent', sinceReef],
+  ['bluestore_blob', sinceReef],
+  ['bluestore_shared_blob', sinceReef],
   ['bluestore_inline_bl', {}],
   ['bluestore_fsck', {}],
   ['bluestore_txc', {}],

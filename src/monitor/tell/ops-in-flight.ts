@@ -13,7 +13,7 @@ import { requestsInProgress } from '../request/under-way.ts'
 import type { MonitorState } from '../state.ts'
 import { opJson } from './op-json.ts'
 
-interface Waiting {
+interface WaitingOp {
   readonly request: Request
   readonly event: string
   readonly sinceMs: number
@@ -23,7 +23,7 @@ interface Waiting {
 /** Lists the requests in flight, in the order of their arrival. */
 export const opsInFlight = (state: MonitorState, at: Instant): Work<JsonRecord[]> => {
   const { waiters, routed, mgrClient } = state
-  const waiting: readonly Waiting[] = [
+  const waiting: readonly WaitingOp[] = [
     ...[...waiters.values()].map(({ request, until, sinceMs }) => ({
       request,
       event: eventOf(until, request),
@@ -46,10 +46,15 @@ export const opsInFlight = (state: MonitorState, at: Instant): Work<JsonRecord[]
       sinceMs,
     })),
   ]
-  const receivedMs = ({ request, sinceMs }: Waiting): number => request.receivedMs ?? sinceMs
+  const receivedMs = ({ request, sinceMs }: WaitingOp): number => request.receivedMs ?? sinceMs
   return mapItems(
     waiting.toSorted((a, b) => receivedMs(a) - receivedMs(b)),
-    (one) => opJson(opOf(one.request, receivedMs(one), one.isForwarded), [[one.event, one.sinceMs]], at),
+    (waitingOp) =>
+      opJson(
+        opOf(waitingOp.request, receivedMs(waitingOp), waitingOp.isForwarded),
+        [[waitingOp.event, waitingOp.sinceMs]],
+        at,
+      ),
   )
 }
 

@@ -40,10 +40,14 @@ export const changeText = (before: Options, after: Options, name: string): strin
  */
 export const diffOf = (state: MonitorState, { format }: ParsedCommand): Json => {
   const release = releaseOf(state)
-  const own = withStartValues(state.config.options, release)
-  const isShown = (name: string): boolean => optionsIn(release).has(name) || own.levelOf(name) !== 'default'
+  const localOptions = withStartValues(state.config.options, release)
+  const isShown = (name: string): boolean =>
+    optionsIn(release).has(name) || localOptions.levelOf(name) !== 'default'
   const hasNull = release >= RELEASE.reef && /^(plain|json)/.test(format)
-  return optionsOf(state).diff(own.changed().filter(isShown), hasNull ? new JsonNumber('null') : undefined)
+  return optionsOf(state).diff(
+    localOptions.changed().filter(isShown),
+    hasNull ? new JsonNumber('null') : undefined,
+  )
 }
 
 /** Returns `options` with a runtime change, which is validated against the types and defaults of the cluster's release. */
@@ -61,7 +65,7 @@ export const withChange = (
 export const errnoOf = (error: OptionError): number =>
   error._tag === 'UnknownOption' ? ERRNO.ENOENT : error._tag === 'NotAtRuntime' ? ERRNO.EPERM : ERRNO.EINVAL
 
-export const refusedOption = (error: OptionError, text: string): CommandReply => ({
+export const optionErrorReply = (error: OptionError, text: string): CommandReply => ({
   ...failed(ERRNO.EINVAL, text),
   code: -errnoOf(error),
 })

@@ -13,17 +13,17 @@ import { EXTRA_PROBE_PEERS_MAX } from '../quorum/bootstrap.ts'
 import type { Turn } from '../turn.ts'
 
 /** Returns the reply for a hint that is ignored because this monitor is in a quorum; otherwise undefined. */
-export const whyNoHint = ({ state }: Turn): CommandReply | undefined =>
+export const ignoredHintReply = ({ state }: Turn): CommandReply | undefined =>
   state.phase === 'leader' || state.phase === 'peon'
     ? output('mon already active; ignoring bootstrap hint\n')
     : undefined
 
 export const addPeerHint = (turn: Turn<'quorum'>, addrs: EntityAddrvec): CommandReply => {
   const name = printAddrvec(addrs)
-  const { extraProbePeers: known } = turn.state
-  if (known.size >= EXTRA_PROBE_PEERS_MAX && !known.has(name))
+  const { extraProbePeers: currentPeers } = turn.state
+  if (currentPeers.size >= EXTRA_PROBE_PEERS_MAX && !currentPeers.has(name))
     return failed(ERRNO.EINVAL, `there are ${EXTRA_PROBE_PEERS_MAX} such peers already`)
-  const peers = withEntry(known, name, addrs)
+  const peers = withEntry(currentPeers, name, addrs)
   turn.update({ extraProbePeers: peers })
   return output(
     `adding peer ${name} to list: ${[...peers.values()].sort(byAddrs).map(printAddrvec).join(',')}\n`,

@@ -61,19 +61,23 @@ export const countersOf = (state: MonitorState): readonly PerfCounter[] => {
 
 /** Resets the counters of a group, or of `all`, to 0, except for gauges. Returns false for an unknown group. */
 export const resetCounters = (turn: Turn<'counter'>, group: string): boolean => {
-  const isOf = (path: string): boolean => group === 'all' || path.startsWith(`${group}.`)
-  if (!COUNTERS.some(({ path }) => isOf(path))) return false
+  const isInGroup = (path: string): boolean => group === 'all' || path.startsWith(`${group}.`)
+  if (!COUNTERS.some(({ path }) => isInGroup(path))) return false
   const { counters, averages, measured, forgotten } = turn.state
-  const isReset = (path: string): boolean => isOf(path) && !GAUGES.has(path)
-  const without = <A>(of: Readonly<Record<string, A>>): Readonly<Record<string, A>> =>
-    Object.fromEntries(Object.entries(of).filter(([path]) => !isReset(path)))
-  const only = <A>(of: Readonly<Record<string, A>>): Readonly<Record<string, A>> =>
-    Object.fromEntries(Object.entries(of).filter(([path]) => isReset(path)))
-  const nowForgotten: Tally = {
-    counters: { ...forgotten.counters, ...only(measured.counters) },
-    averages: { ...forgotten.averages, ...only(measured.averages) },
+  const isReset = (path: string): boolean => isInGroup(path) && !GAUGES.has(path)
+  const omitResetCounters = <A>(values: Readonly<Record<string, A>>): Readonly<Record<string, A>> =>
+    Object.fromEntries(Object.entries(values).filter(([path]) => !isReset(path)))
+  const pickResetCounters = <A>(values: Readonly<Record<string, A>>): Readonly<Record<string, A>> =>
+    Object.fromEntries(Object.entries(values).filter(([path]) => isReset(path)))
+  const newBaseline: Tally = {
+    counters: { ...forgotten.counters, ...pickResetCounters(measured.counters) },
+    averages: { ...forgotten.averages, ...pickResetCounters(measured.averages) },
   }
-  turn.update({ counters: without(counters), averages: without(averages), forgotten: nowForgotten })
+  turn.update({
+    counters: omitResetCounters(counters),
+    averages: omitResetCounters(averages),
+    forgotten: newBaseline,
+  })
   return true
 }
 

@@ -27,12 +27,12 @@ const groupCounters = (
   { logger, counter }: Selection = {},
 ): ReadonlyMap<string, ReadonlyMap<string, Json>> => {
   const groups = new Map<string, Map<string, Json>>()
-  for (const one of counters) {
-    const [group, name] = splitPath(one)
+  for (const perfCounter of counters) {
+    const [group, name] = splitPath(perfCounter)
     if ((logger ?? group) !== group) continue
     const fields = groups.get(group) ?? new Map<string, Json>()
     groups.set(group, fields)
-    const value = (counter ?? name) === name ? render(one) : undefined
+    const value = (counter ?? name) === name ? render(perfCounter) : undefined
     if (value !== undefined) fields.set(name, value)
   }
   return groups
@@ -56,7 +56,7 @@ export const perfGroups = (
 /** All groups as `counter dump` shows them. No two groups have the same name and different labels. */
 export const labelledGroups = (state: MonitorState, render: CounterRenderer): Json => {
   const counters = countersOf(state)
-  const labels = new Map(counters.map((one) => [splitPath(one)[0], one.labels ?? {}]))
+  const labels = new Map(counters.map((perfCounter) => [splitPath(perfCounter)[0], perfCounter.labels ?? {}]))
   return new Map(
     [...groupCounters(counters, render)].map(([group, fields]) => [
       group,

@@ -12,33 +12,33 @@ import { duration, gauge } from './counter-type.ts'
 import { MEMPOOLS } from './mempool.ts'
 import type { PerfCounter } from './perf-counter.ts'
 
-const local = { priority: 0 } as const
+const lowPriority = { priority: 0 } as const
 
 /** Creates the two counters of a throttle: the bytes that pending requests hold, and the limit. */
 const throttle = (option: LimitOption): readonly PerfCounter[] => [
   {
     path: `throttle-${option}.val`,
-    ...gauge('Currently taken slots', local),
+    ...gauge('Currently taken slots', lowPriority),
     value: (state) => pendingBytes(state, option),
   },
   {
     path: `throttle-${option}.max`,
-    ...gauge('Max value for throttle', local),
+    ...gauge('Max value for throttle', lowPriority),
     value: ({ config }) => config.options.int(option),
   },
 ]
 
-const none = (): number => 0
+const alwaysZero = (): number => 0
 
 /** Counters that are always 0, because Monclave has no worker threads and no memory pools. */
 const EMPTY_COUNTERS: readonly PerfCounter[] = [
-  { path: 'cct.total_workers', ...gauge('Total workers', local), value: none },
-  { path: 'cct.unhealthy_workers', ...gauge('Unhealthy workers', local), value: none },
+  { path: 'cct.total_workers', ...gauge('Total workers', lowPriority), value: alwaysZero },
+  { path: 'cct.unhealthy_workers', ...gauge('Unhealthy workers', lowPriority), value: alwaysZero },
   ...[...MEMPOOLS].flatMap(([pool, offered]) =>
     ['bytes', 'items'].map((what) => ({
       path: `mempool.${pool}_${what}`,
-      ...gauge(`mempool ${pool} total ${what}`, { ...local, ...offered }),
-      value: none,
+      ...gauge(`mempool ${pool} total ${what}`, { ...lowPriority, ...offered }),
+      value: alwaysZero,
     })),
   ),
 ]

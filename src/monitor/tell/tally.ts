@@ -1,6 +1,6 @@
 /** What has been counted and measured, by the path of the counter. */
 import type { AveragePath, CounterPath } from './counter-table.ts'
-import { type Average, minus, NO_AVERAGE, plus } from './counter-type.ts'
+import { type Average, subtractAverage, NO_AVERAGE, addSample } from './counter-type.ts'
 
 type Counters = Readonly<Partial<Record<CounterPath, number>>>
 type Averages = Readonly<Partial<Record<AveragePath, Average>>>
@@ -32,7 +32,7 @@ export const withAmounts = (
   amounts: readonly (readonly [AveragePath, number])[],
 ): Averages => {
   const sums: Partial<Record<AveragePath, Average>> = { ...averages }
-  for (const [path, amount] of amounts) sums[path] = plus(sums[path] ?? NO_AVERAGE, amount)
+  for (const [path, amount] of amounts) sums[path] = addSample(sums[path] ?? NO_AVERAGE, amount)
   return sums
 }
 
@@ -41,4 +41,5 @@ export const counterOf = ({ counters, measured, forgotten }: CounterState, path:
 
 /** Returns the current value of an average. Each average is measured either by the core or by the runtime, never by both. */
 export const averageOf = ({ averages, measured, forgotten }: CounterState, path: AveragePath): Average =>
-  averages[path] ?? minus(measured.averages[path] ?? NO_AVERAGE, forgotten.averages[path] ?? NO_AVERAGE)
+  averages[path] ??
+  subtractAverage(measured.averages[path] ?? NO_AVERAGE, forgotten.averages[path] ?? NO_AVERAGE)

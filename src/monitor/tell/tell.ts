@@ -13,11 +13,11 @@ import type { Command, Output, ParsedCommand, Request, Session } from '../../ser
 import { ERRNO } from '../../service/errno.ts'
 import { healthOf } from '../../service/health/gather.ts'
 import { healthJson } from '../../service/health/status.ts'
-import { completed } from '../../service/long-reply.ts'
+import { completeReply } from '../../service/long-reply.ts'
 import { replyEffect, failed } from '../../service/reply.ts'
 import { finishWorkOn } from '../../store/long-range.ts'
 import { requestBackup } from '../backup/backup.ts'
-import { withSignedFields } from '../command/command-table.ts'
+import { withDeclaredFields } from '../command/command-table.ts'
 import { contextOf, releaseOf } from '../context.ts'
 import { reply, runServiceEffects } from '../request/service-effect.ts'
 import { monStatusJson } from '../status/mon-status.ts'
@@ -54,7 +54,7 @@ const runRemoteTell = (turn: TellTurn, session: Session, parsed: ParsedCommand):
 /** Handles an MCommand (`ceph tell`) or an MPing. */
 export const handleTell = (turn: Turn<TellOwner | 'backup' | 'request'>, request: Request): void => {
   const { message, session } = request
-  if (message._tag === 'MPing') reply(turn, request, { _tag: 'MPing', report: pong(turn) })
+  if (message._tag === 'MPing') reply(turn, request, { _tag: 'MPing', report: pingReport(turn) })
   if (message._tag !== 'MCommand') return
   const parsed =
     message.fsid === turn.state.config.fsid
@@ -69,20 +69,20 @@ export const handleTell = (turn: Turn<TellOwner | 'backup' | 'request'>, request
  * Differs (refuses): `ceph tell --daemon-output-file` would let a client overwrite any file of the monitor's user. It works only on the
  *          admin socket.
  */
-const NO_OUTPUT_FILE =
+const OUTPUT_FILE_REFUSAL =
   '--daemon-output-file works only with `ceph daemon`; `-o FILE` saves the output on the client'
 
 const runIfAuthorized = (turn: TellTurn, session: Session, parsed: ParsedCommand): TellOutcome => {
-  const command = withSignedFields(parsed, TELL_COMMANDS)
+  const command = withDeclaredFields(parsed, TELL_COMMANDS)
   const need = { service: 'mon', perms: 'rwx', command: command.prefix }
   if (!mayDo(session, need, capabilityArgs(command))) return failed(ERRNO.EACCES, 'insufficient caps')
   return parsed.fields.has('output-file')
-    ? failed(ERRNO.EPERM, NO_OUTPUT_FILE)
+    ? failed(ERRNO.EPERM, OUTPUT_FILE_REFUSAL)
     : runRemoteTell(turn, session, command)
 }
 
 /** The status report in the reply to `ceph ping`. */
-export const pong = (turn: Turn): string => {
+export const pingReport = (turn: Turn): string => {
   const health = healthJson(healthOf(contextOf(turn)), false)
   return formatJson({ health, mon_status: monStatusJson(turn.state, turn) }, true)
 }
@@ -96,7 +96,7 @@ export const handleAdminRequest = (
   const found = findTell(parsed, releaseOf(turn.state))
   const outcome = E.isLeft(found) ? found.left : runAudited(turn, found.right.known, found.right.command)
   if ('after' in outcome) requestBackup(turn, outcome.after, { _tag: 'AdminSocket', id })
-  else turn.emit({ _tag: 'AdminReply', id, ...finishWorkOn(turn.state.store, completed(outcome)) })
+  else turn.emit({ _tag: 'AdminReply', id, ...finishWorkOn(turn.state.store, completeReply(outcome)) })
 }
 
 /**

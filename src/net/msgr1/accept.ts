@@ -27,7 +27,7 @@ import {
 } from '../../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { FEATURE, hasFeature } from '../../codec/type/feature.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import type { ByteQueue } from '../byte-queue.ts'
 import { AUTHORIZER_BYTES_MAX } from '../limit.ts'
 import type { StreamError } from './stream-error.ts'
@@ -51,7 +51,7 @@ export interface LegacyPeer {
   readonly features: bigint
 }
 
-export type Accepting =
+export type AcceptState =
   | { readonly phase: 'BANNER' }
   | { readonly phase: 'CONNECT'; readonly addr: EntityAddr }
   | { readonly phase: 'SEQ'; readonly peer: LegacyPeer }
@@ -60,7 +60,7 @@ export type Accepting =
   | { readonly phase: 'REFUSED'; readonly reason: string }
 
 interface Progress {
-  readonly next: Accepting
+  readonly next: AcceptState
   readonly reply?: Buffer
 }
 
@@ -71,10 +71,10 @@ const CONNECT_BYTES = 33
 const SEQ_BYTES = 8
 const U32_MAX = 0xffffffff
 
-const REPLY = { BADPROTOVER: 10, BADAUTHORIZER: 11, FEATURES: 12, SEQ: 13 } as const
+const REPLY_TAG = { BADPROTOVER: 10, BADAUTHORIZER: 11, FEATURES: 12, SEQ: 13 } as const
 const FLAG_LOSSY = 1
 /** Protocol version between a monitor and its clients. Source: ceph src/include/ceph_fs.h CEPH_MONC_PROTOCOL. */
-const PROTOCOL = 15
+const MONC_PROTOCOL_VERSION = 15
 
 /** Without these features, parts of the protocol have older forms, which no supported peer uses. */
 const FEATURES_REQUIRED = FEATURE.MSG_AUTH | FEATURE.RECONNECT_SEQ | FEATURE.MSGR_KEEPALIVE2
@@ -85,11 +85,13 @@ const FEATURES_OF_CEPH = FEATURE.MONENC | FEATURE.MONNAMES
  * Features that a peer needs to read our maps. They are encoded as in Nautilus, or in the form that Linux reads since 4.13.
  * Ceph before 14 would need yet another encoding.
  */
-const mapFeatures = (theirs: bigint): bigint =>
-  (theirs & FEATURES_OF_CEPH) === 0n ? FEATURE.SERVER_LUMINOUS : FEATURE.SERVER_NAUTILUS | FEATURE.MONENC
+const mapFeatures = (peerFeatures: bigint): bigint =>
+  (peerFeatures & FEATURES_OF_CEPH) === 0n
+    ? FEATURE.SERVER_LUMINOUS
+    : FEATURE.SERVER_NAUTILUS | FEATURE.MONENC
 
 export const serverBanner = ({ addr, peerAddr }: LegacyServer): Buffer =>
-  encoded((w) => {
+  toBytes((w) => {
     w.raw(MAGIC)
     encodeLegacyAddr(w, addr)
     encodeLegacyAddr(w, peerAddr)
@@ -101,7 +103,7 @@ export const serverBanner = ({ addr, peerAddr }: LegacyServer): Buffer =>
  * Errors: OtherProtocol, BadBanner, AuthorizerTooLong, ConnectSeqSpent.
  */
 export const accept = (
-  state: Accepting,
+  state: AcceptState,
   bytes: ByteQueue,
   server: LegacyServer,
 ): E.Either<StreamError, Progress | undefined> => {
@@ -174,33 +176,41 @@ const takeConnect = (
 }
 
 const validate = (connect: Connect, addr: EntityAddr, server: LegacyServer): Progress => {
-  const { features: theirs, hostType } = connect
-  const required = server.featuresRequired(hostType) | FEATURES_REQUIRED | mapFeatures(theirs)
+  const { features: peerFeatures, hostType } = connect
+  const required = server.featuresRequired(hostType) | FEATURES_REQUIRED | mapFeatures(peerFeatures)
   const refuse = (tag: number, reason: string): Progress => ({
     next: { phase: 'REFUSED', reason },
-    reply: reply(tag, (theirs & server.featuresSupported) | required, connect, server),
+    reply: encodeReply(tag, (peerFeatures & server.featuresSupported) | required, connect, server),
   })
   if (hostType === ENTITY_TYPE.mon)
-    return refuse(REPLY.BADAUTHORIZER, 'peer is a monitor, and monitors must use msgr v2')
-  if (connect.protocol !== PROTOCOL)
-    return refuse(REPLY.BADPROTOVER, `unsupported protocol version ${connect.protocol}, expected ${PROTOCOL}`)
-  if (!hasFeature(theirs, required))
-    return refuse(REPLY.FEATURES, `peer lacks the features 0x${(required & ~theirs).toString(16)}`)
+    return refuse(REPLY_TAG.BADAUTHORIZER, 'peer is a monitor, and monitors must use msgr v2')
+  if (connect.protocol !== MONC_PROTOCOL_VERSION)
+    return refuse(
+      REPLY_TAG.BADPROTOVER,
+      `unsupported protocol version ${connect.protocol}, expected ${MONC_PROTOCOL_VERSION}`,
+    )
+  if (!hasFeature(peerFeatures, required))
+    return refuse(REPLY_TAG.FEATURES, `peer lacks the features 0x${(required & ~peerFeatures).toString(16)}`)
   if (connect.authorizerBytes > 0)
-    return refuse(REPLY.BADAUTHORIZER, 'peer sent an authorizer, but clients and daemons must log in')
-  const peer: LegacyPeer = { type: hostType, addr, features: theirs & server.featuresSupported }
-  const accepted = reply(REPLY.SEQ, server.featuresSupported, connect, server)
+    return refuse(REPLY_TAG.BADAUTHORIZER, 'peer sent an authorizer, but clients and daemons must log in')
+  const peer: LegacyPeer = { type: hostType, addr, features: peerFeatures & server.featuresSupported }
+  const accepted = encodeReply(REPLY_TAG.SEQ, server.featuresSupported, connect, server)
   return { next: { phase: 'SEQ', peer }, reply: Buffer.concat([accepted, Buffer.alloc(SEQ_BYTES)]) }
 }
 
 // Encodes the connect reply. The peer's process aborts unless connect_seq is the peer's value plus one.
-const reply = (tag: number, features: bigint, { connectSeq }: Connect, { globalSeq }: LegacyServer): Buffer =>
-  encoded((w) => {
+const encodeReply = (
+  tag: number,
+  features: bigint,
+  { connectSeq }: Connect,
+  { globalSeq }: LegacyServer,
+): Buffer =>
+  toBytes((w) => {
     w.u8(tag)
     w.u64(features)
     w.u32(Number(BigInt.asUintN(32, globalSeq)))
     w.u32(connectSeq + 1)
-    w.u32(PROTOCOL)
+    w.u32(MONC_PROTOCOL_VERSION)
     w.u32(0)
     w.u8(FLAG_LOSSY)
   })

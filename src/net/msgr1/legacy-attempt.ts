@@ -16,7 +16,7 @@ import { messageFrame } from '../ready-frame.ts'
 import type { Cancel, Scheduler, Socket } from '../system.ts'
 
 /** Sequence numbers of the last messages: the peer expects the next ones without a gap. */
-export interface Numbering {
+export interface SequenceNumbers {
   readonly inSeq: bigint
   readonly outSeq: bigint
 }
@@ -25,7 +25,7 @@ export interface LegacyAttemptHost {
   /** The peer has sent a valid request to connect, or a frame. */
   readonly progressed: (attempt: LegacyAttempt) => void
   readonly loginMessage: (attempt: LegacyAttempt, peer: LegacyPeer, message: RawMessage) => void
-  readonly adopt: (attempt: LegacyAttempt, peer: Peer, numbering: Numbering) => void
+  readonly adopt: (attempt: LegacyAttempt, peer: Peer, numbering: SequenceNumbers) => void
   readonly upgraded: (attempt: LegacyAttempt, socket: Socket) => void
   readonly failed: (attempt: LegacyAttempt, reason: string) => void
 }

@@ -3,9 +3,9 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { EntityNumber } from '../../codec/type/entity-name.ts'
 import { ByteQueue } from '../byte-queue.ts'
 import { FRAME_BYTES_MAX_BEFORE_READY, MON_FRAME_BYTES_MAX } from '../limit.ts'
-import { accept, serverBanner, type Accepting, type LegacyPeer, type LegacyServer } from './accept.ts'
+import { accept, serverBanner, type AcceptState, type LegacyPeer, type LegacyServer } from './accept.ts'
 import { describeStreamError } from './stream-error.ts'
-import { unitReader, writeUnit, type Unit } from './unit.ts'
+import { createUnitReader, writeUnit, type Unit } from './unit.ts'
 import { UPGRADE } from './upgrade.ts'
 import type { ReadyFrame } from '../ready-frame.ts'
 import { SocketLink, type ChunkHandler, type LinkOptions } from '../socket-link.ts'
@@ -36,8 +36,8 @@ export class LegacyLink extends SocketLink<LegacyHandler> {
   private readonly server: LegacyServer
   private readonly login: LoginHandler
   private readonly src: () => EntityNumber
-  private accepting: Accepting = { phase: 'BANNER' }
-  private readonly nextUnit: ReturnType<typeof unitReader>
+  private accepting: AcceptState = { phase: 'BANNER' }
+  private readonly nextUnit: ReturnType<typeof createUnitReader>
   private messageBytesMax = FRAME_BYTES_MAX_BEFORE_READY
   private skippedBytesMax = 0
 
@@ -45,7 +45,7 @@ export class LegacyLink extends SocketLink<LegacyHandler> {
     super(socket, 'legacy', options)
     this.login = options.handler
     this.src = options.src
-    this.nextUnit = unitReader(options.optionalCrcs)
+    this.nextUnit = createUnitReader(options.optionalCrcs)
     this.server = { ...options.server, peerAddr: this.peerAddr }
     // Both sides send a banner at once; Ceph's clients learn their own address from ours before they continue.
     this.write(serverBanner(this.server))
@@ -90,7 +90,7 @@ export class LegacyLink extends SocketLink<LegacyHandler> {
       return false
     }
     const progress = accept(this.accepting, this.bytes, this.server)
-    if (E.isLeft(progress)) this.lose(describeStreamError(progress.left))
+    if (E.isLeft(progress)) this.failLink(describeStreamError(progress.left))
     if (E.isLeft(progress) || progress.right === undefined) return false
     const { next, reply } = progress.right
     this.accepting = next
@@ -102,7 +102,7 @@ export class LegacyLink extends SocketLink<LegacyHandler> {
 
   private readUnit(): boolean {
     const unit = this.nextUnit(this.bytes, this.messageBytesMax, this.skippedBytesMax)
-    if (E.isLeft(unit)) this.lose(describeStreamError(unit.left), unit.left._tag === 'MessageTooLarge')
+    if (E.isLeft(unit)) this.failLink(describeStreamError(unit.left), unit.left._tag === 'MessageTooLarge')
     if (E.isLeft(unit) || unit.right === undefined) return false
     this.handler.frameReceived(unit.right)
     return true

@@ -23,7 +23,7 @@ import {
   type MessageHeader,
 } from '../../codec/type/message-header.ts'
 import { decodeUtime, encodeUtime } from '../../codec/type/utime.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import type { RawMessage } from '../../message/raw.ts'
 import type { ByteQueue } from '../byte-queue.ts'
 import type { OptionalCrcs } from '../limit.ts'
@@ -54,7 +54,7 @@ type UnitReader = (
   skippedBytesMax?: number,
 ) => E.Either<StreamError, Unit | undefined>
 
-const NOT_YET: E.Either<never, undefined> = E.right(undefined)
+const INCOMPLETE: E.Either<never, undefined> = E.right(undefined)
 
 const BODY_BYTES: ReadonlyMap<number, number> = new Map([
   [TAG.MSG, MESSAGE_HEADER_BYTES],
@@ -64,35 +64,36 @@ const BODY_BYTES: ReadonlyMap<number, number> = new Map([
   [TAG.KEEPALIVE2_ACK, 8],
 ])
 
-export const unitReader = (optional: OptionalCrcs = {}): UnitReader => {
+export const createUnitReader = (optionalCrcs: OptionalCrcs = {}): UnitReader => {
   let header: MessageHeader | undefined
   /** Bytes of a skipped message that remain to be discarded. */
   let restBytes: number | undefined
   return (bytes, messageBytesMax, skippedBytesMax = 0) => {
     while (header === undefined) {
-      if (bytes.length === 0) return NOT_YET
+      if (bytes.length === 0) return INCOMPLETE
       const tag = bytes.peek(1).readUInt8(0)
       const bodyBytes = BODY_BYTES.get(tag)
       if (bodyBytes === undefined) return E.left({ _tag: 'UnknownTag', tag })
-      if (bytes.length < 1 + bodyBytes) return NOT_YET
+      if (bytes.length < 1 + bodyBytes) return INCOMPLETE
       bytes.take(1)
       const body = bytes.take(bodyBytes)
       if (tag === TAG.MSG) {
-        const validated = readHeader(body, Math.max(messageBytesMax, skippedBytesMax), optional)
+        const validated = readHeader(body, Math.max(messageBytesMax, skippedBytesMax), optionalCrcs)
         if (E.isLeft(validated)) return validated
         header = validated.right
         restBytes = partsBytes(header) > messageBytesMax ? partsBytes(header) : undefined
-      } else if (tag !== TAG.KEEPALIVE) return E.right(shortUnit(tag, body))
+      } else if (tag !== TAG.KEEPALIVE) return E.right(decodeControlUnit(tag, body))
     }
     if (restBytes !== undefined) restBytes -= bytes.discard(restBytes)
-    if (bytes.length < (restBytes ?? partsBytes(header)) + FOOTER_BYTES) return NOT_YET
-    const message = restBytes === undefined ? readParts(bytes, header, optional) : endSkipped(bytes, header)
+    if (bytes.length < (restBytes ?? partsBytes(header)) + FOOTER_BYTES) return INCOMPLETE
+    const message =
+      restBytes === undefined ? readParts(bytes, header, optionalCrcs) : endSkipped(bytes, header)
     header = undefined
     return message
   }
 }
 
-const shortUnit = (tag: number, body: Buffer): Unit => {
+const decodeControlUnit = (tag: number, body: Buffer): Unit => {
   if (tag === TAG.ACK) return { _tag: 'ACK', seq: body.readBigUInt64LE(0) }
   const stamp = decodeUtime(new Reader(body))
   return tag === TAG.KEEPALIVE2 ? { _tag: 'KEEPALIVE2', stamp } : { _tag: 'KEEPALIVE2_ACK', stamp }
@@ -105,9 +106,9 @@ const partsBytes = ({ frontBytes, middleBytes, dataBytes }: MessageHeader): numb
 const readHeader = (
   bytes: Buffer,
   bytesMax: number,
-  optional: OptionalCrcs,
+  optionalCrcs: OptionalCrcs,
 ): E.Either<StreamError, MessageHeader> => {
-  const isOmitted = optional.header === true && bytes.readUInt32LE(bytes.length - 4) === 0
+  const isOmitted = optionalCrcs.header === true && bytes.readUInt32LE(bytes.length - 4) === 0
   if (!isOmitted && !isHeaderIntact(bytes)) return E.left({ _tag: 'BadCrc', part: 'header' })
   const header = decodeMessageHeader(new Reader(bytes))
   const sum = partsBytes(header)
@@ -117,7 +118,7 @@ const readHeader = (
 const readParts = (
   bytes: ByteQueue,
   header: MessageHeader,
-  optional: OptionalCrcs,
+  optionalCrcs: OptionalCrcs,
 ): E.Either<StreamError, Unit> => {
   const { frontBytes, middleBytes, dataBytes, src, ...head } = header
   const parts = {
@@ -131,19 +132,19 @@ const readParts = (
   for (const [i, part] of (['front', 'middle', 'data'] as const).entries()) {
     if (part === 'data' && (flags & FLAG_NO_DATA_CRC) !== 0) continue
     const crc = footer.readUInt32LE(4 * i)
-    if (crc === 0 && optional[part === 'data' ? 'data' : 'header'] === true) continue
+    if (crc === 0 && optionalCrcs[part === 'data' ? 'data' : 'header'] === true) continue
     if (crc32c(MESSAGE_CRC_SEED, parts[part]) !== crc) return E.left({ _tag: 'BadCrc', part })
   }
   return E.right({ ...messageFrame({ ...head, ...parts }, 0n), src })
 }
 
-const NOTHING = Buffer.alloc(0)
+const NO_BYTES = Buffer.alloc(0)
 
 const endSkipped = (bytes: ByteQueue, header: MessageHeader): E.Either<StreamError, Unit> => {
   const { frontBytes, middleBytes, dataBytes, src, ...head } = header
   if ((bytes.take(FOOTER_BYTES).readUInt8(FOOTER_BYTES - 1) & FLAG_COMPLETE) === 0)
     return E.left({ _tag: 'MessageAborted' })
-  const frame = messageFrame({ ...head, front: NOTHING, middle: NOTHING, data: NOTHING }, 0n)
+  const frame = messageFrame({ ...head, front: NO_BYTES, middle: NO_BYTES, data: NO_BYTES }, 0n)
   return E.right({ ...frame, src, skippedBytes: frontBytes + middleBytes + dataBytes })
 }
 
@@ -155,7 +156,7 @@ export const writeUnit = (frame: ReadyFrame, src: EntityNumber, out: Outgoing[])
       return
     case 'ACK':
       out.push(
-        encoded((w) => {
+        toBytes((w) => {
           w.u8(TAG.ACK)
           w.u64(frame.seq)
         }),
@@ -164,7 +165,7 @@ export const writeUnit = (frame: ReadyFrame, src: EntityNumber, out: Outgoing[])
     case 'KEEPALIVE2':
     case 'KEEPALIVE2_ACK':
       out.push(
-        encoded((w) => {
+        toBytes((w) => {
           w.u8(TAG[frame._tag])
           encodeUtime(w, frame.stamp)
         }),
@@ -175,11 +176,11 @@ export const writeUnit = (frame: ReadyFrame, src: EntityNumber, out: Outgoing[])
 const writeMessage = (message: RawMessage, src: EntityNumber, out: Outgoing[]): void => {
   const parts = [message.front, message.middle, message.data]
   const [frontBytes = 0, middleBytes = 0, dataBytes = 0] = parts.map(({ length }) => length)
-  const head = encoded((w) => {
+  const head = toBytes((w) => {
     w.u8(TAG.MSG)
     encodeMessageHeader(w, { ...message, frontBytes, middleBytes, dataBytes, src })
   })
-  const footer = encoded((w) => {
+  const footer = toBytes((w) => {
     for (const part of parts) w.u32(crc32c(MESSAGE_CRC_SEED, part))
     w.u64(UNSIGNED)
     w.u8(FLAG_COMPLETE)

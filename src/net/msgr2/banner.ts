@@ -7,7 +7,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import type { DecodeError } from '../../codec/error.ts'
 import { decodeFrom } from '../../codec/reader.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import type { ByteQueue } from '../byte-queue.ts'
 import type { FrameError } from './frame-error.ts'
 import { BANNER_PAYLOAD_BYTES_MAX } from '../limit.ts'
@@ -29,7 +29,7 @@ export interface Banner {
 export const OUR_BANNER: Banner = { supported: MSGR2_FEATURES_SUPPORTED, required: MSGR2_FEATURES_REQUIRED }
 
 export const encodeBanner = (banner: Banner): Buffer =>
-  encoded((w) => {
+  toBytes((w) => {
     w.raw(PREFIX)
     w.u16(16)
     w.u64(banner.supported)
@@ -45,8 +45,8 @@ export const encodeBanner = (banner: Banner): Buffer =>
 export const takeBanner = (bytes: ByteQueue): E.Either<FrameError, Banner | undefined> => {
   const head = bytes.peek(Math.min(bytes.length, HEAD_BYTES))
   const prefix = head.subarray(0, PREFIX.length)
-  if (!startsAlike(prefix, PREFIX)) {
-    if (startsAlike(prefix.subarray(0, LEGACY_PREFIX.length), LEGACY_PREFIX))
+  if (!matchesPrefix(prefix, PREFIX)) {
+    if (matchesPrefix(prefix.subarray(0, LEGACY_PREFIX.length), LEGACY_PREFIX))
       return E.left({ _tag: 'LegacyBanner' })
     return E.left({ _tag: 'BadBanner', bytes: Buffer.from(prefix) })
   }
@@ -60,4 +60,5 @@ export const takeBanner = (bytes: ByteQueue): E.Either<FrameError, Banner | unde
   return E.mapLeft((error: DecodeError): FrameError => ({ _tag: 'BadPayload', tag: 0, error }))(decoded)
 }
 
-const startsAlike = (bytes: Buffer, prefix: Buffer): boolean => bytes.equals(prefix.subarray(0, bytes.length))
+const matchesPrefix = (bytes: Buffer, prefix: Buffer): boolean =>
+  bytes.equals(prefix.subarray(0, bytes.length))

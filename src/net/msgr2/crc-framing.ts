@@ -21,7 +21,7 @@ import {
   writePreamble,
   type Preamble,
 } from './preamble.ts'
-import { Skipping } from './skipping.ts'
+import { MessageSkipper } from './skipping.ts'
 import {
   COPY_BYTES_MAX,
   isAbortedRevision0,
@@ -44,8 +44,8 @@ export const crcFramer = (revision: Revision): Framer => (revision === 1 ? frame
 export const crcDeframer = (revision: Revision, isCrcOptional = false): Deframer => {
   const crcMatches: CrcCheck = (crc, segment) => (isCrcOptional && crc === 0) || crc === segmentCrc(segment)
   let preamble: Preamble | undefined
-  let skipping: Skipping | undefined
-  const layout = revision === 1 ? revision1 : revision0
+  let skipping: MessageSkipper | undefined
+  const layout = revision === 1 ? REVISION_1_LAYOUT : REVISION_0_LAYOUT
   return (bytes, frameBytesMax, skippedBytesMax) => {
     for (;;) {
       if (preamble === undefined) {
@@ -55,7 +55,7 @@ export const crcDeframer = (revision: Revision, isCrcOptional = false): Deframer
         preamble = read.right
       }
       if (revision === 0 && preamble.skippedBytes !== undefined) {
-        skipping ??= new Skipping(preamble.skippedBytes, preamble.skippedBytes)
+        skipping ??= new MessageSkipper(preamble.skippedBytes, preamble.skippedBytes)
         if (!skipping.isDone(bytes) || bytes.length < EPILOGUE_BYTES_REVISION_0) return E.right(undefined)
       } else if (bytes.length < layout.bodyBytes(preamble)) return E.right(undefined)
       const body =
@@ -81,10 +81,10 @@ interface Layout {
 }
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0)
-const RIGHT_VOID: E.Either<never, void> = E.right(undefined)
+const SUCCESS: E.Either<never, void> = E.right(undefined)
 const SKIPPED: E.Either<never, undefined> = E.right(undefined)
 
-const revision1: Layout = {
+const REVISION_1_LAYOUT: Layout = {
   bodyBytes: ({ segmentBytes, skippedBytes }) =>
     skippedBytes !== undefined
       ? HEADER_BYTES + CRC_BYTES
@@ -113,7 +113,7 @@ const revision1: Layout = {
   },
 }
 
-const revision0: Layout = {
+const REVISION_0_LAYOUT: Layout = {
   bodyBytes: ({ segmentBytes }) => sum(segmentBytes) + EPILOGUE_BYTES_REVISION_0,
   readBody: (bytes, { tag, segmentBytes }, crcMatches) => {
     const segments = segmentBytes.map((length) => bytes.take(length))
@@ -141,8 +141,8 @@ const endSkipped = (
 const segmentCrc = (segment: Buffer | undefined): number =>
   segment === undefined ? 0 : crc32c(CRC_SEED, segment)
 
-const frameRevision1: Framer = ({ tag, segments: all }, out) => {
-  const segments = trimSegments(all)
+const frameRevision1: Framer = ({ tag, segments: allSegments }, out) => {
+  const segments = trimSegments(allSegments)
   const first = segments[0] ?? Buffer.alloc(0)
   const sink = new Sink(out, PREAMBLE_BYTES + CRC_BYTES + EPILOGUE_BYTES, segments)
   writePreamble(sink.reserve(PREAMBLE_BYTES), tag, segments)
@@ -156,11 +156,11 @@ const frameRevision1: Framer = ({ tag, segments: all }, out) => {
       epilogue.writeUInt32LE(segmentCrc(segments[i]), 1 + (i - 1) * CRC_BYTES)
   }
   sink.end()
-  return RIGHT_VOID
+  return SUCCESS
 }
 
-const frameRevision0: Framer = ({ tag, segments: all }, out) => {
-  const segments = trimSegments(all)
+const frameRevision0: Framer = ({ tag, segments: allSegments }, out) => {
+  const segments = trimSegments(allSegments)
   const sink = new Sink(out, PREAMBLE_BYTES + EPILOGUE_BYTES_REVISION_0, segments)
   writePreamble(sink.reserve(PREAMBLE_BYTES), tag, segments)
   for (const segment of segments) sink.put(segment)
@@ -168,15 +168,15 @@ const frameRevision0: Framer = ({ tag, segments: all }, out) => {
   epilogue.writeUInt8(0, 0)
   for (let i = 0; i < SEGMENTS_MAX; i++) epilogue.writeUInt32LE(segmentCrc(segments[i]), 1 + i * CRC_BYTES)
   sink.end()
-  return RIGHT_VOID
+  return SUCCESS
 }
 
 // Copies all small parts into one buffer, and passes large segments on without a copy. The order is kept.
 class Sink {
   private readonly out: Outgoing[]
   private readonly buffer: Buffer
-  private from = 0
-  private at = 0
+  private flushedOffset = 0
+  private offset = 0
 
   constructor(out: Outgoing[], ownBytes: number, segments: readonly Buffer[]) {
     const copied = sum(segments.map(({ length }) => (length < COPY_BYTES_MAX ? length : 0)))
@@ -185,15 +185,15 @@ class Sink {
   }
 
   reserve(count: number): Buffer {
-    this.at += count
-    return this.buffer.subarray(this.at - count, this.at)
+    this.offset += count
+    return this.buffer.subarray(this.offset - count, this.offset)
   }
 
   put(segment: Buffer | undefined): void {
     if (segment === undefined) return
     if (segment.length < COPY_BYTES_MAX) {
-      segment.copy(this.buffer, this.at)
-      this.at += segment.length
+      segment.copy(this.buffer, this.offset)
+      this.offset += segment.length
       return
     }
     this.end()
@@ -201,7 +201,7 @@ class Sink {
   }
 
   end(): void {
-    if (this.at > this.from) this.out.push(this.buffer.subarray(this.from, this.at))
-    this.from = this.at
+    if (this.offset > this.flushedOffset) this.out.push(this.buffer.subarray(this.flushedOffset, this.offset))
+    this.flushedOffset = this.offset
   }
 }

@@ -16,7 +16,7 @@ import {
   type EntityAddrvec,
 } from '../../codec/type/entity-addr.ts'
 import { decodeUtime, encodeUtime, type Utime } from '../../codec/type/utime.ts'
-import { encoded, type Writer } from '../../codec/writer.ts'
+import { toBytes, type Writer } from '../../codec/writer.ts'
 import type { FrameError } from './frame-error.ts'
 import { ADDRS_MAX, AUTH_CHOICES_MAX } from '../limit.ts'
 import { decodeMessageFrame, MESSAGE_TAG, messageSegments, type MessageFrame } from './message-frame.ts'
@@ -130,7 +130,7 @@ export type Frame = ControlFrame | MessageFrame
 /** Decodes a frame from its segments. The buffers of control frames are copies. Errors: UnknownTag, BadPayload. */
 export const decodeFrame = (wire: WireFrame): E.Either<FrameError, Frame> => {
   if (wire.tag === TAG.MESSAGE) {
-    const frame = badPayload(TAG.MESSAGE, decodeMessageFrame(wire.segments))
+    const frame = withPayloadError(TAG.MESSAGE, decodeMessageFrame(wire.segments))
     if (wire.skipped === undefined || E.isLeft(frame)) return frame
     return E.right({ ...frame.right, skippedBytes: wire.skipped.frameBytes })
   }
@@ -140,31 +140,31 @@ export const decodeFrame = (wire: WireFrame): E.Either<FrameError, Frame> => {
   if (payload === undefined || others.length > 0)
     return E.left({ _tag: 'BadSegmentCount', count: wire.segments.length })
   // Copied: addresses and payloads outlive the handshake, and must not keep a whole chunk of the socket in memory.
-  return badPayload(wire.tag, decodeFrom(decode, Buffer.from(payload)))
+  return withPayloadError(wire.tag, decodeFrom(decode, Buffer.from(payload)))
 }
 
 /** Encodes a frame as segments. */
 export const encodeFrame = (frame: Frame): WireFrame =>
   frame._tag === 'MESSAGE'
     ? { tag: TAG.MESSAGE, segments: messageSegments(frame) }
-    : { tag: TAG[frame._tag], segments: [encoded((w) => encodePayload(w, frame))] }
+    : { tag: TAG[frame._tag], segments: [toBytes((w) => encodePayload(w, frame))] }
 
-const badPayload = <A>(tag: number, decoded: E.Either<DecodeError, A>): E.Either<FrameError, A> =>
+const withPayloadError = <A>(tag: number, decoded: E.Either<DecodeError, A>): E.Either<FrameError, A> =>
   E.isRight(decoded) ? decoded : E.left({ _tag: 'BadPayload', tag, error: decoded.left })
 
-const addrs = (r: Reader): EntityAddrvec => {
+const readAddrs = (r: Reader): EntityAddrvec => {
   const vector = decodeEntityAddrvec(r)
   if (vector.length > ADDRS_MAX) r.bad(`${vector.length} addresses, more than ${ADDRS_MAX}`)
   return vector
 }
 
-const choices = (r: Reader): readonly number[] => {
+const readChoices = (r: Reader): readonly number[] => {
   const numbers = r.array((item) => item.u32())
   if (numbers.length > AUTH_CHOICES_MAX) r.bad(`${numbers.length} choices, more than ${AUTH_CHOICES_MAX}`)
   return numbers
 }
 
-const identFields = (
+const readIdentFields = (
   r: Reader,
 ): Pick<ClientIdent, 'gid' | 'globalSeq' | 'supported' | 'required' | 'flags' | 'cookie'> => ({
   gid: r.i64(),
@@ -183,7 +183,7 @@ const DECODERS: ReadonlyMap<number, (r: Reader) => ControlFrame> = new Map<
   [TAG.HELLO, (r) => ({ _tag: 'HELLO', entityType: r.u8(), peerAddr: decodeEntityAddr(r) })],
   [
     TAG.AUTH_REQUEST,
-    (r) => ({ _tag: 'AUTH_REQUEST', method: r.u32(), modes: choices(r), payload: r.blob() }),
+    (r) => ({ _tag: 'AUTH_REQUEST', method: r.u32(), modes: readChoices(r), payload: r.blob() }),
   ],
   [
     TAG.AUTH_BAD_METHOD,
@@ -191,8 +191,8 @@ const DECODERS: ReadonlyMap<number, (r: Reader) => ControlFrame> = new Map<
       _tag: 'AUTH_BAD_METHOD',
       method: r.u32(),
       result: r.i32(),
-      allowedMethods: choices(r),
-      allowedModes: choices(r),
+      allowedMethods: readChoices(r),
+      allowedModes: readChoices(r),
     }),
   ],
   [TAG.AUTH_REPLY_MORE, (r) => ({ _tag: 'AUTH_REPLY_MORE', payload: r.blob() })],
@@ -201,15 +201,20 @@ const DECODERS: ReadonlyMap<number, (r: Reader) => ControlFrame> = new Map<
   [TAG.AUTH_SIGNATURE, (r) => ({ _tag: 'AUTH_SIGNATURE', signature: r.raw(SIGNATURE_BYTES) })],
   [
     TAG.CLIENT_IDENT,
-    (r) => ({ _tag: 'CLIENT_IDENT', addrs: addrs(r), target: decodeEntityAddr(r), ...identFields(r) }),
+    (r) => ({
+      _tag: 'CLIENT_IDENT',
+      addrs: readAddrs(r),
+      target: decodeEntityAddr(r),
+      ...readIdentFields(r),
+    }),
   ],
-  [TAG.SERVER_IDENT, (r) => ({ _tag: 'SERVER_IDENT', addrs: addrs(r), ...identFields(r) })],
+  [TAG.SERVER_IDENT, (r) => ({ _tag: 'SERVER_IDENT', addrs: readAddrs(r), ...readIdentFields(r) })],
   [TAG.IDENT_MISSING_FEATURES, (r) => ({ _tag: 'IDENT_MISSING_FEATURES', features: r.u64() })],
   [
     TAG.SESSION_RECONNECT,
     (r) => ({
       _tag: 'SESSION_RECONNECT',
-      addrs: addrs(r),
+      addrs: readAddrs(r),
       clientCookie: r.u64(),
       serverCookie: r.u64(),
       globalSeq: r.u64(),

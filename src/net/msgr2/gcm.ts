@@ -20,7 +20,7 @@ export interface Gcm {
 }
 
 /** Finishes a decryption and returns whether `tag` is valid. Node's `final` reports a wrong tag only by throwing. */
-export const hasTag = (decipher: DecipherGCM, tag: Buffer): boolean => {
+export const verifyTag = (decipher: DecipherGCM, tag: Buffer): boolean => {
   try {
     decipher.setAuthTag(tag)
     decipher.final()
@@ -47,7 +47,7 @@ export const NODE_GCM: Gcm = {
     const decipher = createDecipheriv(GCM_CIPHER, key, nonce)
     return {
       update: (input, output) => void decipher.update(input).copy(output),
-      end: (tag) => hasTag(decipher, tag),
+      end: (tag) => verifyTag(decipher, tag),
     }
   },
 }

@@ -6,7 +6,7 @@ import type { ControlFrame, Frame } from './frame.ts'
 type FrameOf<Tag extends ControlFrame['_tag']> = Extract<ControlFrame, { readonly _tag: Tag }>
 
 // The frames that belong to a handshake, each with the name of its event.
-const RECEIVED = {
+const EVENT_OF_FRAME = {
   HELLO: 'HelloReceived',
   AUTH_REQUEST: 'AuthRequestReceived',
   AUTH_BAD_METHOD: 'AuthBadMethodReceived',
@@ -25,10 +25,10 @@ const RECEIVED = {
   WAIT: 'WaitReceived',
 } as const
 
-type Received = typeof RECEIVED
+type EventOfFrame = typeof EVENT_OF_FRAME
 type FrameEvent = {
-  [Tag in keyof Received]: { readonly type: Received[Tag]; readonly frame: FrameOf<Tag> }
-}[keyof Received]
+  [Tag in keyof EventOfFrame]: { readonly type: EventOfFrame[Tag]; readonly frame: FrameOf<Tag> }
+}[keyof EventOfFrame]
 
 /** The frames with which the two sides agree on a session. */
 export type SessionFrame = FrameOf<
@@ -81,9 +81,9 @@ export type HandshakeEvent =
 
 /** The event for a frame that arrived before the connection is established. */
 export const handshakeEventOf = (frame: Frame): HandshakeEvent =>
-  frame._tag in RECEIVED
+  frame._tag in EVENT_OF_FRAME
     ? // The cast is safe: the table pairs each tag with its event, but indexing loses that relation.
-      ({ type: RECEIVED[frame._tag as keyof Received], frame } as FrameEvent)
+      ({ type: EVENT_OF_FRAME[frame._tag as keyof EventOfFrame], frame } as FrameEvent)
     : { type: 'EarlyFrameReceived', frame }
 
 /** The event for the node's reply to an authenticating peer. */

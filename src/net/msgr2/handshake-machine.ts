@@ -42,17 +42,18 @@ type EventOf<Type extends HandshakeEvent['type']> = Extract<HandshakeEvent, { re
 type Handler<Type extends HandshakeEvent['type']> = (context: HandshakeContext, event: EventOf<Type>) => Step
 type Handlers = { readonly [Type in HandshakeEvent['type']]?: Handler<Type> }
 
-const to = (value: HandshakeState, context: HandshakeContext, ...effects: HandshakeEffect[]): Step => [
-  { value, context },
-  effects,
-]
+const transition = (
+  value: HandshakeState,
+  context: HandshakeContext,
+  ...effects: HandshakeEffect[]
+): Step => [{ value, context }, effects]
 const close = (context: HandshakeContext, reason: string): Step =>
-  to('CLOSED', context, { type: 'Close', params: { reason } })
+  transition('CLOSED', context, { type: 'Close', params: { reason } })
 const sendFrame = (frame: ControlFrame): HandshakeEffect => ({ type: 'SendFrame', params: { frame } })
 
 const authRound = (value: HandshakeState, context: HandshakeContext, effect: HandshakeEffect): Step =>
   context.authRounds < AUTH_ROUNDS_MAX
-    ? to(value, { ...context, authRounds: context.authRounds + 1 }, effect)
+    ? transition(value, { ...context, authRounds: context.authRounds + 1 }, effect)
     : close(context, 'too many rounds')
 
 /** All session frames are validated in the same way. */
@@ -60,16 +61,16 @@ const validate = (context: HandshakeContext, { frame }: { readonly frame: Sessio
   const { peerType, sessionRounds } = context
   if (sessionRounds >= SESSION_ROUNDS_MAX) return close(context, 'too many rounds')
   const next = { ...context, sessionRounds: sessionRounds + 1 }
-  return to('SESSION_DECIDING', next, { type: 'ValidateSession', params: { frame, peerType } })
+  return transition('SESSION_DECIDING', next, { type: 'ValidateSession', params: { frame, peerType } })
 }
 
-const bannerReceived =
+const onBanner =
   (value: HandshakeState): Handler<'BannerReceived'> =>
   (context, { banner }) => {
     if (!isBannerCompatible(banner))
       return close(context, 'peer requires messenger features that are not supported')
     const hello = { _tag: 'HELLO', entityType: context.ownType, peerAddr: context.peerAddr } as const
-    return to(value, context, { type: 'UseBanner', params: { banner } }, sendFrame(hello))
+    return transition(value, context, { type: 'UseBanner', params: { banner } }, sendFrame(hello))
   }
 
 const UNUSABLE_MODE = 'secure mode without a connection secret'
@@ -79,37 +80,38 @@ const sign = (
   context: HandshakeContext,
   mode: number,
   secrets: { readonly sessionKey: Buffer | undefined; readonly connectionSecret: Buffer },
-  ...first: HandshakeEffect[]
+  ...leadingEffects: HandshakeEffect[]
 ): Step =>
   isModeUsable(mode, secrets.connectionSecret)
-    ? to(
+    ? transition(
         'SIGNING',
         context,
-        ...first,
+        ...leadingEffects,
         { type: 'UseSecret', params: { mode, secret: secrets.connectionSecret } },
         { type: 'Sign', params: { sessionKey: secrets.sessionKey } },
       )
     : close(context, UNUSABLE_MODE)
 
-const signatureReceived =
+const onSignature =
   (value: HandshakeState, ...effects: HandshakeEffect[]): Handler<'AuthSignatureReceived'> =>
   (context, { frame }) =>
     sameSignature(frame.signature, context.expectedSignature)
-      ? to(value, context, ...effects)
+      ? transition(value, context, ...effects)
       : close(context, 'signature of the handshake does not match')
 
-const sendIn =
+const sendAndEnter =
   (value: HandshakeState, ...effects: HandshakeEffect[]) =>
   (context: HandshakeContext, { frame }: { readonly frame: ControlFrame }): Step =>
-    to(value, context, sendFrame(frame), ...effects)
+    transition(value, context, sendFrame(frame), ...effects)
 
 const ADOPT: HandshakeEffect = { type: 'AdoptSession', params: undefined }
 
 /** The events that each state expects; any other event ends the handshake. */
 const STATES: Readonly<Record<HandshakeState, Handlers>> = {
-  BANNER_ACCEPTING: { BannerReceived: bannerReceived('HELLO_ACCEPTING') },
+  BANNER_ACCEPTING: { BannerReceived: onBanner('HELLO_ACCEPTING') },
   HELLO_ACCEPTING: {
-    HelloReceived: (context, { frame }) => to('AUTH_ACCEPTING', { ...context, peerType: frame.entityType }),
+    HelloReceived: (context, { frame }) =>
+      transition('AUTH_ACCEPTING', { ...context, peerType: frame.entityType }),
   },
   AUTH_ACCEPTING: {
     AuthRequestReceived: (context, { frame }) => {
@@ -123,9 +125,9 @@ const STATES: Readonly<Record<HandshakeState, Handlers>> = {
   },
   AUTH_DECIDING: {
     AuthRepliedMore: (context, { reply: { payload } }) =>
-      to('AUTH_ACCEPTING_MORE', context, sendFrame({ _tag: 'AUTH_REPLY_MORE', payload })),
+      transition('AUTH_ACCEPTING_MORE', context, sendFrame({ _tag: 'AUTH_REPLY_MORE', payload })),
     AuthRepliedBadMethod: (context, { reply }) =>
-      to('AUTH_ACCEPTING', context, sendFrame({ ...reply, _tag: 'AUTH_BAD_METHOD' })),
+      transition('AUTH_ACCEPTING', context, sendFrame({ ...reply, _tag: 'AUTH_BAD_METHOD' })),
     AuthRepliedDrop: (context, { reply }) => close(context, reply.reason),
     AuthRepliedDone: (context, { reply }) => {
       const { globalId, mode, payload } = reply
@@ -133,11 +135,11 @@ const STATES: Readonly<Record<HandshakeState, Handlers>> = {
     },
   },
 
-  BANNER_CONNECTING: { BannerReceived: bannerReceived('HELLO_CONNECTING') },
+  BANNER_CONNECTING: { BannerReceived: onBanner('HELLO_CONNECTING') },
   HELLO_CONNECTING: {
     HelloReceived: (context, { frame }) =>
       frame.entityType === context.peerType
-        ? to(
+        ? transition(
             'AUTH_CONNECTING',
             context,
             { type: 'LearnAddr', params: { addr: frame.peerAddr } },
@@ -155,25 +157,25 @@ const STATES: Readonly<Record<HandshakeState, Handlers>> = {
     AuthReplyMoreReceived: (context, { frame: { payload } }) =>
       authRound('AUTH_CONNECTING', context, { type: 'ContinueAuth', params: { payload } }),
     AuthContinued: (context, { payload }) =>
-      to('AUTH_CONNECTING', context, sendFrame({ _tag: 'AUTH_REQUEST_MORE', payload })),
+      transition('AUTH_CONNECTING', context, sendFrame({ _tag: 'AUTH_REQUEST_MORE', payload })),
     AuthDoneReceived: (context, { frame }) =>
       context.request.modes.includes(frame.mode)
-        ? to('AUTH_CONNECTING', context, { type: 'FinishAuth', params: frame })
+        ? transition('AUTH_CONNECTING', context, { type: 'FinishAuth', params: frame })
         : close(context, 'peer chose a mode that was not offered'),
     AuthFinished: (context, { mode, secrets }) => sign(context, mode, secrets),
   },
 
   SIGNING: {
     Signed: (context, { own, expected }) =>
-      to(
+      transition(
         context.side === 'accepting' ? 'AUTH_ACCEPTING_SIGN' : 'AUTH_CONNECTING_SIGN',
         { ...context, expectedSignature: expected },
         sendFrame({ _tag: 'AUTH_SIGNATURE', signature: own }),
       ),
   },
-  AUTH_ACCEPTING_SIGN: { AuthSignatureReceived: signatureReceived('SESSION_ACCEPTING') },
+  AUTH_ACCEPTING_SIGN: { AuthSignatureReceived: onSignature('SESSION_ACCEPTING') },
   AUTH_CONNECTING_SIGN: {
-    AuthSignatureReceived: signatureReceived('SESSION_DECIDING', { type: 'OpenSession', params: undefined }),
+    AuthSignatureReceived: onSignature('SESSION_DECIDING', { type: 'OpenSession', params: undefined }),
   },
 
   SESSION_ACCEPTING: { ClientIdentReceived: validate, SessionReconnectReceived: validate },
@@ -190,18 +192,18 @@ const STATES: Readonly<Record<HandshakeState, Handlers>> = {
     WaitReceived: validate,
   },
   SESSION_DECIDING: {
-    IdentChosen: sendIn('SESSION_CONNECTING'),
-    ReconnectChosen: sendIn('SESSION_RECONNECTING'),
-    SessionRetryRequested: sendIn('SESSION_ACCEPTING'),
-    SessionAccepted: sendIn('READY', ADOPT),
-    SessionEstablished: (context) => to('READY', context, ADOPT),
+    IdentChosen: sendAndEnter('SESSION_CONNECTING'),
+    ReconnectChosen: sendAndEnter('SESSION_RECONNECTING'),
+    SessionRetryRequested: sendAndEnter('SESSION_ACCEPTING'),
+    SessionAccepted: sendAndEnter('READY', ADOPT),
+    SessionEstablished: (context) => transition('READY', context, ADOPT),
   },
 
   READY: {},
   CLOSED: {},
 }
 
-const unexpected = (context: HandshakeContext, event: HandshakeEvent): Step => {
+const closeOnUnexpected = (context: HandshakeContext, event: HandshakeEvent): Step => {
   if (event.type === 'AuthFailed' || event.type === 'SessionRefused') return close(context, event.reason)
   return close(
     context,
@@ -214,7 +216,7 @@ const NO_REQUEST: AuthClient['request'] = { method: 0, modes: [], payload: Buffe
 /** Runs the handshake: `(snapshot, event) → [snapshot', effects]`. Events after its end have no effect. */
 export const handshake = {
   initial: (input: HandshakeInput): Step =>
-    to(
+    transition(
       input.side === 'accepting' ? 'BANNER_ACCEPTING' : 'BANNER_CONNECTING',
       {
         side: input.side,
@@ -233,6 +235,6 @@ export const handshake = {
     if (value === 'READY' || value === 'CLOSED') return [snapshot, []]
     // The cast is safe: the table pairs each event with its handler, but indexing loses that relation.
     const handler = STATES[value][event.type] as Handler<HandshakeEvent['type']> | undefined
-    return handler === undefined ? unexpected(context, event) : handler(context, event)
+    return handler === undefined ? closeOnUnexpected(context, event) : handler(context, event)
   },
 }

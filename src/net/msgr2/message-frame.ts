@@ -13,7 +13,7 @@ import type { RawMessage } from '../../message/raw.ts'
 
 export const MESSAGE_TAG = 17
 export const HEADER_BYTES = 41
-const EMPTY = Buffer.alloc(0)
+const NO_BYTES = Buffer.alloc(0)
 
 /** The flags that every sender sets: complete, and without crcs of its own. Source: ceph CEPH_MSG_FOOTER_COMPLETE, _NOCRC. */
 export const MESSAGE_FLAGS = 3
@@ -30,7 +30,7 @@ export interface MessageFrame {
 
 /** Decodes a MESSAGE frame; the payload segments are views of the input. Errors: Truncated if the header segment is too short. */
 export const decodeMessageFrame = (segments: readonly Buffer[]): E.Either<DecodeError, MessageFrame> => {
-  const [header = EMPTY, front = EMPTY, middle = EMPTY, data = EMPTY] = segments
+  const [header = NO_BYTES, front = NO_BYTES, middle = NO_BYTES, data = NO_BYTES] = segments
   if (header.length < HEADER_BYTES)
     return E.left({ _tag: 'Truncated', at: 0, need: HEADER_BYTES, have: header.length })
   const message: RawMessage = {

@@ -12,7 +12,7 @@ import { HEADER_BYTES, MESSAGE_TAG } from './message-frame.ts'
 
 export const PREAMBLE_BYTES = 32
 export const SEGMENTS_MAX = 4
-const CRC_AT = 28
+const CRC_OFFSET = 28
 const DESCRIPTOR_BYTES = 6
 /** Ceph's alignment hints for segments: a message's data segment should be read to a page boundary. */
 const ALIGNMENT_DEFAULT = 8
@@ -44,7 +44,7 @@ export const writePreamble = (out: Buffer, tag: number, segments: readonly Buffe
     out.writeUInt32LE(segments[i]?.length ?? 0, at)
     out.writeUInt16LE(i === DATA_SEGMENT ? ALIGNMENT_PAGE : ALIGNMENT_DEFAULT, at + 4)
   }
-  out.writeUInt32LE(crc32c(0, out.subarray(0, CRC_AT)), CRC_AT)
+  out.writeUInt32LE(crc32c(0, out.subarray(0, CRC_OFFSET)), CRC_OFFSET)
 }
 
 /**
@@ -58,8 +58,8 @@ export const readPreamble = (
   frameBytesMax: number,
   skippedBytesMax = 0,
 ): E.Either<FrameError, Preamble> => {
-  const expected = crc32c(0, bytes.subarray(0, CRC_AT))
-  const found = bytes.readUInt32LE(CRC_AT)
+  const expected = crc32c(0, bytes.subarray(0, CRC_OFFSET))
+  const found = bytes.readUInt32LE(CRC_OFFSET)
   if (expected !== found) return E.left({ _tag: 'BadPreambleCrc', expected, found })
   const count = bytes.readUInt8(1)
   if (count < 1 || count > SEGMENTS_MAX) return E.left({ _tag: 'BadSegmentCount', count })

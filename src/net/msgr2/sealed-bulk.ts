@@ -19,21 +19,21 @@ export class SealedBulk implements Bulk {
 
   take(buffer: Buffer): Buffer {
     const run = (this.run ??= this.begin())
-    let at = 0
-    for (let part = this.rest[0]; part !== undefined && at < buffer.length; part = this.rest[0]) {
-      const chunk = part.subarray(0, buffer.length - at)
-      run.update(chunk, buffer.subarray(at))
-      at += chunk.length
+    let offset = 0
+    for (let part = this.rest[0]; part !== undefined && offset < buffer.length; part = this.rest[0]) {
+      const chunk = part.subarray(0, buffer.length - offset)
+      run.update(chunk, buffer.subarray(offset))
+      offset += chunk.length
       if (chunk.length === part.length) this.rest.shift()
       else this.rest[0] = part.subarray(chunk.length)
     }
-    if (this.rest.length === 0 && at + TAG_BYTES <= buffer.length) {
-      run.end(buffer.subarray(at, at + TAG_BYTES))
+    if (this.rest.length === 0 && offset + TAG_BYTES <= buffer.length) {
+      run.end(buffer.subarray(offset, offset + TAG_BYTES))
       this.run = undefined
-      at += TAG_BYTES
+      offset += TAG_BYTES
     }
-    this.length -= at
-    return buffer.subarray(0, at)
+    this.length -= offset
+    return buffer.subarray(0, offset)
   }
 
   drop(): void {

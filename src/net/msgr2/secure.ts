@@ -16,10 +16,10 @@ import { copyOf } from '../../base/unshared.ts'
 import type { ByteQueue } from '../byte-queue.ts'
 import { BULK_BYTES_MIN } from '../outgoing.ts'
 import type { FrameError } from './frame-error.ts'
-import { type Gcm, GCM_CIPHER, type GcmRun, hasTag, TAG_BYTES } from './gcm.ts'
+import { type Gcm, GCM_CIPHER, type GcmRun, verifyTag, TAG_BYTES } from './gcm.ts'
 import { SealedBulk } from './sealed-bulk.ts'
 import { PREAMBLE_BYTES, readPreamble, trimSegments, writePreamble, type Preamble } from './preamble.ts'
-import { Skipping } from './skipping.ts'
+import { MessageSkipper } from './skipping.ts'
 import {
   isAbortedRevision0,
   validateLateStatus,
@@ -40,10 +40,10 @@ const HEAD_BYTES = PREAMBLE_BYTES + INLINE_BYTES
 export const SIGNATURE_BYTES = 32
 export const CONNECTION_SECRET_BYTES = 64
 
-const EMPTY = Buffer.alloc(0)
-const COMPLETE = Buffer.from([LATE_STATUS_COMPLETE, ...Buffer.alloc(EPILOGUE_BYTES - 1)])
-const COMPLETE_REVISION_0 = Buffer.alloc(EPILOGUE_BYTES)
-const RIGHT_VOID: E.Either<never, void> = E.right(undefined)
+const NO_BYTES = Buffer.alloc(0)
+const COMPLETE_EPILOGUE = Buffer.from([LATE_STATUS_COMPLETE, ...Buffer.alloc(EPILOGUE_BYTES - 1)])
+const COMPLETE_EPILOGUE_REVISION_0 = Buffer.alloc(EPILOGUE_BYTES)
+const SUCCESS: E.Either<never, void> = E.right(undefined)
 const BAD_TAG: E.Either<FrameError, never> = E.left({ _tag: 'BadAuthTag' })
 
 /** Key and first nonce of one direction. */
@@ -85,11 +85,11 @@ export const sameSignature = (a: Buffer, b: Buffer): boolean => a.length === b.l
  * a u64 counter, little-endian; revision 0 counts in the u32.
  */
 export const advanceNonce = (nonce: Buffer, first: Buffer, revision: Revision): boolean => {
-  const at = revision === 1 ? 4 : 0
-  const low = (nonce.readUInt32LE(at) + 1) >>> 0
-  nonce.writeUInt32LE(low, at)
+  const offset = revision === 1 ? 4 : 0
+  const low = (nonce.readUInt32LE(offset) + 1) >>> 0
+  nonce.writeUInt32LE(low, offset)
   if (low === 0 && revision === 1) nonce.writeUInt32LE((nonce.readUInt32LE(8) + 1) >>> 0, 8)
-  return low !== first.readUInt32LE(at) || !nonce.equals(first)
+  return low !== first.readUInt32LE(offset) || !nonce.equals(first)
 }
 
 class NonceSequence {
@@ -114,7 +114,7 @@ class NonceSequence {
 
 const roundUp = (bytes: number): number => Math.ceil(bytes / BLOCK_BYTES) * BLOCK_BYTES
 const PADDINGS = Array.from({ length: BLOCK_BYTES }, (_, bytes) => Buffer.alloc(bytes))
-const paddingOf = (bytes: number): Buffer => PADDINGS[roundUp(bytes) - bytes] ?? EMPTY
+const paddingOf = (bytes: number): Buffer => PADDINGS[roundUp(bytes) - bytes] ?? NO_BYTES
 const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0)
 
 /** Writes frames of one direction. Errors: NonceExhausted. */
@@ -127,18 +127,18 @@ export const secureFramer = ({ key, nonce }: StreamKey, revision: Revision, gcm:
     for (const plain of seals) frameBytes += bytesIn(plain) + TAG_BYTES
     // A small frame is one buffer.
     const whole = frameBytes < BULK_BYTES_MIN ? Buffer.allocUnsafe(frameBytes) : undefined
-    let at = 0
+    let offset = 0
     for (const plain of seals) {
       const iv = nonces.next()
       if (iv === undefined) return E.left({ _tag: 'NonceExhausted' })
-      if (whole !== undefined) at = sealInto(whole, at, plain, gcm.sealing(key, iv))
+      if (whole !== undefined) offset = sealInto(whole, offset, plain, gcm.sealing(key, iv))
       else {
         const ivCopy = Buffer.from(iv)
         out.push(new SealedBulk(plain, () => gcm.sealing(key, ivCopy)))
       }
     }
     if (whole !== undefined) out.push(whole)
-    return RIGHT_VOID
+    return SUCCESS
   }
 }
 
@@ -153,37 +153,37 @@ const bytesIn = (parts: readonly Buffer[]): number => {
  * bytes.
  */
 const sealInto = (frame: Buffer, from: number, plain: readonly Buffer[], run: GcmRun): number => {
-  let at = from
+  let offset = from
   for (const part of plain) {
-    frame.set(part, at)
-    at += part.length
+    frame.set(part, offset)
+    offset += part.length
   }
-  const bytes = frame.subarray(from, at)
+  const bytes = frame.subarray(from, offset)
   run.update(bytes, bytes)
-  run.end(frame.subarray(at))
-  return at + TAG_BYTES
+  run.end(frame.subarray(offset))
+  return offset + TAG_BYTES
 }
 
 /** Splits a revision 1 frame into the plaintexts that are encrypted separately; each plaintext is a list of buffers. */
 export const partsRevision1 = (tag: number, segments: readonly Buffer[]): readonly (readonly Buffer[])[] => {
-  const first = segments[0] ?? EMPTY
+  const first = segments[0] ?? NO_BYTES
   // Allocated from Node's buffer pool: a separate allocation for each frame would load the garbage collector.
   const head = Buffer.allocUnsafe(HEAD_BYTES).fill(0)
   writePreamble(head, tag, segments)
   first.copy(head, PREAMBLE_BYTES, 0, INLINE_BYTES)
   const parts: (readonly Buffer[])[] = [[head]]
   if (first.length > INLINE_BYTES) parts.push([first.subarray(INLINE_BYTES), paddingOf(first.length)])
-  if (segments.length > 1) parts.push([...padded(segments.slice(1)), COMPLETE])
+  if (segments.length > 1) parts.push([...padSegments(segments.slice(1)), COMPLETE_EPILOGUE])
   return parts
 }
 
 const partsRevision0 = (tag: number, segments: readonly Buffer[]): readonly (readonly Buffer[])[] => {
   const head = Buffer.alloc(PREAMBLE_BYTES)
   writePreamble(head, tag, segments)
-  return [[head, ...padded(segments), COMPLETE_REVISION_0]]
+  return [[head, ...padSegments(segments), COMPLETE_EPILOGUE_REVISION_0]]
 }
 
-const padded = (segments: readonly Buffer[]): readonly Buffer[] => {
+const padSegments = (segments: readonly Buffer[]): readonly Buffer[] => {
   const parts: Buffer[] = []
   for (const segment of segments) if (segment.length > 0) parts.push(segment, paddingOf(segment.length))
   return parts
@@ -204,7 +204,11 @@ const deframerRevision1 = ({ key, nonce }: StreamKey, gcm: Gcm): Deframer => {
   let head: Head | undefined
 
   // Decrypts the next `count` bytes and appends them to `before`, which was decrypted earlier.
-  const open = (bytes: ByteQueue, count: number, before: Buffer = EMPTY): E.Either<FrameError, Buffer> => {
+  const decrypt = (
+    bytes: ByteQueue,
+    count: number,
+    before: Buffer = NO_BYTES,
+  ): E.Either<FrameError, Buffer> => {
     const iv = nonces.next()
     if (iv === undefined) return E.left({ _tag: 'NonceExhausted' })
     const length = before.length + count - TAG_BYTES
@@ -212,10 +216,10 @@ const deframerRevision1 = ({ key, nonce }: StreamKey, gcm: Gcm): Deframer => {
     const plain = head === undefined ? Buffer.allocUnsafe(length) : Buffer.allocUnsafeSlow(length)
     plain.set(before)
     const run = gcm.opening(key, iv)
-    let at = before.length
+    let offset = before.length
     for (const part of bytes.takeParts(count - TAG_BYTES)) {
-      run.update(part, at === 0 ? plain : plain.subarray(at))
-      at += part.length
+      run.update(part, offset === 0 ? plain : plain.subarray(offset))
+      offset += part.length
     }
     return run.end(bytes.take(TAG_BYTES)) ? E.right(plain) : BAD_TAG
   }
@@ -225,7 +229,7 @@ const deframerRevision1 = ({ key, nonce }: StreamKey, gcm: Gcm): Deframer => {
     frameBytesMax: number,
     skippedBytesMax = 0,
   ): E.Either<FrameError, Head> => {
-    const plain = open(bytes, HEAD_BYTES + TAG_BYTES)
+    const plain = decrypt(bytes, HEAD_BYTES + TAG_BYTES)
     if (E.isLeft(plain)) return plain
     const preamble = readPreamble(plain.right.subarray(0, PREAMBLE_BYTES), frameBytesMax, skippedBytesMax)
     if (E.isLeft(preamble)) return preamble
@@ -240,20 +244,20 @@ const deframerRevision1 = ({ key, nonce }: StreamKey, gcm: Gcm): Deframer => {
     const firstBytes = segmentBytes[0] ?? 0
     let first = inline
     if (firstBytes > INLINE_BYTES) {
-      const whole = open(bytes, roundUp(firstBytes) - INLINE_BYTES + TAG_BYTES, inline)
+      const whole = decrypt(bytes, roundUp(firstBytes) - INLINE_BYTES + TAG_BYTES, inline)
       if (E.isLeft(whole)) return whole
       first = whole.right
     }
     first = first.subarray(0, firstBytes)
     if (segmentBytes.length === 1) return E.right({ tag, segments: [first] })
     const others = segmentBytes.slice(1)
-    const plain = open(bytes, sum(others.map(roundUp)) + EPILOGUE_BYTES + TAG_BYTES)
+    const plain = decrypt(bytes, sum(others.map(roundUp)) + EPILOGUE_BYTES + TAG_BYTES)
     if (E.isLeft(plain)) return plain
     const status = plain.right.readUInt8(plain.right.length - EPILOGUE_BYTES)
     const validated = validateLateStatus(status)
     if (validated === 'bad') return E.left({ _tag: 'BadLateStatus', status })
     if (validated === 'aborted') return E.right(undefined)
-    return E.right({ tag, segments: [first, ...unpadded(plain.right, others)] })
+    return E.right({ tag, segments: [first, ...splitPaddedSegments(plain.right, others)] })
   }
 
   return (bytes, frameBytesMax, skippedBytesMax) => {
@@ -301,11 +305,11 @@ const restBytesRevision1 = ({ segmentBytes }: Preamble): number => {
 // only the length, which has a limit, is used to wait for the whole frame.
 const deframerRevision0 = ({ key, nonce }: StreamKey): Deframer => {
   const nonces = new NonceSequence(nonce, 0)
-  let open: { readonly preamble: Preamble; readonly decipher: DecipherGCM } | undefined
-  let skipping: Skipping | undefined
+  let currentFrame: { readonly preamble: Preamble; readonly decipher: DecipherGCM } | undefined
+  let skipping: MessageSkipper | undefined
   return (bytes, frameBytesMax, skippedBytesMax) => {
     for (;;) {
-      if (open === undefined) {
+      if (currentFrame === undefined) {
         if (bytes.length < PREAMBLE_BYTES) return E.right(undefined)
         const iv = nonces.next()
         if (iv === undefined) return E.left({ _tag: 'NonceExhausted' })
@@ -316,30 +320,30 @@ const deframerRevision0 = ({ key, nonce }: StreamKey): Deframer => {
           skippedBytesMax,
         )
         if (E.isLeft(preamble)) return preamble
-        open = { preamble: preamble.right, decipher }
+        currentFrame = { preamble: preamble.right, decipher }
       }
-      const { decipher } = open
-      const { tag, segmentBytes, skippedBytes } = open.preamble
+      const { decipher } = currentFrame
+      const { tag, segmentBytes, skippedBytes } = currentFrame.preamble
       const paddedBytes = sum(segmentBytes.map(roundUp))
-      if (skippedBytes !== undefined) skipping ??= new Skipping(skippedBytes, paddedBytes)
+      if (skippedBytes !== undefined) skipping ??= new MessageSkipper(skippedBytes, paddedBytes)
       if (skipping?.isDone(bytes, (part) => decipher.update(part)) === false) return E.right(undefined)
       const bodyBytes = (skipping === undefined ? paddedBytes : 0) + EPILOGUE_BYTES
       if (bytes.length < bodyBytes + TAG_BYTES) return E.right(undefined)
       const plain = decipher.update(bytes.take(bodyBytes))
-      if (!hasTag(decipher, bytes.take(TAG_BYTES))) return BAD_TAG
+      if (!verifyTag(decipher, bytes.take(TAG_BYTES))) return BAD_TAG
       const skipped = skipping?.frame
-      open = skipping = undefined
+      currentFrame = skipping = undefined
       if (isAbortedRevision0(plain.readUInt8(bodyBytes - EPILOGUE_BYTES))) continue
-      return E.right(skipped ?? { tag, segments: unpadded(plain, segmentBytes) })
+      return E.right(skipped ?? { tag, segments: splitPaddedSegments(plain, segmentBytes) })
     }
   }
 }
 
-const unpadded = (plain: Buffer, segmentBytes: readonly number[]): readonly Buffer[] => {
-  let at = 0
+const splitPaddedSegments = (plain: Buffer, segmentBytes: readonly number[]): readonly Buffer[] => {
+  let offset = 0
   return segmentBytes.map((length) => {
-    const segment = plain.subarray(at, at + length)
-    at += roundUp(length)
+    const segment = plain.subarray(offset, offset + length)
+    offset += roundUp(length)
     return segment
   })
 }

@@ -9,15 +9,15 @@ import type { EntityAddr } from '../../codec/type/entity-addr.ts'
 import type { HandshakeEvent, SessionFrame } from './handshake-event.ts'
 import {
   openSession,
-  reconnected,
-  reset,
-  retried,
-  serverIdentified,
+  applyReconnectOk,
+  applyReset,
+  applyRetry,
+  applyServerIdent,
   type OwnIdent,
   type Session,
 } from './session.ts'
 
-export interface Opening {
+export interface OpeningParams {
   readonly own: OwnIdent
   /** The peer's address that was dialled. */
   readonly target: EntityAddr
@@ -36,7 +36,7 @@ export interface Outcome {
 }
 
 /** Requests the session over a new socket. */
-export const requestSession = (session: Session, { own, target, cookie }: Opening): Outcome => {
+export const requestSession = (session: Session, { own, target, cookie }: OpeningParams): Outcome => {
   const [opened, frame] = openSession(session, own, target, cookie)
   const event: HandshakeEvent =
     frame._tag === 'CLIENT_IDENT' ? { type: 'IdentChosen', frame } : { type: 'ReconnectChosen', frame }
@@ -44,36 +44,36 @@ export const requestSession = (session: Session, { own, target, cookie }: Openin
 }
 
 /** Applies the peer's reply to the session, and returns the next event of the handshake. */
-export const applyReply = (session: Session, frame: SessionFrame, opening: Opening): Outcome => {
-  const refused = (reason: string, after = session): Outcome => ({
+export const applyReply = (session: Session, frame: SessionFrame, opening: OpeningParams): Outcome => {
+  const refuse = (reason: string, after = session): Outcome => ({
     session: after,
     event: { type: 'SessionRefused', reason },
     remoteReset: false,
   })
-  const established = (after: Session): Outcome => ({
+  const establish = (after: Session): Outcome => ({
     session: after,
     event: { type: 'SessionEstablished' },
     remoteReset: false,
   })
   switch (frame._tag) {
     case 'SERVER_IDENT': {
-      const identified = serverIdentified(session, frame, opening.target)
-      return E.isLeft(identified) ? refused(identified.left) : established(identified.right)
+      const identified = applyServerIdent(session, frame, opening.target)
+      return E.isLeft(identified) ? refuse(identified.left) : establish(identified.right)
     }
     case 'SESSION_RECONNECT_OK':
-      return established(reconnected(session, frame.messageSeq))
+      return establish(applyReconnectOk(session, frame.messageSeq))
     case 'SESSION_RETRY':
-      return requestSession(retried(session, frame.connectSeq), opening)
+      return requestSession(applyRetry(session, frame.connectSeq), opening)
     case 'SESSION_RETRY_GLOBAL':
       return requestSession({ ...session, globalSeq: opening.nextGlobalSeq(frame.globalSeq) }, opening)
     case 'SESSION_RESET':
-      return { ...requestSession(reset(session, frame.full), opening), remoteReset: frame.full }
+      return { ...requestSession(applyReset(session, frame.full), opening), remoteReset: frame.full }
     case 'WAIT':
-      return refused('simultaneous connect: the socket of the peer is used', { ...session, phase: 'WAIT' })
+      return refuse('simultaneous connect: the socket of the peer is used', { ...session, phase: 'WAIT' })
     case 'IDENT_MISSING_FEATURES':
-      return refused(`the peer requires features 0x${frame.features.toString(16)}`)
+      return refuse(`the peer requires features 0x${frame.features.toString(16)}`)
     case 'CLIENT_IDENT':
     case 'SESSION_RECONNECT':
-      return refused(`unexpected ${frame._tag} from the accepting side`)
+      return refuse(`unexpected ${frame._tag} from the accepting side`)
   }
 }

@@ -16,7 +16,7 @@ import {
 import { peerMonitorAddr } from '../msgr1/upgrade.ts'
 import { FLAG_LOSSY, type ClientIdent, type ServerIdent, type SessionReconnect } from './frame.ts'
 import type { SessionFrame } from './handshake-event.ts'
-import { acknowledged, newSession, reset, asReady, type OwnIdent, type Session } from './session.ts'
+import { applyAck, newSession, applyReset, asReady, type OwnIdent, type Session } from './session.ts'
 
 export type Verdict =
   /** Close the socket. */
@@ -38,7 +38,7 @@ interface NewSessionIds {
 }
 
 /** A global_seq above this comes from Monclave, which starts at the Unix time in ms; Ceph's count of connect attempts never reaches it. */
-const GLOBAL_SEQ_OURS_MIN = 1_000_000_000_000n
+const MONCLAVE_GLOBAL_SEQ_MIN = 1_000_000_000_000n
 
 /** Checks a CLIENT_IDENT regardless of its session. Returns the verdict for an invalid frame, or undefined for a valid frame. */
 export const identProblem = (ident: ClientIdent, own: OwnIdent): Verdict | undefined => {
@@ -67,16 +67,16 @@ export const validateIdent = (
   existing: Session | undefined,
   ident: ClientIdent,
   own: OwnIdent,
-  fresh: NewSessionIds,
+  freshIds: NewSessionIds,
 ): Verdict => {
   const accept = (session: Session, remoteReset = false): Verdict => ({
     _tag: 'Accept',
-    frame: serverIdent(own, fresh),
+    frame: serverIdent(own, freshIds),
     session: {
       ...asReady(session),
       peerAddrs: ident.addrs,
       clientCookie: ident.cookie,
-      serverCookie: fresh.cookie,
+      serverCookie: freshIds.cookie,
       peerGlobalSeq: ident.globalSeq,
       inSeq: 0n,
     },
@@ -85,11 +85,11 @@ export const validateIdent = (
 
   if (existing === undefined || existing.lossy) return accept(newSession(ident.addrs))
   const isOtherProgram =
-    existing.peerGlobalSeq >= GLOBAL_SEQ_OURS_MIN && ident.globalSeq < GLOBAL_SEQ_OURS_MIN
+    existing.peerGlobalSeq >= MONCLAVE_GLOBAL_SEQ_MIN && ident.globalSeq < MONCLAVE_GLOBAL_SEQ_MIN
   if (existing.peerGlobalSeq > ident.globalSeq && !isOtherProgram)
     return { _tag: 'Refuse', reason: `stale: global_seq ${ident.globalSeq} < ${existing.peerGlobalSeq}` }
   if (existing.serverCookie !== 0n && existing.clientCookie !== 0n && existing.clientCookie !== ident.cookie)
-    return accept(reset(existing, true), true)
+    return accept(applyReset(existing, true), true)
   if (existing.clientCookie === ident.cookie) return accept(existing)
   return ourSocketWins(existing, ident.addrs, own)
     ? { _tag: 'Correct', frame: { _tag: 'WAIT' }, existing: { ...existing, mustConnect: true } }
@@ -102,23 +102,23 @@ export const validateReconnect = (
   reconnect: SessionReconnect,
   own: OwnIdent,
 ): Verdict => {
-  const correct = (frame: SessionFrame): Verdict => ({ _tag: 'Correct', frame, existing })
+  const askForRetry = (frame: SessionFrame): Verdict => ({ _tag: 'Correct', frame, existing })
 
   if (existing === undefined || existing.clientCookie !== reconnect.clientCookie)
-    return correct({ _tag: 'SESSION_RESET', full: true })
+    return askForRetry({ _tag: 'SESSION_RESET', full: true })
   // We were the client and never saw SERVER_IDENT; the peer did send it, and resumes.
-  if (existing.serverCookie === 0n) return correct({ _tag: 'SESSION_RESET', full: false })
+  if (existing.serverCookie === 0n) return askForRetry({ _tag: 'SESSION_RESET', full: false })
   if (existing.peerGlobalSeq > reconnect.globalSeq)
-    return correct({ _tag: 'SESSION_RETRY_GLOBAL', globalSeq: existing.peerGlobalSeq })
+    return askForRetry({ _tag: 'SESSION_RETRY_GLOBAL', globalSeq: existing.peerGlobalSeq })
   if (existing.connectSeq > reconnect.connectSeq)
-    return correct({ _tag: 'SESSION_RETRY', connectSeq: existing.connectSeq })
+    return askForRetry({ _tag: 'SESSION_RETRY', connectSeq: existing.connectSeq })
   if (existing.connectSeq === reconnect.connectSeq && ourSocketWins(existing, existing.peerAddrs, own))
-    return correct({ _tag: 'WAIT' })
+    return askForRetry({ _tag: 'WAIT' })
   return {
     _tag: 'Accept',
     frame: { _tag: 'SESSION_RECONNECT_OK', messageSeq: existing.inSeq },
     session: {
-      ...asReady(acknowledged(existing, reconnect.messageSeq)),
+      ...asReady(applyAck(existing, reconnect.messageSeq)),
       connectSeq: reconnect.connectSeq,
       peerGlobalSeq: reconnect.globalSeq,
     },
@@ -144,13 +144,13 @@ const ourSocketWins = ({ phase }: Session, peerAddrs: EntityAddrvec, own: OwnIde
   return theirs !== undefined && ours !== undefined && compareAddr(theirs, ours) > 0
 }
 
-const serverIdent = (own: OwnIdent, fresh: NewSessionIds): ServerIdent => ({
+const serverIdent = (own: OwnIdent, freshIds: NewSessionIds): ServerIdent => ({
   _tag: 'SERVER_IDENT',
   addrs: own.addrs,
   gid: own.num,
-  globalSeq: fresh.globalSeq,
+  globalSeq: freshIds.globalSeq,
   supported: own.featuresSupported,
   required: own.featuresRequired,
   flags: 0n,
-  cookie: fresh.cookie,
+  cookie: freshIds.cookie,
 })

@@ -107,7 +107,7 @@ export const takeWaiting = (session: Session): readonly [Session, readonly RawMe
 }
 
 /** Removes the sent messages up to `seq`, which the peer has acknowledged. */
-export const acknowledged = (session: Session, seq: bigint): Session => {
+export const applyAck = (session: Session, seq: bigint): Session => {
   let { sent, queuedBytes } = session
   for (let first = fifoPeek(sent); first !== undefined && first.seq <= seq; first = fifoPeek(sent)) {
     queuedBytes -= messageBytes(first)
@@ -117,11 +117,11 @@ export const acknowledged = (session: Session, seq: bigint): Session => {
 }
 
 /** Records the sequence number of a received message. Returns undefined for a duplicate. */
-export const received = (session: Session, seq: bigint): Session | undefined =>
+export const applyReceived = (session: Session, seq: bigint): Session | undefined =>
   seq <= session.inSeq ? undefined : { ...session, inSeq: seq }
 
 /** Records the start of a connect attempt. */
-export const connecting = (session: Session, globalSeq: bigint): Session => ({
+export const beginConnect = (session: Session, globalSeq: bigint): Session => ({
   ...session,
   phase: 'CONNECTING',
   globalSeq,
@@ -170,7 +170,7 @@ const reconnectFrame = (session: Session, own: OwnIdent): SessionReconnect => ({
  * Errors: the peer does not have the address that we meant to reach.
  * Source: ProtocolV2.cc handle_server_ident.
  */
-export const serverIdentified = (
+export const applyServerIdent = (
   session: Session,
   ident: ServerIdent,
   target: EntityAddr,
@@ -186,11 +186,11 @@ export const serverIdentified = (
     : E.left('peer does not have the address that we connected to')
 
 /** Applies SESSION_RECONNECT_OK: the peer resumes the session, and has received every message up to `messageSeq`. */
-export const reconnected = (session: Session, messageSeq: bigint): Session =>
-  asReady(acknowledged(session, messageSeq))
+export const applyReconnectOk = (session: Session, messageSeq: bigint): Session =>
+  asReady(applyAck(session, messageSeq))
 
 /** Applies SESSION_RETRY: the peer has counted more reconnects than we have. */
-export const retried = (session: Session, connectSeq: bigint): Session => ({
+export const applyRetry = (session: Session, connectSeq: bigint): Session => ({
   ...session,
   connectSeq: connectSeq + 1n,
 })
@@ -201,7 +201,7 @@ export const retried = (session: Session, connectSeq: bigint): Session => ({
  *
  * Source: ProtocolV2.cc handle_session_reset, reset_session.
  */
-export const reset = (session: Session, full: boolean): Session =>
+export const applyReset = (session: Session, full: boolean): Session =>
   full
     ? {
         ...newSession(session.peerAddrs),
@@ -231,22 +231,22 @@ type AfterLoss =
  *
  * Source: ProtocolV2.cc _fault.
  */
-export const socketLost = (session: Session): readonly [Session, AfterLoss] => {
+export const applySocketLoss = (session: Session): readonly [Session, AfterLoss] => {
   const idle = session.sent.length + session.waiting.length === 0 && !session.mustConnect
   if (idle && session.phase !== 'WAIT') return [{ ...session, phase: 'STANDBY' }, { _tag: 'StandBy' }]
   if (session.phase === 'READY' || session.phase === 'STANDBY')
-    return [attempting(session, 0), { _tag: 'Reconnect', afterMs: 0 }]
+    return [scheduleAttempt(session, 0), { _tag: 'Reconnect', afterMs: 0 }]
   const afterMs =
     session.phase === 'WAIT'
       ? BACKOFF_MS_MAX
       : Math.min(BACKOFF_MS_MAX, session.backoffMs === 0 ? BACKOFF_MS_INITIAL : session.backoffMs * 2)
-  return [attempting(session, afterMs), { _tag: 'Reconnect', afterMs }]
+  return [scheduleAttempt(session, afterMs), { _tag: 'Reconnect', afterMs }]
 }
 
 /** Starts reconnecting a session in STANDBY that has something to send. */
-export const leaveStandby = (session: Session): Session => attempting(session, 0)
+export const leaveStandby = (session: Session): Session => scheduleAttempt(session, 0)
 
-const attempting = (session: Session, backoffMs: number): Session => ({
+const scheduleAttempt = (session: Session, backoffMs: number): Session => ({
   ...session,
   phase: 'BACKOFF',
   backoffMs,

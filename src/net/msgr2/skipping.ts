@@ -3,7 +3,7 @@ import type { ByteQueue } from '../byte-queue.ts'
 import { HEADER_BYTES, MESSAGE_TAG } from './message-frame.ts'
 import type { WireFrame } from './wire-frame.ts'
 
-export class Skipping {
+export class MessageSkipper {
   private readonly header = Buffer.alloc(HEADER_BYTES)
   private readBytes = 0
   private readonly streamBytes: number

@@ -16,7 +16,7 @@ const GATHER_MS = 100
 // The log may show who did what, so only the daemon's user can read it.
 const MODE = 0o600
 
-const FILES: Output = { write: (bytes, path) => appendTo(path, MODE, bytes), gatherMs: GATHER_MS }
+const FILE_OUTPUT: Output = { write: (bytes, path) => appendTo(path, MODE, bytes), gatherMs: GATHER_MS }
 
 interface ClusterLogLine {
   readonly channel: string
@@ -46,7 +46,7 @@ export class ClusterLogFile {
     if (this.current?.paths !== paths) {
       // New paths get a new writer, as the previous writer may be blocked.
       void this.close()
-      this.current = { paths, writer: new LineWriter(FILES, this.reportError) }
+      this.current = { paths, writer: new LineWriter(FILE_OUTPUT, this.reportError) }
     }
     this.current.writer.write(path, `${oneLine(line, LINE_CHARS_MAX)}\n`)
   }

@@ -25,11 +25,11 @@ const FACILITIES =
   'kern user mail daemon auth syslog lpr news uucp cron authpriv ftp - - - - local0 local1 local2 local3 local4 local5 local6 local7'.split(
     ' ',
   )
-const USER = 1
+const USER_FACILITY = 1
 
 const facilityOf = (name: string): number => {
   const number = FACILITIES.indexOf(name.toLowerCase())
-  return number < 0 ? USER : number
+  return number < 0 ? USER_FACILITY : number
 }
 
 interface Line {
@@ -63,7 +63,7 @@ export class ClusterLog {
     { _tag, entry }: Extract<MonitorEffect, { _tag: 'WriteClusterLog' | 'ClusterLogSent' }>,
     version: bigint,
   ): void {
-    if (_tag === 'ClusterLogSent') this.sent(entry)
+    if (_tag === 'ClusterLogSent') this.writeToClogOutputs(entry)
     else if (this.position?.admit(entry, version) !== false) this.write(entry)
   }
 
@@ -71,20 +71,20 @@ export class ClusterLog {
   write(entry: LogEntry): void {
     const line = lineOf(entry)
     const { channel, level } = line
-    if (!isLevelWritten(level, this.setting('mon_cluster_log_level', line))) return
+    if (!isLevelWritten(level, this.channelOption('mon_cluster_log_level', line))) return
     const text = oneLine(printLogEntry(entry), LINE_CHARS_MAX)
     if (this.options().bool('mon_cluster_log_to_stderr')) this.toStderr(`${channel} ${text}\n`)
     this.file.write({ channel, level, line: text })
-    this.toSyslog('mon_cluster_log', line)
-    this.toJournal(line)
-    this.toGraylog('mon_cluster_log', line, 'mon')
+    this.sendToSyslog('mon_cluster_log', line)
+    this.sendToJournal(line)
+    this.sendToGraylog('mon_cluster_log', line, 'mon')
   }
 
   /** Copies a line that this monitor sends to the quorum to the `clog_to_*` outputs. */
-  sent(entry: LogEntry): void {
+  writeToClogOutputs(entry: LogEntry): void {
     const line = lineOf(entry)
-    this.toSyslog('clog', line)
-    this.toGraylog('clog', line, 'clog')
+    this.sendToSyslog('clog', line)
+    this.sendToGraylog('clog', line, 'clog')
   }
 
   async close(): Promise<void> {
@@ -92,24 +92,24 @@ export class ClusterLog {
     await this.position?.close()
   }
 
-  private setting(name: string, { channel }: Line): string {
+  private channelOption(name: string, { channel }: Line): string {
     return channelSetting(this.options().string(name), channel)
   }
 
   private isOn(name: string, line: Line): boolean {
-    return /^(?:true|1)$/i.test(this.setting(name, line))
+    return /^(?:true|1)$/i.test(this.channelOption(name, line))
   }
 
-  private toSyslog(log: string, line: Line): void {
+  private sendToSyslog(optionPrefix: string, line: Line): void {
     const { entry, level } = line
-    if (!this.isOn(`${log}_to_syslog`, line)) return
-    if (!isLevelWritten(level, this.setting(`${log}_to_syslog_level`, line))) return
-    const facility = facilityOf(this.setting(`${log}_to_syslog_facility`, line))
+    if (!this.isOn(`${optionPrefix}_to_syslog`, line)) return
+    if (!isLevelWritten(level, this.channelOption(`${optionPrefix}_to_syslog_level`, line))) return
+    const facility = facilityOf(this.channelOption(`${optionPrefix}_to_syslog_facility`, line))
     const who = `${printEntityName(entry.name)} ${printEntityNumber(entry.rank)} ${entry.seq}`
     this.receivers.syslog((facility << 3) | SEVERITY[level], `${who} : ${messageOf(entry)}`)
   }
 
-  private toJournal(line: Line): void {
+  private sendToJournal(line: Line): void {
     const { entry, channel, level } = line
     if (!this.isOn('mon_cluster_log_to_journald', line)) return
     this.receivers.journal(SEVERITY[level], {
@@ -122,12 +122,12 @@ export class ClusterLog {
     })
   }
 
-  private toGraylog(log: string, line: Line, logger: string): void {
+  private sendToGraylog(optionPrefix: string, line: Line, logger: string): void {
     const { entry, level } = line
-    if (!this.isOn(`${log}_to_graylog`, line)) return
+    if (!this.isOn(`${optionPrefix}_to_graylog`, line)) return
     const rank = { type: entityTypeName(entry.rank.type), num: Number(entry.rank.num) }
-    const host = this.setting(`${log}_to_graylog_host`, line)
-    this.receivers.graylog(host, Number(this.setting(`${log}_to_graylog_port`, line)), {
+    const host = this.channelOption(`${optionPrefix}_to_graylog_host`, line)
+    this.receivers.graylog(host, Number(this.channelOption(`${optionPrefix}_to_graylog_port`, line)), {
       host: this.options().string('host'),
       short_message: messageOf(entry),
       timestamp: entry.stamp.sec + entry.stamp.nsec / 1e9,

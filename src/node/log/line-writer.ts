@@ -14,17 +14,17 @@ import { isDoneWithin } from '../timer.ts'
 
 export const WAITING_CHARS_MAX = 8 << 20
 /** How long `flush` and `end` wait. */
-const FLUSH_MS = 3000
+const FLUSH_TIMEOUT_MS = 3000
 const RETRY_MS_MAX = 100
 /** The maximum number of targets with unreported losses. Clients choose the cluster log's channels, and thus the number of its files. */
-const LOSSES_MAX = 64
+const LOSS_TARGETS_MAX = 64
 const NEWLINE = 0x0a
 
 /** The number of bytes written (0 if the write would block), or an error message. */
-export type Written = E.Either<string, number>
+export type WriteResult = E.Either<string, number>
 
 export interface Output {
-  readonly write: (bytes: Buffer, target: string) => Written | Promise<Written>
+  readonly write: (bytes: Buffer, target: string) => WriteResult | Promise<WriteResult>
   /** Each line is written as a separate datagram. */
   readonly isDatagram?: true
   /** How long lines are collected before a write. */
@@ -52,7 +52,7 @@ export class LineWriter {
   private current: { readonly target: string; rest: Buffer } | undefined
   private readonly losses = new Map<string, { readonly why: string; readonly count: number }>()
   /** The target whose last line was cut short by an error. */
-  private torn: string | undefined
+  private targetWithPartialLine: string | undefined
   private drained: Promise<void> = Promise.resolve()
   private gathering: NodeJS.Timeout | undefined
   private state: 'idle' | 'writing' | 'abandoned' = 'idle'
@@ -80,7 +80,7 @@ export class LineWriter {
   /** Waits until the queued lines are written; returns false on a timeout. */
   async flush(): Promise<boolean> {
     this.start()
-    return this.state !== 'writing' || isDoneWithin(this.drained, FLUSH_MS)
+    return this.state !== 'writing' || isDoneWithin(this.drained, FLUSH_TIMEOUT_MS)
   }
 
   /** Flushes, and reports all losses. If the output is still blocked, the writer is abandoned and accepts no more lines. */
@@ -89,9 +89,9 @@ export class LineWriter {
       const { current, batch, waiting } = this
       this.state = 'abandoned'
       this.current = undefined
-      if (current !== undefined) this.drop(current.target, this.linesIn(current.rest), 'it is blocked')
+      if (current !== undefined) this.drop(current.target, this.countLines(current.rest), 'it is blocked')
       for (const { target, text } of [...batch.splice(0), ...waiting.splice(0)])
-        this.drop(target, this.linesIn(Buffer.from(text)), 'it is blocked')
+        this.drop(target, this.countLines(Buffer.from(text)), 'it is blocked')
     }
     for (const target of [...this.losses.keys()]) this.reportLoss(target)
   }
@@ -114,15 +114,15 @@ export class LineWriter {
       if (this.state === 'abandoned') return
       if (E.isLeft(written)) {
         this.current = undefined
-        this.drop(target, this.linesIn(rest), written.left)
+        this.drop(target, this.countLines(rest), written.left)
       } else if (written.right === rest.length) {
         this.current = undefined
-        if (this.torn === target) this.torn = undefined
+        if (this.targetWithPartialLine === target) this.targetWithPartialLine = undefined
         this.reportLoss(target)
         retryMs = 1
       } else if (written.right > 0) {
         next.rest = rest.subarray(written.right)
-        this.torn = rest[written.right - 1] === NEWLINE ? undefined : target
+        this.targetWithPartialLine = rest[written.right - 1] === NEWLINE ? undefined : target
         retryMs = 1
       } else {
         await sleep(retryMs, undefined, { ref: false })
@@ -135,18 +135,21 @@ export class LineWriter {
   private next(): LineWriter['current'] {
     if (this.current !== undefined) return this.current
     if (this.batch.length === 0) {
-      this.batch = (this.output.isDatagram ? this.waiting : joinedByTarget(this.waiting)).reverse()
+      this.batch = (this.output.isDatagram ? this.waiting : joinByTarget(this.waiting)).reverse()
       this.waiting = []
       this.waitingChars = 0
     }
     const chunk = this.batch.pop()
     if (chunk === undefined) return undefined
     const { target, text } = chunk
-    return (this.current = { target, rest: Buffer.from(target === this.torn ? `\n${text}` : text) })
+    return (this.current = {
+      target,
+      rest: Buffer.from(target === this.targetWithPartialLine ? `\n${text}` : text),
+    })
   }
 
   /** Counts the non-empty lines in `bytes`. */
-  private linesIn(bytes: Buffer): number {
+  private countLines(bytes: Buffer): number {
     return this.output.isDatagram ? 1 : (bytes.toString('latin1').match(/[^\n]\n/g)?.length ?? 0)
   }
 
@@ -156,7 +159,7 @@ export class LineWriter {
     this.losses.set(target, { why, count: (before?.count ?? 0) + count })
     if (before?.why !== why) this.report(`problem writing to ${target}: ${why}`)
     const [oldest = target] = this.losses.keys()
-    if (this.losses.size > LOSSES_MAX) this.reportLoss(oldest)
+    if (this.losses.size > LOSS_TARGETS_MAX) this.reportLoss(oldest)
   }
 
   private reportLoss(target: string): void {
@@ -167,7 +170,7 @@ export class LineWriter {
   }
 }
 
-const joinedByTarget = (lines: readonly Chunk[]): Chunk[] => {
+const joinByTarget = (lines: readonly Chunk[]): Chunk[] => {
   const texts = new Map<string, string>()
   for (const { target, text } of lines) texts.set(target, (texts.get(target) ?? '') + text)
   return [...texts].map(([target, text]) => ({ target, text }))

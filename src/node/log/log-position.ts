@@ -15,11 +15,11 @@ import type { LogEntry } from '../../codec/type/log-entry.ts'
 import { entryKey } from '../../service/log/summary.ts'
 import { logValueOf } from '../../service/log/value.ts'
 import type { StoreView } from '../../store/view.ts'
-import { systemError } from '../os/system-error.ts'
+import { trySystemCall } from '../os/system-error.ts'
 
 const FILE_MODE = 0o600
 /** The delay between queueing a version's lines and saving the version, so that the lines reach their files first. */
-const SAVE_MS = 1000
+const SAVE_DELAY_MS = 1000
 
 export class LogPosition {
   private readonly path: string
@@ -35,7 +35,7 @@ export class LogPosition {
   constructor(directory: string, store: StoreView) {
     this.path = join(directory, 'external_log_to')
     this.startVersion = store.u64('logm', 'last_committed')
-    const text = E.getOrElse(() => '')(systemError(() => readFileSync(this.path, 'latin1')))
+    const text = E.getOrElse(() => '')(trySystemCall(() => readFileSync(this.path, 'latin1')))
     this.unwritten = /^\d+\n?$/.test(text) ? keysAfter(store, BigInt(text), this.startVersion) : undefined
   }
 
@@ -61,7 +61,7 @@ export class LogPosition {
       if (this.version !== undefined && this.version !== version) this.saveLater(this.version)
     }
     if (!this.isClosed)
-      this.timer = setTimeout(() => void (this.saving = this.save(version).then(next)), SAVE_MS).unref()
+      this.timer = setTimeout(() => void (this.saving = this.save(version).then(next)), SAVE_DELAY_MS).unref()
   }
 
   /** Writes the position. Errors are ignored: they only cause lines to be repeated after a restart. */

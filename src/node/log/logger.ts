@@ -156,10 +156,10 @@ const severityOf = (level: number): number =>
  */
 const sendToReceivers = (receivers: Receivers, options: Options, entry: Entry, line: string): void => {
   const { time, subsystem, level, text } = entry
-  const goesTo = (output: string): boolean =>
+  const isOutputEnabled = (output: string): boolean =>
     options.bool(`log_to_${output}`) || (level < 0 && options.bool(`err_to_${output}`))
-  if (goesTo('syslog')) receivers.syslog(SYSLOG_USER_INFO, line)
-  if (goesTo('journald'))
+  if (isOutputEnabled('syslog')) receivers.syslog(SYSLOG_USER_INFO, line)
+  if (isOutputEnabled('journald'))
     receivers.journal(severityOf(level), {
       CEPH_SUBSYS: subsystem,
       TIMESTAMP: BigInt(Math.round(time * 1000)) * 1000n,
@@ -167,7 +167,7 @@ const sendToReceivers = (receivers: Receivers, options: Options, entry: Entry, l
       THREAD: process.pid.toString(16).padStart(16, '0'),
       MESSAGE: text,
     })
-  if (goesTo('graylog'))
+  if (isOutputEnabled('graylog'))
     receivers.graylog(options.string('log_graylog_host'), options.int('log_graylog_port'), {
       host: options.string('host') || options.identity.host,
       short_message: text,

@@ -4,12 +4,12 @@ import { constants, write } from 'node:fs'
 import { type FileHandle, open, stat } from 'node:fs/promises'
 import { sharedMode } from '../os/file-mode.ts'
 import { describeSystemError } from '../os/system-error.ts'
-import type { Output, Written } from './line-writer.ts'
+import type { Output, WriteResult } from './line-writer.ts'
 
 const STDERR = 2
-const APPEND = constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT | constants.O_NONBLOCK
+const APPEND_FLAGS = constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT | constants.O_NONBLOCK
 
-const failure = (error: unknown): Written =>
+const errorToResult = (error: unknown): WriteResult =>
   error instanceof Error && 'code' in error && error.code === 'EAGAIN'
     ? E.right(0)
     : E.left(describeSystemError(error))
@@ -18,7 +18,7 @@ const failure = (error: unknown): Written =>
 export const STDERR_OUTPUT: Output = {
   write: (bytes) =>
     new Promise((resolve) => {
-      write(STDERR, bytes, (error, count) => resolve(error === null ? E.right(count) : failure(error)))
+      write(STDERR, bytes, (error, count) => resolve(error === null ? E.right(count) : errorToResult(error)))
     }),
 }
 
@@ -28,7 +28,7 @@ const openLog = async (path: string, mode: number): Promise<FileHandle> => {
     () => false,
     () => true,
   )
-  const file = await open(path, APPEND, mode)
+  const file = await open(path, APPEND_FLAGS, mode)
   const shared = sharedMode(mode)
   // Errors are ignored, so that logging works on file systems without permissions.
   if (isNew && shared !== undefined) await file.chmod(shared).catch(() => undefined)
@@ -45,13 +45,13 @@ export class FileOutput implements Output {
     this.mode = mode
   }
 
-  async write(bytes: Buffer, path: string): Promise<Written> {
+  async write(bytes: Buffer, path: string): Promise<WriteResult> {
     try {
       if (this.isStale) await this.close()
       this.file ??= await openLog(path, this.mode)
       return E.right((await this.file.write(bytes)).bytesWritten)
     } catch (error) {
-      return failure(error)
+      return errorToResult(error)
     }
   }
 
@@ -69,11 +69,11 @@ export class FileOutput implements Output {
 }
 
 /** Appends to a file, opening and closing it for each write, so that any number of files can be used. */
-export const appendTo = async (path: string, mode: number, bytes: Buffer): Promise<Written> => {
+export const appendTo = async (path: string, mode: number, bytes: Buffer): Promise<WriteResult> => {
   try {
-    const file = await open(path, APPEND, mode)
+    const file = await open(path, APPEND_FLAGS, mode)
     return E.right((await file.write(bytes).finally(() => file.close())).bytesWritten)
   } catch (error) {
-    return failure(error)
+    return errorToResult(error)
   }
 }

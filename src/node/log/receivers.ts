@@ -14,7 +14,7 @@ import { ERRNO, printErrno } from '../../service/errno.ts'
 import { awakeMs } from '../os/clock.ts'
 import { sendTo, unixAddress } from '../os/datagram.ts'
 import { describeSystemError } from '../os/system-error.ts'
-import { LineWriter, type Output, type Written } from './line-writer.ts'
+import { LineWriter, type Output, type WriteResult } from './line-writer.ts'
 
 /** The standard paths on Linux; tests use others. */
 export const SOCKET_PATHS = { syslog: '/dev/log', journal: '/run/systemd/journal/socket' }
@@ -39,12 +39,16 @@ export class Receivers {
   syslog(priority: number, text: string): void {
     const [, month, day = '', , clock] = new Date().toString().split(' ')
     const time = `${month} ${day.replace(/^0/, ' ')} ${clock}`
-    this.send(this.socketPaths.syslog, local, `<${priority}>${time} ${PROGRAM}: ${text}`)
+    this.send(this.socketPaths.syslog, unixSocketWriter, `<${priority}>${time} ${PROGRAM}: ${text}`)
   }
 
   journal(severity: number, fields: Fields): void {
     const all = Object.entries({ SYSLOG_IDENTIFIER: PROGRAM, PRIORITY: severity, ...fields })
-    this.send(this.socketPaths.journal, local, all.map(([name, value]) => `${name}=${value}\n`).join(''))
+    this.send(
+      this.socketPaths.journal,
+      unixSocketWriter,
+      all.map(([name, value]) => `${name}=${value}\n`).join(''),
+    )
   }
 
   graylog(host: string, port: number, fields: Fields): void {
@@ -55,7 +59,7 @@ export class Receivers {
         values.map(([name, value]) => [name, typeof value === 'bigint' ? Number(value) : value]),
       ),
     )
-    this.send(`Graylog at ${host}:${port}`, () => remote(host, port), json)
+    this.send(`Graylog at ${host}:${port}`, () => udpWriter(host, port), json)
   }
 
   async close(): Promise<void> {
@@ -72,7 +76,7 @@ export class Receivers {
   }
 }
 
-const sendLine = (address: E.Either<string, Buffer>, line: Buffer, datagram = line): Written => {
+const sendLine = (address: E.Either<string, Buffer>, line: Buffer, datagram = line): WriteResult => {
   if (E.isLeft(address)) return address
   const sent = sendTo(address.right, datagram)
   if (E.isRight(sent)) return E.right(line.length)
@@ -81,21 +85,21 @@ const sendLine = (address: E.Either<string, Buffer>, line: Buffer, datagram = li
     : E.left(printErrno(sent.left))
 }
 
-const local = (path: string): Output['write'] => {
+const unixSocketWriter = (path: string): Output['write'] => {
   const address = unixAddress(path)
   return (line) => sendLine(address, line)
 }
 
-const remote = (host: string, port: number): Output['write'] => {
+const udpWriter = (host: string, port: number): Output['write'] => {
   let address: E.Either<string, Buffer> | undefined
-  let lookedUpMs = 0
+  let lastLookupAtMs = 0
   return async (line) => {
-    if (address === undefined || (E.isLeft(address) && awakeMs() - lookedUpMs >= LOOKUP_AGAIN_MS)) {
+    if (address === undefined || (E.isLeft(address) && awakeMs() - lastLookupAtMs >= LOOKUP_AGAIN_MS)) {
       address = await lookup(host).then(
         (found) => E.right(entityAddr('msgr2', found.address, port).sockaddr),
         (error: unknown) => E.left(describeSystemError(error)),
       )
-      lookedUpMs = awakeMs()
+      lastLookupAtMs = awakeMs()
     }
     return sendLine(address, line, deflateSync(line))
   }

@@ -5,7 +5,7 @@
  * Source: proc_pid_cmdline(5); proc_pid_stat(5), field `arg_start`.
  */
 import { closeSync, openSync, readFileSync, readSync, writeSync } from 'node:fs'
-import { systemError } from './system-error.ts'
+import { trySystemCall } from './system-error.ts'
 
 /** The index of `arg_start` among the fields after the name of the process. */
 const ARG_START = 45
@@ -14,8 +14,8 @@ const ARG_START = 45
  * Sets the visible command line to `program` and the last `argumentCount` arguments. Node.js keeps its own copy of the arguments. If the
  * change is not possible, as after the process has switched users, the command line stays unchanged.
  */
-export const showCommandLine = (program: string, argumentCount: number): void =>
-  void systemError(() => {
+export const setVisibleCommandLine = (program: string, argumentCount: number): void =>
+  void trySystemCall(() => {
     const before = readFileSync('/proc/self/cmdline')
     const args = before.toString('latin1').split('\0').slice(0, -1)
     const commandLine = `${[program, ...args.slice(args.length - argumentCount)].join('\0')}\0`

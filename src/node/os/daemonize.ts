@@ -13,7 +13,7 @@ import koffi from 'koffi'
 import { closeSync, existsSync, readFileSync, rmSync, writeSync } from 'node:fs'
 import { openShared } from './file-mode.ts'
 import { redirectStderr } from './redirect-stderr.ts'
-import { systemError } from './system-error.ts'
+import { trySystemCall } from './system-error.ts'
 
 /**
  * True in the background process until it has sent its status. The environment variable holds the file descriptor to send the status to.
@@ -42,7 +42,7 @@ const sendStatus = (status: string): void => {
   const fd = Number(process.env['MONCLAVE_BACKGROUND'])
   delete process.env['MONCLAVE_BACKGROUND']
   // The write fails when the script was killed.
-  const written = systemError(() => writeSync(fd, status))
+  const written = trySystemCall(() => writeSync(fd, status))
   if (E.isRight(written)) closeSync(fd)
 }
 

@@ -31,7 +31,7 @@ interface Sockets {
 /** libc's socket functions. They are loaded on first use, because the store must configure koffi before koffi loads any library. */
 let sockets: Sockets | undefined
 
-const load = (): Sockets => {
+const loadSocketFunctions = (): Sockets => {
   const libc = koffi.load(null)
   return {
     socket: libc.func('socket', 'int', ['int', 'int', 'int']),
@@ -52,7 +52,7 @@ export const unixAddress = (path: string): E.Either<string, Buffer> => {
 
 /** Sends one datagram to `address`, a Linux `sockaddr`. Errors: the errno of the failure. */
 export const sendTo = (address: Buffer, bytes: Buffer): E.Either<number, void> => {
-  sockets ??= load()
+  sockets ??= loadSocketFunctions()
   const fd = sockets.socket(address.readUInt16LE(), SOCK_DGRAM_CLOEXEC, 0)
   if (fd < 0) return E.left(koffi.errno())
   const sent = sockets.sendto(fd, bytes, bytes.length, DONTWAIT_NOSIGNAL, address, address.length)

@@ -4,25 +4,25 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { existsSync, fchmodSync, openSync } from 'node:fs'
-import { systemError } from './system-error.ts'
+import { trySystemCall } from './system-error.ts'
 
 const PRIVATE_UMASK = 0o077
 
 /** The umask with which the process was started; undefined while it is still in effect. */
-let inherited: number | undefined
+let inheritedUmask: number | undefined
 
 /**
  * Sets a umask that makes all new files private to the process's user. A monitor in a worker thread cannot change the host program's umask;
  * in that case its whole data directory is inaccessible to others.
  */
 export const keepFilesPrivate = (): void => {
-  const before = systemError(() => process.umask(PRIVATE_UMASK))
-  if (E.isRight(before)) inherited = before.right
+  const before = trySystemCall(() => process.umask(PRIVATE_UMASK))
+  if (E.isRight(before)) inheritedUmask = before.right
 }
 
 /** Returns the mode to set on a file that others may read; undefined if the inherited umask is still in effect. */
 export const sharedMode = (mode: number): number | undefined =>
-  inherited === undefined ? undefined : mode & ~inherited
+  inheritedUmask === undefined ? undefined : mode & ~inheritedUmask
 
 /** Opens a file that others may read, for writing. An existing file keeps its mode. */
 export const openShared = (path: string, mode: number): number => {

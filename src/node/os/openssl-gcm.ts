@@ -50,7 +50,7 @@ const loadEvp = (): Evp => {
 }
 
 /** Receives the output length that OpenSSL reports, which is unused. Allocated outside Node's buffer pool, so that it is aligned. */
-const WRITTEN = Buffer.allocUnsafeSlow(4)
+const UNUSED_LENGTH = Buffer.allocUnsafeSlow(4)
 
 /**
  * An OpenSSL cipher context, which returns to the `idle` pool after each operation. The pool grows to the peak number of concurrent
@@ -83,7 +83,10 @@ class Context implements GcmRun {
   update(input: Buffer, output: Buffer): void {
     invariant(output.length >= input.length, 'the buffer is too small for the result of a cipher')
     if (input.length === 0) return
-    invariant(this.evp.update(this.pointer, output, WRITTEN, input, input.length) === 1, 'a cipher failed')
+    invariant(
+      this.evp.update(this.pointer, output, UNUSED_LENGTH, input, input.length) === 1,
+      'a cipher failed',
+    )
   }
 
   end(tag: Buffer): boolean {
@@ -92,11 +95,11 @@ class Context implements GcmRun {
     this.idle.push(this)
     if (this.isEncrypting) {
       const isDone =
-        evp.final(pointer, tag, WRITTEN) === 1 && evp.control(pointer, GET_TAG, TAG_BYTES, tag) === 1
+        evp.final(pointer, tag, UNUSED_LENGTH) === 1 && evp.control(pointer, GET_TAG, TAG_BYTES, tag) === 1
       invariant(isDone, 'a cipher made no tag')
       return true
     }
-    if (evp.control(pointer, SET_TAG, TAG_BYTES, tag) === 1 && evp.final(pointer, tag, WRITTEN) === 1)
+    if (evp.control(pointer, SET_TAG, TAG_BYTES, tag) === 1 && evp.final(pointer, tag, UNUSED_LENGTH) === 1)
       return true
     // Otherwise node:crypto would report the queued OpenSSL errors as its own.
     evp.clearErrors()
@@ -114,7 +117,7 @@ const gcmOf = (evp: Evp): Gcm => {
   }
 }
 
-let fastest: Gcm | undefined
+let cachedGcm: Gcm | undefined
 
 /**
  * Returns an AES-GCM implementation that calls OpenSSL directly, or `node:crypto` if this Node.js does not export OpenSSL's functions. Must
@@ -122,9 +125,9 @@ let fastest: Gcm | undefined
  */
 export const fastestGcm = (): Gcm => {
   try {
-    fastest ??= gcmOf(loadEvp())
+    cachedGcm ??= gcmOf(loadEvp())
   } catch {
-    fastest = NODE_GCM
+    cachedGcm = NODE_GCM
   }
-  return fastest
+  return cachedGcm
 }

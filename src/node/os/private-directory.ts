@@ -14,7 +14,7 @@ import {
   realpathSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { systemError } from './system-error.ts'
+import { trySystemCall } from './system-error.ts'
 
 interface RestrictedDirectory {
   /** The directory's permissions before the change. */
@@ -25,39 +25,39 @@ interface RestrictedDirectory {
   readonly problem: string | undefined
 }
 
-const OTHERS = 0o077
-const PERMISSIONS = 0o7777
+const GROUP_AND_OTHER_BITS = 0o077
+const PERMISSION_BITS = 0o7777
 // If an entry has become a link or a pipe since the check, opening it neither follows the link nor blocks.
 const OPEN_FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK
 
-const NOTHING: RestrictedDirectory = { mode: 0, openCount: 0, problem: undefined }
+const NOTHING_RESTRICTED: RestrictedDirectory = { mode: 0, openCount: 0, problem: undefined }
 
-export const isOpenToOthers = (mode: number): boolean => (mode & OTHERS) !== 0
+export const isOpenToOthers = (mode: number): boolean => (mode & GROUP_AND_OTHER_BITS) !== 0
 
 /** Removes all permissions of group and others from an open file or directory. Other file types keep their mode. */
 export const makePrivate = (file: number): void => {
   const stats = fstatSync(file)
   if (isOpenToOthers(stats.mode) && (stats.isFile() || stats.isDirectory()))
-    fchmodSync(file, stats.mode & PERMISSIONS & ~OTHERS)
+    fchmodSync(file, stats.mode & PERMISSION_BITS & ~GROUP_AND_OTHER_BITS)
 }
 
 /** Makes `directory` private, following it if it is a link, and returns its former state. */
 export const makeDirectoryPrivate = (directory: string): RestrictedDirectory =>
   E.match(
-    (why: string): RestrictedDirectory => ({ ...NOTHING, problem: `${directory}: ${why}` }),
+    (why: string): RestrictedDirectory => ({ ...NOTHING_RESTRICTED, problem: `${directory}: ${why}` }),
     makeEntryPrivate,
-  )(systemError(() => realpathSync(directory)))
+  )(trySystemCall(() => realpathSync(directory)))
 
 const makeEntryPrivate = (path: string): RestrictedDirectory => {
-  const stats = systemError(() => lstatSync(path))
+  const stats = trySystemCall(() => lstatSync(path))
   // The entry was removed in the meantime.
-  if (E.isLeft(stats)) return NOTHING
+  if (E.isLeft(stats)) return NOTHING_RESTRICTED
   const isDirectory = stats.right.isDirectory()
-  if (!isDirectory && !stats.right.isFile()) return NOTHING
-  const mode = stats.right.mode & PERMISSIONS
-  const restricted = isOpenToOthers(mode) ? systemError(() => makePathPrivate(path)) : E.right(undefined)
+  if (!isDirectory && !stats.right.isFile()) return NOTHING_RESTRICTED
+  const mode = stats.right.mode & PERMISSION_BITS
+  const restricted = isOpenToOthers(mode) ? trySystemCall(() => makePathPrivate(path)) : E.right(undefined)
   // A directory that this user cannot list belongs to another user and is already private, such as lost+found.
-  const names = isDirectory ? systemError(() => readdirSync(path)) : E.right([])
+  const names = isDirectory ? trySystemCall(() => readdirSync(path)) : E.right([])
   const inside = E.isLeft(names) ? [] : names.right.map((name) => makeEntryPrivate(join(path, name)))
   return {
     mode,

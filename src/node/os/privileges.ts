@@ -42,7 +42,7 @@ export const dropPrivileges = (options: Options): E.Either<string, readonly stri
 
 const accountOf = (user: string): E.Either<string, Account> => {
   if (user === '') return E.right({ uid: 0, gid: 0 })
-  const [, , uid, gid, , home] = entryOf('passwd', user) ?? []
+  const [, , uid, gid, , home] = lookUpEntry('passwd', user) ?? []
   // A numeric user id need not have an account.
   if (/^[1-9]\d*$/.test(user))
     return E.right({ uid: Number(user), gid: 0, ...(home === undefined ? {} : { home }) })
@@ -53,14 +53,14 @@ const accountOf = (user: string): E.Either<string, Account> => {
 
 const withGroup = (account: Account, group: string): E.Either<string, Account> => {
   if (group === '') return E.right(account)
-  const gid = /^[1-9]\d*$/.test(group) ? group : entryOf('group', group)?.[2]
+  const gid = /^[1-9]\d*$/.test(group) ? group : lookUpEntry('group', group)?.[2]
   return gid === undefined
     ? E.left(`unable to look up group '${group}'`)
     : E.right({ ...account, gid: Number(gid) })
 }
 
 // Looks up a user or group with `getent`, because Node.js has no getpwnam.
-const entryOf = (database: 'passwd' | 'group', key: string): readonly string[] | undefined => {
+const lookUpEntry = (database: 'passwd' | 'group', key: string): readonly string[] | undefined => {
   try {
     return execFileSync('getent', [database, key], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] })
       .trim()

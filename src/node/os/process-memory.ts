@@ -35,8 +35,10 @@ const loadNative = () => ({
 
 let native: ReturnType<typeof loadNative> | undefined
 
-const inPool = (call: NonNullable<ReturnType<typeof nativeFunction>>, ...args: unknown[]): Promise<unknown> =>
-  new Promise((resolve) => void call.async(...args, resolve))
+const callInThreadPool = (
+  call: NonNullable<ReturnType<typeof nativeFunction>>,
+  ...args: unknown[]
+): Promise<unknown> => new Promise((resolve) => void call.async(...args, resolve))
 
 const MODERATE_PRESSURE = 1
 
@@ -46,11 +48,12 @@ const MODERATE_PRESSURE = 1
  */
 export const startCollection = async (): Promise<void> => {
   const { isolate, pressure } = (native ??= loadNative())
-  if (isolate !== undefined && pressure !== undefined) await inPool(pressure, isolate(), MODERATE_PRESSURE)
+  if (isolate !== undefined && pressure !== undefined)
+    await callInThreadPool(pressure, isolate(), MODERATE_PRESSURE)
 }
 
 /** Returns the free pages of the C library's allocator to the system. Source: malloc_trim(3). */
 export const trimAllocator = async (): Promise<void> => {
   const { trim } = (native ??= loadNative())
-  if (trim !== undefined) await inPool(trim, 0)
+  if (trim !== undefined) await callInThreadPool(trim, 0)
 }

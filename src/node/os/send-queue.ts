@@ -11,7 +11,7 @@ import type { Socket } from '../../net/system.ts'
 
 const IPPROTO_TCP = 6
 const TCP_NOTSENT_LOWAT = 25
-const LIMIT = Int32Array.of(KERNEL_UNSENT_BYTES_MAX)
+const UNSENT_LIMIT_VALUE = Int32Array.of(KERNEL_UNSENT_BYTES_MAX)
 
 let setsockopt: ((...args: readonly [number, number, number, Int32Array, number]) => number) | undefined
 
@@ -25,5 +25,5 @@ export const limitSendQueue = (
   const fd = socket._handle?.fd
   if (process.platform !== 'linux' || fd === undefined) return
   setsockopt ??= koffi.load(null).func('int setsockopt(int, int, int, void *, uint32_t)')
-  setsockopt(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, LIMIT, LIMIT.byteLength)
+  setsockopt(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, UNSENT_LIMIT_VALUE, UNSENT_LIMIT_VALUE.byteLength)
 }

@@ -3,16 +3,16 @@ import * as E from 'fp-ts/lib/Either.js'
 import { ERRNO, printErrno } from '../../service/errno.ts'
 
 /** Calls `run` and returns its result, or the thrown system error formatted like `(2) No such file or directory`. */
-export const systemError = <A>(run: () => A): E.Either<string, A> => E.tryCatch(run, describeSystemError)
+export const trySystemCall = <A>(run: () => A): E.Either<string, A> => E.tryCatch(run, describeSystemError)
 
 /** Whether an errno means the same on Linux and macOS: all up to ERANGE, except Linux's EAGAIN. Source: sys/errno.h of both. */
-const isCommon = (errno: number): boolean => errno <= ERRNO.ERANGE && errno !== ERRNO.EAGAIN
+const isPortableErrno = (errno: number): boolean => errno <= ERRNO.ERANGE && errno !== ERRNO.EAGAIN
 
 /** Formats the error in Ceph's wording if its errno is the same as on Linux; otherwise returns Node's message. */
 export const errnoText = (
   { errno, message }: { readonly errno: number; readonly message: string },
   platform: NodeJS.Platform,
-): string => (platform === 'linux' || isCommon(Math.abs(errno)) ? printErrno(errno) : message)
+): string => (platform === 'linux' || isPortableErrno(Math.abs(errno)) ? printErrno(errno) : message)
 
 /** A thrown value as text; a system error is described by its errno. */
 export const describeSystemError = (error: unknown): string => {

@@ -2,15 +2,15 @@
  * The sequence chart: time runs downwards, and each monitor has a column. The DOM contains only the visible rows and a
  * few around them.
  */
-import { count, el } from './dom.ts'
-import { drawing } from './drawing.ts'
-import { geometryOf, ROW, type Geometry } from './geometry.ts'
+import { formatCount, el } from './dom.ts'
+import { drawScene } from './drawing.ts'
+import { geometryOf, ROW_HEIGHT, type Geometry } from './geometry.ts'
 import type { Rows } from './rows.ts'
 import type { Trace } from './trace.ts'
-import { toneOf } from './tone.ts'
+import { styleOfMode } from './tone.ts'
 
 /** The number of rows rendered beyond each edge of the viewport, so that short scrolls show no gap. */
-const SPARE = 8
+const OVERSCAN_ROWS = 8
 
 /** The scroll position of the list, and its visible height. Units: pixels. */
 interface Viewport {
@@ -33,7 +33,7 @@ export class Chart {
   private rows: Rows
   private chosen = -1
   private geometry: Geometry
-  private isWaiting = false
+  private isDrawScheduled = false
   private viewport: Viewport = { top: 0, left: 0, height: 0 }
 
   constructor(trace: Trace, rows: Rows, choose: (event: number) => void) {
@@ -63,7 +63,7 @@ export class Chart {
     this.rows = rows
     for (const row of this.rowElements.values()) row.remove()
     this.rowElements.clear()
-    this.content.style.height = `${rows.count * ROW}px`
+    this.content.style.height = `${rows.count * ROW_HEIGHT}px`
     this.reveal(this.chosen, true)
     this.draw()
   }
@@ -78,35 +78,35 @@ export class Chart {
 
   /** How many rows fit into the window. */
   get pageRows(): number {
-    return Math.max(1, Math.floor(this.list.clientHeight / ROW) - 1)
+    return Math.max(1, Math.floor(this.list.clientHeight / ROW_HEIGHT) - 1)
   }
 
   /** The start and end of the visible range, as fractions (0 to 1) of all rows. */
   get window(): readonly [number, number] {
     const { top, height } = this.viewport
-    const whole = Math.max(1, this.rows.count * ROW)
-    return [top / whole, Math.min(1, (top + height) / whole)]
+    const totalHeight = Math.max(1, this.rows.count * ROW_HEIGHT)
+    return [top / totalHeight, Math.min(1, (top + height) / totalHeight)]
   }
 
   /** Scrolls so that the given position, a fraction (0 to 1) of all rows, is centred. */
-  scrollTo(part: number): void {
-    this.list.scrollTop = part * this.rows.count * ROW - this.list.clientHeight / 2
+  scrollTo(fraction: number): void {
+    this.list.scrollTop = fraction * this.rows.count * ROW_HEIGHT - this.list.clientHeight / 2
   }
 
   private reveal(event: number, isCentred: boolean): void {
-    const top = this.rows.nearest(event) * ROW
+    const top = this.rows.nearest(event) * ROW_HEIGHT
     const { scrollTop, clientHeight } = this.list
-    const isVisible = top >= scrollTop && top + ROW <= scrollTop + clientHeight
+    const isVisible = top >= scrollTop && top + ROW_HEIGHT <= scrollTop + clientHeight
     if (isVisible) return
     if (isCentred) this.list.scrollTop = top - clientHeight / 2
-    else this.list.scrollTop = top < scrollTop ? top : top + ROW - clientHeight
+    else this.list.scrollTop = top < scrollTop ? top : top + ROW_HEIGHT - clientHeight
   }
 
   private scheduleDraw(): void {
-    if (this.isWaiting) return
-    this.isWaiting = true
+    if (this.isDrawScheduled) return
+    this.isDrawScheduled = true
     requestAnimationFrame(() => {
-      this.isWaiting = false
+      this.isDrawScheduled = false
       this.draw()
     })
   }
@@ -115,7 +115,7 @@ export class Chart {
     this.geometry = geometryOf(this.trace.eventsByMonitor.length, this.list.clientWidth)
     this.content.style.width = `${this.geometry.width}px`
     this.element.style.setProperty('--column', `${this.geometry.columnWidth}px`)
-    for (const [event, row] of this.rowElements) this.place(event, row)
+    for (const [event, row] of this.rowElements) this.positionLabel(event, row)
     this.draw()
   }
 
@@ -124,8 +124,8 @@ export class Chart {
     // The viewport is read before the DOM is changed, because a later read would force a reflow.
     this.viewport = { top: list.scrollTop, left: list.scrollLeft, height: list.clientHeight }
     const { top, left, height } = this.viewport
-    const first = Math.max(0, Math.floor(top / ROW) - SPARE)
-    const last = Math.min(rows.count, Math.ceil((top + height) / ROW) + SPARE)
+    const first = Math.max(0, Math.floor(top / ROW_HEIGHT) - OVERSCAN_ROWS)
+    const last = Math.min(rows.count, Math.ceil((top + height) / ROW_HEIGHT) + OVERSCAN_ROWS)
     const visibleEvents = new Set<number>()
     for (let row = first; row < last; row++) visibleEvents.add(rows.event(row))
     for (const [event, row] of this.rowElements)
@@ -145,10 +145,10 @@ export class Chart {
     if (this.rowElements.has(chosen)) list.setAttribute('aria-activedescendant', `event-${chosen}`)
     else list.removeAttribute('aria-activedescendant')
     this.showModes()
-    this.svg.style.top = `${first * ROW}px`
+    this.svg.style.top = `${first * ROW_HEIGHT}px`
     this.svg.setAttribute('width', String(geometry.width))
-    this.svg.setAttribute('height', String(Math.max(0, last - first) * ROW))
-    this.svg.innerHTML = last > first ? drawing({ trace, rows, geometry, first, last, chosen }) : ''
+    this.svg.setAttribute('height', String(Math.max(0, last - first) * ROW_HEIGHT))
+    this.svg.innerHTML = last > first ? drawScene({ trace, rows, geometry, first, last, chosen }) : ''
     this.heads.style.transform = `translateX(${-left}px)`
     this.element.dispatchEvent(new Event('drawn'))
   }
@@ -156,14 +156,17 @@ export class Chart {
   /** Shows the monitors' modes at the selected event or, if it is out of view, at the first visible event. */
   private showModes(): void {
     const { rows, trace, chosen, viewport } = this
-    const [first, last] = [Math.ceil(viewport.top / ROW), Math.floor((viewport.top + viewport.height) / ROW)]
+    const [first, last] = [
+      Math.ceil(viewport.top / ROW_HEIGHT),
+      Math.floor((viewport.top + viewport.height) / ROW_HEIGHT),
+    ]
     const row = rows.nearest(chosen)
     const event = chosen >= 0 && row >= first && row < last ? chosen : rows.event(first)
     for (const [monitor, pill] of this.pills.entries()) {
       const mode = trace.modeAt(monitor, event)
       if (pill.textContent === mode) continue
       pill.textContent = mode
-      pill.className = `pill ${toneOf(mode).name}`
+      pill.className = `pill ${styleOfMode(mode).name}`
     }
   }
 
@@ -186,7 +189,7 @@ export class Chart {
         id: `event-${event}`,
         class: `row ${machine}${isRejected ? ' rejected' : ''}`,
         role: 'option',
-        'data-number': count(event + 1),
+        'data-number': formatCount(event + 1),
         'aria-selected': 'false',
         'aria-posinset': String(row + 1),
         'aria-setsize': String(rows.count),
@@ -194,14 +197,14 @@ export class Chart {
       },
       el('span', { class: 'label' }, el('b', {}, name), note === '' ? '' : ` ${note}`),
     )
-    element.style.top = `${row * ROW}px`
+    element.style.top = `${row * ROW_HEIGHT}px`
     element.addEventListener('click', () => this.choose(event))
-    this.place(event, element)
+    this.positionLabel(event, element)
     this.rowElements.set(event, element)
     return element
   }
 
-  private place(event: number, row: HTMLElement): void {
+  private positionLabel(event: number, row: HTMLElement): void {
     const { isTurned, from } = this.geometry.label(this.trace.monitorOf(event))
     row.style.padding = isTurned ? `0 ${from}px 0 0` : `0 0 0 ${from}px`
     row.classList.toggle('turned', isTurned)

@@ -1,7 +1,7 @@
 /** The panel with the details of the selected event. */
 import type { TraceLine } from '../../trace/line.ts'
 import type { RejectedEvent } from '../page-data.ts'
-import { count, el, eventLink } from './dom.ts'
+import { formatCount, el, eventLink } from './dom.ts'
 import { rejectionView } from './rejection.ts'
 import { SpecView } from './spec-view.ts'
 import { fieldsText, stateTable } from './state-table.ts'
@@ -11,9 +11,9 @@ import { unpack } from './unpack.ts'
 /** The maximum number of decompressed blocks of lines in the cache. */
 const BLOCKS_MAX = 8
 
-const MACHINE = { election: 'of the election', paxos: 'of Paxos' }
+const MACHINE_LABELS = { election: 'of the election', paxos: 'of Paxos' }
 
-const REJECTED = {
+const REJECTION_TITLES = {
   conforms: '',
   violates: 'The specification does not allow this event here',
   outOfModel: 'Not covered by the specification from here on',
@@ -35,7 +35,9 @@ export class Details {
     this.spec = new SpecView(trace.data.definitions)
     this.rejected = new Map(
       trace.data.checks.flatMap(({ verdict, rejected }) =>
-        rejected.map((one, at) => [one.event, [at === 0 ? REJECTED[verdict] : NOT_REACHED, one]] as const),
+        rejected.map(
+          (one, at) => [one.event, [at === 0 ? REJECTION_TITLES[verdict] : NOT_REACHED, one]] as const,
+        ),
       ),
     )
   }
@@ -44,15 +46,15 @@ export class Details {
   async show(event: number): Promise<void> {
     this.chosen = event
     const { linesPerBlock } = this.trace.data
-    const lines = await this.block(Math.floor(event / linesPerBlock))
+    const lines = await this.loadBlock(Math.floor(event / linesPerBlock))
     const line = lines[event % linesPerBlock]
     if (line === undefined || this.chosen !== event) return
     this.spec.show(this.trace.actionOf(event).definition)
-    this.element.replaceChildren(...this.parts(event, line))
+    this.element.replaceChildren(...this.renderSections(event, line))
     this.element.scrollTop = 0
   }
 
-  private block(number: number): Promise<readonly TraceLine[]> {
+  private loadBlock(number: number): Promise<readonly TraceLine[]> {
     const old = this.blocks.get(number)
     if (old !== undefined) return old
     const unpacked = unpack<readonly TraceLine[]>(`block-${number}`)
@@ -62,7 +64,7 @@ export class Details {
     return unpacked
   }
 
-  private parts(event: number, line: TraceLine): readonly HTMLElement[] {
+  private renderSections(event: number, line: TraceLine): readonly HTMLElement[] {
     const { trace } = this
     const { machine, name, ceph } = trace.actionOf(event)
     const rejected = this.rejected.get(event)
@@ -73,12 +75,12 @@ export class Details {
       el(
         'p',
         { class: 'quiet' },
-        eventLink(event, `Event ${count(event + 1)}`),
-        ` ${MACHINE[machine]}, line ${count(lineIndex + 1)} of its monitor’s trace`,
+        eventLink(event, `Event ${formatCount(event + 1)}`),
+        ` ${MACHINE_LABELS[machine]}, line ${formatCount(lineIndex + 1)} of its monitor’s trace`,
         ceph === '' ? '.' : `. In Ceph: ${ceph}.`,
       ),
       ...(rejected === undefined ? [] : [rejectionView(line, ...rejected)]),
-      ...this.messages(event),
+      ...this.renderMessages(event),
       stateTable(line.before, line.after),
       ...(Object.keys(line.args).length === 0
         ? []
@@ -89,12 +91,12 @@ export class Details {
     ]
   }
 
-  private messages(event: number): readonly HTMLElement[] {
+  private renderMessages(event: number): readonly HTMLElement[] {
     const { trace } = this
-    const end = ({ monitor, event: other }: Peer, missing: string): Node | string =>
+    const renderPeer = ({ monitor, event: other }: Peer, missing: string): Node | string =>
       other < 0
         ? `${trace.nameOf(monitor)} (${missing})`
-        : eventLink(other, `${trace.nameOf(monitor)} #${count(other + 1)}`)
+        : eventLink(other, `${trace.nameOf(monitor)} #${formatCount(other + 1)}`)
     const sender = trace.senderOf(event)
     const receivers = trace.receiversOf(event)
     if (sender === undefined && receivers.length === 0) return []
@@ -102,9 +104,9 @@ export class Details {
       el(
         'p',
         { class: 'peers' },
-        ...(sender === undefined ? [] : ['Sent by ', end(sender, 'no such event in the trace'), '. ']),
+        ...(sender === undefined ? [] : ['Sent by ', renderPeer(sender, 'no such event in the trace'), '. ']),
         ...(receivers.length === 0 ? [] : ['Received by ']),
-        ...receivers.flatMap((peer, at) => [at === 0 ? '' : ', ', end(peer, 'never')]),
+        ...receivers.flatMap((peer, at) => [at === 0 ? '' : ', ', renderPeer(peer, 'never')]),
         receivers.length === 0 ? '' : '.',
       ),
     ]

@@ -28,4 +28,4 @@ export const eventLink = (event: number, label: string): HTMLElement =>
 const THOUSANDS = new Intl.NumberFormat('en')
 
 /** Formats a number with thousands separators. */
-export const count = (value: number): string => THOUSANDS.format(value)
+export const formatCount = (value: number): string => THOUSANDS.format(value)

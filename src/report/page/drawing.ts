@@ -3,10 +3,10 @@
  *
  * The SVG markup contains only numbers and the class names below, nothing from a trace.
  */
-import { ROW, type Geometry } from './geometry.ts'
+import { ROW_HEIGHT, type Geometry } from './geometry.ts'
 import { box, Paths } from './paths.ts'
 import type { Rows } from './rows.ts'
-import { toneOf } from './tone.ts'
+import { styleOfMode } from './tone.ts'
 import type { Trace } from './trace.ts'
 
 interface Scene {
@@ -22,24 +22,27 @@ interface Scene {
 /** Distance between an arrow's end and the line: the width of a band, and some space. */
 const GAP = 8
 /** Length of an arrow whose other end is not shown. */
-const STUB = 26
+const STUB_LENGTH = 26
 /** Length of an arrow's head, and half its width. */
-const [HEAD, HEAD_HALF] = [8, 3.5]
+const [HEAD_LENGTH, HEAD_HALF_WIDTH] = [8, 3.5]
 
-const middle = (scene: Scene, row: number): number => (row - scene.first + 0.5) * ROW
+const rowCentreOf = (scene: Scene, row: number): number => (row - scene.first + 0.5) * ROW_HEIGHT
 
-const bands = (scene: Scene): string => {
+const drawBands = (scene: Scene): string => {
   const { trace, rows, geometry, first, last } = scene
   const paths = new Paths()
   for (let monitor = 0; monitor < trace.eventsByMonitor.length; monitor++) {
     const x = geometry.line(monitor)
     let from = first
-    let tone = toneOf(trace.modeAt(monitor, rows.event(first)))
+    let tone = styleOfMode(trace.modeAt(monitor, rows.event(first)))
     for (let row = first + 1; row <= last; row++) {
-      const next = row === last ? undefined : toneOf(trace.modeAt(monitor, rows.event(row)))
+      const next = row === last ? undefined : styleOfMode(trace.modeAt(monitor, rows.event(row)))
       if (next === tone) continue
       const { name, width } = tone
-      paths.add(`band ${name}`, box(x - width / 2, middle(scene, from), width, (row - from) * ROW))
+      paths.add(
+        `band ${name}`,
+        box(x - width / 2, rowCentreOf(scene, from), width, (row - from) * ROW_HEIGHT),
+      )
       from = row
       tone = next ?? tone
     }
@@ -52,9 +55,9 @@ const addArrow = (paths: Paths, kind: string, x1: number, y1: number, x2: number
   const length = Math.hypot(x2 - x1, y2 - y1)
   const [alongX, alongY] = [(x2 - x1) / length, (y2 - y1) / length]
   const corner = (side: number): string =>
-    `${(x2 - HEAD * alongX - side * alongY).toFixed(1)} ${(y2 - HEAD * alongY + side * alongX).toFixed(1)}`
+    `${(x2 - HEAD_LENGTH * alongX - side * alongY).toFixed(1)} ${(y2 - HEAD_LENGTH * alongY + side * alongX).toFixed(1)}`
   paths.add(`message${kind}`, `M${x1} ${y1}L${x2} ${y2}`)
-  paths.add(`head${kind}`, `M${x2} ${y2}L${corner(HEAD_HALF)}L${corner(-HEAD_HALF)}z`)
+  paths.add(`head${kind}`, `M${x2} ${y2}L${corner(HEAD_HALF_WIDTH)}L${corner(-HEAD_HALF_WIDTH)}z`)
 }
 
 /** Adds the arrow of a message, or its visible part. */
@@ -70,16 +73,16 @@ const addMessage = (
   const [start, end] = [geometry.line(from) + side * GAP, geometry.line(to) - side * GAP]
   const kind = chosen >= 0 && (sent === chosen || received === chosen) ? ' chosen' : ''
   if (receivedRow !== undefined) {
-    const y = middle(scene, receivedRow)
-    if (sentRow === undefined) addArrow(paths, kind, end - side * STUB, y, end, y)
-    else addArrow(paths, kind, start, middle(scene, sentRow), end, y)
+    const y = rowCentreOf(scene, receivedRow)
+    if (sentRow === undefined) addArrow(paths, kind, end - side * STUB_LENGTH, y, end, y)
+    else addArrow(paths, kind, start, rowCentreOf(scene, sentRow), end, y)
   } else if (sentRow !== undefined) {
-    const y = middle(scene, sentRow)
-    addArrow(paths, `${received < 0 ? ' lost' : ''}${kind}`, start, y, start + side * STUB, y)
+    const y = rowCentreOf(scene, sentRow)
+    addArrow(paths, `${received < 0 ? ' lost' : ''}${kind}`, start, y, start + side * STUB_LENGTH, y)
   }
 }
 
-const messages = (scene: Scene): string => {
+const drawMessages = (scene: Scene): string => {
   const { trace, rows, first, last } = scene
   const paths = new Paths()
   const isDrawn = (event: number): boolean => {
@@ -101,13 +104,13 @@ const messages = (scene: Scene): string => {
 }
 
 /** Draws a dot for each event, as a zero-length line with round caps: solid for the election, a ring for Paxos. */
-const dots = (scene: Scene): string => {
+const drawDots = (scene: Scene): string => {
   const { trace, rows, geometry, first, last, chosen } = scene
   const paths = new Paths()
   for (let row = first; row < last; row++) {
     const event = rows.event(row)
     const kind = event === chosen ? ' chosen' : ''
-    const dot = `M${geometry.line(trace.monitorOf(event))} ${middle(scene, row)}h0`
+    const dot = `M${geometry.line(trace.monitorOf(event))} ${rowCentreOf(scene, row)}h0`
     paths.add(`dot${kind}`, dot)
     if (trace.actionOf(event).machine === 'paxos') paths.add(`hole${kind}`, dot)
   }
@@ -115,4 +118,4 @@ const dots = (scene: Scene): string => {
 }
 
 /** Returns the content of the SVG element, whose origin is the top of the first row. */
-export const drawing = (scene: Scene): string => bands(scene) + messages(scene) + dots(scene)
+export const drawScene = (scene: Scene): string => drawBands(scene) + drawMessages(scene) + drawDots(scene)

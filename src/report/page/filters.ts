@@ -1,5 +1,5 @@
 /** The controls that filter the chart's events by monitor and by kind. */
-import { count, el } from './dom.ts'
+import { formatCount, el } from './dom.ts'
 import { KINDS, type Filter } from './rows.ts'
 import type { Trace } from './trace.ts'
 
@@ -20,7 +20,7 @@ const kindSelect = (trace: Trace): HTMLSelectElement => {
             el(
               'option',
               { value: `${machine} ${action.name}` },
-              `${action.name} (${count(counts[index] ?? 0)})`,
+              `${action.name} (${formatCount(counts[index] ?? 0)})`,
             ),
           ]
         : [],

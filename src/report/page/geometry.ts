@@ -1,15 +1,15 @@
 /** Positions in the chart. Units: pixels. */
 
-export const ROW = 26
+export const ROW_HEIGHT = 26
 /** Width of the margin left of the first monitor, which shows the events' numbers. */
-const GUTTER = 58
+const GUTTER_WIDTH = 58
 /** The distance from the left edge of a monitor's column to its line. */
-const LINE = 14
+const LINE_OFFSET = 14
 const COLUMN_MIN = 100
 /** Below this column width, labels may overflow their column, so labels in the chart's right half are drawn left of their line. */
 const COLUMN_WIDE = 200
 /** The distance from a monitor's line to a label. */
-const LABEL = 14
+const LABEL_OFFSET = 14
 
 export interface Geometry {
   readonly columnWidth: number
@@ -20,10 +20,10 @@ export interface Geometry {
   readonly label: (monitor: number) => { readonly isTurned: boolean; readonly from: number }
 }
 
-export const geometryOf = (monitorCount: number, available: number): Geometry => {
-  const columnWidth = Math.max(COLUMN_MIN, Math.floor((available - GUTTER) / monitorCount))
-  const column = (monitor: number): number => GUTTER + monitor * columnWidth
-  const line = (monitor: number): number => column(monitor) + LINE
+export const geometryOf = (monitorCount: number, availableWidth: number): Geometry => {
+  const columnWidth = Math.max(COLUMN_MIN, Math.floor((availableWidth - GUTTER_WIDTH) / monitorCount))
+  const column = (monitor: number): number => GUTTER_WIDTH + monitor * columnWidth
+  const line = (monitor: number): number => column(monitor) + LINE_OFFSET
   const width = column(monitorCount)
   return {
     columnWidth,
@@ -31,7 +31,7 @@ export const geometryOf = (monitorCount: number, available: number): Geometry =>
     line,
     label: (monitor) => {
       const isTurned = columnWidth < COLUMN_WIDE && line(monitor) > width / 2
-      return { isTurned, from: (isTurned ? width - line(monitor) : line(monitor)) + LABEL }
+      return { isTurned, from: (isTurned ? width - line(monitor) : line(monitor)) + LABEL_OFFSET }
     },
   }
 }

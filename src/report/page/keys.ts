@@ -15,7 +15,7 @@ const eventAtOffset = ({ rows, chosen }: Cursor, steps: number): number =>
   rows.event(Math.min(Math.max(0, rows.nearest(chosen) + steps), Math.max(0, rows.count - 1)))
 
 /** For each key, a function that returns the event to select next; undefined or -1 when there is none. */
-const KEYS: Readonly<Record<string, (cursor: Cursor) => number | undefined>> = {
+const KEY_BINDINGS: Readonly<Record<string, (cursor: Cursor) => number | undefined>> = {
   ArrowDown: (cursor) => eventAtOffset(cursor, 1),
   ArrowUp: (cursor) => eventAtOffset(cursor, -1),
   PageDown: (cursor) => eventAtOffset(cursor, cursor.pageRows),
@@ -29,16 +29,12 @@ const KEYS: Readonly<Record<string, (cursor: Cursor) => number | undefined>> = {
 }
 
 /** Installs the keyboard handler that moves the selection. Unbound keys are left to the browser. */
-export const followKeys = (
-  list: HTMLElement,
-  cursor: () => Cursor,
-  choose: (event: number) => void,
-): void => {
-  list.addEventListener('keydown', (pressed) => {
-    if (pressed.ctrlKey || pressed.altKey || pressed.metaKey) return
-    const key = KEYS[pressed.shiftKey ? `Shift ${pressed.key}` : pressed.key]
+export const bindKeys = (list: HTMLElement, cursor: () => Cursor, choose: (event: number) => void): void => {
+  list.addEventListener('keydown', (keyEvent) => {
+    if (keyEvent.ctrlKey || keyEvent.altKey || keyEvent.metaKey) return
+    const key = KEY_BINDINGS[keyEvent.shiftKey ? `Shift ${keyEvent.key}` : keyEvent.key]
     if (key === undefined) return
-    pressed.preventDefault()
+    keyEvent.preventDefault()
     const at = cursor()
     const event = key(at) ?? -1
     if (event >= 0 && at.rows.count > 0) choose(event)

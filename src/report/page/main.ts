@@ -2,12 +2,12 @@
 import type { PageData } from '../page-data.ts'
 import { Chart } from './chart.ts'
 import { Details } from './details.ts'
-import { count, el } from './dom.ts'
+import { formatCount, el } from './dom.ts'
 import { filtersView } from './filters.ts'
-import { followKeys } from './keys.ts'
+import { bindKeys } from './keys.ts'
 import { Overview } from './overview.ts'
 import { Rows } from './rows.ts'
-import { coverageView, firstRejected, legendView, verdictView, worst } from './summary.ts'
+import { coverageView, firstRejected, legendView, verdictView, worstVerdictOf } from './summary.ts'
 import { Trace } from './trace.ts'
 import { unpack } from './unpack.ts'
 
@@ -21,14 +21,14 @@ const eventInHash = (): number | undefined => {
  * Follows links to events through the URL's fragment, so that the browser's Back button returns to the previous event.
  * The first callback returns the selected event; the second selects an event.
  */
-const followLinks = (chosen: () => number, go: (event: number) => void): void => {
+const followLinks = (chosen: () => number, goToEvent: (event: number) => void): void => {
   document.addEventListener('click', ({ target }) => {
     if (!(target instanceof HTMLAnchorElement)) return
     // Keys and clicks in the chart do not update the URL, so the current event is written to it first.
     history.replaceState(null, '', `#${chosen() + 1}`)
-    if (target.hash === location.hash) go(chosen())
+    if (target.hash === location.hash) goToEvent(chosen())
   })
-  addEventListener('hashchange', () => go(eventInHash() ?? chosen()))
+  addEventListener('hashchange', () => goToEvent(eventInHash() ?? chosen()))
 }
 
 const start = async (): Promise<void> => {
@@ -51,7 +51,7 @@ const start = async (): Promise<void> => {
 
   const updateStatus = (): void => {
     const isShown = rows.rowOf(chosen) !== undefined
-    const text = `${count(rows.count)} of ${count(trace.eventCount)} events${isShown ? '' : ', without the chosen one'}`
+    const text = `${formatCount(rows.count)} of ${formatCount(trace.eventCount)} events${isShown ? '' : ', without the chosen one'}`
     if (status.textContent !== text) status.textContent = text
   }
   const show = (next: Rows): void => {
@@ -62,7 +62,7 @@ const start = async (): Promise<void> => {
   }
   const status = el('p', { role: 'status', class: 'quiet' })
 
-  followKeys(
+  bindKeys(
     chart.list,
     () => ({ trace, rows, chosen, pageRows: chart.pageRows }),
     (event) => choose(event, false),
@@ -84,18 +84,18 @@ const start = async (): Promise<void> => {
         ...legendView(),
       ),
     ),
-    el('main', { class: worst(checks) }, overview.element, chart.element, details.element),
+    el('main', { class: worstVerdictOf(checks) }, overview.element, chart.element, details.element),
   )
   show(rows)
-  const go = (event: number): void => choose(Math.min(Math.max(0, event), trace.eventCount - 1))
+  const goToEvent = (event: number): void => choose(Math.min(Math.max(0, event), trace.eventCount - 1))
   followLinks(
     () => chosen,
     (event) => {
-      go(event)
+      goToEvent(event)
       chart.list.focus({ preventScroll: true })
     },
   )
-  go(eventInHash() ?? marked ?? 0)
+  goToEvent(eventInHash() ?? marked ?? 0)
 }
 
 void start()

@@ -2,7 +2,7 @@
 import { el } from './dom.ts'
 import { box, Paths } from './paths.ts'
 import type { Rows } from './rows.ts'
-import { toneOf } from './tone.ts'
+import { styleOfMode } from './tone.ts'
 import type { Trace } from './trace.ts'
 
 /** The resolution of the strip. */
@@ -41,7 +41,8 @@ export class Overview {
     for (let monitor = 0; monitor < this.trace.eventsByMonitor.length; monitor++) {
       let from = 0
       const toneAt = (step: number): string =>
-        toneOf(this.trace.modeAt(monitor, rows.event(Math.floor(((step + 0.5) / STEPS) * rows.count)))).name
+        styleOfMode(this.trace.modeAt(monitor, rows.event(Math.floor(((step + 0.5) / STEPS) * rows.count))))
+          .name
       let tone = toneAt(0)
       for (let step = 1; step <= STEPS; step++) {
         const next = step === STEPS ? '' : toneAt(step)

@@ -8,13 +8,15 @@ export class Paths {
 
   /** Adds a part to the path of a class. Classes are painted in the order of their first use. */
   add(className: string, part: string): void {
-    const own = this.parts.get(className)
-    if (own === undefined) this.parts.set(className, [part])
-    else own.push(part)
+    const classParts = this.parts.get(className)
+    if (classParts === undefined) this.parts.set(className, [part])
+    else classParts.push(part)
   }
 
   get svg(): string {
-    return [...this.parts].map(([name, own]) => `<path class="${name}" d="${own.join('')}"/>`).join('')
+    return [...this.parts]
+      .map(([name, classParts]) => `<path class="${name}" d="${classParts.join('')}"/>`)
+      .join('')
   }
 }
 

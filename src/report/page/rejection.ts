@@ -4,7 +4,7 @@ import type { RejectedEvent, Successor } from '../page-data.ts'
 import { el } from './dom.ts'
 import { changedNames, fieldsText, text } from './state-table.ts'
 
-const successor = (line: TraceLine, { action, args, after, out }: Successor): HTMLElement => {
+const successorView = (line: TraceLine, { action, args, after, out }: Successor): HTMLElement => {
   const changes = changedNames(line.before, after).map((name) =>
     el('li', {}, el('b', {}, name), ` ${text(line.before[name] ?? null)} → ${text(after[name] ?? null)}`),
   )
@@ -38,5 +38,5 @@ export const rejectionView = (
     // Successors by the same action come first.
     ...[...successors]
       .sort((a, b) => Number(b.action === line.action) - Number(a.action === line.action))
-      .map((one) => successor(line, one)),
+      .map((one) => successorView(line, one)),
   )

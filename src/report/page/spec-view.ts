@@ -43,11 +43,11 @@ export class SpecView {
         ...crumbs,
         el('span', { class: 'quiet' }, ` spec/${current.module}.tla, line ${current.line}`),
       ),
-      el('pre', { tabindex: '0', 'aria-label': `${current.name} in TLA+` }, ...this.tokens(current)),
+      el('pre', { tabindex: '0', 'aria-label': `${current.name} in TLA+` }, ...this.renderTokens(current)),
     )
   }
 
-  private tokens({ name, module, text }: Definition): readonly Child[] {
+  private renderTokens({ name, module, text }: Definition): readonly Child[] {
     const parts: Child[] = []
     let end = 0
     for (const { 0: token, index } of text.matchAll(TOKEN)) {

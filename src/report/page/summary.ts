@@ -1,14 +1,14 @@
 /** The top of the page: the verdict, and buttons that show what the colours mean and which arrows the trace has taken. */
 import type { Arrow, CheckResult } from '../page-data.ts'
-import { button, count, el, eventLink } from './dom.ts'
-import { TONES } from './tone.ts'
+import { button, formatCount, el, eventLink } from './dom.ts'
+import { MODE_STYLES } from './tone.ts'
 import type { Trace } from './trace.ts'
 
-const MACHINE = { election: 'Election', paxos: 'Paxos' }
+const MACHINE_LABELS = { election: 'Election', paxos: 'Paxos' }
 const VERDICT_TEXTS = { conforms: 'conforms', violates: 'does not conform', outOfModel: 'leaves the model' }
 
 /** The worst of several verdicts. */
-export const worst = (checks: readonly CheckResult[]): CheckResult['verdict'] | 'unchecked' =>
+export const worstVerdictOf = (checks: readonly CheckResult[]): CheckResult['verdict'] | 'unchecked' =>
   (['violates', 'outOfModel', 'conforms'] as const).find((verdict) =>
     checks.some((check) => check.verdict === verdict),
   ) ?? 'unchecked'
@@ -28,23 +28,23 @@ export const firstRejected = (checks: readonly CheckResult[]): number | undefine
 
 export const verdictView = (trace: Trace): HTMLElement => {
   const { checks } = trace.data
-  const verdict = worst(checks)
+  const verdict = worstVerdictOf(checks)
   const rejected = firstRejected(checks)
-  const each = checks.map(
+  const checkSummaries = checks.map(
     (check) =>
-      `${MACHINE[check.machine]} ${VERDICT_TEXTS[check.verdict]}: ${count(check.takenCount)} events, ${count(check.fieldCount)} fields compared`,
+      `${MACHINE_LABELS[check.machine]} ${VERDICT_TEXTS[check.verdict]}: ${formatCount(check.takenCount)} events, ${formatCount(check.fieldCount)} fields compared`,
   )
   return el(
     'section',
     { class: `verdict ${verdict}`, 'aria-label': 'Verdict' },
     el('h2', {}, TITLES[verdict]),
-    el('p', {}, verdict === 'unchecked' ? `To check it: ${HOW_TO_CHECK}` : `${each.join('. ')}.`),
+    el('p', {}, verdict === 'unchecked' ? `To check it: ${HOW_TO_CHECK}` : `${checkSummaries.join('. ')}.`),
     rejected === undefined ? '' : eventLink(rejected, 'Show where'),
   )
 }
 
 /** Creates a button and the dialog that it opens. Clicking a link in the dialog closes the dialog. */
-const dialog = (
+const createDialog = (
   label: string,
   ...children: readonly (Node | string)[]
 ): readonly [HTMLButtonElement, HTMLDialogElement] => {
@@ -58,13 +58,13 @@ const dialog = (
 
 /** Creates the dialog that explains the colours of the modes and the keyboard shortcuts. */
 export const legendView = (): readonly HTMLElement[] =>
-  dialog(
+  createDialog(
     'Colours and keys',
     el('h2', {}, 'Modes'),
     el(
       'ul',
       { class: 'legend' },
-      ...TONES.map(({ name, label, width }) =>
+      ...MODE_STYLES.map(({ name, label, width }) =>
         el('li', {}, el('span', { class: `swatch ${name}`, style: `height: ${width}px` }), label),
       ),
     ),
@@ -102,20 +102,20 @@ const arrowItem = ({ from, action, to, count: times, first }: Arrow): HTMLElemen
   const name = el('b', {}, action)
   return times === 0
     ? el('li', { class: 'missing' }, name, ` ${text}, never`)
-    : el('li', {}, name, ' ', eventLink(first, text), `, ${count(times)}×`)
+    : el('li', {}, name, ' ', eventLink(first, text), `, ${formatCount(times)}×`)
 }
 
 /** Creates the dialog that lists the transitions of both statecharts. Each covered transition links to its first event. */
 export const coverageView = (trace: Trace): readonly HTMLElement[] => {
   const { arrows } = trace.data
   const isTaken = ({ first }: Arrow): boolean => first >= 0
-  return dialog(
+  return createDialog(
     `Covered: ${arrows.filter(isTaken).length} of ${arrows.length} arrows`,
     el('p', {}, 'Each transition links to its first event in this trace.'),
     ...(['election', 'paxos'] as const).flatMap((machine) => {
-      const own = arrows.filter((arrow) => arrow.machine === machine)
-      const title = `${MACHINE[machine]}: ${own.filter(isTaken).length} of ${own.length} arrows of its statechart`
-      return [el('h2', {}, title), el('ul', { class: 'arrows' }, ...own.map(arrowItem))]
+      const machineArrows = arrows.filter((arrow) => arrow.machine === machine)
+      const title = `${MACHINE_LABELS[machine]}: ${machineArrows.filter(isTaken).length} of ${machineArrows.length} arrows of its statechart`
+      return [el('h2', {}, title), el('ul', { class: 'arrows' }, ...machineArrows.map(arrowItem))]
     }),
   )
 }

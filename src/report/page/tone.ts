@@ -1,24 +1,32 @@
 /** How a mode is drawn: a colour of the style sheet, and a width that distinguishes modes without colours. */
-interface Tone {
+interface ModeStyle {
   readonly name: string
   readonly label: string
   /** Width of the band, in pixels. */
   readonly width: number
 }
 
-const DOWN: Tone = { name: 'down', label: 'down', width: 2 }
-const PROBING: Tone = { name: 'probing', label: 'probing', width: 4 }
-const ELECTING: Tone = { name: 'electing', label: 'electing', width: 6 }
-const PEON: Tone = { name: 'peon', label: 'peon', width: 6 }
-const PEON_BUSY: Tone = { name: 'peon-busy', label: 'peon, recovering or updating', width: 6 }
-const LEADER: Tone = { name: 'leader', label: 'leader', width: 11 }
-const LEADER_BUSY: Tone = { name: 'leader-busy', label: 'leader, recovering or committing', width: 11 }
+const DOWN: ModeStyle = { name: 'down', label: 'down', width: 2 }
+const PROBING: ModeStyle = { name: 'probing', label: 'probing', width: 4 }
+const ELECTING: ModeStyle = { name: 'electing', label: 'electing', width: 6 }
+const PEON: ModeStyle = { name: 'peon', label: 'peon', width: 6 }
+const PEON_BUSY: ModeStyle = { name: 'peon-busy', label: 'peon, recovering or updating', width: 6 }
+const LEADER: ModeStyle = { name: 'leader', label: 'leader', width: 11 }
+const LEADER_BUSY: ModeStyle = { name: 'leader-busy', label: 'leader, recovering or committing', width: 11 }
 
 /** All styles, in the order of the legend. */
-export const TONES: readonly Tone[] = [LEADER, LEADER_BUSY, PEON, PEON_BUSY, ELECTING, PROBING, DOWN]
+export const MODE_STYLES: readonly ModeStyle[] = [
+  LEADER,
+  LEADER_BUSY,
+  PEON,
+  PEON_BUSY,
+  ELECTING,
+  PROBING,
+  DOWN,
+]
 
 /** Returns the style of a mode of either statechart. */
-export const toneOf = (mode: string): Tone => {
+export const styleOfMode = (mode: string): ModeStyle => {
   if (mode === 'leader' || mode === 'leader.active') return LEADER
   if (mode.startsWith('leader')) return LEADER_BUSY
   if (mode === 'peon' || mode === 'peon.active') return PEON

@@ -35,9 +35,9 @@ export class Trace {
     this.data = data
     const { events, messages } = data
     this.eventCount = events.monitor.length
-    const own: number[][] = data.monitors.map(() => [])
-    for (const [event, monitor] of events.monitor.entries()) own[monitor]?.push(event)
-    this.eventsByMonitor = own.map((numbers) => Int32Array.from(numbers))
+    const monitorEvents: number[][] = data.monitors.map(() => [])
+    for (const [event, monitor] of events.monitor.entries()) monitorEvents[monitor]?.push(event)
+    this.eventsByMonitor = monitorEvents.map((numbers) => Int32Array.from(numbers))
     this.received = new Int32Array(this.eventCount).fill(NONE)
     this.sent = new Int32Array(this.eventCount + 1)
     for (const [message, event] of messages.received.entries())
@@ -75,9 +75,9 @@ export class Trace {
 
   /** The mode of a monitor after `event`, which may belong to another monitor. */
   modeAt(monitor: number, event: number): string {
-    const own = this.eventsByMonitor[monitor] ?? new Int32Array()
-    const last = lastUpTo(own, event)
-    return last < 0 ? 'down' : (this.data.modes[this.data.events.mode[own[last] ?? 0] ?? 0] ?? '')
+    const monitorEvents = this.eventsByMonitor[monitor] ?? new Int32Array()
+    const last = lastUpTo(monitorEvents, event)
+    return last < 0 ? 'down' : (this.data.modes[this.data.events.mode[monitorEvents[last] ?? 0] ?? 0] ?? '')
   }
 
   /** The sender of the message that this event received; undefined when it received none. */
@@ -99,7 +99,7 @@ export class Trace {
 
   /** The event of the same monitor that is `steps` later, or `event` itself if there is none. */
   neighbour(event: number, steps: number): number {
-    const own = this.eventsByMonitor[this.monitorOf(event)] ?? new Int32Array()
-    return own[lastUpTo(own, event) + steps] ?? event
+    const monitorEvents = this.eventsByMonitor[this.monitorOf(event)] ?? new Int32Array()
+    return monitorEvents[lastUpTo(monitorEvents, event) + steps] ?? event
   }
 }

@@ -18,7 +18,7 @@ import type { OptionsView } from '../../config/view.ts'
 import type { CipherPolicy } from '../../map/mon-map/cipher-policy.ts'
 import { isWeak, type KeyFindings } from './key-findings.ts'
 
-type Finding = readonly [code: string, HealthCheck]
+type HealthCheckEntry = readonly [code: string, HealthCheck]
 
 /** Returns a health check with the lines `detail`, or no check if `detail` is empty. */
 const checkWithDetail = (
@@ -26,7 +26,7 @@ const checkWithDetail = (
   severity: HealthSeverity,
   summary: string,
   detail: readonly string[],
-): readonly Finding[] =>
+): readonly HealthCheckEntry[] =>
   detail.length === 0 ? [] : [[code, { severity, summary, detail, count: BigInt(detail.length) }]]
 
 const checkIf = (
@@ -34,7 +34,7 @@ const checkIf = (
   code: string,
   severity: HealthSeverity,
   summary: string,
-): readonly Finding[] => (isRaised ? [[code, { severity, summary, detail: [], count: 1n }]] : [])
+): readonly HealthCheckEntry[] => (isRaised ? [[code, { severity, summary, detail: [], count: 1n }]] : [])
 
 export const cipherHealth = (
   policy: CipherPolicy,
@@ -44,7 +44,7 @@ export const cipherHealth = (
 ): HealthCheckMap => {
   const allowed = [...policy.allowed].filter(isWeak).sort(byNumber)
   const [clients, services] = [findings.weakClients.valuesArray(), findings.weakServices.valuesArray()]
-  const rotating = weakRotating(rotatingKeys)
+  const rotating = weakRotatingKeyDetails(rotatingKeys)
   return new Map([
     ...checkWithDetail(
       'AUTH_INSECURE_KEYS_ALLOWED',
@@ -93,7 +93,7 @@ export const cipherHealth = (
 
 // Returns a detail line for each service with weak rotating keys. The auth service's own keys are skipped: rotation soon replaces them, and
 // a cracked key is worth little to an attacker.
-const weakRotating = (rotating: RotatingByService): readonly string[] =>
+const weakRotatingKeyDetails = (rotating: RotatingByService): readonly string[] =>
   sortedEntries(rotating, byNumber).flatMap(([service, secrets]) => {
     const type = service === ENTITY_TYPE.auth ? undefined : weakTypeOf(secrets)
     const name = entityTypeName(service)

@@ -4,7 +4,7 @@
  * Source: ceph src/mon/AuthMonitor.cc encode_pending, encode_full.
  */
 import { type AuthChange, incrementalOf } from '../../auth/auth-incremental.ts'
-import { authFullWork, authIncrementalsWork } from '../../auth/auth-version.ts'
+import { encodeAuthFullWork, encodeAuthIncrementalsWork } from '../../auth/auth-version.ts'
 import { convertKeyChange, convertKeyServerData } from '../../auth/key-server-data.ts'
 import { mapItems } from '../../base/work.ts'
 import { SINCE } from '../../map/release-rule.ts'
@@ -29,9 +29,9 @@ export const trimTo = ({ self, committed, options }: Context): bigint => {
 const mustStash = (context: Context): boolean =>
   context.committed.auth.lastCommitted > 0n && shouldStashFull(context, 'auth', trimTo(context))
 
-export function* encodePending(context: Context, given: AuthPending): StoreWork<readonly Op[]> {
+export function* encodePending(context: Context, preparedPending: AuthPending): StoreWork<readonly Op[]> {
   const stash = yield* readLater((store) => mustStash({ ...context, store }))
-  const pending = yield* withNarrowedCaps(context, yield* withFirstKeys(context, given))
+  const pending = yield* withNarrowedCaps(context, yield* withFirstKeys(context, preparedPending))
   const { lastCommitted, maxGlobalId, keys } = context.committed.auth
   const hasPendingKeys = context.release >= SINCE.pendingKeys
   // Pending keys were added in 17.2.6. In release 17, records keep their encoding, so that monitors before 17.2.6 can still read them.
@@ -41,13 +41,13 @@ export function* encodePending(context: Context, given: AuthPending): StoreWork<
       ? { ...change, change: convertKeyChange(change.change, hasPendingKeys) }
       : change
   const full = stash
-    ? yield* authFullWork({
+    ? yield* encodeAuthFullWork({
         maxGlobalId,
         keys: keepsEncoding ? keys : yield* convertKeyServerData(keys, hasPendingKeys),
       })
     : undefined
   const records = yield* mapItems(pending.changes, (change) => incrementalOf(inStoredEncoding(change)))
-  const version = yield* authIncrementalsWork(records)
+  const version = yield* encodeAuthIncrementalsWork(records)
   const health = putHealth('auth', yield* authHealth(context, pending))
   return [
     ...(full === undefined ? [] : putFull('auth', lastCommitted, full)),

@@ -34,12 +34,12 @@ export interface EntityArgs {
 }
 
 /** Parses the entity name and checks that the capabilities come in pairs. The capabilities themselves are not validated. */
-export const entityChange = ({
+export const parseEntityChange = ({
   entity: text,
   caps: capsPairs,
 }: EntityArgs): E.Either<CommandReply, EntityChange> =>
   capsPairs.length % 2 === 0
-    ? E.map((entity: EntityName) => ({ entity, capsPairs }))(entityNamed(text))
+    ? E.map((entity: EntityName) => ({ entity, capsPairs }))(parseEntityArg(text))
     : E.left(failed(ERRNO.EINVAL, 'bad capabilities request; odd number of arguments'))
 
 /**
@@ -47,7 +47,7 @@ export const entityChange = ({
  *
  * Differs (refuses): `fs authorize` refuses an empty entity name with EINVAL.
  */
-export const entityNamed = (text: string): E.Either<CommandReply, EntityName> => {
+export const parseEntityArg = (text: string): E.Either<CommandReply, EntityName> => {
   const entity = parseEntityName(text)
   return entity === undefined
     ? E.left(failed(ERRNO.EINVAL, text === '' ? '' : 'bad entity name'))
@@ -55,7 +55,7 @@ export const entityNamed = (text: string): E.Either<CommandReply, EntityName> =>
 }
 
 /** Validates and encodes the capabilities in `pairs`; returns the error for the first invalid capability. */
-export const checkedCaps = (context: Context, pairs: readonly string[]): E.Either<CommandReply, CapsMap> => {
+export const validateCaps = (context: Context, pairs: readonly string[]): E.Either<CommandReply, CapsMap> => {
   const validatesAll = context.options.bool('mon_auth_validate_all_caps')
   for (let i = 0; i + 1 < pairs.length; i += 2) {
     const problem = capsSyntaxError(

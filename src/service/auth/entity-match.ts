@@ -27,14 +27,14 @@ export const matchExisting = (
   if (key !== undefined && !sameKey(key, existing.key))
     return failed(ERRNO.EEXIST, `${entity} exists but key does not match`)
   if (caps.size !== existing.caps.size) return failed(ERRNO.EINVAL, `${entity} exists but caps do not match`)
-  const other = differingCap(existing.caps, caps)
-  return other === undefined
+  const mismatchedService = differingCap(existing.caps, caps)
+  return mismatchedService === undefined
     ? done()
-    : failed(ERRNO.EINVAL, `${entity} exists but cap ${other} does not match`)
+    : failed(ERRNO.EINVAL, `${entity} exists but cap ${mismatchedService} does not match`)
 }
 
 /** Returns the first service, in name order, whose requested capability differs from the existing capability. */
-export const differingCap = (existing: CapsMap, wanted: CapsMap): string | undefined =>
-  sortedEntries(wanted, byBytes).find(
+export const differingCap = (existing: CapsMap, requested: CapsMap): string | undefined =>
+  sortedEntries(requested, byBytes).find(
     ([service, bytes]) => existing.get(service)?.equals(bytes) !== true,
   )?.[0]

@@ -9,7 +9,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { AUTH_METHOD } from '../../auth/contract.ts'
 import type { KeyMap } from '../../auth/entity-auth.ts'
 import { initialChanges, withoutMonKey } from '../../auth/initial-keys.ts'
-import { keyringWork } from '../../auth/keyring.ts'
+import { parseKeyringWork } from '../../auth/keyring.ts'
 import { invariant } from '../../base/assert.ts'
 import type { Work } from '../../base/work.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
@@ -30,7 +30,7 @@ export function* withFirstKeys(context: Context, pending: AuthPending): StoreWor
   const ciphers = ciphersOf(context)
   const options = authOptionsOf(context)
   const needsKeys = [...options.clusterMethods, ...options.serviceMethods].includes(AUTH_METHOD.cephx)
-  const keys = needsKeys ? yield* keysIn(pending.mkfsKeyring) : undefined
+  const keys = needsKeys ? yield* parseMkfsKeyring(pending.mkfsKeyring) : undefined
   // This generates random keys, so like a store read it must run within a step, where it is recorded for replay.
   const first = yield* readLater(() =>
     initialChanges(keys, options, utimeOfMs(context.now), context.entropy, ciphers?.preferred),
@@ -39,8 +39,8 @@ export function* withFirstKeys(context: Context, pending: AuthPending): StoreWor
   return { changes: [...first, ...pending.changes] }
 }
 
-function* keysIn(bytes: Buffer): Work<KeyMap> {
-  const keyring = yield* keyringWork(bytes)
+function* parseMkfsKeyring(bytes: Buffer): Work<KeyMap> {
+  const keyring = yield* parseKeyringWork(bytes)
   invariant(E.isRight(keyring), 'mkfs/keyring in the store is not a keyring')
   return withoutMonKey(keyring.right)
 }

@@ -16,12 +16,12 @@ export interface FsCaps {
 }
 
 // Splits capabilities into grants, at commas or semicolons outside quoted values.
-const grantsIn = (caps: string): readonly string[] =>
+const splitGrants = (caps: string): readonly string[] =>
   (caps.match(/(?:"[^"]*"|'[^']*'|[^,;"'])+/g) ?? [])
     .map((grant) => grant.trim())
     .filter((grant) => grant !== '')
 
-const SQUASH = ' root_squash'
+const ROOT_SQUASH_SUFFIX = ' root_squash'
 const MDS_GRANT = /^allow (\S+)(?: fsname=(\S+))?(?: path=(\S+))?(?: root_squash)?$/
 
 interface MdsGrant {
@@ -48,24 +48,27 @@ const withGrantReplaced = (
 }
 
 /** Returns `existing` merged with the grants of `requested`, which are all for one file system. */
-export const withFsCaps = (existing: FsCaps, wanted: FsCaps): FsCaps => {
-  let mds = grantsIn(existing.mds)
-  for (const grant of grantsIn(wanted.mds)) {
+export const withFsCaps = (existing: FsCaps, requested: FsCaps): FsCaps => {
+  let mds = splitGrants(existing.mds)
+  for (const grant of splitGrants(requested.mds)) {
     const isSuperseded = (other: string): boolean => isSamePath(parseMdsGrant(other), parseMdsGrant(grant))
     // An existing `root_squash` stays; only `auth caps` removes it. Source: ceph src/mds/MDSAuthCaps.cc merge_one_cap_grant.
-    const isSquashed = mds.find(isSuperseded)?.endsWith(SQUASH) === true && !grant.endsWith(SQUASH)
-    mds = withGrantReplaced(mds, isSquashed ? grant + SQUASH : grant, isSuperseded)
+    const isSquashed =
+      mds.find(isSuperseded)?.endsWith(ROOT_SQUASH_SUFFIX) === true && !grant.endsWith(ROOT_SQUASH_SUFFIX)
+    mds = withGrantReplaced(mds, isSquashed ? grant + ROOT_SQUASH_SUFFIX : grant, isSuperseded)
   }
-  const filesystem = parseMdsGrant(grantsIn(wanted.mds)[0] ?? '')?.filesystem
+  const filesystem = parseMdsGrant(splitGrants(requested.mds)[0] ?? '')?.filesystem
   const canWrite = mds
     .map(parseMdsGrant)
-    .some((place) => place?.filesystem === filesystem && /^(?:rw|\*|all)/.test(place?.flags ?? ''))
-  const data = wanted.osd.replace(/^allow \S+/, '')
+    .some((parsed) => parsed?.filesystem === filesystem && /^(?:rw|\*|all)/.test(parsed?.flags ?? ''))
+  const data = requested.osd.replace(/^allow \S+/, '')
   const osd = `allow ${canWrite ? 'rw' : 'r'}${data}`
   return {
-    mon: withGrantReplaced(grantsIn(existing.mon), wanted.mon, (other) => other === wanted.mon).join(', '),
+    mon: withGrantReplaced(splitGrants(existing.mon), requested.mon, (other) => other === requested.mon).join(
+      ', ',
+    ),
     osd: withGrantReplaced(
-      grantsIn(existing.osd),
+      splitGrants(existing.osd),
       osd,
       (other) => /^allow rw?(?= )/.test(other) && other.endsWith(data),
     ).join(', '),

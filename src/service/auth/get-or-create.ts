@@ -13,10 +13,10 @@ import { mayDo } from '../access.ts'
 import type { CommandReply, Request, ServicePendings, Context } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { replied, failed, prepared } from '../reply.ts'
-import { checkedCaps, type EntityArgs, entityChange } from './entity-args.ts'
+import { validateCaps, type EntityArgs, parseEntityChange } from './entity-args.ts'
 import { differingCap } from './entity-match.ts'
 import { newKeyType } from './key-type.ts'
-import { freshKey, keysOf } from './keys.ts'
+import { generateEntityKey, keysOf } from './keys.ts'
 import { withEntity } from './state.ts'
 import type { CommandUpdate } from '../command.ts'
 
@@ -28,26 +28,30 @@ export const getOrCreate = (
   args: EntityArgs,
   print: (entry: KeyEntry) => CommandReply,
 ): CommandUpdate => {
-  const change = entityChange(args)
+  const change = parseEntityChange(args)
   if (E.isLeft(change)) return change
   const { entity: name, capsPairs } = change.right
-  const caps = checkedCaps(context, capsPairs)
+  const caps = validateCaps(context, capsPairs)
   if (E.isLeft(caps)) return caps
   const keyType = newKeyType(context, args.key_type)
   if (E.isLeft(keyType)) return keyType
   const auth = authOf(keysOf(context), name)
   if (auth !== undefined) {
-    const other = differingCap(auth.caps, caps.right) ?? unrequestedCap(request, auth.caps, caps.right)
-    const text = `key for ${printEntityName(name)} exists but cap ${other} does not match`
-    return replied(request, other === undefined ? print({ name, auth }) : failed(ERRNO.EINVAL, text))
+    const mismatchedService =
+      differingCap(auth.caps, caps.right) ?? unrequestedCap(request, auth.caps, caps.right)
+    const text = `key for ${printEntityName(name)} exists but cap ${mismatchedService} does not match`
+    return replied(
+      request,
+      mismatchedService === undefined ? print({ name, auth }) : failed(ERRNO.EINVAL, text),
+    )
   }
-  const entry = { name, auth: { key: freshKey(context, name, keyType.right), caps: caps.right } }
+  const entry = { name, auth: { key: generateEntityKey(context, name, keyType.right), caps: caps.right } }
   return prepared(request, { auth: withEntity(pendings.auth, entry) }, print(entry))
 }
 
 // Returns a service for which the entity has a capability that was not requested. A client without READ_KEYS may not get the key of such an
 // entity.
-const unrequestedCap = ({ session }: Request, existing: CapsMap, wanted: CapsMap): string | undefined =>
-  mayDo(session, READ_KEYS) ? undefined : [...existing.keys()].find((service) => !wanted.has(service))
+const unrequestedCap = ({ session }: Request, existing: CapsMap, requested: CapsMap): string | undefined =>
+  mayDo(session, READ_KEYS) ? undefined : [...existing.keys()].find((service) => !requested.has(service))
 
 const READ_KEYS = { service: 'auth', perms: 'rx' }

@@ -5,7 +5,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { type CryptoKey, parseCryptoKey } from '../../auth/crypto-key.ts'
 import type { KeyMap } from '../../auth/entity-auth.ts'
-import { keyringWork } from '../../auth/keyring.ts'
+import { parseKeyringWork } from '../../auth/keyring.ts'
 import type { Work } from '../../base/work.ts'
 import { CRYPTO_TYPE } from '../../codec/type/crypto-type.ts'
 import { printEntityName } from '../../codec/type/entity-name.ts'
@@ -21,14 +21,14 @@ const isSupportedType = (context: Context, { type }: CryptoKey): boolean =>
  *
  * Source: ceph src/common/armor.c ceph_unarmor.
  */
-export const givenKey = (context: Context, text: string): CryptoKey | undefined => {
+export const parseClientKey = (context: Context, text: string): CryptoKey | undefined => {
   const key = parseCryptoKey(text.replaceAll(/\r?\n/g, ''))
   return key !== undefined && isSupportedType(context, key) ? key : undefined
 }
 
 /** Parses the keyring that was sent with a command; returns its entities or an error message. */
-export function* givenKeyring(context: Context, input: Buffer): Work<E.Either<string, KeyMap>> {
-  const keyring = yield* keyringWork(input)
+export function* parseClientKeyring(context: Context, input: Buffer): Work<E.Either<string, KeyMap>> {
+  const keyring = yield* parseKeyringWork(input)
   if (E.isLeft(keyring)) return E.left(keyring.left.what)
   const unknown = [...keyring.right.values()].find(({ auth }) => !isSupportedType(context, auth.key))
   return unknown === undefined

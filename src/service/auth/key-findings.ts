@@ -69,12 +69,12 @@ export function* findingsOf(context: Context, pending: AuthPending): Work<KeyFin
   const inputs = findingInputsOf(context)
   // The items are counted here, because the count must not depend on whether the findings are cached.
   yield inputs.secrets.size + pending.changes.length
-  const committed = yield* cachedFindings(inputs.secrets, inputs, findAll(inputs))
-  return yield* cachedFindings(pending, inputs, findAfter(inputs, committed, keyChanges(pending)))
+  const committed = yield* cachedFindings(inputs.secrets, inputs, checkAllEntities(inputs))
+  return yield* cachedFindings(pending, inputs, checkChangedEntities(inputs, committed, keyChanges(pending)))
 }
 
 /** Caches the findings of `pending` under the committed keys. Called when `pending` has been committed. */
-export const keepFindings = (context: Context, pending: AuthPending): void => {
+export const cacheCommittedFindings = (context: Context, pending: AuthPending): void => {
   const cached = findingsCache.get(pending)
   const { secrets } = context.committed.auth.keys
   if (cached !== undefined && cached.inputs.secrets !== secrets)
@@ -87,14 +87,14 @@ function* additionsOf(secrets: KeyMap): Generator<KeyServerIncremental> {
   for (const entry of secrets.values()) yield addEntity(entry)
 }
 
-const findAll = (inputs: FindingInputs): Work<KeyFindings> =>
-  findAfter(
+const checkAllEntities = (inputs: FindingInputs): Work<KeyFindings> =>
+  checkChangedEntities(
     inputs,
     { badCaps: emptyByEntity(), weakClients: emptyByEntity(), weakServices: emptyByEntity() },
     additionsOf(inputs.secrets),
   )
 
-function* findAfter(
+function* checkChangedEntities(
   { validatesAll, hasPolicy }: FindingInputs,
   before: KeyFindings,
   changes: Iterable<KeyServerIncremental>,

@@ -40,7 +40,7 @@ export const capsOfPairs = (pairs: readonly string[]): CapsMap =>
   )
 
 /** Generates a new key for `name`. */
-export const freshKey = ({ entropy, now }: Context, name: EntityName, type: number): CryptoKey =>
+export const generateEntityKey = ({ entropy, now }: Context, name: EntityName, type: number): CryptoKey =>
   generateKey(entropy, `key of ${printEntityName(name)}`, utimeOfMs(now), type)
 
 /** Formats a key as `{"key": …}`. Source: ceph src/auth/Crypto.cc CryptoKey::encode_formatted. */

@@ -10,13 +10,13 @@ import { printEntityName } from '../../codec/type/entity-name.ts'
 import type { CommandReply, Context, Request, ServicePendings } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { replied, failed, prepared } from '../reply.ts'
-import { entityNamed } from './entity-args.ts'
+import { parseEntityArg } from './entity-args.ts'
 import { keysOf } from './keys.ts'
 import { withEntity } from './state.ts'
 import type { CommandUpdate } from '../command.ts'
 
 /** The reply, and the updated entity if the command changes it. */
-interface Outcome {
+interface PendingKeyUpdate {
   readonly auth?: EntityAuth
   readonly reply: CommandReply
 }
@@ -27,11 +27,11 @@ export const changePendingKey = (
   { auth: pending }: Pick<ServicePendings, 'auth'>,
   request: Request,
   entity: string,
-  decide: (entry: KeyEntry) => Outcome,
+  decide: (entry: KeyEntry) => PendingKeyUpdate,
 ): CommandUpdate => {
-  const named = entityNamed(entity)
-  if (E.isLeft(named)) return named
-  const name = named.right
+  const parsedName = parseEntityArg(entity)
+  if (E.isLeft(parsedName)) return parsedName
+  const name = parsedName.right
   const existing = authOf(keysOf(context), name)
   if (existing === undefined)
     return replied(request, failed(ERRNO.ENOENT, `entity ${printEntityName(name)} does not exist`))

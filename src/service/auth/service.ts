@@ -16,13 +16,13 @@ import { shouldIncreaseMax } from '../../auth/global-id.ts'
 import { applyKeyServerIncrementals } from '../../auth/key-server-data.ts'
 import { rotateServices } from '../../auth/key-server.ts'
 import { handleMAuth } from '../../auth/mauth.ts'
-import { promotions, type UsedKeys } from '../../auth/used-key.ts'
+import { buildKeyPromotions, type UsedKeys } from '../../auth/used-key.ts'
 import { invariant } from '../../base/assert.ts'
 import { finishWork } from '../../base/work.ts'
 import { decodeFrom } from '../../codec/reader.ts'
 import { encodeHealthCheckMap } from '../../codec/type/health.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import { SINCE } from '../../map/release-rule.ts'
 import { erase } from '../../store/transaction.ts'
 import type {
@@ -33,12 +33,12 @@ import type {
   UpdateResult,
   Context,
 } from '../contract.ts'
-import { ignored } from '../effects.ts'
+import { ignoreRequest } from '../effects.ts'
 import { authOptionsOf } from './auth-options.ts'
 import { encodePending, trimTo } from './encode.ts'
 import { createInitial } from './first-keys.ts'
 import { authHealth } from './health.ts'
-import { keepFindings } from './key-findings.ts'
+import { cacheCommittedFindings } from './key-findings.ts'
 import { keysOf } from './keys.ts'
 import {
   type AuthPending,
@@ -95,24 +95,24 @@ const withVersionsUpTo = (store: Context['store'], base: AuthVersion, last: bigi
  * reused.
  */
 const createPending = (context: Context, previous?: AuthPending): AuthPending => {
-  if (previous !== undefined) keepFindings(context, previous)
+  if (previous !== undefined) cacheCommittedFindings(context, previous)
   // A new object, because findings are cached by the identity of the value.
   return { changes: [], checkedUnder: previous?.checkedUnder }
 }
 
 // ── global ids and rotation ──
 
-const prealloc = (context: Context): bigint => BigInt(context.options.int('mon_globalid_prealloc'))
+const preallocCountOf = (context: Context): bigint => BigInt(context.options.int('mon_globalid_prealloc'))
 
 // Raises the maximum global id, at most once per proposal: several monitors may request more ids before the increase is committed.
-const increaseMax = (context: Context, pending: AuthPending): AuthPending =>
+const increaseMaxGlobalId = (context: Context, pending: AuthPending): AuthPending =>
   pending.changes.some((c) => c._tag === 'GlobalId')
     ? pending
     : withChanges(pending, [
-        { _tag: 'GlobalId', maxGlobalId: context.committed.auth.maxGlobalId + prealloc(context) },
+        { _tag: 'GlobalId', maxGlobalId: context.committed.auth.maxGlobalId + preallocCountOf(context) },
       ])
 
-const rotate = (context: Context, pending: AuthPending): AuthPending => {
+const rotateServiceKeys = (context: Context, pending: AuthPending): AuthPending => {
   if (pending.changes.some((c) => c._tag === 'Keys' && c.change.op === 'setRotating')) return pending
   const { rotating, rotatingVersion } = context.committed.auth.keys
   const rotated = rotateServices(rotating, authOptionsOf(context), utimeOfMs(context.now), context.entropy)
@@ -122,20 +122,20 @@ const rotate = (context: Context, pending: AuthPending): AuthPending => {
 }
 
 /** Promotes each pending key that has been used to be its entity's active key. */
-const promote = (context: Context, pending: AuthPending, used: UsedKeys): AuthPending => {
+const promoteUsedKeys = (context: Context, pending: AuthPending, used: UsedKeys): AuthPending => {
   const keys = applyKeyServerIncrementals(context.committed.auth.keys, keyChanges(pending))
-  const changes = promotions(keys.secrets, used)
+  const changes = buildKeyPromotions(keys.secrets, used)
   return changes.length === 0 ? pending : withKeyChanges(pending, changes)
 }
 
 /** Rotates the keys that are due and keeps enough global ids available. Source: AuthMonitor::tick, on_active. */
-const maintain = (context: Context, { auth }: ServicePendings): UpdateResult | undefined => {
+const maintainKeysAndIds = (context: Context, { auth }: ServicePendings): UpdateResult | undefined => {
   const used = context.usedPendingKeys
-  const rotated = rotate(context, used.size === 0 ? auth : promote(context, auth, used))
-  const pending = shouldIncreaseMax(context.globalIds, prealloc(context))
-    ? increaseMax(context, rotated)
+  const rotated = rotateServiceKeys(context, used.size === 0 ? auth : promoteUsedKeys(context, auth, used))
+  const pending = shouldIncreaseMax(context.globalIds, preallocCountOf(context))
+    ? increaseMaxGlobalId(context, rotated)
     : rotated
-  return pending === auth ? renewHealth(context, auth) : prepared(pending)
+  return pending === auth ? renewHealth(context, auth) : proposePending(pending)
 }
 
 /** With more keys than this, the first health check runs not in the tick but while a proposal is encoded, which can be a background job. */
@@ -149,13 +149,13 @@ const renewHealth = (context: Context, pending: AuthPending): UpdateResult | und
   if (context.release < SINCE.cipherChecks && context.monmap.ciphers === undefined) return undefined
   if (context.committed.auth.keys.secrets.size > TICK_KEYS_MAX) {
     const checkedUnder = `${context.options.bool('mon_auth_validate_all_caps')} ${context.monmap.epoch}`
-    if (pending.checkedUnder !== checkedUnder) return prepared({ ...pending, checkedUnder })
+    if (pending.checkedUnder !== checkedUnder) return proposePending({ ...pending, checkedUnder })
   }
-  const health = encoded((w) => encodeHealthCheckMap(w, finishWork(authHealth(context, pending))))
-  return context.store.get('health', 'auth')?.equals(health) === true ? undefined : prepared(pending)
+  const health = toBytes((w) => encodeHealthCheckMap(w, finishWork(authHealth(context, pending))))
+  return context.store.get('health', 'auth')?.equals(health) === true ? undefined : proposePending(pending)
 }
 
-const prepared = (auth: AuthPending): UpdateResult => ({
+const proposePending = (auth: AuthPending): UpdateResult => ({
   _tag: 'Prepared',
   pendings: { auth },
   effects: [],
@@ -165,7 +165,7 @@ const prepared = (auth: AuthPending): UpdateResult => ({
 /** Replies to an authenticated peer's request for tickets or rotating keys. */
 const preprocessAuth = (context: Context, request: Request, message: MAuth): QueryResult => {
   const { entityName } = request.session.identity
-  if (entityName === undefined) return ignored(request)
+  if (entityName === undefined) return ignoreRequest(request)
   const identity = { ...request.session.identity, entityName }
   const { result, payload, refused } = handleMAuth(identity, message.protocol, message.payload, {
     keys: keysOf(context),
@@ -191,16 +191,16 @@ export const authService: PaxosService<'auth'> = {
   encodePending,
   ...dispatchMessages({
     MAuth: { query: preprocessAuth },
-    MMonGlobalID: { update: (context, { auth }) => prepared(increaseMax(context, auth)) },
+    MMonGlobalID: { update: (context, { auth }) => proposePending(increaseMaxGlobalId(context, auth)) },
     MMonUsedPendingKeys: {
       update: (context, { auth }, request, { used }) => {
-        const pending = promote(context, auth, used)
-        return pending === auth ? ignored(request) : prepared(pending)
+        const pending = promoteUsedKeys(context, auth, used)
+        return pending === auth ? ignoreRequest(request) : proposePending(pending)
       },
     },
   }),
-  tick: maintain,
-  onActive: maintain,
+  tick: maintainKeysAndIds,
+  onActive: maintainKeysAndIds,
   trimTo,
   localOps: ({ store, committed }) =>
     committed.auth.lastCommitted > 0n && store.has('mkfs', 'keyring') ? [erase('mkfs', 'keyring')] : [],

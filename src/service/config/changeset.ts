@@ -7,8 +7,8 @@
 import { textOf, wireBytes } from '../../base/text.ts'
 import { Reader } from '../../codec/reader.ts'
 import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '../../codec/type/utime.ts'
-import { encoded } from '../../codec/writer.ts'
-import { eachInRange, type StoreWork } from '../../store/long-range.ts'
+import { toBytes } from '../../codec/writer.ts'
+import { forEachInRange, type StoreWork } from '../../store/long-range.ts'
 import { keysFrom } from '../kv/keys.ts'
 import type { KvChanges } from '../kv/state.ts'
 import { CONFIG_PREFIX, HISTORY_PREFIX } from './load.ts'
@@ -40,14 +40,14 @@ export function* changesetOf(version: bigint): StoreWork<Changeset> {
   const diff = new Map<string, ChangedValue>()
   let head: Pick<Changeset, 'stamp' | 'description'> = { stamp: UTIME_ZERO, description: '' }
   const visit = (fullKey: string, bytes: Buffer): void => {
-    const signed = fullKey.slice(prefix.length)
-    const key = signed.slice(1)
-    const known = diff.get(key) ?? { before: undefined, after: undefined }
-    if (signed === '') head = decodeHead(bytes)
-    else if (signed.startsWith('-')) diff.set(key, { ...known, before: textOf(bytes) })
-    else if (signed.startsWith('+')) diff.set(key, { ...known, after: textOf(bytes) })
+    const keyWithSign = fullKey.slice(prefix.length)
+    const key = keyWithSign.slice(1)
+    const change = diff.get(key) ?? { before: undefined, after: undefined }
+    if (keyWithSign === '') head = decodeHead(bytes)
+    else if (keyWithSign.startsWith('-')) diff.set(key, { ...change, before: textOf(bytes) })
+    else if (keyWithSign.startsWith('+')) diff.set(key, { ...change, after: textOf(bytes) })
   }
-  yield* eachInRange((store, from) => keysFrom(store, prefix, from), visit)
+  yield* forEachInRange((store, from) => keysFrom(store, prefix, from), visit)
   yield 1
   return { version, ...head, diff: new Map([...diff].sort(([a], [b]) => (a < b ? -1 : 1))) }
 }
@@ -66,7 +66,7 @@ export const changesetEntries = (
   changes: ConfigChanges,
 ): KvChanges => {
   const history = `${HISTORY_PREFIX}${version}/`
-  const head = encoded((w) => {
+  const head = toBytes((w) => {
     encodeUtime(w, stamp)
     w.string(description)
   })

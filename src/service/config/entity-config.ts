@@ -17,13 +17,13 @@ import type { Context } from '../contract.ts'
 import type { ConfigMap, MaskedValue, OptionMask, Section } from './config-map.ts'
 
 /** The location and device class of an entity. */
-export interface EntityPlace {
+export interface EntityLocation {
   /** CRUSH type → bucket. */
   readonly location: ReadonlyMap<string, string>
   readonly deviceClass: string
 }
 
-export const NO_PLACE: EntityPlace = { location: new Map(), deviceClass: '' }
+export const NO_LOCATION: EntityLocation = { location: new Map(), deviceClass: '' }
 
 /** A value and the section that it comes from. */
 export interface EntityValue extends MaskedValue {
@@ -35,16 +35,17 @@ export const entityConfig = (
   map: ConfigMap,
   crush: CrushMap,
   name: EntityName,
-  place: EntityPlace,
+  placement: EntityLocation,
 ): ReadonlyMap<string, EntityValue> => {
   const config = new Map<string, EntityValue>()
   let previous: MaskedValue | undefined
   for (const [section, values] of sectionsOf(map, name))
     for (const value of values) {
-      if (!matches(value.mask, place)) continue
+      if (!matchesMask(value.mask, placement)) continue
       // The last accepted value overrides less precise values of the same option that directly follow it, even in the next section.
       if (previous?.name !== value.name) previous = undefined
-      if (previous !== undefined && precision(previous.mask, crush) < precision(value.mask, crush)) continue
+      if (previous !== undefined && precisionOf(previous.mask, crush) < precisionOf(value.mask, crush))
+        continue
       config.set(value.name, { ...value, section })
       previous = value
     }
@@ -71,35 +72,35 @@ const sectionsOf = (
  * The longest name whose prefixes are looked up, which takes quadratic time as each lookup hashes its key. For longer names the sections
  * are scanned.
  */
-const LOOKED_UP_LENGTH_MAX = 1024
+const PREFIX_LOOKUP_LENGTH_MAX = 1024
 
 /** The sections that may apply, shortest first: client.a and client.a.b for client.a.b. */
 const idSectionsOf = (byId: ConfigMap['byId'], name: string): readonly string[] => {
   const dotted = `${name}.`
-  return name.length <= LOOKED_UP_LENGTH_MAX
+  return name.length <= PREFIX_LOOKUP_LENGTH_MAX
     ? [...dotted.matchAll(/\./g)].map(({ index }) => name.slice(0, index))
     : [...byId.keys()]
         .filter((section) => dotted.startsWith(`${section}.`))
         .sort((a, b) => a.length - b.length)
 }
 
-const matches = (mask: OptionMask, { location, deviceClass }: EntityPlace): boolean =>
+const matchesMask = (mask: OptionMask, { location, deviceClass }: EntityLocation): boolean =>
   (mask.deviceClass === '' || mask.deviceClass === deviceClass) &&
   (mask.locationType === '' || location.get(mask.locationType) === mask.locationValue)
 
 // Ranks a mask; a smaller number is more precise: first the CRUSH types by id, then device classes, then no mask.
-const precision = (mask: OptionMask, crush: CrushMap): number => {
+const precisionOf = (mask: OptionMask, crush: CrushMap): number => {
   if (mask.locationType !== '')
     for (const [id, type] of crush.typeNames) if (type === mask.locationType) return id
   return crush.typeNames.size + (mask.deviceClass === '' ? 1 : 0)
 }
 
 /** The location of the CRUSH item called `item`, with `osd`'s device class when one is given. */
-export const placeOf = (crush: CrushMap, item: string, osd?: number): EntityPlace => {
+export const entityLocationOf = (crush: CrushMap, item: string, osd?: number): EntityLocation => {
   const id = item === '' ? undefined : itemIdOfName(crush, item)
   const classId = osd === undefined ? undefined : crush.deviceClasses.get(osd)
   return {
-    location: id === undefined ? NO_PLACE.location : locationMap(crush, id),
+    location: id === undefined ? NO_LOCATION.location : locationMap(crush, id),
     deviceClass: classId === undefined ? '' : (crush.classNames.get(classId) ?? ''),
   }
 }
@@ -108,11 +109,11 @@ export const placeOf = (crush: CrushMap, item: string, osd?: number): EntityPlac
 export const configFor = (
   { committed }: Pick<Context, 'committed'>,
   name: EntityName,
-  place: EntityPlace,
+  placement: EntityLocation,
   map: ConfigMap = committed.config.map,
 ): ReadonlyMap<string, string> =>
   new Map(
-    [...entityConfig(map, committed.osdmap.map.crush, name, place)].map(([option, { value }]) => [
+    [...entityConfig(map, committed.osdmap.map.crush, name, placement)].map(([option, { value }]) => [
       option,
       value,
     ]),
@@ -124,4 +125,8 @@ export const ownConfig = (
   name: string,
   host: string,
 ): ReadonlyMap<string, string> =>
-  configFor({ committed }, { type: ENTITY_TYPE.mon, id: name }, placeOf(committed.osdmap.map.crush, host))
+  configFor(
+    { committed },
+    { type: ENTITY_TYPE.mon, id: name },
+    entityLocationOf(committed.osdmap.map.crush, host),
+  )

@@ -21,8 +21,8 @@ const FLAGS: readonly (readonly [bit: number, name: string])[] = [
   [0x8, 'cluster_create'],
   [0x10, 'create'],
 ]
-const RUNTIME = 0x1
-const NOT_AT_RUNTIME = 0x4 | 0x8 | 0x10
+const RUNTIME_FLAG = 0x1
+const NON_RUNTIME_FLAGS = 0x4 | 0x8 | 0x10
 
 /** The option called `name`, undefined when neither Ceph nor a module has one. */
 export const findOption = (context: Context, name: string): Option | undefined =>
@@ -39,27 +39,27 @@ const MODULE_OPTION = /^mgr\/([^/]+)\/(?:[^/]*\/)?(.+)$/
 
 const findModuleOption = (modules: readonly ModuleInfo[], name: string): Option | undefined => {
   const [, module = '', option = ''] = MODULE_OPTION.exec(name) ?? []
-  const known = modules.find((info) => info.name === module)?.options.get(option)
-  return known === undefined ? undefined : optionOfModule(`mgr/${module}/${option}`, known)
+  const moduleOption = modules.find((info) => info.name === module)?.options.get(option)
+  return moduleOption === undefined ? undefined : optionOfModule(`mgr/${module}/${option}`, moduleOption)
 }
 
 const optionOfModule = (name: string, option: ModuleOption): Option => {
-  const bare: Option = {
+  const baseOption: Option = {
     name,
     type: MODULE_OPTION_TYPES[option.type] ?? 'str',
     level: MODULE_OPTION_LEVELS[option.level] ?? 'unknown',
   }
   // Parses a value that the module reported; text that is invalid for the option's type is ignored.
   const value = (text: string): OptionValue | undefined => {
-    const parsed = text === '' ? undefined : parseOptionValue(bare, text)
+    const parsed = text === '' ? undefined : parseOptionValue(baseOption, text)
     return parsed !== undefined && E.isRight(parsed) ? parsed.right : undefined
   }
   const limits = [value(option.min), value(option.max)].filter(isNumeric)
   const [min, max] = limits.map(String)
   return {
-    ...bare,
+    ...baseOption,
     flags: FLAGS.filter(([bit]) => (option.flags & bit) !== 0).map(([, flag]) => flag),
-    runtime: (option.flags & RUNTIME) !== 0 && (option.flags & NOT_AT_RUNTIME) === 0,
+    runtime: (option.flags & RUNTIME_FLAG) !== 0 && (option.flags & NON_RUNTIME_FLAGS) === 0,
     desc: option.desc,
     longDesc: option.longDesc,
     seeAlso: [...option.seeAlso],

@@ -30,7 +30,7 @@ export const CONFIG_PREFIX = 'config/'
 export const HISTORY_PREFIX = 'config-history/'
 
 // Options that Pacific renamed: old name → new name.
-const RENAMED: ReadonlyMap<string, string> = new Map([
+const RENAMED_OPTIONS: ReadonlyMap<string, string> = new Map([
   ['mon_osd_blacklist_default_expire', 'mon_osd_blocklist_default_expire'],
   ['mon_mds_blacklist_interval', 'mon_mds_blocklist_interval'],
   ['mon_mgr_blacklist_interval', 'mon_mgr_blocklist_interval'],
@@ -95,7 +95,7 @@ interface ParsedEntry {
 const parseEntry = (context: Context, key: string, value: string): ParsedEntry => {
   const cleanup: ParsedEntry['cleanup'][number][] = []
   const [who, storedName] = splitConfigKey(key)
-  const name = RENAMED.get(storedName) ?? storedName
+  const name = RENAMED_OPTIONS.get(storedName) ?? storedName
   if (name !== storedName && context.monmap.minMonRelease >= RELEASE.pacific)
     cleanup.push([key, undefined], [`${who}/${name}`, value])
   const option = findOption(context, name) ?? unknownOption(name)
@@ -104,11 +104,11 @@ const parseEntry = (context: Context, key: string, value: string): ParsedEntry =
     return { entry: undefined, cleanup: [...cleanup, [key, undefined]] }
   if (target.section === '') cleanup.push([key, undefined], [`global/${key}`, value])
   const section = target.section === '' ? 'global' : target.section
-  return { entry: [section, { key, name, value: normalized(option, value), mask: target.mask }], cleanup }
+  return { entry: [section, { key, name, value: normalizeValue(option, value), mask: target.mask }], cleanup }
 }
 
 // Normalizes a stored value. `--force` stores any text, such as a debug level without its in-memory level (`5` for `5/5`).
-const normalized = (option: Option, text: string): string => {
+const normalizeValue = (option: Option, text: string): string => {
   if (option.subsystem !== true) return OPTION_RULES.get(option.name)?.(text).text ?? text
   const value = parseOptionValue(option, text)
   return E.isRight(value) ? printOptionValue(value.right) : text

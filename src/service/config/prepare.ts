@@ -50,7 +50,7 @@ export const pendingsWith = (
  * Whether `changes` may be added to the pending proposal. Commands with several changes or with a description need a proposal without
  * earlier changes, because they compute their changes from the whole committed database.
  */
-const mayJoin = (pending: ConfigPending, changes: ConfigChanges, description: string): boolean =>
+const mayJoinProposal = (pending: ConfigPending, changes: ConfigChanges, description: string): boolean =>
   pending.versionCount === 0 ||
   (pending.versionCount < VERSIONS_MAX &&
     description === '' &&
@@ -70,7 +70,7 @@ export const prepareChanges = (
   reply: CommandReply,
   description = '',
 ): UpdateResult => {
-  if (!mayJoin(pendings.config, changes, description)) return { _tag: 'RetryAfterCommit' }
+  if (!mayJoinProposal(pendings.config, changes, description)) return { _tag: 'RetryAfterCommit' }
   const changed = pendingsWith(context, pendings, changes, description)
   if (changed === undefined) return replied(request, reply)
   const actualChanges = [...changes.keys()].filter((key) => changed.config.changes.has(key))

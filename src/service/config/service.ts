@@ -5,7 +5,7 @@
  * Keys: mon_config_key/config/KEY = value; mon_config_key/config-history/… (see changeset.ts).
  * Source: ceph src/mon/ConfigMonitor.cc.
  */
-import { type Changes, touches } from '../../store/changes.ts'
+import { type Changes, hasChangedKey } from '../../store/changes.ts'
 import type { Op } from '../../store/transaction.ts'
 import type { PaxosService, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { putLastCommitted, putNoHealth } from '../encode.ts'
@@ -33,7 +33,7 @@ const updateFromPaxos = (context: Context, state: ConfigState, changes: Changes)
       ...loadConfig(context, state, changes),
     }
   // A client may have written this service's keys through `config-key`. Ceph reads everything again after every commit.
-  if (lastCommitted > 0n && touches(changes, KV_PREFIX, CONFIG_PREFIX))
+  if (lastCommitted > 0n && hasChangedKey(changes, KV_PREFIX, CONFIG_PREFIX))
     return { ...state, firstCommitted, isReread: true, ...loadConfig(context, state, changes) }
   return firstCommitted === state.firstCommitted ? state : { ...state, firstCommitted }
 }
@@ -51,7 +51,7 @@ const NOTHING_PENDING: ConfigPending = { changes: new Map(), versionCount: 0 }
 
 // Differs (timing): options that must not be in the configuration database are removed from it at the monitor's next tick. Ceph
 // also removes them with the next configuration change.
-const repair = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
+const proposeCleanup = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
   const { cleanup } = context.committed.config
   if (cleanup.size === 0 || pendings.config.changes.size > 0) return undefined
   const changed = pendingsWith(context, pendings, cleanup, '')
@@ -69,7 +69,7 @@ export const configService: PaxosService<'config'> = {
   createPending: () => NOTHING_PENDING,
   encodePending,
   ...dispatchMessages({ MGetConfig: { query: handleGetConfig } }),
-  tick: repair,
+  tick: proposeCleanup,
   onActive: setFirstOptions,
   trimTo: ({ committed }) =>
     committed.config.lastCommitted > VERSIONS_KEPT ? committed.config.lastCommitted - VERSIONS_KEPT : 0n,

@@ -7,31 +7,31 @@ import { sameEntries } from '../../base/ordered.ts'
 import { itemIdOfName } from '../../map/crush/location.ts'
 import type { MGetConfig } from '../../message/config.ts'
 import type { QueryResult, Request, Session, Subscription, SubscriptionReply, Context } from '../contract.ts'
-import { configFor, type EntityPlace, placeOf } from './entity-config.ts'
+import { configFor, type EntityLocation, entityLocationOf } from './entity-config.ts'
 
 export const subscribeConfig = (
   context: Context,
   session: Session,
-  { start, place: lastPlace = '' }: Subscription,
+  { start, place: lastLocation = '' }: Subscription,
 ): SubscriptionReply | undefined => {
   const { lastCommitted, previousMap, previousVersion } = context.committed.config
   if (start > lastCommitted) return undefined
   const { entityName } = session.identity
   // Subscriptions are not forwarded, so their sessions have a name.
   if (entityName === undefined) return undefined
-  const place = placeOfSession(context, session)
+  const place = sessionLocationOf(context, session)
   const config = configFor(context, entityName, place)
-  const printedPlace = [place.deviceClass, ...place.location].join()
+  const locationKey = [place.deviceClass, ...place.location].join()
   // A session that is one commit behind, and whose location and device class are unchanged, has the options of the previous map.
   const isUnchanged =
-    printedPlace === lastPlace &&
+    locationKey === lastLocation &&
     start - 1n === previousVersion &&
     previousMap !== undefined &&
     sameEntries(config, configFor(context, entityName, place, previousMap))
   return {
     messages: isUnchanged ? [] : [{ _tag: 'MConfig', config }],
     next: lastCommitted + 1n,
-    ...(printedPlace === lastPlace ? {} : { place: printedPlace }),
+    ...(locationKey === lastLocation ? {} : { place: locationKey }),
   }
 }
 
@@ -39,17 +39,17 @@ export const subscribeConfig = (
  * Returns the session's CRUSH location. An OSD in the CRUSH map is looked up by its own name, because a host's location excludes the host
  * itself.
  */
-const placeOfSession = ({ committed }: Context, { sender, hostname = '' }: Session): EntityPlace => {
+const sessionLocationOf = ({ committed }: Context, { sender, hostname = '' }: Session): EntityLocation => {
   const { crush } = committed.osdmap.map
-  if (sender.kind !== 'osd') return placeOf(crush, hostname)
+  if (sender.kind !== 'osd') return entityLocationOf(crush, hostname)
   const name = `osd.${sender.id}`
-  return placeOf(crush, itemIdOfName(crush, name) === undefined ? hostname : name, sender.id)
+  return entityLocationOf(crush, itemIdOfName(crush, name) === undefined ? hostname : name, sender.id)
 }
 
 /** Handles MGetConfig: a one-time request for the options of the entity, host and device class that the message specifies. */
 export const handleGetConfig = (context: Context, request: Request, message: MGetConfig): QueryResult => {
   const { crush } = context.committed.osdmap.map
-  const place = { ...placeOf(crush, message.host), deviceClass: message.deviceClass }
+  const place = { ...entityLocationOf(crush, message.host), deviceClass: message.deviceClass }
   return {
     _tag: 'Replied',
     effects: [

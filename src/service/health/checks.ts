@@ -20,21 +20,21 @@ type Check = readonly [code: string, check: HealthCheck]
 
 export const leaderHealth = (context: Context): HealthCheckMap =>
   new Map([
-    ...monDown(context),
-    ...clockSkew(context),
-    ...msgr2NotEnabled(context),
-    ...unknownLocations(context),
+    ...monDownCheck(context),
+    ...clockSkewCheck(context),
+    ...msgr2NotEnabledCheck(context),
+    ...unknownLocationsCheck(context),
     ...olderOsdmapCheck(context),
     ...restoredHealth(context),
   ])
 
-const warn = (code: string, summary: string, detail: readonly string[], count: number): Check => [
+const warningCheck = (code: string, summary: string, detail: readonly string[], count: number): Check => [
   code,
   { severity: HEALTH.WARN, summary, detail, count: BigInt(count) },
 ]
 
 // MON_DOWN. It is not raised in a new cluster, so that the monitors have time to join.
-const monDown = (context: Context): readonly Check[] => {
+const monDownCheck = (context: Context): readonly Check[] => {
   const { monmap, quorum, now, options } = context
   if (now <= msOfUtime(monmap.created) + options.ms('mon_down_mkfs_grace')) return []
   const down = [...monmap.ranks.keys()].filter(
@@ -47,7 +47,7 @@ const monDown = (context: Context): readonly Check[] => {
     const addrs = printAddrvec(addrsOfRank(monmap, rank))
     return `mon.${monmap.ranks[rank]} (rank ${rank}) addr ${addrs} is down (out of quorum)`
   })
-  return [warn('MON_DOWN', summary, detail, down.length)]
+  return [warningCheck('MON_DOWN', summary, detail, down.length)]
 }
 
 // From release 18 on, MON_DOWN has a grace period: for all monitors while the quorum is new, and for a recently added monitor if the
@@ -67,7 +67,7 @@ const isWithinGrace = (
 }
 
 /** Checks that each monitor's location in a stretch cluster exists in the CRUSH map. The tiebreaker is exempt. */
-const unknownLocations = ({ monmap, committed, release }: Context): readonly Check[] => {
+const unknownLocationsCheck = ({ monmap, committed, release }: Context): readonly Check[] => {
   if (release < SINCE.monLocationCheck || !monmap.stretchModeEnabled) return []
   const { crush } = committed.osdmap.map
   const missing = sortedEntries(monmap.mons, byBytes)
@@ -76,10 +76,10 @@ const unknownLocations = ({ monmap, committed, release }: Context): readonly Che
   if (missing.length === 0) return []
   const detail = missing.map((name) => `CRUSH location ${name} does not exist`)
   const summary = `${missing.length} monitor(s) have nonexistent CRUSH location`
-  return [warn('NONEXISTENT_MON_CRUSH_LOC_STRETCH_MODE', summary, detail, missing.length)]
+  return [warningCheck('NONEXISTENT_MON_CRUSH_LOC_STRETCH_MODE', summary, detail, missing.length)]
 }
 
-const clockSkew = ({ monmap, clocks }: Context): readonly Check[] => {
+const clockSkewCheck = ({ monmap, clocks }: Context): readonly Check[] => {
   const { allowed } = clocks
   const skewed = [...clocks.skews].filter(([, skew]) => Math.abs(skew) > allowed)
   if (skewed.length === 0) return []
@@ -89,23 +89,28 @@ const clockSkew = ({ monmap, clocks }: Context): readonly Check[] => {
     const latency = printGeneral(clocks.latencies.get(rank) ?? 0)
     return `${name(rank)} ${describeSkew(Math.abs(skew), allowed)} (latency ${latency}s)`
   })
-  return [warn('MON_CLOCK_SKEW', summary, detail, detail.length)]
+  return [warningCheck('MON_CLOCK_SKEW', summary, detail, detail.length)]
 }
 
 /** Formats a clock skew and its limit, both in seconds. Source: ceph src/mon/Monitor.cc Monitor::timecheck_status. */
 export const describeSkew = (skew: number, allowed: number): string =>
   `clock skew ${printGeneral(skew)}s > max ${printGeneral(allowed)}s`
 
-const msgr2NotEnabled = ({ monmap, options }: Context): readonly Check[] => {
+const msgr2NotEnabledCheck = ({ monmap, options }: Context): readonly Check[] => {
   if (!options.bool('mon_warn_on_msgr2_not_enabled') || !options.bool('ms_bind_msgr2')) return []
-  const without = sortedEntries(monmap.mons, byBytes)
+  const v1OnlyMons = sortedEntries(monmap.mons, byBytes)
     .map(([, mon]) => mon)
     .filter((mon) => msgr2Addr(mon.publicAddrs) === undefined)
-  if (without.length === 0) return []
-  const detail = without.map(
+  if (v1OnlyMons.length === 0) return []
+  const detail = v1OnlyMons.map(
     (mon) => `mon.${mon.name} is not bound to a msgr2 port, only ${printAddrvec(mon.publicAddrs)}`,
   )
   return [
-    warn('MON_MSGR2_NOT_ENABLED', `${detail.length} monitors have not enabled msgr2`, detail, detail.length),
+    warningCheck(
+      'MON_MSGR2_NOT_ENABLED',
+      `${detail.length} monitors have not enabled msgr2`,
+      detail,
+      detail.length,
+    ),
   ]
 }

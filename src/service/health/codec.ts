@@ -7,7 +7,7 @@
  */
 import { byBytes, byNumber } from '../../base/ordered.ts'
 import type { Reader } from '../../codec/reader.ts'
-import { encoded, type Writer } from '../../codec/writer.ts'
+import { toBytes, type Writer } from '../../codec/writer.ts'
 import {
   decodeHealthCheckMap,
   decodeHealthMute,
@@ -30,4 +30,4 @@ export const encodeMutes = (w: Writer, mutes: ReadonlyMap<string, HealthMute>): 
 
 /** Whether two sets of checks are equal; compares their encodings. */
 export const sameChecks = (a: HealthCheckMap, b: HealthCheckMap): boolean =>
-  encoded((w) => encodeHealthCheckMap(w, a)).equals(encoded((w) => encodeHealthCheckMap(w, b)))
+  toBytes((w) => encodeHealthCheckMap(w, a)).equals(toBytes((w) => encodeHealthCheckMap(w, b)))

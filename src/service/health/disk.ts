@@ -31,21 +31,21 @@ export const diskHealth = ({ disk, options, self }: Context): readonly Check[] =
   ]
   const checks: Check[] = []
   const percent = availablePercent(disk)
-  if (isEnough(disk, options.int('monclave_data_avail_enough'))) {
+  if (hasEnoughSpace(disk, options.int('monclave_data_avail_enough'))) {
     // No check: even a small percentage of a large disk is enough space.
   } else if (percent <= options.int('mon_data_avail_crit'))
     checks.push(check('MON_DISK_CRIT', HEALTH.ERR, 'very low on available space', `has ${percent}% avail`))
   else if (percent <= options.int('mon_data_avail_warn'))
     checks.push(check('MON_DISK_LOW', HEALTH.WARN, 'low on available space', `has ${percent}% avail`))
-  const big = options.int('mon_data_size_warn')
-  if (disk.storeBytes >= big) {
-    const detail = `is ${printBytes(BigInt(disk.storeBytes))} >= mon_data_size_warn (${printBytes(BigInt(big))})`
+  const sizeWarnBytes = options.int('mon_data_size_warn')
+  if (disk.storeBytes >= sizeWarnBytes) {
+    const detail = `is ${printBytes(BigInt(disk.storeBytes))} >= mon_data_size_warn (${printBytes(BigInt(sizeWarnBytes))})`
     checks.push(check('MON_DISK_BIG', HEALTH.WARN, 'using a lot of disk space', detail))
   }
   return checks
 }
 
-const isEnough = ({ availableBytes }: DiskUsage, enough: number): boolean =>
+const hasEnoughSpace = ({ availableBytes }: DiskUsage, enough: number): boolean =>
   enough > 0 && availableBytes >= enough
 
 // Computed in single precision, as in Ceph.

@@ -15,7 +15,7 @@ export const warnsOfFilestore = ({ release, options }: Context): boolean =>
   (release === RELEASE.quincy || release === RELEASE.reef) && options.bool('mon_warn_on_filestore_osds')
 
 /** Returns the previous leader's count of Filestore OSDs. A new leader uses this count until it has read the metadata of all OSDs. */
-export const filestoresIn = (checks: HealthCheckMap): number => Number(checks.get(CODE)?.count ?? 0n)
+export const filestoreCountOf = (checks: HealthCheckMap): number => Number(checks.get(CODE)?.count ?? 0n)
 
 export const filestoreHealth = (
   context: Context,

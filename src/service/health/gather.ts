@@ -21,13 +21,13 @@ export const healthOf = (context: Context): Health => ({
   mutes: context.committed.health.mutes,
 })
 
-interface Decoded {
+interface DecodedChecks {
   readonly bytes: Buffer
   readonly checks: HealthCheckMap
 }
 
 // Caches the last decoded checks of each service: they are read at every commit and tick, and can have a line for each down OSD.
-const lastDecoded = memoize((_: typeof SERVICE_ORDER) => new Map<ServiceName, Decoded>())
+const lastDecoded = memoize((_: typeof SERVICE_ORDER) => new Map<ServiceName, DecodedChecks>())
 
 /** The checks that one service has committed. */
 export const storedHealth = (store: StoreView, name: ServiceName): HealthCheckMap => {

@@ -22,7 +22,7 @@ interface LoggedCheck {
 /** The logged checks by code; empty on a new leader. */
 export type LoggedChecks = ReadonlyMap<string, LoggedCheck>
 
-export interface Logged {
+export interface HealthLogUpdate {
   readonly lines: readonly LogLine[]
   readonly logged: LoggedChecks
 }
@@ -43,7 +43,7 @@ export const logChange = (
   before: HealthCheckMap,
   after: HealthCheckMap,
   { steadyMs, periodMs }: LogTime,
-): Logged => {
+): HealthLogUpdate => {
   const lines: LogLine[] = []
   const next = new Map(logged)
   for (const [code, { severity, summary }] of after) {
@@ -75,7 +75,7 @@ export const logDelayed = (
   logged: LoggedChecks,
   currentChecks: HealthCheckMap,
   { steadyMs, periodMs }: LogTime,
-): Logged => {
+): HealthLogUpdate => {
   const lines: LogLine[] = []
   const next = new Map(logged)
   for (const [code, { severity, summary }] of currentChecks) {

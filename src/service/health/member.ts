@@ -19,11 +19,11 @@ export const memberHealth = (context: Context): HealthCheckMap =>
     ...diskHealth(context),
     ...memoryHealth(context),
     ...backupHealth(context),
-    ...noDownOutInterval(context),
+    ...noDownOutIntervalCheck(context),
     ...reclaimHealth(context),
   ])
 
-const noDownOutInterval = ({ options, self }: Context): readonly (readonly [string, HealthCheck])[] =>
+const noDownOutIntervalCheck = ({ options, self }: Context): readonly (readonly [string, HealthCheck])[] =>
   options.bool('mon_warn_on_osd_down_out_interval_zero') && options.int('mon_osd_down_out_interval') === 0
     ? [
         [

@@ -15,18 +15,18 @@ export const checkMutes = (
   checks: HealthCheckMap,
   now: number,
 ): { readonly mutes: Mutes; readonly lines: readonly string[] } => {
-  let live = mutes
+  let remaining = mutes
   const lines: string[] = []
   for (const [code, mute] of mutes) {
     const check = checks.get(code)
     const reason = clearReason(mute, check, now)
     if (reason !== undefined) {
-      live = withoutEntry(live, code)
+      remaining = withoutEntry(remaining, code)
       lines.push(`Health alert mute ${code} cleared (${reason})`)
     } else if (!mute.sticky && check !== undefined && check.count < mute.count)
-      live = withEntry(live, code, { ...mute, count: check.count })
+      remaining = withEntry(remaining, code, { ...mute, count: check.count })
   }
-  return { mutes: live, lines }
+  return { mutes: remaining, lines }
 }
 
 const clearReason = (mute: HealthMute, check: HealthCheck | undefined, now: number): string | undefined => {

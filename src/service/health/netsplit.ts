@@ -18,7 +18,7 @@ const keyOf = (pair: Pair): string => pair.join('-')
 const MONITORS_MIN = 3
 
 /** Returns the pairs that are currently disconnected; `before` itself if the pairs have not changed. */
-export const netsplitsNow = (context: Context, before: Netsplits): Netsplits => {
+export const updateNetsplits = (context: Context, before: Netsplits): Netsplits => {
   const now = new Map(
     disconnectedPairs(context).map((pair) => [keyOf(pair), before.get(keyOf(pair)) ?? context.steadyMs]),
   )
@@ -27,9 +27,9 @@ export const netsplitsNow = (context: Context, before: Netsplits): Netsplits => 
 
 const disconnectedPairs = ({ connections, monmap, quorum, release }: Context): readonly Pair[] => {
   const { ranks, strategy } = monmap
-  const isWatched = release >= SINCE.netsplitCheck && strategy === ELECTION_STRATEGY.connectivity
+  const isCheckEnabled = release >= SINCE.netsplitCheck && strategy === ELECTION_STRATEGY.connectivity
   // A monitor that is down is reported as MON_DOWN instead.
-  if (!isWatched || ranks.length < MONITORS_MIN || quorum.ranks.length < ranks.length) return []
+  if (!isCheckEnabled || ranks.length < MONITORS_MIN || quorum.ranks.length < ranks.length) return []
   const isDisconnected = (from: number, to: number): boolean =>
     connections.reports.get(from)?.current.get(to) === false
   return ranks.flatMap((_, lower) =>
@@ -61,20 +61,22 @@ export const netsplitHealth = (
 }
 
 const describePair = ({ monmap }: Context, pairs: readonly Pair[], [a, b]: Pair): string => {
-  const placeOf = (rank: number): string | undefined =>
+  const locationOf = (rank: number): string | undefined =>
     monmap.mons
       .get(monmap.ranks[rank] ?? '')
       ?.crushLoc.values()
       .next().value
-  const [one, other] = [placeOf(a), placeOf(b)]
-  const cut = new Set(pairs.map(keyOf))
-  const ranksAt = (place: string | undefined): readonly number[] =>
-    [...monmap.ranks.keys()].filter((rank) => placeOf(rank) === place)
-  const isWhole =
+  const [one, other] = [locationOf(a), locationOf(b)]
+  const splitPairKeys = new Set(pairs.map(keyOf))
+  const ranksAt = (location: string | undefined): readonly number[] =>
+    [...monmap.ranks.keys()].filter((rank) => locationOf(rank) === location)
+  const areLocationsSplit =
     one !== undefined &&
     other !== undefined &&
     one !== other &&
-    ranksAt(one).every((x) => ranksAt(other).every((y) => cut.has(keyOf(x < y ? [x, y] : [y, x]))))
-  const names = isWhole ? [one, other].sort() : [a, b].map((rank) => `mon.${monmap.ranks[rank] ?? ''}`)
+    ranksAt(one).every((x) => ranksAt(other).every((y) => splitPairKeys.has(keyOf(x < y ? [x, y] : [y, x]))))
+  const names = areLocationsSplit
+    ? [one, other].sort()
+    : [a, b].map((rank) => `mon.${monmap.ranks[rank] ?? ''}`)
   return `Netsplit detected between ${names.join(' and ')}`
 }

@@ -13,7 +13,7 @@ import { storedMetadata } from '../osdmap/osd/metadata.ts'
 import { warnsOfFilestore } from './filestore.ts'
 
 /** The longest interval between checks; versions rarely change. */
-const CHECK_MS = 300_000
+const CHECK_INTERVAL_MS_MAX = 300_000
 /** The number of checks per mon_warn_older_version_delay, so that a short delay is not exceeded by much. */
 const CHECKS_PER_DELAY = 10
 /** The number of OSDs whose metadata is read after each tick. */
@@ -53,20 +53,25 @@ const isCheckEnabled = (context: Context): boolean =>
 /** Whether `updateVersions` has anything to do. */
 export const areVersionsDue = (context: Context, before: Versions): boolean => {
   if (!isCheckEnabled(context)) return before.checkedMs !== 0 || before.scan !== undefined
-  const everyMs = Math.min(CHECK_MS, context.options.ms('mon_warn_older_version_delay') / CHECKS_PER_DELAY)
+  const everyMs = Math.min(
+    CHECK_INTERVAL_MS_MAX,
+    context.options.ms('mon_warn_older_version_delay') / CHECKS_PER_DELAY,
+  )
   return before.scan !== undefined || context.steadyMs - before.checkedMs >= everyMs
 }
 
 /** Advances the scan of the daemons' versions; returns `before` itself if no scan is due. */
-export const versionsNow = (context: Context, before: Versions): Versions => {
+export const updateVersions = (context: Context, before: Versions): Versions => {
   if (!areVersionsDue(context, before)) return before
   if (!isCheckEnabled(context)) return UNCHECKED_VERSIONS
   const { steadyMs } = context
-  const { scan, ...known } = before
+  const { scan, ...previous } = before
   const { from, osds, filestores } = continueScan(context, scan ?? NEW_SCAN)
-  if (from !== undefined) return { ...known, scan: { from, osds, filestores } }
+  if (from !== undefined) return { ...previous, scan: { from, osds, filestores } }
   const older = allButNewest(
-    [byVersion(monitors(context)), osds, byVersion(otherDaemons(context))].reduce(merged),
+    [groupByVersion(monDaemons(context)), osds, groupByVersion(mgrAndMdsDaemons(context))].reduce(
+      mergeGroups,
+    ),
   )
   return {
     checkedMs: steadyMs,
@@ -97,15 +102,15 @@ const continueScan = (
     if (fields?.get('osd_objectstore') === 'filestore') filestores++
     if (osdIsUp(map, Number(key))) found.push([`osd.${key}`, fields])
   }
-  return { from: next, osds: merged(osds, byVersion(found)), filestores }
+  return { from: next, osds: mergeGroups(osds, groupByVersion(found)), filestores }
 }
 
-const newestLast = new Intl.Collator('en', { numeric: true })
+const versionCollator = new Intl.Collator('en', { numeric: true })
 
 const allButNewest = (daemons: DaemonsByVersion): DaemonsByVersion =>
-  new Map([...daemons].sort(([a], [b]) => newestLast.compare(a, b)).slice(0, -1))
+  new Map([...daemons].sort(([a], [b]) => versionCollator.compare(a, b)).slice(0, -1))
 
-const byVersion = (daemons: readonly Daemon[]): DaemonsByVersion => {
+const groupByVersion = (daemons: readonly Daemon[]): DaemonsByVersion => {
   const names = new Map<string, string[]>()
   for (const [name, fields] of daemons) {
     const version = fields?.get('ceph_version_short')
@@ -117,7 +122,7 @@ const byVersion = (daemons: readonly Daemon[]): DaemonsByVersion => {
   return names
 }
 
-const merged = (a: DaemonsByVersion, b: DaemonsByVersion): DaemonsByVersion =>
+const mergeGroups = (a: DaemonsByVersion, b: DaemonsByVersion): DaemonsByVersion =>
   new Map([
     ...a,
     ...[...b].map(([version, names]) => [version, [...(a.get(version) ?? []), ...names]] as const),
@@ -125,10 +130,10 @@ const merged = (a: DaemonsByVersion, b: DaemonsByVersion): DaemonsByVersion =>
 
 type Daemon = readonly [name: string, fields: ReadonlyMap<string, string> | undefined]
 
-const monitors = ({ monmap, committed }: Context): readonly Daemon[] =>
+const monDaemons = ({ monmap, committed }: Context): readonly Daemon[] =>
   monmap.ranks.map((name, rank) => [`mon.${name}`, committed.monmap.metadata.get(rank)])
 
-const otherDaemons = (context: Context): readonly Daemon[] => {
+const mgrAndMdsDaemons = (context: Context): readonly Daemon[] => {
   const { mgr, mdsmap } = context.committed
   return [
     ...[...mgr.metadata].map(([name, fields]) => [`mgr.${name}`, fields] as const),

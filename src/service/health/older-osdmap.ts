@@ -6,7 +6,7 @@ import type { Context } from '../contract.ts'
 /** OSD → the epoch of its map. */
 export type OsdsAhead = ReadonlyMap<number, number>
 
-const LISTED_MAX = 20
+const LISTED_OSDS_MAX = 20
 
 /** The summary of the health check. */
 export const olderOsdmapSummary = (ahead: OsdsAhead, epoch: number): string => {
@@ -27,7 +27,7 @@ export const olderOsdmapCheck = ({
     severity: HEALTH.ERR,
     summary: olderOsdmapSummary(osdsAhead, committed.osdmap.map.epoch),
     detail: [
-      ...sorted.slice(0, LISTED_MAX).map(([osd, epoch]) => `osd.${osd} has osdmap ${epoch}`),
+      ...sorted.slice(0, LISTED_OSDS_MAX).map(([osd, epoch]) => `osd.${osd} has osdmap ${epoch}`),
       'The osdmap is not changed: the OSDs would obey the older map, and delete the pools that it lacks.',
       'Was the store restored from a backup, or a disk rolled back? Bring it up to date from the OSDs.',
       `To lose what these OSDs know: ceph config set mon monclave_accept_older_osdmap ${sorted.map(([osd]) => osd).join(',')}`,

@@ -8,7 +8,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import { decodeFrom, type Reader } from '../../codec/reader.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import {
   decodeHealthCheckMap,
   encodeHealthCheckMap,
@@ -24,18 +24,18 @@ import type {
   UpdateResult,
   Context,
 } from '../contract.ts'
-import { clusterLog, ignored } from '../effects.ts'
+import { clusterLog, ignoreRequest } from '../effects.ts'
 import { putHealth, putLastCommitted } from '../encode.ts'
 import { leaderHealth } from './checks.ts'
 import { decodeMutes, decodeQuorumChecks, encodeMutes, encodeQuorumChecks, sameChecks } from './codec.ts'
-import { filestoreHealth, filestoresIn } from './filestore.ts'
+import { filestoreHealth, filestoreCountOf } from './filestore.ts'
 import { gatherHealth } from './gather.ts'
 import { memberHealth, quorumHealth } from './member.ts'
 import { checkMutes } from './mutes.ts'
-import { netsplitHealth, netsplitsNow } from './netsplit.ts'
+import { netsplitHealth, updateNetsplits } from './netsplit.ts'
 import { oldVersionHealth, UNCHECKED_VERSIONS } from './old-version.ts'
 import { movedHealth } from '../monmap/moved.ts'
-import { untrimmedCheck } from '../osdmap/untrimmed.ts'
+import { checkUntrimmedMaps } from '../osdmap/untrimmed.ts'
 import { INITIAL_HEALTH_STATE, type HealthPending, type HealthState } from './state.ts'
 import { mergeHealth } from './status.ts'
 import { slowDiskHealth } from './slow-disk.ts'
@@ -44,7 +44,7 @@ import { vaultHealth } from './vault.ts'
 import { dispatchMessages } from '../message-handler.ts'
 import type { MMonHealthChecks } from '../../message/mon-health-checks.ts'
 
-const read = <A>(context: Context, key: string, decode: (r: Reader) => A, none: A): A => {
+const readHealthKey = <A>(context: Context, key: string, decode: (r: Reader) => A, none: A): A => {
   const bytes = context.store.get('health', key)
   const value = bytes === undefined ? undefined : decodeFrom(decode, bytes)
   return value !== undefined && E.isRight(value) ? value.right : none
@@ -56,9 +56,9 @@ const updateFromPaxos = (context: Context, state: HealthState): HealthState => {
   return {
     firstCommitted: context.store.u64('health', 'first_committed'),
     lastCommitted,
-    quorumChecks: read(context, 'quorum', decodeQuorumChecks, new Map()),
-    leaderChecks: read(context, 'leader', decodeHealthCheckMap, new Map()),
-    mutes: read(context, 'mutes', decodeMutes, new Map()),
+    quorumChecks: readHealthKey(context, 'quorum', decodeQuorumChecks, new Map()),
+    leaderChecks: readHealthKey(context, 'leader', decodeHealthCheckMap, new Map()),
+    mutes: readHealthKey(context, 'mutes', decodeMutes, new Map()),
   }
 }
 
@@ -66,7 +66,7 @@ const createPending = (context: Context, previous?: HealthPending): HealthPendin
   const { lastCommitted, quorumChecks, leaderChecks, mutes } = context.committed.health
   const { netsplits, versions } = previous ?? {
     netsplits: new Map(),
-    versions: { ...UNCHECKED_VERSIONS, filestores: filestoresIn(leaderChecks) },
+    versions: { ...UNCHECKED_VERSIONS, filestores: filestoreCountOf(leaderChecks) },
   }
   return { version: lastCommitted + 1n, quorumChecks, leaderChecks, mutes, netsplits, versions }
 }
@@ -76,17 +76,17 @@ const encodePending = (context: Context, pending: HealthPending): readonly Op[] 
   put(
     'health',
     'quorum',
-    encoded((w) => encodeQuorumChecks(w, pending.quorumChecks)),
+    toBytes((w) => encodeQuorumChecks(w, pending.quorumChecks)),
   ),
   put(
     'health',
     'leader',
-    encoded((w) => encodeHealthCheckMap(w, pending.leaderChecks)),
+    toBytes((w) => encodeHealthCheckMap(w, pending.leaderChecks)),
   ),
   put(
     'health',
     'mutes',
-    encoded((w) => encodeMutes(w, pending.mutes)),
+    toBytes((w) => encodeMutes(w, pending.mutes)),
   ),
   putHealth(
     'health',
@@ -94,7 +94,7 @@ const encodePending = (context: Context, pending: HealthPending): readonly Op[] 
   ),
 ]
 
-const prepared = (pending: HealthPending): UpdateResult => ({
+const proposePending = (pending: HealthPending): UpdateResult => ({
   _tag: 'Prepared',
   pendings: { health: pending },
   effects: [],
@@ -102,22 +102,24 @@ const prepared = (pending: HealthPending): UpdateResult => ({
 })
 
 /** Returns the checks that each quorum member last reported, with this monitor's own checks recomputed. */
-const liveMembers = (
+const currentMemberChecks = (
   context: Context,
   checks: ReadonlyMap<number, HealthCheckMap>,
 ): ReadonlyMap<number, HealthCheckMap> => {
   const { quorum, self } = context
-  const gone = [...checks.keys()].filter((rank) => !quorum.ranks.includes(rank))
-  const live = gone.reduce(withoutEntry, checks)
-  const own = memberHealth(context)
-  return sameChecks(live.get(self.rank) ?? NO_HEALTH_CHECKS, own) ? live : withEntry(live, self.rank, own)
+  const ranksOutOfQuorum = [...checks.keys()].filter((rank) => !quorum.ranks.includes(rank))
+  const live = ranksOutOfQuorum.reduce(withoutEntry, checks)
+  const ownChecks = memberHealth(context)
+  return sameChecks(live.get(self.rank) ?? NO_HEALTH_CHECKS, ownChecks)
+    ? live
+    : withEntry(live, self.rank, ownChecks)
 }
 
 /** Runs the checks again; returns undefined if nothing changed. */
 const refreshChecks = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
   const { health: pending, osdmap } = pendings
   const { versions } = pending
-  const netsplits = netsplitsNow(context, pending.netsplits)
+  const netsplits = updateNetsplits(context, pending.netsplits)
   const leaderChecks = new Map([
     ...oldVersionHealth(context, versions),
     ...filestoreHealth(context, versions.filestores),
@@ -126,10 +128,10 @@ const refreshChecks = (context: Context, pendings: ServicePendings): UpdateResul
     ...slowDiskHealth(context.slowDisks),
     ...movedHealth(context, pendings),
     ...vaultHealth(context),
-    ...untrimmedCheck(context, osdmap.notes),
+    ...checkUntrimmedMaps(context, osdmap.notes),
     ...netsplitHealth(context, netsplits),
   ])
-  const quorumChecks = liveMembers(context, pending.quorumChecks)
+  const quorumChecks = currentMemberChecks(context, pending.quorumChecks)
   const { mutes, lines } = checkMutes(pending.mutes, gatherHealth(context), context.now)
   const same = sameChecks(leaderChecks, pending.leaderChecks) && quorumChecks === pending.quorumChecks
   if (same && mutes === pending.mutes)
@@ -154,8 +156,10 @@ const onActive = (context: Context, pendings: ServicePendings): UpdateResult | u
   if (context.monmap.ranks.length === 1) return undefined
   const report: readonly ServiceEffect[] = [{ _tag: 'LogOverallHealth' }]
   const isNew = context.committed.health.lastCommitted === 1n && context.monmap.epoch <= 1
-  const found = isNew ? undefined : refreshChecks(context, pendings)
-  return found?._tag === 'Prepared' ? { ...found, afterCommit: report } : { _tag: 'Replied', effects: report }
+  const refreshResult = isNew ? undefined : refreshChecks(context, pendings)
+  return refreshResult?._tag === 'Prepared'
+    ? { ...refreshResult, afterCommit: report }
+    : { _tag: 'Replied', effects: report }
 }
 
 /** Stores the health checks that a member of the quorum reports about itself. */
@@ -166,8 +170,8 @@ const prepareChecks = (
   message: MMonHealthChecks,
 ): UpdateResult => {
   const { sender } = request.session
-  if (sender.kind !== 'mon') return ignored(request)
-  return prepared({
+  if (sender.kind !== 'mon') return ignoreRequest(request)
+  return proposePending({
     ...health,
     quorumChecks: withEntry(health.quorumChecks, sender.rank, message.healthChecks),
   })

@@ -57,10 +57,11 @@ export const healthJson = (health: Health, detail: boolean): JsonRecord =>
   healthJsonWith(health, detail ? detailJson : undefined)
 
 // Formats a check's details as JSON. Cached, because a check may have a line for each key or OSD, and may stay the same for months.
-const printedDetails = memoize((check: HealthCheck): Json => preformattedJson(detailJson(check)))
+const printDetailsCached = memoize((check: HealthCheck): Json => preformattedJson(detailJson(check)))
 
 /** The text of `health detail -f json`. */
-export const healthDetailText = (health: Health): string => formatJson(healthJsonWith(health, printedDetails))
+export const healthDetailText = (health: Health): string =>
+  formatJson(healthJsonWith(health, printDetailsCached))
 
 const healthJsonWith = (health: Health, detailOf?: (check: HealthCheck) => Json): JsonRecord => ({
   status: healthStatusName(overallHealth(health)),
@@ -113,15 +114,15 @@ const printMuted = (mute: HealthMute, now: number): string => {
  * `first` separates the status from the summaries, `between` separates the summaries.
  */
 export const printHealth = (health: Health, now: number, first = ' ', between = '; '): string => {
-  const shown = [...health.checks]
+  const summaries = [...health.checks]
     .filter(([code]) => !isMuted(health, code))
     .map(([, check]) => check.summary)
   const mutes = sortedEntries(health.mutes, byBytes).map(([code, mute]) => printMute(code, mute, now))
-  const parts = mutes.length === 0 ? shown : [...shown, `(muted: ${mutes.join(' ')})`]
+  const parts = mutes.length === 0 ? summaries : [...summaries, `(muted: ${mutes.join(' ')})`]
   return healthStatusName(overallHealth(health)) + (parts.length === 0 ? '' : first + parts.join(between))
 }
 
-const SEVERITY_MARK: ReadonlyMap<number, string> = new Map([
+const SEVERITY_LABELS: ReadonlyMap<number, string> = new Map([
   [HEALTH.ERR, 'ERR'],
   [HEALTH.WARN, 'WRN'],
   [HEALTH.OK, 'OK'],
@@ -132,8 +133,8 @@ export const printHealthDetail = (health: Health, now: number): string => {
   const lines = [...health.checks].flatMap(([code, check]) => {
     const mute = health.mutes.get(code)
     const muted = mute === undefined ? '' : printMuted(mute, now)
-    const mark = SEVERITY_MARK.get(check.severity) ?? '???'
-    return [`${muted}[${mark}] ${code}: ${check.summary}`, ...check.detail.map((line) => `    ${line}`)]
+    const label = SEVERITY_LABELS.get(check.severity) ?? '???'
+    return [`${muted}[${label}] ${code}: ${check.summary}`, ...check.detail.map((line) => `    ${line}`)]
   })
   return lines.map((line) => `${line}\n`).join('')
 }

@@ -11,9 +11,9 @@ import { KV_PREFIX } from '../kv/state.ts'
  */
 export const VAULT_KEYS = 'monclave/vault/'
 export const VAULT_STARTED = 'started '
-const AFTER_VAULT_KEYS = 'monclave/vault0'
+const VAULT_KEYS_END = 'monclave/vault0'
 export const VAULT_HEARTBEAT_MS = 60_000
-const LATE_MS = 2.5 * VAULT_HEARTBEAT_MS
+const HEARTBEAT_TIMEOUT_MS = 2.5 * VAULT_HEARTBEAT_MS
 const VAULTS_MAX = 16
 const CHARS_MAX = 100
 
@@ -23,12 +23,12 @@ export const vaultHealth = ({
 }: Context): readonly (readonly [code: string, check: HealthCheck])[] => {
   const detail: string[] = []
   let count = 0
-  for (const [key, value] of store.range(KV_PREFIX, VAULT_KEYS, AFTER_VAULT_KEYS)) {
+  for (const [key, value] of store.range(KV_PREFIX, VAULT_KEYS, VAULT_KEYS_END)) {
     if (++count > VAULTS_MAX) break
     const text = oneLine(value.toString(), CHARS_MAX)
     const isNew = text.startsWith(VAULT_STARTED)
     const time = isNew ? text.slice(VAULT_STARTED.length) : text
-    if (now - Date.parse(time) <= LATE_MS) continue
+    if (now - Date.parse(time) <= HEARTBEAT_TIMEOUT_MS) continue
     const name = oneLine(key.slice(VAULT_KEYS.length), CHARS_MAX)
     const what = isNew ? 'has not been up to date since it started' : 'was last up to date'
     detail.push(

@@ -7,7 +7,7 @@ import type { StoreView } from '../../store/view.ts'
 import { decodeDelta } from './delta.ts'
 import type { KvChanges } from './state.ts'
 
-interface Changed {
+interface KvChangeBatch {
   /** The last change of each key. */
   readonly changes: KvChanges
   /** The last version that was read. */
@@ -19,12 +19,12 @@ interface Changed {
  * Reads the changes below `prefix` in the versions `from` to `last`, all of which must be in the store. Reading stops after the version in
  * which the item count reaches `itemsMax`.
  */
-export const changedBetween = (
+export const readChangesBetween = (
   store: StoreView,
   prefix: string,
   [from, last]: readonly [bigint, bigint],
   itemsMax = Infinity,
-): Changed => {
+): KvChangeBatch => {
   const changes = new Map<string, Buffer | undefined>()
   let [to, items] = [from - 1n, 0]
   while (to < last && items < itemsMax)

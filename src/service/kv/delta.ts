@@ -5,11 +5,11 @@
  */
 import { byBytes } from '../../base/ordered.ts'
 import type { Reader } from '../../codec/reader.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import type { KvChanges } from './state.ts'
 
 export const deltaBytes = (changes: KvChanges): Buffer =>
-  encoded((w) =>
+  toBytes((w) =>
     w.map(
       changes,
       byBytes,

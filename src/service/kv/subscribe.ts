@@ -9,7 +9,7 @@
  */
 import { itemsInBytes, STEP_ITEMS_MAX } from '../../base/work.ts'
 import type { Session, Subscription, SubscriptionReply, Context } from '../contract.ts'
-import { changedBetween } from './changed.ts'
+import { readChangesBetween } from './changed.ts'
 import { REPLY_BYTES_MAX, readEntries } from './keys.ts'
 
 /** Subscription names start with this; the rest is the prefix of the keys. */
@@ -25,7 +25,7 @@ export const subscribeKv = (
   const prefix = what.slice(KV_SUBSCRIPTION.length)
   const message = { _tag: 'MKVData', version: lastCommitted, prefix, incremental: false } as const
   if (start > 0n && start > firstCommitted) {
-    const { changes, to, items } = changedBetween(
+    const { changes, to, items } = readChangesBetween(
       context.store,
       prefix,
       [start, lastCommitted],
@@ -37,12 +37,12 @@ export const subscribeKv = (
   const data = readEntries(context.store, prefix)
   const next = lastCommitted + 1n
   if (data === undefined) {
-    const lack = `keys that start with '${prefix}' are too many for one message and are left out`
+    const omissionText = `keys that start with '${prefix}' are too many for one message and are left out`
     return {
       messages: [{ ...message, data: new Map() }],
       next,
       items: itemsInBytes(REPLY_BYTES_MAX),
-      omission: lack,
+      omission: omissionText,
     }
   }
   const items = [...data].reduce((sum, [key, { length }]) => sum + itemsInBytes(key.length + length), 0)

@@ -9,8 +9,8 @@ const DEFAULT_CHANNEL = 'default'
 const CHANNEL_VARIABLE = '$channel'
 
 /** Returns the value for `channel` in an option's text; empty if there is none. */
-export const channelSetting = (setting: string, channel: string): string => {
-  const tokens = setting.split(/[,;\s]+/).filter((word) => word !== '')
+export const channelSetting = (optionText: string, channel: string): string => {
+  const tokens = optionText.split(/[,;\s]+/).filter((token) => token !== '')
   const [only = ''] = tokens
   const values: ReadonlyMap<string, string> =
     tokens.length === 1 && !only.includes('=')
@@ -19,14 +19,14 @@ export const channelSetting = (setting: string, channel: string): string => {
   return (values.get(channel) ?? values.get(DEFAULT_CHANNEL) ?? '').replaceAll(CHANNEL_VARIABLE, channel)
 }
 
-const splitToken = (word: string): readonly [key: string, value: string] => {
-  const at = word.indexOf('=')
-  return at < 0 ? [word, ''] : [word.slice(0, at), word.slice(at + 1)]
+const splitToken = (token: string): readonly [key: string, value: string] => {
+  const at = token.indexOf('=')
+  return at < 0 ? [token, ''] : [token.slice(0, at), token.slice(at + 1)]
 }
 
 /** Syslog's severities: a lower number is more severe. */
 export const SEVERITY: { readonly [L in LogLevel]: number } = { sec: 2, error: 3, warn: 4, info: 6, debug: 7 }
-const LEAST_SEVERITY: ReadonlyMap<string, number> = new Map([
+const SEVERITY_BY_NAME: ReadonlyMap<string, number> = new Map([
   ['debug', 7],
   ['info', 6],
   ['notice', 6],
@@ -41,4 +41,4 @@ const LEAST_SEVERITY: ReadonlyMap<string, number> = new Map([
 
 /** Whether a line of `level` is written when the configured minimum level is `minLevel`; an unknown setting allows every level. */
 export const isLevelWritten = (level: LogLevel, minLevel: string): boolean =>
-  SEVERITY[level] <= (LEAST_SEVERITY.get(minLevel.toLowerCase()) ?? SEVERITY.debug)
+  SEVERITY[level] <= (SEVERITY_BY_NAME.get(minLevel.toLowerCase()) ?? SEVERITY.debug)

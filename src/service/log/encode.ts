@@ -8,7 +8,7 @@ import { fifoItems } from '../../base/fifo.ts'
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import { encodeLogEntry, encodeLogSummary, type LogEntry } from '../../codec/type/log-entry.ts'
 import { compareUtime } from '../../codec/type/utime.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import { SINCE } from '../../map/release-rule.ts'
 import { erase, put, type Op } from '../../store/transaction.ts'
 import type { Context } from '../contract.ts'
@@ -26,12 +26,12 @@ export const encodePending = (context: Context, pending: LogPending): readonly O
 }
 
 // Sorts the lines of all senders by time; lines with the same time stay in the order of arrival.
-const byTime = (entries: readonly LogEntry[]): readonly LogEntry[] =>
+const sortByTime = (entries: readonly LogEntry[]): readonly LogEntry[] =>
   [...entries].sort((a, b) => compareUtime(a.stamp, b.stamp))
 
 const encodeWithSummary = (context: Context, entries: readonly LogEntry[]): readonly Op[] => [
   ...summaryOps(context),
-  ...putVersion(context, 'logm', nextVersion(context), logValueBytes({ entries: byTime(entries) })),
+  ...putVersion(context, 'logm', nextVersion(context), logValueBytes({ entries: sortByTime(entries) })),
 ]
 
 const nextVersion = ({ committed }: Context): bigint => committed.logm.lastCommitted + 1n
@@ -41,7 +41,7 @@ const summaryOps = ({ committed }: Context): readonly Op[] => {
   return putFull(
     'logm',
     summary.version,
-    encoded((w) => encodeLogSummary(w, summary)),
+    toBytes((w) => encodeLogSummary(w, summary)),
   )
 }
 
@@ -51,7 +51,7 @@ const encodeLines = (context: Context, entries: readonly LogEntry[]): readonly O
   const earlier = sortedEntries(summary.tailByChannel, byBytes).flatMap(([, tail]) =>
     tail.map(([, entry]) => entry),
   )
-  const lines = byTime([...entries, ...earlier])
+  const lines = sortByTime([...entries, ...earlier])
   const ends = new Map<string, bigint>()
   const lineOps = lines.map((entry) => {
     const { channel } = entry
@@ -60,7 +60,7 @@ const encodeLines = (context: Context, entries: readonly LogEntry[]): readonly O
     return put(
       'logm',
       lineKey(channel, number),
-      encoded((w) => encodeLogEntry(w, entry)),
+      toBytes((w) => encodeLogEntry(w, entry)),
     )
   })
   const { keptFrom, ops } = prune(context)

@@ -10,7 +10,7 @@ import { entityNameKey } from '../../codec/type/entity-name.ts'
 import type { LogEntry } from '../../codec/type/log-entry.ts'
 import type { MLog } from '../../message/log.ts'
 import type { QueryResult, Request, ServicePendings, UpdateResult, Context } from '../contract.ts'
-import { ignored } from '../effects.ts'
+import { ignoreRequest } from '../effects.ts'
 import { LEVEL_NAMES } from './level.ts'
 import { withLogEntry } from './state.ts'
 import { entryKey, entryKeys } from './summary.ts'
@@ -33,7 +33,7 @@ const newEntries = (context: Context, { session }: Request, { entries }: MLog): 
 }
 
 export const preprocessLog = (context: Context, request: Request, message: MLog): QueryResult =>
-  newEntries(context, request, message).length > 0 ? { _tag: 'NeedsUpdate' } : ignored(request)
+  newEntries(context, request, message).length > 0 ? { _tag: 'NeedsUpdate' } : ignoreRequest(request)
 
 export const prepareLog = (
   context: Context,
@@ -42,7 +42,7 @@ export const prepareLog = (
   message: MLog,
 ): UpdateResult => {
   const last = message.entries.at(-1)
-  if (message.fsid !== context.fsid || last === undefined) return ignored(request)
+  if (message.fsid !== context.fsid || last === undefined) return ignoreRequest(request)
   let logm = pending
   for (const entry of newEntries(context, request, message))
     if (!logm.keys.has(entryKey(entry))) logm = withLogEntry(logm, entry)

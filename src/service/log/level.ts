@@ -15,7 +15,7 @@ const LEVELS: ReadonlyMap<string, number> = new Map([
 /** Returns the number of a level from its case-insensitive name; undefined for an unknown name. */
 export const levelOfName = (name: string): number | undefined => LEVELS.get(name.toLowerCase())
 
-const MARKS: ReadonlyMap<number, string> = new Map([
+const LEVEL_LABELS: ReadonlyMap<number, string> = new Map([
   [CLOG.debug, '[DBG]'],
   [CLOG.info, '[INF]'],
   [CLOG.sec, '[SEC]'],
@@ -24,7 +24,7 @@ const MARKS: ReadonlyMap<number, string> = new Map([
 ])
 
 /** The label of a level in a log line, such as `[WRN]`. */
-export const levelMark = (priority: number): string => MARKS.get(priority) ?? '[???]'
+export const levelLabelOf = (priority: number): string => LEVEL_LABELS.get(priority) ?? '[???]'
 
 /** Maps a level's number to the name that the log file's filter uses. */
 export const LEVEL_NAMES: ReadonlyMap<number, LogLevel> = new Map([

@@ -8,7 +8,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../../base/assert.ts'
 import { decodeWhole } from '../../codec/reader.ts'
 import { decodeLogEntry, type LogBounds, type LogEntry } from '../../codec/type/log-entry.ts'
-import { eachInRange, type StoreWork } from '../../store/long-range.ts'
+import { forEachInRange, type StoreWork } from '../../store/long-range.ts'
 
 const DIGITS = 8
 
@@ -24,7 +24,7 @@ export function* lastLines(
   const requestedFirst = end - BigInt(count)
   const lines: LogEntry[] = []
   const start = lineKey(channel, requestedFirst > first ? requestedFirst : first)
-  yield* eachInRange(
+  yield* forEachInRange(
     (store, from = start) => store.range('logm', from, lineKey(channel, end)),
     (key, bytes) => {
       const entry = decodeWhole(decodeLogEntry, bytes)

@@ -4,12 +4,12 @@ import { addrvecJson } from '../../codec/type/entity-addr-json.ts'
 import { printEntityName, printEntityNumber } from '../../codec/type/entity-name.ts'
 import { printUtime } from '../../codec/type/utime.ts'
 import type { LogEntry } from '../../codec/type/log-entry.ts'
-import { levelMark } from './level.ts'
+import { levelLabelOf } from './level.ts'
 
 /** Formats an entry like `2024-05-01T12:34:56.123456+0000 mon.a (mon.0) 7 : cluster [INF] text`. */
 export const printLogEntry = (e: LogEntry): string =>
   `${printUtime(e.stamp)} ${printEntityName(e.name)} (${printEntityNumber(e.rank)}) ${e.seq} : ` +
-  `${e.channel} ${levelMark(e.prio)} ${e.msg}`
+  `${e.channel} ${levelLabelOf(e.prio)} ${e.msg}`
 
 export const logEntryJson = (e: LogEntry): JsonRecord => ({
   name: printEntityName(e.name),
@@ -18,6 +18,6 @@ export const logEntryJson = (e: LogEntry): JsonRecord => ({
   stamp: printUtime(e.stamp),
   seq: e.seq,
   channel: e.channel,
-  priority: levelMark(e.prio),
+  priority: levelLabelOf(e.prio),
   message: e.msg,
 })

@@ -20,7 +20,7 @@ export const updateFromPaxos = (context: Context, state: LogState): LogState => 
   if (lastCommitted === state.lastCommitted)
     return firstCommitted === state.firstCommitted ? state : { ...state, firstCommitted, fresh: [] }
   const tailMax = options.int('mon_log_max_summary')
-  let summary = latestFull(context, state.summary)
+  let summary = loadLatestFullSummary(context, state.summary)
   const fresh: LogEntry[] = []
   while (summary.version < lastCommitted) {
     const value = logValueOf(store, summary.version + 1n)
@@ -32,7 +32,7 @@ export const updateFromPaxos = (context: Context, state: LogState): LogState => 
   return { firstCommitted, lastCommitted, summary, fresh }
 }
 
-const latestFull = ({ store }: Context, current: LogSummary): LogSummary => {
+const loadLatestFullSummary = ({ store }: Context, current: LogSummary): LogSummary => {
   const version = store.u64('logm', 'full_latest')
   if (version <= current.version) return current
   const bytes = store.get('logm', `full_${version}`)

@@ -32,8 +32,8 @@ const createInitial = (context: Context): LogPending =>
   })
 
 const trimTo = ({ committed, options }: Context): bigint => {
-  const kept = BigInt(options.int('mon_max_log_epochs'))
-  return committed.logm.lastCommitted > kept ? committed.logm.lastCommitted - kept : 0n
+  const versionsKept = BigInt(options.int('mon_max_log_epochs'))
+  return committed.logm.lastCommitted > versionsKept ? committed.logm.lastCommitted - versionsKept : 0n
 }
 
 export const logService: PaxosService<'logm'> = {

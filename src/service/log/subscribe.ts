@@ -34,12 +34,12 @@ export const subscribeLog = (
   const requested = start === 0n ? lastCommitted : start
   const from = requested < firstCommitted ? firstCommitted : requested
   const { message, items } = sharedChunk(context, level, from)
-  const sent =
+  const messageToSend =
     requested < from
       ? { ...message, entries: [skippedEntry(context, requested, from), ...message.entries] }
       : message
   return {
-    messages: sent.entries.length === 0 ? [] : [sent],
+    messages: messageToSend.entries.length === 0 ? [] : [messageToSend],
     next: message.version + 1n,
     items,
     isPartial: message.version < lastCommitted,
@@ -59,13 +59,13 @@ const lastChunks = memoize((_: LogState) => new Map<number, Chunk>(), 'inputs')
 const sharedChunk = (context: Context, level: number, from: bigint): Chunk => {
   const byLevel = lastChunks(context.committed.logm)
   const before = byLevel.get(level)
-  const chunk = before?.from === from ? before : chunkFrom(context, level, from)
+  const chunk = before?.from === from ? before : readChunk(context, level, from)
   byLevel.set(level, chunk)
   return chunk
 }
 
 /** Reads versions starting at `from`, and stops after the version in which the item count reaches STEP_ITEMS_MAX. */
-const chunkFrom = ({ committed, store, fsid }: Context, level: number, from: bigint): Chunk => {
+const readChunk = ({ committed, store, fsid }: Context, level: number, from: bigint): Chunk => {
   const entries: LogEntry[] = []
   let items = 0
   let version = from === 0n ? 1n : from

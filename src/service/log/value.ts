@@ -9,7 +9,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../../base/assert.ts'
 import { byBytes } from '../../base/ordered.ts'
 import { decodeWhole, type Reader } from '../../codec/reader.ts'
-import { encoded, type Writer } from '../../codec/writer.ts'
+import { toBytes, type Writer } from '../../codec/writer.ts'
 import { decodeLogEntry, encodeLogEntry, type LogEntry } from '../../codec/type/log-entry.ts'
 import type { StoreView } from '../../store/view.ts'
 
@@ -23,7 +23,7 @@ export interface LogValue {
 }
 
 export const logValueBytes = ({ entries, keptFrom }: LogValue): Buffer =>
-  encoded((w) => {
+  toBytes((w) => {
     w.u8(keptFrom === undefined ? VALUE_V : VALUE_V_INDEXED)
     if (keptFrom === undefined) for (const entry of entries) encodeLogEntry(w, entry)
     else {

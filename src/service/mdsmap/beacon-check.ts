@@ -7,7 +7,7 @@
 import { portOf } from '../../codec/type/entity-addr.ts'
 import { encodeCompatSet } from '../../codec/type/compat-set.ts'
 import { encodeStringMap } from '../../codec/type/string-map.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import type { FsMap } from '../../map/fs-map/fs-map.ts'
 import { daemonOf } from '../../map/fs-map/fs-map-query.ts'
 import { MDS_STATE } from '../../map/fs-map/mds-info.ts'
@@ -50,9 +50,9 @@ const beaconLimitError = (map: FsMap, m: MMDSBeacon): string | undefined => {
   if (m.health.some(({ type, severity }) => type === 0 || severity > HEALTH.OK))
     return 'one of its health reports has no type or an unknown severity'
   const bytes: Readonly<Record<keyof typeof BYTES_MAX, number>> = {
-    metadata: encoded((w) => encodeStringMap(w, m.sysInfo)).length,
+    metadata: toBytes((w) => encodeStringMap(w, m.sysInfo)).length,
     health: mdsHealthBytes(m.health).length,
-    compat: encoded((w) => encodeCompatSet(w, m.compat)).length,
+    compat: toBytes((w) => encodeCompatSet(w, m.compat)).length,
   }
   for (const part of ['metadata', 'health', 'compat'] as const)
     if (bytes[part] > BYTES_MAX[part])

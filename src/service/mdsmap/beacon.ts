@@ -10,11 +10,16 @@ import { withEntry } from '../../base/ordered.ts'
 import { EMPTY_COMPAT_SET, encodeCompatSet } from '../../codec/type/compat-set.ts'
 import { printAddrvec } from '../../codec/type/entity-addr.ts'
 import { UTIME_ZERO } from '../../codec/type/utime.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import { FEATURES_16 } from '../../codec/type/feature.ts'
 import type { FsMap } from '../../map/fs-map/fs-map.ts'
 import { withDaemon, withStandby } from '../../map/fs-map/fs-map-change.ts'
-import { allDaemons, daemonOf, filesystemNamed, filesystemOfDaemon } from '../../map/fs-map/fs-map-query.ts'
+import {
+  allDaemons,
+  daemonOf,
+  findFilesystemByName,
+  filesystemOfDaemon,
+} from '../../map/fs-map/fs-map-query.ts'
 import {
   EMPTY_MDS_INFO,
   FSCID_NONE,
@@ -26,7 +31,7 @@ import { EMPTY_MDS_MAP } from '../../map/fs-map/mds-map.ts'
 import { isLaggy } from '../../map/fs-map/mds-map-query.ts'
 import type { MMDSBeacon } from '../../message/mds-beacon.ts'
 import type { Request, ServiceEffect, ServicePendings, UpdateResult, Context } from '../contract.ts'
-import { clusterLog, ignored, rejectedAsInvalid } from '../effects.ts'
+import { clusterLog, ignoreRequest, rejectAsInvalid } from '../effects.ts'
 import { beaconError } from './beacon-check.ts'
 import { withDaemonFailed, withDaemonsFailed } from './remove-daemon.ts'
 import { withFsMap } from './fs-command.ts'
@@ -50,13 +55,14 @@ export const prepareBeacon = (
   m: MMDSBeacon,
 ): UpdateResult => {
   const why = beaconError(context, pendings.mdsmap.map, request.session, m)
-  if (why !== undefined) return rejectedAsInvalid(request, why)
+  if (why !== undefined) return rejectAsInvalid(request, why)
   const received: ReceivedBeacon = { context, pendings, request, m }
   const info = daemonOf(context.committed.mdsmap.map, m.globalId)
   const next = daemonOf(pendings.mdsmap.map, m.globalId)
-  if (next === undefined) return m.state === MDS_STATE.BOOT ? boot(received) : sendNullMap(received, pendings)
+  if (next === undefined)
+    return m.state === MDS_STATE.BOOT ? handleBoot(received) : sendNullMap(received, pendings)
   // The daemon is only in the pending map so far; wait for the commit.
-  if (info === undefined) return ignored(request)
+  if (info === undefined) return ignoreRequest(request)
   return handleKnownDaemon(received, info, next)
 }
 
@@ -65,17 +71,17 @@ const handleKnownDaemon = (received: ReceivedBeacon, info: MdsInfo, next: MdsInf
   // Differs (timing): an MDS that shuts down receives only an empty MDS map in reply. Ceph 20 also acknowledges its last beacon before the
   // commit.
   if (m.state === MDS_STATE.DNE) return evict(received)
-  if (info.stateSeq > m.seq) return ignored(request)
+  if (info.stateSeq > m.seq) return ignoreRequest(request)
   const epoch = epochFor(context.committed.mdsmap.map, m.globalId)
   const isOutdated = BigInt(epoch) !== m.version || next.state !== info.state || next.rank !== info.rank
-  if (!isOutdated && m.state === MDS_STATE.BOOT && !isLaggy(info)) return ignored(request)
+  if (!isOutdated && m.state === MDS_STATE.BOOT && !isLaggy(info)) return ignoreRequest(request)
   return isOutdated || !hasChanges(received, next)
     ? {
         _tag: 'Replied',
         effects: [{ _tag: 'Reply', request, message: beaconReply(received, epoch) }],
         pendings: { mdsmap: withBeaconTime(received).mdsmap },
       }
-    : update(received, next)
+    : applyBeacon(received, next)
 }
 
 /** Returns the epoch of the latest map that is relevant to a daemon. */
@@ -84,7 +90,7 @@ const epochFor = (map: FsMap, gid: bigint): number =>
 
 /** The file system that the daemon prefers to serve. */
 const joinFscidOf = (map: FsMap, { fs }: MMDSBeacon): number =>
-  fs === '' ? FSCID_NONE : (filesystemNamed(map, fs)?.fscid ?? FSCID_NONE)
+  fs === '' ? FSCID_NONE : (findFilesystemByName(map, fs)?.fscid ?? FSCID_NONE)
 
 const hasChanges = ({ pendings, m }: ReceivedBeacon, info: MdsInfo): boolean => {
   const health = pendings.mdsmap.health.get(m.globalId) ?? []
@@ -147,14 +153,16 @@ const proposeAndAck = (
   }
 }
 
-const boot = (received: ReceivedBeacon): UpdateResult => {
+const handleBoot = (received: ReceivedBeacon): UpdateResult => {
   const { context, request, m } = received
   const isUnique = context.options.bool('mds_enforce_unique_name')
-  const earlier = allDaemons(received.pendings.mdsmap.map).filter((info) => isUnique && info.name === m.name)
+  const previousInstances = allDaemons(received.pendings.mdsmap.map).filter(
+    (info) => isUnique && info.name === m.name,
+  )
   const withoutEarlier = withDaemonsFailed(
     context,
     withBeaconTime(received),
-    earlier.map((info) => info.gid),
+    previousInstances.map((info) => info.gid),
   )
   const { map, health, metadata } = withoutEarlier.mdsmap
   const after = {
@@ -178,16 +186,16 @@ const boot = (received: ReceivedBeacon): UpdateResult => {
   return proposeAndAck(
     received,
     after,
-    earlier.map((info) => clusterLog('info', `daemon mds.${info.name} restarted`)),
+    previousInstances.map((info) => clusterLog('info', `daemon mds.${info.name} restarted`)),
   )
 }
 
 // Whether the daemon's compat set has changed. A daemon older than 16.2.5 reports none.
 const hasOtherCompat = ({ compat }: MMDSBeacon, info: MdsInfo): boolean =>
   compat.incompat.size > 0 &&
-  !encoded((w) => encodeCompatSet(w, compat)).equals(encoded((w) => encodeCompatSet(w, info.compat)))
+  !toBytes((w) => encodeCompatSet(w, compat)).equals(toBytes((w) => encodeCompatSet(w, info.compat)))
 
-const update = (received: ReceivedBeacon, info: MdsInfo): UpdateResult => {
+const applyBeacon = (received: ReceivedBeacon, info: MdsInfo): UpdateResult => {
   const { m } = received
   if (hasOtherCompat(m, info)) {
     const warning = clusterLog('warn', `daemon mds.${info.name} compat changed unexpectedly`)
@@ -196,15 +204,15 @@ const update = (received: ReceivedBeacon, info: MdsInfo): UpdateResult => {
   const before = withBeaconTime(received)
   const { map, health } = before.mdsmap
   const cleared = (health.get(info.gid) ?? []).filter((old) => m.health.every((one) => one.type !== old.type))
-  const reported = {
+  const withHealth = {
     ...before,
     mdsmap: { ...before.mdsmap, health: withEntry(health, info.gid, m.health) },
   }
-  const present = withFsMap(
-    reported,
+  const withLaggyCleared = withFsMap(
+    withHealth,
     withDaemon(map, info.gid, { laggySince: UTIME_ZERO, joinFscid: joinFscidOf(map, m) }),
   )
-  const change: StateChange = changeState(received.context, present, info, m)
+  const change: StateChange = changeState(received.context, withLaggyCleared, info, m)
   if (change._tag === 'Refused') return evict(received)
   // Differs (output): the cluster log line "MDS health message cleared" shows the daemon's name. Ceph prints its rank, or `?`.
   const effects = [

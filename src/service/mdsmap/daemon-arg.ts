@@ -6,11 +6,11 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { parseInteger } from '../../config/parse-number.ts'
 import type { Filesystem, FsMap } from '../../map/fs-map/fs-map.ts'
-import { daemonNamed, daemonOf, filesystemNamed } from '../../map/fs-map/fs-map-query.ts'
+import { findDaemonByName, daemonOf, findFilesystemByName } from '../../map/fs-map/fs-map-query.ts'
 import type { MdsInfo } from '../../map/fs-map/mds-info.ts'
 import { daemonOfRank } from '../../map/fs-map/mds-map-query.ts'
 import { ERRNO } from '../errno.ts'
-import { type Outcome, refused } from './outcome.ts'
+import { type Outcome, refuse } from './outcome.ts'
 
 interface Role {
   readonly fs: Filesystem
@@ -21,19 +21,21 @@ export const roleOf = (map: FsMap, text: string): E.Either<Outcome, Role> => {
   const colon = text.indexOf(':')
   const fs = colon < 0 ? map.filesystems.get(map.legacyClientFscid) : filesystemOf(map, text.slice(0, colon))
   if (fs === undefined)
-    return E.left(refused(ERRNO.ENOENT, colon < 0 ? 'No filesystem selected' : 'Invalid filesystem'))
+    return E.left(refuse(ERRNO.ENOENT, colon < 0 ? 'No filesystem selected' : 'Invalid filesystem'))
   const rankText = text.slice(colon + 1)
   const rank = parseInteger(rankText)
-  if (E.isLeft(rank) || rank.right < 0n) return E.left(refused(ERRNO.EINVAL, `Invalid rank '${rankText}'`))
+  if (E.isLeft(rank) || rank.right < 0n) return E.left(refuse(ERRNO.EINVAL, `Invalid rank '${rankText}'`))
   return fs.mdsMap.in.has(Number(rank.right))
     ? E.right({ fs, rank: Number(rank.right) })
-    : E.left(refused(ERRNO.ENOENT, `Rank '${rank.right}' not found`))
+    : E.left(refuse(ERRNO.ENOENT, `Rank '${rank.right}' not found`))
 }
 
 // Looks up a file system by id, else by name.
 const filesystemOf = (map: FsMap, text: string): Filesystem | undefined => {
   const id = parseInteger(text)
-  return (E.isRight(id) ? map.filesystems.get(Number(id.right)) : undefined) ?? filesystemNamed(map, text)
+  return (
+    (E.isRight(id) ? map.filesystems.get(Number(id.right)) : undefined) ?? findFilesystemByName(map, text)
+  )
 }
 
 /** Looks up a daemon; if there is none, returns the error text, which is empty if the argument is a number. */
@@ -42,7 +44,7 @@ export const daemonOfArg = (map: FsMap, text: string): E.Either<string, MdsInfo>
   const holder = E.isRight(role) ? daemonOfRank(role.right.fs.mdsMap, role.right.rank) : undefined
   if (holder !== undefined) return E.right(holder)
   const gid = parseInteger(text)
-  const found = E.isRight(gid) ? daemonOf(map, gid.right) : daemonNamed(map, text)
+  const found = E.isRight(gid) ? daemonOf(map, gid.right) : findDaemonByName(map, text)
   if (found !== undefined) return E.right(found)
   return E.left(E.isRight(gid) ? '' : `MDS named '${text}' does not exist, or is not up`)
 }

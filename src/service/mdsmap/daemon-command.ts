@@ -6,11 +6,11 @@ import type { ArgsOf } from '../command-args.ts'
 import { type CommandSource, serviceCommand, type ServiceCommand } from '../command.ts'
 import { ERRNO } from '../errno.ts'
 import { mayChangeFilesystem, visibleFsMap } from './fs-access.ts'
-import type { Change } from './fs-command.ts'
-import { updateResultOf, type Outcome, refused } from './outcome.ts'
+import type { FsCommandInput } from './fs-command.ts'
+import { updateResultOf, type Outcome, refuse } from './outcome.ts'
 
 /** The input of a daemon command; `map` contains only what the session's capabilities allow it to see. */
-export interface DaemonChange extends Change {
+export interface DaemonChange extends FsCommandInput {
   readonly map: FsMap
 }
 
@@ -29,7 +29,7 @@ export const daemonCommand = <const S extends string>({ change, ...source }: Sou
     },
   })
 
-export const PERMISSION_DENIED = refused(ERRNO.EPERM, 'Permission denied.')
+export const PERMISSION_DENIED = refuse(ERRNO.EPERM, 'Permission denied.')
 
 export const mayChangeDaemon = ({ session, map }: DaemonChange, { gid }: MdsInfo): boolean =>
   mayChangeFilesystem(session, filesystemOfDaemon(map, gid)?.mdsMap.fsName ?? '')

@@ -4,11 +4,11 @@ import { parseInteger } from '../../config/parse-number.ts'
 import { poolIdOfName } from '../../map/osd-map/osd-map.ts'
 import type { Context } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
-import { type Outcome, refused } from './outcome.ts'
+import { type Outcome, refuse } from './outcome.ts'
 
 export const dataPoolOf = ({ committed }: Context, text: string): E.Either<Outcome, bigint> => {
   const named = poolIdOfName(committed.osdmap.map, text)
   return named === undefined
-    ? E.mapLeft(() => refused(ERRNO.ENOENT, `pool '${text}' does not exist`))(parseInteger(text))
+    ? E.mapLeft(() => refuse(ERRNO.ENOENT, `pool '${text}' does not exist`))(parseInteger(text))
     : E.right(named)
 }

@@ -7,7 +7,7 @@ import { withoutEntry } from '../../base/ordered.ts'
 import type { DaemonChange } from './daemon-command.ts'
 import { printCompat } from './compat-text.ts'
 import { withFsMap } from './fs-command.ts'
-import { changed, type Outcome, unchanged } from './outcome.ts'
+import { propose, type Outcome, noChange } from './outcome.ts'
 
 export const withoutDefaultFeature = (
   { pendings }: DaemonChange,
@@ -19,7 +19,7 @@ export const withoutDefaultFeature = (
   const features = defaultCompat[kind]
   const id = BigInt(feature)
   if (!features.has(id))
-    return unchanged(`${kind} feature ${feature} not present in ${printCompat(defaultCompat)}`)
+    return noChange(`${kind} feature ${feature} not present in ${printCompat(defaultCompat)}`)
   const next = { ...defaultCompat, [kind]: withoutEntry(features, id) }
-  return changed(withFsMap(pendings, { ...map, defaultCompat: next }), `removing ${kind} feature ${feature}`)
+  return propose(withFsMap(pendings, { ...map, defaultCompat: next }), `removing ${kind} feature ${feature}`)
 }

@@ -7,15 +7,15 @@
 import { byBigint, byNumber } from '../../base/ordered.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import type { Filesystem } from '../../map/fs-map/fs-map.ts'
-import { promote, withDaemon } from '../../map/fs-map/fs-map-change.ts'
+import { assignRank, withDaemon } from '../../map/fs-map/fs-map-change.ts'
 import { daemonOf, filesystemOfDaemon, replacementFor } from '../../map/fs-map/fs-map-query.ts'
 import { MDS_STATE, type MdsInfo } from '../../map/fs-map/mds-info.ts'
 import { isFrozen, isJoinable, isLaggy } from '../../map/fs-map/mds-map-query.ts'
 import type { Context } from '../contract.ts'
-import { extraForOthersMs } from '../grace.ts'
+import { extraMgrMdsGraceMs } from '../grace.ts'
 import { withDaemonFailed } from './remove-daemon.ts'
 import { withFsMap } from './fs-command.ts'
-import { mapOf, overFilesystems, withLogLine, type Progress, type Step } from './progress.ts'
+import { mapOf, foldFilesystems, withLogLine, type TickProgress, type TickStep } from './progress.ts'
 
 /**
  * Returns the beacon timeout. A daemon's beacons may go to a monitor outside the quorum, so the timeout is longer while a monitor is
@@ -29,40 +29,41 @@ const timeoutMsOf = ({ steadyMs, options, quorum, monmap }: Context): number => 
 }
 
 /** Marks daemons whose beacons have timed out as laggy, and replaces those for which a standby is available. */
-export const replaceTimedOut: Step = (context, progress) => {
+export const replaceTimedOut: TickStep = (context, progress) => {
   const { now, steadyMs, options } = context
   const graceMs = 1000 * options.float('mds_beacon_grace')
-  const timeoutMs = timeoutMsOf(context) + extraForOthersMs(context.load)
+  const timeoutMs = timeoutMsOf(context) + extraMgrMdsGraceMs(context.load)
   const { beacons } = progress.pendings.mdsmap.notes
   const silent = [...beacons]
     .filter(([, atMs]) => steadyMs - atMs >= timeoutMs)
     .map(([gid]) => gid)
     .sort(byBigint)
-  const latestMs = Math.max(0, ...beacons.values())
-  const mayReplace = steadyMs - latestMs < Math.max(1000 * options.float('mds_beacon_interval'), graceMs / 2)
-  const marked = silent.reduce((next, gid) => {
+  const lastBeaconAtMs = Math.max(0, ...beacons.values())
+  const mayReplace =
+    steadyMs - lastBeaconAtMs < Math.max(1000 * options.float('mds_beacon_interval'), graceMs / 2)
+  const withLaggyMarked = silent.reduce((next, gid) => {
     const map = mapOf(next)
     const info = daemonOf(map, gid)
     if (info === undefined || isLaggy(info)) return next
     const laggy = withDaemon(map, gid, { laggySince: utimeOfMs(now) })
     return { ...next, pendings: withFsMap(next.pendings, laggy) }
   }, progress)
-  if (!mayReplace) return marked
+  if (!mayReplace) return withLaggyMarked
   // Silent daemons without their own rank are dropped first, so that none of them takes over a rank.
   const holdsRank = (gid: bigint): number => {
-    const info = daemonOf(mapOf(marked), gid)
+    const info = daemonOf(mapOf(withLaggyMarked), gid)
     return info !== undefined && info.rank >= 0 && info.state !== MDS_STATE.STANDBY_REPLAY ? 1 : 0
   }
   return [...silent]
     .sort((a, b) => holdsRank(a) - holdsRank(b))
-    .reduce((next, gid) => dropTimedOut(context, next, gid), marked)
+    .reduce((next, gid) => dropTimedOut(context, next, gid), withLaggyMarked)
 }
 
-const dropTimedOut = (context: Context, progress: Progress, gid: bigint): Progress => {
+const dropTimedOut = (context: Context, progress: TickProgress, gid: bigint): TickProgress => {
   const map = mapOf(progress)
   const info = daemonOf(map, gid)
   if (info === undefined || isFrozen(info)) return progress
-  const dropped = replace(context, progress, info, filesystemOfDaemon(map, gid))
+  const dropped = replaceDaemon(context, progress, info, filesystemOfDaemon(map, gid))
   return dropped === progress
     ? progress
     : withLogLine(
@@ -73,26 +74,26 @@ const dropTimedOut = (context: Context, progress: Progress, gid: bigint): Progre
 }
 
 /** Fails a daemon and gives its rank to a standby. A daemon that holds a rank is kept if no standby can take over. */
-export const replace = (
+export const replaceDaemon = (
   context: Context,
-  progress: Progress,
+  progress: TickProgress,
   info: MdsInfo,
   fs: Filesystem | undefined,
-): Progress => {
+): TickProgress => {
   const { gid, name, rank, state } = info
   if (fs === undefined || state === MDS_STATE.STANDBY_REPLAY)
     return { ...progress, pendings: withDaemonFailed(context, progress.pendings, gid) }
   const next = replacementFor(mapOf(progress), fs, rank)
   if (next === undefined || !isJoinable(fs.mdsMap)) return progress
   const failed = withDaemonFailed(context, progress.pendings, gid)
-  const taken = withFsMap(failed, promote(failed.mdsmap.map, next.gid, fs.fscid, rank))
+  const taken = withFsMap(failed, assignRank(failed.mdsmap.map, next.gid, fs.fscid, rank))
   const text = `Replacing daemon mds.${name} as rank ${rank} with standby daemon mds.${next.name}`
   return withLogLine(progress, taken, text, 'warn')
 }
 
 /** Assigns standbys to failed ranks. */
-export const assignFailedRanks: Step = (_context, progress) =>
-  overFilesystems(progress, (next, { fscid, mdsMap }) =>
+export const assignFailedRanks: TickStep = (_context, progress) =>
+  foldFilesystems(progress, (next, { fscid, mdsMap }) =>
     isJoinable(mdsMap)
       ? [...mdsMap.failed].sort(byNumber).reduce((before, rank) => {
           const map = mapOf(before)
@@ -100,7 +101,11 @@ export const assignFailedRanks: Step = (_context, progress) =>
           const standby = fs === undefined ? undefined : replacementFor(map, fs, rank)
           if (standby === undefined) return before
           const text = `Standby daemon mds.${standby.name} assigned to filesystem ${mdsMap.fsName} as rank ${rank}`
-          return withLogLine(before, withFsMap(before.pendings, promote(map, standby.gid, fscid, rank)), text)
+          return withLogLine(
+            before,
+            withFsMap(before.pendings, assignRank(map, standby.gid, fscid, rank)),
+            text,
+          )
         }, next)
       : next,
   )

@@ -8,32 +8,32 @@
  */
 import type { Filesystem, FsMap } from '../../map/fs-map/fs-map.ts'
 import { withMdsMap } from '../../map/fs-map/fs-map-change.ts'
-import { filesystemNamed } from '../../map/fs-map/fs-map-query.ts'
+import { findFilesystemByName } from '../../map/fs-map/fs-map-query.ts'
 import type { MdsMap } from '../../map/fs-map/mds-map.ts'
 import type { ArgsOf } from '../command-args.ts'
 import type { CommandSource, ServiceCommand } from '../command.ts'
 import type { Command, ServicePendings, Session, Context } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { mayChangeFilesystem, visibleFsMap } from './fs-access.ts'
-import { updateResultOf, type Outcome, refused } from './outcome.ts'
+import { updateResultOf, type Outcome, refuse } from './outcome.ts'
 
-export interface Change {
+export interface FsCommandInput {
   readonly context: Context
   readonly pendings: ServicePendings
   readonly session: Session
 }
 
-type OfFilesystem = `${string} name=fs_name,type=CephString${string}`
+type SignatureWithFsName = `${string} name=fs_name,type=CephString${string}`
 
 interface Source<S extends string> extends Omit<CommandSource<S>, 'service' | 'query' | 'update'> {
-  readonly change: (change: Change, fs: Filesystem, args: ArgsOf<S>) => Outcome
+  readonly change: (change: FsCommandInput, fs: Filesystem, args: ArgsOf<S>) => Outcome
   /** The outcome when the file system does not exist; a file system that is hidden from the client always gives ENOENT. */
   readonly missing?: (name: string) => Outcome
 }
 
-export const filesystemCommand = <const S extends OfFilesystem>({
+export const filesystemCommand = <const S extends SignatureWithFsName>({
   change,
-  missing = notFound,
+  missing = notFoundError,
   ...source
 }: Source<S>): ServiceCommand => ({
   flags: 0n,
@@ -48,18 +48,18 @@ export const filesystemCommand = <const S extends OfFilesystem>({
     const { fs_name: name } = args
     const { map } = pendings.mdsmap
     const { session } = request
-    const fs = filesystemNamed(visibleFsMap(map, session), name)
+    const fs = findFilesystemByName(visibleFsMap(map, session), name)
     const outcome =
       fs === undefined
-        ? (filesystemNamed(map, name) === undefined ? missing : notFound)(name)
+        ? (findFilesystemByName(map, name) === undefined ? missing : notFoundError)(name)
         : mayChangeFilesystem(session, name)
           ? change({ context, pendings, session }, fs, args)
-          : refused(ERRNO.EPERM, `Permission denied: '${name}'`)
+          : refuse(ERRNO.EPERM, `Permission denied: '${name}'`)
     return updateResultOf(pendings, request, outcome)
   },
 })
 
-const notFound = (name: string): Outcome => refused(ERRNO.ENOENT, `Filesystem not found: '${name}'`)
+const notFoundError = (name: string): Outcome => refuse(ERRNO.ENOENT, `Filesystem not found: '${name}'`)
 
 export const withFsMap = (pendings: ServicePendings, map: FsMap): ServicePendings => ({
   ...pendings,
@@ -67,7 +67,7 @@ export const withFsMap = (pendings: ServicePendings, map: FsMap): ServicePending
 })
 
 /** Returns `pendings` with fields of one file system's MDSMap replaced. */
-export const withFields = (
+export const withMdsFields = (
   pendings: ServicePendings,
   { fscid }: Filesystem,
   fields: Partial<MdsMap>,

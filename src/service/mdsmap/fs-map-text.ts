@@ -56,7 +56,7 @@ const printMirror = ({ mirrored, peers }: MirrorInfo): string => {
 export const printFilesystem = ({ fscid, mdsMap, mirrorInfo }: Filesystem, release: number): string =>
   `Filesystem '${mdsMap.fsName}' (${fscid})\n${printMdsMap(mdsMap, release)}${printMirror(mirrorInfo)}`
 
-const flag = (b: boolean): string => (b ? '1' : '0')
+const printBit = (b: boolean): string => (b ? '1' : '0')
 
 /** The FSMap as text, with the fields that `release` shows. */
 export const printFsMap = (map: FsMap, release: number): string => {
@@ -64,7 +64,7 @@ export const printFsMap = (map: FsMap, release: number): string => {
   return (
     `e${map.epoch}\n` +
     (release >= SINCE.btimeAndQuiesce ? `btime ${printUtimeColon(map.btime ?? UTIME_ZERO)}\n` : '') +
-    `enable_multiple, ever_enabled_multiple: ${flag(map.enableMultiple)},${flag(map.everEnabledMultiple)}\n` +
+    `enable_multiple, ever_enabled_multiple: ${printBit(map.enableMultiple)},${printBit(map.everEnabledMultiple)}\n` +
     `default compat: ${printCompat(map.defaultCompat)}\n` +
     `legacy client fscid: ${map.legacyClientFscid}\n` +
     ' \n' +

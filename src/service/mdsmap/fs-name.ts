@@ -5,16 +5,16 @@
  * the client, and accepts any name from a client that does not check it.
  */
 import { ERRNO } from '../errno.ts'
-import { type Outcome, refused } from './outcome.ts'
+import { type Outcome, refuse } from './outcome.ts'
 
 const NAME_CHARS_MAX = 128
-const NAME = /^[A-Za-z0-9_.-]+$/
+const NAME_PATTERN = /^[A-Za-z0-9_.-]+$/
 
 /** Returns the refusal for an invalid name; undefined for a valid name. */
 export const fsNameRefusal = (name: string): Outcome | undefined => {
-  if (name === '') return refused(ERRNO.EINVAL, 'Filesystem name may not be empty')
-  return name.length > NAME_CHARS_MAX || !NAME.test(name)
-    ? refused(
+  if (name === '') return refuse(ERRNO.EINVAL, 'Filesystem name may not be empty')
+  return name.length > NAME_CHARS_MAX || !NAME_PATTERN.test(name)
+    ? refuse(
         ERRNO.EINVAL,
         `Filesystem name may have up to ${NAME_CHARS_MAX} of the characters A-Z a-z 0-9 - _ . only`,
       )

@@ -15,12 +15,12 @@ import { RELEASE, releaseOfName } from '../../codec/type/release.ts'
 import { SINCE } from '../../map/release-rule.ts'
 import { ERRNO } from '../errno.ts'
 import { withDaemonsFailed } from './remove-daemon.ts'
-import { type Change, withFields } from './fs-command.ts'
-import { changed, type Outcome, refused, unchanged } from './outcome.ts'
+import { type FsCommandInput, withMdsFields } from './fs-command.ts'
+import { propose, type Outcome, refuse, noChange } from './outcome.ts'
 import { parseBool } from './flag-text.ts'
 import type { Session } from '../sender.ts'
 
-interface VariableInput extends Change {
+interface VariableInput extends FsCommandInput {
   readonly fs: Filesystem
   readonly name: string
   readonly value: string
@@ -39,14 +39,14 @@ const U32_MAX = 0xffff_ffffn
 const I32_MAX = 0x7fff_ffffn
 const BALANCER_CHARS_MAX = 1024
 
-const set = ({ pendings, fs }: VariableInput, fields: Partial<MdsMap>, text = ''): Outcome =>
-  changed(withFields(pendings, fs, fields), text)
+const setFields = ({ pendings, fs }: VariableInput, fields: Partial<MdsMap>, text = ''): Outcome =>
+  propose(withMdsFields(pendings, fs, fields), text)
 
-const bool =
+const boolSetter =
   (run: (input: VariableInput, value: boolean) => Outcome): Setter =>
   (input) => {
     const parsed = parseBool(input.value)
-    return E.isLeft(parsed) ? refused(ERRNO.EINVAL, parsed.left) : run(input, parsed.right)
+    return E.isLeft(parsed) ? refuse(ERRNO.EINVAL, parsed.left) : run(input, parsed.right)
   }
 
 interface Range {
@@ -56,15 +56,15 @@ interface Range {
   readonly tooLow: string
 }
 
-const integer =
+const integerSetter =
   ({ min, max, tooLow }: Range, fields: (value: bigint) => Partial<MdsMap>): Setter =>
   (input) => {
     const { name, value } = input
     const parsed = parseInteger(value)
-    if (E.isLeft(parsed)) return refused(ERRNO.EINVAL, `${name} requires an integer value`)
-    if (parsed.right < min) return refused(ERRNO.ERANGE, `${name} ${tooLow}`)
-    if (parsed.right > max) return refused(ERRNO.ERANGE, `${name} must be at most ${max}`)
-    return set(input, fields(parsed.right))
+    if (E.isLeft(parsed)) return refuse(ERRNO.EINVAL, `${name} requires an integer value`)
+    if (parsed.right < min) return refuse(ERRNO.ERANGE, `${name} ${tooLow}`)
+    if (parsed.right > max) return refuse(ERRNO.ERANGE, `${name} must be at most ${max}`)
+    return setFields(input, fields(parsed.right))
   }
 
 /** Returns the MDSMap fields that switch a feature on or off. The map also records which features were ever on. */
@@ -83,9 +83,9 @@ const hasHealthWarnings = ({ context }: VariableInput): boolean =>
   context.release >= SINCE.confirmedMaxMds &&
   [...context.committed.mdsmap.health.values()].some((metrics) => metrics.length > 0)
 
-const maxMds: Setter = (input) => {
+const setMaxMds: Setter = (input) => {
   if (hasHealthWarnings(input) && input.isConfirmed !== true)
-    return refused(
+    return refuse(
       ERRNO.EPERM,
       'One or more file system health warnings are present. Modifying the file system setting variable "max_mds" may' +
         ' not help troubleshoot or recover from these warnings and may further destabilize the system.' +
@@ -93,40 +93,40 @@ const maxMds: Setter = (input) => {
     )
   const { mdsMap } = input.fs
   const parsed = parseInteger(input.value)
-  if (E.isLeft(parsed)) return refused(ERRNO.EINVAL, parsed.left)
+  if (E.isLeft(parsed)) return refuse(ERRNO.EINVAL, parsed.left)
   const n = parsed.right
-  if (n <= 0n) return refused(ERRNO.EINVAL, 'You must specify at least one MDS')
+  if (n <= 0n) return refuse(ERRNO.EINVAL, 'You must specify at least one MDS')
   const hadSnaps = (mdsMap.everAllowedFeatures & MDSMAP_FLAG.ALLOW_SNAPS) !== 0
   if (n > 1n && n > mdsMap.maxMds && hadSnaps && !hasFlag(mdsMap, MDSMAP_FLAG.ALLOW_MULTIMDS_SNAPS))
-    return refused(
+    return refuse(
       ERRNO.EINVAL,
       'multi-active MDS is not allowed while there are snapshots possibly created by pre-mimic MDS',
     )
-  if (n > MAX_MDS) return refused(ERRNO.EINVAL, `may not have more than ${MAX_MDS} MDS ranks`)
-  return set(input, { maxMds: Number(n), flags: mdsMap.flags & ~MDSMAP_FLAG.NOT_JOINABLE })
+  if (n > MAX_MDS) return refuse(ERRNO.EINVAL, `may not have more than ${MAX_MDS} MDS ranks`)
+  return setFields(input, { maxMds: Number(n), flags: mdsMap.flags & ~MDSMAP_FLAG.NOT_JOINABLE })
 }
 
-const inlineData = bool((input, isOn) => {
+const setInlineData = boolSetter((input, isOn) => {
   if (isOn && !input.isSure)
-    return refused(
+    return refuse(
       ERRNO.EPERM,
       'Inline data support is deprecated and will be removed in a future release.' +
         ' Add --yes-i-really-really-mean-it if you are certain you want this enabled.',
     )
-  return set(input, { inlineDataEnabled: isOn }, `inline data ${isOn ? 'enabled' : 'disabled'}`)
+  return setFields(input, { inlineDataEnabled: isOn }, `inline data ${isOn ? 'enabled' : 'disabled'}`)
 })
 
-const balancer: Setter = (input) => {
+const setBalancer: Setter = (input) => {
   const { value } = input
   if (value.length > BALANCER_CHARS_MAX)
-    return refused(ERRNO.EINVAL, `the name of a balancer has at most ${BALANCER_CHARS_MAX} characters`)
+    return refuse(ERRNO.EINVAL, `the name of a balancer has at most ${BALANCER_CHARS_MAX} characters`)
   const text =
     value === '' ? 'unsetting the metadata load balancer' : `setting the metadata load balancer to ${value}`
-  return set(input, { balancer: value }, text)
+  return setFields(input, { balancer: value }, text)
 }
 
-const allowNewSnaps = bool((input, isOn) =>
-  set(
+const setAllowNewSnaps = boolSetter((input, isOn) =>
+  setFields(
     input,
     withFeature(input.fs.mdsMap, MDSMAP_FLAG.ALLOW_SNAPS, isOn),
     `${isOn ? 'enabled' : 'disabled'} new snapshots`,
@@ -137,22 +137,22 @@ const hasMdsKey = ({ identity }: Session): boolean => identity.entityName?.type 
 
 // Only an MDS may set this variable, which is checked by its key. Ceph instead checks for an extra argument that only an MDS sends, and
 // that is in no command signature.
-const allowMultimdsSnaps = bool((input, isOn) =>
+const setAllowMultimdsSnaps = boolSetter((input, isOn) =>
   hasMdsKey(input.session)
-    ? set(
+    ? setFields(
         input,
         withFeature(input.fs.mdsMap, MDSMAP_FLAG.ALLOW_MULTIMDS_SNAPS, isOn),
         `${isOn ? 'enabled' : 'disabled'} multimds with snapshot`,
       )
-    : refused(ERRNO.EPERM, 'Warning! This command is for MDS only. Do not run it manually'),
+    : refuse(ERRNO.EPERM, 'Warning! This command is for MDS only. Do not run it manually'),
 )
 
-const down = bool((input, isDown) => {
+const setDown = boolSetter((input, isDown) => {
   const { fsName, maxMds: max, oldMaxMds } = input.fs.mdsMap
-  if (isDown) return set(input, max > 0 ? { maxMds: 0, oldMaxMds: max } : {}, `${fsName} marked down. `)
-  if (max > 0 && input.context.release >= SINCE.upKeepsMaxMds) return unchanged(`${fsName} is already online`)
+  if (isDown) return setFields(input, max > 0 ? { maxMds: 0, oldMaxMds: max } : {}, `${fsName} marked down. `)
+  if (max > 0 && input.context.release >= SINCE.upKeepsMaxMds) return noChange(`${fsName} is already online`)
   const restored = oldMaxMds === 0 ? 1 : oldMaxMds
-  return set(input, { maxMds: restored }, `${fsName} marked up, max_mds = ${restored}`)
+  return setFields(input, { maxMds: restored }, `${fsName} marked up, max_mds = ${restored}`)
 })
 
 const setJoinable = (input: VariableInput, isJoinable: boolean, warning = ''): Outcome => {
@@ -160,7 +160,7 @@ const setJoinable = (input: VariableInput, isJoinable: boolean, warning = ''): O
   const text = isJoinable
     ? ' marked joinable; MDS may join as newly active.'
     : ' marked not joinable; MDS cannot join as newly active.'
-  return set(
+  return setFields(
     input,
     { flags: isJoinable ? flags & ~MDSMAP_FLAG.NOT_JOINABLE : flags | MDSMAP_FLAG.NOT_JOINABLE },
     fsName + text + warning,
@@ -171,12 +171,12 @@ const CLUSTER_DOWN_WARNING =
   ' WARNING: cluster_down flag is deprecated and will be removed in a future version. Please use "joinable".'
 
 // When the feature is switched off, the standby-replay daemons are failed, and restart as plain standbys.
-const allowStandbyReplay = bool((input, isOn) => {
+const setAllowStandbyReplay = boolSetter((input, isOn) => {
   const { context, pendings, fs } = input
   const followers = [...fs.mdsMap.mdsInfo.values()].filter((info) => info.state === MDS_STATE.STANDBY_REPLAY)
   const gids = isOn ? [] : followers.map((info) => info.gid)
   const fields = withFeature(fs.mdsMap, MDSMAP_FLAG.ALLOW_STANDBY_REPLAY, isOn)
-  return changed(withFields(withDaemonsFailed(context, pendings, gids), fs, fields))
+  return propose(withMdsFields(withDaemonsFailed(context, pendings, gids), fs, fields))
 })
 
 /** The client feature that each release added. `min_compat_client` requires the newest feature that the given release has. */
@@ -189,11 +189,11 @@ const RELEASE_FEATURES: readonly (readonly [release: number, feature: number])[]
   [RELEASE.jewel, 5],
 ]
 
-const minCompatClient: Setter = (input) => {
+const setMinCompatClient: Setter = (input) => {
   const release = releaseOfName(input.value, input.context.release)
-  if (release === undefined) return refused(ERRNO.EINVAL, `version ${input.value} is not recognized`)
+  if (release === undefined) return refuse(ERRNO.EINVAL, `version ${input.value} is not recognized`)
   const feature = RELEASE_FEATURES.find(([from]) => release >= from)?.[1]
-  return set(
+  return setFields(
     input,
     { requiredClientFeatures: new Set(feature === undefined ? [] : [feature]) },
     'WARNING: setting min_compat_client is deprecated and may not do what you want.\n' +
@@ -202,18 +202,18 @@ const minCompatClient: Setter = (input) => {
   )
 }
 
-const refuseClientSession = bool((input, isOn) => {
+const setRefuseClientSession = boolSetter((input, isOn) => {
   const flag = MDSMAP_FLAG.REFUSE_CLIENT_SESSION
   const already = hasFlag(input.fs.mdsMap, flag) === isOn ? 'already ' : ''
-  return set(
+  return setFields(
     input,
     withFlag(input.fs.mdsMap, flag, isOn),
     `client(s) ${already}${isOn ? 'blocked from establishing' : 'allowed to establish'} new session(s)`,
   )
 })
 
-const refuseStandby = bool((input, isOn) =>
-  set(
+const setRefuseStandby = boolSetter((input, isOn) =>
+  setFields(
     input,
     withFlag(input.fs.mdsMap, MDSMAP_FLAG.REFUSE_STANDBY_FOR_ANOTHER_FS, isOn),
     hasFlag(input.fs.mdsMap, MDSMAP_FLAG.REFUSE_STANDBY_FOR_ANOTHER_FS) === isOn
@@ -233,12 +233,12 @@ const withExtras = ({ extras = NO_MDS_EXTRAS }: MdsMap, changes: Partial<MdsMapE
 // Each rank is a bit: 0x3 means the first two ranks.
 const RANK_MASK = /^(0x)?[0-9a-f]{1,64}$/i
 
-const balRankMask: Setter = (input) => {
+const setBalRankMask: Setter = (input) => {
   const { value: mask, fs } = input
   if (!['all', '-1'].includes(mask) && !RANK_MASK.test(mask))
-    return refused(ERRNO.EINVAL, 'invalid hex value ')
-  if (/^(0x)?00+$/i.test(mask)) return refused(ERRNO.EINVAL, 'at least one rank must be set')
-  return set(
+    return refuse(ERRNO.EINVAL, 'invalid hex value ')
+  if (/^(0x)?00+$/i.test(mask)) return refuse(ERRNO.EINVAL, 'at least one rank must be set')
+  return setFields(
     input,
     withExtras(fs.mdsMap, { balRankMask: mask }),
     `setting the metadata balancer rank mask to ${mask}`,
@@ -246,82 +246,84 @@ const balRankMask: Setter = (input) => {
 }
 
 // Differs (refuses): `fs set` refuses a negative `max_xattr_size`; Ceph reads it as a huge size.
-const maxXattrSize: Setter = (input) => {
+const setMaxXattrSize: Setter = (input) => {
   const size = parseInteger(input.value)
   if (E.isLeft(size) || size.right < 0n)
-    return refused(ERRNO.EINVAL, 'max_xattr_size requires an integer value')
-  return set(input, withExtras(input.fs.mdsMap, { maxXattrSize: size.right }))
+    return refuse(ERRNO.EINVAL, 'max_xattr_size requires an integer value')
+  return setFields(input, withExtras(input.fs.mdsMap, { maxXattrSize: size.right }))
 }
 
 /** The variables that were added in Ceph 18. */
 const NEWER_SETTERS: ReadonlyMap<string, Setter> = new Map([
-  ['refuse_client_session', refuseClientSession],
-  ['refuse_standby_for_another_fs', refuseStandby],
+  ['refuse_client_session', setRefuseClientSession],
+  ['refuse_standby_for_another_fs', setRefuseStandby],
   [
     'balance_automate',
-    bool((input, isOn) => set(input, withFlag(input.fs.mdsMap, MDSMAP_FLAG.BALANCE_AUTOMATE, isOn))),
+    boolSetter((input, isOn) =>
+      setFields(input, withFlag(input.fs.mdsMap, MDSMAP_FLAG.BALANCE_AUTOMATE, isOn)),
+    ),
   ],
-  ['bal_rank_mask', balRankMask],
-  ['max_xattr_size', maxXattrSize],
+  ['bal_rank_mask', setBalRankMask],
+  ['max_xattr_size', setMaxXattrSize],
 ])
 
 const SETTERS: ReadonlyMap<string, Setter> = new Map([
-  ['max_mds', maxMds],
-  ['inline_data', inlineData],
-  ['balancer', balancer],
+  ['max_mds', setMaxMds],
+  ['inline_data', setInlineData],
+  ['balancer', setBalancer],
   [
     'max_file_size',
-    integer(
+    integerSetter(
       { min: STRIPE_UNIT_MIN, max: (1n << 63n) - 1n, tooLow: `must at least ${STRIPE_UNIT_MIN}` },
       (maxFileSize) => ({ maxFileSize }),
     ),
   ],
-  ['allow_new_snaps', allowNewSnaps],
+  ['allow_new_snaps', setAllowNewSnaps],
   [
     'allow_multimds',
     () =>
-      unchanged(
+      noChange(
         'Multiple MDS is always enabled. Use the max_mds parameter to control the number of active MDSs' +
           ' allowed. This command is DEPRECATED and will be REMOVED from future releases.',
       ),
   ],
-  ['allow_multimds_snaps', allowMultimdsSnaps],
+  ['allow_multimds_snaps', setAllowMultimdsSnaps],
   [
     'allow_dirfrags',
     () =>
-      unchanged(
+      noChange(
         'Directory fragmentation is now permanently enabled.' +
           ' This command is DEPRECATED and will be REMOVED from future releases.',
       ),
   ],
-  ['down', down],
-  ['joinable', bool((input, isJoinable) => setJoinable(input, isJoinable))],
-  ['cluster_down', bool((input, isDown) => setJoinable(input, !isDown, CLUSTER_DOWN_WARNING))],
+  ['down', setDown],
+  ['joinable', boolSetter((input, isJoinable) => setJoinable(input, isJoinable))],
+  ['cluster_down', boolSetter((input, isDown) => setJoinable(input, !isDown, CLUSTER_DOWN_WARNING))],
   [
     'standby_count_wanted',
-    integer({ min: 0n, max: I32_MAX, tooLow: 'must be non-negative' }, (n) => ({
+    integerSetter({ min: 0n, max: I32_MAX, tooLow: 'must be non-negative' }, (n) => ({
       standbyCountWanted: Number(n),
     })),
   ],
   [
     'session_timeout',
-    integer(
+    integerSetter(
       { min: SESSION_SECONDS_MIN, max: U32_MAX, tooLow: `must be at least ${SESSION_SECONDS_MIN}s` },
       (n) => ({ sessionTimeoutSec: Number(n) }),
     ),
   ],
   [
     'session_autoclose',
-    integer(
+    integerSetter(
       { min: SESSION_SECONDS_MIN, max: U32_MAX, tooLow: `must be at least ${SESSION_SECONDS_MIN}s` },
       (n) => ({ sessionAutocloseSec: Number(n) }),
     ),
   ],
-  ['allow_standby_replay', allowStandbyReplay],
-  ['min_compat_client', minCompatClient],
+  ['allow_standby_replay', setAllowStandbyReplay],
+  ['min_compat_client', setMinCompatClient],
 ])
 
 export const setVariable = (input: VariableInput): Outcome =>
   SETTERS.get(input.name)?.(input) ??
   (input.context.release >= SINCE.mdsMapExtras ? NEWER_SETTERS.get(input.name)?.(input) : undefined) ??
-  refused(ERRNO.EINVAL, `unknown variable ${input.name}`)
+  refuse(ERRNO.EINVAL, `unknown variable ${input.name}`)

@@ -37,16 +37,16 @@ const SUMMARY_SUBJECT = '%num% filesystem%plurals% %isorare%'
 const filesystemFindings = (map: FsMap, fs: Filesystem): readonly Finding[] => {
   const { mdsMap } = fs
   const { fsName: name, damaged, failed, maxMds, in: ranks, up } = mdsMap
-  const stuck = [...failed].filter((rank) => replacementFor(map, fs, rank) === undefined).length
+  const unreplaceableCount = [...failed].filter((rank) => replacementFor(map, fs, rank) === undefined).length
   const hadSnaps = (mdsMap.everAllowedFeatures & MDSMAP_FLAG.ALLOW_SNAPS) !== 0
   const candidates: readonly (readonly [boolean, Finding])[] = [
     [
-      stuck > 0,
+      unreplaceableCount > 0,
       finding(
         'FS_WITH_FAILED_MDS',
         HEALTH.WARN,
         '%num% filesystem%plurals% %hasorhave% a failed mds daemon',
-        `fs ${name} has ${stuck} failed mds${stuck > 1 ? 's' : ''}`,
+        `fs ${name} has ${unreplaceableCount} failed mds${unreplaceableCount > 1 ? 's' : ''}`,
       ),
     ],
     [
@@ -106,12 +106,22 @@ const filesystemFindings = (map: FsMap, fs: Filesystem): readonly Finding[] => {
 }
 
 const standbyFindings = ({ filesystems, standbyDaemons }: FsMap): readonly Finding[] => {
-  const have = standbyDaemons.size
-  const missing = Math.max(0, ...[...filesystems.values()].map((fs) => missingStandbys(fs.mdsMap, have)))
+  const standbyCount = standbyDaemons.size
+  const missing = Math.max(
+    0,
+    ...[...filesystems.values()].map((fs) => missingStandbys(fs.mdsMap, standbyCount)),
+  )
   const summary = 'insufficient standby MDS daemons available'
   return missing === 0
     ? []
-    : [finding('MDS_INSUFFICIENT_STANDBY', HEALTH.WARN, summary, `have ${have}; want ${missing} more`)]
+    : [
+        finding(
+          'MDS_INSUFFICIENT_STANDBY',
+          HEALTH.WARN,
+          summary,
+          `have ${standbyCount}; want ${missing} more`,
+        ),
+      ]
 }
 
 const withPlaceholdersFilled = (summary: string, count: number): string =>

@@ -7,7 +7,7 @@
 import { withDaemon } from '../../map/fs-map/fs-map-change.ts'
 import { daemonOf, filesystemOfDaemon } from '../../map/fs-map/fs-map-query.ts'
 import type { Context, Request, ServiceEffect, ServicePendings, UpdateResult } from '../contract.ts'
-import { rejectedAsInvalid } from '../effects.ts'
+import { rejectAsInvalid } from '../effects.ts'
 import { withFsMap } from './fs-command.ts'
 import { newPendings } from './outcome.ts'
 import { daemonNameOf } from '../sender.ts'
@@ -26,10 +26,10 @@ export const prepareLoadTargets = (
   if (info === undefined || fs === undefined) return { _tag: 'Replied', effects: [noReply] }
   const { name } = info
   if (name !== daemonNameOf(request.session))
-    return rejectedAsInvalid(request, `its load targets have the global id of mds.${name}`)
+    return rejectAsInvalid(request, `its load targets have the global id of mds.${name}`)
   const unknownRank = [...m.targets].find((rank) => !fs.mdsMap.in.has(rank))
   if (unknownRank !== undefined)
-    return rejectedAsInvalid(request, `its load targets include rank ${unknownRank}, which does not exist`)
+    return rejectAsInvalid(request, `its load targets include rank ${unknownRank}, which does not exist`)
   const isSame =
     m.targets.size === info.exportTargets.size && [...m.targets].every((rank) => info.exportTargets.has(rank))
   if (isSame) return { _tag: 'Replied', effects: [noReply] }

@@ -12,7 +12,7 @@ import { SINCE } from '../../map/release-rule.ts'
 import { compatJson, printCompat, printCompatMasks } from './compat-text.ts'
 import { flagsState, printFlags } from './flag-text.ts'
 
-const sorted = (ranks: ReadonlySet<number>): readonly number[] => [...ranks].sort(byNumber)
+const sortRanks = (ranks: ReadonlySet<number>): readonly number[] => [...ranks].sort(byNumber)
 
 export const mdsInfoJson = (info: MdsInfo): JsonRecord => {
   const legacy = legacyAddr(info.addrs) ?? info.addrs[0]
@@ -27,7 +27,7 @@ export const mdsInfoJson = (info: MdsInfo): JsonRecord => {
     addrs: addrvecJson(info.addrs),
     join_fscid: info.joinFscid,
     ...(isLaggy(info) ? { laggy_since: printUtime(info.laggySince) } : {}),
-    export_targets: sorted(info.exportTargets),
+    export_targets: sortRanks(info.exportTargets),
     features: info.mdsFeatures,
     flags: info.flags,
     compat: compatJson(info.compat),
@@ -60,11 +60,11 @@ export const mdsMapJson = (map: MdsMap, release: number): JsonRecord => {
     last_failure_osd_epoch: map.lastFailureOsdEpoch,
     compat: compatJson(map.compat),
     max_mds: map.maxMds,
-    in: sorted(map.in),
+    in: sortRanks(map.in),
     up: Object.fromEntries(sortedEntries(map.up, byNumber).map(([rank, gid]) => [`mds_${rank}`, gid])),
-    failed: sorted(map.failed),
-    damaged: sorted(map.damaged),
-    stopped: sorted(map.stopped),
+    failed: sortRanks(map.failed),
+    damaged: sortRanks(map.damaged),
+    stopped: sortRanks(map.stopped),
     info: Object.fromEntries(
       sortedEntries(map.mdsInfo, byBigint).map(([gid, info]) => [`gid_${gid}`, mdsInfoJson(info)]),
     ),
@@ -84,7 +84,7 @@ export const printMdsInfo = (info: MdsInfo): string =>
   [
     `[mds.${info.name}{${info.rank}:${info.gid}} state ${mdsStateName(info.state)} seq ${info.stateSeq}`,
     isLaggy(info) ? ` laggy since ${printUtime(info.laggySince)}` : '',
-    info.exportTargets.size > 0 ? ` export targets ${sorted(info.exportTargets).join(',')}` : '',
+    info.exportTargets.size > 0 ? ` export targets ${sortRanks(info.exportTargets).join(',')}` : '',
     isFrozen(info) ? ' frozen' : '',
     info.joinFscid === FSCID_NONE ? '' : ` join_fscid=${info.joinFscid}`,
     ` addr ${printAddrvec(info.addrs)} compat ${printCompatMasks(info.compat)}]`,
@@ -116,16 +116,16 @@ export const printMdsMap = (map: MdsMap, release: number): string => {
     ['last_failure_osd_epoch', map.lastFailureOsdEpoch],
     ['compat', printCompat(map.compat)],
     ['max_mds', map.maxMds],
-    ['in', sorted(map.in).join(',')],
+    ['in', sortRanks(map.in).join(',')],
     [
       'up',
       `{${sortedEntries(map.up, byNumber)
         .map(([rank, gid]) => `${rank}=${gid}`)
         .join(',')}}`,
     ],
-    ['failed', sorted(map.failed).join(',')],
-    ['damaged', sorted(map.damaged).join(',')],
-    ['stopped', sorted(map.stopped).join(',')],
+    ['failed', sortRanks(map.failed).join(',')],
+    ['damaged', sortRanks(map.damaged).join(',')],
+    ['stopped', sortRanks(map.stopped).join(',')],
     ['data_pools', `[${map.dataPools.join(',')}]`],
     ['metadata_pool', map.metadataPool],
     ['inline_data', map.inlineDataEnabled ? 'enabled' : 'disabled'],

@@ -28,16 +28,16 @@ const METRICS: ReadonlyMap<number, readonly [code: string, summary: string]> = n
   [15, ['MDS_CLIENTS_BROKEN_ROOTSQUASH', '%num% MDS report clients with broken root_squash implementation']],
   [16, ['MDS_ESTIMATED_REPLAY_TIME', '%num% estimated journal replay time']],
 ])
-const UNKNOWN = ['???', '???'] as const
+const UNKNOWN_METRIC = ['???', '???'] as const
 /** A metric type that daemons report only in tests. */
-const DUMMY = 17
+const DUMMY_METRIC = 17
 
 export const reportedFindings = (map: FsMap, { health }: MdsReports): readonly Finding[] =>
   allDaemons(map).flatMap(({ gid, name, rank }) =>
     (health.get(gid) ?? [])
-      .filter(({ type }) => type !== DUMMY)
+      .filter(({ type }) => type !== DUMMY_METRIC)
       .map(({ type, severity, message, metadata }): Finding => {
-        const [code, summary] = METRICS.get(type) ?? UNKNOWN
+        const [code, summary] = METRICS.get(type) ?? UNKNOWN_METRIC
         const facts = sortedEntries(metadata, byBytes).map(([key, value]) => `${key}: ${value}`)
         const detail = `mds.${name}(mds.${rank}): ${message}${facts.length === 0 ? '' : ' '}${facts.join(', ')}`
         return { code, severity, summary, detail }

@@ -16,13 +16,13 @@ export interface Outcome {
   readonly log?: readonly string[]
 }
 
-export const refused = (errno: (typeof ERRNO)[keyof typeof ERRNO], text: string): Outcome => ({
+export const refuse = (errno: (typeof ERRNO)[keyof typeof ERRNO], text: string): Outcome => ({
   reply: failed(errno, text),
 })
 
-export const unchanged = (text = ''): Outcome => ({ reply: done(text) })
+export const noChange = (text = ''): Outcome => ({ reply: done(text) })
 
-export const changed = (pendings: ServicePendings, text = '', log: readonly string[] = []): Outcome => ({
+export const propose = (pendings: ServicePendings, text = '', log: readonly string[] = []): Outcome => ({
   reply: done(text),
   pendings,
   log,

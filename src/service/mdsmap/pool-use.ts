@@ -13,7 +13,7 @@ import { SINCE } from '../../map/release-rule.ts'
 import type { ServicePendings, Context } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { nextPool, withPool } from '../osdmap/pending.ts'
-import { type Outcome, refused } from './outcome.ts'
+import { type Outcome, refuse } from './outcome.ts'
 
 type PoolUse = 'metadata' | 'default data' | 'more data'
 
@@ -25,18 +25,18 @@ const poolInUseRefusal = (pool: Pool, name: string, mayShare: boolean): Outcome 
   if (mayShare || pool.applicationMetadata.size === 0) return undefined
   const tags = pool.applicationMetadata.get(APPLICATION)
   if (tags === undefined)
-    return refused(ERRNO.EINVAL, `RADOS pool '${name}' has another non-CephFS application enabled.`)
+    return refuse(ERRNO.EINVAL, `RADOS pool '${name}' has another non-CephFS application enabled.`)
   const key = ['data', 'metadata'].find((one) => tags.has(one))
   return key === undefined
     ? undefined
-    : refused(
+    : refuse(
         ERRNO.EINVAL,
         `RADOS pool '${name}' is already used by filesystem '${tags.get(key) ?? ''}' as a '${key}' pool` +
           ` for application '${APPLICATION}'`,
       )
 }
 
-interface Permission {
+interface PoolOverrides {
   readonly force?: boolean
   /** The pool may belong to another file system. */
   readonly overlay?: boolean
@@ -47,18 +47,19 @@ export const checkPool = (
   { committed, release }: Context,
   id: bigint,
   use: PoolUse,
-  { force = false, overlay = false }: Permission = {},
+  { force = false, overlay = false }: PoolOverrides = {},
 ): { readonly refusal: Outcome } | { readonly advice: string } => {
   const { map } = committed.osdmap
   const pool = map.pools.get(id)
-  if (pool === undefined) return { refusal: refused(ERRNO.ENOENT, `pool id '${id}' does not exist`) }
+  if (pool === undefined) return { refusal: refuse(ERRNO.ENOENT, `pool id '${id}' does not exist`) }
   const name = map.poolNames.get(id) ?? ''
   if (pool.snaps.size > 0)
     return {
-      refusal: refused(ERRNO.ENOTSUP, `pool(${id}) already has mon-managed snaps; can't attach pool to fs`),
+      refusal: refuse(ERRNO.ENOTSUP, `pool(${id}) already has mon-managed snaps; can't attach pool to fs`),
     }
-  const taken = release >= SINCE.exclusiveFsPools ? poolInUseRefusal(pool, name, force || overlay) : undefined
-  if (taken !== undefined) return { refusal: taken }
+  const inUseRefusal =
+    release >= SINCE.exclusiveFsPools ? poolInUseRefusal(pool, name, force || overlay) : undefined
+  if (inUseRefusal !== undefined) return { refusal: inUseRefusal }
   const poolLabel = `pool '${name}' (id '${id}')`
   const problem =
     (pool.type === POOL_TYPE.erasure ? erasureProblem(map, pool, poolLabel, use, force) : undefined) ??
@@ -66,7 +67,7 @@ export const checkPool = (
     (!force && pool.applicationMetadata.size > 0 && !pool.applicationMetadata.has(APPLICATION)
       ? ` ${poolLabel} has a non-CephFS application enabled.`
       : undefined)
-  if (problem !== undefined) return { refusal: refused(ERRNO.EINVAL, problem) }
+  if (problem !== undefined) return { refusal: refuse(ERRNO.EINVAL, problem) }
   const isAdvised =
     use !== 'metadata' && pool.pgAutoscaleMode === AUTOSCALE_ON && (pool.flags & POOL_FLAG.BULK) === 0n
   return {

@@ -3,26 +3,26 @@ import type { Filesystem, FsMap } from '../../map/fs-map/fs-map.ts'
 import type { Context, ServiceEffect, ServicePendings } from '../contract.ts'
 import { clusterLog } from '../effects.ts'
 
-export interface Progress {
+export interface TickProgress {
   readonly pendings: ServicePendings
   readonly log: readonly ServiceEffect[]
 }
 
-export type Step = (context: Context, progress: Progress) => Progress
+export type TickStep = (context: Context, progress: TickProgress) => TickProgress
 
 export const withLogLine = (
-  { log }: Progress,
+  { log }: TickProgress,
   pendings: ServicePendings,
   text: string,
   level: 'info' | 'warn' = 'info',
-): Progress => ({ pendings, log: [...log, clusterLog(level, text)] })
+): TickProgress => ({ pendings, log: [...log, clusterLog(level, text)] })
 
-export const mapOf = ({ pendings }: Progress): FsMap => pendings.mdsmap.map
+export const mapOf = ({ pendings }: TickProgress): FsMap => pendings.mdsmap.map
 
-export const overFilesystems = (
-  progress: Progress,
-  run: (progress: Progress, fs: Filesystem) => Progress,
-): Progress =>
+export const foldFilesystems = (
+  progress: TickProgress,
+  run: (progress: TickProgress, fs: Filesystem) => TickProgress,
+): TickProgress =>
   [...mapOf(progress).filesystems.keys()].reduce((next, fscid) => {
     const fs = mapOf(next).filesystems.get(fscid)
     return fs === undefined ? next : run(next, fs)

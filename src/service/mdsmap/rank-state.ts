@@ -19,7 +19,7 @@ import { standbyReplayOf, daemonOfRank } from '../../map/fs-map/mds-map-query.ts
 import type { MMDSBeacon } from '../../message/mds-beacon.ts'
 import type { ServicePendings, Context } from '../contract.ts'
 import { fence } from '../osdmap/osd/fence.ts'
-import { fencedUntil, withDaemonFailed } from './remove-daemon.ts'
+import { blocklistExpiryOf, withDaemonFailed } from './remove-daemon.ts'
 import { withFsMap } from './fs-command.ts'
 import { isTransition } from './transition.ts'
 
@@ -91,7 +91,7 @@ const withDamage = (context: Context, pendings: ServicePendings, { gid, rank }: 
     follower === undefined ? pendings : withDaemonFailed(context, pendings, follower.gid)
   const { map } = withoutFollower.mdsmap
   if (holder !== undefined) {
-    const osdmap = fence(withoutFollower.osdmap, holder.addrs, fencedUntil(context))
+    const osdmap = fence(withoutFollower.osdmap, holder.addrs, blocklistExpiryOf(context))
     return withFsMap({ ...withoutFollower, osdmap }, withDamagedRank(map, holder.gid, osdmap.inc.epoch))
   }
   const { failed, damaged } = expectDefined(map.filesystems.get(fscid), `file system ${fscid}`).mdsMap

@@ -14,7 +14,7 @@ import type { ServicePendings, Context } from '../contract.ts'
 import { fence } from '../osdmap/osd/fence.ts'
 import { withFsMap } from './fs-command.ts'
 
-export const fencedUntil = ({ now, options }: Context): Utime =>
+export const blocklistExpiryOf = ({ now, options }: Context): Utime =>
   addSeconds(utimeOfMs(now), options.float('mon_mds_blocklist_interval'))
 
 export const withDaemonFailed = (
@@ -25,7 +25,7 @@ export const withDaemonFailed = (
   const { map } = pendings.mdsmap
   const { rank, state, addrs } = expectDefined(daemonOf(map, gid), `MDS ${gid}`)
   if (rank < 0 || state === MDS_STATE.STANDBY_REPLAY) return withFsMap(pendings, withoutDaemon(map, gid, 0))
-  const osdmap = fence(pendings.osdmap, addrs, fencedUntil(context))
+  const osdmap = fence(pendings.osdmap, addrs, blocklistExpiryOf(context))
   return withFsMap(
     { ...pendings, osdmap },
     withoutDaemon(map, gid, osdmap.inc.epoch, context.release >= SINCE.failedStartStops),

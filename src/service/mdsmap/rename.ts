@@ -1,7 +1,7 @@
 /** Renames a file system, and updates the tags of its pools. */
 import type { Filesystem } from '../../map/fs-map/fs-map.ts'
 import type { Context, ServicePendings } from '../contract.ts'
-import { withFields } from './fs-command.ts'
+import { withMdsFields } from './fs-command.ts'
 import { withPoolTagged } from './pool-use.ts'
 
 export const withRenamed = (
@@ -13,7 +13,7 @@ export const withRenamed = (
   const { dataPools, metadataPool } = fs.mdsMap
   const tagged = dataPools.reduce(
     (next, pool) => withPoolTagged(context, next, pool, 'data', fsName),
-    withFields(pendings, fs, { fsName }),
+    withMdsFields(pendings, fs, { fsName }),
   )
   return withPoolTagged(context, tagged, metadataPool, 'metadata', fsName)
 }

@@ -10,24 +10,24 @@ import * as E from 'fp-ts/lib/Either.js'
 import { byBigint, sameEntries, sortedEntries } from '../../base/ordered.ts'
 import { decodeFrom } from '../../codec/reader.ts'
 import { decodeStringMap, encodeStringMap } from '../../codec/type/string-map.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import type { FsMap } from '../../map/fs-map/fs-map.ts'
 import { decodeMdsHealth, encodeMdsHealth, type MdsHealth } from '../../codec/type/mds-health.ts'
 import { erase, type Op, put } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { MdsReports } from './state.ts'
 
-const HEALTH = 'mds_health'
-const METADATA = 'mds_metadata'
+const HEALTH_PREFIX = 'mds_health'
+const METADATA_PREFIX = 'mds_metadata'
 const LAST_METADATA = 'last_metadata'
 
-export const storedReports = (store: StoreView): MdsReports => {
-  const bytes = store.get(METADATA, LAST_METADATA)
+export const readStoredReports = (store: StoreView): MdsReports => {
+  const bytes = store.get(METADATA_PREFIX, LAST_METADATA)
   const metadata = bytes === undefined ? undefined : decodeFrom((r) => r.map(r.u64, decodeStringMap), bytes)
   return {
     metadata: metadata !== undefined && E.isRight(metadata) ? metadata.right : new Map(),
     health: new Map(
-      [...store.range(HEALTH)].flatMap(([gid, value]) => {
+      [...store.range(HEALTH_PREFIX)].flatMap(([gid, value]) => {
         const health = decodeFrom(decodeMdsHealth, value)
         return E.isRight(health) && /^\d+$/.test(gid) ? [[BigInt(gid), health.right] as const] : []
       }),
@@ -36,9 +36,9 @@ export const storedReports = (store: StoreView): MdsReports => {
 }
 
 /** Whether any MDS daemon has ever reported metadata. */
-export const hasMdsMetadata = (store: StoreView): boolean => store.has(METADATA, LAST_METADATA)
+export const hasMdsMetadata = (store: StoreView): boolean => store.has(METADATA_PREFIX, LAST_METADATA)
 
-export const mdsHealthBytes = (health: MdsHealth): Buffer => encoded((w) => encodeMdsHealth(w, health))
+export const mdsHealthBytes = (health: MdsHealth): Buffer => toBytes((w) => encodeMdsHealth(w, health))
 
 /** Keeps only the reports of daemons that are in the map. */
 export const reportsOf = ({ health, metadata }: MdsReports, { mdsRoles }: FsMap): MdsReports => ({
@@ -52,17 +52,17 @@ export const putReports = (stored: MdsReports, next: MdsReports): readonly Op[] 
   return [
     ...sortedEntries(health, byBigint)
       .filter(([gid, one]) => stored.health.get(gid) !== one)
-      .map(([gid, one]) => put(HEALTH, gid.toString(), mdsHealthBytes(one))),
+      .map(([gid, one]) => put(HEALTH_PREFIX, gid.toString(), mdsHealthBytes(one))),
     ...[...stored.health.keys()]
       .filter((gid) => !health.has(gid))
-      .map((gid) => erase(HEALTH, gid.toString())),
+      .map((gid) => erase(HEALTH_PREFIX, gid.toString())),
     ...(sameEntries(metadata, stored.metadata)
       ? []
       : [
           put(
-            METADATA,
+            METADATA_PREFIX,
             LAST_METADATA,
-            encoded((w) => w.map(metadata, byBigint, (out, gid) => out.u64(gid), encodeStringMap)),
+            toBytes((w) => w.map(metadata, byBigint, (out, gid) => out.u64(gid), encodeStringMap)),
           ),
         ]),
   ]

@@ -9,7 +9,7 @@
 import { SINCE } from '../../map/release-rule.ts'
 import type { Context } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
-import { type Outcome, refused } from './outcome.ts'
+import { type Outcome, refuse } from './outcome.ts'
 
 // The metric types of MDS_TRIM and MDS_CACHE_OVERSIZED in a beacon.
 const RISKY_METRICS: ReadonlySet<number> = new Set([1, 11])
@@ -18,15 +18,15 @@ const RISKY_METRICS: ReadonlySet<number> = new Set([1, 11])
 export const riskyFailRefusal = (
   { committed, release }: Context,
   gids: Iterable<bigint>,
-  sure: boolean,
+  isConfirmed: boolean,
 ): Outcome | undefined => {
-  if (sure || release < SINCE.confirmedMdsFail) return undefined
+  if (isConfirmed || release < SINCE.confirmedMdsFail) return undefined
   const { health } = committed.mdsmap
   const isAtRisk = [...gids].some((gid) =>
     (health.get(gid) ?? []).some(({ type }) => RISKY_METRICS.has(type)),
   )
   return isAtRisk
-    ? refused(
+    ? refuse(
         ERRNO.EPERM,
         'MDS has one of two health warnings which could extend recovery: MDS_TRIM or MDS_CACHE_OVERSIZED.' +
           ' MDS failover is not recommended since it might cause unexpected file system unavailability.' +

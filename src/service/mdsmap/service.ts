@@ -16,9 +16,14 @@ import { fsHealth } from './health.ts'
 import { prepareLoadTargets } from './load-targets.ts'
 import { reportedFindings } from './metric.ts'
 import { readFsMap } from './read-fs-map.ts'
-import { putReports, reportsOf, storedReports } from './reports.ts'
-import { stampedMap } from './stamp.ts'
-import { INITIAL_MDSMAP_STATE, type MdsmapPending, type MdsmapState, NO_NOTES } from './state.ts'
+import { putReports, reportsOf, readStoredReports } from './reports.ts'
+import { withTimestamps } from './stamp.ts'
+import {
+  INITIAL_MDSMAP_STATE,
+  type MdsmapPending,
+  type MdsmapState,
+  EMPTY_MDS_LEADER_STATE,
+} from './state.ts'
 import { subscribeFsMap } from './subscribe.ts'
 import { mdsSummary } from './summary.ts'
 import { tick } from './tick.ts'
@@ -35,7 +40,7 @@ const updateFromPaxos = ({ store }: Context, state: MdsmapState): MdsmapState =>
     firstCommitted: store.u64('mdsmap', 'first_committed'),
     lastCommitted,
     map: map.right,
-    ...storedReports(store),
+    ...readStoredReports(store),
   }
 }
 
@@ -51,7 +56,7 @@ const createPending = ({ committed }: Context, previous?: MdsmapPending): Mdsmap
     map: { ...map, filesystems: new Map(filesystems), epoch: Number(lastCommitted) + 1 },
     health,
     metadata,
-    notes: previous?.notes ?? NO_NOTES,
+    notes: previous?.notes ?? EMPTY_MDS_LEADER_STATE,
   }
 }
 
@@ -63,7 +68,7 @@ const createInitial = (context: Context): MdsmapPending => {
 const encodePending = (context: Context, pending: MdsmapPending): readonly Op[] => {
   const { map } = pending
   const reports = reportsOf(pending, map)
-  const bytes = fsMapBytes(stampedMap(context, map))
+  const bytes = fsMapBytes(withTimestamps(context, map))
   return [
     ...putVersion(context, 'mdsmap', BigInt(map.epoch), bytes),
     ...putReports(context.committed.mdsmap, reports),
@@ -93,10 +98,10 @@ export const mdsmapService: PaxosService<'mdsmap'> = {
   ),
   subscribe: subscribeFsMap,
   trimTo: ({ committed, options }) => {
-    const keep = BigInt(options.int('mon_max_mdsmap_epochs'))
+    const epochsKept = BigInt(options.int('mon_max_mdsmap_epochs'))
     const { lastCommitted } = committed.mdsmap
     const forced = BigInt(options.int('mon_mds_force_trim_to'))
     const floor = forced > 0n && forced <= lastCommitted ? forced : 0n
-    return lastCommitted - keep > floor ? lastCommitted - keep : floor
+    return lastCommitted - epochsKept > floor ? lastCommitted - epochsKept : floor
   },
 }

@@ -12,7 +12,7 @@ import { SINCE } from '../../map/release-rule.ts'
 import type { Context } from '../contract.ts'
 
 /** Stamps the file systems that changed in this epoch; the others are left as they are. */
-export const stampedMap = ({ now, release }: Context, map: FsMap): FsMap => {
+export const withTimestamps = ({ now, release }: Context, map: FsMap): FsMap => {
   const modified = utimeOfMs(now)
   const filesystems = [...map.filesystems].map(([fscid, fs]): readonly [number, Filesystem] => [
     fscid,

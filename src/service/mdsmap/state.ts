@@ -16,7 +16,7 @@ export interface MdsmapState extends Committed, MdsReports {
 }
 
 /** The leader's in-memory state about daemons, which is not committed. */
-interface MdsNotes {
+interface MdsLeaderState {
   /** Global id → when the daemon's last beacon arrived, on the `steadyMs` clock. */
   readonly beacons: ReadonlyMap<bigint, number>
   /** When this leader last checked for beacon timeouts; 0 for never. */
@@ -26,12 +26,12 @@ interface MdsNotes {
 export interface MdsmapPending extends MdsReports {
   readonly map: FsMap
   /** The leader's in-memory state; not proposed. */
-  readonly notes: MdsNotes
+  readonly notes: MdsLeaderState
 }
 
 export const NO_REPORTS: MdsReports = { health: new Map(), metadata: new Map() }
 
-export const NO_NOTES: MdsNotes = { beacons: new Map(), tickMs: 0 }
+export const EMPTY_MDS_LEADER_STATE: MdsLeaderState = { beacons: new Map(), tickMs: 0 }
 
 export const INITIAL_MDSMAP_STATE: MdsmapState = {
   firstCommitted: 0n,

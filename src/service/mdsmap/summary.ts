@@ -24,11 +24,11 @@ interface AssignedDaemon {
 const assignedDaemons = (map: FsMap): readonly AssignedDaemon[] =>
   [...map.filesystems.values()].flatMap((fs) => [...fs.mdsMap.mdsInfo.values()].map((info) => ({ fs, info })))
 
-const sum = (map: FsMap, count: (fs: Filesystem) => number): number =>
+const sumOverFilesystems = (map: FsMap, count: (fs: Filesystem) => number): number =>
   [...map.filesystems.values()].reduce((total, fs) => total + count(fs), 0)
 
-const countFailed = (map: FsMap): number => sum(map, ({ mdsMap }) => mdsMap.failed.size)
-const countDamaged = (map: FsMap): number => sum(map, ({ mdsMap }) => mdsMap.damaged.size)
+const countFailed = (map: FsMap): number => sumOverFilesystems(map, ({ mdsMap }) => mdsMap.failed.size)
+const countDamaged = (map: FsMap): number => sumOverFilesystems(map, ({ mdsMap }) => mdsMap.damaged.size)
 
 const status = (info: MdsInfo): string =>
   `${mdsStateName(info.state)}${isLaggy(info) ? '(laggy or crashed)' : ''}`
@@ -76,9 +76,9 @@ const printFilesystems = (map: FsMap): string => {
     `${mdsMap.fsName}:${isDegraded(mdsMap) ? `${mdsMap.up.size}/` : ''}${mdsMap.in.size}`
   if (all.length <= FILESYSTEMS_NAMED_MAX) return all.map(counts).join(' ')
   const degraded = all.filter(({ mdsMap }) => isDegraded(mdsMap))
-  const which =
+  const degradedText =
     degraded.length <= FILESYSTEMS_NAMED_MAX ? degraded.map(counts).join('') : `${degraded.length} fs`
-  return `${all.length} fs${degraded.length === 0 ? '' : ` (degraded: ${which})`}`
+  return `${all.length} fs${degraded.length === 0 ? '' : ` (degraded: ${degradedText})`}`
 }
 
 /** Formats the summary like `cephfs:1 {0=a=up:active} 1 up:standby`; empty if there are no file systems and no daemons. */
@@ -113,12 +113,14 @@ export const printDaemonSummary = (map: FsMap): string => {
   if (map.filesystems.size === 0) return ''
   const failed = countFailed(map)
   const standby = map.standbyDaemons.size
-  const following = sum(map, ({ mdsMap }) => countInState(mdsMap, MDS_STATE.STANDBY_REPLAY))
+  const standbyReplayCount = sumOverFilesystems(map, ({ mdsMap }) =>
+    countInState(mdsMap, MDS_STATE.STANDBY_REPLAY),
+  )
   return [
-    `${sum(map, ({ mdsMap }) => mdsMap.up.size)}/${sum(map, ({ mdsMap }) => mdsMap.in.size)} daemons up`,
+    `${sumOverFilesystems(map, ({ mdsMap }) => mdsMap.up.size)}/${sumOverFilesystems(map, ({ mdsMap }) => mdsMap.in.size)} daemons up`,
     failed > 0 ? ` (${failed} failed)` : '',
     standby > 0 ? `, ${standby} standby` : '',
-    following > 0 ? `, ${following} hot standby` : '',
+    standbyReplayCount > 0 ? `, ${standbyReplayCount} hot standby` : '',
   ].join('')
 }
 

@@ -8,7 +8,7 @@
  */
 import { byBigint, byNumber } from '../../base/ordered.ts'
 import type { Filesystem } from '../../map/fs-map/fs-map.ts'
-import { assignStandbyReplay, promote, withDaemon, withMdsMap } from '../../map/fs-map/fs-map-change.ts'
+import { assignStandbyReplay, assignRank, withDaemon, withMdsMap } from '../../map/fs-map/fs-map-change.ts'
 import { availableStandby, replacementFor } from '../../map/fs-map/fs-map-query.ts'
 import { FSCID_NONE, MDS_STATE } from '../../map/fs-map/mds-info.ts'
 import { MDSMAP_FLAG } from '../../map/fs-map/mds-map.ts'
@@ -22,15 +22,15 @@ import {
   isResizeable,
 } from '../../map/fs-map/mds-map-query.ts'
 import type { ServicePendings, UpdateResult, Context } from '../contract.ts'
-import { replace, replaceTimedOut, assignFailedRanks } from './fail-over.ts'
+import { replaceDaemon, replaceTimedOut, assignFailedRanks } from './fail-over.ts'
 import { withFsMap } from './fs-command.ts'
 import { newPendings } from './outcome.ts'
-import { mapOf, overFilesystems, withLogLine, type Progress, type Step } from './progress.ts'
+import { mapOf, foldFilesystems, withLogLine, type TickProgress, type TickStep } from './progress.ts'
 import type { MdsmapPending } from './state.ts'
 
 export const tick = (context: Context, pendings: ServicePendings): UpdateResult => {
   const timedPendings = { ...pendings, mdsmap: withBeaconTimes(context, pendings.mdsmap) }
-  const { pendings: after, log } = STEPS.reduce<Progress>((progress, step) => step(context, progress), {
+  const { pendings: after, log } = STEPS.reduce<TickProgress>((progress, step) => step(context, progress), {
     pendings: timedPendings,
     log: [],
   })
@@ -43,8 +43,8 @@ export const tick = (context: Context, pendings: ServicePendings): UpdateResult 
 const withBeaconTimes = ({ steadyMs, options }: Context, pending: MdsmapPending): MdsmapPending => {
   const { map, notes } = pending
   const pauseMs = 1000 * (options.float('mds_beacon_grace') - options.float('mds_beacon_interval'))
-  const sinceMs = steadyMs - notes.tickMs
-  const isPaused = sinceMs > pauseMs
+  const sinceLastTickMs = steadyMs - notes.tickMs
+  const isPaused = sinceLastTickMs > pauseMs
   const beacons = [...map.mdsRoles.keys()].map(
     (gid) => [gid, isPaused ? steadyMs : (notes.beacons.get(gid) ?? steadyMs)] as const,
   )
@@ -52,8 +52,8 @@ const withBeaconTimes = ({ steadyMs, options }: Context, pending: MdsmapPending)
 }
 
 /** Sets an unset standby_count_wanted to 1 once an active file system has a standby. */
-const initStandbyCount: Step = (_context, progress) =>
-  overFilesystems(progress, (next, { fscid, mdsMap }) => {
+const initStandbyCount: TickStep = (_context, progress) =>
+  foldFilesystems(progress, (next, { fscid, mdsMap }) => {
     const map = mapOf(next)
     const standbys = map.standbyDaemons.size + countInState(mdsMap, MDS_STATE.STANDBY_REPLAY)
     return mdsMap.standbyCountWanted === -1 && countInState(mdsMap, MDS_STATE.ACTIVE) > 0 && standbys > 0
@@ -62,8 +62,8 @@ const initStandbyCount: Step = (_context, progress) =>
   })
 
 /** Replaces daemons with standbys that have a higher affinity for the file system (`mds_join_fs`), one daemon at a time. */
-const preferHigherAffinity: Step = (context, progress) =>
-  overFilesystems(progress, (next, fs) => {
+const preferHigherAffinity: TickStep = (context, progress) =>
+  foldFilesystems(progress, (next, fs) => {
     const { fscid, mdsMap } = fs
     if (!isJoinable(mdsMap) || !isResizeable(mdsMap)) return next
     const lowAffinity = [...mdsMap.mdsInfo.values()].filter(
@@ -80,24 +80,24 @@ const preferHigherAffinity: Step = (context, progress) =>
       if (!isBetter) continue
       const what = isFollower ? 'standby-replay' : 'active'
       const text = `Dropping low affinity ${what} daemon mds.${info.name} in favor of higher affinity standby.`
-      return replace(context, withLogLine(next, next.pendings, text), info, fs)
+      return replaceDaemon(context, withLogLine(next, next.pendings, text), info, fs)
     }
     return next
   })
 
-const resize: Step = ({ committed }, progress) =>
-  overFilesystems(progress, (next, fs) => {
+const resizeFilesystems: TickStep = ({ committed }, progress) =>
+  foldFilesystems(progress, (next, fs) => {
     const { fscid, mdsMap } = fs
     const before = committed.mdsmap.map.filesystems.get(fscid)
     if (before === undefined || !isResizeable(before.mdsMap) || !isResizeable(mdsMap)) return next
-    if (mdsMap.in.size < mdsMap.maxMds) return isJoinable(mdsMap) ? grow(next, fs) : next
+    if (mdsMap.in.size < mdsMap.maxMds) return isJoinable(mdsMap) ? addRank(next, fs) : next
     const last = daemonOfRank(mdsMap, Math.max(...mdsMap.in))
     if (mdsMap.in.size <= mdsMap.maxMds || last?.state !== MDS_STATE.ACTIVE) return next
     const stopping = withDaemon(mapOf(next), last.gid, { state: MDS_STATE.STOPPING })
     return withLogLine(next, withFsMap(next.pendings, stopping), `stopping daemon mds.${last.name}`)
   })
 
-const grow = (progress: Progress, fs: Filesystem): Progress => {
+const addRank = (progress: TickProgress, fs: Filesystem): TickProgress => {
   const { fscid, mdsMap } = fs
   let rank = 0
   while (mdsMap.in.has(rank)) rank++
@@ -107,12 +107,12 @@ const grow = (progress: Progress, fs: Filesystem): Progress => {
   const text =
     `daemon mds.${standby.name} assigned to filesystem ${mdsMap.fsName} as rank ${rank}` +
     ` (now has ${mdsMap.in.size + 1} ranks)`
-  return withLogLine(progress, withFsMap(progress.pendings, promote(map, standby.gid, fscid, rank)), text)
+  return withLogLine(progress, withFsMap(progress.pendings, assignRank(map, standby.gid, fscid, rank)), text)
 }
 
 /** Assigns standby-replay daemons. None are assigned while a rank recovers, because its journal may be in migration. */
-const assignFollowers: Step = (_context, progress) =>
-  overFilesystems(progress, (next, { fscid, mdsMap }) => {
+const assignStandbyReplayDaemons: TickStep = (_context, progress) =>
+  foldFilesystems(progress, (next, { fscid, mdsMap }) => {
     if (!isJoinable(mdsMap) || !hasFlag(mdsMap, MDSMAP_FLAG.ALLOW_STANDBY_REPLAY) || !isResizeable(mdsMap))
       return next
     const ranks = [...mdsMap.in].filter((rank) => isFollowable(mdsMap, rank)).sort(byNumber)
@@ -131,11 +131,11 @@ const assignFollowers: Step = (_context, progress) =>
 
 // Differs (safe): The failed ranks of all file systems are given to standbys before any standby becomes a standby-replay daemon. Ceph
 // handles one file system after another, which can leave a later one offline.
-const STEPS: readonly Step[] = [
+const STEPS: readonly TickStep[] = [
   initStandbyCount,
   replaceTimedOut,
   preferHigherAffinity,
-  resize,
+  resizeFilesystems,
   assignFailedRanks,
-  assignFollowers,
+  assignStandbyReplayDaemons,
 ]

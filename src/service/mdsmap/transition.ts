@@ -6,7 +6,7 @@
  */
 import { MDS_STATE } from '../../map/fs-map/mds-info.ts'
 
-const NEXT: ReadonlyMap<number, readonly number[]> = new Map<number, readonly number[]>([
+const NEXT_STATES: ReadonlyMap<number, readonly number[]> = new Map<number, readonly number[]>([
   [MDS_STATE.CREATING, [MDS_STATE.ACTIVE]],
   [MDS_STATE.STARTING, [MDS_STATE.ACTIVE]],
   [MDS_STATE.REPLAY, [MDS_STATE.RESOLVE, MDS_STATE.RECONNECT]],
@@ -19,4 +19,4 @@ const NEXT: ReadonlyMap<number, readonly number[]> = new Map<number, readonly nu
 
 /** Whether a daemon in state `from` may change to state `to`. */
 export const isTransition = (from: number, to: number): boolean =>
-  from === to || NEXT.get(from)?.includes(to) === true
+  from === to || NEXT_STATES.get(from)?.includes(to) === true

@@ -4,7 +4,7 @@
  * Limits: NAME_CHARS_MAX characters per name, CLIENTS_MAX clients, BYTES_MAX for each stored part.
  * Differs (refuses): an invalid manager beacon, such as one in the name of another manager, is logged and ignored.
  */
-import { type Writer, encoded } from '../../codec/writer.ts'
+import { type Writer, toBytes } from '../../codec/writer.ts'
 import { encodeStringMap } from '../../codec/type/string-map.ts'
 import type { MgrMap } from '../../map/mgr-map/mgr-map.ts'
 import { encodeModuleInfo } from '../../map/mgr-map/module-info.ts'
@@ -54,11 +54,11 @@ export const beaconContentError = (m: MMgrBeacon): string | undefined => {
     commands: (w) => w.array(m.commandDescs, encodeMonCommand),
   }
   for (const part of ['metadata', 'services', 'modules', 'commands'] as const) {
-    const { length } = encoded(parts[part])
+    const { length } = toBytes(parts[part])
     if (length > BYTES_MAX[part]) return `its ${part} take ${length} bytes, more than ${BYTES_MAX[part]}`
   }
-  const wrong = m.commandDescs.findIndex((command) => !isCommand(command))
-  return wrong < 0 ? undefined : `entry ${wrong} of its command table is not a command`
+  const invalidIndex = m.commandDescs.findIndex((command) => !isCommand(command))
+  return invalidIndex < 0 ? undefined : `entry ${invalidIndex} of its command table is not a command`
 }
 
 const isCommand = ({ signature, module, perms }: MonCommand): boolean => {

@@ -7,14 +7,14 @@
 import { sameEntries, withEntry, withoutEntry } from '../../base/ordered.ts'
 import { sameAddrvec } from '../../codec/type/entity-addr.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import { EMPTY_MGR_MAP, isMgrDown, type MgrClientAddrs } from '../../map/mgr-map/mgr-map.ts'
 import { encodeModuleInfo, type ModuleInfo } from '../../map/mgr-map/module-info.ts'
 import type { MMgrBeacon } from '../../message/mgr-beacon.ts'
 import type { Request, ServiceEffect, ServicePendings, UpdateResult, Context } from '../contract.ts'
-import { clusterLog, ignored, rejectedAsInvalid } from '../effects.ts'
+import { clusterLog, ignoreRequest, rejectAsInvalid } from '../effects.ts'
 import { beaconContentError, beaconSenderError } from './beacon-check.ts'
-import { dropActive, dropStandby, type Managers, withMap } from './fail-over.ts'
+import { dropActive, dropStandby, type FailoverPendings, withMap } from './fail-over.ts'
 import type { MgrPending } from './state.ts'
 
 interface BeaconResult<T> {
@@ -36,21 +36,22 @@ export const prepareBeacon = (
   m: MMgrBeacon,
 ): UpdateResult => {
   const senderError = beaconSenderError(context, pendings.mgr.map, request.session, m)
-  if (senderError !== undefined) return rejectedAsInvalid(request, senderError)
+  if (senderError !== undefined) return rejectAsInvalid(request, senderError)
   // Differs (safe): A late beacon of a replaced manager does not affect a successor with the same name. Ceph drops the successor.
   if (m.available && m.gid !== pendings.mgr.map.activeGid)
     return {
       _tag: 'Replied',
       effects: [{ _tag: 'Reply', request, message: { _tag: 'MMgrMap', map: NULL_MAP } }],
     }
-  const restarted = dropEarlier(context, pendings, m)
+  const restarted = dropPreviousInstance(context, pendings, m)
   const { mgr, osdmap } = restarted.updated
   const { updated, effects } = applyBeacon(context, mgr, m)
   const notes = { ...updated.notes, beacons: withEntry(updated.notes.beacons, m.gid, context.steadyMs) }
   const withBeaconTime = { ...updated, notes }
-  if (updated.map === pendings.mgr.map) return { ...ignored(request), pendings: { mgr: withBeaconTime } }
+  if (updated.map === pendings.mgr.map)
+    return { ...ignoreRequest(request), pendings: { mgr: withBeaconTime } }
   const contentError = beaconContentError(m)
-  if (contentError !== undefined) return rejectedAsInvalid(request, contentError)
+  if (contentError !== undefined) return rejectAsInvalid(request, contentError)
   return {
     _tag: 'Prepared',
     pendings: { mgr: withBeaconTime, ...(osdmap === pendings.osdmap ? {} : { osdmap }) },
@@ -60,13 +61,13 @@ export const prepareBeacon = (
 }
 
 /** Drops the previous entry of a restarted manager, which has a known name and a new global id. */
-const dropEarlier = (
+const dropPreviousInstance = (
   context: Context,
   { mgr, osdmap }: ServicePendings,
   m: MMgrBeacon,
-): BeaconResult<Managers> => {
+): BeaconResult<FailoverPendings> => {
   const { activeName, activeGid, standbys } = mgr.map
-  const active: BeaconResult<Managers> =
+  const active: BeaconResult<FailoverPendings> =
     activeGid !== 0n && activeName === m.name && activeGid !== m.gid
       ? {
           updated: dropActive(context, { mgr, osdmap }),
@@ -153,4 +154,4 @@ const sameClients = (a: readonly MgrClientAddrs[], b: readonly MgrClientAddrs[])
   a.every((client, i) => client.name === b[i]?.name && sameAddrvec(client.addrs, b[i].addrs))
 
 const sameModules = (a: readonly ModuleInfo[], b: readonly ModuleInfo[]): boolean =>
-  a === b || encoded((w) => w.array(a, encodeModuleInfo)).equals(encoded((w) => w.array(b, encodeModuleInfo)))
+  a === b || toBytes((w) => w.array(a, encodeModuleInfo)).equals(toBytes((w) => w.array(b, encodeModuleInfo)))

@@ -14,7 +14,7 @@ import { fence } from '../osdmap/osd/fence.ts'
 import type { MgrPending } from './state.ts'
 
 /** The pending values that a failover changes: a new osdmap is proposed together with the mgrmap. */
-export type Managers = Pick<ServicePendings, 'mgr' | 'osdmap'>
+export type FailoverPendings = Pick<ServicePendings, 'mgr' | 'osdmap'>
 
 export const withMap = (mgr: MgrPending, change: Partial<MgrMap>): MgrPending => ({
   ...mgr,
@@ -27,7 +27,7 @@ const forgetBeacons = (mgr: MgrPending, gid: bigint): MgrPending => ({
 })
 
 /** Removes the active manager; there must be one. */
-export const dropActive = (context: Context, { mgr, osdmap }: Managers): Managers => {
+export const dropActive = (context: Context, { mgr, osdmap }: FailoverPendings): FailoverPendings => {
   const { map } = mgr
   expectDefined(map.activeGid === 0n ? undefined : map, 'an active manager to drop')
   const until = addSeconds(utimeOfMs(context.now), context.options.float('mon_mgr_blocklist_interval'))

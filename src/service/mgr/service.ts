@@ -10,7 +10,7 @@ import { invariant } from '../../base/assert.ts'
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import { decodeFrom } from '../../codec/reader.ts'
 import { decodeStringMap, encodeStringMap } from '../../codec/type/string-map.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import { decodeMgrMap, initialMgrMap, mgrMapBytes, mgrMapOfRelease } from '../../map/mgr-map/mgr-map.ts'
 import {
   COMMAND_FLAG,
@@ -26,13 +26,13 @@ import type { PaxosService, Context } from '../contract.ts'
 import { putHealth, putVersion } from '../encode.ts'
 import { prepareBeacon } from './beacon.ts'
 import { mgrHealth } from './health.ts'
-import { INITIAL_MGR_STATE, type MgrNotes, type MgrPending, type MgrState } from './state.ts'
+import { INITIAL_MGR_STATE, type MgrLeaderState, type MgrPending, type MgrState } from './state.ts'
 import { printMgrSummary } from './summary.ts'
 import { onActive, tick } from './tick.ts'
 import { dispatchMessages } from '../message-handler.ts'
 
 const COMMAND_DESCS = 'mgr_command_descs'
-const METADATA = 'mgr_metadata'
+const METADATA_PREFIX = 'mgr_metadata'
 const EVER_HAD_ACTIVE = 'ever_had_active_mgr'
 
 const readCommandDescs = ({ store, release }: Context): readonly MonCommand[] => {
@@ -43,7 +43,7 @@ const readCommandDescs = ({ store, release }: Context): readonly MonCommand[] =>
 
 const readMetadata = (store: StoreView): MgrState['metadata'] =>
   new Map(
-    [...store.range(METADATA)].flatMap(([name, bytes]) => {
+    [...store.range(METADATA_PREFIX)].flatMap(([name, bytes]) => {
       const fields = decodeFrom(decodeStringMap, bytes)
       return E.isRight(fields) ? [[name, fields.right] as const] : []
     }),
@@ -68,7 +68,7 @@ const updateFromPaxos = (context: Context, state: MgrState): MgrState => {
   }
 }
 
-const newNotes = ({ steadyMs }: Context): MgrNotes => ({ beacons: new Map(), tickMs: steadyMs })
+const newLeaderState = ({ steadyMs }: Context): MgrLeaderState => ({ beacons: new Map(), tickMs: steadyMs })
 
 const createInitial = (context: Context): MgrPending => ({
   map: initialMgrMap(
@@ -80,7 +80,7 @@ const createInitial = (context: Context): MgrPending => ({
   ),
   commandDescs: mgrCommands(context.release),
   metadata: new Map(),
-  notes: newNotes(context),
+  notes: newLeaderState(context),
 })
 
 const createPending = (context: Context, previous?: MgrPending): MgrPending => {
@@ -89,7 +89,7 @@ const createPending = (context: Context, previous?: MgrPending): MgrPending => {
     map: mgrMapOfRelease({ ...map, epoch: map.epoch + 1 }, context.release),
     commandDescs: undefined,
     metadata: new Map(),
-    notes: previous?.notes ?? newNotes(context),
+    notes: previous?.notes ?? newLeaderState(context),
   }
 }
 
@@ -101,13 +101,13 @@ const metadataOps = ({ metadata }: MgrPending): readonly Op[] => {
         ? []
         : [
             put(
-              METADATA,
+              METADATA_PREFIX,
               name,
-              encoded((w) => encodeStringMap(w, fields)),
+              toBytes((w) => encodeStringMap(w, fields)),
             ),
           ],
     ),
-    ...entries.flatMap(([name, fields]) => (fields === undefined ? [erase(METADATA, name)] : [])),
+    ...entries.flatMap(([name, fields]) => (fields === undefined ? [erase(METADATA_PREFIX, name)] : [])),
   ]
 }
 
@@ -118,7 +118,7 @@ const commandOps = ({ commandDescs }: MgrPending): readonly Op[] => {
     put(
       COMMAND_DESCS,
       '',
-      encoded((w) => w.array(marked, encodeMonCommand)),
+      toBytes((w) => w.array(marked, encodeMonCommand)),
     ),
   ]
 }
@@ -159,8 +159,8 @@ export const mgrService: PaxosService<'mgr'> = {
       : { messages: [{ _tag: 'MMgrMap', map }], next: BigInt(map.epoch) + 1n }
   },
   trimTo: ({ committed, options }) => {
-    const keep = BigInt(options.int('mon_max_mgrmap_epochs'))
+    const epochsKept = BigInt(options.int('mon_max_mgrmap_epochs'))
     const { lastCommitted } = committed.mgr
-    return lastCommitted > keep ? lastCommitted - keep : 0n
+    return lastCommitted > epochsKept ? lastCommitted - epochsKept : 0n
   },
 }

@@ -18,7 +18,7 @@ export interface MgrState extends Committed {
 }
 
 /** The leader's in-memory state about managers, which is not committed. */
-export interface MgrNotes {
+export interface MgrLeaderState {
   /** Global id → when the manager's last beacon arrived, on the `steadyMs` clock. */
   readonly beacons: ReadonlyMap<bigint, number>
   /** When this leader last checked for beacon timeouts. */
@@ -32,7 +32,7 @@ export interface MgrPending {
   /** Daemon name → the metadata that it reports; undefined erases the stored metadata. */
   readonly metadata: ReadonlyMap<string, StringMap | undefined>
   /** The leader's in-memory state; not proposed. */
-  readonly notes: MgrNotes
+  readonly notes: MgrLeaderState
 }
 
 export const INITIAL_MGR_STATE: MgrState = {

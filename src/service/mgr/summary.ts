@@ -15,15 +15,15 @@ export const mgrSummaryJson = (map: MgrMap): JsonRecord => ({
 })
 
 // eslint-disable-next-line no-restricted-syntax -- The map has the time of day.
-const since = (ms: number, now: number): string => `since ${printTimespan(Math.max(0, now - ms))}`
+const printSince = (ms: number, now: number): string => `since ${printTimespan(Math.max(0, now - ms))}`
 
 /** Summarizes the managers in one line. `now` is in milliseconds since 1970. */
 export const printMgrSummary = (map: MgrMap, now: number): string => {
-  const changed = map.activeChange.sec === 0 ? undefined : since(msOfUtime(map.activeChange), now)
+  const sinceText = map.activeChange.sec === 0 ? undefined : printSince(msOfUtime(map.activeChange), now)
   const active =
     map.activeGid === 0n
-      ? `no daemons active${changed === undefined ? '' : ` (${changed})`}`
-      : `${map.activeName}(active${map.available ? '' : ', starting'}${changed === undefined ? '' : `, ${changed}`})`
+      ? `no daemons active${sinceText === undefined ? '' : ` (${sinceText})`}`
+      : `${map.activeName}(active${map.available ? '' : ', starting'}${sinceText === undefined ? '' : `, ${sinceText}`})`
   const standbys = [...map.standbys.values()].map((s) => s.name)
   return active + (standbys.length === 0 ? '' : `, standbys: ${standbys.join(', ')}`)
 }

@@ -8,8 +8,15 @@ import { alwaysOnModulesOf, type MgrMap } from '../../map/mgr-map/mgr-map.ts'
 import { storedHealth } from '../health/gather.ts'
 import type { ServiceEffect, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { clusterLog } from '../effects.ts'
-import { extraForOthersMs } from '../grace.ts'
-import { dropActive, dropStandby, type Managers, promoteStandby, promotionLog, withMap } from './fail-over.ts'
+import { extraMgrMdsGraceMs } from '../grace.ts'
+import {
+  dropActive,
+  dropStandby,
+  type FailoverPendings,
+  promoteStandby,
+  promotionLog,
+  withMap,
+} from './fail-over.ts'
 import { mgrHealth } from './health.ts'
 import type { MgrPending } from './state.ts'
 
@@ -35,8 +42,8 @@ export const tick = (context: Context, pendings: ServicePendings): UpdateResult 
 const withBeaconTimes = ({ steadyMs, options }: Context, mgr: MgrPending): MgrPending => {
   const { map, notes } = mgr
   const graceMs = options.ms('mon_mgr_beacon_grace')
-  const sinceMs = steadyMs - notes.tickMs
-  const paused = sinceMs > graceMs - options.ms('mgr_tick_period')
+  const sinceLastTickMs = steadyMs - notes.tickMs
+  const paused = sinceLastTickMs > graceMs - options.ms('mgr_tick_period')
   const gids = [...(map.activeGid === 0n ? [] : [map.activeGid]), ...map.standbys.keys()]
   const lastBeaconMs = (gid: bigint): number => (paused ? steadyMs : (notes.beacons.get(gid) ?? steadyMs))
   return {
@@ -45,12 +52,12 @@ const withBeaconTimes = ({ steadyMs, options }: Context, mgr: MgrPending): MgrPe
   }
 }
 
-type FailoverResult = Managers & { readonly effects: readonly ServiceEffect[] }
+type FailoverResult = FailoverPendings & { readonly effects: readonly ServiceEffect[] }
 
-const dropTimedOut = (context: Context, managers: Managers): FailoverResult => {
+const dropTimedOut = (context: Context, managers: FailoverPendings): FailoverResult => {
   const { beacons } = managers.mgr.notes
   const cutoff =
-    context.steadyMs - context.options.ms('mon_mgr_beacon_grace') - extraForOthersMs(context.load)
+    context.steadyMs - context.options.ms('mon_mgr_beacon_grace') - extraMgrMdsGraceMs(context.load)
   const isSilent = (gid: bigint): boolean => (beacons.get(gid) ?? context.steadyMs) < cutoff
   // Silent standbys are dropped first, so that none of them takes over.
   const silent = [...managers.mgr.map.standbys.keys()].filter(isSilent)

@@ -12,8 +12,8 @@ import { poolUsage, type PoolUsage } from './pool-usage.ts'
 
 const KB = 1024n
 
-const left = (heading: string): Column => ({ heading, align: 'left' })
-const right = (heading: string): Column => ({ heading, align: 'right' })
+const leftColumn = (heading: string): Column => ({ heading, align: 'left' })
+const rightColumn = (heading: string): Column => ({ heading, align: 'right' })
 
 const used = (s: StoreStatfs): bigint => s.total - s.available - s.internallyReserved
 const usedRatio = (s: StoreStatfs): number =>
@@ -107,12 +107,12 @@ export const dfJson = (context: Context, verbose: boolean): JsonRecord => {
 }
 
 const RAW_COLUMNS = [
-  left('CLASS'),
-  right('SIZE'),
-  right('AVAIL'),
-  right('USED'),
-  right('RAW USED'),
-  right('%RAW USED'),
+  leftColumn('CLASS'),
+  rightColumn('SIZE'),
+  rightColumn('AVAIL'),
+  rightColumn('USED'),
+  rightColumn('RAW USED'),
+  rightColumn('%RAW USED'),
 ]
 
 // Source: ceph src/mon/PGMap.cc percentify.
@@ -131,19 +131,21 @@ const rawRow = (name: string, { statfs }: OsdStat): readonly string[] => [
 ]
 
 const poolColumns = (verbose: boolean): readonly Column[] => {
-  const detail = verbose ? [right('(DATA)'), right('(OMAP)')] : []
+  const detail = verbose ? [rightColumn('(DATA)'), rightColumn('(OMAP)')] : []
   return [
-    left('POOL'),
-    right('ID'),
-    right('PGS'),
-    right('STORED'),
+    leftColumn('POOL'),
+    rightColumn('ID'),
+    rightColumn('PGS'),
+    rightColumn('STORED'),
     ...detail,
-    right('OBJECTS'),
-    right('USED'),
+    rightColumn('OBJECTS'),
+    rightColumn('USED'),
     ...detail,
-    right('%USED'),
-    right('MAX AVAIL'),
-    ...(verbose ? ['QUOTA OBJECTS', 'QUOTA BYTES', 'DIRTY', 'USED COMPR', 'UNDER COMPR'].map(right) : []),
+    rightColumn('%USED'),
+    rightColumn('MAX AVAIL'),
+    ...(verbose
+      ? ['QUOTA OBJECTS', 'QUOTA BYTES', 'DIRTY', 'USED COMPR', 'UNDER COMPR'].map(rightColumn)
+      : []),
   ]
 }
 

@@ -37,7 +37,7 @@ export const updateAvailability = (
 ): PoolAvailabilities => {
   // While tracking is off, time counts neither as uptime nor as downtime.
   if (!options.bool(TRACKING_OPTION))
-    return before.size === 0 ? before : mapPools(before, (pool) => paused(pool, now))
+    return before.size === 0 ? before : mapPools(before, (pool) => withoutElapsedTime(pool, now))
   const { map }: { readonly map: OsdMap } = committed.osdmap
   const counted = [...unavailablePgs].flatMap(([id, pgs]) => {
     const name = map.poolNames.get(id)
@@ -57,7 +57,7 @@ const mapPools = (
   change: (pool: PoolAvailability) => PoolAvailability,
 ): PoolAvailabilities => new Map([...pools].map(([id, pool]) => [id, change(pool)]))
 
-const paused = (pool: PoolAvailability, nowMs: number): PoolAvailability => {
+const withoutElapsedTime = (pool: PoolAvailability, nowMs: number): PoolAvailability => {
   const now = utimeOfMs(nowMs)
   return { ...pool, lastUptime: now, lastDowntime: now }
 }

@@ -29,8 +29,8 @@ export interface PoolUsage {
 }
 
 const f32 = Math.fround
-const float = (n: bigint): number => f32(Number(n))
-const whole = (n: number): bigint => (Number.isFinite(n) ? BigInt(Math.trunc(n)) : 0n)
+const toFloat32 = (n: bigint): number => f32(Number(n))
+const truncateToBigint = (n: number): bigint => (Number.isFinite(n) ? BigInt(Math.trunc(n)) : 0n)
 
 /** Whether every OSD reports its space usage per pool. */
 export const isPerPool = ({ osdSum }: PgMapDigest): boolean => osdSum.numOsds === osdSum.numPerPoolOsds
@@ -51,7 +51,7 @@ const availRawOf = (map: OsdMap, digest: PgMapDigest, pool: Pool): bigint => {
 
 /** Returns how much users may still store in a pool that is not degraded. Source: PGMapDigest::get_pool_free_space. */
 export const freeSpace = (map: OsdMap, digest: PgMapDigest, pool: Pool): bigint =>
-  whole(f32(float(availRawOf(map, digest, pool)) / rawUsedRate(map, pool)))
+  truncateToBigint(f32(toFloat32(availRawOf(map, digest, pool)) / rawUsedRate(map, pool)))
 
 export const poolUsage = (
   map: OsdMap,
@@ -64,17 +64,18 @@ export const poolUsage = (
   const perPool = isPerPool(digest)
   const perPoolOmap = digest.osdSum.numOsds === digest.osdSum.numPerPoolOmapOsds
   const copies = stats.numObjectCopies
-  const present =
+  const presentCopyRatio =
     copies > 0n && release < SINCE.unscaledPoolUsage
-      ? f32(float(copies - stats.numObjectsDegraded) / float(copies))
+      ? f32(toFloat32(copies - stats.numObjectsDegraded) / toFloat32(copies))
       : 1
-  const rate = f32(rawUsedRate(map, pool) * present)
-  const byRate = (bytes: bigint): bigint => (rate === 0 ? 0n : whole(f32(float(bytes) / rate)))
-  const counted = stats.numBytes + stats.numBytesHitSetArchive
-  const usedData = perPool ? storeStats.allocated : counted
+  const rate = f32(rawUsedRate(map, pool) * presentCopyRatio)
+  const divideByRate = (bytes: bigint): bigint =>
+    rate === 0 ? 0n : truncateToBigint(f32(toFloat32(bytes) / rate))
+  const logicalBytes = stats.numBytes + stats.numBytesHitSetArchive
+  const usedData = perPool ? storeStats.allocated : logicalBytes
   const usedOmap = perPoolOmap ? storeStats.omapAllocated : stats.numOmapBytes
-  const storedData = perPool ? byRate(storeStats.dataStored) : counted
-  const storedOmap = perPoolOmap ? byRate(storeStats.omapAllocated) : stats.numOmapBytes
+  const storedData = perPool ? divideByRate(storeStats.dataStored) : logicalBytes
+  const storedOmap = perPoolOmap ? divideByRate(storeStats.omapAllocated) : stats.numOmapBytes
   const used = usedData + usedOmap
   const availRaw = availRawOf(map, digest, pool)
   return {
@@ -82,9 +83,9 @@ export const poolUsage = (
     storedOmap,
     usedData,
     usedOmap,
-    storedRaw: whole(f32(float(storedData + storedOmap) * rate)),
+    storedRaw: truncateToBigint(f32(toFloat32(storedData + storedOmap) * rate)),
     availRaw,
-    maxAvail: byRate(availRaw),
-    usedRatio: availRaw > 0n ? f32(float(used) / float(used + availRaw)) : used > 0n ? 1 : 0,
+    maxAvail: divideByRate(availRaw),
+    usedRatio: availRaw > 0n ? f32(toFloat32(used) / toFloat32(used + availRaw)) : used > 0n ? 1 : 0,
   }
 }

@@ -10,34 +10,34 @@ import type { ObjectStatSum } from '../../map/pg-map-digest/object-stat-sum.ts'
 import type { PgMapDigest } from '../../map/pg-map-digest/pg-map-digest.ts'
 
 interface ObjectProblem {
-  readonly word: 'degraded' | 'misplaced' | 'unfound'
+  readonly kind: 'degraded' | 'misplaced' | 'unfound'
   readonly count: bigint
   readonly total: bigint
 }
 
 const objectProblems = ({ pgSum: { stats } }: PgMapDigest): readonly ObjectProblem[] => {
   const all: readonly ObjectProblem[] = [
-    { word: 'degraded', count: stats.numObjectsDegraded, total: stats.numObjectCopies },
-    { word: 'misplaced', count: stats.numObjectsMisplaced, total: stats.numObjectCopies },
-    { word: 'unfound', count: stats.numObjectsUnfound, total: stats.numObjects },
+    { kind: 'degraded', count: stats.numObjectsDegraded, total: stats.numObjectCopies },
+    { kind: 'misplaced', count: stats.numObjectsMisplaced, total: stats.numObjectCopies },
+    { kind: 'unfound', count: stats.numObjectsUnfound, total: stats.numObjects },
   ]
   return all.filter(({ count, total }) => count !== 0n && total > 0n)
 }
 
 export const objectProblemsJson = (digest: PgMapDigest): JsonRecord =>
   Object.fromEntries<Json>(
-    objectProblems(digest).flatMap(({ word, count, total }): readonly (readonly [string, Json])[] => [
-      [`${word}_objects`, count],
-      [`${word}_total`, total],
+    objectProblems(digest).flatMap(({ kind, count, total }): readonly (readonly [string, Json])[] => [
+      [`${kind}_objects`, count],
+      [`${kind}_total`, total],
       // Computed from the percentage, so that the last digit is rounded as in Ceph.
-      [`${word}_ratio`, jsonFloat(((Number(count) / Number(total)) * 100) / 100)],
+      [`${kind}_ratio`, jsonFloat(((Number(count) / Number(total)) * 100) / 100)],
     ]),
   )
 
 export const printObjectProblems = (digest: PgMapDigest): readonly string[] =>
   objectProblems(digest).map(
-    ({ word, count, total }) =>
-      `${count}/${total} objects ${word} (${((Number(count) / Number(total)) * 100).toFixed(3)}%)`,
+    ({ kind, count, total }) =>
+      `${count}/${total} objects ${kind} (${((Number(count) / Number(total)) * 100).toFixed(3)}%)`,
   )
 
 /** One rate. JSON output shows `value` under `key`; plain output shows `text`, unless it is empty. */
@@ -73,12 +73,12 @@ const clientRates = (digest: PgMapDigest, sum: ObjectStatSum): readonly Rate[] =
 }
 
 const recoveryRates = (digest: PgMapDigest, sum: ObjectStatSum): readonly Rate[] => {
-  const { numObjectsRecovered: objects, numBytesRecovered: bytes, numKeysRecovered: keys } = sum
-  if (objects <= 0n && bytes <= 0n && keys <= 0n) return []
+  const { numObjectsRecovered: objects, numBytesRecovered: byteRates, numKeysRecovered: keys } = sum
+  if (objects <= 0n && byteRates <= 0n && keys <= 0n) return []
   const rate = perSecond(digest)
   return [
     { key: 'recovering_objects_per_sec', value: rate(objects), text: '' },
-    { key: 'recovering_bytes_per_sec', value: rate(bytes), text: `${printBytes(rate(bytes))}/s` },
+    { key: 'recovering_bytes_per_sec', value: rate(byteRates), text: `${printBytes(rate(byteRates))}/s` },
     {
       key: 'recovering_keys_per_sec',
       value: rate(keys),
@@ -86,26 +86,26 @@ const recoveryRates = (digest: PgMapDigest, sum: ObjectStatSum): readonly Rate[]
     },
     {
       key: 'num_objects_recovered',
-      value: positive(objects),
+      value: clampToZero(objects),
       text: `${printCount(rate(objects))} objects/s`,
     },
-    { key: 'num_bytes_recovered', value: positive(bytes), text: '' },
-    { key: 'num_keys_recovered', value: positive(keys), text: '' },
+    { key: 'num_bytes_recovered', value: clampToZero(byteRates), text: '' },
+    { key: 'num_keys_recovered', value: clampToZero(keys), text: '' },
   ]
 }
 
-const positive = (n: bigint): bigint => (n > 0n ? n : 0n)
+const clampToZero = (n: bigint): bigint => (n > 0n ? n : 0n)
 
 const cacheRates = (digest: PgMapDigest, sum: ObjectStatSum): readonly Rate[] => {
   const rate = perSecond(digest)
-  const bytes = (key: string, count: bigint, kb: bigint, word: string): readonly Rate[] =>
-    count > 0n ? [{ key, value: rate(kb * KB), text: `${printBytes(rate(kb * KB))}/s ${word}` }] : []
-  const pgCounts = (key: string, count: bigint, word: string): readonly Rate[] =>
-    count > 0n ? [{ key, value: count, text: `${printCount(count)} PGs ${word}` }] : []
+  const byteRates = (key: string, count: bigint, kb: bigint, kind: string): readonly Rate[] =>
+    count > 0n ? [{ key, value: rate(kb * KB), text: `${printBytes(rate(kb * KB))}/s ${kind}` }] : []
+  const pgCounts = (key: string, count: bigint, kind: string): readonly Rate[] =>
+    count > 0n ? [{ key, value: count, text: `${printCount(count)} PGs ${kind}` }] : []
   const promoted = rate(sum.numPromote)
   return [
-    ...bytes('flush_bytes_sec', sum.numFlush, sum.numFlushKb, 'flush'),
-    ...bytes('evict_bytes_sec', sum.numEvict, sum.numEvictKb, 'evict'),
+    ...byteRates('flush_bytes_sec', sum.numFlush, sum.numFlushKb, 'flush'),
+    ...byteRates('evict_bytes_sec', sum.numEvict, sum.numEvictKb, 'evict'),
     ...(sum.numPromote > 0n
       ? [{ key: 'promote_op_per_sec', value: promoted, text: `${printCount(promoted)} op/s promote` }]
       : []),

@@ -7,7 +7,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { decodeFrom } from '../../codec/reader.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import { encodeHealthCheckMap } from '../../codec/type/health.ts'
 import { decodePgMapDigest } from '../../map/pg-map-digest/pg-map-digest.ts'
 import { encodeProgressEvents } from '../../codec/type/progress-event.ts'
@@ -15,7 +15,7 @@ import { SINCE } from '../../map/release-rule.ts'
 import { decodeServiceMap } from '../../map/service-map.ts'
 import type { MMonMgrReport } from '../../message/mon-mgr-report.ts'
 import type { QueryResult, Request, ServicePendings, UpdateResult, Context } from '../contract.ts'
-import { ignored, rejectedAsInvalid } from '../effects.ts'
+import { ignoreRequest, rejectAsInvalid } from '../effects.ts'
 import { updateAvailability } from './pool-availability.ts'
 import type { MgrstatPending } from './state.ts'
 import { daemonNameOf } from '../sender.ts'
@@ -30,7 +30,7 @@ export const preprocessReport = (context: Context, request: Request, { gid }: MM
   // A manager that does not send its id is recognized by its name.
   return activeGid !== 0n && id === activeName && (gid === 0n || gid === activeGid)
     ? { _tag: 'NeedsUpdate' }
-    : ignored(request)
+    : ignoreRequest(request)
 }
 
 export const prepareReport = (
@@ -43,7 +43,7 @@ export const prepareReport = (
   const next = withReport(context, pendings.mgrstat, report)
   return E.isRight(next)
     ? { _tag: 'Prepared', pendings: { mgrstat: next.right }, effects: [noReply], afterCommit: [] }
-    : rejectedAsInvalid(request, next.left)
+    : rejectAsInvalid(request, next.left)
 }
 
 const withReport = (
@@ -54,8 +54,8 @@ const withReport = (
   const lengths: Readonly<Record<keyof typeof BYTES_MAX, number>> = {
     digest: m.digestBytes.length,
     services: m.serviceMapBytes.length,
-    health: encoded((w) => encodeHealthCheckMap(w, m.healthChecks)).length,
-    progress: encoded((w) => encodeProgressEvents(w, m.progressEvents)).length,
+    health: toBytes((w) => encodeHealthCheckMap(w, m.healthChecks)).length,
+    progress: toBytes((w) => encodeProgressEvents(w, m.progressEvents)).length,
   }
   for (const part of ['digest', 'services', 'health', 'progress'] as const)
     if (lengths[part] > BYTES_MAX[part])

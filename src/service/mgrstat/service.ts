@@ -9,7 +9,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../../base/assert.ts'
 import { decodeFrom } from '../../codec/reader.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import {
   decodePgMapDigest,
   encodePgMapDigest,
@@ -28,7 +28,7 @@ import type { MStatfs } from '../../message/statfs.ts'
 import type { Op } from '../../store/transaction.ts'
 import { READ_MON } from '../access.ts'
 import type { PaxosService, QueryResult, Request, Context } from '../contract.ts'
-import { ignored } from '../effects.ts'
+import { ignoreRequest } from '../effects.ts'
 import { putHealth, putVersion } from '../encode.ts'
 import { storedHealth } from '../health/gather.ts'
 import { freeSpace, isPerPool } from './pool-usage.ts'
@@ -69,7 +69,7 @@ const digestOf = (release: number, { unavailablePgs, ...digest }: PgMapDigest): 
 
 const encodePending = (context: Context, pending: MgrstatPending): readonly Op[] => {
   const { release } = context
-  const bytes = encoded((w) => {
+  const bytes = toBytes((w) => {
     encodePgMapDigest(w, digestOf(release, pending.digest))
     encodeServiceMap(w, pending.serviceMap)
     encodeProgressEvents(w, pending.progressEvents)
@@ -93,7 +93,7 @@ const handleStatfs = (context: Context, request: Request, m: MStatfs): QueryResu
   const { map } = context.committed.osdmap
   const pool = m.pool === undefined ? undefined : map.pools.get(m.pool)
   // The reply has no field for an error, so a client that still uses a removed pool waits.
-  if (m.fsid !== context.fsid || (m.pool !== undefined && pool === undefined)) return ignored(request)
+  if (m.fsid !== context.fsid || (m.pool !== undefined && pool === undefined)) return ignoreRequest(request)
   const head = { _tag: 'MStatfsReply', fsid: context.fsid, version: lastCommitted } as const
   const sum = m.pool === undefined ? undefined : digest.poolSums.get(Number(m.pool))?.stats
   if (pool !== undefined && sum !== undefined) {
@@ -114,11 +114,11 @@ const handleStatfs = (context: Context, request: Request, m: MStatfs): QueryResu
 /** Replies with the statistics of the requested pools; unknown pools are omitted. */
 const handleGetPoolStats = (context: Context, request: Request, m: MGetPoolStats): QueryResult => {
   const { digest, lastCommitted } = context.committed.mgrstat
-  if (m.fsid !== context.fsid) return ignored(request)
+  if (m.fsid !== context.fsid) return ignoreRequest(request)
   const poolStats = m.pools.flatMap((name) => {
     const id = poolIdOfName(context.committed.osdmap.map, name)
     const stat = id === undefined ? undefined : digest.poolSums.get(Number(id))
-    return stat === undefined ? [] : [[name, encoded((w) => encodePoolStat(w, stat))] as const]
+    return stat === undefined ? [] : [[name, toBytes((w) => encodePoolStat(w, stat))] as const]
   })
   return replyWith(request, {
     _tag: 'MGetPoolStatsReply',

@@ -7,15 +7,16 @@ import { objectProblemsJson, printObjectProblems, printRates, ratesJson } from '
 import { pgStateName } from '../../map/pg-map-digest/pg-state.ts'
 
 /** PG states and their PG counts, the largest count first. */
-const byCount = (digest: PgMapDigest): readonly (readonly [state: bigint, count: number])[] =>
+const statesByCount = (digest: PgMapDigest): readonly (readonly [state: bigint, count: number])[] =>
   [...digest.numPgByState].sort(([, a], [, b]) => b - a)
 
 const ratio = (part: bigint, whole: bigint): number => Math.fround(Number(part) / Number(whole))
 
-const inactive = (digest: PgMapDigest): bigint => digest.numPg - digest.numPgActive - digest.numPgUnknown
+const countInactivePgs = (digest: PgMapDigest): bigint =>
+  digest.numPg - digest.numPgActive - digest.numPgUnknown
 
 export const pgMapSummaryJson = (digest: PgMapDigest): JsonRecord => ({
-  pgs_by_state: byCount(digest).map(([state, count]) => ({ state_name: pgStateName(state), count })),
+  pgs_by_state: statesByCount(digest).map(([state, count]) => ({ state_name: pgStateName(state), count })),
   num_pgs: digest.numPg,
   num_pools: digest.poolSums.size,
   num_objects: digest.pgSum.stats.numObjects,
@@ -26,22 +27,28 @@ export const pgMapSummaryJson = (digest: PgMapDigest): JsonRecord => ({
   ...(digest.numPgUnknown > 0n
     ? { unknown_pgs_ratio: jsonFloat(ratio(digest.numPgUnknown, digest.numPg)) }
     : {}),
-  ...(inactive(digest) > 0n ? { inactive_pgs_ratio: jsonFloat(ratio(inactive(digest), digest.numPg)) } : {}),
+  ...(countInactivePgs(digest) > 0n
+    ? { inactive_pgs_ratio: jsonFloat(ratio(countInactivePgs(digest), digest.numPg)) }
+    : {}),
   ...objectProblemsJson(digest),
   ...ratesJson(digest),
 })
 
 const PAD = ' '.repeat(13)
-const percent = (part: bigint, whole: bigint): string => (ratio(part, whole) * 100).toFixed(3)
+const printPercent = (part: bigint, whole: bigint): string => (ratio(part, whole) * 100).toFixed(3)
 
 export const printPgMapSummary = (digest: PgMapDigest): string => {
   const { stats: objects } = digest.pgSum
   const { statfs } = digest.osdSum
-  const states = byCount(digest)
+  const states = statesByCount(digest)
   const width = Math.max(1, ...states.map(([, count]) => String(count).length))
   const pgs = [
-    ...(digest.numPgUnknown > 0n ? [`${percent(digest.numPgUnknown, digest.numPg)}% pgs unknown\n`] : []),
-    ...(inactive(digest) > 0n ? [`${percent(inactive(digest), digest.numPg)}% pgs not active\n`] : []),
+    ...(digest.numPgUnknown > 0n
+      ? [`${printPercent(digest.numPgUnknown, digest.numPg)}% pgs unknown\n`]
+      : []),
+    ...(countInactivePgs(digest) > 0n
+      ? [`${printPercent(countInactivePgs(digest), digest.numPg)}% pgs not active\n`]
+      : []),
     ...printObjectProblems(digest).map((line) => `${line}\n`),
     ...states.map(([state, count]) => `${String(count).padEnd(width)} ${pgStateName(state)}\n`),
   ]

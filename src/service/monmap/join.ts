@@ -12,12 +12,12 @@ import type { MonMap } from '../../map/mon-map/mon-map.ts'
 import { monOfAddrs } from '../../map/mon-map/rank.ts'
 import type { MMonJoin } from '../../message/mon-join.ts'
 import type { QueryResult, Request, ServicePendings, UpdateResult, Context } from '../contract.ts'
-import { clusterLog, ignored } from '../effects.ts'
+import { clusterLog, ignoreRequest } from '../effects.ts'
 import { withMonmap } from './change.ts'
 import { memberProblem } from './stretch.ts'
 
 export const preprocessJoin = (context: Context, request: Request, join: MMonJoin): QueryResult => {
-  if (!isPlausible(join) || isAlreadyMember(context.monmap, join)) return ignored(request)
+  if (!hasNameAndAddrs(join) || isAlreadyMember(context.monmap, join)) return ignoreRequest(request)
   const joined = withJoined(context.monmap, join, utimeOfMs(context.now))
   const problem = memberProblem(context, joined, join.name)
   if (problem === undefined) return { _tag: 'NeedsUpdate' }
@@ -25,21 +25,21 @@ export const preprocessJoin = (context: Context, request: Request, join: MMonJoi
   const hasNoLocation = joined.mons.get(name)?.crushLoc.size === 0
   const why = hasNoLocation ? 'lacks a crush_location for stretch mode' : problem
   const text = `${name} attempted to join from ${name} ${printAddrvec(addrs)}; but ${why}`
-  return { _tag: 'Replied', effects: [clusterLog('info', text), ...ignored(request).effects] }
+  return { _tag: 'Replied', effects: [clusterLog('info', text), ...ignoreRequest(request).effects] }
 }
 
 // A monitor without a name or an address cannot join.
-const isPlausible = ({ name, addrs }: MMonJoin): boolean =>
+const hasNameAndAddrs = ({ name, addrs }: MMonJoin): boolean =>
   name !== '' && addrs.length > 0 && !addrs.some(isBlankIp)
 
 const isAlreadyMember = (map: MonMap, { name, addrs, crushLoc, forceLoc }: MMonJoin): boolean => {
-  const place = map.mons.get(name)
-  const [addr] = place?.publicAddrs ?? []
+  const existing = map.mons.get(name)
+  const [addr] = existing?.publicAddrs ?? []
   if (
-    place !== undefined &&
+    existing !== undefined &&
     addr !== undefined &&
     !isBlankIp(addr) &&
-    !(forceLoc && !sameEntries(crushLoc, place.crushLoc))
+    !(forceLoc && !sameEntries(crushLoc, existing.crushLoc))
   )
     return true
   return monOfAddrs(map, addrs)?.name === name && (!forceLoc || crushLoc.size === 0)
@@ -61,11 +61,16 @@ export const prepareJoin = (
       }
 
 const withJoined = (map: MonMap, { name, addrs, crushLoc, forceLoc }: MMonJoin, now: Utime): MonMap => {
-  const known = (monOfAddrs(map, addrs) ?? map.mons.get(name))?.crushLoc ?? new Map<string, string>()
+  const previousLocation =
+    (monOfAddrs(map, addrs) ?? map.mons.get(name))?.crushLoc ?? new Map<string, string>()
   const replaced = [...map.mons.values()].filter(
-    (mon) => mon.name === name || mon.publicAddrs.some((own) => addrs.some((addr) => sameAddr(own, addr))),
+    (mon) =>
+      mon.name === name || mon.publicAddrs.some((monAddr) => addrs.some((addr) => sameAddr(monAddr, addr))),
   )
   const vacated = replaced.reduce((rest, mon) => removeMon(rest, mon.name), map)
-  const mon = { ...monInfo(name, addrs), crushLoc: forceLoc || known.size === 0 ? crushLoc : known }
+  const mon = {
+    ...monInfo(name, addrs),
+    crushLoc: forceLoc || previousLocation.size === 0 ? crushLoc : previousLocation,
+  }
   return addMon(vacated, mon, now)
 }

@@ -6,14 +6,14 @@
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::parse_loc_map, whose callers detect a failure by the empty map.
  */
 export const parseLocation = (args: readonly string[]): ReadonlyMap<string, string> => {
-  const place = new Map<string, string>()
+  const location = new Map<string, string>()
   for (const arg of args) {
     const at = arg.indexOf('=')
     // The pairs before an invalid argument are kept.
     if (at < 0 || at === arg.length - 1) break
-    place.set(arg.slice(0, at), arg.slice(at + 1))
+    location.set(arg.slice(0, at), arg.slice(at + 1))
   }
-  return place
+  return location
 }
 
 export const notALocationText = (args: readonly string[]): string =>

@@ -25,9 +25,9 @@ import { KV_PREFIX, withChanges } from '../kv/state.ts'
 import { withMonmap } from './change.ts'
 
 const MOVED_KEY = 'monclave/moved'
-const KEEP_MS = 30 * 86_400_000
+const RECORD_TTL_MS = 30 * 86_400_000
 const MONMAPS_MAX = 16
-const LISTED_MAX = 50
+const LISTED_OSDS_MAX = 50
 
 const MoveRecord = t.type({
   /** When the record expires, in ISO 8601. */
@@ -112,7 +112,7 @@ const commitMoves = (context: Context, pendings: ServicePendings): UpdateResult 
   const hasUnmovedMember = quorum.ranks.some((rank) => !moves.has(monmap.ranks[rank] ?? ''))
   const osds = hasUnmovedMember ? (before?.osds ?? []) : osdIds(map).filter((osd) => osdIsUp(map, osd))
   const monmaps = [...(before?.monmaps ?? []), monmap.epoch].slice(-MONMAPS_MAX)
-  const moved = { until: new Date(now + KEEP_MS).toISOString(), monmaps, osds }
+  const moved = { until: new Date(now + RECORD_TTL_MS).toISOString(), monmaps, osds }
   const changed = withMonmap(pendings.monmap, (next) => moveMons(next, moves))
   return {
     _tag: 'Prepared',
@@ -131,9 +131,11 @@ export const movedHealth = (
 ): readonly (readonly [code: string, check: HealthCheck])[] => {
   const osds = osdsNotReconnected(context, pendings, readMoveRecord(context.store, context.now)?.osds ?? [])
   if (osds.length === 0) return []
-  const names = osds.slice(0, LISTED_MAX).map((osd) => `osd.${osd}`)
+  const names = osds.slice(0, LISTED_OSDS_MAX).map((osd) => `osd.${osd}`)
   const more =
-    osds.length > LISTED_MAX ? ` and ${osds.length - LISTED_MAX} more: ceph config-key get ${MOVED_KEY}` : ''
+    osds.length > LISTED_OSDS_MAX
+      ? ` and ${osds.length - LISTED_OSDS_MAX} more: ceph config-key get ${MOVED_KEY}`
+      : ''
   const detail = [
     `restart ${names.join(' ')}${more}`,
     'managers, metadata servers and clients that ran during the move need a restart too',

@@ -52,15 +52,17 @@ const createInitial = (context: Context): MonmapPending => {
   const { monmap, release, now } = context
   const ciphers = ciphersOf(context)
   const lastChanged = utimeOfMs(now)
-  const dated = new Map([...monmap.mons].map(([name, mon]) => [name, { timeAdded: lastChanged, ...mon }]))
+  const monsWithTimeAdded = new Map(
+    [...monmap.mons].map(([name, mon]) => [name, { timeAdded: lastChanged, ...mon }]),
+  )
   const first = {
     ...monmap,
     epoch: 1,
     lastChanged,
-    ...(ciphers === undefined ? {} : { ciphers, mons: dated }),
+    ...(ciphers === undefined ? {} : { ciphers, mons: monsWithTimeAdded }),
   }
-  const isBare = context.options.bool('mon_debug_no_initial_persistent_features')
-  const features = isBare ? 0n : newMonFeatures(first, release)
+  const hasNoInitialFeatures = context.options.bool('mon_debug_no_initial_persistent_features')
+  const features = hasNoInitialFeatures ? 0n : newMonFeatures(first, release)
   return { map: withRaisedRelease(first, release, features), isChanged: false }
 }
 

@@ -10,29 +10,27 @@ import { ERRNO } from '../errno.ts'
 import { dividerOf } from '../osdmap/stretch/site.ts'
 import { failed } from '../reply.ts'
 
-const refused = (text: string): CommandReply => failed(ERRNO.EINVAL, text)
+const refuse = (text: string): CommandReply => failed(ERRNO.EINVAL, text)
 
 /** Returns an error reply if the monitors' locations do not allow stretch mode across buckets of type `divider`. */
 export const siteProblem = (map: MonMap, tiebreaker: string, divider: string): CommandReply | undefined => {
   if (map.strategy !== ELECTION_STRATEGY.connectivity)
-    return refused('Monitors must use the connectivity strategy to enable stretch mode')
+    return refuse('Monitors must use the connectivity strategy to enable stretch mode')
   if (!map.mons.has(tiebreaker)) return failed(ERRNO.ENOENT, `mon ${tiebreaker}does not seem to exist`)
   const names = [...map.mons.keys()].sort(byBytes)
   const siteOf = (name: string): string => map.mons.get(name)?.crushLoc.get(divider) ?? ''
-  const nowhere = names.find((name) => siteOf(name) === '')
-  if (nowhere !== undefined)
-    return refused(`Could not find location entry for ${divider} on monitor ${nowhere}`)
+  const monWithoutSite = names.find((name) => siteOf(name) === '')
+  if (monWithoutSite !== undefined)
+    return refuse(`Could not find location entry for ${divider} on monitor ${monWithoutSite}`)
   const sites = [...new Set(names.filter((name) => name !== tiebreaker).map(siteOf))]
   if (sites.length > 2)
-    return refused(
-      `There are too many monitor buckets for stretch mode, found ${sites.slice(0, 3).join(',')}`,
-    )
+    return refuse(`There are too many monitor buckets for stretch mode, found ${sites.slice(0, 3).join(',')}`)
   if (sites.length < 2)
-    return refused(
+    return refuse(
       'There are not enough monitor buckets for stretch mode; must have at least 2 plus the tiebreaker but only found ',
     )
   return sites.includes(siteOf(tiebreaker))
-    ? refused(
+    ? refuse(
         `The named tiebreaker monitor ${tiebreaker} is in the same CRUSH bucket ${siteOf(tiebreaker)} as other monitors`,
       )
     : undefined
@@ -61,9 +59,9 @@ export const memberProblem = (
   const site = siteOf(name)
   if (site === undefined)
     return `mon.${name} must have a location with a ${divider} in stretch mode, for example ${divider}=NAME`
-  const shares =
+  const isTiebreakerSiteShared =
     name === map.tiebreakerMon && map.ranks.some((other) => other !== name && siteOf(other) === site)
-  return shares
+  return isTiebreakerSiteShared
     ? `mon.${name} is the tiebreaker, and ${divider} ${site} has other monitors: choose a ${divider} without any`
     : undefined
 }

@@ -19,15 +19,15 @@ interface GroupArgs {
 export const emptyGroupReply = (
   { committed }: Context,
   command: Command<GroupArgs>,
-  more: Readonly<Record<string, string | boolean>> = {},
+  extraFields: Readonly<Record<string, string | boolean>> = {},
 ): CommandReply => {
   const { map } = committed.nvmeofgw
   if (hasGateways(map)) return failed(ERRNO.EOPNOTSUPP, NOT_SERVED)
   const { pool, group } = command.args
-  return prettyOutput(command, { epoch: map.epoch, pool, group, ...more, 'num gws': 0 })
+  return prettyOutput(command, { epoch: map.epoch, pool, group, ...extraFields, 'num gws': 0 })
 }
 
-export const beaconDiff = ({ committed }: Context): boolean =>
+export const isBeaconDiffEnabled = ({ committed }: Context): boolean =>
   (committed.nvmeofgw.map.features & BEACON_DIFF) !== 0n
 
 /**

@@ -64,8 +64,8 @@ export const nvmeofgwService: PaxosService<'nvmeofgw'> = {
   ...dispatchMessages({}),
   tick: enableFeatures,
   trimTo: ({ committed, options }) => {
-    const keep = BigInt(options.int('mon_max_nvmeof_epochs'))
+    const epochsKept = BigInt(options.int('mon_max_nvmeof_epochs'))
     const { lastCommitted } = committed.nvmeofgw
-    return lastCommitted > keep ? lastCommitted - keep : 0n
+    return lastCommitted > epochsKept ? lastCommitted - epochsKept : 0n
   },
 }

@@ -13,12 +13,12 @@ export const withCleanPgs = (epochs: CleanEpochs, seeds: readonly number[], epoc
   // The chunks that this call has already copied, and may therefore modify.
   const copiedChunks = new Map<number, number[]>()
   for (const seed of seeds) {
-    const at = Math.floor(seed / CHUNK_LENGTH)
-    let chunk = copiedChunks.get(at)
+    const chunkIndex = Math.floor(seed / CHUNK_LENGTH)
+    let chunk = copiedChunks.get(chunkIndex)
     if (chunk === undefined) {
-      chunk = epochs[at]?.slice() ?? new Array<number>(CHUNK_LENGTH).fill(0)
-      copiedChunks.set(at, chunk)
-      chunks[at] = chunk
+      chunk = epochs[chunkIndex]?.slice() ?? new Array<number>(CHUNK_LENGTH).fill(0)
+      copiedChunks.set(chunkIndex, chunk)
+      chunks[chunkIndex] = chunk
     }
     chunk[seed % CHUNK_LENGTH] = Math.max(epoch, chunk[seed % CHUNK_LENGTH] ?? 0)
   }

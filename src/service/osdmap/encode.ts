@@ -11,7 +11,7 @@ import { expectDefined } from '../../base/assert.ts'
 import { byNumber, sortedEntries } from '../../base/ordered.ts'
 import { itemsInBytes, type Work } from '../../base/work.ts'
 import { type Utime, utimeOfMs } from '../../codec/type/utime.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import { crushMapBytes } from '../../map/crush/codec.ts'
 import { withCleanPrimaries, withCleanUpmaps } from '../../map/osd-map/clean-upmaps.ts'
 import { minCompatClient } from '../../map/osd-map/min-compat-client.ts'
@@ -29,12 +29,12 @@ import type { Context } from '../contract.ts'
 import { putHealth, putVersion } from '../encode.ts'
 import { type CreatingPgs, encodeCreatingPgs, stillCreatingPool } from './pg/creating-pgs/creating-pgs.ts'
 import { updateCreatingPgs } from './pg/creating-pgs/update.ts'
-import { checkOfRelease } from './health-release.ts'
+import { checkReleaseHealth } from './health-release.ts'
 import { checkOsdMapHealth } from './health.ts'
 import { withPreparedMap } from './initial.ts'
 import { withCleanTemps, withPrimedTemps } from './pg/clean-temps.ts'
-import { withoutOldLags } from './osd/old-lag.ts'
-import { noteProposed, projectedMap } from './projected.ts'
+import { withStaleLagReset } from './osd/old-lag.ts'
+import { cacheProposal, projectedMap } from './projected.ts'
 import { withFullPools } from './pool/pool-fullness.ts'
 import { purgedSnapOps } from './pool/snap-key.ts'
 import { pruneOps } from './prune.ts'
@@ -50,7 +50,7 @@ export function* encodePending(context: Context, pending: OsdmapPending): StoreW
   yield passCost
   const requestedInc = withTiersUpdated(
     map,
-    withoutOldLags(
+    withStaleLagReset(
       context.options,
       map,
       withoutEmptyStates({ ...baseInc, modified: utimeOfMs(context.now) }),
@@ -70,38 +70,38 @@ export function* encodePending(context: Context, pending: OsdmapPending): StoreW
       : incWithCleanUpmaps,
   )
   yield passCost
-  const draft = projectedMap(map, stampedInc)
+  const draftMap = projectedMap(map, stampedInc)
   const creating = yield* updateCreatingPgs(context, {
     creating: { ...creatingPgs, pgs: new Map([...creatingPgs.pgs, ...pending.forcedPgs]) },
     created: new Set(pending.createdPgs.keys()),
     inc: stampedInc,
     map,
-    next: draft,
+    next: draftMap,
   })
   const finalInc = withMinCompatClient(
-    draft,
-    withFullPools(draft, clearCreatingFlags(draft, creating, stampedInc)),
+    draftMap,
+    withFullPools(draftMap, clearCreatingFlags(draftMap, creating, stampedInc)),
   )
-  const inc = { ...finalInc, encodeFeatures: mapFeaturesOf(draft.requireOsdRelease) }
+  const inc = { ...finalInc, encodeFeatures: mapFeaturesOf(draftMap.requireOsdRelease) }
   const next = projectedMap(map, inc)
   yield passCost
-  const full = osdMapBytes(next)
+  const fullMapBuffer = osdMapBytes(next)
   yield passCost
-  const incremental = incrementalBytes(inc, osdMapCrc(full))
+  const incremental = incrementalBytes(inc, osdMapCrc(fullMapBuffer))
   yield passCost
-  const checks = new Map([...checkOsdMapHealth(context.options, next), ...checkOfRelease(context, next)])
+  const checks = new Map([...checkOsdMapHealth(context.options, next), ...checkReleaseHealth(context, next)])
   const health = putHealth('osdmap', checks)
   yield passCost
-  noteProposed(map, inc, incremental, next)
+  cacheProposal(map, inc, incremental, next)
   return yield* readLater((store) => [
     ...pruneOps({ ...context, store }),
     put(
       'osd_pg_creating',
       'creating',
-      encoded((w) => encodeCreatingPgs(w, creating)),
+      toBytes((w) => encodeCreatingPgs(w, creating)),
     ),
     ...firstOctopusOps(map, next),
-    put('osdmap', `full_${inc.epoch}`, full),
+    put('osdmap', `full_${inc.epoch}`, fullMapBuffer),
     ...putVersion(context, 'osdmap', BigInt(inc.epoch), incremental),
     ...metadataOps(pending),
     ...purgedSnapOps({ ...context, store }, inc, pending.pseudoPurgedSnaps),
@@ -122,23 +122,23 @@ const withoutEmptyStates = (inc: Incremental): Incremental => ({
 })
 
 const stampChanges = (map: OsdMap, inc: Incremental): Incremental => {
-  const upChanges =
+  const hasUpChange =
     inc.newUpClient.size > 0 || [...inc.newState.values()].some((s) => (s & OSD_STATE.UP) !== 0)
-  const inChanges = [...inc.newWeight].some(
+  const hasInChange = [...inc.newWeight].some(
     ([osd, weight]) => (weight !== 0) !== ((map.osds[osd]?.weight ?? 0) !== 0),
   )
   const stamp = (changes: boolean, old: Utime): Utime => (changes ? inc.modified : old)
   return {
     ...inc,
-    newLastUpChange: stamp(upChanges, inc.newLastUpChange),
-    newLastInChange: stamp(inChanges, inc.newLastInChange),
+    newLastUpChange: stamp(hasUpChange, inc.newLastUpChange),
+    newLastInChange: stamp(hasInChange, inc.newLastInChange),
   }
 }
 
 // Clears the CREATING flag of each pool whose last PG has been created.
-const clearCreatingFlags = (draft: OsdMap, creating: CreatingPgs, inc: Incremental): Incremental => {
+const clearCreatingFlags = (draftMap: OsdMap, creating: CreatingPgs, inc: Incremental): Incremental => {
   const newPools = new Map(inc.newPools)
-  for (const [id, pool] of draft.pools) {
+  for (const [id, pool] of draftMap.pools) {
     if ((pool.flags & POOL_FLAG.CREATING) === 0n || stillCreatingPool(creating, id)) continue
     const changed = newPools.get(id) ?? pool
     newPools.set(id, { ...changed, flags: changed.flags & ~POOL_FLAG.CREATING })
@@ -146,14 +146,14 @@ const clearCreatingFlags = (draft: OsdMap, creating: CreatingPgs, inc: Increment
   return { ...inc, newPools }
 }
 
-const withMinCompatClient = (draft: OsdMap, inc: Incremental): Incremental =>
-  draft.requireMinCompatClient === RELEASE.unknown
-    ? { ...inc, newRequireMinCompatClient: minCompatClient(draft) }
+const withMinCompatClient = (draftMap: OsdMap, inc: Incremental): Incremental =>
+  draftMap.requireMinCompatClient === RELEASE.unknown
+    ? { ...inc, newRequireMinCompatClient: minCompatClient(draftMap) }
     : inc
 
 // Erases the snapshot keys of releases before Octopus, with the first Octopus map. '`' follows '_', so each range covers one prefix.
-const firstOctopusOps = (map: OsdMap, draft: OsdMap): readonly Op[] =>
-  map.requireOsdRelease < RELEASE.octopus && draft.requireOsdRelease >= RELEASE.octopus
+const firstOctopusOps = (map: OsdMap, draftMap: OsdMap): readonly Op[] =>
+  map.requireOsdRelease < RELEASE.octopus && draftMap.requireOsdRelease >= RELEASE.octopus
     ? [
         eraseRange('osd_snap', 'removed_snap_', 'removed_snap`'),
         eraseRange('osd_snap', 'removed_epoch_', 'removed_epoch`'),
@@ -162,9 +162,11 @@ const firstOctopusOps = (map: OsdMap, draft: OsdMap): readonly Op[] =>
 
 const metadataOps = (pending: OsdmapPending): readonly Op[] => {
   const entries = sortedEntries(pending.metadata, byNumber)
-  const written = entries.filter(([, bytes]) => bytes !== undefined)
+  const writtenEntries = entries.filter(([, bytes]) => bytes !== undefined)
   return [
-    ...written.map(([osd, bytes]) => put('osd_metadata', osd.toString(), expectDefined(bytes, 'metadata'))),
+    ...writtenEntries.map(([osd, bytes]) =>
+      put('osd_metadata', osd.toString(), expectDefined(bytes, 'metadata')),
+    ),
     ...entries
       .filter(([, bytes]) => bytes === undefined)
       .map(([osd]) => erase('osd_metadata', osd.toString())),

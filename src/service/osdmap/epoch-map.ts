@@ -6,9 +6,9 @@ import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { StoreWork } from '../../store/long-range.ts'
 import type { Command, CommandReply, Context, Output } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
-import { completed, longReply } from '../long-reply.ts'
+import { completeReply, longReply } from '../long-reply.ts'
 import { failed } from '../reply.ts'
-import { fullMapBytes, mapOf, type StoredMap, storedMap } from './version.ts'
+import { fullMapBytes, rebuildMap, type StoredMap, readStoredMap } from './version.ts'
 
 /** Maximum number of cached replies per map. */
 const CACHED_REPLIES_MAX = 8
@@ -16,27 +16,32 @@ const CACHED_REPLIES_MAX = 8
 const cachedReplies = memoize((_: OsdMap) => new Map<string, readonly [CommandReply, items: number]>())
 
 /**
- * Returns the reply of `make`, which must depend only on `map`. For a command without arguments, the reply is cached per map, format and
+ * Returns the reply of `buildReply`, which must depend only on `map`. For a command without arguments, the reply is cached per map, format and
  * `release`.
  */
-export const oncePerMap = (map: OsdMap, command: Command, make: () => Output, release = 0): Output => {
-  if (command.fields.size > 0) return make()
+export const cacheReplyPerMap = (
+  map: OsdMap,
+  command: Command,
+  buildReply: () => Output,
+  release = 0,
+): Output => {
+  if (command.fields.size > 0) return buildReply()
   const key = `${map.epoch} ${release} ${command.prefix} ${command.format}`
-  return { key, work: cachedReply(cachedReplies(map), key, make) }
+  return { key, work: cachedReply(cachedReplies(map), key, buildReply) }
 }
 
 /** Returns the cached reply, or builds and caches it. A cache hit yields as many work items as building the reply did. */
 function* cachedReply(
   cache: ReturnType<typeof cachedReplies>,
   key: string,
-  make: () => Output,
+  buildReply: () => Output,
 ): StoreWork<CommandReply> {
   const hit = cache.get(key)
   if (hit !== undefined) {
     yield hit[1]
     return hit[0]
   }
-  const work = completed(make())
+  const work = completeReply(buildReply())
   let [next, items] = [work.next(), 0]
   for (; next.done !== true; next = work.next()) {
     if (typeof next.value === 'number') items += next.value
@@ -61,13 +66,15 @@ export const withMapOfEpoch = (
   const epoch = requestedEpoch ?? map.epoch
   if (epoch === map.epoch && epoch > 0)
     return run(map, () => expectDefined(fullMapBytes(context.store, epoch), `osdmap full_${epoch}`))
-  const stored = storedMap(context.store, epoch)
+  const stored = readStoredMap(context.store, epoch)
   return stored === undefined
     ? failed(ERRNO.ENOENT, `there is no map for epoch ${epoch}`)
     : longReply(withOldMap(stored, map, run))
 }
 
 function* withOldMap(stored: StoredMap, newest: OsdMap, run: MapQuery): StoreWork<CommandReply> {
-  const map = yield* mapOf(stored, newest)
-  return yield* completed(run(map, () => (stored.incrementals.length === 0 ? stored.full : osdMapBytes(map))))
+  const map = yield* rebuildMap(stored, newest)
+  return yield* completeReply(
+    run(map, () => (stored.incrementals.length === 0 ? stored.full : osdMapBytes(map))),
+  )
 }

@@ -5,11 +5,11 @@ import type { Context, Request, ServicePendings, UpdateResult } from '../contrac
 import { done, prepared } from '../reply.ts'
 import { withInc } from './pending.ts'
 
-export const PAUSE = OSDMAP_FLAG.PAUSERD | OSDMAP_FLAG.PAUSEWR
+export const PAUSE_FLAGS = OSDMAP_FLAG.PAUSERD | OSDMAP_FLAG.PAUSEWR
 
 /** Flags that can be set and unset; pglog_hardlimit can only be set. */
-const FLAGS: ReadonlyMap<string, number> = new Map([
-  ['pause', PAUSE],
+const FLAGS_BY_NAME: ReadonlyMap<string, number> = new Map([
+  ['pause', PAUSE_FLAGS],
   ['noup', OSDMAP_FLAG.NOUP],
   ['nodown', OSDMAP_FLAG.NODOWN],
   ['noout', OSDMAP_FLAG.NOOUT],
@@ -24,8 +24,10 @@ const FLAGS: ReadonlyMap<string, number> = new Map([
 ])
 
 /** Returns the bits of the flag `name`; undefined if this release has no such flag. */
-export const flagNamed = (name: string, { release }: Context): number | undefined =>
-  name === 'noautoscale' && release >= SINCE.noAutoscaleFlag ? OSDMAP_FLAG.NOAUTOSCALE : FLAGS.get(name)
+export const flagOfName = (name: string, { release }: Context): number | undefined =>
+  name === 'noautoscale' && release >= SINCE.noAutoscaleFlag
+    ? OSDMAP_FLAG.NOAUTOSCALE
+    : FLAGS_BY_NAME.get(name)
 
 export const changeFlag = (
   context: Context,

@@ -14,7 +14,7 @@ import { replied, done, failed, prepared } from '../reply.ts'
 import { readOsdId } from './osd/osd-id.ts'
 import { withInc } from './pending.ts'
 
-const FLAGS: ReadonlyMap<string, number> = new Map([
+const FLAGS_BY_NAME: ReadonlyMap<string, number> = new Map([
   ['noup', OSD_STATE.NOUP],
   ['nodown', OSD_STATE.NODOWN],
   ['noin', OSD_STATE.NOIN],
@@ -25,7 +25,7 @@ const FLAGS: ReadonlyMap<string, number> = new Map([
 const readFlags = (text: string): E.Either<string, number> => {
   let flags = 0
   for (const name of text.split(',')) {
-    const flag = FLAGS.get(name)
+    const flag = FLAGS_BY_NAME.get(name)
     if (flag === undefined) return E.left(name)
     flags |= flag
   }
@@ -42,7 +42,7 @@ interface Targets {
 }
 
 const classIdOf = (map: OsdMap, name: string): number | undefined => {
-  for (const [id, known] of map.crush.classNames) if (known === name) return id
+  for (const [id, className] of map.crush.classNames) if (className === name) return id
   return undefined
 }
 
@@ -76,9 +76,9 @@ const withOsdFlags = (
   isSet: boolean,
 ): Incremental => {
   const current = map.osds[osd]?.state ?? 0
-  const wanted = isSet ? current | flags : current & ~flags
+  const targetState = isSet ? current | flags : current & ~flags
   const before = inc.newState.get(osd) ?? 0
-  const after = (before & ~flags) | ((wanted ^ current) & flags)
+  const after = (before & ~flags) | ((targetState ^ current) & flags)
   if (after === before) return inc
   return {
     ...inc,
@@ -97,8 +97,8 @@ const withGroupFlags = (
 ): ReadonlyMap<number, number> => {
   let result = next
   for (const id of ids) {
-    const adopted = (next.get(id) ?? 0) | (old.get(id) ?? 0)
-    result = withEntry(result, id, isSet ? adopted | flags : adopted & ~flags)
+    const currentFlags = (next.get(id) ?? 0) | (old.get(id) ?? 0)
+    result = withEntry(result, id, isSet ? currentFlags | flags : currentFlags & ~flags)
   }
   return result
 }

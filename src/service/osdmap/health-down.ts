@@ -21,8 +21,12 @@ export const checkDownOsds = (map: OsdMap): readonly Check[] => {
   map.osds.forEach(({ state }, osd) => {
     if ((state & OSD_STATE.NEW) === 0 && osdIsIn(map, osd) && osdIsDown(map, osd)) candidates.push(osd)
   })
-  const { downOsds, downBuckets } = findDown(map, candidates)
-  return [...downSubtrees(map.crush, downBuckets), ...downDevices(map, downOsds), ...orphans(map)]
+  const { downOsds, downBuckets } = findDownItems(map, candidates)
+  return [
+    ...checkDownSubtrees(map.crush, downBuckets),
+    ...checkDownDevices(map, downOsds),
+    ...checkOrphans(map),
+  ]
 }
 
 interface DownItems {
@@ -31,7 +35,7 @@ interface DownItems {
 }
 
 // Finds the down OSDs and buckets: walks up from each down OSD until it reaches a bucket that contains an up OSD.
-const findDown = (map: OsdMap, candidates: readonly number[]): DownItems => {
+const findDownItems = (map: OsdMap, candidates: readonly number[]): DownItems => {
   const downOsds = new Set<number>()
   const downBuckets = new Set<number>()
   const upBuckets = new Set<number>()
@@ -49,28 +53,32 @@ const findDown = (map: OsdMap, candidates: readonly number[]): DownItems => {
   }
   for (const osd of candidates) {
     downOsds.add(osd)
-    for (let at = parentOf(map.crush, osd); at !== undefined; at = parentOf(map.crush, at.id))
-      if (upBuckets.has(at.id) || !isDownBelow(at.id)) break
+    for (
+      let ancestor = parentOf(map.crush, osd);
+      ancestor !== undefined;
+      ancestor = parentOf(map.crush, ancestor.id)
+    )
+      if (upBuckets.has(ancestor.id) || !isDownBelow(ancestor.id)) break
   }
   return { downOsds: [...downOsds].sort((a, b) => a - b), downBuckets }
 }
 
-const downSubtrees = (crush: CrushMap, downBuckets: ReadonlySet<number>): readonly Check[] => {
+const checkDownSubtrees = (crush: CrushMap, downBuckets: ReadonlySet<number>): readonly Check[] => {
   const countBelow = (id: number): number =>
     (bucketOf(crush, id)?.items ?? []).reduce(
       (sum, item) => sum + (item >= 0 ? 1 : downBuckets.has(item) ? countBelow(item) : 0),
       0,
     )
   const types = [...crush.typeNames.keys()].filter((type) => type > 0).sort((a, b) => b - a)
-  const top = maxTypeOf(crush)
+  const topType = maxTypeOf(crush)
   return types.flatMap((type): readonly Check[] => {
     const buckets = [...downBuckets].filter((id) => typeOfItem(crush, id) === type).sort((a, b) => b - a)
     if (buckets.length === 0) return []
     const typeName = crush.typeNames.get(type) ?? ''
     const osds = buckets.reduce((sum, id) => sum + countBelow(id), 0)
     const detail = buckets.map((id) => {
-      const where = type === top ? '' : ` (${printLocation(crush, id)})`
-      return `${typeName} ${crush.itemNames.get(id) ?? ''}${where} (${countBelow(id)} osds) is down`
+      const locationText = type === topType ? '' : ` (${printLocation(crush, id)})`
+      return `${typeName} ${crush.itemNames.get(id) ?? ''}${locationText} (${countBelow(id)} osds) is down`
     })
     const summary = `${buckets.length} ${typeName}${buckets.length > 1 ? 's' : ''} (${osds} osds) down`
     return [
@@ -82,7 +90,7 @@ const downSubtrees = (crush: CrushMap, downBuckets: ReadonlySet<number>): readon
   })
 }
 
-const downDevices = (map: OsdMap, osds: readonly number[]): readonly Check[] =>
+const checkDownDevices = (map: OsdMap, osds: readonly number[]): readonly Check[] =>
   osds.length === 0
     ? []
     : [
@@ -97,7 +105,7 @@ const downDevices = (map: OsdMap, osds: readonly number[]): readonly Check[] =>
         ],
       ]
 
-const orphans = (map: OsdMap): readonly Check[] => {
+const checkOrphans = (map: OsdMap): readonly Check[] => {
   const osds: number[] = []
   map.osds.forEach((_, osd) => {
     if (!osdExists(map, osd) && map.crush.itemNames.has(osd)) osds.push(osd)

@@ -21,12 +21,12 @@ import { areUneven, bucketsOfType, percentOf, weightDeltaMax } from './stretch/e
 
 type Check = readonly [code: string, check: HealthCheck]
 
-export const checkOfRelease = (context: Context, map: OsdMap): HealthCheckMap =>
+export const checkReleaseHealth = (context: Context, map: OsdMap): HealthCheckMap =>
   new Map([
-    ...upgradeFinished(context.release, map),
-    ...unevenSites(context, map),
+    ...checkUpgradeFinished(context.release, map),
+    ...checkSiteWeights(context, map),
     ...(context.release >= SINCE.unreachableOsdCheck
-      ? unreachableOsds(context.options.string('public_network'), map)
+      ? checkUnreachableOsds(context.options.string('public_network'), map)
       : []),
   ])
 
@@ -45,31 +45,32 @@ const RELEASE_FEATURES: readonly (readonly [release: number, features: bigint])[
   [RELEASE.nautilus, FEATURE.SERVER_NAUTILUS],
 ]
 
-const upgradeFinished = (release: number, map: OsdMap): readonly Check[] => {
+const checkUpgradeFinished = (release: number, map: OsdMap): readonly Check[] => {
   const features = upOsdFeatures(map)
-  const running = RELEASE_FEATURES.find(
+  const runningRelease = RELEASE_FEATURES.find(
     ([candidate, mask]) => candidate <= release && hasFeature(features, mask),
   )?.[0]
-  if (running === undefined || running <= map.requireOsdRelease) return []
-  const name = releaseName(running)
+  if (runningRelease === undefined || runningRelease <= map.requireOsdRelease) return []
+  const name = releaseName(runningRelease)
   const text = `all OSDs are running ${name} or later but require_osd_release < ${name}`
   return [['OSD_UPGRADE_FINISHED', { severity: HEALTH.WARN, summary: text, detail: [text], count: 0n }]]
 }
 
-const warning = (code: string, summary: string): readonly Check[] => [
+const createWarning = (code: string, summary: string): readonly Check[] => [
   [code, { severity: HEALTH.WARN, summary, detail: [], count: 0n }],
 ]
 
-const unevenSites = (context: Context, { crush, stretchMode }: OsdMap): readonly Check[] => {
+const checkSiteWeights = (context: Context, { crush, stretchMode }: OsdMap): readonly Check[] => {
   if (!stretchMode.enabled) return []
   const weights = bucketsOfType(crush, stretchMode.bucket).map((id) => bucketOf(crush, id)?.weight ?? 0)
-  if (weights.length !== 2) return warning('INCORRECT_NUM_BUCKETS_STRETCH_MODE', 'Stretch mode buckets != 2')
-  const [one = 0, other = 0] = weights
+  if (weights.length !== 2)
+    return createWarning('INCORRECT_NUM_BUCKETS_STRETCH_MODE', 'Stretch mode buckets != 2')
+  const [firstWeight = 0, secondWeight = 0] = weights
   const delta = weightDeltaMax(context)
-  if (!areUneven(one, other, delta)) return []
+  if (!areUneven(firstWeight, secondWeight, delta)) return []
   return context.release < SINCE.stretchWeightDelta
-    ? warning('UNEVEN_WEIGHTS_STRETCH_MODE', 'Stretch mode buckets have different weights!')
-    : warning(
+    ? createWarning('UNEVEN_WEIGHTS_STRETCH_MODE', 'Stretch mode buckets have different weights!')
+    : createWarning(
         'STRETCH_MODE_BUCKET_WEIGHT_IMBALANCE',
         `Stretch mode buckets differ in weight by more than ${percentOf(delta)}`,
       )
@@ -78,13 +79,14 @@ const unevenSites = (context: Context, { crush, stretchMode }: OsdMap): readonly
 // The results of the public_network check, cached per OSD object because an epoch shares most of these objects with the previous epoch.
 const networkChecks = new Memo<Osd, { readonly networks: string; readonly isOutside: boolean }>()
 
-const unreachableOsds = (networks: string, map: OsdMap): readonly Check[] => {
-  const list = listOf(networks)
-  if (list.length === 0) return []
-  const hosts = new Map<string, boolean>()
+const checkUnreachableOsds = (networks: string, map: OsdMap): readonly Check[] => {
+  const networkList = listOf(networks)
+  if (networkList.length === 0) return []
+  const isInsideByHost = new Map<string, boolean>()
   const isInside = (addr: EntityAddr): boolean => {
-    const result = hosts.get(ipOf(addr)) ?? list.some((network) => networkContains(network, addr))
-    hosts.set(ipOf(addr), result)
+    const result =
+      isInsideByHost.get(ipOf(addr)) ?? networkList.some((network) => networkContains(network, addr))
+    isInsideByHost.set(ipOf(addr), result)
     return result
   }
   const detail = map.osds.flatMap((osd, id) => {

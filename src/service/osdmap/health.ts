@@ -64,9 +64,9 @@ const hasFlag = (pool: Pool, flag: bigint): boolean => (pool.flags & flag) !== 0
 const checkStretchMode = (options: OptionsView, { stretchMode }: OsdMap): readonly Check[] => {
   const { degraded, recovering, bucketCount } = stretchMode
   if (!options.bool('mon_warn_on_degraded_stretch_mode') || degraded === 0) return []
-  const [code, what] =
+  const [code, bucketState] =
     recovering === 0 ? ['DEGRADED_STRETCH_MODE', 'missing'] : ['RECOVERING_STRETCH_MODE', 'recovering']
-  const summary = `We are ${what} stretch mode buckets, only requiring ${degraded} of ${bucketCount} buckets to peer`
+  const summary = `We are ${bucketState} stretch mode buckets, only requiring ${degraded} of ${bucketCount} buckets to peer`
   return [[code, healthCheck(WARN, summary, [])]]
 }
 
@@ -80,14 +80,16 @@ const checkScrubFlags = (map: OsdMap): readonly Check[] => {
     flags.filter(([, flag]) => hasFlag(pool, flag)).map(([text]) => `Pool ${name} has ${text} flag`),
   )
   if (detail.length === 0) return []
-  const set = flags.filter(([, flag]) => pools.some(([, pool]) => hasFlag(pool, flag))).map(([text]) => text)
-  const summary = `Some pool(s) have the ${set.join(', ')} flag(s) set`
+  const setFlags = flags
+    .filter(([, flag]) => pools.some(([, pool]) => hasFlag(pool, flag)))
+    .map(([text]) => text)
+  const summary = `Some pool(s) have the ${setFlags.join(', ')} flag(s) set`
   return [['POOL_SCRUB_FLAGS', healthCheck(OK, summary, detail, 0)]]
 }
 
 const checkRatios = (options: OptionsView, map: OsdMap): readonly Check[] => {
-  const configured = options.float('osd_failsafe_full_ratio')
-  const failsafe = Math.fround(configured > 1 ? configured / 100 : configured)
+  const configuredRatio = options.float('osd_failsafe_full_ratio')
+  const failsafe = Math.fround(configuredRatio > 1 ? configuredRatio / 100 : configuredRatio)
   const detail: string[] = []
   let { backfillfullRatio: backfillfull, fullRatio: full } = map
   const addDetail = (low: string, lowRatio: number, high: string, highRatio: number): void =>
@@ -115,11 +117,12 @@ const FULL_STATES = [
 // Reports full, backfillfull and nearfull OSDs that are up and in, each only in its worst state. Source: OSDMap::get_full_osd_counts.
 const checkFullOsds = (map: OsdMap): readonly Check[] =>
   FULL_STATES.flatMap(([code, adjective, stateText, severity, bit], i): readonly Check[] => {
-    const worse = FULL_STATES.slice(0, i).reduce((bits, state) => bits | state[4], 0)
-    const wanted = OSD_STATE.EXISTS | OSD_STATE.UP | bit
+    const worseBits = FULL_STATES.slice(0, i).reduce((bits, state) => bits | state[4], 0)
+    const requiredBits = OSD_STATE.EXISTS | OSD_STATE.UP | bit
     const detail: string[] = []
     map.osds.forEach(({ state, weight }, osd) => {
-      if ((state & (wanted | worse)) === wanted && weight !== 0) detail.push(`osd.${osd} is ${stateText}`)
+      if ((state & (requiredBits | worseBits)) === requiredBits && weight !== 0)
+        detail.push(`osd.${osd} is ${stateText}`)
     })
     return detail.length === 0
       ? []
@@ -152,20 +155,20 @@ const OSD_WARN_STATES = OSD_STATE.NOUP | OSD_STATE.NOIN | OSD_STATE.NODOWN | OSD
 
 const checkOsdFlags = (map: OsdMap): readonly Check[] => {
   const { crush } = map
-  const names = (bits: number): string => osdStateNames(bits).join(',')
+  const flagNames = (bits: number): string => osdStateNames(bits).join(',')
   const detail = [
     ...map.osds.flatMap(({ state }, osd) =>
-      (state & OSD_WARN_STATES) === 0 ? [] : [`osd.${osd} has flags ${names(state & OSD_WARN_STATES)}`],
+      (state & OSD_WARN_STATES) === 0 ? [] : [`osd.${osd} has flags ${flagNames(state & OSD_WARN_STATES)}`],
     ),
     ...sortedEntries(map.crushNodeFlags, byNumber).flatMap(([item, bits]) => {
       const name = crush.itemNames.get(item)
       if (bits === 0 || name === undefined) return []
       const type = crush.typeNames.get(bucketOf(crush, item)?.type ?? 0) ?? 'node'
-      return [`${type} ${name} has flags ${names(bits)}`]
+      return [`${type} ${name} has flags ${flagNames(bits)}`]
     }),
     ...sortedEntries(map.deviceClassFlags, byNumber).flatMap(([id, bits]) => {
       const name = crush.classNames.get(id)
-      return bits === 0 || name === undefined ? [] : [`device class '${name}' has flags ${names(bits)}`]
+      return bits === 0 || name === undefined ? [] : [`device class '${name}' has flags ${flagNames(bits)}`]
     }),
   ]
   const summary = `${detail.length} OSDs or CRUSH {nodes, device-classes} have {NOUP,NODOWN,NOIN,NOOUT} flags set`
@@ -176,10 +179,10 @@ const TUNABLES_PAGE = 'see http://docs.ceph.com/en/latest/rados/operations/crush
 
 const checkTunables = (options: OptionsView, map: OsdMap): readonly Check[] => {
   const required = minRequiredVersion(map.crush)
-  const wanted = options.string('mon_crush_min_required_version')
+  const minVersion = options.string('mon_crush_min_required_version')
   const checks: Check[] = []
-  if (options.bool('mon_warn_on_legacy_crush_tunables') && required < wanted) {
-    const summary = `crush map has legacy tunables (require ${required}, min is ${wanted})`
+  if (options.bool('mon_warn_on_legacy_crush_tunables') && required < minVersion) {
+    const summary = `crush map has legacy tunables (require ${required}, min is ${minVersion})`
     checks.push(['OLD_CRUSH_TUNABLES', healthCheck(WARN, summary, [TUNABLES_PAGE], 0)])
   }
   if (options.bool('mon_warn_on_crush_straw_calc_version_zero') && map.crush.tunables.strawCalcVersion === 0)
@@ -224,14 +227,17 @@ const checkFullPools = (map: OsdMap): readonly Check[] => {
       )
     else if (hasFlag(pool, POOL_FLAG.BACKFILLFULL)) backfillfull.push(`pool '${name}' is backfillfull`)
     else if (hasFlag(pool, POOL_FLAG.NEARFULL)) nearfull.push(`pool '${name}' is nearfull`)
-  const found = [
+  const detailsByCode = [
     ['POOL_FULL', 'full', full],
     ['POOL_BACKFILLFULL', 'backfillfull', backfillfull],
     ['POOL_NEARFULL', 'nearfull', nearfull],
   ] as const
-  return found
+  return detailsByCode
     .filter(([, , detail]) => detail.length > 0)
-    .map(([code, word, detail]) => [code, healthCheck(WARN, `${detail.length} pool(s) ${word}`, detail)])
+    .map(([code, adjective, detail]) => [
+      code,
+      healthCheck(WARN, `${detail.length} pool(s) ${adjective}`, detail),
+    ])
 }
 
 const isPowerOfTwo = (n: number): boolean => n > 0 && Number.isInteger(Math.log2(n))

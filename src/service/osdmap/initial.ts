@@ -40,9 +40,9 @@ const initialMap = (context: Context, seed?: OsdMap): OsdMap => {
 
 /** The pending change that creates the map: the first incremental contains a full map. */
 export const createInitial = (context: Context): OsdmapPending => {
-  const first = withInc(createPending(context), { fullmap: osdMapBytes(initialMap(context)) })
+  const firstPending = withInc(createPending(context), { fullmap: osdMapBytes(initialMap(context)) })
   const prepared = context.store.get('mkfs', 'osdmap')
-  return prepared === undefined ? first : { ...first, prepared }
+  return prepared === undefined ? firstPending : { ...firstPending, prepared }
 }
 
 /** The pending incremental, with the map that was passed to `--mkfs --osdmap FILE`. mkfs has checked that the map can be decoded. */

@@ -47,7 +47,10 @@ export const newLeaderNotes = (steadyMs: number): LeaderNotes => ({
 })
 
 // Filters `map` by key. Returns `map` itself when all keys are kept, as after most commits.
-const onlyKeys = <V>(map: ReadonlyMap<number, V>, keep: (key: number) => boolean): ReadonlyMap<number, V> => {
+const filterKeys = <V>(
+  map: ReadonlyMap<number, V>,
+  keep: (key: number) => boolean,
+): ReadonlyMap<number, V> => {
   let keptCount = 0
   map.forEach((_, key) => {
     if (keep(key)) keptCount++
@@ -61,18 +64,18 @@ const onlyKeys = <V>(map: ReadonlyMap<number, V>, keep: (key: number) => boolean
 }
 
 /** Updates the in-memory state for a new map: obsolete entries are removed, and new down OSDs and recoveries get a start time. */
-export const notesForMap = (notes: LeaderNotes, map: OsdMap, steadyMs: number): LeaderNotes => {
+export const updateNotesForMap = (notes: LeaderNotes, map: OsdMap, steadyMs: number): LeaderNotes => {
   // Most commits do not change the osdmap, and then they cost nothing here.
   if (notes.map === map) return notes
   return {
-    ...(notes.map?.osds === map.osds ? notes : notesForOsds(notes, map, steadyMs)),
+    ...(notes.map?.osds === map.osds ? notes : updateNotesForOsds(notes, map, steadyMs)),
     map,
     cleanEpochs: new Map([...notes.cleanEpochs].filter(([pool]) => map.pools.has(pool))),
     recoveringSinceMs: map.stretchMode.recovering === 0 ? undefined : (notes.recoveringSinceMs ?? steadyMs),
   }
 }
 
-const notesForOsds = (notes: LeaderNotes, map: OsdMap, steadyMs: number): LeaderNotes => {
+const updateNotesForOsds = (notes: LeaderNotes, map: OsdMap, steadyMs: number): LeaderNotes => {
   const downSinceMs = new Map<number, number>()
   map.osds.forEach((_, osd) => {
     if (osdExists(map, osd) && osdIsDown(map, osd) && osdIsIn(map, osd))
@@ -80,11 +83,11 @@ const notesForOsds = (notes: LeaderNotes, map: OsdMap, steadyMs: number): Leader
   })
   return {
     ...notes,
-    failures: onlyKeys(notes.failures, (osd) => osdIsUp(map, osd)),
-    beacons: onlyKeys(notes.beacons, (osd) => osdIsUp(map, osd)),
+    failures: filterKeys(notes.failures, (osd) => osdIsUp(map, osd)),
+    beacons: filterKeys(notes.beacons, (osd) => osdIsUp(map, osd)),
     // Differs (timing): in every release, old osdmaps are kept for an OSD that is down and in. Since 17.2.8 and 18.2.4, Ceph trims
     // them as soon as all PGs are clean.
-    osdEpochs: onlyKeys(
+    osdEpochs: filterKeys(
       notes.osdEpochs,
       (osd) => osdIsUp(map, osd) || (osdExists(map, osd) && osdIsIn(map, osd)),
     ),
@@ -143,9 +146,9 @@ export const withBeacon = (
  * Source: OSDMonitor::get_min_last_epoch_clean, LastEpochClean::get_lower_bound.
  */
 export const oldestNeededEpoch = (notes: LeaderNotes, map: OsdMap): number => {
-  let floor = map.epoch
+  let oldestEpoch = map.epoch
   for (const [id, { pgNum }] of map.pools)
-    floor = Math.min(floor, lowestCleanEpoch(notes.cleanEpochs.get(id) ?? [], pgNum))
-  for (const epoch of notes.osdEpochs.values()) floor = Math.min(floor, epoch)
-  return floor
+    oldestEpoch = Math.min(oldestEpoch, lowestCleanEpoch(notes.cleanEpochs.get(id) ?? [], pgNum))
+  for (const epoch of notes.osdEpochs.values()) oldestEpoch = Math.min(oldestEpoch, epoch)
+  return oldestEpoch
 }

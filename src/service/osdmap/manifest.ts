@@ -8,7 +8,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../../base/assert.ts'
 import { decodeWhole, type Reader } from '../../codec/reader.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import { erase, put, type Op } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
 
@@ -33,7 +33,7 @@ export const manifestOp = (pinned: PinnedEpochs): Op =>
     : put(
         'osdmap',
         'osdmap_manifest',
-        encoded((w) => {
+        toBytes((w) => {
           w.versioned(1, 1, () => {
             w.array(pinned, (_, epoch) => {
               w.u64(epoch)

@@ -11,17 +11,17 @@ export const linesOutput = (command: Command, json: () => Json, plain: () => str
 export const linesOrJson = (command: Command, json: () => Json, plain: () => string): CommandReply =>
   wantsJson(command) ? jsonOutput(command, json()) : output(lines(plain()))
 
-/** Replies with JSON followed by `end`, or with the plain text unchanged. */
-export const formattedWithEnd = (
+/** Replies with JSON followed by `suffix`, or with the plain text unchanged. */
+export const formatWithSuffix = (
   command: Command,
   json: () => Json,
   plain: () => string,
-  end: string,
-): CommandReply => output(wantsJson(command) ? structured(command, json()) + end : plain())
+  suffix: string,
+): CommandReply => output(wantsJson(command) ? structured(command, json()) + suffix : plain())
 
-/** Replies with structured output followed by `end`. The plain format gives indented JSON. */
-export const alwaysJson = (command: Command, value: Json, end = ''): CommandReply =>
-  output(structured(command, value, { defaultFormat: 'json-pretty' }) + end)
+/** Replies with structured output followed by `suffix`. The plain format gives indented JSON. */
+export const alwaysJson = (command: Command, value: Json, suffix = ''): CommandReply =>
+  output(structured(command, value, { defaultFormat: 'json-pretty' }) + suffix)
 
 /** Replies with a list of names: a JSON array, or one name per line. */
 export const namesOutput = (command: Command, names: readonly string[]): CommandReply =>

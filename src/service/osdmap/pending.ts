@@ -12,7 +12,7 @@ import { emptyIncremental, type Incremental } from '../../map/osd-map/incrementa
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { Pool } from '../../map/osd-map/pool.ts'
 import type { Context } from '../contract.ts'
-import { type FormerNotes, type LeaderNotes, newLeaderNotes, notesForMap } from './leader-notes.ts'
+import { type FormerNotes, type LeaderNotes, newLeaderNotes, updateNotesForMap } from './leader-notes.ts'
 import type { OsdmapPending } from './state.ts'
 
 /** Reads a ratio option; a value above 1 is a percentage. */
@@ -41,7 +41,7 @@ export const createPending = (context: Context, previous?: OsdmapPending): Osdma
     createdPgs: new Map(),
     forcedPgs: new Map(),
     pseudoPurgedSnaps: new Map(),
-    notes: notesForMap(previous?.notes ?? newLeaderNotes(context.steadyMs), map, context.steadyMs),
+    notes: updateNotesForMap(previous?.notes ?? newLeaderNotes(context.steadyMs), map, context.steadyMs),
   }
 }
 
@@ -67,7 +67,7 @@ export const withFormerNotes = (
     ? pending
     : withNotes(
         pending,
-        notesForMap({ ...newLeaderNotes(steadyMs), ...former }, committed.osdmap.map, steadyMs),
+        updateNotesForMap({ ...newLeaderNotes(steadyMs), ...former }, committed.osdmap.map, steadyMs),
       )
 
 /** The pool `id` as it will be in the next epoch; throws if the pool does not exist. */

@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../../base/assert.ts'
 import { Memo } from '../../base/memo.ts'
-import { applyIncremental, decodedOnce } from '../../map/osd-map/apply.ts'
+import { applyIncremental, memoizeDecoder } from '../../map/osd-map/apply.ts'
 import { packedOsdMapOf } from '../../map/osd-map/codec.ts'
 import { withPackedOverrides } from '../../map/osd-map/pg-overrides.ts'
 import type { Incremental } from '../../map/osd-map/incremental.ts'
@@ -15,7 +15,7 @@ type LargeParts = Pick<
   'osds' | 'hasPrimaryAffinity' | 'pgTemp' | 'primaryTemp' | 'pgUpmap' | 'pgUpmapItems' | 'crush'
 >
 
-interface Proposed {
+interface ProposedIncremental {
   /** The incremental's bytes. */
   readonly bytes: Buffer
   /** The incremental's bytes without its per-OSD and per-PG changes. */
@@ -23,40 +23,40 @@ interface Proposed {
   readonly parts: LargeParts
 }
 
-const lastProposed = new Memo<OsdMap, Proposed>()
+const lastProposed = new Memo<OsdMap, ProposedIncremental>()
 
-const NONE: ReadonlyMap<never, never> = new Map<never, never>()
+const EMPTY_MAP: ReadonlyMap<never, never> = new Map<never, never>()
 
 const NO_LARGE_CHANGES: Partial<Incremental> = {
-  newWeight: NONE,
-  newState: NONE,
-  newUpClient: NONE,
-  newUpCluster: NONE,
-  newHbBackUp: NONE,
-  newHbFrontUp: NONE,
-  newUpThru: NONE,
-  newLastCleanInterval: NONE,
-  newXinfo: NONE,
-  newUuid: NONE,
-  newPgTemp: NONE,
-  newPgUpmapItems: NONE,
+  newWeight: EMPTY_MAP,
+  newState: EMPTY_MAP,
+  newUpClient: EMPTY_MAP,
+  newUpCluster: EMPTY_MAP,
+  newHbBackUp: EMPTY_MAP,
+  newHbFrontUp: EMPTY_MAP,
+  newUpThru: EMPTY_MAP,
+  newLastCleanInterval: EMPTY_MAP,
+  newXinfo: EMPTY_MAP,
+  newUuid: EMPTY_MAP,
+  newPgTemp: EMPTY_MAP,
+  newPgUpmapItems: EMPTY_MAP,
   oldPgUpmapItems: new Set(),
 }
 
-/** Remembers a leader's proposal for the epoch after `map`, for `proposedAfter`. */
-export const noteProposed = (map: OsdMap, inc: Incremental, bytes: Buffer, next: OsdMap): void => {
+/** Remembers a leader's proposal for the epoch after `map`, for `findCachedProposal`. */
+export const cacheProposal = (map: OsdMap, inc: Incremental, bytes: Buffer, next: OsdMap): void => {
   const { osds, hasPrimaryAffinity, crush, pgTemp, primaryTemp, pgUpmap, pgUpmapItems } = next
   const parts = { osds, hasPrimaryAffinity, crush, pgTemp, primaryTemp, pgUpmap, pgUpmapItems }
   lastProposed.set(map, { bytes, rest: incrementalBytes({ ...inc, ...NO_LARGE_CHANGES }, 0), parts })
 }
 
 /** Returns the leader's cached proposal if its incremental equals `bytes`, so that the map's large parts need not be rebuilt. */
-export const proposedAfter = (map: OsdMap, bytes: Buffer): Proposed | undefined => {
+export const findCachedProposal = (map: OsdMap, bytes: Buffer): ProposedIncremental | undefined => {
   const proposed = lastProposed.get(map)
   return proposed?.bytes.equals(bytes) === true ? proposed : undefined
 }
 
-const fullMapOf = decodedOnce(packedOsdMapOf)
+const fullMapOf = memoizeDecoder(packedOsdMapOf)
 
 /** Applies `inc` to `map`. A failure is a bug and throws, because only monitors create these incrementals. */
 export const projectedMap = (map: OsdMap, inc: Incremental): OsdMap => {

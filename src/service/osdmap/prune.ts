@@ -16,7 +16,7 @@ const lastToPin = ({ committed, options }: Context): bigint =>
 const intervalOf = ({ options }: Context): bigint => BigInt(options.int('mon_osdmap_full_prune_interval'))
 
 /** Whether pruning is enabled and its options are consistent; with inconsistent options Ceph prunes nothing. */
-const isConfigured = ({ options }: Context): boolean => {
+const isPruningEnabled = ({ options }: Context): boolean => {
   const interval = options.int('mon_osdmap_full_prune_interval')
   return (
     options.bool('mon_osdmap_full_prune_enabled') &&
@@ -28,7 +28,7 @@ const isConfigured = ({ options }: Context): boolean => {
 
 /** Whether the next proposal prunes; the leader proposes a new epoch for this purpose alone if necessary. */
 export const shouldPrune = (context: Context): boolean => {
-  if (!isConfigured(context)) return false
+  if (!isPruningEnabled(context)) return false
   const last = lastToPin(context)
   const { firstCommitted } = context.committed.osdmap
   if (last <= firstCommitted) return false
@@ -42,8 +42,8 @@ export const pruneOps = (context: Context): readonly Op[] => {
   if (!shouldPrune(context)) return []
   const { store, options, committed } = context
   const [interval, last] = [intervalOf(context), lastToPin(context)]
-  const before = pinnedEpochs(store)
-  const pinned = before.length === 0 ? [committed.osdmap.firstCommitted] : [...before]
+  const previouslyPinned = pinnedEpochs(store)
+  const pinned = previouslyPinned.length === 0 ? [committed.osdmap.firstCommitted] : [...previouslyPinned]
   const intervals = Math.floor(options.int('mon_osdmap_full_prune_txsize') / Number(interval - 1n))
   const ops: Op[] = []
   for (let i = 0; i < intervals; i++) {
@@ -66,6 +66,6 @@ export const pruneOps = (context: Context): readonly Op[] => {
  * Source: OSDMonitor::_prune_update_trimmed.
  */
 export const pinnedAfterTrim = (pinned: PinnedEpochs, to: bigint): PinnedEpochs => {
-  const left = [to, ...pinned.filter((epoch) => epoch > to)]
-  return left.length === 1 || left.at(-1) === to + 1n ? [] : left
+  const remainingEpochs = [to, ...pinned.filter((epoch) => epoch > to)]
+  return remainingEpochs.length === 1 || remainingEpochs.at(-1) === to + 1n ? [] : remainingEpochs
 }

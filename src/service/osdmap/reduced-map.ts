@@ -11,26 +11,26 @@ import { fullCrcOf, incrementalBytes, incrementalOf } from '../../map/osd-map/in
 import { mapFeaturesOf } from '../../map/osd-map/map-form.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 
-/** Re-encodes a full map without the features `lacking`, if it uses any. Unchanged parts are shared with `like`; see `packedOsdMapOf`. */
-export const fullWithout = (bytes: Buffer, lacking: bigint, like?: OsdMap): Buffer => {
-  if (lacking === 0n) return bytes
-  const map = packedOsdMapOf(bytes, like)
+/** Re-encodes a full map without the features `missingFeatures`, if it uses any. Unchanged parts are shared with `similarMap`; see `packedOsdMapOf`. */
+export const reencodeFullMap = (bytes: Buffer, missingFeatures: bigint, similarMap?: OsdMap): Buffer => {
+  if (missingFeatures === 0n) return bytes
+  const map = packedOsdMapOf(bytes, similarMap)
   invariant(E.isRight(map), 'an osdmap in the store cannot be decoded')
   const features = mapFeaturesOf(map.right.requireOsdRelease)
-  return (features & lacking) === 0n ? bytes : osdMapBytes(map.right, features & ~lacking)
+  return (features & missingFeatures) === 0n ? bytes : osdMapBytes(map.right, features & ~missingFeatures)
 }
 
-export const incrementalWithout = (bytes: Buffer, lacking: bigint): Buffer => {
-  if (lacking === 0n) return bytes
+export const reencodeIncremental = (bytes: Buffer, missingFeatures: bigint): Buffer => {
+  if (missingFeatures === 0n) return bytes
   const inc = incrementalOf(bytes)
   invariant(E.isRight(inc), 'an incremental osdmap in the store cannot be decoded')
   const { encodeFeatures, fullmap } = inc.right
-  if ((encodeFeatures & lacking) === 0n) return bytes
+  if ((encodeFeatures & missingFeatures) === 0n) return bytes
   return incrementalBytes(
     {
       ...inc.right,
-      encodeFeatures: encodeFeatures & ~lacking,
-      fullmap: fullmap.length === 0 ? fullmap : fullWithout(fullmap, lacking),
+      encodeFeatures: encodeFeatures & ~missingFeatures,
+      fullmap: fullmap.length === 0 ? fullmap : reencodeFullMap(fullmap, missingFeatures),
     },
     fullCrcOf(bytes),
   )

@@ -18,7 +18,7 @@ import { putU64, type Op } from '../../store/transaction.ts'
 import type { Context } from '../contract.ts'
 import { decodeCreatingPgs, NO_CREATING_PGS } from './pg/creating-pgs/creating-pgs.ts'
 import type { OsdmapState } from './state.ts'
-import { projectedMap, proposedAfter } from './projected.ts'
+import { projectedMap, findCachedProposal } from './projected.ts'
 import { fullMapBytes, incrementalMapBytes } from './version.ts'
 
 /** `state` updated from the store; the same object when nothing is new. */
@@ -55,9 +55,9 @@ const expectDecoded = <A>(decoded: E.Either<DecodeError, A>, what: string): A =>
   return decoded.right
 }
 
-const loadFull = (store: StoreView, epoch: number, like: OsdMap): OsdMap =>
+const loadFull = (store: StoreView, epoch: number, similarMap: OsdMap): OsdMap =>
   expectDecoded(
-    packedOsdMapOf(expectDefined(fullMapBytes(store, epoch), `osdmap full_${epoch}`), like),
+    packedOsdMapOf(expectDefined(fullMapBytes(store, epoch), `osdmap full_${epoch}`), similarMap),
     `osdmap full_${epoch}`,
   )
 
@@ -84,8 +84,11 @@ const startingMap = (
 const nextMap = (store: StoreView, map: OsdMap): OsdMap => {
   const epoch = map.epoch + 1
   const bytes = expectDefined(incrementalMapBytes(store, epoch), `osdmap ${epoch}`)
-  const proposed = proposedAfter(map, bytes)
-  const applied = projectedMap(map, expectDecoded(incrementalOf(proposed?.rest ?? bytes), `osdmap ${epoch}`))
-  const next = { ...applied, ...proposed?.parts }
+  const proposed = findCachedProposal(map, bytes)
+  const appliedMap = projectedMap(
+    map,
+    expectDecoded(incrementalOf(proposed?.rest ?? bytes), `osdmap ${epoch}`),
+  )
+  const next = { ...appliedMap, ...proposed?.parts }
   return osdMapChecksum(next) === fullCrcOf(bytes) ? next : loadFull(store, epoch, map)
 }

@@ -30,41 +30,41 @@ export const HELD = 'monclave/held/osd.'
 
 /** A restore raises the epoch of the monmap by at least this much, so clusters that were never restored need not look for the keys. */
 export const RESTORED_EPOCH_MIN = 10_000
-const LISTED_MAX = 20
-const PER_TICK_MAX = 500
+const LISTED_OSDS_MAX = 20
+const MARKERS_PER_TICK_MAX = 500
 
-type Stored = Pick<Context, 'store' | 'monmap'>
+type StoreAndMonmap = Pick<Context, 'store' | 'monmap'>
 
-export const isMarked = ({ store, monmap }: Stored, key: string): boolean =>
+export const isMarked = ({ store, monmap }: StoreAndMonmap, key: string): boolean =>
   monmap.epoch >= RESTORED_EPOCH_MIN && store.has(KV_PREFIX, key)
 
 const epochAt = (store: StoreView, key: string): number => Number(store.get(KV_PREFIX, key)?.toString())
 
 /** If an OSD may have maps of the abandoned timeline, returns its marker key and the last epoch that both timelines share. */
 export const forkOf = (
-  stored: Stored,
+  stored: StoreAndMonmap,
   osd: number | bigint,
 ): { readonly key: string; readonly epoch: number } | undefined => {
   if (stored.monmap.epoch < RESTORED_EPOCH_MIN) return undefined
   // After an override, it takes a tick until the awaited OSDs are marked as absent.
   const kinds = isMarked(stored, UNCONFIRMED) ? [ABSENT] : [ABSENT, AWAITED]
-  const key = kinds.map((kind) => `${kind}${osd}`).find((one) => isMarked(stored, one))
+  const key = kinds.map((kind) => `${kind}${osd}`).find((candidate) => isMarked(stored, candidate))
   return key === undefined ? undefined : { key, epoch: epochAt(stored.store, key) }
 }
 
 type Peer = Pick<Session, 'sender'>
 
-const isAbsent = (stored: Stored, { sender }: Peer): boolean =>
+const isAbsent = (stored: StoreAndMonmap, { sender }: Peer): boolean =>
   sender.kind === 'osd' && forkOf(stored, sender.id) !== undefined
 
-export const getsNoMaps = (stored: Stored, peer: Peer): boolean =>
+export const getsNoMaps = (stored: StoreAndMonmap, peer: Peer): boolean =>
   isAbsent(stored, peer) || (peer.sender.kind === 'osd' && isMarked(stored, `${HELD}${peer.sender.id}`))
 
 /**
  * The range of epochs to advertise to a peer. An OSD that is far behind requests maps before it boots; an absent OSD must report its own
  * epoch first, so it is shown only epoch 1.
  */
-export const epochsShownTo = (stored: Stored, peer: Peer, epochs: Committed): Committed =>
+export const epochsShownTo = (stored: StoreAndMonmap, peer: Peer, epochs: Committed): Committed =>
   isAbsent(stored, peer) ? { firstCommitted: 1n, lastCommitted: 1n } : epochs
 
 /** The first `max` OSDs that have a key of this kind. */
@@ -78,7 +78,7 @@ export const markedOsds = (store: StoreView, kind: string, max: number): readonl
  * The marker keys of an OSD. They are removed together with the OSD, because a new OSD with the same id may be created before the next
  * tick.
  */
-export const marksOf = (stored: Stored, osd: number): readonly string[] =>
+export const marksOf = (stored: StoreAndMonmap, osd: number): readonly string[] =>
   [AWAITED, ABSENT, HELD].map((kind) => `${kind}${osd}`).filter((key) => isMarked(stored, key))
 
 /** The OSDs in monclave_accept_older_osdmap, whose newer maps the operator has agreed to discard. */
@@ -92,22 +92,23 @@ export const releaseMarks = (context: Context, pendings: ServicePendings): Updat
   const { map, firstCommitted } = committed.osdmap
   const isWaiting = isMarked(context, UNCONFIRMED)
   const accepted = acceptedOsds(options)
-  const awaited = markedOsds(store, AWAITED, PER_TICK_MAX)
+  const awaited = markedOsds(store, AWAITED, MARKERS_PER_TICK_MAX)
   // An OSD that was never up has no map, and reports nothing until it gets a map. It may have the id of a removed OSD.
-  const isGone = (osd: number): boolean =>
+  const isRemovedOrNeverUp = (osd: number): boolean =>
     !osdExists(map, osd) || osdIsDestroyed(map, osd) || osdOf(map, osd).info.upFrom === 0
   // Maps are trimmed only after all PGs were clean.
-  const isReleased = (osd: number): boolean => isGone(osd) || firstCommitted > epochAt(store, `${HELD}${osd}`)
+  const isReleased = (osd: number): boolean =>
+    isRemovedOrNeverUp(osd) || firstCommitted > epochAt(store, `${HELD}${osd}`)
   const absent = (isWaiting ? [] : awaited).filter(
-    (osd) => !isGone(osd) && !accepted.has(osd) && !isMarked(context, `${ABSENT}${osd}`),
+    (osd) => !isRemovedOrNeverUp(osd) && !accepted.has(osd) && !isMarked(context, `${ABSENT}${osd}`),
   )
   const keys = [
     ...(isWaiting && awaited.length === 0 ? [UNCONFIRMED] : []),
     ...awaited.filter((osd) => !isWaiting || accepted.has(osd)).map((osd) => `${AWAITED}${osd}`),
-    ...[...accepted, ...markedOsds(store, ABSENT, PER_TICK_MAX).filter(isGone)].flatMap((osd) =>
-      typeof osd === 'number' ? [`${ABSENT}${osd}`] : [],
+    ...[...accepted, ...markedOsds(store, ABSENT, MARKERS_PER_TICK_MAX).filter(isRemovedOrNeverUp)].flatMap(
+      (osd) => (typeof osd === 'number' ? [`${ABSENT}${osd}`] : []),
     ),
-    ...markedOsds(store, HELD, PER_TICK_MAX)
+    ...markedOsds(store, HELD, MARKERS_PER_TICK_MAX)
       .filter(isReleased)
       .map((osd) => `${HELD}${osd}`),
   ].filter((key) => store.has(KV_PREFIX, key))
@@ -125,15 +126,15 @@ type Check = readonly [code: string, check: HealthCheck]
 
 export const restoredHealth = (context: Context): readonly Check[] => {
   if (context.monmap.epoch < RESTORED_EPOCH_MIN) return []
-  const check = (
+  const createCheck = (
     code: string,
     kind: string,
     summary: string,
     advice: readonly string[],
   ): readonly Check[] => {
-    const osds = markedOsds(context.store, kind, LISTED_MAX + 1)
-    const more = osds.length > LISTED_MAX ? ` and more: see ceph config-key dump ${kind}` : ''
-    const detail = [`osd.${osds.slice(0, LISTED_MAX).join(', osd.')}${more}`, ...advice]
+    const osds = markedOsds(context.store, kind, LISTED_OSDS_MAX + 1)
+    const moreText = osds.length > LISTED_OSDS_MAX ? ` and more: see ceph config-key dump ${kind}` : ''
+    const detail = [`osd.${osds.slice(0, LISTED_OSDS_MAX).join(', osd.')}${moreText}`, ...advice]
     return osds.length === 0
       ? []
       : [
@@ -149,11 +150,11 @@ export const restoredHealth = (context: Context): readonly Check[] => {
         ]
   }
   return [
-    ...check('MON_OSDMAP_UNCONFIRMED', AWAITED, NOT_CONFIRMED, [
+    ...createCheck('MON_OSDMAP_UNCONFIRMED', AWAITED, NOT_CONFIRMED, [
       'Start these OSDs, or restart them if they were held back. Until then the osdmap is not changed: they may have a newer one, and would delete the pools that this one lacks.',
       `To continue without them, and lose the osdmaps that only they have: ceph config-key rm ${UNCONFIRMED}`,
     ]),
-    ...check(
+    ...createCheck(
       'MON_OSDMAP_FORKED',
       ABSENT,
       'OSDs may have osdmaps of the timeline that a restore has abandoned',
@@ -163,7 +164,7 @@ export const restoredHealth = (context: Context): readonly Check[] => {
         `To let it boot anyway, or if it waits in the state preboot: ceph config-key rm ${ABSENT}N, and restart it.`,
       ],
     ),
-    ...check(
+    ...createCheck(
       'MON_OSDMAP_GAP',
       HELD,
       'OSDs are held back, because the restored store lacks osdmaps that they need',

@@ -8,7 +8,7 @@ import { localOps, updateFromPaxos } from './refresh.ts'
 import { INITIAL_OSDMAP_STATE } from './state.ts'
 import { scalePriorities } from './pool/recovery-priority.ts'
 import { subscribePgCreates } from './pg/subscribe-creates.ts'
-import { followSites } from './stretch/follow.ts'
+import { advanceStretchState } from './stretch/follow.ts'
 import { subscribeOsdmap } from './subscribe.ts'
 import { printOsdMapLine } from './summary.ts'
 import { tick } from './tick.ts'
@@ -27,9 +27,10 @@ export const osdmapService: PaxosService<'osdmap'> = {
   ...dispatchMessages(MESSAGE_HANDLERS),
   trimTo,
   trimExtra,
-  tick: (context, pendings) => followSites(context, pendings) ?? tick(context, pendings),
-  onActive: (context, pendings) => followSites(context, pendings) ?? scalePriorities(context, pendings),
-  onCommit: followSites,
+  tick: (context, pendings) => advanceStretchState(context, pendings) ?? tick(context, pendings),
+  onActive: (context, pendings) =>
+    advanceStretchState(context, pendings) ?? scalePriorities(context, pendings),
+  onCommit: advanceStretchState,
   describe: ({ committed }) => `osdmap ${printOsdMapLine(committed.osdmap.map)}`,
   // Differs (accepts): In every release, as in Ceph 20.2.4, a subscription to the osdmap or fsmap needs no access to the service `mon`.
   subscriptions: new Map([

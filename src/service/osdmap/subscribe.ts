@@ -7,15 +7,15 @@ import { expectDefined } from '../../base/assert.ts'
 import { memoize } from '../../base/memo.ts'
 import { itemsInBytes } from '../../base/work.ts'
 import { readsOldMaps } from '../../codec/type/feature.ts'
-import { lackingMapFeatures } from '../../map/osd-map/map-form.ts'
+import { missingMapFeatures } from '../../map/osd-map/map-form.ts'
 import { oldOsdMapBytes } from '../../map/osd-map/old-codec.ts'
 import { type OsdMap, osdIsUp } from '../../map/osd-map/osd-map.ts'
 import type { MOSDMap } from '../../message/osd-map.ts'
 import type { Session, Subscription, SubscriptionReply, Context } from '../contract.ts'
-import { fullWithout, incrementalWithout } from './reduced-map.ts'
+import { reencodeFullMap, reencodeIncremental } from './reduced-map.ts'
 import { getsNoMaps } from './restored.ts'
 import type { OsdmapState } from './state.ts'
-import { fullMapBytes, incrementalMapBytes, storedMap } from './version.ts'
+import { fullMapBytes, incrementalMapBytes, readStoredMap } from './version.ts'
 
 /** Serves a subscription to `osdmap` with the maps from epoch `start` on, or with the newest full map if `start` is 0. */
 export const subscribeOsdmap = (
@@ -32,9 +32,9 @@ export const subscribeOsdmap = (
     const fulls = new Map([[map.epoch, oldOsdMapBytes(map)]])
     return { messages: [mapMessage(context, { fulls })], next: lastCommitted + 1n }
   }
-  const lacking = lackingMapFeatures(map.requireOsdRelease, features)
-  const requested = { start: Number(start), pause: pauseFor(map, session, start) }
-  const { messages, last, bytes } = sharedMaps({ context, lacking }, requested)
+  const lacking = missingMapFeatures(map.requireOsdRelease, features)
+  const requested = { start: Number(start), pause: splitEpochFor(map, session, start) }
+  const { messages, last, bytes } = getCachedMaps({ context, lacking }, requested)
   // A one-time subscriber subscribes again for the following epochs. Source: ceph OSD::handle_osd_map, Objecter::handle_osd_map.
   return {
     messages,
@@ -61,7 +61,7 @@ interface MapRequest {
  * `booting` until it is restarted.
  * Source: ceph src/osd/OSD.cc OSD::_committed_osd_maps.
  */
-const pauseFor = (map: OsdMap, { sender }: Session, start: bigint): number => {
+const splitEpochFor = (map: OsdMap, { sender }: Session, start: bigint): number => {
   if (sender.kind !== 'osd' || start === 0n || osdIsUp(map, sender.id)) return 0
   const upFrom = map.osds[sender.id]?.info.upFrom ?? 0
   return upFrom >= start ? upFrom : 0
@@ -77,7 +77,7 @@ interface MapSource {
 const CACHED_REPLIES_MAX = 256
 const CACHED_BYTES_MAX = 32 << 20
 
-interface SentMaps {
+interface MapsReply {
   readonly messages: readonly MOSDMap[]
   readonly bytes: number
   /** The newest epoch in `messages`. */
@@ -85,7 +85,10 @@ interface SentMaps {
 }
 
 /** Cached replies by request, the least recently used first. */
-const replyCache = memoize((_: OsdmapState) => ({ replies: new Map<string, SentMaps>(), bytes: 0 }), 'inputs')
+const replyCache = memoize(
+  (_: OsdmapState) => ({ replies: new Map<string, MapsReply>(), bytes: 0 }),
+  'inputs',
+)
 
 const bytesIn = (messages: readonly MOSDMap[]): number =>
   messages
@@ -94,24 +97,24 @@ const bytesIn = (messages: readonly MOSDMap[]): number =>
 
 // Returns the messages for a request, from the cache if possible. After a commit or a power failure, thousands of subscribers need the
 // same maps, so they share one message, which is encoded once.
-const sharedMaps = (source: MapSource, mapRequest: MapRequest): SentMaps => {
+const getCachedMaps = (source: MapSource, mapRequest: MapRequest): MapsReply => {
   const cache = replyCache(source.context.committed.osdmap)
   const { replies } = cache
-  const requested = `${mapRequest.start} ${mapRequest.pause} ${source.lacking}`
-  let reply = replies.get(requested)
+  const cacheKey = `${mapRequest.start} ${mapRequest.pause} ${source.lacking}`
+  let reply = replies.get(cacheKey)
   if (reply === undefined) {
-    const messages = mapRequest.start === 0 ? [latestFull(source)] : mapsFrom(source, mapRequest)
+    const messages = mapRequest.start === 0 ? [latestFullMessage(source)] : mapsFrom(source, mapRequest)
     const epochs = messages.flatMap(({ fulls, incrementals }) => [...fulls.keys(), ...incrementals.keys()])
     reply = { messages, bytes: bytesIn(messages), last: epochs.reduce((a, b) => Math.max(a, b)) }
     cache.bytes += reply.bytes
   }
-  replies.delete(requested)
+  replies.delete(cacheKey)
   for (const [oldest, { bytes }] of replies) {
     if (replies.size < CACHED_REPLIES_MAX && cache.bytes <= CACHED_BYTES_MAX) break
     replies.delete(oldest)
     cache.bytes -= bytes
   }
-  replies.set(requested, reply)
+  replies.set(cacheKey, reply)
   return reply
 }
 
@@ -130,7 +133,7 @@ const mapMessage = (context: Context, maps: Partial<Pick<MOSDMap, 'fulls' | 'inc
 
 const fullOf = ({ context, lacking }: MapSource, epoch: number): Buffer => {
   const { map } = context.committed.osdmap
-  return fullWithout(
+  return reencodeFullMap(
     expectDefined(fullMapBytes(context.store, epoch, map), `osdmap full_${epoch}`),
     lacking,
     map,
@@ -139,10 +142,10 @@ const fullOf = ({ context, lacking }: MapSource, epoch: number): Buffer => {
 
 const incrementalTo = ({ context, lacking }: MapSource, epoch: number): Buffer | undefined => {
   const bytes = incrementalMapBytes(context.store, epoch)
-  return bytes && incrementalWithout(bytes, lacking)
+  return bytes && reencodeIncremental(bytes, lacking)
 }
 
-const latestFull = (source: MapSource): MOSDMap => {
+const latestFullMessage = (source: MapSource): MOSDMap => {
   const epoch = Number(source.context.committed.osdmap.lastCommitted)
   return mapMessage(source.context, { fulls: new Map([[epoch, fullOf(source, epoch)]]) })
 }
@@ -155,7 +158,7 @@ const mapsFrom = (source: MapSource, { start, pause }: MapRequest): readonly MOS
   const { context } = source
   const first = Number(context.committed.osdmap.firstCommitted)
   const last = Number(context.committed.osdmap.lastCommitted)
-  const perMessage = Math.max(1, context.options.int('osd_map_message_max'))
+  const mapsPerMessage = Math.max(1, context.options.int('osd_map_message_max'))
   const messages: MOSDMap[] = []
   let epoch = start
   if (epoch < first) {
@@ -163,7 +166,7 @@ const mapsFrom = (source: MapSource, { start, pause }: MapRequest): readonly MOS
     epoch = first + 1
   }
   while (epoch <= last) {
-    const end = Math.min(epoch + perMessage - 1, pause >= epoch ? pause : last)
+    const end = Math.min(epoch + mapsPerMessage - 1, pause >= epoch ? pause : last)
     const message = incrementalMessage(source, epoch, end)
     messages.push(message)
     epoch += message.incrementals.size + message.fulls.size
@@ -202,7 +205,7 @@ export const mapsOfRanges = (
   inc: readonly [first: number, last: number],
 ): MOSDMap => {
   const { firstCommitted, lastCommitted, map } = context.committed.osdmap
-  const source = { context, lacking: lackingMapFeatures(map.requireOsdRelease, features) }
+  const source = { context, lacking: missingMapFeatures(map.requireOsdRelease, features) }
   let mapsLeft = context.options.int('osd_map_message_max')
   let bytesLeft = context.options.int('osd_map_message_max_bytes')
   const collect = (
@@ -227,7 +230,8 @@ export const mapsOfRanges = (
     return maps
   }
   // Against the byte limit, a pruned map counts once for each map that is read to rebuild it.
-  const weightOf = (epoch: number): number => 1 + (storedMap(context.store, epoch)?.incrementals.length ?? 0)
+  const weightOf = (epoch: number): number =>
+    1 + (readStoredMap(context.store, epoch)?.incrementals.length ?? 0)
   const fulls = collect(full, (epoch) => fullOf(source, epoch), weightOf)
   return mapMessage(context, {
     fulls,

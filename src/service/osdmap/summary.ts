@@ -19,18 +19,18 @@ export const osdMapSummaryJson = (map: OsdMap): JsonRecord => ({
 export const printOsdMapLine = (map: OsdMap): string =>
   `e${map.epoch}: ${countOsds(map)} total, ${countUpOsds(map)} up, ${countInOsds(map)} in`
 
-/** Formats the summary. `indent` precedes the second line, which lists the flags. `now` is Unix time in ms; `extra` adds the epoch. */
-export const printOsdMapSummary = (map: OsdMap, now: number, indent: string, extra = false): string => {
-  const since = (change: Utime): string =>
+/** Formats the summary. `indent` precedes the second line, which lists the flags. `now` is Unix time in ms; `showEpoch` adds the epoch. */
+export const printOsdMapSummary = (map: OsdMap, now: number, indent: string, showEpoch = false): string => {
+  const sinceText = (change: Utime): string =>
     change.sec === 0 && change.nsec === 0
       ? ''
       : ` (since ${printTimespan(Math.max(0, now - msOfUtime(change)))})`
   const remapped = map.pgTemp.size === 0 ? '' : `; ${map.pgTemp.size} remapped pgs`
   const flags = osdMapFlagNames(map.flags & ~OSDMAP_SEMIHIDDEN_FLAGS)
   return (
-    `${countOsds(map)} osds: ${countUpOsds(map)} up${since(map.lastUpChange)}, ` +
-    `${countInOsds(map)} in${since(map.lastInChange)}` +
-    `${extra ? `; epoch: e${map.epoch}` : ''}${remapped}\n` +
+    `${countOsds(map)} osds: ${countUpOsds(map)} up${sinceText(map.lastUpChange)}, ` +
+    `${countInOsds(map)} in${sinceText(map.lastInChange)}` +
+    `${showEpoch ? `; epoch: e${map.epoch}` : ''}${remapped}\n` +
     (flags.length === 0 ? '' : `${indent}flags ${flags.join(',')}\n`)
   )
 }

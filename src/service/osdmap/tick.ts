@@ -21,9 +21,9 @@ import {
 } from '../../map/osd-map/osd-map.ts'
 import type { ServiceEffect, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { clusterLog } from '../effects.ts'
-import { extraForOsdsMs } from '../grace.ts'
+import { extraOsdGraceMs } from '../grace.ts'
 import { checkFailure } from './osd/failure.ts'
-import { purgeReported } from './pool/purge-reported.ts'
+import { withReportedPurges } from './pool/purge-reported.ts'
 import { emptyTrash } from './pool/remove-pool.ts'
 import { shouldPrune } from './prune.ts'
 import { withoutFailureReport } from './leader-notes.ts'
@@ -32,30 +32,30 @@ import { withInc, withNotes } from './pending.ts'
 import type { OsdmapPending } from './state.ts'
 import { updatePoolQuotas } from './pool/pool-quota.ts'
 
-interface Progress {
+interface TickProgress {
   readonly pending: OsdmapPending
   readonly effects: readonly ServiceEffect[]
 }
 
-type Step = (context: Context, progress: Progress) => Progress
+type Step = (context: Context, progress: TickProgress) => TickProgress
 
 /**
  * Runs the periodic steps. Proposes if anything other than the leader's in-memory state (beacons, failure reports, down times) has changed,
  * or if there are full maps to prune.
  */
 export const tick = (context: Context, pendings: ServicePendings): UpdateResult => {
-  const before = pendings.osdmap
-  const emptied = emptyTrash(context, pendings)
-  const { pending, effects } = STEPS.reduce<Progress>((progress, step) => step(context, progress), {
-    pending: emptied?.pending ?? before,
-    effects: emptied === undefined ? [] : [clusterLog('info', emptied.text)],
+  const initialPending = pendings.osdmap
+  const trashResult = emptyTrash(context, pendings)
+  const { pending, effects } = STEPS.reduce<TickProgress>((progress, step) => step(context, progress), {
+    pending: trashResult?.pending ?? initialPending,
+    effects: trashResult === undefined ? [] : [clusterLog('info', trashResult.text)],
   })
-  return pending.inc === before.inc && pending.crush === before.crush && !shouldPrune(context)
+  return pending.inc === initialPending.inc && pending.crush === initialPending.crush && !shouldPrune(context)
     ? { _tag: 'Replied', effects, pendings: { osdmap: pending } }
     : { _tag: 'Prepared', pendings: { osdmap: pending }, effects, afterCommit: [] }
 }
 
-const MS = 1000
+const MS_PER_SECOND = 1000
 
 // Marks down the OSDs whose beacons have stopped, but only once this monitor has been leader for mon_osd_report_timeout.
 const markSilentDown: Step = (context, { pending, effects }) => {
@@ -63,9 +63,9 @@ const markSilentDown: Step = (context, { pending, effects }) => {
   const { map } = context.committed.osdmap
   const { notes, inc } = pending
   const timeoutSec = options.int('mon_osd_report_timeout')
-  if (steadyMs - notes.sinceMs < timeoutSec * MS) return { pending, effects }
+  if (steadyMs - notes.sinceMs < timeoutSec * MS_PER_SECOND) return { pending, effects }
   const withoutBeacon: number[] = []
-  const silent: number[] = []
+  const silentOsds: number[] = []
   const logEffects: ServiceEffect[] = []
   let goingDown = countGoingDown(map, inc)
   for (const osd of osdIds(map)) {
@@ -76,11 +76,15 @@ const markSilentDown: Step = (context, { pending, effects }) => {
       continue
     }
     const silentMs = steadyMs - beacon.atMs
-    if (silentMs <= Math.max(timeoutSec, 2 * beacon.intervalSec) * MS + extraForOsdsMs(context.load)) continue
+    if (
+      silentMs <=
+      Math.max(timeoutSec, 2 * beacon.intervalSec) * MS_PER_SECOND + extraOsdGraceMs(context.load)
+    )
+      continue
     if (!canMarkDown(options, map, goingDown, osd)) continue
     if (((inc.newState.get(osd) ?? 0) & OSD_STATE.UP) === 0) goingDown++
-    silent.push(osd)
-    const text = `osd.${osd} marked down after no beacon for ${(silentMs / MS).toFixed(6)} seconds`
+    silentOsds.push(osd)
+    const text = `osd.${osd} marked down after no beacon for ${(silentMs / MS_PER_SECOND).toFixed(6)} seconds`
     logEffects.push(clusterLog('info', text))
   }
   const initialBeacon = { atMs: steadyMs, intervalSec: 0 }
@@ -91,33 +95,33 @@ const markSilentDown: Step = (context, { pending, effects }) => {
   const pendingWithNotes = withoutBeacon.length === 0 ? pending : withNotes(pending, { ...notes, beacons })
   const newState = withEntries(
     inc.newState,
-    silent.map((osd) => [osd, OSD_STATE.UP] as const),
+    silentOsds.map((osd) => [osd, OSD_STATE.UP] as const),
   )
   return {
-    pending: silent.length === 0 ? pendingWithNotes : withInc(pendingWithNotes, { newState }),
+    pending: silentOsds.length === 0 ? pendingWithNotes : withInc(pendingWithNotes, { newState }),
     effects: [...effects, ...logEffects],
   }
 }
 
-const markFailedDown: Step = (context, { pending: before, effects }) => {
+const markFailedDown: Step = (context, { pending: initialPending, effects }) => {
   const { options, steadyMs } = context
   const { map } = context.committed.osdmap
   const staleSec = options.int('osd_heartbeat_grace') + options.int('osd_heartbeat_stale')
   const logEffects: ServiceEffect[] = []
-  let pending = before
-  let goingDown = countGoingDown(map, before.inc)
-  for (const [target, reports] of before.notes.failures) {
+  let pending = initialPending
+  let goingDown = countGoingDown(map, initialPending.inc)
+  for (const [target, reports] of initialPending.notes.failures) {
     // The reports about an OSD that must not be marked down yet are kept, because OSDs do not resend them.
     if (!canMarkDown(options, map, goingDown, target)) continue
-    const failed = checkFailure(context, pending, target)
-    if (failed !== undefined) {
-      if (failed.pending !== pending && osdIsUp(map, target)) goingDown++
-      pending = failed.pending
-      append(logEffects, failed.effects)
+    const failure = checkFailure(context, pending, target)
+    if (failure !== undefined) {
+      if (failure.pending !== pending && osdIsUp(map, target)) goingDown++
+      pending = failure.pending
+      append(logEffects, failure.effects)
       continue
     }
     // Remove old reports that their reporters never withdrew.
-    if (steadyMs - Math.max(...reports.values()) < staleSec * MS) continue
+    if (steadyMs - Math.max(...reports.values()) < staleSec * MS_PER_SECOND) continue
     for (const reporter of reports.keys())
       pending = withNotes(pending, withoutFailureReport(pending.notes, target, reporter))
   }
@@ -128,33 +132,35 @@ const markLongDownOut: Step = (context, { pending, effects }) => {
   const { options, steadyMs } = context
   const { map } = context.committed.osdmap
   const { notes, inc } = pending
-  const isWholeSubtreeDown = subtreeCheck(context, map)
-  const waiting: number[] = []
-  const out: number[] = []
+  const isWholeSubtreeDown = createSubtreeDownCheck(context, map)
+  const inDownSubtree: number[] = []
+  const osdsToMarkOut: number[] = []
   const logEffects: ServiceEffect[] = []
   let goingOut = countGoingOut(map, inc)
   for (const [osd, sinceMs] of notes.downSinceMs) {
     if (inc.newWeight.has(osd) || !canMarkOut(options, map, goingOut, osd)) continue
     if (isWholeSubtreeDown(osd)) {
-      waiting.push(osd)
+      inDownSubtree.push(osd)
       continue
     }
-    const downSec = (steadyMs - sinceMs) / MS
+    const downSec = (steadyMs - sinceMs) / MS_PER_SECOND
     const limitSec = outAfterSec(context, map, osd, downSec)
     if (limitSec === undefined || downSec < limitSec) continue
     if (osdIsIn(map, osd)) goingOut++
-    out.push(osd)
+    osdsToMarkOut.push(osd)
     logEffects.push(
       clusterLog('info', `Marking osd.${osd} out (has been down for ${Math.trunc(downSec)} seconds)`),
     )
   }
   const downSinceMs = withEntries(
     notes.downSinceMs,
-    waiting.map((osd) => [osd, steadyMs] as const),
+    inDownSubtree.map((osd) => [osd, steadyMs] as const),
   )
-  const pendingWithNotes = waiting.length === 0 ? pending : withNotes(pending, { ...notes, downSinceMs })
+  const pendingWithNotes =
+    inDownSubtree.length === 0 ? pending : withNotes(pending, { ...notes, downSinceMs })
   return {
-    pending: out.length === 0 ? pendingWithNotes : markedOut(map, pendingWithNotes, out),
+    pending:
+      osdsToMarkOut.length === 0 ? pendingWithNotes : withOsdsMarkedOut(map, pendingWithNotes, osdsToMarkOut),
     effects: [...effects, ...logEffects],
   }
 }
@@ -173,7 +179,7 @@ const outAfterSec = (context: Context, map: OsdMap, osd: number, downSec: number
 
 // Returns a test of whether an OSD is in a subtree of type mon_osd_down_out_subtree_limit or higher that is entirely down. Such a
 // subtree usually comes back as a whole, so moving its data would gain nothing. The result is cached for each bucket.
-const subtreeCheck = (context: Context, map: OsdMap): ((osd: number) => boolean) => {
+const createSubtreeDownCheck = (context: Context, map: OsdMap): ((osd: number) => boolean) => {
   const { crush } = map
   const limit = context.options.string('mon_osd_down_out_subtree_limit')
   const limitType = [...crush.typeNames].find(([, name]) => name === limit)?.[0] ?? 0
@@ -186,15 +192,19 @@ const subtreeCheck = (context: Context, map: OsdMap): ((osd: number) => boolean)
   }
   return (osd) => {
     if (limitType <= 0) return false
-    for (let at = parentOf(crush, osd); at !== undefined; at = parentOf(crush, at.id)) {
-      if (!isDownBelow(at.id)) return false
-      if (at.type >= limitType) return true
+    for (
+      let ancestor = parentOf(crush, osd);
+      ancestor !== undefined;
+      ancestor = parentOf(crush, ancestor.id)
+    ) {
+      if (!isDownBelow(ancestor.id)) return false
+      if (ancestor.type >= limitType) return true
     }
     return false
   }
 }
 
-const markedOut = (map: OsdMap, pending: OsdmapPending, osds: readonly number[]): OsdmapPending => {
+const withOsdsMarkedOut = (map: OsdMap, pending: OsdmapPending, osds: readonly number[]): OsdmapPending => {
   const { newWeight, newState, newXinfo } = pending.inc
   return withInc(pending, {
     newWeight: withEntries(
@@ -236,7 +246,7 @@ const expireBlocklist: Step = (context, progress) => {
 
 const purgeSnaps: Step = (context, progress) => ({
   ...progress,
-  pending: purgeReported(context, progress.pending),
+  pending: withReportedPurges(context, progress.pending),
 })
 
 const enforceQuotas: Step = (context, progress) => {

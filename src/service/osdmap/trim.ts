@@ -24,9 +24,9 @@ export const trimTo = (context: Context, pending?: OsdmapPending): bigint => {
     forcedEpoch > 0n && forcedEpoch < lastCommitted
       ? forcedEpoch
       : BigInt(oldestNeededEpoch(pending.notes, map))
-  const newest = lastCommitted > epochsToKeep ? lastCommitted - epochsToKeep : 0n
-  const floor = oldestNeeded < newest ? oldestNeeded : newest
-  return floor > firstCommitted ? floor : 0n
+  const newestTrimmable = lastCommitted > epochsToKeep ? lastCommitted - epochsToKeep : 0n
+  const trimEpoch = oldestNeeded < newestTrimmable ? oldestNeeded : newestTrimmable
+  return trimEpoch > firstCommitted ? trimEpoch : 0n
 }
 
 /** Writes the full map of the new first epoch, which may have been pruned, and updates the manifest. */

@@ -18,47 +18,50 @@ const LISTED_MAX = 10
 
 /** What can block osdmap trimming: an option, PGs being created, PGs without a beacon, a lagging OSD, PGs that are not clean. */
 export const TRIM_HOLDS = ['option', 'creating', 'unreported', 'osd', 'unclean'] as const
-type Holds = Readonly<Partial<Record<(typeof TRIM_HOLDS)[number], readonly string[]>>>
-type Facts = Pick<Context, 'options' | 'committed'>
+type TrimBlockers = Readonly<Partial<Record<(typeof TRIM_HOLDS)[number], readonly string[]>>>
+type OptionsAndCommitted = Pick<Context, 'options' | 'committed'>
 
-export const keptOsdmaps = ({ firstCommitted, lastCommitted }: Facts['committed']['osdmap']): number =>
+export const countKeptOsdmaps = ({
+  firstCommitted,
+  lastCommitted,
+}: OptionsAndCommitted['committed']['osdmap']): number =>
   lastCommitted === 0n ? 0 : Number(lastCommitted - firstCommitted) + 1
 
-export const untrimmedCheck = (
+export const checkUntrimmedMaps = (
   context: Context,
   notes: LeaderNotes,
 ): readonly (readonly [code: string, check: HealthCheck])[] => {
   const { osdmap } = context.committed
-  const keptCount = keptOsdmaps(osdmap)
+  const keptCount = countKeptOsdmaps(osdmap)
   if (keptCount <= EPOCHS_FACTOR_MAX * context.options.int('mon_min_osdmap_epochs')) return []
-  const detail = Object.values(whyKept(context, notes)).flat()
+  const detail = Object.values(explainUntrimmedMaps(context, notes)).flat()
   if (detail.length === 0) return []
   const summary = `${keptCount} osdmaps are kept, from epoch ${osdmap.firstCommitted} on: ${detail[0] ?? ''}`
   return [['MON_OSDMAP_NOT_TRIMMED', { severity: HEALTH.WARN, summary, detail, count: BigInt(keptCount) }]]
 }
 
 /** Messages that explain why the oldest epochs are kept; empty when they are about to be trimmed. The conditions are those of trim.ts. */
-export const whyKept = (facts: Facts, notes: LeaderNotes): Holds => {
+export const explainUntrimmedMaps = (facts: OptionsAndCommitted, notes: LeaderNotes): TrimBlockers => {
   const { options, committed } = facts
   const { map, firstCommitted } = committed.osdmap
-  const slack = options.int('paxos_service_trim_min')
-  if (keptOsdmaps(committed.osdmap) <= options.int('mon_min_osdmap_epochs') + slack) return {}
+  const trimMin = options.int('paxos_service_trim_min')
+  if (countKeptOsdmaps(committed.osdmap) <= options.int('mon_min_osdmap_epochs') + trimMin) return {}
   if (options.bool('mon_debug_block_osdmap_trim')) return { option: ['mon_debug_block_osdmap_trim is set'] }
-  const creating = creatingPools(facts, map)
+  const creating = describeCreatingPools(facts, map)
   if (creating.length > 0) return { creating }
-  const needed = oldestNeededEpoch(notes, map)
-  if (needed > Number(firstCommitted) + slack) return {}
-  const newestTrimmed = map.epoch - options.int('mon_min_osdmap_epochs') - slack
+  const oldestNeeded = oldestNeededEpoch(notes, map)
+  if (oldestNeeded > Number(firstCommitted) + trimMin) return {}
+  const newestTrimmed = map.epoch - options.int('mon_min_osdmap_epochs') - trimMin
   return {
-    osd: osdsBehind(notes, map, newestTrimmed),
-    unreported: unreportedPgs(notes, map),
-    unclean: uncleanPools(notes, map, needed),
+    osd: describeLaggingOsds(notes, map, newestTrimmed),
+    unreported: describeUnreportedPgs(notes, map),
+    unclean: describeUncleanPools(notes, map, oldestNeeded),
   }
 }
 
 const nameOf = (map: OsdMap, pool: bigint): string => map.poolNames.get(pool) ?? pool.toString()
 
-const creatingPools = ({ committed }: Facts, map: OsdMap): readonly string[] => {
+const describeCreatingPools = ({ committed }: OptionsAndCommitted, map: OsdMap): readonly string[] => {
   const counts = new Map<bigint, number>()
   for (const pg of committed.osdmap.creatingPgs.pgs.keys())
     counts.set(poolOfPgKey(pg), (counts.get(poolOfPgKey(pg)) ?? 0) + 1)
@@ -68,7 +71,7 @@ const creatingPools = ({ committed }: Facts, map: OsdMap): readonly string[] => 
 }
 
 /** Describes the pools with unreported PGs. A new leader has no clean epoch for a PG until the PG's OSDs have sent a beacon. */
-const unreportedPgs = (notes: LeaderNotes, map: OsdMap): readonly string[] =>
+const describeUnreportedPgs = (notes: LeaderNotes, map: OsdMap): readonly string[] =>
   sortedEntries(map.pools, byBigint).flatMap(([pool, { pgNum }]) => {
     const count = countUnreported(notes.cleanEpochs.get(pool) ?? [], pgNum)
     return count === 0
@@ -79,7 +82,7 @@ const unreportedPgs = (notes: LeaderNotes, map: OsdMap): readonly string[] =>
   })
 
 /** Describes the OSDs that need epochs before `trimEpoch`, the oldest first. A new leader has no beacon from an OSD that is down. */
-const osdsBehind = (notes: LeaderNotes, map: OsdMap, trimEpoch: number): readonly string[] => {
+const describeLaggingOsds = (notes: LeaderNotes, map: OsdMap, trimEpoch: number): readonly string[] => {
   const epochOf = (osd: number): number =>
     notes.osdEpochs.get(osd) ??
     (osdIsUp(map, osd) || !osdIsIn(map, osd) ? trimEpoch : osdOf(map, osd).info.downAt)
@@ -96,12 +99,14 @@ const osdsBehind = (notes: LeaderNotes, map: OsdMap, trimEpoch: number): readonl
     : [...lines.slice(0, LISTED_MAX), `and ${lines.length - LISTED_MAX} more OSDs`]
 }
 
-const uncleanPools = (notes: LeaderNotes, map: OsdMap, needed: number): readonly string[] =>
-  needed === 0
+const describeUncleanPools = (notes: LeaderNotes, map: OsdMap, oldestNeeded: number): readonly string[] =>
+  oldestNeeded === 0
     ? []
     : sortedEntries(map.pools, byBigint)
-        .filter(([pool, { pgNum }]) => lowestCleanEpoch(notes.cleanEpochs.get(pool) ?? [], pgNum) === needed)
+        .filter(
+          ([pool, { pgNum }]) => lowestCleanEpoch(notes.cleanEpochs.get(pool) ?? [], pgNum) === oldestNeeded,
+        )
         .map(
           ([pool]) =>
-            `pool '${nameOf(map, pool)}': its placement groups were last known to be all clean in epoch ${needed}`,
+            `pool '${nameOf(map, pool)}': its placement groups were last known to be all clean in epoch ${oldestNeeded}`,
         )

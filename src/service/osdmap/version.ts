@@ -13,7 +13,7 @@ import { projectedMap } from './projected.ts'
 export const incrementalMapBytes = (store: StoreView, epoch: number): Buffer | undefined =>
   store.get('osdmap', epoch.toString())
 
-const storedFull = (store: StoreView, epoch: number): Buffer | undefined =>
+const readStoredFullMap = (store: StoreView, epoch: number): Buffer | undefined =>
   store.get('osdmap', `full_${epoch}`)
 
 /** The stored data for an epoch: its full map or, if that was pruned, an earlier full map and the following incrementals. */
@@ -26,23 +26,23 @@ export interface StoredMap {
  * Reads the stored data for an epoch; undefined if the epoch never existed or is trimmed. No map after the last pinned epoch is pruned.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::get_full_from_pinned_map.
  */
-export const storedMap = (store: StoreView, epoch: number): StoredMap | undefined => {
-  const full = storedFull(store, epoch)
+export const readStoredMap = (store: StoreView, epoch: number): StoredMap | undefined => {
+  const full = readStoredFullMap(store, epoch)
   if (full !== undefined) return { full, incrementals: [] }
   const pinned = pinnedEpochs(store).map(Number)
   const from = pinned.findLast((other) => other < epoch)
   if (from === undefined || !pinned.some((other) => other > epoch)) return undefined
   return {
-    full: expectDefined(storedFull(store, from), `pinned osdmap full_${from}`),
+    full: expectDefined(readStoredFullMap(store, from), `pinned osdmap full_${from}`),
     incrementals: Array.from({ length: epoch - from }, (_, i) =>
       expectDefined(incrementalMapBytes(store, from + i + 1), `osdmap ${from + i + 1}`),
     ),
   }
 }
 
-/** Decodes the full map and applies the incrementals. Unchanged parts are shared with `like`, another epoch's map; see `packedOsdMapOf`. */
-export function* mapOf({ full, incrementals }: StoredMap, like?: OsdMap): Work<OsdMap> {
-  const start = packedOsdMapOf(full, like)
+/** Decodes the full map and applies the incrementals. Unchanged parts are shared with `similarMap`, another epoch's map; see `packedOsdMapOf`. */
+export function* rebuildMap({ full, incrementals }: StoredMap, similarMap?: OsdMap): Work<OsdMap> {
+  const start = packedOsdMapOf(full, similarMap)
   invariant(E.isRight(start), 'a full osdmap in the store cannot be decoded')
   let map = start.right
   for (const bytes of incrementals) {
@@ -56,9 +56,9 @@ export function* mapOf({ full, incrementals }: StoredMap, like?: OsdMap): Work<O
 }
 
 /** The full map of `epoch`, rebuilt if it was pruned; undefined if the epoch never existed or is trimmed. */
-export const fullMapBytes = (store: StoreView, epoch: number, like?: OsdMap): Buffer | undefined => {
-  const stored = storedMap(store, epoch)
+export const fullMapBytes = (store: StoreView, epoch: number, similarMap?: OsdMap): Buffer | undefined => {
+  const stored = readStoredMap(store, epoch)
   return stored?.incrementals.length === 0
     ? stored.full
-    : stored && osdMapBytes(finishWork(mapOf(stored, like)))
+    : stored && osdMapBytes(finishWork(rebuildMap(stored, similarMap)))
 }

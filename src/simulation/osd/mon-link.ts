@@ -15,7 +15,7 @@ import { readSealedBlob, USAGE } from '../../auth/crypto.ts'
 import { decodeRotatingSecrets } from '../../auth/rotating-secrets.ts'
 import { append } from '../../base/append.ts'
 import { invariant, expectDefined } from '../../base/assert.ts'
-import { unshared } from '../../base/unshared.ts'
+import { unshare } from '../../base/unshared.ts'
 import { addSeconds, compareUtime, UTIME_ZERO, utimeOfMs } from '../../codec/type/utime.ts'
 import { awakeMs, now } from '../../node/os/clock.ts'
 import type { CryptoKey } from '../../auth/crypto-key.ts'
@@ -347,7 +347,7 @@ export class MonLink {
     }
     if (message._tag === 'MAuthReply') {
       this.needsRotatingKeys = false
-      this.rotatingReply = unshared(message.payload)
+      this.rotatingReply = unshare(message.payload)
     }
     if (message._tag === 'MMonMap') {
       const monmap = decodeFrom(decodeMonMap, message.monmapBytes)

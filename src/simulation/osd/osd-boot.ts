@@ -2,7 +2,7 @@
 import { type EntityAddrvec, entityAddr, printAddrvec } from '../../codec/type/entity-addr.ts'
 import { releaseName } from '../../codec/type/release.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
-import { factsOfRelease, printVersion } from '../../map/release.ts'
+import { releaseInfoOf, printVersion } from '../../map/release.ts'
 import type { MOSDBoot } from '../../message/osd-boot.ts'
 import type { OsdDevice, OsdSettings, OsdState } from './osd-state.ts'
 
@@ -129,7 +129,7 @@ const deviceMetadata = ({
   deviceClass,
   bytes,
 }: OsdDevice): Readonly<Record<string, string>> => {
-  const facts = factsOfRelease(release)
+  const facts = releaseInfoOf(release)
   const rotational = deviceClass === 'hdd' ? '1' : '0'
   return {
     bluestore_bdev_rotational: rotational,
@@ -175,6 +175,6 @@ export const bootMessage = (state: OsdState): MOSDBoot => {
     bootEpoch: state.bootEpoch,
     hbFrontAddrs: addrs.hbFront,
     metadata: metadataOf(settings, addrs),
-    osdFeatures: settings.device ? factsOfRelease(settings.device.release).connectionFeatures : FEATURES_ALL,
+    osdFeatures: settings.device ? releaseInfoOf(settings.device.release).connectionFeatures : FEATURES_ALL,
   }
 }

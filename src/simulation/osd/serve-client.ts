@@ -13,7 +13,7 @@ import { AUTH_METHOD, type AuthReply, CON_MODE } from '../../auth/contract.ts'
 import { Reader } from '../../codec/reader.ts'
 import { encodeEversion, EVERSION_ZERO } from '../../codec/type/eversion.ts'
 import { decodeShardPgId, encodePgId } from '../../codec/type/pg.ts'
-import { encoded } from '../../codec/writer.ts'
+import { toBytes } from '../../codec/writer.ts'
 import { decodeMessage, encodeMessage } from '../../message/message.ts'
 import type { RawMessage } from '../../message/raw.ts'
 import type { NetEvent } from '../../net/contract.ts'
@@ -60,7 +60,7 @@ const authReply = (
     _tag: 'AuthDone',
     globalId: ticket.globalId,
     mode,
-    payload: encoded((w) => writeAuthorizeReply(w, opened.right, connectionSecret)),
+    payload: toBytes((w) => writeAuthorizeReply(w, opened.right, connectionSecret)),
     sessionKey: sessionKey.secret,
     connectionSecret,
     identity: {
@@ -89,7 +89,7 @@ const opReply = (request: RawMessage): RawMessage => {
   // `rados ls` crashes on ENOENT.
   const isListing = ops.some((op) => (op.readUInt16LE() & OP_TYPE.mask) === OP_TYPE.pg)
   const result = isWrite || isListing ? -ERRNO.EOPNOTSUPP : -ERRNO.ENOENT
-  const front = encoded((w) => {
+  const front = toBytes((w) => {
     w.blob(name)
     encodePgId(w, pg)
     w.i64(BigInt(FLAG.ack | FLAG.onDisk))

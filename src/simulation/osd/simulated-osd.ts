@@ -12,7 +12,7 @@ import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import type { LogEntry } from '../../codec/type/log-entry.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import type { MgrMap } from '../../map/mgr-map/mgr-map.ts'
-import { factsOfRelease } from '../../map/release.ts'
+import { releaseInfoOf } from '../../map/release.ts'
 import { osdIsUp } from '../../map/osd-map/osd-map.ts'
 import type { Message } from '../../message/message.ts'
 import type { MOSDMap } from '../../message/osd-map.ts'
@@ -213,7 +213,7 @@ export class SimulatedOsd {
     let hasKeys = false
     const link: MonLink = new MonLink(
       {
-        ...(member && { listens: true, features: factsOfRelease(member.device.release).connectionFeatures }),
+        ...(member && { listens: true, features: releaseInfoOf(member.device.release).connectionFeatures }),
         monitors,
         credentials: this.credentials(SERVICES),
         self: { num: BigInt(id), addrs: addrsOf(state).client },

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { finishWork } from '../../../src/base/work.ts'
 import { decodeWhole, type Reader } from '../../../src/codec/reader.ts'
-import { encoded, type Writer } from '../../../src/codec/writer.ts'
+import { toBytes, type Writer } from '../../../src/codec/writer.ts'
 import { decodeEntityName, encodeEntityName } from '../../../src/codec/type/entity-name.ts'
 import { decodeAuthIncremental, encodeAuthIncremental } from '../../../src/auth/auth-incremental.ts'
 import {
@@ -34,7 +34,7 @@ type Reencode = (bytes: Buffer) => E.Either<unknown, Buffer>
 const codec =
   <A>(decode: (r: Reader) => A, encode: (w: Writer, a: A) => void): Reencode =>
   (bytes) =>
-    E.map((value: A) => encoded((w) => encode(w, value)))(decodeWhole(decode, bytes))
+    E.map((value: A) => toBytes((w) => encode(w, value)))(decodeWhole(decode, bytes))
 
 /** Ceph's type name → the bytes after decoding and encoding. */
 const TYPES: Readonly<Record<string, Reencode>> = {

@@ -1,7 +1,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { decodeFrom, decodeWhole } from '../../../src/codec/reader.ts'
-import { encoded } from '../../../src/codec/writer.ts'
+import { toBytes } from '../../../src/codec/writer.ts'
 import { decodeLogSummary, encodeLogSummary } from '../../../src/codec/type/log-entry.ts'
 import { decodeMessage } from '../../../src/message/message.ts'
 import { decodeDelta, deltaBytes } from '../../../src/service/kv/delta.ts'
@@ -54,7 +54,7 @@ describe('values that monitors of 16.2.15 committed', () => {
       const summary = decodeWhole(decodeLogSummary, value)
       assert.ok(E.isRight(summary))
       assert.deepEqual(
-        encoded((w) => encodeLogSummary(w, summary.right)),
+        toBytes((w) => encodeLogSummary(w, summary.right)),
         value,
       )
     }

@@ -5,7 +5,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { decodeFrom, Reader } from '../../../src/codec/reader.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
-import { encoded } from '../../../src/codec/writer.ts'
+import { toBytes } from '../../../src/codec/writer.ts'
 import { buildAuthorizer, openAuthorizer, writeAuthorizeReply } from '../../../src/auth/cephx/authorizer.ts'
 import { authorizerClient, entityClient } from '../../../src/auth/cephx/client.ts'
 import {
@@ -104,7 +104,7 @@ const checkAuthorizer = (h: Handshake): void => {
     h.replyMore,
   )
   assert.deepEqual(
-    encoded((w) => writeAuthorizeReply(w, second, h.connectionSecret)),
+    toBytes((w) => writeAuthorizeReply(w, second, h.connectionSecret)),
     h.done.payload,
   )
 }

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import type { Reader } from '../../../src/codec/reader.ts'
-import { encoded, type Writer } from '../../../src/codec/writer.ts'
+import { toBytes, type Writer } from '../../../src/codec/writer.ts'
 import { decodeFsMap, encodeFsMap, type FsMap } from '../../../src/map/fs-map/fs-map.ts'
 import { MDS_STATE } from '../../../src/map/fs-map/mds-info.ts'
 import { decodeMdsMap, encodeMdsMap, type MdsMap } from '../../../src/map/fs-map/mds-map.ts'
@@ -31,7 +31,7 @@ const reencoded = <A>(
   bytes: Buffer,
 ): A => {
   const value = decoded(decode, bytes)
-  assert.ok(encoded((w) => encode(w, value)).equals(bytes), `${what} of ${bytes.length} bytes`)
+  assert.ok(toBytes((w) => encode(w, value)).equals(bytes), `${what} of ${bytes.length} bytes`)
   return value
 }
 

@@ -11,7 +11,7 @@ import { decodeMonFeature, encodeMonFeature } from '../../../src/codec/type/mon-
 import { decodePgId, decodeShardPgId, encodePgId, encodeShardPgId } from '../../../src/codec/type/pg.ts'
 import { decodeUtime, encodeUtime } from '../../../src/codec/type/utime.ts'
 import { decodeUuid, encodeUuid } from '../../../src/codec/type/uuid.ts'
-import { encoded, type Writer } from '../../../src/codec/writer.ts'
+import { toBytes, type Writer } from '../../../src/codec/writer.ts'
 import * as tracker from '../../../src/codec/type/connection-tracker.ts'
 import { decodeCrushMap, encodeCrushMap } from '../../../src/map/crush/codec.ts'
 import {
@@ -44,7 +44,7 @@ import { decodePgMergeMeta, encodePgMergeMeta } from '../../../src/map/osd-map/p
 import { decodePoolOptions, encodePoolOptions } from '../../../src/map/osd-map/pool-option.ts'
 import { decodePoolSnap, encodePoolSnap } from '../../../src/map/osd-map/pool-snap.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
-import { formOfFeatures, mapFeaturesOf } from '../../../src/map/osd-map/map-form.ts'
+import { encodingOfFeatures, mapFeaturesOf } from '../../../src/map/osd-map/map-form.ts'
 import { decodePool, encodePool } from '../../../src/map/osd-map/pool.ts'
 import { decodeOsdSuperblock, encodeOsdSuperblock } from '../../../src/codec/type/osd-superblock.ts'
 import * as objects from '../../../src/map/pg-map-digest/object-stat-sum.ts'
@@ -81,13 +81,13 @@ const codec = <A>(
   driftBelow?: number,
 ): TypeCodec => ({
   value: (bytes) => decoded(decode, bytes),
-  reencoded: (bytes) => encoded((w) => encode(w, decoded(decode, bytes))),
+  reencoded: (bytes) => toBytes((w) => encode(w, decoded(decode, bytes))),
   ...(driftBelow === undefined ? {} : { driftBelow }),
 })
 
 // pg_create_info has no decoder of its own: it is read as the only entry of a creating_pgs_t.
 const creatingPgsAround = (bytes: Buffer): Buffer =>
-  encoded((w) =>
+  toBytes((w) =>
     w.versioned(3, 1, () => {
       w.u32(0)
       w.u32(1)
@@ -103,7 +103,7 @@ const pgCreateInfo: TypeCodec = {
   value: (bytes) => decoded(decodeCreatingPgs, creatingPgsAround(bytes)),
   reencoded: (bytes) => {
     const around = decoded(decodeCreatingPgs, creatingPgsAround(bytes))
-    return encoded((w) => encodeCreatingPgs(w, around)).subarray(AROUND_HEAD, -8)
+    return toBytes((w) => encodeCreatingPgs(w, around)).subarray(AROUND_HEAD, -8)
   },
 }
 
@@ -117,8 +117,8 @@ const crushMap: TypeCodec = {
   value: (bytes) => decoded(decodeCrushMap, bytes),
   reencoded: (bytes) => {
     const map = decoded(decodeCrushMap, bytes)
-    const without = encoded((w) => encodeCrushMap(w, map))
-    return without.length === bytes.length ? without : encoded((w) => encodeCrushMap(w, map, true))
+    const without = toBytes((w) => encodeCrushMap(w, map))
+    return without.length === bytes.length ? without : toBytes((w) => encodeCrushMap(w, map, true))
   },
 }
 
@@ -126,9 +126,9 @@ const POOL_V_TENTACLE = 32
 const pool: TypeCodec = {
   value: (bytes) => decoded(decodePool, bytes),
   reencoded: (bytes) =>
-    encoded((w) => {
+    toBytes((w) => {
       const release = bytes.readUInt8(0) >= POOL_V_TENTACLE ? RELEASE.tentacle : RELEASE.pacific
-      encodePool(w, decoded(decodePool, bytes), formOfFeatures(mapFeaturesOf(release)))
+      encodePool(w, decoded(decodePool, bytes), encodingOfFeatures(mapFeaturesOf(release)))
     }),
 }
 

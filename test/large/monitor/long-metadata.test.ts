@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { STEP_ITEMS_MAX } from '../../../src/base/work.ts'
 import { encodeStringMap } from '../../../src/codec/type/string-map.ts'
-import { encoded } from '../../../src/codec/writer.ts'
+import { toBytes } from '../../../src/codec/writer.ts'
 import { osdIsUp } from '../../../src/map/osd-map/osd-map.ts'
 import { ERRNO } from '../../../src/service/errno.ts'
 import { combinedKey } from '../../../src/store/key.ts'
@@ -29,7 +29,7 @@ const clusterOf = (missChance = Number.MIN_VALUE): SimulatedQuorum => {
     put(
       'osd_metadata',
       `${osd}`,
-      encoded((w) => encodeStringMap(w, new Map(Object.entries(fieldsOf(osd))))),
+      toBytes((w) => encodeStringMap(w, new Map(Object.entries(fieldsOf(osd))))),
     ),
   )
   startWithMap(quorum, largeMap(OSDS, 8), metadata)

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import type { Socket } from 'node:net'
 import { portOf } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
-import { SLICE_MS, UNREAD_BYTES_MAX } from '../../../src/net/limit.ts'
+import { TIME_SLICE_MS, UNREAD_BYTES_MAX } from '../../../src/net/limit.ts'
 import {
   listeningPeer,
   testAuthClient,
@@ -60,7 +60,7 @@ describe('a flood of messages from clients', () => {
       }
       await until(() => mon.messages().length === CLIENTS * MESSAGES + 2, 'all messages')
       const place = mon.messages().map(textOfMessage).indexOf('lease')
-      assert.ok(place < (3 * SLICE_MS) / HANDLING_MS, `after ${place} messages`)
+      assert.ok(place < (3 * TIME_SLICE_MS) / HANDLING_MS, `after ${place} messages`)
     } finally {
       await peer.messenger.shutdown()()
     }

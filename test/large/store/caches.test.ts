@@ -103,7 +103,7 @@ describe('a store with full caches and late loads', () => {
       const write = async (count: number): Promise<void> => {
         for (const transaction of unwritten.splice(0, count)) {
           await right(kv.commit(transaction, { sync: true }))
-          view = view.flushed()
+          view = view.withOldestFlushed()
         }
       }
       order(20)

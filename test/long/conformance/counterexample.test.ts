@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { ADAPTERS } from '../../../conformance/counterexample/adapter.ts'
-import { readCounterexamples, sourceOf } from '../../../conformance/counterexample/file.ts'
+import { readCounterexamples, sourceHashOf } from '../../../conformance/counterexample/file.ts'
 import { readManifest } from '../../../spec/manifest.ts'
 
 const manifest = await readManifest()
@@ -13,7 +13,7 @@ describe('the counterexample', () => {
     it(`of ${model.name} is replayed`, async () => {
       const counterexample = readCounterexamples(model.module)[model.name]
       assert.ok(
-        counterexample?.source === (await sourceOf(model)),
+        counterexample?.source === (await sourceHashOf(model)),
         'it is missing or stale: run make generate',
       )
       const adapter = ADAPTERS[model.module] ?? assert.fail('its specification has no adapter')

@@ -53,7 +53,7 @@ describe('the model checker', function () {
 
   it('is run on a whole trace by the conformance check', async () => {
     const check = new PaxosCheck(true)
-    await check.trace('the run', perNode, NAMES, 0, 1)
+    await check.checkTrace('the run', perNode, NAMES, 0, 1)
     const { text } = check.outcome('')
     ok(Number(/takes (\d+) of \1 steps/.exec(text)?.[1]) > 400 && !text.includes('not asked'), text)
   })

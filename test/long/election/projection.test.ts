@@ -19,7 +19,7 @@ import { arrowDifference, electionModeArrows } from '../../../conformance/graph/
 import { electionArrows } from '../../../src/report/chart.ts'
 import { electionMachine } from '../../../src/election/machine.ts'
 import { electionStep } from '../../../src/election/step.ts'
-import { changedSpec } from '../../../conformance/graph/changed-spec.ts'
+import { graphOfChangedSpec } from '../../../conformance/graph/changed-spec.ts'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
 
@@ -166,7 +166,7 @@ describe('the election and its specification', function () {
 
   it('differ in a transition that was changed only in the specification', async () => {
     const usual = arrowDifference(electionArrows(electionMachine), electionModeArrows(tiny, 3))
-    const found = await changedSpec(
+    const found = await graphOfChangedSpec(
       'MonElection.tla',
       'IN  [mon |-> [NoVote(Bump(s, e)) EXCEPT !.mode = "leader", !.scores = NoScores,',
       'IN  [mon |-> [NoVote(Bump(s, e)) EXCEPT !.mode = "peon", !.scores = NoScores,',

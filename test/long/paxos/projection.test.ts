@@ -17,9 +17,9 @@ import { PAXOS_MODELS, paxosGraph, paxosModel, type PaxosModel } from '../../../
 import { paxosWorldText } from '../../../conformance/paxos/text.ts'
 import { initialPaxosWorld, paxosSuccessors, type StepPaxos } from '../../../conformance/paxos/world.ts'
 import { arrowDifference, paxosModeArrows } from '../../../conformance/graph/projection.ts'
-import { expects, paxosMachine } from '../../../src/paxos/machine.ts'
+import { expectsEvent, paxosMachine } from '../../../src/paxos/machine.ts'
 import { stepPaxos } from '../../../src/paxos/step.ts'
-import { changedSpec } from '../../../conformance/graph/changed-spec.ts'
+import { graphOfChangedSpec } from '../../../conformance/graph/changed-spec.ts'
 import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
 
 const NODES_MAX = 400_000
@@ -106,7 +106,7 @@ describe('Paxos and its specification', function () {
 
   const recording: StepPaxos = (state, event, context) => {
     const step = stepPaxos(state, event, context)
-    if (expects(state.mode, event._tag)) taken.add(`${state.mode} -${event._tag}-> ${step[0].mode}`)
+    if (expectsEvent(state.mode, event._tag)) taken.add(`${state.mode} -${event._tag}-> ${step[0].mode}`)
     return step
   }
 
@@ -149,7 +149,7 @@ describe('Paxos and its specification', function () {
   })
 
   it('differ in a transition that was changed only in the specification', async () => {
-    const changed = await changedSpec(
+    const changed = await graphOfChangedSpec(
       'MonPaxos.tla',
       'ELSE Step([s EXCEPT !.mode = "peon.active", !.lease',
       'ELSE Step([s EXCEPT !.mode = "peon.updating", !.lease',

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import * as E from 'fp-ts/lib/Either.js'
-import { chartFiles } from '../../../conformance/generate/chart.ts'
+import { generateChartFiles } from '../../../conformance/generate/chart.ts'
 import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
 
 describe('the generated statecharts', function () {
@@ -10,7 +10,7 @@ describe('the generated statecharts', function () {
 
   it('equal those derived from the specifications', async function () {
     if (E.isLeft(await tla2toolsJar())) this.skip()
-    for (const [path, text] of await chartFiles())
+    for (const [path, text] of await generateChartFiles())
       assert.equal(readFileSync(path, 'utf8'), text, `${path} is stale: run make generate`)
   })
 })

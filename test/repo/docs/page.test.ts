@@ -13,7 +13,7 @@ import { frames, grammars, limits, messages } from '../../../tools/docs/protocol
 import { subcommandsPage } from '../../../tools/docs/subcommands-page.ts'
 import { worksTable } from '../../../tools/docs/works.ts'
 import { projectFiles } from '../../../tools/harness/project-files.ts'
-import { wholeProgram } from '../../../conformance/cli/program.ts'
+import { buildFullProgram } from '../../../conformance/cli/program.ts'
 
 const README_LINES_MAX = 150
 
@@ -40,7 +40,7 @@ const PAGES: Readonly<Record<string, () => string>> = {
   'docs/figures.md': figuresPage,
   'docs/figures.svg': figuresChart,
   'docs/findings.md': findingsPage,
-  'docs/subcommands.md': () => subcommandsPage(wholeProgram(() => undefined)),
+  'docs/subcommands.md': () => subcommandsPage(buildFullProgram(() => undefined)),
   ...Object.fromEntries(
     Object.entries(PARTS).map(([path, parts]) => [path, () => withFreshParts(path, parts)]),
   ),

@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { utimeOfMs } from '../../../src/codec/type/utime.ts'
-import { encoded } from '../../../src/codec/writer.ts'
+import { toBytes } from '../../../src/codec/writer.ts'
 import { type AuthServer, continueAuth, startAuth } from '../../../src/auth/auth-server.ts'
 import {
   authorizerClient,
@@ -221,7 +221,7 @@ describe('a client older than secure global ids', () => {
       isNewGlobalId: globalId === 4099n,
       serverChallenge: 5n,
     }
-    const payload = encoded((w) => {
+    const payload = toBytes((w) => {
       w.u16(CEPHX_GET_AUTH_SESSION_KEY)
       encodeAuthenticate(w, {
         structV: 2,

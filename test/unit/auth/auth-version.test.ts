@@ -8,8 +8,8 @@ import { ENTITY_TYPE, printEntityName } from '../../../src/codec/type/entity-nam
 import { incrementalOf, keyServerIncrementalOf } from '../../../src/auth/auth-incremental.ts'
 import {
   applyAuthVersions,
-  authFullWork,
-  authIncrementalsWork,
+  encodeAuthFullWork,
+  encodeAuthIncrementalsWork,
   type AuthVersion,
   decodeAuthFull,
   decodeAuthIncrementals,
@@ -25,8 +25,8 @@ import { entropyFor } from './cluster.ts'
 
 const applyAuthVersion = (state: AuthVersion, version: bigint, value: Buffer) =>
   applyAuthVersions(state, version, [value])
-const authFullBytes = flow(authFullWork, finishWork)
-const authIncrementalsBytes = flow(authIncrementalsWork, finishWork)
+const authFullBytes = flow(encodeAuthFullWork, finishWork)
+const authIncrementalsBytes = flow(encodeAuthIncrementalsWork, finishWork)
 
 const right = <L, A>(either: E.Either<L, A>): A => {
   assert(E.isRight(either), E.isLeft(either) ? JSON.stringify(either.left) : '')

@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { Reader } from '../../../src/codec/reader.ts'
 import { CRYPTO_TYPE } from '../../../src/codec/type/crypto-type.ts'
 import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
-import { encoded } from '../../../src/codec/writer.ts'
+import { toBytes } from '../../../src/codec/writer.ts'
 import {
   readBoxedBlob,
   readSealedBlob,
@@ -41,15 +41,15 @@ describe('sealed bytes', () => {
 
   it('can be written as a blob, or as a blob inside a blob', () => {
     const sealed = seal(KEY, USAGE.authorize, (w) => w.u32(7))
-    const blob = encoded((w) => writeSealedBlob(w, KEY, USAGE.authorize, (body) => body.u32(7)))
-    const boxed = encoded((w) => writeBoxedBlob(w, KEY, USAGE.authorize, (body) => body.u32(7)))
+    const blob = toBytes((w) => writeSealedBlob(w, KEY, USAGE.authorize, (body) => body.u32(7)))
+    const boxed = toBytes((w) => writeBoxedBlob(w, KEY, USAGE.authorize, (body) => body.u32(7)))
     assert.deepEqual(
       blob,
-      encoded((w) => w.blob(sealed)),
+      toBytes((w) => w.blob(sealed)),
     )
     assert.deepEqual(
       boxed,
-      encoded((w) => w.blob(blob)),
+      toBytes((w) => w.blob(blob)),
     )
     assert.deepEqual(
       readSealedBlob(new Reader(blob), KEY, USAGE.authorize, (r) => r.u32()),

@@ -5,7 +5,7 @@ import { expectDefined } from '../../../src/base/assert.ts'
 import { Reader } from '../../../src/codec/reader.ts'
 import { type EntityName, ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { utimeOfMs } from '../../../src/codec/type/utime.ts'
-import { encoded } from '../../../src/codec/writer.ts'
+import { toBytes } from '../../../src/codec/writer.ts'
 import { NO_CAPS } from '../../../src/auth/cephx/auth-ticket.ts'
 import { buildAuthorizer } from '../../../src/auth/cephx/authorizer.ts'
 import {
@@ -28,7 +28,7 @@ import {
   buildTicketBlob,
   readTicketReply,
   type ServiceTicket,
-  sessionAuthInfo,
+  createSessionAuthInfo,
 } from '../../../src/auth/cephx/service-ticket.ts'
 import {
   authenticate,
@@ -61,7 +61,7 @@ const ask = (entity: EntityName, payload: Buffer): MAuthOutcome =>
   handleMAuth(identityOf(entity), AUTH_METHOD.cephx, payload, context)
 
 const ticketRequest = (auth: ServiceTicket, globalId: bigint, keys: number): Buffer =>
-  encoded((w) => {
+  toBytes((w) => {
     w.u16(CEPHX_GET_PRINCIPAL_SESSION_KEY)
     w.raw(buildAuthorizer(auth, globalId, 99n, undefined))
     encodeServiceTicketRequest(w, keys)
@@ -129,7 +129,7 @@ describe('MAuth', () => {
   it('refuses a ticket encrypted with the key that monitors share', () => {
     const sessionKey = ENTRIES.OSD.auth.key
     for (const serviceId of [ENTITY_TYPE.mon, ENTITY_TYPE.auth]) {
-      const info = sessionAuthInfo(
+      const info = createSessionAuthInfo(
         serviceId,
         { id: SECRET_ID_SHARED, secret: ENTRIES.MON.auth.key, ttlSeconds: 60 },
         { name: CLIENT_ADMIN, globalId: 4099n, caps: NO_CAPS },
@@ -159,7 +159,7 @@ describe('MAuth', () => {
     const old = expectDefined(secrets.tickets.get(ENTITY_TYPE.auth), 'auth ticket')
     const challenge = expectDefined(identity.serverChallenge, 'the challenge of the handshake')
     const renewal = (shown: ServiceTicket['ticket'], otherKeys: number): Buffer =>
-      encoded((w) => {
+      toBytes((w) => {
         w.u16(CEPHX_GET_AUTH_SESSION_KEY)
         encodeAuthenticate(w, {
           structV: 3,

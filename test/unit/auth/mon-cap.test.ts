@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { BLANK_ADDR, type EntityAddr, entityAddr } from '../../../src/codec/type/entity-addr.ts'
 import { type EntityName, ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { decodeWhole } from '../../../src/codec/reader.ts'
-import { encoded } from '../../../src/codec/writer.ts'
+import { toBytes } from '../../../src/codec/writer.ts'
 import {
   ALLOW_ALL,
   allowedFsNames,
@@ -263,7 +263,7 @@ describe('monitor capabilities', () => {
 
   it('are encoded as their text', () => {
     const allow = cap('allow service foo x')
-    const bytes = encoded((w) => encodeMonCap(w, allow))
+    const bytes = toBytes((w) => encodeMonCap(w, allow))
     assert.equal(bytes.toString('hex'), '04041700000013000000616c6c6f77207365727669636520666f6f2078')
     assert.deepEqual(decodeWhole(decodeMonCap, bytes), E.right(allow))
   })

@@ -4,7 +4,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { utimeOfMs } from '../../../src/codec/type/utime.ts'
-import { encoded } from '../../../src/codec/writer.ts'
+import { toBytes } from '../../../src/codec/writer.ts'
 import { type AuthServer, type AuthStep, continueAuth, startAuth } from '../../../src/auth/auth-server.ts'
 import {
   authorizerClient,
@@ -214,7 +214,7 @@ describe('a session whose tickets are not renewed is reported to the operator', 
     return outcome.refused?.why
   }
   const ticketRequest = (services: number): Buffer =>
-    encoded((w) => {
+    toBytes((w) => {
       w.u16(CEPHX_GET_PRINCIPAL_SESSION_KEY)
       const auth = expectDefined(secrets.tickets.get(ENTITY_TYPE.auth), 'auth ticket')
       w.raw(buildAuthorizer(auth, secrets.globalId, 1n, undefined))

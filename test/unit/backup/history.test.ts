@@ -2,9 +2,15 @@
 import assert from 'node:assert/strict'
 import { contentsOf } from '../../../src/backup/contents.ts'
 import { reconcile } from '../../../src/backup/file-systems.ts'
-import { epochOps, type History, historyOf, type OsdmapSource, mapsIn } from '../../../src/backup/history.ts'
+import {
+  epochOps,
+  type History,
+  historyOf,
+  type OsdmapSource,
+  osdmapSourceOf,
+} from '../../../src/backup/history.ts'
 import { type Findings, guardsOf, heldBackOsds, joinHistories } from '../../../src/backup/preflight.ts'
-import { renewal } from '../../../src/backup/renew.ts'
+import { renewalOps } from '../../../src/backup/renew.ts'
 import { Replica } from '../../../src/backup/vault/replica.ts'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { osdIsUp } from '../../../src/map/osd-map/osd-map.ts'
@@ -54,7 +60,7 @@ describe('after a restore', () => {
     joinHistories({ name: 'the backup', store: own }, osds, acceptLoss)
   const restore = (history: History, findings: Partial<Findings> = {}): void => {
     const order = { names: ['a'], further: [], later: [], isOfVault: false, nowMs: quorum.now }
-    const ops = renewal(backup, {
+    const ops = renewalOps(backup, {
       ...order,
       history,
       awaited: [],
@@ -66,7 +72,7 @@ describe('after a restore', () => {
     restart(backup.apply(transactionOf([...[...epochOps(history)].flat(), ...ops])))
   }
   const onlyNewest = (): OsdmapSource => {
-    const all = mapsIn(end, 'osd.0')
+    const all = osdmapSourceOf(end, 'osd.0')
     return {
       ...all,
       starts: [all.last],
@@ -92,22 +98,22 @@ describe('after a restore', () => {
   })
 
   it('the store has every epoch, byte for byte, from the incrementals of an OSD', () => {
-    restore(join([{ ...mapsIn(end, 'osd.0'), full: () => undefined }]))
+    restore(join([{ ...osdmapSourceOf(end, 'osd.0'), full: () => undefined }]))
     assert.deepEqual(epochsIn(store()), epochsIn(end))
     assert.doesNotMatch(health(), /MON_OSDMAP/)
   })
 
   it('a vault has every epoch that the monitors had, in two full maps and the incrementals', () => {
     const essence = new Replica()
-    for (const entry of end.after(undefined)) essence.take([put(...entry)])
+    for (const entry of end.after(undefined)) essence.applyOps([put(...entry)])
     const trim = [
       erase('osdmap', '1'),
       erase('osdmap', 'full_1'),
       put('osdmap', 'full_2', expectDefined(end.get('osdmap', 'full_2'), 'map')),
     ]
-    essence.take([...trim, putU64('osdmap', 'first_committed', 2n)])
+    essence.applyOps([...trim, putU64('osdmap', 'first_committed', 2n)])
     assert.equal([...essence.store.keys('osdmap', 'full_')].length, 2)
-    const history = historyOf([mapsIn(essence.store, 'the vault')])
+    const history = historyOf([osdmapSourceOf(essence.store, 'the vault')])
     assert.ok(history.isWhole)
     restore(history)
     assert.deepEqual(epochsIn(store()), epochsIn(end.apply(transactionOf(trim))))
@@ -132,7 +138,7 @@ describe('after a restore', () => {
   it('a gap persists across a further restore, until an OSD with the older maps fills it', () => {
     restore(join([onlyNewest()]))
     assert.deepEqual(heldBackOsds(join([], false, store())), [1])
-    const history = join([mapsIn(end, 'osd.0')], false, store())
+    const history = join([osdmapSourceOf(end, 'osd.0')], false, store())
     assert.deepEqual([history.first, heldBackOsds(history)], [1, []])
   })
 
@@ -169,7 +175,7 @@ describe('after a restore', () => {
     })
 
   it('an OSD’s maps confirm only that OSD, and a cluster in service waits only for running OSDs (HalfSpeaksForAll)', () => {
-    const read = [{ ...mapsIn(end, 'osd.0'), osd: 0 }]
+    const read = [{ ...osdmapSourceOf(end, 'osd.0'), osd: 0 }]
     const guards = (history: History, listening?: ReadonlySet<number>) => {
       const { awaited, absent } = guardsOf(backup, history, read, listening)
       return [awaited, [...absent]]
@@ -204,7 +210,7 @@ describe('after a restore', () => {
   })
 
   it('an absent OSD is forgotten when it is purged', () => {
-    restore(join([mapsIn(end, 'osd.0')]), { absent: new Map([[1, map().epoch]]) })
+    restore(join([osdmapSourceOf(end, 'osd.0')]), { absent: new Map([[1, map().epoch]]) })
     assert.match(health(), /MON_OSDMAP_FORKED/)
     ok('osd rm', { ids: ['1'] })
     quorum.wait(TICKS_MS)
@@ -217,7 +223,7 @@ describe('after a restore', () => {
     ['osd destroy-actual', { id: 1, yes_i_really_mean_it: true }],
   ] as const)
     it(`an OSD that reuses the id of an absent one right after ${prefix} is not mistaken for it`, () => {
-      restore(join([mapsIn(end, 'osd.0')]), { absent: new Map([[1, map().epoch]]), held: [1] })
+      restore(join([osdmapSourceOf(end, 'osd.0')]), { absent: new Map([[1, map().epoch]]), held: [1] })
       assert.match(health(), /MON_OSDMAP_FORKED.*MON_OSDMAP_GAP/s)
       ok(prefix, fields)
       ok('osd new', { uuid: '00000000-0000-4000-8000-000000000001', id: 1 })
@@ -228,11 +234,11 @@ describe('after a restore', () => {
   it('equal epochs of two timelines are distinguished', () => {
     restore(join([]))
     createPools('x', 'y', 'z')
-    const osd = mapsIn(end, 'osd.0')
+    const osd = osdmapSourceOf(end, 'osd.0')
     assert.equal(map().epoch, osd.last)
     assert.throws(() => join([osd], false, store()), /the backup and osd\.0 have different osdmaps/)
     assert.throws(
-      () => join([osd, mapsIn(store(), 'osd.1')], true),
+      () => join([osd, osdmapSourceOf(store(), 'osd.1')], true),
       /osd\.0 and osd\.1 have different osdmaps/,
     )
     assert.deepEqual([...join([osd], true, store()).newest.poolNames.values()], ['meta', 'data'])

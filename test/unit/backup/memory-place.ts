@@ -1,9 +1,9 @@
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
-import type { Place } from '../../../src/backup/vault/place.ts'
+import type { StorageBackend } from '../../../src/backup/vault/place.ts'
 
 /** A vault's place that keeps its objects in `objects`. */
-export const memoryPlace = (objects: Map<string, Buffer>): Place => ({
+export const memoryPlace = (objects: Map<string, Buffer>): StorageBackend => ({
   list: (start) => Promise.resolve([...objects.keys()].filter((name) => name.startsWith(start))),
   read: (name) => Readable.from(objects.get(name) ?? []),
   write: async (name, bytes) =>

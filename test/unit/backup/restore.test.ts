@@ -1,8 +1,8 @@
 /** What a monitor finds in the store of a restored backup; test/interop/restore.test.ts has the whole command, with an OSD. */
 import assert from 'node:assert/strict'
-import { epochOps, mapsIn } from '../../../src/backup/history.ts'
+import { epochOps, osdmapSourceOf } from '../../../src/backup/history.ts'
 import { joinHistories } from '../../../src/backup/preflight.ts'
-import { renewal } from '../../../src/backup/renew.ts'
+import { renewalOps } from '../../../src/backup/renew.ts'
 import { newMonMapOps } from '../../../src/node/new-store.ts'
 import { removeMon } from '../../../src/map/mon-map/edit.ts'
 import type { MonMap } from '../../../src/map/mon-map/mon-map.ts'
@@ -38,7 +38,7 @@ describe('the store of a restored backup', () => {
   it('lets its monitor continue alone, with the newest osdmap and with higher versions of everything else', () => {
     const { services, store: newest } = stateOf(0)
     const { map } = services.osdmap
-    const history = joinHistories({ name: 'backup', store: backup }, [mapsIn(newest, 'osd.0')], false)
+    const history = joinHistories({ name: 'backup', store: backup }, [osdmapSourceOf(newest, 'osd.0')], false)
     const epochs = [...epochOps(history)].flat()
     for (const index of [0, 1, 2]) quorum.crash(index)
     // A value that was accepted and not committed, which would bring the old osdmap back.
@@ -55,7 +55,7 @@ describe('the store of a restored backup', () => {
       held: [],
       fsMap: services.mdsmap.map,
     }
-    const ops = renewal(interrupted, {
+    const ops = renewalOps(interrupted, {
       ...findings,
       names: ['a'],
       further: [],

@@ -4,7 +4,7 @@ import { Readable } from 'node:stream'
 import { chainsOf } from '../../../src/backup/vault/catalog.ts'
 import { AbandonedTimelineError, ChainReader, ChainWriter } from '../../../src/backup/vault/chain.ts'
 import { withLockObject } from '../../../src/backup/vault/lock-object.ts'
-import type { Place } from '../../../src/backup/vault/place.ts'
+import type { StorageBackend } from '../../../src/backup/vault/place.ts'
 import { FIRST_TIMELINE } from '../../../src/backup/timeline.ts'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { put } from '../../../src/store/transaction.ts'
@@ -21,7 +21,7 @@ describe('the chains of a vault', () => {
   const place = memoryPlace(objects)
   let identity: string
   let recipient: string
-  const started = (changes: Partial<Place> = {}): ChainWriter =>
+  const started = (changes: Partial<StorageBackend> = {}): ChainWriter =>
     new ChainWriter({ ...place, ...changes }, [recipient])
   const markOf = (day: number, version = day) => ({
     atMs: FIRST_MS + day * DAY_MS,
@@ -41,7 +41,7 @@ describe('the chains of a vault', () => {
   })
 
   it('have one writer in a bucket: another name is refused, and a restart fences the earlier process', async () => {
-    const locked = (name: string): Place => withLockObject(place, name)
+    const locked = (name: string): StorageBackend => withLockObject(place, name)
     const first = locked('attic')
     await first.write('o', Buffer.from('first'))
     await assert.rejects(async () => locked('cellar').claim?.(), /another vault .* name attic/)
@@ -59,9 +59,9 @@ describe('the chains of a vault', () => {
 
   it('are removed after a month, except those of other clusters, and the newest stays readable', async () => {
     const writer = started()
-    await writer.base(OTHER, FIRST, [], markOf(0))
+    await writer.writeBase(OTHER, FIRST, [], markOf(0))
     for (let day = 0; day < 40; day++) {
-      await writer.base(FSID, FIRST, [], markOf(day))
+      await writer.writeBase(FSID, FIRST, [], markOf(day))
       await writer.add([put('kv', `day ${day}`, Buffer.alloc(1))], markOf(day))
       await writer.removeOldChains(FSID)
     }
@@ -77,34 +77,34 @@ describe('the chains of a vault', () => {
   })
 
   it('of an earlier timeline are kept', async () => {
-    await started().base(FSID, FIRST, [], markOf(0))
+    await started().writeBase(FSID, FIRST, [], markOf(0))
     for (let version = 1; version <= 6; version++)
-      await started().base(FSID, [...FIRST, 'a'], [], markOf(0, version))
+      await started().writeBase(FSID, [...FIRST, 'a'], [], markOf(0, version))
     await started().removeOldChains(FSID)
     assert.equal(numbers(), '2/6 2/5 2/4 2/3 1/0')
   })
 
   it('keep their order when the clock goes back, also after a chain of an older release', async () => {
     objects.set(`${FSID}-2099-01-01T00-00-00.000Z.000000.age`, Buffer.alloc(0))
-    await started().base(FSID, FIRST, [], markOf(500, 1))
-    await started().base(FSID, FIRST, [], markOf(0, 2))
+    await started().writeBase(FSID, FIRST, [], markOf(500, 1))
+    await started().writeBase(FSID, FIRST, [], markOf(0, 2))
     assert.equal(numbers(), '1/2 1/1 1/0')
   })
 
   it('accept no abandoned timeline after a restart, even one that they never followed', async () => {
-    await started().base(FSID, [...FIRST, 'a', 'b'], [], markOf(0))
+    await started().writeBase(FSID, [...FIRST, 'a', 'b'], [], markOf(0))
     for (const lineage of [FIRST, [...FIRST, 'a']])
-      await assert.rejects(started().base(FSID, lineage, [], markOf(9)), AbandonedTimelineError)
+      await assert.rejects(started().writeBase(FSID, lineage, [], markOf(9)), AbandonedTimelineError)
     assert.equal(numbers(), '3/0')
   })
 
   it('begin a timeline when the monitors were rolled back', async () => {
-    for (const version of [50, 49, 20, 21]) await started().base(FSID, FIRST, [], markOf(0, version))
+    for (const version of [50, 49, 20, 21]) await started().writeBase(FSID, FIRST, [], markOf(0, version))
     assert.equal(numbers(), '2/21 2/20 1/49 1/50')
   })
 
   it('count as written only when they read back and are listed', async () => {
-    const base = (changes: Partial<Place>) => started(changes).base(FSID, FIRST, [], markOf(0))
+    const base = (changes: Partial<StorageBackend>) => started(changes).writeBase(FSID, FIRST, [], markOf(0))
     await assert.rejects(
       base({ read: () => Readable.from(Buffer.from('<html>')) }),
       /reads back with other contents/,
@@ -115,7 +115,7 @@ describe('the chains of a vault', () => {
 
   it('start over when their base has vanished', async () => {
     const writer = started()
-    await writer.base(FSID, FIRST, [], markOf(0))
+    await writer.writeBase(FSID, FIRST, [], markOf(0))
     objects.clear()
     await assert.rejects(writer.add([], markOf(0.5, 1)), /000000\.age was written, but is not listed/)
     assert.ok(writer.needsBase(FIRST_MS))

@@ -11,7 +11,7 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { promisify } from 'node:util'
-import { type Place, placeAt } from '../../../src/backup/vault/place.ts'
+import { type StorageBackend, openStorage } from '../../../src/backup/vault/place.ts'
 
 type Reply = string | ((response: ServerResponse) => void)
 
@@ -27,7 +27,7 @@ const stored: Reply = (response) => response.setHeader('etag', 'e').end()
 const denied: Reply = (response) =>
   response.writeHead(403).end('<Error><Code>AccessDenied</Code><Message>No way</Message></Error>')
 
-const read = async (place: Place): Promise<string> => String(await buffer(place.read('o')))
+const read = async (place: StorageBackend): Promise<string> => String(await buffer(place.read('o')))
 
 describe('the location of a vault', () => {
   let root: string
@@ -40,7 +40,7 @@ describe('the location of a vault', () => {
     request.resume().on('end', () => (typeof reply === 'string' ? void response.end(reply) : reply(response)))
   })
   const bucket = (env: NodeJS.ProcessEnv = {}, where = 's3://bucket/x') =>
-    placeAt(where, {
+    openStorage(where, {
       AWS_ENDPOINT_URL: `http://127.0.0.1:${port}`,
       HOME: root,
       AWS_SHARED_CREDENTIALS_FILE: join(root, 'credentials'),
@@ -67,11 +67,11 @@ describe('the location of a vault', () => {
 
   it('is never a directory that only looks like a URL', async () => {
     for (const where of ['gs://bucket/x', 's3:/bucket', 'host:vault'])
-      await assert.rejects(placeAt(where, {}), /is neither s3:/)
+      await assert.rejects(openStorage(where, {}), /is neither s3:/)
   })
 
   it('is not written to when its file system is gone', async () => {
-    const place = await placeAt(root, {})
+    const place = await openStorage(root, {})
     await place.claim?.()
     rmSync(root, { recursive: true })
     mkdirSync(root)

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { FIRST_TIMELINE } from '../../../src/backup/timeline.ts'
 import { ChainWriter } from '../../../src/backup/vault/chain.ts'
-import { placeAt } from '../../../src/backup/vault/place.ts'
+import { openStorage } from '../../../src/backup/vault/place.ts'
 import { readVault } from '../../../src/backup/vault/read.ts'
 import { KV_PREFIX } from '../../../src/service/kv/state.ts'
 import { put } from '../../../src/store/transaction.ts'
@@ -21,7 +21,7 @@ describe('a vault with two timelines', () => {
     const identity = await generateIdentity()
     await writeFile(key, identity)
     await mkdir(where)
-    const place = await placeAt(where, {})
+    const place = await openStorage(where, {})
     await place.claim?.()
     const writer = new ChainWriter(place, [await identityToRecipient(identity)])
     const quorum = new SimulatedQuorum({ size: 1, seed: 1 })
@@ -34,7 +34,7 @@ describe('a vault with two timelines', () => {
       quorum.ask(0, { prefix: 'config-key set', key: 'k', val })
       const { store, paxos } = quorum.mon(0).state
       const ops = [...store.after(undefined)].map((entry) => put(...entry))
-      await writer.base(fsid, lineage, ops, {
+      await writer.writeBase(fsid, lineage, ops, {
         atMs: Math.floor(quorum.now),
         version: paxos.stored.lastCommitted,
         keyring: '',

@@ -3,7 +3,7 @@ import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { EventEmitter, once } from 'node:events'
 import { chainsOf } from '../../../src/backup/vault/catalog.ts'
 import { ChainReader, ChainWriter } from '../../../src/backup/vault/chain.ts'
-import type { Place } from '../../../src/backup/vault/place.ts'
+import type { StorageBackend } from '../../../src/backup/vault/place.ts'
 import { Replica } from '../../../src/backup/vault/replica.ts'
 import { Copy, UNWRITTEN_BYTES_MAX, WriteQueue } from '../../../src/backup/vault/write-queue.ts'
 import { put } from '../../../src/store/transaction.ts'
@@ -16,7 +16,7 @@ describe('the writes of a vault', () => {
   let identity: string
   let copy: Copy
   let said: string[]
-  const queueTo = async (changes: Partial<Place>): Promise<WriteQueue> => {
+  const queueTo = async (changes: Partial<StorageBackend>): Promise<WriteQueue> => {
     const writer = new ChainWriter({ ...place, ...changes }, [await identityToRecipient(identity)])
     return new WriteQueue({ writer, keyring: '', say: (text) => said.push(text), retryMs: 0 })
   }

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
-import { wholeProgram } from '../../../conformance/cli/program.ts'
+import { buildFullProgram } from '../../../conformance/cli/program.ts'
 
 /** Of a command's text in the list of all commands, which then needs two lines on a common terminal. */
 const SUMMARY_CHARACTERS_MAX = 100
@@ -14,7 +14,7 @@ describe('monclave', () => {
     assert.equal(stdout, `${version}+commit.${readFileSync('dist/commit', 'utf8')}`)
   })
   it('lists each command in one sentence', () => {
-    const texts = wholeProgram(() => undefined).commands.map((one) => one.summary() || one.description())
+    const texts = buildFullProgram(() => undefined).commands.map((one) => one.summary() || one.description())
     assert.deepEqual(
       texts.filter((text) => text === '' || text.includes('\n') || text.length > SUMMARY_CHARACTERS_MAX),
       [],

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { expectDefined } from '../../../src/base/assert.ts'
-import { isLocalIp, newAddrs } from '../../../src/cli/new-address.ts'
+import { isLocalIp, detectNewAddrs } from '../../../src/cli/new-address.ts'
 import { type EntityAddrvec, parseAddrvec, printAddrvec } from '../../../src/codec/type/entity-addr.ts'
 import { Options } from '../../../src/config/options.ts'
 
@@ -17,7 +17,7 @@ const goesTo = async (
   settings: Readonly<Record<string, string>> = {},
 ): Promise<string | undefined> => {
   const { options } = Options.of(IDENTITY).withAll('override', Object.entries(settings))
-  const addrs = await newAddrs(at(OLD), hosts, options, (ip) => Promise.resolve(local.includes(ip)))
+  const addrs = await detectNewAddrs(at(OLD), hosts, options, (ip) => Promise.resolve(local.includes(ip)))
   return addrs && printAddrvec(addrs)
 }
 

@@ -8,7 +8,7 @@ import { expectDefined } from '../../../src/base/assert.ts'
 import { decodeFrom, Reader } from '../../../src/codec/reader.ts'
 import { decodeEntityAddr, entityAddr, printAddr } from '../../../src/codec/type/entity-addr.ts'
 import { decodeUtime } from '../../../src/codec/type/utime.ts'
-import { encoded } from '../../../src/codec/writer.ts'
+import { toBytes } from '../../../src/codec/writer.ts'
 import { EMPTY_MDS_INFO, encodeOldMdsInfo } from '../../../src/map/fs-map/mds-info.ts'
 import { decodeMonMap, monMapBytesFor } from '../../../src/map/mon-map/mon-map.ts'
 import { decodeOsdMap } from '../../../src/map/osd-map/codec.ts'
@@ -67,7 +67,7 @@ describe('maps for Linux before 5.11', () => {
   it('give only the v1 address of an MDS, and no newer fields', () => {
     const [v2, v1] = [entityAddr('msgr2', '10.0.0.1', 6800), entityAddr('legacy', '10.0.0.1', 6801)]
     const info = { ...EMPTY_MDS_INFO, gid: 7n, name: 'x', addrs: [v2, v1] }
-    const r = new Reader(encoded((w) => encodeOldMdsInfo(w, info)))
+    const r = new Reader(toBytes((w) => encodeOldMdsInfo(w, info)))
     r.versioned(7, (structV) => {
       assert.equal(structV, 7)
       assert.deepEqual([r.u64(), r.string()], [7n, 'x'])

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { type Reader } from '../../../src/codec/reader.ts'
-import { encoded, type Writer } from '../../../src/codec/writer.ts'
+import { toBytes, type Writer } from '../../../src/codec/writer.ts'
 import {
   decodeConnectionTracker,
   encodeConnectionTracker,
@@ -26,7 +26,7 @@ interface Stored {
 
 const stored = <A>(name: string, decode: (r: Reader) => A, encode: (w: Writer, a: A) => void): Stored => {
   const value = decoded(decode, fixture(`map/${name}.bin`))
-  return { value, again: encoded((w) => encode(w, value)) }
+  return { value, again: toBytes((w) => encode(w, value)) }
 }
 
 // A logm value is a version byte followed by entries; the first value of a cluster has one entry.

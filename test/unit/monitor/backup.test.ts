@@ -1,7 +1,7 @@
 /** Tests when a monitor creates backups, how it replies to backup commands, and what it reports when a backup fails. */
 import assert from 'node:assert/strict'
 import { EMPTY_MON_MAP } from '../../../src/map/mon-map/mon-map.ts'
-import { backupEnded, requestBackup, scheduleBackups } from '../../../src/monitor/backup/backup.ts'
+import { handleBackupEnded, requestBackup, scheduleBackups } from '../../../src/monitor/backup/backup.ts'
 import { type BackupOutcome, type BackupState, NO_BACKUPS } from '../../../src/monitor/backup/state.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
 import { Turn } from '../../../src/monitor/turn.ts'
@@ -67,7 +67,7 @@ describe('scheduled backups', () => {
     const filesystems = new Map([[1n, { mdsMap: { fsName: 'home', in: new Set([0, 1]) } }]])
     const turn = turnAt(START, { ...NO_BACKUPS, newestMs: START, ranks: 'home=1' }, {}, 'peon', filesystems)
     scheduleBackups(turn)
-    backupEnded(turn, OUTCOME)
+    handleBackupEnded(turn, OUTCOME)
     scheduleBackups(turn)
     assert.deepEqual([orders(turn), turn.state.backup.ranks], [['one, clean'], 'home=2'])
   })
@@ -109,9 +109,9 @@ describe('commands for backups', () => {
           : [],
       )
     assert.deepEqual(replies(), [])
-    backupEnded(turn, { ...OUTCOME, made: { path: '/b/1', bytes: 5 }, newestMs: START })
+    handleBackupEnded(turn, { ...OUTCOME, made: { path: '/b/1', bytes: 5 }, newestMs: START })
     assert.deepEqual(orders(turn), ['one, keep', 'no, clean'])
-    backupEnded(turn, { ...OUTCOME, failure: '/b: gone' })
+    handleBackupEnded(turn, { ...OUTCOME, failure: '/b: gone' })
     assert.deepEqual(replies(), [
       [1, 0, '{\n    "path": "/b/1",\n    "bytes": 5\n}\n'],
       [2, -5, '/b: gone'],

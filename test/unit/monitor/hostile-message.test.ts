@@ -1,7 +1,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { withEntry } from '../../../src/base/ordered.ts'
-import { encoded } from '../../../src/codec/writer.ts'
+import { toBytes } from '../../../src/codec/writer.ts'
 import { encodeConnectionTracker } from '../../../src/codec/type/connection-tracker.ts'
 import { newConnectionTracker } from '../../../src/monitor/quorum/connection-tracker.ts'
 import { monInfo } from '../../../src/map/mon-map/edit.ts'
@@ -281,7 +281,7 @@ describe('a peer monitor that sends invalid messages', () => {
       _tag: 'MMonPing',
       op: MON_PING_OP.PING,
       stamp: { sec: 1, nsec: 0 },
-      tracker: encoded((w) => encodeConnectionTracker(w, bloated)),
+      tracker: toBytes((w) => encodeConnectionTracker(w, bloated)),
     })
     assert.deepEqual([...after.tracker.reports.keys()].sort(), [0, 1, 2])
     for (const { history } of after.tracker.reports.values()) assert.ok(history.size <= 3)

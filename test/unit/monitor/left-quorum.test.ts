@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { acceptedOps } from '../../../src/backup/recover/recover.ts'
 import { type PeerStatus, recoveryRefusal } from '../../../src/backup/recover/verdict.ts'
-import { leftQuorum } from '../../../src/monitor/quorum/lost-majority.ts'
+import { readQuorumLoss } from '../../../src/monitor/quorum/lost-majority.ts'
 import { isWithdrawn } from '../../../src/monitor/disk/state.ts'
 import { erase, transactionOf } from '../../../src/store/transaction.ts'
 import type { StoreView } from '../../../src/store/view.ts'
@@ -17,10 +17,10 @@ describe('a monitor that has lost its quorum', () => {
     const lone = quorum.mon(2)
     quorum.partition(2)
     quorum.until(() => quorum.isQuorum(0, 1) && lone.state.phase === 'probing')
-    assert.notEqual(leftQuorum(lone.state.store), undefined)
+    assert.notEqual(readQuorumLoss(lone.state.store), undefined)
     const { lastCommitted } = lone.state.paxos.stored
     quorum.heal()
-    quorum.until(() => leftQuorum(lone.state.store) === undefined)
+    quorum.until(() => readQuorumLoss(lone.state.store) === undefined)
     assert.equal(lone.state.paxos.stored.lastCommitted, lastCommitted)
   })
 })
@@ -33,7 +33,7 @@ describe('the survivor of three monitors', () => {
     [0, 1, 2].filter((other) => other !== index).forEach((other) => quorum.crash(other))
   const verdictOf = (index: number, change = (store: StoreView) => store) => {
     quorum.wait(30_000)
-    const left = leftQuorum(change(quorum.mon(index).state.store))
+    const left = readQuorumLoss(change(quorum.mon(index).state.store))
     const facts = { name: 'z', version: 1n, osdmapEpoch: 1, osdsEpoch: 0, left, others }
     return {
       confirmedMs: left?.confirmedMs ?? 0,
@@ -83,7 +83,7 @@ describe('the survivor of three monitors', () => {
     const { disk } = quorum.mon(2)
     disk.syncMs = 3000
     quorum.crash(0)
-    quorum.until(() => leftQuorum(quorum.mon(2).state.store) !== undefined)
+    quorum.until(() => readQuorumLoss(quorum.mon(2).state.store) !== undefined)
     quorum.start(0)
     quorum.until(() => isWithdrawn(quorum.mon(2).state) && quorum.isQuorum(0, 1))
     loseAllBut(2)

@@ -14,7 +14,7 @@ import { ENTITY_TYPE, encodeEntityName } from '../../../src/codec/type/entity-na
 import { FEATURES_16 } from '../../../src/codec/type/feature.ts'
 import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
 import { encodeUuid } from '../../../src/codec/type/uuid.ts'
-import { encoded } from '../../../src/codec/writer.ts'
+import { toBytes } from '../../../src/codec/writer.ts'
 import type { MAuthReply } from '../../../src/message/auth.ts'
 import { decodeMessage, encodeMessage, type Message } from '../../../src/message/message.ts'
 import type { RawMessage } from '../../../src/message/raw.ts'
@@ -42,7 +42,7 @@ const messagesOf = (queue: ByteQueue): readonly RawMessage[] =>
   unitsOf(queue).flatMap((unit) => (unit._tag === 'MESSAGE' ? [unit.message] : []))
 
 const hello = (globalId = 0n, methods = [1, 2], id = 'admin'): Buffer =>
-  encoded((w) => {
+  toBytes((w) => {
     w.u8(1)
     w.array(methods, (item, method) => item.u32(method))
     encodeEntityName(w, { type: ENTITY_TYPE.client, id })
@@ -50,7 +50,7 @@ const hello = (globalId = 0n, methods = [1, 2], id = 'admin'): Buffer =>
   })
 
 const proof = (challenge: Buffer, key = KEY, structV = 3): Buffer =>
-  encoded((w) => {
+  toBytes((w) => {
     const clientChallenge = 1234n
     encodeRequestHeader(w, 0x0100)
     encodeAuthenticate(w, {
@@ -117,7 +117,7 @@ describe('a login over the legacy protocol', () => {
       const [challenge] = say(expectDefined(first, 'the first MAuth'))
       assert(challenge?._tag === 'MAuthReply')
       const { front, ...proven } = expectDefined(second, 'the second MAuth')
-      const made = encoded((w) => {
+      const made = toBytes((w) => {
         w.raw(front.subarray(0, PAYLOAD_AT))
         w.blob(proof(challenge.payload))
       })
@@ -140,7 +140,7 @@ describe('a login over the legacy protocol', () => {
       const replies = new ByteQueue()
       replies.push(recorded(name, 's2c').subarray(BANNER_AND_REPLY_BYTES))
       monitor.forgetSent()
-      const fsid = encoded((w) => encodeUuid(w, monitor.state.config.fsid))
+      const fsid = toBytes((w) => encodeUuid(w, monitor.state.config.fsid))
       for (const request of requests) {
         // In a command and in statfs, the cluster's id follows the prefix of a service message.
         const front = Buffer.from(request.front)

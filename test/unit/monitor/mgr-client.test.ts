@@ -8,7 +8,7 @@ import { Reader } from '../../../src/codec/reader.ts'
 import type { Message } from '../../../src/message/message.ts'
 import type { MMgrReport } from '../../../src/message/mgr-report.ts'
 import {
-  COMMAND_MS_MAX,
+  COMMAND_TIMEOUT_MS,
   COMMANDS_MAX,
   OUTPUT_BYTES_MAX,
   SENDS_MAX,
@@ -157,7 +157,7 @@ describe('the monitor as a client of the active manager', () => {
       managers.activate('x', 4100n)
       const [client, tid] = ask()
       quorum.happen(quorum.mon(0), { _tag: 'KeepaliveReceived', connection: client.connection })
-      for (let passed = 0; passed <= COMMAND_MS_MAX; passed += 60_000) {
+      for (let passed = 0; passed <= COMMAND_TIMEOUT_MS; passed += 60_000) {
         quorum.wait(60_000)
         quorum.happen(quorum.mon(0), { _tag: 'KeepaliveReceived', connection: client.connection })
       }

@@ -1,7 +1,7 @@
 /** A store that `ceph-monstore-tool rebuild` has built from the OSDs: it has keys and osdmaps, and a monmap without a release. */
 import assert from 'node:assert/strict'
 import { incrementalOf } from '../../../src/auth/auth-incremental.ts'
-import { authIncrementalsWork } from '../../../src/auth/auth-version.ts'
+import { encodeAuthIncrementalsWork } from '../../../src/auth/auth-version.ts'
 import { generateKey } from '../../../src/auth/crypto-key.ts'
 import { capsMapOf, capsText, entryOf } from '../../../src/auth/entity-auth.ts'
 import { assignGlobalId } from '../../../src/auth/global-id.ts'
@@ -40,7 +40,7 @@ const authOps = (rotatingKeys: RotatingByService): readonly Op[] => {
     change: { op: 'setRotating', rotatingVersion: 1n, rotating: rotatingKeys },
   })
   return [
-    put('auth', '1', finishWork(authIncrementalsWork([...records, rotating]))),
+    put('auth', '1', finishWork(encodeAuthIncrementalsWork([...records, rotating]))),
     putU64('auth', 'first_committed', 1n),
     putU64('auth', 'last_committed', 1n),
   ]

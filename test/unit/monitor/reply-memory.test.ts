@@ -3,7 +3,7 @@ import {
   REPLY_BYTES_MAX,
   replyOps,
   REQUEST_PREFIX,
-  storedReplies,
+  loadReplies,
   UNERASED_BYTES_MAX,
   withRepliesIn,
 } from '../../../src/monitor/commit/reply-memory.ts'
@@ -13,7 +13,7 @@ import { StoreView } from '../../../src/store/view.ts'
 /** Commits one version for each size, with one reply; returns the versions in memory and in the store. */
 const remembered = (sizes: readonly number[]): readonly (readonly number[])[] => {
   let store = StoreView.empty
-  let memory = storedReplies(store)
+  let memory = loadReplies(store)
   for (const [i, bytes] of sizes.entries()) {
     const version = BigInt(i + 1)
     const ops = replyOps(memory, version, [{ id: version, code: 0, text: '', data: Buffer.alloc(bytes) }])

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { RequestTable } from '../../../src/monitor/request/request-table.ts'
 import type { Request } from '../../../src/service/contract.ts'
 import { testSession, loggedIn } from '../../../tools/harness/service/context.ts'
-import { identified } from '../../../src/service/sender.ts'
+import { senderFieldsOf } from '../../../src/service/sender.ts'
 
 const EMPTY = Buffer.alloc(0)
 
@@ -15,7 +15,7 @@ const requestOf = (
   request: {
     session: testSession({
       id: session,
-      ...identified(
+      ...senderFieldsOf(
         { type: peerType, num: 0n },
         { ...loggedIn('client', '').identity, entityName: { type: keyType, id: '0' } },
       ),

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import type { Socket } from 'node:net'
 import { portOf } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
-import { READ_AHEAD_MAX, SLICE_MS } from '../../../src/net/limit.ts'
+import { READ_AHEAD_MAX, TIME_SLICE_MS } from '../../../src/net/limit.ts'
 import {
   listeningPeer,
   testAuthClient,
@@ -119,7 +119,7 @@ describe('back pressure', () => {
       if (polls++ === 0)
         manager.messenger.send(manager.of('ConnectionReady')[0]!.connection, testMessage('beacon'))
       // Each poll ends the time slice, as the maps that are sent between polls do.
-      for (const end = performance.now() + SLICE_MS; performance.now() <= end;);
+      for (const end = performance.now() + TIME_SLICE_MS; performance.now() <= end;);
     }
     await until(() => countOf('beacon') === 1, 'the beacon')
     assert.ok(polls < CLIENTS / 2, `after ${polls} polls`)

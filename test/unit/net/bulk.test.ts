@@ -5,7 +5,7 @@ import type { Socket } from 'node:net'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { portOf } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
-import { BLOCKED_MAX } from '../../../src/net/limit.ts'
+import { BLOCKED_SOCKETS_MAX } from '../../../src/net/limit.ts'
 import type { NetLimits } from '../../../src/net/net-context.ts'
 import {
   listeningPeer,
@@ -87,7 +87,7 @@ for (const mode of ['crc', 'secure'] satisfies readonly Mode[])
 
     it('reach a peer that reads, even if it is queued behind many that do not', async () => {
       const mon = await listen()
-      const slow = await deaf(mon, BLOCKED_MAX + 2)
+      const slow = await deaf(mon, BLOCKED_SOCKETS_MAX + 2)
       const [client, connection] = await reader(mon)
       for (const each of [...slow, connection]) mon.messenger.send(each, MAP)
       await until(() => client.messages().length === 1, 'the map', 50_000)

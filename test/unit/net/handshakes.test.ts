@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { Duplex } from 'node:stream'
 import { setImmediate as nextIteration } from 'node:timers/promises'
 import { Handshakes } from '../../../src/net/handshakes.ts'
-import { ARRIVALS_MAX, READY_TIMEOUT_MS } from '../../../src/net/limit.ts'
+import { PENDING_SOCKETS_MAX, READY_TIMEOUT_MS } from '../../../src/net/limit.ts'
 import { NET_LIMITS } from '../../../src/net/net-context.ts'
 import { Pump } from '../../../src/net/pump.ts'
 import { until } from './loopback.ts'
@@ -59,7 +59,7 @@ describe('the accept queue', () => {
   })
 
   it('closes the oldest socket when too many are waiting', () => {
-    const sockets = arrive(ARRIVALS_MAX + 2)
+    const sockets = arrive(PENDING_SOCKETS_MAX + 2)
     assert.deepEqual(
       sockets.flatMap(({ destroyed }, i) => (destroyed ? [i] : [])),
       [0, 1],

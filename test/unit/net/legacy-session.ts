@@ -7,14 +7,14 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { AuthClient } from '../../../src/auth/contract.ts'
 import { encodeLegacyAddr, entityAddr, type EntityAddr } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE, encodeEntityName, type EntityName } from '../../../src/codec/type/entity-name.ts'
-import { encoded } from '../../../src/codec/writer.ts'
+import { toBytes } from '../../../src/codec/writer.ts'
 import { MAuthReply } from '../../../src/message/auth.ts'
 import { decodeMessage, encodeMessage, type Message } from '../../../src/message/message.ts'
 import type { RawMessage } from '../../../src/message/raw.ts'
 import { ByteQueue } from '../../../src/net/byte-queue.ts'
 import { FRAME_BYTES_MAX } from '../../../src/net/limit.ts'
 import { describeStreamError } from '../../../src/net/msgr1/stream-error.ts'
-import { unitReader, writeUnit, type Unit } from '../../../src/net/msgr1/unit.ts'
+import { createUnitReader, writeUnit, type Unit } from '../../../src/net/msgr1/unit.ts'
 import { messageFrame, type ReadyFrame } from '../../../src/net/ready-frame.ts'
 
 /** The features of Linux 5.11 and later. */
@@ -25,7 +25,7 @@ const SEQ_BYTES = 8
 const REPLY_SEQ = 13
 
 export const legacyBanner = (addr: EntityAddr = entityAddr('legacy', '0.0.0.0', 0, 4242)): Buffer =>
-  encoded((w) => {
+  toBytes((w) => {
     w.latin1('ceph v027')
     encodeLegacyAddr(w, addr)
   })
@@ -41,7 +41,7 @@ export interface ConnectFields {
 }
 
 export const legacyConnect = (fields: Partial<ConnectFields> = {}): Buffer =>
-  encoded((w) => {
+  toBytes((w) => {
     const { authorizer = Buffer.alloc(0) } = fields
     w.u64(fields.features ?? KERNEL_FEATURES)
     w.u32(fields.hostType ?? ENTITY_TYPE.client)
@@ -63,7 +63,7 @@ export const unitBytes = (frame: ReadyFrame, num = -1n): Buffer => {
 export class LegacySession {
   readonly socket: Socket
   private readonly bytes = new ByteQueue()
-  private readonly nextUnit = unitReader()
+  private readonly nextUnit = createUnitReader()
   private readonly arrived: (() => void)[] = []
   private ended = false
   private seq = 0n
@@ -132,7 +132,7 @@ export class LegacySession {
 
   /** Logs in as librados and kernels do; returns the last reply. */
   async logIn(entityName: EntityName, client: AuthClient, globalId = 0n): Promise<MAuthReply> {
-    const hello = encoded((w) => {
+    const hello = toBytes((w) => {
       w.u8(1)
       w.array([1, 2], (item, method) => item.u32(method))
       encodeEntityName(w, entityName)

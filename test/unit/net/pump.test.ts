@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { setImmediate as nextIteration } from 'node:timers/promises'
-import { SLICE_MS } from '../../../src/net/limit.ts'
+import { TIME_SLICE_MS } from '../../../src/net/limit.ts'
 import { Pump, type Queue } from '../../../src/net/pump.ts'
 
 describe("the messenger's pump", () => {
@@ -19,7 +19,7 @@ describe("the messenger's pump", () => {
   }
 
   it('serves all queues round robin within one deadline, and peer monitors also after it', async () => {
-    const { add, ran } = pumpOf(SLICE_MS / 2)
+    const { add, ran } = pumpOf(TIME_SLICE_MS / 2)
     for (const queue of ['read', 'handshake', 'bulk'] as const)
       for (const i of [1, 2]) add(queue, `${queue} ${i}`)
     assert.equal(ran.length, 0)

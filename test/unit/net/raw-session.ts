@@ -12,8 +12,8 @@ import { Attempt } from '../../../src/net/attempt.ts'
 import { Link } from '../../../src/net/link.ts'
 import { crcFramer } from '../../../src/net/msgr2/crc-framing.ts'
 import { encodeFrame, type Frame } from '../../../src/net/msgr2/frame.ts'
-import { requestSession, applyReply, type Opening } from '../../../src/net/msgr2/session-opening.ts'
-import { connecting, newSession } from '../../../src/net/msgr2/session.ts'
+import { requestSession, applyReply, type OpeningParams } from '../../../src/net/msgr2/session-opening.ts'
+import { beginConnect, newSession } from '../../../src/net/msgr2/session.ts'
 import type { WireFrame } from '../../../src/net/msgr2/wire-frame.ts'
 import { NET_LIMITS } from '../../../src/net/net-context.ts'
 import { Pump } from '../../../src/net/pump.ts'
@@ -46,8 +46,8 @@ export const openRawSession = (
   new Promise((resolve, reject) => {
     const target = loopbackAddr(port)
     const socket = connect(port, '127.0.0.1')
-    let session = { ...connecting(newSession([target]), BigInt(Date.now())), lossy: true }
-    const opening: Opening = {
+    let session = { ...beginConnect(newSession([target]), BigInt(Date.now())), lossy: true }
+    const opening: OpeningParams = {
       own: {
         addrs: [entityAddr('any', '127.0.0.1', 0, randomBytes(4).readUInt32LE(0))],
         num: -1n,

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict'
 import { Duplex } from 'node:stream'
 import { setImmediate as turn, setTimeout as sleep } from 'node:timers/promises'
-import { ARRIVALS_MAX } from '../../../src/net/limit.ts'
+import { PENDING_SOCKETS_MAX } from '../../../src/net/limit.ts'
 import {
-  STORM_MIN,
+  STORM_THRESHOLD,
   isAccepting,
   NO_MEMBERSHIP,
   type Membership,
@@ -62,7 +62,7 @@ describe('in a connection storm', () => {
       nowMs = middleMs(0)
       begun = []
       staggered = new StaggeredAccept({ now: () => nowMs, awakeMs: () => nowMs }, () => membership)
-      assert.deepEqual(upTo(STORM_MIN).map(arrive), begun)
+      assert.deepEqual(upTo(STORM_THRESHOLD).map(arrive), begun)
       begun = []
     })
     afterEach(() => staggered.close())
@@ -86,12 +86,12 @@ describe('in a connection storm', () => {
       await sleep(WAIT_MS + 1)
       assert.deepEqual([waited, arrive()], begun)
       nowMs += 3 * BACKOFF_MS
-      upTo(STORM_MIN + 1).map(arrive)
-      assert.equal(begun.length, 2 + STORM_MIN)
+      upTo(STORM_THRESHOLD + 1).map(arrive)
+      assert.equal(begun.length, 2 + STORM_THRESHOLD)
     })
 
     it('begins handshakes at once when the storm is over, and when too many sockets wait', () => {
-      upTo(ARRIVALS_MAX + 1).map(arrive)
+      upTo(PENDING_SOCKETS_MAX + 1).map(arrive)
       assert.equal(begun.length, 1)
       staggered.close()
       nowMs += 6 * SLOT_MS

@@ -12,7 +12,7 @@ import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import { cacheDirectories } from '../../../src/node/cache-directory.ts'
 import { fetchJar, fetchUrl, saveInCache } from '../../../src/node/download.ts'
-import { progressOn } from '../../../src/node/fetch-rocksdb.ts'
+import { progressReporter } from '../../../src/node/fetch-rocksdb.ts'
 import { proxyFor } from '../../../src/node/proxy.ts'
 
 const ARTIFACT = { group: 'org.example', name: 'thing', version: '1.2' }
@@ -166,7 +166,7 @@ describe('a download', () => {
   it('shows its progress also where there is no terminal, in a few lines', () => {
     const said: string[] = []
     const write = (text: string): boolean => said.push(text) > 0
-    const progress = progressOn({ write })
+    const progress = progressReporter({ write })
     for (let bytes = 0; bytes <= 4e6; bytes += 1e5) progress(bytes, 4e6)
     assert.deepEqual(said, [
       '  1.0 of 4.0 MB\n',

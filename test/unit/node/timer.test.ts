@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
-import { timers } from '../../../src/node/timer.ts'
+import { createTimers } from '../../../src/node/timer.ts'
 
 /** Timers fire in the turn in which they expire, but after the sockets have been read. */
 const wait = (ms: number): Promise<void> =>
@@ -10,7 +10,7 @@ const wait = (ms: number): Promise<void> =>
 describe('timers', () => {
   it('fire once, with their name', async () => {
     const fired: string[] = []
-    const t = timers<'a' | 'b'>((name) => fired.push(name))
+    const t = createTimers<'a' | 'b'>((name) => fired.push(name))
     t.start('b', 1)
     t.start('a', 60)
     await wait(100)
@@ -19,7 +19,7 @@ describe('timers', () => {
 
   it('replace a running timer of the same name', async () => {
     const fired: string[] = []
-    const t = timers<'a'>((name) => fired.push(name))
+    const t = createTimers<'a'>((name) => fired.push(name))
     t.start('a', 1)
     t.start('a', 1e9)
     await wait(15)
@@ -31,7 +31,7 @@ describe('timers', () => {
 
   it('do not fire when they are stopped, one by one or all at once', async () => {
     const fired: string[] = []
-    const t = timers<'a' | 'b'>((name) => fired.push(name))
+    const t = createTimers<'a' | 'b'>((name) => fired.push(name))
     t.start('a', 1)
     t.stop('a')
     t.start('a', 5)
@@ -47,7 +47,7 @@ describe('timers', () => {
     const peer = connect((server.address() as AddressInfo).port, '127.0.0.1')
     const [socket] = (await once(server, 'connection')) as [Socket]
     const fired: string[] = []
-    const t = timers<'a'>((name) => fired.push(name))
+    const t = createTimers<'a'>((name) => fired.push(name))
     socket.on('data', () => t.stop('a'))
     await wait(5)
     t.start('a', 5)
@@ -63,7 +63,7 @@ describe('timers', () => {
 
   it('do not fire at once when their delay exceeds the maximum', async () => {
     const fired: string[] = []
-    const t = timers<'a'>((name) => fired.push(name))
+    const t = createTimers<'a'>((name) => fired.push(name))
     t.start('a', 1e12)
     await wait(10)
     assert.deepEqual(fired, [])

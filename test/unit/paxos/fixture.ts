@@ -11,7 +11,7 @@ import {
   paxosLog,
   type PaxosContext,
   type PaxosState,
-  type Stored,
+  type PersistentState,
 } from '../../../src/paxos/state.ts'
 import { stepPaxos } from '../../../src/paxos/step.ts'
 import { put, putU64, transactionBytes, transactionOf, type Op } from '../../../src/store/transaction.ts'
@@ -104,7 +104,7 @@ export const written = (effects: readonly PaxosEffect[]): readonly (readonly Op[
 
 export const tags = (effects: readonly PaxosEffect[]): readonly string[] => effects.map(({ _tag }) => _tag)
 
-export const stored = (state: PaxosState): Pick<Stored, 'firstCommitted' | 'lastCommitted'> => ({
+export const stored = (state: PaxosState): Pick<PersistentState, 'firstCommitted' | 'lastCommitted'> => ({
   firstCommitted: state.stored.firstCommitted,
   lastCommitted: state.stored.lastCommitted,
 })

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { fifoItems } from '../../../src/base/fifo.ts'
 import {
   replyOps,
-  repliesAfterTick,
-  storedReplies,
+  ageReplyCache,
+  loadReplies,
   withRepliesIn,
 } from '../../../src/monitor/commit/reply-memory.ts'
 import { packReplies, packLog, unpackReplies, unpackLog } from '../../../src/replay/packed.ts'
@@ -18,7 +18,7 @@ const packedWithPauses = <A>(packing: Generator<Buffer, A>): readonly [A, pauses
 
 describe('the large parts of a snapshot', () => {
   it('remembered replies are packed in chunks, and are the same afterwards', () => {
-    let memory = storedReplies(StoreView.empty)
+    let memory = loadReplies(StoreView.empty)
     for (let version = 7n; version < 2007n; version++) {
       const replies = [1n, 2n, 3n].map((n) => ({
         id: (n << 100n) + version,
@@ -28,7 +28,7 @@ describe('the large parts of a snapshot', () => {
       }))
       memory = withRepliesIn(memory, replyOps(memory, version, replies))
     }
-    memory = repliesAfterTick(memory, 5000)
+    memory = ageReplyCache(memory, 5000)
     const [packed, pauses] = packedWithPauses(packReplies(memory))
     assert.equal(pauses, 5)
     const { byId, versions, ...sizes } = unpackReplies(packed)

@@ -1,8 +1,8 @@
 /** The redacted values are written into bytes that are not decoded; the encoders provide the expected result. */
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { encoded } from '../../../src/codec/writer.ts'
-import { hiddenCommand } from '../../../src/replay/redact-message.ts'
+import { toBytes } from '../../../src/codec/writer.ts'
+import { redactCommand } from '../../../src/replay/redact-message.ts'
 import { hideInTransaction, hideKeyTexts } from '../../../src/replay/redact.ts'
 import { deltaBytes } from '../../../src/service/kv/delta.ts'
 import { encodeTransaction, erase, type Op, put, transactionOf } from '../../../src/store/transaction.ts'
@@ -13,7 +13,7 @@ const READ_KEYS = ['config/', 'config/global/x', 'config-history/3/', 'monclave/
 
 const key = fc.constantFrom(...HIDDEN_KEYS, ...READ_KEYS)
 const value = fc.uint8Array({ maxLength: 150, size: 'max' }).map((bytes) => Buffer.from(bytes))
-const bytesOf = (ops: readonly Op[]): Buffer => encoded((w) => encodeTransaction(w, transactionOf(ops)))
+const bytesOf = (ops: readonly Op[]): Buffer => toBytes((w) => encodeTransaction(w, transactionOf(ops)))
 
 type Changes = readonly (readonly [string, Buffer | undefined])[]
 
@@ -76,7 +76,7 @@ describe('redacted values in a command', () => {
         const command = { prefix: 'config-key set', key: name, val: given }
         const characters = Array.from(JSON.stringify(command, fields, indent))
         const cmd = [characters.slice(0, cut).join(''), characters.slice(cut).join('')]
-        const { pieces, data } = hiddenCommand(cmd, Buffer.from('in'))
+        const { pieces, data } = redactCommand(cmd, Buffer.from('in'))
         const isRead = READ_KEYS.includes(name)
         assert.deepEqual(JSON.parse(Buffer.concat(pieces).toString()), {
           ...command,

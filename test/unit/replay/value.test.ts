@@ -4,11 +4,11 @@ import { EMPTY_FIFO, type Fifo, fifoItems, fifoPush } from '../../../src/base/fi
 import { SharedMap } from '../../../src/base/shared-map.ts'
 import { Table } from '../../../src/base/table.ts'
 import { Reader } from '../../../src/codec/reader.ts'
-import { encoded } from '../../../src/codec/writer.ts'
+import { toBytes } from '../../../src/codec/writer.ts'
 import { readValue, writeValue } from '../../../src/replay/value.ts'
 
 const again = <A>(value: A): A => {
-  const r = new Reader(encoded((w) => writeValue(w, value)))
+  const r = new Reader(toBytes((w) => writeValue(w, value)))
   const read = readValue(r)
   assert.ok(!r.failed && r.remaining === 0)
   // That it has the type of `value` is what the tests assert.
@@ -67,7 +67,7 @@ describe('a recorded value', () => {
 describe('the pending changes of config-key', () => {
   it('are redacted also if they are too many for a Map', () => {
     const changes = SharedMap.of([['dm-crypt/x', Buffer.from('a secret')]])
-    const bytes = encoded((w) => writeValue(w, { changes }))
+    const bytes = toBytes((w) => writeValue(w, { changes }))
     assert.deepEqual([bytes.includes('xxxxxxxx'), bytes.includes('a secret')], [true, false])
   })
 })

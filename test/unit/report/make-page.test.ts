@@ -6,7 +6,7 @@ import { readTrace } from '../../../src/cli/read-trace.ts'
 import { electionMachine } from '../../../src/election/machine.ts'
 import { paxosMachine } from '../../../src/paxos/machine.ts'
 import { electionArrows, paxosArrows } from '../../../src/report/chart.ts'
-import { makePage, verdictFits, type Page } from '../../../src/report/make-page.ts'
+import { buildPage, verdictFits, type Page } from '../../../src/report/make-page.ts'
 import type { Verdict } from '../../../src/report/verdict.ts'
 import type { TraceLine } from '../../../src/trace/line.ts'
 
@@ -16,7 +16,7 @@ const MODULES = ['MonElection', 'MonPaxos', 'TraceMonPaxos']
 const read = (file: string): string => readFileSync(join(ROOT, 'spec', file), 'utf8')
 
 const pageOf = (perNode: readonly (readonly TraceLine[])[], verdict?: Verdict): Page =>
-  makePage({
+  buildPage({
     title: 'a run',
     monitors: MONITORS,
     perNode,

@@ -8,7 +8,7 @@ import type { ServiceEffect, Session } from '../../../src/service/contract.ts'
 import { INITIAL_MGR_STATE } from '../../../src/service/mgr/state.ts'
 import { INITIAL_OSDMAP_STATE } from '../../../src/service/osdmap/state.ts'
 import { SERVICES } from '../../../src/service/registry.ts'
-import { identified } from '../../../src/service/sender.ts'
+import { senderFieldsOf } from '../../../src/service/sender.ts'
 import type { Op } from '../../../src/store/transaction.ts'
 import { Harness, testContext } from '../../../tools/harness/service/context.ts'
 import { monMapOf } from './small-monmap.ts'
@@ -18,7 +18,7 @@ const START_MS = Date.UTC(2026, 10, 23, 1, 2, 3)
 
 export const SESSION = {
   id: 1,
-  ...identified(
+  ...senderFieldsOf(
     { type: ENTITY_TYPE.client, num: -1n },
     {
       entityName: { type: ENTITY_TYPE.client, id: 'admin' },

@@ -4,7 +4,7 @@ import { jsonFloat, printGeneral } from '../../../src/base/json.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
 import { OPTION_RULES } from '../../../src/config/option-rule.ts'
 import { printHitSetParams } from '../../../src/map/osd-map/hit-set-params.ts'
-import { auditFinished, auditSubject } from '../../../src/monitor/log/audit.ts'
+import { auditFinishedLine, auditSubject } from '../../../src/monitor/log/audit.ts'
 import type { Request } from '../../../src/service/contract.ts'
 import { structured } from '../../../src/service/reply.ts'
 import { erase } from '../../../src/store/transaction.ts'
@@ -69,7 +69,7 @@ describe('as in Ceph,', () => {
     const { command } = goodCommand({ prefix: 'osd set', key: 'noout' })
     const request: Request = { session: testSession(), message: { _tag: 'MMonGetMap' }, tid: 1n, command }
     assert.match(auditSubject(request, RELEASE.tentacle), / cmd=\{.*\} $/)
-    assert.match(auditFinished(request), / cmd='\[\{.*\}\]': finished$/)
+    assert.match(auditFinishedLine(request), / cmd='\[\{.*\}\]': finished$/)
   })
 
   it('`config set` refuses an empty address', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { NO_CHANGES, touches, withChanges } from '../../../src/store/changes.ts'
+import { NO_CHANGES, hasChangedKey, withChanges } from '../../../src/store/changes.ts'
 import { erase, eraseRange, put } from '../../../src/store/transaction.ts'
 
 const VALUE = Buffer.from('value')
@@ -8,8 +8,16 @@ describe('the tracked changes of a store', () => {
   it('are the keys that operations write or erase, until they are read', () => {
     const first = withChanges(NO_CHANGES, [put('kv', '7', VALUE), erase('kv', '1')])
     const both = withChanges(first, [put('mon_config_key', 'config/global/fsid', VALUE)])
-    assert.ok(touches(both, 'kv') && touches(both, 'kv', '1') && touches(both, 'mon_config_key', 'config/'))
-    assert.ok(!touches(both, 'kv', '2') && !touches(both, 'osdmap') && !touches(first, 'mon_config_key'))
+    assert.ok(
+      hasChangedKey(both, 'kv') &&
+        hasChangedKey(both, 'kv', '1') &&
+        hasChangedKey(both, 'mon_config_key', 'config/'),
+    )
+    assert.ok(
+      !hasChangedKey(both, 'kv', '2') &&
+        !hasChangedKey(both, 'osdmap') &&
+        !hasChangedKey(first, 'mon_config_key'),
+    )
   })
 
   it('of an erased range may be any key of the prefix', () => {
@@ -18,15 +26,15 @@ describe('the tracked changes of a store', () => {
       eraseRange('kv', 'b', 'd'),
       put('kv', 'e', VALUE),
     ])
-    assert.ok(touches(changes, 'kv', 'c') && !touches(changes, 'osdmap'))
+    assert.ok(hasChangedKey(changes, 'kv', 'c') && !hasChangedKey(changes, 'osdmap'))
   })
 
   it('are none when a prefix is only compacted', () => {
     const compact = { type: 'compact', prefix: 'kv', key: '', endKey: '' } as const
-    assert.ok(!touches(withChanges(NO_CHANGES, [compact]), 'kv'))
+    assert.ok(!hasChangedKey(withChanges(NO_CHANGES, [compact]), 'kv'))
   })
 
   it('that already cover everything still do so after further operations', () => {
-    assert.ok(touches(withChanges('everything', [put('kv', 'a', VALUE)]), 'osdmap'))
+    assert.ok(hasChangedKey(withChanges('everything', [put('kv', 'a', VALUE)]), 'osdmap'))
   })
 })

@@ -110,7 +110,7 @@ export const viewContract = (open: () => Promise<Kv>): void => {
           } else if (written > 0) {
             ordered.shift()
             written -= 1
-            view = view.flushed()
+            view = view.withOldestFlushed()
           }
           shows(view, model)
         }

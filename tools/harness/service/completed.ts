@@ -8,11 +8,11 @@ import type {
   ServiceName,
   ServicePendings,
 } from '../../../src/service/contract.ts'
-import { completed } from '../../../src/service/long-reply.ts'
+import { completeReply } from '../../../src/service/long-reply.ts'
 import { finishWorkOn } from '../../../src/store/long-range.ts'
 
 export const replyOf = ({ store }: Pick<Context, 'store'>, reply: Output): CommandReply =>
-  finishWorkOn(store, completed(reply))
+  finishWorkOn(store, completeReply(reply))
 
 export const pendingOps = <N extends ServiceName>(
   service: PaxosService<N>,

@@ -30,7 +30,7 @@ import { NO_CHANGES, withChanges } from '../../../src/store/changes.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { type CommandJson, commandOf } from './command-of.ts'
 import { pendingOps, replyOf } from './completed.ts'
-import { identified } from '../../../src/service/sender.ts'
+import { senderFieldsOf } from '../../../src/service/sender.ts'
 import { ENTITY_TYPE, type EntityTypeName } from '../../../src/codec/type/entity-name.ts'
 import type { AuthIdentity } from '../../../src/auth/contract.ts'
 
@@ -55,7 +55,7 @@ const TEST_IDENTITY: AuthIdentity = {
 
 /** The fields of the session of a daemon or client that has logged in with its own key. */
 export const loggedIn = (type: EntityTypeName, id: string) =>
-  identified(
+  senderFieldsOf(
     { type: ENTITY_TYPE[type], num: type === 'osd' ? BigInt(id) : 4100n },
     { ...TEST_IDENTITY, entityName: { type: ENTITY_TYPE[type], id } },
   )

@@ -11,7 +11,7 @@ import type { Context } from '../../../src/service/contract.ts'
 import { INITIAL_FS_MAP } from '../../../src/map/fs-map/fs-map.ts'
 import { osdmapService } from '../../../src/service/osdmap/service.ts'
 import { INITIAL_AUTH_STATE } from '../../../src/service/auth/state.ts'
-import { NO_NOTES, NO_REPORTS } from '../../../src/service/mdsmap/state.ts'
+import { EMPTY_MDS_LEADER_STATE, NO_REPORTS } from '../../../src/service/mdsmap/state.ts'
 import { INITIAL_MGRSTAT_STATE } from '../../../src/service/mgrstat/state.ts'
 import { Harness, testOptions } from './context.ts'
 
@@ -66,7 +66,7 @@ export const freshOsdmap = (changes: Partial<Context> = {}): Harness<'osdmap'> =
   harness.otherPendings = {
     auth: { changes: [] },
     kv: { changes: new Map() },
-    mdsmap: { map: INITIAL_FS_MAP, ...NO_REPORTS, notes: NO_NOTES },
+    mdsmap: { map: INITIAL_FS_MAP, ...NO_REPORTS, notes: EMPTY_MDS_LEADER_STATE },
   }
   return harness
 }

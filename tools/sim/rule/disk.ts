@@ -10,7 +10,7 @@ import type { Message } from '../../../src/message/message.ts'
 import { type MMonPaxos, PAXOS_OP } from '../../../src/message/mon-paxos.ts'
 import type { MonitorEffect } from '../../../src/monitor/effect.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
-import { isHalfCopied } from '../../../src/monitor/sync/drop.ts'
+import { isSyncIncomplete } from '../../../src/monitor/sync/drop.ts'
 import type { StoreView } from '../../../src/store/view.ts'
 import { decoded } from '../../harness/decoded.ts'
 import type { Cluster } from '../system/cluster.ts'
@@ -84,7 +84,7 @@ export class DiskRules implements Watcher {
       assert.ok(synced.u64('paxos', 'accepted_pn') >= m.pn, says(`promises number ${m.pn}`))
       this.promised.set(name, m.pn)
     } else if (m.op === PAXOS_OP.ACCEPT)
-      assert.ok(hasValue(synced, m.lastCommitted + 1n) || isHalfCopied(synced), says('accepts a value'))
+      assert.ok(hasValue(synced, m.lastCommitted + 1n) || isSyncIncomplete(synced), says('accepts a value'))
     else if ((m.op === PAXOS_OP.LEASE || m.op === PAXOS_OP.LEASE_ACK) && m.latestValue.length > 0)
       assert.ok(
         decoded(decodeLeaseNote, m.latestValue).number === 0 ||
@@ -97,7 +97,7 @@ export class DiskRules implements Watcher {
     const members = quorum.ranks.map((rank) => monmap.ranks[rank])
     for (const { name, disk } of this.cluster.mons)
       assert.ok(
-        !members.includes(name) || hasValue(disk.synced, version) || isHalfCopied(disk.synced),
+        !members.includes(name) || hasValue(disk.synced, version) || isSyncIncomplete(disk.synced),
         `CommittedIsOnDisks: version ${version} is committed, and not on the disk of mon.${name}`,
       )
   }

@@ -10,7 +10,7 @@ import { expectDefined } from '../../../src/base/assert.ts'
 import { type MMonSync, SYNC_OP } from '../../../src/message/mon-sync.ts'
 import type { MonitorEffect } from '../../../src/monitor/effect.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
-import { isHalfCopied } from '../../../src/monitor/sync/drop.ts'
+import { isSyncIncomplete } from '../../../src/monitor/sync/drop.ts'
 import { decodeTransaction } from '../../../src/store/transaction.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { decoded } from '../../harness/decoded.ts'
@@ -94,7 +94,7 @@ export class StoreRules implements Watcher {
   }
 
   check({ name, state: { store } }: Monitor): void {
-    if (isHalfCopied(store)) return
+    if (isSyncIncomplete(store)) return
     const [first, last] = [store.u64('paxos', 'first_committed'), store.u64('paxos', 'last_committed')]
     const wrong = (what: string): string => `WholeOrMarked: mon.${name} at version ${last} ${what}`
     const [own, due] = [contentsOf(store), contentsOf(this.storeAt(last))]

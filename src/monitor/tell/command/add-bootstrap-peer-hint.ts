@@ -13,7 +13,7 @@ import {
 } from '../../../codec/type/entity-addr.ts'
 import { MON_PORT } from '../../../map/mon-map/mon-map.ts'
 import { output } from '../../../service/reply.ts'
-import { addPeerHint, whyNoHint } from '../peer-hint.ts'
+import { addPeerHint, ignoredHintReply } from '../peer-hint.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const addBootstrapPeerHint = tellCommand({
@@ -23,7 +23,7 @@ export const addBootstrapPeerHint = tellCommand({
   run: (turn, { args: { addr: text } }) => {
     const addr = parseAddr(text, 'any')
     return (
-      whyNoHint(turn) ??
+      ignoredHintReply(turn) ??
       (addr === undefined
         ? output(`failed to parse addrs '${text}'; syntax is 'add_bootstrap_peer_hint ip[:port]'\n`)
         : addPeerHint(turn, addrsOf(addr)))

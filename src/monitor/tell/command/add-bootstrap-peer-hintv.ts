@@ -1,7 +1,7 @@
 /** `add_bootstrap_peer_hintv ADDRS`. Source: ceph src/mon/Monitor.cc Monitor::_add_bootstrap_peer_hint. */
 import { parseAddrvec } from '../../../codec/type/entity-addr.ts'
 import { output } from '../../../service/reply.ts'
-import { addPeerHint, whyNoHint } from '../peer-hint.ts'
+import { addPeerHint, ignoredHintReply } from '../peer-hint.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const addBootstrapPeerHintv = tellCommand({
@@ -11,7 +11,7 @@ export const addBootstrapPeerHintv = tellCommand({
   run: (turn, { args: { addrv: text } }) => {
     const addrs = parseAddrvec(text)
     return (
-      whyNoHint(turn) ??
+      ignoredHintReply(turn) ??
       (addrs === undefined
         ? output(
             `failed to parse addrs '${text}'; syntax is 'add_bootstrap_peer_hintv v2:ip:port[,v1:ip:port]'\n`,

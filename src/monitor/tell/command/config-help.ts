@@ -11,9 +11,10 @@ export const configHelp = tellCommand({
   help: 'get config setting schema and descriptions',
   run: ({ state }, command) => {
     const { var: name } = command.args
-    const known = optionsIn(ownRelease(state).release)
-    if (name === undefined) return prettyOutput(command, { options: [...known.values()].map(optionJson) })
-    const option = known.get(name)
+    const releaseOptions = optionsIn(ownRelease(state).release)
+    if (name === undefined)
+      return prettyOutput(command, { options: [...releaseOptions.values()].map(optionJson) })
+    const option = releaseOptions.get(name)
     return option === undefined
       ? failed(ERRNO.ENOENT, `Setting not found: '${name}'`)
       : prettyOutput(command, { option: optionJson(option) })

@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { printErrno } from '../../../service/errno.ts'
 import { prettyOutput } from '../../../service/reply.ts'
 import { adoptOptions } from '../../option/adopt-options.ts'
-import { changeText, errnoOf, refusedOption, withChange } from '../option-change.ts'
+import { changeText, errnoOf, optionErrorReply, withChange } from '../option-change.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const configSet = tellCommand({
@@ -16,7 +16,7 @@ export const configSet = tellCommand({
     const text = val.join(' ')
     const next = withChange(turn.state, options, { name, text, isDefault: false })
     if (E.isLeft(next))
-      return refusedOption(
+      return optionErrorReply(
         next.left,
         `error setting '${name}' to '${text}': ${printErrno(errnoOf(next.left))}`,
       )

@@ -7,7 +7,7 @@
 import { RELEASE } from '../../../codec/type/release.ts'
 import type { Command, CommandReply } from '../../../service/contract.ts'
 import { done, prettyOutput } from '../../../service/reply.ts'
-import { type DoneOp, msOf, recentOps } from '../../request/op-history.ts'
+import { type DoneOp, durationMsOf, recentOps } from '../../request/op-history.ts'
 import { doneOpJson } from '../op-json.ts'
 import { tellCommand, type TellTurn } from '../tell-command.ts'
 
@@ -19,11 +19,11 @@ const historicOpsHandler =
     const { options } = state.config
     if (!options.bool('mon_enable_op_tracker')) return done(NOT_TRACKED)
     const keepMs = options.ms('mon_op_history_duration')
-    const kept = [...recentOps(state.opHistory.longest, steadyMs, keepMs)]
+    const retainedOps = [...recentOps(state.opHistory.longest, steadyMs, keepMs)]
     return prettyOutput(command, {
       size: options.int('mon_op_history_size'),
       duration: keepMs / 1000,
-      ops: kept.sort(order).map((op) => doneOpJson(op, { now, steadyMs })),
+      ops: retainedOps.sort(order).map((op) => doneOpJson(op, { now, steadyMs })),
     })
   }
 
@@ -39,7 +39,7 @@ export const dumpHistoricOpsByDuration = tellCommand({
   help: 'show recent ops sorted by duration',
   since: RELEASE.squid,
   audit: 'info',
-  run: historicOpsHandler((a, b) => msOf(b) - msOf(a)),
+  run: historicOpsHandler((a, b) => durationMsOf(b) - durationMsOf(a)),
 })
 
 /** The reply while op tracking is off. The run of spaces is in Ceph's text too. */

@@ -4,7 +4,7 @@ import { releaseOf } from '../../context.ts'
 import { mempoolsOf } from '../mempool.ts'
 import { tellCommand } from '../tell-command.ts'
 
-const EMPTY = { items: 0, bytes: 0 }
+const EMPTY_POOL = { items: 0, bytes: 0 }
 
 export const dumpMempools = tellCommand({
   signature: 'dump_mempools',
@@ -12,8 +12,8 @@ export const dumpMempools = tellCommand({
   run: ({ state }, command) =>
     prettyOutput(command, {
       mempool: {
-        by_pool: new Map(mempoolsOf(releaseOf(state)).map((pool) => [pool, EMPTY])),
-        total: EMPTY,
+        by_pool: new Map(mempoolsOf(releaseOf(state)).map((pool) => [pool, EMPTY_POOL])),
+        total: EMPTY_POOL,
       },
     }),
 })

@@ -11,7 +11,7 @@ import { ERRNO } from '../../../service/errno.ts'
 import { failed, prettyOutput } from '../../../service/reply.ts'
 import { adoptOptions } from '../../option/adopt-options.ts'
 import { parseInjected } from '../injection.ts'
-import { changeText, refusedOption, withChange } from '../option-change.ts'
+import { changeText, optionErrorReply, withChange } from '../option-change.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const injectargs = tellCommand({
@@ -26,10 +26,10 @@ export const injectargs = tellCommand({
     for (const { name, text, isDefault, word } of settings) {
       const next = text === undefined ? undefined : withChange(turn.state, options, { name, text, isDefault })
       if (next === undefined || E.isLeft(next)) {
-        const why = `Parse error setting ${name} to '${text ?? ''}' using injectargs${whyRefused(word, next?.left)}.\n`
+        const why = `Parse error setting ${name} to '${text ?? ''}' using injectargs${refusalSuffix(word, next?.left)}.\n`
         return next === undefined || unparsed !== ''
           ? failed(ERRNO.EINVAL, why + unparsed)
-          : refusedOption(next.left, why)
+          : optionErrorReply(next.left, why)
       }
       options = next.right
     }
@@ -42,7 +42,7 @@ export const injectargs = tellCommand({
 })
 
 // Formats the reason for a refusal in parentheses, or returns an empty string if there is no reason.
-const whyRefused = (word: string, error: OptionError | undefined): string => {
+const refusalSuffix = (word: string, error: OptionError | undefined): string => {
   const why =
     error === undefined
       ? `Option ${word} requires an argument.\n`

@@ -9,12 +9,12 @@ export const perfDump = tellCommand({
   run: ({ state }, command) => prettyOutput(command, perfGroups(state, valuesOf(state), command.args)),
 })
 
-const oldName = (signature: string) =>
+const perfDumpAlias = (signature: string) =>
   tellCommand({
     signature,
     help: '',
     run: ({ state }, command) => prettyOutput(command, perfGroups(state, valuesOf(state))),
   })
 
-export const perfDumpNumber = oldName('1')
-export const perfcountersDump = oldName('perfcounters_dump')
+export const perfDumpNumber = perfDumpAlias('1')
+export const perfcountersDump = perfDumpAlias('perfcounters_dump')

@@ -1,7 +1,7 @@
 /** `sync_force --yes-i-really-mean-it`: forces a full store sync at the next start. Source: ceph src/mon/Monitor.cc Monitor::sync_force. */
 import { ERRNO } from '../../../service/errno.ts'
 import { failed, prettyOutput } from '../../../service/reply.ts'
-import { forceCopyAtNextStart } from '../../sync/drop.ts'
+import { forceSyncAtNextStart } from '../../sync/drop.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const syncForce = tellCommand({
@@ -17,7 +17,7 @@ export const syncForce = tellCommand({
         'are you SURE? this will mean the monitor store will be erased the next time the monitor is restarted.' +
           "  pass '--yes-i-really-mean-it' if you really do.",
       )
-    forceCopyAtNextStart(turn)
+    forceSyncAtNextStart(turn)
     return prettyOutput(command, {
       ret: 0,
       msg: 'forcing store sync the next time the monitor starts',

@@ -8,19 +8,19 @@ import { serviceCommand } from '../../command.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { replied, done, failed, prepared } from '../../reply.ts'
-import { checkedCaps, entityChange } from '../entity-args.ts'
+import { validateCaps, parseEntityChange } from '../entity-args.ts'
 import { matchExisting, type RequestedEntity } from '../entity-match.ts'
-import { givenKeyring } from '../given-key.ts'
+import { parseClientKeyring } from '../given-key.ts'
 import { newKeyType } from '../key-type.ts'
-import { freshKey, keysOf } from '../keys.ts'
+import { generateEntityKey, keysOf } from '../keys.ts'
 import { withEntity } from '../state.ts'
 
-const invalid = (text: string): E.Either<CommandReply, never> => E.left(failed(ERRNO.EINVAL, text))
+const invalidArgument = (text: string): E.Either<CommandReply, never> => E.left(failed(ERRNO.EINVAL, text))
 
-const keyringIn = (context: Context, input: Buffer): E.Either<CommandReply, KeyMap | undefined> => {
+const parseInputKeyring = (context: Context, input: Buffer): E.Either<CommandReply, KeyMap | undefined> => {
   if (input.length === 0) return E.right(undefined)
-  const keyring = finishWork(givenKeyring(context, input))
-  return E.isLeft(keyring) ? invalid('error decoding keyring') : keyring
+  const keyring = finishWork(parseClientKeyring(context, input))
+  return E.isLeft(keyring) ? invalidArgument('error decoding keyring') : keyring
 }
 
 const requestedEntity = (
@@ -30,9 +30,10 @@ const requestedEntity = (
 ): E.Either<CommandReply, RequestedEntity> => {
   if (keyring === undefined) return E.right({ key: undefined, caps })
   const given = entryOf(keyring, name)
-  if (given === undefined) return invalid(`key for ${printEntityName(name)} not found in provided keyring`)
+  if (given === undefined)
+    return invalidArgument(`key for ${printEntityName(name)} not found in provided keyring`)
   if (caps.size > 0 && given.caps.size > 0)
-    return invalid('caps cannot be specified both in keyring and in command')
+    return invalidArgument('caps cannot be specified both in keyring and in command')
   return E.right({ key: given.key, caps: caps.size > 0 ? caps : given.caps })
 }
 
@@ -44,21 +45,21 @@ export const authAdd = serviceCommand({
   module: 'auth',
   perms: 'rwx',
   update: (context, { auth: pending }, request, command) => {
-    const change = entityChange(command.args)
+    const change = parseEntityChange(command.args)
     if (E.isLeft(change)) return change
     const { entity: name, capsPairs } = change.right
     const keyType = newKeyType(context, command.args.key_type)
     if (E.isLeft(keyType)) return keyType
-    const keyring = keyringIn(context, command.input)
+    const keyring = parseInputKeyring(context, command.input)
     if (E.isLeft(keyring)) return keyring
-    const caps = checkedCaps(context, capsPairs)
+    const caps = validateCaps(context, capsPairs)
     if (E.isLeft(caps)) return caps
-    const wanted = requestedEntity(name, caps.right, keyring.right)
-    if (E.isLeft(wanted)) return wanted
+    const requested = requestedEntity(name, caps.right, keyring.right)
+    if (E.isLeft(requested)) return requested
     const existing = authOf(keysOf(context), name)
-    if (existing !== undefined) return replied(request, matchExisting(name, existing, wanted.right))
-    const { key = freshKey(context, name, keyType.right) } = wanted.right
-    const entry = { name, auth: { key, caps: wanted.right.caps } }
+    if (existing !== undefined) return replied(request, matchExisting(name, existing, requested.right))
+    const { key = generateEntityKey(context, name, keyType.right) } = requested.right
+    const entry = { name, auth: { key, caps: requested.right.caps } }
     const reply = done(`added key for ${printEntityName(name)}`)
     return prepared(request, { auth: withEntity(pending, entry) }, reply)
   },

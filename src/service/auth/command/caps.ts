@@ -6,7 +6,7 @@ import { SINCE } from '../../../map/release-rule.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { replied, done, failed, prepared } from '../../reply.ts'
-import { checkedCaps, entityChange } from '../entity-args.ts'
+import { validateCaps, parseEntityChange } from '../entity-args.ts'
 import { keysOf, printEntityWithCaps } from '../keys.ts'
 import { withEntity } from '../state.ts'
 
@@ -17,13 +17,13 @@ export const authCaps = serviceCommand({
   module: 'auth',
   perms: 'rwx',
   update: (context, { auth: pending }, request, command) => {
-    const change = entityChange(command.args)
+    const change = parseEntityChange(command.args)
     if (E.isLeft(change)) return change
     const { entity: name, capsPairs } = change.right
     const existing = authOf(keysOf(context), name)
     if (existing === undefined)
       return replied(request, failed(ERRNO.ENOENT, `couldn't find entry ${printEntityName(name)}`))
-    const caps = checkedCaps(context, capsPairs)
+    const caps = validateCaps(context, capsPairs)
     if (E.isLeft(caps)) return caps
     const entry = { name, auth: { ...existing, caps: caps.right } }
     const shown = context.release >= SINCE.printedCaps ? printEntityWithCaps(command, entry) : done()

@@ -13,14 +13,14 @@ import { serviceCommand } from '../../command.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { replied, done, failed, prepared } from '../../reply.ts'
-import { checkedCaps, entityNamed } from '../entity-args.ts'
+import { validateCaps, parseEntityArg } from '../entity-args.ts'
 import { differingCap } from '../entity-match.ts'
 import { newKeyType } from '../key-type.ts'
 import { type FsCaps, withFsCaps } from '../fs-caps.ts'
-import { capsTexts, freshKey, keysOf, printEntity, printEntityWithCaps } from '../keys.ts'
+import { capsTexts, generateEntityKey, keysOf, printEntity, printEntityWithCaps } from '../keys.ts'
 import { withEntity } from '../state.ts'
 
-const invalid = (text: string): E.Either<CommandReply, never> => E.left(failed(ERRNO.EINVAL, text))
+const invalidArgument = (text: string): E.Either<CommandReply, never> => E.left(failed(ERRNO.EINVAL, text))
 
 /** A path and the permissions below it. */
 interface Grant {
@@ -47,12 +47,14 @@ const flagsProblem = (flags: string, release: number): string | undefined => {
 }
 
 /** The clause that restricts a capability to the file system; empty for all file systems. */
-const restriction = ({ committed }: Context, filesystem: string): E.Either<CommandReply, string> => {
+const fsNameClause = ({ committed }: Context, filesystem: string): E.Either<CommandReply, string> => {
   if (filesystem === '*' || filesystem === 'all') return E.right('')
   const isExisting = [...committed.mdsmap.map.filesystems.values()].some(
     ({ mdsMap }) => mdsMap.fsName === filesystem,
   )
-  return isExisting ? E.right(` fsname=${filesystem}`) : invalid(`filesystem ${filesystem} does not exist.`)
+  return isExisting
+    ? E.right(` fsname=${filesystem}`)
+    : invalidArgument(`filesystem ${filesystem} does not exist.`)
 }
 
 const requestedCaps = (
@@ -60,20 +62,20 @@ const requestedCaps = (
   filesystem: string,
   grants: readonly Grant[],
 ): E.Either<CommandReply, CapsMap> => {
-  const fs = restriction(context, filesystem)
+  const fs = fsNameClause(context, filesystem)
   if (E.isLeft(fs)) return fs
   const problem = grants
     .map(({ flags }) => flagsProblem(flags, context.release))
     .find((text) => text !== undefined)
-  if (problem !== undefined) return invalid(problem)
+  if (problem !== undefined) return invalidArgument(problem)
   const mds = grants.map(({ path, flags, rootSquash }) =>
     [`allow ${flags}${fs.right}`, path === '/' ? '' : ` path=${path}`, rootSquash ? ' root_squash' : ''].join(
       '',
     ),
   )
-  const writing = context.release >= SINCE.starWritesObjects ? /^(rw|\*)/ : /^rw/
-  const bits = grants.some(({ flags }) => writing.test(flags)) ? 'rw' : 'r'
-  return checkedCaps(context, [
+  const writeFlagsPattern = context.release >= SINCE.starWritesObjects ? /^(rw|\*)/ : /^rw/
+  const bits = grants.some(({ flags }) => writeFlagsPattern.test(flags)) ? 'rw' : 'r'
+  return validateCaps(context, [
     ...['mon', `allow r${fs.right}`],
     ...['osd', `allow ${bits} tag cephfs data=${filesystem}`],
     ...['mds', mds.join(', ')],
@@ -105,7 +107,7 @@ export const fsAuthorize = serviceCommand({
   perms: 'rwx',
   update: (context, { auth: pending }, request, command) => {
     const { filesystem, entity, caps: grantArgs } = command.args
-    const name = entityNamed(entity)
+    const name = parseEntityArg(entity)
     if (E.isLeft(name)) return name
     const keyType = newKeyType(context, command.args.key_type)
     if (E.isLeft(keyType)) return keyType
@@ -115,7 +117,7 @@ export const fsAuthorize = serviceCommand({
     if (auth !== undefined && context.release >= SINCE.mergedFsCaps) {
       const existing = new Map(capsTexts(auth.caps))
       const added = withFsCaps(fsCapsOf(existing), fsCapsOf(new Map(capsTexts(caps.right))))
-      const all = checkedCaps(context, [...existing, ...Object.entries(added)].flat())
+      const all = validateCaps(context, [...existing, ...Object.entries(added)].flat())
       if (E.isLeft(all)) return all
       if (differingCap(auth.caps, all.right) === undefined)
         return replied(request, done(`no update for caps of ${printEntityName(name.right)}`))
@@ -132,7 +134,7 @@ export const fsAuthorize = serviceCommand({
       const withoutPendingKey = { name: name.right, auth: { key: auth.key, caps: auth.caps } }
       return replied(request, same ? printEntity(command, withoutPendingKey) : capsDifferError(name.right))
     }
-    const key = freshKey(context, name.right, keyType.right)
+    const key = generateEntityKey(context, name.right, keyType.right)
     const entry = { name: name.right, auth: { key, caps: caps.right } }
     const print = context.release >= SINCE.printedCaps ? printEntityWithCaps : printEntity
     return prepared(request, { auth: withEntity(pending, entry) }, print(command, entry))

@@ -5,7 +5,7 @@ import { RELEASE } from '../../../codec/type/release.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Command, CommandReply } from '../../contract.ts'
 import { newKeyType } from '../key-type.ts'
-import { freshKey, printEntity } from '../keys.ts'
+import { generateEntityKey, printEntity } from '../keys.ts'
 import { changePendingKey } from '../pending-key.ts'
 
 const printKeys = (command: Command, { name, auth }: KeyEntry): CommandReply =>
@@ -23,7 +23,7 @@ export const authGetOrCreatePending = serviceCommand({
       if (pendingKeyOf(entry.auth) !== undefined) return { reply: printKeys(command, entry) }
       const keyType = newKeyType(context)
       if (E.isLeft(keyType)) return { reply: keyType.left }
-      const auth = { ...entry.auth, pendingKey: freshKey(context, entry.name, keyType.right) }
+      const auth = { ...entry.auth, pendingKey: generateEntityKey(context, entry.name, keyType.right) }
       return { auth, reply: printKeys(command, { ...entry, auth }) }
     }),
 })

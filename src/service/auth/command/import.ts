@@ -8,9 +8,9 @@ import * as E from 'fp-ts/lib/Either.js'
 import { addEntity, entriesInOrder } from '../../../auth/key-server-data.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { CHANGES_MAX, tooMany, withLoaded } from '../../long-input.ts'
+import { CHANGES_MAX, tooManyChangesError, updateAfterLoading } from '../../long-input.ts'
 import { replied, done, failed, prepared } from '../../reply.ts'
-import { givenKeyring } from '../given-key.ts'
+import { parseClientKeyring } from '../given-key.ts'
 import { legacyStatusText } from '../keys.ts'
 import { withKeyChanges } from '../state.ts'
 
@@ -23,9 +23,10 @@ export const authImport = serviceCommand({
   update: (context, { auth: pending }, request, { input }) => {
     const refuse = (text: string): ReturnType<typeof replied> => replied(request, failed(ERRNO.EINVAL, text))
     if (input.length === 0) return refuse('auth import: no data supplied')
-    return withLoaded(context, request, givenKeyring(context, input), (keyring) => {
+    return updateAfterLoading(context, request, parseClientKeyring(context, input), (keyring) => {
       if (E.isLeft(keyring)) return refuse(`error decoding keyring ${keyring.left}: Malformed input`)
-      if (keyring.right.size > CHANGES_MAX) return replied(request, tooMany(keyring.right.size, 'entities'))
+      if (keyring.right.size > CHANGES_MAX)
+        return replied(request, tooManyChangesError(keyring.right.size, 'entities'))
       const entries = entriesInOrder(keyring.right)
       if (entries.some(({ auth }) => auth.caps.size === 0)) return refuse('auth import: no caps supplied')
       const imported = done(legacyStatusText(context, 'imported keyring'))

@@ -20,7 +20,7 @@ const entryText = ({ name, auth }: KeyEntry): string =>
     .map((line) => `${line}\n`)
     .join('')
 
-const withoutPendingKey = ({ name, auth: { key, caps } }: KeyEntry): Json =>
+const jsonWithoutPendingKey = ({ name, auth: { key, caps } }: KeyEntry): Json =>
   entityJson({ name, auth: { key, caps } })
 
 export const authLs = serviceCommand({
@@ -32,7 +32,7 @@ export const authLs = serviceCommand({
   query: (context, _request, command) => {
     const entries = entriesInOrder(context.committed.auth.keys.secrets)
     if (wantsJson(command)) {
-      const json = mapWorkResult(mapItems(entries, withoutPendingKey), (all) =>
+      const json = mapWorkResult(mapItems(entries, jsonWithoutPendingKey), (all) =>
         all.length === 0 ? {} : { auth_dump: all },
       )
       return longReply(longStructured(command, json))

@@ -6,7 +6,7 @@ import { printEntityName } from '../../../codec/type/entity-name.ts'
 import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../command.ts'
 import { replied, done, prepared } from '../../reply.ts'
-import { entityNamed } from '../entity-args.ts'
+import { parseEntityArg } from '../entity-args.ts'
 import { legacyStatusText } from '../keys.ts'
 import { withKeyChanges } from '../state.ts'
 
@@ -17,7 +17,7 @@ export const authRm = serviceCommand({
   module: 'auth',
   perms: 'rwx',
   update: (context, { auth: pending }, request, { args }) => {
-    const entity = entityNamed(args.entity)
+    const entity = parseEntityArg(args.entity)
     if (E.isLeft(entity)) return entity
     if (entryOf(context.committed.auth.keys.secrets, entity.right) === undefined)
       return replied(

@@ -5,9 +5,9 @@ import { RELEASE } from '../../../codec/type/release.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { replied, failed, prepared } from '../../reply.ts'
-import { entityNamed } from '../entity-args.ts'
+import { parseEntityArg } from '../entity-args.ts'
 import { newKeyType } from '../key-type.ts'
-import { freshKey, keysOf, printEntityWithCaps } from '../keys.ts'
+import { generateEntityKey, keysOf, printEntityWithCaps } from '../keys.ts'
 import { withEntity } from '../state.ts'
 
 export const authRotate = serviceCommand({
@@ -19,13 +19,13 @@ export const authRotate = serviceCommand({
   perms: 'rwx',
   since: RELEASE.squid,
   update: (context, { auth: pending }, request, command) => {
-    const name = entityNamed(command.args.entity)
+    const name = parseEntityArg(command.args.entity)
     if (E.isLeft(name)) return name
     const keyType = newKeyType(context, command.args.key_type)
     if (E.isLeft(keyType)) return keyType
     const existing = authOf(keysOf(context), name.right)
     if (existing === undefined) return replied(request, failed(ERRNO.ENOENT, 'entity does not exist'))
-    const key = freshKey(context, name.right, keyType.right)
+    const key = generateEntityKey(context, name.right, keyType.right)
     const entry = { name: name.right, auth: { ...existing, key } }
     return prepared(request, { auth: withEntity(pending, entry) }, printEntityWithCaps(command, entry))
   },

@@ -30,10 +30,10 @@ export const authWipeRotatingServiceKeys = serviceCommand({
     const ciphers = ciphersOf(context)
     // A monmap without a cipher policy has no auth_epoch, so clients cannot be made to fetch new tickets.
     if (ciphers === undefined) return replied(request, failed(ERRNO.EOPNOTSUPP, NO_CIPHERS))
-    const kept = [...keys.rotating].filter(([service]) => service === ENTITY_TYPE.auth)
+    const authServiceKeys = [...keys.rotating].filter(([service]) => service === ENTITY_TYPE.auth)
     const rotating = expectDefined(
       rotateServices(
-        new Map(kept),
+        new Map(authServiceKeys),
         authOptions(context.options, ciphers),
         utimeOfMs(context.now),
         context.entropy,

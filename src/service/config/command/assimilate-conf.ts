@@ -8,12 +8,12 @@ import { append } from '../../../base/append.ts'
 import { byBytes, sortedEntries } from '../../../base/ordered.ts'
 import { fileText } from '../../../base/text.ts'
 import { mapItems, type Work } from '../../../base/work.ts'
-import { confFileWork } from '../../../config/conf-file.ts'
+import { parseConfFileWork } from '../../../config/conf-file.ts'
 import { parseOptionValue, printOptionValue } from '../../../config/option-value.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { CHANGES_MAX, tooMany, withLoaded } from '../../long-input.ts'
+import { CHANGES_MAX, tooManyChangesError, updateAfterLoading } from '../../long-input.ts'
 import { replied, failed, output } from '../../reply.ts'
 import { sectionNamed } from '../config-map.ts'
 import { findOption, hasFlag } from '../known-option.ts'
@@ -27,26 +27,27 @@ export const configAssimilateConf = serviceCommand({
   module: 'config',
   perms: 'rw',
   update: (context, pendings, request, { input }) =>
-    withLoaded(context, request, sectionsOf(context, input), (sections) => {
+    updateAfterLoading(context, request, sectionsOf(context, input), (sections) => {
       if (E.isLeft(sections)) return replied(request, failed(ERRNO.EINVAL, sections.left))
-      const { changes, rest } = assimilated(context, sections.right)
-      if (changes.size > CHANGES_MAX) return replied(request, tooMany(changes.size, 'new options'))
+      const { changes, rest } = assimilateSections(context, sections.right)
+      if (changes.size > CHANGES_MAX)
+        return replied(request, tooManyChangesError(changes.size, 'new options'))
       return prepareChanges(context, pendings, request, changes, output(rest))
     }),
 })
 
 /** An option from the file. `text` is its raw value, and `value` is the result of `storableValue`. */
-interface Setting {
+interface FileOption {
   readonly name: string
   readonly text: string
   readonly value: string | undefined
 }
 
 /** The sections of the file, sorted by name. */
-type Sections = readonly (readonly [name: string, readonly Setting[]])[]
+type Sections = readonly (readonly [name: string, readonly FileOption[]])[]
 
 function* sectionsOf(context: Context, input: Buffer): Work<E.Either<string, Sections>> {
-  const conf = yield* confFileWork(fileText(input))
+  const conf = yield* parseConfFileWork(fileText(input))
   if (E.isLeft(conf)) return conf
   const sections: Sections[number][] = []
   for (const [section, keys] of sortedEntries(conf.right, byBytes)) {
@@ -60,7 +61,7 @@ function* sectionsOf(context: Context, input: Buffer): Work<E.Either<string, Sec
   return E.right(sections)
 }
 
-const assimilated = (
+const assimilateSections = (
   context: Context,
   sections: Sections,
 ): { readonly changes: ConfigChanges; readonly rest: string } => {
@@ -69,7 +70,7 @@ const assimilated = (
   for (const [section, settings] of sections) {
     const unstoredLines: string[] = []
     for (const { name, text, value } of settings) {
-      const stored = sectionNamed(context.committed.config.map, section).find((have) => have.name === name)
+      const stored = sectionNamed(context.committed.config.map, section).find((entry) => entry.name === name)
       if (value === undefined || (stored !== undefined && stored.value !== value))
         unstoredLines.push(`\t${name} = ${text}\n`)
       else if (stored === undefined) changes.set(`${section}/${name}`, value)

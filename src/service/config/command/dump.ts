@@ -27,7 +27,7 @@ export const configDump = serviceCommand({
       mapItems(rows, ([section, value]) => valueJson(context, section, value)),
       printValues(
         context,
-        rows.map(([section, value]) => [isIndented ? indented(section) : section, value]),
+        rows.map(([section, value]) => [isIndented ? indentSection(section) : section, value]),
       ),
     )
   },
@@ -46,7 +46,7 @@ const rowsOf = ({ global, byType, byId }: ConfigMap): readonly SectionRow[] => {
   ]
 }
 
-const indented = (section: string): string =>
+const indentSection = (section: string): string =>
   section === 'global' ? section : section.includes('.') ? `    ${section}` : `  ${section}`
 
 const valueJson = (context: Context, section: string, { name, value, mask }: MaskedValue): JsonRecord => {

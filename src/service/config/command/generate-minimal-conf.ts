@@ -29,12 +29,12 @@ export const configGenerateMinimalConf = serviceCommand({
     const hosts = sortedEntries(monmap.mons, byBytes).map(([, mon]) => printHost(mon.publicAddrs))
     const { global, byType, byId } = committed.config.map
     const sections = [...sortedEntries(byType, byBytes), ...sortedEntries(byId, byBytes)]
-      .map(([name, section]) => [name, minimal(section)] as const)
+      .map(([name, section]) => [name, printMinimalOptions(section)] as const)
       .filter(([, text]) => text !== '')
       .map(([name, text]) => `\n[${name}]\n${text}`)
     return output(
       `# minimal ceph.conf for ${fsid}\n[global]\n\tfsid = ${fsid}\n\tmon_host = ${hosts.join(' ')}\n` +
-        minimal(global) +
+        printMinimalOptions(global) +
         sections.join(''),
     )
   },
@@ -48,7 +48,7 @@ const printHost = (addrs: EntityAddrvec): string => {
     : printAddrvec(addrs)
 }
 
-const minimal = (section: Section): string =>
+const printMinimalOptions = (section: Section): string =>
   section
     .filter(({ name }) => MINIMAL_OPTIONS.has(name))
     .map(({ name, value, mask }) =>

@@ -7,10 +7,10 @@ import { serviceCommand } from '../../command.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed, formatted, output } from '../../reply.ts'
-import { entityConfig, type EntityValue, NO_PLACE, placeOf } from '../entity-config.ts'
+import { entityConfig, type EntityValue, NO_LOCATION, entityLocationOf } from '../entity-config.ts'
 import { findOption, hasFlag, isRuntime, unknownOption } from '../known-option.ts'
 import { maskJson, printValues } from '../print.ts'
-import { specialOption } from './set.ts'
+import { specialOptionError } from './set.ts'
 
 export const configGet = serviceCommand({
   service: 'config',
@@ -45,9 +45,11 @@ export const configGet = serviceCommand({
 // device class of osd.0.
 const valuesOf = (context: Context, entity: EntityName, who: string): ReadonlyMap<string, EntityValue> => {
   const { crush } = context.committed.osdmap.map
-  const place =
-    entity.type === ENTITY_TYPE.osd ? placeOf(crush, who, Number.parseInt(entity.id, 10)) : NO_PLACE
-  return entityConfig(context.committed.config.map, crush, entity, place)
+  const placement =
+    entity.type === ENTITY_TYPE.osd
+      ? entityLocationOf(crush, who, Number.parseInt(entity.id, 10))
+      : NO_LOCATION
+  return entityConfig(context.committed.config.map, crush, entity, placement)
 }
 
 // Differs (output): `config get WHO` shows each value with its own section, mask and flags. Ceph 20.2.4 shows the section, mask and flags
@@ -68,7 +70,7 @@ const singleValueReply = (
   const option = findOption(context, name)
   if (option === undefined) return failed(ERRNO.ENOENT, `unrecognized key '${name}'`)
   if (name === 'fsid') return output(`${context.fsid}\n`)
-  if (hasFlag(option, 'no_mon_update')) return specialOption(name)
+  if (hasFlag(option, 'no_mon_update')) return specialOptionError(name)
   const value = values.get(name)?.value ?? defaultText(option, entity)
   return output(`${value}\n`)
 }

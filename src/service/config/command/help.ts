@@ -31,17 +31,17 @@ export const configHelp = serviceCommand({
 })
 
 // Returns the option without its daemon default, which leaves the default for clients.
-const defaultOf = ({ daemonDefault: _, ...option }: Option): Option => option
+const withoutDaemonDefault = ({ daemonDefault: _, ...option }: Option): Option => option
 
-const limit = (option: Option, text: string | undefined): string =>
+const printLimit = (option: Option, text: string | undefined): string =>
   text === undefined ? '' : printOptionValue(option.type === 'float' ? Number(text) : BigInt(text))
 
-const list = (items: readonly string[]): string => `[${items.join(',')}]`
+const printList = (items: readonly string[]): string => `[${items.join(',')}]`
 
 /** Formats an option as Ceph's Option::dump does. */
 export const optionJson = (option: Option): JsonRecord => {
   const { name, type, level, daemonDefault, enumValues = [], min, max } = option
-  const plain = defaultOf(option)
+  const plain = withoutDaemonDefault(option)
   return {
     name,
     type,
@@ -67,7 +67,7 @@ const limitJson = (option: Option, text: string): Json =>
 const printOption = (option: Option): string => {
   const { name, type, level, daemonDefault, enumValues = [], min, max } = option
   const { services = [], tags = [], seeAlso = [], longDesc = '' } = option
-  const plain = printOptionValue(defaultValue(defaultOf(option)))
+  const plain = printOptionValue(defaultValue(withoutDaemonDefault(option)))
   const lines = [
     `${name} - ${option.desc ?? ''}`,
     `  (${type}, ${level})`,
@@ -78,11 +78,13 @@ const printOption = (option: Option): string => {
           `  Default (daemon): ${printOptionValue(defaultValue(option))}`,
         ]),
     ...(enumValues.length === 0 ? [] : [`  Possible values:  ${enumValues.join(' ')}`]),
-    ...(min === undefined ? [] : [`  Minimum: ${limit(option, min)}`, `  Maximum: ${limit(option, max)}`]),
+    ...(min === undefined
+      ? []
+      : [`  Minimum: ${printLimit(option, min)}`, `  Maximum: ${printLimit(option, max)}`]),
     `  Can update at runtime: ${isRuntime(option)}`,
-    ...(services.length === 0 ? [] : [`  Services: ${list(services)}`]),
-    ...(tags.length === 0 ? [] : [`  Tags: ${list(tags)}`]),
-    ...(seeAlso.length === 0 ? [] : [`  See also: ${list(seeAlso)}`]),
+    ...(services.length === 0 ? [] : [`  Services: ${printList(services)}`]),
+    ...(tags.length === 0 ? [] : [`  Tags: ${printList(tags)}`]),
+    ...(seeAlso.length === 0 ? [] : [`  See also: ${printList(seeAlso)}`]),
     ...(longDesc === '' ? [] : ['', longDesc]),
   ]
   return lines.map((line) => `${line}\n`).join('')

@@ -37,12 +37,12 @@ function* mapChangesets<A>(
   changesets: StoreWork<readonly Changeset[]>,
   show: (one: Changeset) => A,
 ): StoreWork<A[]> {
-  const shown: A[] = []
+  const results: A[] = []
   for (const changeset of yield* changesets) {
-    shown.push(show(changeset))
+    results.push(show(changeset))
     yield 1 + changeset.diff.size
   }
-  return shown
+  return results
 }
 
 const changesetJson = ({ version, stamp, description, diff }: Changeset): JsonRecord => ({

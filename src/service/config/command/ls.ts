@@ -12,8 +12,10 @@ export const configLs = serviceCommand({
   perms: 'r',
   query: (context, _request, command) => {
     // Debug levels can be set but are not listed.
-    const known = [...optionsIn(context.release).values()].filter(({ subsystem }) => subsystem !== true)
-    const names = [...known.map(({ name }) => name), ...moduleOptionNames(context)]
+    const listedOptions = [...optionsIn(context.release).values()].filter(
+      ({ subsystem }) => subsystem !== true,
+    )
+    const names = [...listedOptions.map(({ name }) => name), ...moduleOptionNames(context)]
     return formatted(
       command,
       () => names,

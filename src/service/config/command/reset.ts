@@ -6,7 +6,7 @@
 import { finishWorkOn, type StoreWork } from '../../../store/long-range.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { withLoaded } from '../../long-input.ts'
+import { updateAfterLoading } from '../../long-input.ts'
 import { replied, done, failed } from '../../reply.ts'
 import { changesetOf } from '../changeset.ts'
 import { prepareChanges } from '../prepare.ts'
@@ -28,7 +28,7 @@ export const configReset = serviceCommand({
     if (version < 0n || version > context.committed.config.lastCommitted)
       return replied(request, failed(ERRNO.EINVAL, NO_SUCH_VERSION))
     const last = context.committed.config.lastCommitted
-    return withLoaded(
+    return updateAfterLoading(
       context,
       request,
       revertVersions({ changes: new Map(), until: version }, last),

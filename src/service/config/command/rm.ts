@@ -12,7 +12,7 @@ import {
   parseTrimmedTarget,
 } from '../config-map.ts'
 import { prepareChanges } from '../prepare.ts'
-import { unrecognizedTarget } from './set.ts'
+import { unrecognizedTargetError } from './set.ts'
 
 const hasValue = (map: ConfigMap, { section, mask }: ConfigTarget, name: string): boolean =>
   sectionNamed(map, section).some((one) => one.name === name && printMask(one.mask) === printMask(mask))
@@ -23,13 +23,13 @@ export const configRm = serviceCommand({
   help: 'Clear a configuration option for one or more entities',
   module: 'config',
   perms: 'rw',
-  update: (context, pendings, request, { args: { who, name: typed } }) => {
-    const name = optionNameOf(typed)
+  update: (context, pendings, request, { args: { who, name: rawName } }) => {
+    const name = optionNameOf(rawName)
     // A Ceph monitor before 20.2.3 may have stored the target without trimming its white space.
     const asWritten = parseTarget(who)
     const isStored = asWritten !== undefined && hasValue(context.committed.config.map, asWritten, name)
     const target = isStored ? asWritten : parseTrimmedTarget(who)
-    if (target === undefined) return replied(request, unrecognizedTarget(who))
+    if (target === undefined) return replied(request, unrecognizedTargetError(who))
     const changes = new Map([[configKey(target, name), undefined]])
     return prepareChanges(context, pendings, request, changes, done())
   },

@@ -18,32 +18,32 @@ export const configSet = serviceCommand({
   help: 'Set a configuration option for one or more entities',
   module: 'config',
   perms: 'rw',
-  update: (context, pendings, request, { args: { who, name: typed, value, force } }) => {
-    const name = optionNameOf(typed)
-    const normalized = force === true ? E.right(value) : normalizedValue(context, name, value)
+  update: (context, pendings, request, { args: { who, name: rawName, value, force } }) => {
+    const name = optionNameOf(rawName)
+    const normalized = force === true ? E.right(value) : normalizeValue(context, name, value)
     if (E.isLeft(normalized)) return normalized
     const target = parseTrimmedTarget(who)
-    if (target === undefined) return replied(request, unrecognizedTarget(who))
+    if (target === undefined) return replied(request, unrecognizedTargetError(who))
     const changes = new Map([[configKey(target, name), normalized.right]])
-    return prepareChanges(context, pendings, request, changes, done(noteFor(target, name)))
+    return prepareChanges(context, pendings, request, changes, done(pathOptionNotice(target, name)))
   },
 })
 
 // Returns a notice for path options that Monclave does not read from the database. The value is stored anyway: Ceph's own monitors and
 // other daemons may use it.
-const noteFor = ({ section }: ConfigTarget, name: string): string =>
+const pathOptionNotice = ({ section }: ConfigTarget, name: string): string =>
   MONITOR_PATH_OPTIONS.has(name) && /^(|global|mon|mon\..*)$/.test(section)
     ? `${name} is stored, but ${PATH_OPTION_HINT}`
     : ''
 
-export const unrecognizedTarget = (who: string): CommandReply =>
+export const unrecognizedTargetError = (who: string): CommandReply =>
   failed(ERRNO.EINVAL, `unrecognized config target '${who}'`)
 
 /** The error for an option that only a daemon's own configuration may set. */
-export const specialOption = (name: string): CommandReply =>
+export const specialOptionError = (name: string): CommandReply =>
   failed(ERRNO.EINVAL, `${name} is special and cannot be stored by the mon`)
 
-const normalizedValue = (context: Context, name: string, text: string): E.Either<CommandReply, string> => {
+const normalizeValue = (context: Context, name: string, text: string): E.Either<CommandReply, string> => {
   const option = findOption(context, name)
   if (option === undefined) return E.left(failed(ERRNO.EINVAL, `unrecognized config option '${name}'`))
   // An empty string parses as the blank address, which ceph.conf allows; `config set` refuses it.
@@ -54,6 +54,6 @@ const normalizedValue = (context: Context, name: string, text: string): E.Either
       failed(value.left === OUT_OF_RANGE ? ERRNO.ERANGE : ERRNO.EINVAL, `error parsing value: ${value.left}`),
     )
   return hasFlag(option, 'no_mon_update')
-    ? E.left(specialOption(name))
+    ? E.left(specialOptionError(name))
     : E.right(printOptionValue(value.right))
 }

@@ -7,14 +7,14 @@
  */
 import { byBytes, sortedEntries } from '../../../base/ordered.ts'
 import { textOf } from '../../../base/text.ts'
-import { eachInRange, readLater, type StoreWork } from '../../../store/long-range.ts'
+import { forEachInRange, readLater, type StoreWork } from '../../../store/long-range.ts'
 import type { StoreView } from '../../../store/view.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Command, CommandReply } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { longReply } from '../../long-reply.ts'
 import { failed } from '../../reply.ts'
-import { changedBetween } from '../changed.ts'
+import { readChangesBetween } from '../changed.ts'
 import { REPLY_BYTES_MAX, replyBytesOf, keysFrom, listOutput } from '../keys.ts'
 import type { KvChanges } from '../state.ts'
 
@@ -25,12 +25,12 @@ const printValue = (value: Buffer): string =>
   isText(value) ? textOf(value) : `<<< binary blob of length ${value.length} >>>`
 
 /** Reads the changes after `version`; undefined if the store no longer contains them. */
-const changedAfter = (store: StoreView, prefix: string, version: bigint): KvChanges | undefined => {
+const readChangesAfter = (store: StoreView, prefix: string, version: bigint): KvChanges | undefined => {
   const last = store.u64('kv', 'last_committed')
   if (last === version) return new Map()
   return last < version || store.u64('kv', 'first_committed') > version + 1n
     ? undefined
-    : changedBetween(store, prefix, [version + 1n, last]).changes
+    : readChangesBetween(store, prefix, [version + 1n, last]).changes
 }
 
 function* dumpKeys(command: Command, prefix: string): StoreWork<CommandReply> {
@@ -42,9 +42,9 @@ function* dumpKeys(command: Command, prefix: string): StoreWork<CommandReply> {
     bytes += replyBytesOf(key, value)
     return bytes <= REPLY_BYTES_MAX
   }
-  yield* eachInRange((store, from) => keysFrom(store, prefix, from), visit)
-  if (bytes > REPLY_BYTES_MAX) return tooMany(prefix)
-  const changes = yield* readLater((store) => changedAfter(store, prefix, version))
+  yield* forEachInRange((store, from) => keysFrom(store, prefix, from), visit)
+  if (bytes > REPLY_BYTES_MAX) return replyTooLargeError(prefix)
+  const changes = yield* readLater((store) => readChangesAfter(store, prefix, version))
   if (changes === undefined) return yield* dumpKeys(command, prefix)
   for (const [key, value] of changes)
     if (value === undefined) all.delete(key)
@@ -52,7 +52,7 @@ function* dumpKeys(command: Command, prefix: string): StoreWork<CommandReply> {
   return yield* listOutput(command, changes.size === 0 ? all : new Map(sortedEntries(all, byBytes)))
 }
 
-const tooMany = (prefix: string): CommandReply =>
+const replyTooLargeError = (prefix: string): CommandReply =>
   failed(
     ERRNO.E2BIG,
     `keys that start with '${prefix}' and their values are too many for one reply; specify a longer prefix, or list the keys with 'config-key ls'`,

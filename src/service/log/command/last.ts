@@ -34,20 +34,20 @@ export const logLast = serviceCommand({
     const { num = NUM_DEFAULT, level, channel = CHANNEL_DEFAULT } = command.args
     const priority = level === undefined ? CLOG.info : levelOfName(level)
     if (priority === undefined) return failed(ERRNO.EINVAL, `Invalid severity '${level ?? ''}'`)
-    const printed = <A>(print: (entry: LogEntry) => A): StoreWork<A[]> =>
-      printedLines(context, { channel, num, priority }, print)
+    const printLines = <A>(print: (entry: LogEntry) => A): StoreWork<A[]> =>
+      readAndPrintLines(context, { channel, num, priority }, print)
     return longFormatted(
       command,
-      printed(logEntryJson),
+      printLines(logEntryJson),
       mapWorkResult(
-        printed((entry) => `${printLogEntry(entry)}\n`),
+        printLines((entry) => `${printLogEntry(entry)}\n`),
         (all) => all.join(''),
       ),
     )
   },
 })
 
-function* printedLines<A>(
+function* readAndPrintLines<A>(
   { committed }: Context,
   { channel, num, priority }: { readonly channel: string; readonly num: number; readonly priority: number },
   print: (entry: LogEntry) => A,
@@ -55,19 +55,23 @@ function* printedLines<A>(
   const { summary } = committed.logm
   const entries =
     summary.index === undefined || summary.tailByChannel.size > 0
-      ? lastOf(channelOf(summary, channel), num, priority)
-      : (yield* storedLines(summary.index, channel, num)).filter(({ prio }) => prio >= priority)
+      ? lastEntriesOf(entriesOfChannel(summary, channel), num, priority)
+      : (yield* readStoredLines(summary.index, channel, num)).filter(({ prio }) => prio >= priority)
   return yield* mapItems(entries, print)
 }
 
-function* storedLines({ bounds }: LogIndex, channel: string, num: number): StoreWork<readonly LogEntry[]> {
+function* readStoredLines(
+  { bounds }: LogIndex,
+  channel: string,
+  num: number,
+): StoreWork<readonly LogEntry[]> {
   if (channel !== CHANNEL_ALL) return yield* lastLines(channel, bounds.get(channel) ?? NO_LINES, num)
   const all: LogEntry[] = []
   for (const [name, channelBounds] of bounds) append(all, yield* lastLines(name, channelBounds, num))
   return all.sort((a, b) => compareUtime(a.stamp, b.stamp)).slice(-num)
 }
 
-const channelOf = (summary: LogSummary, channel: string): readonly LogEntry[] =>
+const entriesOfChannel = (summary: LogSummary, channel: string): readonly LogEntry[] =>
   channel === CHANNEL_ALL
     ? orderedTail(summary)
     : (summary.tailByChannel.get(channel) ?? []).map(([, entry]) => entry)
@@ -76,7 +80,7 @@ const channelOf = (summary: LogSummary, channel: string): readonly LogEntry[] =>
  * Returns the last `num` lines of at least `priority`, oldest first. As in Ceph, the search goes back one line too far, so the preceding
  * line is returned too if its priority is high enough.
  */
-const lastOf = (entries: readonly LogEntry[], num: number, priority: number): readonly LogEntry[] => {
+const lastEntriesOf = (entries: readonly LogEntry[], num: number, priority: number): readonly LogEntry[] => {
   let from = entries.length - 1
   for (let left = num; left > 0 && from >= 0; from--) if ((entries[from]?.prio ?? 0) >= priority) left--
   return entries.slice(Math.max(from, 0)).filter((entry) => entry.prio >= priority)

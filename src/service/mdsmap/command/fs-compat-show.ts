@@ -3,7 +3,7 @@
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::preprocess_command.
  */
-import { filesystemNamed } from '../../../map/fs-map/fs-map-query.ts'
+import { findFilesystemByName } from '../../../map/fs-map/fs-map-query.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed, formatted, streamed } from '../../reply.ts'
@@ -18,7 +18,7 @@ export const fsCompatShow = serviceCommand({
   perms: 'r',
   query: ({ committed }, { session }, command) => {
     const { fs_name: name } = command.args
-    const fs = filesystemNamed(visibleFsMap(committed.mdsmap.map, session), name)
+    const fs = findFilesystemByName(visibleFsMap(committed.mdsmap.map, session), name)
     if (fs === undefined) return failed(ERRNO.ENOENT, `filesystem '${name}' not found`)
     const { compat } = fs.mdsMap
     return streamed(

@@ -7,8 +7,8 @@ import * as E from 'fp-ts/lib/Either.js'
 import { withEntry, withoutEntry } from '../../../base/ordered.ts'
 import type { CompatFeatures } from '../../../codec/type/compat-set.ts'
 import { ERRNO } from '../../errno.ts'
-import { filesystemCommand, withFields } from '../fs-command.ts'
-import { changed, type Outcome, refused } from '../outcome.ts'
+import { filesystemCommand, withMdsFields } from '../fs-command.ts'
+import { propose, type Outcome, refuse } from '../outcome.ts'
 
 const SUBOPS = ['add_compat', 'add_incompat', 'rm_compat', 'rm_incompat'] as const
 
@@ -23,23 +23,23 @@ export const fsCompat = filesystemCommand({
   module: 'fs',
   perms: 'rw',
   absent: 'Invalid feature',
-  change: ({ pendings }, fs, { subop: word, feature, feature_str: name = '' }) => {
-    const subop = SUBOPS.find((known) => known === word)
+  change: ({ pendings }, fs, { subop: subopText, feature, feature_str: name = '' }) => {
+    const subop = SUBOPS.find((existingName) => existingName === subopText)
     if (subop === undefined)
-      return refused(ERRNO.EINVAL, `subop \`${word}' not recognized. Must be one of: ${SUBOPS.join(',')}`)
-    if (feature <= 0 || feature > FEATURE_MAX) return refused(ERRNO.EINVAL, 'Invalid feature')
+      return refuse(ERRNO.EINVAL, `subop \`${subopText}' not recognized. Must be one of: ${SUBOPS.join(',')}`)
+    if (feature <= 0 || feature > FEATURE_MAX) return refuse(ERRNO.EINVAL, 'Invalid feature')
     // No daemon may be attached: even a standby-replay daemon must support every feature.
     if (fs.mdsMap.mdsInfo.size > 0)
-      return refused(ERRNO.EBUSY, 'file system must be failed or down; use `ceph fs fail` to bring down')
+      return refuse(ERRNO.EBUSY, 'file system must be failed or down; use `ceph fs fail` to bring down')
     const { compat } = fs.mdsMap
     const kind = subop.endsWith('incompat') ? 'incompat' : 'compat'
     const change = subop.startsWith('rm')
-      ? remove(compat[kind], BigInt(feature), kind)
-      : add(compat[kind], BigInt(feature), name, kind)
+      ? removeFeature(compat[kind], BigInt(feature), kind)
+      : addFeature(compat[kind], BigInt(feature), name, kind)
     return E.isLeft(change)
       ? change.left
-      : changed(
-          withFields(pendings, fs, { compat: { ...compat, [kind]: change.right.features } }),
+      : propose(
+          withMdsFields(pendings, fs, { compat: { ...compat, [kind]: change.right.features } }),
           change.right.text,
         )
   },
@@ -47,23 +47,23 @@ export const fsCompat = filesystemCommand({
 
 type FeatureChange = E.Either<Outcome, { readonly features: CompatFeatures; readonly text: string }>
 
-const remove = (features: CompatFeatures, id: bigint, kind: string): FeatureChange =>
+const removeFeature = (features: CompatFeatures, id: bigint, kind: string): FeatureChange =>
   E.right({
     features: withoutEntry(features, id),
     text: `${features.has(id) ? '' : 'already '}removed ${kind} feature ${id}`,
   })
 
-const add = (features: CompatFeatures, id: bigint, name: string, kind: string): FeatureChange => {
-  if (name === '') return E.left(refused(ERRNO.EINVAL, 'adding a feature requires a feature string'))
+const addFeature = (features: CompatFeatures, id: bigint, name: string, kind: string): FeatureChange => {
+  if (name === '') return E.left(refuse(ERRNO.EINVAL, 'adding a feature requires a feature string'))
   if (name.length > FEATURE_CHARS_MAX)
-    return E.left(refused(ERRNO.EINVAL, `a feature string has at most ${FEATURE_CHARS_MAX} characters`))
-  const known = features.get(id)
-  if (known === undefined)
+    return E.left(refuse(ERRNO.EINVAL, `a feature string has at most ${FEATURE_CHARS_MAX} characters`))
+  const existingName = features.get(id)
+  if (existingName === undefined)
     return E.right({
       features: withEntry(features, id, name),
       text: `added ${kind} feature F(${id}, "${name}")`,
     })
-  return known === name
+  return existingName === name
     ? E.right({ features, text: 'feature already exists' })
-    : E.left(refused(ERRNO.EEXIST, `feature with differing name \`${known}' exists`))
+    : E.left(refuse(ERRNO.EEXIST, `feature with differing name \`${existingName}' exists`))
 }

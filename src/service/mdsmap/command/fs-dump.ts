@@ -22,7 +22,7 @@ export const fsDump = serviceCommand({
   module: 'mds',
   perms: 'r',
   query: (context, { session }, command) => {
-    const found = mapAt(context, command.args.epoch ?? 0)
+    const found = readMapAt(context, command.args.epoch ?? 0)
     if (found === undefined) return failed(ERRNO.ENOENT, '')
     const map = visibleFsMap(found, session)
     const reply = formatted(
@@ -35,7 +35,7 @@ export const fsDump = serviceCommand({
 })
 
 // Reads the FSMap of `epoch`; 0 means the newest map.
-const mapAt = ({ committed, store }: Context, epoch: number): FsMap | undefined => {
+const readMapAt = ({ committed, store }: Context, epoch: number): FsMap | undefined => {
   if (epoch === 0) return committed.mdsmap.map
   const bytes = store.get('mdsmap', String(epoch))
   const map = bytes === undefined ? undefined : readFsMap(bytes)

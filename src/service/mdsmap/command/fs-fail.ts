@@ -4,8 +4,8 @@
  */
 import { MDSMAP_FLAG } from '../../../map/fs-map/mds-map.ts'
 import { withDaemonsFailed } from '../remove-daemon.ts'
-import { filesystemCommand, withFields } from '../fs-command.ts'
-import { changed } from '../outcome.ts'
+import { filesystemCommand, withMdsFields } from '../fs-command.ts'
+import { propose } from '../outcome.ts'
 import { riskyFailRefusal } from '../risky-fail.ts'
 
 export const fsFail = filesystemCommand({
@@ -14,13 +14,13 @@ export const fsFail = filesystemCommand({
   help: 'bring the file system down and all of its ranks',
   module: 'fs',
   perms: 'rw',
-  change: ({ context, pendings }, fs, { yes_i_really_mean_it: sure = false }) => {
+  change: ({ context, pendings }, fs, { yes_i_really_mean_it: isConfirmed = false }) => {
     const { fsName, flags, mdsInfo } = fs.mdsMap
-    const refusal = riskyFailRefusal(context, mdsInfo.keys(), sure)
+    const refusal = riskyFailRefusal(context, mdsInfo.keys(), isConfirmed)
     if (refusal !== undefined) return refusal
-    const closed = withFields(pendings, fs, { flags: flags | MDSMAP_FLAG.NOT_JOINABLE })
-    return changed(
-      withDaemonsFailed(context, closed, mdsInfo.keys()),
+    const notJoinable = withMdsFields(pendings, fs, { flags: flags | MDSMAP_FLAG.NOT_JOINABLE })
+    return propose(
+      withDaemonsFailed(context, notJoinable, mdsInfo.keys()),
       `${fsName} marked not joinable; MDS cannot join the cluster. All MDS ranks marked failed.`,
     )
   },

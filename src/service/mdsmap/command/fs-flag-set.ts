@@ -4,7 +4,7 @@ import { serviceCommand } from '../../command.ts'
 import type { ServicePendings } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { withFsMap } from '../fs-command.ts'
-import { changed, updateResultOf, type Outcome, refused } from '../outcome.ts'
+import { propose, updateResultOf, type Outcome, refuse } from '../outcome.ts'
 import { parseBool } from '../flag-text.ts'
 
 export const fsFlagSet = serviceCommand({
@@ -19,10 +19,10 @@ export const fsFlagSet = serviceCommand({
 })
 
 const setFlag = (pendings: ServicePendings, name: string, value: string): Outcome => {
-  if (name !== 'enable_multiple') return refused(ERRNO.EINVAL, `Unknown flag '${name}'`)
+  if (name !== 'enable_multiple') return refuse(ERRNO.EINVAL, `Unknown flag '${name}'`)
   const isOn = parseBool(value)
-  if (E.isLeft(isOn)) return refused(ERRNO.EINVAL, `${isOn.left}Invalid boolean value '${value}'`)
+  if (E.isLeft(isOn)) return refuse(ERRNO.EINVAL, `${isOn.left}Invalid boolean value '${value}'`)
   const { map } = pendings.mdsmap
   const everEnabledMultiple = map.everEnabledMultiple || isOn.right
-  return changed(withFsMap(pendings, { ...map, enableMultiple: isOn.right, everEnabledMultiple }))
+  return propose(withFsMap(pendings, { ...map, enableMultiple: isOn.right, everEnabledMultiple }))
 }

@@ -1,5 +1,5 @@
 /** `fs get NAME`. Source: ceph src/mon/MDSMonitor.cc MDSMonitor::preprocess_command. */
-import { filesystemNamed } from '../../../map/fs-map/fs-map-query.ts'
+import { findFilesystemByName } from '../../../map/fs-map/fs-map-query.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed, formatted, streamed } from '../../reply.ts'
@@ -14,7 +14,7 @@ export const fsGet = serviceCommand({
   perms: 'r',
   query: ({ committed, release }, { session }, command) => {
     const { fs_name: name } = command.args
-    const fs = filesystemNamed(visibleFsMap(committed.mdsmap.map, session), name)
+    const fs = findFilesystemByName(visibleFsMap(committed.mdsmap.map, session), name)
     return fs === undefined
       ? failed(ERRNO.ENOENT, `filesystem '${name}' not found`)
       : streamed(

@@ -1,6 +1,6 @@
 /** `fs lsflags`. Source: ceph src/mon/MDSMonitor.cc MDSMonitor::preprocess_command. */
 import { RELEASE } from '../../../codec/type/release.ts'
-import { filesystemNamed } from '../../../map/fs-map/fs-map-query.ts'
+import { findFilesystemByName } from '../../../map/fs-map/fs-map-query.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed, formatted, streamed } from '../../reply.ts'
@@ -16,7 +16,7 @@ export const fsLsflags = serviceCommand({
   perms: 'r',
   query: ({ committed }, { session }, command) => {
     const { fs_name: name } = command.args
-    const fs = filesystemNamed(visibleFsMap(committed.mdsmap.map, session), name)
+    const fs = findFilesystemByName(visibleFsMap(committed.mdsmap.map, session), name)
     return fs === undefined
       ? failed(ERRNO.ENOENT, `filesystem '${name}' not found`)
       : streamed(

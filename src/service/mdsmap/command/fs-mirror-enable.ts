@@ -1,7 +1,7 @@
 /** `fs mirror enable NAME`. Source: ceph src/mon/FSCommands.cc MirrorHandlerEnable. */
 import { filesystemCommand } from '../fs-command.ts'
 import { withMirror } from '../mirror.ts'
-import { unchanged } from '../outcome.ts'
+import { noChange } from '../outcome.ts'
 
 export const fsMirrorEnable = filesystemCommand({
   signature: 'fs mirror enable name=fs_name,type=CephString ',
@@ -9,5 +9,5 @@ export const fsMirrorEnable = filesystemCommand({
   module: 'mds',
   perms: 'rw',
   change: (change, fs) =>
-    fs.mirrorInfo.mirrored ? unchanged() : withMirror(change, fs, { ...fs.mirrorInfo, mirrored: true }),
+    fs.mirrorInfo.mirrored ? noChange() : withMirror(change, fs, { ...fs.mirrorInfo, mirrored: true }),
 })

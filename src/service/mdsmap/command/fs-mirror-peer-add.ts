@@ -6,8 +6,8 @@
  */
 import { ERRNO } from '../../errno.ts'
 import { filesystemCommand } from '../fs-command.ts'
-import { notMirrored, withMirror } from '../mirror.ts'
-import { refused, unchanged } from '../outcome.ts'
+import { notMirroredError, withMirror } from '../mirror.ts'
+import { refuse, noChange } from '../outcome.ts'
 
 const PEERS_MAX = 64
 const TEXT_CHARS_MAX = 256
@@ -20,9 +20,9 @@ export const fsMirrorPeerAdd = filesystemCommand({
   perms: 'rw',
   change: (change, fs, { uuid, remote_cluster_spec: spec, remote_fs_name: fsName }) => {
     const { mirrored, peers } = fs.mirrorInfo
-    if (!mirrored) return notMirrored(fs)
+    if (!mirrored) return notMirroredError(fs)
     const at = spec.indexOf('@')
-    if (at < 0) return refused(ERRNO.EINVAL, 'invalid remote cluster spec -- should be <client>@<cluster>')
+    if (at < 0) return refuse(ERRNO.EINVAL, 'invalid remote cluster spec -- should be <client>@<cluster>')
     const peer = { uuid, clientName: spec.slice(0, at), clusterName: spec.slice(at + 1), fsName }
     const isKnown = peers.some(
       (other) =>
@@ -31,11 +31,11 @@ export const fsMirrorPeerAdd = filesystemCommand({
           other.clusterName === peer.clusterName &&
           other.fsName === fsName),
     )
-    if (isKnown) return unchanged('peer already exists')
+    if (isKnown) return noChange('peer already exists')
     if (peers.length >= PEERS_MAX)
-      return refused(ERRNO.EINVAL, `a file system has at most ${PEERS_MAX} peers; remove one first`)
+      return refuse(ERRNO.EINVAL, `a file system has at most ${PEERS_MAX} peers; remove one first`)
     if ([uuid, spec, fsName].some((text) => text.length > TEXT_CHARS_MAX))
-      return refused(ERRNO.EINVAL, `a peer's names may have at most ${TEXT_CHARS_MAX} characters each`)
+      return refuse(ERRNO.EINVAL, `a peer's names may have at most ${TEXT_CHARS_MAX} characters each`)
     return withMirror(change, fs, { mirrored, peers: [...peers, peer] })
   },
 })

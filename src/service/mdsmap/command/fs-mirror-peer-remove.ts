@@ -1,7 +1,7 @@
 /** `fs mirror peer_remove NAME UUID`. Source: ceph src/mon/FSCommands.cc MirrorHandlerRemovePeer. */
 import { filesystemCommand } from '../fs-command.ts'
-import { notMirrored, withMirror } from '../mirror.ts'
-import { unchanged } from '../outcome.ts'
+import { notMirroredError, withMirror } from '../mirror.ts'
+import { noChange } from '../outcome.ts'
 
 export const fsMirrorPeerRemove = filesystemCommand({
   signature: 'fs mirror peer_remove name=fs_name,type=CephString name=uuid,type=CephString ',
@@ -10,9 +10,9 @@ export const fsMirrorPeerRemove = filesystemCommand({
   perms: 'rw',
   change: (change, fs, { uuid }) => {
     const { mirrored, peers } = fs.mirrorInfo
-    if (!mirrored) return notMirrored(fs)
+    if (!mirrored) return notMirroredError(fs)
     return peers.some((peer) => peer.uuid === uuid)
       ? withMirror(change, fs, { mirrored, peers: peers.filter((peer) => peer.uuid !== uuid) })
-      : unchanged(`cannot find peer with uuid: ${uuid}`)
+      : noChange(`cannot find peer with uuid: ${uuid}`)
   },
 })

@@ -10,8 +10,8 @@ import { expectDefined } from '../../../base/assert.ts'
 import { byNumber, sortedEntries } from '../../../base/ordered.ts'
 import { utimeOfMs } from '../../../codec/type/utime.ts'
 import type { Filesystem, FsMap } from '../../../map/fs-map/fs-map.ts'
-import { promote, withFilesystem } from '../../../map/fs-map/fs-map-change.ts'
-import { filesystemNamed, replacementFor } from '../../../map/fs-map/fs-map-query.ts'
+import { assignRank, withFilesystem } from '../../../map/fs-map/fs-map-change.ts'
+import { findFilesystemByName, replacementFor } from '../../../map/fs-map/fs-map-query.ts'
 import { EMPTY_MDS_MAP, MDSMAP_FLAG } from '../../../map/fs-map/mds-map.ts'
 import { NO_MIRROR } from '../../../map/fs-map/mirror-info.ts'
 import { poolIdOfName } from '../../../map/osd-map/osd-map.ts'
@@ -20,10 +20,10 @@ import { serviceCommand } from '../../command.ts'
 import type { ArgsOf } from '../../command-args.ts'
 import type { ServicePendings, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { type Change, withFsMap } from '../fs-command.ts'
+import { type FsCommandInput, withFsMap } from '../fs-command.ts'
 import { fsNameRefusal } from '../fs-name.ts'
 import { setVariable } from '../fs-variable.ts'
-import { changed, updateResultOf, type Outcome, refused, unchanged } from '../outcome.ts'
+import { propose, updateResultOf, type Outcome, refuse, noChange } from '../outcome.ts'
 import { checkPool, withMetadataOptions, withPoolTagged } from '../pool-use.ts'
 
 export const FILESYSTEMS_MAX = 256
@@ -55,7 +55,7 @@ export const fsNew = serviceCommand({
     const refusal = refusalOf(context, pendings.mdsmap.map, args, requested) ?? pairsProblem(args.set)
     if (refusal !== undefined) return updateResultOf(pendings, request, refusal)
     const change = { context, pendings, session: request.session }
-    const created = create(context, pendings, requested, args)
+    const created = createFilesystem(context, pendings, requested, args)
     const outcome = withVariables(change, created, args)
     return updateResultOf(pendings, request, recover ? outcome : withRanksAssigned(outcome, name))
   },
@@ -67,14 +67,14 @@ const poolsOf = (
 ): E.Either<Outcome, { readonly metadata: bigint; readonly data: bigint }> => {
   const { map } = context.committed.osdmap
   const metadata = poolIdOfName(map, metadataName)
-  if (metadata === undefined) return E.left(refused(ERRNO.ENOENT, `pool '${metadataName}' does not exist`))
+  if (metadata === undefined) return E.left(refuse(ERRNO.ENOENT, `pool '${metadataName}' does not exist`))
   const data = poolIdOfName(map, dataName)
-  if (data === undefined) return E.left(refused(ERRNO.ENOENT, `pool '${dataName}' does not exist`))
+  if (data === undefined) return E.left(refuse(ERRNO.ENOENT, `pool '${dataName}' does not exist`))
   if (data !== 0n) return E.right({ metadata, data })
   const text =
     `pool '${dataName}' has id 0, which CephFS does not allow.` +
     ' Use another pool or recreate it to get a non-zero pool id.'
-  return E.left(refused(ERRNO.EINVAL, text))
+  return E.left(refuse(ERRNO.EINVAL, text))
 }
 
 // Validates the request; returns an outcome if no file system is to be created. Repeating an identical `fs new` is not an error.
@@ -88,14 +88,14 @@ const refusalOf = (
   const { force = false } = args
   const badName = fsNameRefusal(name)
   if (badName !== undefined) return badName
-  const same = filesystemNamed(map, name)
-  if (same !== undefined)
-    return same.mdsMap.dataPools[0] === data && same.mdsMap.metadataPool === metadata
-      ? unchanged(`filesystem '${name}' already exists`)
-      : refused(ERRNO.EINVAL, `filesystem already exists with name '${name}'`)
+  const existing = findFilesystemByName(map, name)
+  if (existing !== undefined)
+    return existing.mdsMap.dataPools[0] === data && existing.mdsMap.metadataPool === metadata
+      ? noChange(`filesystem '${name}' already exists`)
+      : refuse(ERRNO.EINVAL, `filesystem already exists with name '${name}'`)
   const objects = context.committed.mgrstat.digest.poolSums.get(Number(metadata))?.stats.numObjects ?? 0n
   if (!force && objects > 0n)
-    return refused(
+    return refuse(
       ERRNO.EINVAL,
       `pool '${args.metadata}' already contains some objects. Use an empty pool instead.`,
     )
@@ -107,37 +107,37 @@ const refusalOf = (
 /** Checks the trailing arguments of `fs new`, which are `set` and pairs of variable and value: `set max_mds 2`. */
 const pairsProblem = (setArgs: readonly string[]): Outcome | undefined => {
   if (setArgs.length === 0) return undefined
-  if (setArgs[0] !== 'set') return refused(ERRNO.EINVAL, 'invalid command')
+  if (setArgs[0] !== 'set') return refuse(ERRNO.EINVAL, 'invalid command')
   return setArgs.length % 2 === 0 || setArgs.length < 2
-    ? refused(ERRNO.EINVAL, `incomplete list of key-val pairs provided ${setArgs.length - 1}`)
+    ? refuse(ERRNO.EINVAL, `incomplete list of key-val pairs provided ${setArgs.length - 1}`)
     : undefined
 }
 
 /** Applies the `set` arguments to the new file system, each as `fs set` would. */
-const withVariables = (change: Change, created: Outcome, args: Args): Outcome => {
+const withVariables = (change: FsCommandInput, created: Outcome, args: Args): Outcome => {
   const { fs_name: fsName, set: setArgs, yes_i_really_really_mean_it: isSure = false } = args
   let result = created
   for (let at = 1; at < setArgs.length && result.pendings !== undefined; at += 2) {
     const [name = '', value = ''] = setArgs.slice(at, at + 2)
     const { pendings, reply, log = [] } = result
-    const fs = filesystemNamed(pendings.mdsmap.map, fsName)
+    const fs = findFilesystemByName(pendings.mdsmap.map, fsName)
     if (fs === undefined) return result
     const next = setVariable({ ...change, pendings, fs, name, value, isSure, isConfirmed: true })
     if (next.reply.code < 0) return next
-    result = changed(next.pendings ?? pendings, `${reply.text}; ${next.reply.text}`, log)
+    result = propose(next.pendings ?? pendings, `${reply.text}; ${next.reply.text}`, log)
   }
   return result
 }
 
 const countRefusal = ({ filesystems, enableMultiple }: FsMap): Outcome | undefined => {
   if (filesystems.size > 0 && !enableMultiple)
-    return refused(
+    return refuse(
       ERRNO.EINVAL,
       'Creation of multiple filesystems is disabled.  To enable this experimental feature,' +
         " use 'ceph fs flag set enable_multiple true'",
     )
   return filesystems.size >= FILESYSTEMS_MAX
-    ? refused(ERRNO.EINVAL, `a cluster has at most ${FILESYSTEMS_MAX} file systems; remove one first`)
+    ? refuse(ERRNO.EINVAL, `a cluster has at most ${FILESYSTEMS_MAX} file systems; remove one first`)
     : undefined
 }
 
@@ -151,7 +151,7 @@ const overlayRefusal = (
   [...filesystems.values()].some(
     ({ mdsMap }) => mdsMap.dataPools.includes(data) || mdsMap.metadataPool === metadata,
   )
-    ? refused(
+    ? refuse(
         release < SINCE.exclusiveFsPools ? ERRNO.EEXIST : ERRNO.EINVAL,
         `Filesystem '${name}' is already using one of the specified RADOS pools.` +
           ' This should ONLY be done in emergencies and after careful reading of the documentation.' +
@@ -163,15 +163,15 @@ const FSCID_MAX = 2 ** 30
 
 const idRefusal = ({ filesystems }: FsMap, { fscid }: NewFilesystem, force: boolean): Outcome | undefined => {
   if (fscid === undefined) return undefined
-  if (!force) return refused(ERRNO.EINVAL, 'Pass --force to create a file system with a specific ID')
+  if (!force) return refuse(ERRNO.EINVAL, 'Pass --force to create a file system with a specific ID')
   if (fscid < 1 || fscid > FSCID_MAX)
-    return refused(ERRNO.EINVAL, `file system ID ${fscid} is not between 1 and ${FSCID_MAX}`)
+    return refuse(ERRNO.EINVAL, `file system ID ${fscid} is not between 1 and ${FSCID_MAX}`)
   return filesystems.has(fscid)
-    ? refused(ERRNO.EINVAL, `filesystem already exists with id '${fscid}'`)
+    ? refuse(ERRNO.EINVAL, `filesystem already exists with id '${fscid}'`)
     : undefined
 }
 
-const create = (
+const createFilesystem = (
   context: Context,
   pendings: ServicePendings,
   requested: NewFilesystem,
@@ -196,19 +196,19 @@ const create = (
   )
   const created = withNewFilesystem(context, pendings.mdsmap.map, requested)
   const text = `${advice}new fs with metadata pool ${metadata} and data pool ${data}`
-  return changed(withFsMap(withMetadataOptions(context, tagged, metadata), created), text)
+  return propose(withFsMap(withMetadataOptions(context, tagged, metadata), created), text)
 }
 
 const withRanksAssigned = (outcome: Outcome, name: string, rank = 0): Outcome => {
   const { pendings, reply, log = [] } = outcome
   if (pendings === undefined) return outcome
   const { map } = pendings.mdsmap
-  const fs = expectDefined(filesystemNamed(map, name), 'the new file system')
+  const fs = expectDefined(findFilesystemByName(map, name), 'the new file system')
   const standby = rank < fs.mdsMap.maxMds ? replacementFor(map, fs, rank) : undefined
   if (standby === undefined) return outcome
   const line = `daemon mds.${standby.name} assigned to filesystem ${name} as rank ${rank}`
-  const next = withFsMap(pendings, promote(map, standby.gid, fs.fscid, rank))
-  return withRanksAssigned(changed(next, reply.text, [...log, line]), name, rank + 1)
+  const next = withFsMap(pendings, assignRank(map, standby.gid, fs.fscid, rank))
+  return withRanksAssigned(propose(next, reply.text, [...log, line]), name, rank + 1)
 }
 
 const withNewFilesystem = (

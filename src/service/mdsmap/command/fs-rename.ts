@@ -4,7 +4,7 @@
  * Source: ceph src/mon/FSCommands.cc RenameFilesystemHandler.
  */
 import { RELEASE } from '../../../codec/type/release.ts'
-import { filesystemNamed } from '../../../map/fs-map/fs-map-query.ts'
+import { findFilesystemByName } from '../../../map/fs-map/fs-map-query.ts'
 import { MDSMAP_FLAG } from '../../../map/fs-map/mds-map.ts'
 import { hasFlag } from '../../../map/fs-map/mds-map-query.ts'
 import { SINCE } from '../../../map/release-rule.ts'
@@ -12,9 +12,9 @@ import type { ArgsOf } from '../../command-args.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { mayChangeFilesystem, visibleFsMap } from '../fs-access.ts'
-import type { Change } from '../fs-command.ts'
+import type { FsCommandInput } from '../fs-command.ts'
 import { fsNameRefusal } from '../fs-name.ts'
-import { changed, updateResultOf, type Outcome, refused, unchanged } from '../outcome.ts'
+import { propose, updateResultOf, type Outcome, refuse, noChange } from '../outcome.ts'
 import { withRenamed } from '../rename.ts'
 
 const SIGNATURE =
@@ -28,32 +28,40 @@ export const fsRename = serviceCommand({
   module: 'mds',
   perms: 'rw',
   update: (context, pendings, request, { args }) =>
-    updateResultOf(pendings, request, rename({ context, pendings, session: request.session }, args)),
+    updateResultOf(
+      pendings,
+      request,
+      renameFilesystem({ context, pendings, session: request.session }, args),
+    ),
 })
 
-const rename = (
-  { context, pendings, session }: Change,
-  { fs_name: name, new_fs_name: newName, yes_i_really_mean_it: sure = false }: ArgsOf<typeof SIGNATURE>,
+const renameFilesystem = (
+  { context, pendings, session }: FsCommandInput,
+  {
+    fs_name: name,
+    new_fs_name: newName,
+    yes_i_really_mean_it: isConfirmed = false,
+  }: ArgsOf<typeof SIGNATURE>,
 ): Outcome => {
   const { map } = pendings.mdsmap
-  const fs = filesystemNamed(visibleFsMap(map, session), name)
-  const isTaken = filesystemNamed(map, newName) !== undefined
+  const fs = findFilesystemByName(visibleFsMap(map, session), name)
+  const isTaken = findFilesystemByName(map, newName) !== undefined
   if (fs === undefined)
     return isTaken && mayChangeFilesystem(session, name)
-      ? unchanged(`File system may already have been renamed. Desired file system '${newName}' exists.`)
-      : refused(ERRNO.ENOENT, `File system '${name}' does not exist`)
-  if (!mayChangeFilesystem(session, name)) return refused(ERRNO.EPERM, `Permission denied: '${name}'`)
-  if (isTaken) return refused(ERRNO.EINVAL, `Desired file system name '${newName}' already in use`)
+      ? noChange(`File system may already have been renamed. Desired file system '${newName}' exists.`)
+      : refuse(ERRNO.ENOENT, `File system '${name}' does not exist`)
+  if (!mayChangeFilesystem(session, name)) return refuse(ERRNO.EPERM, `Permission denied: '${name}'`)
+  if (isTaken) return refuse(ERRNO.EINVAL, `Desired file system name '${newName}' already in use`)
   const badName = fsNameRefusal(newName)
   if (badName !== undefined) return badName
   if (fs.mirrorInfo.mirrored)
-    return refused(
+    return refuse(
       ERRNO.EPERM,
       `Mirroring is enabled on file system '${name}'. Disable mirroring on the file system after ensuring` +
         " it's OK to do so, and then retry to rename.",
     )
-  if (!sure)
-    return refused(
+  if (!isConfirmed)
+    return refuse(
       ERRNO.EPERM,
       "this is a potentially disruptive operation, clients' cephx credentials need reauthorized to access the" +
         ' file system and its pools with the new name.' +
@@ -61,17 +69,17 @@ const rename = (
     )
   const mustBeOffline = context.release >= SINCE.offlineFsRename
   if (mustBeOffline && fs.mdsMap.up.size > 0)
-    return refused(
+    return refuse(
       ERRNO.EPERM,
       `CephFS '${name}' is not offline. Before renaming a CephFS, it must be marked as down. See \`ceph fs fail\`.`,
     )
   if (mustBeOffline && !hasFlag(fs.mdsMap, MDSMAP_FLAG.REFUSE_CLIENT_SESSION))
-    return refused(
+    return refuse(
       ERRNO.EPERM,
       `CephFS '${name}' doesn't refuse clients. Before renaming a CephFS, flag 'refuse_client_session' must be set.` +
         ' See `ceph fs set`.',
     )
-  return changed(
+  return propose(
     withRenamed(context, pendings, fs, newName),
     'File system is renamed. cephx credentials authorized to old file system name need to be reauthorized to' +
       ' new file system name.',

@@ -8,8 +8,8 @@ import {
 } from '../../../map/fs-map/client-feature.ts'
 import { withItem, withoutItem } from '../../../map/fs-map/fs-map-change.ts'
 import { ERRNO } from '../../errno.ts'
-import { filesystemCommand, withFields } from '../fs-command.ts'
-import { changed, type Outcome, refused, unchanged } from '../outcome.ts'
+import { filesystemCommand, withMdsFields } from '../fs-command.ts'
+import { propose, type Outcome, refuse, noChange } from '../outcome.ts'
 
 export const fsRequiredClientFeatures = filesystemCommand({
   signature:
@@ -19,22 +19,22 @@ export const fsRequiredClientFeatures = filesystemCommand({
   perms: 'rw',
   change: ({ pendings, context }, fs, { subop, val }) => {
     if (subop !== 'add' && subop !== 'rm')
-      return refused(ERRNO.EINVAL, `Must either add or rm a feature; ${subop} is not recognized`)
-    if (val === '') return refused(ERRNO.EINVAL, 'Missing feature id/name')
+      return refuse(ERRNO.EINVAL, `Must either add or rm a feature; ${subop} is not recognized`)
+    if (val === '') return refuse(ERRNO.EINVAL, 'Missing feature id/name')
     const found = featureOf(val, context.release)
     if (E.isLeft(found)) return found.left
     const feature = found.right
     const { requiredClientFeatures: required } = fs.mdsMap
     const name = clientFeatureName(feature)
     if (required.has(feature) === (subop === 'add'))
-      return unchanged(`feature '${name}' is already ${subop === 'add' ? 'set' : 'unset'}`)
+      return noChange(`feature '${name}' is already ${subop === 'add' ? 'set' : 'unset'}`)
     return subop === 'add'
-      ? changed(
-          withFields(pendings, fs, { requiredClientFeatures: withItem(required, feature) }),
+      ? propose(
+          withMdsFields(pendings, fs, { requiredClientFeatures: withItem(required, feature) }),
           `added feature '${name}' to required_client_features`,
         )
-      : changed(
-          withFields(pendings, fs, { requiredClientFeatures: withoutItem(required, feature) }),
+      : propose(
+          withMdsFields(pendings, fs, { requiredClientFeatures: withoutItem(required, feature) }),
           `removed feature '${name}' from required_client_features`,
         )
   },
@@ -44,8 +44,8 @@ const featureOf = (text: string, release: number): E.Either<Outcome, number> => 
   const named = clientFeatureOfName(text, release)
   if (named !== undefined) return E.right(named)
   const id = parseInteger(text)
-  if (E.isLeft(id)) return E.left(refused(ERRNO.EINVAL, `Invalid feature name: ${text}`))
+  if (E.isLeft(id)) return E.left(refuse(ERRNO.EINVAL, `Invalid feature name: ${text}`))
   return id.right < 0n || id.right >= BigInt(clientFeaturesIn(release).length)
-    ? E.left(refused(ERRNO.EINVAL, `Invalid feature id: ${id.right}`))
+    ? E.left(refuse(ERRNO.EINVAL, `Invalid feature id: ${id.right}`))
     : E.right(Number(id.right))
 }

@@ -14,7 +14,7 @@ import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { withDaemonsFailed } from '../remove-daemon.ts'
 import { filesystemCommand, withFsMap } from '../fs-command.ts'
-import { changed, refused } from '../outcome.ts'
+import { propose, refuse } from '../outcome.ts'
 
 export const fsReset = filesystemCommand({
   signature: 'fs reset name=fs_name,type=CephString name=yes_i_really_mean_it,type=CephBool,req=false',
@@ -23,19 +23,19 @@ export const fsReset = filesystemCommand({
   perms: 'rw',
   change: ({ context, pendings }, fs, { yes_i_really_mean_it: isSure = false }) => {
     if (fs.mdsMap.up.size > 0)
-      return refused(
+      return refuse(
         ERRNO.EINVAL,
         'all MDS daemons must be inactive before resetting filesystem: set the cluster_down flag' +
           ' and use `ceph mds fail` to make this so',
       )
     if (!isSure)
-      return refused(
+      return refuse(
         ERRNO.EPERM,
         'this is a potentially destructive operation, only for use by experts in disaster recovery.' +
           '  Add --yes-i-really-mean-it if you are sure you wish to continue.',
       )
     const withoutDaemons = withDaemonsFailed(context, pendings, fs.mdsMap.mdsInfo.keys())
-    return changed(
+    return propose(
       withFsMap(withoutDaemons, withFilesystem(withoutDaemons.mdsmap.map, withOneRank(context, fs))),
     )
   },
@@ -43,7 +43,7 @@ export const fsReset = filesystemCommand({
 
 const withOneRank = ({ now }: Context, { fscid, mdsMap }: Filesystem): Filesystem => {
   const { compat, inlineDataEnabled, dataPools, metadataPool, casPool, fsName, standbyCountWanted } = mdsMap
-  const fresh = {
+  const resetMap = {
     ...EMPTY_MDS_MAP,
     ...{ compat, inlineDataEnabled, dataPools, metadataPool, casPool, fsName, standbyCountWanted },
     enabled: true,
@@ -54,5 +54,5 @@ const withOneRank = ({ now }: Context, { fscid, mdsMap }: Filesystem): Filesyste
     // The other ranks are marked as stopped, so that they load their existing tables when they start again.
     stopped: new Set([...mdsMap.in, ...mdsMap.stopped].filter((rank) => rank !== 0)),
   }
-  return { fscid, mdsMap: fresh, mirrorInfo: NO_MIRROR }
+  return { fscid, mdsMap: resetMap, mirrorInfo: NO_MIRROR }
 }

@@ -2,8 +2,8 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { ERRNO } from '../../errno.ts'
 import { dataPoolOf } from '../data-pool-arg.ts'
-import { filesystemCommand, withFields } from '../fs-command.ts'
-import { changed, refused, unchanged } from '../outcome.ts'
+import { filesystemCommand, withMdsFields } from '../fs-command.ts'
+import { propose, refuse, noChange } from '../outcome.ts'
 
 export const fsRmDataPool = filesystemCommand({
   signature: 'fs rm_data_pool name=fs_name,type=CephString name=pool,type=CephString',
@@ -15,13 +15,13 @@ export const fsRmDataPool = filesystemCommand({
     if (E.isLeft(found)) return found.left
     const id = found.right
     const { dataPools } = fs.mdsMap
-    if (id < 0n) return refused(ERRNO.EINVAL, `invalid pool id '${id}'`)
-    if (dataPools[0] === id) return refused(ERRNO.EINVAL, 'cannot remove default data pool')
+    if (id < 0n) return refuse(ERRNO.EINVAL, `invalid pool id '${id}'`)
+    if (dataPools[0] === id) return refuse(ERRNO.EINVAL, 'cannot remove default data pool')
     return dataPools.includes(id)
-      ? changed(
-          withFields(pendings, fs, { dataPools: dataPools.filter((other) => other !== id) }),
+      ? propose(
+          withMdsFields(pendings, fs, { dataPools: dataPools.filter((other) => other !== id) }),
           `removed data pool ${id} from fsmap`,
         )
-      : unchanged()
+      : noChange()
   },
 })

@@ -4,7 +4,7 @@ import { SINCE } from '../../../map/release-rule.ts'
 import { ERRNO } from '../../errno.ts'
 import { withDaemonsFailed } from '../remove-daemon.ts'
 import { filesystemCommand, withFsMap } from '../fs-command.ts'
-import { changed, refused, unchanged } from '../outcome.ts'
+import { propose, refuse, noChange } from '../outcome.ts'
 
 const SNAP_SCHEDULE_NOTE =
   'If there are active snapshot schedules associated with this file-system, you might see EIO errors in the mgr logs or' +
@@ -18,19 +18,19 @@ export const fsRm = filesystemCommand({
   perms: 'rw',
   change: ({ context, pendings }, fs, { yes_i_really_mean_it: isSure = false }) => {
     if (fs.mdsMap.up.size > 0)
-      return refused(
+      return refuse(
         ERRNO.EINVAL,
         'all MDS daemons must be inactive/failed before removing filesystem. See `ceph fs fail`.',
       )
     if (!isSure)
-      return refused(
+      return refuse(
         ERRNO.EPERM,
         'this is a DESTRUCTIVE operation and will make data in your filesystem permanently inaccessible.' +
           '  Add --yes-i-really-mean-it if you are sure you wish to continue.',
       )
     const withoutDaemons = withDaemonsFailed(context, pendings, fs.mdsMap.mdsInfo.keys())
     const text = context.release >= SINCE.snapScheduleWarning ? SNAP_SCHEDULE_NOTE : ''
-    return changed(withFsMap(withoutDaemons, withoutFilesystem(withoutDaemons.mdsmap.map, fs.fscid)), text)
+    return propose(withFsMap(withoutDaemons, withoutFilesystem(withoutDaemons.mdsmap.map, fs.fscid)), text)
   },
-  missing: (name) => unchanged(`filesystem '${name}' does not exist`),
+  missing: (name) => noChange(`filesystem '${name}' does not exist`),
 })

@@ -5,7 +5,7 @@
  */
 import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
 import { filesystemCommand, withFsMap } from '../fs-command.ts'
-import { changed } from '../outcome.ts'
+import { propose } from '../outcome.ts'
 
 export const fsSetDefault = filesystemCommand({
   signature: 'fs set-default name=fs_name,type=CephString',
@@ -13,7 +13,7 @@ export const fsSetDefault = filesystemCommand({
   module: 'fs',
   perms: 'rw',
   change: ({ pendings }, { fscid }) =>
-    changed(withFsMap(pendings, { ...pendings.mdsmap.map, legacyClientFscid: fscid })),
+    propose(withFsMap(pendings, { ...pendings.mdsmap.map, legacyClientFscid: fscid })),
 })
 
 export const fsSetDefaultOld = {

@@ -2,7 +2,7 @@
 import { ERRNO } from '../../errno.ts'
 import { filesystemCommand } from '../fs-command.ts'
 import { setVariable } from '../fs-variable.ts'
-import { refused } from '../outcome.ts'
+import { refuse } from '../outcome.ts'
 
 export const fsSet = filesystemCommand({
   signature:
@@ -14,7 +14,7 @@ export const fsSet = filesystemCommand({
     const { var: name, val: value } = args
     const { yes_i_really_mean_it: isConfirmed = false, yes_i_really_really_mean_it: isSure = false } = args
     return name === ''
-      ? refused(ERRNO.EINVAL, 'Invalid variable')
+      ? refuse(ERRNO.EINVAL, 'Invalid variable')
       : setVariable({ ...change, fs, name, value, isSure, isConfirmed })
   },
 })

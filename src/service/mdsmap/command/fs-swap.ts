@@ -6,15 +6,15 @@
 import { RELEASE } from '../../../codec/type/release.ts'
 import type { Filesystem, FsMap } from '../../../map/fs-map/fs-map.ts'
 import { withFilesystem } from '../../../map/fs-map/fs-map-change.ts'
-import { filesystemNamed } from '../../../map/fs-map/fs-map-query.ts'
+import { findFilesystemByName } from '../../../map/fs-map/fs-map-query.ts'
 import { MDSMAP_FLAG } from '../../../map/fs-map/mds-map.ts'
 import { hasFlag } from '../../../map/fs-map/mds-map-query.ts'
 import type { ArgsOf } from '../../command-args.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { mayChangeFilesystem, visibleFsMap } from '../fs-access.ts'
-import { type Change, withFsMap } from '../fs-command.ts'
-import { changed, updateResultOf, type Outcome, refused, unchanged } from '../outcome.ts'
+import { type FsCommandInput, withFsMap } from '../fs-command.ts'
+import { propose, updateResultOf, type Outcome, refuse, noChange } from '../outcome.ts'
 import { withRenamed } from '../rename.ts'
 
 const SIGNATURE =
@@ -31,22 +31,22 @@ export const fsSwap = serviceCommand({
   module: 'mds',
   perms: 'rw',
   update: (context, pendings, request, { args }) =>
-    updateResultOf(pendings, request, swap({ context, pendings, session: request.session }, args)),
+    updateResultOf(pendings, request, swapFilesystems({ context, pendings, session: request.session }, args)),
 })
 
-const swap = (change: Change, args: Args): Outcome => {
+const swapFilesystems = (change: FsCommandInput, args: Args): Outcome => {
   const { context, pendings, session } = change
   // A capability that is limited to specific file systems is not enough.
-  if (!mayChangeFilesystem(session, '')) return refused(ERRNO.EPERM, "Permission denied: ''")
+  if (!mayChangeFilesystem(session, '')) return refuse(ERRNO.EPERM, "Permission denied: ''")
   if (args.yes_i_really_mean_it !== true)
-    return refused(
+    return refuse(
       ERRNO.EPERM,
       "This is a potentially disruptive operation, client's cephx credentials may need to be reauthorized to access" +
         ' the file systems and its pools. Add --yes-i-really-mean-it if you are sure you wish to continue.',
     )
   const { fs1_name: name1, fs2_name: name2 } = args
   const map = visibleFsMap(pendings.mdsmap.map, session)
-  const [one, other] = [filesystemNamed(map, name1), filesystemNamed(map, name2)]
+  const [one, other] = [findFilesystemByName(map, name1), findFilesystemByName(map, name2)]
   if (one === undefined || other === undefined) return notFoundRefusal(name1, name2, one, other)
 
   const refusal = idRefusal([one, other], args) ?? stateRefusal([one, other])
@@ -56,7 +56,7 @@ const swap = (change: Change, args: Args): Outcome => {
   const next = withIds
     ? withFsMap(renamed, withSwappedIds(renamed.mdsmap.map, one.fscid, other.fscid))
     : renamed
-  return changed(
+  return propose(
     next,
     `File system names ${withIds ? 'and FSCIDs ' : ''} have been swapped; cephx credentials may need an upgrade.`,
   )
@@ -68,7 +68,7 @@ const notFoundRefusal = (
   one: Filesystem | undefined,
   other: Filesystem | undefined,
 ): Outcome =>
-  refused(
+  refuse(
     ERRNO.ENOENT,
     one === undefined && other === undefined
       ? `Neither file system '${name1}' nor file system '${name2}' exists on this Ceph cluster.`
@@ -80,12 +80,12 @@ const idRefusal = ([one, other]: Pair, { fs1_id: id1, fs2_id: id2 }: Args): Outc
   const [first] = wrong
   if (first === undefined) return undefined
   if (wrong.length === 1)
-    return refused(ERRNO.EINVAL, `FSCID provided for '${first.mdsMap.fsName}' is incorrect.`)
+    return refuse(ERRNO.EINVAL, `FSCID provided for '${first.mdsMap.fsName}' is incorrect.`)
   return id1 === other.fscid && id2 === one.fscid
-    ? unchanged(
+    ? noChange(
         'FSCIDs provided in command arguments are swapped; perhaps `ceph fs swap` has been run before.',
       )
-    : refused(ERRNO.EINVAL, 'FSCIDs provided for both the CephFSs is incorrect.')
+    : refuse(ERRNO.EINVAL, 'FSCIDs provided for both the CephFSs is incorrect.')
 }
 
 /** Returns a refusal if the state of either file system prevents the swap; its text lists the offending file systems. */
@@ -94,7 +94,7 @@ const stateRefusal = (pair: Pair): Outcome | undefined => {
     pair.filter(matches).map(({ mdsMap }) => `'${mdsMap.fsName}'`)
   const mirrored = names(({ mirrorInfo }) => mirrorInfo.mirrored)
   if (mirrored.length > 0)
-    return refused(
+    return refuse(
       ERRNO.EPERM,
       mirrored.length === 1
         ? `Mirroring is enabled on file system ${mirrored.join()}. Disable mirroring on the file system after` +
@@ -104,17 +104,17 @@ const stateRefusal = (pair: Pair): Outcome | undefined => {
     )
   const busy = names(({ mdsMap }) => mdsMap.mdsInfo.size > 0)
   if (busy.length > 0)
-    return refused(
+    return refuse(
       ERRNO.EPERM,
       `${busy.length === 1 ? `CephFS ${busy.join()} is` : `CephFSs ${busy.join(' and ')} are`} not offline.` +
         ' Before swapping CephFS names, both CephFSs should be marked as failed. See `ceph fs fail`.',
     )
-  const open = names(({ mdsMap }) => !hasFlag(mdsMap, MDSMAP_FLAG.REFUSE_CLIENT_SESSION))
-  return open.length === 0
+  const acceptingClients = names(({ mdsMap }) => !hasFlag(mdsMap, MDSMAP_FLAG.REFUSE_CLIENT_SESSION))
+  return acceptingClients.length === 0
     ? undefined
-    : refused(
+    : refuse(
         ERRNO.EPERM,
-        `${open.length === 1 ? `CephFS ${open.join()} doesn't` : `CephFSs ${open.join(' and ')} do not`} refuse` +
+        `${acceptingClients.length === 1 ? `CephFS ${acceptingClients.join()} doesn't` : `CephFSs ${acceptingClients.join(' and ')} do not`} refuse` +
           " clients. Before swapping CephFS names, flag 'refuse_client_session' must be set. See `ceph fs set`.",
       )
 }

@@ -7,7 +7,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { daemonOfArg } from '../daemon-arg.ts'
 import { daemonCommand, mayChangeDaemon, PERMISSION_DENIED } from '../daemon-command.ts'
 import { withDaemonFailed } from '../remove-daemon.ts'
-import { changed, unchanged } from '../outcome.ts'
+import { propose, noChange } from '../outcome.ts'
 import { riskyFailRefusal } from '../risky-fail.ts'
 import { printSender } from '../../sender.ts'
 
@@ -17,18 +17,18 @@ export const mdsFail = daemonCommand({
   help: 'Mark MDS failed: trigger a failover if a standby is available',
   module: 'mds',
   perms: 'rw',
-  change: (change, { role_or_gid: who, yes_i_really_mean_it: sure = false }) => {
+  change: (change, { role_or_gid: who, yes_i_really_mean_it: isConfirmed = false }) => {
     const { context, pendings, session, map } = change
     const found = daemonOfArg(map, who)
     if (E.isLeft(found))
-      return unchanged(
+      return noChange(
         `${found.left}MDS named '${who}' does not exist, is not up or you lack the permission to see.`,
       )
     const { gid, name } = found.right
     if (!mayChangeDaemon(change, found.right)) return PERMISSION_DENIED
-    const refusal = riskyFailRefusal(context, [gid], sure)
+    const refusal = riskyFailRefusal(context, [gid], isConfirmed)
     if (refusal !== undefined) return refusal
-    return changed(withDaemonFailed(context, pendings, gid), `failed mds gid ${gid}`, [
+    return propose(withDaemonFailed(context, pendings, gid), `failed mds gid ${gid}`, [
       `daemon mds.${name} marked failed by ${printSender(session)}`,
     ])
   },

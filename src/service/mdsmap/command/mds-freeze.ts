@@ -11,7 +11,7 @@ import { ERRNO } from '../../errno.ts'
 import { daemonOfArg } from '../daemon-arg.ts'
 import { daemonCommand, mayChangeDaemon, PERMISSION_DENIED } from '../daemon-command.ts'
 import { withFsMap } from '../fs-command.ts'
-import { changed, refused } from '../outcome.ts'
+import { propose, refuse } from '../outcome.ts'
 import { parseBool } from '../flag-text.ts'
 
 export const mdsFreeze = daemonCommand({
@@ -23,13 +23,13 @@ export const mdsFreeze = daemonCommand({
   change: (change, { role_or_gid: who, val }) => {
     const { pendings, map } = change
     const found = daemonOfArg(map, who)
-    if (E.isLeft(found)) return refused(ERRNO.EINVAL, found.left)
+    if (E.isLeft(found)) return refuse(ERRNO.EINVAL, found.left)
     const { gid, flags } = found.right
     if (!mayChangeDaemon(change, found.right)) return PERMISSION_DENIED
     const isFrozen = parseBool(val)
-    if (E.isLeft(isFrozen)) return refused(ERRNO.EINVAL, isFrozen.left)
+    if (E.isLeft(isFrozen)) return refuse(ERRNO.EINVAL, isFrozen.left)
     const next = isFrozen.right ? flags | MDS_FROZEN : flags & ~MDS_FROZEN
-    return changed(
+    return propose(
       withFsMap(pendings, withDaemon(pendings.mdsmap.map, gid, { flags: next })),
       `${isFrozen.right ? 'freezing' : 'unfreezing'} mds.${gid}`,
     )

@@ -9,7 +9,7 @@ import { decodeFrom } from '../../../codec/reader.ts'
 import { RELEASE } from '../../../codec/type/release.ts'
 import { msOfUtime } from '../../../codec/type/utime.ts'
 import { decodeFsMap, type FsMap } from '../../../map/fs-map/fs-map.ts'
-import { daemonNamed } from '../../../map/fs-map/fs-map-query.ts'
+import { findDaemonByName } from '../../../map/fs-map/fs-map-query.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
@@ -31,7 +31,7 @@ export const mdsLastSeen = serviceCommand({
     // A daemon was last seen when the first map without it was created.
     let seconds = 0
     for (const map of recentMaps(context)) {
-      const info = daemonNamed(visibleFsMap(map, session), name)
+      const info = findDaemonByName(visibleFsMap(map, session), name)
       const text = `${seconds}s`
       if (info !== undefined)
         return streamed(

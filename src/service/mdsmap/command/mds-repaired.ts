@@ -8,8 +8,8 @@ import { withItem, withoutItem } from '../../../map/fs-map/fs-map-change.ts'
 import { roleOf } from '../daemon-arg.ts'
 import { daemonCommand, PERMISSION_DENIED } from '../daemon-command.ts'
 import { mayChangeFilesystem } from '../fs-access.ts'
-import { withFields } from '../fs-command.ts'
-import { changed, unchanged } from '../outcome.ts'
+import { withMdsFields } from '../fs-command.ts'
+import { propose, noChange } from '../outcome.ts'
 
 export const mdsRepaired = daemonCommand({
   signature: 'mds repaired name=role,type=CephString',
@@ -23,10 +23,13 @@ export const mdsRepaired = daemonCommand({
     const { fsName, damaged, failed } = fs.mdsMap
     if (!mayChangeFilesystem(session, fsName)) return PERMISSION_DENIED
     return damaged.has(rank)
-      ? changed(
-          withFields(pendings, fs, { damaged: withoutItem(damaged, rank), failed: withItem(failed, rank) }),
+      ? propose(
+          withMdsFields(pendings, fs, {
+            damaged: withoutItem(damaged, rank),
+            failed: withItem(failed, rank),
+          }),
           `repaired: restoring rank ${fs.fscid}:${rank}`,
         )
-      : unchanged('nothing to do: rank is not damaged')
+      : noChange('nothing to do: rank is not damaged')
   },
 })

@@ -8,7 +8,7 @@ import { daemonOf } from '../../../map/fs-map/fs-map-query.ts'
 import { ERRNO } from '../../errno.ts'
 import { daemonCommand, mayChangeDaemon, PERMISSION_DENIED } from '../daemon-command.ts'
 import { withDaemonFailed } from '../remove-daemon.ts'
-import { changed, refused, unchanged } from '../outcome.ts'
+import { propose, refuse, noChange } from '../outcome.ts'
 
 export const mdsRm = daemonCommand({
   signature: 'mds rm name=gid,type=CephInt,range=0',
@@ -17,10 +17,10 @@ export const mdsRm = daemonCommand({
   perms: 'rw',
   change: (change, { gid }) => {
     const info = daemonOf(change.map, BigInt(gid))
-    if (info === undefined) return unchanged(`mds gid ${gid} does not exist`)
+    if (info === undefined) return noChange(`mds gid ${gid} does not exist`)
     if (!mayChangeDaemon(change, info)) return PERMISSION_DENIED
     return info.state > 0
-      ? refused(ERRNO.EBUSY, `cannot remove active mds.${info.name} rank ${info.rank}`)
-      : changed(withDaemonFailed(change.context, change.pendings, info.gid), `removed mds gid ${info.gid}`)
+      ? refuse(ERRNO.EBUSY, `cannot remove active mds.${info.name} rank ${info.rank}`)
+      : propose(withDaemonFailed(change.context, change.pendings, info.gid), `removed mds gid ${info.gid}`)
   },
 })

@@ -10,8 +10,8 @@ import { ERRNO } from '../../errno.ts'
 import { roleOf } from '../daemon-arg.ts'
 import { daemonCommand, PERMISSION_DENIED } from '../daemon-command.ts'
 import { mayChangeFilesystem } from '../fs-access.ts'
-import { withFields } from '../fs-command.ts'
-import { changed, refused } from '../outcome.ts'
+import { withMdsFields } from '../fs-command.ts'
+import { propose, refuse } from '../outcome.ts'
 
 // Differs (safe): when a file system grows after `mds rmfailed`, this monitor assigns an unused rank. Ceph creates the removed
 // rank again.
@@ -23,17 +23,17 @@ export const mdsRmfailed = daemonCommand({
   flags: COMMAND_FLAG.hidden,
   change: ({ pendings, session, map }, { role: text, yes_i_really_mean_it: isSure = false }) => {
     if (!isSure)
-      return refused(
+      return refuse(
         ERRNO.EPERM,
         'WARNING: this can make your filesystem inaccessible!' +
           ' Add --yes-i-really-mean-it if you are sure you wish to continue.',
       )
     const role = roleOf(map, text)
-    if (E.isLeft(role)) return refused(ERRNO.EINVAL, `${role.left.reply.text}invalid role '${text}'`)
+    if (E.isLeft(role)) return refuse(ERRNO.EINVAL, `${role.left.reply.text}invalid role '${text}'`)
     const { fs, rank } = role.right
     if (!mayChangeFilesystem(session, fs.mdsMap.fsName)) return PERMISSION_DENIED
-    return changed(
-      withFields(pendings, fs, { failed: withoutItem(fs.mdsMap.failed, rank) }),
+    return propose(
+      withMdsFields(pendings, fs, { failed: withoutItem(fs.mdsMap.failed, rank) }),
       `removed failed mds.${fs.fscid}:${rank}`,
     )
   },

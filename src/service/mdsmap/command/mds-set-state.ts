@@ -12,7 +12,7 @@ import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
 import { ERRNO } from '../../errno.ts'
 import { daemonCommand, mayChangeDaemon, PERMISSION_DENIED } from '../daemon-command.ts'
 import { withFsMap } from '../fs-command.ts'
-import { changed, refused, unchanged } from '../outcome.ts'
+import { propose, refuse, noChange } from '../outcome.ts'
 
 export const mdsSetState = daemonCommand({
   signature: 'mds set_state name=gid,type=CephInt,range=0 name=state,type=CephInt,range=0|20',
@@ -23,16 +23,16 @@ export const mdsSetState = daemonCommand({
   change: (change, { gid, state }) => {
     const { pendings, map } = change
     const info = daemonOf(map, BigInt(gid))
-    if (info === undefined) return unchanged()
+    if (info === undefined) return noChange()
     if (!mayChangeDaemon(change, info)) return PERMISSION_DENIED
     if (info.rank === MDS_RANK_NONE || info.state === MDS_STATE.STANDBY_REPLAY)
-      return refused(ERRNO.EINVAL, `mds gid ${gid} holds no rank; only a rank's state can be set`)
+      return refuse(ERRNO.EINVAL, `mds gid ${gid} holds no rank; only a rank's state can be set`)
     if (state < MDS_STATE.REPLAY || state > MDS_STATE.STOPPING)
-      return refused(
+      return refuse(
         ERRNO.EINVAL,
         `${state} is not the state of a rank; valid states are ${MDS_STATE.REPLAY} to ${MDS_STATE.STOPPING}`,
       )
-    return changed(
+    return propose(
       withFsMap(pendings, withDaemon(pendings.mdsmap.map, info.gid, { state })),
       `set mds gid ${gid} to state ${state} ${mdsStateName(state)}`,
     )

@@ -16,7 +16,7 @@ export const mgrDump = serviceCommand({
   perms: 'r',
   query: (context, _request, command) => {
     const { epoch = 0 } = command.args
-    const map = mapAt(context, epoch)
+    const map = readMapAt(context, epoch)
     return map === undefined
       ? failed(ERRNO.ENOENT, `there is no map for epoch ${epoch}`)
       : prettyOutput(command, mgrMapJson(map, context.release))
@@ -24,7 +24,7 @@ export const mgrDump = serviceCommand({
 })
 
 // Reads the mgrmap of `epoch`; 0 means the newest map.
-const mapAt = ({ committed, store }: Context, epoch: number): MgrMap | undefined => {
+const readMapAt = ({ committed, store }: Context, epoch: number): MgrMap | undefined => {
   const { map } = committed.mgr
   if (epoch === 0 || epoch === map.epoch) return map
   const bytes = epoch > map.epoch ? undefined : store.get('mgr', String(epoch))

@@ -7,7 +7,7 @@
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { done, prepared } from '../../reply.ts'
-import { dropActive, dropStandby, type Managers, promoteStandby, promotionLog } from '../fail-over.ts'
+import { dropActive, dropStandby, type FailoverPendings, promoteStandby, promotionLog } from '../fail-over.ts'
 
 export const mgrFail = serviceCommand({
   service: 'mgr',
@@ -19,10 +19,10 @@ export const mgrFail = serviceCommand({
     const { mgr, osdmap } = pendings
     const { activeName } = mgr.map
     const name = who ?? activeName
-    const without = name === '' ? undefined : fail(context, { mgr, osdmap }, name)
-    if (without !== undefined) {
-      const next = promoteStandby(context, without.mgr)
-      return prepared(request, { ...without, mgr: next }, done(), { effects: promotionLog(mgr, next) })
+    const afterFailure = name === '' ? undefined : failManager(context, { mgr, osdmap }, name)
+    if (afterFailure !== undefined) {
+      const next = promoteStandby(context, afterFailure.mgr)
+      return prepared(request, { ...afterFailure, mgr: next }, done(), { effects: promotionLog(mgr, next) })
     }
     const why = who === undefined ? 'Currently no active mgr' : `Daemon not found '${who}', already failed?`
     return prepared(request, { mgr }, done(why))
@@ -30,11 +30,11 @@ export const mgrFail = serviceCommand({
 })
 
 /** Drops the manager with the name or global id `who`; returns undefined if there is none. */
-const fail = (
+const failManager = (
   context: Context,
-  managers: Managers,
+  managers: FailoverPendings,
   who: string,
-): (Partial<Managers> & Pick<Managers, 'mgr'>) | undefined => {
+): (Partial<FailoverPendings> & Pick<FailoverPendings, 'mgr'>) | undefined => {
   const { activeGid, activeName, standbys } = managers.mgr.map
   const gid = /^\d+$/.test(who) ? BigInt(who) : undefined
   if (activeGid !== 0n && (gid === undefined ? activeName === who : activeGid === gid))

@@ -30,7 +30,7 @@ export const mgrModuleDisable = serviceCommand({
     }
     if (!map.modules.has(module))
       return prepared(request, { mgr: pendings.mgr }, done(`module '${module}' is already disabled`))
-    const left = [...map.modules].filter((name) => name !== module)
-    return prepared(request, withModules(pendings, left), done())
+    const remaining = [...map.modules].filter((name) => name !== module)
+    return prepared(request, withModules(pendings, remaining), done())
   },
 })

@@ -42,10 +42,10 @@ const earlyReply = (map: MgrMap, module: string, force: boolean): CommandReply |
     return done(`module '${module}' is already enabled (always-on)`)
   const info = map.availableModules.find(({ name }) => name === module)
   const hasModule = ({ name }: { readonly name: string }): boolean => name === module
-  const everywhere =
+  const isOnAllManagers =
     info !== undefined &&
     [...map.standbys.values()].every((standby) => standby.availableModules.some(hasModule))
-  if (!everywhere && !force)
+  if (!isOnAllManagers && !force)
     return failed(
       ERRNO.ENOENT,
       `all mgr daemons do not support module '${module}', pass --force to force enablement`,

@@ -11,7 +11,7 @@ import { ERRNO } from '../../errno.ts'
 import { replied, done, failed, prepared } from '../../reply.ts'
 import { dropActive, promoteStandby, promotionLog, withMap } from '../fail-over.ts'
 
-const VALUES: ReadonlyMap<string, boolean> = new Map([
+const BOOLEAN_VALUES: ReadonlyMap<string, boolean> = new Map([
   ['true', true],
   ['1', true],
   ['yes', true],
@@ -29,7 +29,7 @@ export const mgrSet = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args: { var: name, val: value } }) => {
     if (name !== 'down') return replied(request, failed(ERRNO.EINVAL, `unknown variable '${name}'`))
-    const isDown = VALUES.get(value)
+    const isDown = BOOLEAN_VALUES.get(value)
     if (isDown === undefined) return replied(request, failed(ERRNO.EINVAL, `'${value}' is not true or false`))
     const { control = NO_MGR_CONTROL } = pendings.mgr.map
     const flags = isDown ? control.flags | MGR_FLAG.DOWN : control.flags & ~MGR_FLAG.DOWN

@@ -73,11 +73,11 @@ const addrsAt = (addr: EntityAddr): EntityAddrvec => {
 }
 
 const replyIfExists = (map: MonMap, name: string, addrs: EntityAddrvec): CommandReply | undefined => {
-  const known = map.mons.get(name)
-  if (known !== undefined)
-    return sameAddrvec(known.publicAddrs, addrs)
+  const existing = map.mons.get(name)
+  if (existing !== undefined)
+    return sameAddrvec(existing.publicAddrs, addrs)
       ? done(`mon.${name} at ${printAddrvec(addrs)} already exists`)
-      : failed(ERRNO.EEXIST, `mon.${name} already exists at address ${printAddrvec(known.publicAddrs)}`)
+      : failed(ERRNO.EEXIST, `mon.${name} already exists at address ${printAddrvec(existing.publicAddrs)}`)
   const other = monOfAddrs(map, addrs)
   return other === undefined
     ? undefined

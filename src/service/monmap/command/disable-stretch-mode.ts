@@ -20,10 +20,10 @@ export const monDisableStretchMode = serviceCommand({
   module: 'mon',
   perms: 'rw',
   update: (context, pendings, request, { args }) => {
-    const { crush_rule: rule = '', yes_i_really_mean_it: sure = false } = args
+    const { crush_rule: rule = '', yes_i_really_mean_it: isConfirmed = false } = args
     if (!context.monmap.stretchModeEnabled)
       return replied(request, failed(ERRNO.EINVAL, 'stretch mode is already disabled'))
-    if (!sure)
+    if (!isConfirmed)
       return replied(
         request,
         failed(

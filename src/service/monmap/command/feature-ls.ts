@@ -1,7 +1,7 @@
 /** `mon feature ls`. Source: ceph src/mon/MonmapMonitor.cc preprocess_command. */
 import { requiredMonFeatures } from '../../../map/mon-map/edit.ts'
 import { monFeatureBits, monFeatureNames, monFeatureNameWithValue } from '../../../map/mon-map/mon-feature.ts'
-import { factsOfRelease } from '../../../map/release.ts'
+import { releaseInfoOf } from '../../../map/release.ts'
 import { serviceCommand } from '../../command.ts'
 import { formatted, streamed } from '../../reply.ts'
 
@@ -14,7 +14,7 @@ export const monFeatureLs = serviceCommand({
   perms: 'r',
   query: ({ monmap, release }, _request, command) => {
     const withValue = command.args.with_value === true
-    const { monFeatures } = factsOfRelease(release)
+    const { monFeatures } = releaseInfoOf(release)
     const all = { supported: monFeatures, persistent: monFeatures }
     const required = requiredMonFeatures(monmap)
     const { persistentFeatures: persistent, optionalFeatures: optional } = monmap

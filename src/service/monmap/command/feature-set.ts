@@ -7,7 +7,7 @@ import { replied, done, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
 import { isSupportedByAll } from '../later-feature.ts'
 
-const print = (features: bigint): string => `mon_feature_t([${monFeatureNames(features).join(',')}])`
+const printFeatures = (features: bigint): string => `mon_feature_t([${monFeatureNames(features).join(',')}])`
 
 export const monFeatureSet = serviceCommand({
   service: 'monmap',
@@ -21,18 +21,18 @@ export const monFeatureSet = serviceCommand({
     context,
     pendings,
     request,
-    { args: { feature_name: name, yes_i_really_mean_it: sure = false } },
+    { args: { feature_name: name, yes_i_really_mean_it: isConfirmed = false } },
   ) => {
     const { monmap, quorum } = context
     const feature = monFeatureOfName(name)
     if (feature === undefined) return replied(request, failed(ERRNO.ENOENT, `unknown feature '${name}'`))
-    if (!sure)
+    if (!isConfirmed)
       return replied(
         request,
         failed(
           ERRNO.EPERM,
           "please specify '--yes-i-really-mean-it' if you really, **really** want to set feature " +
-            `'${print(feature)}' in the monmap.`,
+            `'${printFeatures(feature)}' in the monmap.`,
         ),
       )
     if ((quorum.monFeatures & feature) === 0n && !isSupportedByAll(context, feature))
@@ -40,11 +40,11 @@ export const monFeatureSet = serviceCommand({
         request,
         failed(
           ERRNO.EINVAL,
-          `current quorum does not support feature '${print(feature)}'; ` +
-            `supported features: ${print(quorum.monFeatures)}`,
+          `current quorum does not support feature '${printFeatures(feature)}'; ` +
+            `supported features: ${printFeatures(quorum.monFeatures)}`,
         ),
       )
-    const reply = done(`setting feature '${print(feature)}'`)
+    const reply = done(`setting feature '${printFeatures(feature)}'`)
     if ((monmap.persistentFeatures & feature) !== 0n) return replied(request, reply)
     return changeMonmap(pendings, request, reply, (map) => withRaisedRelease(map, map.minMonRelease, feature))
   },

@@ -15,8 +15,9 @@ export const monRmDisallowedLeader = serviceCommand({
     const { map } = pendings.monmap
     // Differs (safe): If all monitors are disallowed leaders, `mon rm disallowed_leader` works under the classic election strategy
     // too, so that the strategy can be changed afterwards.
-    const isNeeded = map.mons.has(name) && map.ranks.every((other) => map.disallowedLeaders.has(other))
-    const problem = isNeeded ? undefined : leaderProblem(map, name)
+    const areAllDisallowed =
+      map.mons.has(name) && map.ranks.every((other) => map.disallowedLeaders.has(other))
+    const problem = areAllDisallowed ? undefined : leaderProblem(map, name)
     if (problem !== undefined) return replied(request, problem)
     if (!map.disallowedLeaders.has(name)) return replied(request, done(`mon.${name} is already allowed`))
     return changeMonmap(pendings, request, done(), (changed) => ({

@@ -33,8 +33,8 @@ export const monSetCipher = serviceCommand({
     const ciphers = ciphersOf(context)
     if (ciphers === undefined) return replied(request, failed(ERRNO.EOPNOTSUPP, NO_CIPHERS))
     const types = cryptoTypesOf(args.value)
-    const known = types.flatMap((type) => type ?? [])
-    const change = known.length === types.length ? changeOf(args.name, known) : undefined
+    const validTypes = types.flatMap((type) => type ?? [])
+    const change = validTypes.length === types.length ? changeOf(args.name, validTypes) : undefined
     return change === undefined
       ? replied(request, failed(ERRNO.EINVAL, printErrno(ERRNO.EINVAL)))
       : changeMonmap(pendings, request, done(), (map) => ({ ...map, ciphers: { ...ciphers, ...change } }))

@@ -7,7 +7,7 @@
 import { NEWEST_RELEASE_FIELD } from '../../../codec/type/mon-metadata.ts'
 import { releaseName, releaseOfName, RELEASE } from '../../../codec/type/release.ts'
 import { withRaisedRelease } from '../../../map/mon-map/edit.ts'
-import { factsOfRelease } from '../../../map/release.ts'
+import { releaseInfoOf } from '../../../map/release.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
@@ -22,7 +22,12 @@ export const monSetMinRelease = serviceCommand({
   help: 'take the cluster to a newer release of Ceph; there is no way back',
   module: 'mon',
   perms: 'rw',
-  update: (context, pendings, request, { args: { release: name, yes_i_really_mean_it: sure = false } }) => {
+  update: (
+    context,
+    pendings,
+    request,
+    { args: { release: name, yes_i_really_mean_it: isConfirmed = false } },
+  ) => {
     const release = releaseOfName(name, RELEASE.tentacle)
     if (release === undefined)
       return replied(
@@ -41,8 +46,8 @@ export const monSetMinRelease = serviceCommand({
       )
     const error = upgradeError(context, release)
     if (error !== undefined) return replied(request, failed(ERRNO.EPERM, error))
-    if (!sure) return replied(request, failed(ERRNO.EPERM, warningOf(release)))
-    const { monFeatures } = factsOfRelease(release)
+    if (!isConfirmed) return replied(request, failed(ERRNO.EPERM, warningOf(release)))
+    const { monFeatures } = releaseInfoOf(release)
     const reply = done(`the cluster is now at release ${name}`)
     return changeMonmap(pendings, request, reply, (map) => withRaisedRelease(map, release, monFeatures))
   },
@@ -55,14 +60,14 @@ const upgradeError = (context: Context, release: number): string | undefined => 
     const outOfQuorum = monmap.ranks.filter((_, rank) => !quorum.ranks.includes(rank))
     return `not in quorum: ${outOfQuorum.map((name) => `mon.${name}`).join(', ')}; start or remove them first`
   }
-  const old = monmap.ranks.filter((_, rank) => newestOf(quorum.metadata.get(rank)) < release)
+  const old = monmap.ranks.filter((_, rank) => newestReleaseOf(quorum.metadata.get(rank)) < release)
   return old.length === 0
     ? undefined
     : `too old for ${releaseName(release)}: ${old.map((name) => `mon.${name}`).join(', ')}; replace or upgrade them first`
 }
 
 // Returns the newest release that a monitor supports. A Ceph monitor has one release; a Monclave monitor can act as several.
-const newestOf = (metadata: ReadonlyMap<string, string> = new Map()): number =>
+const newestReleaseOf = (metadata: ReadonlyMap<string, string> = new Map()): number =>
   releaseOfName(metadata.get(NEWEST_RELEASE_FIELD) ?? metadata.get('ceph_release') ?? '') ?? 0
 
 const warningOf = (release: number): string =>

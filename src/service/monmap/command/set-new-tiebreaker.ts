@@ -23,18 +23,16 @@ export const monSetNewTiebreaker = serviceCommand({
 })
 
 const tiebreakerProblem = ({ monmap, committed }: Context, name: string): CommandReply | undefined => {
-  const refused = (text: string): CommandReply => failed(ERRNO.EINVAL, text)
-  if (!monmap.stretchModeEnabled) return refused('Stretch mode is not enabled, so there is no tiebreaker')
+  const refuse = (text: string): CommandReply => failed(ERRNO.EINVAL, text)
+  if (!monmap.stretchModeEnabled) return refuse('Stretch mode is not enabled, so there is no tiebreaker')
   const mon = monmap.mons.get(name)
   if (mon === undefined) return failed(ERRNO.ENOENT, `mon.${name} does not exist`)
-  if (mon.crushLoc.size === 0) return refused(`mon.${name} does not have a location specified`)
+  if (mon.crushLoc.size === 0) return refuse(`mon.${name} does not have a location specified`)
   const { crush, stretchMode } = committed.osdmap.map
   const divider = crush.typeNames.get(stretchMode.bucket) ?? ''
   const site = mon.crushLoc.get(divider)
   if (site === undefined)
-    return refused(
-      `mon.${name} has a specificed location, but not a ${divider}, which is the stretch divider`,
-    )
+    return refuse(`mon.${name} has a specificed location, but not a ${divider}, which is the stretch divider`)
   const others = [...monmap.mons.values()]
     .filter((other) => ![name, monmap.tiebreakerMon].includes(other.name))
     .filter(({ crushLoc }) => crushLoc.get(divider) === site)
@@ -42,7 +40,7 @@ const tiebreakerProblem = ({ monmap, committed }: Context, name: string): Comman
   // The text is Ceph's. Although it mentions a flag, Ceph refuses the change even with that flag.
   return others.length === 0
     ? undefined
-    : refused(
+    : refuse(
         `mon.${name} has location ${site}, which matches mons ${others.sort(byBytes).join(',')} on the ${divider} ` +
           "dividing bucket for stretch mode. Pass --yes-i-really-mean-it if you're sure you want to do this." +
           "(You really don't.)",

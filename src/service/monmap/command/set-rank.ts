@@ -1,5 +1,5 @@
 /** `mon set-rank`. Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command. */
-import { withRankOf } from '../../../map/mon-map/edit.ts'
+import { withMonAtRank } from '../../../map/mon-map/edit.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { replied, done, failed } from '../../reply.ts'
@@ -14,6 +14,6 @@ export const monSetRank = serviceCommand({
   absent: '',
   update: ({ monmap }, pendings, request, { args: { name, rank } }) =>
     monmap.mons.has(name)
-      ? changeMonmap(pendings, request, done(), (map) => withRankOf(map, name, rank))
+      ? changeMonmap(pendings, request, done(), (map) => withMonAtRank(map, name, rank))
       : replied(request, failed(ERRNO.ENOENT, `mon.${name} does not exist in monmap`)),
 })

@@ -1,7 +1,7 @@
 /** `nvme-gw show <pool> <group>`. */
 import { RELEASE } from '../../../codec/type/release.ts'
 import { serviceCommand } from '../../command.ts'
-import { beaconDiff, emptyGroupReply } from '../group.ts'
+import { isBeaconDiffEnabled, emptyGroupReply } from '../group.ts'
 
 export const nvmeGwShow = serviceCommand({
   service: 'nvmeofgw',
@@ -11,5 +11,5 @@ export const nvmeGwShow = serviceCommand({
   module: 'mon',
   perms: 'r',
   query: (context, _request, command) =>
-    emptyGroupReply(context, command, { beacon_diff_enabled: beaconDiff(context), features: 'LB' }),
+    emptyGroupReply(context, command, { beacon_diff_enabled: isBeaconDiffEnabled(context), features: 'LB' }),
 })

@@ -19,19 +19,19 @@ type Entries = readonly (readonly [AddrKey, until: Utime])[]
 const plainList = (entries: Entries): Work<CommandReply> =>
   mapWorkResult(
     mapItems(entries, ([key, until]) => `${printAddr(addrOfKey(key))} ${printUtime(until)}\n`),
-    (all) => output(all.join('')),
+    (lines) => output(lines.join('')),
   )
 
 function* structuredLists(command: Command, entries: Entries, ranges: Entries): Work<CommandReply> {
-  const json = (list: Entries, name: string): Work<Json> =>
+  const listJson = (list: Entries, name: string): Work<Json> =>
     mapItems(list, ([key, until]) => ({
       [name]: printAddrNoType(addrOfKey(key)),
       until: printUtime(until),
     }))
-  const [first, second] = [yield* json(entries, 'addr'), yield* json(ranges, 'range')]
+  const [addrsJson, rangesJson] = [yield* listJson(entries, 'addr'), yield* listJson(ranges, 'range')]
   function* chunks(): Generator<string> {
-    yield* structuredChunks(command, first, 'blocklist')
-    yield* structuredChunks(command, second, 'range_blocklist')
+    yield* structuredChunks(command, addrsJson, 'blocklist')
+    yield* structuredChunks(command, rangesJson, 'range_blocklist')
   }
   return yield* outputOf(command, chunks())
 }

@@ -37,7 +37,7 @@ export const blocklist = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args }) => {
     const { range, blocklistop: op, addr, expire } = args
-    return change(context, pendings, request, { range, op, addr, expire })
+    return changeBlocklist(context, pendings, request, { range, op, addr, expire })
   },
 })
 
@@ -50,18 +50,18 @@ export const blacklist = serviceCommand({
   perms: 'rw',
   flags: COMMAND_FLAG.deprecated,
   update: (context, pendings, request, { args: { blacklistop: op, addr, expire } }) =>
-    change(context, pendings, request, { range: undefined, op, addr, expire }),
+    changeBlocklist(context, pendings, request, { range: undefined, op, addr, expire }),
 })
 
 /** What is blocklisted: a client, a host, or every address of a range. */
-interface Target {
+interface BlocklistTarget {
   readonly addr: EntityAddr
   readonly isRange: boolean
 }
 
-const BITS_MAX = { ip4: 32, ip6: 128 }
+const PREFIX_BITS_MAX = { ip4: 32, ip6: 128 }
 
-const targetOf = (range: string | undefined, text: string): E.Either<string, Target> => {
+const targetOf = (range: string | undefined, text: string): E.Either<string, BlocklistTarget> => {
   if (range !== undefined && range !== 'range')
     return E.left('Did you mean to specify "osd blocklist range"?')
   const addr = parseAddr(text, 'any')
@@ -72,12 +72,12 @@ const targetOf = (range: string | undefined, text: string): E.Either<string, Tar
       `You specified a range command, but ${printAddr(withType(addr, 'msgr2'))} does not parse as a CIDR range`,
     )
   // For a range, the nonce field holds the prefix length.
-  return addr.nonce > (ipOf(addr).includes(':') ? BITS_MAX.ip6 : BITS_MAX.ip4)
+  return addr.nonce > (ipOf(addr).includes(':') ? PREFIX_BITS_MAX.ip6 : PREFIX_BITS_MAX.ip4)
     ? E.left('Too many bits in range for that protocol!')
     : E.right({ addr: { ...addr, type: ADDR_TYPE.cidr }, isRange: true })
 }
 
-interface Change {
+interface BlocklistChange {
   /** `range`, or undefined for a single address. */
   readonly range: string | undefined
   readonly op: string
@@ -85,15 +85,15 @@ interface Change {
   readonly expire: number | undefined
 }
 
-const change = (
+const changeBlocklist = (
   context: Context,
   pendings: ServicePendings,
   request: Request,
-  { range, op, addr, expire }: Change,
+  { range, op, addr, expire }: BlocklistChange,
 ): UpdateResult => {
   const target = targetOf(range, addr)
   if (E.isLeft(target)) return replied(request, failed(ERRNO.EINVAL, target.left))
-  if (op === 'rm') return remove(context, pendings, request, target.right)
+  if (op === 'rm') return removeFromBlocklist(context, pendings, request, target.right)
   if (op !== 'add') return replied(request, done())
   const seconds = expire ?? context.options.float('mon_osd_blocklist_default_expire')
   const until = addSeconds(utimeOfMs(context.now), seconds)
@@ -101,7 +101,11 @@ const change = (
   return prepared(request, { osdmap: withEntryUntil(pendings.osdmap, target.right, until) }, done(reply))
 }
 
-const withEntryUntil = (pending: OsdmapPending, { addr, isRange }: Target, until: Utime): OsdmapPending => {
+const withEntryUntil = (
+  pending: OsdmapPending,
+  { addr, isRange }: BlocklistTarget,
+  until: Utime,
+): OsdmapPending => {
   if (!isRange) return fence(pending, [addr], until)
   const { newRangeBlocklist, oldRangeBlocklist } = pending.inc
   const key = addrKey(addr)
@@ -111,11 +115,11 @@ const withEntryUntil = (pending: OsdmapPending, { addr, isRange }: Target, until
   })
 }
 
-const remove = (
+const removeFromBlocklist = (
   context: Context,
   pendings: ServicePendings,
   request: Request,
-  { addr, isRange }: Target,
+  { addr, isRange }: BlocklistTarget,
 ): UpdateResult => {
   const { map } = context.committed.osdmap
   const { inc } = pendings.osdmap

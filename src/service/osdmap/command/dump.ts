@@ -3,7 +3,7 @@ import { osdMapDump } from '../../../map/osd-map/dump.ts'
 import { printOsdMap } from '../../../map/osd-map/dump-plain.ts'
 import { serviceCommand } from '../../command.ts'
 import { longLines } from '../../long-reply.ts'
-import { oncePerMap, withMapOfEpoch } from '../epoch-map.ts'
+import { cacheReplyPerMap, withMapOfEpoch } from '../epoch-map.ts'
 
 export const osdDump = serviceCommand({
   service: 'osdmap',
@@ -13,7 +13,7 @@ export const osdDump = serviceCommand({
   perms: 'r',
   query: (context, _request, command) =>
     withMapOfEpoch(context, command.args.epoch, (map) =>
-      oncePerMap(
+      cacheReplyPerMap(
         map,
         command,
         () => longLines(command, osdMapDump(map, context.release), printOsdMap(map, context.release)),

@@ -1,6 +1,6 @@
 /** `osd pause`: suspends client reads and writes. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import { serviceCommand } from '../../command.ts'
-import { changeFlag, PAUSE } from '../flag.ts'
+import { changeFlag, PAUSE_FLAGS } from '../flag.ts'
 
 export const osdPause = serviceCommand({
   service: 'osdmap',
@@ -8,5 +8,5 @@ export const osdPause = serviceCommand({
   help: 'pause osd',
   module: 'osd',
   perms: 'rw',
-  update: (context, pendings, request) => changeFlag(context, pendings, request, PAUSE, true),
+  update: (context, pendings, request) => changeFlag(context, pendings, request, PAUSE_FLAGS, true),
 })

@@ -15,7 +15,7 @@ import { SINCE } from '../../../map/release-rule.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { withLoaded } from '../../long-input.ts'
+import { updateAfterLoading } from '../../long-input.ts'
 import { replied, done, failed, prepared } from '../../reply.ts'
 import { metadataOfOsd, metadataOfOsds, releaseOfMetadata } from '../osd/metadata.ts'
 import { withInc } from '../pending.ts'
@@ -45,7 +45,12 @@ export const osdRequireOsdRelease = serviceCommand({
   help: 'set the minimum allowed OSD release to participate in the cluster',
   module: 'osd',
   perms: 'rw',
-  update: (context, pendings, request, { args: { release: name, yes_i_really_mean_it: sure = false } }) => {
+  update: (
+    context,
+    pendings,
+    request,
+    { args: { release: name, yes_i_really_mean_it: isConfirmed = false } },
+  ) => {
     const release = releaseOfName(name, context.release)
     if (release === undefined) return replied(request, failed(ERRNO.EINVAL, `unrecognized release ${name}`))
     if (
@@ -56,7 +61,7 @@ export const osdRequireOsdRelease = serviceCommand({
     const refusal = (context.release >= SINCE.osdReleaseWindow ? checkReleaseWindow : checkClusterReady)(
       context,
       release,
-      sure,
+      isConfirmed,
     )
     if (refusal !== undefined) return replied(request, failed(ERRNO.EPERM, refusal))
     const osdmap = withInc(pendings.osdmap, { newRequireOsdRelease: release })
@@ -64,9 +69,9 @@ export const osdRequireOsdRelease = serviceCommand({
     if (context.release < SINCE.osdReleaseWindow) return accepted
     const { epoch } = context.committed.osdmap.map
     const work = mapWorkResult(metadataOfOsds(context, 'ceph_release'), (metadata) => ({ epoch, metadata }))
-    return withLoaded(context, request, work, (read) => {
-      const older = checkOlderOsds(context, read, release)
-      return older === undefined ? accepted : replied(request, failed(ERRNO.EPERM, older))
+    return updateAfterLoading(context, request, work, (osdMetadata) => {
+      const olderOsdsError = checkOlderOsds(context, osdMetadata, release)
+      return olderOsdsError === undefined ? accepted : replied(request, failed(ERRNO.EPERM, olderOsdsError))
     })
   },
 })
@@ -77,24 +82,24 @@ const OLDER_RELEASES_MAX = 2
 const oldestRequirableRelease = ({ release }: Context): number =>
   release >= SINCE.osdReleaseWindow ? release - OLDER_RELEASES_MAX : RELEASE.unknown
 
-const checkClusterReady = (context: Context, release: number, sure: boolean): string | undefined => {
+const checkClusterReady = (context: Context, release: number, isConfirmed: boolean): string | undefined => {
   const { map } = context.committed.osdmap
-  if (countUpOsds(map) === 0 && !sure) return NO_OSDS_UP_ERROR
+  if (countUpOsds(map) === 0 && !isConfirmed) return NO_OSDS_UP_ERROR
   const feature = SERVER_FEATURES.get(release)
   if (feature === undefined) return 'not supported for this release yet'
   if (context.monmap.minMonRelease < release) return `not all mons are ${releaseName(release)}`
   const [featureName, mask] = feature
-  if ((upOsdFeatures(map) & mask) !== mask && !sure)
+  if ((upOsdFeatures(map) & mask) !== mask && !isConfirmed)
     return `not all up OSDs have CEPH_FEATURE_${featureName} feature`
   return release < map.requireOsdRelease ? CANNOT_LOWER_ERROR : undefined
 }
 
-const checkReleaseWindow = (context: Context, release: number, sure: boolean): string | undefined => {
+const checkReleaseWindow = (context: Context, release: number, isConfirmed: boolean): string | undefined => {
   const { map } = context.committed.osdmap
   if (release < oldestRequirableRelease(context)) return 'not supported for this release'
-  if (map.requireOsdRelease < oldestRequirableRelease(context) - 1 && !sure && countUpOsds(map) > 0)
+  if (map.requireOsdRelease < oldestRequirableRelease(context) - 1 && !isConfirmed && countUpOsds(map) > 0)
     return VERY_OLD_RELEASE_ERROR
-  return checkClusterReady(context, release, sure)
+  return checkClusterReady(context, release, isConfirmed)
 }
 
 /**

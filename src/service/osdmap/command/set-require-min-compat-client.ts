@@ -16,7 +16,7 @@ export const osdSetRequireMinCompatClient = serviceCommand({
   help: 'set the minimum client version we will maintain compatibility with',
   module: 'osd',
   perms: 'rw',
-  update: (context, pendings, request, { args: { version, yes_i_really_mean_it: sure = false } }) => {
+  update: (context, pendings, request, { args: { version, yes_i_really_mean_it: isConfirmed = false } }) => {
     const release = releaseOfName(version, context.release)
     if (release === undefined)
       return replied(request, failed(ERRNO.EINVAL, `version ${version} is not recognized`))
@@ -32,13 +32,13 @@ export const osdSetRequireMinCompatClient = serviceCommand({
             ` cannot set require_min_compat_client below that to ${releaseName(release)}`,
         ),
       )
-    const old = sure ? [] : tooOldSessions(context, release)
-    if (old.length > 0)
+    const oldClients = isConfirmed ? [] : describeOldClients(context, release)
+    if (oldClients.length > 0)
       return replied(
         request,
         failed(
           ERRNO.EPERM,
-          `cannot set require_min_compat_client to ${version}: ${old.join('; ')};` +
+          `cannot set require_min_compat_client to ${version}: ${oldClients.join('; ')};` +
             ' add --yes-i-really-mean-it to do it anyway',
         ),
       )
@@ -50,7 +50,7 @@ export const osdSetRequireMinCompatClient = serviceCommand({
 const CLIENT_TYPES = ['client', 'mds', 'mgr'] as const
 
 // Describes the connected clients that lack features of the release, with one line for each type and feature set.
-const tooOldSessions = (context: Context, release: number): readonly string[] => {
+const describeOldClients = (context: Context, release: number): readonly string[] => {
   const needed = featuresOfRelease(release)
   const sessions = [...context.sessions]
   return CLIENT_TYPES.flatMap((type) => {

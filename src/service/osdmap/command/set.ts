@@ -7,7 +7,7 @@ import { serviceCommand } from '../../command.ts'
 import type { Context, Request, ServicePendings, UpdateResult } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { replied, failed } from '../../reply.ts'
-import { changeFlag, flagNamed } from '../flag.ts'
+import { changeFlag, flagOfName } from '../flag.ts'
 
 export const osdSet = serviceCommand({
   service: 'osdmap',
@@ -16,9 +16,9 @@ export const osdSet = serviceCommand({
   help: 'set <key>',
   module: 'osd',
   perms: 'rw',
-  update: (context, pendings, request, { args: { key, yes_i_really_mean_it: sure = false } }) => {
-    if (key === 'pglog_hardlimit') return setHardlimit(context, pendings, request, sure)
-    const flag = flagNamed(key, context)
+  update: (context, pendings, request, { args: { key, yes_i_really_mean_it: isConfirmed = false } }) => {
+    if (key === 'pglog_hardlimit') return setHardlimit(context, pendings, request, isConfirmed)
+    const flag = flagOfName(key, context)
     return flag === undefined
       ? replied(request, failed(ERRNO.EINVAL, `unrecognized flag '${key}'`))
       : changeFlag(context, pendings, request, flag, true)
@@ -29,10 +29,10 @@ const setHardlimit = (
   context: Context,
   pendings: ServicePendings,
   request: Request,
-  sure: boolean,
+  isConfirmed: boolean,
 ): UpdateResult => {
   const { map } = context.committed.osdmap
-  if (countUpOsds(map) === 0 && !sure)
+  if (countUpOsds(map) === 0 && !isConfirmed)
     return replied(
       request,
       failed(
@@ -40,8 +40,8 @@ const setHardlimit = (
         'Not advisable to continue since no OSDs are up. Pass --yes-i-really-mean-it if you really wish to continue.',
       ),
     )
-  const needed = FEATURE.OSD_PGLOG_HARDLIMIT
-  return sure || (upOsdFeatures(map) & needed) === needed
+  const requiredFeature = FEATURE.OSD_PGLOG_HARDLIMIT
+  return isConfirmed || (upOsdFeatures(map) & requiredFeature) === requiredFeature
     ? changeFlag(context, pendings, request, OSDMAP_FLAG.PGLOG_HARDLIMIT, true)
     : replied(request, failed(ERRNO.EPERM, 'not all up OSDs have OSD_PGLOG_HARDLIMIT feature'))
 }

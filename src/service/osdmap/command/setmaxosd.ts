@@ -19,13 +19,13 @@ export const osdSetmaxosd = serviceCommand({
         request,
         failed(ERRNO.ERANGE, `cannot set max_osd to ${newmax} which is > conf.mon_max_osd (${limit})`),
       )
-    const used = [...map.osds.keys()].find((osd) => osd >= newmax && osdExists(map, osd))
-    if (used !== undefined)
+    const osdInUse = [...map.osds.keys()].find((osd) => osd >= newmax && osdExists(map, osd))
+    if (osdInUse !== undefined)
       return replied(
         request,
         failed(
           ERRNO.EBUSY,
-          `cannot shrink max_osd to ${newmax} because osd.${used} (and possibly others) still in use`,
+          `cannot shrink max_osd to ${newmax} because osd.${osdInUse} (and possibly others) still in use`,
         ),
       )
     const osdmap = withInc(pendings.osdmap, { newMaxOsd: newmax })

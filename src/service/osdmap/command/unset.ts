@@ -2,7 +2,7 @@
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { replied, failed } from '../../reply.ts'
-import { changeFlag, flagNamed } from '../flag.ts'
+import { changeFlag, flagOfName } from '../flag.ts'
 
 export const osdUnset = serviceCommand({
   service: 'osdmap',
@@ -12,7 +12,7 @@ export const osdUnset = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args: { key } }) => {
-    const flag = flagNamed(key, context)
+    const flag = flagOfName(key, context)
     return flag === undefined
       ? replied(request, failed(ERRNO.EINVAL, `unrecognized flag '${key}'`))
       : changeFlag(context, pendings, request, flag, false)

@@ -12,7 +12,7 @@ import { placementOf } from '../../../map/osd-map/placement.ts'
 import { serviceCommand } from '../../command.ts'
 import { longReply } from '../../long-reply.ts'
 import { formatted, output } from '../../reply.ts'
-import { oncePerMap } from '../epoch-map.ts'
+import { cacheReplyPerMap } from '../epoch-map.ts'
 
 export const osdUtilization = serviceCommand({
   service: 'osdmap',
@@ -22,13 +22,13 @@ export const osdUtilization = serviceCommand({
   perms: 'r',
   query: ({ committed }, _request, command) => {
     const { map } = committed.osdmap
-    return oncePerMap(map, command, () =>
+    return cacheReplyPerMap(map, command, () =>
       longReply(
-        mapWorkResult(pgsByOsd(map), (counts) => {
+        mapWorkResult(countPgsByOsd(map), (counts) => {
           const utilization = utilizationOf(map, counts)
           if (utilization === undefined) return output('')
           const { average, deviation, expected, least, most } = utilization
-          const line = (name: string, { osd, pgs }: Load): string =>
+          const printLoad = (name: string, { osd, pgs }: OsdLoad): string =>
             `${name} osd.${osd} with ${pgs} pgs (${printShare(pgs, average)} * mean)\n`
           return formatted(
             command,
@@ -44,8 +44,8 @@ export const osdUtilization = serviceCommand({
             () =>
               `avg ${printGeneral(average)}\n` +
               `stddev ${printGeneral(deviation)} (expected baseline ${printGeneral(expected)})\n` +
-              line('min', least) +
-              line('max', most),
+              printLoad('min', least) +
+              printLoad('max', most),
           )
         }),
       ),
@@ -53,7 +53,7 @@ export const osdUtilization = serviceCommand({
   },
 })
 
-interface Load {
+interface OsdLoad {
   readonly osd: number
   readonly pgs: number
 }
@@ -63,33 +63,33 @@ interface Utilization {
   readonly deviation: number
   /** The deviation of a random distribution. */
   readonly expected: number
-  readonly least: Load
-  readonly most: Load
+  readonly least: OsdLoad
+  readonly most: OsdLoad
 }
 
 /** Computes the distribution statistics from the PG count of each OSD. Returns undefined if no OSD is up and in. */
 const utilizationOf = (map: OsdMap, counts: ReadonlyMap<number, number>): Utilization | undefined => {
   const loads = osdIds(map)
     .filter((osd) => osdIsUp(map, osd) && osdIsIn(map, osd))
-    .map((osd): Load => ({ osd, pgs: counts.get(osd) ?? 0 }))
+    .map((osd): OsdLoad => ({ osd, pgs: counts.get(osd) ?? 0 }))
   const [first] = loads
   if (first === undefined) return undefined
   const replicaCount = [...map.pools.values()].reduce((sum, { pgNum, size }) => sum + pgNum * size, 0)
   const average = Math.fround(replicaCount / loads.length)
-  const squares = loads.reduce((sum, { pgs }) => {
+  const sumOfSquares = loads.reduce((sum, { pgs }) => {
     const difference = Math.fround(pgs - average)
     return Math.fround(sum + Math.fround(difference * difference))
   }, 0)
   return {
     average,
-    deviation: Math.fround(Math.sqrt(Math.fround(squares / loads.length))),
+    deviation: Math.fround(Math.sqrt(Math.fround(sumOfSquares / loads.length))),
     expected: Math.fround(Math.sqrt(average * (1 - 1 / loads.length))),
     least: loads.reduce((least, load) => (load.pgs < least.pgs ? load : least), first),
     most: loads.reduce((most, load) => (load.pgs > most.pgs ? load : most), first),
   }
 }
 
-function* pgsByOsd(map: OsdMap): Work<ReadonlyMap<number, number>> {
+function* countPgsByOsd(map: OsdMap): Work<ReadonlyMap<number, number>> {
   const counts = new Map<number, number>()
   for (const [pool, { pgNum }] of map.pools)
     for (let seed = 0; seed < pgNum; seed++) {

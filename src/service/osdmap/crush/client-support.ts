@@ -13,18 +13,18 @@ import { failed } from '../../reply.ts'
 import { projectedMap } from '../projected.ts'
 
 /** The error reply if the CRUSH map needs newer clients than require_min_compat_client allows; otherwise undefined. */
-export const clientsTooOld = (
+export const checkClientCompat = (
   { committed }: Context,
   { osdmap: { inc } }: ServicePendings,
   crush: CrushMap,
 ): CommandReply | undefined => {
   const next = { ...projectedMap(committed.osdmap.map, inc), crush }
   const minCompatSetting = next.requireMinCompatClient
-  const needed = minCompatClient(next)
-  return minCompatSetting !== RELEASE.unknown && needed > minCompatSetting
+  const requiredRelease = minCompatClient(next)
+  return minCompatSetting !== RELEASE.unknown && requiredRelease > minCompatSetting
     ? failed(
         ERRNO.EINVAL,
-        `new crush map requires client version ${releaseName(needed)} ` +
+        `new crush map requires client version ${releaseName(requiredRelease)} ` +
           `but require_min_compat_client is ${releaseName(minCompatSetting)}`,
       )
     : undefined

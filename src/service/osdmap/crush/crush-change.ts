@@ -20,11 +20,11 @@ export const withCrush = (pending: OsdmapPending, draft: CrushDraft): OsdmapPend
 })
 
 /** The reply to a command that sets an empty name. Ceph accepts such a name and then cannot read its own map. */
-export const NAME_IS_EMPTY = failed(ERRNO.EINVAL, 'a name in the crush map cannot be empty')
+export const EMPTY_NAME_REPLY = failed(ERRNO.EINVAL, 'a name in the crush map cannot be empty')
 
 export const refuseUnstorable = (crush: CrushMap | CrushDraft): CommandReply | undefined => {
-  const why = whyNotStorable(crush)
-  return why === undefined ? undefined : failed(ERRNO.EINVAL, why)
+  const reason = whyNotStorable(crush)
+  return reason === undefined ? undefined : failed(ERRNO.EINVAL, reason)
 }
 
 /** Proposes the draft; `text` is the reply. */
@@ -34,13 +34,14 @@ export const proposeCrush = (
   draft: CrushDraft,
   text = '',
 ): UpdateResult => {
-  const refusal = draft.hasEmptyName() ? NAME_IS_EMPTY : refuseUnstorable(draft)
+  const refusal = draft.hasEmptyName() ? EMPTY_NAME_REPLY : refuseUnstorable(draft)
   return refusal === undefined
     ? prepared(request, { osdmap: withCrush(pendings.osdmap, draft) }, done(text))
     : replied(request, refusal)
 }
 
-export const missingItem = (name: string): CommandReply => failed(ERRNO.ENOENT, `item ${name} does not exist`)
+export const missingItemReply = (name: string): CommandReply =>
+  failed(ERRNO.ENOENT, `item ${name} does not exist`)
 
 /** The reply to an edit that failed. */
 export const crushFailure = (error: CrushEditError, text?: string): CommandReply =>

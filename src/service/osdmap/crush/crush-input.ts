@@ -5,12 +5,12 @@ import type { DecodeError } from '../../../codec/error.ts'
 import { decodeFrom } from '../../../codec/reader.ts'
 import { decodeCrushMap } from '../../../map/crush/codec.ts'
 import { type CrushMap, poolTypeOfRule } from '../../../map/crush/crush-map.ts'
-import { crushFault, hierarchyFault, mapsInTime } from '../../../map/crush/smoke-test.ts'
+import { findCrushFault, findHierarchyFault, mapsWithinWorkLimit } from '../../../map/crush/smoke-test.ts'
 import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
 import type { CommandReply, Context, ServicePendings } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
-import { clientsTooOld } from './client-support.ts'
+import { checkClientCompat } from './client-support.ts'
 import { refuseUnstorable } from './crush-change.ts'
 
 /** Decodes a CRUSH map, or returns the error reply. Bytes after the map are ignored. */
@@ -23,25 +23,25 @@ export const readCrushMap = (input: Buffer): E.Either<CommandReply, CrushMap> =>
   )(decodeFrom(decodeCrushMap, input))
 
 /** The error reply if the cluster cannot use the map; otherwise undefined. */
-export const crushMapRefusal = (
+export const checkCrushMap = (
   context: Context,
   pendings: ServicePendings,
   crush: CrushMap,
 ): CommandReply | undefined => {
   if (crush.rules.some((rule, id) => rule !== undefined && rule.ruleset !== id))
     return failed(ERRNO.EINVAL, 'crush maps with ruleset != ruleid are no longer allowed')
-  const ruleError = poolRuleFault(context.committed.osdmap.map, crush)
+  const ruleError = findPoolRuleFault(context.committed.osdmap.map, crush)
   return (
-    clientsTooOld(context, pendings, crush) ??
+    checkClientCompat(context, pendings, crush) ??
     (ruleError === undefined ? undefined : failed(ERRNO.EINVAL, ruleError)) ??
-    smokeTest(context, crush) ??
+    runSmokeTest(context, crush) ??
     refuseUnstorable(crush)
   )
 }
 
 // Returns an error message if a pool's rule is missing or does not fit the pool.
 // Source: ceph src/osd/OSDMap.cc OSDMap::validate_crush_rules.
-const poolRuleFault = ({ pools }: OsdMap, { rules }: CrushMap): string | undefined => {
+const findPoolRuleFault = ({ pools }: OsdMap, { rules }: CrushMap): string | undefined => {
   for (const [id, { crushRule, type, size }] of sortedEntries(pools, byBigint)) {
     const rule = rules[crushRule]
     if (rule === undefined) return `pool ${id} references crush_rule ${crushRule} but it is not present`
@@ -55,15 +55,15 @@ const poolRuleFault = ({ pools }: OsdMap, { rules }: CrushMap): string | undefin
   return undefined
 }
 
-const smokeTest = ({ options }: Context, crush: CrushMap): CommandReply | undefined => {
-  const failedWith = (errno: typeof ERRNO.EUCLEAN | typeof ERRNO.ETIMEDOUT, text: string): CommandReply =>
+const runSmokeTest = ({ options }: Context, crush: CrushMap): CommandReply | undefined => {
+  const smokeTestError = (errno: typeof ERRNO.EUCLEAN | typeof ERRNO.ETIMEDOUT, text: string): CommandReply =>
     failed(errno, `crush smoke test failed with ${-errno}: ${text}`)
-  const fault = crushFault(crush)
-  if (fault !== undefined) return failedWith(ERRNO.EUCLEAN, fault)
+  const fault = findCrushFault(crush)
+  if (fault !== undefined) return smokeTestError(ERRNO.EUCLEAN, fault)
   const seconds = Math.trunc(options.float('mon_lease'))
   // The option disables only this check. The other checks are cheap, and without them a bad map could stop every monitor.
-  if (options.bool('mon_osd_crush_smoke_test') && !mapsInTime(crush))
-    return failedWith(ERRNO.ETIMEDOUT, `timed out during smoke test (${seconds} seconds)`)
-  const hierarchyError = hierarchyFault(crush)
-  return hierarchyError === undefined ? undefined : failedWith(ERRNO.EUCLEAN, hierarchyError)
+  if (options.bool('mon_osd_crush_smoke_test') && !mapsWithinWorkLimit(crush))
+    return smokeTestError(ERRNO.ETIMEDOUT, `timed out during smoke test (${seconds} seconds)`)
+  const hierarchyError = findHierarchyFault(crush)
+  return hierarchyError === undefined ? undefined : smokeTestError(ERRNO.EUCLEAN, hierarchyError)
 }

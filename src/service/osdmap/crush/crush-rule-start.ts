@@ -10,7 +10,7 @@ import { failed } from '../../reply.ts'
 
 /** Id of the rule called `name`. */
 export const ruleIdOfName = (map: Pick<CrushMap, 'ruleNames'>, name: string): number | undefined =>
-  [...map.ruleNames].find(([, known]) => known === name)?.[0]
+  [...map.ruleNames].find(([, candidate]) => candidate === name)?.[0]
 
 export interface RuleStart {
   readonly root: number
@@ -33,13 +33,13 @@ export const refuseMoreRules = (draft: CrushDraft): CommandReply | undefined =>
     : failed(ERRNO.ENOSPC, 'the CRUSH map has as many rules as it can hold: remove one that no pool uses')
 
 /** Resolves the root, failure domain and mode that the arguments specify, or returns the error reply. */
-export const ruleStart = (draft: CrushDraft, args: RuleArgs): E.Either<CommandReply, RuleStart> => {
+export const parseRuleStart = (draft: CrushDraft, args: RuleArgs): E.Either<CommandReply, RuleStart> => {
   const { root: rootName = '', type: typeName = '', class: className = '', mode: requestedMode = '' } = args
-  const full = refuseMoreRules(draft)
-  if (full !== undefined) return E.left(full)
+  const noRoomReply = refuseMoreRules(draft)
+  if (noRoomReply !== undefined) return E.left(noRoomReply)
   const root = draft.idOfName(rootName)
   if (root === undefined) return E.left(failed(ERRNO.ENOENT, `root item ${rootName} does not exist`))
-  const type = typeName === '' ? 0 : [...draft.typeNames].find(([, known]) => known === typeName)?.[0]
+  const type = typeName === '' ? 0 : [...draft.typeNames].find(([, candidate]) => candidate === typeName)?.[0]
   if (type === undefined) return E.left(failed(ERRNO.EINVAL, `unknown type ${typeName}`))
   const takeItem = className === '' ? E.right(root) : shadowOf(draft, root, rootName, className)
   if (E.isLeft(takeItem)) return takeItem

@@ -12,7 +12,7 @@ interface ListedOsds {
   readonly errors: readonly string[]
 }
 
-export const listedOsds = (context: Context, ids: readonly string[]): ListedOsds => {
+export const parseOsdList = (context: Context, ids: readonly string[]): ListedOsds => {
   const { map } = context.committed.osdmap
   if (isEveryOsd(ids)) return { osds: osdIds(map), isAll: true, errors: [] }
   const osds: number[] = []

@@ -33,9 +33,9 @@ interface PlacementEdit {
   readonly location: CrushLocation
 }
 
-/** Creates the update handler of a command that places an existing OSD; `missing` builds the error message for an unknown OSD. */
+/** Creates the update handler of a command that places an existing OSD; `describeMissing` builds the error message for an unknown OSD. */
 export const placeOsd =
-  (place: (edit: PlacementEdit) => UpdateResult, missing = missingOsdText) =>
+  (place: (edit: PlacementEdit) => UpdateResult, describeMissing = missingOsdText) =>
   (
     context: Context,
     pendings: ServicePendings,
@@ -44,7 +44,7 @@ export const placeOsd =
   ): UpdateResult => {
     const name = `osd.${id}`
     if (!osdExists(context.committed.osdmap.map, id))
-      return replied(request, failed(ERRNO.ENOENT, missing(name)))
+      return replied(request, failed(ERRNO.ENOENT, describeMissing(name)))
     const draft = crushDraft(context, pendings)
     const weight = storedWeight(givenWeight)
     const location = parseLocation(args)

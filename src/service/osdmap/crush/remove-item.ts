@@ -17,7 +17,7 @@ interface RemoveArgs {
 }
 
 /** Creates the update handler of `rm` or `unlink`. With `unlinkOnly`, a bucket is removed from its parent but not deleted. */
-export const removeNamed =
+export const createRemoveHandler =
   (unlinkOnly: boolean) =>
   (
     context: Context,
@@ -28,15 +28,15 @@ export const removeNamed =
     const draft = crushDraft(context, pendings)
     const id = draft.idOfName(name)
     if (id === undefined) return replied(request, done(`device '${name}' does not appear in the crush map`))
-    const above = ancestor === undefined ? undefined : draft.idOfName(ancestor)
-    if (ancestor !== undefined && above === undefined)
+    const ancestorId = ancestor === undefined ? undefined : draft.idOfName(ancestor)
+    if (ancestor !== undefined && ancestorId === undefined)
       return replied(
         request,
         failed(ERRNO.ENOENT, `ancestor item '${ancestor}' does not appear in the crush map`),
       )
     const removed =
-      above !== undefined && above < 0
-        ? removeItemUnder(draft, id, above, unlinkOnly)
+      ancestorId !== undefined && ancestorId < 0
+        ? removeItemUnder(draft, id, ancestorId, unlinkOnly)
         : removeItem(draft, id, unlinkOnly)
     if (E.isLeft(removed))
       return replied(
@@ -45,9 +45,9 @@ export const removeNamed =
           ? done(`item ${id} does not appear in that position`)
           : crushFailure(removed.left),
       )
-    const changed = withCrush(pendings.osdmap, draft)
+    const nextPending = withCrush(pendings.osdmap, draft)
     const osdmap = unlinkOnly
-      ? changed
-      : withInc(changed, { newCrushNodeFlags: withEntry(changed.inc.newCrushNodeFlags, id, 0) })
+      ? nextPending
+      : withInc(nextPending, { newCrushNodeFlags: withEntry(nextPending.inc.newCrushNodeFlags, id, 0) })
     return prepared(request, { osdmap }, done(`removed item id ${id} name '${name}' from crush map`))
   }

@@ -6,7 +6,7 @@ import { SINCE } from '../../../map/release-rule.ts'
 import type { Command, Context, Request, ServicePendings } from '../../contract.ts'
 import { replied, done, prepared } from '../../reply.ts'
 import { crushDraft, proposeCrush } from './crush-change.ts'
-import { ruleIdOfName, type RuleArgs, ruleStart } from './crush-rule-start.ts'
+import { ruleIdOfName, type RuleArgs, parseRuleStart } from './crush-rule-start.ts'
 import type { CommandUpdate } from '../../command.ts'
 
 /** Adds the rule unless a rule with that name exists. */
@@ -17,11 +17,13 @@ export const addReplicatedRule = (
   { args }: Command<RuleArgs & { readonly name: string }>,
 ): CommandUpdate => {
   const { name } = args
-  const exists = done(`rule ${name} already exists`)
-  if (ruleIdOfName(context.committed.osdmap.map.crush, name) !== undefined) return replied(request, exists)
+  const existsReply = done(`rule ${name} already exists`)
+  if (ruleIdOfName(context.committed.osdmap.map.crush, name) !== undefined)
+    return replied(request, existsReply)
   const draft = crushDraft(context, pendings)
-  if (ruleIdOfName(draft, name) !== undefined) return prepared(request, { osdmap: pendings.osdmap }, exists)
-  const start = ruleStart(draft, args)
+  if (ruleIdOfName(draft, name) !== undefined)
+    return prepared(request, { osdmap: pendings.osdmap }, existsReply)
+  const start = parseRuleStart(draft, args)
   if (E.isLeft(start)) return start
   const sizes = context.release >= SINCE.rulesForAnySize ? ANY_SIZE : undefined
   addSimpleRule(draft, { name, poolType: POOL_TYPE.replicated, sizes, ...start.right })

@@ -11,21 +11,21 @@ interface ReweightArgs {
   readonly weight: number
 }
 
-const KINDS = {
+const REWEIGHT_KINDS = {
   device: { change: reweightItem, noun: 'item', place: 'leaf' },
   bucket: { change: reweightSubtree, noun: 'subtree', place: 'subtree' },
 } as const
 
 /** Creates the update handler that sets the weight of a device, or of all devices below a bucket. */
-export const reweightNamed =
-  (kind: keyof typeof KINDS) =>
+export const createReweightHandler =
+  (kind: keyof typeof REWEIGHT_KINDS) =>
   (
     context: Context,
     pendings: ServicePendings,
     request: Request,
     { args: { name, weight } }: Command<ReweightArgs>,
   ): UpdateResult => {
-    const { change, noun, place } = KINDS[kind]
+    const { change, noun, place } = REWEIGHT_KINDS[kind]
     const draft = crushDraft(context, pendings)
     const id = draft.idOfName(name)
     if (id === undefined)

@@ -71,9 +71,9 @@ export const reweightInSet = (
   const refuse = (text: string): UpdateResult => replied(request, failed(ERRNO.ENOENT, text))
   const id = draft.idOfName(item)
   if (id === undefined) return refuse(`item '${item}' does not exist`)
-  const missing = `item ${id} not found in crush map`
-  if (weight.length !== positionsOf(args)) return refuse(wrongCountText(draft, weight.length) + missing)
-  if (draft.parentsOf(id).length === 0) return refuse(missing)
+  const missingText = `item ${id} not found in crush map`
+  if (weight.length !== positionsOf(args)) return refuse(wrongCountText(draft, weight.length) + missingText)
+  if (draft.parentsOf(id).length === 0) return refuse(missingText)
   setWeightsInSet(draft, args, id, weight.map(fixedPointWeight))
   return proposeCrush(request, pendings, draft)
 }

@@ -11,7 +11,7 @@ import { printProfile, type Profile } from './profile-reader.ts'
 export const DEFAULT_PROFILE = 'default'
 
 /** The name of the profile that an argument selects; an empty argument selects the default profile. */
-export const profileNamed = (argument = ''): string => (argument === '' ? DEFAULT_PROFILE : argument)
+export const profileNameOf = (argument = ''): string => (argument === '' ? DEFAULT_PROFILE : argument)
 
 export const DEFAULT_PROFILE_OPTION = 'osd_pool_default_erasure_code_profile'
 
@@ -22,19 +22,19 @@ type Retry = Extract<UpdateResult, { readonly _tag: 'RetryAfterCommit' }>
  * retries the command, or undefined if there is nothing to do.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl, `osd pool create` and `osd crush rule create-erasure`.
  */
-export const defaultProfileFirst = (
+export const ensureDefaultProfile = (
   { committed, options }: Context,
   pending: OsdmapPending,
   name: string,
-  complete: (profile: Profile) => E.Either<CommandReply, Profile> = E.right,
+  normalize: (profile: Profile) => E.Either<CommandReply, Profile> = E.right,
 ): E.Either<CommandReply, Retry | undefined> => {
   const { newErasureCodeProfiles } = pending.inc
   if (name !== DEFAULT_PROFILE || committed.osdmap.map.erasureCodeProfiles.has(name))
     return E.right(undefined)
   if (newErasureCodeProfiles.has(name)) return E.right({ _tag: 'RetryAfterCommit' })
-  const given = profileOfText(options.string(DEFAULT_PROFILE_OPTION))
-  if (E.isLeft(given)) return E.left(failed(ERRNO.EINVAL, given.left))
-  const profile = complete(given.right)
+  const configuredProfile = profileOfText(options.string(DEFAULT_PROFILE_OPTION))
+  if (E.isLeft(configuredProfile)) return E.left(failed(ERRNO.EINVAL, configuredProfile.left))
+  const profile = normalize(configuredProfile.right)
   if (E.isLeft(profile)) return profile
   const osdmap = withInc(pending, {
     newErasureCodeProfiles: new Map([...newErasureCodeProfiles, [name, profile.right]]),

@@ -8,13 +8,13 @@ import { SINCE } from '../../../map/release-rule.ts'
 import type { ErasureCode, Plugin } from './erasure-code.ts'
 import { chunkCountErrors, type Profile, type ProfileReader } from './profile-reader.ts'
 
-interface Scalar {
+interface ScalarPlugin {
   readonly techniques: readonly string[]
   /** End of the error message for other techniques, spelled as in Ceph. */
   readonly choice: string
 }
 
-const SCALARS: ReadonlyMap<string, Scalar> = new Map([
+const SCALAR_PLUGINS: ReadonlyMap<string, ScalarPlugin> = new Map([
   [
     'jerasure',
     {
@@ -45,16 +45,16 @@ export const clay: Plugin = (reader, load, release) => {
   if (d < minD || d > k + m - 1)
     reader.addErrors(`value of d ${d} must be within [${blank}${minD},${k + m - 1}]`)
   if (reader.hasErrors) return reader.failure()
-  const perLayer = d - k + 1
-  const layers = Math.ceil((k + m) / perLayer)
-  const paddingChunks = layers * perLayer - (k + m)
+  const chunksPerLayer = d - k + 1
+  const layers = Math.ceil((k + m) / chunksPerLayer)
+  const paddingChunks = layers * chunksPerLayer - (k + m)
   if (k + m + paddingChunks > CHUNKS_MAX) return reader.failure()
   reader.readRule()
   const layerCode = load(new Map([...scalar, ['k', String(k + paddingChunks)], ['m', String(m)]]))
   if (E.isLeft(layerCode)) return layerCode
   const pairCode = load(new Map([...scalar, ['k', '2'], ['m', '2']]))
   if (E.isLeft(pairCode)) return pairCode
-  const alignment = alignmentOf(perLayer, layers, k, pairCode.right)
+  const alignment = alignmentOf(chunksPerLayer, layers, k, pairCode.right)
   if (alignment === 0) {
     reader.addErrors(`k=${k} m=${m} d=${d} gives too many sub-chunks`)
     return reader.failure()
@@ -70,7 +70,7 @@ export const clay: Plugin = (reader, load, release) => {
 /** Returns the profile of the plugin that encodes the layers; undefined after an error. */
 const scalarProfile = (reader: ProfileReader): Profile | undefined => {
   const plugin = fieldOr(reader.profile, 'scalar_mds', 'jerasure')
-  const scalar = SCALARS.get(plugin)
+  const scalar = SCALAR_PLUGINS.get(plugin)
   if (scalar === undefined) {
     reader.addErrors("scalar_mds is not currently supported, use one of 'jerasure', 'isa', 'shec'")
     return undefined
@@ -93,8 +93,8 @@ const scalarProfile = (reader: ProfileReader): Profile | undefined => {
  *
  * Differs (safe): a clay erasure code profile whose sub-chunk count overflows 32 bits to 0 is refused; Ceph crashes.
  */
-const alignmentOf = (perLayer: number, layers: number, k: number, pairCode: ErasureCode): number => {
-  let parts = 1
-  for (let layer = 0; layer < layers; layer++) parts = Math.imul(parts, perLayer)
-  return Math.imul(Math.imul(parts, k), pairCode.chunkBytes(1)) >>> 0
+const alignmentOf = (chunksPerLayer: number, layers: number, k: number, pairCode: ErasureCode): number => {
+  let subChunks = 1
+  for (let layer = 0; layer < layers; layer++) subChunks = Math.imul(subChunks, chunksPerLayer)
+  return Math.imul(Math.imul(subChunks, k), pairCode.chunkBytes(1)) >>> 0
 }

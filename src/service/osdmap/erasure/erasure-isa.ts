@@ -7,16 +7,16 @@ import { codeOfTechnique, type NumericFields, type Technique } from './technique
 // The alignment of chunks: Ceph's EC_ISA_ADDRESS_ALIGNMENT.
 const ALIGNMENT_BYTES = 32
 
-const field = (numbers: NumericFields, name: string): number => numbers.get(name) ?? 0
+const numericField = (numbers: NumericFields, name: string): number => numbers.get(name) ?? 0
 
-const base = {
+const COMMON_TECHNIQUE = {
   defaults: [
     ['k', '7'],
     ['m', '3'],
   ],
   hasChunkAlignment: false,
   chunkBytes: (numbers: NumericFields, objectBytes: number) => {
-    const chunk = Math.ceil(objectBytes / field(numbers, 'k'))
+    const chunk = Math.ceil(objectBytes / numericField(numbers, 'k'))
     return Math.ceil(chunk / ALIGNMENT_BYTES) * ALIGNMENT_BYTES
   },
 } as const
@@ -25,7 +25,7 @@ const base = {
 const VANDERMONDE_MAX = { k: 32, m: 4, kWithFour: 21 } as const
 
 const vandermondeErrors = (numbers: NumericFields): readonly string[] => {
-  const [k, m] = [field(numbers, 'k'), field(numbers, 'm')]
+  const [k, m] = [numericField(numbers, 'k'), numericField(numbers, 'm')]
   return [
     ...(k > VANDERMONDE_MAX.k ? [`Vandermonde: m=${m} should be less/equal than 32 : revert to k=32`] : []),
     ...(m > VANDERMONDE_MAX.m
@@ -38,17 +38,19 @@ const vandermondeErrors = (numbers: NumericFields): readonly string[] => {
 }
 
 const TECHNIQUES: ReadonlyMap<string, Technique> = new Map<string, Technique>([
-  ['reed_sol_van', { ...base, errors: vandermondeErrors }],
-  ['cauchy', { ...base, errors: () => [] }],
+  ['reed_sol_van', { ...COMMON_TECHNIQUE, errors: vandermondeErrors }],
+  ['cauchy', { ...COMMON_TECHNIQUE, errors: () => [] }],
 ])
 
-const CODING_MAX = 32
+const CODING_CHUNKS_MAX = 32
 
 const withCodingLimit = (technique: Technique): Technique => ({
   ...technique,
   errors: (numbers) =>
-    field(numbers, 'm') > CODING_MAX
-      ? [`isa: m=${field(numbers, 'm')} should be less/equal than ${CODING_MAX} : revert to m=${CODING_MAX}`]
+    numericField(numbers, 'm') > CODING_CHUNKS_MAX
+      ? [
+          `isa: m=${numericField(numbers, 'm')} should be less/equal than ${CODING_CHUNKS_MAX} : revert to m=${CODING_CHUNKS_MAX}`,
+        ]
       : technique.errors(numbers),
 })
 

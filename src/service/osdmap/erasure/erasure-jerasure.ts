@@ -11,50 +11,55 @@ import { codeOfTechnique, type NumericFields, type Technique } from './technique
 const VECTOR_BYTES = 16
 const INT_BYTES = 4
 
-const field = (numbers: NumericFields, name: string): number => numbers.get(name) ?? 0
+const numericField = (numbers: NumericFields, name: string): number => numbers.get(name) ?? 0
 
-const padded = (bytes: number, alignment: number): number => Math.ceil(bytes / alignment) * alignment
+const roundUp = (bytes: number, alignment: number): number => Math.ceil(bytes / alignment) * alignment
 
 /** Creates a technique's function for the chunk size. A word consists of `w` packets of `packetBytes` bytes. */
 const chunkBytes =
   (packetBytes: (numbers: NumericFields) => number): Technique['chunkBytes'] =>
   (numbers, objectBytes, perChunk) => {
-    const k = field(numbers, 'k')
-    const word = field(numbers, 'w') * packetBytes(numbers)
+    const k = numericField(numbers, 'k')
+    const wordBytes = numericField(numbers, 'w') * packetBytes(numbers)
     if (perChunk) {
-      const alignment = packetBytes(numbers) === 1 ? word * VECTOR_BYTES : padded(word, VECTOR_BYTES)
-      return padded(Math.ceil(objectBytes / k), alignment)
+      const alignment =
+        packetBytes(numbers) === 1 ? wordBytes * VECTOR_BYTES : roundUp(wordBytes, VECTOR_BYTES)
+      return roundUp(Math.ceil(objectBytes / k), alignment)
     }
-    const unit = (word * INT_BYTES) % VECTOR_BYTES === 0 ? INT_BYTES : VECTOR_BYTES
-    return padded(objectBytes, k * word * unit) / k
+    const unit = (wordBytes * INT_BYTES) % VECTOR_BYTES === 0 ? INT_BYTES : VECTOR_BYTES
+    return roundUp(objectBytes, k * wordBytes * unit) / k
   }
 
-const defaults = (k: number, m: number, w: number): readonly (readonly [string, string])[] => [
+const defaultFields = (k: number, m: number, w: number): readonly (readonly [string, string])[] => [
   ['k', String(k)],
   ['m', String(m)],
   ['w', String(w)],
 ]
-const PACKET = ['packetsize', '2048'] as const
+const PACKET_SIZE_DEFAULT = ['packetsize', '2048'] as const
 
-const wordSizeErrors = (techniqueName: string, end: string, numbers: NumericFields): readonly string[] => {
-  const w = field(numbers, 'w')
+const wordSizeErrors = (
+  techniqueName: string,
+  fallbackText: string,
+  numbers: NumericFields,
+): readonly string[] => {
+  const w = numericField(numbers, 'w')
   return [8, 16, 32].includes(w)
     ? []
-    : [`${techniqueName}: w=${w} must be one of {8, 16, 32} : revert to ${end}`]
+    : [`${techniqueName}: w=${w} must be one of {8, 16, 32} : revert to ${fallbackText}`]
 }
 
 const reedSolomon: Technique = {
-  defaults: defaults(7, 3, 8),
+  defaults: defaultFields(7, 3, 8),
   hasChunkAlignment: true,
   errors: (numbers) => wordSizeErrors('ReedSolomonVandermonde', '8', numbers),
   chunkBytes: chunkBytes(() => 1),
 }
 
 const raid6: Technique = {
-  defaults: defaults(7, 2, 8),
+  defaults: defaultFields(7, 2, 8),
   hasChunkAlignment: false,
   errors: (numbers) => {
-    const m = field(numbers, 'm')
+    const m = numericField(numbers, 'm')
     return [
       ...(m === 2 ? [] : [`ReedSolomonRAID6: m=${m} must be 2 for RAID6: revert to 2`]),
       ...wordSizeErrors('ReedSolomonRAID6', '8 ', numbers),
@@ -63,26 +68,30 @@ const raid6: Technique = {
   chunkBytes: chunkBytes(() => 1),
 }
 
-const packetBytes = (numbers: NumericFields): number => field(numbers, 'packetsize')
+const packetBytes = (numbers: NumericFields): number => numericField(numbers, 'packetsize')
 
 // Differs (safe): invalid `w` and `packetsize` in a jerasure cauchy erasure code profile are refused; Ceph crashes.
-const WORD_MAX = 32
+const WORD_BITS_MAX = 32
 
 // Returns how many distinct values of a w-bit word the code needs: k + m, one for each chunk. The precomputed matrices of cauchy_good
 // for two coding chunks need only k + 1. Source: jerasure src/cauchy.c cauchy_original_coding_matrix, cbest_max_k.
 const wordValuesNeeded = (numbers: NumericFields, hasPrecomputed: boolean): number =>
-  field(numbers, 'k') + (hasPrecomputed && field(numbers, 'm') === 2 ? 1 : field(numbers, 'm'))
+  numericField(numbers, 'k') +
+  (hasPrecomputed && numericField(numbers, 'm') === 2 ? 1 : numericField(numbers, 'm'))
 
-const cauchy = (hasPrecomputed: boolean): Technique => ({
-  defaults: [...defaults(7, 3, 8), PACKET],
+const cauchyTechnique = (hasPrecomputed: boolean): Technique => ({
+  defaults: [...defaultFields(7, 3, 8), PACKET_SIZE_DEFAULT],
   hasChunkAlignment: true,
   errors: (numbers) => [
-    ...(field(numbers, 'w') >= 1 && field(numbers, 'w') <= WORD_MAX
+    ...(numericField(numbers, 'w') >= 1 && numericField(numbers, 'w') <= WORD_BITS_MAX
       ? []
-      : [`w must be between 1 and ${WORD_MAX}`]),
+      : [`w must be between 1 and ${WORD_BITS_MAX}`]),
     ...(packetBytes(numbers) >= 1 ? [] : ['packetsize must be >= 1']),
-    ...(field(numbers, 'w') >= 1 && wordValuesNeeded(numbers, hasPrecomputed) > 2 ** field(numbers, 'w')
-      ? [`w=${field(numbers, 'w')} is too small for k=${field(numbers, 'k')} and m=${field(numbers, 'm')}`]
+    ...(numericField(numbers, 'w') >= 1 &&
+    wordValuesNeeded(numbers, hasPrecomputed) > 2 ** numericField(numbers, 'w')
+      ? [
+          `w=${numericField(numbers, 'w')} is too small for k=${numericField(numbers, 'k')} and m=${numericField(numbers, 'm')}`,
+        ]
       : []),
   ],
   chunkBytes: chunkBytes(packetBytes),
@@ -93,18 +102,18 @@ const isPrime = (n: number): boolean => {
   return n > 1
 }
 
-/** Creates a technique of the liberation family. `first` returns the errors that are reported before the common ones. */
-const liberation = (
+/** Creates a technique of the liberation family. `leadingErrors` returns the errors that are reported before the common ones. */
+const liberationTechnique = (
   w: number,
   checkWordSize: (w: number) => readonly string[],
-  first: (numbers: NumericFields) => readonly string[] = () => [],
+  leadingErrors: (numbers: NumericFields) => readonly string[] = () => [],
 ): Technique => ({
-  defaults: [...defaults(2, 2, w), PACKET],
+  defaults: [...defaultFields(2, 2, w), PACKET_SIZE_DEFAULT],
   hasChunkAlignment: false,
   errors: (numbers) => {
-    const [k, width, packet] = [field(numbers, 'k'), field(numbers, 'w'), packetBytes(numbers)]
+    const [k, width, packet] = [numericField(numbers, 'k'), numericField(numbers, 'w'), packetBytes(numbers)]
     return [
-      ...first(numbers),
+      ...leadingErrors(numbers),
       ...(k > width ? [`k=${k} must be less than or equal to w=${width}`] : []),
       ...checkWordSize(width),
       ...(packet <= 0 ? [`packetsize=${packet} must be set`] : []),
@@ -124,7 +133,7 @@ const liberationWordErrors = (w: number): readonly string[] =>
   w > 2 && isPrime(w) ? [] : [`w=${w} must be greater than two and be prime`]
 
 const liber8tionErrors = (numbers: NumericFields): readonly string[] => {
-  const [m, w] = [field(numbers, 'm'), field(numbers, 'w')]
+  const [m, w] = [numericField(numbers, 'm'), numericField(numbers, 'w')]
   return [
     ...(m === 2 ? [] : [`liber8tion: m=${m} must be 2 for liber8tion: revert to 2`]),
     ...(w === 8 ? [] : [`liber8tion: w=${w} must be 8 for liber8tion: revert to 8`]),
@@ -134,11 +143,11 @@ const liber8tionErrors = (numbers: NumericFields): readonly string[] => {
 const TECHNIQUES: ReadonlyMap<string, Technique> = new Map([
   ['reed_sol_van', reedSolomon],
   ['reed_sol_r6_op', raid6],
-  ['cauchy_orig', cauchy(false)],
-  ['cauchy_good', cauchy(true)],
-  ['liberation', liberation(7, liberationWordErrors)],
-  ['blaum_roth', liberation(7, blaumRothWordErrors)],
-  ['liber8tion', liberation(8, () => [], liber8tionErrors)],
+  ['cauchy_orig', cauchyTechnique(false)],
+  ['cauchy_good', cauchyTechnique(true)],
+  ['liberation', liberationTechnique(7, liberationWordErrors)],
+  ['blaum_roth', liberationTechnique(7, blaumRothWordErrors)],
+  ['liber8tion', liberationTechnique(8, () => [], liber8tionErrors)],
 ])
 
 export const jerasure: Plugin = (reader) => {
@@ -154,10 +163,10 @@ export const jerasure: Plugin = (reader) => {
   return reader.failure(ERRNO.ENOENT)
 }
 
-/** The error if `mapping` is set and its length is not `chunks`. `repeated`: how many times the plugin has read the mapping. */
-export const mappingErrors = (mapping: string, chunks: number, repeated = 1): readonly string[] => {
-  const mapped = mapping.length * repeated
-  return mapped === 0 || mapped === chunks
+/** The error if `mapping` is set and its length is not `chunks`. `readCount`: how many times the plugin has read the mapping. */
+export const mappingErrors = (mapping: string, chunks: number, readCount = 1): readonly string[] => {
+  const mappedChunks = mapping.length * readCount
+  return mappedChunks === 0 || mappedChunks === chunks
     ? []
-    : [`mapping ${mapping} maps ${mapped} chunks instead of the expected ${chunks} and will be ignored`]
+    : [`mapping ${mapping} maps ${mappedChunks} chunks instead of the expected ${chunks} and will be ignored`]
 }

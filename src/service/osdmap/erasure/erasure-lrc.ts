@@ -10,7 +10,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { CommandReply } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import type { ErasureCode, Plugin, RuleStep } from './erasure-code.ts'
-import { layersOf, type Layer } from './lrc-layer.ts'
+import { parseLayers, type Layer } from './lrc-layer.ts'
 import { LRC_ERROR } from './lrc-error.ts'
 import { ruleStepsOf } from './lrc-rule-step.ts'
 import { CHUNKS_MAX, printProfile, type ProfileReader } from './profile-reader.ts'
@@ -18,7 +18,7 @@ import { CHUNKS_MAX, printProfile, type ProfileReader } from './profile-reader.t
 const UNSET = -1
 const GENERATED_FIELDS = ['mapping', 'layers', 'crush-steps'] as const
 
-type Refused = E.Either<CommandReply, never>
+type Refusal = E.Either<CommandReply, never>
 
 export const lrc: Plugin = (reader, load) => {
   const defaultSteps = expandKml(reader)
@@ -28,7 +28,7 @@ export const lrc: Plugin = (reader, load) => {
   reader.text('crush-device-class', '')
   const steps = ruleStepsOf(reader, defaultSteps.right)
   if (E.isLeft(steps)) return steps
-  const layers = layersOf(reader)
+  const layers = parseLayers(reader)
   if (E.isLeft(layers)) return layers
   const codes: ErasureCode[] = []
   for (const layer of layers.right) {
@@ -38,7 +38,7 @@ export const lrc: Plugin = (reader, load) => {
   }
   const mapping = profile.get('mapping')
   if (mapping === undefined)
-    return refused(
+    return failWith(
       reader,
       LRC_ERROR.MAPPING,
       `the 'mapping' profile is missing from ${printProfile(profile)}`,
@@ -52,17 +52,17 @@ export const lrc: Plugin = (reader, load) => {
   }
   reader.readRule()
   const dataChunks = mapping.split('D').length - 1
-  const [first] = codes
+  const [firstCode] = codes
   return E.right({
     profile,
     dataChunks,
     codingChunks: mapping.length - dataChunks,
-    chunkBytes: (bytes) => first?.chunkBytes(bytes) ?? 0,
+    chunkBytes: (bytes) => firstCode?.chunkBytes(bytes) ?? 0,
     ruleSteps: steps.right,
   })
 }
 
-const refused = (reader: ProfileReader, errno: number, text: string): Refused => {
+const failWith = (reader: ProfileReader, errno: number, text: string): Refusal => {
   reader.addErrors(text)
   return reader.failure(errno)
 }
@@ -71,17 +71,17 @@ const checkLayers = (
   reader: ProfileReader,
   mapping: string,
   layers: readonly Layer[],
-): Refused | undefined => {
+): Refusal | undefined => {
   const text = reader.profile.get('layers') ?? ''
   if (layers.length === 0)
-    return refused(
+    return failWith(
       reader,
       LRC_ERROR.LAYERS_COUNT,
       `layers parameter has 0 which is less than the minimum of one. ${text}`,
     )
   const mismatchedLayer = layers.find(({ chunks }) => chunks.length !== mapping.length)
   if (mismatchedLayer !== undefined)
-    return refused(
+    return failWith(
       reader,
       LRC_ERROR.MAPPING_SIZE,
       `the first element of the array at position 0 (starting from zero)  is the string '${mismatchedLayer.chunks} ` +
@@ -89,7 +89,7 @@ const checkLayers = (
         `but is ${mismatchedLayer.chunks.length} characters long instead `,
     )
   return mapping.length > CHUNKS_MAX
-    ? refused(reader, ERRNO.EINVAL, `there must be <= ${CHUNKS_MAX} chunks`)
+    ? failWith(reader, ERRNO.EINVAL, `there must be <= ${CHUNKS_MAX} chunks`)
     : undefined
 }
 
@@ -102,28 +102,28 @@ const expandKml = (reader: ProfileReader): E.Either<CommandReply, readonly RuleS
   if (numbers.every((number) => number === UNSET))
     return reader.hasErrors ? reader.failure() : E.right(DEFAULT_STEPS)
   const [k = 0, m = 0, l = 0] = numbers
-  const refuse = (errno: number, text: string): Refused =>
-    refused(reader, errno, `${text} in ${printProfile(profile)}`)
+  const refuse = (errno: number, text: string): Refusal =>
+    failWith(reader, errno, `${text} in ${printProfile(profile)}`)
   if (numbers.includes(UNSET))
     return refuse(LRC_ERROR.ALL_OR_NOTHING, 'All of k, m, l must be set or none of them')
-  const set = GENERATED_FIELDS.find((name) => profile.has(name))
-  if (set !== undefined)
-    return refuse(LRC_ERROR.GENERATED, `The ${set} parameter cannot be set when k, m, l are set`)
+  const conflictingField = GENERATED_FIELDS.find((name) => profile.has(name))
+  if (conflictingField !== undefined)
+    return refuse(LRC_ERROR.GENERATED, `The ${conflictingField} parameter cannot be set when k, m, l are set`)
   if (l === 0 || (k + m) % l !== 0) return refuse(LRC_ERROR.K_M_MODULO, 'k + m must be a multiple of l')
   const groups = (k + m) / l
   if (k % groups !== 0) return refuse(LRC_ERROR.K_MODULO, 'k must be a multiple of (k + m) / l')
   if (m % groups !== 0) return refuse(LRC_ERROR.M_MODULO, 'm must be a multiple of (k + m) / l')
   // Differs (safe): negative and huge numbers in an lrc erasure code profile are refused; Ceph crashes or exhausts memory.
   if (k < 0 || m < 0 || k + m + groups > CHUNKS_MAX)
-    return refused(reader, ERRNO.EINVAL, `k, m and l must make <= ${CHUNKS_MAX} chunks`)
+    return failWith(reader, ERRNO.EINVAL, `k, m and l must make <= ${CHUNKS_MAX} chunks`)
   if (reader.hasErrors) return reader.failure()
   const shape = { k: k / groups, m: m / groups, l, groups: Math.max(0, groups) }
-  profile.set('mapping', chunksOfAll(shape, '_'))
+  profile.set('mapping', globalLayerChunks(shape, '_'))
   profile.set('layers', generatedLayers(shape))
   return E.right(generatedSteps(reader, l, groups))
 }
 
-interface Shape {
+interface GroupShape {
   /** Data and coding chunks of each group, without its local repair chunk. */
   readonly k: number
   readonly m: number
@@ -131,15 +131,15 @@ interface Shape {
   readonly groups: number
 }
 
-const chunksOfAll = ({ k, m, groups }: Shape, coding: string): string =>
+const globalLayerChunks = ({ k, m, groups }: GroupShape, coding: string): string =>
   Array.from({ length: groups }, () => `${'D'.repeat(k)}${coding.repeat(m)}_`).join('')
 
 // Generates the `layers` field: one layer over all chunks, then one layer for each group.
-const generatedLayers = (shape: Shape): string => {
+const generatedLayers = (shape: GroupShape): string => {
   const groups = Array.from({ length: shape.groups }, (_, i) => i)
   const layerOf = (group: number): string =>
     groups.map((i) => (i === group ? `${'D'.repeat(shape.l)}c` : '_'.repeat(shape.l + 1))).join('')
-  return JSON.stringify([chunksOfAll(shape, 'c'), ...groups.map(layerOf)].map((chunks) => [chunks, '']))
+  return JSON.stringify([globalLayerChunks(shape, 'c'), ...groups.map(layerOf)].map((chunks) => [chunks, '']))
 }
 
 const generatedSteps = ({ profile }: ProfileReader, l: number, groups: number): readonly RuleStep[] => {

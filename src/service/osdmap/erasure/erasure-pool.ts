@@ -7,12 +7,12 @@ import { parseSize } from '../../../config/parse-number.ts'
 import type { CommandReply, ServicePendings, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
-import { DEFAULT_PROFILE, profileNamed } from './default-profile.ts'
-import { erasureCodeOf, erasureRule } from './erasure-rule.ts'
+import { DEFAULT_PROFILE, profileNameOf } from './default-profile.ts'
+import { erasureCodeOf, ensureErasureRule } from './erasure-rule.ts'
 import type { NewPoolRequest } from '../pool/new-pool.ts'
 import type { OsdmapPending } from '../state.ts'
 
-export interface ErasureShape {
+export interface ErasurePoolSettings {
   readonly profileName: string
   readonly crushRule: number
   readonly size: number
@@ -23,21 +23,21 @@ export interface ErasureShape {
 const U32_MAX = 0xffffffff
 
 /** Returns the pool's settings, an error reply, or `first`: a change that creates the pool's CRUSH rule and must be committed first. */
-export const erasureShape = (
+export const computeErasureSettings = (
   context: Context,
   pendings: ServicePendings,
   { pool, erasure_code_profile: requestedProfile, rule = '' }: NewPoolRequest,
-): E.Either<CommandReply | { readonly first: OsdmapPending }, ErasureShape> => {
-  const profileName = profileNamed(requestedProfile)
+): E.Either<CommandReply | { readonly first: OsdmapPending }, ErasurePoolSettings> => {
+  const profileName = profileNameOf(requestedProfile)
   const ruleName = rule !== '' ? rule : profileName === DEFAULT_PROFILE ? 'erasure-code' : pool
-  const ruleResult = erasureRule(context, pendings, ruleName, profileName)
+  const ruleResult = ensureErasureRule(context, pendings, ruleName, profileName)
   if (E.isLeft(ruleResult)) return ruleResult
   if (ruleResult.right.existed !== 'committed') return E.left({ first: ruleResult.right.osdmap })
   if (context.committed.osdmap.map.stretchMode.enabled)
     return E.left(failed(ERRNO.EINVAL, 'prepare_pool_size: we are in stretch mode; cannot create EC pools!'))
-  const loaded = erasureCodeOf(context, profileName)
-  if (E.isLeft(loaded)) return loaded
-  const { profile, dataChunks, codingChunks, chunkBytes } = loaded.right
+  const erasureCode = erasureCodeOf(context, profileName)
+  if (E.isLeft(erasureCode)) return erasureCode
+  const { profile, dataChunks, codingChunks, chunkBytes } = erasureCode.right
   // Differs (safe): `osd pool create` refuses an erasure-coded pool whose profile has no coding chunks; Ceph crashes.
   if (codingChunks < 1) return E.left(failed(ERRNO.EINVAL, `profile ${profileName} has no coding chunks`))
   const stripeUnitText = profile.get('stripe_unit')

@@ -21,9 +21,9 @@ import { SINCE } from '../../../map/release-rule.ts'
 import type { CommandReply, ServicePendings, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
-import { crushDraft, NAME_IS_EMPTY, refuseUnstorable, withCrush } from '../crush/crush-change.ts'
-import { clientsTooOld } from '../crush/client-support.ts'
-import { refuseMoreRules, ruleIdOfName, type RuleStart, ruleStart } from '../crush/crush-rule-start.ts'
+import { crushDraft, EMPTY_NAME_REPLY, refuseUnstorable, withCrush } from '../crush/crush-change.ts'
+import { checkClientCompat } from '../crush/client-support.ts'
+import { refuseMoreRules, ruleIdOfName, type RuleStart, parseRuleStart } from '../crush/crush-rule-start.ts'
 import { type ErasureCode, loadErasureCode } from './erasure-code.ts'
 import { printProfile } from './profile-reader.ts'
 import type { OsdmapPending } from '../state.ts'
@@ -51,22 +51,26 @@ interface NewRule {
 }
 
 /** Returns the rule `name`, and creates it from the profile if it does not exist. */
-export const erasureRule = (
+export const ensureErasureRule = (
   context: Context,
   pendings: ServicePendings,
   name: string,
   profileName: string,
 ): E.Either<CommandReply, NewRule> => {
-  if (name === '') return E.left(NAME_IS_EMPTY)
+  if (name === '') return E.left(EMPTY_NAME_REPLY)
   const { osdmap } = pendings
   const { crush } = context.committed.osdmap.map
-  const committed = ruleIdOfName(crush, name)
-  if (committed !== undefined)
-    return E.right({ id: crush.rules[committed]?.ruleset ?? committed, osdmap, existed: 'committed' })
+  const committedRuleId = ruleIdOfName(crush, name)
+  if (committedRuleId !== undefined)
+    return E.right({
+      id: crush.rules[committedRuleId]?.ruleset ?? committedRuleId,
+      osdmap,
+      existed: 'committed',
+    })
   const draft = crushDraft(context, pendings)
-  const pending = ruleIdOfName(draft, name)
-  if (pending !== undefined)
-    return E.right({ id: draft.rules[pending]?.ruleset ?? pending, osdmap, existed: 'pending' })
+  const pendingRuleId = ruleIdOfName(draft, name)
+  if (pendingRuleId !== undefined)
+    return E.right({ id: draft.rules[pendingRuleId]?.ruleset ?? pendingRuleId, osdmap, existed: 'pending' })
   const code = erasureCodeOf(context, profileName)
   if (E.isLeft(code)) return code
   const { dataChunks, codingChunks } = code.right
@@ -77,7 +81,7 @@ export const erasureRule = (
     const rule = draft.rules[ruleId]
     const refusal =
       refuseUnstorable(draft) ??
-      (rule !== undefined && isMsrRule(rule) ? clientsTooOld(context, pendings, draft.done()) : undefined)
+      (rule !== undefined && isMsrRule(rule) ? checkClientCompat(context, pendings, draft.done()) : undefined)
     return refusal === undefined
       ? E.right({ id: ruleId, osdmap: withCrush(osdmap, draft), existed: undefined })
       : E.left(refusal)
@@ -92,17 +96,17 @@ const addErasureRule = (
   hasDomainCounts: boolean,
 ): E.Either<CommandReply, number> => {
   const rootArgs = { root: profile.get('crush-root') ?? '', class: profile.get('crush-device-class') ?? '' }
-  const shape = { name, poolType: POOL_TYPE.erasure, sizes }
+  const commonFields = { name, poolType: POOL_TYPE.erasure, sizes }
   if (ruleSteps !== undefined) {
-    const full = refuseMoreRules(draft)
-    if (full !== undefined) return E.left(full)
+    const noRoomReply = refuseMoreRules(draft)
+    if (noRoomReply !== undefined) return E.left(noRoomReply)
     const root = rootOf(draft, rootArgs)
     if (E.isLeft(root)) return root
     const unknownTypeStep = ruleSteps.find(({ type }) => typeIdOfName(draft, type) === undefined)
     if (unknownTypeStep !== undefined)
       return E.left(failed(ERRNO.EINVAL, `unknown crush type ${unknownTypeStep.type}`))
     const choose = ruleSteps.map((step) => ({ ...step, type: typeIdOfName(draft, step.type) ?? 0 }))
-    return E.right(addMultiStepRule(draft, { ...shape, root: root.right, choose }))
+    return E.right(addMultiStepRule(draft, { ...commonFields, root: root.right, choose }))
   }
   const type = profile.get('crush-failure-domain') ?? ''
   const [domains = 0, devicesInEach = 0] = DOMAIN_COUNTS.map((count) =>
@@ -112,11 +116,11 @@ const addErasureRule = (
     return E.left(
       failed(ERRNO.EINVAL, `${DOMAIN_COUNTS[0]} ${domains} must be >= 1 if ${DOMAIN_COUNTS[1]} specified`),
     )
-  const start = ruleStart(draft, { ...rootArgs, type, mode: 'indep' })
+  const start = parseRuleStart(draft, { ...rootArgs, type, mode: 'indep' })
   return E.map((rule: RuleStart) =>
     devicesInEach > 1
       ? addMsrRule(draft, { name, ...rule, domains, devicesInEach })
-      : addSimpleRule(draft, { ...shape, ...rule, count: Math.max(0, domains) }),
+      : addSimpleRule(draft, { ...commonFields, ...rule, count: Math.max(0, domains) }),
   )(start)
 }
 
@@ -124,7 +128,7 @@ const addErasureRule = (
 export const DOMAIN_COUNTS = ['crush-num-failure-domains', 'crush-osds-per-failure-domain'] as const
 
 const typeIdOfName = ({ typeNames }: CrushDraft, name: string): number | undefined =>
-  [...typeNames].find(([, known]) => known === name)?.[0]
+  [...typeNames].find(([, candidate]) => candidate === name)?.[0]
 
 // Resolves the root of an lrc rule. That plugin has its own error messages for a missing root or class.
 const rootOf = (

@@ -26,8 +26,8 @@ export const shec: Plugin = (reader) => {
   }
   const chunks = chunksOf(profile)
   if (chunks === undefined) return reader.failure()
-  const word = numberOf(profile, 'w') ?? DEFAULTS.w
-  const alignment = chunks.k * (WORD_SIZES.includes(word) ? word : DEFAULTS.w) * INT_BYTES
+  const wordBits = numberOf(profile, 'w') ?? DEFAULTS.w
+  const alignment = chunks.k * (WORD_SIZES.includes(wordBits) ? wordBits : DEFAULTS.w) * INT_BYTES
   reader.readRule()
   return E.right({
     profile,
@@ -47,6 +47,6 @@ const chunksOf = (profile: Profile): { readonly k: number; readonly m: number } 
   if (['k', 'm', 'c'].every((name) => !profile.has(name))) return DEFAULTS
   const [k, m, c] = ['k', 'm', 'c'].map((name) => numberOf(profile, name))
   if (k === undefined || m === undefined || c === undefined) return undefined
-  const fits = c > 0 && c <= m && m <= k && k <= LIMITS.dataChunks && k + m <= LIMITS.chunks
-  return fits ? { k, m } : undefined
+  const isValid = c > 0 && c <= m && m <= k && k <= LIMITS.dataChunks && k + m <= LIMITS.chunks
+  return isValid ? { k, m } : undefined
 }

@@ -17,21 +17,21 @@ export interface Layer {
   readonly profile: Profile
 }
 
-export const layersOf = (reader: ProfileReader): E.Either<CommandReply, readonly Layer[]> => {
-  const refused = (errno: number, text: string): E.Either<CommandReply, never> => {
+export const parseLayers = (reader: ProfileReader): E.Either<CommandReply, readonly Layer[]> => {
+  const failWith = (errno: number, text: string): E.Either<CommandReply, never> => {
     reader.addErrors(text)
     return reader.failure(errno)
   }
   const text = reader.profile.get('layers')
   if (text === undefined)
-    return refused(LRC_ERROR.DESCRIPTION, `could not find 'layers' in ${printProfile(reader.profile)}`)
-  const list = listOf(reader, 'layers', text)
+    return failWith(LRC_ERROR.DESCRIPTION, `could not find 'layers' in ${printProfile(reader.profile)}`)
+  const list = parseArrayField(reader, 'layers', text)
   if (E.isLeft(list)) return list
   const layers: Layer[] = []
   for (const [position, entry] of list.right.entries()) {
     const type = spiritType(entry)
     if (!isArray(entry))
-      return refused(
+      return failWith(
         LRC_ERROR.ARRAY,
         `each element of the array ${text} must be a JSON array but ${writeSpiritJson(entry)} ` +
           `at position ${position} is of type ${type} instead`,
@@ -41,18 +41,19 @@ export const layersOf = (reader: ProfileReader): E.Either<CommandReply, readonly
     const typeErrorText = (which: string, value: SpiritJson, expected: string): string =>
       `the ${which} element of the entry ${writeSpiritJson(value)} (first is zero) ${position} in ${text} ` +
       `is of type ${spiritType(value)} instead of ${expected}`
-    if (typeof chunks !== 'string') return refused(LRC_ERROR.STRING, typeErrorText('first', chunks, 'string'))
+    if (typeof chunks !== 'string')
+      return failWith(LRC_ERROR.STRING, typeErrorText('first', chunks, 'string'))
     if (typeof options !== 'string' && !isObject(options))
-      return refused(LRC_ERROR.CONFIG_OPTIONS, typeErrorText('second', options, 'string or object'))
+      return failWith(LRC_ERROR.CONFIG_OPTIONS, typeErrorText('second', options, 'string or object'))
     const profile = typeof options === 'string' ? profileOfText(options) : profileOfObject(options)
-    if (E.isLeft(profile)) return refused(ERRNO.EINVAL, profile.left)
+    if (E.isLeft(profile)) return failWith(ERRNO.EINVAL, profile.left)
     layers.push({ chunks, profile: withLayerDefaults(profile.right, chunks) })
   }
   return E.right(layers)
 }
 
 /** Parses a profile field that must be a JSON array. */
-export const listOf = (
+export const parseArrayField = (
   reader: ProfileReader,
   name: string,
   text: string,

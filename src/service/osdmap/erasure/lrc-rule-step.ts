@@ -7,18 +7,18 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { CommandReply } from '../../contract.ts'
 import type { RuleStep } from './erasure-code.ts'
 import { LRC_ERROR } from './lrc-error.ts'
-import { listOf } from './lrc-layer.ts'
+import { parseArrayField } from './lrc-layer.ts'
 import type { ProfileReader } from './profile-reader.ts'
 import { isArray, type SpiritJson, spiritType, writeSpiritJson } from './spirit-json.ts'
 
-/** Returns the steps that the profile specifies, or `otherwise` if it has none. */
+/** Returns the steps that the profile specifies, or `defaultSteps` if it has none. */
 export const ruleStepsOf = (
   reader: ProfileReader,
-  otherwise: readonly RuleStep[],
+  defaultSteps: readonly RuleStep[],
 ): E.Either<CommandReply, readonly RuleStep[]> => {
   const text = reader.profile.get('crush-steps')
-  if (text === undefined) return E.right(otherwise)
-  const list = listOf(reader, 'crush-steps', text)
+  if (text === undefined) return E.right(defaultSteps)
+  const list = parseArrayField(reader, 'crush-steps', text)
   if (E.isLeft(list)) return list
   const steps: RuleStep[] = []
   for (const [position, entry] of list.right.entries()) {
@@ -36,7 +36,7 @@ export const ruleStepsOf = (
   return E.right(steps)
 }
 
-const PARTS = [
+const STEP_ELEMENTS = [
   { type: 'string', name: 'string', errno: LRC_ERROR.RULE_OP },
   { type: 'string', name: 'string', errno: LRC_ERROR.RULE_TYPE },
   { type: 'bigint', name: 'int', errno: LRC_ERROR.RULE_N },
@@ -47,7 +47,7 @@ const ruleStepOf = (
   text: string,
   entry: readonly SpiritJson[],
 ): E.Either<CommandReply, RuleStep> => {
-  for (const [i, { type, name, errno }] of PARTS.entries()) {
+  for (const [i, { type, name, errno }] of STEP_ELEMENTS.entries()) {
     const value = entry[i]
     if (value === undefined || typeof value === type) continue
     reader.addErrors(

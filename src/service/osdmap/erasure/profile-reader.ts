@@ -31,8 +31,8 @@ export class ProfileReader {
   }
 
   text(name: string, fallback: string): string {
-    const given = this.profile.get(name) ?? ''
-    const value = given === '' ? fallback : given
+    const givenValue = this.profile.get(name) ?? ''
+    const value = givenValue === '' ? fallback : givenValue
     this.profile.set(name, value)
     return value
   }
@@ -42,8 +42,8 @@ export class ProfileReader {
     const number = parseInteger(text)
     if (E.isRight(number) && BigInt.asIntN(INT_BITS, number.right) === number.right)
       return Number(number.right)
-    const why = E.isLeft(number) ? number.left : `The option value '${text}' seems to be invalid`
-    this.addErrors(`could not convert ${name}=${text} to int because ${why}, set to default ${fallback}`)
+    const reason = E.isLeft(number) ? number.left : `The option value '${text}' seems to be invalid`
+    this.addErrors(`could not convert ${name}=${text} to int because ${reason}, set to default ${fallback}`)
     return Number(fallback)
   }
 

@@ -27,17 +27,17 @@ export const spiritType = (value: SpiritJson): number => {
 }
 
 export const writeSpiritJson = (value: SpiritJson): string => {
-  if (typeof value === 'string') return quoted(value)
-  if (typeof value === 'number') return value.toPrecision(DIGITS)
+  if (typeof value === 'string') return quoteString(value)
+  if (typeof value === 'number') return value.toPrecision(FLOAT_DIGITS)
   if (value === null || typeof value !== 'object') return String(value)
   if (isArray(value)) return `[${value.map(writeSpiritJson).join(',')}]`
   const pairs = sortedEntries(value, byBytes)
-  return `{${pairs.map(([name, inner]) => `${quoted(name)}:${writeSpiritJson(inner)}`).join(',')}}`
+  return `{${pairs.map(([name, inner]) => `${quoteString(name)}:${writeSpiritJson(inner)}`).join(',')}}`
 }
 
 export const isArray = (value: SpiritJson): value is readonly SpiritJson[] => Array.isArray(value)
 
-const DIGITS = 17
+const FLOAT_DIGITS = 17
 const DEPTH_MAX = 100
 const TAB_COLUMNS = 4
 const INT64_MIN = -(1n << 63n)
@@ -52,22 +52,22 @@ const ESCAPES: ReadonlyMap<string, string> = new Map([
   ['\r', 'r'],
   ['\t', 't'],
 ])
-const ESCAPED: ReadonlyMap<string, string> = new Map([
+const UNESCAPES: ReadonlyMap<string, string> = new Map([
   ...[...ESCAPES].map(([char, letter]) => [letter, char] as const),
   ['/', '/'],
 ])
 
-const quoted = (text: string): string =>
+const quoteString = (text: string): string =>
   `"${text.replace(/["\\]|[^ -~]/g, (char) => {
     const letter = ESCAPES.get(char)
     const code = char.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')
     return letter === undefined ? `\\u${code}` : `\\${letter}`
   })}"`
 
-const unquoted = (text: string): string =>
+const unquoteString = (text: string): string =>
   text.slice(1, -1).replace(/\\(?:x([0-9a-f]{2})|u([0-9a-f]{4})|([^]))/gi, (_, ...found) => {
     const [byte, unit, char] = found as readonly (string | undefined)[]
-    if (char !== undefined) return ESCAPED.get(char) ?? ''
+    if (char !== undefined) return UNESCAPES.get(char) ?? ''
     const code = Number.parseInt(byte ?? unit ?? '', 16)
     return byte === undefined
       ? Buffer.from(String.fromCharCode(code)).toString('latin1')
@@ -87,11 +87,11 @@ class Parser {
   /** Records a syntax error at the current position. */
   fail(reason: string): null {
     this.match(/\s*/y)
-    const before = this.text.slice(0, this.at).split('\n')
+    const precedingLines = this.text.slice(0, this.at).split('\n')
     let column = 1
-    for (const char of before.at(-1) ?? '')
+    for (const char of precedingLines.at(-1) ?? '')
       column += char === '\t' ? TAB_COLUMNS - ((column - 1) % TAB_COLUMNS) : 1
-    this.failure ??= `line ${before.length}, column ${column} : ${reason}`
+    this.failure ??= `line ${precedingLines.length}, column ${column} : ${reason}`
     return null
   }
 
@@ -116,36 +116,36 @@ class Parser {
     if (scalar !== undefined) return scalar
     if (this.acceptChar('{')) return this.object(depth)
     if (this.acceptChar('[')) return this.array(depth)
-    const word = this.match(/true|false|null/y)
-    return word === undefined ? undefined : word === 'null' ? null : word === 'true'
+    const keyword = this.match(/true|false|null/y)
+    return keyword === undefined ? undefined : keyword === 'null' ? null : keyword === 'true'
   }
 
   private string(): string | undefined {
     this.match(/\s*/y)
     const found = this.match(/"(?:\\[^]|[^"\\])*"/y)
-    return found === undefined ? undefined : unquoted(found)
+    return found === undefined ? undefined : unquoteString(found)
   }
 
   private number(): number | bigint | undefined {
-    const real = this.match(/[+-]?(?:\d+\.\d*|\.\d+)(?:[eE][+-]?\d+)?/y)
-    if (real !== undefined) return Number(real)
+    const floatText = this.match(/[+-]?(?:\d+\.\d*|\.\d+)(?:[eE][+-]?\d+)?/y)
+    if (floatText !== undefined) return Number(floatText)
     const from = this.at
-    const whole = this.match(/[+-]?\d+/y)
-    if (whole === undefined) return undefined
-    const number = BigInt(whole.replace(/^\+/, ''))
+    const integerText = this.match(/[+-]?\d+/y)
+    if (integerText === undefined) return undefined
+    const number = BigInt(integerText.replace(/^\+/, ''))
     if (number >= INT64_MIN && number <= UINT64_MAX) return number
     this.at = from
     return undefined
   }
 
   private array(depth: number): readonly SpiritJson[] {
-    const values = this.separated(() => this.value(depth + 1))
+    const values = this.parseCommaSeparated(() => this.value(depth + 1))
     if (this.failure === undefined && !this.acceptChar(']')) this.fail('not an array')
     return values
   }
 
   private object(depth: number): ReadonlyMap<string, SpiritJson> {
-    const pairs = this.separated(() => {
+    const pairs = this.parseCommaSeparated(() => {
       const name = this.string()
       if (name === undefined) return undefined
       if (!this.acceptChar(':')) this.fail('no colon in pair')
@@ -155,7 +155,7 @@ class Parser {
     return new Map(pairs)
   }
 
-  private separated<A>(next: () => A | undefined): readonly A[] {
+  private parseCommaSeparated<A>(next: () => A | undefined): readonly A[] {
     const items: A[] = []
     let item = next()
     if (item === undefined) return items

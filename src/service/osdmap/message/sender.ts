@@ -35,24 +35,24 @@ export const isKnownSender = (map: OsdMap, osd: number, { session }: Pick<Reques
 type Replied = Extract<QueryResult, { readonly _tag: 'Replied' }>
 
 /** Replies to the request with the maps from epoch `since` on. */
-export const repliedWithMaps = (
+export const replyWithMaps = (
   request: Request,
   since: number,
-  more: readonly ServiceEffect[] = [],
-): Replied => ({ _tag: 'Replied', effects: [...more, { _tag: 'SendOsdmaps', request, since }] })
+  extraEffects: readonly ServiceEffect[] = [],
+): Replied => ({ _tag: 'Replied', effects: [...extraEffects, { _tag: 'SendOsdmaps', request, since }] })
 
 /** Proposes the pending changes; after the commit the sender gets the maps from `since` on. */
-export const proposedWithMaps = (
+export const proposeWithMaps = (
   request: Request,
   pendings: Extract<UpdateResult, { readonly _tag: 'Prepared' }>['pendings'],
   since: number,
   effects: readonly ServiceEffect[] = [],
-  more: readonly ServiceEffect[] = [],
+  extraEffects: readonly ServiceEffect[] = [],
 ): UpdateResult => ({
   _tag: 'Prepared',
   pendings,
   effects,
-  afterCommit: [...more, { _tag: 'SendOsdmaps', request, since }],
+  afterCommit: [...extraEffects, { _tag: 'SendOsdmaps', request, since }],
 })
 
 /** Whether `fsid` is this cluster's fsid. */

@@ -31,7 +31,7 @@ interface OsdChange {
 }
 
 /** What a command does to one OSD. */
-interface Outcome {
+interface OsdOutcome {
   readonly change?: OsdChange
   /** The whole pending state including this OSD's change; used for changes that OsdChange cannot express. */
   readonly pending?: OsdmapPending
@@ -51,23 +51,23 @@ interface OsdStepInput<Args> {
   readonly followsChange: boolean
 }
 
-interface Ids {
+interface IdArgs {
   readonly ids: readonly string[]
 }
 
-/** Creates an update handler that applies `action` to each listed OSD; `all` returns the OSDs that a wildcard such as `any` stands for. */
+/** Creates an update handler that applies `action` to each listed OSD; `wildcardOsds` returns the OSDs that a wildcard such as `any` stands for. */
 export const forEachOsd =
-  <Args extends Ids = Ids>(
-    action: (pending: OsdmapPending, osd: number, input: OsdStepInput<Args>) => Outcome,
-    all: (map: OsdMap) => readonly number[] = osdIds,
+  <Args extends IdArgs = IdArgs>(
+    action: (pending: OsdmapPending, osd: number, input: OsdStepInput<Args>) => OsdOutcome,
+    wildcardOsds: (map: OsdMap) => readonly number[] = osdIds,
   ) =>
   (context: Context, pendings: ServicePendings, request: Request, { args }: Command<Args>): UpdateResult => {
     const { map } = context.committed.osdmap
     const isAll = isEveryOsd(args.ids)
-    const items = isAll ? all(map).map(String) : args.ids
+    const items = isAll ? wildcardOsds(map).map(String) : args.ids
     let pending = pendings.osdmap
     const changes = new Map<number, OsdChange>()
-    let changed = false
+    let hasChanged = false
     let code = 0
     const texts: string[] = []
     const effects: ServiceEffect[] = []
@@ -82,17 +82,17 @@ export const forEachOsd =
         texts.push(`osd.${osd.right} does not exist. `)
         continue
       }
-      const outcome = action(pending, osd.right, { context, request, args, followsChange: changed })
+      const outcome = action(pending, osd.right, { context, request, args, followsChange: hasChanged })
       if (outcome.isAlwaysReported || !isAll) texts.push(outcome.text)
       if (outcome.errno !== undefined) code = -outcome.errno
       if (outcome.log !== undefined) effects.push(clusterLog('info', outcome.log))
       if (outcome.change !== undefined) changes.set(osd.right, outcome.change)
       pending = outcome.pending ?? pending
-      changed ||= outcome.change !== undefined || outcome.pending !== undefined
+      hasChanged ||= outcome.change !== undefined || outcome.pending !== undefined
     }
     pending = withChanges(map, pending, changes)
     const reply = replyOf(code, texts.join(''))
-    return changed ? prepared(request, { osdmap: pending }, reply, { effects }) : replied(request, reply)
+    return hasChanged ? prepared(request, { osdmap: pending }, reply, { effects }) : replied(request, reply)
   }
 
 const replyOf = (code: number, text: string): CommandReply => ({

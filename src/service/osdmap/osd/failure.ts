@@ -56,10 +56,13 @@ const graceOf = (
   const { options } = context
   const grace = options.int('osd_heartbeat_grace')
   if (!options.bool('mon_osd_adjust_heartbeat_grace')) return grace
-  const perSecond = Math.log(0.5) / options.int('mon_osd_laggy_halflife')
+  const decayPerSecond = Math.log(0.5) / options.int('mon_osd_laggy_halflife')
   const lagAllowance = ({ laggyIntervalSec, laggyProbability }: OsdXinfo, ageSec: number): number =>
-    Math.exp(ageSec * perSecond) * laggyIntervalSec * laggyProbability
+    Math.exp(ageSec * decayPerSecond) * laggyIntervalSec * laggyProbability
   const ageOf = ({ downStamp }: OsdXinfo): number => context.now / 1000 - downStamp.sec
-  const peers = reporters.reduce((sum, reporter) => sum + lagAllowance(reporter, ageOf(reporter)), 0)
-  return grace + lagAllowance(xinfo, failedForSec) + peers / Math.max(1, reporters.length)
+  const reporterAllowance = reporters.reduce(
+    (sum, reporter) => sum + lagAllowance(reporter, ageOf(reporter)),
+    0,
+  )
+  return grace + lagAllowance(xinfo, failedForSec) + reporterAllowance / Math.max(1, reporters.length)
 }

@@ -16,12 +16,12 @@ import {
   type OsdMap,
 } from '../../../map/osd-map/osd-map.ts'
 
-type Ban = 'NOUP' | 'NODOWN' | 'NOIN' | 'NOOUT'
+type BlockingFlag = 'NOUP' | 'NODOWN' | 'NOIN' | 'NOOUT'
 
 /** Whether the flag is set on the whole map, on the OSD's device class, on a bucket above the OSD, or on the OSD itself. */
-const isBanned = (map: OsdMap, osd: number, ban: Ban): boolean => {
-  if ((map.flags & OSDMAP_FLAG[ban]) !== 0) return true
-  const bit = OSD_STATE[ban]
+const hasBlockingFlag = (map: OsdMap, osd: number, flag: BlockingFlag): boolean => {
+  if ((map.flags & OSDMAP_FLAG[flag]) !== 0) return true
+  const bit = OSD_STATE[flag]
   if (((map.osds[osd]?.state ?? 0) & bit) !== 0) return true
   const deviceClass = map.crush.deviceClasses.get(osd)
   if (deviceClass !== undefined && ((map.deviceClassFlags.get(deviceClass) ?? 0) & bit) !== 0) return true
@@ -33,8 +33,8 @@ const isBanned = (map: OsdMap, osd: number, ban: Ban): boolean => {
   )
 }
 
-export const canMarkUp = (map: OsdMap, osd: number): boolean => !isBanned(map, osd, 'NOUP')
-export const canMarkIn = (map: OsdMap, osd: number): boolean => !isBanned(map, osd, 'NOIN')
+export const canMarkUp = (map: OsdMap, osd: number): boolean => !hasBlockingFlag(map, osd, 'NOUP')
+export const canMarkIn = (map: OsdMap, osd: number): boolean => !hasBlockingFlag(map, osd, 'NOIN')
 
 // The number of OSDs that each `newState` marks down. It is cached because, once no more OSDs may go down, every further failure report
 // counts the same pending states.
@@ -60,19 +60,24 @@ export const countGoingOut = (map: OsdMap, { newWeight }: Incremental): number =
 
 /** Whether the OSD may be marked down: `nodown` does not apply, and enough OSDs stay up when `goingDown` others go down. */
 export const canMarkDown = (options: OptionsView, map: OsdMap, goingDown: number, osd: number): boolean => {
-  if (isBanned(map, osd, 'NODOWN')) return false
+  if (hasBlockingFlag(map, osd, 'NODOWN')) return false
   const count = countOsds(map)
   return count > 0 && (countUpOsds(map) - goingDown) / count >= options.float('mon_osd_min_up_ratio')
 }
 
 /** Like `canMarkDown`, given the OSDs that `inc` already marks down. They are counted exactly only if a cheap upper bound fails. */
-export const canMarkDownToo = (options: OptionsView, map: OsdMap, inc: Incremental, osd: number): boolean =>
+export const canMarkDownWithPending = (
+  options: OptionsView,
+  map: OsdMap,
+  inc: Incremental,
+  osd: number,
+): boolean =>
   canMarkDown(options, map, inc.newState.size, osd) ||
   canMarkDown(options, map, countGoingDown(map, inc), osd)
 
 /** Whether the OSD may be marked out: `noout` does not apply, and enough OSDs stay in when `goingOut` others go out. */
 export const canMarkOut = (options: OptionsView, map: OsdMap, goingOut: number, osd: number): boolean => {
-  if (isBanned(map, osd, 'NOOUT')) return false
+  if (hasBlockingFlag(map, osd, 'NOOUT')) return false
   const count = countOsds(map)
   return count > 0 && (countInOsds(map) - goingOut) / count >= options.float('mon_osd_min_in_ratio')
 }

@@ -13,11 +13,11 @@ import { decodeFrom, Reader } from '../../../codec/reader.ts'
 import { releaseOfName } from '../../../codec/type/release.ts'
 import { decodeStringMap, type StringMap } from '../../../codec/type/string-map.ts'
 import { osdIds, osdIsUp } from '../../../map/osd-map/osd-map.ts'
-import { eachInRange, type StoreWork } from '../../../store/long-range.ts'
+import { forEachInRange, type StoreWork } from '../../../store/long-range.ts'
 import type { Context } from '../../contract.ts'
 import { countMetadata } from '../../count-metadata.ts'
 
-const PREFIX = 'osd_metadata'
+const METADATA_PREFIX = 'osd_metadata'
 const NO_FIELDS: StringMap = new Map()
 
 const fieldsOf = (bytes: Buffer): StringMap | undefined => {
@@ -27,7 +27,7 @@ const fieldsOf = (bytes: Buffer): StringMap | undefined => {
 
 /** Metadata of one OSD; undefined when it has never booted or the stored value cannot be decoded. */
 export const metadataOfOsd = (context: Context, osd: number): StringMap | undefined => {
-  const bytes = context.store.get(PREFIX, osd.toString())
+  const bytes = context.store.get(METADATA_PREFIX, osd.toString())
   return bytes && fieldsOf(bytes)
 }
 
@@ -37,11 +37,12 @@ export function* storedMetadata(
   key: string,
   names: readonly string[],
 ): Generator<readonly [key: string, fields: () => StringMap | undefined]> {
-  for (const [osd, bytes] of store.range(PREFIX, key)) yield [osd, () => someFieldsOf(bytes, names)]
+  for (const [osd, bytes] of store.range(METADATA_PREFIX, key))
+    yield [osd, () => decodeSelectedFields(bytes, names)]
 }
 
 // Decodes only the fields in `names`, because skipping a field is much faster than decoding it.
-const someFieldsOf = (bytes: Buffer, names: readonly string[]): StringMap | undefined => {
+const decodeSelectedFields = (bytes: Buffer, names: readonly string[]): StringMap | undefined => {
   const fields = new Map<string, string>()
   const r = new Reader(bytes)
   for (let left = r.count(); left > 0; left--) {
@@ -57,12 +58,15 @@ function* readAllMetadata<A>(
   { committed }: Context,
   read: (bytes: Buffer) => A,
 ): StoreWork<readonly (readonly [osd: number, read: A | undefined])[]> {
-  const found = new Map<string, A>()
-  yield* eachInRange(
-    (store, from) => store.range(PREFIX, from),
-    (key, bytes) => found.set(key, read(bytes)),
+  const resultsByKey = new Map<string, A>()
+  yield* forEachInRange(
+    (store, from) => store.range(METADATA_PREFIX, from),
+    (key, bytes) => resultsByKey.set(key, read(bytes)),
   )
-  return yield* mapItems(osdIds(committed.osdmap.map), (osd) => [osd, found.get(osd.toString())] as const)
+  return yield* mapItems(
+    osdIds(committed.osdmap.map),
+    (osd) => [osd, resultsByKey.get(osd.toString())] as const,
+  )
 }
 
 /** OSD → the fields `names` of its metadata, for all OSDs that have metadata. */
@@ -71,7 +75,7 @@ export const metadataOfOsds = (
   ...names: readonly string[]
 ): StoreWork<ReadonlyMap<number, StringMap>> =>
   mapWorkResult(
-    readAllMetadata(context, (bytes) => someFieldsOf(bytes, names)),
+    readAllMetadata(context, (bytes) => decodeSelectedFields(bytes, names)),
     (osds) => new Map(osds.filter((osd): osd is readonly [number, StringMap] => osd[1] !== undefined)),
   )
 
@@ -81,7 +85,7 @@ export const countOsdMetadata = (
   property: string,
 ): StoreWork<ReadonlyMap<string, number>> =>
   mapWorkResult(
-    readAllMetadata(context, (bytes) => someFieldsOf(bytes, [property])),
+    readAllMetadata(context, (bytes) => decodeSelectedFields(bytes, [property])),
     (osds) => {
       const up = osds.filter(([osd]) => osdIsUp(context.committed.osdmap.map, osd))
       return new Map(

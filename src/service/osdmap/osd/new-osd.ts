@@ -92,7 +92,7 @@ const withClass = (context: Context, pendings: ServicePendings, osd: number, nam
 }
 
 /** The reply to a client that created an OSD. */
-export const createdOsd = (command: Command, id: number): CommandReply =>
+export const createdOsdReply = (command: Command, id: number): CommandReply =>
   linesOrJson(
     command,
     () => ({ osdid: id }),
@@ -100,5 +100,5 @@ export const createdOsd = (command: Command, id: number): CommandReply =>
   )
 
 /** The result of a request that `checkNewOsd` refuses. */
-export const refusedOsd = (request: Request, why: CommandReply | 'RetryAfterCommit'): UpdateResult =>
-  why === 'RetryAfterCommit' ? { _tag: 'RetryAfterCommit' } : replied(request, why)
+export const refuseNewOsd = (request: Request, refusal: CommandReply | 'RetryAfterCommit'): UpdateResult =>
+  refusal === 'RetryAfterCommit' ? { _tag: 'RetryAfterCommit' } : replied(request, refusal)

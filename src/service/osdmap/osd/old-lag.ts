@@ -12,19 +12,19 @@ import type { OsdXinfo } from '../../../map/osd-map/osd-info.ts'
 import { osdIsUp, osdOf, type OsdMap } from '../../../map/osd-map/osd-map.ts'
 
 /** After this many half-lives without a failure, an OSD is no longer considered laggy. */
-const HALF_LIVES = 48
+const LAGGY_RESET_HALF_LIVES = 48
 
 /** `inc`, changed to also reset the laggy statistics of each OSD that it marks down long after its last failure. */
-export const withoutOldLags = (options: OptionsView, map: OsdMap, inc: Incremental): Incremental => {
-  const limitSec = HALF_LIVES * options.int('mon_osd_laggy_halflife')
+export const withStaleLagReset = (options: OptionsView, map: OsdMap, inc: Incremental): Incremental => {
+  const limitSec = LAGGY_RESET_HALF_LIVES * options.int('mon_osd_laggy_halflife')
   const isOld = ({ laggyProbability, laggyIntervalSec, downStamp }: OsdXinfo): boolean =>
     (laggyProbability > 0 || laggyIntervalSec > 0) &&
     downStamp.sec > 0 &&
     inc.modified.sec - downStamp.sec > limitSec
-  const reset = [...inc.newState].flatMap(([osd, bits]) => {
+  const resetEntries = [...inc.newState].flatMap(([osd, bits]) => {
     if ((bits & OSD_STATE.UP) === 0 || !osdIsUp(map, osd) || !isOld(osdOf(map, osd).xinfo)) return []
     const xinfo = inc.newXinfo.get(osd) ?? osdOf(map, osd).xinfo
     return [[osd, { ...xinfo, downStamp: inc.modified, laggyProbability: 0, laggyIntervalSec: 0 }] as const]
   })
-  return reset.length === 0 ? inc : { ...inc, newXinfo: withEntries(inc.newXinfo, reset) }
+  return resetEntries.length === 0 ? inc : { ...inc, newXinfo: withEntries(inc.newXinfo, resetEntries) }
 }

@@ -25,33 +25,34 @@ const KNOWN_PARAMS: readonly string[] = [
 ]
 const NAME_CHARS_MAX = 40
 
-const malformed = (text: string): E.Either<CommandReply, never> =>
+const malformedInputError = (text: string): E.Either<CommandReply, never> =>
   E.left(failed(ERRNO.EINVAL, `unrecognized or malformed JSON input${text}`))
 
 export const readOsdParams = (input: Buffer): E.Either<CommandReply, OsdParams> => {
   if (input.length === 0) return E.right({})
   const text = fileText(input)
-  const start = text.trimStart().charAt(0)
-  if (start === '') return malformed(': it is blank')
-  const params = start === '{' || start === '[' ? jsonParams(text) : E.right(parseKeyValueTokens(text))
+  const firstChar = text.trimStart().charAt(0)
+  if (firstChar === '') return malformedInputError(': it is blank')
+  const params =
+    firstChar === '{' || firstChar === '[' ? jsonParams(text) : E.right(parseKeyValueTokens(text))
   if (E.isLeft(params) || params.right['cephx_secret'] !== undefined) return params
-  const unknown = Object.keys(params.right).find((name) => !KNOWN_PARAMS.includes(name))
-  return unknown === undefined
+  const unknownName = Object.keys(params.right).find((name) => !KNOWN_PARAMS.includes(name))
+  return unknownName === undefined
     ? params
-    : malformed(`: ${shownName(unknown)} is not one of ${KNOWN_PARAMS.join(', ')}`)
+    : malformedInputError(`: ${printableName(unknownName)} is not one of ${KNOWN_PARAMS.join(', ')}`)
 }
 
 // Quotes a name for the error reply. Text that cannot be a name is not echoed, because it may be a misplaced secret.
-const shownName = (name: string): string =>
+const printableName = (name: string): string =>
   name.length <= NAME_CHARS_MAX && /^[a-z_]+$/.test(name) ? `'${name}'` : 'its first word'
 
 const jsonParams = (text: string): E.Either<CommandReply, OsdParams> => {
   const json = readJson(text)
   if (E.isLeft(json)) {
     const { line, column, what } = json.left
-    return malformed(`: ${what} in line ${line} at position ${column}`)
+    return malformedInputError(`: ${what} in line ${line} at position ${column}`)
   }
-  return Params.is(json.right) && !Array.isArray(json.right) ? E.right(json.right) : malformed('')
+  return Params.is(json.right) && !Array.isArray(json.right) ? E.right(json.right) : malformedInputError('')
 }
 
 const parseKeyValueTokens = (text: string): OsdParams =>

@@ -13,7 +13,7 @@ import { ENTITY_TYPE, type EntityName } from '../../../codec/type/entity-name.ts
 import type { CommandReply, ServicePendings, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { matchExisting } from '../../auth/entity-match.ts'
-import { givenKey } from '../../auth/given-key.ts'
+import { parseClientKey } from '../../auth/given-key.ts'
 import { withChanges as withAuthChanges } from '../../auth/state.ts'
 import { KV_PREFIX, withChanges as withKvChanges } from '../../kv/state.ts'
 import { failed } from '../../reply.ts'
@@ -48,13 +48,13 @@ const OSD_CAPS = capsMapOf({ osd: 'allow *', mon: 'allow profile osd', mgr: 'all
 const lockboxCaps = (uuid: string): CapsMap =>
   capsMapOf({ mon: `allow command "config-key get" with key="dm-crypt/osd/${uuid}/luks"` })
 
-const entryWith = (
+const createKeyEntry = (
   context: Context,
   name: EntityName,
   secret: string,
   caps: CapsMap,
 ): KeyEntry | undefined => {
-  const key = givenKey(context, secret)
+  const key = parseClientKey(context, secret)
   return key === undefined ? undefined : { name, auth: { key, caps } }
 }
 
@@ -72,24 +72,29 @@ export const addOsdSecrets = (
   uuid: string,
   { osdKey, lockbox }: OsdSecrets,
 ): E.Either<CommandReply, SecretChange> => {
-  const osdEntry = entryWith(context, osdName(id), osdKey, OSD_CAPS)
+  const osdEntry = createKeyEntry(context, osdName(id), osdKey, OSD_CAPS)
   if (osdEntry === undefined) return E.left(failed(ERRNO.EINVAL, 'invalid cephx secret.'))
   const lockboxEntry =
-    lockbox === undefined ? undefined : entryWith(context, lockboxName(uuid), lockbox.key, lockboxCaps(uuid))
+    lockbox === undefined
+      ? undefined
+      : createKeyEntry(context, lockboxName(uuid), lockbox.key, lockboxCaps(uuid))
   if (lockbox !== undefined && lockboxEntry === undefined)
     return E.left(failed(ERRNO.EINVAL, 'invalid cephx lockbox secret.'))
   const entries = lockboxEntry === undefined ? [osdEntry] : [osdEntry, lockboxEntry]
   const conflict = entries.map((entry) => conflictReply(context, entry)).find((reply) => reply !== undefined)
   if (conflict !== undefined) return E.left(conflict)
-  const stored = context.store.get(KV_PREFIX, diskKeyName(uuid))
-  if (lockbox !== undefined && stored !== undefined && textOf(stored) !== lockbox.diskKey)
+  const storedDiskKey = context.store.get(KV_PREFIX, diskKeyName(uuid))
+  if (lockbox !== undefined && storedDiskKey !== undefined && textOf(storedDiskKey) !== lockbox.diskKey)
     return E.left(failed(ERRNO.EEXIST, 'dm-crypt key already exists and does not match'))
-  const missing = entries.filter(
+  const missingEntries = entries.filter(
     ({ name }) => entryOf(context.committed.auth.keys.secrets, name) === undefined,
   )
-  const changes: readonly AuthChange[] = missing.map((entry) => ({ _tag: 'Keys', change: addEntity(entry) }))
+  const changes: readonly AuthChange[] = missingEntries.map((entry) => ({
+    _tag: 'Keys',
+    change: addEntity(entry),
+  }))
   return E.right({
-    isNew: missing.length > 0 || (lockbox !== undefined && stored === undefined),
+    isNew: missingEntries.length > 0 || (lockbox !== undefined && storedDiskKey === undefined),
     pendings: {
       auth: withAuthChanges(pendings.auth, changes),
       kv:

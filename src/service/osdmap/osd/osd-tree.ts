@@ -38,23 +38,23 @@ import {
   strayItems,
   treeColumn,
 } from '../crush/tree-table.ts'
-import { oncePerMap, withMapOfEpoch } from '../epoch-map.ts'
+import { cacheReplyPerMap, withMapOfEpoch } from '../epoch-map.ts'
 
 interface TreeArgs {
   readonly epoch: number | undefined
   readonly states: readonly string[]
 }
 
-const STATES = {
+const STATE_TESTS = {
   up: osdIsUp,
   down: osdIsDown,
   in: osdIsIn,
   out: osdIsOut,
   destroyed: osdIsDestroyed,
 } as const
-type StateName = keyof typeof STATES
+type StateName = keyof typeof STATE_TESTS
 
-const isStateName = (text: string): text is StateName => text in STATES
+const isStateName = (text: string): text is StateName => text in STATE_TESTS
 
 /** Replies with an epoch's CRUSH tree, or with the subtree of `bucket`. The bucket is looked up in the newest map. */
 export const treeReply = (context: Context, command: Command<TreeArgs>, bucket?: string): Output => {
@@ -64,12 +64,12 @@ export const treeReply = (context: Context, command: Command<TreeArgs>, bucket?:
     if (bucket !== undefined && root === undefined)
       return failed(ERRNO.ENOENT, `bucket '${bucket}' does not exist`)
     if (root !== undefined && root >= 0) return failed(ERRNO.EINVAL, `"${bucket}" is not a bucket`)
-    const unknown = states.find((state) => !isStateName(state))
-    if (unknown !== undefined) return failed(ERRNO.EINVAL, `unrecognized state '${unknown}'`)
+    const unknownState = states.find((state) => !isStateName(state))
+    if (unknownState !== undefined) return failed(ERRNO.EINVAL, `unrecognized state '${unknownState}'`)
     const stateFilter = new Set(states.filter(isStateName))
     return (
       checkStateFilter(stateFilter) ??
-      oncePerMap(map, command, () => showTree(command, map, root, stateFilter))
+      cacheReplyPerMap(map, command, () => showTree(command, map, root, stateFilter))
     )
   })
 }
@@ -89,7 +89,7 @@ const showTree = (
   root: number | undefined,
   stateFilter: ReadonlySet<StateName>,
 ): Output => {
-  const showDevice = (osd: number): boolean => [...stateFilter].some((state) => STATES[state](map, osd))
+  const showDevice = (osd: number): boolean => [...stateFilter].some((state) => STATE_TESTS[state](map, osd))
   const items = crushTree(map.crush, {
     ...(root === undefined ? {} : { root }),
     ...(stateFilter.size === 0 ? {} : { showDevice }),
@@ -99,7 +99,7 @@ const showTree = (
     (osd) => !treeIds.has(osd) && (stateFilter.size === 0 || showDevice(osd)),
   )
   const stray = root === undefined ? strayItems(strayIds) : []
-  function* json(): Work<Json> {
+  function* buildJson(): Work<Json> {
     const nodes = yield* mapItems(items, (item) => itemJson(map, item))
     return { nodes, ...(root === undefined ? { stray: stray.map((item) => itemJson(map, item)) } : {}) }
   }
@@ -108,7 +108,7 @@ const showTree = (
     itemName(map.crush, item),
     ...osdCells(map, item),
   ])
-  return longLines(command, json(), printTableWork([...ITEM_COLUMNS, NAME_COLUMN, ...OSD_COLUMNS], rows))
+  return longLines(command, buildJson(), printTableWork([...ITEM_COLUMNS, NAME_COLUMN, ...OSD_COLUMNS], rows))
 }
 
 const OSD_COLUMNS = ['STATUS', 'REWEIGHT', 'PRI-AFF'].map(treeColumn)

@@ -5,16 +5,17 @@ import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
 
 // Whether a weight fits a C int. In Ceph, a larger weight becomes negative.
-export const isStoredWeight = (stored: number): boolean => stored >= 0 && stored <= 0x7fff_ffff
+export const isStoredWeight = (fixedPointWeight: number): boolean =>
+  fixedPointWeight >= 0 && fixedPointWeight <= 0x7fff_ffff
 
-export const missingOsd = (id: number): CommandReply => failed(ERRNO.ENOENT, `osd.${id} does not exist`)
+export const missingOsdReply = (id: number): CommandReply => failed(ERRNO.ENOENT, `osd.${id} does not exist`)
 
 /** The error reply if the weight is invalid or the OSD does not exist; otherwise undefined. */
-export const weightRefusal = (
+export const checkOsdWeight = (
   { committed }: Context,
   id: number,
-  stored: number,
+  fixedPointWeight: number,
 ): CommandReply | undefined => {
-  if (!isStoredWeight(stored)) return failed(ERRNO.EINVAL, 'weight must be >= 0')
-  return osdExists(committed.osdmap.map, id) ? undefined : missingOsd(id)
+  if (!isStoredWeight(fixedPointWeight)) return failed(ERRNO.EINVAL, 'weight must be >= 0')
+  return osdExists(committed.osdmap.map, id) ? undefined : missingOsdReply(id)
 }

@@ -30,7 +30,7 @@ interface RemovalArgs {
   readonly yes_i_really_mean_it: boolean | undefined
 }
 
-const WARNING =
+const CONFIRMATION_TEXT =
   "Are you SURE?  Did you verify with 'ceph osd safe-to-destroy'?  " +
   'This will mean real, permanent data loss, as well as deletion of cephx and lockbox keys. ' +
   'Pass --yes-i-really-mean-it if you really do.'
@@ -39,12 +39,12 @@ const WARNING =
 export const NO_OSD_ID = 'no osd id specified'
 
 /** The reply if the OSD must not or need not be removed; otherwise undefined. */
-export const removalRefusal = (
+export const checkOsdRemoval = (
   { committed }: Context,
-  { id, yes_i_really_mean_it: sure }: RemovalArgs,
+  { id, yes_i_really_mean_it: isConfirmed }: RemovalArgs,
 ): CommandReply | undefined => {
   const { map } = committed.osdmap
-  if (sure !== true) return failed(ERRNO.EPERM, WARNING)
+  if (isConfirmed !== true) return failed(ERRNO.EPERM, CONFIRMATION_TEXT)
   if (!osdExists(map, id)) return done(`osd.${id} does not exist`)
   return osdIsUp(map, id) ? failed(ERRNO.EBUSY, `osd.${id} is not \`down\`.`) : undefined
 }
@@ -78,6 +78,6 @@ export const purgeOsd = (
     return replied(request, crushFailure(removed.left, `error removing osd.${id} from crush`))
   const isDestroyed = osdIsDestroyed(context.committed.osdmap.map, id)
   const { osdmap, auth, kv } = isDestroyed ? pendings : destroyOsd(context, pendings, id)
-  const without = withCrush(withoutOsd(context, osdmap, id), draft)
-  return prepared(request, { osdmap: without, auth, kv }, done(`purged osd.${id}`))
+  const pendingWithoutOsd = withCrush(withoutOsd(context, osdmap, id), draft)
+  return prepared(request, { osdmap: pendingWithoutOsd, auth, kv }, done(`purged osd.${id}`))
 }

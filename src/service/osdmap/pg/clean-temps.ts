@@ -23,7 +23,7 @@ import {
 type Verdict = 'keep' | 'clear' | 'forget'
 
 // Decides how to remove a redundant mapping: a committed mapping is cleared, and a new mapping is dropped from the incremental.
-const verdictForRedundant = (isOld: boolean): Verdict => (isOld ? 'clear' : 'forget')
+const verdictForRedundant = (isCommitted: boolean): Verdict => (isCommitted ? 'clear' : 'forget')
 
 const validatePgTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osds: readonly number[]): Verdict => {
   const pool = next.pools.get(poolOfPgKey(pg))
@@ -51,17 +51,17 @@ const validatePrimaryTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osd: number):
   return defaultPrimary === actingPrimary ? verdictForRedundant(old.primaryTemp.has(pg)) : 'keep'
 }
 
-function* correctedMappings<V>(
+function* correctMappings<V>(
   changes: ReadonlyMap<PgKey, V>,
   next: ReadonlyMap<PgKey, V>,
-  none: V,
+  removalValue: V,
   validate: (pg: PgKey, value: V) => Verdict,
 ): Work<ReadonlyMap<PgKey, V>> {
   let result: Map<PgKey, V> | undefined
   for (const [pg, value] of next) {
     const verdict = validate(pg, value)
     if (verdict !== 'keep') result ??= new Map(changes)
-    if (verdict === 'clear') result?.set(pg, none)
+    if (verdict === 'clear') result?.set(pg, removalValue)
     if (verdict === 'forget') result?.delete(pg)
     yield 1
   }
@@ -75,17 +75,17 @@ const NO_PRIMARY = -1
 export function* withCleanTemps(old: OsdMap, next: OsdMap, inc: Incremental): Work<Incremental> {
   return {
     ...inc,
-    newPgTemp: yield* correctedMappings(inc.newPgTemp, next.pgTemp, NO_OSDS, (pg, osds) =>
+    newPgTemp: yield* correctMappings(inc.newPgTemp, next.pgTemp, NO_OSDS, (pg, osds) =>
       validatePgTemp(old, next, pg, osds),
     ),
-    newPrimaryTemp: yield* correctedMappings(inc.newPrimaryTemp, next.primaryTemp, NO_PRIMARY, (pg, osd) =>
+    newPrimaryTemp: yield* correctMappings(inc.newPrimaryTemp, next.primaryTemp, NO_PRIMARY, (pg, osd) =>
       validatePrimaryTemp(old, next, pg, osd),
     ),
   }
 }
 
 /** The new pg_temp of `pg`, given that an OSD of its old pg_temp is up again in `next`; undefined to leave it unchanged. */
-const primedPgTemp = (old: OsdMap, next: OsdMap, pg: PgKey): readonly number[] | undefined => {
+const primePgTemp = (old: OsdMap, next: OsdMap, pg: PgKey): readonly number[] | undefined => {
   const oldActing = placementOf(old, pg).acting
   const pool = next.pools.get(poolOfPgKey(pg))
   // A PG that had fewer than min_size OSDs needs the OSD that comes back.
@@ -107,7 +107,7 @@ export function* withPrimedTemps(old: OsdMap, next: OsdMap, inc: Incremental): W
   const newPgTemp = new Map(inc.newPgTemp)
   for (const [pg, osds] of old.pgTemp) {
     const needsPriming = osds.some((osd) => inc.newUpClient.has(osd)) && !newPgTemp.has(pg)
-    const mapping = needsPriming ? primedPgTemp(old, next, pg) : undefined
+    const mapping = needsPriming ? primePgTemp(old, next, pg) : undefined
     if (mapping !== undefined) newPgTemp.set(pg, mapping)
     yield 1
   }

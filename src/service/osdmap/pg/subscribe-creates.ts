@@ -4,7 +4,7 @@
  */
 import { Memo } from '../../../base/memo.ts'
 import { byPgKey, pgOfKey } from '../../../codec/type/pg-key.ts'
-import { encoded } from '../../../codec/writer.ts'
+import { toBytes } from '../../../codec/writer.ts'
 import { POOL_TYPE } from '../../../map/osd-map/constant.ts'
 import { osdIsUp } from '../../../map/osd-map/osd-map.ts'
 import { placementOf } from '../../../map/osd-map/placement.ts'
@@ -33,8 +33,8 @@ export const subscribePgCreates = (
       pg,
       createdEpoch: creating.createEpoch,
       createdStamp: creating.createStamp,
-      history: encoded((w) => encodePgHistory(w, creating.history)),
-      pastIntervals: encoded((w) => encodePastIntervals(w, creating.pastIntervals)),
+      history: toBytes((w) => encodePgHistory(w, creating.history)),
+      pastIntervals: toBytes((w) => encodePastIntervals(w, creating.pastIntervals)),
     }))
   if (pgs.length === 0) return undefined
   return {

@@ -14,10 +14,10 @@ import { withInc } from '../pending.ts'
 import { type KnownPg, readPg } from './known-pg.ts'
 import type { CommandUpdate } from '../../command.ts'
 
-type Kind = 'Upmap' | 'UpmapItems' | 'UpmapPrimaries'
+type UpmapKind = 'Upmap' | 'UpmapItems' | 'UpmapPrimaries'
 
 /** The change to the incremental, and the reply's text. */
-interface Change {
+interface UpmapChange {
   readonly inc: Partial<Incremental>
   readonly text: string
 }
@@ -31,44 +31,47 @@ interface UpmapInput<Args> {
 
 // OSDs of all releases that a cluster can require understand upmaps, so their features are not checked.
 /** The error reply while the cluster allows clients that do not understand this kind of upmap. */
-export const checkUpmapSupport = (map: OsdMap, kind: Kind): CommandReply | undefined => {
+export const checkUpmapSupport = (map: OsdMap, kind: UpmapKind): CommandReply | undefined => {
   const [release, feature] =
     kind === 'UpmapPrimaries' ? [RELEASE.reef, 'pg-upmap-primary'] : [RELEASE.luminous, 'pg-upmap']
-  const [current = '', needed = '', osds = ''] = [
+  const [clientRelease = '', requiredRelease = '', osdRelease = ''] = [
     map.requireMinCompatClient,
     release,
     map.requireOsdRelease,
   ].map(releaseName)
   // Maps are encoded for the oldest release that OSDs may have.
   if (kind === 'UpmapPrimaries' && map.requireOsdRelease < release)
-    return failed(ERRNO.EPERM, `require_osd_release ${osds} < ${needed}, which is required for ${feature}`)
+    return failed(
+      ERRNO.EPERM,
+      `require_osd_release ${osdRelease} < ${requiredRelease}, which is required for ${feature}`,
+    )
   return map.requireMinCompatClient < release
     ? failed(
         ERRNO.EPERM,
-        `min_compat_client ${current} < ${needed}, which is required for ${feature}. ` +
-          `Try 'ceph osd set-require-min-compat-client ${needed}' before using the new interface`,
+        `min_compat_client ${clientRelease} < ${requiredRelease}, which is required for ${feature}. ` +
+          `Try 'ceph osd set-require-min-compat-client ${requiredRelease}' before using the new interface`,
       )
     : undefined
 }
 
 export const invalidUpmap = (text: string): E.Either<CommandReply, never> =>
   E.left(failed(ERRNO.EINVAL, text))
-export const absentOsd = (osd: number, remarks = ''): E.Either<CommandReply, never> =>
-  E.left(failed(ERRNO.ENOENT, `${remarks}osd.${osd} does not exist`))
+export const missingOsdError = (osd: number, warnings = ''): E.Either<CommandReply, never> =>
+  E.left(failed(ERRNO.ENOENT, `${warnings}osd.${osd} does not exist`))
 
 export const NO_VALID_ITEMS_ERROR = 'no valid upmap items(pairs) is specified'
 
 /** Creates the update handler of a command that changes a PG's upmap. The command waits while another change of that upmap is pending. */
 export const changeUpmap =
   <Args extends { readonly pgid: string }>(
-    kind: Kind,
-    change: (input: UpmapInput<Args>) => E.Either<CommandReply, Change>,
+    kind: UpmapKind,
+    change: (input: UpmapInput<Args>) => E.Either<CommandReply, UpmapChange>,
   ) =>
   (context: Context, pendings: ServicePendings, request: Request, { args }: Command<Args>): CommandUpdate => {
     const { map } = context.committed.osdmap
     const { inc } = pendings.osdmap
-    const tooOld = checkUpmapSupport(map, kind)
-    if (tooOld !== undefined) return replied(request, tooOld)
+    const refusal = checkUpmapSupport(map, kind)
+    if (refusal !== undefined) return replied(request, refusal)
     const pg = readPg(context, args.pgid)
     if (E.isLeft(pg)) return pg
     const { key } = pg.right

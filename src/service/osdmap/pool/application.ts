@@ -10,7 +10,7 @@ import type { CommandReply, Context, Request, ServicePendings } from '../../cont
 import { ERRNO } from '../../errno.ts'
 import { done, failed, prepared } from '../../reply.ts'
 import { nextPool, withPool } from '../pending.ts'
-import { poolNamed } from './pool-name.ts'
+import { lookUpPool } from './pool-name.ts'
 import type { CommandUpdate } from '../../command.ts'
 
 export const APPLICATIONS_MAX = 4
@@ -36,11 +36,11 @@ export const changeApplications = (
   poolName: string,
   change: (pool: Pool) => ApplicationChange,
 ): CommandUpdate => {
-  const named = poolNamed(context.committed.osdmap.map, poolName)
-  if (E.isLeft(named)) return named
-  const { id, pool: committed } = named.right
-  const onCommitted = change(committed)
-  if (E.isLeft(onCommitted)) return onCommitted
+  const namedPool = lookUpPool(context.committed.osdmap.map, poolName)
+  if (E.isLeft(namedPool)) return namedPool
+  const { id, pool: committed } = namedPool.right
+  const committedResult = change(committed)
+  if (E.isLeft(committedResult)) return committedResult
   const pool = nextPool(context, pendings.osdmap, id)
   const next = change(pool)
   if (E.isLeft(next)) return next
@@ -52,5 +52,5 @@ export const changeApplications = (
   return prepared(request, { osdmap }, done(next.right.text))
 }
 
-export const notEnabled = (app: string, poolName: string): string =>
+export const notEnabledText = (app: string, poolName: string): string =>
   `application '${app}' is not enabled on pool '${poolName}'`

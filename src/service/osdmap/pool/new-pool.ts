@@ -14,7 +14,7 @@ import { SINCE } from '../../../map/release-rule.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
-import type { ErasureShape } from '../erasure/erasure-pool.ts'
+import type { ErasurePoolSettings } from '../erasure/erasure-pool.ts'
 import { withInc, withPool } from '../pending.ts'
 import { checkPgNum, checkRuleFits, defaultMinSize, defaultReplicatedRule } from './pool-check.ts'
 import type { OsdmapPending } from '../state.ts'
@@ -47,8 +47,8 @@ export const withNewPool = (
 ): OsdmapPending => {
   const { inc } = pending
   if ([...inc.newPoolNames.values()].includes(name)) return pending
-  const last = inc.newPoolMax === -1n ? BigInt(context.committed.osdmap.map.poolMax) : inc.newPoolMax
-  const id = last + 1n
+  const lastPoolId = inc.newPoolMax === -1n ? BigInt(context.committed.osdmap.map.poolMax) : inc.newPoolMax
+  const id = lastPoolId + 1n
   return withPool(
     withInc(pending, { newPoolMax: id, newPoolNames: withEntry(inc.newPoolNames, id, name) }),
     id,
@@ -56,33 +56,33 @@ export const withNewPool = (
   )
 }
 
-type Planned<A> = E.Either<CommandReply, A>
-const refuse = (errno: (typeof ERRNO)[keyof typeof ERRNO], text: string): Planned<never> =>
+type PlanResult<A> = E.Either<CommandReply, A>
+const refuse = (errno: (typeof ERRNO)[keyof typeof ERRNO], text: string): PlanResult<never> =>
   E.left(failed(errno, text))
 
 /** The pool that `request` describes, without its id; or the error reply. */
-export const planNewPool = (context: Context, request: NewPoolRequest): Planned<Pool> =>
-  plan(context, request, requestedPoolType(context, request))
+export const planNewPool = (context: Context, request: NewPoolRequest): PlanResult<Pool> =>
+  planPoolOfType(context, request, requestedPoolType(context, request))
 
 /** The pool type that a request specifies, or else the default type. */
 export const requestedPoolType = (context: Context, { pool_type: type = '' }: NewPoolRequest): string =>
   type === '' ? context.options.string('osd_pool_default_type') : type
 
-export const missingRule = ({ committed }: Context, name = ''): Planned<never> | undefined =>
+export const checkRuleExists = ({ committed }: Context, name = ''): PlanResult<never> | undefined =>
   name === '' || [...committed.osdmap.map.crush.ruleNames.values()].includes(name)
     ? undefined
     : refuse(ERRNO.ENOENT, `specified rule ${name} doesn't exist`)
 
-const plan = (context: Context, args: NewPoolRequest, typeName: string): Planned<Pool> => {
+const planPoolOfType = (context: Context, args: NewPoolRequest, typeName: string): PlanResult<Pool> => {
   // Only a command can specify the profile.
   if (typeName === 'erasure')
     return refuse(ERRNO.ENOTSUP, 'an erasure coded pool must be created with `osd pool create`')
   if (typeName !== 'replicated') return refuse(ERRNO.EINVAL, `unknown pool type '${typeName}'`)
-  const named = namedRule(args)
-  if (E.isLeft(named)) return named
-  const { ruleName, expectedNumObjects } = named.right
-  const missing = missingRule(context, ruleName)
-  if (missing !== undefined) return missing
+  const ruleArgs = resolveRuleArgs(args)
+  if (E.isLeft(ruleArgs)) return ruleArgs
+  const { ruleName, expectedNumObjects } = ruleArgs.right
+  const ruleError = checkRuleExists(context, ruleName)
+  if (ruleError !== undefined) return ruleError
   if (expectedNumObjects < 0) return refuse(ERRNO.EINVAL, "'expected_num_objects' must be non-negative")
   if (args.pool === '') return refuse(ERRNO.EINVAL, '(22) Invalid argument')
   return planReplicated(context, args, ruleName, expectedNumObjects)
@@ -92,9 +92,9 @@ const plan = (context: Context, args: NewPoolRequest, typeName: string): Planned
  * Reads the rule and the expected number of objects. The `ceph` CLI shifts both by one argument when the pool is
  * replicated, since it does not know that a replicated pool has no erasure code profile.
  */
-const namedRule = (
+const resolveRuleArgs = (
   args: NewPoolRequest,
-): Planned<{ readonly ruleName: string; readonly expectedNumObjects: number }> => {
+): PlanResult<{ readonly ruleName: string; readonly expectedNumObjects: number }> => {
   const { erasure_code_profile: profile = '', rule = '', expected_num_objects: expected = 0 } = args
   if (profile === '') return E.right({ ruleName: rule, expectedNumObjects: expected })
   if (rule === '') return E.right({ ruleName: profile, expectedNumObjects: 0 })
@@ -109,9 +109,9 @@ const planReplicated = (
   args: NewPoolRequest,
   ruleName: string,
   expectedNumObjects: number,
-): Planned<Pool> => {
+): PlanResult<Pool> => {
   const { map } = context.committed.osdmap
-  const counts = pgCounts(context, args)
+  const counts = resolvePgCounts(context, args)
   if (E.isLeft(counts)) return counts
   const crushRule =
     ruleName === ''
@@ -124,13 +124,13 @@ const planReplicated = (
       ERRNO.ENOENT,
       "No suitable CRUSH rule exists, check 'osd pool default crush *' config options",
     )
-  const sized = replicaCounts(context, args.size ?? 0)
-  if (E.isLeft(sized)) return sized
-  const shape = { type: POOL_TYPE.replicated, ...sized.right, crushRule }
+  const sizes = replicaCounts(context, args.size ?? 0)
+  if (E.isLeft(sizes)) return sizes
+  const shape = { type: POOL_TYPE.replicated, ...sizes.right, crushRule }
   return poolOf(context, args, counts.right, shape, expectedNumObjects)
 }
 
-const replicaCounts = (context: Context, requested: number): Planned<Pick<Pool, 'size' | 'minSize'>> => {
+const replicaCounts = (context: Context, requested: number): PlanResult<Pick<Pool, 'size' | 'minSize'>> => {
   const { committed, options } = context
   if (committed.osdmap.map.stretchMode.enabled)
     return E.map((size: number) => ({ size, minSize: options.int('mon_stretch_pool_min_size') }))(
@@ -145,8 +145,8 @@ export const planErasure = (
   context: Context,
   args: NewPoolRequest,
   counts: PgCounts,
-  { profileName, ...shape }: ErasureShape,
-): Planned<Pool> =>
+  { profileName, ...shape }: ErasurePoolSettings,
+): PlanResult<Pool> =>
   poolOf(
     context,
     args,
@@ -160,19 +160,19 @@ export const planErasure = (
     args.expected_num_objects ?? 0,
   )
 
-type Shape = Pick<Pool, 'type' | 'size' | 'minSize' | 'crushRule'> & Partial<Pool>
+type PoolLayout = Pick<Pool, 'type' | 'size' | 'minSize' | 'crushRule'> & Partial<Pool>
 
 const poolOf = (
   context: Context,
   args: NewPoolRequest,
   { pgNum, pgpNum }: PgCounts,
-  shape: Shape,
+  shape: PoolLayout,
   expectedNumObjects: number,
-): Planned<Pool> => {
-  const refused =
+): PlanResult<Pool> => {
+  const refusal =
     checkPgNum(context, { ...shape, id: undefined, pgNum }) ??
     checkRuleFits(context, shape.crushRule, shape.type, shape.size)
-  if (refused !== undefined) return E.left(refused)
+  if (refusal !== undefined) return E.left(refusal)
   return E.right({
     ...poolDefaults(context, args.bulk ?? false),
     ...shape,
@@ -196,7 +196,7 @@ const defaultPgNum = (context: Context, { autoscale_mode: mode }: NewPoolRequest
     : context.options.int('osd_pool_default_pg_num')
 
 /** The pg_num and pgp_num of a new pool. */
-export const pgCounts = (context: Context, args: NewPoolRequest): Planned<PgCounts> => {
+export const resolvePgCounts = (context: Context, args: NewPoolRequest): PlanResult<PgCounts> => {
   const { options } = context
   const pgNum = args.pg_num === undefined || args.pg_num === 0 ? defaultPgNum(context, args) : args.pg_num
   // pgp_num defaults to the requested pg_num.
@@ -247,7 +247,7 @@ const poolDefaults = (context: Context, bulk: boolean): Pool => {
   return {
     ...EMPTY_POOL,
     createTime: utimeOfMs(context.now),
-    objectHash: RJENKINS,
+    objectHash: OBJECT_HASH_RJENKINS,
     flags:
       BigInt(options.int('osd_pool_default_flags')) |
       flag('osd_pool_default_flag_hashpspool', POOL_FLAG.HASHPSPOOL) |
@@ -266,13 +266,13 @@ const poolDefaults = (context: Context, bulk: boolean): Pool => {
 }
 
 // The object hash of new pools: Ceph's CEPH_STR_HASH_RJENKINS.
-const RJENKINS = 2
+const OBJECT_HASH_RJENKINS = 2
 
 const poolOptions = (args: NewPoolRequest): PoolOptions => {
-  const set: [number, PoolOptionValue][] = []
+  const entries: [number, PoolOptionValue][] = []
   const put = (name: string, value: PoolOptionValue): void => {
     const key = poolOptionKey(name)
-    if (key !== undefined) set.push([key, value])
+    if (key !== undefined) entries.push([key, value])
   }
   const { pg_num_min: min, pg_num_max: max, target_size_bytes: bytes, target_size_ratio: ratio } = args
   if (min !== undefined && min !== 0) put('pg_num_min', { type: 'int', value: BigInt(min) })
@@ -280,5 +280,5 @@ const poolOptions = (args: NewPoolRequest): PoolOptions => {
   if (bytes !== undefined && bytes !== 0) put('target_size_bytes', { type: 'int', value: BigInt(bytes) })
   if (ratio !== undefined && ratio > 0)
     put('target_size_ratio', { type: 'double', value: Math.fround(ratio) })
-  return new Map(set)
+  return new Map(entries)
 }

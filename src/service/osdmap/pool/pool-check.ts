@@ -34,7 +34,7 @@ export const checkPgNum = (context: Context, pool: PoolShape): CommandReply | un
 export const fitsWithPending = (context: Context, { inc }: OsdmapPending, pool: Pool): boolean => {
   if (inc.newPoolNames.size === 0) return true
   const pgReplicas = [pool, ...inc.newPools.values()].reduce(
-    (sum, one) => sum + one.pgNumTarget * one.size,
+    (sum, newPool) => sum + newPool.pgNumTarget * newPool.size,
     0,
   )
   return checkPgNum(context, { ...pool, id: undefined, pgNum: pgReplicas, size: 1 }) === undefined
@@ -46,17 +46,17 @@ const checkPgNumByRule = (
 ): CommandReply | undefined => {
   const { map } = committed.osdmap
   const perOsdMax = options.int('mon_max_pg_per_osd')
-  const osds = Math.max(devicesOfRule(map.crush, crushRule).size, OSDS_MIN)
-  const others = [...map.pools]
+  const osdCount = Math.max(devicesOfRule(map.crush, crushRule).size, OSDS_MIN)
+  const otherPgReplicas = [...map.pools]
     .filter(([other, pool]) => other !== id && pool.crushRule === crushRule)
     .reduce((sum, [, pool]) => sum + pool.pgNumTarget * pool.size, 0)
-  const projected = others + pgNum * size
-  const perOsd = Math.floor(projected / osds)
+  const totalPgReplicas = otherPgReplicas + pgNum * size
+  const perOsd = Math.floor(totalPgReplicas / osdCount)
   if (perOsd <= perOsdMax) return undefined
   return failed(
     ERRNO.ERANGE,
     `${id === undefined ? '' : `pool id ${id}`} pg_num ${pgNum} size ${size} for this pool would result in ${perOsd}` +
-      ` cumulative PGs per OSD (${projected} total PG replicas on ${osds} 'in' root OSDs by crush rule)` +
+      ` cumulative PGs per OSD (${totalPgReplicas} total PG replicas on ${osdCount} 'in' root OSDs by crush rule)` +
       ` which exceeds the mon_max_pg_per_osd value of ${perOsdMax}`,
   )
 }
@@ -67,17 +67,17 @@ const checkPgNumOverall = (
 ): CommandReply | undefined => {
   const { map } = context.committed.osdmap
   const perOsd = context.options.int('mon_max_pg_per_osd')
-  const osds = Math.max(countInOsds(map), OSDS_MIN)
-  const max = perOsd * osds
-  const others = [...map.pools]
+  const osdCount = Math.max(countInOsds(map), OSDS_MIN)
+  const max = perOsd * osdCount
+  const otherPgReplicas = [...map.pools]
     .filter(([id]) => id !== pool)
     .reduce((sum, [, p]) => sum + p.pgNumTarget * p.size, 0)
-  const projected = others + pgNum * size
-  if (projected <= max) return undefined
+  const totalPgReplicas = otherPgReplicas + pgNum * size
+  if (totalPgReplicas <= max) return undefined
   return failed(
     ERRNO.ERANGE,
-    `${pool === undefined ? '' : `pool id ${pool}`} pg_num ${pgNum} size ${size} would mean ${projected}` +
-      ` total pgs, which exceeds max ${max} (mon_max_pg_per_osd ${perOsd} * num_in_osds ${osds})`,
+    `${pool === undefined ? '' : `pool id ${pool}`} pg_num ${pgNum} size ${size} would mean ${totalPgReplicas}` +
+      ` total pgs, which exceeds max ${max} (mon_max_pg_per_osd ${perOsd} * num_in_osds ${osdCount})`,
   )
 }
 
@@ -123,8 +123,8 @@ export const defaultReplicatedRule = (context: Context): number | undefined => {
   const { rules } = context.committed.osdmap.map.crush
   const configured = context.options.int('osd_pool_default_crush_rule')
   if (configured >= 0 && rules[configured] !== undefined) return configured
-  const first = rules.findIndex((rule) => rule?.type === REPLICATED)
-  return first < 0 ? undefined : first
+  const firstRuleId = rules.findIndex((rule) => rule?.type === RULE_TYPE_REPLICATED)
+  return firstRuleId < 0 ? undefined : firstRuleId
 }
 
-const REPLICATED = 1
+const RULE_TYPE_REPLICATED = 1

@@ -9,24 +9,28 @@ import { osdIds, osdIsIn, osdIsUp, osdOf, type OsdMap } from '../../../map/osd-m
 import type { Pool } from '../../../map/osd-map/pool.ts'
 
 /** Each full state of an OSD with the matching pool flag, fullest first. */
-const LEVELS = [
+const FULLNESS_LEVELS = [
   [OSD_STATE.FULL, POOL_FLAG.FULL],
   [OSD_STATE.BACKFILLFULL, POOL_FLAG.BACKFILLFULL],
   [OSD_STATE.NEARFULL, POOL_FLAG.NEARFULL],
 ] as const
 
-const FULLNESS = POOL_FLAG.FULL | POOL_FLAG.BACKFILLFULL | POOL_FLAG.NEARFULL
+const FULLNESS_FLAGS = POOL_FLAG.FULL | POOL_FLAG.BACKFILLFULL | POOL_FLAG.NEARFULL
 
 /** `inc`, which leads to `next`, with the full flags of pools updated from the OSDs of `next`. */
 export const withFullPools = (next: OsdMap, inc: Incremental): Incremental => {
-  const used = osdIds(next).filter((osd) => osdIsUp(next, osd) && osdIsIn(next, osd))
-  const fullOsds = LEVELS.map(([state]) => used.filter((osd) => (osdOf(next, osd).state & state) !== 0))
+  const activeOsds = osdIds(next).filter((osd) => osdIsUp(next, osd) && osdIsIn(next, osd))
+  const fullOsds = FULLNESS_LEVELS.map(([state]) =>
+    activeOsds.filter((osd) => (osdOf(next, osd).state & state) !== 0),
+  )
   const flags = new Map<ReadonlySet<number>, bigint>()
   const flagOf = (pool: Pool): bigint => {
     if (fullOsds.every((osds) => osds.length === 0)) return 0n
     const devices = devicesOfRule(next.crush, pool.crushRule)
     const flag =
-      flags.get(devices) ?? LEVELS.find((_, i) => fullOsds[i]?.some((osd) => devices.has(osd)))?.[1] ?? 0n
+      flags.get(devices) ??
+      FULLNESS_LEVELS.find((_, i) => fullOsds[i]?.some((osd) => devices.has(osd)))?.[1] ??
+      0n
     flags.set(devices, flag)
     return flag
   }
@@ -34,9 +38,9 @@ export const withFullPools = (next: OsdMap, inc: Incremental): Incremental => {
   for (const [id, pool] of next.pools) {
     // A pool out of quota stays full whatever the state of its OSDs.
     const flag = (pool.flags & POOL_FLAG.FULL_QUOTA) === 0n ? flagOf(pool) : POOL_FLAG.FULL
-    if ((pool.flags & FULLNESS) === flag) continue
-    const changed = newPools.get(id) ?? pool
-    newPools.set(id, { ...changed, flags: (changed.flags & ~FULLNESS) | flag })
+    if ((pool.flags & FULLNESS_FLAGS) === flag) continue
+    const pendingPool = newPools.get(id) ?? pool
+    newPools.set(id, { ...pendingPool, flags: (pendingPool.flags & ~FULLNESS_FLAGS) | flag })
   }
   return { ...inc, newPools }
 }

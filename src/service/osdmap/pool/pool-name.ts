@@ -16,16 +16,20 @@ export interface NamedPool {
 }
 
 /**
- * The reply to a client that gives a pool a name reserved for managers, such as `.mgr`. Managers set `sure`. As in Ceph, the
+ * The reply to a client that gives a pool a name reserved for managers, such as `.mgr`. Managers set `isConfirmed`. As in Ceph, the
  * reply is not an error.
  */
-export const reservedName = (release: number, name: string, sure = false): CommandReply | undefined =>
-  release >= SINCE.reservedPoolNames && name.startsWith('.') && !sure
+export const checkReservedName = (
+  release: number,
+  name: string,
+  isConfirmed = false,
+): CommandReply | undefined =>
+  release >= SINCE.reservedPoolNames && name.startsWith('.') && !isConfirmed
     ? done('pool names beginning with . are not allowed')
     : undefined
 
 /** Returns the pool called `name`, or an ENOENT reply. */
-export const poolNamed = (map: OsdMap, name: string): E.Either<CommandReply, NamedPool> => {
+export const lookUpPool = (map: OsdMap, name: string): E.Either<CommandReply, NamedPool> => {
   const id = poolIdOfName(map, name)
   return id === undefined
     ? E.left(failed(ERRNO.ENOENT, `unrecognized pool '${name}'`))

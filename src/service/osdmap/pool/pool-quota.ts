@@ -32,9 +32,9 @@ export const updatePoolQuotas = (
     const { numBytes, numObjects } = sums
     const overBytes = pool.quotaMaxBytes > 0n && numBytes >= pool.quotaMaxBytes
     const overObjects = pool.quotaMaxObjects > 0n && numObjects >= pool.quotaMaxObjects
-    const isMarked = (pool.flags & POOL_FLAG.FULL_QUOTA) !== 0n
-    if (isMarked === (overBytes || overObjects)) continue
-    if (isMarked)
+    const isMarkedFull = (pool.flags & POOL_FLAG.FULL_QUOTA) !== 0n
+    if (isMarkedFull === (overBytes || overObjects)) continue
+    if (isMarkedFull)
       texts.push({ level: 'info', text: `pool '${name}' no longer out of quota; removing NO_QUOTA flag` })
     if (overBytes)
       texts.push({
@@ -46,14 +46,14 @@ export const updatePoolQuotas = (
         level: 'warn',
         text: `pool '${name}' is full (reached quota's max_objects: ${pool.quotaMaxObjects})`,
       })
-    const changed = nextPool(context, next, id)
-    next = withPool(next, id, isMarked ? withoutFlags(changed) : withFlags(changed))
+    const pendingPool = nextPool(context, next, id)
+    next = withPool(next, id, isMarkedFull ? withoutQuotaFlags(pendingPool) : withQuotaFlags(pendingPool))
   }
   return { pending: next, texts }
 }
 
-const withFlags = (pool: Pool): Pool => ({
+const withQuotaFlags = (pool: Pool): Pool => ({
   ...pool,
   flags: (pool.flags | QUOTA_FLAGS) & ~(POOL_FLAG.BACKFILLFULL | POOL_FLAG.NEARFULL),
 })
-const withoutFlags = (pool: Pool): Pool => ({ ...pool, flags: pool.flags & ~QUOTA_FLAGS })
+const withoutQuotaFlags = (pool: Pool): Pool => ({ ...pool, flags: pool.flags & ~QUOTA_FLAGS })

@@ -10,7 +10,7 @@ import type { Pool } from '../../../map/osd-map/pool.ts'
 import { POOL_OPTIONS, type PoolOptionValue, csumTypeOfName } from '../../../map/osd-map/pool-option.ts'
 import type { CommandReply } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { invalid, type PoolChange, type PoolVariableInput, refuse } from './pool-variable.ts'
+import { refuseInvalid, type PoolChange, type PoolVariableInput, refuse } from './pool-variable.ts'
 import { PRIORITY_MAX } from './recovery-priority.ts'
 
 /** Whether a variable is an option. */
@@ -20,11 +20,13 @@ export const isPoolOption = (name: string): boolean => POOL_OPTIONS.some(([optio
 export const setPoolOption = (pool: Pool, input: PoolVariableInput): PoolChange => {
   const key = POOL_OPTIONS.findIndex(([name]) => name === input.name)
   const type = POOL_OPTIONS[key]?.[1]
-  if (type === undefined) return invalid(`unrecognized variable '${input.name}'`)
-  return E.flatMap((checked: PoolVariableInput) => store(pool, key, type, checked))(check(pool, input))
+  if (type === undefined) return refuseInvalid(`unrecognized variable '${input.name}'`)
+  return E.flatMap((checked: PoolVariableInput) => storeOption(pool, key, type, checked))(
+    checkOption(pool, input),
+  )
 }
 
-type Checked = E.Either<CommandReply, PoolVariableInput>
+type CheckedInput = E.Either<CommandReply, PoolVariableInput>
 
 const COMPRESSION_MODES: ReadonlySet<string> = new Set(['force', 'aggressive', 'passive', 'none'])
 const COMPRESSION_ALGORITHMS: ReadonlySet<string> = new Set(['none', 'snappy', 'zlib', 'zstd', 'lz4'])
@@ -32,22 +34,22 @@ const BIAS_MAX = 1000
 // read_ratio is a percentage.
 const READ_RATIO_MAX = 100
 
-const check = (pool: Pool, input: PoolVariableInput): Checked => {
+const checkOption = (pool: Pool, input: PoolVariableInput): CheckedInput => {
   const { name, text } = input
   const isUnset = text === 'unset'
   switch (name) {
     case 'compression_mode':
       return isUnset || COMPRESSION_MODES.has(text)
         ? E.right(input)
-        : invalid(`unrecognized compression mode '${text}'`)
+        : refuseInvalid(`unrecognized compression mode '${text}'`)
     case 'compression_algorithm':
       return isUnset || COMPRESSION_ALGORITHMS.has(text)
         ? E.right(input)
-        : invalid(`unrecognized compression_algorithm '${text}'`)
+        : refuseInvalid(`unrecognized compression_algorithm '${text}'`)
     // Ceph refuses only `none`, which is the number 0, and accepts any other value.
     case 'fingerprint_algorithm':
     case 'dedup_chunk_algorithm':
-      return text === 'none' ? invalid(`unrecognized fingerprint_algorithm '${text}'`) : E.right(input)
+      return text === 'none' ? refuseInvalid(`unrecognized fingerprint_algorithm '${text}'`) : E.right(input)
     case 'csum_type':
       return checkCsumType(input)
     case 'dedup_tier':
@@ -57,15 +59,15 @@ const check = (pool: Pool, input: PoolVariableInput): Checked => {
   }
 }
 
-const checkCsumType = (input: PoolVariableInput): Checked => {
+const checkCsumType = (input: PoolVariableInput): CheckedInput => {
   const type = input.text === 'unset' ? 0 : csumTypeOfName(input.text)
   return type === undefined
-    ? invalid(`unrecognized csum_type '${input.text}'`)
+    ? refuseInvalid(`unrecognized csum_type '${input.text}'`)
     : E.right({ ...input, integer: E.right(BigInt(type)) })
 }
 
-const checkDedupTier = (pool: Pool, input: PoolVariableInput): Checked => {
-  if (E.isRight(input.integer)) return invalid("expecting value 'pool name'")
+const checkDedupTier = (pool: Pool, input: PoolVariableInput): CheckedInput => {
+  if (E.isRight(input.integer)) return refuseInvalid("expecting value 'pool name'")
   if (pool.type === POOL_TYPE.erasure)
     return refuse(ERRNO.ENOTSUP, `pool '${input.poolName}' is an ec pool, which cannot be a base tier`)
   const id = poolIdOfName(input.context.committed.osdmap.map, input.text)
@@ -88,24 +90,24 @@ const NUMBER_KINDS: ReadonlyMap<string, string> = new Map([
   ['read_ratio', 'int'],
 ])
 
-const checkNumber = (pool: Pool, input: PoolVariableInput): Checked => {
+const checkNumber = (pool: Pool, input: PoolVariableInput): CheckedInput => {
   const { name, text, integer, float } = input
   if (name === 'read_ratio' && pool.type !== POOL_TYPE.replicated) return refuse(ERRNO.EACCES, '')
   const kind = NUMBER_KINDS.get(name)
   if (kind !== undefined && E.isLeft(integer))
-    return invalid(`error parsing ${kind} value '${text}': ${integer.left}`)
+    return refuseInvalid(`error parsing ${kind} value '${text}': ${integer.left}`)
   const n = E.isRight(integer) ? Number(integer.right) : 0
   const f = E.isRight(float) ? float.right : 0
   if (name === 'read_ratio' && (n < 0 || n > READ_RATIO_MAX))
     return refuse(ERRNO.ERANGE, 'read_ratio must be between 0 and 100')
-  const refused = rangeRefusal(pool, input, n, f)
-  if (refused !== undefined) return invalid(refused)
+  const rangeError = checkRange(pool, input, n, f)
+  if (rangeError !== undefined) return refuseInvalid(rangeError)
   return name === 'compression_required_ratio' && E.isLeft(float)
-    ? invalid(`error parsing float value '${text}': ${float.left}`)
+    ? refuseInvalid(`error parsing float value '${text}': ${float.left}`)
     : E.right(input)
 }
 
-const rangeRefusal = (pool: Pool, input: PoolVariableInput, n: number, f: number): string | undefined => {
+const checkRange = (pool: Pool, input: PoolVariableInput, n: number, f: number): string | undefined => {
   const { name, text, context } = input
   switch (name) {
     case 'compression_required_ratio':
@@ -129,25 +131,25 @@ const rangeRefusal = (pool: Pool, input: PoolVariableInput, n: number, f: number
   }
 }
 
-const store = (
+const storeOption = (
   pool: Pool,
   key: number,
   type: PoolOptionValue['type'],
   { text, integer, float }: PoolVariableInput,
 ): PoolChange => {
-  const set = (value: PoolOptionValue | undefined): PoolChange =>
+  const withValue = (value: PoolOptionValue | undefined): PoolChange =>
     E.right({
       ...pool,
       options: value === undefined ? withoutEntry(pool.options, key) : withEntry(pool.options, key, value),
     })
   switch (type) {
     case 'string':
-      return set(text === 'unset' ? undefined : { type, value: text })
+      return withValue(text === 'unset' ? undefined : { type, value: text })
     case 'int':
-      if (E.isLeft(integer)) return invalid(`error parsing integer value '${text}': ${integer.left}`)
-      return set(integer.right === 0n ? undefined : { type, value: integer.right })
+      if (E.isLeft(integer)) return refuseInvalid(`error parsing integer value '${text}': ${integer.left}`)
+      return withValue(integer.right === 0n ? undefined : { type, value: integer.right })
     case 'double':
-      if (E.isLeft(float)) return invalid(`error parsing floating point value '${text}': ${float.left}`)
-      return set(float.right === 0 ? undefined : { type, value: float.right })
+      if (E.isLeft(float)) return refuseInvalid(`error parsing floating point value '${text}': ${float.left}`)
+      return withValue(float.right === 0 ? undefined : { type, value: float.right })
   }
 }

@@ -11,12 +11,12 @@ import { SINCE } from '../../../map/release-rule.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import type { Profile } from '../erasure/profile-reader.ts'
-import { otherObjectstore } from './objectstore.ts'
+import { findNonBluestoreOsd } from './objectstore.ts'
 import { checkPgNum, checkRuleFits, defaultMinSize } from './pool-check.ts'
 import { TIER_SETTERS } from '../tier/pool-setter-tier.ts'
 import { type ErasureCode, loadErasureCode, successorOf } from '../erasure/erasure-code.ts'
 import {
-  invalid,
+  refuseInvalid,
   type PoolSetter,
   type PoolVariableInput,
   refuse,
@@ -28,7 +28,7 @@ const SIZE_MAX = 10
 
 const hasFlag = (pool: Pool, flag: bigint): boolean => (pool.flags & flag) !== 0n
 
-const size: PoolSetter = (pool, input) => {
+const setSize: PoolSetter = (pool, input) => {
   if (hasFlag(pool, POOL_FLAG.NOSIZECHANGE))
     return refuse(
       ERRNO.EPERM,
@@ -38,7 +38,7 @@ const size: PoolSetter = (pool, input) => {
     return refuse(ERRNO.ENOTSUP, 'can not change the size of an erasure-coded pool')
   return withInteger(input, (n) => {
     const { options } = input.context
-    if (n <= 0 || n > SIZE_MAX) return invalid(`pool size must be between 1 and ${SIZE_MAX}`)
+    if (n <= 0 || n > SIZE_MAX) return refuseInvalid(`pool size must be between 1 and ${SIZE_MAX}`)
     if (n === 1 && !options.bool('mon_allow_pool_size_one'))
       return refuse(ERRNO.EPERM, 'configuring pool size as 1 is disabled by default.')
     if (n === 1 && !input.sure)
@@ -47,27 +47,27 @@ const size: PoolSetter = (pool, input) => {
         'WARNING: setting pool size 1 could lead to data loss without recovery. ' +
           'If you are *ABSOLUTELY CERTAIN* that is what you want, pass the flag --yes-i-really-mean-it.',
       )
-    const refused =
+    const refusal =
       checkRuleFits(input.context, pool.crushRule, pool.type, n) ??
       (n > pool.size || input.context.release < SINCE.pgLimitByRule
         ? checkPgNum(input.context, { ...pool, id: input.poolId, size: n })
         : undefined)
-    return refused === undefined
+    return refusal === undefined
       ? E.right({ ...pool, size: n, minSize: defaultMinSize(options, n) })
-      : E.left(refused)
+      : E.left(refusal)
   })
 }
 
-const minSize: PoolSetter = (pool, input) => {
+const setMinSize: PoolSetter = (pool, input) => {
   if (hasFlag(pool, POOL_FLAG.NOSIZECHANGE))
     return refuse(
       ERRNO.EPERM,
       'pool min size change is disabled; you must unset nosizechange flag for the pool first',
     )
-  const least = lowestMinSize(pool, input)
+  const lowerBound = lowestMinSize(pool, input)
   return withInteger(input, (n) =>
-    n < least || n > pool.size
-      ? invalid(`pool min_size must be between ${least} and size, which is set to ${pool.size}`)
+    n < lowerBound || n > pool.size
+      ? refuseInvalid(`pool min_size must be between ${lowerBound} and size, which is set to ${pool.size}`)
       : E.right({ ...pool, minSize: n }),
   )
 }
@@ -101,7 +101,7 @@ const optionOf = (pool: Pool, name: string): number => {
 }
 
 // Sets the target pg_num; the manager moves the actual value towards the target. pgp_num changes too if both targets were equal.
-const pgNum: PoolSetter = (pool, input) => {
+const setPgNum: PoolSetter = (pool, input) => {
   if (hasFlag(pool, POOL_FLAG.NOPGCHANGE))
     return refuse(
       ERRNO.EPERM,
@@ -112,8 +112,8 @@ const pgNum: PoolSetter = (pool, input) => {
     const max = maxPoolPgNum(input)
     if (n <= 0 || n > max) return pgNumRangeError(max)
     if (n > pool.pgNumTarget) {
-      const refused = checkPgNum(input.context, { ...pool, id: input.poolId, pgNum: n })
-      if (refused !== undefined) return E.left(refused)
+      const refusal = checkPgNum(input.context, { ...pool, id: input.poolId, pgNum: n })
+      if (refusal !== undefined) return E.left(refusal)
       if (cacheModeName(pool.cacheMode) !== 'none' && !input.sure)
         return refuse(
           ERRNO.EPERM,
@@ -121,11 +121,13 @@ const pgNum: PoolSetter = (pool, input) => {
             '  use --yes-i-really-mean-it to force.',
         )
     }
-    const least = optionOf(pool, 'pg_num_min')
-    const most = optionOf(pool, 'pg_num_max')
-    if (least !== 0 && n < least) return invalid(`specified pg_num ${n} < pg_num_min ${least}`)
+    const lowerBound = optionOf(pool, 'pg_num_min')
+    const upperBound = optionOf(pool, 'pg_num_max')
+    if (lowerBound !== 0 && n < lowerBound)
+      return refuseInvalid(`specified pg_num ${n} < pg_num_min ${lowerBound}`)
     // The `<` in this message is wrong, but matches Ceph.
-    if (most !== 0 && n > most) return invalid(`specified pg_num ${n} < pg_num_max ${most}`)
+    if (upperBound !== 0 && n > upperBound)
+      return refuseInvalid(`specified pg_num ${n} < pg_num_max ${upperBound}`)
     const pgpNumTarget = pool.pgNumTarget === pool.pgpNumTarget ? n : pool.pgpNumTarget
     return E.right({ ...pool, pgNumTarget: n, pgpNumTarget })
   })
@@ -133,7 +135,7 @@ const pgNum: PoolSetter = (pool, input) => {
 
 // The setter with which the manager moves pg_num towards its target. pg_num grows at once, but shrinks by one PG at a time, because
 // that PG must first become ready to merge.
-const pgNumActual: PoolSetter = (pool, input) =>
+const setPgNumActual: PoolSetter = (pool, input) =>
   withInteger(input, (n) => {
     if (n === pool.pgNum) return E.right(pool)
     const max = maxPoolPgNum(input)
@@ -150,9 +152,9 @@ const pgNumActual: PoolSetter = (pool, input) =>
         lastForceOpResendPreluminous: input.epoch,
       })
     }
-    if (n < pool.pgpNum) return invalid(`specified pg_num ${n} < pgp_num ${pool.pgpNum}`)
+    if (n < pool.pgpNum) return refuseInvalid(`specified pg_num ${n} < pgp_num ${pool.pgpNum}`)
     if (n < pool.pgNum - 1)
-      return invalid(
+      return refuseInvalid(
         `specified pg_num ${n} < pg_num (${pool.pgNum}) - 1; only single pg decrease is currently supported`,
       )
     return E.right({
@@ -173,63 +175,66 @@ const whenPgpNumMayChange =
         )
       : set(pool, input)
 
-const pgpNum: PoolSetter = (pool, input) =>
+const setPgpNum: PoolSetter = (pool, input) =>
   withInteger(input, (n) => {
-    if (n <= 0) return invalid(`specified pgp_num must > 0, but you set to ${n}`)
-    if (n > pool.pgNumTarget) return invalid(`specified pgp_num ${n} > pg_num ${pool.pgNumTarget}`)
+    if (n <= 0) return refuseInvalid(`specified pgp_num must > 0, but you set to ${n}`)
+    if (n > pool.pgNumTarget) return refuseInvalid(`specified pgp_num ${n} > pg_num ${pool.pgNumTarget}`)
     return E.right({ ...pool, pgpNumTarget: n })
   })
 
-const pgpNumActual: PoolSetter = (pool, input) =>
+const setPgpNumActual: PoolSetter = (pool, input) =>
   withInteger(input, (n) => {
-    if (n <= 0) return invalid(`specified pgp_num must > 0, but you set to ${n}`)
-    if (n > pool.pgNum) return invalid(`specified pgp_num ${n} > pg_num ${pool.pgNum}`)
-    if (n > pool.pgNumPending) return invalid(`specified pgp_num ${n} > pg_num_pending ${pool.pgNumPending}`)
+    if (n <= 0) return refuseInvalid(`specified pgp_num must > 0, but you set to ${n}`)
+    if (n > pool.pgNum) return refuseInvalid(`specified pgp_num ${n} > pg_num ${pool.pgNum}`)
+    if (n > pool.pgNumPending)
+      return refuseInvalid(`specified pgp_num ${n} > pg_num_pending ${pool.pgNumPending}`)
     return E.right({ ...pool, pgpNum: n })
   })
 
-const autoscaleMode: PoolSetter = (pool, { text }) => {
+const setAutoscaleMode: PoolSetter = (pool, { text }) => {
   const mode = (AUTOSCALE_MODES as readonly string[]).indexOf(text)
-  return mode < 0 ? invalid(`specified invalid mode ${text}`) : E.right({ ...pool, pgAutoscaleMode: mode })
+  return mode < 0
+    ? refuseInvalid(`specified invalid mode ${text}`)
+    : E.right({ ...pool, pgAutoscaleMode: mode })
 }
 
-const crushRule: PoolSetter = (pool, { text, context }) => {
+const setCrushRule: PoolSetter = (pool, { text, context }) => {
   const { map } = context.committed.osdmap
   const rule = [...map.crush.ruleNames].find(([, name]) => name === text)?.[0]
   if (rule === undefined) return refuse(ERRNO.ENOENT, `crush rule ${text} does not exist`)
-  const refused = checkRuleFits(context, rule, pool.type, pool.size)
-  return refused === undefined ? E.right({ ...pool, crushRule: rule }) : E.left(refused)
+  const refusal = checkRuleFits(context, rule, pool.type, pool.size)
+  return refusal === undefined ? E.right({ ...pool, crushRule: rule }) : E.left(refusal)
 }
 
-const flag =
+const flagSetter =
   (bit: bigint): PoolSetter =>
   (pool, input) =>
     withBool(input, (isSet) => E.right({ ...pool, flags: isSet ? pool.flags | bit : pool.flags & ~bit }))
 
-const hashpspool: PoolSetter = (pool, input) =>
+const setHashpspool: PoolSetter = (pool, input) =>
   input.sure
-    ? flag(POOL_FLAG.HASHPSPOOL)(pool, input)
+    ? flagSetter(POOL_FLAG.HASHPSPOOL)(pool, input)
     : refuse(
         ERRNO.EPERM,
         'are you SURE?  this will remap all placement groups in this pool, this triggers large data movement,' +
           ' pass --yes-i-really-mean-it if you really do.',
       )
 
-const allowEcOverwrites: PoolSetter = (pool, input) => {
+const setAllowEcOverwrites: PoolSetter = (pool, input) => {
   const { context, poolId } = input
   if (pool.type !== POOL_TYPE.erasure)
-    return invalid('ec overwrites can only be enabled for an erasure coded pool')
-  const other = context.options.bool('mon_debug_no_require_bluestore_for_ec_overwrites')
+    return refuseInvalid('ec overwrites can only be enabled for an erasure coded pool')
+  const nonBluestoreOsd = context.options.bool('mon_debug_no_require_bluestore_for_ec_overwrites')
     ? undefined
-    : otherObjectstore(context, poolId, pool)
-  if (other !== undefined)
-    return invalid(`pool must only be stored on bluestore for scrubbing to work: ${other}`)
+    : findNonBluestoreOsd(context, poolId, pool)
+  if (nonBluestoreOsd !== undefined)
+    return refuseInvalid(`pool must only be stored on bluestore for scrubbing to work: ${nonBluestoreOsd}`)
   return withBool(input, (isSet) =>
     isSet
       ? E.right({ ...pool, flags: pool.flags | POOL_FLAG.EC_OVERWRITES })
       : context.release >= SINCE.overwritesStayOff && !hasFlag(pool, POOL_FLAG.EC_OVERWRITES)
         ? E.right({ ...pool })
-        : invalid('ec overwrites cannot be disabled once enabled'),
+        : refuseInvalid('ec overwrites cannot be disabled once enabled'),
   )
 }
 
@@ -242,65 +247,69 @@ const supportsOptimizations = (profile: Profile): boolean => {
   return plugin === 'isa' || (plugin === 'jerasure' && profile.get('technique') === 'reed_sol_van')
 }
 
-const allowEcOptimizations: PoolSetter = (pool, input) =>
+const setAllowEcOptimizations: PoolSetter = (pool, input) =>
   withBool(input, (isSet) => {
     if (pool.type !== POOL_TYPE.erasure)
-      return invalid('allow_ec_optimizations can only be enabled for an erasure coded pool')
+      return refuseInvalid('allow_ec_optimizations can only be enabled for an erasure coded pool')
     if (isSet) return withEcOptimizations(pool, input.context)
     return hasFlag(pool, POOL_FLAG.EC_OPTIMIZATIONS)
-      ? invalid('allow_ec_optimizations cannot be disabled once enabled')
+      ? refuseInvalid('allow_ec_optimizations cannot be disabled once enabled')
       : E.right({ ...pool })
   })
 
 const withEcOptimizations = (pool: Pool, context: Context): ReturnType<PoolSetter> => {
   const { map } = context.committed.osdmap
   if (map.requireOsdRelease < RELEASE.tentacle)
-    return invalid('All OSDs must be upgraded to tentacle or later before setting allow_ec_optimizations')
+    return refuseInvalid(
+      'All OSDs must be upgraded to tentacle or later before setting allow_ec_optimizations',
+    )
   const code = codeOfPool(pool, context)
-  if (E.isLeft(code)) return invalid(`get_erasure_code failed: ${code.left.text}`)
+  if (E.isLeft(code)) return refuseInvalid(`get_erasure_code failed: ${code.left.text}`)
   const { profile, chunkBytes, dataChunks } = code.right
   if (!supportsOptimizations(profile))
-    return invalid('ec optimizations not currently supported for pool profile.')
+    return refuseInvalid('ec optimizations not currently supported for pool profile.')
   if (chunkBytes(pool.stripeWidth) % OPTIMIZED_CHUNK_BYTES !== 0)
-    return invalid(`stripe_unit must be divisible by ${OPTIMIZED_CHUNK_BYTES} to enable ec optimizations`)
+    return refuseInvalid(
+      `stripe_unit must be divisible by ${OPTIMIZED_CHUNK_BYTES} to enable ec optimizations`,
+    )
   // All data shards except the first: they miss partial writes, so they can never be primary.
   const nonprimaryShards = (1n << BigInt(dataChunks)) - 2n
   return E.right({ ...pool, flags: pool.flags | POOL_FLAG.EC_OPTIMIZATIONS, nonprimaryShards })
 }
 
 /** Enables allow_ec_optimizations on a new pool, if that is the configured default and both the cluster and the pool support it. */
-export const optimizedByDefault = (pool: Pool, context: Context): Pool => {
+export const withDefaultEcOptimizations = (pool: Pool, context: Context): Pool => {
   if (!context.options.bool('osd_pool_default_flag_ec_optimizations')) return pool
   const change = withEcOptimizations(pool, context)
   return E.isRight(change) ? change.right : pool
 }
 
-const fastRead: PoolSetter = (pool, input) =>
+const setFastRead: PoolSetter = (pool, input) =>
   pool.type === POOL_TYPE.replicated
-    ? invalid('fast read is not supported in replication pool')
+    ? refuseInvalid('fast read is not supported in replication pool')
     : withBool(input, (isSet) => E.right({ ...pool, fastRead: isSet }))
 
 /** Setters by variable name, without those of pool options. */
 export const POOL_SETTERS: ReadonlyMap<string, PoolSetter> = new Map<string, PoolSetter>([
-  ['size', size],
-  ['min_size', minSize],
-  ['pg_num', pgNum],
-  ['pg_num_actual', pgNumActual],
-  ['pgp_num', whenPgpNumMayChange(pgpNum)],
-  ['pgp_num_actual', whenPgpNumMayChange(pgpNumActual)],
-  ['pg_autoscale_mode', autoscaleMode],
-  ['crush_rule', crushRule],
-  ['nodelete', flag(POOL_FLAG.NODELETE)],
-  ['nopgchange', flag(POOL_FLAG.NOPGCHANGE)],
-  ['nosizechange', flag(POOL_FLAG.NOSIZECHANGE)],
-  ['write_fadvise_dontneed', flag(POOL_FLAG.WRITE_FADVISE_DONTNEED)],
-  ['noscrub', flag(POOL_FLAG.NOSCRUB)],
-  ['nodeep-scrub', flag(POOL_FLAG.NODEEP_SCRUB)],
-  ['bulk', flag(POOL_FLAG.BULK)],
-  ['eio', flag(POOL_FLAG.EIO)],
-  ['hashpspool', hashpspool],
-  ['allow_ec_overwrites', allowEcOverwrites],
-  ['allow_ec_optimizations', allowEcOptimizations],
-  ['fast_read', fastRead],
+  ['size', setSize],
+  ['min_size', setMinSize],
+  ['pg_num', setPgNum],
+  ['pg_num_actual', setPgNumActual],
+  ['pgp_num', whenPgpNumMayChange(setPgpNum)],
+  ['pgp_num_actual', whenPgpNumMayChange(setPgpNumActual)],
+  ['pg_autoscale_mode', setAutoscaleMode],
+  ['crush_rule', setCrushRule],
+  ['nodelete', flagSetter(POOL_FLAG.NODELETE)],
+  ['nopgchange', flagSetter(POOL_FLAG.NOPGCHANGE)],
+  ['nosizechange', flagSetter(POOL_FLAG.NOSIZECHANGE)],
+  ['write_fadvise_dontneed', flagSetter(POOL_FLAG.WRITE_FADVISE_DONTNEED)],
+  ['noscrub', flagSetter(POOL_FLAG.NOSCRUB)],
+  ['nodeep-scrub', flagSetter(POOL_FLAG.NODEEP_SCRUB)],
+  ['bulk', flagSetter(POOL_FLAG.BULK)],
+  ['eio', flagSetter(POOL_FLAG.EIO)],
+  ['hashpspool', setHashpspool],
+  ['allow_ec_overwrites', setAllowEcOverwrites],
+  ['allow_ec_optimizations', setAllowEcOptimizations],
+  ['fast_read', setFastRead],
   ...TIER_SETTERS,
 ])

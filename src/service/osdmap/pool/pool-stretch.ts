@@ -16,22 +16,22 @@ interface StretchArgs {
   readonly min_size: number
 }
 
-export const poolShape = (
+export const readStretchArgs = (
   crush: CrushMap,
   { type, size: shards }: Pool,
   { crush_rule: name, size, min_size: minSize }: StretchArgs,
 ): E.Either<CommandReply, Pick<Pool, 'crushRule' | 'size' | 'minSize'>> => {
-  const invalid = (text: string) => E.left(failed(ERRNO.EINVAL, text))
-  if (name === '') return invalid('crush_rule must be provided')
+  const invalidArgs = (text: string) => E.left(failed(ERRNO.EINVAL, text))
+  if (name === '') return invalidArgs('crush_rule must be provided')
   const crushRule = ruleIdOfName(crush, name)
   if (crushRule === undefined) return E.left(failed(ERRNO.ENOENT, `crush rule ${name} does not exist`))
   const rule = crush.rules[crushRule]
   if (rule === undefined || poolTypeOfRule(rule) !== type)
-    return invalid(`crush rule ${crushRule} type does not match pool`)
-  if (size < 1 || size > SIZE_MAX) return invalid(`pool size must be between 1 and ${SIZE_MAX}`)
+    return invalidArgs(`crush rule ${crushRule} type does not match pool`)
+  if (size < 1 || size > SIZE_MAX) return invalidArgs(`pool size must be between 1 and ${SIZE_MAX}`)
   if (type === POOL_TYPE.erasure && size !== shards)
-    return invalid(`pool size must be ${shards}, the number of its shards`)
+    return invalidArgs(`pool size must be ${shards}, the number of its shards`)
   return minSize < 1 || minSize > size
-    ? invalid(`pool min_size must be between 1 and size, which is set to ${size}`)
+    ? invalidArgs(`pool min_size must be between 1 and size, which is set to ${size}`)
     : E.right({ crushRule, size, minSize })
 }

@@ -50,7 +50,7 @@ const IEC_VARIABLES: ReadonlySet<string> = new Set([
 ])
 
 /** Parses a variable's value as an integer and as a float. Counts and sizes may have a unit or be negative, and are integers only. */
-export const readInput = (
+export const parseVariableValue = (
   release: number,
   name: string,
   text: string,
@@ -66,7 +66,7 @@ export const refuse = (
   text: string,
 ): E.Either<CommandReply, never> => E.left(failed(errno, text))
 
-export const invalid = (text: string): E.Either<CommandReply, never> => refuse(ERRNO.EINVAL, text)
+export const refuseInvalid = (text: string): E.Either<CommandReply, never> => refuse(ERRNO.EINVAL, text)
 
 /** Calls `run` with the integer; `kind` is the type name in Ceph's parse error. */
 export const withInteger = (
@@ -75,7 +75,7 @@ export const withInteger = (
   kind = 'integer',
 ): PoolChange =>
   E.isLeft(integer)
-    ? invalid(`error parsing ${kind} value '${text}': ${integer.left}`)
+    ? refuseInvalid(`error parsing ${kind} value '${text}': ${integer.left}`)
     : run(Number(integer.right))
 
 /** Calls `run` with true or false, which may be written as 1 or 0. */
@@ -86,5 +86,5 @@ export const withBool = (
   const n = E.isRight(integer) ? integer.right : undefined
   if (text === 'true' || n === 1n) return run(true)
   if (text === 'false' || n === 0n) return run(false)
-  return invalid("expecting value 'true', 'false', '0', or '1'")
+  return refuseInvalid("expecting value 'true', 'false', '0', or '1'")
 }

@@ -17,7 +17,7 @@ import type { OsdmapPending } from '../state.ts'
 const SNAPS_MAX_DEFAULT = 100_000n
 
 /** `pending` with the snapshots that the manager's digest reports as purged; the same object when none is new. */
-export const purgeReported = (context: Context, pending: OsdmapPending): OsdmapPending => {
+export const withReportedPurges = (context: Context, pending: OsdmapPending): OsdmapPending => {
   if (pending.inc.newPurgedSnaps.size > 0) return pending
   const { map } = context.committed.osdmap
   const limit = BigInt(context.options.int('mon_max_snap_prune_per_epoch')) || SNAPS_MAX_DEFAULT
@@ -26,11 +26,11 @@ export const purgeReported = (context: Context, pending: OsdmapPending): OsdmapP
   for (const [pool, reported] of sortedEntries(context.committed.mgrstat.digest.purgedSnaps, byBigint)) {
     const queue = map.removedSnapsQueue.get(pool)
     if (queue === undefined || !map.pools.has(pool) || count >= limit) continue
-    const next = notYetRecorded(context, pool, firstRangesUpTo(limit - count, reported))
-    const fresh = subtractSnaps(queue, subtractSnaps(queue, next))
-    if (fresh.length === 0) continue
-    purged.set(pool, fresh)
-    count += countSnaps(fresh)
+    const unrecordedRanges = takeUnrecordedRanges(context, pool, firstRangesUpTo(limit - count, reported))
+    const newlyPurged = subtractSnaps(queue, subtractSnaps(queue, unrecordedRanges))
+    if (newlyPurged.length === 0) continue
+    purged.set(pool, newlyPurged)
+    count += countSnaps(newlyPurged)
   }
   return purged.size === 0 ? pending : withInc(pending, { newPurgedSnaps: purged })
 }
@@ -43,7 +43,7 @@ const firstRangesUpTo = (limit: bigint, ranges: SnapIntervals): SnapIntervals =>
 }
 
 // The reported ranges before the first range that the store already records as purged; from there on the report is stale.
-const notYetRecorded = (context: Context, pool: bigint, reported: SnapIntervals): SnapIntervals => {
+const takeUnrecordedRanges = (context: Context, pool: bigint, reported: SnapIntervals): SnapIntervals => {
   const firstRecorded = reported.findIndex(
     ([start]) => purgedRangeOf(context.store, pool, start) !== undefined,
   )

@@ -10,9 +10,9 @@ import type { Context, ServicePendings, UpdateResult } from '../../contract.ts'
 import { nextPool, withPool } from '../pending.ts'
 
 export const PRIORITY_MAX = 10
-const KEY = expectDefined(poolOptionKey('recovery_priority'), 'the option recovery_priority')
+const PRIORITY_KEY = expectDefined(poolOptionKey('recovery_priority'), 'the option recovery_priority')
 
-const priorityOf = ({ options }: Pool): number => Number(options.get(KEY)?.value ?? 0)
+const priorityOf = ({ options }: Pool): number => Number(options.get(PRIORITY_KEY)?.value ?? 0)
 
 /** Scales all priorities into the range if one of them is outside; undefined when nothing changes. */
 export const scalePriorities = (
@@ -26,17 +26,19 @@ export const scalePriorities = (
     highest = Math.max(highest, priorityOf(pool))
   }
   if (lowest === -PRIORITY_MAX && highest === PRIORITY_MAX) return undefined
-  let scaled = pending
+  let scaledPending = pending
   for (const id of pools.keys()) {
     const pool = nextPool(context, pending, id)
     const priority = priorityOf(pool)
-    const furthest = priority < 0 ? -lowest : highest
-    if (priority === 0 || furthest === PRIORITY_MAX) continue
+    const extremePriority = priority < 0 ? -lowest : highest
+    if (priority === 0 || extremePriority === PRIORITY_MAX) continue
     // Ceph calculates in single precision and truncates the result.
-    const value = BigInt(Math.trunc(Math.fround(Math.fround(priority / furthest) * PRIORITY_MAX)))
+    const value = BigInt(Math.trunc(Math.fround(Math.fround(priority / extremePriority) * PRIORITY_MAX)))
     const options =
-      value === 0n ? withoutEntry(pool.options, KEY) : withEntry(pool.options, KEY, { type: 'int', value })
-    scaled = withPool(scaled, id, { ...pool, options, lastChange: pending.inc.epoch })
+      value === 0n
+        ? withoutEntry(pool.options, PRIORITY_KEY)
+        : withEntry(pool.options, PRIORITY_KEY, { type: 'int', value })
+    scaledPending = withPool(scaledPending, id, { ...pool, options, lastChange: pending.inc.epoch })
   }
-  return { _tag: 'Prepared', pendings: { osdmap: scaled }, effects: [], afterCommit: [] }
+  return { _tag: 'Prepared', pendings: { osdmap: scaledPending }, effects: [], afterCommit: [] }
 }

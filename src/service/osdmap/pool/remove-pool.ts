@@ -15,7 +15,7 @@ import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
 import { nextCrush, withInc } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
-import { intoTrash, trashName, trashUntilMs } from './trash.ts'
+import { moveToTrash, trashName, trashUntilMs } from './trash.ts'
 
 type Removal = E.Either<CommandReply | 'RetryAfterCommit', OsdmapPending>
 
@@ -31,11 +31,11 @@ export const removePool = (
   const name = map.poolNames.get(id) ?? '<unknown>'
   const committed = map.pools.get(id)
   if (committed === undefined) return E.left(failed(ERRNO.ENOENT, `pool '${name}' does not exist`))
-  const refused = checkRemovable(context, pendings, id, committed)
-  if (refused !== undefined) return E.left(refused)
-  const changed = pending.inc.newPools.get(id)
+  const refusal = checkRemovable(context, pendings, id, committed)
+  if (refusal !== undefined) return E.left(refusal)
+  const pendingPool = pending.inc.newPools.get(id)
   // A pending change may prevent the removal: check again when it is committed.
-  if (changed !== undefined && checkRemovable(context, pendings, id, changed) !== undefined)
+  if (pendingPool !== undefined && checkRemovable(context, pendings, id, pendingPool) !== undefined)
     return E.left('RetryAfterCommit')
   if (pending.inc.oldPools.has(id)) return E.right(pending)
   if (context.options.ms('monclave_pool_trash') > 0 && trashUntilMs(id, name, committed) === undefined) {
@@ -50,7 +50,7 @@ export const removePool = (
       )
     if (pending.inc.newPoolNames.size > 0) return E.left('RetryAfterCommit')
     return poolIdOfName(map, trashName(id, name)) === undefined
-      ? E.right(intoTrash(context, pending, id, name))
+      ? E.right(moveToTrash(context, pending, id, name))
       : E.left(
           failed(
             ERRNO.EEXIST,
@@ -62,7 +62,7 @@ export const removePool = (
     return E.right(
       withInc(pending, { newPoolNames: withEntry(pending.inc.newPoolNames, id, `${name}.${id}.DELETED`) }),
     )
-  return E.right(withoutRule(context, withoutPool(map, pending, id), id, committed))
+  return E.right(withoutUnusedRule(context, withoutPool(map, pending, id), id, committed))
 }
 
 /**
@@ -76,16 +76,16 @@ export const emptyTrash = (
   const { map } = context.committed.osdmap
   const { inc } = pendings.osdmap
   if (context.options.ms('monclave_pool_trash') === 0) return undefined
-  const due = [...map.pools].flatMap(([id, pool]) => {
+  const duePools = [...map.pools].flatMap(([id, pool]) => {
     const name = map.poolNames.get(id) ?? ''
     const untilMs = trashUntilMs(id, name, pool)
     if (untilMs === undefined || inc.newPools.has(id) || inc.oldPools.has(id)) return []
     return untilMs <= context.now || isNearlyFull(pool) ? [{ id, name, untilMs }] : []
   })
-  for (const { id, name, untilMs } of due.sort((a, b) => a.untilMs - b.untilMs)) {
+  for (const { id, name, untilMs } of duePools.sort((a, b) => a.untilMs - b.untilMs)) {
     const removal = removePool(context, pendings, id, true)
-    const why = untilMs <= context.now ? 'its time in the trash is over' : 'its OSDs are nearly full'
-    if (E.isRight(removal)) return { pending: removal.right, text: `pool '${name}' is deleted: ${why}` }
+    const reason = untilMs <= context.now ? 'its time in the trash is over' : 'its OSDs are nearly full'
+    if (E.isRight(removal)) return { pending: removal.right, text: `pool '${name}' is deleted: ${reason}` }
   }
   return undefined
 }
@@ -96,7 +96,7 @@ const isNearlyFull = ({ flags }: Pool): boolean =>
   (flags & FULLNESS_FLAGS) !== 0n && (flags & POOL_FLAG.FULL_QUOTA) === 0n
 
 /** From release 20 on, removes the CRUSH rule of a deleted erasure-coded pool, unless another pool uses the rule. */
-const withoutRule = (
+const withoutUnusedRule = (
   context: Context,
   pending: OsdmapPending,
   id: bigint,
@@ -107,7 +107,7 @@ const withoutRule = (
   const pools = [...map.pools, ...pending.inc.newPools].filter(([other]) => !pending.inc.oldPools.has(other))
   if (pools.some(([other, pool]) => other !== id && pool.crushRule === crushRule)) return pending
   const draft = new CrushDraft(nextCrush(map, pending))
-  const rule = draft.rules.findIndex((one) => one?.ruleset === crushRule)
+  const rule = draft.rules.findIndex((candidate) => candidate?.ruleset === crushRule)
   if (rule < 0) return pending
   draft.removeRule(rule)
   rebuildShadows(draft)
@@ -142,23 +142,23 @@ const checkRemovable = (
 
 const withoutPool = (map: OsdMap, pending: OsdmapPending, id: bigint): OsdmapPending => {
   const { inc } = pending
-  const ofPool = (pgs: Iterable<PgKey>): readonly PgKey[] =>
+  const pgsOfPool = (pgs: Iterable<PgKey>): readonly PgKey[] =>
     [...pgs].filter((pg) => poolOfPgKey(pg) === id).sort(byPgKey)
-  const others = <V>(entries: ReadonlyMap<PgKey, V>): ReadonlyMap<PgKey, V> =>
+  const otherPoolsEntries = <V>(entries: ReadonlyMap<PgKey, V>): ReadonlyMap<PgKey, V> =>
     new Map([...entries].filter(([pg]) => poolOfPgKey(pg) !== id))
   const crush = nextCrush(map, pending)
   const chooseArgs = new Map(crush.chooseArgs)
   return withInc(chooseArgs.delete(id) ? { ...pending, crush: { ...crush, chooseArgs } } : pending, {
     oldPools: new Set([...inc.oldPools, id]),
-    newPgTemp: new Map([...inc.newPgTemp, ...ofPool(map.pgTemp.keys()).map((pg) => [pg, []] as const)]),
+    newPgTemp: new Map([...inc.newPgTemp, ...pgsOfPool(map.pgTemp.keys()).map((pg) => [pg, []] as const)]),
     newPrimaryTemp: new Map([
       ...inc.newPrimaryTemp,
-      ...ofPool(map.primaryTemp.keys()).map((pg) => [pg, -1] as const),
+      ...pgsOfPool(map.primaryTemp.keys()).map((pg) => [pg, -1] as const),
     ]),
-    oldPgUpmap: new Set([...inc.oldPgUpmap, ...ofPool(map.pgUpmap.keys())]),
-    newPgUpmap: others(inc.newPgUpmap),
-    oldPgUpmapItems: new Set([...inc.oldPgUpmapItems, ...ofPool(map.pgUpmapItems.keys())]),
-    oldPgUpmapPrimaries: new Set([...inc.oldPgUpmapPrimaries, ...ofPool(map.pgUpmapPrimaries.keys())]),
-    newPgUpmapItems: others(inc.newPgUpmapItems),
+    oldPgUpmap: new Set([...inc.oldPgUpmap, ...pgsOfPool(map.pgUpmap.keys())]),
+    newPgUpmap: otherPoolsEntries(inc.newPgUpmap),
+    oldPgUpmapItems: new Set([...inc.oldPgUpmapItems, ...pgsOfPool(map.pgUpmapItems.keys())]),
+    oldPgUpmapPrimaries: new Set([...inc.oldPgUpmapPrimaries, ...pgsOfPool(map.pgUpmapPrimaries.keys())]),
+    newPgUpmapItems: otherPoolsEntries(inc.newPgUpmapItems),
   })
 }

@@ -9,21 +9,21 @@ import * as E from 'fp-ts/lib/Either.js'
 import { byBigint, sortedEntries } from '../../../base/ordered.ts'
 import { decodeFrom } from '../../../codec/reader.ts'
 import type { SnapIntervals } from '../../../codec/type/snap-intervals.ts'
-import { encoded } from '../../../codec/writer.ts'
+import { toBytes } from '../../../codec/writer.ts'
 import { decodePoolSnaps, encodePoolSnaps } from '../../../map/osd-map/field-codec.ts'
 import type { Incremental } from '../../../map/osd-map/incremental.ts'
 import { erase, put, type Op } from '../../../store/transaction.ts'
 import type { StoreView } from '../../../store/view.ts'
 import type { Context } from '../../contract.ts'
 
-const PREFIX = 'osd_snap'
+const SNAP_PREFIX = 'osd_snap'
 
-const hex = (n: number | bigint, digits: number): string => n.toString(16).padStart(digits, '0')
+const toHex = (n: number | bigint, digits: number): string => n.toString(16).padStart(digits, '0')
 
 const EPOCH_KEY = 'purged_epoch_'
-const purgedEpochKey = (epoch: number): string => `${EPOCH_KEY}${hex(epoch, 8)}`
+const purgedEpochKey = (epoch: number): string => `${EPOCH_KEY}${toHex(epoch, 8)}`
 
-const purgedSnapKey = (pool: bigint, last: bigint): string => `purged_snap_${pool}_${hex(last, 16)}`
+const purgedSnapKey = (pool: bigint, last: bigint): string => `purged_snap_${pool}_${toHex(last, 16)}`
 
 /** Yields each epoch from `start` to `last` in which snapshots were purged, with those snapshots by pool and the record's size in bytes. */
 export function* purgedEpochs(
@@ -35,7 +35,7 @@ export function* purgedEpochs(
   readonly snaps: ReadonlyMap<bigint, SnapIntervals>
   readonly size: number
 }> {
-  for (const [key, value] of store.range(PREFIX, purgedEpochKey(start), purgedEpochKey(last + 1))) {
+  for (const [key, value] of store.range(SNAP_PREFIX, purgedEpochKey(start), purgedEpochKey(last + 1))) {
     const snaps = decodeFrom(decodePoolSnaps, value)
     if (E.isRight(snaps))
       yield { epoch: parseInt(key.slice(EPOCH_KEY.length), 16), snaps: snaps.right, size: value.length }
@@ -51,7 +51,7 @@ interface PurgedRange {
 /** The purged range that holds `snap`. */
 export const purgedRangeOf = (store: StoreView, pool: bigint, snap: bigint): PurgedRange | undefined => {
   if (snap < 0n) return undefined
-  for (const [key, value] of store.range(PREFIX, purgedSnapKey(pool, snap))) {
+  for (const [key, value] of store.range(SNAP_PREFIX, purgedSnapKey(pool, snap))) {
     if (!key.startsWith(`purged_snap_${pool}_`)) return undefined
     const range = decodeFrom((r) => ({ begin: r.u64(), end: r.u64(), epoch: r.u32() }), value)
     return E.isRight(range) && snap >= range.right.begin && snap < range.right.end ? range.right : undefined
@@ -71,9 +71,9 @@ export const purgedSnapOps = (
       ? []
       : [
           put(
-            PREFIX,
+            SNAP_PREFIX,
             purgedEpochKey(inc.epoch),
-            encoded((w) => {
+            toBytes((w) => {
               encodePoolSnaps(w, inc.newPurgedSnaps)
             }),
           ),
@@ -97,11 +97,11 @@ const rangeOps = (context: Context, epoch: number, pool: bigint, range: PurgedRa
   const after = purgedRangeOf(context.store, pool, range.end)
   const begin = before?.begin ?? range.begin
   const end = after?.end ?? range.end
-  const value = encoded((w) => {
+  const value = toBytes((w) => {
     w.u64(begin)
     w.u64(end)
     w.u32(epoch)
   })
-  const record = put(PREFIX, purgedSnapKey(pool, end - 1n), value)
-  return before === undefined ? [record] : [erase(PREFIX, purgedSnapKey(pool, before.end - 1n)), record]
+  const record = put(SNAP_PREFIX, purgedSnapKey(pool, end - 1n), value)
+  return before === undefined ? [record] : [erase(SNAP_PREFIX, purgedSnapKey(pool, before.end - 1n)), record]
 }

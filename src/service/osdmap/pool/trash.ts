@@ -24,7 +24,7 @@ export const trashUntilMs = (id: bigint, name: string, pool: Pool): number | und
   return name.startsWith(trashName(id, '')) && !Number.isNaN(untilMs) ? untilMs : undefined
 }
 
-export const intoTrash = (
+export const moveToTrash = (
   context: Context,
   pending: OsdmapPending,
   id: bigint,
@@ -32,28 +32,28 @@ export const intoTrash = (
 ): OsdmapPending => {
   const pool = nextPool(context, pending, id)
   // Clients that have the pool open refer to it by id, so renaming does not stop them. The EIO flag makes their requests fail.
-  const flag = context.release >= SINCE.poolEioFlag ? POOL_FLAG.EIO & ~pool.flags : 0n
+  const eioFlag = context.release >= SINCE.poolEioFlag ? POOL_FLAG.EIO & ~pool.flags : 0n
   const trashKeys: StringMap = new Map([
     ['until', new Date(context.now + context.options.ms('monclave_pool_trash')).toISOString()],
     ['pg_autoscale_mode', String(pool.pgAutoscaleMode)],
-    ['eio', flag === 0n ? 'unchanged' : 'set'],
+    ['eio', eioFlag === 0n ? 'unchanged' : 'set'],
   ])
-  const hidden = [...pool.applicationMetadata].map(
+  const hiddenApplications = [...pool.applicationMetadata].map(
     ([application, keys]) => [HIDDEN_PREFIX + application, keys] as const,
   )
-  const trashed = {
+  const trashedPool = {
     ...pool,
-    flags: pool.flags | flag,
+    flags: pool.flags | eioFlag,
     pgAutoscaleMode: AUTOSCALE_MODES.indexOf('off'),
-    applicationMetadata: new Map([[TRASH_APPLICATION, trashKeys], ...hidden]),
+    applicationMetadata: new Map([[TRASH_APPLICATION, trashKeys], ...hiddenApplications]),
   }
-  return withInc(withPool(pending, id, trashed), {
+  return withInc(withPool(pending, id, trashedPool), {
     newPoolNames: withEntry(pending.inc.newPoolNames, id, trashName(id, name)),
   })
 }
 
 /** If the pool is in the trash, restores its previous settings; otherwise returns `pending` unchanged. */
-export const outOfTrash = (
+export const restoreFromTrash = (
   context: Context,
   pending: OsdmapPending,
   id: bigint,
@@ -62,13 +62,15 @@ export const outOfTrash = (
   const pool = nextPool(context, pending, id)
   const trashKeys = pool.applicationMetadata.get(TRASH_APPLICATION)
   if (trashKeys === undefined || trashUntilMs(id, name, pool) === undefined) return pending
-  const own = [...pool.applicationMetadata].filter(([application]) => application !== TRASH_APPLICATION)
+  const poolApplications = [...pool.applicationMetadata].filter(
+    ([application]) => application !== TRASH_APPLICATION,
+  )
   return withPool(pending, id, {
     ...pool,
     flags: trashKeys.get('eio') === 'set' ? pool.flags & ~POOL_FLAG.EIO : pool.flags,
     pgAutoscaleMode: Number(trashKeys.get('pg_autoscale_mode')) & 0xff,
     applicationMetadata: new Map(
-      own.map(([application, keys]) => [
+      poolApplications.map(([application, keys]) => [
         application.startsWith(HIDDEN_PREFIX) ? application.slice(HIDDEN_PREFIX.length) : application,
         keys,
       ]),

@@ -24,25 +24,25 @@ export const withStretchModeDisabled = (
 ): E.Either<CommandReply, OsdmapPending> => {
   const { options } = context
   const { crush, pools, stretchMode } = context.committed.osdmap.map
-  const invalid = (text: string) => E.left(failed(ERRNO.EINVAL, text))
+  const invalidArgs = (text: string) => E.left(failed(ERRNO.EINVAL, text))
   if (stretchMode.recovering !== 0)
     return E.left(failed(ERRNO.EBUSY, 'stretch mode is currently recovering and cannot be disabled'))
-  const disabled = withInc(pending, { changeStretchMode: true, newStretchMode: NO_STRETCH_MODE })
-  if (pools.size === 0) return E.right(disabled)
+  const pendingWithoutStretch = withInc(pending, { changeStretchMode: true, newStretchMode: NO_STRETCH_MODE })
+  if (pools.size === 0) return E.right(pendingWithoutStretch)
   const isDefault = ruleName === ''
   const crushRule = isDefault ? defaultReplicatedRule(context) : ruleIdOfName(crush, ruleName)
   if (crushRule === undefined)
-    return invalid(
+    return invalidArgs(
       isDefault
         ? 'there is no default crush rule: specify a replicated rule'
         : `unrecognized crush rule ${ruleName}`,
     )
   if (crush.rules[crushRule]?.type !== POOL_TYPE.replicated)
-    return invalid(`crush rule ${isDefault ? crushRule : ruleName} type does not match pool type`)
+    return invalidArgs(`crush rule ${isDefault ? crushRule : ruleName} type does not match pool type`)
   if (!isDefault && [...pools.values()].some((pool) => pool.crushRule === crushRule))
-    return invalid("You can't disable stretch mode with the same crush rule you are using")
+    return invalidArgs("You can't disable stretch mode with the same crush rule you are using")
   const size = options.int('osd_pool_default_size')
-  const shape = {
+  const poolSettings = {
     crushRule,
     size,
     minSize: defaultMinSize(options, size),
@@ -53,8 +53,8 @@ export const withStretchModeDisabled = (
   }
   return E.right(
     [...pools.keys()].reduce(
-      (next, id) => withPool(next, id, { ...nextPool(context, next, id), ...shape }),
-      disabled,
+      (next, id) => withPool(next, id, { ...nextPool(context, next, id), ...poolSettings }),
+      pendingWithoutStretch,
     ),
   )
 }

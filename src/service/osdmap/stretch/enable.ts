@@ -20,7 +20,7 @@ import type { OsdmapPending } from '../state.ts'
 /** The number of sites in a stretch cluster, not counting the tiebreaker's site. */
 const SITE_COUNT = 2
 
-const refused = (text: string): CommandReply => failed(ERRNO.EINVAL, text)
+const invalidReply = (text: string): CommandReply => failed(ERRNO.EINVAL, text)
 
 /** The error reply if the pools cannot be stretched; otherwise undefined. */
 export const checkStretchablePools = (
@@ -35,10 +35,10 @@ export const checkStretchablePools = (
   for (const [id, pool] of sortedEntries(pools, byBigint)) {
     const name = poolNames.get(id) ?? ''
     if (pool.type !== POOL_TYPE.replicated)
-      return refused(`stretched pools must be replicated; '${name}' is erasure-coded`)
+      return invalidReply(`stretched pools must be replicated; '${name}' is erasure-coded`)
     const isDefault = pool.size === size && pool.minSize === defaultMinSize(options, size)
     if (!isDefault && pool.crushRule !== ruleId)
-      return refused(
+      return invalidReply(
         'we currently require stretch mode pools start out with the' +
           ` default size/min_size, which '${name}' does not`,
       )
@@ -50,8 +50,8 @@ export const checkStretchablePools = (
 export const weightDeltaMax = ({ release, options }: Context): number =>
   release >= SINCE.stretchWeightDelta ? options.float('mon_stretch_max_bucket_weight_delta') : 0
 
-export const areUneven = (one: number, other: number, delta: number): boolean =>
-  Math.abs(one - other) > delta * Math.min(one, other)
+export const areUneven = (firstWeight: number, secondWeight: number, delta: number): boolean =>
+  Math.abs(firstWeight - secondWeight) > delta * Math.min(firstWeight, secondWeight)
 
 export const percentOf = (fraction: number): string => `${Number((fraction * 100).toPrecision(6))}%`
 
@@ -69,24 +69,24 @@ export const withStretchModeEnabled = (
   const sites = bucketsOfType(crush, type)
   if (sites.length !== SITE_COUNT)
     return E.left(
-      refused(
+      invalidReply(
         `there are ${sites.length}${divider}'s in the cluster but stretch mode currently only works with 2!`,
       ),
     )
-  const [one = 0, other = 0] = sites.map((id) => bucketOf(crush, id)?.weight ?? 0)
+  const [firstWeight = 0, secondWeight = 0] = sites.map((id) => bucketOf(crush, id)?.weight ?? 0)
   const delta = weightDeltaMax(context)
   const requirementText =
     context.release >= SINCE.stretchWeightDelta
       ? `the difference to be no greater than ${percentOf(delta)}`
       : 'they be the same!'
-  if (areUneven(one, other, delta))
+  if (areUneven(firstWeight, secondWeight, delta))
     return E.left(
-      refused(
-        `the 2 ${divider}instances in the cluster have differing weights ${one} and ${other}` +
+      invalidReply(
+        `the 2 ${divider}instances in the cluster have differing weights ${firstWeight} and ${secondWeight}` +
           ` but stretch mode currently requires ${requirementText}`,
       ),
     )
-  const shape = {
+  const poolSettings = {
     crushRule: ruleIdOfName(crush, rule) ?? 0,
     peeringCrushBucketCount: SITE_COUNT,
     peeringCrushBucketTarget: SITE_COUNT,
@@ -98,7 +98,7 @@ export const withStretchModeEnabled = (
   const newStretchMode = { enabled: true, bucketCount: SITE_COUNT, degraded: 0, recovering: 0, bucket: type }
   return E.right(
     [...pools.keys()].reduce(
-      (next, id) => withPool(next, id, { ...nextPool(context, next, id), ...shape }),
+      (next, id) => withPool(next, id, { ...nextPool(context, next, id), ...poolSettings }),
       withInc(pending, { changeStretchMode: true, newStretchMode }),
     ),
   )
@@ -106,14 +106,14 @@ export const withStretchModeEnabled = (
 
 /** All buckets of a type, searched from each root down, lowest root id first. Source: CrushWrapper::get_subtree_of_type. */
 export const bucketsOfType = (crush: CrushMap, type: number): readonly number[] => {
-  const below = (id: number): readonly number[] => {
+  const findBelow = (id: number): readonly number[] => {
     const bucket = bucketOf(crush, id)
     if (bucket === undefined || bucket.type < type) return []
-    return bucket.type === type ? [id] : bucket.items.flatMap(below)
+    return bucket.type === type ? [id] : bucket.items.flatMap(findBelow)
   }
   return crush.buckets
     .flatMap((bucket) => bucket?.id ?? [])
     .filter((id) => parentOf(crush, id) === undefined && !isShadowItem(crush, id))
     .sort((a, b) => a - b)
-    .flatMap(below)
+    .flatMap(findBelow)
 }

@@ -15,10 +15,13 @@ import { devicesUnder, itemIdOfName } from '../../../map/crush/location.ts'
 import { osdIds, osdIsDown, osdIsUp } from '../../../map/osd-map/osd-map.ts'
 import type { Context, ServicePendings, UpdateResult } from '../../contract.ts'
 import { deadSites, liveSites, siteOfMon, siteOfOsd, sitesWithoutMons } from './site.ts'
-import { loseSite, needBothSites, recoverSite, type Transition } from './transition.ts'
+import { enterDegradedMode, enterHealthyMode, enterRecoveryMode, type Transition } from './transition.ts'
 
 /** Moves a stretched cluster to its next state when the conditions for that state are met. */
-export const followSites = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
+export const advanceStretchState = (
+  context: Context,
+  pendings: ServicePendings,
+): UpdateResult | undefined => {
   const { stretchMode } = context.committed.osdmap.map
   if (!stretchMode.enabled || !context.monmap.stretchModeEnabled || pendings.monmap.isChanged)
     return undefined
@@ -31,16 +34,16 @@ export const followSites = (context: Context, pendings: ServicePendings): Update
 const nextTransition = (context: Context, pendings: ServicePendings): Transition => {
   const { degraded, recovering } = context.committed.osdmap.map.stretchMode
   if (degraded === 0) return checkSiteLoss(context, pendings)
-  if (recovering === 0) return isLostSiteBack(context) ? recoverSite(context, pendings) : undefined
-  return hasRecovered(context, pendings) ? needBothSites(context, pendings) : undefined
+  if (recovering === 0) return isLostSiteBack(context) ? enterRecoveryMode(context, pendings) : undefined
+  return hasRecovered(context, pendings) ? enterHealthyMode(context, pendings) : undefined
 }
 
 const checkSiteLoss = (context: Context, pendings: ServicePendings): Transition => {
   const { committed, monmap } = context
   const { map } = committed.osdmap
   const tiebreaker = siteOfMon(map, monmap, monmap.tiebreakerMon)
-  const dead = deadSites(context)
-  const lost = [...dead.keys(), ...sitesWithoutMons(context)].filter((site) => {
+  const monsByDeadSite = deadSites(context)
+  const lostSites = [...monsByDeadSite.keys(), ...sitesWithoutMons(context)].filter((site) => {
     const bucket = itemIdOfName(map.crush, site)
     return (
       site !== tiebreaker &&
@@ -48,15 +51,15 @@ const checkSiteLoss = (context: Context, pendings: ServicePendings): Transition 
       devicesUnder(map.crush, bucket).every((osd) => osdIsDown(map, osd))
     )
   })
-  const [remaining, ...others] = [...liveSites(context)].filter((site) => site !== tiebreaker)
+  const [remaining, ...otherLiveSites] = [...liveSites(context)].filter((site) => site !== tiebreaker)
   const bucket = remaining === undefined ? undefined : itemIdOfName(map.crush, remaining)
-  return lost.length !== 1 || bucket === undefined || others.length > 0
+  return lostSites.length !== 1 || bucket === undefined || otherLiveSites.length > 0
     ? undefined
-    : loseSite(
+    : enterDegradedMode(
         context,
         pendings,
         bucket,
-        lost.flatMap((site) => dead.get(site) ?? []),
+        lostSites.flatMap((site) => monsByDeadSite.get(site) ?? []),
       )
 }
 

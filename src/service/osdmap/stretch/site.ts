@@ -42,16 +42,16 @@ export const sitesWithoutMons = ({
   },
   monmap,
 }: Context): readonly string[] => {
-  const located = new Set(
+  const sitesWithMons = new Set(
     monmap.ranks.filter((name) => name !== monmap.tiebreakerMon).map((name) => siteOfMon(map, monmap, name)),
   )
-  return located.size >= map.stretchMode.bucketCount
+  return sitesWithMons.size >= map.stretchMode.bucketCount
     ? []
-    : dataSites(map).filter((site) => !located.has(site))
+    : dataSites(map).filter((site) => !sitesWithMons.has(site))
 }
 
 /** In stretch mode, the monitors whose site is `site`. */
-export const monsAt = ({ committed, monmap }: Context, site: string): readonly string[] =>
+export const monsAtSite = ({ committed, monmap }: Context, site: string): readonly string[] =>
   monmap.stretchModeEnabled
     ? monmap.ranks.filter((name) => siteOfMon(committed.osdmap.map, monmap, name) === site)
     : []

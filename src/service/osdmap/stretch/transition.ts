@@ -19,24 +19,24 @@ import { deadSites } from './site.ts'
 /** The pending changes; undefined when the current state does not allow the transition. */
 export type Transition = Partial<Pick<ServicePendings, 'osdmap' | 'monmap'>> | undefined
 
-/** Enters degraded stretch mode: the site `remaining` continues alone, and the other site's monitors `lost` cannot become leader. */
-export const loseSite = (
+/** Enters degraded stretch mode: the site `remainingSite` continues alone, and the other site's monitors `lostMons` cannot become leader. */
+export const enterDegradedMode = (
   context: Context,
   { osdmap, monmap }: ServicePendings,
-  remaining: number,
-  lost: readonly string[],
+  remainingSite: number,
+  lostMons: readonly string[],
 ): Transition => {
   const { stretchMode } = context.committed.osdmap.map
   const degradedMode = { ...stretchMode, degraded: stretchMode.bucketCount - 1, recovering: 0 }
   return {
     osdmap: withStretch(context, osdmap, degradedMode, ({ minSize }) => ({
       peeringCrushBucketCount: degradedMode.degraded,
-      peeringCrushMandatoryMember: remaining,
+      peeringCrushMandatoryMember: remainingSite,
       minSize: Math.trunc(minSize / 2),
     })),
-    ...(lost.length === 0
+    ...(lostMons.length === 0
       ? {}
-      : { monmap: withMarkedDown(monmap, (map) => new Set([...map.stretchMarkedDownMons, ...lost])) }),
+      : { monmap: withMarkedDown(monmap, (map) => new Set([...map.stretchMarkedDownMons, ...lostMons])) }),
   }
 }
 
@@ -45,7 +45,7 @@ export const loseSite = (
  * Differs (safe): Ceph crashes when recovery of a lost site starts while a site has no monitor in the quorum; this monitor
  * waits.
  */
-export const recoverSite = (context: Context, { osdmap }: ServicePendings): Transition => {
+export const enterRecoveryMode = (context: Context, { osdmap }: ServicePendings): Transition => {
   const { stretchMode } = context.committed.osdmap.map
   if (!stretchMode.enabled || stretchMode.degraded === 0 || stretchMode.recovering !== 0) return undefined
   if (deadSites(context).size > 0) return undefined
@@ -53,7 +53,7 @@ export const recoverSite = (context: Context, { osdmap }: ServicePendings): Tran
 }
 
 /** Enters healthy stretch mode, in which PGs require both sites again. Returns undefined unless a recovery is under way. */
-export const needBothSites = (context: Context, { osdmap, monmap }: ServicePendings): Transition => {
+export const enterHealthyMode = (context: Context, { osdmap, monmap }: ServicePendings): Transition => {
   const { stretchMode } = context.committed.osdmap.map
   if (!stretchMode.enabled || stretchMode.degraded === 0 || stretchMode.recovering === 0) return undefined
   return {

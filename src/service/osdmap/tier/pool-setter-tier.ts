@@ -7,7 +7,7 @@ import type { HitSetParams } from '../../../map/osd-map/hit-set-params.ts'
 import type { Pool } from '../../../map/osd-map/pool.ts'
 import { ERRNO, printErrno } from '../../errno.ts'
 import {
-  invalid,
+  refuseInvalid,
   type PoolChange,
   type PoolSetter,
   type PoolVariableInput,
@@ -17,10 +17,10 @@ import {
 
 const MICRO = 1_000_000
 
-const hitSetType: PoolSetter = (pool, { text, context }) => {
+const setHitSetType: PoolSetter = (pool, { text, context }) => {
   const params = hitSetParams(text, context.options.float('osd_pool_default_hit_set_bloom_fpp'))
   return params === undefined
-    ? invalid(`unrecognized hit_set type '${text}'`)
+    ? refuseInvalid(`unrecognized hit_set type '${text}'`)
     : E.right({ ...pool, hitSetParams: params })
 }
 
@@ -38,11 +38,11 @@ export const hitSetParams = (type: string, fpp: number): HitSetParams | undefine
   }
 }
 
-const nonNegative =
+const nonNegativeSetter =
   (set: (pool: Pool, n: number) => Pool): PoolSetter =>
   (pool, input) =>
     withInteger(input, (n) =>
-      n < 0 ? invalid(`${input.name} should be non-negative`) : E.right(set(pool, n >>> 0)),
+      n < 0 ? refuseInvalid(`${input.name} should be non-negative`) : E.right(set(pool, n >>> 0)),
     )
 
 const withFloat = (
@@ -50,33 +50,33 @@ const withFloat = (
   kind: string,
   run: (f: number) => PoolChange,
 ): PoolChange =>
-  E.isLeft(float) ? invalid(`error parsing ${kind} '${text}': ${float.left}`) : run(float.right)
+  E.isLeft(float) ? refuseInvalid(`error parsing ${kind} '${text}': ${float.left}`) : run(float.right)
 
-const hitSetFpp: PoolSetter = (pool, input) =>
+const setHitSetFpp: PoolSetter = (pool, input) =>
   withFloat(input, 'floating point value', (f) => {
-    if (f < 0 || f > 1) return invalid('hit_set_fpp should be in the range 0..1')
+    if (f < 0 || f > 1) return refuseInvalid('hit_set_fpp should be in the range 0..1')
     if (pool.hitSetParams.type !== 'bloom')
-      return invalid('hit set is not of type Bloom; invalid to set a false positive rate!')
+      return refuseInvalid('hit set is not of type Bloom; invalid to set a false positive rate!')
     return E.right({ ...pool, hitSetParams: { ...pool.hitSetParams, fppMicro: Math.trunc(f * MICRO) } })
   })
 
-const useGmtHitset: PoolSetter = (pool, { text, integer }) =>
+const setUseGmtHitset: PoolSetter = (pool, { text, integer }) =>
   text === 'true' || (E.isRight(integer) && integer.right === 1n)
     ? E.right({ ...pool, useGmtHitset: true })
-    : invalid("expecting value 'true' or '1'")
+    : refuseInvalid("expecting value 'true' or '1'")
 
-const integer =
+const integerSetter =
   (set: (pool: Pool, n: number) => Pool): PoolSetter =>
   (pool, input) =>
     withInteger(input, (n) => E.right(set(pool, n >>> 0)))
 
 // Creates a setter for the variables whose parse error in Ceph uses the word "int", not "integer".
-const shortInteger =
+const bigintSetter =
   (set: (pool: Pool, n: bigint) => Pool): PoolSetter =>
   (pool, { text, integer: n }) =>
-    E.isLeft(n) ? invalid(`error parsing int '${text}': ${n.left}`) : E.right(set(pool, n.right))
+    E.isLeft(n) ? refuseInvalid(`error parsing int '${text}': ${n.left}`) : E.right(set(pool, n.right))
 
-const ratio =
+const ratioSetter =
   (set: (pool: Pool, micro: number) => Pool): PoolSetter =>
   (pool, input) =>
     withFloat(input, 'float', (f) =>
@@ -85,12 +85,12 @@ const ratio =
         : E.right(set(pool, Math.round(f * MICRO))),
     )
 
-const upTo =
+const boundedSetter =
   (max: (pool: Pool) => number, text: string, set: (pool: Pool, n: number) => Pool): PoolSetter =>
   (pool, input) =>
     withInteger(input, (n) =>
       n > max(pool) || n < 0
-        ? invalid(`value out of range,valid range is 0 - ${text}`)
+        ? refuseInvalid(`value out of range,valid range is 0 - ${text}`)
         : E.right(set(pool, n)),
     )
 
@@ -102,23 +102,26 @@ const onTierOnly =
 const DECAY_PERCENT_MAX = 100
 
 const SETTERS: readonly (readonly [string, PoolSetter])[] = [
-  ['hit_set_type', hitSetType],
-  ['hit_set_period', nonNegative((pool, n) => ({ ...pool, hitSetPeriodSec: n }))],
-  ['hit_set_count', nonNegative((pool, n) => ({ ...pool, hitSetCount: n }))],
-  ['hit_set_fpp', hitSetFpp],
-  ['use_gmt_hitset', useGmtHitset],
-  ['target_max_objects', shortInteger((pool, n) => ({ ...pool, targetMaxObjects: BigInt.asUintN(64, n) }))],
-  ['target_max_bytes', shortInteger((pool, n) => ({ ...pool, targetMaxBytes: BigInt.asUintN(64, n) }))],
-  ['cache_target_dirty_ratio', ratio((pool, n) => ({ ...pool, cacheTargetDirtyRatioMicro: n }))],
-  ['cache_target_dirty_high_ratio', ratio((pool, n) => ({ ...pool, cacheTargetDirtyHighRatioMicro: n }))],
-  ['cache_target_full_ratio', ratio((pool, n) => ({ ...pool, cacheTargetFullRatioMicro: n }))],
-  ['cache_min_flush_age', shortInteger((pool, n) => ({ ...pool, cacheMinFlushAgeSec: Number(n) >>> 0 }))],
-  ['cache_min_evict_age', shortInteger((pool, n) => ({ ...pool, cacheMinEvictAgeSec: Number(n) >>> 0 }))],
-  ['min_read_recency_for_promote', integer((pool, n) => ({ ...pool, minReadRecencyForPromote: n }))],
-  ['min_write_recency_for_promote', integer((pool, n) => ({ ...pool, minWriteRecencyForPromote: n }))],
+  ['hit_set_type', setHitSetType],
+  ['hit_set_period', nonNegativeSetter((pool, n) => ({ ...pool, hitSetPeriodSec: n }))],
+  ['hit_set_count', nonNegativeSetter((pool, n) => ({ ...pool, hitSetCount: n }))],
+  ['hit_set_fpp', setHitSetFpp],
+  ['use_gmt_hitset', setUseGmtHitset],
+  ['target_max_objects', bigintSetter((pool, n) => ({ ...pool, targetMaxObjects: BigInt.asUintN(64, n) }))],
+  ['target_max_bytes', bigintSetter((pool, n) => ({ ...pool, targetMaxBytes: BigInt.asUintN(64, n) }))],
+  ['cache_target_dirty_ratio', ratioSetter((pool, n) => ({ ...pool, cacheTargetDirtyRatioMicro: n }))],
+  [
+    'cache_target_dirty_high_ratio',
+    ratioSetter((pool, n) => ({ ...pool, cacheTargetDirtyHighRatioMicro: n })),
+  ],
+  ['cache_target_full_ratio', ratioSetter((pool, n) => ({ ...pool, cacheTargetFullRatioMicro: n }))],
+  ['cache_min_flush_age', bigintSetter((pool, n) => ({ ...pool, cacheMinFlushAgeSec: Number(n) >>> 0 }))],
+  ['cache_min_evict_age', bigintSetter((pool, n) => ({ ...pool, cacheMinEvictAgeSec: Number(n) >>> 0 }))],
+  ['min_read_recency_for_promote', integerSetter((pool, n) => ({ ...pool, minReadRecencyForPromote: n }))],
+  ['min_write_recency_for_promote', integerSetter((pool, n) => ({ ...pool, minWriteRecencyForPromote: n }))],
   [
     'hit_set_grade_decay_rate',
-    upTo(
+    boundedSetter(
       () => DECAY_PERCENT_MAX,
       '100',
       (pool, n) => ({ ...pool, hitSetGradeDecayRate: n }),
@@ -126,7 +129,7 @@ const SETTERS: readonly (readonly [string, PoolSetter])[] = [
   ],
   [
     'hit_set_search_last_n',
-    upTo(
+    boundedSetter(
       (pool) => pool.hitSetCount,
       'hit_set_count',
       (pool, n) => ({ ...pool, hitSetSearchLastN: n }),

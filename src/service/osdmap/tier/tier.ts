@@ -11,7 +11,7 @@ import type { Pool } from '../../../map/osd-map/pool.ts'
 import type { CommandReply, Request, ServicePendings, UpdateResult, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { done, failed } from '../../reply.ts'
-import { type NamedPool, poolNamed } from '../pool/pool-name.ts'
+import { type NamedPool, lookUpPool } from '../pool/pool-name.ts'
 import type { CommandUpdate } from '../../command.ts'
 
 /** Number of a cache mode; undefined for an unknown name. */
@@ -28,17 +28,17 @@ export const withPools = (
   run: (...pools: readonly NamedPool[]) => UpdateResult,
 ): CommandUpdate => {
   const { map } = context.committed.osdmap
-  const found: NamedPool[] = []
+  const namedPools: NamedPool[] = []
   for (const name of names) {
-    const pool = poolNamed(map, name)
+    const pool = lookUpPool(map, name)
     if (E.isLeft(pool)) return pool
-    found.push(pool.right)
+    namedPools.push(pool.right)
   }
-  return run(...found)
+  return run(...namedPools)
 }
 
 /** The reply if `tier` cannot become, or already is, a tier of `base`; undefined otherwise. */
-export const becomeTierReply = (
+export const checkBecomeTier = (
   map: OsdMap,
   pendings: ServicePendings,
   base: NamedPool,
@@ -47,7 +47,7 @@ export const becomeTierReply = (
   const nameOf = (id: bigint): string => map.poolNames.get(id) ?? '<unknown>'
   if (isPoolInUse(pendings.mdsmap.map, tier.id))
     return failed(ERRNO.EBUSY, `pool '${tier.name}' is in use by CephFS`)
-  if (base.pool.tiers.has(tier.id)) return done(isTierText(base, tier))
+  if (base.pool.tiers.has(tier.id)) return done(tierAddedText(base, tier))
   if (base.pool.tierOf >= 0n)
     return failed(
       ERRNO.EINVAL,
@@ -66,13 +66,13 @@ export const becomeTierReply = (
   return undefined
 }
 
-export const isTierText = (base: NamedPool, tier: NamedPool): string =>
+export const tierAddedText = (base: NamedPool, tier: NamedPool): string =>
   `pool '${tier.name}' is now (or already was) a tier of '${base.name}'`
 
 const WRITEBACK = CACHE_MODES.indexOf('writeback')
 
 /** The error reply if a file system needs the tier of `base` that is to be removed; otherwise undefined. */
-export const removeTierRefusal = (
+export const checkRemoveTier = (
   pendings: ServicePendings,
   base: NamedPool,
   tier: NamedPool | undefined,
@@ -101,5 +101,5 @@ export const withOpsResent = (pool: Pool, epoch: number): Pool => ({
 })
 
 /** Number of objects in a pool, according to the manager. */
-export const objectsIn = (context: Context, pool: bigint): bigint =>
+export const countObjects = (context: Context, pool: bigint): bigint =>
   context.committed.mgrstat.digest.poolSums.get(Number(pool))?.stats.numObjects ?? 0n

@@ -8,10 +8,10 @@ import {
   encodeCompatSet,
   isReadableBy,
   isWriteableBy,
-  unsupportedFeatures,
+  printUnsupportedFeatures,
 } from '../../../../src/codec/type/compat-set.ts'
 import { decodeFeatureBitset, encodeFeatureBitset } from '../../../../src/codec/type/feature-bitset.ts'
-import { encoded } from '../../../../src/codec/writer.ts'
+import { toBytes } from '../../../../src/codec/writer.ts'
 import { decoded, refused } from '../../../../tools/harness/decoded.ts'
 
 const withIncompat = (...ids: readonly bigint[]): CompatSet => ({
@@ -25,7 +25,7 @@ describe('CompatSet', () => {
     assert.deepEqual(
       decoded(
         decodeCompatSet,
-        encoded((w) => encodeCompatSet(w, set)),
+        toBytes((w) => encodeCompatSet(w, set)),
       ),
       set,
     )
@@ -35,7 +35,7 @@ describe('CompatSet', () => {
   it('refuses feature ids that have no bit in the mask', () => {
     // Two empty sets (mask and count), then one feature of an id that no mask can hold.
     for (const id of [0n, 64n]) {
-      const bytes = encoded((w) => {
+      const bytes = toBytes((w) => {
         w.raw(Buffer.alloc(2 * 12))
         w.u64(0n)
         w.u32(1)
@@ -56,7 +56,7 @@ describe('CompatSet', () => {
 
   it('names the features that a reader lacks, as Ceph does', () => {
     assert.equal(
-      unsupportedFeatures(withIncompat(3n, 2n, 1n), withIncompat(1n)),
+      printUnsupportedFeatures(withIncompat(3n, 2n, 1n), withIncompat(1n)),
       'compat={},rocompat={},incompat={2=feature 2,3=feature 3}',
     )
   })
@@ -67,7 +67,7 @@ describe('feature_bitset_t', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(300)), (bits) => {
         const set = new Set(bits)
-        const bytes = encoded((w) => encodeFeatureBitset(w, set))
+        const bytes = toBytes((w) => encodeFeatureBitset(w, set))
         assert.equal((bytes.length - 4) % 8, 0)
         assert.deepEqual(decoded(decodeFeatureBitset, bytes), new Set([...set].sort((a, b) => a - b)))
       }),
@@ -78,7 +78,7 @@ describe('feature_bitset_t', () => {
     assert.ok(
       refused(
         decodeFeatureBitset,
-        encoded((w) => w.blob(Buffer.alloc(4096))),
+        toBytes((w) => w.blob(Buffer.alloc(4096))),
       ),
     )
   })

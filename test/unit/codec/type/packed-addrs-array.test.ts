@@ -7,11 +7,11 @@ import {
   decodePackedAddrsArray,
   packAddrs,
 } from '../../../../src/codec/type/packed-addrs.ts'
-import { encoded } from '../../../../src/codec/writer.ts'
+import { toBytes } from '../../../../src/codec/writer.ts'
 
 const V2 = entityAddr('msgr2', '10.0.0.1', 6800, 7)
 const VECTORS = [[V2, entityAddr('legacy', '::1', 6801)], [], [V2]]
-const bytes = encoded((w) => w.array(VECTORS, encodeEntityAddrvec))
+const bytes = toBytes((w) => w.array(VECTORS, encodeEntityAddrvec))
 
 describe('an array of packed addresses', () => {
   it('is read as one block', () => {
@@ -22,7 +22,7 @@ describe('an array of packed addresses', () => {
   })
 
   it('has the same elements or error as when they are read one by one, in an old form and with any byte wrong or missing', () => {
-    const inputs = [Buffer.alloc(4), encoded((w) => w.array([V2, V2], encodeEntityAddr))]
+    const inputs = [Buffer.alloc(4), toBytes((w) => w.array([V2, V2], encodeEntityAddr))]
     for (const [at, byte] of bytes.entries())
       inputs.push(bytes.subarray(0, at), Buffer.from(bytes).fill(byte ^ 1, at, at + 1))
     for (const input of inputs)

@@ -11,7 +11,7 @@ import {
   subtractSnaps,
   unionSnaps,
 } from '../../../../src/codec/type/snap-intervals.ts'
-import { encoded } from '../../../../src/codec/writer.ts'
+import { toBytes } from '../../../../src/codec/writer.ts'
 import { decoded } from '../../../../tools/harness/decoded.ts'
 
 const MEMBERS = 40
@@ -69,7 +69,7 @@ describe('snapshot intervals', () => {
     assert.deepEqual(
       decoded(
         decodeSnapIntervals,
-        encoded((w) => encodeSnapIntervals(w, set)),
+        toBytes((w) => encodeSnapIntervals(w, set)),
       ),
       set,
     )

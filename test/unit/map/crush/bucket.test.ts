@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { bucketWith, contentOf } from '../../../../src/map/crush/bucket.ts'
+import { buildBucket, contentOf } from '../../../../src/map/crush/bucket.ts'
 import { decodeCrushMap } from '../../../../src/map/crush/codec.ts'
 import { decoded } from '../../../../tools/harness/decoded.ts'
 import { fixture } from '../../../fixture/fixture.ts'
@@ -11,6 +11,9 @@ describe('a bucket built from its items and weights', () => {
       const made = buckets.filter((bucket) => bucket !== undefined)
       assert.ok(made.length > 0)
       for (const bucket of made)
-        assert.deepEqual(bucketWith(bucket, bucket.alg, contentOf(bucket), tunables.strawCalcVersion), bucket)
+        assert.deepEqual(
+          buildBucket(bucket, bucket.alg, contentOf(bucket), tunables.strawCalcVersion),
+          bucket,
+        )
     })
 })

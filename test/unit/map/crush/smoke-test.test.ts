@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict'
 import { decodeCrushMap } from '../../../../src/map/crush/codec.ts'
 import type { CrushBucket, CrushMap } from '../../../../src/map/crush/crush-map.ts'
-import { crushFault, hierarchyFault, mapsInTime } from '../../../../src/map/crush/smoke-test.ts'
+import {
+  findCrushFault,
+  findHierarchyFault,
+  mapsWithinWorkLimit,
+} from '../../../../src/map/crush/smoke-test.ts'
 import { decoded } from '../../../../tools/harness/decoded.ts'
 import { fixture } from '../../../fixture/fixture.ts'
 
@@ -24,32 +28,32 @@ describe('the smoke test of a CRUSH map', () => {
   for (const name of NAMES)
     it(`finds no fault in a map from crushtool: ${name}`, () => {
       const map = mapOf(name)
-      assert.equal(crushFault(map), undefined)
-      assert.equal(hierarchyFault(map), undefined)
-      assert.ok(mapsInTime(map))
+      assert.equal(findCrushFault(map), undefined)
+      assert.equal(findHierarchyFault(map), undefined)
+      assert.ok(mapsWithinWorkLimit(map))
     })
 
   it('finds a bucket that holds a missing item', () => {
     assert.equal(
-      crushFault(withBucket(ROOT, { items: [-77, -3, -4, -5] })),
+      findCrushFault(withBucket(ROOT, { items: [-77, -3, -4, -5] })),
       'bucket -1 holds -77, which does not exist',
     )
   })
 
   it('finds a bucket stored in the slot of another bucket', () => {
-    assert.equal(crushFault(withBucket(HOST, { id: -99 })), 'bucket -99 is in the place of -2')
+    assert.equal(findCrushFault(withBucket(HOST, { id: -99 })), 'bucket -99 is in the place of -2')
   })
 
   it('gives up mapping a cycle of buckets, and finds the cycle even when no rule uses it', () => {
     const loop = withBucket(HOST, { items: [ROOT, 1, 2] })
-    assert.ok(!mapsInTime(loop))
+    assert.ok(!mapsWithinWorkLimit(loop))
     const unused = { ...loop, rules: [] }
-    assert.ok(mapsInTime(unused))
-    assert.equal(hierarchyFault(unused), 'there are too many levels or items below bucket -1')
+    assert.ok(mapsWithinWorkLimit(unused))
+    assert.equal(findHierarchyFault(unused), 'there are too many levels or items below bucket -1')
   })
 
   it('gives up mapping when the tunables allow too many tries', () => {
     const tunables = { ...straw2.tunables, chooseTotalTries: 4_000_000_000 }
-    assert.ok(!mapsInTime({ ...straw2, tunables }))
+    assert.ok(!mapsWithinWorkLimit({ ...straw2, tunables }))
   })
 })

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { expectDefined } from '../../../../src/base/assert.ts'
 import { byPgKey, type PgKey, pgKey, sortedPgEntries } from '../../../../src/codec/type/pg-key.ts'
 import { decodeWhole } from '../../../../src/codec/reader.ts'
-import { encoded } from '../../../../src/codec/writer.ts'
+import { toBytes } from '../../../../src/codec/writer.ts'
 import { applyIncremental } from '../../../../src/map/osd-map/apply.ts'
 import { osdMapBytes, osdMapOf, packedOsdMapOf } from '../../../../src/map/osd-map/codec.ts'
 import {
@@ -22,7 +22,7 @@ import { Random } from '../../../../tools/harness/random.ts'
 
 type Temps = ReadonlyMap<PgKey, readonly number[]>
 
-const bytesOf = (map: Temps): Buffer => encoded((w) => encodePgOsds(w, map))
+const bytesOf = (map: Temps): Buffer => toBytes((w) => encodePgOsds(w, map))
 const groupsOf = <V>(count: number, value: (seed: number) => V): Map<PgKey, V> =>
   new Map(Array.from({ length: count }, (_, seed) => [pgKey({ pool: 1n, seed }), value(seed)]))
 const right = <A>(result: E.Either<unknown, A>): A => {
@@ -54,7 +54,7 @@ describe('a packed map of PGs', () => {
       for (const [pg, osds] of changes) model.set(pg, osds)
       for (const pg of removed) model.delete(pg)
       Object.assign(counts, { read: 0, written: 0 })
-      packed = expectDefined(packed.updated(changes, removed), 'a packed map')
+      packed = expectDefined(packed.withChanges(changes, removed), 'a packed map')
       assert.deepEqual(counts, { read: 0, written: [...changes.keys()].filter((pg) => model.has(pg)).length })
       assert.deepEqual([packed.bytes, old.bytes], [bytesOf(model), oldBytes])
       const entries = [...model].sort(([a], [b]) => byPgKey(a, b))

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { ByteQueue } from '../../../../src/net/byte-queue.ts'
 import { FRAME_BYTES_MAX } from '../../../../src/net/limit.ts'
-import { accept, type Accepting } from '../../../../src/net/msgr1/accept.ts'
-import { unitReader } from '../../../../src/net/msgr1/unit.ts'
+import { accept, type AcceptState } from '../../../../src/net/msgr1/accept.ts'
+import { createUnitReader } from '../../../../src/net/msgr1/unit.ts'
 import { fuzz, mutate } from '../../fuzz/runs.ts'
 import { recorded, serverOf } from './recorded.ts'
 
@@ -12,8 +12,8 @@ const SERVER = serverOf()
 /** Reads the bytes in chunks, as from a socket; returns how the stream ended. */
 const readStream = (bytes: Buffer, chunkBytes: number): 'refused' | 'wrong' | 'read' => {
   const queue = new ByteQueue()
-  const next = unitReader()
-  let state: Accepting = { phase: 'BANNER' }
+  const next = createUnitReader()
+  let state: AcceptState = { phase: 'BANNER' }
   for (let at = 0; at < bytes.length; at += chunkBytes) {
     queue.push(bytes.subarray(at, at + chunkBytes))
     for (;;) {

@@ -7,9 +7,9 @@ import { entityAddr, type EntityAddr } from '../../../../src/codec/type/entity-a
 import { FEATURES_16, requiredFeaturesOf } from '../../../../src/codec/type/feature.ts'
 import { ByteQueue } from '../../../../src/net/byte-queue.ts'
 import { FRAME_BYTES_MAX } from '../../../../src/net/limit.ts'
-import { accept, type Accepting, type LegacyServer } from '../../../../src/net/msgr1/accept.ts'
+import { accept, type AcceptState, type LegacyServer } from '../../../../src/net/msgr1/accept.ts'
 import { describeStreamError } from '../../../../src/net/msgr1/stream-error.ts'
-import { unitReader, type Unit } from '../../../../src/net/msgr1/unit.ts'
+import { createUnitReader, type Unit } from '../../../../src/net/msgr1/unit.ts'
 
 const DIRECTORY = join(import.meta.dirname, '../../../fixture/msgr1')
 
@@ -30,7 +30,7 @@ export const serverOf = (fields: Partial<LegacyServer> = {}): LegacyServer => ({
 })
 
 interface Opened {
-  readonly state: Accepting
+  readonly state: AcceptState
   readonly answers: readonly Buffer[]
   readonly rest: ByteQueue
 }
@@ -39,7 +39,7 @@ interface Opened {
 export const open = (bytes: Buffer, server: LegacyServer, chunkBytes = Infinity): Opened => {
   const queue = new ByteQueue()
   const replies: Buffer[] = []
-  let state: Accepting = { phase: 'BANNER' }
+  let state: AcceptState = { phase: 'BANNER' }
   for (let at = 0; at < bytes.length; at += chunkBytes) {
     queue.push(bytes.subarray(at, at + chunkBytes))
     for (;;) {
@@ -55,7 +55,7 @@ export const open = (bytes: Buffer, server: LegacyServer, chunkBytes = Infinity)
 
 /** All units of a stream; fails when bytes are left. */
 export const unitsOf = (queue: ByteQueue): readonly Unit[] => {
-  const next = unitReader()
+  const next = createUnitReader()
   const units: Unit[] = []
   for (;;) {
     const unit = next(queue, FRAME_BYTES_MAX)

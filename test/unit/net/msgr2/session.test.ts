@@ -5,18 +5,18 @@ import { expectDefined } from '../../../../src/base/assert.ts'
 import { entityAddr } from '../../../../src/codec/type/entity-addr.ts'
 import { EMPTY_FIFO, fifoItems, fifoPeek, fifoPush, fifoShift, type Fifo } from '../../../../src/base/fifo.ts'
 import {
-  acknowledged,
-  connecting,
+  applyAck,
+  beginConnect,
   enqueue,
   leaveStandby,
   newSession,
   openSession,
-  received,
-  reconnected,
-  reset,
-  retried,
-  serverIdentified,
-  socketLost,
+  applyReceived,
+  applyReconnectOk,
+  applyReset,
+  applyRetry,
+  applyServerIdent,
+  applySocketLoss,
   asReady,
   takeWaiting,
   type OwnIdent,
@@ -76,16 +76,16 @@ describe('a lossless session', () => {
       messages.map(({ seq }) => seq),
       [1n, 2n, 3n],
     )
-    assert.deepEqual(sentSeqs(acknowledged(sent, 2n)), [3n])
-    assert.equal(acknowledged(sent, 3n).queuedBytes, 0)
-    assert.deepEqual(sentSeqs(acknowledged(sent, 99n)), [])
+    assert.deepEqual(sentSeqs(applyAck(sent, 2n)), [3n])
+    assert.equal(applyAck(sent, 3n).queuedBytes, 0)
+    assert.deepEqual(sentSeqs(applyAck(sent, 99n)), [])
   })
 
   it('drops messages that it has already received', () => {
-    const first = expectDefined(received(fresh, 1n), 'a new message')
+    const first = expectDefined(applyReceived(fresh, 1n), 'a new message')
     assert.equal(first.inSeq, 1n)
-    assert.equal(received(first, 1n), undefined)
-    assert.equal(received(first, 3n)?.inSeq, 3n)
+    assert.equal(applyReceived(first, 1n), undefined)
+    assert.equal(applyReceived(first, 3n)?.inSeq, 3n)
   })
 
   it('refuses more messages and more bytes than its limits', () => {
@@ -95,15 +95,15 @@ describe('a lossless session', () => {
   })
 
   it('sends CLIENT_IDENT until it is established, then SESSION_RECONNECT with the same cookies', () => {
-    const [opened, first] = openSession(connecting(fresh, 4n), OWN, THEM, 9n)
+    const [opened, first] = openSession(beginConnect(fresh, 4n), OWN, THEM, 9n)
     assert(first._tag === 'CLIENT_IDENT')
     assert.deepEqual(
       [first.cookie, first.globalSeq, first.flags, first.gid, first.required],
       [9n, 4n, 0n, 0n, 1n],
     )
-    const [again, second] = openSession(connecting(opened, 5n), OWN, THEM, 10n)
+    const [again, second] = openSession(beginConnect(opened, 5n), OWN, THEM, 10n)
     assert(second._tag === 'CLIENT_IDENT' && second.cookie === 9n)
-    const server = serverIdentified(
+    const server = applyServerIdent(
       again,
       {
         _tag: 'SERVER_IDENT',
@@ -118,8 +118,8 @@ describe('a lossless session', () => {
       THEM,
     )
     assert(E.isRight(server) && server.right.phase === 'READY')
-    const lost = socketLost(queued(server.right, 1))[0]
-    const [, third] = openSession(connecting(lost, 6n), OWN, THEM, 12n)
+    const lost = applySocketLoss(queued(server.right, 1))[0]
+    const [, third] = openSession(beginConnect(lost, 6n), OWN, THEM, 12n)
     assert.deepEqual(third, {
       _tag: 'SESSION_RECONNECT',
       addrs: [US],
@@ -142,28 +142,28 @@ describe('a lossless session', () => {
       flags: 1n,
       cookie: 0n,
     }
-    assert(E.isLeft(serverIdentified(fresh, ident, THEM)))
-    const lossy = serverIdentified(fresh, { ...ident, addrs: [US, THEM] }, THEM)
+    assert(E.isLeft(applyServerIdent(fresh, ident, THEM)))
+    const lossy = applyServerIdent(fresh, { ...ident, addrs: [US, THEM] }, THEM)
     assert(E.isRight(lossy) && lossy.right.lossy)
   })
 
   it('reconnects at once after a lost connection, and backs off from 0.2 s to 1 s after failed attempts', () => {
-    let [session, after] = socketLost(queued(established(fresh), 1))
+    let [session, after] = applySocketLoss(queued(established(fresh), 1))
     assert.deepEqual(after, { _tag: 'Reconnect', afterMs: 0 })
     const waits: number[] = []
     for (let i = 0; i < 9; i++) {
-      ;[session, after] = socketLost(connecting(session, 1n))
+      ;[session, after] = applySocketLoss(beginConnect(session, 1n))
       waits.push(after._tag === 'Reconnect' ? after.afterMs : -1)
     }
     assert.deepEqual(waits, [200, 400, 800, 1000, 1000, 1000, 1000, 1000, 1000])
     assert.equal(session.connectSeq, 10n)
-    assert.equal(socketLost(asReady(session))[1]._tag === 'Reconnect', true)
+    assert.equal(applySocketLoss(asReady(session))[1]._tag === 'Reconnect', true)
     assert.equal(asReady(session).backoffMs, 0)
   })
 
   it('goes to STANDBY when it has nothing to send, unless the peer was told to wait for it', () => {
-    assert.equal(socketLost(established(fresh))[0].phase, 'STANDBY')
-    const [nudged, after] = socketLost({ ...connecting(fresh, 1n), mustConnect: true })
+    assert.equal(applySocketLoss(established(fresh))[0].phase, 'STANDBY')
+    const [nudged, after] = applySocketLoss({ ...beginConnect(fresh, 1n), mustConnect: true })
     assert.equal(nudged.phase, 'BACKOFF')
     assert.deepEqual(after, { _tag: 'Reconnect', afterMs: 200 })
     assert.equal(leaveStandby({ ...established(fresh), phase: 'STANDBY' }).connectSeq, 1n)
@@ -171,7 +171,7 @@ describe('a lossless session', () => {
   })
 
   it('gives the peer a second to connect after WAIT, even with nothing to send', () => {
-    assert.deepEqual(socketLost({ ...connecting(fresh, 1n), phase: 'WAIT' })[1], {
+    assert.deepEqual(applySocketLoss({ ...beginConnect(fresh, 1n), phase: 'WAIT' })[1], {
       _tag: 'Reconnect',
       afterMs: 1000,
     })
@@ -179,19 +179,19 @@ describe('a lossless session', () => {
 
   it('sends again only what the peer lacks', () => {
     const [sent] = takeWaiting(queued(established(fresh), 5))
-    assert.deepEqual(sentSeqs(reconnected(sent, 3n)), [4n, 5n])
-    const [more, messages] = takeWaiting(queued(reconnected(sent, 3n), 1))
+    assert.deepEqual(sentSeqs(applyReconnectOk(sent, 3n)), [4n, 5n])
+    const [more, messages] = takeWaiting(queued(applyReconnectOk(sent, 3n), 1))
     assert.deepEqual([messages[0]?.seq, sentSeqs(more)], [6n, [4n, 5n, 6n]])
   })
 
   it('forgets everything on a full reset, but keeps its messages on a partial reset', () => {
     const [sent] = takeWaiting(queued({ ...established(fresh), inSeq: 4n, connectSeq: 3n }, 2))
-    const full = reset(sent, true)
+    const full = applyReset(sent, true)
     assert.deepEqual(
       [full.clientCookie, full.serverCookie, full.inSeq, full.outSeq, full.sent.length, full.queuedBytes],
       [0n, 0n, 0n, 0n, 0, 0],
     )
-    const half = reset(sent, false)
+    const half = applyReset(sent, false)
     assert.deepEqual(
       [half.clientCookie, half.serverCookie, half.connectSeq, half.inSeq, half.sent.length],
       [5n, 0n, 0n, 0n, 2],
@@ -199,6 +199,6 @@ describe('a lossless session', () => {
   })
 
   it('raises connect_seq above the peer’s after SESSION_RETRY', () => {
-    assert.equal(retried(established(fresh), 7n).connectSeq, 8n)
+    assert.equal(applyRetry(established(fresh), 7n).connectSeq, 8n)
   })
 })

@@ -188,7 +188,7 @@ linuxOnly('its socket addresses and flags').describe('log destinations', () => {
 
   it('receive this monitor’s own lines before the quorum commits them, with clog_to_syslog', async () => {
     const log = clusterLog({ clog_to_syslog: 'true' })
-    log.sent(entry({ channel: 'audit' }))
+    log.writeToClogOutputs(entry({ channel: 'audit' }))
     await log.close()
     const local0 = 16
     assert.match(syslog.read().join(), new RegExp(`^<${(local0 << 3) | 4}>.* mon\\.a mon\\.0 7 : two`))

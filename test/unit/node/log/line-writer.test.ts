@@ -4,13 +4,13 @@ import {
   droppedLines,
   LineWriter,
   WAITING_CHARS_MAX,
-  type Written,
+  type WriteResult,
 } from '../../../../src/node/log/line-writer.ts'
 
 /** A writer whose output returns `results`, and then accepts everything. */
-const writerWith = (...results: (Written | Promise<Written>)[]) => {
+const writerWith = (...results: (WriteResult | Promise<WriteResult>)[]) => {
   const seen = { text: '', calls: 0, reports: new Array<string>() }
-  const write = async (bytes: Buffer): Promise<Written> => {
+  const write = async (bytes: Buffer): Promise<WriteResult> => {
     seen.calls++
     const result = await (results.shift() ?? E.right(bytes.length))
     if (E.isRight(result)) seen.text += bytes.toString('utf8', 0, result.right)
@@ -38,7 +38,7 @@ describe('a line writer', () => {
   })
 
   it('makes one call to an output that hangs, keeps the newest lines, and counts the others', async () => {
-    let release = (_written: Written): void => undefined
+    let release = (_written: WriteResult): void => undefined
     const { seen, writer } = writerWith(new Promise((resolve) => (release = resolve)))
     const [before, width] = [droppedLines(), 1024]
     const count = (10 * WAITING_CHARS_MAX) / width

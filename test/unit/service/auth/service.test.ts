@@ -4,7 +4,7 @@ import { expectDefined } from '../../../../src/base/assert.ts'
 import { finishWork } from '../../../../src/base/work.ts'
 import { decodeWhole } from '../../../../src/codec/reader.ts'
 import { ENTITY_TYPE } from '../../../../src/codec/type/entity-name.ts'
-import { authFullWork } from '../../../../src/auth/auth-version.ts'
+import { encodeAuthFullWork } from '../../../../src/auth/auth-version.ts'
 import type { ServicePendings, UpdateResult, Context } from '../../../../src/service/contract.ts'
 import { authService } from '../../../../src/service/auth/service.ts'
 import type { AuthPending } from '../../../../src/service/auth/state.ts'
@@ -101,7 +101,7 @@ describe('the auth service', () => {
   it('reads the same state from the latest full copy and later versions as from all versions', () => {
     const { context, state } = grown(30)
     const anew = authService.updateFromPaxos(context, authService.initial, 'everything')
-    assert.deepEqual(finishWork(authFullWork(anew)), finishWork(authFullWork(state)))
+    assert.deepEqual(finishWork(encodeAuthFullWork(anew)), finishWork(encodeAuthFullWork(state)))
     assert.equal(anew.lastCommitted, 30n)
   })
 

@@ -9,7 +9,7 @@ import {
   splitConfigKey,
   type ConfigMap,
 } from '../../../../src/service/config/config-map.ts'
-import { entityConfig, placeOf } from '../../../../src/service/config/entity-config.ts'
+import { entityConfig, entityLocationOf } from '../../../../src/service/config/entity-config.ts'
 
 const bucket = (id: number, type: number, items: readonly number[]): CrushBucket => ({
   id,
@@ -53,7 +53,7 @@ const configOf = (entries: Readonly<Record<string, string>>): ConfigMap =>
 const valuesFor = (map: ConfigMap, who: string): Readonly<Record<string, string>> => {
   const name = parseEntityName(who)
   assert.ok(name !== undefined)
-  const place = placeOf(CRUSH, who, who.startsWith('osd.') ? Number(who.slice(4)) : undefined)
+  const place = entityLocationOf(CRUSH, who, who.startsWith('osd.') ? Number(who.slice(4)) : undefined)
   const values = entityConfig(map, CRUSH, name, place)
   return Object.fromEntries(
     [...values].map(([option, { value, section }]) => [option, `${value} ${section}`]),
@@ -164,7 +164,7 @@ describe('an entity whose name has thousands of parts', () => {
   const valuesIn = (config: ConfigMap): readonly (readonly string[])[] => {
     const name = parseEntityName(whole)
     assert.ok(name !== undefined)
-    return [...entityConfig(config, CRUSH, name, placeOf(CRUSH, ''))].map(([option, { value }]) => [
+    return [...entityConfig(config, CRUSH, name, entityLocationOf(CRUSH, ''))].map(([option, { value }]) => [
       option,
       value,
     ])

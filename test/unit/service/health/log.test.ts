@@ -6,7 +6,7 @@ import {
   NO_HEALTH_CHECKS,
 } from '../../../../src/codec/type/health.ts'
 import {
-  type Logged,
+  type HealthLogUpdate,
   type LoggedChecks,
   logChange,
   logDelayed,
@@ -34,7 +34,7 @@ const at = (steadyMs: number): { readonly steadyMs: number; readonly periodMs: n
   periodMs: PERIOD_MS,
 })
 
-const told = ({ lines }: Pick<Logged, 'lines'>): readonly string[] =>
+const told = ({ lines }: Pick<HealthLogUpdate, 'lines'>): readonly string[] =>
   lines.map(({ level, text }) => `${level}: ${text}`)
 
 const NOTHING: LoggedChecks = new Map()

@@ -6,7 +6,7 @@ import { addMon, monInfo } from '../../../../src/map/mon-map/edit.ts'
 import { ELECTION_STRATEGY, EMPTY_MON_MAP, type MonMap } from '../../../../src/map/mon-map/mon-map.ts'
 import type { Context } from '../../../../src/service/contract.ts'
 import { leaderHealth } from '../../../../src/service/health/checks.ts'
-import { netsplitHealth, netsplitsNow } from '../../../../src/service/health/netsplit.ts'
+import { netsplitHealth, updateNetsplits } from '../../../../src/service/health/netsplit.ts'
 import { testContext } from '../../../../tools/harness/service/context.ts'
 
 const NOW = Date.UTC(2026, 0, 2)
@@ -40,9 +40,9 @@ const splitContext = (places: readonly string[] = []): Context => {
 }
 
 const detailAfter = (context: Context, ms: number): readonly string[] => {
-  const since = netsplitsNow(context, new Map())
+  const since = updateNetsplits(context, new Map())
   const later = { ...context, steadyMs: context.steadyMs + ms }
-  return netsplitHealth(later, netsplitsNow(later, since)).flatMap(([, check]) => check.detail)
+  return netsplitHealth(later, updateNetsplits(later, since)).flatMap(([, check]) => check.detail)
 }
 
 describe('monitors that cannot reach each other', () => {

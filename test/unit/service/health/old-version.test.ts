@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { HEALTH, type HealthCheck } from '../../../../src/codec/type/health.ts'
 import { encodeStringMap } from '../../../../src/codec/type/string-map.ts'
-import { encoded } from '../../../../src/codec/writer.ts'
+import { toBytes } from '../../../../src/codec/writer.ts'
 import { addMon, monInfo } from '../../../../src/map/mon-map/edit.ts'
 import { EMPTY_MON_MAP, type MonMap } from '../../../../src/map/mon-map/mon-map.ts'
 import { OSD_STATE } from '../../../../src/map/osd-map/constant.ts'
@@ -11,7 +11,7 @@ import { filestoreHealth } from '../../../../src/service/health/filestore.ts'
 import {
   oldVersionHealth,
   UNCHECKED_VERSIONS,
-  versionsNow,
+  updateVersions,
 } from '../../../../src/service/health/old-version.ts'
 import { healthService } from '../../../../src/service/health/service.ts'
 import { INITIAL_HEALTH_STATE } from '../../../../src/service/health/state.ts'
@@ -48,9 +48,9 @@ const contextOf = (versions: readonly string[], now: number): Context => {
 
 /** The check when these versions have run for `ms`. */
 const checkAfter = (ms: number, versions: readonly string[]): HealthCheck | undefined => {
-  const first = versionsNow(contextOf(versions, NOW), UNCHECKED_VERSIONS)
+  const first = updateVersions(contextOf(versions, NOW), UNCHECKED_VERSIONS)
   const later = contextOf(versions, NOW + ms)
-  return new Map(oldVersionHealth(later, versionsNow(later, first))).get('DAEMON_OLD_VERSION')
+  return new Map(oldVersionHealth(later, updateVersions(later, first))).get('DAEMON_OLD_VERSION')
 }
 
 describe('daemons that run different versions of Ceph', () => {
@@ -82,7 +82,7 @@ describe('daemons that run different versions of Ceph', () => {
       return put(
         'osd_metadata',
         osd.toString(),
-        encoded((w) => encodeStringMap(w, fields)),
+        toBytes((w) => encodeStringMap(w, fields)),
       )
     })
     const context = contextOf(['16.2.15'], NOW)
@@ -92,9 +92,9 @@ describe('daemons that run different versions of Ceph', () => {
       store: StoreView.empty.apply(transactionOf(ops)),
       committed: { ...context.committed, osdmap: { ...context.committed.osdmap, map } },
     }
-    const ticks = [versionsNow(large, UNCHECKED_VERSIONS)]
+    const ticks = [updateVersions(large, UNCHECKED_VERSIONS)]
     while (ticks.length < 10 && ticks.at(-1)?.scan !== undefined)
-      ticks.push(versionsNow(large, ticks.at(-1) ?? UNCHECKED_VERSIONS))
+      ticks.push(updateVersions(large, ticks.at(-1) ?? UNCHECKED_VERSIONS))
     assert.equal(ticks.length, 3)
     assert.deepEqual(
       ticks.at(-1)?.older.get('16.2.9')?.toSorted(),
@@ -103,8 +103,8 @@ describe('daemons that run different versions of Ceph', () => {
   })
 
   it('are forgotten when all run the same version again', () => {
-    const mixed = versionsNow(contextOf(['16.2.9', '16.2.15'], NOW), UNCHECKED_VERSIONS)
-    const same = versionsNow(contextOf(['16.2.15', '16.2.15'], NOW + WEEK_MS), mixed)
+    const mixed = updateVersions(contextOf(['16.2.9', '16.2.15'], NOW), UNCHECKED_VERSIONS)
+    const same = updateVersions(contextOf(['16.2.15', '16.2.15'], NOW + WEEK_MS), mixed)
     assert.equal(same.mixedSinceMs, undefined)
   })
 })
@@ -115,12 +115,12 @@ describe('OSDs that use Filestore', () => {
       put(
         'osd_metadata',
         `${osd}`,
-        encoded((w) => encodeStringMap(w, new Map([['osd_objectstore', kind]]))),
+        toBytes((w) => encodeStringMap(w, new Map([['osd_objectstore', kind]]))),
       ),
     )
     const summaries = [16, 17, 18, 20].map((release) => {
       const context = { ...contextOf([], NOW), release, store: StoreView.empty.apply(transactionOf(ops)) }
-      return filestoreHealth(context, versionsNow(context, UNCHECKED_VERSIONS).filestores)[0]?.[1].summary
+      return filestoreHealth(context, updateVersions(context, UNCHECKED_VERSIONS).filestores)[0]?.[1].summary
     })
     const warning = '2 osd(s) are running Filestore [Deprecated]'
     assert.deepEqual(summaries, [undefined, warning, warning, undefined])

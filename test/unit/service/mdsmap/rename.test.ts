@@ -1,7 +1,7 @@
 /** File systems that change their names. */
 import assert from 'node:assert/strict'
 import { RELEASE } from '../../../../src/codec/type/release.ts'
-import { filesystemNamed } from '../../../../src/map/fs-map/fs-map-query.ts'
+import { findFilesystemByName } from '../../../../src/map/fs-map/fs-map-query.ts'
 import { FsCluster } from './fs-cluster.ts'
 
 const SURE = { yes_i_really_mean_it: true }
@@ -44,8 +44,9 @@ describe('fs rename', () => {
 describe('fs swap', () => {
   it('swaps the names, and the ids on request', () => {
     const cluster = clusterOf('a', 'b')
-    const idOf = (name: string): number => filesystemNamed(cluster.map, name)?.fscid ?? -1
-    const poolOf = (name: string): bigint => filesystemNamed(cluster.map, name)?.mdsMap.metadataPool ?? -1n
+    const idOf = (name: string): number => findFilesystemByName(cluster.map, name)?.fscid ?? -1
+    const poolOf = (name: string): bigint =>
+      findFilesystemByName(cluster.map, name)?.mdsMap.metadataPool ?? -1n
     const [idA, idB, poolA] = [idOf('a'), idOf('b'), poolOf('a')]
     const swap = (swapIds: string): string =>
       cluster.command({

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { RELEASE } from '../../../../src/codec/type/release.ts'
 import { utimeOfMs } from '../../../../src/codec/type/utime.ts'
-import { encoded } from '../../../../src/codec/writer.ts'
+import { toBytes } from '../../../../src/codec/writer.ts'
 import { initialOsdMap } from '../../../../src/map/osd-map/initial.ts'
 import { EMPTY_POOL } from '../../../../src/map/osd-map/pool.ts'
 import { EMPTY_PG_MAP_DIGEST, encodePgMapDigest } from '../../../../src/map/pg-map-digest/pg-map-digest.ts'
@@ -46,7 +46,7 @@ const report = (cluster: Harness<'mgrstat'>, ms: number, isUsable = true): void 
       serviceMapBytes: Buffer.alloc(0),
       progressEvents: new Map(),
       gid: 10n,
-      digestBytes: encoded((w) => encodePgMapDigest(w, { ...EMPTY_PG_MAP_DIGEST, unavailablePgs })),
+      digestBytes: toBytes((w) => encodePgMapDigest(w, { ...EMPTY_PG_MAP_DIGEST, unavailablePgs })),
     },
     testSession(loggedIn('mgr', 'x')),
   )

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { encoded } from '../../../../src/codec/writer.ts'
+import { toBytes } from '../../../../src/codec/writer.ts'
 import { HEALTH } from '../../../../src/codec/type/health.ts'
 import { EMPTY_PG_MAP_DIGEST, encodePgMapDigest } from '../../../../src/map/pg-map-digest/pg-map-digest.ts'
 import { encodeServiceMap } from '../../../../src/map/service-map.ts'
@@ -19,12 +19,12 @@ const reportOf = (changes: Partial<MMonMgrReport> = {}): MMonMgrReport => ({
   _tag: 'MMonMgrReport',
   version: 0n,
   healthChecks: new Map([['PG_DEGRADED', { severity: HEALTH.WARN, summary: 's', detail: [], count: 1n }]]),
-  serviceMapBytes: encoded((w) =>
+  serviceMapBytes: toBytes((w) =>
     encodeServiceMap(w, { epoch: 7, modified: { sec: 1, nsec: 0 }, services: new Map() }),
   ),
   progressEvents: new Map([['id', { message: 'm', progress: 0.5, addToCephS: true }]]),
   gid: ACTIVE,
-  digestBytes: encoded((w) => encodePgMapDigest(w, { ...EMPTY_PG_MAP_DIGEST, numPg: 33n })),
+  digestBytes: toBytes((w) => encodePgMapDigest(w, { ...EMPTY_PG_MAP_DIGEST, numPg: 33n })),
   ...changes,
 })
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import type { OsdMap } from '../../../../src/map/osd-map/osd-map.ts'
-import { checkOfRelease } from '../../../../src/service/osdmap/health-release.ts'
+import { checkReleaseHealth } from '../../../../src/service/osdmap/health-release.ts'
 import { largeMap } from '../../../../tools/harness/simulated/large-cluster.ts'
 import { testContext } from '../../../../tools/harness/service/context.ts'
 
@@ -14,7 +14,7 @@ const codesOf = (release: number, osds: number): readonly string[] => {
     requireOsdRelease: release,
     stretchMode: { ...map.stretchMode, enabled: true, bucket: RACK },
   }
-  return [...checkOfRelease({ ...testContext({}), release }, stretched).keys()]
+  return [...checkReleaseHealth({ ...testContext({}), release }, stretched).keys()]
 }
 
 describe('the sites of a stretch cluster', () => {

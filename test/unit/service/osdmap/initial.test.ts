@@ -11,7 +11,7 @@ import { defaultCrushMap } from '../../../../src/map/crush/default-map.ts'
 import { RELEASE } from '../../../../src/codec/type/release.ts'
 import { encodePending } from '../../../../src/service/osdmap/encode.ts'
 import { osdmapService } from '../../../../src/service/osdmap/service.ts'
-import { storedU64 } from '../../../../src/store/key.ts'
+import { encodeStoredU64 } from '../../../../src/store/key.ts'
 import { eraseRange, put, transactionOf } from '../../../../src/store/transaction.ts'
 import { StoreView } from '../../../../src/store/view.ts'
 import { decoded } from '../../../../tools/harness/decoded.ts'
@@ -61,8 +61,8 @@ describe('the first osdmap', () => {
       eraseRange('osd_snap', 'removed_epoch_', 'removed_epoch`'),
       put('osdmap', 'full_1', full),
       put('osdmap', '1', bytes),
-      put('osdmap', 'last_committed', storedU64(1n)),
-      put('osdmap', 'first_committed', storedU64(1n)),
+      put('osdmap', 'last_committed', encodeStoredU64(1n)),
+      put('osdmap', 'first_committed', encodeStoredU64(1n)),
       put('health', 'osdmap', fixture('map/health-osdmap.bin')),
     ])
   })

@@ -17,7 +17,7 @@ import { configService } from '../../../../src/service/config/service.ts'
 import { subscribeConfig } from '../../../../src/service/config/subscribe.ts'
 import { ERRNO } from '../../../../src/service/errno.ts'
 import { poolUsage } from '../../../../src/service/mgrstat/pool-usage.ts'
-import { checkOfRelease } from '../../../../src/service/osdmap/health-release.ts'
+import { checkReleaseHealth } from '../../../../src/service/osdmap/health-release.ts'
 import { type Harness, testContext, testOptions } from '../../../../tools/harness/service/context.ts'
 import { addrOf, bootOf, sessionOf } from '../../../../tools/harness/service/osds.ts'
 import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
@@ -90,7 +90,7 @@ describe('the health check OSD_UNREACHABLE', () => {
         {},
         { release: RELEASE.reef, options: testOptions({ public_network: networks }) },
       )
-      return checkOfRelease(context, { ...map, osds }).get('OSD_UNREACHABLE')?.detail
+      return checkReleaseHealth(context, { ...map, osds }).get('OSD_UNREACHABLE')?.detail
     }
     assert.deepEqual(detail('192.0.2.0/24'), ["osd.1's public address is not in '192.0.2.0/24' subnet"])
     assert.equal(detail('192.0.2.0/24, 127.0.0.0/8'), undefined)

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { encoded } from '../../../../src/codec/writer.ts'
+import { toBytes } from '../../../../src/codec/writer.ts'
 import {
   addPastInterval,
   decodePastIntervals,
@@ -12,7 +12,7 @@ describe('past intervals of a PG', () => {
   it('encode each OSD as a versioned pg_shard_t, as real OSDs require', () => {
     const acting = [{ osd: 2, shard: -1 }]
     const past = addPastInterval(NO_PAST_INTERVALS, { first: 8, last: 9, acting }, true)
-    const bytes = encoded((w) => encodePastIntervals(w, past))
+    const bytes = toBytes((w) => encodePastIntervals(w, past))
     const shard = '0101' + '05000000' + '02000000' + 'ff'
     const epochs = '08000000' + '09000000'
     const interval = '0101' + '17000000' + epochs + '01000000' + shard

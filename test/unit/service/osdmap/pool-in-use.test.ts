@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { INITIAL_FS_MAP } from '../../../../src/map/fs-map/fs-map.ts'
 import { EMPTY_MDS_MAP } from '../../../../src/map/fs-map/mds-map.ts'
-import { NO_NOTES, NO_REPORTS } from '../../../../src/service/mdsmap/state.ts'
+import { EMPTY_MDS_LEADER_STATE, NO_REPORTS } from '../../../../src/service/mdsmap/state.ts'
 import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
 
 const withFileSystem = (
@@ -13,7 +13,11 @@ const withFileSystem = (
   const fs = { fscid: 1, mdsMap, mirrorInfo: { mirrored: false, peers: [] } }
   harness.otherPendings = {
     ...harness.otherPendings,
-    mdsmap: { map: { ...INITIAL_FS_MAP, filesystems: new Map([[1, fs]]) }, ...NO_REPORTS, notes: NO_NOTES },
+    mdsmap: {
+      map: { ...INITIAL_FS_MAP, filesystems: new Map([[1, fs]]) },
+      ...NO_REPORTS,
+      notes: EMPTY_MDS_LEADER_STATE,
+    },
   }
   for (const pool of ['meta', 'data', 'free']) harness.command({ prefix: 'osd pool create', pool, pg_num: 8 })
   return harness

@@ -9,7 +9,7 @@ import {
   NO_CREATING_PGS,
 } from '../../../../src/service/osdmap/pg/creating-pgs/creating-pgs.ts'
 import { INITIAL_OSDMAP_STATE, type OsdmapState } from '../../../../src/service/osdmap/state.ts'
-import { untrimmedCheck } from '../../../../src/service/osdmap/untrimmed.ts'
+import { checkUntrimmedMaps } from '../../../../src/service/osdmap/untrimmed.ts'
 import { largeMap } from '../../../../tools/harness/simulated/large-cluster.ts'
 import { testContext } from '../../../../tools/harness/service/context.ts'
 import { createPending, withFormerNotes } from '../../../../src/service/osdmap/pending.ts'
@@ -48,12 +48,12 @@ const reported = (osd: number, epoch: number, cleanEpoch: number, notes = newLea
   )
 
 const details = (context: Context, notes: LeaderNotes): readonly string[] =>
-  untrimmedCheck(context, notes).flatMap(([, { detail }]) => detail)
+  checkUntrimmedMaps(context, notes).flatMap(([, { detail }]) => detail)
 
 describe('the check for osdmaps that are not trimmed', () => {
   it('names the OSD that is down and in, and names the remedy', () => {
     const notes = reported(UP, LAST, LAST, reported(DOWN, 120, 110))
-    const [[code, { summary }] = ['', { summary: '' }]] = untrimmedCheck(contextOf(), notes)
+    const [[code, { summary }] = ['', { summary: '' }]] = checkUntrimmedMaps(contextOf(), notes)
     assert.equal(code, 'MON_OSDMAP_NOT_TRIMMED')
     assert.match(summary, /^4901 osdmaps are kept, from epoch 100 on: osd\.1 is down and in/)
     assert.deepEqual(details(contextOf(), notes), [

@@ -23,19 +23,19 @@ export const crushAddBucket = serviceCommand({
     const draft = crushDraft(context, pendings)
     if (draft.idOfName(name) !== undefined) return replied(request, done(`bucket '${name}' already exists`))
     const refuse = (text: string): UpdateResult => replied(request, failed(ERRNO.EINVAL, text))
-    const type = [...draft.typeNames].find(([, known]) => known === typeName)?.[0]
+    const type = [...draft.typeNames].find(([, candidate]) => candidate === typeName)?.[0]
     if (type === undefined) return refuse(`type '${typeName}' does not exist`)
     if (type === 0) return refuse(`type '${typeName}' is for devices, not buckets`)
     if (!isValidCrushName(name)) return refuse(`error setting bucket name to '${name}'`)
     const id = draft.addBucket(type, [])
     draft.itemNames.set(id, name)
-    const added = `added bucket ${name} type ${typeName}`
+    const addedText = `added bucket ${name} type ${typeName}`
     const location = parseLocation(args)
-    if (location.size === 0) return proposeCrush(request, pendings, draft, `${added} to crush map`)
-    const where = `location ${printCrushLocation(location)}`
+    if (location.size === 0) return proposeCrush(request, pendings, draft, `${addedText} to crush map`)
+    const locationText = `location ${printCrushLocation(location)}`
     const moved = moveBucket(draft, id, location)
     return E.isLeft(moved)
-      ? replied(request, crushFailure(moved.left, `error moving bucket '${name}' to ${where}`))
-      : proposeCrush(request, pendings, draft, `${added} to ${where}`)
+      ? replied(request, crushFailure(moved.left, `error moving bucket '${name}' to ${locationText}`))
+      : proposeCrush(request, pendings, draft, `${addedText} to ${locationText}`)
   },
 })

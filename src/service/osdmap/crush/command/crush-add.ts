@@ -11,11 +11,11 @@ export const crushAdd = serviceCommand({
   help: 'add or update crushmap position and weight for <name> with <weight> and location <args>',
   module: 'osd',
   perms: 'rw',
-  update: placeOsd((placing) => {
-    const { draft, id, weight, name, location } = placing
+  update: placeOsd((edit) => {
+    const { draft, id, weight, name, location } = edit
     if (weightAt(draft, id, location) !== undefined)
-      return finishPlacementEdit(placing, 'set', updateItem(draft, id, weight, name, location))
+      return finishPlacementEdit(edit, 'set', updateItem(draft, id, weight, name, location))
     const inserted = insertItem(draft, id, weight, name, location)
-    return finishPlacementEdit(placing, 'add', E.map(() => true)(inserted))
+    return finishPlacementEdit(edit, 'add', E.map(() => true)(inserted))
   }),
 })

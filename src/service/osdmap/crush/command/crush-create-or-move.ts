@@ -16,16 +16,18 @@ import { replied, done } from '../../../reply.ts'
 import { crushFailure, proposeCrush } from '../crush-change.ts'
 import { placeOsd } from '../place-osd.ts'
 
-const describe = (name: string, weight: number, location: CrushLocation): string =>
+const describeItem = (name: string, weight: number, location: CrushLocation): string =>
   `item name '${name}' weight ${printGeneral(weight)} at location ${printCrushLocation(location)} to crush map`
 
 /** Whether the lowest bucket of `location` is the parent of `id`. */
 const isDirectlyIn = (crush: CrushMap, id: number, location: CrushLocation): boolean => {
   const parent = parentOf(crush, id)
   const types = sortedEntries(crush.typeNames, byNumber)
-  const [, lowest = ''] = types.find(([type, name]) => type !== 0 && location.has(name)) ?? []
+  const [, lowestType = ''] = types.find(([type, name]) => type !== 0 && location.has(name)) ?? []
   return (
-    parent !== undefined && location.has(lowest) && crush.itemNames.get(parent.id) === location.get(lowest)
+    parent !== undefined &&
+    location.has(lowestType) &&
+    crush.itemNames.get(parent.id) === location.get(lowestType)
   )
 }
 
@@ -41,7 +43,7 @@ export const crushCreateOrMove = serviceCommand({
     const { map } = context.committed.osdmap
     const location = parseLocation(args)
     return session.sender.kind === 'osd' && osdExists(map, id) && isDirectlyIn(map.crush, id, location)
-      ? done(`create-or-move updated ${describe(`osd.${id}`, weight, location)}`)
+      ? done(`create-or-move updated ${describeItem(`osd.${id}`, weight, location)}`)
       : undefined
   },
   update: placeOsd(
@@ -49,10 +51,10 @@ export const crushCreateOrMove = serviceCommand({
       const weightSets = context.options.bool('osd_crush_update_weight_set')
       const changed = createOrMoveItem(draft, id, weight, name, location, weightSets)
       if (E.isLeft(changed)) return replied(request, crushFailure(changed.left))
-      const where = describe(name, givenWeight, location)
+      const itemText = describeItem(name, givenWeight, location)
       return changed.right
-        ? proposeCrush(request, pendings, draft, `create-or-move updating ${where}`)
-        : replied(request, done(`create-or-move updated ${where}`))
+        ? proposeCrush(request, pendings, draft, `create-or-move updating ${itemText}`)
+        : replied(request, done(`create-or-move updated ${itemText}`))
     },
     (name) => `${name} does not exist.  create it before updating the crush map`,
   ),

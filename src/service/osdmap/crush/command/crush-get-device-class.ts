@@ -15,15 +15,19 @@ export const crushGetDeviceClass = serviceCommand({
   query: ({ committed }, _request, command) => {
     const { crush } = committed.osdmap.map
     const { ids } = command.args
-    const bad = ids.find((id) => parseOsdId(id) === undefined)
-    if (bad !== undefined) return failed(ERRNO.EINVAL, `unable to parse osd id:'${bad}'`)
+    const invalidId = ids.find((id) => parseOsdId(id) === undefined)
+    if (invalidId !== undefined) return failed(ERRNO.EINVAL, `unable to parse osd id:'${invalidId}'`)
     const osds = [...new Set(ids.flatMap((id) => parseOsdId(id) ?? []))].sort((a, b) => a - b)
     const classes = osds.map((osd) => [osd, classOfItem(crush, osd) ?? ''] as const)
-    const [only] = classes
-    const plain = (): string =>
-      classes.length === 1 && only !== undefined
-        ? only[1]
+    const [firstEntry] = classes
+    const printPlain = (): string =>
+      classes.length === 1 && firstEntry !== undefined
+        ? firstEntry[1]
         : classes.map(([osd, name]) => `osd.${osd} ${name}`).join('\n')
-    return linesOrJson(command, () => classes.map(([osd, device_class]) => ({ osd, device_class })), plain)
+    return linesOrJson(
+      command,
+      () => classes.map(([osd, device_class]) => ({ osd, device_class })),
+      printPlain,
+    )
   },
 })

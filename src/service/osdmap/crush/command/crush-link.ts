@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { linkBucket, parseLocation, printCrushLocation, weightAt } from '../../../../map/crush/edit.ts'
 import { serviceCommand } from '../../../command.ts'
 import { replied, done } from '../../../reply.ts'
-import { crushDraft, crushFailure, missingItem, proposeCrush } from '../crush-change.ts'
+import { crushDraft, crushFailure, missingItemReply, proposeCrush } from '../crush-change.ts'
 
 export const crushLink = serviceCommand({
   service: 'osdmap',
@@ -16,13 +16,13 @@ export const crushLink = serviceCommand({
     const draft = crushDraft(context, pendings)
     const location = parseLocation(args)
     const id = draft.idOfName(name)
-    if (id === undefined) return replied(request, missingItem(name))
-    const where = `item id ${id} name '${name}' to location ${printCrushLocation(location)}`
+    if (id === undefined) return replied(request, missingItemReply(name))
+    const itemText = `item id ${id} name '${name}' to location ${printCrushLocation(location)}`
     if (weightAt(draft, id, location) !== undefined)
-      return replied(request, done(`no need to move ${where} in crush map`))
+      return replied(request, done(`no need to move ${itemText} in crush map`))
     const linked = linkBucket(draft, id, location)
     return E.isLeft(linked)
-      ? replied(request, crushFailure(linked.left, `cannot link ${where}`))
-      : proposeCrush(request, pendings, draft, `linked ${where} in crush map`)
+      ? replied(request, crushFailure(linked.left, `cannot link ${itemText}`))
+      : proposeCrush(request, pendings, draft, `linked ${itemText} in crush map`)
   },
 })

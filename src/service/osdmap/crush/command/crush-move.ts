@@ -10,7 +10,7 @@ import {
 } from '../../../../map/crush/edit.ts'
 import { serviceCommand } from '../../../command.ts'
 import { replied, done } from '../../../reply.ts'
-import { crushDraft, missingItem, proposeEdit } from '../crush-change.ts'
+import { crushDraft, missingItemReply, proposeEdit } from '../crush-change.ts'
 
 export const crushMove = serviceCommand({
   service: 'osdmap',
@@ -23,12 +23,13 @@ export const crushMove = serviceCommand({
     const draft = crushDraft(context, pendings)
     const location = parseLocation(args)
     const id = draft.idOfName(name)
-    if (id === undefined) return replied(request, missingItem(name))
-    const where = `item id ${id} name '${name}' to location ${printCrushLocation(location)} in crush map`
-    if (weightAt(draft, id, location) !== undefined) return replied(request, done(`no need to move ${where}`))
+    if (id === undefined) return replied(request, missingItemReply(name))
+    const itemText = `item id ${id} name '${name}' to location ${printCrushLocation(location)} in crush map`
+    if (weightAt(draft, id, location) !== undefined)
+      return replied(request, done(`no need to move ${itemText}`))
     const weightSets = context.options.bool('osd_crush_update_weight_set')
     const moved: E.Either<CrushEditError, unknown> =
       id >= 0 ? createOrMoveItem(draft, id, 0, name, location, weightSets) : moveBucket(draft, id, location)
-    return proposeEdit(request, pendings, draft, moved, `moved ${where}`)
+    return proposeEdit(request, pendings, draft, moved, `moved ${itemText}`)
   },
 })

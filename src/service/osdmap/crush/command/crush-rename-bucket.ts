@@ -9,7 +9,7 @@ import { isValidCrushName } from '../../../../map/crush/edit.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
-import { monsAt } from '../../stretch/site.ts'
+import { monsAtSite } from '../../stretch/site.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 
 export const crushRenameBucket = serviceCommand({
@@ -23,15 +23,15 @@ export const crushRenameBucket = serviceCommand({
     const draft = crushDraft(context, pendings)
     const id = draft.idOfName(srcname)
     const isTaken = draft.idOfName(dstname) !== undefined
-    const missing = `srcname = '${srcname}' does not exist`
+    const missingText = `srcname = '${srcname}' does not exist`
     // A repeated request finds the bucket already renamed; Ceph proposes anyway.
     if (id === undefined && isTaken)
       return prepared(
         request,
         { osdmap: pendings.osdmap },
-        done(`${missing} and dstname = '${dstname}' already exists`),
+        done(`${missingText} and dstname = '${dstname}' already exists`),
       )
-    if (id === undefined) return replied(request, failed(ERRNO.ENOENT, missing))
+    if (id === undefined) return replied(request, failed(ERRNO.ENOENT, missingText))
     if (isTaken) return replied(request, failed(ERRNO.EEXIST, `dstname = '${dstname}' already exists`))
     if (!isValidCrushName(dstname))
       return replied(request, failed(ERRNO.EINVAL, `dstname = '${dstname}' does not match [-_.0-9a-zA-Z]+`))
@@ -40,7 +40,7 @@ export const crushRenameBucket = serviceCommand({
         request,
         failed(ERRNO.ENOTDIR, `srcname = '${srcname}' is not a bucket because its id = ${id} is >= 0`),
       )
-    const mons = monsAt(context, srcname)
+    const mons = monsAtSite(context, srcname)
     if (mons.length > 0)
       return replied(
         request,

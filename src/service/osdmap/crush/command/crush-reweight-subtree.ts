@@ -1,6 +1,6 @@
 /** `osd crush reweight-subtree <bucket> <weight>`: sets the weight of every device below the bucket. */
 import { serviceCommand } from '../../../command.ts'
-import { reweightNamed } from '../reweight-named.ts'
+import { createReweightHandler } from '../reweight-named.ts'
 
 export const crushReweightSubtree = serviceCommand({
   service: 'osdmap',
@@ -9,5 +9,5 @@ export const crushReweightSubtree = serviceCommand({
   help: 'change all leaf items beneath <name> to <weight> in crush map',
   module: 'osd',
   perms: 'rw',
-  update: reweightNamed('bucket'),
+  update: createReweightHandler('bucket'),
 })

@@ -1,6 +1,6 @@
 /** `osd crush reweight <device> <weight>`. */
 import { serviceCommand } from '../../../command.ts'
-import { reweightNamed } from '../reweight-named.ts'
+import { createReweightHandler } from '../reweight-named.ts'
 
 export const crushReweight = serviceCommand({
   service: 'osdmap',
@@ -9,5 +9,5 @@ export const crushReweight = serviceCommand({
   help: "change <name>'s weight to <weight> in crush map",
   module: 'osd',
   perms: 'rw',
-  update: reweightNamed('device'),
+  update: createReweightHandler('device'),
 })

@@ -4,7 +4,7 @@ import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, failed } from '../../../reply.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
-import { listedOsds, printOsds } from '../listed-osds.ts'
+import { parseOsdList, printOsds } from '../listed-osds.ts'
 
 // Differs (accepts): `osd crush rm-device-class` also works for an OSD that is in no CRUSH bucket; Ceph replies with ENOENT.
 export const crushRmDeviceClass = serviceCommand({
@@ -15,16 +15,16 @@ export const crushRmDeviceClass = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args: { ids } }) => {
     const draft = crushDraft(context, pendings)
-    const { osds, errors } = listedOsds(context, ids)
+    const { osds, errors } = parseOsdList(context, ids)
     const parseError = errors.find((text) => text.includes('unable to parse'))
     if (parseError !== undefined) return replied(request, failed(ERRNO.EINVAL, parseError))
     const texts = [...errors]
-    const updated = new Set<number>()
+    const updatedOsds = new Set<number>()
     for (const osd of osds)
-      if (draft.deviceClasses.has(osd) && !updated.has(osd)) updated.add(osd)
+      if (draft.deviceClasses.has(osd) && !updatedOsds.has(osd)) updatedOsds.add(osd)
       else texts.push(`osd.${osd} belongs to no class, `)
-    removeDeviceClass(draft, [...updated])
-    texts.push(`done removing class of osd(s): ${printOsds(updated)}`)
+    removeDeviceClass(draft, [...updatedOsds])
+    texts.push(`done removing class of osd(s): ${printOsds(updatedOsds)}`)
     return proposeCrush(request, pendings, draft, texts.join(''))
   },
 })

@@ -1,7 +1,7 @@
 /** `osd crush rm <name> [<ancestor>]`, and `remove`, its old name. */
 import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../../command.ts'
-import { removeNamed } from '../remove-item.ts'
+import { createRemoveHandler } from '../remove-item.ts'
 
 export const crushRm = serviceCommand({
   service: 'osdmap',
@@ -10,7 +10,7 @@ export const crushRm = serviceCommand({
   help: 'remove <name> from crush map (everywhere, or just at <ancestor>)',
   module: 'osd',
   perms: 'rw',
-  update: removeNamed(false),
+  update: createRemoveHandler(false),
 })
 
 export const crushRemove = {

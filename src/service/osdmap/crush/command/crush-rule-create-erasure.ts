@@ -2,9 +2,9 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { serviceCommand } from '../../../command.ts'
 import { replied, done, prepared } from '../../../reply.ts'
-import { normalisedProfile } from '../../erasure/command/erasure-code-profile-set.ts'
-import { defaultProfileFirst, profileNamed } from '../../erasure/default-profile.ts'
-import { erasureRule } from '../../erasure/erasure-rule.ts'
+import { normalizeProfile } from '../../erasure/command/erasure-code-profile-set.ts'
+import { ensureDefaultProfile, profileNameOf } from '../../erasure/default-profile.ts'
+import { ensureErasureRule } from '../../erasure/erasure-rule.ts'
 
 export const crushRuleCreateErasure = serviceCommand({
   service: 'osdmap',
@@ -15,13 +15,13 @@ export const crushRuleCreateErasure = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args }) => {
     const { name } = args
-    const profile = profileNamed(args.profile)
-    const first = defaultProfileFirst(context, pendings.osdmap, profile, (given) =>
-      normalisedProfile(context, given, true),
+    const profile = profileNameOf(args.profile)
+    const profileProposal = ensureDefaultProfile(context, pendings.osdmap, profile, (rawProfile) =>
+      normalizeProfile(context, rawProfile, true),
     )
-    if (E.isLeft(first)) return first
-    if (first.right !== undefined) return first.right
-    const rule = erasureRule(context, pendings, name, profile)
+    if (E.isLeft(profileProposal)) return profileProposal
+    if (profileProposal.right !== undefined) return profileProposal.right
+    const rule = ensureErasureRule(context, pendings, name, profile)
     if (E.isLeft(rule)) return rule
     const { id, osdmap, existed } = rule.right
     if (existed === undefined) return prepared(request, { osdmap }, done(`created rule ${name} at ${id}`))

@@ -15,11 +15,11 @@ export const crushRuleRm = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args: { name } }) => {
     const { map } = context.committed.osdmap
-    const missing = done(`rule ${name} does not exist`)
-    if (ruleIdOfName(map.crush, name) === undefined) return replied(request, missing)
+    const missingReply = done(`rule ${name} does not exist`)
+    if (ruleIdOfName(map.crush, name) === undefined) return replied(request, missingReply)
     const draft = crushDraft(context, pendings)
     const id = ruleIdOfName(draft, name)
-    if (id === undefined) return prepared(request, { osdmap: pendings.osdmap }, missing)
+    if (id === undefined) return prepared(request, { osdmap: pendings.osdmap }, missingReply)
     const ruleset = draft.rules[id]?.ruleset ?? id
     if ([...map.pools.values()].some((pool) => pool.crushRule === ruleset))
       return replied(

@@ -1,9 +1,9 @@
 /** `osd crush set-all-straw-buckets-to-straw2`: the items keep their weights. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
-import { bucketWith, contentOf } from '../../../../map/crush/bucket.ts'
+import { buildBucket, contentOf } from '../../../../map/crush/bucket.ts'
 import { serviceCommand } from '../../../command.ts'
 import { replied } from '../../../reply.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
-import { clientsTooOld } from '../client-support.ts'
+import { checkClientCompat } from '../client-support.ts'
 
 export const crushSetAllStrawBucketsToStraw2 = serviceCommand({
   service: 'osdmap',
@@ -15,13 +15,13 @@ export const crushSetAllStrawBucketsToStraw2 = serviceCommand({
     const draft = crushDraft(context, pendings)
     for (const [index, bucket] of draft.buckets.entries())
       if (bucket?.alg === 'straw')
-        draft.buckets[index] = bucketWith(
+        draft.buckets[index] = buildBucket(
           bucket,
           'straw2',
           contentOf(bucket),
           draft.tunables.strawCalcVersion,
         )
-    const refusal = clientsTooOld(context, pendings, draft.done())
+    const refusal = checkClientCompat(context, pendings, draft.done())
     return refusal === undefined ? proposeCrush(request, pendings, draft) : replied(request, refusal)
   },
 })

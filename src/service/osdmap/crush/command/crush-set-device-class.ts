@@ -13,7 +13,7 @@ import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, done, failed } from '../../../reply.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
-import { listedOsds, printOsds } from '../listed-osds.ts'
+import { parseOsdList, printOsds } from '../listed-osds.ts'
 
 export const crushSetDeviceClass = serviceCommand({
   service: 'osdmap',
@@ -26,31 +26,31 @@ export const crushSetDeviceClass = serviceCommand({
   query: (context, { session }, { args: { class: name, ids } }) => {
     if (session.sender.kind !== 'osd' || ids.length !== 1) return undefined
     const { crush } = context.committed.osdmap.map
-    const { osds, isAll } = listedOsds(context, ids)
+    const { osds, isAll } = parseOsdList(context, ids)
     const [osd] = osds
     if (osd === undefined || isAll || !crush.itemNames.has(osd) || osd >= crush.maxDevices) return undefined
-    const old = crush.classNames.get(crush.deviceClasses.get(osd) ?? -1)
-    if (old === undefined) return undefined
-    if (old !== name) return failed(ERRNO.EBUSY, alreadyBoundText(osd, old, name))
+    const currentClass = crush.classNames.get(crush.deviceClasses.get(osd) ?? -1)
+    if (currentClass === undefined) return undefined
+    if (currentClass !== name) return failed(ERRNO.EBUSY, alreadyBoundText(osd, currentClass, name))
     return done(`${alreadySetText(osd, name)}${noChangeText(osd, name)}${classSetText([], name)}`)
   },
   update: (context, pendings, request, { args: { class: name, ids } }) => {
     const draft = crushDraft(context, pendings)
-    const { osds, isAll, errors } = listedOsds(context, ids)
+    const { osds, isAll, errors } = parseOsdList(context, ids)
     const texts = [...errors]
-    const updated = new Set<number>()
-    const bound = new Set<number>()
+    const updatedOsds = new Set<number>()
+    const osdsToBind = new Set<number>()
     for (const osd of osds) {
-      const outcome = bindClass(draft, bound, osd, name)
+      const outcome = bindClass(draft, osdsToBind, osd, name)
       if ('refusal' in outcome) return replied(request, failed(ERRNO.EBUSY, outcome.refusal))
-      if (outcome.changed) updated.add(osd)
+      if (outcome.changed) updatedOsds.add(osd)
       else {
         texts.push(alreadySetText(osd, name))
         if (!isAll) texts.push(noChangeText(osd, name))
       }
     }
-    setDeviceClass(draft, [...bound], name)
-    texts.push(classSetText(updated, name))
+    setDeviceClass(draft, [...osdsToBind], name)
+    texts.push(classSetText(updatedOsds, name))
     // As in Ceph, an unchanged map also gets a new version.
     return proposeCrush(request, pendings, draft, texts.join(''))
   },
@@ -64,22 +64,22 @@ const noChangeText = (osd: number, name: string): string =>
 const classSetText = (osds: Iterable<number>, name: string): string =>
   `set osd(s) ${printOsds(osds)} to class '${name}'`
 
-const alreadyBoundText = (osd: number, old: string, name: string): string =>
-  `osd.${osd} has already bound to class '${old}', can not reset class to '${name}'; ` +
+const alreadyBoundText = (osd: number, currentClass: string, name: string): string =>
+  `osd.${osd} has already bound to class '${currentClass}', can not reset class to '${name}'; ` +
   "use 'ceph osd crush rm-device-class <id>' to remove old class first"
 
 /** Adds the OSD to `bound` if it has no class yet. Returns a refusal if it has a different class. */
 const bindClass = (
   draft: CrushDraft,
-  bound: Set<number>,
+  osdsToBind: Set<number>,
   osd: number,
   name: string,
 ): { readonly changed: boolean } | { readonly refusal: string } => {
   draft.maxDevices = Math.max(draft.maxDevices, osd + 1)
   if (!draft.itemNames.has(osd)) draft.itemNames.set(osd, `osd.${osd}`)
-  const old = draft.classNames.get(draft.deviceClasses.get(osd) ?? -1)
-  if (old === name || bound.has(osd)) return { changed: false }
-  if (old !== undefined) return { refusal: alreadyBoundText(osd, old, name) }
-  bound.add(osd)
+  const currentClass = draft.classNames.get(draft.deviceClasses.get(osd) ?? -1)
+  if (currentClass === name || osdsToBind.has(osd)) return { changed: false }
+  if (currentClass !== undefined) return { refusal: alreadyBoundText(osd, currentClass, name) }
+  osdsToBind.add(osd)
   return { changed: true }
 }

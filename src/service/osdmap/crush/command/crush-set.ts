@@ -12,13 +12,10 @@ export const crushSet = serviceCommand({
   help: 'update crushmap position and weight for <name> to <weight> with location <args>',
   module: 'osd',
   perms: 'rw',
-  update: placeOsd((placing) => {
-    const { context, request, draft, id, weight, name, location } = placing
+  update: placeOsd((edit) => {
+    const { context, request, draft, id, weight, name, location } = edit
     return context.committed.osdmap.map.crush.itemNames.has(id)
-      ? finishPlacementEdit(placing, 'set', updateItem(draft, id, weight, name, location))
-      : replied(
-          request,
-          failed(ERRNO.ENOENT, `unable to set ${describePlacementEdit(placing)}: does not exist`),
-        )
+      ? finishPlacementEdit(edit, 'set', updateItem(draft, id, weight, name, location))
+      : replied(request, failed(ERRNO.ENOENT, `unable to set ${describePlacementEdit(edit)}: does not exist`))
   }),
 })

@@ -20,7 +20,7 @@ export const crushSwapBucket = serviceCommand({
   help: 'swap existing bucket contents from (orphan) bucket <source> and <target>',
   module: 'osd',
   perms: 'rw',
-  update: (context, pendings, request, { args: { source, dest, yes_i_really_mean_it: sure } }) => {
+  update: (context, pendings, request, { args: { source, dest, yes_i_really_mean_it: isConfirmed } }) => {
     const draft = crushDraft(context, pendings)
     const refuse = (errno: typeof ERRNO.ENOENT | typeof ERRNO.EPERM, text: string): UpdateResult =>
       replied(request, failed(errno, text))
@@ -28,10 +28,10 @@ export const crushSwapBucket = serviceCommand({
     const to = draft.idOfName(dest)
     if (from === undefined) return refuse(ERRNO.ENOENT, `source item ${source} does not exist`)
     if (to === undefined) return refuse(ERRNO.ENOENT, `dest item ${dest} does not exist`)
-    if (sure !== true && draft.parentOf(from) !== undefined)
+    if (isConfirmed !== true && draft.parentOf(from) !== undefined)
       return refuse(ERRNO.EPERM, `source item ${source} is not an orphan bucket; ${OVERRIDE_HINT}`)
     const algs = [algOf(draft, from), algOf(draft, to)] as const
-    if (sure !== true && algs[0] !== algs[1])
+    if (isConfirmed !== true && algs[0] !== algs[1])
       return refuse(
         ERRNO.EPERM,
         `source bucket alg ${algs[0]} != dest bucket alg ${algs[1]}; ${OVERRIDE_HINT}`,

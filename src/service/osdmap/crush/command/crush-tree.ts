@@ -29,14 +29,14 @@ export const crushTree = serviceCommand({
     const { shadow = false, show_shadow: showShadow = shadow } = command.args
     const items = treeOf(crush, { showShadow })
     const treeIds = new Set(items.map((item) => item.id))
-    const json = (item: TreeItem): Json =>
+    const itemJson = (item: TreeItem): Json =>
       new Map([...treeItemFields(crush, item, poolNames), ...treeItemChildren(item)])
     const strayIds = [...crush.itemNames.keys()].filter((id) => id >= 0 && !treeIds.has(id))
     const stray = strayItems(strayIds.sort((a, b) => a - b))
     const sets = sortedEntries(crush.chooseArgs, byBigint).map(([set]) => set)
     return longFormatted(
       command,
-      mapWorkResult(mapItems(items, json), (nodes) => ({ nodes, stray: stray.map(json) })),
+      mapWorkResult(mapItems(items, itemJson), (nodes) => ({ nodes, stray: stray.map(itemJson) })),
       printTableWork(
         [...ITEM_COLUMNS, ...sets.map((set) => treeColumn(weightSetName(set, poolNames))), NAME_COLUMN],
         mapItems(items, (item) => [
@@ -52,7 +52,7 @@ export const crushTree = serviceCommand({
 const weightSetCells = (crush: CrushMap, item: TreeItem, sets: readonly bigint[]): readonly string[] => {
   const weights = new Map(weightSetsOf(crush, item))
   return sets.map((set) => {
-    const first = weights.get(set)?.[0]
-    return first === undefined ? '' : printWeight(first)
+    const firstWeight = weights.get(set)?.[0]
+    return firstWeight === undefined ? '' : printWeight(firstWeight)
   })
 }

@@ -3,7 +3,7 @@ import { TUNABLES_PROFILES } from '../../../../map/crush/requirement.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, failed } from '../../../reply.ts'
-import { clientsTooOld } from '../client-support.ts'
+import { checkClientCompat } from '../client-support.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 
 const PROFILE_ALIASES: ReadonlyMap<string, string> = new Map([
@@ -33,7 +33,7 @@ export const crushTunables = serviceCommand({
     const draft = crushDraft(context, pendings)
     const strawCalcVersion = STRAW_CALC_VERSIONS.get(profile) ?? draft.tunables.strawCalcVersion
     draft.tunables = { ...draft.tunables, ...tunables, strawCalcVersion }
-    const refusal = clientsTooOld(context, pendings, draft.done())
+    const refusal = checkClientCompat(context, pendings, draft.done())
     if (refusal !== undefined) return replied(request, refusal)
     return proposeCrush(request, pendings, draft, `adjusted tunables profile to ${profile}`)
   },

@@ -1,6 +1,6 @@
 /** `osd crush unlink <name> [<ancestor>]`. */
 import { serviceCommand } from '../../../command.ts'
-import { removeNamed } from '../remove-item.ts'
+import { createRemoveHandler } from '../remove-item.ts'
 
 export const crushUnlink = serviceCommand({
   service: 'osdmap',
@@ -9,5 +9,5 @@ export const crushUnlink = serviceCommand({
   help: 'unlink <name> from crush map (everywhere, or just at <ancestor>)',
   module: 'osd',
   perms: 'rw',
-  update: removeNamed(true),
+  update: createRemoveHandler(true),
 })

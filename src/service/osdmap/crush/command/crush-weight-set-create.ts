@@ -20,13 +20,13 @@ export const crushWeightSetCreate = serviceCommand({
     const draft = crushDraft(context, pendings)
     const refusal = checkWeightSetSupport(draft)
     if (refusal !== undefined) return replied(request, refusal)
-    const oldest = map.requireMinCompatClient
-    if (oldest !== RELEASE.unknown && oldest < RELEASE.luminous)
+    const minClientRelease = map.requireMinCompatClient
+    if (minClientRelease !== RELEASE.unknown && minClientRelease < RELEASE.luminous)
       return replied(
         request,
         failed(
           ERRNO.EPERM,
-          `require_min_compat_client ${releaseName(oldest)} < luminous, which is required for per-pool weight-sets. ` +
+          `require_min_compat_client ${releaseName(minClientRelease)} < luminous, which is required for per-pool weight-sets. ` +
             "Try 'ceph osd set-require-min-compat-client luminous' before using the new interface",
         ),
       )

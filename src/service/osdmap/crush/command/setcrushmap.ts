@@ -7,7 +7,7 @@ import { serviceCommand } from '../../../command.ts'
 import type { CommandReply } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
-import { crushMapRefusal, readCrushMap } from '../crush-input.ts'
+import { checkCrushMap, readCrushMap } from '../crush-input.ts'
 
 export const osdSetCrushMap = serviceCommand({
   service: 'osdmap',
@@ -20,8 +20,7 @@ export const osdSetCrushMap = serviceCommand({
     const crush = readCrushMap(input)
     if (E.isLeft(crush)) return crush
     const outcome =
-      checkPriorVersion(map, args.prior_version, crush.right) ??
-      crushMapRefusal(context, pendings, crush.right)
+      checkPriorVersion(map, args.prior_version, crush.right) ?? checkCrushMap(context, pendings, crush.right)
     if (outcome !== undefined) return replied(request, outcome)
     const osdmap = { ...pendings.osdmap, crush: crush.right }
     return prepared(request, { osdmap }, done(`${map.crushVersion + 1}`))

@@ -3,7 +3,7 @@ import { byBytes, sortedEntries } from '../../../../base/ordered.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { failed } from '../../../reply.ts'
-import { formattedWithEnd } from '../../output.ts'
+import { formatWithSuffix } from '../../output.ts'
 
 export const erasureCodeProfileGet = serviceCommand({
   service: 'osdmap',
@@ -16,7 +16,7 @@ export const erasureCodeProfileGet = serviceCommand({
     const profile = committed.osdmap.map.erasureCodeProfiles.get(name)
     if (profile === undefined) return failed(ERRNO.ENOENT, `unknown erasure code profile '${name}'`)
     const entries = sortedEntries(profile, byBytes)
-    return formattedWithEnd(
+    return formatWithSuffix(
       command,
       () => new Map(entries),
       () => entries.map(([key, value]) => `${key}=${value}\n`).join(''),

@@ -1,7 +1,7 @@
 /** `osd erasure-code-profile ls`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
 import { byBytes } from '../../../../base/ordered.ts'
 import { serviceCommand } from '../../../command.ts'
-import { formattedWithEnd } from '../../output.ts'
+import { formatWithSuffix } from '../../output.ts'
 
 export const erasureCodeProfileLs = serviceCommand({
   service: 'osdmap',
@@ -11,7 +11,7 @@ export const erasureCodeProfileLs = serviceCommand({
   perms: 'r',
   query: ({ committed }, _request, command) => {
     const names = [...committed.osdmap.map.erasureCodeProfiles.keys()].sort(byBytes)
-    return formattedWithEnd(
+    return formatWithSuffix(
       command,
       () => names,
       () => names.map((name) => `${name}\n`).join(''),

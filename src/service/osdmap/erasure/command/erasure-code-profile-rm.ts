@@ -6,7 +6,7 @@ import { ERRNO } from '../../../errno.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
 import { withInc } from '../../pending.ts'
 
-const usersOf = (pools: ReadonlyMap<bigint, Pool>, profile: string): readonly bigint[] =>
+const poolsUsingProfile = (pools: ReadonlyMap<bigint, Pool>, profile: string): readonly bigint[] =>
   [...pools]
     .filter(
       ([, { type, erasureCodeProfile }]) => type === POOL_TYPE.erasure && erasureCodeProfile === profile,
@@ -21,11 +21,11 @@ export const erasureCodeProfileRm = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args: { name } }) => {
     const { map } = context.committed.osdmap
-    const users = usersOf(map.pools, name).map((id) => map.poolNames.get(id) ?? '')
-    if (users.length > 0)
+    const poolNames = poolsUsingProfile(map.pools, name).map((id) => map.poolNames.get(id) ?? '')
+    if (poolNames.length > 0)
       return replied(
         request,
-        failed(ERRNO.EBUSY, `${users.join(' ')} pool(s) are using the erasure code profile '${name}'`),
+        failed(ERRNO.EBUSY, `${poolNames.join(' ')} pool(s) are using the erasure code profile '${name}'`),
       )
     if (!map.erasureCodeProfiles.has(name))
       return replied(request, done(`erasure-code-profile ${name} does not exist`))

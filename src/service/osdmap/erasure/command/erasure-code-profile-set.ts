@@ -17,7 +17,7 @@ import { profileOfPairs, profileOfText } from '../erasure-profile.ts'
 import { printProfile, type Profile, ProfileReader } from '../profile-reader.ts'
 import { withInc } from '../../pending.ts'
 
-const invalid = (text: string): E.Either<CommandReply, never> => E.left(failed(ERRNO.EINVAL, text))
+const invalidProfile = (text: string): E.Either<CommandReply, never> => E.left(failed(ERRNO.EINVAL, text))
 
 export const erasureCodeProfileSet = serviceCommand({
   service: 'osdmap',
@@ -27,30 +27,30 @@ export const erasureCodeProfileSet = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args }) => {
-    const { name, profile: pairs, force = false, yes_i_really_mean_it: sure = false } = args
-    const requested = requestedProfile(context, pairs)
+    const { name, profile: pairs, force = false, yes_i_really_mean_it: isConfirmed = false } = args
+    const requested = buildRequestedProfile(context, pairs)
     if (E.isLeft(requested)) return requested
-    const profile = E.flatMap(normalisedProfile(context, requested.right, force), (read) =>
-      isBlaumRothTooWide(read)
-        ? invalid(`blaum_roth: m=${read.get('m')} must be at most 2`)
-        : withValidatedCounts(context, read),
+    const profile = E.flatMap(normalizeProfile(context, requested.right, force), (normalized) =>
+      isBlaumRothTooWide(normalized)
+        ? invalidProfile(`blaum_roth: m=${normalized.get('m')} must be at most 2`)
+        : withValidatedCounts(context, normalized),
     )
     if (E.isLeft(profile)) return profile
     const existing = context.committed.osdmap.map.erasureCodeProfiles.get(name)
     if (existing !== undefined) {
-      const before = normalisedProfile(context, existing, force)
-      if (E.isLeft(before)) return before
-      if (printProfile(before.right) === printProfile(profile.right)) return replied(request, done())
+      const existingProfile = normalizeProfile(context, existing, force)
+      if (E.isLeft(existingProfile)) return existingProfile
+      if (printProfile(existingProfile.right) === printProfile(profile.right)) return replied(request, done())
       if (!force)
         return replied(
           request,
           failed(
             ERRNO.EPERM,
             `will not override erasure code profile ${name} because the existing profile ` +
-              `${printProfile(before.right)} is different from the proposed profile ${printProfile(profile.right)}`,
+              `${printProfile(existingProfile.right)} is different from the proposed profile ${printProfile(profile.right)}`,
           ),
         )
-      if (context.release >= SINCE.confirmedProfileOverride && !sure)
+      if (context.release >= SINCE.confirmedProfileOverride && !isConfirmed)
         return replied(
           request,
           failed(
@@ -77,34 +77,37 @@ const oldPluginWarning = (name: string, profile: Profile): readonly ServiceEffec
 const JERASURE_DEFAULTS = [['technique', 'reed_sol_van']] as const
 
 /** Builds a profile from the given pairs, merged over the default profile unless they specify another plugin. */
-const requestedProfile = (context: Context, pairs: readonly string[]): E.Either<CommandReply, Profile> => {
+const buildRequestedProfile = (
+  context: Context,
+  pairs: readonly string[],
+): E.Either<CommandReply, Profile> => {
   const { crush } = context.committed.osdmap.map
-  const preset = profileOfText(context.options.string(DEFAULT_PROFILE_OPTION))
-  if (E.isLeft(preset)) return invalid(preset.left)
-  const base = preset.right
-  const given = profileOfPairs(pairs)
-  const obsolete = [...given.keys()].find((key) => key.startsWith('ruleset-'))
-  if (obsolete !== undefined)
-    return invalid(
-      `property '${obsolete}' is no longer supported; try 'crush-${obsolete.slice('ruleset-'.length)}' instead`,
+  const defaultProfile = profileOfText(context.options.string(DEFAULT_PROFILE_OPTION))
+  if (E.isLeft(defaultProfile)) return invalidProfile(defaultProfile.left)
+  const base = defaultProfile.right
+  const givenFields = profileOfPairs(pairs)
+  const obsoleteKey = [...givenFields.keys()].find((key) => key.startsWith('ruleset-'))
+  if (obsoleteKey !== undefined)
+    return invalidProfile(
+      `property '${obsoleteKey}' is no longer supported; try 'crush-${obsoleteKey.slice('ruleset-'.length)}' instead`,
     )
-  const plugin = given.get('plugin')
+  const plugin = givenFields.get('plugin')
   const isOtherPlugin = plugin !== undefined && plugin !== base.get('plugin')
   const pluginDefaults =
     context.release >= SINCE.newerProfileDefaults && plugin === 'jerasure' ? JERASURE_DEFAULTS : []
-  const profile = new Map([...(isOtherPlugin ? pluginDefaults : base), ...given])
+  const profile = new Map([...(isOtherPlugin ? pluginDefaults : base), ...givenFields])
   const domain = profile.get('crush-failure-domain')
   if (domain !== undefined && ![...crush.typeNames.values()].includes(domain))
-    return invalid(
+    return invalidProfile(
       `erasure-code-profile ${printProfile(profile)} contains an invalid failure-domain "${domain}"`,
     )
   return profile.has('plugin')
     ? E.right(profile)
-    : invalid(`erasure-code-profile ${printProfile(profile)} must contain a plugin entry`)
+    : invalidProfile(`erasure-code-profile ${printProfile(profile)} must contain a plugin entry`)
 }
 
 /** Validates `profile` and fills in its plugin's defaults. */
-export const normalisedProfile = (
+export const normalizeProfile = (
   context: Context,
   profile: Profile,
   force: boolean,
@@ -112,7 +115,7 @@ export const normalisedProfile = (
   const code = loadErasureCode(profile, context)
   if (E.isLeft(code)) return code
   const error = doubledMappingError(code.right) ?? stripeUnitError(context, code.right, force)
-  return error === undefined ? E.right(withDomainCounts(context, code.right.profile)) : invalid(error)
+  return error === undefined ? E.right(withDomainCounts(context, code.right.profile)) : invalidProfile(error)
 }
 
 const withDomainCounts = ({ release }: Context, profile: Profile): Profile =>

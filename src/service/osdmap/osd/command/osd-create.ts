@@ -11,7 +11,7 @@ import { serviceCommand } from '../../../command.ts'
 import type { UpdateResult } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, failed, prepared } from '../../../reply.ts'
-import { checkNewOsd, createdOsd, freeOsdId, refusedOsd, withNewOsd } from '../new-osd.ts'
+import { checkNewOsd, createdOsdReply, freeOsdId, refuseNewOsd, withNewOsd } from '../new-osd.ts'
 
 export const osdCreate = serviceCommand({
   service: 'osdmap',
@@ -23,16 +23,20 @@ export const osdCreate = serviceCommand({
   update: (context, pendings, request, command) => {
     const { map } = context.committed.osdmap
     const { uuid, id: requestedId } = command.args
-    const invalid = (text: string): UpdateResult => replied(request, failed(ERRNO.EINVAL, text))
-    if (requestedId !== undefined && requestedId < 0) return invalid(`invalid osd id value '${requestedId}'`)
-    if (uuid !== undefined && !isUuid(uuid)) return invalid(`invalid uuid value '${uuid}'`)
+    const refuse = (text: string): UpdateResult => replied(request, failed(ERRNO.EINVAL, text))
+    if (requestedId !== undefined && requestedId < 0) return refuse(`invalid osd id value '${requestedId}'`)
+    if (uuid !== undefined && !isUuid(uuid)) return refuse(`invalid uuid value '${uuid}'`)
     const id = uuid === undefined ? undefined : requestedId
     if (id !== undefined && osdIsDestroyed(map, id))
-      return invalid('ceph osd create has been deprecated. Please use ceph osd new instead.')
+      return refuse('ceph osd create has been deprecated. Please use ceph osd new instead.')
     const existing = uuid === undefined ? E.right(undefined) : checkNewOsd(context, pendings, uuid, id, false)
-    if (E.isLeft(existing)) return refusedOsd(request, existing.left)
-    if (existing.right !== undefined) return replied(request, createdOsd(command, existing.right))
+    if (E.isLeft(existing)) return refuseNewOsd(request, existing.left)
+    if (existing.right !== undefined) return replied(request, createdOsdReply(command, existing.right))
     const osd = id ?? freeOsdId(map, pendings.osdmap)
-    return prepared(request, { osdmap: withNewOsd(context, pendings, osd, uuid) }, createdOsd(command, osd))
+    return prepared(
+      request,
+      { osdmap: withNewOsd(context, pendings, osd, uuid) },
+      createdOsdReply(command, osd),
+    )
   },
 })

@@ -3,7 +3,7 @@ import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
 import { osdIsDestroyed } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
 import { replied, done, prepared } from '../../../reply.ts'
-import { destroyOsd, NO_OSD_ID, removalRefusal } from '../remove-osd.ts'
+import { destroyOsd, NO_OSD_ID, checkOsdRemoval } from '../remove-osd.ts'
 
 export const osdDestroyActual = serviceCommand({
   service: 'osdmap',
@@ -15,7 +15,7 @@ export const osdDestroyActual = serviceCommand({
   absent: NO_OSD_ID,
   update: (context, pendings, request, { args }) => {
     const { id } = args
-    const refusal = removalRefusal(context, args)
+    const refusal = checkOsdRemoval(context, args)
     if (refusal !== undefined) return replied(request, refusal)
     const reply = done(`destroyed osd.${id}`)
     return osdIsDestroyed(context.committed.osdmap.map, id)

@@ -5,9 +5,9 @@ import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
 import { withInc } from '../../pending.ts'
-import { missingOsd } from '../osd-weight.ts'
+import { missingOsdReply } from '../osd-weight.ts'
 
-const WARNING =
+const CONFIRMATION_TEXT =
   'are you SURE?  this might mean real, permanent data loss.  pass --yes-i-really-mean-it if you really do.'
 
 export const osdLost = serviceCommand({
@@ -16,10 +16,10 @@ export const osdLost = serviceCommand({
   help: 'mark osd as permanently lost. THIS DESTROYS DATA IF NO MORE REPLICAS EXIST, BE CAREFUL',
   module: 'osd',
   perms: 'rw',
-  update: (context, pendings, request, { args: { id, yes_i_really_mean_it: sure } }) => {
+  update: (context, pendings, request, { args: { id, yes_i_really_mean_it: isConfirmed } }) => {
     const { map } = context.committed.osdmap
-    if (sure !== true) return replied(request, failed(ERRNO.EPERM, WARNING))
-    if (!osdExists(map, id)) return replied(request, missingOsd(id))
+    if (isConfirmed !== true) return replied(request, failed(ERRNO.EPERM, CONFIRMATION_TEXT))
+    if (!osdExists(map, id)) return replied(request, missingOsdReply(id))
     if (osdIsUp(map, id)) return replied(request, failed(ERRNO.EBUSY, `osd.${id} is not down`))
     const epoch = osdOf(map, id).info.downAt
     const osdmap = withInc(pendings.osdmap, {

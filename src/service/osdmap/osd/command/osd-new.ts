@@ -13,7 +13,7 @@ import { ERRNO } from '../../../errno.ts'
 import { replied, failed, prepared } from '../../../reply.ts'
 import { withInc } from '../../pending.ts'
 import type { OsdmapPending } from '../../state.ts'
-import { checkNewOsd, createdOsd, freeOsdId, refusedOsd, withNewOsd } from '../new-osd.ts'
+import { checkNewOsd, createdOsdReply, freeOsdId, refuseNewOsd, withNewOsd } from '../new-osd.ts'
 import { type OsdParams, readOsdParams } from '../osd-params.ts'
 import { addOsdSecrets, secretsOf } from '../osd-secret.ts'
 
@@ -27,10 +27,10 @@ export const osdNew = serviceCommand({
     const { uuid, id } = command.args
     const params = readOsdParams(command.input)
     if (E.isLeft(params)) return params
-    const invalid = (text: string): UpdateResult => replied(request, failed(ERRNO.EINVAL, text))
-    if (uuid === '') return invalid("requires the OSD's UUID to be specified.")
-    if (!isUuid(uuid)) return invalid(`invalid UUID value '${uuid}'.`)
-    if (id !== undefined && id < 0) return invalid('invalid OSD id; must be greater or equal than zero.')
+    const refuse = (text: string): UpdateResult => replied(request, failed(ERRNO.EINVAL, text))
+    if (uuid === '') return refuse("requires the OSD's UUID to be specified.")
+    if (!isUuid(uuid)) return refuse(`invalid UUID value '${uuid}'.`)
+    if (id !== undefined && id < 0) return refuse('invalid OSD id; must be greater or equal than zero.')
     return createOsd({ context, pendings, request, command, uuid, params: params.right }, id)
   },
 })
@@ -49,7 +49,7 @@ const createOsd = (newOsd: NewOsdRequest, requestedId: number | undefined): Comm
   const { map } = context.committed.osdmap
   const isReplacement = requestedId !== undefined && osdIsDestroyed(map, requestedId)
   const existing = checkNewOsd(context, pendings, uuid, requestedId, isReplacement)
-  if (E.isLeft(existing)) return refusedOsd(request, existing.left)
+  if (E.isLeft(existing)) return refuseNewOsd(request, existing.left)
   if (
     existing.right === undefined &&
     requestedId !== undefined &&
@@ -68,11 +68,11 @@ const createOsd = (newOsd: NewOsdRequest, requestedId: number | undefined): Comm
   if (existing.right !== undefined)
     return keys.right?.isNew === true
       ? replied(request, failed(ERRNO.EEXIST, `osd.${id} exists but secrets do not match`))
-      : replied(request, createdOsd(command, id))
+      : replied(request, createdOsdReply(command, id))
   const osdmap = isReplacement
     ? withReplacement(context, pendings.osdmap, id, uuid)
     : withNewOsd(context, pendings, id, uuid, params['crush_device_class'])
-  return prepared(request, { osdmap, ...keys.right?.pendings }, createdOsd(command, id))
+  return prepared(request, { osdmap, ...keys.right?.pendings }, createdOsdReply(command, id))
 }
 
 const withReplacement = (

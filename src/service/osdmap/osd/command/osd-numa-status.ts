@@ -16,22 +16,22 @@ export const osdNumaStatus = serviceCommand({
   perms: 'r',
   query: (context, _request, command) => {
     const osds = metadataOfOsds(context, 'hostname', 'numa_node_cpus', ...NUMA_NUMBERS, ...NUMA_LISTS)
-    function* rows<A>(show: (osd: number, fields: StringMap) => A): StoreWork<A[]> {
+    function* buildRows<A>(show: (osd: number, fields: StringMap) => A): StoreWork<A[]> {
       return yield* mapItems(yield* osds, ([osd, fields]) => show(osd, fields))
     }
-    return longFormatted(command, rows(numaJson), printTableWork(NUMA_COLUMNS, rows(numaCells)))
+    return longFormatted(command, buildRows(numaJson), printTableWork(NUMA_COLUMNS, buildRows(numaCells)))
   },
 })
 
-const right = (heading: string): Column => ({ heading, align: 'right' })
-const left = (heading: string): Column => ({ heading, align: 'left' })
+const rightColumn = (heading: string): Column => ({ heading, align: 'right' })
+const leftColumn = (heading: string): Column => ({ heading, align: 'left' })
 const NUMA_COLUMNS: readonly Column[] = [
   { heading: 'OSD', align: 'right', headingAlign: 'left' },
-  left('HOST'),
-  right('NETWORK'),
-  right('STORAGE'),
-  right('AFFINITY'),
-  left('CPUS'),
+  leftColumn('HOST'),
+  rightColumn('NETWORK'),
+  rightColumn('STORAGE'),
+  rightColumn('AFFINITY'),
+  leftColumn('CPUS'),
 ]
 
 const NUMA_NUMBERS = ['network_numa_node', 'objectstore_numa_node', 'numa_node'] as const

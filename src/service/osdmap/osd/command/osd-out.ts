@@ -15,17 +15,17 @@ export const osdOut = serviceCommand({
     const { map } = context.committed.osdmap
     if (osdIsOut(map, osd)) return { text: `osd.${osd} is already out. `, isAlwaysReported: false }
     const { weight } = osdOf(map, osd)
-    const who = printSender(request.session)
-    const downMs = context.steadyMs - (notes.downSinceMs.get(osd) ?? context.steadyMs)
+    const senderName = printSender(request.session)
+    const downForMs = context.steadyMs - (notes.downSinceMs.get(osd) ?? context.steadyMs)
     return {
       change: { weight: OSD_WEIGHT_OUT, ...(weight === 0 ? {} : { xinfo: { oldWeight: weight } }) },
       text: `marked out osd.${osd}. `,
       isAlwaysReported: true,
       log:
-        `Client ${who} marked osd.${osd} out` +
+        `Client ${senderName} marked osd.${osd} out` +
         (osdIsUp(map, osd)
           ? ', while it was still marked up'
-          : `, after it was down for ${Math.floor(downMs / 1000)} seconds`),
+          : `, after it was down for ${Math.floor(downForMs / 1000)} seconds`),
     }
   }),
 })

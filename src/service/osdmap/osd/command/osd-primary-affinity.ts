@@ -5,7 +5,7 @@ import { PRIMARY_AFFINITY_DEFAULT } from '../../../../map/osd-map/constant.ts'
 import { serviceCommand } from '../../../command.ts'
 import { replied, done, prepared } from '../../../reply.ts'
 import { withInc } from '../../pending.ts'
-import { weightRefusal } from '../osd-weight.ts'
+import { checkOsdWeight } from '../osd-weight.ts'
 
 export const osdPrimaryAffinity = serviceCommand({
   service: 'osdmap',
@@ -14,16 +14,16 @@ export const osdPrimaryAffinity = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args: { id, weight } }) => {
-    const stored = Math.trunc(PRIMARY_AFFINITY_DEFAULT * weight)
-    const refusal = weightRefusal(context, id, stored)
+    const fixedPointWeight = Math.trunc(PRIMARY_AFFINITY_DEFAULT * weight)
+    const refusal = checkOsdWeight(context, id, fixedPointWeight)
     if (refusal !== undefined) return replied(request, refusal)
     const osdmap = withInc(pendings.osdmap, {
-      newPrimaryAffinity: withEntry(pendings.osdmap.inc.newPrimaryAffinity, id, stored),
+      newPrimaryAffinity: withEntry(pendings.osdmap.inc.newPrimaryAffinity, id, fixedPointWeight),
     })
-    const text = `set osd.${id} primary-affinity to ${printGeneral(weight)} (${printAffinity(stored)})`
+    const text = `set osd.${id} primary-affinity to ${printGeneral(weight)} (${printAffinity(fixedPointWeight)})`
     return prepared(request, { osdmap }, done(text))
   },
 })
 
 // Formats an affinity as Ceph does. Ceph intends hexadecimal, but prints the flags of its stream around the decimal number instead.
-const printAffinity = (stored: number): string => `8${stored}2`
+const printAffinity = (fixedPointWeight: number): string => `8${fixedPointWeight}2`

@@ -2,7 +2,7 @@
 import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../../command.ts'
 import { replied } from '../../../reply.ts'
-import { NO_OSD_ID, purgeOsd, removalRefusal } from '../remove-osd.ts'
+import { NO_OSD_ID, purgeOsd, checkOsdRemoval } from '../remove-osd.ts'
 
 export const osdPurgeActual = serviceCommand({
   service: 'osdmap',
@@ -13,7 +13,7 @@ export const osdPurgeActual = serviceCommand({
   flags: COMMAND_FLAG.hidden,
   absent: NO_OSD_ID,
   update: (context, pendings, request, { args }) => {
-    const refusal = removalRefusal(context, args)
+    const refusal = checkOsdRemoval(context, args)
     return refusal === undefined ? purgeOsd(context, pendings, request, args.id) : replied(request, refusal)
   },
 })

@@ -4,7 +4,7 @@ import { osdOf } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, failed } from '../../../reply.ts'
-import { NO_OSD_ID, purgeOsd, removalRefusal } from '../remove-osd.ts'
+import { NO_OSD_ID, purgeOsd, checkOsdRemoval } from '../remove-osd.ts'
 
 export const osdPurgeNew = serviceCommand({
   service: 'osdmap',
@@ -15,7 +15,7 @@ export const osdPurgeNew = serviceCommand({
   absent: NO_OSD_ID,
   update: (context, pendings, request, { args }) => {
     const { id } = args
-    const refusal = removalRefusal(context, args)
+    const refusal = checkOsdRemoval(context, args)
     if (refusal !== undefined) return replied(request, refusal)
     return (osdOf(context.committed.osdmap.map, id).state & OSD_STATE.NEW) === 0
       ? replied(request, failed(ERRNO.EPERM, `osd.${id} is not new`))

@@ -4,7 +4,7 @@ import { OSD_WEIGHT_IN } from '../../../../map/osd-map/constant.ts'
 import { serviceCommand } from '../../../command.ts'
 import { replied, done, prepared } from '../../../reply.ts'
 import { withWeight } from '../each-osd.ts'
-import { weightRefusal } from '../osd-weight.ts'
+import { checkOsdWeight } from '../osd-weight.ts'
 
 export const osdReweight = serviceCommand({
   service: 'osdmap',
@@ -13,10 +13,10 @@ export const osdReweight = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args: { id, weight } }) => {
-    const stored = Math.trunc(OSD_WEIGHT_IN * weight)
-    const refusal = weightRefusal(context, id, stored)
+    const fixedPointWeight = Math.trunc(OSD_WEIGHT_IN * weight)
+    const refusal = checkOsdWeight(context, id, fixedPointWeight)
     if (refusal !== undefined) return replied(request, refusal)
-    const text = `reweighted osd.${id} to ${printGeneral(weight)} (${stored.toString(16)})`
-    return prepared(request, { osdmap: withWeight(pendings.osdmap, id, stored) }, done(text))
+    const text = `reweighted osd.${id} to ${printGeneral(weight)} (${fixedPointWeight.toString(16)})`
+    return prepared(request, { osdmap: withWeight(pendings.osdmap, id, fixedPointWeight) }, done(text))
   },
 })

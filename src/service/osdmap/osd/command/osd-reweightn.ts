@@ -31,7 +31,7 @@ const Weights = t.UnknownRecord
 
 // Parses the weights, or returns an errno name. Python-style single quotes are accepted in place of double quotes.
 const parseWeights = (map: OsdMap, text: string): ReadonlyMap<number, number> | 'EINVAL' | 'ENOENT' => {
-  const json = parsedJson(text.replaceAll("'", '"'))
+  const json = tryParseJson(text.replaceAll("'", '"'))
   if (!Weights.is(json) || Array.isArray(json)) return 'EINVAL'
   const weights = new Map<number, number>()
   for (const [osdText, weightText] of Object.entries(json)) {
@@ -45,7 +45,7 @@ const parseWeights = (map: OsdMap, text: string): ReadonlyMap<number, number> | 
   return weights
 }
 
-const parsedJson = (text: string): unknown => {
+const tryParseJson = (text: string): unknown => {
   try {
     return JSON.parse(text)
   } catch {

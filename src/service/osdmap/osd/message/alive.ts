@@ -5,21 +5,21 @@
 import { osdOf } from '../../../../map/osd-map/osd-map.ts'
 import { withUpThru } from '../up-thru.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
-import { repliedWithMaps, isUpAtSender, osdOfRequest, proposedWithMaps } from '../../message/sender.ts'
-import { ignored } from '../../../effects.ts'
+import { replyWithMaps, isUpAtSender, osdOfRequest, proposeWithMaps } from '../../message/sender.ts'
+import { ignoreRequest } from '../../../effects.ts'
 import type { MOSDAlive } from '../../../../message/osd-alive.ts'
 
 export const osdAlive: MessageHandler<MOSDAlive> = {
   query: (context, request, m) => {
     const { map } = context.committed.osdmap
     const osd = osdOfRequest(request)
-    if (!isUpAtSender(map, osd, request)) return ignored(request)
-    return osdOf(map, osd).info.upThru >= m.want ? repliedWithMaps(request, Number(m.version)) : NEEDS_UPDATE
+    if (!isUpAtSender(map, osd, request)) return ignoreRequest(request)
+    return osdOf(map, osd).info.upThru >= m.want ? replyWithMaps(request, Number(m.version)) : NEEDS_UPDATE
   },
   update: (context, pendings, request, m) => {
     const osd = osdOfRequest(request)
     // Confirms the newest epoch that the OSD has seen, so that the OSD does not soon send another request.
     const osdmap = withUpThru(context, pendings.osdmap, osd, Number(m.version))
-    return proposedWithMaps(request, { osdmap }, Number(m.version))
+    return proposeWithMaps(request, { osdmap }, Number(m.version))
   },
 }

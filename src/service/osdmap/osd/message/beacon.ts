@@ -5,8 +5,8 @@ import { osdIsUp, osdOf } from '../../../../map/osd-map/osd-map.ts'
 import { withBeacon } from '../../leader-notes.ts'
 import { withInc, withNotes } from '../../pending.ts'
 import type { MessageHandler } from '../../../message-handler.ts'
-import { repliedWithMaps, isUpAtSender, osdOfRequest } from '../../message/sender.ts'
-import { ignored } from '../../../effects.ts'
+import { replyWithMaps, isUpAtSender, osdOfRequest } from '../../message/sender.ts'
+import { ignoreRequest } from '../../../effects.ts'
 import type { MOSDBeacon } from '../../../../message/osd-beacon.ts'
 
 export const osdBeacon: MessageHandler<MOSDBeacon> = {
@@ -14,8 +14,8 @@ export const osdBeacon: MessageHandler<MOSDBeacon> = {
     const { map } = context.committed.osdmap
     const osd = osdOfRequest(request)
     // The OSD may not know that it is marked down.
-    if (!osdIsUp(map, osd)) return repliedWithMaps(request, Number(m.version) + 1)
-    if (!isUpAtSender(map, osd, request)) return ignored(request)
+    if (!osdIsUp(map, osd)) return replyWithMaps(request, Number(m.version) + 1)
+    if (!isUpAtSender(map, osd, request)) return ignoreRequest(request)
     const beacon = {
       atMs: context.steadyMs,
       intervalSec: m.reportIntervalSeconds,
@@ -24,10 +24,10 @@ export const osdBeacon: MessageHandler<MOSDBeacon> = {
     const pgs = m.pgs.filter(({ pool, seed }) => seed < (map.pools.get(pool)?.pgNum ?? 0))
     const notes = withBeacon(pendings.osdmap.notes, osd, beacon, pgs, m.minLastEpochClean)
     const pendingWithNotes = withNotes(pendings.osdmap, notes)
-    const done = [{ _tag: 'NoReply', request }] as const
+    const noReplyEffects = [{ _tag: 'NoReply', request }] as const
     const { xinfo } = osdOf(map, osd)
     if (compareUtime(xinfo.lastPurgedSnapsScrub, m.lastPurgedSnapsScrub) >= 0)
-      return { _tag: 'Replied', effects: done, pendings: { osdmap: pendingWithNotes } }
+      return { _tag: 'Replied', effects: noReplyEffects, pendings: { osdmap: pendingWithNotes } }
     const { newXinfo } = pendingWithNotes.inc
     const osdmap = withInc(pendingWithNotes, {
       newXinfo: withEntry(newXinfo, osd, {
@@ -35,6 +35,6 @@ export const osdBeacon: MessageHandler<MOSDBeacon> = {
         lastPurgedSnapsScrub: m.lastPurgedSnapsScrub,
       }),
     })
-    return { _tag: 'Prepared', pendings: { osdmap }, effects: done, afterCommit: [] }
+    return { _tag: 'Prepared', pendings: { osdmap }, effects: noReplyEffects, afterCommit: [] }
   },
 }

@@ -10,7 +10,7 @@ import { isBlankAddr, printAddrvec } from '../../../../codec/type/entity-addr.ts
 import { packAddrs, unpackAddrs } from '../../../../codec/type/packed-addrs.ts'
 import { encodeStringMap } from '../../../../codec/type/string-map.ts'
 import { UUID_ZERO } from '../../../../codec/type/uuid.ts'
-import { encoded } from '../../../../codec/writer.ts'
+import { toBytes } from '../../../../codec/writer.ts'
 import { FEATURE, type FeatureName, hasFeature } from '../../../../codec/type/feature.ts'
 import { OSD_STATE, OSD_WEIGHT_IN, OSDMAP_FLAG } from '../../../../map/osd-map/constant.ts'
 import type { OsdXinfo } from '../../../../map/osd-map/osd-info.ts'
@@ -19,7 +19,7 @@ import { RELEASE, releaseName } from '../../../../codec/type/release.ts'
 import { SINCE } from '../../../../map/release-rule.ts'
 import type { MOSDBoot } from '../../../../message/osd-boot.ts'
 import type { QueryResult, Request, ServicePendings, UpdateResult, Context } from '../../../contract.ts'
-import { clusterLog, ignored, rejectedAsInvalid } from '../../../effects.ts'
+import { clusterLog, ignoreRequest, rejectAsInvalid } from '../../../effects.ts'
 import { withChanges } from '../../../kv/state.ts'
 import { canMarkIn, canMarkUp } from '../may-mark.ts'
 import { releaseOfMetadata } from '../metadata.ts'
@@ -28,11 +28,11 @@ import { forkOf, HELD, isMarked } from '../../restored.ts'
 import type { OsdmapPending } from '../../state.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 import {
-  repliedWithMaps,
+  replyWithMaps,
   isKnownSender,
   isOwnFsid,
   osdOfRequest,
-  proposedWithMaps,
+  proposeWithMaps,
   sameLegacyAddrs,
 } from '../../message/sender.ts'
 
@@ -43,7 +43,7 @@ const REQUIRED_FEATURES: readonly FeatureName[] = [
   'OSD_RECOVERY_DELETES',
 ]
 
-const has = (features: bigint, name: FeatureName): boolean => hasFeature(features, FEATURE[name])
+const hasNamedFeature = (features: bigint, name: FeatureName): boolean => hasFeature(features, FEATURE[name])
 
 /** The feature that all OSDs of a release have. */
 const SERVER_FEATURES: ReadonlyMap<number, FeatureName> = new Map([
@@ -67,14 +67,18 @@ const requiredServerFeatures = (release: number): readonly FeatureName[] => {
 }
 
 /** Returns `release - 1`, or else `release`, if the OSD has that release's feature and is too far ahead of require_osd_release. */
-const tooNewFor = (release: number, { requireOsdRelease }: OsdMap, features: bigint): number | undefined =>
+const findTooNewRelease = (
+  release: number,
+  { requireOsdRelease }: OsdMap,
+  features: bigint,
+): number | undefined =>
   release < SINCE.osdReleaseWindow
     ? undefined
     : [release - 1, release].find((candidate) => {
         const feature = SERVER_FEATURES.get(candidate)
         return (
           feature !== undefined &&
-          has(features, feature) &&
+          hasNamedFeature(features, feature) &&
           requireOsdRelease < candidate - OLDER_RELEASES_MAX
         )
       })
@@ -91,14 +95,14 @@ const refusalOf = (
   { osdFeatures, metadata }: MOSDBoot,
   osd: string,
 ): string | undefined => {
-  const why = whyDisallowed(release, map, osdFeatures) ?? whyTooOld(map, metadata)
-  if (why !== undefined) return `disallowing boot of OSD ${osd} ${why}`
+  const reason = whyDisallowed(release, map, osdFeatures) ?? whyTooOld(map, metadata)
+  if (reason !== undefined) return `disallowing boot of OSD ${osd} ${reason}`
   if (metadata.get('osd_type') === 'crimson') return CRIMSON_REFUSAL
-  const tooNew = tooNewFor(release, map, osdFeatures)
-  return tooNew === undefined
+  const tooNewRelease = findTooNewRelease(release, map, osdFeatures)
+  return tooNewRelease === undefined
     ? undefined
-    : `disallowing boot of ${releaseName(tooNew)}+ OSD ${osd}` +
-        ` because require_osd_release < ${releaseName(tooNew - OLDER_RELEASES_MAX)}`
+    : `disallowing boot of ${releaseName(tooNewRelease)}+ OSD ${osd}` +
+        ` because require_osd_release < ${releaseName(tooNewRelease - OLDER_RELEASES_MAX)}`
 }
 
 const whyTooOld = ({ requireOsdRelease }: OsdMap, metadata: MOSDBoot['metadata']): string | undefined => {
@@ -109,19 +113,19 @@ const whyTooOld = ({ requireOsdRelease }: OsdMap, metadata: MOSDBoot['metadata']
 }
 
 const whyDisallowed = (release: number, map: OsdMap, features: bigint): string | undefined => {
-  const missing = [...REQUIRED_FEATURES, ...requiredServerFeatures(release)].filter(
-    (name) => !has(features, name),
+  const missingFeatures = [...REQUIRED_FEATURES, ...requiredServerFeatures(release)].filter(
+    (name) => !hasNamedFeature(features, name),
   )
-  if (missing.length > 0)
-    return `because the osd lacks ${missing.map((name) => `CEPH_FEATURE_${name}`).join(';')}`
+  if (missingFeatures.length > 0)
+    return `because the osd lacks ${missingFeatures.map((name) => `CEPH_FEATURE_${name}`).join(';')}`
   const isPacific = release < SINCE.osdReleaseWindow
-  if (isPacific && has(features, 'SERVER_OCTOPUS') && map.requireOsdRelease < RELEASE.mimic)
+  if (isPacific && hasNamedFeature(features, 'SERVER_OCTOPUS') && map.requireOsdRelease < RELEASE.mimic)
     return 'because require_osd_release < mimic'
-  if (isPacific && has(features, 'SERVER_PACIFIC') && map.requireOsdRelease < RELEASE.nautilus)
+  if (isPacific && hasNamedFeature(features, 'SERVER_PACIFIC') && map.requireOsdRelease < RELEASE.nautilus)
     return 'because require_osd_release < nautilus'
-  if ((map.flags & OSDMAP_FLAG.PGLOG_HARDLIMIT) !== 0 && !has(features, 'OSD_PGLOG_HARDLIMIT'))
+  if ((map.flags & OSDMAP_FLAG.PGLOG_HARDLIMIT) !== 0 && !hasNamedFeature(features, 'OSD_PGLOG_HARDLIMIT'))
     return "because 'pglog_hardlimit' osdmap flag is set and OSD lacks the OSD_PGLOG_HARDLIMIT feature"
-  if (map.stretchMode.enabled && !has(features, 'STRETCH_MODE'))
+  if (map.stretchMode.enabled && !hasNamedFeature(features, 'STRETCH_MODE'))
     return 'because stretch mode is on and OSD lacks support'
   return undefined
 }
@@ -137,23 +141,23 @@ const query = (context: Context, request: Request, m: MOSDBoot): QueryResult => 
   const { map } = context.committed.osdmap
   const osd = osdOfRequest(request)
   const { addrs } = request.session
-  if (!isOwnFsid(context, m.superblock.clusterFsid)) return ignored(request)
+  if (!isOwnFsid(context, m.superblock.clusterFsid)) return ignoreRequest(request)
   if (m.superblock.whoami !== osd)
-    return rejectedAsInvalid(request, `osd.${osd} boots with the data of osd.${m.superblock.whoami}`)
-  if (isMarked(context, `${HELD}${osd}`)) return ignored(request)
+    return rejectAsInvalid(request, `osd.${osd} boots with the data of osd.${m.superblock.whoami}`)
+  if (isMarked(context, `${HELD}${osd}`)) return ignoreRequest(request)
   const fork = forkOf(context, osd)
   if (fork !== undefined)
     return m.version > fork.epoch ? refuseDivergedOsd(request, m, fork.epoch) : NEEDS_UPDATE
-  if (addrs.length === 0 || addrs.every(isBlankAddr)) return ignored(request)
+  if (addrs.length === 0 || addrs.every(isBlankAddr)) return ignoreRequest(request)
   const refusal = refusalOf(context, map, m, `osd.${osd} ${printAddrvec(addrs)}`)
   if (refusal !== undefined)
     return { _tag: 'Replied', effects: [clusterLog('info', refusal), { _tag: 'NoReply', request }] }
-  if (isSameBoot(map, osd, request, m)) return repliedWithMaps(request, nextEpoch(m))
-  if (!osdExists(map, osd)) return canMarkUp(map, osd) ? NEEDS_UPDATE : repliedWithMaps(request, nextEpoch(m))
+  if (isSameBoot(map, osd, request, m)) return replyWithMaps(request, nextEpoch(m))
+  if (!osdExists(map, osd)) return canMarkUp(map, osd) ? NEEDS_UPDATE : replyWithMaps(request, nextEpoch(m))
   const { uuid, info } = osdOf(map, osd)
-  if (uuid !== UUID_ZERO && uuid !== m.superblock.osdFsid) return ignored(request)
+  if (uuid !== UUID_ZERO && uuid !== m.superblock.osdFsid) return ignoreRequest(request)
   const isStaleMessage = BigInt(info.upFrom) > m.version && isKnownSender(map, osd, request)
-  return isStaleMessage || !canMarkUp(map, osd) ? repliedWithMaps(request, nextEpoch(m)) : NEEDS_UPDATE
+  return isStaleMessage || !canMarkUp(map, osd) ? replyWithMaps(request, nextEpoch(m)) : NEEDS_UPDATE
 }
 
 const isSameBoot = (map: OsdMap, osd: number, request: Request, m: MOSDBoot): boolean =>
@@ -169,13 +173,13 @@ const update = (context: Context, pendings: ServicePendings, request: Request, m
   if (fork !== undefined)
     return { _tag: 'RetryAfterCommit', pendings: { kv: withChanges(pendings.kv, [[fork.key, undefined]]) } }
   // An OSD must be created before it boots, which raises max_osd.
-  if (osd >= map.osds.length) return rejectedAsInvalid(request, `osd.${osd} boots, but was never created`)
-  if (isSameBoot(map, osd, request, m)) return repliedWithMaps(request, nextEpoch(m))
+  if (osd >= map.osds.length) return rejectAsInvalid(request, `osd.${osd} boots, but was never created`)
+  if (isSameBoot(map, osd, request, m)) return replyWithMaps(request, nextEpoch(m))
   if (osdIsUp(map, osd)) return markDownFirst(pending, osd)
   if (pending.inc.newUpClient.has(osd)) return { _tag: 'RetryAfterCommit' }
-  const booted = withBoot(context, pending, osd, request, m)
+  const pendingWithBoot = withBoot(context, pending, osd, request, m)
   const text = `osd.${osd} ${printAddrvec(request.session.addrs)} boot`
-  return proposedWithMaps(request, { osdmap: booted }, nextEpoch(m), [], [clusterLog('info', text)])
+  return proposeWithMaps(request, { osdmap: pendingWithBoot }, nextEpoch(m), [], [clusterLog('info', text)])
 }
 
 // Marks the OSD down, because the map still lists its previous process as up. The boot message must be handled again after that
@@ -198,12 +202,12 @@ const withBoot = (
 ): OsdmapPending => {
   const { map } = context.committed.osdmap
   const { inc } = pending
-  const slot = map.osds[osd] ?? NO_OSD
+  const osdRecord = map.osds[osd] ?? NO_OSD
   const exists = osdExists(map, osd)
   const { superblock } = m
-  const lost = superblock.newestMap === 0 && exists && slot.info.upFrom > slot.info.lostAt
-  const clean = cleanInterval(slot.info, superblock)
-  const xinfo = bootXinfo(context, inc.newXinfo.get(osd) ?? slot.xinfo, m)
+  const isLost = superblock.newestMap === 0 && exists && osdRecord.info.upFrom > osdRecord.info.lostAt
+  const lastCleanInterval = cleanInterval(osdRecord.info, superblock)
+  const xinfo = bootXinfo(context, inc.newXinfo.get(osd) ?? osdRecord.xinfo, m)
   const isMarkedIn = shouldMarkIn(context, pending, osd)
   const weight = xinfo.oldWeight > 0 ? xinfo.oldWeight : OSD_WEIGHT_IN
   return {
@@ -213,17 +217,19 @@ const withBoot = (
       newHbBackUp: withEntry(inc.newHbBackUp, osd, packAddrs(m.hbBackAddrs)),
       newHbFrontUp: withEntry(inc.newHbFrontUp, osd, packAddrs(m.hbFrontAddrs)),
       newXinfo: withEntry(inc.newXinfo, osd, isMarkedIn ? { ...xinfo, oldWeight: 0 } : xinfo),
-      ...(!exists || slot.uuid !== superblock.osdFsid
+      ...(!exists || osdRecord.uuid !== superblock.osdFsid
         ? { newUuid: withEntry(inc.newUuid, osd, superblock.osdFsid) }
         : {}),
-      ...(lost ? { newLost: withEntry(inc.newLost, osd, map.epoch) } : {}),
-      ...(clean ? { newLastCleanInterval: withEntry(inc.newLastCleanInterval, osd, clean) } : {}),
+      ...(isLost ? { newLost: withEntry(inc.newLost, osd, map.epoch) } : {}),
+      ...(lastCleanInterval
+        ? { newLastCleanInterval: withEntry(inc.newLastCleanInterval, osd, lastCleanInterval) }
+        : {}),
       ...(isMarkedIn ? { newWeight: withEntry(inc.newWeight, osd, weight) } : {}),
     }),
     metadata: withEntry(
       pending.metadata,
       osd,
-      encoded((w) => encodeStringMap(w, m.metadata)),
+      toBytes((w) => encodeStringMap(w, m.metadata)),
     ),
   }
 }

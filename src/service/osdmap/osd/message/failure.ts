@@ -13,28 +13,29 @@ import { OSD_STATE } from '../../../../map/osd-map/constant.ts'
 import { osdIsDown, osdIsUp, osdOf } from '../../../../map/osd-map/osd-map.ts'
 import { type MOSDFailure, OSD_FAILURE } from '../../../../message/osd-failure.ts'
 import type { QueryResult, Request, ServicePendings, UpdateResult, Context } from '../../../contract.ts'
-import { clusterLog, ignored } from '../../../effects.ts'
+import { clusterLog, ignoreRequest } from '../../../effects.ts'
 import { checkFailure } from '../failure.ts'
 import { withFailureReport, withoutFailureReport } from '../../leader-notes.ts'
-import { canMarkDown, canMarkDownToo } from '../may-mark.ts'
+import { canMarkDown, canMarkDownWithPending } from '../may-mark.ts'
 import { withInc, withNotes } from '../../pending.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
-import { repliedWithMaps, isKnownSender, isOwnFsid, osdOfRequest } from '../../message/sender.ts'
+import { replyWithMaps, isKnownSender, isOwnFsid, osdOfRequest } from '../../message/sender.ts'
 
-const isSet = (m: MOSDFailure, flag: number): boolean => (m.flags & flag) !== 0
+const hasFlag = (m: MOSDFailure, flag: number): boolean => (m.flags & flag) !== 0
 
 const query = (context: Context, request: Request, m: MOSDFailure): QueryResult => {
   const { map } = context.committed.osdmap
-  if (!isOwnFsid(context, m.fsid)) return ignored(request)
-  const newerMaps = (): QueryResult => repliedWithMaps(request, m.epoch + 1, [])
+  if (!isOwnFsid(context, m.fsid)) return ignoreRequest(request)
+  const replyWithNewerMaps = (): QueryResult => replyWithMaps(request, m.epoch + 1, [])
   const reporter = osdOfRequest(request)
-  const isFailed = isSet(m, OSD_FAILURE.FAILED)
-  if (!isKnownSender(map, reporter, request) || (osdIsDown(map, reporter) && isFailed)) return newerMaps()
+  const isFailed = hasFlag(m, OSD_FAILURE.FAILED)
+  if (!isKnownSender(map, reporter, request) || (osdIsDown(map, reporter) && isFailed))
+    return replyWithNewerMaps()
   const isStale =
     !osdIsUp(map, m.targetOsd) ||
     !sameAddrvec(unpackAddrs(osdOf(map, m.targetOsd).clientAddrs), m.targetAddrs) ||
     osdOf(map, m.targetOsd).info.upFrom > m.epoch
-  if (isStale) return m.epoch < map.epoch ? newerMaps() : ignored(request)
+  if (isStale) return m.epoch < map.epoch ? replyWithNewerMaps() : ignoreRequest(request)
   return NEEDS_UPDATE
 }
 
@@ -46,24 +47,24 @@ const update = (
 ): UpdateResult => {
   const target = m.targetOsd
   const reporter = osdOfRequest(request)
-  const done = { _tag: 'NoReply', request } as const
+  const noReply = { _tag: 'NoReply', request } as const
   const { notes } = pendings.osdmap
-  if (!isSet(m, OSD_FAILURE.FAILED))
+  if (!hasFlag(m, OSD_FAILURE.FAILED))
     return {
       _tag: 'Replied',
-      effects: [clusterLog('debug', `osd.${target} failure report canceled by osd.${reporter}`), done],
+      effects: [clusterLog('debug', `osd.${target} failure report canceled by osd.${reporter}`), noReply],
       pendings: { osdmap: withNotes(pendings.osdmap, withoutFailureReport(notes, target, reporter)) },
     }
   const { map } = context.committed.osdmap
   const mayFail = canMarkDown(context.options, map, 0, target)
-  const isAllowed = (): boolean => canMarkDownToo(context.options, map, pendings.osdmap.inc, target)
-  if (mayFail && isSet(m, OSD_FAILURE.IMMEDIATE) && isAllowed())
+  const isAllowed = (): boolean => canMarkDownWithPending(context.options, map, pendings.osdmap.inc, target)
+  if (mayFail && hasFlag(m, OSD_FAILURE.IMMEDIATE) && isAllowed())
     return markDownImmediately(context, pendings, request, target, reporter)
   const sinceMs = context.steadyMs - m.failedForSeconds * 1000
   const pendingWithNotes = withNotes(pendings.osdmap, withFailureReport(notes, target, reporter, sinceMs))
   const report = clusterLog('debug', `osd.${target} reported failed by osd.${reporter}`)
-  const failed = mayFail ? checkFailure(context, pendingWithNotes, target) : undefined
-  return failed === undefined || !isAllowed()
+  const failure = mayFail ? checkFailure(context, pendingWithNotes, target) : undefined
+  return failure === undefined || !isAllowed()
     ? {
         _tag: 'Replied',
         effects: [report, { _tag: 'HoldReport', request, target }],
@@ -71,8 +72,8 @@ const update = (
       }
     : {
         _tag: 'Prepared',
-        pendings: { osdmap: failed.pending },
-        effects: [report, ...failed.effects, done],
+        pendings: { osdmap: failure.pending },
+        effects: [report, ...failure.effects, noReply],
         afterCommit: [],
       }
 }

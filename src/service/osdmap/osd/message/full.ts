@@ -5,32 +5,34 @@
 import { withEntry } from '../../../../base/ordered.ts'
 import { OSD_STATE } from '../../../../map/osd-map/constant.ts'
 import { osdExists, osdOf } from '../../../../map/osd-map/osd-map.ts'
-import { ignored, rejectedAsInvalid } from '../../../effects.ts'
+import { ignoreRequest, rejectAsInvalid } from '../../../effects.ts'
 import { withInc } from '../../pending.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
-import { repliedWithMaps, isUpAtSender, osdOfRequest, proposedWithMaps } from '../../message/sender.ts'
+import { replyWithMaps, isUpAtSender, osdOfRequest, proposeWithMaps } from '../../message/sender.ts'
 import type { MOSDFull } from '../../../../message/osd-full.ts'
 
-const MASK = OSD_STATE.NEARFULL | OSD_STATE.BACKFILLFULL | OSD_STATE.FULL
+const FULL_STATE_MASK = OSD_STATE.NEARFULL | OSD_STATE.BACKFILLFULL | OSD_STATE.FULL
 
 export const osdFull: MessageHandler<MOSDFull> = {
   query: (context, request, m) => {
     const { map } = context.committed.osdmap
     const osd = osdOfRequest(request)
-    if (!osdExists(map, osd)) return ignored(request)
-    if (!isUpAtSender(map, osd, request)) return ignored(request)
-    if ((m.state & ~MASK) !== 0)
-      return rejectedAsInvalid(request, `it sent the unknown full state ${m.state}`)
-    return (osdOf(map, osd).state & MASK) === m.state
-      ? repliedWithMaps(request, Number(m.version))
+    if (!osdExists(map, osd)) return ignoreRequest(request)
+    if (!isUpAtSender(map, osd, request)) return ignoreRequest(request)
+    if ((m.state & ~FULL_STATE_MASK) !== 0)
+      return rejectAsInvalid(request, `it sent the unknown full state ${m.state}`)
+    return (osdOf(map, osd).state & FULL_STATE_MASK) === m.state
+      ? replyWithMaps(request, Number(m.version))
       : NEEDS_UPDATE
   },
   update: (context, pendings, request, m) => {
     const osd = osdOfRequest(request)
     const { newState } = pendings.osdmap.inc
     const { state } = osdOf(context.committed.osdmap.map, osd)
-    const flips = ((newState.get(osd) ?? 0) & ~MASK) | ((state & MASK) ^ (m.state & MASK))
+    const flips =
+      ((newState.get(osd) ?? 0) & ~FULL_STATE_MASK) |
+      ((state & FULL_STATE_MASK) ^ (m.state & FULL_STATE_MASK))
     const osdmap = withInc(pendings.osdmap, { newState: withEntry(newState, osd, flips) })
-    return proposedWithMaps(request, { osdmap }, Number(m.version))
+    return proposeWithMaps(request, { osdmap }, Number(m.version))
   },
 }

@@ -9,8 +9,8 @@ import { OSD_STATE } from '../../../../map/osd-map/constant.ts'
 import { NO_OSD, osdIsDown, osdIsUp, osdOf } from '../../../../map/osd-map/osd-map.ts'
 import type { MOSDMarkMeDown } from '../../../../message/osd-mark-me-down.ts'
 import type { Request, ServiceEffect } from '../../../contract.ts'
-import { clusterLog, ignored } from '../../../effects.ts'
-import { canMarkDown, canMarkDownToo } from '../may-mark.ts'
+import { clusterLog, ignoreRequest } from '../../../effects.ts'
+import { canMarkDown, canMarkDownWithPending } from '../may-mark.ts'
 import { withInc } from '../../pending.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 import { isOwnFsid, osdOfRequest } from '../../message/sender.ts'
@@ -24,22 +24,22 @@ const ackEffects = (request: Request, m: MOSDMarkMeDown): readonly ServiceEffect
 
 export const osdMarkMeDown: MessageHandler<MOSDMarkMeDown> = {
   query: (context, request, m) => {
-    const replied = { _tag: 'Replied', effects: ackEffects(request, m) } as const
-    if (!isOwnFsid(context, m.fsid) || m.targetOsd !== osdOfRequest(request)) return replied
+    const ackResult = { _tag: 'Replied', effects: ackEffects(request, m) } as const
+    if (!isOwnFsid(context, m.fsid) || m.targetOsd !== osdOfRequest(request)) return ackResult
     const { map } = context.committed.osdmap
-    const slot = map.osds[m.targetOsd] ?? NO_OSD
-    if (!osdIsUp(map, m.targetOsd) || !sameAddrvec(unpackAddrs(slot.clientAddrs), m.targetAddrs))
-      return replied
-    return canMarkDown(context.options, map, 0, m.targetOsd) ? NEEDS_UPDATE : replied
+    const osdRecord = map.osds[m.targetOsd] ?? NO_OSD
+    if (!osdIsUp(map, m.targetOsd) || !sameAddrvec(unpackAddrs(osdRecord.clientAddrs), m.targetAddrs))
+      return ackResult
+    return canMarkDown(context.options, map, 0, m.targetOsd) ? NEEDS_UPDATE : ackResult
   },
   update: (context, pendings, request, m) => {
     const { map } = context.committed.osdmap
-    if (osdIsDown(map, m.targetOsd)) return ignored(request)
+    if (osdIsDown(map, m.targetOsd)) return ignoreRequest(request)
     const { inc } = pendings.osdmap
-    if (!canMarkDownToo(context.options, map, inc, m.targetOsd))
+    if (!canMarkDownWithPending(context.options, map, inc, m.targetOsd))
       return { _tag: 'Replied', effects: ackEffects(request, m) }
     const { xinfo } = osdOf(map, m.targetOsd)
-    const dead = m.downAndDead
+    const deadChange = m.downAndDead
       ? {
           newXinfo: withEntry(inc.newXinfo, m.targetOsd, {
             ...(inc.newXinfo.get(m.targetOsd) ?? xinfo),
@@ -49,7 +49,7 @@ export const osdMarkMeDown: MessageHandler<MOSDMarkMeDown> = {
       : {}
     const osdmap = withInc(pendings.osdmap, {
       newState: withEntry(inc.newState, m.targetOsd, OSD_STATE.UP),
-      ...dead,
+      ...deadChange,
     })
     const text = `osd.${m.targetOsd} marked itself ${m.downAndDead ? 'down and dead' : 'down'}`
     return {
@@ -64,10 +64,10 @@ export const osdMarkMeDown: MessageHandler<MOSDMarkMeDown> = {
 /** Marks an OSD as dead, at its own request, when it is already down. Source: OSDMonitor::prepare_mark_me_dead. */
 export const osdMarkMeDead: MessageHandler<MOSDMarkMeDead> = {
   query: (context, request, m) => {
-    if (!isOwnFsid(context, m.fsid) || m.targetOsd !== osdOfRequest(request)) return ignored(request)
+    if (!isOwnFsid(context, m.fsid) || m.targetOsd !== osdOfRequest(request)) return ignoreRequest(request)
     const { map } = context.committed.osdmap
     const isDown = map.osds[m.targetOsd] !== undefined && osdIsDown(map, m.targetOsd)
-    return isDown ? NEEDS_UPDATE : ignored(request)
+    return isDown ? NEEDS_UPDATE : ignoreRequest(request)
   },
   update: (context, pendings, request, m) => {
     const { inc } = pendings.osdmap

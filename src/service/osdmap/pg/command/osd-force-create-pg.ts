@@ -14,7 +14,7 @@ import { nextPool, withPool } from '../../pending.ts'
 import { newCreatingPg } from '../creating-pgs/creating-pgs.ts'
 import { readPg } from '../known-pg.ts'
 
-const WARNING =
+const CONFIRMATION_TEXT =
   'This command will recreate a lost (as in data lost) PG with data in it, such that the cluster will give up ever ' +
   'trying to recover the lost data.  Do this only if you are certain that all copies of the PG are in fact lost and ' +
   'you are willing to accept that the data is permanently destroyed.  Pass --yes-i-really-mean-it to proceed.'
@@ -25,23 +25,23 @@ export const osdForceCreatePg = serviceCommand({
   help: 'force creation of pg <pgid>',
   module: 'osd',
   perms: 'rw',
-  update: (context, pendings, request, { args: { pgid, yes_i_really_mean_it: sure } }) => {
+  update: (context, pendings, request, { args: { pgid, yes_i_really_mean_it: isConfirmed } }) => {
     const { map, creatingPgs } = context.committed.osdmap
     const pg = readPg(context, pgid, (name) => `pg ${name} should not exist`)
     if (E.isLeft(pg)) return pg
-    if (sure !== true) return replied(request, failed(ERRNO.EPERM, WARNING))
+    if (isConfirmed !== true) return replied(request, failed(ERRNO.EPERM, CONFIRMATION_TEXT))
     const { key, name } = pg.right
     const { forcedPgs } = pendings.osdmap
     if (creatingPgs.pgs.has(key) || forcedPgs.has(key))
       return replied(request, done(`pg ${name} already creating`))
-    const forced = {
+    const pendingWithPg = {
       ...pendings.osdmap,
       forcedPgs: withEntry(forcedPgs, key, newCreatingPg(map.epoch, utimeOfMs(context.now))),
     }
     // OSDs ignore a request to create a PG unless its pool is being created. The flag also prevents a split meanwhile.
     const id = poolOfPgKey(key)
-    const pool = nextPool(context, forced, id)
-    const osdmap = withPool(forced, id, { ...pool, flags: pool.flags | POOL_FLAG.CREATING })
+    const pool = nextPool(context, pendingWithPg, id)
+    const osdmap = withPool(pendingWithPg, id, { ...pool, flags: pool.flags | POOL_FLAG.CREATING })
     return prepared(request, { osdmap }, done(`pg ${pgid} now creating, ok`))
   },
 })

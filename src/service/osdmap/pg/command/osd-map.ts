@@ -29,7 +29,7 @@ export const osdMap = serviceCommand({
     if (id === undefined) return failed(ERRNO.ENOENT, `pool ${poolName} does not exist`)
     const pool = map.pools.get(id) ?? EMPTY_POOL
     const hash = objectHash(pool, object, nspace)
-    const raw = printPgKey(pgKey({ pool: id, seed: hash }))
+    const rawPgid = printPgKey(pgKey({ pool: id, seed: hash }))
     const key = pgKey({ pool: id, seed: stableMod(hash, pool.pgNum) })
     const pg = printPgKey(key)
     const { up, upPrimary, acting, actingPrimary } = placementOf(map, key)
@@ -41,7 +41,7 @@ export const osdMap = serviceCommand({
         pool: poolName,
         pool_id: id,
         objname: name,
-        raw_pgid: raw,
+        raw_pgid: rawPgid,
         pgid: pg,
         up,
         up_primary: upPrimary,
@@ -49,7 +49,7 @@ export const osdMap = serviceCommand({
         acting_primary: actingPrimary,
       }),
       () =>
-        `osdmap e${map.epoch} pool '${poolName}' (${id}) object '${name}' -> pg ${raw} (${pg})` +
+        `osdmap e${map.epoch} pool '${poolName}' (${id}) object '${name}' -> pg ${rawPgid} (${pg})` +
         ` -> up ([${printOsds(up)}], p${upPrimary}) acting ([${printOsds(acting)}], p${actingPrimary})`,
     )
   },

@@ -4,7 +4,7 @@ import { withEntry } from '../../../../base/ordered.ts'
 import { CRUSH_ITEM_NONE } from '../../../../map/crush/crush-map.ts'
 import { osdExists } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
-import { absentOsd, changeUpmap, invalidUpmap, NO_VALID_ITEMS_ERROR, type UpmapArgs } from '../upmap.ts'
+import { missingOsdError, changeUpmap, invalidUpmap, NO_VALID_ITEMS_ERROR, type UpmapArgs } from '../upmap.ts'
 
 export const osdPgUpmapItems = serviceCommand({
   service: 'osdmap',
@@ -18,24 +18,24 @@ export const osdPgUpmapItems = serviceCommand({
     if (pairs.length > pg.pool.size)
       return invalidUpmap(`num of osd pairs (${pairs.length}) > pool size (${pg.pool.size})`)
     const items: (readonly [number, number])[] = []
-    const notes: string[] = []
+    const warnings: string[] = []
     for (const [from, to] of pairs) {
       if (from === to) {
-        notes.push(`from osd.${from} == to osd.${to}, `)
+        warnings.push(`from osd.${from} == to osd.${to}, `)
         continue
       }
-      if (!osdExists(map, from)) return absentOsd(from, notes.join(''))
-      if (to !== CRUSH_ITEM_NONE && !osdExists(map, to)) return absentOsd(to, notes.join(''))
+      if (!osdExists(map, from)) return missingOsdError(from, warnings.join(''))
+      if (to !== CRUSH_ITEM_NONE && !osdExists(map, to)) return missingOsdError(to, warnings.join(''))
       if (items.some(([a, b]) => a === from && b === to))
-        notes.push(`osd.${from} -> osd.${to} already exists, `)
+        warnings.push(`osd.${from} -> osd.${to} already exists, `)
       else items.push([from, to])
     }
     return items.length === 0
-      ? invalidUpmap(`${notes.join('')}${NO_VALID_ITEMS_ERROR}`)
+      ? invalidUpmap(`${warnings.join('')}${NO_VALID_ITEMS_ERROR}`)
       : E.right({
           inc: { newPgUpmapItems: withEntry(inc.newPgUpmapItems, pg.key, items) },
           text:
-            `${notes.join('')}set ${pg.name} pg_upmap_items mapping to ` +
+            `${warnings.join('')}set ${pg.name} pg_upmap_items mapping to ` +
             `[${items.map(([from, to]) => `${from}->${to}`).join(',')}]`,
         })
   }),

@@ -11,7 +11,7 @@ import { POOL_TYPE } from '../../../../map/osd-map/constant.ts'
 import { osdExists } from '../../../../map/osd-map/osd-map.ts'
 import { placementOf } from '../../../../map/osd-map/placement.ts'
 import { serviceCommand } from '../../../command.ts'
-import { absentOsd, changeUpmap, invalidUpmap } from '../upmap.ts'
+import { missingOsdError, changeUpmap, invalidUpmap } from '../upmap.ts'
 
 interface Args {
   readonly pgid: string
@@ -28,13 +28,13 @@ export const osdPgUpmapPrimary = serviceCommand({
   update: changeUpmap<Args>('UpmapPrimaries', ({ map, inc, pg, args: { id: osd } }) => {
     if (pg.pool.type !== POOL_TYPE.replicated)
       return invalidUpmap('pg-upmap-primary is only supported for replicated pools')
-    if (!osdExists(map, osd)) return absentOsd(osd)
+    if (!osdExists(map, osd)) return missingOsdError(osd)
     const { acting, actingPrimary } = placementOf(map, pg.key)
     if (osd === actingPrimary) return invalidUpmap(`osd.${osd} is already primary for pg ${pg.name}`)
-    const at = acting.indexOf(osd, 1)
-    if (at < 0) return invalidUpmap(`osd.${osd} is not in acting set for pg ${pg.name}`)
-    const swapped = acting.with(at, expectDefined(acting[0], 'the first OSD')).with(0, osd)
-    return allowsOsds(map.crush, pg.pool.crushRule, pg.pool.size, swapped)
+    const position = acting.indexOf(osd, 1)
+    if (position < 0) return invalidUpmap(`osd.${osd} is not in acting set for pg ${pg.name}`)
+    const newActing = acting.with(position, expectDefined(acting[0], 'the first OSD')).with(0, osd)
+    return allowsOsds(map.crush, pg.pool.crushRule, pg.pool.size, newActing)
       ? E.right({
           inc: { newPgUpmapPrimaries: withEntry(inc.newPgUpmapPrimaries, pg.key, osd) },
           text: `change primary for pg ${pg.name} to osd.${osd}`,

@@ -5,7 +5,7 @@ import { CRUSH_ITEM_NONE } from '../../../../map/crush/crush-map.ts'
 import { osdExists } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
 import { osdCountError } from '../known-pg.ts'
-import { absentOsd, changeUpmap, invalidUpmap, NO_VALID_ITEMS_ERROR, type UpmapArgs } from '../upmap.ts'
+import { missingOsdError, changeUpmap, invalidUpmap, NO_VALID_ITEMS_ERROR, type UpmapArgs } from '../upmap.ts'
 
 export const osdPgUpmap = serviceCommand({
   service: 'osdmap',
@@ -17,17 +17,17 @@ export const osdPgUpmap = serviceCommand({
     const countError = osdCountError(ids.length, pg.pool)
     if (countError !== undefined) return invalidUpmap(countError)
     const osds: number[] = []
-    const notes: string[] = []
+    const warnings: string[] = []
     for (const osd of ids) {
-      if (osd !== CRUSH_ITEM_NONE && !osdExists(map, osd)) return absentOsd(osd)
-      if (osds.includes(osd)) notes.push(`osd.${osd} already exists, `)
+      if (osd !== CRUSH_ITEM_NONE && !osdExists(map, osd)) return missingOsdError(osd)
+      if (osds.includes(osd)) warnings.push(`osd.${osd} already exists, `)
       else osds.push(osd)
     }
     return osds.length === 0
       ? invalidUpmap(NO_VALID_ITEMS_ERROR)
       : E.right({
           inc: { newPgUpmap: withEntry(inc.newPgUpmap, pg.key, osds) },
-          text: `${notes.join('')}set ${pg.name} pg_upmap mapping to [${osds.join(',')}]`,
+          text: `${warnings.join('')}set ${pg.name} pg_upmap mapping to [${osds.join(',')}]`,
         })
   }),
 })

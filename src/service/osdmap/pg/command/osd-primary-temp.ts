@@ -26,13 +26,13 @@ export const osdPrimaryTemp = serviceCommand({
     const isRemoval = osd === -1 && context.release < SINCE.rmPrimaryTemp
     if (!isRemoval && !osdExists(map, osd))
       return replied(request, failed(ERRNO.ENOENT, `osd.${osd} does not exist`))
-    const oldest = map.requireMinCompatClient
-    if (oldest !== 0 && oldest < RELEASE.firefly)
+    const minClientRelease = map.requireMinCompatClient
+    if (minClientRelease !== 0 && minClientRelease < RELEASE.firefly)
       return replied(
         request,
         failed(
           ERRNO.EPERM,
-          `require_min_compat_client ${releaseName(oldest)} < firefly, which is required for primary-temp`,
+          `require_min_compat_client ${releaseName(minClientRelease)} < firefly, which is required for primary-temp`,
         ),
       )
     const { newPrimaryTemp } = pendings.osdmap.inc

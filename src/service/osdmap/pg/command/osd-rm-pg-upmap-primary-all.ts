@@ -14,8 +14,8 @@ export const osdRmPgUpmapPrimaryAll = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request) => {
     const { map } = context.committed.osdmap
-    const tooOld = checkUpmapSupport(map, 'UpmapPrimaries')
-    if (tooOld !== undefined) return replied(request, tooOld)
+    const refusal = checkUpmapSupport(map, 'UpmapPrimaries')
+    if (refusal !== undefined) return replied(request, refusal)
     const oldPgUpmapPrimaries = new Set(map.pgUpmapPrimaries.keys())
     const osdmap = withInc(pendings.osdmap, { oldPgUpmapPrimaries, newPgUpmapPrimaries: new Map() })
     return prepared(request, { osdmap }, done('cleared all pg_upmap_primary mappings'))

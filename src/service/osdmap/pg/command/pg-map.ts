@@ -16,13 +16,13 @@ export const pgMap = serviceCommand({
   query: ({ committed, release }, _request, command) => {
     const { map } = committed.osdmap
     const { pgid: text } = command.args
-    const raw = parsePgKey(text)
-    if (raw === undefined) return failed(ERRNO.EINVAL, `invalid pgid '${text}'`)
-    const { pool: id, seed } = pgOfKey(raw)
+    const rawPg = parsePgKey(text)
+    if (rawPg === undefined) return failed(ERRNO.EINVAL, `invalid pgid '${text}'`)
+    const { pool: id, seed } = pgOfKey(rawPg)
     const pool = map.pools.get(id)
-    const isNewer = release >= SINCE.uniformPgErrors
-    if (pool === undefined || (isNewer && seed >= pool.pgNum))
-      return failed(ERRNO.ENOENT, `${isNewer ? 'pgid' : 'pg'} '${text}' does not exist`)
+    const hasUniformErrors = release >= SINCE.uniformPgErrors
+    if (pool === undefined || (hasUniformErrors && seed >= pool.pgNum))
+      return failed(ERRNO.ENOENT, `${hasUniformErrors ? 'pgid' : 'pg'} '${text}' does not exist`)
     const key = pgKey({ pool: id, seed: stableMod(seed, pool.pgNum) })
     const pg = printPgKey(key)
     const { up, acting } = placementOf(map, key)

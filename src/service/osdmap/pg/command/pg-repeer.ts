@@ -22,13 +22,13 @@ export const pgRepeer = serviceCommand({
     const { map } = context.committed.osdmap
     const pg = readPg(context, pgid, () => `pg '${pgid}' does not exist`)
     if (E.isLeft(pg)) return pg
-    const retry = (text: string): UpdateResult => replied(request, failed(ERRNO.EAGAIN, text))
+    const replyTryAgain = (text: string): UpdateResult => replied(request, failed(ERRNO.EAGAIN, text))
     const { acting, actingPrimary: primary } = placementOf(map, pg.right.key)
-    if (primary < 0) return retry('pg currently has no primary')
-    const other = osdIds(map).find((osd) => osd !== primary && osdIsUp(map, osd))
+    if (primary < 0) return replyTryAgain('pg currently has no primary')
+    const otherUpOsd = osdIds(map).find((osd) => osd !== primary && osdIsUp(map, osd))
     // A PG that is mapped to its primary alone returns to CRUSH's choice. If the primary is already alone, add another OSD.
-    const osds = acting.length > 1 ? [primary] : other === undefined ? undefined : [primary, other]
-    if (osds === undefined) return retry('not enough up OSDs in the cluster to force repeer')
+    const osds = acting.length > 1 ? [primary] : otherUpOsd === undefined ? undefined : [primary, otherUpOsd]
+    if (osds === undefined) return replyTryAgain('not enough up OSDs in the cluster to force repeer')
     const temp = context.release >= SINCE.paddedRepeer ? fitToPoolSize(pg.right.pool, osds) : osds
     const { newPgTemp } = pendings.osdmap.inc
     const osdmap = withInc(pendings.osdmap, { newPgTemp: withEntry(newPgTemp, pg.right.key, temp) })

@@ -79,10 +79,11 @@ export const encodePastIntervals = (w: Writer, past: PastIntervals): void =>
 
 const byShard = (a: PgShard, b: PgShard): number => a.osd - b.osd || a.shard - b.shard
 
-const sortedShards = (shards: PgShards): PgShards =>
+const sortUniqueShards = (shards: PgShards): PgShards =>
   [...shards].sort(byShard).filter((s, i, all) => i === 0 || byShard(s, all[i - 1] ?? s) !== 0)
 
-const includes = (shards: PgShards, shard: PgShard): boolean => shards.some((s) => byShard(s, shard) === 0)
+const includesShard = (shards: PgShards, shard: PgShard): boolean =>
+  shards.some((s) => byShard(s, shard) === 0)
 
 /**
  * Adds an interval to `past`. An interval in which nothing can have been written only adds participants. An earlier interval
@@ -93,13 +94,15 @@ export const addPastInterval = (
   interval: PastInterval,
   maybeWentRw: boolean,
 ): PastIntervals => {
-  const acting = sortedShards(interval.acting)
+  const acting = sortUniqueShards(interval.acting)
   const next = {
     first: past.first === 0 ? interval.first : past.first,
     last: interval.last,
-    allParticipants: sortedShards([...past.allParticipants, ...acting]),
+    allParticipants: sortUniqueShards([...past.allParticipants, ...acting]),
   }
   if (!maybeWentRw) return { ...past, ...next }
-  const kept = past.intervals.filter((earlier) => !acting.every((s) => includes(earlier.acting, s)))
-  return { ...next, intervals: [...kept, { ...interval, acting }] }
+  const keptIntervals = past.intervals.filter(
+    (earlier) => !acting.every((s) => includesShard(earlier.acting, s)),
+  )
+  return { ...next, intervals: [...keptIntervals, { ...interval, acting }] }
 }

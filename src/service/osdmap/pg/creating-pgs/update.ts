@@ -32,13 +32,13 @@ interface CreatingPgsChange {
 
 /** The PGs to be created once `inc` is committed. */
 export const updateCreatingPgs = (context: Context, change: CreatingPgsChange): Work<CreatingPgs> => {
-  const scanned = scan(change)
+  const scanned = scanPools(change)
   const existing = {
     ...scanned,
     pgs: new Map([...scanned.pgs].filter(([pg]) => pgExists(change.next, pg))),
   }
-  const max = Math.max(1, context.options.int('mon_osd_max_creating_pgs'))
-  return followPlacement(drainQueue(existing, change.inc.epoch, max), change)
+  const creatingMax = Math.max(1, context.options.int('mon_osd_max_creating_pgs'))
+  return updatePlacements(drainQueue(existing, change.inc.epoch, creatingMax), change)
 }
 
 const pgExists = (map: OsdMap, pg: PgKey): boolean => {
@@ -46,7 +46,7 @@ const pgExists = (map: OsdMap, pg: PgKey): boolean => {
   return seed < (map.pools.get(pool)?.pgNum ?? 0)
 }
 
-const scan = ({ creating, created, inc, map }: CreatingPgsChange): CreatingPgs => {
+const scanPools = ({ creating, created, inc, map }: CreatingPgsChange): CreatingPgs => {
   if (creating.lastScanEpoch >= inc.epoch) return creating
   const queue = new Map(creating.queue)
   const createdPools = new Set(creating.createdPools)
@@ -69,21 +69,21 @@ const scan = ({ creating, created, inc, map }: CreatingPgsChange): CreatingPgs =
 
 // Moves queued PGs to the list of PGs being created, until that list has `max` entries.
 // The current epoch counts as the epoch of creation, so that OSDs need no history from before it.
-const drainQueue = (creating: CreatingPgs, epoch: number, max: number): CreatingPgs => {
+const drainQueue = (creating: CreatingPgs, epoch: number, creatingMax: number): CreatingPgs => {
   const pgs = new Map(creating.pgs)
   const queue = new Map<bigint, QueuedPool>()
-  for (const [pool, waiting] of sortedEntries(creating.queue, byBigint)) {
-    const room = BigInt(Math.max(0, max - pgs.size))
-    const left = waiting.end - waiting.start
-    const end = waiting.start + (left < room ? left : room)
-    for (let seed = waiting.start; seed < end; seed++)
-      pgs.set(pgKey({ pool, seed: Number(seed) }), newCreatingPg(epoch, waiting.modified))
-    if (end < waiting.end) queue.set(pool, { ...waiting, start: end })
+  for (const [pool, queuedPool] of sortedEntries(creating.queue, byBigint)) {
+    const freeSlots = BigInt(Math.max(0, creatingMax - pgs.size))
+    const remainingPgs = queuedPool.end - queuedPool.start
+    const end = queuedPool.start + (remainingPgs < freeSlots ? remainingPgs : freeSlots)
+    for (let seed = queuedPool.start; seed < end; seed++)
+      pgs.set(pgKey({ pool, seed: Number(seed) }), newCreatingPg(epoch, queuedPool.modified))
+    if (end < queuedPool.end) queue.set(pool, { ...queuedPool, start: end })
   }
   return { ...creating, pgs, queue }
 }
 
-function* followPlacement(creating: CreatingPgs, change: CreatingPgsChange): Work<CreatingPgs> {
+function* updatePlacements(creating: CreatingPgs, change: CreatingPgsChange): Work<CreatingPgs> {
   const pgs = new Map<PgKey, CreatingPg>()
   for (const [key, pg] of creating.pgs) {
     const placement = placementOf(change.next, key)
@@ -99,7 +99,7 @@ function* followPlacement(creating: CreatingPgs, change: CreatingPgsChange): Wor
 }
 
 // Whether a pool change starts a new interval. Splits and merges of PGs that are not created yet count as changes of the whole pool.
-const poolChanged = (before: Pool, after: Pool): boolean =>
+const hasPoolChanged = (before: Pool, after: Pool): boolean =>
   before.size !== after.size ||
   before.minSize !== after.minSize ||
   before.pgNum !== after.pgNum ||
@@ -119,7 +119,7 @@ const nextInterval = (
     pg.upPrimary === placement.upPrimary &&
     sameNumbers(pg.acting, placement.acting) &&
     sameNumbers(pg.up, placement.up)
-  if (samePlacement && !poolChanged(before, after)) return pg
+  if (samePlacement && !hasPoolChanged(before, after)) return pg
   const interval = {
     first: pg.history.sameIntervalSince,
     last: next.epoch - 1,

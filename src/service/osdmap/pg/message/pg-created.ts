@@ -2,7 +2,7 @@
 import { withEntry } from '../../../../base/ordered.ts'
 import { printPgId } from '../../../../codec/type/pg.ts'
 import { pgKey } from '../../../../codec/type/pg-key.ts'
-import { ignored, rejectedAsInvalid } from '../../../effects.ts'
+import { ignoreRequest, rejectAsInvalid } from '../../../effects.ts'
 import type { MessageHandler } from '../../../message-handler.ts'
 import { isUpAtSender, osdOfRequest } from '../../message/sender.ts'
 import type { MOSDPGCreated } from '../../../../message/osd-pg-created.ts'
@@ -11,11 +11,11 @@ export const osdPgCreated: MessageHandler<MOSDPGCreated> = {
   update: (context, pendings, request, m) => {
     const { map } = context.committed.osdmap
     const osd = osdOfRequest(request)
-    if (!isUpAtSender(map, osd, request)) return ignored(request)
+    if (!isUpAtSender(map, osd, request)) return ignoreRequest(request)
     if (!map.pools.has(m.pg.pool))
       return m.pg.pool <= BigInt(map.poolMax)
-        ? ignored(request)
-        : rejectedAsInvalid(request, `it created PG ${printPgId(m.pg)} of a pool that never existed`)
+        ? ignoreRequest(request)
+        : rejectAsInvalid(request, `it created PG ${printPgId(m.pg)} of a pool that never existed`)
     const createdPgs = withEntry(pendings.osdmap.createdPgs, pgKey(m.pg), true)
     return {
       _tag: 'Prepared',

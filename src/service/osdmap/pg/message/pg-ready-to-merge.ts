@@ -10,25 +10,22 @@ import type { OsdMap } from '../../../../map/osd-map/osd-map.ts'
 import type { Pool } from '../../../../map/osd-map/pool.ts'
 import type { MOSDPGReadyToMerge } from '../../../../message/osd-pg-ready-to-merge.ts'
 import type { QueryResult, Request, ServicePendings, UpdateResult, Context } from '../../../contract.ts'
-import { ignored, rejectedAsInvalid } from '../../../effects.ts'
+import { ignoreRequest, rejectAsInvalid } from '../../../effects.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
-import { proposedWithMaps } from '../../message/sender.ts'
+import { proposeWithMaps } from '../../message/sender.ts'
 
 const query = (context: Context, request: Request, m: MOSDPGReadyToMerge): QueryResult => {
   const { map } = context.committed.osdmap
   const pool = map.pools.get(m.pg.pool)
   if (pool === undefined)
     return m.pg.pool <= BigInt(map.poolMax)
-      ? ignored(request)
-      : rejectedAsInvalid(request, `it merges PG ${printPgId(m.pg)} of a pool that never existed`)
-  if (pool.pgNum <= m.pg.seed) return ignored(request)
+      ? ignoreRequest(request)
+      : rejectAsInvalid(request, `it merges PG ${printPgId(m.pg)} of a pool that never existed`)
+  if (pool.pgNum <= m.pg.seed) return ignoreRequest(request)
   if (pool.pgNum !== m.pg.seed + 1)
-    return rejectedAsInvalid(
-      request,
-      `it merges PG ${printPgId(m.pg)}, which is not the last one of its pool`,
-    )
-  return isMergePending(pool, m) ? NEEDS_UPDATE : ignored(request)
+    return rejectAsInvalid(request, `it merges PG ${printPgId(m.pg)}, which is not the last one of its pool`)
+  return isMergePending(pool, m) ? NEEDS_UPDATE : ignoreRequest(request)
 }
 
 const isMergePending = (pool: Pool, { pg }: MOSDPGReadyToMerge): boolean =>
@@ -46,14 +43,14 @@ const update = (
   const pool = nextPool(context, pendings.osdmap, m.pg.pool)
   if (!isMergePending(pool, m)) return { _tag: 'RetryAfterCommit' }
   if (hasFutureEpoch(map, m))
-    return rejectedAsInvalid(request, `its PG ${printPgId(m.pg)} has an epoch after the newest, ${map.epoch}`)
-  const changed = m.ready ? poolAfterMerge(pool, m, inc.epoch) : { ...pool, pgNumPending: pool.pgNum }
+    return rejectAsInvalid(request, `its PG ${printPgId(m.pg)} has an epoch after the newest, ${map.epoch}`)
+  const updatedPool = m.ready ? poolAfterMerge(pool, m, inc.epoch) : { ...pool, pgNumPending: pool.pgNum }
   // Clients before Nautilus cannot tell from pg_num_pending that they must resend their operations.
   const osdmap = withPool(pendings.osdmap, m.pg.pool, {
-    ...changed,
+    ...updatedPool,
     lastForceOpResendPrenautilus: inc.epoch,
   })
-  return proposedWithMaps(request, { osdmap }, Number(m.version))
+  return proposeWithMaps(request, { osdmap }, Number(m.version))
 }
 
 // Whether the message contains an epoch after the newest map. OSDs would use such an epoch in the merged PG's history.

@@ -10,19 +10,19 @@ import type { OsdMap } from '../../../../map/osd-map/osd-map.ts'
 import { placementOf } from '../../../../map/osd-map/placement.ts'
 import { pgTempOfActing } from '../../../../map/osd-map/shard-order.ts'
 import type { MOSDPGTemp } from '../../../../message/osd-pg-temp.ts'
-import { ignored, rejectedAsInvalid } from '../../../effects.ts'
+import { ignoreRequest, rejectAsInvalid } from '../../../effects.ts'
 import { nextPool, withInc } from '../../pending.ts'
 import { withUpThru } from '../../osd/up-thru.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
-import { repliedWithMaps, isUpAtSender, osdOfRequest, proposedWithMaps } from '../../message/sender.ts'
+import { replyWithMaps, isUpAtSender, osdOfRequest, proposeWithMaps } from '../../message/sender.ts'
 
-type Entry = MOSDPGTemp['pgTemp'][number]
+type PgTempEntry = MOSDPGTemp['pgTemp'][number]
 
 // Whether an entry comes from the PG's current primary; an entry from another OSD belongs to a past interval.
-const isCurrent = (map: OsdMap, osd: number, [pg]: Entry): boolean =>
+const isFromCurrentPrimary = (map: OsdMap, osd: number, [pg]: PgTempEntry): boolean =>
   map.pools.has(pg.pool) && placementOf(map, pgKey(pg)).actingPrimary === osd
 
-const changesMapping = (map: OsdMap, [pg, osds]: Entry): boolean => {
+const changesMapping = (map: OsdMap, [pg, osds]: PgTempEntry): boolean => {
   const key = pgKey(pg)
   const temp = map.pgTemp.get(key)
   if (osds.length === 0) return temp !== undefined || map.primaryTemp.has(key)
@@ -30,20 +30,21 @@ const changesMapping = (map: OsdMap, [pg, osds]: Entry): boolean => {
   return temp?.join() !== pgTempOfActing(pool, osds).join() || map.primaryTemp.has(key)
 }
 
-const isKnown = (map: OsdMap, osd: number): boolean => osd === CRUSH_ITEM_NONE || map.osds[osd] !== undefined
+const isKnownOsd = (map: OsdMap, osd: number): boolean =>
+  osd === CRUSH_ITEM_NONE || map.osds[osd] !== undefined
 
 export const osdPgTemp: MessageHandler<MOSDPGTemp> = {
   query: (context, request, m) => {
     const { map } = context.committed.osdmap
     const osd = osdOfRequest(request)
-    if (!isUpAtSender(map, osd, request)) return ignored(request)
-    const unknown = m.pgTemp.flatMap(([, osds]) => osds).find((id) => !isKnown(map, id))
-    if (unknown !== undefined)
-      return rejectedAsInvalid(request, `its pg_temp request contains osd.${unknown}, which does not exist`)
+    if (!isUpAtSender(map, osd, request)) return ignoreRequest(request)
+    const unknownOsd = m.pgTemp.flatMap(([, osds]) => osds).find((id) => !isKnownOsd(map, id))
+    if (unknownOsd !== undefined)
+      return rejectAsInvalid(request, `its pg_temp request contains osd.${unknownOsd}, which does not exist`)
     if (m.forced) return NEEDS_UPDATE
-    const current = m.pgTemp.filter((entry) => isCurrent(map, osd, entry))
-    if (current.some((entry) => changesMapping(map, entry))) return NEEDS_UPDATE
-    return current.length === 0 ? ignored(request) : repliedWithMaps(request, m.mapEpoch)
+    const currentEntries = m.pgTemp.filter((entry) => isFromCurrentPrimary(map, osd, entry))
+    if (currentEntries.some((entry) => changesMapping(map, entry))) return NEEDS_UPDATE
+    return currentEntries.length === 0 ? ignoreRequest(request) : replyWithMaps(request, m.mapEpoch)
   },
   update: (context, pendings, request, m) => {
     const { map } = context.committed.osdmap
@@ -57,9 +58,9 @@ export const osdPgTemp: MessageHandler<MOSDPGTemp> = {
       if (map.primaryTemp.has(key) || newPrimaryTemp.has(key))
         newPrimaryTemp = withEntry(newPrimaryTemp, key, -1)
     }
-    const changed = withInc(pendings.osdmap, { newPgTemp, newPrimaryTemp })
+    const pendingWithTemps = withInc(pendings.osdmap, { newPgTemp, newPrimaryTemp })
     // Also advances the OSD's up_thru, which saves the OSD a separate request.
-    const osdmap = withUpThru(context, changed, osd, m.mapEpoch)
-    return proposedWithMaps(request, { osdmap }, m.mapEpoch)
+    const osdmap = withUpThru(context, pendingWithTemps, osd, m.mapEpoch)
+    return proposeWithMaps(request, { osdmap }, m.mapEpoch)
   },
 }

@@ -13,11 +13,11 @@ export const osdLspools = serviceCommand({
   flags: COMMAND_FLAG.deprecated,
   query: ({ committed }, _request, command) => {
     const { pools, poolNames } = committed.osdmap.map
-    const named = sortedEntries(pools, byBigint).map(([id]) => [id, poolNames.get(id) ?? ''] as const)
+    const idsAndNames = sortedEntries(pools, byBigint).map(([id]) => [id, poolNames.get(id) ?? ''] as const)
     return linesOutput(
       command,
-      () => named.map(([poolnum, poolname]) => ({ poolnum, poolname })),
-      () => named.map(([id, name]) => `${id} ${name}`).join('\n'),
+      () => idsAndNames.map(([poolnum, poolname]) => ({ poolnum, poolname })),
+      () => idsAndNames.map(([id, name]) => `${id} ${name}`).join('\n'),
     )
   },
 })

@@ -4,7 +4,7 @@ import { withoutEntry } from '../../../../base/ordered.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { done } from '../../../reply.ts'
-import { changeApplications, notEnabled, refuseApplication } from '../application.ts'
+import { changeApplications, notEnabledText, refuseApplication } from '../application.ts'
 
 export const poolApplicationDisable = serviceCommand({
   service: 'osdmap',
@@ -14,9 +14,9 @@ export const poolApplicationDisable = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args }) => {
-    const { pool: name, app, yes_i_really_mean_it: sure = false } = args
+    const { pool: name, app, yes_i_really_mean_it: isConfirmed = false } = args
     return changeApplications(context, pendings, request, name, ({ applicationMetadata: apps }) => {
-      if (!sure)
+      if (!isConfirmed)
         return refuseApplication(
           ERRNO.EPERM,
           'Are you SURE? Disabling an application within a pool might result in loss of application functionality;' +
@@ -24,7 +24,7 @@ export const poolApplicationDisable = serviceCommand({
         )
       return apps.has(app)
         ? E.right({ apps: withoutEntry(apps, app), text: `disable application '${app}' on pool '${name}'` })
-        : E.left(done(notEnabled(app, name)))
+        : E.left(done(notEnabledText(app, name)))
     })
   },
 })

@@ -19,12 +19,12 @@ export const poolApplicationEnable = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args }) => {
-    const { pool: name, app, yes_i_really_mean_it: sure = false } = args
+    const { pool: name, app, yes_i_really_mean_it: isConfirmed = false } = args
     return changeApplications(context, pendings, request, name, (pool) => {
       const { applicationMetadata: apps } = pool
       if (app === '') return refuse(ERRNO.EINVAL, 'application name must be provided')
       if (pool.tierOf >= 0n) return refuse(ERRNO.EINVAL, 'application must be enabled on base tier')
-      if (!apps.has(app) && apps.size > 0 && !sure)
+      if (!apps.has(app) && apps.size > 0 && !isConfirmed)
         return refuse(
           ERRNO.EPERM,
           `Are you SURE? Pool '${name}' already has an enabled application;` +

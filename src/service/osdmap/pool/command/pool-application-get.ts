@@ -9,7 +9,7 @@ import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { failed, output } from '../../../reply.ts'
 import { alwaysJson } from '../../output.ts'
-import { poolNamed } from '../pool-name.ts'
+import { lookUpPool } from '../pool-name.ts'
 
 export const poolApplicationGet = serviceCommand({
   service: 'osdmap',
@@ -22,9 +22,9 @@ export const poolApplicationGet = serviceCommand({
     const { pool: name = '', app = '', key = '' } = command.args
     const { map } = committed.osdmap
     if (name === '') return alwaysJson(command, poolsJson(map))
-    const named = poolNamed(map, name)
-    if (E.isLeft(named)) return named.left
-    const { pool } = named.right
+    const namedPool = lookUpPool(map, name)
+    if (E.isLeft(namedPool)) return namedPool.left
+    const { pool } = namedPool.right
     if (app === '') return alwaysJson(command, applicationsJson(pool))
     const keys = pool.applicationMetadata.get(app)
     if (keys === undefined) return failed(ERRNO.ENOENT, `pool '${name}' has no application '${app}'`)

@@ -4,7 +4,7 @@ import { withEntry, withoutEntry } from '../../../../base/ordered.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { done } from '../../../reply.ts'
-import { changeApplications, notEnabled, refuseApplication as refuse } from '../application.ts'
+import { changeApplications, notEnabledText, refuseApplication as refuse } from '../application.ts'
 
 export const poolApplicationRm = serviceCommand({
   service: 'osdmap',
@@ -17,7 +17,7 @@ export const poolApplicationRm = serviceCommand({
     changeApplications(context, pendings, request, name, ({ applicationMetadata: apps }) => {
       if (key === 'all') return refuse(ERRNO.EINVAL, "key cannot be 'all'")
       const keys = apps.get(app)
-      if (keys === undefined) return refuse(ERRNO.ENOENT, notEnabled(app, name))
+      if (keys === undefined) return refuse(ERRNO.ENOENT, notEnabledText(app, name))
       return keys.has(key)
         ? E.right({
             apps: withEntry(apps, app, withoutEntry(keys, key)),

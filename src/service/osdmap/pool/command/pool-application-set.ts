@@ -6,7 +6,7 @@ import { ERRNO } from '../../../errno.ts'
 import {
   changeApplications,
   KEYS_MAX,
-  notEnabled,
+  notEnabledText,
   refuseApplication as refuse,
   TEXT_LENGTH_MAX,
 } from '../application.ts'
@@ -24,7 +24,7 @@ export const poolApplicationSet = serviceCommand({
       if (value === 'all') return refuse(ERRNO.EINVAL, "value cannot be 'all'")
       if (pool.tierOf >= 0n) return refuse(ERRNO.EINVAL, 'application metadata must be set on base tier')
       const keys = pool.applicationMetadata.get(app)
-      if (keys === undefined) return refuse(ERRNO.ENOENT, notEnabled(app, name))
+      if (keys === undefined) return refuse(ERRNO.ENOENT, notEnabledText(app, name))
       if (key === '') return refuse(ERRNO.EINVAL, 'key must be provided')
       if (!keys.has(key) && keys.size >= KEYS_MAX)
         return refuse(

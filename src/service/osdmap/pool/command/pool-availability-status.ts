@@ -77,14 +77,14 @@ const availabilityJson = (availability: PoolAvailability): JsonRecord => {
 
 const cellsOf = (availability: PoolAvailability): readonly string[] => {
   const { mtbf, mttr, score } = meansOf(availability)
-  const span = (seconds: bigint): string => printTimespan(Number(seconds) * 1000)
+  const printSeconds = (seconds: bigint): string => printTimespan(Number(seconds) * 1000)
   return [
     availability.name,
-    span(availability.uptimeSec),
-    span(availability.downtimeSec),
+    printSeconds(availability.uptimeSec),
+    printSeconds(availability.downtimeSec),
     String(availability.failureCount),
-    span(mtbf),
-    span(mttr),
+    printSeconds(mtbf),
+    printSeconds(mttr),
     printGeneral(score),
     availability.isAvailable ? '1' : '0',
   ]

@@ -11,7 +11,7 @@ import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { TRACKING_OPTION, initialAvailability } from '../../../mgrstat/pool-availability.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
-import { poolNamed } from '../pool-name.ts'
+import { lookUpPool } from '../pool-name.ts'
 
 export const poolClearAvailabilityStatus = serviceCommand({
   service: 'osdmap',
@@ -30,12 +30,12 @@ export const poolClearAvailabilityStatus = serviceCommand({
             ' Enable it by setting the config option enable_availability_tracking to ``true`` then try again.',
         ),
       )
-    const pool = poolNamed(committed.osdmap.map, args.pool)
+    const pool = lookUpPool(committed.osdmap.map, args.pool)
     if (E.isLeft(pool)) return pool
     const { id, name } = pool.right
-    const before = mgrstat.poolAvailability
-    if (before?.has(id) !== true) return replied(request, done())
-    const poolAvailability = withEntry(before, id, { ...initialAvailability(now), name })
+    const availabilityByPool = mgrstat.poolAvailability
+    if (availabilityByPool?.has(id) !== true) return replied(request, done())
+    const poolAvailability = withEntry(availabilityByPool, id, { ...initialAvailability(now), name })
     return prepared(request, { mgrstat: { ...mgrstat, poolAvailability } }, done())
   },
 })

@@ -5,20 +5,20 @@ import { serviceCommand, type CommandUpdate } from '../../../command.ts'
 import type { Context, Request, ServicePendings } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
-import { defaultProfileFirst, profileNamed } from '../../erasure/default-profile.ts'
-import { erasureShape } from '../../erasure/erasure-pool.ts'
+import { ensureDefaultProfile, profileNameOf } from '../../erasure/default-profile.ts'
+import { computeErasureSettings } from '../../erasure/erasure-pool.ts'
 import {
   type NewPoolRequest,
-  missingRule,
-  pgCounts,
+  checkRuleExists,
+  resolvePgCounts,
   planErasure,
   planNewPool,
   requestedPoolType,
   withNewPool,
 } from '../new-pool.ts'
 import { fitsWithPending } from '../pool-check.ts'
-import { optimizedByDefault } from '../pool-setter.ts'
-import { poolNamed, reservedName } from '../pool-name.ts'
+import { withDefaultEcOptimizations } from '../pool-setter.ts'
+import { lookUpPool, checkReservedName } from '../pool-name.ts'
 
 export const poolCreate = serviceCommand({
   service: 'osdmap',
@@ -28,11 +28,11 @@ export const poolCreate = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args }) => {
-    const { pool: name, yes_i_really_mean_it: sure } = args
-    const reserved = reservedName(context.release, name, sure)
-    if (reserved !== undefined) return replied(request, reserved)
+    const { pool: name, yes_i_really_mean_it: isConfirmed } = args
+    const reservedNameResult = checkReservedName(context.release, name, isConfirmed)
+    if (reservedNameResult !== undefined) return replied(request, reservedNameResult)
     const typeName = requestedPoolType(context, args)
-    const existing = poolNamed(context.committed.osdmap.map, name)
+    const existing = lookUpPool(context.committed.osdmap.map, name)
     if (E.isRight(existing))
       return replied(
         request,
@@ -56,21 +56,30 @@ const createErasure = (
   request: Request,
   args: NewPoolRequest,
 ): CommandUpdate => {
-  const first = defaultProfileFirst(context, pendings.osdmap, profileNamed(args.erasure_code_profile))
-  if (E.isLeft(first)) return first
-  if (first.right !== undefined) return first.right
-  const counts = missingRule(context, args.rule) ?? pgCounts(context, args)
+  const profileProposal = ensureDefaultProfile(
+    context,
+    pendings.osdmap,
+    profileNameOf(args.erasure_code_profile),
+  )
+  if (E.isLeft(profileProposal)) return profileProposal
+  if (profileProposal.right !== undefined) return profileProposal.right
+  const counts = checkRuleExists(context, args.rule) ?? resolvePgCounts(context, args)
   if (E.isLeft(counts)) return counts
-  const shape = erasureShape(context, pendings, args)
-  if (E.isLeft(shape)) {
-    const { left } = shape
+  const settings = computeErasureSettings(context, pendings, args)
+  if (E.isLeft(settings)) {
+    const { left } = settings
     return 'first' in left
       ? { _tag: 'RetryAfterCommit', pendings: { osdmap: left.first } }
       : replied(request, left)
   }
-  const pool = planErasure(context, args, counts.right, shape.right)
+  const pool = planErasure(context, args, counts.right, settings.right)
   if (E.isLeft(pool)) return pool
   if (!fitsWithPending(context, pendings.osdmap, pool.right)) return { _tag: 'RetryAfterCommit' }
-  const osdmap = withNewPool(pendings.osdmap, context, args.pool, optimizedByDefault(pool.right, context))
+  const osdmap = withNewPool(
+    pendings.osdmap,
+    context,
+    args.pool,
+    withDefaultEcOptimizations(pool.right, context),
+  )
   return prepared(request, { osdmap }, done(`pool '${args.pool}' created`))
 }

@@ -11,7 +11,7 @@ import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
-import { poolNamed } from '../pool-name.ts'
+import { lookUpPool } from '../pool-name.ts'
 import { hasPoolSnaps, hasUnmanagedSnaps } from '../pool-snap.ts'
 import { withRemovedSnaps } from '../removed-snaps.ts'
 import { purgedRangeOf } from '../snap-key.ts'
@@ -27,16 +27,20 @@ export const poolForceRemoveSnap = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args }) => {
-    const named = poolNamed(context.committed.osdmap.map, args.pool)
-    if (E.isLeft(named)) return named
-    const { id, pool } = named.right
+    const namedPool = lookUpPool(context.committed.osdmap.map, args.pool)
+    if (E.isLeft(namedPool)) return namedPool
+    const { id, pool } = namedPool.right
     if (!hasPoolSnaps(pool) && !hasUnmanagedSnaps(pool))
       return replied(request, failed(ERRNO.EINVAL, `pool ${args.pool} invalid snaps mode`))
-    const last = Number(pool.snapSeq)
-    const { lower_snapid_bound: lower = 1, upper_snapid_bound: upper = last, dry_run: isDry = false } = args
+    const lastSnapId = Number(pool.snapSeq)
+    const {
+      lower_snapid_bound: lower = 1,
+      upper_snapid_bound: upper = lastSnapId,
+      dry_run: isDryRun = false,
+    } = args
     if (lower > upper)
       return replied(request, failed(ERRNO.ENOENT, "error, lower bound can't be higher than higher bound"))
-    const end = Math.min(upper, last)
+    const end = Math.min(upper, lastSnapId)
     const count = Math.max(end - lower, 0)
     if (count > SNAPS_MAX)
       return replied(request, failed(ERRNO.EINVAL, `at most ${SNAPS_MAX} snapshots can be removed at once`))
@@ -45,14 +49,14 @@ export const poolForceRemoveSnap = serviceCommand({
     const removed = snaps.filter((snap) => !isPurged(snap))
     const purged = snaps.filter(isPurged)
     const reply = done(
-      `${isDry ? 'Dry run: ' : ''}force removing snap ids in the range of [${lower},${end}) from pool ${id}. ` +
+      `${isDryRun ? 'Dry run: ' : ''}force removing snap ids in the range of [${lower},${end}) from pool ${id}. ` +
         purged.map((snap) => `snapids: ${snap} was already marked as purged. `).join('') +
         (removed.length === 0 ? 'no snapshots were removed' : `removed snapids: ${removed.join(',')}`),
     )
-    if (isDry || removed.length === 0) return replied(request, reply)
+    if (isDryRun || removed.length === 0) return replied(request, reply)
     const { osdmap } = pendings
     const next = { ...nextPool(context, osdmap, id), snapEpoch: osdmap.inc.epoch }
-    const changed = withRemovedSnaps(withPool(osdmap, id, next), id, removed)
-    return prepared(request, { osdmap: changed }, reply)
+    const nextPending = withRemovedSnaps(withPool(osdmap, id, next), id, removed)
+    return prepared(request, { osdmap: nextPending }, reply)
   },
 })

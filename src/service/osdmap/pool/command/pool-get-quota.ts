@@ -4,8 +4,8 @@ import { printBytes, printCount } from '../../../../base/si-units.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { failed } from '../../../reply.ts'
-import { formattedWithEnd } from '../../output.ts'
-import { poolNamed } from '../pool-name.ts'
+import { formatWithSuffix } from '../../output.ts'
+import { lookUpPool } from '../pool-name.ts'
 
 export const poolGetQuota = serviceCommand({
   service: 'osdmap',
@@ -14,13 +14,13 @@ export const poolGetQuota = serviceCommand({
   module: 'osd',
   perms: 'r',
   query: ({ committed }, _request, command) => {
-    const named = poolNamed(committed.osdmap.map, command.args.pool)
-    if (E.isLeft(named)) return named.left
-    const { id, name, pool } = named.right
+    const namedPool = lookUpPool(committed.osdmap.map, command.args.pool)
+    if (E.isLeft(namedPool)) return namedPool.left
+    const { id, name, pool } = namedPool.right
     const stats = committed.mgrstat.digest.poolSums.get(Number(id))
     if (stats === undefined) return failed(ERRNO.ENOENT, `no stats for pool '${name}'`)
     const { numObjects, numBytes } = stats.stats
-    return formattedWithEnd(
+    return formatWithSuffix(
       command,
       () => ({
         pool_name: name,

@@ -8,7 +8,7 @@ import { POOL_OPTIONS, poolOptionKey, csumTypeName } from '../../../../map/osd-m
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { failed, formatted } from '../../../reply.ts'
-import { poolNamed } from '../pool-name.ts'
+import { lookUpPool } from '../pool-name.ts'
 import { isVariableOf } from '../pool-variable.ts'
 
 /** The output for one pool variable: its JSON fields and its lines of plain text. */
@@ -29,13 +29,17 @@ const variableOutput = (name: string, json: Json, plain: string): VariableOutput
   plain: [`${name}: ${plain}`],
 })
 
-const integer = (name: string, of: (pool: Pool) => number | bigint, only?: 'tier' | 'erasure'): Variable => ({
+const integerVariable = (
+  name: string,
+  getValue: (pool: Pool) => number | bigint,
+  only?: 'tier' | 'erasure',
+): Variable => ({
   name,
   ...(only === undefined ? {} : { only }),
-  show: (pool) => variableOutput(name, of(pool), of(pool).toString()),
+  show: (pool) => variableOutput(name, getValue(pool), getValue(pool).toString()),
 })
 
-const flag = (name: string, bit: bigint, only?: 'erasure'): Variable => ({
+const flagVariable = (name: string, bit: bigint, only?: 'erasure'): Variable => ({
   name,
   ...(only === undefined ? {} : { only }),
   show: (pool) => {
@@ -46,11 +50,11 @@ const flag = (name: string, bit: bigint, only?: 'erasure'): Variable => ({
 
 const MICRO = 1_000_000
 
-const ratio = (name: string, of: (pool: Pool) => number): Variable => ({
+const ratioVariable = (name: string, getValue: (pool: Pool) => number): Variable => ({
   name,
   only: 'tier',
   show: (pool) => {
-    const micro = of(pool)
+    const micro = getValue(pool)
     const value = Math.fround(Math.fround(micro) / MICRO)
     return {
       json: [
@@ -62,7 +66,7 @@ const ratio = (name: string, of: (pool: Pool) => number): Variable => ({
   },
 })
 
-const option = (name: string): Variable => ({
+const optionVariable = (name: string): Variable => ({
   name,
   show: (pool) => {
     const value = pool.options.get(poolOptionKey(name) ?? -1)
@@ -98,64 +102,64 @@ const hitSetFpp: Variable = {
 // The variables, in the order in which `all` shows them. Options follow in the order of their keys; the newest options and the flag
 // bulk come between and after them.
 const VARIABLES: readonly Variable[] = [
-  integer('size', (p) => p.size),
-  integer('min_size', (p) => p.minSize),
-  integer('pg_num', (p) => p.pgNum),
-  integer('pgp_num', (p) => p.pgpNum),
+  integerVariable('size', (p) => p.size),
+  integerVariable('min_size', (p) => p.minSize),
+  integerVariable('pg_num', (p) => p.pgNum),
+  integerVariable('pgp_num', (p) => p.pgpNum),
   crushRule,
-  flag('hashpspool', POOL_FLAG.HASHPSPOOL),
-  flag('allow_ec_overwrites', POOL_FLAG.EC_OVERWRITES, 'erasure'),
-  flag('allow_ec_optimizations', POOL_FLAG.EC_OPTIMIZATIONS, 'erasure'),
-  flag('nodelete', POOL_FLAG.NODELETE),
-  flag('nopgchange', POOL_FLAG.NOPGCHANGE),
-  flag('nosizechange', POOL_FLAG.NOSIZECHANGE),
-  flag('write_fadvise_dontneed', POOL_FLAG.WRITE_FADVISE_DONTNEED),
-  flag('noscrub', POOL_FLAG.NOSCRUB),
-  flag('nodeep-scrub', POOL_FLAG.NODEEP_SCRUB),
+  flagVariable('hashpspool', POOL_FLAG.HASHPSPOOL),
+  flagVariable('allow_ec_overwrites', POOL_FLAG.EC_OVERWRITES, 'erasure'),
+  flagVariable('allow_ec_optimizations', POOL_FLAG.EC_OPTIMIZATIONS, 'erasure'),
+  flagVariable('nodelete', POOL_FLAG.NODELETE),
+  flagVariable('nopgchange', POOL_FLAG.NOPGCHANGE),
+  flagVariable('nosizechange', POOL_FLAG.NOSIZECHANGE),
+  flagVariable('write_fadvise_dontneed', POOL_FLAG.WRITE_FADVISE_DONTNEED),
+  flagVariable('noscrub', POOL_FLAG.NOSCRUB),
+  flagVariable('nodeep-scrub', POOL_FLAG.NODEEP_SCRUB),
   {
     name: 'hit_set_type',
     only: 'tier',
     show: ({ hitSetParams: { type } }) => variableOutput('hit_set_type', type, type),
   },
-  integer('hit_set_period', (p) => p.hitSetPeriodSec, 'tier'),
-  integer('hit_set_count', (p) => p.hitSetCount, 'tier'),
+  integerVariable('hit_set_period', (p) => p.hitSetPeriodSec, 'tier'),
+  integerVariable('hit_set_count', (p) => p.hitSetCount, 'tier'),
   hitSetFpp,
   {
     name: 'use_gmt_hitset',
     show: ({ useGmtHitset }) => variableOutput('use_gmt_hitset', useGmtHitset, useGmtHitset ? '1' : '0'),
   },
-  integer('target_max_objects', (p) => p.targetMaxObjects, 'tier'),
-  integer('target_max_bytes', (p) => p.targetMaxBytes, 'tier'),
-  ratio('cache_target_dirty_ratio', (p) => p.cacheTargetDirtyRatioMicro),
-  ratio('cache_target_dirty_high_ratio', (p) => p.cacheTargetDirtyHighRatioMicro),
-  ratio('cache_target_full_ratio', (p) => p.cacheTargetFullRatioMicro),
-  integer('cache_min_flush_age', (p) => p.cacheMinFlushAgeSec, 'tier'),
-  integer('cache_min_evict_age', (p) => p.cacheMinEvictAgeSec, 'tier'),
+  integerVariable('target_max_objects', (p) => p.targetMaxObjects, 'tier'),
+  integerVariable('target_max_bytes', (p) => p.targetMaxBytes, 'tier'),
+  ratioVariable('cache_target_dirty_ratio', (p) => p.cacheTargetDirtyRatioMicro),
+  ratioVariable('cache_target_dirty_high_ratio', (p) => p.cacheTargetDirtyHighRatioMicro),
+  ratioVariable('cache_target_full_ratio', (p) => p.cacheTargetFullRatioMicro),
+  integerVariable('cache_min_flush_age', (p) => p.cacheMinFlushAgeSec, 'tier'),
+  integerVariable('cache_min_evict_age', (p) => p.cacheMinEvictAgeSec, 'tier'),
   {
     name: 'erasure_code_profile',
     only: 'erasure',
     show: ({ erasureCodeProfile: profile }) => variableOutput('erasure_code_profile', profile, profile),
   },
-  integer('min_read_recency_for_promote', (p) => p.minReadRecencyForPromote, 'tier'),
-  integer('min_write_recency_for_promote', (p) => p.minWriteRecencyForPromote, 'tier'),
-  integer('fast_read', (p) => Number(p.fastRead)),
-  integer('hit_set_grade_decay_rate', (p) => p.hitSetGradeDecayRate, 'tier'),
-  integer('hit_set_search_last_n', (p) => p.hitSetSearchLastN, 'tier'),
-  option('scrub_min_interval'),
-  option('scrub_max_interval'),
-  option('deep_scrub_interval'),
-  option('recovery_priority'),
-  option('recovery_op_priority'),
-  option('scrub_priority'),
-  option('compression_mode'),
-  option('compression_algorithm'),
-  option('compression_required_ratio'),
-  option('compression_max_blob_size'),
-  option('compression_min_blob_size'),
-  option('csum_type'),
-  option('csum_max_block'),
-  option('csum_min_block'),
-  option('fingerprint_algorithm'),
+  integerVariable('min_read_recency_for_promote', (p) => p.minReadRecencyForPromote, 'tier'),
+  integerVariable('min_write_recency_for_promote', (p) => p.minWriteRecencyForPromote, 'tier'),
+  integerVariable('fast_read', (p) => Number(p.fastRead)),
+  integerVariable('hit_set_grade_decay_rate', (p) => p.hitSetGradeDecayRate, 'tier'),
+  integerVariable('hit_set_search_last_n', (p) => p.hitSetSearchLastN, 'tier'),
+  optionVariable('scrub_min_interval'),
+  optionVariable('scrub_max_interval'),
+  optionVariable('deep_scrub_interval'),
+  optionVariable('recovery_priority'),
+  optionVariable('recovery_op_priority'),
+  optionVariable('scrub_priority'),
+  optionVariable('compression_mode'),
+  optionVariable('compression_algorithm'),
+  optionVariable('compression_required_ratio'),
+  optionVariable('compression_max_blob_size'),
+  optionVariable('compression_min_blob_size'),
+  optionVariable('csum_type'),
+  optionVariable('csum_max_block'),
+  optionVariable('csum_min_block'),
+  optionVariable('fingerprint_algorithm'),
   {
     name: 'pg_autoscale_mode',
     show: (pool) => {
@@ -163,22 +167,22 @@ const VARIABLES: readonly Variable[] = [
       return variableOutput('pg_autoscale_mode', mode, mode)
     },
   },
-  option('pg_num_min'),
-  option('target_size_bytes'),
-  option('target_size_ratio'),
-  option('pg_autoscale_bias'),
-  option('dedup_tier'),
-  option('dedup_chunk_algorithm'),
-  option('dedup_cdc_chunk_size'),
-  option('pg_num_max'),
-  flag('eio', POOL_FLAG.EIO),
-  flag('bulk', POOL_FLAG.BULK),
-  { ...option('read_ratio'), only: 'replicated' },
+  optionVariable('pg_num_min'),
+  optionVariable('target_size_bytes'),
+  optionVariable('target_size_ratio'),
+  optionVariable('pg_autoscale_bias'),
+  optionVariable('dedup_tier'),
+  optionVariable('dedup_chunk_algorithm'),
+  optionVariable('dedup_cdc_chunk_size'),
+  optionVariable('pg_num_max'),
+  flagVariable('eio', POOL_FLAG.EIO),
+  flagVariable('bulk', POOL_FLAG.BULK),
+  { ...optionVariable('read_ratio'), only: 'replicated' },
 ]
 
 const isOption = (name: string): boolean => POOL_OPTIONS.some(([option]) => option === name)
 
-const applies = (variable: Variable, pool: Pool): boolean =>
+const appliesToPool = (variable: Variable, pool: Pool): boolean =>
   variable.only === undefined ||
   (variable.only === 'tier' ? pool.tierOf >= 0n : pool.type === POOL_TYPE[variable.only])
 
@@ -192,13 +196,13 @@ export const poolGet = serviceCommand({
   query: (context, _request, command) => {
     const { pool: poolName, var: name } = command.args
     const { map } = context.committed.osdmap
-    const named = poolNamed(map, poolName)
-    if (E.isLeft(named)) return named.left
-    const { id, pool } = named.right
+    const namedPool = lookUpPool(map, poolName)
+    if (E.isLeft(namedPool)) return namedPool.left
+    const { id, pool } = namedPool.right
     const variables = VARIABLES.filter((v) => isVariableOf(context.release, v.name))
     const selected =
       name === 'all'
-        ? variables.filter((v) => applies(v, pool))
+        ? variables.filter((v) => appliesToPool(v, pool))
         : selectVariable(variables, poolName, pool, name)
     if ('code' in selected) return selected
     const parts = selected.map((variable) => variable.show(pool, map))
@@ -218,7 +222,7 @@ const selectVariable = (
 ): readonly Variable[] | ReturnType<typeof failed> => {
   const variable = variables.find((v) => v.name === name)
   if (variable === undefined) return failed(ERRNO.EINVAL, `pool '${poolName}': invalid variable: '${name}'`)
-  if (!applies(variable, pool))
+  if (!appliesToPool(variable, pool))
     return failed(
       ERRNO.EACCES,
       `pool '${poolName}' is not a ${variable.only ?? ''} pool: variable not applicable`,

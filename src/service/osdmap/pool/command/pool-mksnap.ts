@@ -6,7 +6,7 @@ import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
-import { poolNamed } from '../pool-name.ts'
+import { lookUpPool } from '../pool-name.ts'
 import { addPoolSnap, hasUnmanagedSnaps, snapIdOfName } from '../pool-snap.ts'
 
 export const poolMksnap = serviceCommand({
@@ -16,20 +16,21 @@ export const poolMksnap = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args: { pool: name, snap } }) => {
-    const named = poolNamed(context.committed.osdmap.map, name)
-    if (E.isLeft(named)) return named
-    const { id, pool: committed } = named.right
+    const namedPool = lookUpPool(context.committed.osdmap.map, name)
+    if (E.isLeft(namedPool)) return namedPool
+    const { id, pool: committed } = namedPool.right
     if (hasUnmanagedSnaps(committed))
       return replied(request, failed(ERRNO.EINVAL, `pool ${name} is in unmanaged snaps mode`))
-    const exists = done(`pool ${name} snap ${snap} already exists`)
-    if (snapIdOfName(committed, snap) !== undefined) return replied(request, exists)
+    const existsReply = done(`pool ${name} snap ${snap} already exists`)
+    if (snapIdOfName(committed, snap) !== undefined) return replied(request, existsReply)
     if (committed.tierOf >= 0n) return replied(request, failed(ERRNO.EINVAL, `pool ${name} is a cache tier`))
     const pool = nextPool(context, pendings.osdmap, id)
-    if (snapIdOfName(pool, snap) !== undefined) return prepared(request, { osdmap: pendings.osdmap }, exists)
+    if (snapIdOfName(pool, snap) !== undefined)
+      return prepared(request, { osdmap: pendings.osdmap }, existsReply)
     if (isPoolInUse(pendings.mdsmap.map, id))
       return replied(request, failed(ERRNO.EOPNOTSUPP, `pool ${name} is in use by CephFS`))
-    const changed = addPoolSnap(pool, snap, utimeOfMs(context.now), pendings.osdmap.inc.epoch)
-    const osdmap = withPool(pendings.osdmap, id, changed)
+    const updatedPool = addPoolSnap(pool, snap, utimeOfMs(context.now), pendings.osdmap.inc.epoch)
+    const osdmap = withPool(pendings.osdmap, id, updatedPool)
     return prepared(request, { osdmap }, done(`created pool ${name} snap ${snap}`))
   },
 })

@@ -5,8 +5,8 @@ import { serviceCommand } from '../../../command.ts'
 import { ERRNO, printErrno } from '../../../errno.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
 import { withInc } from '../../pending.ts'
-import { reservedName } from '../pool-name.ts'
-import { outOfTrash } from '../trash.ts'
+import { checkReservedName } from '../pool-name.ts'
+import { restoreFromTrash } from '../trash.ts'
 
 export const poolRename = serviceCommand({
   service: 'osdmap',
@@ -16,9 +16,9 @@ export const poolRename = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args }) => {
-    const { srcpool, destpool, yes_i_really_mean_it: sure } = args
-    const reserved = reservedName(context.release, destpool, sure)
-    if (reserved !== undefined) return replied(request, reserved)
+    const { srcpool, destpool, yes_i_really_mean_it: isConfirmed } = args
+    const reservedNameResult = checkReservedName(context.release, destpool, isConfirmed)
+    if (reservedNameResult !== undefined) return replied(request, reservedNameResult)
     const { map } = context.committed.osdmap
     const source = poolIdOfName(map, srcpool)
     const target = poolIdOfName(map, destpool)
@@ -32,14 +32,14 @@ export const poolRename = serviceCommand({
     if (target !== undefined)
       return replied(request, failed(ERRNO.EEXIST, `pool '${destpool}' already exists`))
     const { inc } = pendings.osdmap
-    const taken = [...inc.newPoolNames].some(([id, name]) => name === destpool && id !== source)
-    const errno = inc.oldPools.has(source) ? ERRNO.ENOENT : taken ? ERRNO.EEXIST : undefined
+    const isNameTaken = [...inc.newPoolNames].some(([id, name]) => name === destpool && id !== source)
+    const errno = inc.oldPools.has(source) ? ERRNO.ENOENT : isNameTaken ? ERRNO.EEXIST : undefined
     if (errno !== undefined)
       return replied(
         request,
         failed(errno, `failed to rename pool '${srcpool}' to '${destpool}': ${printErrno(errno)}`),
       )
-    const osdmap = withInc(outOfTrash(context, pendings.osdmap, source, srcpool), {
+    const osdmap = withInc(restoreFromTrash(context, pendings.osdmap, source, srcpool), {
       newPoolNames: withEntry(inc.newPoolNames, source, destpool),
     })
     return prepared(request, { osdmap }, done(`pool '${srcpool}' renamed to '${destpool}'`))

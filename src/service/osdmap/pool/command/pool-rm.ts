@@ -20,17 +20,17 @@ export const poolRm = serviceCommand({
     const { pool: name, pool2 } = args
     const id = poolIdOfName(context.committed.osdmap.map, name)
     if (id === undefined) return replied(request, done(`pool '${name}' does not exist`))
-    const sure = args.yes_i_really_really_mean_it ?? false
-    if (pool2 !== name || !(sure || args.yes_i_really_really_mean_it_not_faking === true))
-      return replied(request, failed(ERRNO.EPERM, warning(name)))
-    const removal = removePool(context, pendings, id, sure)
+    const isConfirmed = args.yes_i_really_really_mean_it ?? false
+    if (pool2 !== name || !(isConfirmed || args.yes_i_really_really_mean_it_not_faking === true))
+      return replied(request, failed(ERRNO.EPERM, confirmationText(name)))
+    const removal = removePool(context, pendings, id, isConfirmed)
     if (E.isRight(removal)) {
       const nameInTrash = trashName(id, name)
-      const undo =
+      const undoHint =
         removal.right.inc.newPoolNames.get(id) === nameInTrash
           ? ` to the trash; to undo that: ceph osd pool rename ${shellWord(nameInTrash)} ${shellWord(name)}`
           : ''
-      return prepared(request, { osdmap: removal.right }, done(`pool '${name}' removed${undo}`))
+      return prepared(request, { osdmap: removal.right }, done(`pool '${name}' removed${undoHint}`))
     }
     return removal.left === 'RetryAfterCommit' ? { _tag: 'RetryAfterCommit' } : replied(request, removal.left)
   },
@@ -44,7 +44,7 @@ export const poolDelete = {
   flags: COMMAND_FLAG.deprecated,
 }
 
-const warning = (name: string): string =>
+const confirmationText = (name: string): string =>
   `WARNING: this will *PERMANENTLY DESTROY* all data stored in pool ${name}.` +
   '  If you are *ABSOLUTELY CERTAIN* that is what you want, pass the pool name *twice*,' +
   ' followed by --yes-i-really-really-mean-it.'

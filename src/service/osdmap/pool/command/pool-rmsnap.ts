@@ -5,7 +5,7 @@ import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
-import { poolNamed } from '../pool-name.ts'
+import { lookUpPool } from '../pool-name.ts'
 import { hasUnmanagedSnaps, removePoolSnap, snapIdOfName } from '../pool-snap.ts'
 import { withRemovedSnaps } from '../removed-snaps.ts'
 
@@ -16,9 +16,9 @@ export const poolRmsnap = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args: { pool: name, snap } }) => {
-    const named = poolNamed(context.committed.osdmap.map, name)
-    if (E.isLeft(named)) return named
-    const { id, pool: committed } = named.right
+    const namedPool = lookUpPool(context.committed.osdmap.map, name)
+    if (E.isLeft(namedPool)) return namedPool
+    const { id, pool: committed } = namedPool.right
     if (hasUnmanagedSnaps(committed))
       return replied(request, failed(ERRNO.EINVAL, `pool ${name} is in unmanaged snaps mode`))
     if (snapIdOfName(committed, snap) === undefined)
@@ -28,8 +28,15 @@ export const poolRmsnap = serviceCommand({
     const snapId = snapIdOfName(pool, snap)
     if (snapId === undefined)
       return prepared(request, { osdmap }, done(`already removed pool ${name} snap ${snap}`))
-    const removed = withPool(osdmap, id, removePoolSnap(pool, snapId, osdmap.inc.epoch, context.release))
-    const changed = context.release >= SINCE.rmsnapTrims ? withRemovedSnaps(removed, id, [snapId]) : removed
-    return prepared(request, { osdmap: changed }, done(`removed pool ${name} snap ${snap}`))
+    const pendingWithoutSnap = withPool(
+      osdmap,
+      id,
+      removePoolSnap(pool, snapId, osdmap.inc.epoch, context.release),
+    )
+    const nextPending =
+      context.release >= SINCE.rmsnapTrims
+        ? withRemovedSnaps(pendingWithoutSnap, id, [snapId])
+        : pendingWithoutSnap
+    return prepared(request, { osdmap: nextPending }, done(`removed pool ${name} snap ${snap}`))
   },
 })

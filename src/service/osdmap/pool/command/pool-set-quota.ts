@@ -6,7 +6,7 @@ import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
-import { poolNamed } from '../pool-name.ts'
+import { lookUpPool } from '../pool-name.ts'
 
 export const poolSetQuota = serviceCommand({
   service: 'osdmap',
@@ -16,8 +16,8 @@ export const poolSetQuota = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args: { pool: name, field, val } }) => {
-    const named = poolNamed(context.committed.osdmap.map, name)
-    if (E.isLeft(named)) return named
+    const namedPool = lookUpPool(context.committed.osdmap.map, name)
+    if (E.isLeft(namedPool)) return namedPool
     if (field !== 'max_objects' && field !== 'max_bytes')
       return replied(
         request,
@@ -30,7 +30,7 @@ export const poolSetQuota = serviceCommand({
     if (E.isLeft(value))
       return replied(request, failed(ERRNO.EINVAL, `error parsing value '${val}': ${value.left}`))
     const quota = field === 'max_objects' ? { quotaMaxObjects: value.right } : { quotaMaxBytes: value.right }
-    const { id } = named.right
+    const { id } = namedPool.right
     const osdmap = withPool(pendings.osdmap, id, { ...nextPool(context, pendings.osdmap, id), ...quota })
     return prepared(request, { osdmap }, done(`set-quota ${field} = ${value.right} for pool ${name}`))
   },

@@ -8,10 +8,10 @@ import type { CommandReply, Context } from '../../../contract.ts'
 import { done, prepared } from '../../../reply.ts'
 import { nextPool, withInc, withPool } from '../../pending.ts'
 import type { OsdmapPending } from '../../state.ts'
-import { poolNamed } from '../pool-name.ts'
+import { lookUpPool } from '../pool-name.ts'
 import { POOL_SETTERS } from '../pool-setter.ts'
 import { isPoolOption, setPoolOption } from '../pool-setter-option.ts'
-import { invalid, isVariableOf, type PoolSetter, readInput } from '../pool-variable.ts'
+import { refuseInvalid, isVariableOf, type PoolSetter, parseVariableValue } from '../pool-variable.ts'
 
 export const poolSet = serviceCommand({
   service: 'osdmap',
@@ -22,9 +22,9 @@ export const poolSet = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args }) => {
     const { pool: poolName, var: name, val: text, yes_i_really_mean_it: sure = false } = args
-    const named = poolNamed(context.committed.osdmap.map, poolName)
-    if (E.isLeft(named)) return named
-    const { id: poolId } = named.right
+    const namedPool = lookUpPool(context.committed.osdmap.map, poolName)
+    if (E.isLeft(namedPool)) return namedPool
+    const { id: poolId } = namedPool.right
     const { epoch } = pendings.osdmap.inc
     const pool = nextPool(context, pendings.osdmap, poolId)
     const input = {
@@ -35,17 +35,17 @@ export const poolSet = serviceCommand({
       text,
       sure,
       epoch,
-      ...readInput(context.release, name, text),
+      ...parseVariableValue(context.release, name, text),
     }
-    const changed = setterOf(name, context.release)(pool, input)
-    if (E.isLeft(changed)) return changed
+    const updatedPool = setterOf(name, context.release)(pool, input)
+    if (E.isLeft(updatedPool)) return updatedPool
     // Setting pg_num to its current value proposes an epoch without changes.
-    if (changed.right === pool) return prepared(request, { osdmap: pendings.osdmap }, done())
+    if (updatedPool.right === pool) return prepared(request, { osdmap: pendings.osdmap }, done())
     const pending =
-      hasEcOptimizations(changed.right) && !hasEcOptimizations(pool)
-        ? withReorderedTemps(context, pendings.osdmap, poolId, changed.right)
+      hasEcOptimizations(updatedPool.right) && !hasEcOptimizations(pool)
+        ? withReorderedTemps(context, pendings.osdmap, poolId, updatedPool.right)
         : pendings.osdmap
-    const osdmap = withPool(pending, poolId, { ...changed.right, lastChange: epoch })
+    const osdmap = withPool(pending, poolId, { ...updatedPool.right, lastChange: epoch })
     return prepared(request, { osdmap }, successReply(poolId, name, text))
   },
 })
@@ -67,7 +67,7 @@ const setterOf = (name: string, release: number): PoolSetter => {
   const setter = POOL_SETTERS.get(name) ?? (isPoolOption(name) ? setPoolOption : undefined)
   return setter !== undefined && isVariableOf(release, name)
     ? setter
-    : () => invalid(`unrecognized variable '${name}'`)
+    : () => refuseInvalid(`unrecognized variable '${name}'`)
 }
 
 const successReply = (pool: bigint, name: string, text: string): CommandReply =>

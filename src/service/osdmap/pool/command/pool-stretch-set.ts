@@ -13,8 +13,8 @@ import { ERRNO } from '../../../errno.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import { bucketsOfType } from '../../stretch/enable.ts'
-import { poolNamed } from '../pool-name.ts'
-import { poolShape } from '../pool-stretch.ts'
+import { lookUpPool } from '../pool-name.ts'
+import { readStretchArgs } from '../pool-stretch.ts'
 
 const COUNT_MAX = 0xffffffff
 
@@ -30,35 +30,36 @@ export const poolStretchSet = serviceCommand({
     const refuse = (errno: (typeof ERRNO)[keyof typeof ERRNO], text: string) =>
       replied(request, failed(errno, text))
     const { map } = context.committed.osdmap
-    const named = poolNamed(map, args.pool)
-    if (E.isLeft(named)) return named
-    const { peering_crush_bucket_barrier: barrier, yes_i_really_mean_it: sure = false } = args
-    const counts = ['peering_crush_bucket_count', 'peering_crush_bucket_target'] as const
-    const missing = counts.find((name) => args[name] <= 0)
-    if (missing !== undefined)
+    const namedPool = lookUpPool(map, args.pool)
+    if (E.isLeft(namedPool)) return namedPool
+    const { peering_crush_bucket_barrier: barrier, yes_i_really_mean_it: isConfirmed = false } = args
+    const countArgs = ['peering_crush_bucket_count', 'peering_crush_bucket_target'] as const
+    const nonPositiveArg = countArgs.find((name) => args[name] <= 0)
+    if (nonPositiveArg !== undefined)
       return refuse(
         ERRNO.EINVAL,
-        `${missing} must be >= 0! FYI use 'ceph osd pool stretch unset' to unset the stretch values`,
+        `${nonPositiveArg} must be >= 0! FYI use 'ceph osd pool stretch unset' to unset the stretch values`,
       )
     const type = [...map.crush.typeNames].find(([, name]) => name === barrier)?.[0]
     if (type === undefined)
       return refuse(ERRNO.EINVAL, `peering_crush_bucket_barrier ${barrier} does not exist`)
     if (type === 0)
       return refuse(ERRNO.EINVAL, `peering_crush_bucket_barrier ${barrier} is not a bucket type`)
-    const buckets = bucketsOfType(map.crush, type).length
-    const tooMany = counts.find((name) => args[name] > buckets)
-    if (tooMany !== undefined && !sure)
+    const bucketCount = bucketsOfType(map.crush, type).length
+    const excessiveArg = countArgs.find((name) => args[name] > bucketCount)
+    if (excessiveArg !== undefined && !isConfirmed)
       return refuse(
         ERRNO.EPERM,
-        `${tooMany}=${args[tooMany]} > ${barrier}=${buckets} can lead to data unavailability,` +
+        `${excessiveArg}=${args[excessiveArg]} > ${barrier}=${bucketCount} can lead to data unavailability,` +
           ' pass --yes-i-really-mean-it to proceed',
       )
-    const huge = counts.find((name) => args[name] > COUNT_MAX)
-    if (huge !== undefined) return refuse(ERRNO.EINVAL, `${huge}=${args[huge]} must be <= ${COUNT_MAX}`)
-    const pool = nextPool(context, pendings.osdmap, named.right.id)
-    const shape = poolShape(map.crush, pool, args)
+    const overflowingArg = countArgs.find((name) => args[name] > COUNT_MAX)
+    if (overflowingArg !== undefined)
+      return refuse(ERRNO.EINVAL, `${overflowingArg}=${args[overflowingArg]} must be <= ${COUNT_MAX}`)
+    const pool = nextPool(context, pendings.osdmap, namedPool.right.id)
+    const shape = readStretchArgs(map.crush, pool, args)
     if (E.isLeft(shape)) return shape
-    const osdmap = withPool(pendings.osdmap, named.right.id, {
+    const osdmap = withPool(pendings.osdmap, namedPool.right.id, {
       ...pool,
       ...shape.right,
       peeringCrushBucketCount: args.peering_crush_bucket_count,

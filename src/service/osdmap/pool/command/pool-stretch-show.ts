@@ -5,7 +5,7 @@ import { isStretchPool } from '../../../../map/osd-map/pool.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { failed, formatted } from '../../../reply.ts'
-import { poolNamed } from '../pool-name.ts'
+import { lookUpPool } from '../pool-name.ts'
 
 export const poolStretchShow = serviceCommand({
   service: 'osdmap',
@@ -16,9 +16,9 @@ export const poolStretchShow = serviceCommand({
   perms: 'r',
   query: ({ committed }, _request, command) => {
     const { map } = committed.osdmap
-    const named = poolNamed(map, command.args.pool)
-    if (E.isLeft(named)) return named.left
-    const { id, name, pool } = named.right
+    const namedPool = lookUpPool(map, command.args.pool)
+    if (E.isLeft(namedPool)) return namedPool.left
+    const { id, name, pool } = namedPool.right
     if (!isStretchPool(pool)) return failed(ERRNO.ENOENT, `${name}  is not a stretch pool.`)
     const fields = new Map<string, string | number | bigint | boolean>([
       ['pool', name],

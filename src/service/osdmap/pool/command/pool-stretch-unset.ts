@@ -6,8 +6,8 @@ import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
-import { poolNamed } from '../pool-name.ts'
-import { poolShape } from '../pool-stretch.ts'
+import { lookUpPool } from '../pool-name.ts'
+import { readStretchArgs } from '../pool-stretch.ts'
 
 export const poolStretchUnset = serviceCommand({
   service: 'osdmap',
@@ -19,14 +19,14 @@ export const poolStretchUnset = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args }) => {
     const { map } = context.committed.osdmap
-    const named = poolNamed(map, args.pool)
-    if (E.isLeft(named)) return named
-    const pool = nextPool(context, pendings.osdmap, named.right.id)
+    const namedPool = lookUpPool(map, args.pool)
+    if (E.isLeft(namedPool)) return namedPool
+    const pool = nextPool(context, pendings.osdmap, namedPool.right.id)
     if (!isStretchPool(pool))
       return replied(request, failed(ERRNO.ENOENT, `pool ${args.pool} is not a stretch pool`))
-    const shape = poolShape(map.crush, pool, args)
+    const shape = readStretchArgs(map.crush, pool, args)
     if (E.isLeft(shape)) return shape
-    const osdmap = withPool(pendings.osdmap, named.right.id, {
+    const osdmap = withPool(pendings.osdmap, namedPool.right.id, {
       ...pool,
       ...shape.right,
       peeringCrushBucketCount: 0,

@@ -9,7 +9,7 @@ import { mayWritePool } from '../../../../auth/cap/osd-cap.ts'
 import { withEntry } from '../../../../base/ordered.ts'
 import { hasSnap, NO_SNAPS } from '../../../../codec/type/snap-intervals.ts'
 import { utimeOfMs } from '../../../../codec/type/utime.ts'
-import { encoded } from '../../../../codec/writer.ts'
+import { toBytes } from '../../../../codec/writer.ts'
 import { isPoolInUse } from '../../../../map/fs-map/fs-map-query.ts'
 import { poolIdOfName } from '../../../../map/osd-map/osd-map.ts'
 import type { Pool } from '../../../../map/osd-map/pool.ts'
@@ -44,7 +44,7 @@ import { isRemovedSnap, withRemovedSnaps } from '../removed-snaps.ts'
 import type { OsdmapPending } from '../../state.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 
-const reply = (
+const replyEffect = (
   context: Context,
   request: Request,
   errno: number,
@@ -57,9 +57,9 @@ const reply = (
 })
 
 type Replied = Extract<QueryResult, { readonly _tag: 'Replied' }>
-const replied = (context: Context, request: Request, errno: number): Replied => ({
+const replyWithErrno = (context: Context, request: Request, errno: number): Replied => ({
   _tag: 'Replied',
-  effects: [reply(context, request, errno)],
+  effects: [replyEffect(context, request, errno)],
 })
 
 const isUnmanagedOp = (op: number): boolean =>
@@ -96,14 +96,15 @@ const isAllowed = (
 const query = (context: Context, request: Request, m: MPoolOp): QueryResult => {
   const { map } = context.committed.osdmap
   const id = BigInt(m.pool)
-  if (!isAllowed(context, request, m, map.poolNames.get(id))) return replied(context, request, ERRNO.EPERM)
-  if (m.fsid !== context.fsid) return replied(context, request, ERRNO.EINVAL)
+  if (!isAllowed(context, request, m, map.poolNames.get(id)))
+    return replyWithErrno(context, request, ERRNO.EPERM)
+  if (m.fsid !== context.fsid) return replyWithErrno(context, request, ERRNO.EINVAL)
   if (m.op === POOL_OP.CREATE)
-    return poolIdOfName(map, m.name) === undefined ? NEEDS_UPDATE : replied(context, request, 0)
+    return poolIdOfName(map, m.name) === undefined ? NEEDS_UPDATE : replyWithErrno(context, request, 0)
   const pool = map.pools.get(id)
-  if (pool === undefined) return replied(context, request, m.op === POOL_OP.DELETE ? 0 : ERRNO.ENOENT)
+  if (pool === undefined) return replyWithErrno(context, request, m.op === POOL_OP.DELETE ? 0 : ERRNO.ENOENT)
   const errno = immediateErrno(context, id, pool, m)
-  return errno === undefined ? NEEDS_UPDATE : replied(context, request, errno)
+  return errno === undefined ? NEEDS_UPDATE : replyWithErrno(context, request, errno)
 }
 
 // Returns the errno (0 for success) if the request needs no change to the map; otherwise undefined.
@@ -128,7 +129,7 @@ const immediateErrno = (context: Context, id: bigint, pool: Pool, m: MPoolOp): n
   }
 }
 
-interface Change {
+interface PoolOpChange {
   readonly pending: OsdmapPending
   readonly response?: Buffer
 }
@@ -139,17 +140,21 @@ const update = (context: Context, pendings: ServicePendings, request: Request, m
   // The metadata servers allocate the snapshot ids of their pools.
   const isNewSnap = m.op === POOL_OP.CREATE_SNAP || m.op === POOL_OP.CREATE_UNMANAGED_SNAP
   if (isNewSnap && isPoolInUse(pendings.mdsmap.map, BigInt(m.pool)))
-    return replied(context, request, ERRNO.EOPNOTSUPP)
+    return replyWithErrno(context, request, ERRNO.EOPNOTSUPP)
   const change = changeSnaps(context, pendings.osdmap, m)
-  if (typeof change === 'number') return replied(context, request, change)
-  return proposed(context, request, change)
+  if (typeof change === 'number') return replyWithErrno(context, request, change)
+  return proposeChange(context, request, change)
 }
 
-const proposed = (context: Context, request: Request, { pending, response }: Change): UpdateResult => ({
+const proposeChange = (
+  context: Context,
+  request: Request,
+  { pending, response }: PoolOpChange,
+): UpdateResult => ({
   _tag: 'Prepared',
   pendings: { osdmap: pending },
   effects: [],
-  afterCommit: [reply(context, request, 0, pending.inc.epoch, response)],
+  afterCommit: [replyEffect(context, request, 0, pending.inc.epoch, response)],
 })
 
 const createPool = (
@@ -158,10 +163,12 @@ const createPool = (
   request: Request,
   m: MPoolOp,
 ): UpdateResult => {
-  const planned = planNewPool(context, { pool: m.name })
-  if (E.isLeft(planned)) return replied(context, request, -planned.left.code)
-  if (!fitsWithPending(context, pendings.osdmap, planned.right)) return { _tag: 'RetryAfterCommit' }
-  return proposed(context, request, { pending: withNewPool(pendings.osdmap, context, m.name, planned.right) })
+  const newPool = planNewPool(context, { pool: m.name })
+  if (E.isLeft(newPool)) return replyWithErrno(context, request, -newPool.left.code)
+  if (!fitsWithPending(context, pendings.osdmap, newPool.right)) return { _tag: 'RetryAfterCommit' }
+  return proposeChange(context, request, {
+    pending: withNewPool(pendings.osdmap, context, m.name, newPool.right),
+  })
 }
 
 const deletePool = (
@@ -171,13 +178,13 @@ const deletePool = (
   m: MPoolOp,
 ): UpdateResult => {
   const removal = removePool(context, pendings, BigInt(m.pool), false)
-  if (E.isRight(removal)) return proposed(context, request, { pending: removal.right })
+  if (E.isRight(removal)) return proposeChange(context, request, { pending: removal.right })
   return removal.left === 'RetryAfterCommit'
     ? { _tag: 'RetryAfterCommit' }
-    : replied(context, request, -removal.left.code)
+    : replyWithErrno(context, request, -removal.left.code)
 }
 
-const changeSnaps = (context: Context, pending: OsdmapPending, m: MPoolOp): Change | number => {
+const changeSnaps = (context: Context, pending: OsdmapPending, m: MPoolOp): PoolOpChange | number => {
   const id = BigInt(m.pool)
   const pool = nextPool(context, pending, id)
   const { epoch } = pending.inc
@@ -185,8 +192,8 @@ const changeSnaps = (context: Context, pending: OsdmapPending, m: MPoolOp): Chan
     case POOL_OP.CREATE_SNAP: {
       if (hasUnmanagedSnaps(pool)) return ERRNO.EINVAL
       const exists = snapIdOfName(pool, m.name) !== undefined
-      const changed = exists ? pool : addPoolSnap(pool, m.name, utimeOfMs(context.now), epoch)
-      return { pending: withPool(pending, id, changed) }
+      const updatedPool = exists ? pool : addPoolSnap(pool, m.name, utimeOfMs(context.now), epoch)
+      return { pending: withPool(pending, id, updatedPool) }
     }
     case POOL_OP.DELETE_SNAP: {
       if (hasUnmanagedSnaps(pool)) return ERRNO.EINVAL
@@ -202,36 +209,41 @@ const changeSnaps = (context: Context, pending: OsdmapPending, m: MPoolOp): Chan
     }
     case POOL_OP.CREATE_UNMANAGED_SNAP: {
       if (hasPoolSnaps(pool)) return ERRNO.EINVAL
-      const changed = addUnmanagedSnap(pool, epoch)
-      const response = encoded((w) => {
-        w.u64(changed.snapSeq)
+      const updatedPool = addUnmanagedSnap(pool, epoch)
+      const response = toBytes((w) => {
+        w.u64(updatedPool.snapSeq)
       })
-      return { pending: withPool(pending, id, changed), response }
+      return { pending: withPool(pending, id, updatedPool), response }
     }
     default:
-      return removeUnmanaged(context, pending, id, pool, m.snapId)
+      return removeUnmanagedSnap(context, pending, id, pool, m.snapId)
   }
 }
 
 // Removes an unmanaged snapshot. This may consume an id that belongs to no snapshot; that id is recorded as purged, to keep the purged
 // ids contiguous.
-const removeUnmanaged = (
+const removeUnmanagedSnap = (
   { release }: Context,
   pending: OsdmapPending,
   id: bigint,
   pool: Pool,
   snap: bigint,
-): Change | number => {
+): PoolOpChange | number => {
   if (!hasUnmanagedSnaps(pool)) return ERRNO.ENOTSUP
   const { inc } = pending
   if (inc.oldPools.has(id) || hasSnap(inc.newRemovedSnaps.get(id) ?? NO_SNAPS, snap)) return { pending }
   if (pending.pseudoPurgedSnaps.get(id)?.has(snap) === true) return { pending }
   if (snap > pool.snapSeq) return ERRNO.ENOENT
-  const changed = afterSnapRemoval(pool, inc.epoch, release)
-  const usedUpIds = new Set(pending.pseudoPurgedSnaps.get(id)).add(changed.snapSeq)
-  const removed = withRemovedSnaps(withPool(pending, id, changed), id, [snap])
-  if (changed.snapSeq === pool.snapSeq) return { pending: removed }
-  return { pending: { ...removed, pseudoPurgedSnaps: withEntry(removed.pseudoPurgedSnaps, id, usedUpIds) } }
+  const updatedPool = afterSnapRemoval(pool, inc.epoch, release)
+  const consumedIds = new Set(pending.pseudoPurgedSnaps.get(id)).add(updatedPool.snapSeq)
+  const pendingWithRemoval = withRemovedSnaps(withPool(pending, id, updatedPool), id, [snap])
+  if (updatedPool.snapSeq === pool.snapSeq) return { pending: pendingWithRemoval }
+  return {
+    pending: {
+      ...pendingWithRemoval,
+      pseudoPurgedSnaps: withEntry(pendingWithRemoval.pseudoPurgedSnaps, id, consumedIds),
+    },
+  }
 }
 
 export const poolOp: MessageHandler<MPoolOp> = { query, update }

@@ -12,7 +12,7 @@ import { POOL_FLAG } from '../../../../map/osd-map/constant.ts'
 import type { OsdMap } from '../../../../map/osd-map/osd-map.ts'
 import type { MRemoveSnaps } from '../../../../message/remove-snaps.ts'
 import type { Request, ServiceEffect, Context } from '../../../contract.ts'
-import { rejectedAsInvalid } from '../../../effects.ts'
+import { rejectAsInvalid } from '../../../effects.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import { hasPoolSnaps } from '../pool-snap.ts'
 import { isRemovedSnap, withRemovedSnaps } from '../removed-snaps.ts'
@@ -32,17 +32,20 @@ const validationError = (map: OsdMap, { snaps }: MRemoveSnaps): string | undefin
 }
 
 /** Pool → the snapshots that are still to be removed. */
-const leftToRemove = (context: Context, { snaps }: MRemoveSnaps): ReadonlyMap<bigint, readonly bigint[]> => {
+const findUnremovedSnaps = (
+  context: Context,
+  { snaps }: MRemoveSnaps,
+): ReadonlyMap<bigint, readonly bigint[]> => {
   const { pools } = context.committed.osdmap.map
-  const left = new Map<bigint, readonly bigint[]>()
+  const snapsByPool = new Map<bigint, readonly bigint[]>()
   for (const [key, ids] of snaps) {
     const id = BigInt(key)
     const pool = pools.get(id)
     if (pool === undefined || hasPoolSnaps(pool)) continue
-    const present = ids.filter((snap) => !isRemovedSnap(context, id, snap))
-    if (present.length > 0) left.set(id, present)
+    const unremovedIds = ids.filter((snap) => !isRemovedSnap(context, id, snap))
+    if (unremovedIds.length > 0) snapsByPool.set(id, unremovedIds)
   }
-  return left
+  return snapsByPool
 }
 
 // Returns the effects that acknowledge the message. Senders before Octopus do not expect a reply.
@@ -59,27 +62,27 @@ const withoutSnaps = (
 ): OsdmapPending => {
   const { newRemovedSnaps, oldPools, epoch } = pending.inc
   const pool = nextPool(context, pending, id)
-  const fresh = ids.filter((snap) => !hasSnap(newRemovedSnaps.get(id) ?? NO_SNAPS, snap))
-  if (fresh.length === 0 || oldPools.has(id) || hasPoolSnaps(pool)) return pending
-  const changed = withPool(pending, id, {
+  const newIds = ids.filter((snap) => !hasSnap(newRemovedSnaps.get(id) ?? NO_SNAPS, snap))
+  if (newIds.length === 0 || oldPools.has(id) || hasPoolSnaps(pool)) return pending
+  const pendingWithPool = withPool(pending, id, {
     ...pool,
     flags: pool.flags | POOL_FLAG.SELFMANAGED_SNAPS,
-    snapSeq: fresh.reduce((max, snap) => (snap > max ? snap : max), pool.snapSeq),
+    snapSeq: newIds.reduce((max, snap) => (snap > max ? snap : max), pool.snapSeq),
     snapEpoch: epoch,
   })
-  return withRemovedSnaps(changed, id, fresh)
+  return withRemovedSnaps(pendingWithPool, id, newIds)
 }
 
 export const removeSnaps: MessageHandler<MRemoveSnaps> = {
   query: (context, request, m) => {
-    const why = validationError(context.committed.osdmap.map, m)
-    if (why !== undefined) return rejectedAsInvalid(request, why)
-    return leftToRemove(context, m).size === 0
+    const reason = validationError(context.committed.osdmap.map, m)
+    if (reason !== undefined) return rejectAsInvalid(request, reason)
+    return findUnremovedSnaps(context, m).size === 0
       ? { _tag: 'Replied', effects: ackEffects(request, m) }
       : NEEDS_UPDATE
   },
   update: (context, pendings, request, m) => {
-    const osdmap = [...leftToRemove(context, m)].reduce<OsdmapPending>(
+    const osdmap = [...findUnremovedSnaps(context, m)].reduce<OsdmapPending>(
       (pending, [id, ids]) => withoutSnaps(context, pending, id, ids),
       pendings.osdmap,
     )

@@ -2,9 +2,9 @@
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, failed } from '../../../reply.ts'
-import { transitionReply, needBothSites } from '../transition.ts'
+import { transitionReply, enterHealthyMode } from '../transition.ts'
 
-const WARNING =
+const CONFIRMATION_TEXT =
   'This command will require peering across multiple CRUSH buckets (probably two data centers or availability ' +
   'zones?) and may result in PGs going inactive until backfilling is complete. Pass --yes-i-really-mean-it to proceed.'
 
@@ -16,6 +16,6 @@ export const osdForceHealthyStretchMode = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args }) =>
     args.yes_i_really_mean_it === true
-      ? transitionReply(request, needBothSites(context, pendings), 'Triggering healthy stretch mode')
-      : replied(request, failed(ERRNO.EPERM, WARNING)),
+      ? transitionReply(request, enterHealthyMode(context, pendings), 'Triggering healthy stretch mode')
+      : replied(request, failed(ERRNO.EPERM, CONFIRMATION_TEXT)),
 })

@@ -2,9 +2,9 @@
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, failed } from '../../../reply.ts'
-import { transitionReply, recoverSite } from '../transition.ts'
+import { transitionReply, enterRecoveryMode } from '../transition.ts'
 
-const WARNING =
+const CONFIRMATION_TEXT =
   'This command will increase pool sizes to try and spread them across multiple CRUSH buckets (probably two data ' +
   'centers or availability zones?) and should have happened automaticallyPass --yes-i-really-mean-it to proceed.'
 
@@ -16,6 +16,6 @@ export const osdForceRecoveryStretchMode = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args }) =>
     args.yes_i_really_mean_it === true
-      ? transitionReply(request, recoverSite(context, pendings), 'Triggering recovery stretch mode')
-      : replied(request, failed(ERRNO.EPERM, WARNING)),
+      ? transitionReply(request, enterRecoveryMode(context, pendings), 'Triggering recovery stretch mode')
+      : replied(request, failed(ERRNO.EPERM, CONFIRMATION_TEXT)),
 })

@@ -9,7 +9,7 @@ import { ERRNO } from '../../../errno.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import { hitSetParams } from '../pool-setter-tier.ts'
-import { becomeTierReply, cacheModeNumber, objectsIn, withOpsResent, withPools } from '../tier.ts'
+import { checkBecomeTier, cacheModeNumber, countObjects, withOpsResent, withPools } from '../tier.ts'
 
 export const tierAddCache = serviceCommand({
   service: 'osdmap',
@@ -21,9 +21,9 @@ export const tierAddCache = serviceCommand({
   update: (context, pendings, request, { args: { pool, tierpool, size } }) =>
     withPools(context, request, [pool, tierpool], (base, tier) => {
       const { options } = context
-      const earlyReply = becomeTierReply(context.committed.osdmap.map, pendings, base, tier)
+      const earlyReply = checkBecomeTier(context.committed.osdmap.map, pendings, base, tier)
       if (earlyReply !== undefined) return replied(request, earlyReply)
-      if (objectsIn(context, tier.id) !== 0n)
+      if (countObjects(context, tier.id) !== 0n)
         return replied(request, failed(ERRNO.ENOTEMPTY, `tier pool '${tier.name}' is not empty`))
       const modeName = options.string('osd_tier_default_cache_mode')
       const mode = cacheModeNumber(modeName)
@@ -53,7 +53,7 @@ export const tierAddCache = serviceCommand({
         writeTier: tier.id,
         snapEpoch: epoch,
       })
-      const changed = withPool(withBase, tier.id, {
+      const nextPending = withPool(withBase, tier.id, {
         ...withOpsResent(nextTier, epoch),
         ...cacheDefaults(context),
         tierOf: base.id,
@@ -63,7 +63,7 @@ export const tierAddCache = serviceCommand({
         targetMaxBytes: BigInt.asUintN(64, BigInt(size)),
       })
       const text = `pool '${tier.name}' is now (or already was) a cache tier of '${base.name}'`
-      return prepared(request, { osdmap: changed }, done(text))
+      return prepared(request, { osdmap: nextPending }, done(text))
     }),
 })
 
@@ -73,13 +73,13 @@ const defaultHitSet = ({ options }: Context): Pool['hitSetParams'] | undefined =
 }
 
 const cacheDefaults = ({ options }: Context): Partial<Pool> => {
-  const of = (name: string): number => options.int(`osd_tier_default_cache_${name}`)
+  const defaultOf = (name: string): number => options.int(`osd_tier_default_cache_${name}`)
   return {
-    hitSetCount: of('hit_set_count'),
-    hitSetPeriodSec: of('hit_set_period'),
-    minReadRecencyForPromote: of('min_read_recency_for_promote'),
-    minWriteRecencyForPromote: of('min_write_recency_for_promote'),
-    hitSetGradeDecayRate: of('hit_set_grade_decay_rate'),
-    hitSetSearchLastN: of('hit_set_search_last_n'),
+    hitSetCount: defaultOf('hit_set_count'),
+    hitSetPeriodSec: defaultOf('hit_set_period'),
+    minReadRecencyForPromote: defaultOf('min_read_recency_for_promote'),
+    minWriteRecencyForPromote: defaultOf('min_write_recency_for_promote'),
+    hitSetGradeDecayRate: defaultOf('hit_set_grade_decay_rate'),
+    hitSetSearchLastN: defaultOf('hit_set_search_last_n'),
   }
 }

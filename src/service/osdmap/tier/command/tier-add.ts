@@ -5,10 +5,10 @@ import type { CommandReply, Context } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
-import { becomeTierReply, isTierText, objectsIn, withPools } from '../tier.ts'
+import { checkBecomeTier, tierAddedText, countObjects, withPools } from '../tier.ts'
 import type { NamedPool } from '../../pool/pool-name.ts'
 
-const FORCE = '--force-nonempty'
+const FORCE_FLAG = '--force-nonempty'
 
 export const tierAdd = serviceCommand({
   service: 'osdmap',
@@ -20,13 +20,13 @@ export const tierAdd = serviceCommand({
   update: (context, pendings, request, { args: { pool, tierpool, force_nonempty: force } }) =>
     withPools(context, request, [pool, tierpool], (base, tier) => {
       const earlyReply =
-        becomeTierReply(context.committed.osdmap.map, pendings, base, tier) ??
+        checkBecomeTier(context.committed.osdmap.map, pendings, base, tier) ??
         checkTierPool(context, tier, force === true)
       if (earlyReply !== undefined) return replied(request, earlyReply)
       const { osdmap } = pendings
       const nextBase = nextPool(context, osdmap, base.id)
       const nextTier = nextPool(context, osdmap, tier.id)
-      const changed = withPool(
+      const nextPending = withPool(
         withPool(osdmap, base.id, {
           ...nextBase,
           tiers: new Set([...nextBase.tiers, tier.id]),
@@ -35,7 +35,7 @@ export const tierAdd = serviceCommand({
         tier.id,
         { ...nextTier, tierOf: base.id },
       )
-      return prepared(request, { osdmap: changed }, done(isTierText(base, tier)))
+      return prepared(request, { osdmap: nextPending }, done(tierAddedText(base, tier)))
     }),
 })
 
@@ -44,8 +44,8 @@ const checkTierPool = (
   { id, name, pool }: NamedPool,
   force: boolean,
 ): CommandReply | undefined => {
-  if (objectsIn(context, id) !== 0n && !force)
-    return failed(ERRNO.ENOTEMPTY, `tier pool '${name}' is not empty; ${FORCE} to force`)
+  if (countObjects(context, id) !== 0n && !force)
+    return failed(ERRNO.ENOTEMPTY, `tier pool '${name}' is not empty; ${FORCE_FLAG} to force`)
   if (pool.type === POOL_TYPE.erasure)
     return failed(ERRNO.ENOTSUP, `tier pool '${name}' is an ec pool, which cannot be a tier`)
   const hasSnaps = pool.removedSnaps.length > 0 || pool.snaps.size > 0

@@ -11,10 +11,10 @@ import { cacheModeNumber, withPools } from '../tier.ts'
 type Mode = (typeof CACHE_MODES)[number]
 
 const REMOVED_MODES: ReadonlySet<string> = new Set<Mode>(['forward', 'readforward'])
-const WELL_SUPPORTED: ReadonlySet<string> = new Set<Mode>(['writeback', 'none', 'proxy', 'readproxy'])
+const WELL_SUPPORTED_MODES: ReadonlySet<string> = new Set<Mode>(['writeback', 'none', 'proxy', 'readproxy'])
 
 /** Mode → the modes that it can change to while there are dirty objects. Modes not listed can change to any. */
-const WITH_DIRTY_OBJECTS: ReadonlyMap<string, readonly Mode[]> = new Map<Mode, readonly Mode[]>([
+const DIRTY_TRANSITIONS: ReadonlyMap<string, readonly Mode[]> = new Map<Mode, readonly Mode[]>([
   ['readforward', ['writeback', 'proxy', 'readproxy']],
   ['readproxy', ['readproxy', 'writeback', 'proxy']],
   ['proxy', ['proxy', 'writeback', 'readproxy']],
@@ -29,19 +29,19 @@ export const tierCacheMode = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, command) => {
-    const { pool, mode: modeName, yes_i_really_mean_it: sure = false } = command.args
+    const { pool, mode: modeName, yes_i_really_mean_it: isConfirmed = false } = command.args
     return withPools(context, request, [pool], (tier) => {
       const mode = cacheModeNumber(modeName)
       if (tier.pool.tierOf < 0n)
         return replied(request, failed(ERRNO.EINVAL, `pool '${tier.name}' is not a tier`))
       if (mode === undefined)
         return replied(request, failed(ERRNO.EINVAL, `'${modeName}' is not a valid cache mode`))
-      const refusal = modeRefusal(modeName, sure)
+      const refusal = checkMode(modeName, isConfirmed)
       if (refusal !== undefined) return replied(request, refusal)
       const text = `set cache-mode for pool '${tier.name}' to ${modeName}`
       const next = nextPool(context, pendings.osdmap, tier.id)
       if (tier.pool.cacheMode === mode && next.cacheMode === mode) return replied(request, done(text))
-      const transitionError = transitionRefusal(context, tier, modeName)
+      const transitionError = checkTransition(context, tier, modeName)
       if (transitionError !== undefined) return replied(request, transitionError)
       const osdmap = withPool(pendings.osdmap, tier.id, {
         ...next,
@@ -57,9 +57,9 @@ export const tierCacheMode = serviceCommand({
   },
 })
 
-const modeRefusal = (mode: string, sure: boolean): CommandReply | undefined => {
+const checkMode = (mode: string, isConfirmed: boolean): CommandReply | undefined => {
   if (REMOVED_MODES.has(mode)) return failed(ERRNO.EPERM, `'${mode}' is no longer a supported cache mode`)
-  return WELL_SUPPORTED.has(mode) || sure
+  return WELL_SUPPORTED_MODES.has(mode) || isConfirmed
     ? undefined
     : failed(
         ERRNO.EPERM,
@@ -68,7 +68,7 @@ const modeRefusal = (mode: string, sure: boolean): CommandReply | undefined => {
       )
 }
 
-const transitionRefusal = (
+const checkTransition = (
   context: Context,
   { id, name, pool }: NamedPool,
   to: string,
@@ -79,7 +79,7 @@ const transitionRefusal = (
       ERRNO.EINVAL,
       `unable to set cache-mode '${to}' on a '${from}' pool; only 'proxy','readproxy' allowed.`,
     )
-  const allowed: readonly string[] | undefined = WITH_DIRTY_OBJECTS.get(from)
+  const allowed: readonly string[] | undefined = DIRTY_TRANSITIONS.get(from)
   const stats = context.committed.mgrstat.digest.poolSums.get(Number(id))?.stats
   return allowed?.includes(to) === false && (stats?.numObjectsDirty ?? 0n) > 0n
     ? failed(ERRNO.EBUSY, `unable to set cache-mode '${to}' on pool '${name}': dirty objects found`)

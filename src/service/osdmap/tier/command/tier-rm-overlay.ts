@@ -3,7 +3,7 @@ import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../../command.ts'
 import { replied, done, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
-import { removeTierRefusal, withOpsResent, withPools } from '../tier.ts'
+import { checkRemoveTier, withOpsResent, withPools } from '../tier.ts'
 
 export const tierRmOverlay = serviceCommand({
   service: 'osdmap',
@@ -15,7 +15,7 @@ export const tierRmOverlay = serviceCommand({
     withPools(context, request, [name], (base) => {
       const text = `there is now (or already was) no overlay for '${base.name}'`
       if (base.pool.readTier < 0n) return replied(request, done(text))
-      const refusal = removeTierRefusal(pendings, base, undefined)
+      const refusal = checkRemoveTier(pendings, base, undefined)
       if (refusal !== undefined) return replied(request, refusal)
       const { epoch } = pendings.osdmap.inc
       const pool = nextPool(context, pendings.osdmap, base.id)

@@ -7,7 +7,7 @@ import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
-import { removeTierRefusal, withPools } from '../tier.ts'
+import { checkRemoveTier, withPools } from '../tier.ts'
 
 export const tierRm = serviceCommand({
   service: 'osdmap',
@@ -17,7 +17,7 @@ export const tierRm = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args: { pool, tierpool } }) =>
     withPools(context, request, [pool, tierpool], (base, tier) => {
-      const refusal = removeTierRefusal(pendings, base, tier)
+      const refusal = checkRemoveTier(pendings, base, tier)
       if (refusal !== undefined) return replied(request, refusal)
       const text = `pool '${tier.name}' is now (or already was) not a tier of '${base.name}'`
       if (!base.pool.tiers.has(tier.id)) return replied(request, done(text))
@@ -33,12 +33,12 @@ export const tierRm = serviceCommand({
       const nextBase = nextPool(context, osdmap, base.id)
       const nextTier = nextPool(context, osdmap, tier.id)
       const tiers = new Set([...nextBase.tiers].filter((id) => id !== tier.id))
-      const changed = withPool(
+      const nextPending = withPool(
         withPool(osdmap, base.id, { ...nextBase, tiers }),
         tier.id,
         withoutTier(nextTier),
       )
-      return prepared(request, { osdmap: changed }, done(text))
+      return prepared(request, { osdmap: nextPending }, done(text))
     }),
 })
 

@@ -26,13 +26,13 @@ export const tierSetOverlay = serviceCommand({
         readTier: overlay.id,
         writeTier: overlay.id,
       })
-      const changed = withPool(
+      const nextPending = withPool(
         withBase,
         overlay.id,
         withOpsResent(nextPool(context, withBase, overlay.id), epoch),
       )
       const warning = overlay.pool.cacheMode === 0 ? ' (WARNING: overlay pool cache_mode is still NONE)' : ''
-      return prepared(request, { osdmap: changed }, done(text + warning))
+      return prepared(request, { osdmap: nextPending }, done(text + warning))
     }),
 })
 

@@ -4,13 +4,14 @@
  *
  * Source: ceph src/osd/PeeringState.cc PeeringState::choose_acting, update_calc_stats; doc/rados/operations/pg-states.rst.
  */
-import { CRUSH_ITEM_NONE } from '../map/crush/crush-map.ts'
+import { sameNumbers } from '../base/ordered.ts'
+import { CRUSH_ITEM_NONE, isOsd } from '../map/crush/crush-map.ts'
 import { POOL_TYPE } from '../map/osd-map/constant.ts'
 import { type OsdMap, osdIsUp } from '../map/osd-map/osd-map.ts'
-import { isSameList } from '../map/osd-map/placement.ts'
 import type { Pool } from '../map/osd-map/pool.ts'
 import { fitToPoolSize } from '../map/osd-map/shard-order.ts'
 import { pgStateBit } from '../map/pg-map-digest/pg-state.ts'
+import { dataChunksOf } from '../service/osdmap/erasure/erasure-code.ts'
 
 /** OSDs. In an erasure-coded pool they are by shard, with CRUSH_ITEM_NONE for a shard without one. */
 export type OsdSet = readonly number[]
@@ -40,18 +41,9 @@ const STATE = {
   undersized: pgStateBit('undersized'),
 }
 
-export const isOsd = (osd: number): boolean => osd !== CRUSH_ITEM_NONE
-
-/** The number of copies or shards needed to read an object; each holds the object's bytes divided by this number. */
-export const dataChunksOf = ({ erasureCodeProfiles }: OsdMap, pool: Pool): number => {
-  if (pool.type === POOL_TYPE.replicated) return 1
-  const k = Number(erasureCodeProfiles.get(pool.erasureCodeProfile)?.get('k'))
-  return k >= 1 ? k : Math.max(1, pool.minSize - 1)
-}
-
 /** The holders when all OSDs of `up` have their copy. Other OSDs keep their copies only while `up` is too small. */
 export const holdersAfterBackfill = (map: OsdMap, pool: Pool, up: OsdSet, holders: OsdSet): OsdSet => {
-  if (isSameList(up, holders)) return up
+  if (sameNumbers(up, holders)) return up
   if (pool.type !== POOL_TYPE.replicated)
     return fitToPoolSize(pool, up).map((osd, shard) =>
       isOsd(osd) ? osd : (holders[shard] ?? CRUSH_ITEM_NONE),
@@ -97,13 +89,13 @@ export const peer = (map: OsdMap, pool: Pool, up: OsdSet, holders: OsdSet, isEmp
     (copies >= pool.minSize ? STATE.active : STATE.peered) |
     (degraded > 0 ? STATE.undersized : 0) |
     (degraded > 0 && !isEmpty ? STATE.degraded : 0) |
-    (isSameList(acting, up) ? 0 : STATE.remapped) |
+    (sameNumbers(acting, up) ? 0 : STATE.remapped) |
     (degraded === 0 && targets.length === 0 ? STATE.clean : 0)
   const nextHolders = targets.length === 0 ? holdersAfterBackfill(map, pool, up, holders) : holders
   return {
     up,
     holders: nextHolders,
-    acting: isSameList(acting, up) ? up : acting,
+    acting: sameNumbers(acting, up) ? up : acting,
     targets,
     degraded,
     misplaced: strays,

@@ -5,14 +5,17 @@
  * Backfill: an OSD receives one PG at a time, degraded PGs first, at a given rate.
  * Source: ceph src/osd/PeeringState.cc; options osd_max_backfills, osd_backfillfull_ratio.
  */
+import { sameNumbers } from '../base/ordered.ts'
 import { type PgKey, pgKey } from '../codec/type/pg-key.ts'
+import { isOsd } from '../map/crush/crush-map.ts'
 import { OSDMAP_FLAG } from '../map/osd-map/constant.ts'
 import type { OsdMap } from '../map/osd-map/osd-map.ts'
-import { isSameList, mappedOsds, placementOf, stableMod } from '../map/osd-map/placement.ts'
+import { mappedOsds, placementOf, stableMod } from '../map/osd-map/placement.ts'
 import type { Pool } from '../map/osd-map/pool.ts'
 import { actingOfPgTemp } from '../map/osd-map/shard-order.ts'
 import { pgStateBit } from '../map/pg-map-digest/pg-state.ts'
-import { holdersAfterBackfill, dataChunksOf, isOsd, type OsdSet, peer, type Peering } from './peering.ts'
+import { dataChunksOf } from '../service/osdmap/erasure/erasure-code.ts'
+import { holdersAfterBackfill, type OsdSet, peer, type Peering } from './peering.ts'
 
 export type PgSize = readonly [bytes: number, objects: number]
 
@@ -206,13 +209,13 @@ export class PgTable {
       before.state === after.state &&
       pg.upPrimary === upPrimary &&
       pg.pool.size === pool.size &&
-      (['up', 'holders', 'acting'] as const).every((set) => isSameList(before[set], after[set]))
+      (['up', 'holders', 'acting'] as const).every((set) => sameNumbers(before[set], after[set]))
     pg.pool = pool
     if (isSame) return
     pg.peering = after
     pg.upPrimary = upPrimary
     this.changed.add(pg)
-    if (!isSameList(before.targets, after.targets)) pg.progress = 0
+    if (!sameNumbers(before.targets, after.targets)) pg.progress = 0
     pg.backfill = after.targets.length === 0 ? 0 : BACKFILL.waiting
     if (after.targets.length === 0) this.moving.delete(pg)
     else this.moving.add(pg)

@@ -1,10 +1,10 @@
 /** Makes the OSDs of a simulation report the state of their PGs to the manager and the monitors. */
+import { sameNumbers } from '../base/ordered.ts'
 import { EVERSION_ZERO } from '../codec/type/eversion.ts'
 import { pgOfKey } from '../codec/type/pg-key.ts'
 import { type Utime, utimeOfMs } from '../codec/type/utime.ts'
 import type { MgrMap } from '../map/mgr-map/mgr-map.ts'
 import type { OsdMap } from '../map/osd-map/osd-map.ts'
-import { isSameList } from '../map/osd-map/placement.ts'
 import { pgTempOfActing } from '../map/osd-map/shard-order.ts'
 import { pgStateBit } from '../map/pg-map-digest/pg-state.ts'
 import { now } from '../node/os/clock.ts'
@@ -91,7 +91,7 @@ const sendMapUpdates = (osd: SimulatedOsd, map: OsdMap, pgs: readonly Pg[], usag
   const version = BigInt(epoch)
   const pgTemp = pgs.flatMap(({ key, pool, peering: { up, acting } }) => {
     const neededTemp = acting === up ? [] : pgTempOfActing(pool, acting)
-    return isSameList(neededTemp, map.pgTemp.get(key) ?? []) ? [] : [[pgOfKey(key), neededTemp] as const]
+    return sameNumbers(neededTemp, map.pgTemp.get(key) ?? []) ? [] : [[pgOfKey(key), neededTemp] as const]
   })
   // The monitor accepts a pg_temp only from the primary in its map, unless it is forced.
   if (pgTemp.length > 0)

@@ -4,15 +4,14 @@
  * A copy is a replica or a shard. An OSD that is up serves its copies until they have been moved, even if it is out. If CRUSH
  * finds too few OSDs, those copies stay. Source: ceph src/osd/PeeringState.cc calc_replicated_acting, calc_ec_acting.
  */
-import * as E from 'fp-ts/lib/Either.js'
 import { byBigint, sameNumbers } from '../base/ordered.ts'
-import { CRUSH_ITEM_NONE } from '../map/crush/crush-map.ts'
+import { CRUSH_ITEM_NONE, isOsd } from '../map/crush/crush-map.ts'
 import { OSD_STATE, POOL_TYPE } from '../map/osd-map/constant.ts'
 import { osdIsUp, type OsdMap } from '../map/osd-map/osd-map.ts'
 import { NO_PLACEMENT, type Placement, placementsOf, stableMod } from '../map/osd-map/placement.ts'
 import type { Pool } from '../map/osd-map/pool.ts'
 import type { Context } from '../service/contract.ts'
-import { erasureCodeOf } from '../service/osdmap/erasure/erasure-rule.ts'
+import { dataChunksOf } from '../service/osdmap/erasure/erasure-code.ts'
 import { mapOf } from './copy.ts'
 import type { PgSize, Statistics } from './statistics.ts'
 
@@ -75,16 +74,6 @@ export interface Change {
 
 const NO_SIZE: PgSize = { objects: 0, bytes: 0, isKnown: false, isRecovering: false }
 
-/** How many copies are needed to read the data. */
-const dataChunksOf = (copy: Context, pool: Pool): number => {
-  if (pool.type === POOL_TYPE.replicated) return 1
-  const code = erasureCodeOf(copy, pool.erasureCodeProfile)
-  if (E.isRight(code)) return code.right.dataChunks
-  // A plugin that this monitor does not support.
-  const k = Number(mapOf(copy).erasureCodeProfiles.get(pool.erasureCodeProfile)?.get('k'))
-  return k >= 1 ? k : Math.max(1, pool.minSize - 1)
-}
-
 const conditionOf = ({ size, minSize }: Pool, chunks: number, copies: number): Condition =>
   copies < chunks ? 'down' : copies < minSize ? 'inactive' : copies < size ? 'degraded' : 'whole'
 
@@ -93,8 +82,6 @@ const hashFractionOf = (seed: number, pgNum: number): number => {
   const half = 2 ** (31 - Math.clz32(pgNum))
   return seed >= half || seed + half < pgNum ? 1 / (2 * half) : 1 / half
 }
-
-const isOsd = (osd: number | undefined): osd is number => osd !== undefined && osd !== CRUSH_ITEM_NONE
 
 const countOsds = (osds: readonly number[]): number => {
   let count = 0
@@ -211,7 +198,7 @@ const emptyPoolChange = (change: Change, id: bigint, status: PoolChange['status'
 const createdPoolChange = (change: Change, id: bigint, pool: Pool): PoolChange => {
   const { after } = change
   const result = emptyPoolChange(change, id, 'created')
-  const chunks = dataChunksOf(after, pool)
+  const chunks = dataChunksOf(mapOf(after), pool)
   result.stored.pgs = pool.pgNum
   for (const [seed, { up }] of placementsOf(mapOf(after), id).entries()) {
     const condition = conditionOf(pool, chunks, countOsds(up))
@@ -236,7 +223,7 @@ const existingPoolChange = (change: Change, id: bigint, old: Pool): PoolChange =
   const pool = after.pools.get(id)
   const result = emptyPoolChange(change, id, pool === undefined ? 'deleted' : 'kept')
   const serves = before.osds.map((_, osd) => osdIsUp(after, osd) && !change.wiped.has(osd))
-  const chunks = dataChunksOf(change.before, old)
+  const chunks = dataChunksOf(before, old)
   const tally = pool && { result, old, pool, chunks, serves }
   const placementsBefore = placementsOf(before, id, after)
   const returned = withRestartedOsds(before, serves)

@@ -30,6 +30,8 @@ export const RULE_OP = {
 export const WEIGHT_ONE = 0x10000
 /** No item: a hole in the result of an indep rule. */
 export const CRUSH_ITEM_NONE = 0x7fffffff
+/** Whether a position of a result has an OSD. */
+export const isOsd = (osd: number | undefined): osd is number => osd !== undefined && osd !== CRUSH_ITEM_NONE
 /** A position that an indep rule has not filled yet. */
 export const CRUSH_ITEM_UNDEF = 0x7ffffffe
 export const CRUSH_HASH_RJENKINS1 = 0

@@ -6,6 +6,11 @@
  * Source: ceph src/erasure-code/ErasureCodePlugin.cc ErasureCodePluginRegistry::factory.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { memoize } from '../../../base/memo.ts'
+import { RELEASE } from '../../../codec/type/release.ts'
+import { POOL_TYPE } from '../../../map/osd-map/constant.ts'
+import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
+import type { Pool } from '../../../map/osd-map/pool.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
@@ -67,12 +72,29 @@ export const isKnownPlugin = (name: string): boolean => PLUGINS.has(successorOf(
 export const loadErasureCode = (
   requested: Profile,
   context: Pick<Context, 'options' | 'release'>,
-): LoadResult => {
+): LoadResult => loadFrom(context.options.string('erasure_code_dir'), requested, context.release)
+
+/** `directory` appears only in the message for an unknown plugin. */
+const loadFrom = (directory: string, requested: Profile, release: number): LoadResult => {
   const name = requested.get('plugin') ?? ''
   const plugin = PLUGINS.get(successorOf(name) ?? name)
   return plugin === undefined
-    ? E.left(failed(ERRNO.EIO, noSuchPlugin(context.options.string('erasure_code_dir'), name)))
-    : plugin(new ProfileReader(requested), (profile) => loadErasureCode(profile, context), context.release)
+    ? E.left(failed(ERRNO.EIO, noSuchPlugin(directory, name)))
+    : plugin(new ProfileReader(requested), (profile) => loadFrom(directory, profile, release), release)
+}
+
+/** Later releases only refuse more profiles. For a plugin that this monitor does not know, `k` is taken as it is. */
+const dataChunksOfProfile = memoize((profile: Profile): number => {
+  const code = loadFrom('', profile, RELEASE.pacific)
+  return E.isRight(code) ? code.right.dataChunks : Number(profile.get('k'))
+})
+
+/** The number of copies or shards needed to read an object; each holds the object's bytes divided by this number. */
+export const dataChunksOf = ({ erasureCodeProfiles }: OsdMap, pool: Pool): number => {
+  if (pool.type === POOL_TYPE.replicated) return 1
+  const profile = erasureCodeProfiles.get(pool.erasureCodeProfile)
+  const chunks = profile === undefined ? 0 : dataChunksOfProfile(profile)
+  return chunks >= 1 ? chunks : Math.max(1, pool.minSize - 1)
 }
 
 const noSuchPlugin = (directory: string, plugin: string): string => {

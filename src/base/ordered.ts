@@ -57,8 +57,11 @@ export const firstNotBefore = <A extends object>(
 }
 
 /** Returns whether two lists have the same numbers in the same order. */
-export const sameNumbers = (a: readonly number[], b: readonly number[]): boolean =>
-  a.length === b.length && a.every((one, i) => one === b[i])
+export const sameNumbers = (a: readonly number[], b: readonly number[]): boolean => {
+  if (a.length !== b.length) return false
+  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false
+  return true
+}
 
 /** Returns whether two maps have the same keys with the same values, in any order. */
 export const sameEntries = <K, V>(a: ReadonlyMap<K, V>, b: ReadonlyMap<K, V>): boolean =>

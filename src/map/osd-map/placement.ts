@@ -3,15 +3,24 @@
  * temporary overrides.
  * Source: ceph src/osd/OSDMap.cc OSDMap::_pg_to_up_acting_osds and what it calls; src/osd/osd_types.cc pg_pool_t.
  */
-import { Memo, memoize } from '../../base/memo.ts'
+import { append } from '../../base/append.ts'
+import { memoize } from '../../base/memo.ts'
 import { wireBytes } from '../../base/text.ts'
 import { type PgKey, pgKey, pgOfKey } from '../../codec/type/pg-key.ts'
-import { CRUSH_ITEM_NONE, type CrushMap } from '../crush/crush-map.ts'
+import type { Witness } from '../crush/choose.ts'
+import { CRUSH_ITEM_NONE } from '../crush/crush-map.ts'
 import { chooseArgsOf, findRule, runRule } from '../crush/do-rule.ts'
 import { hash2, hashBytes, hashBytesLinux } from '../crush/hash.ts'
 import { sameChoiceWitness } from '../crush/same-choice.ts'
 import { OSD_STATE, OSD_WEIGHT_OUT, POOL_FLAG, POOL_TYPE, PRIMARY_AFFINITY_DEFAULT } from './constant.ts'
-import { osdExists, osdIsUp, type OsdMap } from './osd-map.ts'
+import {
+  cachedResultsOf,
+  type CrushResults,
+  type Devices,
+  devicesOf,
+  recentResultsOf,
+} from './crush-cache.ts'
+import { osdIsUp, type OsdMap } from './osd-map.ts'
 import type { Pool } from './pool.ts'
 import { actingOfPgTemp } from './shard-order.ts'
 
@@ -144,74 +153,10 @@ const filterOsds = (
 const onlyUp = (map: OsdMap, pool: Pool, osds: readonly number[]): readonly number[] =>
   filterOsds(pool, osds, (osd) => osdIsUp(map, osd))
 
-/** The state of the OSDs on which CRUSH's results depend. */
-interface Devices {
-  readonly weights: readonly number[]
-  readonly exist: readonly boolean[]
-  readonly isAnyIn: boolean
-}
-
-const cachedDevices = new Memo<OsdMap['osds'], Devices>()
-/**
- * How many recent `Devices` are cached per CRUSH map. Most epochs change neither the weight nor the existence of an OSD, and then the
- * cached CRUSH results stay valid.
- */
-const RECENT_MAX = 4
-const recentByCrush = memoize((_: CrushMap): Devices[] => [])
-
-export const isSameList = <A>(a: readonly A[], b: readonly A[]): boolean => {
-  if (a.length !== b.length) return false
-  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false
-  return true
-}
-
-/** Returns the same object for maps whose OSDs have equal weights and existence, so that it can serve as a cache key. */
-const devicesOf = (map: OsdMap): Devices => {
-  const cached = cachedDevices.get(map.osds)
-  if (cached !== undefined) return cached
-  const weights = map.osds.map(({ weight }) => weight)
-  const exist = map.osds.map((_, osd) => osdExists(map, osd))
-  const recentDevices = recentByCrush(map.crush)
-  const same = recentDevices.find(
-    (recent) => isSameList(recent.weights, weights) && isSameList(recent.exist, exist),
-  )
-  const devices = same ?? { weights, exist, isAnyIn: weights.some((weight) => weight !== OSD_WEIGHT_OUT) }
-  if (same === undefined) recentDevices.unshift(devices)
-  recentDevices.length = Math.min(recentDevices.length, RECENT_MAX)
-  cachedDevices.set(map.osds, devices)
-  return devices
-}
-
-/** Input of CRUSH → the OSDs that it chooses. */
-type CrushResults = Map<number, readonly number[]>
-
-// The cached CRUSH results by pool and rule, with at most one entry for each PG that was mapped.
-type CrushResultsByPool = Map<bigint, Map<string, CrushResults>>
-const cachedResults = new Memo<CrushMap, WeakMap<Devices, CrushResultsByPool>>()
-
-const cachedResultsOf = (
-  { crush, pools }: OsdMap,
-  devices: Devices,
-  poolId: bigint,
-  ruleKey: string,
-): CrushResults => {
-  const byDevices = cachedResults.get(crush) ?? new WeakMap<Devices, CrushResultsByPool>()
-  cachedResults.set(crush, byDevices)
-  const byPool = byDevices.get(devices) ?? new Map<bigint, Map<string, CrushResults>>()
-  byDevices.set(devices, byPool)
-  // Removed pools are dropped together, when they are the majority.
-  if (!byPool.has(poolId) && byPool.size > 2 * pools.size)
-    for (const id of byPool.keys()) if (!pools.has(id)) byPool.delete(id)
-  const byRule = byPool.get(poolId) ?? new Map<string, CrushResults>()
-  byPool.set(poolId, byRule)
-  const results = byRule.get(ruleKey) ?? new Map<number, readonly number[]>()
-  byRule.set(ruleKey, results)
-  return results
-}
-
 /** CRUSH's inputs for a pool, and its cached results. */
 interface PoolMapping {
   readonly rule: number
+  readonly ruleKey: string
   readonly devices: Devices
   readonly results: CrushResults
 }
@@ -219,12 +164,8 @@ interface PoolMapping {
 const mappingOf = (map: OsdMap, pool: Pool, poolId: bigint): PoolMapping | undefined => {
   const rule = findRule(map.crush, pool.crushRule, pool.type, pool.size)
   if (rule === undefined) return undefined
-  const devices = devicesOf(map)
-  return {
-    rule,
-    devices,
-    results: cachedResultsOf(map, devices, poolId, `${rule} ${pool.type} ${pool.size}`),
-  }
+  const ruleKey = `${rule} ${pool.type} ${pool.size}`
+  return { rule, ruleKey, devices: devicesOf(map), results: cachedResultsOf(map, poolId, ruleKey) }
 }
 
 /** The pool's mapping in `later`, if it has the same rule and size but a different result cache. */
@@ -248,31 +189,50 @@ const chooserOf = (
 ): ((seed: number) => readonly number[]) => {
   const own = mappingOf(map, pool, poolId)
   if (own === undefined) return () => []
-  const { rule, devices, results } = own
+  const { rule, ruleKey, devices, results } = own
   const other = later && laterMapping(own, pool, poolId, later)
   const inputOf = ({ crush }: OsdMap, { weights }: Devices) => ({
     map: crush,
     weights,
     chooseArgs: chooseArgsOf(crush, poolId),
   })
-  const witness =
+  const comparison =
     later && other && sameChoiceWitness(inputOf(map, devices), inputOf(later, other.devices), rule)
   const existing = (osds: readonly number[], { exist }: Devices): readonly number[] =>
     filterOsds(pool, osds, (osd) => exist[osd] === true)
+  let recent: readonly CrushResults[] | undefined
   return (seed) => {
     // While all OSDs are out, no PG has an OSD, and CRUSH would spend milliseconds per PG to find that out. So only one seed is mapped.
     const x = devices.isAnyIn ? seed : 0
     const cached = results.get(x)
     if (cached !== undefined) return cached
+    recent ??= recentResultsOf(map.crush, poolId, ruleKey)
+    for (const source of recent) {
+      const adopted = results.adopt(x, source)
+      if (adopted !== undefined) return adopted
+    }
     const chooseArgs = chooseArgsOf(map.crush, poolId)
+    const tested: number[] = []
+    const witness = notingTests(tested, comparison)
     const input = { map: map.crush, x, weights: devices.weights, chooseArgs, effort: undefined, witness }
     const all = runRule(input, rule, pool.size)
-    if (witness?.verdict() === true) other?.results.set(x, existing(all, other.devices))
+    // A rule may emit an OSD that it takes directly, without a test.
+    append(tested, all)
+    if (comparison?.verdict() === true) other?.results.set(x, existing(all, other.devices), tested)
     const osds = existing(all, devices)
-    results.set(x, osds)
+    results.set(x, osds, tested)
     return osds
   }
 }
+
+/** A witness that adds each tested OSD to `tested`, and passes all calls on to `next`. */
+const notingTests = (tested: number[], next: Witness | undefined): Witness => ({
+  onChoice: next?.onChoice ?? (() => undefined),
+  onOutTest: (device) => {
+    tested.push(device)
+    next?.onOutTest(device)
+  },
+})
 
 const rawOsds = (map: OsdMap, pool: Pool, poolId: bigint, seed: number): readonly number[] =>
   chooserOf(map, pool, poolId)(seed)

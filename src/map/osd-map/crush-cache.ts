@@ -1,0 +1,106 @@
+/**
+ * Caches the results of CRUSH by CRUSH map, state of the OSDs, pool and rule, and carries them over when only some OSDs change.
+ *
+ * A mapping reads the in/out weights in one place, `isOut`. So if every OSD that it has tested there keeps its weight, a second
+ * mapping takes the same steps and has the same result, whatever the rule. The tested OSDs include those that were rejected, and
+ * those that were chosen but not emitted, so they are cached with the result.
+ */
+import { Memo, memoize } from '../../base/memo.ts'
+import { sameNumbers } from '../../base/ordered.ts'
+import type { CrushMap } from '../crush/crush-map.ts'
+import { OSD_WEIGHT_OUT } from './constant.ts'
+import { osdExists, type OsdMap } from './osd-map.ts'
+
+/** The state of the OSDs on which CRUSH's results depend. */
+export interface Devices {
+  readonly weights: readonly number[]
+  readonly exist: readonly boolean[]
+  readonly isAnyIn: boolean
+}
+
+const cachedDevices = new Memo<OsdMap['osds'], Devices>()
+/**
+ * How many recent `Devices` are cached per CRUSH map. Most epochs change neither the weight nor the existence of an OSD, and then the
+ * cached CRUSH results stay valid.
+ */
+const RECENT_MAX = 4
+const recentByCrush = memoize((_: CrushMap): Devices[] => [])
+
+const findDevices = (map: OsdMap, recent: readonly Devices[]): Devices => {
+  const weights = map.osds.map(({ weight }) => weight)
+  const exist = map.osds.map((_, osd) => osdExists(map, osd))
+  const same = recent.find(
+    (other) => sameNumbers(other.weights, weights) && exist.every((is, osd) => other.exist[osd] === is),
+  )
+  return same ?? { weights, exist, isAnyIn: weights.some((weight) => weight !== OSD_WEIGHT_OUT) }
+}
+
+/** Returns the same object for maps whose OSDs have equal weights and existence, so that it can serve as a cache key. */
+export const devicesOf = (map: OsdMap): Devices => {
+  const recent = recentByCrush(map.crush)
+  const devices = cachedDevices.get(map.osds) ?? cachedDevices.set(map.osds, findDevices(map, recent))
+  if (!recent.includes(devices) && recent.unshift(devices) > RECENT_MAX) recent.pop()
+  return devices
+}
+
+/** The results of one rule for one pool, by CRUSH's input, with at most one entry for each PG that was mapped. */
+export class CrushResults {
+  private readonly devices: Devices
+  private readonly chosen = new Map<number, readonly number[]>()
+  /** The further OSDs on which a result depends. Most results have none, and then no entry. */
+  private readonly alsoTested = new Map<number, readonly number[]>()
+
+  constructor(devices: Devices) {
+    this.devices = devices
+  }
+
+  get(x: number): readonly number[] | undefined {
+    return this.chosen.get(x)
+  }
+
+  /** `tested`: every OSD whose weight or existence was read to find `osds`. */
+  set(x: number, osds: readonly number[], tested: readonly number[]): void {
+    this.chosen.set(x, osds)
+    const others = tested.filter((osd) => !osds.includes(osd))
+    if (others.length > 0) this.alsoTested.set(x, [...new Set(others)])
+  }
+
+  /** Copies the result for `x` from `source`, if it has one that depends on no OSD which differs. */
+  adopt(x: number, source: CrushResults): readonly number[] | undefined {
+    const [own, other] = [this.devices, source.devices]
+    const isSame = (osd: number): boolean =>
+      own.weights[osd] === other.weights[osd] && own.exist[osd] === other.exist[osd]
+    const osds = source.chosen.get(x)
+    const tested = source.alsoTested.get(x)
+    if (osds?.every(isSame) !== true || tested?.every(isSame) === false) return undefined
+    this.chosen.set(x, osds)
+    if (tested !== undefined) this.alsoTested.set(x, tested)
+    return osds
+  }
+}
+
+type ResultsByPool = Map<bigint, Map<string, CrushResults>>
+const resultsByDevices = memoize((_: CrushMap) => new WeakMap<Devices, ResultsByPool>())
+
+/** `ruleKey` identifies the rule, and the pool's type and size. */
+export const cachedResultsOf = (map: OsdMap, poolId: bigint, ruleKey: string): CrushResults => {
+  const { crush, pools } = map
+  const devices = devicesOf(map)
+  const byDevices = resultsByDevices(crush)
+  const byPool = byDevices.get(devices) ?? new Map<bigint, Map<string, CrushResults>>()
+  byDevices.set(devices, byPool)
+  // Removed pools are dropped together, when they are the majority.
+  if (!byPool.has(poolId) && byPool.size > 2 * pools.size)
+    for (const id of byPool.keys()) if (!pools.has(id)) byPool.delete(id)
+  const byRule = byPool.get(poolId) ?? new Map<string, CrushResults>()
+  byPool.set(poolId, byRule)
+  const results = byRule.get(ruleKey) ?? new CrushResults(devices)
+  byRule.set(ruleKey, results)
+  return results
+}
+
+/** The results for the recent states of the OSDs, newest first. */
+export const recentResultsOf = (crush: CrushMap, poolId: bigint, ruleKey: string): readonly CrushResults[] =>
+  recentByCrush(crush).flatMap(
+    (devices) => resultsByDevices(crush).get(devices)?.get(poolId)?.get(ruleKey) ?? [],
+  )

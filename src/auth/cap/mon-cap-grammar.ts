@@ -9,6 +9,7 @@
  * Source:  ceph src/mon/MonCap.cc MonCapParser.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { memoize } from '../../base/memo.ts'
 import {
   constraints,
   fsName,
@@ -68,10 +69,22 @@ const grant: Parser<MonCapGrant> = map(
 
 const cap = grantList(grant)
 
+/** Each login and each forwarded request has a capability, and most share a few texts. When the cache is full, it is emptied. */
+export const CACHED_CAPS_MAX = { count: 256, chars: 512 } as const
+const cachedCaps = memoize((_: typeof cap) => new Map<string, MonCap>())
+
 /** Parses a monitor capability. A Left contains Ceph's error message, which shows where parsing stopped. */
 export const parseMonCap = (text: string): E.Either<string, MonCap> => {
+  const cache = text.length <= CACHED_CAPS_MAX.chars ? cachedCaps(cap) : undefined
+  const cached = cache?.get(text)
+  if (cached !== undefined) return E.right(cached)
   const parsed = parseWhole(cap, text)
-  if (parsed._tag === 'Parsed') return E.right({ text, grants: parsed.value })
-  const stop = parsed.rest === '' ? 'end' : `'${parsed.rest}'`
-  return E.left(`mon capability parse failed, stopped at ${stop} of '${text}'`)
+  if (parsed._tag !== 'Parsed') {
+    const stop = parsed.rest === '' ? 'end' : `'${parsed.rest}'`
+    return E.left(`mon capability parse failed, stopped at ${stop} of '${text}'`)
+  }
+  const monCap = { text, grants: parsed.value }
+  if (cache?.size === CACHED_CAPS_MAX.count) cache.clear()
+  cache?.set(text, monCap)
+  return E.right(monCap)
 }

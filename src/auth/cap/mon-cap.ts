@@ -70,11 +70,11 @@ export const isCapable = (cap: MonCap, request: AccessRequest): boolean => {
 // Returns the permission bits that `grant` gives for `request`. The caller has checked the grant's network; the grants inside a profile
 // have no network.
 const allowedBitsOf = (grant: MonCapGrant, request: AccessRequest): number => {
-  if (grant.profile !== undefined)
-    return expandProfile(grant.profile, request.entity).reduce(
-      (bits, g) => bits | allowedBitsOf(g, request),
-      0,
-    )
+  if (grant.profile !== undefined) {
+    // The grants that are built from the entity's name allow only commands, so other requests do without them.
+    const entity = request.command === undefined ? undefined : request.entity
+    return expandProfile(grant.profile, entity).reduce((bits, g) => bits | allowedBitsOf(g, request), 0)
+  }
   if (grant.service !== undefined) return grant.service === request.service ? grant.allow : 0
   if (grant.command !== undefined) return isCommandAllowed(grant, request) ? CAP_ALL : 0
   // The config-key store holds secrets: only `allow *` and explicit grants give access to it.

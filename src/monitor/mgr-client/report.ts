@@ -8,10 +8,11 @@
  * Source: ceph src/mgr/MgrClient.cc _send_open, _send_report; src/common/config.cc md_config_t::get_config_bl,
  *         get_defaults_bl; src/mon/Monitor.cc Monitor::get_health_metrics.
  */
+import { memoize } from '../../base/memo.ts'
 import { byBytes, byNumber } from '../../base/ordered.ts'
 import { encodeStringMap } from '../../codec/type/string-map.ts'
 import { toBytes } from '../../codec/writer.ts'
-import { LEVELS } from '../../config/options.ts'
+import { LEVELS, type Options } from '../../config/options.ts'
 import { type DaemonHealthMetric, HEALTH_METRIC } from '../../codec/type/daemon-health-metric.ts'
 import type { MMgrOpen } from '../../message/mgr-open.ts'
 import type { MMgrReport } from '../../message/mgr-report.ts'
@@ -52,13 +53,18 @@ export const configBytes = (state: MonitorState): Buffer => {
   })
 }
 
+/** While the manager refuses connections, a session is opened every second. */
+const defaultsBytes = memoize((options: Options) =>
+  toBytes((w) => encodeStringMap(w, options.defaultTexts())),
+)
+
 export const openingMessage = (state: MonitorState, config: Buffer): MMgrOpen => ({
   _tag: 'MMgrOpen',
   daemonName: state.config.name,
   serviceName: '',
   serviceDaemon: undefined,
   config,
-  configDefaults: toBytes((w) => encodeStringMap(w, state.config.options.defaultTexts())),
+  configDefaults: defaultsBytes(state.config.options),
 })
 
 /** The next report of a session, and the updated session. */

@@ -14,7 +14,8 @@ import {
   isFsNameCapable,
   type MonCap,
 } from '../../../src/auth/cap/mon-cap.ts'
-import { parseMonCap } from '../../../src/auth/cap/mon-cap-grammar.ts'
+import { Memo } from '../../../src/base/memo.ts'
+import { CACHED_CAPS_MAX, parseMonCap } from '../../../src/auth/cap/mon-cap-grammar.ts'
 
 const OSD_123: EntityName = { type: ENTITY_TYPE.osd, id: '123' }
 
@@ -315,4 +316,23 @@ describe('the profiles for all services', () => {
         allowed,
       )
     })
+})
+
+describe('the cache of parsed capabilities', () => {
+  const ofLength = (chars: number): string => 'profile '.padEnd(chars, 'x')
+
+  it('keeps a text up to its limit of length', () => {
+    const { chars } = CACHED_CAPS_MAX
+    assert.equal(cap(ofLength(chars)), cap(ofLength(chars)))
+    assert.notEqual(cap(ofLength(chars + 1)), cap(ofLength(chars + 1)))
+  })
+
+  it('keeps texts up to its limit of number', () => {
+    Memo.clear()
+    const first = cap('profile p0')
+    for (let i = 1; i < CACHED_CAPS_MAX.count; i++) cap(`profile p${i}`)
+    assert.equal(cap('profile p0'), first)
+    cap('profile another')
+    assert.notEqual(cap('profile p0'), first)
+  })
 })

@@ -7,7 +7,7 @@
  * Every OSD and client has to fetch and apply every osdmap epoch. So when many OSDs boot or fail, their changes are batched:
  * epochs that only OSDs wait for are EPOCH_MS_PER_OSD apart for each OSD of the cluster, and at most paxos_propose_interval.
  * The first change after a quiet time is proposed at once, and so is everything that a client waits for, and
- * an epoch or a batch of requests that is full.
+ * an epoch or a batch of requests that is full. In a large cluster, lines of the cluster log keep the same distance from the last commit.
  *
  * Source: ceph src/mon/PaxosService.cc PaxosService::should_propose.
  */
@@ -19,6 +19,8 @@ import type { Turn } from '../turn.ts'
 import { limitsOf } from '../limits.ts'
 
 const EPOCH_MS_PER_OSD = 0.5
+/** With fewer OSDs, log lines are too few to be worth a delay. */
+export const LOG_BATCHING_OSDS_MIN = 200
 
 /** Whether the sender of a request should not have to wait until its change has been batched with others. */
 export const needsPromptCommit = ({ session, message }: Request): boolean =>
@@ -35,13 +37,16 @@ const TEMPS_PER_BOOT = 4
 const isFull = ({ newUpClient, newPgTemp }: Incremental): boolean =>
   newUpClient.size + newPgTemp.size / TEMPS_PER_BOOT >= FULL_EPOCH_BOOTS
 
-const batchingDelayMs = ({ state, now }: Turn): number => {
+const batchingDelayMs = ({ state, now, steadyMs }: Turn): number => {
   const { dirty, isAwaited, services, config, pendings } = state
   if (pendings !== undefined && isFull(pendings.osdmap.inc)) return 0
-  if (isAwaited || !dirty.has('osdmap') || [...dirty].some((service) => !BATCHED_SERVICES.has(service)))
-    return 0
+  if (isAwaited || [...dirty].some((service) => !BATCHED_SERVICES.has(service))) return 0
   const { osds, modified } = services.osdmap.map
   const apartMs = Math.min(osds.length * EPOCH_MS_PER_OSD, config.options.ms('paxos_propose_interval'))
+  if (!dirty.has('osdmap'))
+    return dirty.has('logm') && osds.length >= LOG_BATCHING_OSDS_MIN
+      ? Math.max(0, state.lastCommitMs + apartMs - steadyMs)
+      : 0
   const sinceMs = now - msOfUtime(modified)
   // The last epoch may have been made by a leader whose clock is ahead.
   return sinceMs < 0 ? 0 : Math.max(0, apartMs - sinceMs)

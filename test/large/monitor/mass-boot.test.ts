@@ -1,10 +1,13 @@
 /** Tests how many osdmap epochs the boot of many OSDs causes, which all other daemons and clients must process. */
 import assert from 'node:assert/strict'
 import { expectDefined } from '../../../src/base/assert.ts'
+import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
+import { CLOG } from '../../../src/codec/type/log-entry.ts'
+import { utimeOfMs } from '../../../src/codec/type/utime.ts'
 import { printLocation } from '../../../src/map/crush/location.ts'
 import { countUpOsds, type OsdMap } from '../../../src/map/osd-map/osd-map.ts'
 import type { Message } from '../../../src/message/message.ts'
-import { FULL_EPOCH_BOOTS } from '../../../src/monitor/commit/pace.ts'
+import { FULL_EPOCH_BOOTS, LOG_BATCHING_OSDS_MIN } from '../../../src/monitor/commit/pace.ts'
 import {
   bootAt,
   classCommand,
@@ -126,5 +129,38 @@ describe('when thousands of OSDs boot at the same moment', () => {
     // Epochs of this cluster are a second apart otherwise.
     quorum.wait(500)
     assert.equal(countUpOsds(mapOf(quorum)), 1 + FULL_EPOCH_BOOTS)
+  })
+})
+
+describe('twenty log lines of an OSD, 25 ms apart', () => {
+  const commitsWith = (osds: number): number => {
+    const quorum = allDown({}, osds)
+    const version = (): number => Number(quorum.mon(0).state.services.logm.lastCommitted)
+    const client = quorum.client(0, osdPeer(0))
+    const sender = {
+      name: { type: ENTITY_TYPE.osd, id: '0' },
+      rank: { type: ENTITY_TYPE.osd, num: 0n },
+      addrs: [],
+    }
+    const before = version()
+    for (let seq = 1n; seq <= 20n; seq++) {
+      const entry = {
+        ...sender,
+        stamp: utimeOfMs(quorum.now),
+        seq,
+        prio: CLOG.info,
+        msg: 'a line',
+        channel: 'cluster',
+      }
+      client.send({ _tag: 'MLog', version: 0n, fsid: mapOf(quorum).fsid, entries: [entry] })
+      quorum.wait(25)
+    }
+    quorum.until(() => client.all('MLogAck').some(({ last }) => last === 20n), LOG_BATCHING_OSDS_MIN)
+    return version() - before
+  }
+
+  it('are committed one by one in a small cluster, and in batches in a large one', () => {
+    assert.equal(commitsWith(LOG_BATCHING_OSDS_MIN - 1), 20)
+    assert.ok(commitsWith(LOG_BATCHING_OSDS_MIN) <= 7)
   })
 })

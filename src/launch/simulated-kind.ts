@@ -1,5 +1,6 @@
 /** What `--simulate` and `--like` add to a new cluster. */
 import * as E from 'fp-ts/lib/Either.js'
+import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { RELEASE, releaseName, releaseOfName } from '../codec/type/release.ts'
@@ -7,7 +8,8 @@ import { readDumps } from '../client/dump-directory.ts'
 import { countOsds } from '../map/osd-map/osd-map.ts'
 import { NEWEST_TESTED_RELEASE } from '../map/release.ts'
 import { layoutLike } from '../simulation/like.ts'
-import { snapshotOf } from '../whatif/dumps.ts'
+import { readPlan } from '../simulation/plan.ts'
+import { DUMP_NAMES, snapshotOf } from '../whatif/dumps.ts'
 import { osdCountError, generatedLayout, type Layout } from '../simulation/layout.ts'
 import type { ClusterKind } from './local-cluster.ts'
 import { type DaemonCounts, needsOsds, NO_REAL_OSDS } from './local-daemons.ts'
@@ -53,7 +55,32 @@ const layoutOf = (
     : E.left(problem)
 }
 
-/** `kind`, with the files and options of a simulation if one is requested. Errors: a message for the user. */
+/** Identifies the options. Dumps count by their content, because a directory may be filled again. */
+const originOf = ({ simulate = 0, like }: SimulationOptions): E.Either<string, string> => {
+  if (like === undefined) return E.right(`simulate ${simulate}`)
+  const dumps = readDumps(like, '--like')
+  if (E.isLeft(dumps)) return dumps
+  const hash = createHash('sha256')
+  for (const name of DUMP_NAMES) hash.update(dumps.right[name] ?? '')
+  return E.right(`like ${hash.digest('hex')}`)
+}
+
+/** An existing cluster continues only if it is a simulation of the same origin. */
+const checkExisting = (directory: string, origin: string): E.Either<string, void> => {
+  if (!hasSimulation(directory))
+    return E.left(
+      `${directory} has a cluster already; a simulation needs a new one, so name another directory`,
+    )
+  return E.flatMap(readPlan(directory), (plan) =>
+    plan.origin === origin
+      ? E.right(undefined)
+      : E.left(
+          `${directory} has a different simulation; start it without --simulate and --like, or name another directory`,
+        ),
+  )
+}
+
+/** `kind`, with the files and options of a simulation if a new one is requested. Errors: a message for the user. */
 export const simulatedKind = (
   directory: string,
   kind: ClusterKind,
@@ -66,16 +93,13 @@ export const simulatedKind = (
     return E.left('a simulation has a number of OSDs, or is like a cluster; name one of them')
   if (needsOsds(daemons)) return E.left(NO_REAL_OSDS)
   if (daemons.mgr === 0) return E.left('a simulation needs a manager')
-  if (existsSync(join(directory, 'monmap')))
-    return E.left(
-      hasSimulation(directory)
-        ? `${directory} has a simulation already; start it without --simulate and --like, or name another directory`
-        : `${directory} has a cluster already; a simulation needs a new one, so name another directory`,
-    )
+  const origin = originOf(options)
+  if (E.isLeft(origin)) return origin
+  if (existsSync(join(directory, 'monmap'))) return E.as(checkExisting(directory, origin.right), kind)
   return E.map((layout: Layout) => ({
     ...kind,
     release: releaseName(layout.map.requireOsdRelease),
     settings: [...SETTINGS, ...layout.settings, ...(kind.settings ?? [])],
-    files: simulationFiles(layout),
+    files: simulationFiles(layout, origin.right),
   }))(layoutOf(options, kind.release))
 }

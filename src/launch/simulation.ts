@@ -23,9 +23,12 @@ const BYTES_PER_SECOND = 100 << 20
 export const hasSimulation = (directory: string): boolean => existsSync(join(directory, PLAN_FILE))
 
 /** The files of a simulation, by name, for the directory of a new cluster. */
-export const simulationFiles = ({ map, osds, pools }: Layout): ReadonlyMap<string, Buffer> => {
+export const simulationFiles = (
+  { map, osds, pools }: Layout,
+  origin: string,
+): ReadonlyMap<string, Buffer> => {
   const secret = randomBytes(SECRET_BYTES).toString('hex')
-  const plan: Plan = { version: PLAN_VERSION, secret, bytesPerSecond: BYTES_PER_SECOND, osds, pools }
+  const plan: Plan = { version: PLAN_VERSION, origin, secret, bytesPerSecond: BYTES_PER_SECOND, osds, pools }
   const named = map.osds.map((osd, id) => (osdExists(map, id) ? { ...osd, uuid: randomUUID() } : osd))
   return new Map([
     [FIRST_MAP_FILE, osdMapBytes({ ...map, osds: named })],

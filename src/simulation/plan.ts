@@ -26,16 +26,22 @@ const PlannedOsd = t.readonly(
 export type PlannedOsd = t.TypeOf<typeof PlannedOsd>
 
 const Plan = t.readonly(
-  t.type({
-    version: t.literal(PLAN_VERSION),
-    /** Hexadecimal; the keys of the OSDs are derived from it. */
-    secret: t.string,
-    /** The backfill rate of each OSD. */
-    bytesPerSecond: t.number,
-    osds: t.readonlyArray(PlannedOsd),
-    /** Pool id → the bytes and objects of each PG. */
-    pools: t.record(t.string, t.readonlyArray(t.readonly(t.tuple([t.number, t.number])))),
-  }),
+  t.intersection([
+    t.type({
+      version: t.literal(PLAN_VERSION),
+      /** Hexadecimal; the keys of the OSDs are derived from it. */
+      secret: t.string,
+      /** The backfill rate of each OSD. */
+      bytesPerSecond: t.number,
+      osds: t.readonlyArray(PlannedOsd),
+      /** Pool id → the bytes and objects of each PG. */
+      pools: t.record(t.string, t.readonlyArray(t.readonly(t.tuple([t.number, t.number])))),
+    }),
+    t.partial({
+      /** What the simulation was created from: `simulate N`, or `like` and a hash of the dumps. */
+      origin: t.string,
+    }),
+  ]),
 )
 export type Plan = t.TypeOf<typeof Plan>
 

@@ -73,6 +73,17 @@ describe('a new simulation', () => {
     assert.match(refusalOf({ simulate: 10 }), /has a cluster already/)
   })
 
+  for (const options of [{ simulate: 10 }, { like: DUMPS }])
+    it(`continues with the same value of ${Object.keys(options).join()}, and with no other`, () => {
+      const first = kindOf(options)
+      assert.ok(E.isRight(first))
+      for (const [name, bytes] of first.right.files ?? []) writeFileSync(join(directory, name), bytes)
+      writeFileSync(join(directory, 'monmap'), '')
+      assert.deepEqual(kindOf(options), E.right({ release: undefined, keyType: CRYPTO_TYPE.aes }))
+      for (const other of [{ simulate: 11 }, { like: directory }])
+        assert.match(refusalOf(other), /has a different simulation/)
+    })
+
   it('reads version 1 of its file, and no later one', () => {
     const osds = [{ id: 0, bytes: 100, otherBytes: -1, isStopped: true }]
     const plan = { version: 1, secret: '00', bytesPerSecond: 5, osds, pools: { 1: [[10, 1]] } }

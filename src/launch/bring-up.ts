@@ -4,7 +4,15 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { awakeMs } from '../node/os/clock.ts'
 import { askQuorum } from '../client/ceph-command.ts'
 import { startDaemon, type CephPrograms } from './ceph-programs.ts'
-import { describeStep, isDone, simulationSteps, stateOf, stepsOf } from './cluster-state.ts'
+import {
+  type ClusterState,
+  describeStep,
+  isDone,
+  simulationSteps,
+  stateOf,
+  type Step,
+  stepsOf,
+} from './cluster-state.ts'
 import { startGateway } from './gateway.ts'
 import { type ClusterFiles, disabledModules } from './local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
@@ -20,7 +28,6 @@ import { createPools } from './pools.ts'
 import type { ProcessGroup } from './process-group.ts'
 import type { Screen } from './screen.ts'
 import { askSimulation, hasSimulation, startSimulation } from './simulation.ts'
-import type { SimulationStatus } from '../simulation/contract.ts'
 
 /** The planned daemons of a cluster. */
 export interface DaemonPlan {
@@ -109,18 +116,42 @@ const createFileSystem = async (
   return created.find(E.isLeft) ?? askQuorum(directory, ['fs', 'new', FILE_SYSTEM, ...pools])
 }
 
-const simulationStatus = async ({ directory }: ClusterFiles): Promise<SimulationStatus | undefined> => {
-  const status = await askSimulation(directory, { prefix: 'status' })
-  return E.isRight(status) ? status.right : undefined
+/** When a cluster counts as ready. */
+interface Goal {
+  readonly stepsOf: (state: ClusterState) => Promise<readonly Step[]>
+  /** Whether the health warnings have to clear too. */
+  readonly needsHealth: boolean
+  /** Why the goal cannot be reached any more; undefined while it can. */
+  readonly failure: () => string | undefined
+  readonly pollMs: number
 }
 
-const awaitHealth = async (
-  { cluster, group, screen, startedMs }: BringUp,
-  daemons: readonly LocalDaemon[],
-): Promise<E.Either<string, void>> => {
+const goalOf = ({ cluster: { directory }, group }: BringUp, daemons: readonly LocalDaemon[]): Goal => {
   const countOf = (wanted: DaemonKind): number => daemons.filter(({ kind }) => kind === wanted).length
   const counts = { mgr: countOf('mgr'), osd: countOf('osd'), mds: countOf('mds') }
-  const isSimulated = hasSimulation(cluster.directory)
+  if (!hasSimulation(directory))
+    return {
+      stepsOf: (state) => Promise.resolve(stepsOf(state, counts)),
+      // A cluster without a manager has a permanent warning.
+      needsHealth: counts.mgr > 0,
+      failure: () => undefined,
+      pollMs: POLL_MS,
+    }
+  return {
+    stepsOf: async (state) => {
+      const status = await askSimulation(directory, { prefix: 'status' })
+      return simulationSteps(state, counts.mgr, E.isRight(status) ? status.right : undefined)
+    },
+    // A simulation may have any warning.
+    needsHealth: false,
+    failure: () => (group.running('osd').length === 0 ? 'the simulated OSDs have ended' : undefined),
+    pollMs: SIMULATION_POLL_MS,
+  }
+}
+
+const awaitHealth = async (up: BringUp, daemons: readonly LocalDaemon[]): Promise<E.Either<string, void>> => {
+  const { cluster, group, screen, startedMs } = up
+  const goal = goalOf(up, daemons)
   const announced = new Set<string>()
   const seconds = (): string => secondsSince(startedMs)
   let deadlineMs = awakeMs() + WAIT_MS
@@ -130,9 +161,7 @@ const awaitHealth = async (
   while (!group.isStopping() && awakeMs() < deadlineMs) {
     const state = await stateOf(cluster.directory, daemons)
     if (state !== undefined) {
-      const steps = isSimulated
-        ? simulationSteps(state, counts.mgr, await simulationStatus(cluster))
-        : stepsOf(state, counts)
+      const steps = await goal.stepsOf(state)
       for (const step of steps)
         if (isDone(step) && !announced.has(step.what)) {
           announced.add(step.what)
@@ -147,15 +176,15 @@ const awaitHealth = async (
         screen.print(`${state.health} after ${seconds()}`)
         return E.right(undefined)
       }
-      // Do not wait for health: a cluster without a manager has a permanent warning, and a simulation may have any warning.
-      if (rest.length === 0 && (counts.mgr === 0 || isSimulated)) return E.right(undefined)
+      if (rest.length === 0 && !goal.needsHealth) return E.right(undefined)
       missing = rest.length === 0 ? state.health : rest.map(describeStep).join(', ')
       completeSince = rest.length === 0 ? (completeSince ?? awakeMs()) : undefined
       if (awakeMs() - (completeSince ?? awakeMs()) > WARNING_WAIT_MS) break
     }
     screen.setStatus(`${seconds()}: ${missing}`)
-    if (isSimulated && group.running('osd').length === 0) return E.left('the simulated OSDs have ended')
-    await sleep(isSimulated ? SIMULATION_POLL_MS : POLL_MS)
+    const failure = goal.failure()
+    if (failure !== undefined) return E.left(failure)
+    await sleep(goal.pollMs)
   }
   if (group.isStopping()) return E.right(undefined)
   const message = `after ${seconds()}: ${missing}`

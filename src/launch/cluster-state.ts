@@ -22,7 +22,7 @@ export interface ClusterState {
 }
 
 /** A condition to wait for. */
-interface Step {
+export interface Step {
   /** Such as `OSDs up and in`. */
   readonly what: string
   readonly count: number

@@ -14,7 +14,6 @@ const PORT = firstPort(import.meta.filename)
 const SIZE = {
   osds: 60,
   clients: 20,
-  managerPort: PORT + 19,
   beaconSeconds: 300,
   heartbeatSeconds: 6,
   hasPgs: true,

@@ -17,7 +17,6 @@ import { haveCeph } from './real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
 const BIND_OFFSET = 50
-const MANAGER_OFFSET = 19
 
 /** Written by the scripts of the same names in tools/capture. */
 const recorded = (name: string): unknown =>
@@ -37,7 +36,7 @@ describe('a light daemon', () => {
     const maps = new SharedMaps()
     const monitors = [parseAddrvec(`v2:${cluster.addressOf('a')}`) ?? []]
     const settings = { maps, monitors, beaconSeconds: BEACON_SECONDS, heartbeatSeconds: HEARTBEAT_SECONDS }
-    manager = new LightManager({ monitors, port: PORT + MANAGER_OFFSET, osds: 2, isPlain: true })
+    manager = new LightManager({ monitors, osds: 2, isPlain: true })
     osds = [0, 1].map(
       (id) =>
         new SimulatedOsd(

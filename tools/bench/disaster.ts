@@ -9,7 +9,8 @@
  * clients as OSDs unless --clients is given. A row that is not over after --limit seconds, 1200 by default, is aborted and shows its
  * progress. The next rows are then left out, because they would begin with a broken cluster.
  *
- * With --pools, that many pools of 8,192 placement groups are created after the first start.
+ * The cluster has pools and upmaps from the start (tools/light/light-pools.ts). The last row is the first start of a second cluster,
+ * without pools. With --pools, the only cluster starts without pools, and that many pools of 8,192 PGs are created after its first start.
  *
  * With --runs, the two kinds of monitors alternate for that many runs, each with a new cluster; see runs.ts.
  */
@@ -18,6 +19,7 @@ import { Fleet } from '../light/fleet.ts'
 import { startLightCluster } from '../light/light-cluster.ts'
 import type { Implementation } from '../harness/real/quorum-cluster.ts'
 import {
+  type Disaster,
   DISASTERS,
   endure,
   FIRST_START,
@@ -34,7 +36,6 @@ const USUAL_OSDS = 1000
 const FIRST_PORT = 22_600
 const PORTS = 20
 const METRICS_OFFSET = 10
-const MANAGER_OFFSET = 19
 /** In place of Ceph's 300 s, so that silent OSDs are marked down sooner: after three intervals. */
 const BEACON_S_MIN = 10
 const BEACONS_PER_S_MAX = 250
@@ -44,7 +45,7 @@ const { values: options } = parseArgs({
     only: { type: 'string' },
     osds: { type: 'string', default: String(USUAL_OSDS) },
     clients: { type: 'string' },
-    pools: { type: 'string', default: '0' },
+    pools: { type: 'string' },
     rows: { type: 'string', default: '' },
     runs: { type: 'string', default: '1' },
     limit: { type: 'string', default: '1200' },
@@ -53,7 +54,7 @@ const { values: options } = parseArgs({
 const osds = Number(options.osds)
 const clients = Number(options.clients ?? Math.floor(osds / 2))
 const beaconSeconds = Math.max(BEACON_S_MIN, Math.ceil(osds / BEACONS_PER_S_MAX))
-const pools = Number(options.pools)
+const pools = Number(options.pools ?? 0)
 const runCount = Number(options.runs)
 if (!Number.isInteger(runCount) || runCount < 1)
   throw new Error(`--runs ${options.runs}: give a whole number from 1`)
@@ -74,21 +75,32 @@ const settingsFor = (port: number): readonly string[] => [
   ]),
 ]
 
-const rows = [
-  FIRST_START,
-  ...(pools === 0 ? [] : [poolCreation(pools)]),
-  ...DISASTERS.filter(({ title }) => new RegExp(options.rows).test(title)),
-]
+/** The rows that are measured in one cluster, in this order. */
+interface Series {
+  readonly hasPools: boolean
+  readonly rows: readonly Disaster[]
+}
 
-const measure = async (implementation: Implementation): Promise<readonly Outcome[]> => {
+const isChosen = ({ title }: Disaster): boolean => new RegExp(options.rows).test(title)
+const BARE_START: Disaster = { ...FIRST_START, title: 'first start without pools' }
+const hasPools = options.pools === undefined
+const allSeries: readonly Series[] = [
+  {
+    hasPools,
+    rows: [FIRST_START, ...(pools === 0 ? [] : [poolCreation(pools)]), ...DISASTERS.filter(isChosen)],
+  },
+  ...(hasPools && isChosen(BARE_START) ? [{ hasPools: false, rows: [BARE_START] }] : []),
+]
+const rows = allSeries.flatMap((series) => series.rows)
+
+const measure = async (implementation: Implementation, series: Series): Promise<readonly Outcome[]> => {
   const port = FIRST_PORT + PORTS * IMPLEMENTATIONS.indexOf(implementation)
   process.stderr.write(`${implementation}: making a cluster of ${osds} OSDs\n`)
   const monitors = [implementation, implementation, implementation]
-  const cluster = await startLightCluster(port, monitors, osds, settingsFor(port))
+  const cluster = await startLightCluster(port, monitors, osds, settingsFor(port), series.hasPools)
   const size = {
     osds,
     clients,
-    managerPort: port + MANAGER_OFFSET,
     beaconSeconds,
     heartbeatSeconds: 6,
     hasPgs: true,
@@ -99,7 +111,7 @@ const measure = async (implementation: Implementation): Promise<readonly Outcome
   const scene = { cluster, fleet, implementation, metricsPort, limitMs, tell }
   try {
     const outcomes: Outcome[] = []
-    for (const disaster of rows) {
+    for (const disaster of series.rows) {
       const outcome = outcomes.every(({ isWhole }) => isWhole) ? await endure(disaster, scene) : NOT_REACHED
       tell(
         `${implementation}: ${disaster.title}: ${outcome.recovery.text}; elections ${outcome.elections.text}`,
@@ -115,7 +127,12 @@ const measure = async (implementation: Implementation): Promise<readonly Outcome
 
 const chosen = IMPLEMENTATIONS.filter((name) => options.only === undefined || options.only === name)
 const runs = new Map(chosen.map((name) => [name, new Array<readonly Outcome[]>()]))
-for (let run = 0; run < runCount; run++) for (const [name, all] of runs) all.push(await measure(name))
+for (let run = 0; run < runCount; run++)
+  for (const [name, all] of runs) {
+    const outcomes: Outcome[] = []
+    for (const series of allSeries) outcomes.push(...(await measure(name, series)))
+    all.push(outcomes)
+  }
 const measured = new Map(
   [...runs].map(([name, all]) => [
     name,
@@ -131,6 +148,7 @@ const figures: readonly (readonly [heading: string, target: string, cell: (outco
   ['elections, those after the quorum was whole', '0 after', ({ elections }) => elections],
   ['memory of the busiest monitor', '', ({ memory }) => memory],
   ['processor time of all monitors', '', ({ processor }) => processor],
+  ['bytes sent by all monitors', '', ({ sent }) => sent],
 ]
 const tables: Table[] = []
 for (const [heading, target, cell] of figures) {
@@ -139,7 +157,7 @@ for (const [heading, target, cell] of figures) {
   tables.push(printComparison(`${size}: ${heading}`, titles, cells))
   process.stdout.write('\n')
 }
-const name = `disaster${osds === USUAL_OSDS ? '' : `-${osds}`}${pools === 0 ? '' : '-pools'}`
+const name = `disaster${osds === USUAL_OSDS ? '' : `-${osds}`}${hasPools ? '-in-use' : pools === 0 ? '' : '-pools'}`
 if (options.rows === '' && options.only === (osds === USUAL_OSDS ? undefined : 'ours'))
   leaveFigures(name, tables)
 process.exit()

@@ -1,13 +1,14 @@
 /** Disasters of a large cluster, and the measurement of its recovery from one. */
 import { execFile } from 'node:child_process'
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { LONG_MS } from '../../src/watch/long-steps.ts'
 import { monStatus } from '../harness/real/mon-status.ts'
 import type { Implementation, QuorumCluster } from '../harness/real/quorum-cluster.ts'
 import type { Fleet } from '../light/fleet.ts'
-import { cpuMsOf, pidOf, type Cell } from './report.ts'
+import { pidOf, type Cell } from './report.ts'
+import { growth, peakMiB, processorMs, resetPeakMemory, sentBytes, tcpShortages } from './usage.ts'
 
 export interface Scene {
   readonly cluster: QuorumCluster
@@ -20,7 +21,7 @@ export interface Scene {
   readonly tell: (line: string) => void
 }
 
-interface Disaster {
+export interface Disaster {
   readonly title: string
   /** Whether the monitors are started again, which needs an election. */
   readonly restartsMonitors: boolean
@@ -39,6 +40,7 @@ export interface Outcome {
   readonly elections: Cell
   readonly memory: Cell
   readonly processor: Cell
+  readonly sent: Cell
 }
 
 const NO_CELL: Cell = { text: 'not reached', figure: NaN }
@@ -50,6 +52,7 @@ export const NOT_REACHED: Outcome = {
   elections: NO_CELL,
   memory: NO_CELL,
   processor: NO_CELL,
+  sent: NO_CELL,
 }
 
 const ALL = { every: 1, clientsToo: true } as const
@@ -291,35 +294,6 @@ const tellElections = ({ cluster, tell }: Scene): void => {
   }
 }
 
-/** How often the kernel has been short of memory for TCP. It then drops segments, also between monitors. Source: tcp(7) tcp_mem. */
-const tcpShortages = (): number => {
-  const [names = [], values = []] = readFileSync('/proc/net/netstat', 'utf8')
-    .split('\n')
-    .map((line) => line.split(' '))
-  return Number(values[names.indexOf('TCPMemoryPressures')])
-}
-
-const RESET_PEAK = '5'
-const resetPeakMemory = ({ cluster }: Scene): void => {
-  for (const name of cluster.names) writeFileSync(`/proc/${pidOf(cluster, name)}/clear_refs`, RESET_PEAK)
-}
-
-const peakMiB = ({ cluster }: Scene): number =>
-  Math.max(
-    ...cluster.names.map((name) => {
-      const status = readFileSync(`/proc/${pidOf(cluster, name)}/status`, 'utf8')
-      return Number(/^VmHWM:\s+(\d+) kB$/m.exec(status)?.[1]) / 1024
-    }),
-  )
-
-/** Processor time so far of each monitor's process, ms. */
-const processorMs = ({ cluster }: Scene): ReadonlyMap<string, number> =>
-  new Map(cluster.names.map((name) => [pidOf(cluster, name), cpuMsOf(cluster, name)]))
-
-/** Processor time of all monitors since `before`, seconds. A process that has been started since has none there. */
-const processorSince = (scene: Scene, before: ReadonlyMap<string, number>): number =>
-  [...processorMs(scene)].reduce((sum, [pid, ms]) => sum + ms - (before.get(pid) ?? 0), 0) / 1000
-
 const showProgress = ({ implementation, fleet, tell }: Scene, title: string): (() => void) => {
   const began = performance.now()
   const timer = setInterval(() => {
@@ -366,8 +340,9 @@ export const endure = async (disaster: Disaster, scene: Scene): Promise<Outcome>
   const stopProgress = showProgress(scene, disaster.title)
   const before = await watchElections(scene, true, () => true)
   await scrape(scene)
-  resetPeakMemory(scene)
-  const processorBefore = processorMs(scene)
+  resetPeakMemory(scene.cluster)
+  const sentBefore = await sentBytes(scene.cluster)
+  const processorBefore = processorMs(scene.cluster)
   const shortagesBefore = tcpShortages()
   const { boots } = scene.fleet.counts
   const unnoticed = await disaster.strike(scene)
@@ -385,8 +360,9 @@ export const endure = async (disaster: Disaster, scene: Scene): Promise<Outcome>
   const all = Math.ceil((epoch - before.epoch) / 2)
   const late = Math.ceil((epoch - (disaster.restartsMonitors ? wholeEpoch : before.epoch)) / 2)
   if (late > 0) tellElections(scene)
-  const mib = peakMiB(scene)
-  const processor = processorSince(scene, processorBefore)
+  const mib = peakMiB(scene.cluster)
+  const processor = growth(processorBefore, processorMs(scene.cluster)) / 1000
+  const sentMB = growth(sentBefore, await sentBytes(scene.cluster)) / 1e6
   return {
     isWhole,
     recovery: typeof unnoticed === 'string' ? { text: unnoticed, figure: NaN } : recovery,
@@ -395,5 +371,6 @@ export const endure = async (disaster: Disaster, scene: Scene): Promise<Outcome>
     elections: { text: `${all}, ${late} after`, figure: late },
     memory: { text: `${mib.toFixed(0)} MiB`, figure: mib },
     processor: { text: `${processor.toFixed(1)} s`, figure: processor },
+    sent: { text: `${sentMB.toFixed(1)} MB`, figure: sentMB },
   }
 }

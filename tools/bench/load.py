@@ -2,8 +2,9 @@
 """Loads a quorum through librados. usage: load.py CONF KIND SECONDS CLIENTS [SOCKET]; prints one line of JSON.
 
 KIND is write (config-key set), pool (osd pool create), read (mon stat), flag (osd set and unset: an osdmap epoch each),
-find (osd find) or a command's prefix. Each client is a connection of its own with one request under way at a time, to the
-monitor with the admin socket SOCKET, or to any. In place of SECONDS, `200x` is a number of requests for each client.
+find (osd find), out:3 or in:3 (the eight OSDs of host 3), or a command's prefix. Each client is a connection of its own with
+one request under way at a time, to the monitor with the admin socket SOCKET, or to any.
+In place of SECONDS, `200x` is a number of requests for each client.
 """
 import json
 import os
@@ -25,6 +26,9 @@ def command(client: int, i: int) -> dict:
         return {'prefix': 'osd pool create', 'pool': f'bench-{client}-{i}', 'pg_num': 1, 'pgp_num': 1}
     if kind == 'flag':
         return {'prefix': 'osd unset' if i % 2 else 'osd set', 'key': 'noout'}
+    if kind.startswith(('out:', 'in:')):
+        verb, host = kind.split(':')
+        return {'prefix': f'osd {verb}', 'ids': [str(8 * int(host) + osd) for osd in range(8)]}
     if kind == 'find':
         return {'prefix': 'osd find', 'id': i % 100, 'format': 'json'}
     return {'prefix': 'mon stat' if kind == 'read' else kind, 'format': 'json'}

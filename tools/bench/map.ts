@@ -4,36 +4,43 @@
  *
  *   npx tsx tools/bench/map.ts [--only ours|real] [--osds 100,1000,10000] [--rows REGEXP] [--seconds N]
  *
- * The OSDs are up and in according to the map, eight per host, with realistic addresses, but none of them runs.
+ * The OSDs are up and in according to the map, eight per host, with realistic addresses, but none of them runs. The map has pools and
+ * upmaps (tools/light/light-pools.ts), except in the last row, and a light manager runs.
  */
-import { execFileSync } from 'node:child_process'
-import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import * as E from 'fp-ts/lib/Either.js'
-import { entityAddr } from '../../src/codec/type/entity-addr.ts'
-import { packAddrs, type PackedAddrs } from '../../src/codec/type/packed-addrs.ts'
-import { FEATURES_16 } from '../../src/codec/type/feature.ts'
-import { osdMapBytes, osdMapOf } from '../../src/map/osd-map/codec.ts'
-import { OSD_STATE, OSD_WEIGHT_IN } from '../../src/map/osd-map/constant.ts'
-import type { Osd } from '../../src/map/osd-map/osd-map.ts'
+import { expectDefined } from '../../src/base/assert.ts'
+import { osdMapBytes } from '../../src/map/osd-map/codec.ts'
+import { medianBy } from '../harness/median.ts'
+import { until } from '../harness/real/daemons.ts'
+import { leaderOfAll } from '../harness/real/mon-status.ts'
 import {
   makeQuorum,
   type Implementation,
   type QuorumCluster,
   waitForQuorum,
 } from '../harness/real/quorum-cluster.ts'
+import { largeMap, OSDS_PER_HOST } from '../harness/simulated/large-cluster.ts'
+import { Fleet } from '../light/fleet.ts'
+import { lightKeyring } from '../light/light-cluster.ts'
+import { POOL_SETTINGS, withPools } from '../light/light-pools.ts'
 import { leaveFigures, type Table } from './figures.ts'
 import { load } from './load.ts'
 import { type Cell, cpuMsOf, IMPLEMENTATIONS, memoryRow, printComparison, type Row } from './report.ts'
 import { spreadMs } from './subscribers.ts'
+import { growth, processorMs, sentBytes } from './usage.ts'
 
 const FIRST_PORT = 22_400
-const OSD_PORT = 6800
 /** Light clients, each with a connection of its own. */
 const SUBSCRIBERS = 2000
-const SETTINGS = ['mon osd report timeout = 100000', 'mon max pg per osd = 100000']
+const SETTINGS = ['mon osd report timeout = 100000', 'mon max pg per osd = 100000', ...POOL_SETTINGS]
+/** Each of these hosts is marked out once. */
+const HOSTS_OUT = 3
+/** A leader counts as idle when it uses less processor time than `cpuMs` in `ms`. */
+const IDLE = { ms: 500, cpuMs: 10 }
 
 const OSDS_DEFAULT = '100,1000,10000'
 const { values: options } = parseArgs({
@@ -46,37 +53,11 @@ const { values: options } = parseArgs({
 })
 const seconds = Number(options.seconds)
 
-const packedAddrsOf = (osd: number, offset: number): PackedAddrs =>
-  packAddrs(
-    (['msgr2', 'legacy'] as const).map((type, i) =>
-      entityAddr(
-        type,
-        `10.${osd >> 11}.${(osd >> 3) & 255}.1`,
-        OSD_PORT + (osd & 7) * 8 + offset + i,
-        osd + 1000,
-      ),
-    ),
-  )
-
 /** Writes the first osdmap of a cluster with `count` OSDs. */
-const writeMap = (count: number): string => {
+const writeMap = (count: number, hasPools: boolean): string => {
   const path = join(tmpdir(), `osdmap-${process.pid}-${count}`)
-  const args = ['--createsimple', String(count), '--clobber', path]
-  execFileSync('osdmaptool', args, { stdio: 'ignore' })
-  const map = osdMapOf(readFileSync(path))
-  if (E.isLeft(map)) throw new Error('osdmaptool wrote a map that cannot be decoded')
-  const osds = map.right.osds.map((osd, id): Osd => ({
-    ...osd,
-    state: OSD_STATE.EXISTS | OSD_STATE.UP,
-    weight: OSD_WEIGHT_IN,
-    info: { ...osd.info, upFrom: 1 },
-    xinfo: { ...osd.xinfo, features: FEATURES_16 },
-    clientAddrs: packedAddrsOf(id, 0),
-    clusterAddrs: packedAddrsOf(id, 2),
-    hbBackAddrs: packedAddrsOf(id, 4),
-    hbFrontAddrs: packedAddrsOf(id, 6),
-  }))
-  writeFileSync(path, osdMapBytes({ ...map.right, osds }))
+  const map = largeMap(count, 0)
+  writeFileSync(path, osdMapBytes(hasPools ? withPools(map) : map))
   return path
 }
 
@@ -89,17 +70,47 @@ const commandRow = (title: string, kind = title, target = '<= 1 x'): Row => ({
   measure: (cluster) => milliseconds(load(cluster, kind, 1, seconds).p50Ms),
 })
 
-const cpuMsOfAll = (cluster: QuorumCluster): number =>
-  cluster.names.reduce((sum, name) => sum + cpuMsOf(cluster, name), 0)
+const EPOCH_ROW: Row = {
+  title: 'an epoch (osd set, unset): CPU of all three',
+  target: '<= 0.5 x with 10,000 OSDs',
+  measure: (cluster) => {
+    const before = processorMs(cluster)
+    const { count } = load(cluster, 'flag', 1, seconds)
+    return milliseconds(growth(before, processorMs(cluster)) / count)
+  },
+}
+
+/** The monitor's processor time so far, once it is idle: ceph-mon goes on mapping PGs after its reply. */
+const cpuMsWhenIdle = async (cluster: QuorumCluster, name: string): Promise<number> => {
+  for (;;) {
+    const before = cpuMsOf(cluster, name)
+    await sleep(IDLE.ms)
+    if (cpuMsOf(cluster, name) - before < IDLE.cpuMs) return before
+  }
+}
+
+const hostOut = async (cluster: QuorumCluster): Promise<Cell> => {
+  const leader = expectDefined(await leaderOfAll(cluster.adminSocket, cluster.names), 'a leader')
+  const times: number[] = []
+  for (let host = 0; host < HOSTS_OUT; host++) {
+    const before = await cpuMsWhenIdle(cluster, leader)
+    load(cluster, `out:${host}`, 1, '1x')
+    times.push((await cpuMsWhenIdle(cluster, leader)) - before)
+    load(cluster, `in:${host}`, 1, '1x')
+  }
+  const { text, figure } = milliseconds(medianBy(times, (ms) => ms))
+  return { text: `${text}, at most ${Math.max(...times).toFixed(0)}`, figure }
+}
 
 const ALL_ROWS: readonly Row[] = [
+  EPOCH_ROW,
   {
-    title: 'an epoch (osd set, unset): CPU of all three',
-    target: '<= 0.5 x with 10,000 OSDs',
-    measure: (cluster) => {
-      const before = cpuMsOfAll(cluster)
+    title: 'an epoch: bytes sent by all three',
+    measure: async (cluster) => {
+      const before = await sentBytes(cluster)
       const { count } = load(cluster, 'flag', 1, seconds)
-      return milliseconds((cpuMsOfAll(cluster) - before) / count)
+      const kB = growth(before, await sentBytes(cluster)) / count / 1000
+      return { text: `${kB.toFixed(1)} kB`, figure: kB }
     },
   },
   commandRow('an epoch: time until the answer', 'flag'),
@@ -107,6 +118,11 @@ const ALL_ROWS: readonly Row[] = [
     title: `an epoch reaches the last of ${SUBSCRIBERS} subscribers`,
     target: '<= 1000 ms',
     measure: async (cluster) => milliseconds(await spreadMs(cluster, SUBSCRIBERS)),
+  },
+  {
+    title: `osd out of a host of ${OSDS_PER_HOST}: CPU of the leader`,
+    target: '<= 0.15 x with 4,000 OSDs',
+    measure: hostOut,
   },
   commandRow('osd dump'),
   commandRow('osd tree'),
@@ -116,23 +132,42 @@ const ALL_ROWS: readonly Row[] = [
   commandRow('growth by an OSD (osd create)', 'osd create', '<= 0.2 x'),
 ]
 
-const ROWS = ALL_ROWS.filter(({ title }) => new RegExp(options.rows).test(title))
+const isChosen = ({ title }: Row): boolean => new RegExp(options.rows).test(title)
+const ROWS = ALL_ROWS.filter(isChosen)
+const BARE_ROWS = [{ ...EPOCH_ROW, title: 'an epoch without pools: CPU of all three' }].filter(isChosen)
 
-const measure = async (implementation: Implementation, count: number): Promise<readonly Cell[]> => {
-  const map = writeMap(count)
+const measure = async (
+  implementation: Implementation,
+  count: number,
+  hasPools: boolean,
+): Promise<readonly Cell[]> => {
+  const rows = hasPools ? ROWS : BARE_ROWS
+  if (rows.length === 0) return []
+  const map = writeMap(count, hasPools)
   const port = FIRST_PORT + 10 * IMPLEMENTATIONS.indexOf(implementation)
   const quorum = [implementation, implementation, implementation]
   const cluster = makeQuorum(port, quorum, SETTINGS, ['--osdmap', map])
+  let fleet: Fleet | undefined
   try {
     for (const name of cluster.names) cluster.start(name)
     await waitForQuorum(cluster)
+    cluster.ok(['auth', 'import', '-i', '-'], lightKeyring(0))
+    const size = { osds: count, clients: 0, beaconSeconds: 0, heartbeatSeconds: 0, hasPgs: false }
+    fleet = await Fleet.launch(cluster, { ...size, withoutOsds: true })
+    fleet.order({ _tag: 'Start', every: 1, clientsToo: false })
+    await until(
+      'the manager is available',
+      () => fleet?.counts.managers === 1,
+      () => cluster.ok(['status']),
+    )
     const cells: Cell[] = []
-    for (const row of ROWS) {
+    for (const row of rows) {
       process.stderr.write(`${implementation}, ${count} OSDs: ${row.title}\n`)
       cells.push(await row.measure(cluster))
     }
     return cells
   } finally {
+    fleet?.stop()
     cluster.stop()
     rmSync(map)
   }
@@ -142,8 +177,9 @@ const chosen = IMPLEMENTATIONS.filter((name) => options.only === undefined || op
 const tables: Table[] = []
 for (const count of options.osds.split(',').map(Number)) {
   const measured = new Map<Implementation, readonly Cell[]>()
-  for (const name of chosen) measured.set(name, await measure(name, count))
-  tables.push(printComparison(`${count} OSDs`, ROWS, measured))
+  for (const name of chosen)
+    measured.set(name, [...(await measure(name, count, true)), ...(await measure(name, count, false))])
+  tables.push(printComparison(`${count} OSDs`, [...ROWS, ...BARE_ROWS], measured))
 }
 
 if (options.only === undefined && options.osds === OSDS_DEFAULT && options.rows === '')

@@ -34,4 +34,5 @@ export const ofRuns = (runs: readonly Outcome[]): Outcome =>
     ),
     memory: medianCell(runs.map(({ memory }) => memory)),
     processor: medianCell(runs.map(({ processor }) => processor)),
+    sent: medianCell(runs.map(({ sent }) => sent)),
   }

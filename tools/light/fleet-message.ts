@@ -8,8 +8,7 @@ export interface FleetPlan {
   readonly endOsd: number
   readonly osds: number
   readonly clients: number
-  /** The port that its manager names, on which nobody listens; 0 for no manager. */
-  readonly managerPort: number
+  readonly hasManager: boolean
   readonly beaconSeconds: number
   readonly heartbeatSeconds: number
   readonly hasPgs: boolean

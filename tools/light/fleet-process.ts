@@ -27,8 +27,7 @@ const osds = Array.from({ length: endOsd - firstOsd }, (_, i) => {
 const key = lightKey(LIGHT_CLIENT)
 const clients = Array.from({ length: plan.clients }, () => new LightClient('light', key, monitors))
 
-const managers =
-  plan.managerPort === 0 ? [] : [new LightManager({ monitors, port: plan.managerPort, osds: plan.osds })]
+const managers = plan.hasManager ? [new LightManager({ monitors, osds: plan.osds })] : []
 
 /** The peers are on other hosts: the monitor wants reporters of two. */
 const losePeers = (peers: number, forMs: number): void => {

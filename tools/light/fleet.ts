@@ -44,7 +44,10 @@ interface Member {
   counts: FleetCounts
 }
 
-export type FleetSize = Omit<FleetPlan, 'monitors' | 'firstOsd' | 'endOsd'>
+export interface FleetSize extends Omit<FleetPlan, 'monitors' | 'firstOsd' | 'endOsd' | 'hasManager'> {
+  /** No OSD runs; the manager reports them all the same. */
+  readonly withoutOsds?: boolean
+}
 
 export class Fleet {
   readonly size: FleetSize
@@ -61,9 +64,10 @@ export class Fleet {
   private constructor(cluster: QuorumCluster, size: FleetSize) {
     this.size = size
     const monitors = cluster.names.map((name) => `v2:${cluster.addressOf(name)}`)
-    const nobody = { ...size, monitors, firstOsd: 0, endOsd: 0, clients: 0, managerPort: 0 }
-    const plans: FleetPlan[] = [{ ...nobody, managerPort: size.managerPort }]
-    for (let firstOsd = 0; firstOsd < size.osds; firstOsd += OSDS_PER_PROCESS) {
+    const nobody = { ...size, monitors, firstOsd: 0, endOsd: 0, clients: 0, hasManager: false }
+    const plans: FleetPlan[] = [{ ...nobody, hasManager: true }]
+    const running = size.withoutOsds === true ? 0 : size.osds
+    for (let firstOsd = 0; firstOsd < running; firstOsd += OSDS_PER_PROCESS) {
       const endOsd = Math.min(firstOsd + OSDS_PER_PROCESS, size.osds)
       plans.push({ ...nobody, firstOsd, endOsd })
     }

@@ -23,6 +23,7 @@ import {
   waitForQuorum,
 } from '../harness/real/quorum-cluster.ts'
 import { hostOf } from '../../src/simulation/osd/osd-boot.ts'
+import { POOL_SETTINGS, withPools } from './light-pools.ts'
 
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest()
 
@@ -47,7 +48,8 @@ const CAPS: ReadonlyMap<string, readonly string[]> = new Map([
   ['client', ['caps mon = "allow r"', 'caps osd = "allow *"']],
 ])
 
-const keyring = (osds: number): string =>
+/** The keys of `osds` OSDs, the client and the manager. */
+export const lightKeyring = (osds: number): string =>
   [...Array.from({ length: osds }, (_, id) => `osd.${id}`), LIGHT_CLIENT, LIGHT_MANAGER]
     .map((entity) => {
       const caps = CAPS.get(entity.split('.')[0] ?? '') ?? []
@@ -63,7 +65,7 @@ const run = (command: string, args: readonly string[]): void => {
  * The first osdmap: every OSD exists, is in, and is in the CRUSH map under its host and as `hdd`, but none has ever run. The
  * classes are set in the text of the CRUSH map, because a monitor takes minutes to set thousands.
  */
-const writeOsdMap = (directory: string, osds: number): string => {
+const writeOsdMap = (directory: string, osds: number, hasPools: boolean): string => {
   const [conf, map, crush, crushText] = ['conf', 'osdmap', 'crush', 'crush.txt'].map((name) =>
     join(directory, name),
   )
@@ -89,25 +91,32 @@ const writeOsdMap = (directory: string, osds: number): string => {
     uuid: osdUuid(id),
     xinfo: { ...osd.xinfo, features: FEATURES_16 },
   }))
-  writeFileSync(map, osdMapBytes({ ...made.right, epoch: 1, osds: known }))
+  const bare = { ...made.right, epoch: 1, osds: known }
+  writeFileSync(map, osdMapBytes(hasPools ? withPools(bare) : bare))
   return map
 }
 
-/** Starts the monitors; `settings` are lines of ceph.conf. */
+/** Starts the monitors; `settings` are lines of ceph.conf. For `hasPools`, see light-pools.ts. */
 export const startLightCluster = async (
   port: number,
   monitors: readonly Implementation[],
   osds: number,
   settings: readonly string[],
+  hasPools = false,
 ): Promise<QuorumCluster> => {
   const directory = mkdtempSync(join(tmpdir(), 'light-'))
-  const map = writeOsdMap(directory, osds)
-  const cluster = makeQuorum(port, monitors, settings, ['--osdmap', map])
+  const map = writeOsdMap(directory, osds, hasPools)
+  const cluster = makeQuorum(
+    port,
+    monitors,
+    [...(hasPools ? POOL_SETTINGS : []), ...settings],
+    ['--osdmap', map],
+  )
   rmSync(directory, { recursive: true })
   try {
     for (const name of cluster.names) cluster.start(name)
     await waitForQuorum(cluster)
-    cluster.ok(['auth', 'import', '-i', '-'], keyring(osds))
+    cluster.ok(['auth', 'import', '-i', '-'], lightKeyring(osds))
     return cluster
   } catch (error) {
     cluster.stop()

@@ -1,9 +1,13 @@
 /**
  * A manager without modules that only talks to the monitors. It sends beacons; when the mgrmap names it, it reads what a real one
- * reads, becomes available, and reports statistics. When it is replaced, it starts again.
+ * reads, becomes available, and reports statistics. It accepts the monitors' sessions, and discards
+ * their reports. When it is replaced, it starts again.
  *
  * Source: ceph src/mgr/MgrStandby.cc MgrStandby::tick, handle_mgr_map; src/mgr/Mgr.cc Mgr::init, ms_dispatch2.
  */
+import * as E from 'fp-ts/lib/Either.js'
+import { randomInt } from 'node:crypto'
+import { invariant } from '../../src/base/assert.ts'
 import { entityAddr, type EntityAddrvec } from '../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
 import { FEATURES_16 } from '../../src/codec/type/feature.ts'
@@ -11,12 +15,11 @@ import type { MgrMap } from '../../src/map/mgr-map/mgr-map.ts'
 import type { Message } from '../../src/message/message.ts'
 import { LIGHT_MANAGER, lightKey } from './light-cluster.ts'
 import { MANAGER_MODULES, MANAGER_SUBSCRIPTIONS, managerReport } from './manager-message.ts'
+import { managerServer } from './manager-server.ts'
 import { MonLink } from '../../src/simulation/osd/mon-link.ts'
 
 export interface LightManagerOptions {
   readonly monitors: readonly EntityAddrvec[]
-  /** It names this port on loopback as its own, but does not listen. */
-  readonly port: number
   readonly osds: number
   readonly isPlain?: boolean
 }
@@ -45,9 +48,16 @@ export class LightManager {
     const { monitors, isPlain = false } = this.options
     const entityName = { type: ENTITY_TYPE.mgr, id: NAME }
     const credentials = { entityName, key: lightKey(LIGHT_MANAGER), services: SERVICES }
+    const self = { num: -1n, addrs: [entityAddr('msgr2', '127.0.0.1', 0, randomInt(1, 2 ** 32))] }
+    const serve = managerServer()
     const link: MonLink = new MonLink(
-      { monitors, credentials, isPlain },
-      { opened: () => undefined, received: (message) => this.receive(link, message) },
+      { monitors, credentials, isPlain, self, listens: true },
+      {
+        opened: () => undefined,
+        received: (message) => this.receive(link, message),
+        bound: (addrs) => invariant(E.isRight(addrs), 'the manager cannot listen'),
+        otherEvent: (event) => serve(link, event),
+      },
     )
     link.subscriptions.want('mgrmap', 0n, false)
     link.subscriptions.want('osdmap', 0n, true)
@@ -103,7 +113,7 @@ export class LightManager {
     link.send({
       _tag: 'MMgrBeacon',
       version: 0n,
-      serverAddrs: available ? [entityAddr('msgr2', '127.0.0.1', this.options.port, Number(gid))] : [],
+      serverAddrs: available ? link.messenger.addrs : [],
       gid,
       available,
       name: NAME,

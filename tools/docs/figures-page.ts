@@ -46,7 +46,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
   {
     name: 'disaster',
     title: 'Disasters',
-    command: 'make bench-disaster',
+    command: 'make bench-disaster ARGS="--pools 0"',
     about:
       'Simulated OSDs, clients and a manager, which talk to monitors as real ones do, share the machine with the three monitors.',
     shown: /until all|memory|processor time of/,
@@ -54,7 +54,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
   {
     name: 'disaster-10000',
     title: 'Disasters of 10,000 OSDs',
-    command: 'make bench-disaster OSDS=10000 ARGS="--only ours"',
+    command: 'make bench-disaster OSDS=10000 ARGS="--only ours --pools 0"',
     about:
       'The two cores are the bottleneck here, for the monitors and the simulated daemons together. The cluster has no pools. ' +
       'Each OSD sends a beacon every 40 s. Times differ by up to a factor of two between runs. When every OSD is reported as ' +

@@ -28,7 +28,7 @@ export const managerServer = (): ((link: MonLink, event: NetEvent) => void) => {
   return (link, event) => {
     if (event._tag === 'AuthRequestReceived') {
       const opened = openAuthorizer(new Reader(event.payload), link.secretOf, randomBytes(ENTROPY_BYTES))
-      if (E.isLeft(opened)) return serveClient(link, event)
+      if (E.isLeft(opened)) return void serveClient(link, event)
       challenged.set(event.attempt, event)
       const { sessionKey } = opened.right.info
       const payload = seal(sessionKey, USAGE.authorizeChallenge, (w) => encodeServerChallenge(w, CHALLENGE))

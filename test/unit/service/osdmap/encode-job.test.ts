@@ -1,5 +1,6 @@
 /** The tests count how often CRUSH maps a PG: the most expensive part of an epoch in a large cluster. */
 import assert from 'node:assert/strict'
+import { Memo } from '../../../../src/base/memo.ts'
 import { runWithinBudget } from '../../../../src/base/work.ts'
 import { type PgKey, pgKey } from '../../../../src/codec/type/pg-key.ts'
 import { OSD_STATE, OSD_WEIGHT_IN } from '../../../../src/map/osd-map/constant.ts'
@@ -52,8 +53,16 @@ describe('an epoch of a cluster with many upmaps and temporary mappings', () => 
     assert.equal(harness.state.map.pgUpmapItems.size, GROUPS)
   })
 
-  it('is prepared in chunks when the weight of an OSD changes', () => {
+  it('recomputes only the placements with an OSD whose weight changes', () => {
     const harness = withExceptions()
+    const pending = pendingOf(harness, { newWeight: new Map([[3, OSD_WEIGHT_IN / 2]]) })
+    const runs = crushRuns(harness.state.map.crush, () => harness.propose(pending))
+    assert.ok(runs > 0 && runs < GROUPS / 8, `${runs} runs`)
+  })
+
+  it('is prepared in chunks when the weight of an OSD changes and no placement is cached', () => {
+    const harness = withExceptions()
+    Memo.clear()
     const pending = pendingOf(harness, { newWeight: new Map([[3, OSD_WEIGHT_IN / 2]]) })
     const work = encodePending(harness.context, pending)
     const runs: number[] = []

@@ -55,7 +55,7 @@ describe('the model checker', function () {
     const check = new PaxosCheck(true)
     await check.checkTrace('the run', perNode, NAMES, 0, 1)
     const { text } = check.outcome('')
-    ok(Number(/takes (\d+) of \1 steps/.exec(text)?.[1]) > 400 && !text.includes('not asked'), text)
+    ok(Number(/accepts (\d+) of \1 steps/.exec(text)?.[1]) > 400 && !text.includes('not checked'), text)
   })
 
   it('accepts a value that is proposed twice', async () => {

@@ -29,7 +29,7 @@ const runInWorker = (worker: ChildProcess, check: Check): Promise<CheckResult> =
     const onExit = (code: number | null, signal: string | null): void => {
       resolve({
         summary: 'could not run',
-        failure: `Its process ended with ${signal ?? `exit code ${code}`}.`,
+        failure: `Its process exited with ${signal ?? `exit code ${code}`}.`,
       })
     }
     worker.once('exit', onExit)

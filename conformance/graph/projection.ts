@@ -72,8 +72,8 @@ export const NON_EVENT_ACTIONS: ReadonlySet<string> = new Set([
 /**
  * Returns the arrows in the state graph of Paxos for `size` monitors, whose nodes have the texts of paxos/text.ts.
  *
- * An election counts as a `Restart` and the start of a term on each member. A step that leads to mode `electing` counts
- * as an event that changes nothing, and the `Restart` that it requests.
+ * An election counts as a `Restart` and the start of a term on each member. A step that leads to mode `electing` yields
+ * two arrows: a self-loop for its action, and a `Restart` arrow to `electing`.
  */
 export const paxosModeArrows = (graph: TextGraph, size: number): ReadonlySet<string> => {
   const arrows = new Set<string>()

@@ -5,7 +5,7 @@
  * won or lost election gives the quorum with which Paxos may start. Messages are in order on each connection; messages from an
  * epoch other than the receiver's are dropped before Paxos sees them. A "world" is the state of the model cluster.
  *
- * Which values trim is determined before the check, from the versions that were deleted when each value was committed (trims.ts).
+ * Before the check, trims.ts finds the proposed values that are trim transactions, from the versions that each value's commit deleted.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../src/base/assert.ts'
@@ -72,21 +72,21 @@ const ELECTED_MODES: readonly unknown[] = ['leader', 'peon']
 const applyElectionLine = (world: TracedPaxos, line: TraceLine, node: number): LineResult<TracedPaxos> => {
   if (line.action === 'Restart')
     return { _tag: 'Fits', worlds: worldsAfterRestart(world, node), fieldCount: 0 }
-  const { mode, epoch: of, leader, quorum } = line.after
+  const { mode, epoch, leader, quorum } = line.after
   const elected: ElectionResult | null = ELECTED_MODES.includes(mode)
-    ? { mode, epoch: of, leader, quorum }
+    ? { mode, epoch, leader, quorum }
     : null
   const nodes = withItem(world.nodes, node, { ...itemAt(world.nodes, node), elected })
   return { _tag: 'Fits', worlds: [{ ...world, nodes }], fieldCount: 0 }
 }
 
-interface Start {
+interface StepInput {
   readonly world: TracedPaxos
   readonly event: PaxosEvent
 }
 
 /** Takes the received message off its queue. Messages of other epochs before it were dropped before Paxos saw them. */
-const receiveStarts = (world: TracedPaxos, line: TraceLine, node: number): readonly Start[] => {
+const inputsForReceive = (world: TracedPaxos, line: TraceLine, node: number): readonly StepInput[] => {
   const from = Number(line.args['from'])
   const queue = world.net[from]?.[node] ?? []
   const own = itemAt(world.nodes, node).state.term.epoch
@@ -108,7 +108,7 @@ const isElected = ({ elected }: TracedMonitor, { action, args }: TraceLine): boo
   return isEqual(elected, { mode: action === 'LeaderInit' ? 'leader' : 'peon', epoch, leader, quorum })
 }
 
-const proposalStarts = (world: TracedPaxos, line: TraceLine, trims: Trims): readonly Start[] => {
+const inputsForProposal = (world: TracedPaxos, line: TraceLine, trims: Trims): readonly StepInput[] => {
   const name = String(line.args['value'])
   const old = world.values.get(world.names.modelOf.get(name) ?? '')
   const value = old ?? proposedValue(nextValueNumber(world), trims.get(name))
@@ -119,15 +119,15 @@ const proposalStarts = (world: TracedPaxos, line: TraceLine, trims: Trims): read
     : [{ world: { ...worldWithValue, names }, event: { _tag: 'Propose', value, now: NOW_MS } }]
 }
 
-const possibleStarts = (
+const possibleInputs = (
   world: TracedPaxos,
   line: TraceLine,
   node: number,
   trims: Trims,
-): readonly Start[] => {
+): readonly StepInput[] => {
   const { action, args } = line
-  if (action === 'Propose') return proposalStarts(world, line, trims)
-  if (action.startsWith('Handle')) return receiveStarts(world, line, node)
+  if (action === 'Propose') return inputsForProposal(world, line, trims)
+  if (action.startsWith('Handle')) return inputsForReceive(world, line, node)
   const own = itemAt(world.nodes, node)
   if (TERM_START_ACTIONS.has(action) && !isElected(own, line)) return []
   const event = localEvent(action, args, own.state, node, world.nodes.length)
@@ -153,7 +153,7 @@ const worldAfter = (world: TracedPaxos, node: number, [state, effects]: PaxosSte
   return { ...world, nodes, net: withItem(world.net, node, queues), log: logWith(world.log, own) }
 }
 
-const replay = ({ world, event }: Start, line: TraceLine, node: number): LineResult<TracedPaxos> => {
+const replay = ({ world, event }: StepInput, line: TraceLine, node: number): LineResult<TracedPaxos> => {
   const own = itemAt(world.nodes, node)
   if (own.hasTimedOut === true && own.state.mode !== 'electing' && event._tag !== 'Restart')
     return { _tag: 'Rejects', reason: 'only Restart can follow a timeout' }
@@ -194,7 +194,7 @@ const textOf = ({ nodes, net }: TracedPaxos): string =>
 const whyImpossible = (world: TracedPaxos, line: TraceLine, node: number): string => {
   const { state, elected } = itemAt(world.nodes, node)
   if (line.action in TIMER_OF) return `no such timer runs in ${state.mode}`
-  if (TERM_START_ACTIONS.has(line.action)) return `its election has decided ${JSON.stringify(elected)}`
+  if (TERM_START_ACTIONS.has(line.action)) return `the term does not match the result of the monitor's last election: ${JSON.stringify(elected)}`
   const from = Number(line.args['from'])
   const queue = world.net[from]?.[node] ?? []
   const [next] = queue.filter(({ message }) => message.epoch === state.term.epoch)
@@ -223,10 +223,10 @@ export const paxosAdapter = (
     if (line.action === 'StoreReplaced') return applyStoreReplaced(world, line, node)
     if (line.action === 'StoreDropped') return applyStoreDropped(world, line, node)
     if (isTrim(line) && trims.size === 0)
-      return { _tag: 'OutOfModel', reason: 'versions are trimmed, and no leader says by which values' }
-    const found = E.tryCatch(() => possibleStarts(world, line, node, trims), String)
+      return { _tag: 'OutOfModel', reason: "versions are trimmed, but no leader's trace shows which proposals trimmed them" }
+    const found = E.tryCatch(() => possibleInputs(world, line, node, trims), String)
     if (E.isLeft(found)) return { _tag: 'Rejects', reason: found.left }
-    const results = found.right.map((start) => replay(start, line, node))
+    const results = found.right.map((input) => replay(input, line, node))
     const fits = results.flatMap((result) => (result._tag === 'Fits' ? result.worlds : []))
     const [first] = results
     if (first === undefined) return { _tag: 'Rejects', reason: whyImpossible(world, line, node) }

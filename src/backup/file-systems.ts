@@ -71,8 +71,8 @@ const withoutDaemon = (map: FsMap, gid: bigint): FsMap => ({
 })
 
 /**
- * Gives the file system `count` ranks and marks them as failed, so that each replays its journal. A newly created rank would overwrite its
- * journal.
+ * Gives the file system `count` ranks and marks them as failed, so that each replays its journal. If a rank were created anew instead,
+ * its MDS would overwrite the existing journal with an empty one.
  */
 const withRanks = (map: FsMap, fs: Filesystem, count: number): FsMap => {
   const { mdsInfo, stopped, damaged } = fs.mdsMap
@@ -111,11 +111,11 @@ const strayNotes = (map: FsMap, osdmap: OsdMap): readonly string[] => {
     const first = dataPoolNames.length === 1 ? shellWord(dataPoolNames.join()) : 'FIRST_DATA_POOL'
     const others =
       dataPoolNames.length > 1
-        ? `; ceph fs add_data_pool ${name} POOL, for the others of ${dataPoolNames.map(shellWord).join(', ')}`
+        ? `; ceph fs add_data_pool ${name} POOL, for each other data pool among ${dataPoolNames.map(shellWord).join(', ')}`
         : ''
     return (
-      `${fs} has pools, but is not in the fsmap. Unless it was removed, and if it had one active MDS: ` +
-      `ceph fs new ${name} ${shellWord(pool)} ${first} --force --recover${others}; ceph fs set ${name} joinable true. Without --recover it is emptied`
+      `${fs} has pools, but is not in the fsmap. Unless you removed this file system, and if it had one active MDS, run: ` +
+      `ceph fs new ${name} ${shellWord(pool)} ${first} --force --recover${others}; ceph fs set ${name} joinable true. Without --recover, the file system is emptied`
     )
   })
   const added = data.filter(({ fs }) => !metadata.some((one) => one.fs === fs))
@@ -123,7 +123,7 @@ const strayNotes = (map: FsMap, osdmap: OsdMap): readonly string[] => {
     ...notes,
     ...added.map(
       ({ fs, pool }) =>
-        `${fs} lacks a data pool, unless that was removed: ceph fs add_data_pool ${shellWord(fs)} ${shellWord(pool)}`,
+        `pool ${pool} is tagged for ${fs}, but is not in the fsmap. Unless you removed the pool from the file system, run: ceph fs add_data_pool ${shellWord(fs)} ${shellWord(pool)}`,
     ),
   ]
 }
@@ -174,7 +174,7 @@ export const reconcile = (
       : { ...map, filesystems: withEntry(map.filesystems, fscid, fs) }
     notes.push(
       `${fsName} has ${count} ${count === 1 ? 'rank' : 'ranks'}${hasMoreRanks ? ` instead of ${mdsMap.in.size}, and its MDSs restart` : ''}. ` +
-        `If it had more at the end, add --ranks ${shellWord(`${fsName}=COUNT`)}, or their files are lost`,
+        `If the file system had more ranks when the monitors were lost, add --ranks ${shellWord(`${fsName}=COUNT`)}; otherwise the files of the missing ranks are lost`,
     )
   }
   const nextFilesystemId = map.nextFilesystemId + BigInt(strayCount)

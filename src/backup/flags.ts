@@ -6,7 +6,7 @@ export const withCommonFlags = (command: Command): Command =>
     .option('--osd <directory...>', 'data directories of stopped OSDs, for their osdmaps')
     .option(
       '--ranks <fs=count...>',
-      'how many active MDSs a file system had at the end, if more than in the store',
+      'how many active MDSs a file system had when the monitors were lost, if more than in the store',
     )
     .option('--accept-loss', 'continue although newer data may be lost', false)
     .option('-c, --conf <file>', 'the configuration (default: as ceph-mon)')

@@ -83,7 +83,7 @@ export const checkCluster = async (
 ): Promise<readonly MonInfo[]> => {
   const fsid = options.string('fsid')
   if (fsid !== UUID_ZERO && fsid !== monmap.fsid)
-    throw new Error(`${name} is of cluster ${monmap.fsid}, and the configuration has fsid ${fsid}`)
+    throw new Error(`${name} belongs to cluster ${monmap.fsid}, but the configuration has fsid ${fsid}`)
   if (!monmap.mons.has(request.id))
     throw new Error(
       `the cluster of ${name} has no mon.${request.id}; its monitors are ${monmap.ranks.join(', ')}`,
@@ -107,7 +107,7 @@ export const checkCluster = async (
     if (await isListening(publicAddrs))
       throw new Error(
         `a monitor that ${name} does not know can be reached at ${publicAddrs.map(endpointOf).join(', ')}. ` +
-          'It may have newer data: let the other monitors sync from it or, without a majority, use `monclave recover` there.',
+          'That monitor may have newer data: let the other monitors sync from it or, without a majority, use `monclave recover` on its machine.',
       )
   return unknownMonitors
 }
@@ -141,7 +141,7 @@ export const examineCluster = async (
   const ahead = osds.find(({ last }) => last > history.newest.epoch)
   if (ahead !== undefined && !request.acceptLoss)
     throw new Error(
-      `${ahead.name} has osdmap ${ahead.last}, and does not give those after ${history.newest.epoch}. ${USE_STOPPED_OSD}. To continue without them, add --accept-loss`,
+      `${ahead.name} has osdmap ${ahead.last}, but does not send the osdmaps after ${history.newest.epoch}. ${USE_STOPPED_OSD}. To continue without these osdmaps, add --accept-loss`,
     )
   const fsMaps = later.flatMap((store) => contentsOf(store).fsMap ?? [])
   const repaired = fsMap && reconcile(fsMap, history.newest, mdss, request.ranks ?? [], fsMaps)
@@ -168,7 +168,9 @@ export const joinHistories = (
     })[0]
   const split = osds.map(conflictWith).find((text) => text !== undefined)
   if (split !== undefined)
-    throw new Error(`${split}: stop the OSDs of the timeline that you give up, and leave them out of --osd`)
+    throw new Error(
+      `${split}: stop the OSDs of the timeline that you abandon, and leave these OSDs out of --osd`,
+    )
   const originMaps = osdmaps ?? osdmapSourceOf(store, name)
   const conflict = conflictWith(originMaps)
   if (conflict !== undefined && acceptLoss) return historyOf(osds)
@@ -227,11 +229,11 @@ const osdmapText = (storedMap: OsdMap, { newest, first, sources }: History): str
   if (newest.epoch === storedMap.epoch) return `epoch ${storedMap.epoch}, ${kept}`
   const from = sources.find(({ last }) => last >= newest.epoch)?.name ?? ''
   const added = [...newest.poolNames].filter(([pool]) => !storedMap.pools.has(pool)).map(([, name]) => name)
-  return `epoch ${newest.epoch} of ${from} instead of epoch ${storedMap.epoch}, ${kept}${added.length === 0 ? '' : `, and so these newer pools: ${shortList(added)}`}`
+  return `epoch ${newest.epoch} of ${from} instead of epoch ${storedMap.epoch}, ${kept}${added.length === 0 ? '' : `; pools that this adds: ${shortList(added)}`}`
 }
 
 const USE_STOPPED_OSD =
-  'Preferably, stop an OSD that was up until the end, and add --osd /var/lib/ceph/osd/ceph-ID'
+  'Preferably, stop an OSD that was up until the monitors were lost, and add --osd /var/lib/ceph/osd/ceph-ID'
 
 const osdRows = ({ keys }: StoreContents, { history, awaited, absent, held }: Findings): readonly Row[] => {
   const rowOf = (subject: string, osds: readonly number[], text: string): readonly Row[] =>
@@ -250,12 +252,12 @@ const osdRows = ({ keys }: StoreContents, { history, awaited, absent, held }: Fi
     ...rowOf(
       'held back',
       held,
-      `they need osdmaps before ${history.first}, and would serve old data. ${USE_STOPPED_OSD}`,
+      `these OSDs need osdmaps before ${history.first}, and would serve old data. ${USE_STOPPED_OSD}`,
     ),
     ...rowOf(
       'no key',
       keyless,
-      "add each with ceph auth add osd.ID mon 'allow profile osd' mgr 'allow profile osd' osd 'allow *' -i DIRECTORY/keyring",
+      "add the key of each OSD with ceph auth add osd.ID mon 'allow profile osd' mgr 'allow profile osd' osd 'allow *' -i DIRECTORY/keyring",
     ),
   ]
 }

@@ -11,7 +11,10 @@ export const stretchRows = (monmap: MonMap, osdmap: OsdMap, names: readonly stri
   if (monmap.stretchModeEnabled !== osdmap.stretchMode.enabled) {
     const change = osdmap.stretchMode.enabled ? 'enabled' : 'disabled'
     return [
-      ['WARNING', `stretch mode was ${change} after this monmap was made. Use a newer store if there is one`],
+      [
+        'WARNING',
+        `stretch mode was ${change} after the store's monmap was created. Use a newer store if there is one`,
+      ],
     ]
   }
   if (!monmap.stretchModeEnabled) return []
@@ -27,11 +30,11 @@ const siteTexts = (monmap: MonMap, osdmap: OsdMap, names: readonly string[]): re
   )
   if (sitesWithoutMonitor.length === sites.length)
     return [
-      `no ${divider} with OSDs keeps a monitor. Add one with --set-crush-location ${shellWord(`${divider}=NAME`)} where OSDs are left: only then can that site go on alone`,
+      `no ${divider} with OSDs has a monitor left. Add a monitor with --set-crush-location ${shellWord(`${divider}=NAME`)} where OSDs are left: only then can that site continue by itself`,
     ]
   return sitesWithoutMonitor.map(
     (site) =>
-      `${divider} ${site} keeps no monitor. If all its OSDs are down, the other site goes on alone. Add its monitors with --set-crush-location ${shellWord(`${divider}=${site}`)}`,
+      `${divider} ${site} has no monitor left. If all its OSDs are down, the other site continues by itself. Add the monitors of ${site} with --set-crush-location ${shellWord(`${divider}=${site}`)}`,
   )
 }
 
@@ -40,7 +43,7 @@ const tiebreakerTexts = (monmap: MonMap, osdmap: OsdMap, names: readonly string[
   if (names.includes(name)) return []
   const location = `${dividerOf(osdmap)}=${siteOfMon(osdmap, monmap, name) ?? 'NAME'}`
   return [
-    `the tiebreaker mon.${name} is removed. Add it with --set-crush-location ${shellWord(location)}, or add another and run ceph mon set_new_tiebreaker NAME`,
+    `the tiebreaker mon.${name} is removed. Add it with --set-crush-location ${shellWord(location)}, or add another monitor and run ceph mon set_new_tiebreaker NAME`,
   ]
 }
 
@@ -53,6 +56,6 @@ const degradedRows = (osdmap: OsdMap): readonly Row[] => {
     .filter((site) => needed.has(itemIdOfName(osdmap.crush, site)))
     .map((site) => [
       'stretch',
-      `${dividerOf(osdmap)} ${site} has gone on alone and has the newest data: no PG is active without its OSDs`,
+      `${dividerOf(osdmap)} ${site} has continued by itself and has the newest data: no PG is active without its OSDs`,
     ])
 }

@@ -3,7 +3,8 @@ export type Row = readonly [subject: string, text: string]
 
 const LISTED_MAX = 20
 
-export const DRY_RUN_TEXT = 'Nothing has been changed. To do this, run the same command with --yes.'
+export const DRY_RUN_TEXT =
+  'Nothing has been changed. To carry out this plan, run the same command with --yes.'
 
 export const printRows = (rows: readonly Row[]): string =>
   rows.map(([subject, text]) => `${subject.padEnd(9)} ${text}`).join('\n')

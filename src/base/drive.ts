@@ -127,7 +127,7 @@ export const drive = <Machine extends AnyStateMachine>(machine: Machine): Drive<
     effects = []
     const snapshot = run()
     const { status, error } = snapshot as { readonly status: string; readonly error?: unknown }
-    invariant(status !== 'error', `machine ${machine.id} ended in an error: ${String(error)}`)
+    invariant(status !== 'error', `machine ${machine.id} stopped with an error: ${String(error)}`)
     return [snapshot, effects]
   }
 

@@ -175,7 +175,7 @@ const runDaemon = async (
   ignoreSignals()
   process.off('uncaughtException', running.right.crash)
   // A fatal error is on stderr already. Any other unrequested exit must be reported there too.
-  logger.log('mon', code === 0 && !again && reason !== SHUTDOWN_REQUESTED ? -1 : 0, `ended: ${reason}`)
+  logger.log('mon', code === 0 && !again && reason !== SHUTDOWN_REQUESTED ? -1 : 0, `stopped: ${reason}`)
   removePidFile()
   return again ? RESTART : code
 }

@@ -23,7 +23,7 @@ export const awaitCluster = async (directory: string, seconds: number, print: Pr
     }
     const isRunning = launcherPidOf(directory) !== undefined
     if (wasRunning && !isRunning) {
-      print(`the cluster in ${directory} has ended`)
+      print(`the cluster in ${directory} has stopped`)
       return 1
     }
     wasRunning = isRunning

@@ -116,7 +116,7 @@ export const supervise = async (supervision: Supervision): Promise<number> => {
   await group.stop()
   signals.ignore()
   noteEnded(cluster.directory)
-  if (!isRunning) screen.print('every monitor has ended')
+  if (!isRunning) screen.print('every monitor has exited')
   return code ?? (isRunning ? 0 : 1)
 }
 

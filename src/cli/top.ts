@@ -111,7 +111,7 @@ const write = (text: string): void => {
   E.tryCatch(() => writeSync(STDOUT, text), String)
 }
 
-/** Shows the monitors until the user quits. Returns the exit code: 1 when there was no quorum at the end. */
+/** Shows the monitors until the user quits. Returns the exit code: 1 when there was no quorum when the user quit. */
 export const top = async (cluster: LocalCluster): Promise<number> => {
   let sample = await takeSample(cluster)
   if (isatty(STDOUT)) {

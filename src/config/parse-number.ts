@@ -118,8 +118,8 @@ export const parseBool = (text: string): Parsed<boolean> => {
 
 /**
  * Parses the number at the start of `text`, like C++'s stoull. A unit is ignored.
- * Differs (accepts): options in milliseconds are read as Ceph 18 reads them. Ceph 16 refuses text after the number, and every value of
- * an option that has a minimum.
+ * Differs (accepts): options in milliseconds are read as Ceph 18 reads them. Ceph 16 rejects text after the number. If such an option
+ * has a minimum, Ceph 16 rejects any value for it, even a valid one.
  */
 export const parseMilliseconds = (text: string): Parsed<bigint> => {
   const [, sign, digits] = /^\s*([+-]?)(\d+)/.exec(text) ?? []

@@ -3,9 +3,9 @@
  *
  * The compiled code is in a file beside the script, one for each release and set of flags of V8:
  *
- *   crc32c of code, script and Node.js  u32; V8 aborts the process when the file is damaged
- *   runs                                u32; number of successive processes that have added to the code
- *   code                                as V8 writes it; at a multiple of eight, so that V8 need not copy it
+ *   checksum  u32; crc32c of the code, the script and the build of Node.js. It is checked first, because V8 aborts on damaged code.
+ *   runs      u32; number of successive processes that have added to the code
+ *   code      as V8 writes it; at a multiple of eight, so that V8 need not copy it
  *
  * The file contains executable code, so only users who can change the script itself may write it. A process that may not write beside the
  * script, such as a service of an installed package, keeps the file in its user's cache instead. V8 saves the functions that have run. The
@@ -46,7 +46,10 @@ const ROOT_UID = 0
 
 const codePathOf = (path: string): string => `${path}.${cachedDataVersionTag()}`
 
-/** Returns the file name in a user's cache, which all installations share. An in-place upgrade replaces the file. */
+/**
+ * Returns the name of the file in a user's cache. The name contains a hash of the script's path, because all installations share that
+ * cache. An in-place upgrade keeps the path, and so overwrites the file.
+ */
 const userCacheNameOf = (path: string): string =>
   `${crc32c(CRC_SEED, Buffer.from(path)).toString(16)}-${basename(codePathOf(path))}`
 
@@ -78,7 +81,7 @@ export const runScript = (path: string): unknown => {
   const cached =
     (canWriteBesideScript ? undefined : readCodeFromUserCache(path, bytes)) ??
     readCodeBesideScript(path, bytes)
-  // Only comments have characters that are not ASCII, and a string with one byte per character takes half the memory.
+  // Decode as latin1, which halves the string's memory. This is safe because the script has non-ASCII characters only in comments.
   const source = `(function (exports, require, module, __filename, __dirname) {${bytes.toString('latin1')}\n})`
   const script = new Script(source, {
     filename: path,

@@ -78,7 +78,7 @@ export const notifyReady = (
     stopping: () => notify('STOPPING=1'),
     ended: (reason) => {
       clearInterval(watchdogTimer)
-      notify(`STATUS=ended: ${oneLine(reason, STATUS_CHARS_MAX)}`)
+      notify(`STATUS=stopped: ${oneLine(reason, STATUS_CHARS_MAX)}`)
     },
   }
 }

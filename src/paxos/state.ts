@@ -21,7 +21,7 @@ import type { PAXOS_TRANSITIONS } from './transitions.ts'
 /** Prefix of Paxos's own keys. */
 export const PAXOS_PREFIX = 'paxos'
 
-/** Role and Ceph's state name in one; `electing` is Ceph's "recovering" of a monitor that is in no quorum. */
+/** The role and Ceph's Paxos state, as in `leader.active`. A monitor outside a quorum is `electing`; Ceph calls that state "recovering". */
 export type PaxosMode = keyof typeof PAXOS_TRANSITIONS | 'shutdown'
 
 /** A value accepted as the next version, and the proposal number under which it was accepted. */
@@ -44,7 +44,7 @@ export interface PersistentState {
 
 /** The leader's state during the first phase. */
 export interface Collecting {
-  /** Peons that accepted the current number, ascending. */
+  /** The peons whose LAST message has accepted the current proposal number, in rank order. */
   readonly lasts: readonly Rank[]
   /** The last committed version that each peon reported, ascending by rank. */
   readonly peers: readonly Peer[]
@@ -81,9 +81,12 @@ export interface PaxosState {
   readonly leaseAckedBy: readonly Rank[]
 }
 
-/** Durations and limits, in the units of their names; read at every step, so they may change at run time. */
+/**
+ * The options of Paxos, and the lease's extra payload. Fields that end in `Ms` are milliseconds. All fields are read at every step, so they
+ * may change at run time.
+ */
 export interface PaxosOptions {
-  /** What a LEASE carries besides the fields of Paxos; see monitor/lease/. */
+  /** The extra payload that a LEASE message carries besides the fields of Paxos; see monitor/lease/. */
   readonly leaseNote: Buffer
   /** mon_lease. */
   readonly leaseMs: number
@@ -116,7 +119,7 @@ export const PAXOS_OPTIONS: PaxosOptions = {
   trimMax: 500n,
 }
 
-/** Committed values, read to bring a peer up to date. Includes every `Store` effect of earlier steps. */
+/** Committed values, read to bring a peer up to date. Reads see the writes of all earlier steps' `Store` effects. */
 export interface PaxosLog {
   readonly read: (version: Version) => Buffer | undefined
 }

@@ -84,10 +84,14 @@ const settleProposal = (state: PaxosState, now: number): PaxosStep => {
   switch (state.mode) {
     case 'leader.writing':
     case 'leader.writing-previous': {
-      const [exposed, commits] = exposeCommit(state, now)
+      const [committedState, commitEffects] = exposeCommit(state, now)
       return [
-        exposed,
-        [...commits, { _tag: 'Refresh', then: undefined }, { _tag: 'ProposalCommitted', version: next }],
+        committedState,
+        [
+          ...commitEffects,
+          { _tag: 'Refresh', then: undefined },
+          { _tag: 'ProposalCommitted', version: next },
+        ],
       ]
     }
     case 'leader.refresh':

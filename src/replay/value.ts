@@ -1,10 +1,12 @@
 /**
- * Serializes any value of the core, with redacted values for its secrets. An object that occurs twice is written once, because the core
- * compares parts of its state by identity. Neither direction is recursive: a queue is as deep as it is long.
+ * Serializes any value of the monitor's state machine, with secrets redacted. An object that occurs twice is written once, because the
+ * state machine compares parts of its state by identity. The writer and the reader are iterative: queues are linked lists, so recursion
+ * over a long queue would overflow the stack.
  *
- * Grammar: value = item*, END. An item pushes a value onto a stack; OBJECT and MADE first pop their parts.
- *          OBJECT has the u32 number of a list of field names, MADE that of a name in value-kinds.ts and a u32 count of parts.
- *          NAMES assigns the next number to such a list. Objects and bytes are numbered as they are pushed; AGAIN refers back to them.
+ * Grammar: value = item*, END. An item pushes a value onto a stack; OBJECT and INSTANCE first pop their parts.
+ *          OBJECT is followed by the u32 index of its list of field names. INSTANCE is followed by the u32 index of a one-element list
+ *          with its type name (value-kinds.ts), and by a u32 count of parts. NAMES defines the list with the next index.
+ *          Objects and byte strings are numbered as they are pushed; BACK_REFERENCE is followed by such a number.
  */
 import { invariant, expectDefined } from '../base/assert.ts'
 import type { Reader } from '../codec/reader.ts'
@@ -29,15 +31,15 @@ const TAG = {
   bytes: 10,
   names: 11,
   object: 12,
-  made: 13,
-  again: 14,
+  instance: 13,
+  backReference: 14,
   u128: 15,
 } as const
 
 /** An object whose parts are being written. */
 interface OpenObject {
   readonly value: object
-  readonly tag: typeof TAG.object | typeof TAG.made
+  readonly tag: typeof TAG.object | typeof TAG.instance
   readonly names: readonly string[]
   readonly parts: readonly unknown[]
   at: number
@@ -74,7 +76,7 @@ export class ValueWriter {
     }
     const number = this.objectNumbers.get(value)
     if (number !== undefined) {
-      w.u8(TAG.again)
+      w.u8(TAG.backReference)
       w.u32(number)
     } else if (Buffer.isBuffer(value)) {
       w.u8(TAG.bytes)
@@ -94,7 +96,7 @@ export class ValueWriter {
     }
     w.u8(tag)
     w.u32(number)
-    if (tag === TAG.made) w.u32(parts.length)
+    if (tag === TAG.instance) w.u32(parts.length)
     this.objectNumbers.set(value, this.objectNumbers.size)
     this.open.pop()
   }
@@ -125,7 +127,7 @@ const openObject = (value: object): OpenObject => {
   }
   for (const { name, partsOf } of KINDS) {
     const parts = partsOf(value)
-    if (parts !== undefined) return { value, tag: TAG.made, names: [name], parts, at: 0 }
+    if (parts !== undefined) return { value, tag: TAG.instance, names: [name], parts, at: 0 }
   }
   invariant(false, `an object of class ${value.constructor.name} cannot be recorded`)
 }
@@ -141,7 +143,7 @@ const writeBigint = (w: Writer, value: bigint): void => {
     w.u8(TAG.u64)
     w.u64(value)
   } else {
-    // Written as two u64, because every client write has such a 128-bit fingerprint, and `toString` is slow.
+    // 128-bit values are common (each client write has such a fingerprint), so write two u64 instead of using the slow `toString`.
     w.u8(TAG.u128)
     w.u64(BigInt.asUintN(64, value))
     w.u64(value >> 64n)
@@ -183,7 +185,7 @@ const makeKind: KindBuilder = (name, parts) =>
     `a builder for the kind ${name}`,
   ).make(parts)
 
-/** Inverse of `writeValue`. Errors: in `r` for malformed bytes; asserts on an object that this release cannot rebuild. */
+/** Inverse of `writeValue`. Malformed input marks the reader `r` as failed. Asserts on an object that this release cannot rebuild. */
 export const readValue = (r: Reader, make = makeKind): unknown => {
   const stack: unknown[] = []
   const numberedValues: unknown[] = []
@@ -195,9 +197,9 @@ export const readValue = (r: Reader, make = makeKind): unknown => {
   const pop = (count: number): readonly unknown[] => stack.splice(stack.length - count)
   for (let tag = r.u8(); tag !== TAG.end; tag = r.u8())
     if (tag === TAG.names) nameLists.push(r.array(r.string))
-    else if (tag === TAG.again) stack.push(numberedValues[r.u32()])
+    else if (tag === TAG.backReference) stack.push(numberedValues[r.u32()])
     else if (tag === TAG.bytes) push(r.blob())
-    else if (tag === TAG.made) push(make(nameLists[r.u32()]?.[0] ?? '', pop(r.u32())))
+    else if (tag === TAG.instance) push(make(nameLists[r.u32()]?.[0] ?? '', pop(r.u32())))
     else if (tag === TAG.object) {
       const names = nameLists[r.u32()] ?? []
       const parts = pop(names.length)

@@ -94,7 +94,7 @@ const columnsOf = (
     const monitorModes = expectDefined(last[monitor], 'a monitor')
     if (line.n === 0) monitorModes.paxos = ''
     monitorModes[line.machine] = String(line.after['mode'])
-    // A killed process leaves no last line; the first line of the next process shows that it ended.
+    // A killed process leaves no last line; the first line of the next process shows that the previous process has exited.
     const isLast = lines[at + 1]?.n === 0
     columns.monitor.push(monitor)
     columns.action.push(actions.indexOf(`${line.machine} ${line.action}`))

@@ -18,7 +18,7 @@ export interface LinePosition {
 export interface Message {
   /** The line that sent the message; undefined if the sender's trace is missing or the message is forged. */
   readonly sent: LinePosition | undefined
-  /** The line that received the message; undefined if the message was lost or was still in transit at the end. */
+  /** The line that received the message; undefined if the message was lost or was still in transit at the end of the trace. */
   readonly received: LinePosition | undefined
   /** Indexes of the sending and the receiving monitor; -1 for a monitor without a trace. */
   readonly from: number

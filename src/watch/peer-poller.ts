@@ -15,7 +15,7 @@ import type { MonitorState } from '../monitor/state.ts'
 import { History, type Step } from './history.ts'
 import { parsePeerReport, peerReportOf, type Proposal, type PeerReport } from './peer-report.ts'
 
-const REQUEST = '{"prefix":"monclave seen"}'
+const REPORT_REQUEST = '{"prefix":"monclave seen"}'
 const SILENT_MS = 3000
 const EMPTY_BUFFER = Buffer.alloc(0)
 
@@ -74,7 +74,12 @@ export class PeerPoller {
         ...peer,
         pendingRequest: { tid, atMs: awakeMs, sinceMs: peer.pendingRequest?.sinceMs ?? awakeMs },
       })
-      const message = { _tag: 'MCommand', fsid: config.fsid, cmd: [REQUEST], data: EMPTY_BUFFER } as const
+      const message = {
+        _tag: 'MCommand',
+        fsid: config.fsid,
+        cmd: [REPORT_REQUEST],
+        data: EMPTY_BUFFER,
+      } as const
       this.options.send({
         _tag: 'SendToMon',
         addrs: addrsOfRank(monmap, rank),
@@ -111,7 +116,7 @@ export class PeerPoller {
       if (name !== undefined) this.onReply(name, tid, message.result === 0 ? message.data : EMPTY_BUFFER)
       return true
     }
-    if (message._tag !== 'MCommand' || message.cmd.join('') !== REQUEST) return false
+    if (message._tag !== 'MCommand' || message.cmd.join('') !== REPORT_REQUEST) return false
     const data = Buffer.from(JSON.stringify(peerReportOf(state, this.history)))
     const reply = { _tag: 'MCommandReply', result: 0, text: '', data } as const
     this.options.send({ _tag: 'Send', connection, message: reply, tid })

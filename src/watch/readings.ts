@@ -178,7 +178,7 @@ const NETWORK: readonly Reading[] = [
   },
   {
     name: 'session_events_total',
-    help: 'Sessions that were opened, closed, and ended by this monitor',
+    help: 'Session events: opened, closed, and trimmed (closed on the initiative of this monitor)',
     kind: 'counter',
     labels: ['event'],
     read: sessionEvents,
@@ -207,7 +207,7 @@ const NETWORK: readonly Reading[] = [
   },
   {
     name: 'refused_logins_total',
-    help: 'Logins, and requests for keys, that were refused, by reason; MethodNotAllowed is part of every negotiation',
+    help: 'Logins, and requests for keys, that were refused, by reason; MethodNotAllowed is a normal step in negotiating the method',
     kind: 'counter',
     labels: ['reason'],
     read: ({ history }) => [...history.refusals].map(([reason, count]) => [count, { reason }]),

@@ -86,7 +86,7 @@ describe('a monitor as a systemd service', () => {
       )
       assert.equal(heard[0], 'READY=1')
       assert.ok(heard.includes('STOPPING=1'))
-      await until(() => heard.at(-1) === 'STATUS=ended: shutdown requested', 'its last words')
+      await until(() => heard.at(-1) === 'STATUS=stopped: shutdown requested', 'its last words')
     }
     assert.match(clusterLog, /^cluster \S+ mon\.a \(mon\.0\) .*\[INF\] mkfs /)
   })

@@ -141,7 +141,7 @@ class Drill {
       await this.stopOsds(OSDS)
     } else {
       const plan = this.plan(false)
-      assert.match(plan, /^OSDs +[12] of|does not give those after/m)
+      assert.match(plan, /^OSDs +[12] of|does not send the osdmaps after/m)
       this.withOsd ||= plan.includes('add --osd')
       if (this.withOsd) await this.stopOsds(['0'])
     }

@@ -119,7 +119,7 @@ describe('monclave restore', () => {
 
   it('refuses a backup of another cluster, by name or in a shared directory', () => {
     configure(OTHER)
-    assert.match(restore(1, backup), /is of cluster 146a.*the configuration has fsid 1111/)
+    assert.match(restore(1, backup), /belongs to cluster 146a.*the configuration has fsid 1111/)
     assert.match(restore(1, at('backups')), /has no backup of mon\.a of cluster 1111/)
   })
 
@@ -190,7 +190,7 @@ describe('monclave restore', () => {
       fs.writeFileSync(log, damaged)
       assert.match(restore(1, backup), /write-ahead log is damaged.*--accept-loss/)
     }
-    assert.match(restore(0, backup, '--accept-loss'), /made 2026-12-28T18:05:2/)
+    assert.match(restore(0, backup, '--accept-loss'), /created 2026-12-28T18:05:2/)
   })
 
   it('accepts a write-ahead log that ends within a commit if the manifest proves that it was copied that way', async () => {

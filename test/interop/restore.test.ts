@@ -71,7 +71,7 @@ describe('a cluster that loses its only monitor', () => {
     const osd = ['--osd', join(cluster.directory, 'osd.0')]
     const plan = restore(...osd)
     assert.equal(plan.status, 0, plan.text)
-    assert.match(plan.text, /these newer pools: newer\n/)
+    assert.match(plan.text, /pools that this adds: newer\n/)
     assert.match(plan.text, /Nothing has been changed/)
     const { status, text } = restore(...osd, '--yes', '--accept-loss')
     assert.equal(status, 0, text)

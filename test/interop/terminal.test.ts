@@ -35,7 +35,7 @@ describe('a cluster whose terminal closes', () => {
         }).trim()
         const log = (name: string): string =>
           readFileSync(join(directory, 'cluster', `mon.${name}.log`), 'utf8')
-        const hasEnded = (name: string): boolean => log(name).includes('ended: shutdown requested')
+        const hasEnded = (name: string): boolean => log(name).includes('stopped: shutdown requested')
         await until(() => MONITORS.every(hasEnded), 'the end of every monitor', END_MS_MAX)
         await until(() => !existsSync(`/proc/${pid}`), 'the end of the program', END_MS_MAX)
       } finally {

@@ -277,13 +277,13 @@ const LOG_LINES = 20
 const nameOfEnded = ({ cluster }: Scene): string | undefined =>
   cluster.names.find((each) => !existsSync(`/proc/${pidOf(cluster, each)}`))
 
-/** A monitor that has ended makes every figure of its row worthless. */
+/** A monitor that has exited makes every figure of its row worthless. */
 const endedMonitor = (scene: Scene): Outcome | undefined => {
   const { cluster, tell } = scene
   const name = nameOfEnded(scene)
   if (name === undefined) return undefined
-  tell(`mon.${name} has ended:\n${cluster.log(name).trimEnd().split('\n').slice(-LOG_LINES).join('\n')}`)
-  return { ...NOT_REACHED, recovery: { text: `mon.${name} has ended`, figure: NaN } }
+  tell(`mon.${name} has exited:\n${cluster.log(name).trimEnd().split('\n').slice(-LOG_LINES).join('\n')}`)
+  return { ...NOT_REACHED, recovery: { text: `mon.${name} has exited`, figure: NaN } }
 }
 
 /** The logs are removed with the cluster. */
@@ -307,7 +307,7 @@ const showProgress = ({ implementation, fleet, tell }: Scene, title: string): ((
   return () => clearInterval(timer)
 }
 
-/** Seconds until everything works, or what did not at the limit or when a monitor ended. */
+/** Seconds until everything works, or what did not at the limit or when a monitor exited. */
 const recover = async (
   scene: Scene,
   { restartsMonitors, isOver }: Disaster,

@@ -204,7 +204,7 @@ export class Side {
     )
   }
 
-  /** The line of a monitor's log that says why it has ended. */
+  /** The line of a monitor's log that says why it has exited. */
   abortLine(): string | undefined {
     return /[\w.]+: \d+: (FAILED ceph_assert|ceph_abort).*|(?<=\n \d+: \()\w*(Monitor|Map|Wrapper|Handler)::\w+/.exec(
       this.logs(),

@@ -79,7 +79,7 @@ const sampled = ({ kind, clients }: Load, settings: readonly string[]): Promise<
       sleep(WARM_SECONDS * 1000).then(() => record(pids, seconds, cluster.directory)),
     ])
     if (!stdout.includes('"failures": 0,')) throw new Error(`requests have failed: ${stdout}`)
-    // The list of a process's code is complete when it has ended.
+    // The list of a process's code is complete when it has exited.
     cluster.kill(cluster.names, 'SIGTERM')
     const stretches = (): Counts[] =>
       Array.from({ length: STRETCHES_MIN }, () => ({

@@ -129,7 +129,7 @@ const report = (kinds: readonly WorldKind[], outcomes: readonly Outcome[], tookM
   )
 }
 
-/** A worker that hangs is killed. One that has ended is no longer `connected`. */
+/** A worker that hangs is killed. One that has exited is no longer `connected`. */
 const outcomeAt = (worker: ChildProcess, order: Order): Promise<Outcome> =>
   new Promise((resolve) => {
     let why: string | undefined
@@ -146,7 +146,7 @@ const outcomeAt = (worker: ChildProcess, order: Order): Promise<Outcome> =>
       resolve(outcome)
     }
     const ended = (code: number | null, signal: string | null): void =>
-      settle(failed(order, why ?? `its process has ended with ${String(signal ?? code)}`))
+      settle(failed(order, why ?? `its process has exited with ${String(signal ?? code)}`))
     worker.on('message', settle).on('close', ended).send(order)
   })
 

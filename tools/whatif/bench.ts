@@ -36,7 +36,7 @@ const printed = join(scratch, 'printed')
 const timed = (...command: readonly string[]): number => {
   const script = 'TIMEFORMAT="%U %S"; time "$@" >"$0" 2>/dev/null'
   const { status, stderr } = spawnSync('bash', ['-c', script, printed, ...command], { encoding: 'utf8' })
-  assert.ok(status === 0 || status === 1, `${command.join(' ')} ended with ${String(status)}`)
+  assert.ok(status === 0 || status === 1, `${command.join(' ')} exited with ${String(status)}`)
   return stderr.split(' ').reduce((sum, seconds) => sum + Number(seconds), 0)
 }
 

@@ -127,7 +127,7 @@ const checkFreeSpace =
     const remedy = 'free some space or remove old backups'
     return percent > availMin
       ? E.right(undefined)
-      : E.left(`only ${percent} % of the disk are free, and mon_backup_min_avail is ${availMin}: ${remedy}`)
+      : E.left(`only ${percent} % of the disk is free, and mon_backup_min_avail is ${availMin}: ${remedy}`)
   }
 
 /** Adds the other files of the data directory and the manifest, and renames the backup to its final name. */

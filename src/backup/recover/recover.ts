@@ -116,7 +116,7 @@ const recoverStore = async (kv: Kv, context: CommandContext, request: RecoverOpt
   if (stretch.length > 0) say(printRows(stretch))
   const copy = preservedPath(join(options.string('mon_data'), STORE))
   say(
-    `The monmap will have only mon.${names.join(', mon.')}. The others must never run again with their directories.\nThe present store is kept as ${copy}.`,
+    `The monmap will have only mon.${names.join(', mon.')}. Never start the removed monitors again with their old data directories.\nThe current store is kept as ${copy}.`,
   )
   if (!request.yes) return DRY_RUN_TEXT
   rightOf(await kv.checkpoint(copy)(), describeStoreError)
@@ -133,7 +133,7 @@ const recoverStore = async (kv: Kv, context: CommandContext, request: RecoverOpt
     first,
     say,
   )
-  return `mon.${name} is recovered: start it, then add monitors with empty directories, as docs/operating.md says`
+  return `mon.${name} is recovered: start it, then add monitors with empty directories, as described in docs/operating.md`
 }
 
 const probePeer = async (

@@ -39,15 +39,15 @@ const SILENCE_MS_MAX = 8000
 
 const writeLossWarning = ({ name, left, osdsEpoch, osdmapEpoch }: RecoveryFacts): string | undefined => {
   if (osdsEpoch > osdmapEpoch)
-    return `OSDs have osdmap ${osdsEpoch} and mon.${name} has ${osdmapEpoch}: the others went on without it`
+    return `OSDs have osdmap ${osdsEpoch} and mon.${name} has ${osdmapEpoch}: the other monitors continued without it`
   if (left === undefined)
-    return `mon.${name} did not see its last quorum end: the others may have gone on without it`
+    return `mon.${name} did not see its last quorum end: the other monitors may have continued without it`
   if (left.confirmedMs === 0)
-    return `mon.${name} did not record when its quorum last answered: the others may have gone on without it`
+    return `mon.${name} did not record when its quorum last replied: the other monitors may have continued without it`
   if (left.mayHaveWithdrawn)
-    return `mon.${name} ran an earlier version, which did not record why it left its quorum: if its disk was slow, the others went on without it`
+    return `mon.${name} ran an earlier version, which did not record why it left its quorum: if its disk was slow, the other monitors continued without it`
   return Math.abs(left.atMs - left.confirmedMs) > SILENCE_MS_MAX
-    ? `mon.${name} had no reply from its quorum from ${printTime(left.confirmedMs)} to ${printTime(left.atMs)}: if it was paused or cut off, the others went on without it`
+    ? `mon.${name} had no reply from its quorum from ${printTime(left.confirmedMs)} to ${printTime(left.atMs)}: if it was paused or cut off, the other monitors continued without it`
     : undefined
 }
 
@@ -58,41 +58,41 @@ export const recoveryRefusal = (facts: RecoveryFacts, { lost, acceptLoss }: Cons
   const unknown = lost.find((given) => !others.some((one) => one.name === given))
   if (unknown !== undefined) return `--lost ${unknown}: the other monitors are ${namesOf(others)}`
   if (peersThatAre('in a quorum').length > 0)
-    return `${namesOf(peersThatAre('in a quorum'))}: in a quorum. Start mon.${name}, and it joins.`
+    return `${namesOf(peersThatAre('in a quorum'))}: in a quorum. Start mon.${name}, and it will join that quorum.`
   if (peersThatAre('listening').length > 0)
-    return `${namesOf(peersThatAre('listening'))}: accepts connections, but does not answer. It hangs, is cut off, or has another key: repair or stop it.`
+    return `${namesOf(peersThatAre('listening'))}: accepts connections, but does not reply. Such a monitor hangs, is cut off, or has a different key: repair or stop it.`
   const alive = peersThatAre('alive')
   if (alive.length + 1 >= minQuorum(others.length + 1))
     return `a majority is left: start mon.${name}, and a quorum will form`
   const aliveButListed = alive.filter((one) => lost.includes(one.name))
   if (aliveButListed.length > 0)
-    return `${namesOf(aliveButListed)}: named as lost, but answers. Stop it, or leave it out of --lost.`
+    return `${namesOf(aliveButListed)}: listed as lost, but replies. Stop such a monitor, or leave it out of --lost.`
   const newer = alive.find((one) => one.is === 'alive' && one.version > version)
   if (newer !== undefined)
     return `mon.${newer.name} has newer data: start mon.${name} again, and recover with mon.${newer.name}`
   const silentUnlisted = peersThatAre('silent').filter((one) => !lost.includes(one.name))
   if (silentUnlisted.length > 0)
     return (
-      `${namesOf(silentUnlisted)}: no answer, so perhaps only unreachable from here, and two quorums would destroy the cluster. ` +
-      `Make sure that they are permanently lost, then add --lost ${silentUnlisted.map((one) => shellWord(one.name)).join(' ')}`
+      `${namesOf(silentUnlisted)}: no reply, so perhaps only unreachable from here, and two quorums would destroy the cluster. ` +
+      `Make sure that these monitors are permanently lost, then add --lost ${silentUnlisted.map((one) => shellWord(one.name)).join(' ')}`
     )
   // More monitors are unreachable than are needed to lose the quorum, so one of them may be a survivor that was only stopped.
   const stoppedUnlisted = peersThatAre('not running').filter((one) => !lost.includes(one.name))
   if (stoppedUnlisted.length > 0 && alive.length + 2 < minQuorum(others.length + 1))
     return (
       `${namesOf(stoppedUnlisted)}: not running, but perhaps not lost, and two recoveries would create two quorums. ` +
-      `Start every other survivor, or make sure that they are permanently lost and add --lost ${stoppedUnlisted.map((one) => shellWord(one.name)).join(' ')}`
+      `Start every other survivor, or make sure that these monitors are permanently lost and add --lost ${stoppedUnlisted.map((one) => shellWord(one.name)).join(' ')}`
     )
   const lossWarning = writeLossWarning(facts)
   return lossWarning === undefined || acceptLoss
     ? undefined
-    : `${lossWarning}. Keys, settings and file systems of that time would be lost; the osdmap is taken from the OSDs. ` +
-        "If there is a vault, 'monclave restore' has them. To continue without them, add --accept-loss"
+    : `${lossWarning}. Keys, settings and file systems that changed in that period would be lost; the osdmap is taken from the OSDs. ` +
+        "If there is a vault, 'monclave restore' can restore these changes. To continue without them, add --accept-loss"
 }
 
 const peerStatusText = (peer: PeerStatus): string =>
   peer.is === 'alive'
-    ? `alive, at version ${peer.version}; it stays`
+    ? `alive, at version ${peer.version}; stays in the monmap`
     : peer.is === 'not running'
       ? 'not running: its machine refuses the connection'
       : peer.is
@@ -103,7 +103,7 @@ export const factRows = (facts: RecoveryFacts): readonly Row[] => [
   [
     'writes',
     writeLossWarning(facts) ??
-      `mon.${facts.name} has those that were acknowledged before ${printTime(facts.left?.confirmedMs ?? 0)}, when its quorum last answered. ` +
-        'It cannot know whether the others went on without it after that: such writes are lost',
+      `mon.${facts.name} has all writes that were acknowledged before ${printTime(facts.left?.confirmedMs ?? 0)}, when its quorum last replied. ` +
+        'If the other monitors continued without it after that time, their later writes are lost',
   ],
 ]

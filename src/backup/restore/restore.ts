@@ -85,7 +85,7 @@ export const restore = (given: string | undefined, request: RestoreOptions, say:
     const age = `${printTime(source.madeMs)}, ${Math.round((now() - source.madeMs) / MINUTE_MS)} minutes ago`
     say(
       printRows([
-        ['backup', `${source.name}, made ${age}`],
+        ['backup', `${source.name}, created ${age}`],
         ['contents', contentsText(source.contents)],
         ...findings.rows,
         ['lost', `changes to keys, settings and file systems since ${printTime(source.madeMs)}`],
@@ -104,7 +104,7 @@ export const restore = (given: string | undefined, request: RestoreOptions, say:
     if (!request.yes) return DRY_RUN_TEXT
     if (newerStoreWarning !== undefined && !request.acceptLoss && !isUnconfirmed(existingStore))
       throw new Error(
-        `${target} has a newer store, and nothing has been changed. To replace it, add --accept-loss`,
+        `${target} has a newer store, and nothing has been changed. To replace that store, add --accept-loss`,
       )
     const renewal = {
       ...findings,
@@ -210,7 +210,7 @@ const newerText = (existingStore: Origin, { store }: Source): string | undefined
     lineageOf(existingStore.store).join() === lineageOf(store).join()
       ? `${ahead} commits newer than the backup`
       : 'of a newer timeline than the backup'
-  return `the store in ${existingStore.name} is ${how}. To keep its changes, start it, or use \`monclave recover\``
+  return `the store in ${existingStore.name} is ${how}. To keep its changes, start the monitor with that store, or use \`monclave recover\``
 }
 
 const monitorsText = (monitor: string, monmap: MonMap): string => {
@@ -218,7 +218,7 @@ const monitorsText = (monitor: string, monmap: MonMap): string => {
   const thisMonText = `mon.${monitor} at ${printAddrvec(monmap.mons.get(monitor)?.publicAddrs ?? [])}`
   return others.length === 0
     ? thisMonText
-    : `only ${thisMonText}. mon.${others.join(', mon.')} must never run again with the old directories: recreate these monitors as described in docs/operating.md`
+    : `only ${thisMonText}. Never start mon.${others.join(', mon.')} again with the old data directories: recreate these monitors as described in docs/operating.md`
 }
 
 /** Guesses which user runs the monitor. Prefers any user to root, who may own a directory merely by having created or downloaded it. */

@@ -80,7 +80,7 @@ const checkKeyring = ({ options }: CommandContext, path: string): void => {
   // A keyring in the old data directory is moved away with that directory.
   const isKept = file === backupKeyring || file?.startsWith(join(options.string('mon_data'), '/')) === false
   const keys = file !== undefined && isKept ? readKeyring(file) : undefined
-  const remedy = `${backupKeyring} is missing or damaged: put a keyring with the key of mon. there`
+  const remedy = `${backupKeyring} is missing or damaged: put a keyring with the key of mon. at that path`
   if (keys !== undefined && E.isLeft(keys)) throw new Error(`${remedy} (${keys.left})`)
   const auth = keys && entryOf(keys.right, MON_ENTITY)
   if (auth === undefined || !isUsableKey(auth.key)) throw new Error(remedy)
@@ -90,7 +90,7 @@ const openStore = ({ scope, request, say }: CommandContext, store: string, isStr
   scope.open(store, { isStrict }).catch(async (error: unknown) => {
     const kv = await scope.open(store)
     const why = `the write-ahead log is damaged, and the commits after that point are lost: ${messageOf(error)}`
-    if (!request.acceptLoss) throw new Error(`${why}. To continue without them, add --accept-loss`)
+    if (!request.acceptLoss) throw new Error(`${why}. To continue without these commits, add --accept-loss`)
     say(why)
     return kv
   })

@@ -127,8 +127,9 @@ const readChainState = async (reader: ChainReader, chain: Chain, say: Say): Prom
   const history = historyOf([osdmaps])
   const { epoch } = history.newest
   if (epoch < osdmaps.last)
-    say(`the osdmaps after ${epoch} cannot be rebuilt from the journal; the OSDs have them`)
-  if (!history.isWhole) say(`the vault lacks the osdmaps before ${history.first}; the OSDs have them`)
+    say(`the osdmaps after ${epoch} cannot be rebuilt from the journal; the OSDs have these osdmaps`)
+  if (!history.isWhole)
+    say(`the vault lacks the osdmaps before ${history.first}; the OSDs have these osdmaps`)
   const ops = [
     ...epochRangeOps(replica.store, { ...history, first: epoch }),
     put('osdmap', `full_${epoch}`, osdmaps.full(epoch) ?? osdMapBytes(history.newest)),

@@ -86,7 +86,7 @@ export const minRequiredVersion = (map: CrushMap): string => {
 }
 
 const LEGACY_ALGS = 0b10110
-const STRAW2_ALGS = 0b110110
+const LEGACY_AND_STRAW2_ALGS = 0b110110
 
 type TunablesProfile = Omit<CrushTunables, 'strawCalcVersion' | 'msrDescents' | 'msrCollisionTries'>
 
@@ -109,8 +109,8 @@ const MODERN_TRIES = [0, 0, 50] as const
 
 /** Named sets of tunables, the newest first; none of them sets straw_calc_version. */
 export const TUNABLES_PROFILES: ReadonlyMap<string, TunablesProfile> = new Map([
-  ['jewel', createProfile(MODERN_TRIES, [1, 1, 1], STRAW2_ALGS)],
-  ['hammer', createProfile(MODERN_TRIES, [1, 1, 0], STRAW2_ALGS)],
+  ['jewel', createProfile(MODERN_TRIES, [1, 1, 1], LEGACY_AND_STRAW2_ALGS)],
+  ['hammer', createProfile(MODERN_TRIES, [1, 1, 0], LEGACY_AND_STRAW2_ALGS)],
   ['firefly', createProfile(MODERN_TRIES, [1, 1, 0], LEGACY_ALGS)],
   ['bobtail', createProfile(MODERN_TRIES, [1, 0, 0], LEGACY_ALGS)],
   ['argonaut', createProfile(LEGACY_TRIES, [0, 0, 0], LEGACY_ALGS)],

@@ -119,7 +119,7 @@ interface RuleTotals {
   readonly nonZeroAffinityCount: number
   readonly mostPrimaries: number
   readonly mostActing: number
-  /** The maximum, over the OSDs, of the number of PGs with that acting primary divided by its affinity. */
+  /** The highest ratio, among the OSDs, of an OSD's count of PGs as acting primary to its primary affinity. */
   readonly mostPerAffinity: number
   /** Whether an OSD with affinity 0 is an acting primary. */
   readonly hasZeroAffinityPrimary: boolean

@@ -80,7 +80,7 @@ export const resendCommands = (turn: Turn<'mgrClient' | 'request'>, connection: 
       completeCommand(
         turn,
         tid,
-        failed(ERRNO.EIO, `${SENDS_MAX} sessions with the manager have ended without a reply`),
+        failed(ERRNO.EIO, `${SENDS_MAX} sessions with the manager were closed without a reply`),
       )
 }
 

@@ -60,7 +60,7 @@ const endSession = (turn: Turn<'mgrClient'>): void => {
     turn.emit({
       _tag: 'CloseConnection',
       connection: session.connection,
-      reason: 'the session with the manager has ended',
+      reason: 'the session with the manager was closed',
     })
 }
 

@@ -54,7 +54,7 @@ export const sendReplies = (turn: Turn<'request'>): void => {
 }
 
 export const handleRequestJobDone = (turn: Turn<'request'>, id: number, outcome: JobOutcome): void => {
-  const job = expectDefined(turn.state.jobs.get(id), 'a job that has ended')
+  const job = expectDefined(turn.state.jobs.get(id), 'a job that has finished')
   const requests = fifoItems(job.requests).filter((request) => isAwaited(turn, request))
   turn.update({ jobs: withoutEntry(turn.state.jobs, id) })
   if (E.isLeft(outcome)) {

@@ -3,7 +3,7 @@
  * messages are dropped unread.
  *
  * Limits: a status report is expensive, so at most one is created per `PONG_INTERVAL_MS`, and sent to all peers that ask meanwhile.
- * Differs (refuses): Without a quorum, Ceph keeps a client that logs in over msgr v1 waiting until the monitor's lease has ended;
+ * Differs (refuses): Without a quorum, Ceph keeps a client that logs in over msgr v1 waiting until the monitor's lease has expired;
  *          this monitor refuses it at once, as over msgr v2. Ceph also lets peers that have not logged in raise the limit of global
  *          ids; this monitor does not.
  * Source: ceph src/mon/Monitor.cc _ms_dispatch, dispatch_op; src/mon/AuthMonitor.cc prep_auth.

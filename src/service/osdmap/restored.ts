@@ -46,9 +46,9 @@ export const forkOf = (
   osd: number | bigint,
 ): { readonly key: string; readonly epoch: number } | undefined => {
   if (stored.monmap.epoch < RESTORED_EPOCH_MIN) return undefined
-  // After an override, it takes a tick until the awaited OSDs are marked as absent.
-  const kinds = isMarked(stored, UNCONFIRMED) ? [ABSENT] : [ABSENT, AWAITED]
-  const key = kinds.map((kind) => `${kind}${osd}`).find((candidate) => isMarked(stored, candidate))
+  // After the operator removes monclave/unconfirmed, the unconfirmed/osd.N keys become absent/osd.N keys only at the next tick.
+  const prefixes = isMarked(stored, UNCONFIRMED) ? [ABSENT] : [ABSENT, AWAITED]
+  const key = prefixes.map((prefix) => `${prefix}${osd}`).find((candidate) => isMarked(stored, candidate))
   return key === undefined ? undefined : { key, epoch: epochAt(stored.store, key) }
 }
 
@@ -61,16 +61,17 @@ export const getsNoMaps = (stored: StoreAndMonmap, peer: Peer): boolean =>
   isAbsent(stored, peer) || (peer.sender.kind === 'osd' && isMarked(stored, `${HELD}${peer.sender.id}`))
 
 /**
- * The range of epochs to advertise to a peer. An OSD that is far behind requests maps before it boots; an absent OSD must report its own
- * epoch first, so it is shown only epoch 1.
+ * The range of epochs to advertise to a peer. An OSD that is far behind requests maps before it boots; an OSD that may have maps of the
+ * abandoned timeline must report its own epoch first, so it is shown only epoch 1.
  */
 export const epochsShownTo = (stored: StoreAndMonmap, peer: Peer, epochs: Committed): Committed =>
   isAbsent(stored, peer) ? { firstCommitted: 1n, lastCommitted: 1n } : epochs
 
-/** The first `max` OSDs that have a key of this kind. */
-export const markedOsds = (store: StoreView, kind: string, max: number): readonly number[] => {
+/** The first `max` OSDs that have a marker key with this prefix. */
+export const markedOsds = (store: StoreView, prefix: string, max: number): readonly number[] => {
   const osds: number[] = []
-  for (const key of store.keys(KV_PREFIX, kind)) if (osds.push(Number(key.slice(kind.length))) >= max) break
+  for (const key of store.keys(KV_PREFIX, prefix))
+    if (osds.push(Number(key.slice(prefix.length))) >= max) break
   return osds
 }
 
@@ -79,7 +80,7 @@ export const markedOsds = (store: StoreView, kind: string, max: number): readonl
  * tick.
  */
 export const marksOf = (stored: StoreAndMonmap, osd: number): readonly string[] =>
-  [AWAITED, ABSENT, HELD].map((kind) => `${kind}${osd}`).filter((key) => isMarked(stored, key))
+  [AWAITED, ABSENT, HELD].map((prefix) => `${prefix}${osd}`).filter((key) => isMarked(stored, key))
 
 /** The OSDs in monclave_accept_older_osdmap, whose newer maps the operator has agreed to discard. */
 export const acceptedOsds = (options: OptionsView): ReadonlySet<ReturnType<typeof parseOsdId>> =>
@@ -96,7 +97,7 @@ export const releaseMarks = (context: Context, pendings: ServicePendings): Updat
   // An OSD that was never up has no map, and reports nothing until it gets a map. It may have the id of a removed OSD.
   const isRemovedOrNeverUp = (osd: number): boolean =>
     !osdExists(map, osd) || osdIsDestroyed(map, osd) || osdOf(map, osd).info.upFrom === 0
-  // Maps are trimmed only after all PGs were clean.
+  // A held OSD may boot once the first epoch after the gap has been trimmed, because maps are trimmed only after all PGs were clean.
   const isReleased = (osd: number): boolean =>
     isRemovedOrNeverUp(osd) || firstCommitted > epochAt(store, `${HELD}${osd}`)
   const absent = (isWaiting ? [] : awaited).filter(
@@ -128,12 +129,12 @@ export const restoredHealth = (context: Context): readonly Check[] => {
   if (context.monmap.epoch < RESTORED_EPOCH_MIN) return []
   const createCheck = (
     code: string,
-    kind: string,
+    prefix: string,
     summary: string,
     advice: readonly string[],
   ): readonly Check[] => {
-    const osds = markedOsds(context.store, kind, LISTED_OSDS_MAX + 1)
-    const moreText = osds.length > LISTED_OSDS_MAX ? ` and more: see ceph config-key dump ${kind}` : ''
+    const osds = markedOsds(context.store, prefix, LISTED_OSDS_MAX + 1)
+    const moreText = osds.length > LISTED_OSDS_MAX ? ` and more: see ceph config-key dump ${prefix}` : ''
     const detail = [`osd.${osds.slice(0, LISTED_OSDS_MAX).join(', osd.')}${moreText}`, ...advice]
     return osds.length === 0
       ? []
@@ -141,7 +142,7 @@ export const restoredHealth = (context: Context): readonly Check[] => {
           [
             code,
             {
-              severity: kind === ABSENT ? HEALTH.WARN : HEALTH.ERR,
+              severity: prefix === ABSENT ? HEALTH.WARN : HEALTH.ERR,
               summary,
               detail,
               count: BigInt(osds.length),
@@ -151,17 +152,17 @@ export const restoredHealth = (context: Context): readonly Check[] => {
   }
   return [
     ...createCheck('MON_OSDMAP_UNCONFIRMED', AWAITED, NOT_CONFIRMED, [
-      'Start these OSDs, or restart them if they were held back. Until then the osdmap is not changed: they may have a newer one, and would delete the pools that this one lacks.',
-      `To continue without them, and lose the osdmaps that only they have: ceph config-key rm ${UNCONFIRMED}`,
+      'Start these OSDs, or restart them if they were held back. Until then the osdmap is not changed: these OSDs may have a newer osdmap, and would delete the pools that the restored osdmap lacks.',
+      `To continue without these OSDs, and lose the osdmaps that only they have: ceph config-key rm ${UNCONFIRMED}`,
     ]),
     ...createCheck(
       'MON_OSDMAP_FORKED',
       ABSENT,
       'OSDs may have osdmaps of the timeline that a restore has abandoned',
       [
-        `Start these OSDs, or purge them if they are lost. Each boots unless newest_map of ceph daemon osd.N status is above ceph config-key get ${ABSENT}N.`,
-        'Otherwise it stays down, as it would delete the pools that exist only in its osdmap. Export them with ceph-objectstore-tool.',
-        `To let it boot anyway, or if it waits in the state preboot: ceph config-key rm ${ABSENT}N, and restart it.`,
+        `Start these OSDs, or purge them if they are lost. An OSD boots only if its newest_map (see ceph daemon osd.N status) is not above the epoch that ceph config-key get ${ABSENT}N prints.`,
+        'An OSD with a newer osdmap stays down, because booting would delete the pools that exist only in its osdmap. Export the PGs of these pools with ceph-objectstore-tool.',
+        `To let an OSD boot anyway, or if it waits in the state preboot: ceph config-key rm ${ABSENT}N, and restart the OSD.`,
       ],
     ),
     ...createCheck(
@@ -169,9 +170,9 @@ export const restoredHealth = (context: Context): readonly Check[] => {
       HELD,
       'OSDs are held back, because the restored store lacks osdmaps that they need',
       [
-        'They do not know what was written while they were down, and would serve old data.',
-        'Restore again with --osd and the data directory of an OSD that was up until the end, which has these maps, and restart them.',
-        `Or, once all PGs are active without osd.N: ceph config-key rm ${HELD}N, and restart it.`,
+        'These OSDs have missed the writes that were made while they were down, and would serve old data.',
+        'Restore again with --osd and the data directory of an OSD that was up until the monitors were lost, and so has the missing osdmaps. Then restart the held OSDs.',
+        `Or, once all PGs are active without osd.N: ceph config-key rm ${HELD}N, and restart that OSD.`,
       ],
     ),
   ]

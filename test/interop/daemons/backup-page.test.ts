@@ -166,7 +166,10 @@ describe(`the commands of ${PAGE}`, () => {
     vault?.kill('SIGKILL')
     destroy(cluster.names)
     const began = performance.now()
-    assert.match(follow('monclave restore --id a'), /newer pools: photos[^]*Nothing has been changed/)
+    assert.match(
+      follow('monclave restore --id a'),
+      /pools that this adds: photos[^]*Nothing has been changed/,
+    )
     follow('monclave restore /srv/vault')
     follow('monclave restore /srv/vault --key vault.key --id a --yes')
     systemctl('start', 'a')

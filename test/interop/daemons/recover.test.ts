@@ -44,7 +44,7 @@ describe('monclave recover with one of three monitors', () => {
     cluster.ok(['config-key', 'set', 'last', 'acknowledged'])
     cluster.kill('b', 'SIGSTOP')
     await untilState('c', /probing|electing/)
-    assert.match(recover(1, 'a', '--yes', '--lost', 'b'), /mon\.b: accepts connections, but does not answer/)
+    assert.match(recover(1, 'a', '--yes', '--lost', 'b'), /mon\.b: accepts connections, but does not reply/)
     cluster.kill('b')
     assert.match(recover(1, 'a', '--yes'), /a majority is left/)
   })
@@ -199,7 +199,7 @@ describe('monclave recover with a monitor that was not in the last quorum', () =
       cluster.ceph(['--admin-daemon', cluster.adminSocket('c'), 'mon_status']).stdout
     await until('the end of the quorum', () => /"state": "(?:probing|electing)"/.test(status()), status)
     cluster.kill('c', 'SIGTERM')
-    assert.match(refusal(), /on without it\. .*add --accept-loss/)
+    assert.match(refusal(), /continued without it\. .*add --accept-loss/)
   })
 
   it('refuses the monitor that has left the quorum, which lacks later writes', () => {

@@ -69,7 +69,7 @@ for (const [i, as] of (['ours', 'real'] as const).entries())
       for (const name of cluster.names)
         rmSync(cluster.dataDirectory(name), { recursive: true, maxRetries: 5 })
       const said = monclave(0, 'restore', place, '--key', vault.key, '--id', 'a', '-c', cluster.conf, '--yes')
-      assert.match(said, /of osd\.0 .* these newer pools: newer\n/)
+      assert.match(said, /of osd\.0 .* pools that this adds: newer\n/)
       cluster.start('a')
       assert.deepEqual(state(), before)
       assert.deepEqual(

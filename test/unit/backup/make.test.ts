@@ -178,7 +178,7 @@ describe('a backup', () => {
     const full = await run({ availMin: 100 })
     assert.match(
       full.failure ?? '',
-      /backups: only \d+ % of the disk are free, and mon_backup_min_avail is 100/,
+      /backups: only \d+ % of the disk is free, and mon_backup_min_avail is 100/,
     )
     writeFileSync(join(directory, 'file'), '')
     const { failure } = await run({ directory: join(directory, 'file', 'x') })

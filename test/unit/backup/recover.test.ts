@@ -47,7 +47,7 @@ describe('the recovery of one of five monitors', () => {
   it('does not remove a monitor that replies', () => {
     assert.match(
       refusal({ name: 'd', is: 'alive', version: 50n }, { lost: ['d'] }),
-      /named as lost, but answers/,
+      /listed as lost, but replies/,
     )
   })
 

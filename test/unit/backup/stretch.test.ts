@@ -130,9 +130,9 @@ describe('the plan of recover and restore', () => {
     const harness = stretchedSites()
     assert.match(
       plan(harness, 'a'),
-      /^datacenter west keeps no monitor.*\nthe tiebreaker mon.c .*datacenter=third.*$/,
+      /^datacenter west has no monitor left.*\nthe tiebreaker mon.c .*datacenter=third.*$/,
     )
-    assert.match(plan(harness, 'c'), /^no datacenter with OSDs keeps a monitor.*$/)
+    assert.match(plan(harness, 'c'), /^no datacenter with OSDs has a monitor left.*$/)
     assert.equal(plan(twoSites(), 'a'), '')
   })
 
@@ -140,7 +140,7 @@ describe('the plan of recover and restore', () => {
     const harness = stretchedSites()
     useQuorum(harness, [0, 2])
     loseWest(harness)
-    assert.match(plan(harness, 'b'), /datacenter east has gone on alone/)
+    assert.match(plan(harness, 'b'), /datacenter east has continued by itself/)
   })
 
   it('warns of a backup from before stretch mode', () => {

@@ -94,7 +94,7 @@ export class Daemons {
     this.children.get(`${kind}.${id}`)?.kill(signal)
   }
 
-  /** Resolves when the daemon's process has ended. */
+  /** Resolves when the daemon's process has exited. */
   async ended(kind: DaemonKind, id: string): Promise<void> {
     const child = this.children.get(`${kind}.${id}`)
     if (child !== undefined && child.exitCode === null && child.signalCode === null) await once(child, 'exit')

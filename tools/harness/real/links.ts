@@ -57,7 +57,7 @@ export class Links {
 
   /** Cuts these directions, and mends all others. */
   cut(directions: readonly Direction[]): void {
-    assert.ok(this.proxy.connected, 'the process that carries the links has ended')
+    assert.ok(this.proxy.connected, 'the process that carries the links has exited')
     this.proxy.send(directions)
   }
 

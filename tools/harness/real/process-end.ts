@@ -19,7 +19,7 @@ const hasEnded = (pid: number): boolean => {
 export const waitForEnd = (pid: number): void => {
   const endMs = Date.now() + END_MS_MAX
   while (!hasEnded(pid)) {
-    if (Date.now() > endMs) throw new Error(`process ${pid} has not ended within ${END_MS_MAX} ms`)
+    if (Date.now() > endMs) throw new Error(`process ${pid} has not exited within ${END_MS_MAX} ms`)
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_MS)
   }
 }

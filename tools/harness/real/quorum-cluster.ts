@@ -85,7 +85,7 @@ const run = (command: string, args: readonly string[]): string =>
   execFileSync(command, args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] })
 
 const output = (args: readonly string[], { code, stdout, stderr }: CommandResult): string => {
-  if (code !== 0) throw new Error(`ceph ${args.join(' ')} ended with ${String(code)}: ${stderr}`)
+  if (code !== 0) throw new Error(`ceph ${args.join(' ')} exited with ${String(code)}: ${stderr}`)
   return stdout
 }
 
@@ -233,7 +233,7 @@ export const makeQuorum = (
         try {
           process.kill(pidOf(name), 'SIGKILL')
         } catch {
-          // It has ended already.
+          // It has exited already.
         }
       if (!keep) rmSync(directory, { recursive: true, force: true })
     },

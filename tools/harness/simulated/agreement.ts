@@ -17,7 +17,7 @@ export class Agreement {
     const next = before.paxos.stored.lastCommitted + 1n
     for (let v = next > firstCommitted ? next : firstCommitted; v <= lastCommitted; v++)
       this.checkValue(name, v, after.store.get('paxos', v.toString()))
-    // A monitor that is alone commits with one write, and may have ended before the step that follows it.
+    // A monitor that is alone commits with one write, and may have exited before the step that follows it.
     const { lastCommitted: stored } = before.paxos.stored
     if (before.election.mode === 'down' && !this.chosen.has(stored))
       this.checkValue(name, stored, before.store.get('paxos', stored.toString()))

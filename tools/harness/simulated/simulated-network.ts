@@ -86,7 +86,7 @@ export abstract class SimulatedNetwork {
     this.afterInLife(mon, this.latency(), () => this.happen(mon, lost))
   }
 
-  /** The process of `mon` has ended, and its system closes its sockets. */
+  /** The process of `mon` has exited, and its system closes its sockets. */
   protected closeSockets(mon: SimulatedMon): void {
     for (const peer of mon.peers.keys()) {
       this.dropWire(mon, this.mon(peer))
@@ -150,7 +150,7 @@ export abstract class SimulatedNetwork {
     return this.random.next() * LATENCY_MS_MAX
   }
 
-  /** Runs `run` after `ms`, or when the process continues; never if the process has ended by then. */
+  /** Runs `run` after `ms`, or when the process continues; never if the process has exited by then. */
   protected afterInLife(mon: SimulatedMon, ms: number, run: () => void): void {
     const { life } = mon
     const inLife = (): void => {

@@ -77,7 +77,7 @@ export class Monitor {
   location: ReadonlyMap<string, string> | undefined
   /** Whether it has a data directory. */
   isCreated = false
-  /** Why its last process has ended by itself. */
+  /** Why its last process has exited by itself. */
   exited: string | undefined
   private readonly around: MonitorEnvironment
   private process: Process | undefined

@@ -68,7 +68,7 @@ export class SimulatedNetwork {
     }
   }
 
-  /** The process has ended. Its system closes its sockets, unless the machine has lost power: then nothing responds there. */
+  /** The process has exited. Its system closes its sockets, unless the machine has lost power: then nothing responds there. */
   end(owner: Process, machine: number, hasLostPower: boolean): void {
     if (hasLostPower) this.withoutPower.add(machine)
     for (const [place, listener] of this.listeners) if (listener.owner === owner) this.listeners.delete(place)

@@ -2,7 +2,8 @@
  * Which OSDs may hold writes of a PG from before its current interval (PastIntervals, compact form).
  *
  * Grammar: versioned 1/1 { u8 2, versioned 1/1 { u32 first, u32 last, set of shard, list of
- *          versioned 1/1 { u32 first, u32 last, set of shard } } }; u8 0 and nothing more for none at all.
+ *          versioned 1/1 { u32 first, u32 last, set of shard } } }.
+ *          If there are no past intervals, the type byte is 0 instead of 2, and nothing follows it.
  *          shard = versioned 1/1 { i32 osd, i8 shard }
  * Source: ceph src/osd/osd_types.cc PastIntervals::encode, pi_compact_rep, pg_shard_t::encode.
  */

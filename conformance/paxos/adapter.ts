@@ -73,9 +73,7 @@ const applyElectionLine = (world: TracedPaxos, line: TraceLine, node: number): L
   if (line.action === 'Restart')
     return { _tag: 'Fits', worlds: worldsAfterRestart(world, node), fieldCount: 0 }
   const { mode, epoch, leader, quorum } = line.after
-  const elected: ElectionResult | null = ELECTED_MODES.includes(mode)
-    ? { mode, epoch, leader, quorum }
-    : null
+  const elected: ElectionResult | null = ELECTED_MODES.includes(mode) ? { mode, epoch, leader, quorum } : null
   const nodes = withItem(world.nodes, node, { ...itemAt(world.nodes, node), elected })
   return { _tag: 'Fits', worlds: [{ ...world, nodes }], fieldCount: 0 }
 }
@@ -194,7 +192,8 @@ const textOf = ({ nodes, net }: TracedPaxos): string =>
 const whyImpossible = (world: TracedPaxos, line: TraceLine, node: number): string => {
   const { state, elected } = itemAt(world.nodes, node)
   if (line.action in TIMER_OF) return `no such timer runs in ${state.mode}`
-  if (TERM_START_ACTIONS.has(line.action)) return `the term does not match the result of the monitor's last election: ${JSON.stringify(elected)}`
+  if (TERM_START_ACTIONS.has(line.action))
+    return `the term does not match the result of the monitor's last election: ${JSON.stringify(elected)}`
   const from = Number(line.args['from'])
   const queue = world.net[from]?.[node] ?? []
   const [next] = queue.filter(({ message }) => message.epoch === state.term.epoch)
@@ -223,7 +222,10 @@ export const paxosAdapter = (
     if (line.action === 'StoreReplaced') return applyStoreReplaced(world, line, node)
     if (line.action === 'StoreDropped') return applyStoreDropped(world, line, node)
     if (isTrim(line) && trims.size === 0)
-      return { _tag: 'OutOfModel', reason: "versions are trimmed, but no leader's trace shows which proposals trimmed them" }
+      return {
+        _tag: 'OutOfModel',
+        reason: "versions are trimmed, but no leader's trace shows which proposals trimmed them",
+      }
     const found = E.tryCatch(() => possibleInputs(world, line, node, trims), String)
     if (E.isLeft(found)) return { _tag: 'Rejects', reason: found.left }
     const results = found.right.map((input) => replay(input, line, node))

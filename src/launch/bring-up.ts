@@ -40,7 +40,7 @@ export interface DaemonPlan {
   readonly rgw?: boolean
 }
 
-interface BringUp {
+interface BringUpContext {
   readonly cluster: ClusterFiles
   readonly group: ProcessGroup
   readonly screen: Screen
@@ -51,7 +51,7 @@ interface BringUp {
 const POLL_MS = 150
 /** A simulation is polled less often: each query makes the manager count all PGs. */
 const SIMULATION_POLL_MS = 500
-/** After this time without progress, the wait ends with a report of what is missing. */
+/** After this time without progress, the wait for the daemons fails and reports what is not ready. */
 const WAIT_MS = 180_000
 /** Warnings that remain this long after everything else is done may be permanent. */
 const WARNING_WAIT_MS = 30_000
@@ -61,11 +61,14 @@ const PGS = '16'
 const secondsSince = (startedMs: number): string => `${((awakeMs() - startedMs) / 1000).toFixed(1)} s`
 
 /**
- * Starts with the work that needs no monitors. The returned function does the rest, once there is a quorum.
- * Errors: a message for the user about what is missing.
+ * Begins to create the OSDs' stores, which needs no monitors. Call the returned function once there is a quorum: it registers and starts
+ * the daemons, and waits for them. It fails with a message that says which step failed or which daemons are not ready.
  */
-export const bringUpDaemons = (up: BringUp, plan: DaemonPlan): (() => Promise<E.Either<string, void>>) => {
-  const { cluster, group, screen } = up
+export const bringUpDaemons = (
+  context: BringUpContext,
+  plan: DaemonPlan,
+): (() => Promise<E.Either<string, void>>) => {
+  const { cluster, group, screen } = context
   const { programs, daemons, store, pools = [], rgw = false } = plan
   const osds = daemons.filter(({ kind }) => kind === 'osd')
   const stores = new Map(osds.map((osd) => [osd, createOsdStore(programs, cluster, group, osd, store)]))
@@ -79,25 +82,25 @@ export const bringUpDaemons = (up: BringUp, plan: DaemonPlan): (() => Promise<E.
     return registered
   }
   const serveS3 = async (): Promise<E.Either<string, void>> =>
-    E.map((url: string) => screen.print(`S3 at ${url} after ${secondsSince(up.startedMs)}`))(
+    E.map((url: string) => screen.print(`S3 at ${url} after ${secondsSince(context.startedMs)}`))(
       await startGateway(programs, cluster, group),
     )
   return async () => {
     const modules = daemons.some(({ kind }) => kind === 'mgr') ? disabledModules(cluster) : ''
     if (modules !== '')
       screen.print(`manager modules that are left out (--set mgr_disabled_modules= loads all): ${modules}`)
-    screen.setStatus('making and starting the daemons')
+    screen.setStatus('creating and starting the daemons')
     const isNew = osds.some((osd) => !isComplete(osd))
-    const sized = isNew ? await setPoolSize(cluster, osds.length) : E.right(undefined)
-    if (E.isLeft(sized)) return sized
-    const simulated = await startSimulation(cluster.directory, group, !daemons.some(isComplete))
-    if (E.isLeft(simulated)) return simulated
-    const started = await Promise.all([...daemons.map(start), createPools(cluster, pools)])
+    const poolSizeResult = isNew ? await setPoolSize(cluster, osds.length) : E.right(undefined)
+    if (E.isLeft(poolSizeResult)) return poolSizeResult
+    const simulationResult = await startSimulation(cluster.directory, group, !daemons.some(isComplete))
+    if (E.isLeft(simulationResult)) return simulationResult
+    const startResults = await Promise.all([...daemons.map(start), createPools(cluster, pools)])
     const failure =
-      started.find(E.isLeft) ??
+      startResults.find(E.isLeft) ??
       (await Promise.all([createFileSystem(cluster, daemons), ...(rgw ? [serveS3()] : [])])).find(E.isLeft)
     if (group.isStopping()) return E.right(undefined)
-    return failure ?? awaitHealth(up, daemons)
+    return failure ?? awaitHealth(context, daemons)
   }
 }
 
@@ -107,8 +110,8 @@ const createFileSystem = async (
   daemons: readonly LocalDaemon[],
 ): Promise<E.Either<string, unknown>> => {
   if (!daemons.some(({ kind }) => kind === 'mds')) return E.right(undefined)
-  const found = await askQuorum(directory, ['fs', 'ls'], { format: 'json' })
-  if (E.isLeft(found) || found.right.trim() !== '[]') return found
+  const fileSystemList = await askQuorum(directory, ['fs', 'ls'], { format: 'json' })
+  if (E.isLeft(fileSystemList) || fileSystemList.right.trim() !== '[]') return fileSystemList
   const pools = [`${FILE_SYSTEM}.meta`, `${FILE_SYSTEM}.data`]
   const created = await Promise.all(
     pools.map((pool) => askQuorum(directory, ['osd', 'pool', 'create', pool, PGS])),
@@ -126,7 +129,7 @@ interface Goal {
   readonly pollMs: number
 }
 
-const goalOf = ({ cluster: { directory }, group }: BringUp, daemons: readonly LocalDaemon[]): Goal => {
+const goalOf = ({ cluster: { directory }, group }: BringUpContext, daemons: readonly LocalDaemon[]): Goal => {
   const countOf = (wanted: DaemonKind): number => daemons.filter(({ kind }) => kind === wanted).length
   const counts = { mgr: countOf('mgr'), osd: countOf('osd'), mds: countOf('mds') }
   if (!hasSimulation(directory))
@@ -144,42 +147,46 @@ const goalOf = ({ cluster: { directory }, group }: BringUp, daemons: readonly Lo
     },
     // A simulation may have any warning.
     needsHealth: false,
-    failure: () => (group.running('osd').length === 0 ? 'the simulated OSDs have ended' : undefined),
+    failure: () =>
+      group.running('osd').length === 0 ? 'the process of the simulated OSDs has exited' : undefined,
     pollMs: SIMULATION_POLL_MS,
   }
 }
 
-const awaitHealth = async (up: BringUp, daemons: readonly LocalDaemon[]): Promise<E.Either<string, void>> => {
-  const { cluster, group, screen, startedMs } = up
-  const goal = goalOf(up, daemons)
-  const announced = new Set<string>()
+const awaitHealth = async (
+  context: BringUpContext,
+  daemons: readonly LocalDaemon[],
+): Promise<E.Either<string, void>> => {
+  const { cluster, group, screen, startedMs } = context
+  const goal = goalOf(context, daemons)
+  const announcedSteps = new Set<string>()
   const seconds = (): string => secondsSince(startedMs)
   let deadlineMs = awakeMs() + WAIT_MS
   let doneCount = 0
-  let completeSince: number | undefined
-  let missing = 'an answer of the monitors'
+  let completeSinceMs: number | undefined
+  let missing = 'waiting for a reply from the monitors'
   while (!group.isStopping() && awakeMs() < deadlineMs) {
     const state = await stateOf(cluster.directory, daemons)
     if (state !== undefined) {
       const steps = await goal.stepsOf(state)
       for (const step of steps)
-        if (isDone(step) && !announced.has(step.what)) {
-          announced.add(step.what)
+        if (isDone(step) && !announcedSteps.has(step.what)) {
+          announcedSteps.add(step.what)
           screen.print(`${describeStep(step)} after ${seconds()}`)
         }
-      // Thousands of simulated OSDs take minutes on a busy machine.
+      // Extend the deadline whenever there is progress: thousands of simulated OSDs take minutes to boot on a busy machine.
       const count = steps.reduce((sum, step) => sum + step.count, 0)
       if (count > doneCount) [doneCount, deadlineMs] = [count, awakeMs() + WAIT_MS]
-      const rest = steps.filter((step) => !isDone(step))
+      const pendingSteps = steps.filter((step) => !isDone(step))
       // Health counts only when all steps are done: until then the monitors' report may be outdated.
-      if (rest.length === 0 && state.isSettled) {
+      if (pendingSteps.length === 0 && state.isSettled) {
         screen.print(`${state.health} after ${seconds()}`)
         return E.right(undefined)
       }
-      if (rest.length === 0 && !goal.needsHealth) return E.right(undefined)
-      missing = rest.length === 0 ? state.health : rest.map(describeStep).join(', ')
-      completeSince = rest.length === 0 ? (completeSince ?? awakeMs()) : undefined
-      if (awakeMs() - (completeSince ?? awakeMs()) > WARNING_WAIT_MS) break
+      if (pendingSteps.length === 0 && !goal.needsHealth) return E.right(undefined)
+      missing = pendingSteps.length === 0 ? state.health : pendingSteps.map(describeStep).join(', ')
+      completeSinceMs = pendingSteps.length === 0 ? (completeSinceMs ?? awakeMs()) : undefined
+      if (awakeMs() - (completeSinceMs ?? awakeMs()) > WARNING_WAIT_MS) break
     }
     screen.setStatus(`${seconds()}: ${missing}`)
     const failure = goal.failure()
@@ -188,7 +195,7 @@ const awaitHealth = async (up: BringUp, daemons: readonly LocalDaemon[]): Promis
   }
   if (group.isStopping()) return E.right(undefined)
   const message = `after ${seconds()}: ${missing}`
-  if (completeSince === undefined) return E.left(message)
+  if (completeSinceMs === undefined) return E.left(message)
   screen.print(message)
   return E.right(undefined)
 }

@@ -1,6 +1,6 @@
 /**
  * Ceph's own programs: those of this system, or those of another system whose files are in a directory (`CEPH_ROOT`). The
- * latter run with that system's /usr in place of this one's; all other directories stay the same.
+ * latter run with the other system's /usr mounted over the local /usr; all other directories stay the same.
  */
 import { execFile, type ChildProcess } from 'node:child_process'
 import { closeSync, existsSync, openSync } from 'node:fs'
@@ -12,13 +12,14 @@ import type { ClusterFiles } from './local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
 
 export interface CephPrograms {
-  /** The directory of the other system; undefined for this one. */
+  /** The root directory of the other system; undefined for the local system's programs. */
   readonly root: string | undefined
   /** Ceph's version, such as `16.2.15`. */
   readonly release: string
 }
 
-// The mount is visible only to the new process and disappears when that process exits.
+// A script that runs a command with the other system's /usr. The mount is visible only to the new process and disappears when that process
+// exits.
 const WITH_OTHER_USR = 'mount --bind "$0/usr" /usr && exec "$@"'
 
 /** Checks that the programs for the daemons of `kinds` can be run. Errors: a message that says what is missing and how to get it. */
@@ -27,11 +28,11 @@ export const findPrograms = async (
   kinds: readonly DaemonKind[],
   withGateway = false,
 ): Promise<E.Either<string, CephPrograms>> => {
-  const required = [...kinds.map((kind) => `ceph-${kind}`), ...(withGateway ? ['radosgw'] : [])]
+  const requiredPrograms = [...kinds.map((kind) => `ceph-${kind}`), ...(withGateway ? ['radosgw'] : [])]
   const versionOutputs = await Promise.all(
-    required.map((program) => output(commandFrom(root, [program, '--version']))),
+    requiredPrograms.map((program) => runForOutput(commandFrom(root, [program, '--version']))),
   )
-  const programs = required.filter((_, i) => E.isLeft(versionOutputs[i] ?? E.left('')))
+  const programs = requiredPrograms.filter((_, i) => E.isLeft(versionOutputs[i] ?? E.left('')))
   if (programs.length === 0) {
     const [first = E.right('')] = versionOutputs
     const version = E.isRight(first) ? /version (\S+)/.exec(first.right)?.[1] : undefined
@@ -59,7 +60,7 @@ const installHint = (programs: readonly string[]): string => {
 const commandFrom = (root: string | undefined, command: readonly string[]): readonly string[] =>
   root === undefined ? command : ['unshare', '--mount', 'sh', '-c', WITH_OTHER_USR, root, ...command]
 
-const output = ([program = '', ...args]: readonly string[]): Promise<E.Either<string, string>> =>
+const runForOutput = ([program = '', ...args]: readonly string[]): Promise<E.Either<string, string>> =>
   new Promise((resolve) => {
     execFile(program, args, (error, stdout, stderr) => {
       resolve(error === null ? E.right(stdout) : E.left(stderr.trim() || error.message))
@@ -73,19 +74,19 @@ export const startDaemon = (
   { kind, id, keyring, log }: LocalDaemon,
   options: readonly string[],
 ): ChildProcess => {
-  // Errors would otherwise appear twice in the log.
+  // Disable --err-to-stderr: stderr is redirected to the log, so errors would appear there twice.
   const common = ['-i', id, '-c', cluster.conf, '--keyring', keyring, '--err-to-stderr=false']
   return startProgram(programs, [`ceph-${kind}`, ...common, ...options], log)
 }
 
 export const startProgram = (
   { root }: Pick<CephPrograms, 'root'>,
-  words: readonly string[],
+  commandLine: readonly string[],
   log: string,
 ): ChildProcess => {
   const fd = trySystemCall(() => openSync(log, 'a'))
-  const command = commandFrom(root, words)
-  // Debian's daemons look for their plugins in lib/…, as seen from /.
+  const command = commandFrom(root, commandLine)
+  // Run in /, because Debian's daemons look for their plugins under the relative path lib/….
   const child = startProcess(command, ['ignore', 'ignore', E.isRight(fd) ? fd.right : 'ignore'], '/')
   if (E.isRight(fd)) closeSync(fd.right)
   return child

@@ -1,4 +1,4 @@
-/** Processes that must not outlive this one: started in sessions of their own, and stopped by signals. */
+/** Starts and stops child processes that must not outlive this process. Each child runs in its own session. */
 import { spawn, spawnSync, type ChildProcess, type StdioOptions } from 'node:child_process'
 import { killOnExit } from './watchdog.ts'
 
@@ -24,7 +24,7 @@ export interface Child {
  * read the certificates in NODE_EXTRA_CA_CERTS, which takes longer than the rest of their start. A monitor whose RocksDB is
  * already on this machine connects to no server that has certificates.
  */
-const environment = (): NodeJS.ProcessEnv => ({
+const childEnvironment = (): NodeJS.ProcessEnv => ({
   ...process.env,
   NODE_EXTRA_CA_CERTS: undefined,
   MONCLAVE_NODE: process.execPath,
@@ -37,7 +37,7 @@ export const startDetached = (
   cwd?: string,
 ): ChildProcess => {
   const [program = '', ...args] = command
-  return spawn(program, args, { stdio, cwd, detached: true, env: environment() })
+  return spawn(program, args, { stdio, cwd, detached: true, env: childEnvironment() })
 }
 
 /** Like `startDetached`; `command` is also killed when this process exits without stopping it: by the kernel, or else by the watchdog. */
@@ -54,9 +54,9 @@ export const hasExited = (child: Child): boolean =>
 /** Stops a process and waits for it; a process that has not exited `timeoutMs` after SIGTERM is killed. */
 export const stopProcess = async (child: Child, timeoutMs = 10_000): Promise<void> => {
   if (hasExited(child)) return
-  const ended = new Promise((resolve) => void child.once('exit', resolve))
+  const exited = new Promise((resolve) => void child.once('exit', resolve))
   child.kill('SIGTERM')
   const killer = setTimeout(() => child.kill('SIGKILL'), timeoutMs)
-  await ended
+  await exited
   clearTimeout(killer)
 }

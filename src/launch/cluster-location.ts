@@ -34,7 +34,7 @@ const checkDirectory = (directory: string): string | undefined => {
     : `${directory} is not empty and does not contain a cluster; choose another directory`
 }
 
-/** The first of `ports` that cannot be listened on now, and why. */
+/** Returns an error message about the first of `ports` that cannot be listened on; undefined if all are free. */
 export const unavailablePort = async (ports: readonly number[]): Promise<string | undefined> => {
   for (const port of ports) {
     const problem = await portProblem(port)

@@ -17,16 +17,16 @@ export interface ClusterState {
   readonly pgs: { readonly total: number; readonly clean: number; readonly reported: number } | undefined
   /** The health status, followed by the summaries of the health checks. */
   readonly health: string
-  /** No health check is left that waiting could clear: those of weak key types are permanent. */
+  /** True if no health check is left that waiting could clear. The checks about weak key types are permanent, and so are ignored. */
   readonly isSettled: boolean
 }
 
 /** A condition to wait for. */
 export interface Step {
-  /** Such as `OSDs up and in`. */
+  /** The label of what is counted, such as `OSDs up and in`. */
   readonly what: string
   readonly count: number
-  /** While this is 0, the step is not done. */
+  /** The count at which the step is done; 0 while that count is unknown. */
   readonly wanted: number
 }
 
@@ -51,7 +51,7 @@ const PgStat = t.type({
 })
 const Daemon = t.type({ state: t.string })
 
-const decoded = <A>(codec: t.Decoder<unknown, A>, text: string): A | undefined => {
+const decodeJson = <A>(codec: t.Decoder<unknown, A>, text: string): A | undefined => {
   const json = E.tryCatch((): unknown => JSON.parse(text), String)
   const value = E.flatMap(json, (found) => E.mapLeft(String)(codec.decode(found)))
   return E.isRight(value) ? value.right : undefined
@@ -66,19 +66,19 @@ export const stateOf = async (
     askQuorum(directory, ['status'], { format: 'json' }),
     Promise.all(daemons.map(daemonState)),
   ])
-  const status = E.isRight(output) ? decoded(Status, output.right) : undefined
+  const status = E.isRight(output) ? decodeJson(Status, output.right) : undefined
   if (status === undefined) return undefined
-  const inState = (kind: DaemonKind, isReady: (state: string) => boolean): number =>
+  const countInState = (kind: DaemonKind, isReady: (state: string) => boolean): number =>
     daemons.filter((daemon, i) => daemon.kind === kind && isReady(states[i] ?? '')).length
   const isActive = (state: string): boolean => state === 'active'
-  const hasManager = status.mgrmap.available && inState('mgr', isActive) > 0
+  const hasManager = status.mgrmap.available && countInState('mgr', isActive) > 0
   return {
     ready: {
       mgr: hasManager ? 1 + status.mgrmap.num_standbys : 0,
-      osd: Math.min(inState('osd', isActive), status.osdmap.num_in_osds),
-      mds: inState('mds', (state) => state === 'up:active' || state.startsWith('up:standby')),
+      osd: Math.min(countInState('osd', isActive), status.osdmap.num_in_osds),
+      mds: countInState('mds', (state) => state === 'up:active' || state.startsWith('up:standby')),
     },
-    hasFileSystem: inState('mds', (state) => state === 'up:active') > 0,
+    hasFileSystem: countInState('mds', (state) => state === 'up:active') > 0,
     pgs: hasManager ? await pgsOf(directory) : undefined,
     health: healthOf(status.health),
     isSettled: Object.keys(status.health.checks).every((code) => code.startsWith('AUTH_INSECURE_')),
@@ -89,7 +89,7 @@ export const stateOf = async (
 const pgsOf = async (directory: string): Promise<ClusterState['pgs']> => {
   const options = { format: 'json', connectTimeoutS: MANAGER_TIMEOUT_S }
   const output = await askQuorum(directory, ['pg', 'stat'], options)
-  const stat = E.isRight(output) ? decoded(PgStat, output.right) : undefined
+  const stat = E.isRight(output) ? decodeJson(PgStat, output.right) : undefined
   if (stat?.pg_ready !== true) return undefined
   const { num_pgs: total, num_pg_by_state: states } = stat.pg_summary
   const countOf = (state: string): number => states.find(({ name }) => name === state)?.num ?? 0
@@ -108,7 +108,7 @@ const daemonState = async ({ kind, adminSocket }: LocalDaemon): Promise<string |
   if (E.isLeft(reply)) return undefined
   const text = reply.right.toString()
   if (kind === 'mgr') return text.includes('mgr_status') ? 'active' : 'standby'
-  return decoded(Daemon, text)?.state
+  return decodeJson(Daemon, text)?.state
 }
 
 /** The steps that a cluster with `counts` daemons waits for, in the order in which they usually complete. */
@@ -125,7 +125,10 @@ export const stepsOf = (state: ClusterState, counts: ClusterState['ready']): rea
   return [...steps, { what: `PGs ${CLEAN}`, count: pgs?.clean ?? 0, wanted: pgs?.total ?? 0 }]
 }
 
-/** A simulation may have been stopped in any state of health, so it counts as ready once its PGs have been reported to the manager. */
+/**
+ * Returns the steps that a simulated cluster waits for. A simulation may have been stopped in any state of health, so it counts as ready
+ * once its PGs have been reported to the manager.
+ */
 export const simulationSteps = (
   { ready, pgs }: ClusterState,
   managers: number,

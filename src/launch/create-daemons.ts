@@ -22,9 +22,9 @@ export interface OsdStore {
 
 const SECRET_MODE = 0o600
 const DIRECTORY_MODE = 0o700
-/** Copies of each object, when there are enough OSDs. */
+/** The number of replicas of each object, when there are enough OSDs. */
 const POOL_SIZE = 3
-/** Ceph 16 aborts with 256 MiB, as it allocates 282 MiB for BlueStore's log. */
+/** A size that is sufficient for BlueStore. Ceph 16 aborts with 256 MiB, as it allocates 282 MiB for BlueStore's log. */
 const BLUESTORE_BYTES_ENOUGH = 1n << 30n
 
 const CAPS: Readonly<Record<DaemonKind, readonly string[]>> = {
@@ -45,7 +45,7 @@ export const createOsdStore = async (
 ): Promise<E.Either<string, void>> => {
   if (existsSync(join(osd.directory, 'ready'))) return E.right(undefined)
   const uuid = trySystemCall(() => {
-    // Keeps the UUID, as the osdmap may already have the OSD under it.
+    // Keeps the UUID, as the osdmap may already contain the OSD with this UUID.
     const osdUuid = uuidOf(osd)
     rmSync(osd.directory, { recursive: true, force: true })
     mkdirSync(osd.directory, { mode: DIRECTORY_MODE })

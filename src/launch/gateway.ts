@@ -40,7 +40,7 @@ export const gatewayFile = ({ directory }: ClusterFiles): string => join(directo
 
 const credentialsFile = ({ directory }: ClusterFiles): string => join(directory, 's3.credentials')
 
-/** Whether the cluster has ever had a gateway. Like the other daemons, it is then started every time. */
+/** Whether the cluster has ever had a gateway. Like the other daemons, the gateway is then started with the cluster every time. */
 export const hasGateway = (cluster: ClusterFiles): boolean => existsSync(gatewayFile(cluster))
 
 const gatewayVariables = (cluster: ClusterFiles): Variables => {
@@ -50,7 +50,9 @@ const gatewayVariables = (cluster: ClusterFiles): Variables => {
   )
 }
 
-/** What a client of the cluster needs in its environment; undefined for a variable that it must not inherit. */
+/**
+ * Returns the environment variables for a client of the cluster. The value is undefined for a variable that the client must not inherit.
+ */
 export const commandVariables = (cluster: ClusterFiles): Readonly<Record<string, string | undefined>> => ({
   CEPH_CONF: cluster.conf,
   ...gatewayVariables(cluster),
@@ -70,15 +72,15 @@ export const clientVariables = (cluster: ClusterFiles, inherited = process.env):
 
 /** Reuses the keys of an earlier start, and also its port if that is free. */
 const chooseVariables = async (cluster: ClusterFiles) => {
-  const former = gatewayVariables(cluster)
-  const port = Number(former['AWS_ENDPOINT_URL']?.split(':').at(-1))
+  const previousVariables = gatewayVariables(cluster)
+  const port = Number(previousVariables['AWS_ENDPOINT_URL']?.split(':').at(-1))
   const isFree = port > 0 && (await unavailablePort([port])) === undefined
   const url = `http://127.0.0.1:${isFree ? port : await freePort(1)}`
   return {
-    AWS_ACCESS_KEY_ID: former['AWS_ACCESS_KEY_ID'] ?? randomBytes(10).toString('hex'),
-    AWS_SECRET_ACCESS_KEY: former['AWS_SECRET_ACCESS_KEY'] ?? randomBytes(20).toString('hex'),
+    AWS_ACCESS_KEY_ID: previousVariables['AWS_ACCESS_KEY_ID'] ?? randomBytes(10).toString('hex'),
+    AWS_SECRET_ACCESS_KEY: previousVariables['AWS_SECRET_ACCESS_KEY'] ?? randomBytes(20).toString('hex'),
     AWS_ENDPOINT_URL: url,
-    // The user's own values of these would take precedence.
+    // Set the following variables too; otherwise the values in the user's environment would take precedence.
     AWS_ENDPOINT_URL_S3: url,
     AWS_SESSION_TOKEN: '',
     AWS_REGION: 'us-east-1',
@@ -144,19 +146,21 @@ export const startGateway = async (
       log,
     ),
   })
-  const failure = () =>
+  const startFailure = () =>
     E.left([`the S3 gateway has not started; from ${log}:`, ...exitLogLines(log)].join('\n  '))
   const { AWS_ENDPOINT_URL: url, AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret } = variables.right
   const deadlineMs = awakeMs() + WAIT_MS
   const user = ['--uid=test', '--display-name=test', `--access-key=${id}`, `--secret-key=${secret}`]
-  const admin = (verb: string): Promise<boolean> =>
+  const runUserCommand = (verb: string): Promise<boolean> =>
     Promise.race([
       group.run(start('radosgw-admin', 'user', verb, ...user)),
       sleep(WAIT_MS, false, { ref: false }),
     ])
   // radosgw-admin must finish before the gateway starts, since both would create the default zone.
-  const [likely, other] = mayHaveUser ? (['modify', 'create'] as const) : (['create', 'modify'] as const)
-  if (!(await admin(likely)) && !(await admin(other))) return failure()
+  const [likelyVerb, fallbackVerb] = mayHaveUser
+    ? (['modify', 'create'] as const)
+    : (['create', 'modify'] as const)
+  if (!(await runUserCommand(likelyVerb)) && !(await runUserCommand(fallbackVerb))) return startFailure()
   const gateway = start(
     'radosgw',
     '-f',
@@ -170,5 +174,5 @@ export const startGateway = async (
     if (await isServing(url)) return E.right(url)
     await sleep(POLL_MS)
   }
-  return failure()
+  return startFailure()
 }

@@ -58,9 +58,9 @@ export interface ClusterKind {
   readonly release: string | undefined
   /** Type of the cluster's keys, one of CRYPTO_TYPE. */
   readonly keyType: number
-  /** Further options by name, written to its ceph.conf. */
+  /** Additional options by name, written to the cluster's ceph.conf. */
   readonly settings?: Settings
-  /** Further files for its directory, by name. */
+  /** Additional files for the cluster's directory, by name. */
   readonly files?: ReadonlyMap<string, Buffer>
 }
 
@@ -151,14 +151,14 @@ export const createCluster = (
   if (socketError !== undefined) return E.left(socketError)
   const written = trySystemCall(() => writeCluster(cluster, kind))
   if (E.isRight(written)) return E.right(cluster)
-  // Otherwise the next run would refuse the directory, as it is not empty.
-  const others = [...(kind.files?.keys() ?? [])].map((name) => join(directory, name))
-  for (const path of [cluster.conf, cluster.keyring, cluster.monmap, ...others])
+  // Remove the partial files; otherwise the next run would refuse the directory, as it is not empty.
+  const extraFiles = [...(kind.files?.keys() ?? [])].map((name) => join(directory, name))
+  for (const path of [cluster.conf, cluster.keyring, cluster.monmap, ...extraFiles])
     trySystemCall(() => rmSync(path, { force: true }))
   return E.left(`cannot write the cluster's files to ${directory}: ${written.left}`)
 }
 
-/** `sun_path` in sys/un.h has 108 bytes on Linux and 104 on macOS, the last of which is 0. */
+/** The maximum length of a socket path: `sun_path` in sys/un.h has 108 bytes on Linux and 104 on macOS, including the final NUL. */
 const socketPathBytesMax = (platform: NodeJS.Platform): number => (platform === 'linux' ? 107 : 103)
 
 /** Returns an error message if the path of a monitor's admin socket is too long. */
@@ -183,10 +183,10 @@ export const relocateCluster = (cluster: LocalCluster): E.Either<string, string 
   const { conf, directory } = cluster
   const text = trySystemCall(() => readFileSync(conf, 'utf8'))
   if (E.isLeft(text)) return E.left(`${conf}: ${text.left}`)
-  const former = MON_DATA.exec(text.right)?.[1]
-  if (former === undefined)
+  const previousDirectory = MON_DATA.exec(text.right)?.[1]
+  if (previousDirectory === undefined)
     return E.left(`${conf} does not belong to a cluster of 'monclave run'; choose another directory`)
-  if (former === directory) {
+  if (previousDirectory === directory) {
     // A ceph.conf written by an earlier release may lack the quotes.
     const quoted = withQuotes(text.right)
     return quoted === text.right
@@ -200,10 +200,12 @@ export const relocateCluster = (cluster: LocalCluster): E.Either<string, string 
   if (socketError !== undefined) return E.left(socketError)
   const lines = text.right.split('\n').map((line) => {
     const [, name = '', , value = ''] = /^(.*?) = ("?)(.*)\2$/.exec(line) ?? []
-    const isInside = value === former || value.startsWith(`${former}/`)
-    return isInside ? `${name} = ${directory}${value.slice(former.length)}` : line
+    const isInside = value === previousDirectory || value.startsWith(`${previousDirectory}/`)
+    return isInside ? `${name} = ${directory}${value.slice(previousDirectory.length)}` : line
   })
-  return E.map(() => former)(trySystemCall(() => writeFileSync(conf, withQuotes(lines.join('\n')))))
+  return E.map(() => previousDirectory)(
+    trySystemCall(() => writeFileSync(conf, withQuotes(lines.join('\n')))),
+  )
 }
 
 const writeCluster = (cluster: LocalCluster, { release, keyType, settings, files }: ClusterKind): void => {

@@ -35,7 +35,7 @@ export interface DaemonCounts {
   readonly rgw?: boolean
 }
 
-interface Kind {
+interface KindInfo {
   readonly pluralName: string
   /** The option of `monclave run` that sets the count, with the variable of `make run` in parentheses. */
   readonly option: string
@@ -44,7 +44,7 @@ interface Kind {
 
 const OSDS_MAX = 100
 
-const KINDS: Readonly<Record<DaemonKind, Kind>> = {
+const KINDS: Readonly<Record<DaemonKind, KindInfo>> = {
   mgr: { pluralName: 'managers', option: '--managers (MGR)', ids: ['x', 'y', 'z'] },
   osd: {
     pluralName: 'OSDs',
@@ -59,7 +59,7 @@ const KINDS: Readonly<Record<DaemonKind, Kind>> = {
 }
 
 /** The order in which the kinds of daemons are started. */
-const ORDER: readonly DaemonKind[] = ['mgr', 'osd', 'mds']
+const START_ORDER: readonly DaemonKind[] = ['mgr', 'osd', 'mds']
 
 /**
  * The planned daemons of `cluster`: those in its directory, and new ones up to `counts`. A kind without a count gets one daemon
@@ -79,7 +79,7 @@ export const plannedDaemons = (
     isSimulated && !hasManager ? { ...counts, mgr: counts.mgr ?? 1 } : counts,
   )
   return E.map((planned: DaemonIds) =>
-    ORDER.flatMap((kind) => planned[kind].map((id) => daemonIn(cluster.directory, kind, id))),
+    START_ORDER.flatMap((kind) => planned[kind].map((id) => daemonIn(cluster.directory, kind, id))),
   )(E.mapLeft((why: string) => `${cluster.directory} ${why}`)(ids))
 }
 
@@ -94,7 +94,7 @@ type DaemonIds = Readonly<Record<DaemonKind, readonly string[]>>
 export const plannedIds = (names: readonly string[], counts: DaemonCounts): E.Either<string, DaemonIds> => {
   const found = (kind: DaemonKind): readonly string[] =>
     KINDS[kind].ids.filter((id) => names.includes(`${kind}.${id}`))
-  const countError = ORDER.map((kind) => countProblem(kind, found(kind).length, counts[kind])).find(
+  const countError = START_ORDER.map((kind) => countProblem(kind, found(kind).length, counts[kind])).find(
     (problem) => problem !== undefined,
   )
   if (countError !== undefined) return E.left(countError)

@@ -19,10 +19,10 @@ export const IS_FREE = 'free'
 /** File mode of the log. */
 export const LOG_MODE = 0o600
 
-/** A thread gets no signals, so it gets messages instead. */
+/** A message to a monitor's thread. Threads cannot receive signals, so `wait` replaces SIGSTOP and `end` replaces SIGTERM. */
 export type ThreadRequest = StartRequest | 'wait' | 'end'
 
-/** One shared number, on which a paused thread waits until it may continue. */
+/** A word of shared memory, on which a paused thread blocks until it is resumed. */
 export type Gate = Int32Array
 
 export const GATE = { open: 0, closed: 1 } as const

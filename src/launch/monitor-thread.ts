@@ -2,8 +2,9 @@
  * A monitor in a thread of this process. It accepts the same signals as a monitor process: SIGSTOP pauses its thread,
  * SIGCONT resumes it, any other signal stops the monitor. The thread then runs the next monitor, which starts faster.
  *
- * Unlike a process, it always shuts down cleanly, because RocksDB cannot reopen a store that this process has not closed.
- * Its pending writes are therefore completed.
+ * Unlike a monitor process, a monitor in a thread always shuts down cleanly, because RocksDB cannot reopen a store that this process has
+ * not closed.
+ * The monitor's pending writes are therefore completed.
  */
 import { EventEmitter } from 'node:events'
 import { appendFileSync } from 'node:fs'
@@ -16,19 +17,19 @@ import { GATE, type Gate, type StartRequest, type ThreadRequest } from './monito
 const PROGRAM = new URL('../../dist/cli/library-mon-thread.cjs', import.meta.url)
 /** If a monitor has not stopped within this time, its thread is terminated, and its store stays open. */
 const STOP_TIMEOUT_MS = 10_000
-/** No pid file: the process belongs to the calling program, and must not be killed to stop a monitor. */
-const OWN_OPTIONS = ['--pid-file=']
+/** Disables the pid file: the process belongs to the calling program, and must not be killed to stop a monitor. */
+const THREAD_OPTIONS = ['--pid-file=']
 
 interface Thread {
   readonly worker: Worker
   readonly gate: Gate
 }
 
-const idle = new IdlePool<Thread>()
+const idleThreads = new IdlePool<Thread>()
 
 /** Starts threads in advance, which load their code at once, until `count` threads are idle. */
 export const prepareThreads = (count: number): void => {
-  while (idle.size < count) releaseThread(startThread())
+  while (idleThreads.size < count) releaseThread(startThread())
 }
 
 export class MonitorThread extends EventEmitter implements Child {
@@ -46,7 +47,7 @@ export class MonitorThread extends EventEmitter implements Child {
     worker.once('error', this.onError)
     worker.once('exit', this.onExit)
     worker.once('message', this.onFree)
-    this.send({ ...request, options: [...request.options, ...OWN_OPTIONS] })
+    this.send({ ...request, options: [...request.options, ...THREAD_OPTIONS] })
   }
 
   get exitCode(): number | null {
@@ -97,11 +98,11 @@ export class MonitorThread extends EventEmitter implements Child {
 const releaseThread = (thread: Thread): void => {
   const { worker } = thread
   worker.unref()
-  idle.keep(thread, () => void worker.terminate())
+  idleThreads.keep(thread, () => void worker.terminate())
 }
 
 const takeThread = (): Thread => {
-  const idleThread = idle.take()
+  const idleThread = idleThreads.take()
   if (idleThread !== undefined) {
     idleThread.worker.ref()
     return idleThread
@@ -113,6 +114,6 @@ const startThread = (): Thread => {
   const gate = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
   // The program's own Node.js options, such as modules to load first, do not apply to the monitor.
   const thread = { worker: new Worker(PROGRAM, { workerData: gate, execArgv: [] }), gate }
-  thread.worker.once('exit', () => idle.remove(thread))
+  thread.worker.once('exit', () => idleThreads.remove(thread))
   return thread
 }

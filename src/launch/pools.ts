@@ -19,11 +19,11 @@ export const createPools = async (
   const results = await Promise.all(
     pools.map(async (pool) => {
       const [name = '', application] = pool.split(':')
-      // The autoscaler would split the PGs while a test runs.
+      // Turn the autoscaler off, because it would split the PGs while a test runs.
       const created = await poolCommand('create', name, String(pgs), '--autoscale-mode=off')
       const tags = E.isLeft(created) ? created : await poolCommand('application', 'get', name)
       if (E.isLeft(tags) || (application === undefined && tags.right.trim() !== '{}')) return tags
-      // A pool without an application is a health warning.
+      // Always enable an application: a pool without one raises a health warning.
       return poolCommand('application', 'enable', name, application ?? 'rados')
     }),
   )

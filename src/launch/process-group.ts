@@ -15,7 +15,7 @@ interface Member {
 }
 
 /**
- * The order in which the kinds of daemons stop, and how long each may take: a daemon stops before those that it needs. A
+ * The order in which the kinds of daemons stop, and how long each may take: a daemon stops before the daemons that it depends on. A
  * metadata server notifies the monitors at once that it is stopping and then waits five seconds for one of its own threads;
  * everything that it has acknowledged is in its journal.
  */
@@ -64,7 +64,7 @@ export class ProcessGroup {
     child.once('error', (error) => this.print(`${name} cannot be started: ${error.message}`))
     child.once('exit', (code, signal) => {
       if (this.stopping) return
-      this.print(`${name} has ended (${signal ?? `exit code ${code ?? ''}`}); from ${log}:`)
+      this.print(`${name} has exited (${signal ?? `exit code ${code ?? ''}`}); from ${log}:`)
       for (const line of exitLogLines(log)) this.print(`  ${line}`)
       this.print(`The others continue. To restart ${name}: press Ctrl-C and run the same command again.`)
     })
@@ -72,7 +72,7 @@ export class ProcessGroup {
 
   private track(member: Member): void {
     this.members.push(member)
-    // The process was being started when the group was stopped.
+    // Kill a process that was still being started when the group was stopped.
     if (this.stopping) member.child.kill('SIGKILL')
   }
 
@@ -95,7 +95,7 @@ export class ProcessGroup {
 
 const kindOf = (name: string): string => name.split('.', 1)[0] ?? ''
 
-/** The lines of a log that show why its process exited: those from the crash message on, else the last ones. */
+/** The lines of a log that show why its process exited: the lines from the crash message on, or else the last lines. */
 export const exitLogLines = (path: string): readonly string[] => {
   const text = trySystemCall(() => {
     const fd = openSync(path, 'r')

@@ -1,5 +1,5 @@
 /**
- * A monitor in a process that runs the next monitor after this one has stopped without an error. The next one starts in a
+ * Runs a monitor in a reusable process. After a monitor has stopped without an error, its process runs the next monitor, which starts in a
  * fraction of the time, as its code is already loaded and compiled.
  */
 import type { ChildProcess } from 'node:child_process'
@@ -21,11 +21,11 @@ export const nodeOptions = (major: number): readonly string[] => {
   return [...(major < 26 ? [] : ['--min-semi-space-size=16']), '--no-concurrent-sparkplug']
 }
 
-const idle = new IdlePool<ChildProcess>()
+const idleProcesses = new IdlePool<ChildProcess>()
 
 /** Starts processes in advance, which load their code at once, until there is an idle one for each log. */
 export const prepareProcesses = (logs: readonly string[]): void => {
-  for (const log of logs.slice(idle.size)) releaseProcess(startHost(log))
+  for (const log of logs.slice(idleProcesses.size)) releaseProcess(startHost(log))
 }
 
 export class ReusedProcess extends EventEmitter implements Child {
@@ -74,11 +74,11 @@ export class ReusedProcess extends EventEmitter implements Child {
 const releaseProcess = (host: ChildProcess): void => {
   host.unref()
   host.channel?.unref()
-  idle.keep(host, () => host.kill('SIGKILL'))
+  idleProcesses.keep(host, () => host.kill('SIGKILL'))
 }
 
 const takeProcess = (log: string): ChildProcess => {
-  const idleProcess = idle.take()
+  const idleProcess = idleProcesses.take()
   if (idleProcess !== undefined) {
     idleProcess.ref()
     idleProcess.channel?.ref()
@@ -95,8 +95,8 @@ const startHost = (log: string): ChildProcess => {
     '/',
   )
   closeSync(fd)
-  host.once('exit', () => idle.remove(host))
-  // An error of an idle process affects no monitor.
+  host.once('exit', () => idleProcesses.remove(host))
+  // Ignore errors of an idle process: they affect no monitor.
   host.on('error', () => undefined)
   return host
 }

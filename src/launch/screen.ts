@@ -14,7 +14,7 @@ const COLUMNS_DEFAULT = 80
 
 export const screenOn = (fd: number, columns: () => number | undefined): Screen => {
   let statusLength = 0
-  // The reader of the output may have closed it; that must not crash this program.
+  // Ignore write errors: the reader may have closed the pipe, which must not crash this program.
   const write = (text: string): void => {
     E.tryCatch(() => writeSync(fd, text), String)
   }
@@ -29,7 +29,7 @@ export const screenOn = (fd: number, columns: () => number | undefined): Screen 
     },
     setStatus: (text) => {
       if (!isatty(fd)) return
-      // A line that wraps could not be replaced.
+      // Truncate the status to the terminal's width, because a wrapped line could not be overwritten.
       const width = columns() ?? 0
       const line = text.slice(0, (width > 0 ? width : COLUMNS_DEFAULT) - 1)
       write(`\r${line.padEnd(statusLength)}`)

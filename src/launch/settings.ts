@@ -8,7 +8,7 @@ import { trySystemCall } from '../node/os/system-error.ts'
 export type Settings = readonly (readonly [name: string, value: string])[]
 
 /** Options that the user may not set, because `monclave run` depends on them to find and start the cluster. */
-const RESERVED = /^(?:fsid|mon_host|keyring|admin_socket|(?:mon|mgr|osd|mds)_data)$/
+const RESERVED_OPTIONS = /^(?:fsid|mon_host|keyring|admin_socket|(?:mon|mgr|osd|mds)_data)$/
 
 /** Validates the settings here: a daemon would report errors only in its log. */
 export const settingsProblem = (settings: Settings): string | undefined => {
@@ -37,7 +37,8 @@ export const parseSettings = (texts: readonly string[]): E.Either<string, Settin
     const [, given, value = ''] = /^([^=]+)=(.*)$/s.exec(text) ?? []
     const name = given?.replaceAll('-', '_')
     if (name === undefined) return E.left(`--set ${text}: expected NAME=VALUE`)
-    if (RESERVED.test(optionNameOf(name))) return E.left(`--set ${text}: monclave run chooses ${name} itself`)
+    if (RESERVED_OPTIONS.test(optionNameOf(name)))
+      return E.left(`--set ${text}: monclave run chooses ${name} itself`)
     settings.push([name, value])
   }
   const problem = settingsProblem(settings)

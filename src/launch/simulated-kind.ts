@@ -1,4 +1,4 @@
-/** What `--simulate` and `--like` add to a new cluster. */
+/** Builds the files and options that `--simulate` and `--like` add to a new cluster. */
 import * as E from 'fp-ts/lib/Either.js'
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
@@ -40,8 +40,11 @@ const dumpedLayout = (directory: string, release: number | undefined): E.Either<
   const snapshot = dumps.right.osdmap === undefined ? E.left(NO_DUMPS) : snapshotOf(dumps.right)
   const problem = E.isLeft(snapshot) ? snapshot.left : osdCountError(countOsds(snapshot.right.map))
   if (E.isLeft(snapshot) || problem !== undefined) return E.left(`--like ${directory}: ${problem ?? ''}`)
-  const own = Math.min(Math.max(snapshot.right.map.requireOsdRelease, RELEASE.pacific), NEWEST_TESTED_RELEASE)
-  return E.right(layoutLike(snapshot.right, release ?? own))
+  const dumpedRelease = Math.min(
+    Math.max(snapshot.right.map.requireOsdRelease, RELEASE.pacific),
+    NEWEST_TESTED_RELEASE,
+  )
+  return E.right(layoutLike(snapshot.right, release ?? dumpedRelease))
 }
 
 const layoutOf = (

@@ -29,9 +29,9 @@ export const simulationFiles = (
 ): ReadonlyMap<string, Buffer> => {
   const secret = randomBytes(SECRET_BYTES).toString('hex')
   const plan: Plan = { version: PLAN_VERSION, origin, secret, bytesPerSecond: BYTES_PER_SECOND, osds, pools }
-  const named = map.osds.map((osd, id) => (osdExists(map, id) ? { ...osd, uuid: randomUUID() } : osd))
+  const osdsWithUuids = map.osds.map((osd, id) => (osdExists(map, id) ? { ...osd, uuid: randomUUID() } : osd))
   return new Map([
-    [FIRST_MAP_FILE, osdMapBytes({ ...map, osds: named })],
+    [FIRST_MAP_FILE, osdMapBytes({ ...map, osds: osdsWithUuids })],
     [PLAN_FILE, Buffer.from(JSON.stringify(plan))],
   ])
 }
@@ -39,7 +39,10 @@ export const simulationFiles = (
 /** Options of the manager's modules that are turned off: the balancer would move data for hours, and devicehealth would store objects. */
 const MODULE_OPTIONS = ['mgr/balancer/active', 'mgr/devicehealth/enable_monitoring']
 
-/** Does nothing in a cluster without a simulation. `isFirst`: no manager has run yet. Errors: a message for the user. */
+/**
+ * Starts the process of the simulated OSDs, if the cluster has a simulation. `isFirst`: no manager has run yet. Errors: a message for the
+ * user.
+ */
 export const startSimulation = async (
   directory: string,
   group: ProcessGroup,
@@ -49,8 +52,12 @@ export const startSimulation = async (
   const log = join(directory, 'simulation.log')
   const child = startProgram({ root: undefined }, [process.execPath, PROGRAM, directory], log)
   group.add({ name: 'osd.simulated', log, child })
-  const set = (name: string) => askQuorum(directory, ['config', 'set', 'mgr', name, 'false', '--force'])
-  return (await Promise.all((isFirst ? MODULE_OPTIONS : []).map(set))).find(E.isLeft) ?? E.right(undefined)
+  const disableOption = (name: string) =>
+    askQuorum(directory, ['config', 'set', 'mgr', name, 'false', '--force'])
+  return (
+    (await Promise.all((isFirst ? MODULE_OPTIONS : []).map(disableOption))).find(E.isLeft) ??
+    E.right(undefined)
+  )
 }
 
 const Status: t.Decoder<unknown, SimulationStatus> = t.type({

@@ -13,18 +13,18 @@ const PROGRAM = fileURLToPath(new URL('../../dist/cli/watchdog-main.cjs', import
 const SCRIPT = 'list=; while read -r line; do list=$line; done; [ -z "$list" ] || exec "$0" "$1" "$list"'
 
 /** Process ids, and absolute paths of directories. */
-const watched = new Set<number | string>()
+const cleanupEntries = new Set<number | string>()
 let watchdog: ChildProcess | undefined
 
 const startWatchdog = (): ChildProcess => {
-  // The environment is empty, as NODE_OPTIONS may name files that only the user's directory has.
+  // The environment is empty, as NODE_OPTIONS may refer to files that exist only in the user's working directory.
   const child = spawn('/bin/sh', ['-c', SCRIPT, process.execPath, PROGRAM], {
     stdio: ['pipe', 'ignore', 'ignore'],
     cwd: '/',
     detached: true,
     env: { LD_LIBRARY_PATH: process.env['LD_LIBRARY_PATH'] },
   })
-  // The cluster also works without its watchdog.
+  // Ignore errors: the cluster also works without its watchdog.
   child.on('error', () => undefined)
   child.stdin.on('error', () => undefined)
   child.unref()
@@ -33,9 +33,9 @@ const startWatchdog = (): ChildProcess => {
 }
 
 const sendList = (): void => {
-  if (watched.size > 0) {
+  if (cleanupEntries.size > 0) {
     watchdog ??= startWatchdog()
-    watchdog.stdin?.write(`${JSON.stringify([...watched])}\n`)
+    watchdog.stdin?.write(`${JSON.stringify([...cleanupEntries])}\n`)
   } else {
     watchdog?.stdin?.end('\n')
     watchdog = undefined
@@ -43,10 +43,10 @@ const sendList = (): void => {
 }
 
 const watch = (entry: number | string): (() => void) => {
-  watched.add(entry)
+  cleanupEntries.add(entry)
   sendList()
   return () => {
-    watched.delete(entry)
+    cleanupEntries.delete(entry)
     sendList()
   }
 }

@@ -1,9 +1,9 @@
 /**
  * An async iterator with a queue: other code adds values, and one reader takes them at its own pace.
  *
- * Limits: Of the values not yet read, only the newest WAITING_MAX are kept.
+ * Limits: Of the values not yet read, only the newest QUEUED_VALUES_MAX are kept.
  */
-const WAITING_MAX = 1000
+const QUEUED_VALUES_MAX = 1000
 
 interface Reader<A> {
   readonly resolve: (result: IteratorResult<A, undefined>) => void
@@ -11,7 +11,7 @@ interface Reader<A> {
 }
 
 export class Channel<A> implements AsyncIterableIterator<A, undefined> {
-  private readonly waiting: A[] = []
+  private readonly queuedValues: A[] = []
   private readonly readers: Reader<A>[] = []
   private readonly onEnd: () => void
   private isEnded = false
@@ -29,8 +29,8 @@ export class Channel<A> implements AsyncIterableIterator<A, undefined> {
       reader.resolve({ done: false, value })
       return
     }
-    this.waiting.push(value)
-    if (this.waiting.length > WAITING_MAX) this.waiting.shift()
+    this.queuedValues.push(value)
+    if (this.queuedValues.length > QUEUED_VALUES_MAX) this.queuedValues.shift()
   }
 
   /** Ends the iterator. With `error`, the reader gets that error after it has read the values that are still queued. */
@@ -45,9 +45,9 @@ export class Channel<A> implements AsyncIterableIterator<A, undefined> {
   next(): Promise<IteratorResult<A, undefined>> {
     return new Promise((resolve, reject) => {
       const reader = { resolve, reject }
-      const [value] = this.waiting
+      const [value] = this.queuedValues
       if (value !== undefined) {
-        this.waiting.shift()
+        this.queuedValues.shift()
         resolve({ done: false, value })
       } else if (this.isEnded) this.settle(reader)
       else this.readers.push(reader)
@@ -55,7 +55,7 @@ export class Channel<A> implements AsyncIterableIterator<A, undefined> {
   }
 
   return(): Promise<IteratorResult<A, undefined>> {
-    this.waiting.length = 0
+    this.queuedValues.length = 0
     this.end()
     return Promise.resolve({ done: true, value: undefined })
   }

@@ -38,10 +38,10 @@ export interface Client extends AsyncDisposable {
   readonly command: <P extends string>(prefix: P, args?: CommandArguments) => Promise<ResultOf<P>>
   /** Sends a command whose input or output is not text, such as `osd getmap` and `osd setcrushmap`. */
   readonly commandBytes: (prefix: string, args?: CommandArguments, input?: Uint8Array) => Promise<Buffer>
-  /** The current map, then every later epoch; ends when the loop is left or the client is closed. */
+  /** Yields the current map, then every later epoch, until the loop is left or the client is closed. */
   readonly subscribe: <M extends keyof Maps>(map: M) => AsyncIterableIterator<Maps[M]>
   /**
-   * The cluster log as `ceph -w` shows it: the newest lines, then those that follow. Lines less important than `level` are
+   * The cluster log as `ceph -w` shows it: the most recent lines, then each new line. Lines less important than `level` are
    * left out; the default is `info`.
    */
   readonly log: (level?: LogLevel) => AsyncIterableIterator<LogLine>
@@ -55,7 +55,7 @@ export interface Client extends AsyncDisposable {
 /** The error of a command that a monitor refuses. */
 export class CommandError extends Error {
   override readonly name = 'CommandError'
-  /** Such as `ENOENT`. */
+  /** The name of the errno, such as `ENOENT`. */
   readonly code: string
   readonly errno: number
 
@@ -78,10 +78,10 @@ export const unwrapTask = async <A>(task: TE.TaskEither<string | Error, A>): Pro
 
 /** Connects to the cluster that `conf` describes. Rejects when no monitor accepts the client in time. */
 export const connect = async ({ conf, id, timeoutMs = TIMEOUT_MS }: ConnectOptions): Promise<Client> => {
-  const named = id === undefined ? {} : { id }
+  const idOption = id === undefined ? {} : { id }
   const targets = await unwrapTask(
     pipe(
-      TE.fromEither(loadOptions({ conf, ...named, settings: [], problems: [] }, {}, 'client')),
+      TE.fromEither(loadOptions({ conf, ...idOption, settings: [], problems: [] }, {}, 'client')),
       TE.flatMap((loaded) => targetsOf(loaded, timeoutMs)),
     ),
   )
@@ -141,7 +141,7 @@ class MonClient implements Client {
   readonly commandBytes: Client['commandBytes'] = async (prefix, args = {}, input = NO_INPUT) =>
     (await this.sendCommand(prefix, args, Buffer.from(input))).data
 
-  /** Rejects when the command is refused. */
+  /** Sends a command and returns its reply. Rejects when the command is refused. */
   private async sendCommand(prefix: string, args: CommandArguments, data: Buffer): Promise<MMonCommandAck> {
     const cmd = [JSON.stringify({ prefix, ...args })]
     const bytes = Buffer.byteLength(cmd.join('')) + data.length
@@ -169,10 +169,10 @@ class MonClient implements Client {
   }
 
   readonly log = (level: LogLevel = 'info'): AsyncIterableIterator<LogLine> => {
-    const before = this.logFeed.name
+    const previousName = this.logFeed.name
     const isNew = this.logFeed.wanted === undefined
     const channel = this.logFeed.subscribe(level)
-    if (isNew || this.logFeed.name !== before)
+    if (isNew || this.logFeed.name !== previousName)
       for (const message of subscriptionTo(this.logFeed)) this.session.notify(message)
     return channel
   }
@@ -215,12 +215,12 @@ const resultOf = <P extends string>(
   const output = data.toString()
   // Commands without output report their result in the status text.
   const resultText = output === '' ? text : output
-  const value = hasTypedResult(prefix) ? decoded(prefix, resultText) : E.right(resultText)
+  const value = hasTypedResult(prefix) ? decodeResult(prefix, resultText) : E.right(resultText)
   // The compiler does not see that the table and the type of the result are looked up by the same prefix.
   return value as E.Either<Error, ResultOf<P>>
 }
 
-const decoded = (prefix: keyof Results, text: string): E.Either<Error, unknown> => {
+const decodeResult = (prefix: keyof Results, text: string): E.Either<Error, unknown> => {
   const decoder: t.Decoder<unknown, unknown> = RESULTS[prefix]
   const json = E.tryCatch((): unknown => JSON.parse(text), String)
   const value = E.flatMap(json, (found) => E.mapLeft(() => 'it has unknown fields')(decoder.decode(found)))

@@ -1,4 +1,4 @@
-/** A running cluster, and what a test can do with it. */
+/** A running cluster, and the operations with which a test controls it. */
 import { rm } from 'node:fs/promises'
 import * as E from 'fp-ts/lib/Either.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
@@ -43,12 +43,12 @@ export interface BaseClusterOptions extends DaemonOptions {
 export interface Cluster extends AsyncDisposable {
   /** Path of the cluster's `ceph.conf`, which is all that clients need. */
   readonly conf: string
-  /** Environment variables for its clients: `CEPH_CONF` and, with `rgw`, `AWS_ENDPOINT_URL`, `AWS_ACCESS_KEY_ID` and others. */
+  /** Environment variables for the cluster's clients: `CEPH_CONF` and, with `rgw`, `AWS_ENDPOINT_URL`, `AWS_ACCESS_KEY_ID` and others. */
   readonly env: Readonly<Record<string, string>>
   /** Path of the file with the keys of `client.admin` and the monitors. */
   readonly keyring: string
   readonly fsid: string
-  /** As in the option `mon_host`. */
+  /** The monitors' addresses, in the format of the option `mon_host`. */
   readonly monHost: string
   /** Names of the monitors: `a`, `b`, `c`. */
   readonly monitors: readonly string[]
@@ -71,7 +71,7 @@ export interface Cluster extends AsyncDisposable {
   readonly events: () => AsyncIterableIterator<ClusterEvent>
   /** Controls the simulated OSDs of a cluster with `simulate` or `like`. */
   readonly simulation: SimulatedOsds
-  /** Stops all processes; deletes the directory unless the caller has named it. */
+  /** Stops all processes; deletes the directory unless the caller has specified it. */
   readonly stop: () => Promise<void>
 }
 
@@ -84,11 +84,11 @@ interface ClusterParts {
   readonly isTemporary: boolean
 }
 
-const QUORUM_MS = 30_000
-const LOGIN_MS = 10_000
+const QUORUM_TIMEOUT_MS = 30_000
+const LOGIN_TIMEOUT_MS = 10_000
 const REMOVE_TRIES = 10
 
-/** Starts the monitors of `files` and the daemons in `options`. Errors: what went wrong; all processes have been stopped then. */
+/** Starts the monitors of `files` and the daemons in `options`. On failure, stops all processes and returns an error message. */
 export const runCluster = async (
   files: LocalCluster,
   isTemporary: boolean,
@@ -110,11 +110,14 @@ export const runCluster = async (
       first !== undefined &&
       (await statusOf(first))?.quorum.length === members.length &&
       (await readQuorum(members))?.members.length === members.length,
-    QUORUM_MS,
+    QUORUM_TIMEOUT_MS,
     () => exitedMember() !== undefined,
   )
   const client = hasFullQuorum
-    ? await TE.tryCatch(() => connect({ conf: files.conf, timeoutMs: LOGIN_MS }), describeSystemError)()
+    ? await TE.tryCatch(
+        () => connect({ conf: files.conf, timeoutMs: LOGIN_TIMEOUT_MS }),
+        describeSystemError,
+      )()
     : E.left(describeNoQuorum(exitedMember()?.monitor ?? files.monitors[0]))
   const daemonsStarted = E.isLeft(client) ? client : await startDaemons(files, group, isTemporary, options)
   if (E.isRight(client) && E.isRight(daemonsStarted))
@@ -133,7 +136,7 @@ const describeNoQuorum = (monitor: LocalMonitor | undefined): string =>
     ? 'a cluster without monitors'
     : [`there is no quorum; log of mon.${monitor.name}:`, ...exitLogLines(monitor.log)].join('\n  ')
 
-/** Loads the code for daemons only when needed. A permanent directory may have daemons from an earlier run. */
+/** Starts Ceph's daemons, and loads the code for them only when needed. A permanent directory may have daemons from an earlier run. */
 const startDaemons = async (
   files: LocalCluster,
   group: ProcessGroup,
@@ -186,7 +189,7 @@ class RunningCluster implements Cluster {
     const hasStopped = (): boolean => !member.isRunning
     const isResponding = await pollUntil(
       async () => (await statusOf(member.monitor)) !== undefined,
-      QUORUM_MS,
+      QUORUM_TIMEOUT_MS,
       hasStopped,
     )
     if (isResponding) await unwrapTask(() => member.restoreCutOff())
@@ -195,7 +198,7 @@ class RunningCluster implements Cluster {
       members.every(({ isCutOff }) => !isCutOff)
     const isInQuorum = async (): Promise<boolean> =>
       (await readQuorum(members))?.members.includes(monitor) === true
-    if (!isResponding || (isQuorumPossible && !(await pollUntil(isInQuorum, QUORUM_MS, hasStopped))))
+    if (!isResponding || (isQuorumPossible && !(await pollUntil(isInQuorum, QUORUM_TIMEOUT_MS, hasStopped))))
       await Promise.reject(new Error(describeNoQuorum(member.monitor)))
   }
 
@@ -209,8 +212,10 @@ class RunningCluster implements Cluster {
     for (const name of sides.flat()) this.member(name)
     const results = await Promise.all(
       this.parts.members.map((member) => {
-        const own = sides.find((side) => side.includes(member.monitor.name))
-        return member.cutOff(own === undefined ? [] : sides.filter((side) => side !== own).flat())
+        const memberSide = sides.find((side) => side.includes(member.monitor.name))
+        return member.cutOff(
+          memberSide === undefined ? [] : sides.filter((side) => side !== memberSide).flat(),
+        )
       }),
     )
     await unwrapTask(() => Promise.resolve(results.find(E.isLeft) ?? E.right(undefined)))
@@ -224,7 +229,7 @@ class RunningCluster implements Cluster {
       found = await readQuorum(this.parts.members)
       const names = found?.members ?? []
       return names.length === members.length && members.every((name) => names.includes(name))
-    }, QUORUM_MS)
+    }, QUORUM_TIMEOUT_MS)
     return hasFormed && found !== undefined
       ? found
       : Promise.reject(
@@ -238,9 +243,9 @@ class RunningCluster implements Cluster {
   readonly stop = async (): Promise<void> => {
     const { client, group, members, files, isTemporary } = this.parts
     await client.close()
-    // A monitor that shuts down cleanly leaves its process to the next cluster.
+    // Kill all daemons except the monitors: after a clean shutdown, a monitor's process is reused by the next cluster.
     if (isTemporary) group.killAll('mon')
-    // A paused monitor could not shut down.
+    // Resume paused monitors, which otherwise could not shut down.
     for (const member of members) member.wake()
     await group.stop()
     if (isTemporary) await rm(files.directory, { recursive: true, force: true, maxRetries: REMOVE_TRIES })

@@ -12,9 +12,9 @@ import type { DaemonOptions } from './cluster.ts'
 
 /** OSDs keep their data in memory: directories for temporary files are often on file systems without direct I/O. */
 const STORE = { kind: 'memstore', bytes: 1n << 30n } as const
-const SILENT = { print: () => undefined, setStatus: () => undefined }
+const SILENT_SCREEN = { print: () => undefined, setStatus: () => undefined }
 
-/** Starts the requested daemons and creates the pools; resolves when all are ready. Errors: what is missing. */
+/** Starts the requested daemons and creates the pools; resolves when all are ready. Errors: a message that says what is not ready. */
 export const bringUpRequestedDaemons = async (
   cluster: LocalCluster,
   group: ProcessGroup,
@@ -34,6 +34,12 @@ export const bringUpRequestedDaemons = async (
   const kinds = [...new Set(daemons.right.map(({ kind }) => kind))]
   const programs = await findPrograms(cephRoot, kinds, rgw)
   if (E.isLeft(programs)) return programs
-  const up = { cluster, group, screen: SILENT, startedMs: awakeMs() }
-  return bringUpDaemons(up, { programs: programs.right, daemons: daemons.right, store: STORE, pools, rgw })()
+  const context = { cluster, group, screen: SILENT_SCREEN, startedMs: awakeMs() }
+  return bringUpDaemons(context, {
+    programs: programs.right,
+    daemons: daemons.right,
+    store: STORE,
+    pools,
+    rgw,
+  })()
 }

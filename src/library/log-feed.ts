@@ -31,7 +31,7 @@ export class LogFeed {
   private version = 0n
   private newest: readonly LogEntry[] = []
 
-  /** The subscription that includes the lines for all subscribers. */
+  /** The name of the subscription, such as `log-info`, for the lowest level that any subscriber has requested. */
   get name(): string {
     return `log-${LEVEL_NAMES.get(Math.min(...this.subscribers.values())) ?? 'info'}`
   }

@@ -22,7 +22,7 @@ export interface Maps {
   readonly fsmap: FsMap
 }
 
-/** The maps in a message, oldest first; undefined when it has none of this kind. `last` is the newest that is known. */
+/** Decodes the maps in a message, oldest first; undefined when it contains no map of this kind. `last` is the newest known map. */
 type ReadMaps<A> = (message: Message, last: A | undefined) => E.Either<DecodeError, readonly A[]> | undefined
 
 const asList = <A>(map: E.Either<DecodeError, A>): E.Either<DecodeError, readonly A[]> =>
@@ -45,7 +45,7 @@ const osdMapsOf = (
         : incremental === undefined || base === undefined
           ? undefined
           : E.flatMap(incrementalOf(incremental), (change) => applyIncremental(base, change))
-    // An incremental is useless without the epoch before it; a full map follows.
+    // Skip an incremental whose previous epoch is missing; a full map follows.
     if (next === undefined) continue
     if (E.isLeft(next)) return next
     map = next.right

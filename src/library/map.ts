@@ -87,7 +87,7 @@ export const encodeOsdMap = (map: OsdMap): Buffer => osd.osdMapBytes(map)
 /** Decodes an incremental: the changes in one epoch of the osdmap, which monitors send to peers that have the epoch before. */
 export const decodeIncremental = (bytes: Uint8Array): Incremental =>
   valueOf('incremental osdmap', incrementalOf(bufferOf(bytes)))
-/** `next` is the resulting map: its checksum is part of the bytes. */
+/** Encodes an incremental. `next` is the map that results from it; that map's checksum is part of the encoding. */
 export const encodeIncremental = (incremental: Incremental, next: OsdMap): Buffer =>
   incrementalBytes(incremental, osd.osdMapChecksum(next))
 
@@ -106,11 +106,11 @@ export const encodeCrushMap = (map: CrushMap): Buffer => crush.crushMapBytes(map
 export const decodeMgrMap = (bytes: Uint8Array): mgr.MgrMap => read('mgrmap', mgr.decodeMgrMap, bytes)
 export const encodeMgrMap = (map: mgr.MgrMap): Buffer => mgr.mgrMapBytes(map)
 
-/** All file systems, each with its MDSMap, and the standby metadata servers. */
+/** Decodes an fsmap: all file systems, each with its MDSMap, and the standby metadata servers. */
 export const decodeFsMap = (bytes: Uint8Array): fs.FsMap => read('fsmap', fs.decodeFsMap, bytes)
 export const encodeFsMap = (map: fs.FsMap): Buffer => fs.fsMapBytes(map)
 
-/** One file system, as its clients and metadata servers know it. */
+/** Decodes the map of one file system, as its clients and metadata servers receive it. */
 export const decodeMdsMap = (bytes: Uint8Array): mds.MdsMap => read('mdsmap', mds.decodeMdsMap, bytes)
 export const encodeMdsMap = (map: mds.MdsMap): Buffer => mds.mdsMapBytes(map)
 
@@ -118,7 +118,7 @@ export interface ObjectPlace {
   /** The object's PG, such as `1.3f`. */
   readonly pg: string
   /**
-   * The PG's acting set. For an erasure-coded pool they are in shard order, with undefined for a shard without an
+   * The PG's acting set. For an erasure-coded pool the OSDs are in shard order, with undefined for a shard without an
    * OSD.
    */
   readonly osds: readonly (number | undefined)[]
@@ -126,7 +126,7 @@ export interface ObjectPlace {
   readonly primary: number | undefined
 }
 
-/** Where an object is stored, or would be, as `ceph osd map` prints it; undefined when the pool does not exist. */
+/** Returns the PG and the OSDs to which an object name maps, as `ceph osd map` prints it; undefined when the pool does not exist. */
 export const placeOfObject = (map: OsdMap, poolName: string, name: string): ObjectPlace | undefined => {
   const pool = poolIdOfName(map, poolName)
   const pg = pool === undefined ? undefined : pgOfObject(map, pool, name)

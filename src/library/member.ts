@@ -77,7 +77,7 @@ export class Member {
     this.isPaused = false
   }
 
-  /** Resumes the monitor and sends it the cut-off that it may have missed. */
+  /** Resumes the monitor and resends the list of peers that it is cut off from, which may have changed while it was paused. */
   resume(): Promise<E.Either<string, void>> {
     this.wake()
     return this.cutOff(this.cutOffPeers)

@@ -25,7 +25,7 @@ interface Request<A> {
   readonly timeoutMs: number
 }
 
-interface Pending {
+interface PendingRequest {
   readonly raw: RawMessage
   /** Completes the request with `message`; returns false when the message is not its reply. */
   readonly take: (message: Message, tid: bigint) => boolean
@@ -42,12 +42,12 @@ interface MonSessionHost {
 const REQUESTS_MAX = 10_000
 /** Bytes of requests in flight; a larger request is sent alone. This is enough to fill several proposals of the leader. */
 export const SENT_BYTES_MAX = 16 * 1024 * 1024
-/** The messenger closes a connection with more unsent bytes, so a larger request could never be sent. */
+/** The maximum size of a request. A larger request could exceed the limit on unsent bytes, at which the messenger closes the connection. */
 export const REQUEST_BYTES_MAX = UNSENT_BYTES_MAX - SENT_BYTES_MAX
-/** A monitor that does not complete the handshake within this time may be stopped; the next one is tried. */
+/** If a monitor does not complete the handshake within this time, it may be paused, so the next monitor is tried. */
 const READY_TIMEOUT_MS = 2000
 const KEEPALIVE_MS = 1000
-const SILENCE_MS = 3000
+const SILENCE_TIMEOUT_MS = 3000
 /**
  * Delay before the next attempt: until there is a quorum, monitors accept no clients. The delay is a fixed fraction of the time
  * without a monitor, within these limits, so that it adds little to that time.
@@ -61,13 +61,13 @@ export class MonSession {
   private readonly host: MonSessionHost
   private readonly messenger: Messenger
   /** Each request without a reply is in `sent` or `unsent`, keyed by its tid. */
-  private sent = new Map<bigint, Pending>()
-  private unsent = new Map<bigint, Pending>()
+  private sent = new Map<bigint, PendingRequest>()
+  private unsent = new Map<bigint, PendingRequest>()
   private sentBytes = 0
   private readonly heartbeat: NodeJS.Timeout
   private redial: NodeJS.Timeout | undefined
-  /** When the last monitor was lost. */
-  private lostMs = awakeMs()
+  /** When the last established connection to a monitor was lost. */
+  private lostAtMs = awakeMs()
   private isReady = false
   private connection: ConnectionId = 0
   private dialCount = 0
@@ -86,7 +86,7 @@ export class MonSession {
     this.dial()
   }
 
-  /** Sends a request and waits for its reply. Errors: why there was none. */
+  /** Sends a request and waits for its reply. Errors: the reason why no reply arrived. */
   request<A>({ message, replyOf, timeoutMs }: Request<A>): TE.TaskEither<string, A> {
     return () =>
       new Promise((resolve) => {
@@ -162,7 +162,8 @@ export class MonSession {
   private checkLiveness(): void {
     const heardMs = this.messenger.heardMs(this.connection)
     if (heardMs === undefined) return
-    if (awakeMs() - heardMs > SILENCE_MS) this.messenger.close(this.connection, 'the monitor is silent')
+    if (awakeMs() - heardMs > SILENCE_TIMEOUT_MS)
+      this.messenger.close(this.connection, 'the monitor is silent')
     else this.messenger.keepalive(this.connection)
   }
 
@@ -170,9 +171,9 @@ export class MonSession {
     if (this.isClosed || !('connection' in event) || event.connection !== this.connection) return
     if (event._tag === 'ConnectionClosed') {
       this.lastError = event.reason
-      if (this.isReady) this.lostMs = awakeMs()
+      if (this.isReady) this.lostAtMs = awakeMs()
       this.isReady = false
-      const ms = Math.min(Math.max((awakeMs() - this.lostMs) * REDIAL_FRACTION, REDIAL_MS), REDIAL_MS_MAX)
+      const ms = Math.min(Math.max((awakeMs() - this.lostAtMs) * REDIAL_FRACTION, REDIAL_MS), REDIAL_MS_MAX)
       this.redial = setTimeout(() => this.dial(), ms)
     } else if (event._tag === 'ConnectionReady') {
       this.isReady = true

@@ -23,10 +23,12 @@ export const quorumOf = async (monitors: readonly LocalMonitor[]): Promise<Quoru
     (status): status is MonitorStatus => status !== undefined && QUORUM_STATES.includes(status.state),
   )
   const electionEpoch = Math.max(...inQuorum.map((status) => status.election_epoch))
-  const agreed = inQuorum.filter((status) => status.election_epoch === electionEpoch)
-  const leader = agreed.find(({ state }) => state === 'leader')
+  const inLastElection = inQuorum.filter((status) => status.election_epoch === electionEpoch)
+  const leader = inLastElection.find(({ state }) => state === 'leader')
   if (leader === undefined) return undefined
-  const members = leader.quorum.flatMap((rank) => agreed.find((status) => status.rank === rank)?.name ?? [])
+  const members = leader.quorum.flatMap(
+    (rank) => inLastElection.find((status) => status.rank === rank)?.name ?? [],
+  )
   return members.length === leader.quorum.length ? { leader: leader.name, members, electionEpoch } : undefined
 }
 

@@ -1,12 +1,14 @@
-/** What a program can do with the simulated OSDs of its cluster. */
+/** The library's interface for controlling the simulated OSDs of a cluster. */
 import { askSimulation } from '../launch/simulation.ts'
 import type { SimulationRequest, SimulationStatus } from '../simulation/contract.ts'
 import { unwrapTask } from './client.ts'
 
-/** Each function rejects in a cluster without simulated OSDs. A size is a number of bytes, or a text such as `20T`. */
+/**
+ * Controls simulated OSDs. Each function rejects in a cluster without simulated OSDs. A size is a number of bytes, or a text such as `20T`.
+ */
 export interface SimulatedOsds {
   readonly status: () => Promise<SimulationStatus>
-  /** Each name is an OSD or a CRUSH bucket, such as `osd.3`, `host2` or `rack0`. Resolves when their OSDs are down. */
+  /** Stops OSDs. Each name is an OSD or a CRUSH bucket, such as `osd.3`, `host2` or `rack0`. Resolves when the OSDs are down. */
   readonly stop: (...names: readonly string[]) => Promise<SimulationStatus>
   /** Starts the named OSDs or buckets; resolves when their OSDs are up. */
   readonly start: (...names: readonly string[]) => Promise<SimulationStatus>
@@ -17,13 +19,13 @@ export interface SimulatedOsds {
 }
 
 export const simulatedOsdsIn = (directory: string): SimulatedOsds => {
-  const ask = (request: SimulationRequest): Promise<SimulationStatus> =>
+  const sendRequest = (request: SimulationRequest): Promise<SimulationStatus> =>
     unwrapTask(() => askSimulation(directory, request))
   return {
-    status: () => ask({ prefix: 'status' }),
-    stop: (...names) => ask({ prefix: 'stop', names }),
-    start: (...names) => ask({ prefix: 'start', names }),
-    fill: (pool, size) => ask({ prefix: 'fill', pool, size: String(size) }),
-    setRate: (size) => ask({ prefix: 'rate', size: String(size) }),
+    status: () => sendRequest({ prefix: 'status' }),
+    stop: (...names) => sendRequest({ prefix: 'stop', names }),
+    start: (...names) => sendRequest({ prefix: 'start', names }),
+    fill: (pool, size) => sendRequest({ prefix: 'fill', pool, size: String(size) }),
+    setRate: (size) => sendRequest({ prefix: 'rate', size: String(size) }),
   }
 }

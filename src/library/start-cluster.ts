@@ -23,11 +23,11 @@ import { runCluster, type Cluster, type BaseClusterOptions } from './cluster.ts'
 export interface ClusterOptions extends BaseClusterOptions {
   /** Number of monitors, from 1 to 9; the default is 3. */
   readonly monitors?: number
-  /** Further options for its ceph.conf, by the names of Ceph's options. */
+  /** Additional options for the cluster's ceph.conf, by the names of Ceph's options. */
   readonly options?: Readonly<Record<string, string | number | boolean>>
   /**
    * The cluster's directory. It is kept, and the next start continues with its data. Without it the cluster is in the system's
-   * directory for temporary files, and is deleted at the end.
+   * directory for temporary files, and is deleted when the cluster stops.
    */
   readonly folder?: string
   /** The first port; each monitor uses two. By default free ports are chosen. */
@@ -36,7 +36,7 @@ export interface ClusterOptions extends BaseClusterOptions {
 
 const MONITORS_DEFAULT = 3
 /** Attempts to start a temporary cluster: another process may take a port between the check and its use. */
-const TRIES = 3
+const START_ATTEMPTS = 3
 
 /**
  * Starts monitors and, if requested, Ceph's own daemons; resolves when all of them are ready. Rejects with the problem and the
@@ -45,9 +45,9 @@ const TRIES = 3
 export const startCluster = async (options: ClusterOptions = {}): Promise<Cluster> => {
   const isTemporary = options.folder === undefined
   let lastError = ''
-  for (let tries = 0; tries < (isTemporary && options.portBase === undefined ? TRIES : 1); tries++) {
+  for (let tries = 0; tries < (isTemporary && options.portBase === undefined ? START_ATTEMPTS : 1); tries++) {
     const directory = isTemporary ? mkdtempSync(join(tmpdir(), 'monclave-')) : resolve(options.folder)
-    const files = await filesIn(directory, options)
+    const files = await findOrCreateFiles(directory, options)
     const started = E.isLeft(files) ? files : await runCluster(files.right, isTemporary, options)
     if (E.isRight(started)) return started.right
     if (isTemporary) rmSync(directory, { recursive: true, force: true })
@@ -58,7 +58,7 @@ export const startCluster = async (options: ClusterOptions = {}): Promise<Cluste
 }
 
 /** Starts processes or threads that load the monitors' code while the files are created. */
-const prepare = (
+const preloadMonitors = (
   directory: string,
   { monitors = MONITORS_DEFAULT, inProcess = false }: ClusterOptions,
 ): void => {
@@ -68,7 +68,7 @@ const prepare = (
 }
 
 /** The cluster's files, which are created if they do not exist. */
-const filesIn = async (
+const findOrCreateFiles = async (
   directory: string,
   clusterOptions: ClusterOptions,
 ): Promise<E.Either<string, LocalCluster>> => {
@@ -93,14 +93,14 @@ const filesIn = async (
   if (found.right !== undefined) return E.as(saveSettings(found.right.conf, settings), found.right)
   const locationError = checkClusterLocation(directory, monitors, portBase ?? PORT_MIN)
   if (locationError !== undefined) return E.left(locationError)
-  if (clusterOptions.folder === undefined) prepare(directory, clusterOptions)
+  if (clusterOptions.folder === undefined) preloadMonitors(directory, clusterOptions)
   const port = portBase ?? (await freePort(monitors))
   const portError = portBase === undefined ? undefined : await unavailablePort(portsOf(monitors, port).flat())
   if (portError !== undefined) return E.left(portError)
   return createCluster(directory, monitors, port, kind.right)
 }
 
-/** Loads the code for simulations only when needed. */
+/** Adds the requested simulation to `kind`. The code for simulations is loaded only when needed. */
 const kindOf = async (
   directory: string,
   kind: ClusterKind,

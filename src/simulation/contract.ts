@@ -1,4 +1,4 @@
-/** What the commands of a running simulation take and return. */
+/** The request and reply types of a running simulation's commands. */
 
 export type SimulationRequest =
   | { readonly prefix: 'status' }

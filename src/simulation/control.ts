@@ -19,7 +19,7 @@ const Request: t.Decoder<unknown, SimulationRequest> = t.union([
   t.type({ prefix: t.literal('rate'), size: t.string }),
 ])
 
-/** Shorter than the timeout of an admin socket client. */
+/** How long `stop` and `start` wait for the osdmap to change; shorter than the timeout of an admin socket client. */
 const WAIT_MS = 25_000
 const POLL_MS = 50
 
@@ -39,7 +39,7 @@ const statusOf = (simulation: Simulation): SimulationStatus => {
   }
 }
 
-/** Returns the status after the command. Errors: a message for the user. */
+/** Runs a command, and returns the simulation's status after it. Errors: a message for the user. */
 export const control = async (
   simulation: Simulation,
   json: unknown,
@@ -90,9 +90,9 @@ const switchOsds = async (
     isStopped
       ? [...osdIds].filter((id) => osdIsUp(simulation.map ?? map, id))
       : simulation.enabledOsds.map(({ id }) => id).filter((id) => osdIds.has(id) && !simulation.isUp(id))
-  for (const end = awakeMs() + WAIT_MS; unchangedOsds().length > 0;) {
+  for (const deadlineMs = awakeMs() + WAIT_MS; unchangedOsds().length > 0;) {
     await sleep(POLL_MS)
-    if (awakeMs() > end && unchangedOsds().length > 0)
+    if (awakeMs() > deadlineMs && unchangedOsds().length > 0)
       return E.left(
         `${unchangedOsds().length} OSDs have ${isStopped ? 'stopped, but are not down' : 'started, but are not up'} after ` +
           `${WAIT_MS / 1000} s; see ceph health for the quorum and the flag noup`,
@@ -101,7 +101,10 @@ const switchOsds = async (
   return saved
 }
 
-/** `size` is the amount of data that the pool stores, or the percentage of the cluster's capacity that it uses. */
+/**
+ * Sets the amount of data in a pool. `size` is the amount of data that the pool stores, or the percentage of the cluster's capacity that it
+ * uses.
+ */
 const fill = (
   simulation: Simulation,
   map: OsdMap,
@@ -123,7 +126,7 @@ const fill = (
     )
   const sizes = evenSizes(pool.pgNum, bytes.right)
   const saved = simulation.change({ pools: { ...simulation.plan.pools, [String(id)]: sizes } })
-  // The pool may be newer than the last tick.
+  // Update the table first if the pool was created after the last tick.
   if (!table.pools.has(id)) table.follow(map)
   if (E.isRight(saved)) table.fill(id, sizes)
   return saved

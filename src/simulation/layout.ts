@@ -22,9 +22,9 @@ export interface Layout extends Pick<Plan, 'osds' | 'pools'> {
   readonly settings: readonly (readonly [name: string, value: string])[]
 }
 
-/** Three replicas need three hosts. */
+/** The minimum number of OSDs: three replicas need three hosts. */
 export const OSDS_MIN = 3
-/** Each OSD takes three of the system's ephemeral ports, of which Linux has 28,232. */
+/** The maximum number of OSDs: each OSD takes three of the system's ephemeral ports, of which Linux has 28,232. */
 export const OSDS_MAX = 8000
 export const OSD_BYTES = 4e12
 /** CRUSH weight per byte: a TiB has weight 1.0, which is stored as 0x10000. */
@@ -63,7 +63,7 @@ const dataPool = (pgNum: number): Pool => ({
   applicationMetadata: new Map([['rados', new Map()]]),
 })
 
-/** `count` equal OSDs in hosts and racks, and the pool `data`. */
+/** Generates a layout with `count` identical OSDs in hosts and racks, and the pool `data`. */
 export const generatedLayout = (count: number, release: number = RELEASE.pacific): Layout => {
   const empty = initialOsdMap(UUID_ZERO, UTIME_ZERO, { ...INITIAL_OSD_MAP_OPTIONS, release })
   const ids = Array.from({ length: count }, (_, id) => id)

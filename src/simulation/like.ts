@@ -21,8 +21,11 @@ const DERIVED_POOL_FLAGS =
 const KEPT_OPTIONS =
   /^(?:mon_osd_|osd_pool_|mon_(?:max|target)_pg|mon_max_pool_pg_num$|mon_allow_pool_|mon_warn_on_pool_)/
 
-/** The pool for the first map: without its epochs, and without stretch mode, which needs the real cluster's monitors. */
-const firstPool = (pool: Pool): Pool => ({
+/**
+ * Returns the pool as it appears in the simulation's initial osdmap: with its epoch fields reset, and without stretch mode, which needs the
+ * real cluster's monitors.
+ */
+const initialPool = (pool: Pool): Pool => ({
   ...pool,
   flags: pool.flags & ~DERIVED_POOL_FLAGS,
   pgNumPending: pool.pgNum,
@@ -39,16 +42,19 @@ const firstPool = (pool: Pool): Pool => ({
   peeringCrushMandatoryMember: CRUSH_ITEM_NONE,
 })
 
-/** With `noup`, no simulated OSD would ever boot. */
+/** Clears `noup`, with which no simulated OSD would ever boot. */
 const withoutNoUp = (flags: ReadonlyMap<number, number>): ReadonlyMap<number, number> =>
   new Map(
     [...flags].map(([id, bits]) => [id, bits & ~OSD_STATE.NOUP] as const).filter(([, bits]) => bits !== 0),
   )
 
-/** The first map. The fields to copy are listed explicitly, so that a future field with addresses is not copied by accident. */
-const firstMap = (map: OsdMap, release: number): OsdMap => ({
+/**
+ * Builds the simulation's initial osdmap. The fields to copy are listed explicitly, so that a future field with addresses is not copied by
+ * accident.
+ */
+const initialMap = (map: OsdMap, release: number): OsdMap => ({
   ...emptyOsdMap(map.crush),
-  pools: new Map([...map.pools].map(([id, pool]) => [id, firstPool(pool)])),
+  pools: new Map([...map.pools].map(([id, pool]) => [id, initialPool(pool)])),
   poolNames: map.poolNames,
   poolMax: map.poolMax,
   flags: map.flags & ~OSDMAP_FLAG.NOUP,
@@ -69,7 +75,10 @@ const firstMap = (map: OsdMap, release: number): OsdMap => ({
   requireOsdRelease: release,
 })
 
-/** An OSD without statistics has the size of its CRUSH weight, and a PG without them is empty. */
+/**
+ * Builds a simulation's layout from a cluster's snapshot. If statistics are missing, an OSD's capacity is derived from its CRUSH weight,
+ * and a PG is empty.
+ */
 export const layoutLike = ({ map, statistics, settings = [] }: Snapshot, release: number): Layout => {
   const sizes = new Map(
     [...map.pools].map(([id, { pgNum }]) => {
@@ -94,7 +103,7 @@ export const layoutLike = ({ map, statistics, settings = [] }: Snapshot, release
   }))
   const pgUsage = usageOf(osds, new PgTable(map, sizes))
   return {
-    map: firstMap(map, release),
+    map: initialMap(map, release),
     osds: osds.map((osd) => {
       const used = statistics?.osds.get(osd.id)?.used
       return used === undefined ? osd : { ...osd, otherBytes: used - (pgUsage.get(osd.id)?.used ?? 0) }
@@ -102,7 +111,7 @@ export const layoutLike = ({ map, statistics, settings = [] }: Snapshot, release
     pools: Object.fromEntries([...sizes].map(([id, pgs]) => [String(id), pgs])),
     settings: [
       ...settings.filter(([name]) => KEPT_OPTIONS.test(name)),
-      // The monitors take these from their options for the first map.
+      // The monitors set the initial osdmap's full ratios and min_compat_client from these options, not from the supplied map.
       ['mon_osd_full_ratio', map.fullRatio.toFixed(4)],
       ['mon_osd_backfillfull_ratio', map.backfillfullRatio.toFixed(4)],
       ['mon_osd_nearfull_ratio', map.nearfullRatio.toFixed(4)],

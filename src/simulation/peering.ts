@@ -13,18 +13,18 @@ import { fitToPoolSize } from '../map/osd-map/shard-order.ts'
 import { pgStateBit } from '../map/pg-map-digest/pg-state.ts'
 import { dataChunksOf } from '../service/osdmap/erasure/erasure-code.ts'
 
-/** OSDs. In an erasure-coded pool they are by shard, with CRUSH_ITEM_NONE for a shard without one. */
+/** A list of OSD ids. In an erasure-coded pool it is indexed by shard, with CRUSH_ITEM_NONE for a shard without an OSD. */
 export type OsdSet = readonly number[]
 
 export interface Peering {
   readonly up: OsdSet
-  /** The OSDs with a complete copy, also those that are down. */
+  /** The OSDs with a complete copy, including OSDs that are down. */
   readonly holders: OsdSet
   /** The holders that serve the PG. */
   readonly acting: OsdSet
   /** The OSDs of `up` that lack their copy. None while the PG is down. */
   readonly targets: readonly number[]
-  /** For each object: the copies that are missing, and those on OSDs that should not have them. */
+  /** Per object: the number of missing copies (`degraded`), and of copies on OSDs outside the up set (`misplaced`). */
   readonly degraded: number
   readonly misplaced: number
   /** The PG state bits, without the backfill bits. */

@@ -32,7 +32,7 @@ interface Report {
   readonly osd: number
   readonly usage: Usage
   readonly pgs: readonly Pg[]
-  /** Grows with each report of the simulation. */
+  /** A sequence number, which increases with each report of the simulation. */
   readonly seq: number
   readonly time: Utime
   /** When a PG was last clean; undefined for a PG that is clean now. */
@@ -75,13 +75,13 @@ const encodeOsds = (w: Writer, osds: readonly number[]): void => w.array(osds, (
 
 const encodePgStat = (w: Writer, pg: Pg, { map: { epoch }, seq, time, lastClean }: Report): void => {
   const { up, acting, state, degraded } = pg.peering
-  const changed = lastClean(pg) ?? time
-  const encodeLastTime = (isCurrent: boolean): void => encodeUtime(w, isCurrent ? time : changed)
+  const changedAt = lastClean(pg) ?? time
+  const encodeLastTime = (isCurrent: boolean): void => encodeUtime(w, isCurrent ? time : changedAt)
   encodeEversion(w, EVERSION_ZERO)
   w.u64(BigInt(seq))
   w.u32(epoch)
   w.u32(state | pg.backfill)
-  // Where the PG's log starts, in memory and on disk; the epochs in which it was created and last clean; its parent.
+  // The start of the PG's log, in memory and on disk; the epochs in which it was created and last clean; its parent.
   for (let i = 0; i < 2; i++) encodeEversion(w, EVERSION_ZERO)
   w.u32(1)
   w.u32(epoch)
@@ -91,14 +91,14 @@ const encodePgStat = (w: Writer, pg: Pg, { map: { epoch }, seq, time, lastClean 
   encodeEversion(w, EVERSION_ZERO)
   encodeLastTime(true)
   encodeObjectStatCollection(w, objectSumOf(pg))
-  // The sizes of its log.
+  // The sizes of the PG's log.
   for (let i = 0; i < 2; i++) w.i64(0n)
   encodeOsds(w, up)
   encodeOsds(w, acting)
   // The times when the PG was last fresh, changed, active, clean and not stale.
   for (const isCurrent of [true, false, (state & ACTIVE) !== 0, false, true]) encodeLastTime(isCurrent)
   w.u32(epoch)
-  // The last deep scrub, the last clean scrub, and when it became active. Each boolean marks some statistics as invalid.
+  // The last deep scrub, the last clean scrub, and when the PG became active. Each boolean marks some statistics as invalid.
   encodeEversion(w, EVERSION_ZERO)
   encodeLastTime(true)
   w.bool(false)

@@ -1,6 +1,6 @@
 /**
- * All PGs of a simulated cluster: their sizes, where their data is, and how it moves. It reads no clock and sends nothing. It is
- * changed in place, because a tick may change tens of thousands of PGs.
+ * All PGs of a simulated cluster: their sizes, where their data is, and how the data moves. The table reads no clock and sends nothing.
+ * It is changed in place, because a tick may change tens of thousands of PGs.
  *
  * Backfill: an OSD receives one PG at a time, degraded PGs first, at a given rate.
  * Source: ceph src/osd/PeeringState.cc; options osd_max_backfills, osd_backfillfull_ratio.
@@ -29,11 +29,11 @@ export interface Pg {
   copyBytes: number
   peering: Peering
   upPrimary: number
-  /** A bit of BACKFILL, or 0. */
+  /** One of the PG state flags in BACKFILL, or 0 if the PG needs no backfill. */
   backfill: number
   /** The fraction of the objects that the backfill targets have, from 0 to 1. */
   progress: number
-  /** What has been copied since the simulation started. */
+  /** The bytes and objects that have been backfilled since the simulation started. */
   recovered: PgSize
 }
 
@@ -55,19 +55,19 @@ export const evenSizes = (pgNum: number, bytes: number): readonly PgSize[] => {
   )
   const sum = weights.reduce((all, weight) => all + weight, 0)
   return weights.map((weight) => {
-    const own = Math.round((bytes * weight) / sum)
-    return [own, Math.ceil(own / OBJECT_BYTES)]
+    const pgBytes = Math.round((bytes * weight) / sum)
+    return [pgBytes, Math.ceil(pgBytes / OBJECT_BYTES)]
   })
 }
 
 /** The sizes after splits or merges. A new PG takes half of its parent. Source: ceph pg_t::get_parent. */
-const resized = (sizes: readonly PgSize[], pgNum: number): readonly PgSize[] => {
+const resizePgs = (sizes: readonly PgSize[], pgNum: number): readonly PgSize[] => {
   const parentOf = (seed: number): number => seed - 2 ** (31 - Math.clz32(seed))
   const all = sizes.length === 0 ? [NO_SIZE] : [...sizes]
   while (all.length < pgNum) {
     const [bytes, objects] = all[parentOf(all.length)] ?? NO_SIZE
-    const taken = Math.floor(objects / 2)
-    const half: PgSize = [taken === 0 ? 0 : Math.floor(bytes / 2), taken]
+    const childObjects = Math.floor(objects / 2)
+    const half: PgSize = [childObjects === 0 ? 0 : Math.floor(bytes / 2), childObjects]
     all[parentOf(all.length)] = [bytes - half[0], objects - half[1]]
     all.push(half)
   }
@@ -80,7 +80,7 @@ const resized = (sizes: readonly PgSize[], pgNum: number): readonly PgSize[] => 
 }
 
 export class PgTable {
-  /** By pool and seed. */
+  /** The PGs by pool id, indexed by seed. */
   readonly pools = new Map<bigint, readonly Pg[]>()
   /** The PGs whose statistics have changed; the caller clears this set. */
   readonly changed = new Set<Pg>()
@@ -134,34 +134,37 @@ export class PgTable {
   backfill(bytes: number, isTooFull: (osd: number) => boolean): void {
     const remainingBytes = new Map<number, number>()
     const { flags } = this.map
-    const rank = ({ peering, progress }: Pg): number => peering.degraded + Number(progress > 0) / 2
-    for (const pg of [...this.moving].sort((a, b) => rank(b) - rank(a))) {
+    const priorityOf = ({ peering, progress }: Pg): number => peering.degraded + Number(progress > 0) / 2
+    for (const pg of [...this.moving].sort((a, b) => priorityOf(b) - priorityOf(a))) {
       const { targets, degraded } = pg.peering
       const blockingFlags = OSDMAP_FLAG.NOBACKFILL | (degraded === 0 ? OSDMAP_FLAG.NOREBALANCE : 0)
-      const allowed =
+      const allowedBytes =
         (flags & blockingFlags) === 0
           ? Math.min(...targets.map((osd) => remainingBytes.get(osd) ?? bytes))
           : 0
       if (pg.progress === 0 && targets.some(isTooFull)) this.setBackfill(pg, BACKFILL.tooFull)
-      else if (allowed === 0) this.setBackfill(pg, BACKFILL.waiting)
+      else if (allowedBytes === 0) this.setBackfill(pg, BACKFILL.waiting)
       else {
-        const used = this.copy(pg, allowed)
+        const used = this.copy(pg, allowedBytes)
         for (const osd of targets) remainingBytes.set(osd, (remainingBytes.get(osd) ?? bytes) - used)
       }
     }
   }
 
-  /** Returns the bytes that each target has received. */
+  /** Backfills up to `bytesMax` bytes of a PG. Returns the bytes that each target has received. */
   private copy(pg: Pg, bytesMax: number): number {
-    const rest = (1 - pg.progress) * pg.copyBytes
-    const part = rest <= bytesMax ? 1 - pg.progress : bytesMax / pg.copyBytes
-    pg.recovered = [pg.recovered[0] + part * pg.size[0], pg.recovered[1] + part * pg.size[1]]
-    pg.progress += part
+    const bytesLeft = (1 - pg.progress) * pg.copyBytes
+    const copiedFraction = bytesLeft <= bytesMax ? 1 - pg.progress : bytesMax / pg.copyBytes
+    pg.recovered = [
+      pg.recovered[0] + copiedFraction * pg.size[0],
+      pg.recovered[1] + copiedFraction * pg.size[1],
+    ]
+    pg.progress += copiedFraction
     pg.backfill = BACKFILL.running
     this.changed.add(pg)
     const { up, holders } = pg.peering
-    if (rest <= bytesMax) this.place(pg, pg.pool, holdersAfterBackfill(this.map, pg.pool, up, holders))
-    return Math.min(rest, bytesMax)
+    if (bytesLeft <= bytesMax) this.place(pg, pg.pool, holdersAfterBackfill(this.map, pg.pool, up, holders))
+    return Math.min(bytesLeft, bytesMax)
   }
 
   private setBackfill(pg: Pg, backfill: number): void {
@@ -183,7 +186,7 @@ export class PgTable {
   private resize(poolId: bigint, pool: Pool, sizes: readonly PgSize[]): void {
     const before = this.pools.get(poolId) ?? []
     for (const pg of before.slice(pool.pgNum)) this.forget(pg)
-    const pgs = resized(sizes, pool.pgNum).map((size, seed) => {
+    const pgs = resizePgs(sizes, pool.pgNum).map((size, seed) => {
       const parent = before[stableMod(seed, before.length)]
       const pg = before[seed] ?? this.newPg(poolId, pool, seed, parent?.peering.holders)
       if (pg.size !== size) this.setSize(pg, size)
@@ -198,8 +201,8 @@ export class PgTable {
     const temp = this.map.pgTemp.get(key)
     const holders = inherited ?? (temp ? actingOfPgTemp(pool, temp) : mappedOsds(this.map, key).mapped)
     const peering = { up: [], holders, acting: [], targets: [], degraded: 0, misplaced: 0, state: 0 }
-    const unmoved = { upPrimary: -1, backfill: 0, progress: 0, recovered: NO_SIZE }
-    return { key, poolId, seed, pool, size: NO_SIZE, copyBytes: 0, peering, ...unmoved }
+    const initialFields = { upPrimary: -1, backfill: 0, progress: 0, recovered: NO_SIZE }
+    return { key, poolId, seed, pool, size: NO_SIZE, copyBytes: 0, peering, ...initialFields }
   }
 
   private place(pg: Pg, pool: Pool, holders = pg.peering.holders): void {

@@ -45,7 +45,7 @@ const Plan = t.readonly(
 )
 export type Plan = t.TypeOf<typeof Plan>
 
-/** Errors: a message for the user. */
+/** Reads and validates the simulation's plan file. Errors: a message for the user. */
 export const readPlan = (directory: string): E.Either<string, Plan> => {
   const path = join(directory, PLAN_FILE)
   const text = trySystemCall(() => readFileSync(path, 'utf8'))
@@ -62,7 +62,7 @@ export const readPlan = (directory: string): E.Either<string, Plan> => {
   )
 }
 
-/** Atomic: a kill leaves either the old file or the new one. Errors: a message for the user. */
+/** Replaces the plan file atomically: a kill leaves either the old file or the new one. Errors: a message for the user. */
 export const writePlan = (directory: string, plan: Plan): E.Either<string, void> => {
   const path = join(directory, PLAN_FILE)
   return E.mapLeft((why: string) => `${path}: ${why}`)(

@@ -24,7 +24,7 @@ const CLEAN = pgStateBit('clean')
 
 export class Reporter {
   usage: ReadonlyMap<number, Usage> = new Map()
-  /** The PGs with a primary; undefined before the first report. */
+  /** The number of PGs with a primary; undefined before the first report. */
   servedPgs: number | undefined
   private readonly osds: ReadonlyMap<number, SimulatedOsd>
   private byPrimary = new Map<number, Pg[]>()
@@ -36,7 +36,7 @@ export class Reporter {
     this.osds = osds
   }
 
-  /** Called at each tick. */
+  /** Sends the OSDs' reports that are due. Called at each tick. */
   report(table: PgTable, planned: readonly PlannedOsd[], map: OsdMap, manager: MgrMap | undefined): void {
     const seq = ++this.tick
     const time = utimeOfMs(now())

@@ -48,7 +48,7 @@ export class Simulation {
   private readonly reporter = new Reporter(this.osds)
   private readonly link: MonLink
   private manager: MgrMap | undefined
-  private tickMs = awakeMs()
+  private lastTickAtMs = awakeMs()
   private isMarkingDown = false
 
   constructor(setup: SimulationSetup, plan: Plan) {
@@ -75,7 +75,7 @@ export class Simulation {
     return this.plan.osds.filter(({ id, isStopped }) => !isStopped && exists(id))
   }
 
-  /** Undefined while the OSDs boot for the first time. */
+  /** The number of PGs with a primary; undefined while the OSDs boot for the first time. */
   get servedPgs(): number | undefined {
     return this.reporter.servedPgs
   }
@@ -126,10 +126,10 @@ export class Simulation {
   private tick(table: PgTable): void {
     const { map } = this
     if (map === undefined) return
-    const seconds = (awakeMs() - this.tickMs) / 1000
-    this.tickMs = awakeMs()
+    const seconds = (awakeMs() - this.lastTickAtMs) / 1000
+    this.lastTickAtMs = awakeMs()
     this.startAndStop(map)
-    // While OSDs boot, their PGs would pass through states that the user has not caused.
+    // Do not update the PGs during the first boot of the OSDs: the PGs would pass through states that the user has not caused.
     const isBooting =
       this.servedPgs === undefined && !this.enabledOsds.every(({ id }) => this.isUp(id) || isNoUp(map, id))
     if (isBooting) return
@@ -141,7 +141,10 @@ export class Simulation {
     this.reporter.report(table, this.plan.osds, map, this.manager)
   }
 
-  /** Simulated OSDs send no heartbeats that could detect a stopped OSD, so it is marked down with `osd down`. */
+  /**
+   * Starts and stops OSDs to match the plan. Simulated OSDs send no heartbeats that could detect a failure, so a stopped OSD is marked down
+   * with `osd down`.
+   */
   private startAndStop(map: OsdMap): void {
     const enabledOsds = new Map(this.enabledOsds.map((osd) => [osd.id, osd]))
     for (const [id, osd] of this.osds) {

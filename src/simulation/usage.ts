@@ -4,7 +4,7 @@ import type { OsdMap } from '../map/osd-map/osd-map.ts'
 import type { Pg } from './pg-table.ts'
 import type { PlannedOsd } from './plan.ts'
 
-/** Units: bytes. */
+/** The capacity and the used space of an OSD. Units: bytes. */
 export interface Usage {
   readonly total: number
   used: number
@@ -37,7 +37,10 @@ export const usageOf = (osds: readonly PlannedOsd[], pgs: Iterable<Pg>): Readonl
 
 export const FULLNESS = OSD_STATE.FULL | OSD_STATE.BACKFILLFULL | OSD_STATE.NEARFULL
 
-/** One bit of FULLNESS, or 0. Source: ceph src/osd/OSD.cc OSDService::recalc_full_state. */
+/**
+ * Returns the OSD state flag in FULLNESS for this usage, or 0 if the OSD is not even nearfull. Source: ceph src/osd/OSD.cc
+ * OSDService::recalc_full_state.
+ */
 export const fullnessOf = (map: OsdMap, { used, total }: Usage): number => {
   if (used > total * map.fullRatio) return OSD_STATE.FULL
   if (used > total * map.backfillfullRatio) return OSD_STATE.BACKFILLFULL

@@ -58,7 +58,7 @@ const allCreated = ({ epoch, pools }: OsdMap): CreatingPgs => ({
   createdPools: new Set(pools.keys()),
 })
 
-// Commands on the osdmap only check which pools a file system uses.
+// Builds a minimal fsmap: commands on the osdmap only check which pools a file system uses.
 const fsMapOf = ({ fileSystems = [] }: Snapshot): FsMap => ({
   ...INITIAL_FS_MAP,
   filesystems: new Map(
@@ -86,7 +86,7 @@ const digestOf = ({ statistics }: Snapshot): PgMapDigest => ({
 
 const IDENTITY = { cluster: 'ceph', type: 'mon', id: 'whatif', host: '', pid: 0, home: '' } as const
 
-/** The leader of a quorum of one that has committed `snapshot`. `settings` replace the cluster's options. */
+/** Builds the service context of a single monitor that is leader and has committed `snapshot`. `settings` replace the cluster's options. */
 export const copyOf = (snapshot: Snapshot, settings: readonly Setting[], now: number): Context => {
   const { map, monmap = EMPTY_MON_MAP } = snapshot
   const release = releaseOfSnapshot(snapshot)
@@ -140,7 +140,7 @@ export const copyOf = (snapshot: Snapshot, settings: readonly Setting[], now: nu
 }
 
 /** Commits `pending` as the next epoch. New PGs count as created at once. */
-const committed = (copy: Context, pending: OsdmapPending): Context => {
+const commitEpoch = (copy: Context, pending: OsdmapPending): Context => {
   const ops = finishWorkOn(copy.store, encodePending(copy, pending))
   const store = copy.store.apply(transactionOf(ops))
   const { firstCommitted } = copy.committed.osdmap
@@ -151,7 +151,7 @@ const committed = (copy: Context, pending: OsdmapPending): Context => {
 
 /** Commits an epoch with a change that a daemon would have requested. */
 export const withEpoch = (copy: Context, change: Partial<Incremental>): Context =>
-  committed(copy, withInc(createPending(copy), change))
+  commitEpoch(copy, withInc(createPending(copy), change))
 
 const pendingsOf = (copy: Context): ServicePendings => ({
   mdsmap: SERVICES.mdsmap.createPending(copy),
@@ -201,15 +201,15 @@ const resolveCommand = (
   })
 }
 
-/** The copy, and what has been prepared on it. */
+/** The copy of the cluster, and its uncommitted changes. */
 interface Leader {
   readonly copy: Context
   readonly pendings: ServicePendings | undefined
 }
 
-// Changes of keys, such as those of `osd purge`, are dropped: the copy has no keys.
+// Commits the pending osdmap. Changes of keys, such as those of `osd purge`, are dropped: the copy has no keys.
 const commitPendings = ({ copy, pendings }: Leader): Leader => ({
-  copy: pendings === undefined ? copy : committed(copy, pendings.osdmap),
+  copy: pendings === undefined ? copy : commitEpoch(copy, pendings.osdmap),
   pendings: undefined,
 })
 
@@ -219,7 +219,10 @@ const replyIn = (effects: readonly ServiceEffect[]): CommandReply =>
     'the reply to a command',
   )
 
-/** A command may commit a profile and a rule before its pool. A command that needs more retries than this is waiting for a daemon. */
+/**
+ * The limit on retries after a commit. A command may commit a profile and a rule before its pool. A command that needs more retries than
+ * this is waiting for a daemon.
+ */
 const RETRIES_MAX = 8
 
 const dispatch = (

@@ -70,7 +70,7 @@ const TEXT_OPTIONS: ReadonlySet<string> = new Set([
   'public_network',
 ])
 
-const isKept = (name: string): boolean =>
+const isSafeToSave = (name: string): boolean =>
   TEXT_OPTIONS.has(name) ||
   (/^(?:mon|osd|monclave)_/.test(name) && (OPTIONS.get(name)?.type ?? 'str') !== 'str')
 
@@ -79,7 +79,7 @@ const settingsOf = (rows: t.TypeOf<typeof ConfigRows>): readonly Setting[] => [
   ...new Map(
     rows
       .filter(({ section = 'mon', mask = '' }) => ['global', 'mon'].includes(section) && mask === '')
-      .flatMap(({ name, value }): readonly Setting[] => (isKept(name) ? [[name, value]] : [])),
+      .flatMap(({ name, value }): readonly Setting[] => (isSafeToSave(name) ? [[name, value]] : [])),
   ),
 ]
 
@@ -101,7 +101,7 @@ export const configFile = (
   return jsonFile(settingsOf([...(stored ?? []), ...localRows]).map(([name, value]) => ({ name, value })))
 }
 
-const binary =
+const binaryDecoder =
   <A>(decode: (bytes: Buffer) => E.Either<DecodeError, A>, command: string) =>
   (bytes: Buffer): E.Either<string, A> =>
     E.mapLeft(
@@ -117,7 +117,7 @@ const versionOf = (bytes: Buffer): E.Either<string, number> =>
         ),
   )
 
-/** Errors: a message that begins with the name of a file. */
+/** Decodes the dump files. Errors: a message that begins with the name of a file. */
 export const snapshotOf = (dumps: Dumps): E.Either<string, Snapshot> => {
   const read = <A>(
     name: DumpName,
@@ -128,11 +128,11 @@ export const snapshotOf = (dumps: Dumps): E.Either<string, Snapshot> => {
       ? E.right(undefined)
       : E.mapLeft((why: string) => `${name} cannot be read: ${why}`)(decode(bytes))
   }
-  const monmapOf = binary((bytes) => decodeFrom(decodeMonMap, bytes), 'mon getmap')
-  const statisticsOf = binary((bytes) => decodeFrom(decodeStatistics, bytes), 'pg getmap')
+  const monmapOf = binaryDecoder((bytes) => decodeFrom(decodeMonMap, bytes), 'mon getmap')
+  const statisticsOf = binaryDecoder((bytes) => decodeFrom(decodeStatistics, bytes), 'pg getmap')
   return pipe(
     read('dumps.json', versionOf),
-    E.flatMap(() => read('osdmap', binary(packedOsdMapOf, 'osd getmap'))),
+    E.flatMap(() => read('osdmap', binaryDecoder(packedOsdMapOf, 'osd getmap'))),
     E.flatMap(E.fromNullable('osdmap is missing: `ceph osd getmap -o osdmap` writes it')),
     E.bindTo('map'),
     E.bind('monmap', () => read('monmap', monmapOf)),

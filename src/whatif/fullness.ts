@@ -6,17 +6,17 @@ import { mapOf } from './copy.ts'
 import type { Change, PoolChange } from './movement.ts'
 import type { OsdUsage, Statistics } from './statistics.ts'
 
-/** Emptiest first. */
+/** The fullness levels of an OSD, emptiest first. */
 export const LEVELS = ['ok', 'nearfull', 'backfillfull', 'full'] as const
 export type Level = (typeof LEVELS)[number]
 
 export const ratioOf = (map: OsdMap, level: Level): number => (level === 'ok' ? 0 : map[`${level}Ratio`])
 
-/** Source: ceph src/osd/OSD.cc OSDService::recalc_full_state. A ratio of 0 has not been set. */
+/** Returns the highest level whose threshold `ratio` exceeds; a threshold of 0 is unset. Source: ceph OSDService::recalc_full_state. */
 export const levelOf = (map: OsdMap, ratio: number): Level =>
   LEVELS.findLast((level) => ratioOf(map, level) > 0 && ratio > ratioOf(map, level)) ?? 'ok'
 
-/** Units: bytes. */
+/** The capacity of an OSD, and its used space before and after the change. Units: bytes. */
 export interface Usage {
   readonly total: number
   /** True if the OSD reports no size: it is then derived from its CRUSH weight. */
@@ -81,15 +81,15 @@ export const osdChanges = (change: Change, pools: readonly PoolChange[]): readon
     const total = reported?.total ?? Math.round(scale * crushWeightOf(after, id))
     const used = reported?.used ?? sum('held', allocations)
     const peak = (change.wiped.has(id) ? 0 : used) + sum('gained', allocations)
-    const end = Math.max(0, peak - sum('released', allocations))
+    const finalUsed = Math.max(0, peak - sum('released', allocations))
     const usage = {
       total,
       isEstimated: reported === undefined,
       before: used,
-      after: end,
+      after: finalUsed,
       peak,
       levelBefore: levelOf(before, used / total),
-      levelAfter: levelOf(after, end / total),
+      levelAfter: levelOf(after, finalUsed / total),
     }
     return [
       {

@@ -15,19 +15,19 @@ export interface HealthChange {
   readonly check: HealthCheck
 }
 
-const BITS: Readonly<Record<Level, number>> = {
+const STATE_BIT_OF_LEVEL: Readonly<Record<Level, number>> = {
   ok: 0,
   nearfull: OSD_STATE.NEARFULL,
   backfillfull: OSD_STATE.BACKFILLFULL,
   full: OSD_STATE.FULL,
 }
-const FULLNESS = BITS.nearfull | BITS.backfillfull | BITS.full
+const FULLNESS = STATE_BIT_OF_LEVEL.nearfull | STATE_BIT_OF_LEVEL.backfillfull | STATE_BIT_OF_LEVEL.full
 
 /** Whether the OSD would stop accepting backfill before it has all its copies. */
 const refusesBackfill = ({ gained, usage }: OsdChange): boolean =>
   gained > 0 && (usage?.levelAfter === 'backfillfull' || usage?.levelAfter === 'full')
 
-/** The copy after the OSDs have reported their new fullness, from which the service derives that of the pools. */
+/** Commits the OSDs' new fullness flags to the copy; the osdmap service derives the pools' fullness from these flags. */
 export const withFullness = (copy: Context, osds: readonly OsdChange[]): Context => {
   const map = mapOf(copy)
   const newState = new Map<number, number>()
@@ -35,7 +35,8 @@ export const withFullness = (copy: Context, osds: readonly OsdChange[]): Context
     const { id, isUp, usage } = osd
     if (!isUp || usage === undefined || usage.levelAfter === usage.levelBefore) continue
     const isStopped = refusesBackfill(osd) && levelOf(map, usage.before / usage.total) !== 'full'
-    const flips = (osdOf(map, id).state & FULLNESS) ^ BITS[isStopped ? 'backfillfull' : usage.levelAfter]
+    const flips =
+      (osdOf(map, id).state & FULLNESS) ^ STATE_BIT_OF_LEVEL[isStopped ? 'backfillfull' : usage.levelAfter]
     if (flips !== 0) newState.set(id, flips)
   }
   return newState.size === 0 ? copy : withEpoch(copy, { newState })
@@ -76,22 +77,26 @@ export const healthChanges = (
   pools: readonly PoolChange[],
   osds: readonly OsdChange[],
 ): readonly HealthChange[] => {
-  const stopped = osds.filter(refusesBackfill).length
+  const refusingOsdCount = osds.filter(refusesBackfill).length
   const conditions = (when: 'before' | 'atOnce'): readonly Conditions[] => pools.map((pool) => pool[when])
-  const old = checksOf(before, conditions('before'))
-  const next = new Map([
+  const checksBefore = checksOf(before, conditions('before'))
+  const checksAfter = new Map([
     ...checksOf(after, conditions('atOnce')),
-    ...warning('PG_BACKFILL_FULL', stopped, `Low space hindering backfill to ${stopped} osd(s)`),
+    ...warning(
+      'PG_BACKFILL_FULL',
+      refusingOsdCount,
+      `Low space hindering backfill to ${refusingOsdCount} osd(s)`,
+    ),
   ])
-  const present = [...next].flatMap(([code, check]): readonly HealthChange[] =>
-    old.get(code)?.summary === check.summary
+  const raisedOrAltered = [...checksAfter].flatMap(([code, check]): readonly HealthChange[] =>
+    checksBefore.get(code)?.summary === check.summary
       ? []
-      : [{ code, change: old.has(code) ? 'altered' : 'raised', check }],
+      : [{ code, change: checksBefore.has(code) ? 'altered' : 'raised', check }],
   )
   return [
-    ...present.sort((a, b) => a.check.severity - b.check.severity),
-    ...[...old].flatMap(([code, check]): readonly HealthChange[] =>
-      next.has(code) ? [] : [{ code, change: 'cleared', check }],
+    ...raisedOrAltered.sort((a, b) => a.check.severity - b.check.severity),
+    ...[...checksBefore].flatMap(([code, check]): readonly HealthChange[] =>
+      checksAfter.has(code) ? [] : [{ code, change: 'cleared', check }],
     ),
   ]
 }

@@ -7,13 +7,13 @@ import type { Amount, PoolChange } from './movement.ts'
 import type { Prediction, Rehearsal } from './rehearse.ts'
 
 /** Formats a number that depends on statistics; returns null without statistics. */
-type Measured = (value: number) => number | null
+type FormatStatistic = (value: number) => number | null
 
-const poolJson = (pool: PoolChange, measured: Measured) => {
+const poolJson = (pool: PoolChange, formatStatistic: FormatStatistic) => {
   const amount = ({ pgs, objects, bytes }: Amount) => ({
     pgs,
-    objects: measured(objects),
-    bytes: measured(bytes),
+    objects: formatStatistic(objects),
+    bytes: formatStatistic(bytes),
   })
   return {
     id: Number(pool.id),
@@ -22,8 +22,8 @@ const poolJson = (pool: PoolChange, measured: Measured) => {
     stored: amount(pool.stored),
     moved: amount(pool.moved),
     moving_already: amount(pool.movingAlready),
-    misplaced_objects: measured(pool.objects.misplaced),
-    degraded_objects: measured(pool.objects.degraded),
+    misplaced_objects: formatStatistic(pool.objects.misplaced),
+    degraded_objects: formatStatistic(pool.objects.degraded),
     conditions: { before: pool.before, at_once: pool.atOnce, worse: pool.worse, in_the_end: pool.inTheEnd },
     stuck_remapped: pool.counts.stuck,
     pgs: pool.pgs.map(({ seed, before, up, atOnce, inTheEnd, bytes }) => ({
@@ -33,21 +33,21 @@ const poolJson = (pool: PoolChange, measured: Measured) => {
       up,
       at_once: atOnce,
       in_the_end: inTheEnd,
-      bytes_moved: measured(bytes),
+      bytes_moved: formatStatistic(bytes),
     })),
   }
 }
 
 const osdJson = (
   { id, isUp, pgsBefore, pgsAfter, gained, released, usage }: OsdChange,
-  measured: Measured,
+  formatStatistic: FormatStatistic,
 ) => ({
   id,
   up: isUp,
   pgs_before: pgsBefore,
   pgs_after: pgsAfter,
-  bytes_gained: measured(gained),
-  bytes_released: measured(released),
+  bytes_gained: formatStatistic(gained),
+  bytes_released: formatStatistic(released),
   usage:
     usage === undefined
       ? null
@@ -62,7 +62,10 @@ const osdJson = (
         },
 })
 
-const predictionJson = ({ pools, osds, health, unavailable, caveats }: Prediction, measured: Measured) => ({
+const predictionJson = (
+  { pools, osds, health, unavailable, caveats }: Prediction,
+  formatStatistic: FormatStatistic,
+) => ({
   unavailable,
   caveats,
   health: health.map(({ code, change, check: { severity, summary, detail } }) => ({
@@ -72,12 +75,12 @@ const predictionJson = ({ pools, osds, health, unavailable, caveats }: Predictio
     summary,
     detail,
   })),
-  pools: pools.map((pool) => poolJson(pool, measured)),
-  osds: osds.map((osd) => osdJson(osd, measured)),
+  pools: pools.map((pool) => poolJson(pool, formatStatistic)),
+  osds: osds.map((osd) => osdJson(osd, formatStatistic)),
 })
 
 export const rehearsalJson = ({ snapshot: { map, statistics }, release, replies, prediction }: Rehearsal) => {
-  const measured: Measured = (value) => (statistics === undefined ? null : Math.round(value))
+  const formatStatistic: FormatStatistic = (value) => (statistics === undefined ? null : Math.round(value))
   return {
     fsid: map.fsid,
     epoch: map.epoch,
@@ -89,6 +92,6 @@ export const rehearsalJson = ({ snapshot: { map, statistics }, release, replies,
       text,
       output: isUtf8(data) ? data.toString() : null,
     })),
-    prediction: prediction === undefined ? null : predictionJson(prediction, measured),
+    prediction: prediction === undefined ? null : predictionJson(prediction, formatStatistic),
   }
 }

@@ -15,12 +15,12 @@ import { dataChunksOf } from '../service/osdmap/erasure/erasure-code.ts'
 import { mapOf } from './copy.ts'
 import type { PgSize, Statistics } from './statistics.ts'
 
-/** Best first. `inactive`: fewer copies than min_size. `down`: too few to read or to recover the data. */
+/** The conditions of a PG, best first. `inactive`: fewer copies than min_size. `down`: too few to read or to recover the data. */
 const CONDITIONS = ['whole', 'degraded', 'inactive', 'down'] as const
 type Condition = (typeof CONDITIONS)[number]
 export type Conditions = Record<Condition, number>
 
-/** Objects and bytes are counted once for each copy. */
+/** An amount of data. Objects and bytes are counted once for each copy. */
 export interface Amount {
   pgs: number
   objects: number
@@ -61,7 +61,7 @@ export interface PoolChange {
   readonly osds: OsdShares
 }
 
-/** By OSD: the number of its copies, and the bytes of those that it holds, receives and releases. */
+/** Indexed by OSD id: the OSD's number of PG copies, and the bytes that it holds, receives and releases. */
 type OsdShares = Readonly<Record<'pgsBefore' | 'pgsAfter' | 'held' | 'gained' | 'released', Float64Array>>
 
 export interface Change {
@@ -176,7 +176,7 @@ const noConditions = (): Conditions => ({ whole: 0, degraded: 0, inactive: 0, do
 
 const emptyPoolChange = (change: Change, id: bigint, status: PoolChange['status']): PoolChange => {
   const [before, after] = [mapOf(change.before), mapOf(change.after)]
-  const none = (): Float64Array => new Float64Array(Math.max(before.osds.length, after.osds.length))
+  const zeroPerOsd = (): Float64Array => new Float64Array(Math.max(before.osds.length, after.osds.length))
   return {
     id,
     name: after.poolNames.get(id) ?? before.poolNames.get(id) ?? '',
@@ -191,7 +191,13 @@ const emptyPoolChange = (change: Change, id: bigint, status: PoolChange['status'
     inTheEnd: noConditions(),
     counts: { stuck: 0, unknown: 0, recovering: 0 },
     pgs: [],
-    osds: { pgsBefore: none(), pgsAfter: none(), held: none(), gained: none(), released: none() },
+    osds: {
+      pgsBefore: zeroPerOsd(),
+      pgsAfter: zeroPerOsd(),
+      held: zeroPerOsd(),
+      gained: zeroPerOsd(),
+      released: zeroPerOsd(),
+    },
   }
 }
 
@@ -210,11 +216,13 @@ const createdPoolChange = (change: Change, id: bigint, pool: Pool): PoolChange =
   return result
 }
 
-/** `before`, changed so that the OSDs are up that have kept their data and are up after the change. */
+/** Returns `before` with those OSDs marked up that the change restarts with their data intact. */
 const withRestartedOsds = (before: OsdMap, serves: readonly boolean[]): OsdMap => {
-  const returns = (id: number): boolean => serves[id] === true && !osdIsUp(before, id)
-  if (!before.osds.some((_, id) => returns(id))) return before
-  const osds = before.osds.map((osd, id) => (returns(id) ? { ...osd, state: osd.state | OSD_STATE.UP } : osd))
+  const isRestarted = (id: number): boolean => serves[id] === true && !osdIsUp(before, id)
+  if (!before.osds.some((_, id) => isRestarted(id))) return before
+  const osds = before.osds.map((osd, id) =>
+    isRestarted(id) ? { ...osd, state: osd.state | OSD_STATE.UP } : osd,
+  )
   return { ...before, osds }
 }
 
@@ -226,8 +234,9 @@ const existingPoolChange = (change: Change, id: bigint, old: Pool): PoolChange =
   const chunks = dataChunksOf(before, old)
   const tally = pool && { result, old, pool, chunks, serves }
   const placementsBefore = placementsOf(before, id, after)
-  const returned = withRestartedOsds(before, serves)
-  const held = returned === before ? placementsBefore : placementsOf(returned, id)
+  const mapWithRestartedOsds = withRestartedOsds(before, serves)
+  const holderPlacements =
+    mapWithRestartedOsds === before ? placementsBefore : placementsOf(mapWithRestartedOsds, id)
   const placementsAfter = placementsOf(after, id)
   const sizes = change.statistics?.pgs.get(id)
   const pgNum = pool?.pgNum ?? old.pgNum
@@ -241,7 +250,7 @@ const existingPoolChange = (change: Change, id: bigint, old: Pool): PoolChange =
     const part: PgPart = {
       seed,
       before: placementsBefore[from] ?? NO_PLACEMENT,
-      holders: held[from]?.acting ?? [],
+      holders: holderPlacements[from]?.acting ?? [],
       up: placementsAfter[to]?.up ?? [],
       objects: size.objects * partBefore,
       bytes: (size.bytes * partBefore) / chunks,

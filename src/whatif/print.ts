@@ -1,4 +1,4 @@
-/** A rehearsal on one screen. Each list is cut to its most important entries, and says how many it leaves out. */
+/** Formats a rehearsal to fit on one screen. Each list is truncated to its most important entries, with a count of the omitted ones. */
 import { isUtf8 } from 'node:buffer'
 import { printBytes, printCount } from '../base/si-units.ts'
 import { type Column, printTable } from '../base/text-table.ts'
@@ -29,7 +29,7 @@ const truncatedList = (names: readonly string[], separator = ', '): string =>
   names.slice(0, NAMES_MAX).join(separator) +
   (names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : '')
 
-/** The first `left` columns hold names, the others numbers. */
+/** Formats a table. The first `left` columns are left-aligned, for names; the other columns are right-aligned, for numbers. */
 const table = (headings: readonly string[], left: number, rows: readonly (readonly string[])[]): string[] =>
   printTable(
     headings.map((heading, i): Column => ({ heading, align: i < left ? 'left' : 'right' })),
@@ -61,15 +61,18 @@ const poolLines = ({ pools }: Prediction, hasSizes: boolean): string[] => {
       (a, b) => inactiveIn(b) - inactiveIn(a) || b.moved.bytes - a.moved.bytes || b.moved.pgs - a.moved.pgs,
     )
   if (affectedPools.length === 0) return ['No data moves, and no PG becomes degraded or inactive.']
-  const row = (name: string, some: readonly PoolChange[]): readonly string[] => [
+  const row = (name: string, rowPools: readonly PoolChange[]): readonly string[] => [
     name,
-    String(sumOf(some, ({ stored }) => stored.pgs)),
-    String(sumOf(some, ({ moved }) => moved.pgs)),
+    String(sumOf(rowPools, ({ stored }) => stored.pgs)),
+    String(sumOf(rowPools, ({ moved }) => moved.pgs)),
     ...(hasSizes
-      ? [objects(sumOf(some, ({ moved }) => moved.objects)), bytes(sumOf(some, ({ moved }) => moved.bytes))]
+      ? [
+          objects(sumOf(rowPools, ({ moved }) => moved.objects)),
+          bytes(sumOf(rowPools, ({ moved }) => moved.bytes)),
+        ]
       : []),
-    String(sumOf(some, ({ worse }) => worse.degraded)),
-    String(sumOf(some, inactiveIn)),
+    String(sumOf(rowPools, ({ worse }) => worse.degraded)),
+    String(sumOf(rowPools, inactiveIn)),
   ]
   const rest = affectedPools.length > POOLS_MAX ? affectedPools.slice(POOLS_MAX - 1) : []
   const sizes = hasSizes ? ['OBJECTS MOVED', 'BYTES MOVED'] : []
@@ -82,17 +85,17 @@ const poolLines = ({ pools }: Prediction, hasSizes: boolean): string[] => {
   ])
 }
 
-const endLines = ({ pools }: Prediction, hasSizes: boolean): string[] => {
-  const already = sumOf(pools, ({ movingAlready }) => movingAlready.pgs)
+const outcomeLines = ({ pools }: Prediction, hasSizes: boolean): string[] => {
+  const alreadyMovingPgs = sumOf(pools, ({ movingAlready }) => movingAlready.pgs)
   const size = hasSizes ? ` (${bytes(sumOf(pools, ({ movingAlready }) => movingAlready.bytes))})` : ''
   const left = (['degraded', 'inactive', 'down'] as const)
     .map((condition) => [sumOf(pools, ({ inTheEnd }) => inTheEnd[condition]), condition] as const)
     .filter(([count]) => count > 0)
   const stuck = sumOf(pools, ({ counts }) => counts.stuck)
   return [
-    ...(already === 0
+    ...(alreadyMovingPgs === 0
       ? []
-      : [`Without this change, ${already} PGs${size} would move: they are remapped now.`]),
+      : [`Without this change, ${alreadyMovingPgs} PGs${size} would move: they are remapped now.`]),
     ...(left.length === 0
       ? []
       : [`PGs that do not recover: ${left.map((pair) => pair.join(' ')).join(', ')}.`]),
@@ -100,14 +103,14 @@ const endLines = ({ pools }: Prediction, hasSizes: boolean): string[] => {
   ]
 }
 
-const share = (usage: Usage | undefined, when: 'before' | 'after'): number =>
+const usedFraction = (usage: Usage | undefined, when: 'before' | 'after'): number =>
   usage === undefined ? 0 : usage[when] / usage.total
 
 const osdLines = ({ osds, map }: Prediction, hasSizes: boolean): string[] => {
   const up = osds.filter(({ isUp }) => isUp)
   const fullest = (when: 'before' | 'after'): readonly OsdChange[] => {
     const pgs = when === 'before' ? 'pgsBefore' : 'pgsAfter'
-    return up.toSorted((a, b) => share(b.usage, when) - share(a.usage, when) || b[pgs] - a[pgs])
+    return up.toSorted((a, b) => usedFraction(b.usage, when) - usedFraction(a.usage, when) || b[pgs] - a[pgs])
   }
   const sorted = fullest('after')
   const listedOsds = new Set([...sorted.slice(0, OSDS_MAX), ...fullest('before').slice(0, 1)])
@@ -119,11 +122,11 @@ const osdLines = ({ osds, map }: Prediction, hasSizes: boolean): string[] => {
       ? [
           usage === undefined
             ? '?'
-            : `${percent(share(usage, 'before'))} -> ${percent(share(usage, 'after'))}`,
+            : `${percent(usedFraction(usage, 'before'))} -> ${percent(usedFraction(usage, 'after'))}`,
         ]
       : []),
   ])
-  const crossing = LEVELS.toReversed().flatMap((level) => {
+  const thresholdLines = LEVELS.toReversed().flatMap((level) => {
     const names = sorted
       .filter(({ usage }) => usage?.levelAfter === level)
       .filter(({ usage }) => LEVELS.indexOf(usage?.levelBefore ?? level) < LEVELS.indexOf(level))
@@ -133,7 +136,7 @@ const osdLines = ({ osds, map }: Prediction, hasSizes: boolean): string[] => {
       : [`Newly above ${level} (${percent(ratioOf(map, level))}): ${truncatedList(names)}`]
   })
   if (rows.length === 0) return []
-  return [...table(['FULLEST', 'HOST', 'PGS', ...(hasSizes ? ['USED'] : [])], 2, rows), ...crossing]
+  return [...table(['FULLEST', 'HOST', 'PGS', ...(hasSizes ? ['USED'] : [])], 2, rows), ...thresholdLines]
 }
 
 const healthLines = ({ health }: Prediction): string[] => [
@@ -153,7 +156,7 @@ const verdictOf = (prediction: Prediction | undefined): string => {
   return 'No data would become unavailable.'
 }
 
-/** The lines, without a final newline. */
+/** Formats a rehearsal as text, without a final newline. */
 export const printRehearsal = ({ snapshot, release, replies, prediction }: Rehearsal): string => {
   const { map, statistics } = snapshot
   const pgs = sumOf([...map.pools.values()], ({ pgNum }) => pgNum)
@@ -166,7 +169,7 @@ export const printRehearsal = ({ snapshot, release, replies, prediction }: Rehea
     ...(prediction === undefined
       ? []
       : [
-          [...poolLines(prediction, hasSizes), ...endLines(prediction, hasSizes)],
+          [...poolLines(prediction, hasSizes), ...outcomeLines(prediction, hasSizes)],
           osdLines(prediction, hasSizes),
           healthLines(prediction),
           prediction.caveats,

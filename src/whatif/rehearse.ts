@@ -36,7 +36,7 @@ export interface Rehearsal {
   readonly release: number
   /** The reply of each step, up to the first refused step. */
   readonly replies: readonly { readonly words: readonly string[]; readonly reply: CommandReply }[]
-  /** Undefined after a refusal. */
+  /** The predicted effects; undefined if a step was refused. */
   readonly prediction: Prediction | undefined
 }
 
@@ -50,7 +50,7 @@ const unavailableIn = (change: Change, pools: readonly PoolChange[]): readonly s
     sumOf(keptPools, ({ worse }) => worse.inactive),
   ]
   const isLasting = keptPools.some(({ before: old, inTheEnd }) => inTheEnd.inactive > old.inactive)
-  const named = (what: string, holds: (pool: PoolChange) => boolean): readonly string[] =>
+  const describePools = (what: string, holds: (pool: PoolChange) => boolean): readonly string[] =>
     pools.filter(holds).map(({ name }) => `pool ${name} ${what}`)
   const gainsFlag = (flag: bigint) => (pool: PoolChange) =>
     pool.status === 'kept' &&
@@ -60,22 +60,22 @@ const unavailableIn = (change: Change, pools: readonly PoolChange[]): readonly s
     ...(inactive === 0
       ? []
       : [`${inactive} PGs fall below min_size${isLasting ? '' : ' until they are recovered'}`]),
-    ...named(
+    ...describePools(
       'is deleted',
       ({ status, stored, counts }) => status === 'deleted' && (stored.objects > 0 || counts.unknown > 0),
     ),
-    ...named('is full', gainsFlag(POOL_FLAG.FULL)),
-    ...named('fails all requests', gainsFlag(POOL_FLAG.EIO)),
+    ...describePools('is full', gainsFlag(POOL_FLAG.FULL)),
+    ...describePools('fails all requests', gainsFlag(POOL_FLAG.EIO)),
     ...((after.flags & ~before.flags & PAUSED) === 0 ? [] : ['all clients are paused']),
   ]
 }
 
-const predict = (snapshot: Snapshot, moved: Change): Prediction => {
-  const pools = poolChanges(moved)
-  const osds = osdChanges(moved, pools)
-  const change = { ...moved, after: withFullness(moved.after, osds) }
+const predict = (snapshot: Snapshot, initialChange: Change): Prediction => {
+  const pools = poolChanges(initialChange)
+  const osds = osdChanges(initialChange, pools)
+  const change = { ...initialChange, after: withFullness(initialChange.after, osds) }
   return {
-    map: mapOf(moved.after),
+    map: mapOf(initialChange.after),
     pools,
     osds,
     health: healthChanges(change, pools, osds),
@@ -84,7 +84,10 @@ const predict = (snapshot: Snapshot, moved: Change): Prediction => {
   }
 }
 
-/** No data moves between the steps. Errors: a message for a step that cannot be parsed. */
+/**
+ * Runs the steps on a copy of `snapshot`, and predicts their effects. No data moves between the steps. Errors: a message for a step that
+ * cannot be parsed.
+ */
 export const rehearse = (
   snapshot: Snapshot,
   { steps, input, settings, now }: RehearsalRequest,

@@ -20,7 +20,7 @@ export interface PgSize {
   readonly isRecovering: boolean
 }
 
-/** Units: bytes. */
+/** The capacity and the used space of an OSD. Units: bytes. */
 export interface OsdUsage {
   readonly total: number
   readonly used: number
@@ -29,33 +29,33 @@ export interface OsdUsage {
 export interface Statistics {
   /** Pool → seed → size. */
   readonly pgs: ReadonlyMap<bigint, ReadonlyMap<number, PgSize>>
-  /** Without the OSDs that report no size, such as those that are out. */
+  /** The usage by OSD id. OSDs that report no size, such as those that are out, are omitted. */
   readonly osds: ReadonlyMap<number, OsdUsage>
   /** Pool → OSD → the bytes that the OSD has allocated for the pool. */
   readonly allocated: ReadonlyMap<bigint, ReadonlyMap<number, number>>
 }
 
 const PG_MAP_V = 8
-/** Later versions have only added fields at the end. */
+/** The compat version of pg_stat_t. Later versions have only appended fields. */
 const PG_STAT_COMPAT = 22
-/** `version`, `reported_seq` and `reported_epoch`. */
+/** The size of `version`, `reported_seq` and `reported_epoch`. */
 const BYTES_BEFORE_STATE = 12 + 8 + 4
-/** From `log_start` to `last_scrub_stamp`. */
+/** The size of the fields from `log_start` to `last_scrub_stamp`. */
 const BYTES_BEFORE_SUM = 12 + 12 + 4 + 4 + 17 + 4 + 12 + 8
-/** `last_osdmap_epoch`, `last_pg_scan` and `stamp`. */
+/** The size of `last_osdmap_epoch`, `last_pg_scan` and `stamp`. */
 const BYTES_BEFORE_POOLS = 4 + 4 + 8
 /** The states `recovering`, `recovery_wait`, `recovery_toofull` and `recovery_unfound`; see map/pg-map-digest/pg-state.ts. */
 const RECOVERY = (1 << 14) | (1 << 22) | (1 << 28) | (1 << 5)
 
 const COLLECTION_V = 2
 const SUM_V = 20
-/** Between `num_objects` and `num_omap_bytes`; see map/pg-map-digest/object-stat-sum.ts. */
+/** The size of the fields between `num_objects` and `num_omap_bytes`; see map/pg-map-digest/object-stat-sum.ts. */
 const BYTES_BEFORE_OMAP = 31 * 8 + 4 * 4
 
 /** An i64 as a number; 0 if a miscount has made it negative. */
 const decodeAmount = (r: Reader): number => Math.max(0, r.u32() + r.i32() * 2 ** 32)
 
-// Decoding all forty sums of each PG would take longer than mapping it.
+// Decodes only the needed fields of a pg_stat_t: decoding all forty sums would take longer than mapping the PG.
 const decodePgSize = (r: Reader): PgSize =>
   r.versioned(PG_STAT_COMPAT, () => {
     r.skip(BYTES_BEFORE_STATE)
@@ -72,7 +72,7 @@ const decodePgSize = (r: Reader): PgSize =>
     )
   })
 
-const entryIn = <V>(pools: Map<bigint, Map<number, V>>, pool: bigint): Map<number, V> => {
+const getOrCreateEntry = <V>(pools: Map<bigint, Map<number, V>>, pool: bigint): Map<number, V> => {
   const found = pools.get(pool)
   if (found !== undefined) return found
   const entry = new Map<number, V>()
@@ -86,7 +86,7 @@ export const decodeStatistics = (r: Reader): Statistics =>
     const pgs = new Map<bigint, Map<number, PgSize>>()
     for (let left = r.count(); left > 0 && !r.failed; left--) {
       const { pool, seed } = decodePgId(r)
-      entryIn(pgs, pool).set(seed, decodePgSize(r))
+      getOrCreateEntry(pgs, pool).set(seed, decodePgSize(r))
     }
     const osds = new Map<number, OsdUsage>()
     for (let left = r.count(); left > 0 && !r.failed; left--) {
@@ -98,7 +98,7 @@ export const decodeStatistics = (r: Reader): Statistics =>
     const allocated = new Map<bigint, Map<number, number>>()
     for (let left = r.count(); left > 0 && !r.failed; left--) {
       const [pool, osd, statfs] = [r.i64(), r.i32(), decodeStoreStatfs(r)]
-      entryIn(allocated, pool).set(osd, Number(statfs.allocated + statfs.omapAllocated))
+      getOrCreateEntry(allocated, pool).set(osd, Number(statfs.allocated + statfs.omapAllocated))
     }
     return { pgs, osds, allocated }
   })

@@ -37,9 +37,9 @@ const osdsNamed = (map: OsdMap, names: readonly string[]): E.Either<string, read
     const id = itemIdOfName(map.crush, name) ?? (idText === undefined ? undefined : Number(idText))
     if (id === undefined || (id >= 0 && !osdExists(map, id)))
       return E.left(`there is no OSD or CRUSH bucket ${name}; \`osd tree\` lists them`)
-    const below = devicesUnder(map.crush, id).filter((osd) => osdExists(map, osd))
-    if (below.length === 0) return E.left(`${name} has no OSDs`)
-    for (const osd of below) osds.add(osd)
+    const bucketOsds = devicesUnder(map.crush, id).filter((osd) => osdExists(map, osd))
+    if (bucketOsds.length === 0) return E.left(`${name} has no OSDs`)
+    for (const osd of bucketOsds) osds.add(osd)
   }
   return E.right([...osds])
 }
@@ -49,25 +49,27 @@ const osdCount = ({ length }: readonly number[]): string => `${length} OSD${leng
 /** Marks the OSDs up, and in where appropriate, as booting them would. */
 const markUp = (copy: Context, osds: readonly number[]): StepResult => {
   const map = mapOf(copy)
-  const starting = osds.filter(
+  const osdsToMarkUp = osds.filter(
     (osd) => !osdIsUp(map, osd) && !osdIsDestroyed(map, osd) && canMarkUp(map, osd),
   )
-  const marksIn =
+  const autoMarkInStates =
     (copy.options.bool('mon_osd_auto_mark_new_in') ? OSD_STATE.NEW : 0) |
     (copy.options.bool('mon_osd_auto_mark_auto_out_in') ? OSD_STATE.AUTOOUT : 0) |
     (copy.options.bool('mon_osd_auto_mark_in') ? OSD_STATE.EXISTS : 0)
-  const joining = starting.filter((osd) => (osdOf(map, osd).state & marksIn) !== 0 && canMarkIn(map, osd))
+  const osdsToMarkIn = osdsToMarkUp.filter(
+    (osd) => (osdOf(map, osd).state & autoMarkInStates) !== 0 && canMarkIn(map, osd),
+  )
   const weightOf = (osd: number): number => osdOf(map, osd).xinfo.oldWeight || OSD_WEIGHT_IN
   return {
     copy: withEpoch(copy, {
-      newUpClient: new Map(starting.map((osd) => [osd, NO_ADDRS])),
-      newWeight: new Map(joining.map((osd) => [osd, weightOf(osd)])),
+      newUpClient: new Map(osdsToMarkUp.map((osd) => [osd, NO_ADDRS])),
+      newWeight: new Map(osdsToMarkIn.map((osd) => [osd, weightOf(osd)])),
     }),
-    reply: done(`marked up ${osdCount(starting)}`),
+    reply: done(`marked up ${osdCount(osdsToMarkUp)}`),
   }
 }
 
-/** `add NEW like OLD`: a bucket beside OLD with as many OSDs, of the same classes and weights. */
+/** Runs `add NEW like OLD`: adds a sibling bucket of OLD with the same number of OSDs, of the same classes and weights. */
 const withHost = (copy: Context, words: readonly string[]): E.Either<string, StepResult> => {
   const [name = '', like, model = ''] = words
   if (words.length !== 3 || like !== 'like') return E.left('expected: add NEW_HOST like HOST')
@@ -93,9 +95,9 @@ const withHost = (copy: Context, words: readonly string[]): E.Either<string, Ste
   ]
   let next = copy
   for (const commands of epochs) {
-    const replied = withCommands(next, commands)
-    if (replied.reply.code < 0) return E.right(replied)
-    next = replied.copy
+    const stepResult = withCommands(next, commands)
+    if (stepResult.reply.code < 0) return E.right(stepResult)
+    next = stepResult.copy
   }
   const text = `added ${type} ${name} with ${osdCount(ids)}: ${ids.join(', ')}`
   return E.right({ copy: markUp(next, ids).copy, reply: done(text) })
@@ -127,7 +129,7 @@ const commandOf = (release: number, words: readonly string[]): E.Either<string, 
 
 /** Moves pg_num and pgp_num to their targets, as the manager would, in the pools whose targets differ from those in `before`. */
 const withTargetsReached = (before: OsdMap, copy: Context): Context => {
-  const changed = [...mapOf(copy).pools].flatMap(([id, { pgNumTarget, pgpNumTarget }]) => {
+  const changedPools = [...mapOf(copy).pools].flatMap(([id, { pgNumTarget, pgpNumTarget }]) => {
     const old = before.pools.get(id)
     return old?.pgNumTarget === pgNumTarget && old.pgpNumTarget === pgpNumTarget ? [] : [id]
   })
@@ -136,14 +138,14 @@ const withTargetsReached = (before: OsdMap, copy: Context): Context => {
     for (const [id, pool] of mapOf(from).pools) {
       const { pgNumTarget: pgNumPending } = pool
       const [pgNum, pgpNum] = [pgNumOf(pool), Math.min(pool.pgpNumTarget, pgNumPending)]
-      if (changed.includes(id) && (pgNum !== pool.pgNum || pgpNum !== pool.pgpNum))
+      if (changedPools.includes(id) && (pgNum !== pool.pgNum || pgpNum !== pool.pgpNum))
         newPools.set(id, { ...pool, pgNum, pgNumPending, pgpNum })
     }
     return newPools.size === 0 ? from : withEpoch(from, { newPools })
   }
   // The epoch that announces a merge removes the upmaps of the PGs that take part.
-  const announced = step(copy, (pool) => Math.max(pool.pgNum, pool.pgNumTarget))
-  return step(announced, (pool) => pool.pgNumTarget)
+  const withMergeAnnounced = step(copy, (pool) => Math.max(pool.pgNum, pool.pgNumTarget))
+  return step(withMergeAnnounced, (pool) => pool.pgNumTarget)
 }
 
 /** Runs one step. Errors: a message if the arguments are not a valid step. A command that the monitor refuses yields a reply instead. */
@@ -162,7 +164,7 @@ export const withStep = (
         : withCommands(copy, [{ prefix: `osd ${verb}`, ids: osds.map(String) }]),
     )(osdsNamed(map, rest))
   return E.map((json: CommandJson): StepResult => {
-    const replied = withCommands(copy, [json], input)
-    return { copy: withTargetsReached(map, replied.copy), reply: replied.reply }
+    const stepResult = withCommands(copy, [json], input)
+    return { copy: withTargetsReached(map, stepResult.copy), reply: stepResult.reply }
   })(commandOf(copy.release, words))
 }

@@ -75,7 +75,7 @@ const leads = async (name: string): Promise<boolean> => {
 const stop = async (name: string): Promise<void> => {
   const pid = Number(readFileSync(at(`mon.${name}.pid`), 'utf8'))
   process.kill(pid, 'SIGTERM')
-  await until(`mon.${name} has ended`, () => !existsSync(at(`mon.${name}.pid`)))
+  await until(`mon.${name} has exited`, () => !existsSync(at(`mon.${name}.pid`)))
 }
 
 /** Those for backups are of Ceph 21. */

@@ -79,7 +79,7 @@ export const startWriters = async ({ conf }: QuorumCluster): Promise<Writers> =>
     kill: () => void child.kill('SIGKILL'),
     finish: async () => {
       child.stdin.end('\n')
-      const { value = '"the writers have ended without a report"' } = await lines.next()
+      const { value = '"the writers have exited without a report"' } = await lines.next()
       const written = Written.decode(JSON.parse(value))
       assert.ok(E.isRight(written), value)
       const { counts, wrong, failures } = written.right

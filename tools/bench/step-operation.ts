@@ -175,6 +175,6 @@ export const OPERATIONS: Readonly<Record<string, (cluster: Cluster) => void>> = 
     quorum.until(() => quorum.isQuorum(0, 2))
     const ids = ALL_OSDS.filter((osd) => Math.floor(osd / RACK_OSDS) % 2 === 1).map(String)
     carryOut(cluster, { prefix: 'osd down', ids })
-    quorum.until(() => cluster.map.stretchMode.degraded > 0, 120_000, 'one site goes on alone')
+    quorum.until(() => cluster.map.stretchMode.degraded > 0, 120_000, 'one site continues alone')
   },
 }

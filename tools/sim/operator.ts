@@ -171,7 +171,7 @@ export const loseMajority = async (run: FaultRun, survivor: Monitor): Promise<vo
   assert.equal(recoveryRefusal(facts, { ...consent, acceptLoss: true }), undefined)
   assert.ok(
     refusal !== undefined || !knew || facts.mon !== survivor,
-    `recover asks for no consent, although mon.${facts.name} was told that the others went on`,
+    `recover asks for no consent, although mon.${facts.name} was told that the others continued`,
   )
   cluster.note(`recover on mon.${facts.name}: ${refusal ?? 'no consent is needed'}`)
   cluster.coverage.reach(refusal === undefined ? 'recover loses nothing' : 'recover asks for --accept-loss')

@@ -7,17 +7,17 @@ import { performance } from 'node:perf_hooks'
 
 const idleMs = (): number => performance.eventLoopUtilization().idle
 
-/** Calls `act` after `ms` of idle time. Returns a function that cancels the timer. */
-export const afterIdle = (ms: number, act: () => void): (() => void) => {
+/** Calls `callback` after `ms` of idle time. Returns a function that cancels the timer. */
+export const afterIdle = (ms: number, callback: () => void): (() => void) => {
   const dueMs = idleMs() + ms
-  const wait = (): NodeJS.Timeout =>
+  const startTimer = (): NodeJS.Timeout =>
     setTimeout(
       () => {
-        if (idleMs() >= dueMs) act()
-        else timer = wait()
+        if (idleMs() >= dueMs) callback()
+        else timer = startTimer()
       },
       Math.max(1, dueMs - idleMs()),
     )
-  let timer = wait()
+  let timer = startTimer()
   return () => clearTimeout(timer)
 }

@@ -54,7 +54,7 @@ interface LinkOptions {
 }
 
 interface LinkHost {
-  /** There is a new session with a monitor. What was sent to the previous one may be lost. */
+  /** Called when a new session with a monitor is open. Messages that were sent in the previous session may be lost. */
   readonly opened: () => void
   readonly received: (message: Message) => void
   /** With `listens`: called with the bound addresses, or with the bind error. */
@@ -82,7 +82,7 @@ const HUNT_MULTIPLE_MAX = 10
 const TICK_MS = 1000
 const PING_MS = 10_000
 const PING_TIMEOUT_MS = 30_000
-/** Between attempts to reach one monitor; doubles. Source: ceph ms_initial_backoff, ProtocolV2::_fault. */
+/** The first delay before reconnecting to a monitor; it then doubles. Source: ceph ms_initial_backoff, ProtocolV2::_fault. */
 const BACKOFF_MS = 200
 /** Disables the messenger's own timeouts, which are meant for a monitor's connections to its peers. */
 const NEVER_MS = 2 ** 30
@@ -116,7 +116,7 @@ export class MonLink {
   private wasConnected = false
   private lastPingMs = 0
   private cancelTick = (): void => undefined
-  private endLogin = (): void => undefined
+  private releaseLoginSlot = (): void => undefined
   private isClosed = false
 
   constructor(options: LinkOptions, host: LinkHost) {
@@ -192,7 +192,7 @@ export class MonLink {
   kill(): void {
     this.isClosed = true
     this.cancelTick()
-    this.endLogin()
+    this.releaseLoginSlot()
     this.abandonAttempts()
     void this.messenger.shutdown()()
   }
@@ -219,8 +219,8 @@ export class MonLink {
     this.queuedMessages = []
     this.subscriptions.reload()
     this.renew()
-    this.endLogin()
-    this.endLogin = queueLogin(() => this.hunt())
+    this.releaseLoginSlot()
+    this.releaseLoginSlot = queueLogin(() => this.hunt())
   }
 
   private hunt(): void {
@@ -236,10 +236,10 @@ export class MonLink {
   private nextRanks(): readonly number[] {
     const { monitors } = this.options
     if (this.triedRanks.size === monitors.length) this.triedRanks.clear()
-    const left = [...monitors.keys()].filter((rank) => !this.triedRanks.has(rank))
+    const untriedRanks = [...monitors.keys()].filter((rank) => !this.triedRanks.has(rank))
     const chosen: number[] = []
-    while (left.length > 0 && chosen.length < HUNT_PARALLEL)
-      append(chosen, left.splice(randomInt(left.length), 1))
+    while (untriedRanks.length > 0 && chosen.length < HUNT_PARALLEL)
+      append(chosen, untriedRanks.splice(randomInt(untriedRanks.length), 1))
     for (const rank of chosen) this.triedRanks.add(rank)
     return chosen
   }
@@ -253,7 +253,7 @@ export class MonLink {
     this.messenger.send(attempt.connection, encodeMessage({ _tag: 'MMonGetMap' }, { tid: 0n }))
   }
 
-  /** Called by the messenger while it dials. */
+  /** Creates the cephx client for the current connection attempt. The messenger calls this while it connects. */
   private authClient(): AuthClient {
     const attempt = this.currentAttempt
     const { entityName, key, services } = this.options.credentials
@@ -296,7 +296,7 @@ export class MonLink {
     if (!this.attempts.includes(attempt)) return
     this.abandonAttempts(attempt)
     this.active = attempt.connection
-    this.endLogin()
+    this.releaseLoginSlot()
     this.scheduleTick()
     this.wasConnected = true
     this.huntMultiple = Math.max(1, this.huntMultiple / HUNT_BACKOFF)
@@ -368,14 +368,14 @@ export class MonLink {
   // Source: ceph MonClient::tick, schedule_tick.
   private scheduleTick(): void {
     this.cancelTick()
-    const act = (): void => {
+    const runTick = (): void => {
       this.tick()
       if (this.isConnected) this.scheduleTick()
     }
     if (this.isConnected) {
-      const timer = setTimeout(act, TICK_MS)
+      const timer = setTimeout(runTick, TICK_MS)
       this.cancelTick = () => clearTimeout(timer)
-    } else this.cancelTick = afterIdle(HUNT_MS * this.huntMultiple, act)
+    } else this.cancelTick = afterIdle(HUNT_MS * this.huntMultiple, runTick)
   }
 
   private tick(): void {

@@ -24,19 +24,19 @@ const FEATURES_ALL = 4540138314316775423n
 export const hostOf = (osd: number): string => `host${Math.floor(osd / OSDS_PER_HOST)}`
 
 /**
- * Simulated OSDs do not talk to each other, so one address is enough. An OSD that does not listen reports loopback addresses derived from
- * its id.
+ * Returns the addresses that an OSD reports. An OSD that listens uses one address for all purposes, as simulated OSDs do not talk to each
+ * other. An OSD that does not listen reports loopback addresses derived from its id.
  */
 export const addrsOf = ({ settings, rebinds }: Pick<OsdState, 'settings' | 'rebinds'>): OsdAddrs => {
   const { addrs } = settings
   if (addrs !== undefined) return { client: addrs, cluster: addrs, hbBack: addrs, hbFront: addrs }
   const host = Math.floor(settings.id / OSDS_PER_HOST)
   const port = FIRST_PORT + (settings.id % OSDS_PER_HOST) * PORTS_PER_OSD
-  const at = (offset: number): EntityAddrvec => [
+  const addrsAtOffset = (offset: number): EntityAddrvec => [
     entityAddr('msgr2', `127.${1 + (host >> 8)}.${host & 255}.1`, port + offset, settings.pid),
   ]
-  const cluster = at(1 + (rebinds % 2) * REBIND_PORTS)
-  return { client: at(0), cluster, hbBack: at(3), hbFront: at(2) }
+  const cluster = addrsAtOffset(1 + (rebinds % 2) * REBIND_PORTS)
+  return { client: addrsAtOffset(0), cluster, hbBack: addrsAtOffset(3), hbFront: addrsAtOffset(2) }
 }
 
 const INCOMPAT_FEATURES = [
@@ -129,16 +129,16 @@ const deviceMetadata = ({
   deviceClass,
   bytes,
 }: OsdDevice): Readonly<Record<string, string>> => {
-  const facts = releaseInfoOf(release)
+  const releaseInfo = releaseInfoOf(release)
   const rotational = deviceClass === 'hdd' ? '1' : '0'
   return {
     bluestore_bdev_rotational: rotational,
     bluestore_bdev_size: String(bytes),
     bluestore_bdev_type: deviceClass === 'hdd' ? 'hdd' : 'ssd',
-    ceph_release: releaseName(facts.release),
-    ceph_version: printVersion(facts),
-    ceph_version_short: facts.version,
-    ceph_version_when_created: printVersion(facts),
+    ceph_release: releaseName(releaseInfo.release),
+    ceph_version: printVersion(releaseInfo),
+    ceph_version_short: releaseInfo.version,
+    ceph_version_when_created: printVersion(releaseInfo),
     default_device_class: deviceClass,
     device_ids: '',
     device_paths: '',

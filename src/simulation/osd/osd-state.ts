@@ -66,7 +66,7 @@ export interface OsdState {
   /** How often the OSD has bound new ports, because it was marked down. */
   readonly rebinds: number
   readonly upThruWanted: number
-  /** Silent OSDs that are to be reported → since when, milliseconds since 1970. */
+  /** The unresponsive OSDs that are yet to be reported, each with the time since which it is silent, in milliseconds since 1970. */
   readonly failureQueue: ReadonlyMap<number, number>
   /** Like `failureQueue`, for the OSDs that were already reported in this session. */
   readonly failurePending: ReadonlyMap<number, number>
@@ -78,7 +78,7 @@ export interface OsdState {
   readonly hasManager: boolean
 }
 
-/** A range of osdmaps, and the range that its sender has. */
+/** The epochs of the received osdmaps (`first` to `last`), and the epochs that their sender stores (`oldest` to `newest`). */
 export interface ReceivedMaps {
   readonly first: number
   readonly last: number

@@ -2,8 +2,8 @@
  * An OSD's protocol with the monitors, as a pure function. The OSD sends a boot message once for each change of its state and each new
  * session with a monitor, never on a timer.
  *
- * Its PGs do not peer (../pg-table.ts has their states): it creates the PGs that the monitor requests, and reports them as clean in its
- * beacons. With `hasPgs` it requests an up_thru when it has come up, as PG primaries do for every interval.
+ * The OSD's PGs do not peer (../pg-table.ts has their states). The OSD creates the PGs that the monitor requests, and reports them as clean
+ * in its beacons. With `hasPgs` it requests an up_thru when it has come up, as PG primaries do for every interval.
  * Source: ceph src/osd/OSD.cc.
  */
 import { expectDefined, unreachable } from '../../base/assert.ts'
@@ -18,7 +18,7 @@ import { OSD_FAILURE } from '../../message/osd-failure.ts'
 import { addrsOf, bootMessage } from './osd-boot.ts'
 import type { ReceivedMaps, OsdDisk, OsdEffect, OsdEvent, OsdSettings, OsdState } from './osd-state.ts'
 
-/** Epochs that an OSD may lack when it boots. Source: ceph osd_map_message_max. */
+/** The number of epochs by which an OSD may lag when it boots. Source: ceph osd_map_message_max. */
 const BOOT_LAG_MAX = 40
 /** Source: ceph osd_mon_report_interval. */
 const REPORT_MS = 5000
@@ -30,7 +30,7 @@ const MARKDOWN_PERIOD_MS = 600_000
 /** Source: ceph osd_map_cache_size. */
 const MAPS_KEPT = 50
 
-/** An OSD whose process has just started. `map` is the newest one on its disk. */
+/** Returns the state of an OSD whose process has just started. `map` is the newest osdmap on its disk. */
 export const startOsd = (settings: OsdSettings, disk: OsdDisk, map: OsdMap | undefined): OsdState => ({
   settings,
   disk,
@@ -61,13 +61,13 @@ export const stepOsd = (state: OsdState, event: OsdEvent): readonly [OsdState, r
 const handle = (state: OsdState, event: OsdEvent, out: EffectList): OsdState => {
   switch (event._tag) {
     case 'SessionOpened':
-      return sessionOpened(state, event.nowMs, out)
+      return handleSessionOpened(state, event.nowMs, out)
     case 'Initialized':
       return startBoot(state, out)
     case 'MonEpochs':
       return state.phase === 'preboot' ? preboot(state, event, out) : state
     case 'MapsReceived':
-      return mapsReceived(state, event, event.nowMs, out)
+      return handleMaps(state, event, event.nowMs, out)
     case 'PurgedSnaps': {
       if (state.phase !== 'preboot' || event.last < state.disk.purgedSnapsLast) return state
       const next = { ...state, disk: { ...state.disk, purgedSnapsLast: event.last } }
@@ -82,7 +82,7 @@ const handle = (state: OsdState, event: OsdEvent, out: EffectList): OsdState => 
     case 'PeerSilent':
       return { ...state, failureQueue: new Map([...state.failureQueue, [event.osd, event.sinceMs]]) }
     case 'PeerHeard':
-      return peerHeard(state, event.osd, out)
+      return handlePeerHeard(state, event.osd, out)
     case 'ToldDead':
       subscribe(out, epochOf(state) + 1)
       return state
@@ -97,14 +97,14 @@ const send = (out: EffectList, message: Extract<OsdEffect, { _tag: 'Send' }>['me
   out.push({ _tag: 'Send', message })
 }
 
-// The shared map may be of a later epoch than the one that this OSD has.
+// Returns the OSD's epoch. It is read from the disk state, because the shared map may have a later epoch.
 const epochOf = ({ map, disk }: OsdState): number => (map === undefined ? 0 : disk.newestMap)
 const subscribe = (out: EffectList, epoch: number, force = false): void => {
   out.push({ _tag: 'SubscribeOsdMap', epoch, force })
 }
 
 // Source: ceph OSD::ms_handle_connect.
-const sessionOpened = (state: OsdState, nowMs: number, out: EffectList): OsdState => {
+const handleSessionOpened = (state: OsdState, nowMs: number, out: EffectList): OsdState => {
   if (state.phase === 'preboot') return startBoot(state, out)
   if (state.phase === 'booting') return sendBoot(state, out)
   sendAlive(state, out)
@@ -155,7 +155,7 @@ const sendBoot = (state: OsdState, out: EffectList): OsdState => {
 }
 
 // Source: ceph OSD::handle_osd_map, up to the write to disk.
-const mapsReceived = (state: OsdState, maps: ReceivedMaps, nowMs: number, out: EffectList): OsdState => {
+const handleMaps = (state: OsdState, maps: ReceivedMaps, nowMs: number, out: EffectList): OsdState => {
   const { disk } = state
   if (state.phase === 'initializing') return state
   const withObjecter = state.phase === 'preboot' ? state : advanceObjecter(state, maps, out)
@@ -214,7 +214,7 @@ const advance = (before: OsdState, maps: ReceivedMaps, nowMs: number, out: Effec
     mustRestartBoot = false
   } else if (state.phase === 'active' && !osdExists(map, id)) return { ...state, phase: 'stopped' }
   else if (state.phase === 'active' && !isUpHere) {
-    state = markedDown(state, map, nowMs, out)
+    state = handleMarkedDown(state, map, nowMs, out)
     if (state.phase === 'stopped') return state
   }
   if (maps.newest > maps.last) subscribe(out, maps.last + 1)
@@ -243,10 +243,10 @@ const dropReportsOfDownOsds = (state: OsdState, map: OsdMap): OsdState => {
 }
 
 /**
- * The OSD is down in the map although it runs, so it binds new ports and boots again when enough of its peers reply, which here
- * is at the next tick. An OSD to which this happens too often stops.
+ * Handles a map in which the running OSD is down. The OSD binds new ports, and boots again at the next tick (a real OSD waits until enough
+ * of its peers reply). An OSD that is marked down too often stops.
  */
-const markedDown = (state: OsdState, map: OsdMap, nowMs: number, out: EffectList): OsdState => {
+const handleMarkedDown = (state: OsdState, map: OsdMap, nowMs: number, out: EffectList): OsdState => {
   const { id, fsid } = state.settings
   const { epoch } = map
   const version = BigInt(epoch)
@@ -290,7 +290,10 @@ const sendCreated = (pgs: readonly PgId[], out: EffectList): void => {
   for (const pg of pgs) send(out, { _tag: 'MOSDPGCreated', version: 0n, pg })
 }
 
-/** A pool that the OSD's map lacks is newer than that map, and so counts as being created. Source: ceph OSDService::prune_pg_created. */
+/**
+ * Whether the PG's pool is being created. A pool that the OSD's map lacks is newer than that map, and so counts as being created. Source:
+ * ceph OSDService::prune_pg_created.
+ */
 const isCreating = (map: OsdMap | undefined, { pool }: PgId): boolean =>
   ((map?.pools.get(pool)?.flags ?? POOL_FLAG.CREATING) & POOL_FLAG.CREATING) !== 0n
 
@@ -322,7 +325,7 @@ const sendFailures = (state: OsdState, nowMs: number, out: EffectList): OsdState
   return { ...state, failureQueue: new Map(), failurePending: pending }
 }
 
-const peerHeard = (state: OsdState, osd: number, out: EffectList): OsdState => {
+const handlePeerHeard = (state: OsdState, osd: number, out: EffectList): OsdState => {
   const without = (reports: ReadonlyMap<number, number>): ReadonlyMap<number, number> =>
     new Map([...reports].filter(([other]) => other !== osd))
   if (state.failurePending.has(osd)) sendFailure(state, osd, undefined, out)
@@ -338,7 +341,10 @@ const cancelFailures = (state: OsdState, out: EffectList): OsdState => {
   return { ...state, failurePending: new Map() }
 }
 
-/** Without a manager, an OSD does not look for its oldest epoch. Source: ceph OSD::send_beacon, collect_pg_stats. */
+/**
+ * Sends a beacon. Without a manager, an OSD does not compute min_last_epoch_clean, and reports 0. Source: ceph OSD::send_beacon,
+ * collect_pg_stats.
+ */
 const sendBeacon = (state: OsdState, nowMs: number, out: EffectList): OsdState => {
   const epoch = epochOf(state)
   send(out, {
@@ -367,7 +373,7 @@ const tick = (before: OsdState, nowMs: number, out: EffectList): OsdState => {
   return state.disk.purgedSnapsScrubMs === 0 ? scrubPurgedSnaps(state, nowMs, out) : state
 }
 
-/** A real OSD scrubs once a day; a simulated one only once. Source: ceph OSD::scrub_purged_snaps. */
+/** Logs a scrub of purged snapshots. A real OSD scrubs once a day; a simulated OSD only once. Source: ceph OSD::scrub_purged_snaps. */
 const scrubPurgedSnaps = (state: OsdState, nowMs: number, out: EffectList): OsdState => {
   for (const text of ['purged_snaps scrub starts', 'purged_snaps scrub ok'])
     out.push({ _tag: 'Log', prio: CLOG.debug, text })

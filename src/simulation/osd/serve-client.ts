@@ -38,7 +38,10 @@ export const serveClient = (link: MonLink, event: NetEvent): void => {
   if (reply !== undefined) link.messenger.send(event.connection, reply)
 }
 
-/** No challenge is sent: a client that replays a recorded authorizer gains nothing, because every request gets an error. */
+/**
+ * Verifies a client's authorizer. No challenge is sent: a client that replays a recorded authorizer gains nothing, because every request
+ * gets an error.
+ */
 const authReply = (
   { secretOf }: MonLink,
   { method, modes, payload }: Extract<NetEvent, { _tag: 'AuthRequestReceived' }>,
@@ -86,7 +89,7 @@ const opReply = (request: RawMessage): RawMessage => {
   skipStruct()
   const name = r.blob()
   const ops = Array.from({ length: r.u16() }, () => r.raw(OP.bytes)).filter(() => !r.failed)
-  // `rados ls` crashes on ENOENT.
+  // A listing gets EOPNOTSUPP, because `rados ls` crashes on ENOENT.
   const isListing = ops.some((op) => (op.readUInt16LE() & OP_TYPE.mask) === OP_TYPE.pg)
   const result = isWrite || isListing ? -ERRNO.EOPNOTSUPP : -ERRNO.ENOENT
   const front = toBytes((w) => {
@@ -96,12 +99,12 @@ const opReply = (request: RawMessage): RawMessage => {
     w.i32(result)
     encodeEversion(w, EVERSION_ZERO)
     w.u32(epoch)
-    // An operation ends with the length of its data.
+    // Echo each operation, with its last field, the length of its data, set to 0.
     w.array(ops, (_, op) => {
       w.raw(op.subarray(0, -4))
       w.u32(0)
     })
-    // Any attempt, the result of each operation, the versions of the object, and no redirection.
+    // The retry attempt (-1 matches any), the result of each operation, the object's versions, and the flag for a redirect (false).
     w.i32(-1)
     ops.forEach(() => w.i32(result))
     encodeEversion(w, EVERSION_ZERO)

@@ -42,17 +42,18 @@ export class SharedMaps {
     return undefined
   }
 
-  /** Adds the epochs in `message` that are new. `shouldNotify`: other processes may not have them. */
+  /** Adds the epochs in `message` that are new. If `shouldNotify` is set, also passes the message to `onNewEpochs`. */
   addMaps(message: MOSDMap, shouldNotify = true): void {
     const { incrementals, fulls } = message
     const before = this.newestEpoch
     const newestFull = Math.max(0, ...fulls.keys())
     const epochs = [...incrementals.keys()].sort((a, b) => a - b)
     const isReachable = epochs.includes(this.newestEpoch + 1)
-    if (newestFull > this.newestEpoch && !isReachable) this.keep(decoded(osdMapOf, fulls.get(newestFull)))
+    if (newestFull > this.newestEpoch && !isReachable)
+      this.keep(decodeOrAssert(osdMapOf, fulls.get(newestFull)))
     for (const epoch of epochs) {
       if (epoch !== this.newestEpoch + 1) continue
-      const incremental = decoded(incrementalOf, incrementals.get(epoch))
+      const incremental = decodeOrAssert(incrementalOf, incrementals.get(epoch))
       // The incremental of the first epoch has a full map.
       const next =
         this.newest === undefined ? osdMapOf(incremental.fullmap) : applyIncremental(this.newest, incremental)
@@ -70,7 +71,7 @@ export class SharedMaps {
   }
 }
 
-const decoded = <A, Problem>(decode: (bytes: Buffer) => E.Either<Problem, A>, bytes?: Buffer): A => {
+const decodeOrAssert = <A, Problem>(decode: (bytes: Buffer) => E.Either<Problem, A>, bytes?: Buffer): A => {
   const value = decode(bytes ?? Buffer.alloc(0))
   invariant(E.isRight(value), 'an osdmap cannot be decoded')
   return value.right
@@ -78,7 +79,10 @@ const decoded = <A, Problem>(decode: (bytes: Buffer) => E.Either<Problem, A>, by
 
 let lastMgrMap: { readonly front: Buffer; readonly decoded: ReturnType<typeof decodeMessage> } | undefined
 
-/** All daemons of a process get the same mgrmap. It is decoded once: real daemons would each decode it on their own machine. */
+/**
+ * Decodes a message. All daemons of a process get the same mgrmap, so it is decoded only once: real daemons would each decode it on their
+ * own machine.
+ */
 export const decodeShared: typeof decodeMessage = (raw) => {
   if (raw.type !== MMgrMap.type) return decodeMessage(raw)
   if (lastMgrMap?.front.equals(raw.front) !== true)

@@ -58,7 +58,7 @@ const TICK_SPREAD_MS = 50
 const CONFIG_TIMEOUT_MS = 3000
 const SERVICES = ENTITY_TYPE.mon | ENTITY_TYPE.osd | ENTITY_TYPE.mgr
 const CRUSH_WEIGHT = '3.6389'
-/** Nonces of simulated OSDs; each start takes the next one. */
+/** The last simulated process id, which is the nonce of an OSD's addresses; each start increments it. */
 let lastPid = 1000
 
 export class SimulatedOsd {
@@ -76,7 +76,7 @@ export class SimulatedOsd {
   private sentSeq = 0n
   private subscribedEpoch = 0
   /** When the next ping is due. */
-  private heartbeatMs = 0
+  private nextPingAtMs = 0
 
   constructor(options: SimulatedOsdOptions, disk: OsdDisk) {
     this.options = options
@@ -105,11 +105,11 @@ export class SimulatedOsd {
   start(): void {
     const { monitors, isPlain, member } = this.options
     if (member !== undefined) return void this.run(member.fsid)
-    const plain = isPlain === undefined ? {} : { isPlain }
+    const plainOption = isPlain === undefined ? {} : { isPlain }
     let hasConfig = false
     let hasMonMap = false
     const link = new MonLink(
-      { monitors, credentials: this.credentials(ENTITY_TYPE.auth), ...plain },
+      { monitors, credentials: this.credentials(ENTITY_TYPE.auth), ...plainOption },
       {
         opened: () => {
           this.cancelStart()
@@ -155,7 +155,10 @@ export class SimulatedOsd {
     if (this.isServing) this.link?.send(message)
   }
 
-  /** `report` builds the message. Its argument is true for a new connection, where the manager may have no earlier report. */
+  /**
+   * Sends a report to the active manager. `report` builds the message. Its argument is true for a new connection, where the manager may
+   * have no earlier report.
+   */
   sendToManager(
     { activeGid: gid, activeAddrs: addrs }: MgrMap,
     report: (isNew: boolean) => RawMessage | undefined,
@@ -251,16 +254,16 @@ export class SimulatedOsd {
   /** Source: ceph OSD::update_crush_device_class, update_crush_location. */
   private async enterCrushMap(link: MonLink): Promise<void> {
     const { id } = this
-    if (this.options.member !== undefined) return void this.initialized(link, ['osd_pg_creates'])
+    if (this.options.member !== undefined) return void this.finishInit(link, ['osd_pg_creates'])
     await link.command(`{"prefix": "osd crush set-device-class", "class": "hdd", "ids": ["${id}"]}`)
-    const place = `"args": ["host=${hostOf(id)}", "root=default"]`
+    const locationArgs = `"args": ["host=${hostOf(id)}", "root=default"]`
     await link.command(
-      `{"prefix": "osd crush create-or-move", "id": ${id}, "weight":${CRUSH_WEIGHT}, ${place}}`,
+      `{"prefix": "osd crush create-or-move", "id": ${id}, "weight":${CRUSH_WEIGHT}, ${locationArgs}}`,
     )
-    if (this.link === link) this.initialized(link, ['osd_pg_creates', 'mgrmap'])
+    if (this.link === link) this.finishInit(link, ['osd_pg_creates', 'mgrmap'])
   }
 
-  private initialized(link: MonLink, subscriptions: readonly string[]): void {
+  private finishInit(link: MonLink, subscriptions: readonly string[]): void {
     for (const what of subscriptions) link.subscriptions.want(what, 0n, false)
     link.renew()
     this.step({ _tag: 'Initialized' })
@@ -272,8 +275,8 @@ export class SimulatedOsd {
     if (this.phase === 'initializing') return
     this.step({ _tag: 'Tick' })
     this.sendLog()
-    if (awakeMs() < this.heartbeatMs) return
-    this.heartbeatMs = awakeMs() + randomInt(this.options.heartbeatSeconds * 1000)
+    if (awakeMs() < this.nextPingAtMs) return
+    this.nextPingAtMs = awakeMs() + randomInt(this.options.heartbeatSeconds * 1000)
     this.heartbeat()
   }
 
@@ -350,7 +353,7 @@ export class SimulatedOsd {
     this.log.push({ name, rank, addrs, stamp, seq: ++this.loggedSeq, prio, msg, channel: 'cluster' })
   }
 
-  /** Log entries are sent once per session, until they are acknowledged. Source: ceph src/common/LogClient.cc. */
+  /** Sends the log entries that are unacknowledged and were not yet sent in this session. Source: ceph src/common/LogClient.cc. */
   private sendLog(): void {
     const entries = this.log.filter(({ seq }) => seq > this.sentSeq)
     if (entries.length === 0 || this.link === undefined) return

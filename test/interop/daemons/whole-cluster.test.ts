@@ -89,7 +89,7 @@ describe('a whole cluster that one command starts', function () {
     assert.equal(file(), 'hello')
     process.kill(Number(readFileSync(join(directory, 'cluster', 'osd.2.pid'), 'utf8')), 'SIGABRT')
     await until(
-      () => /osd\.2 has ended \(SIGABRT\); from .*:\n .*Caught signal/.test(said),
+      () => /osd\.2 has exited \(SIGABRT\); from .*:\n .*Caught signal/.test(said),
       'the report',
       END_MS_MAX,
     )

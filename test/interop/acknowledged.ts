@@ -48,7 +48,7 @@ export const checkMade = async (cluster: QuorumCluster, history: readonly Line[]
     const entities = await cluster.okAt(mon, ['auth', 'ls', '-f', 'json'])
     for (const { name, result } of makesOf(history, 'entity')) {
       const key = /key = (\S+)/.exec(result)?.[1] ?? 'no key'
-      assert.ok(entities.includes(key), `mon.${mon}: client.kill${name} has another key than ${key}`)
+      assert.ok(entities.includes(key), `mon.${mon}: client.kill${name} has a key other than ${key}`)
     }
   }
 }

@@ -96,7 +96,7 @@ describe('the messenger and real 16.2.15 programs', () => {
       const own = keep(await listeningPeer({ type: 'mon', num: 1n, mode, authClientFor: () => other(mode) }))
       const connection = own.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: mon.addrs })
       own.messenger.send(connection, bare(CEPH_MSG_PING))
-      await until(() => own.messages(connection).length === 1, 'an answer')
+      await until(() => own.messages(connection).length === 1, 'a reply')
       assert.equal(own.of('ConnectionReady')[0]?.peer.lossy, false)
       for (let round = 2; round < 6; round++) {
         // A monitor whose message is not acknowledged connects too, and this test cannot check its authorizer.

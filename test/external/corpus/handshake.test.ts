@@ -79,7 +79,7 @@ const checkClientDone = (h: Handshake): void => {
 const checkAuthorizer = (h: Handshake): void => {
   const key = expectDefined(h.key, 'the shared key')
   const secretOf = (_service: number, id: bigint): E.Either<string, typeof key> =>
-    id === SECRET_ID_SHARED ? E.right(key) : E.left('another key')
+    id === SECRET_ID_SHARED ? E.right(key) : E.left('an unknown key')
   const first = right(openAuthorizer(new Reader(h.request), secretOf, Buffer.alloc(32)))
   const second = right(openAuthorizer(new Reader(h.requestMore), secretOf, Buffer.alloc(32)))
   const challenge = right(

@@ -41,7 +41,7 @@ const asOsd = (quorum: SimulatedQuorum, osd: number, fields: Readonly<Record<str
   const client = quorum.client(PEON, osdPeer(osd))
   const tid = client.command(fields)
   quorum.until(() => client.replies(tid).length > 0)
-  return expectDefined(client.replies(tid)[0], 'an answer')
+  return expectDefined(client.replies(tid)[0], 'a reply')
 }
 
 describe('in a cluster of a thousand OSDs', () => {

@@ -86,7 +86,7 @@ describe('a monitor that checks capabilities', () => {
   const command = (client: SimulatedClient, fields: Readonly<Record<string, unknown>>): number => {
     const tid = client.command(fields)
     quorum.until(() => client.replies(tid).length > 0)
-    return expectDefined(client.replies(tid)[0], 'an answer').result
+    return expectDefined(client.replies(tid)[0], 'a reply').result
   }
 
   describe('serves a subscription to the config-key store', () => {

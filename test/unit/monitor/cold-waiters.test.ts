@@ -43,7 +43,7 @@ describe('clients whose data is not in memory', () => {
       quorum.until(() => asked.every((reply) => reply() !== undefined))
       assert.deepEqual(missed, new Set(['queue requests']))
       assert.deepEqual(
-        asked.map((reply) => expectDefined(reply(), 'an answer').data.toString()),
+        asked.map((reply) => expectDefined(reply(), 'a reply').data.toString()),
         KEYS.map((key) => `value of ${key}`),
       )
     })

@@ -27,7 +27,7 @@ const commands =
     for (const fields of all(i)) {
       const tid = client.command(fields)
       quorum.until(() => client.replies(tid).length > 0)
-      const { result, text } = expectDefined(client.replies(tid)[0], 'an answer')
+      const { result, text } = expectDefined(client.replies(tid)[0], 'a reply')
       assert.equal(result, 0, text)
     }
     quorum.leave(client)

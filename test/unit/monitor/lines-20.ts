@@ -83,7 +83,7 @@ export class LineCluster {
     const client = this.quorum.client(index, { features: FEATURES_20 })
     const tid = client.command({ ...command.right, ...(format === undefined ? {} : { format }) })
     this.quorum.until(() => client.replies(tid).length > 0, 60_000, `an answer to ${line}`)
-    const { result, text, data } = expectDefined(client.replies(tid)[0], 'an answer')
+    const { result, text, data } = expectDefined(client.replies(tid)[0], 'a reply')
     // A new monmap ends the quorum soon after the reply.
     if (line.startsWith('mon ')) this.quorum.wait(2000)
     this.quorum.until(() => this.quorum.leader() !== undefined)

@@ -230,7 +230,7 @@ export class SimulatedQuorum extends SimulatedNetwork {
     const client = this.client(index)
     const tid = client.command(fields)
     this.until(() => client.replies(tid).length > 0, ms, `an answer to ${JSON.stringify(fields)}`)
-    const reply = expectDefined(client.replies(tid)[0], 'an answer')
+    const reply = expectDefined(client.replies(tid)[0], 'a reply')
     return { code: reply.result, data: reply.data.toString(), text: reply.text }
   }
 

@@ -280,8 +280,6 @@ export type ServiceEffect =
   | { readonly _tag: 'LogOverallHealth' }
   /** Logs that the request was refused, and why. */
   | { readonly _tag: 'Refused'; readonly request: Request; readonly refusal: Refusal }
-  /** The monmap has changed: restart from the probing phase. */
-  | { readonly _tag: 'Bootstrap'; readonly reason: string }
 
 export type QueryResult =
   | { readonly _tag: 'Replied'; readonly effects: readonly ServiceEffect[] }

@@ -59,10 +59,7 @@ const runServiceEffect = (turn: Turn<'request'>, effect: ServiceEffect): void =>
       const { identity, socketAddr } = effect.request.session
       const { entityName } = identity
       turn.defer({ _tag: 'Refused', refusal: effect.refusal, entityName, addr: socketAddr })
-      return
     }
-    case 'Bootstrap':
-      turn.defer({ _tag: 'Bootstrap', reason: effect.reason })
   }
 }
 

@@ -18,7 +18,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { tla2toolsJar } from './fetch-tla2tools.ts'
 import { type Model, readManifest } from './manifest.ts'
 import { modelHash } from './model-hash.ts'
-import { judge } from './run.ts'
+import { judge } from './model-run.ts'
 import { parseTlcOutput } from './tlc-output.ts'
 import { overrideConfig, tlcArguments } from './tlc.ts'
 

@@ -8,39 +8,15 @@
  * manifest's expectation.
  */
 import { writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
+import { judge, tlcOptionsOf } from './model-run.ts'
 import { readManifest, type Model } from './manifest.ts'
 import { stepsText } from './steps.ts'
-import { runTlc, type TlcOptions, type TlcRun } from './tlc.ts'
+import { runTlc, type TlcRun } from './tlc.ts'
 
 const TIERS = ['check', 'everyday', 'nightly'] as const
 
 const formatSeconds = (elapsedMs: number): string => `${(elapsedMs / 1000).toFixed(1)} s`
-
-/** Compares a run with the manifest's expectations. Returns a message for each mismatch. */
-export const judge = (model: Model, run: TlcRun): readonly string[] => {
-  const { verdict } = run
-  const problems: string[] = []
-  if (verdict._tag === 'Failed') problems.push(`TLC failed: ${verdict.message}`)
-  else if (verdict._tag === 'Stopped') {
-    if (model.expect !== 'ok')
-      problems.push(`found no violation of ${model.expect.violates} before it was stopped`)
-    return problems
-  } else if (model.expect === 'ok') {
-    if (verdict._tag === 'Violated') return [`${verdict.property} is violated:\n${stepsText(verdict.trace)}`]
-  } else if (verdict._tag === 'Ok')
-    problems.push(`expected a violation of ${model.expect.violates}, found none`)
-  else if (verdict.property !== model.expect.violates)
-    problems.push(`expected a violation of ${model.expect.violates}, found one of ${verdict.property}`)
-  if (model.distinct !== undefined && run.distinctCount !== model.distinct)
-    problems.push(`${run.distinctCount} distinct states, expected ${model.distinct}`)
-  for (const action of model.actions ?? [])
-    if ((run.firedCount.get(action) ?? 0) === 0) problems.push(`action ${action} never fires`)
-  for (const witness of model.witnesses ?? [])
-    if (!run.printed.has(witness)) problems.push(`${witness} is never reached`)
-  return problems
-}
 
 const summarizeRun = (run: TlcRun): string => {
   const verdict =
@@ -56,17 +32,6 @@ const report = (name: string, problems: readonly string[], text: string): string
   for (const problem of problems) process.stdout.write(`     ${problem}\n`)
   return problems.length === 0 ? undefined : `${name}: ${problems.join('; ').split('\n', 1)[0] ?? ''}`
 }
-
-export const tlcOptionsOf = (model: Model): TlcOptions => ({
-  module: join(import.meta.dirname, model.module),
-  config: join(import.meta.dirname, model.config),
-  isSmall: model.tier === 'check',
-  constants: model.constants ?? {},
-  ...(model.invariants === undefined ? {} : { invariants: model.invariants }),
-  ...(model.properties === undefined ? {} : { properties: model.properties, workerCount: 1 }),
-  ...(model.stopAfterMinutes === undefined ? {} : { stopAfterMs: model.stopAfterMinutes * 60_000 }),
-  ...(model.specification === undefined ? {} : { specification: model.specification }),
-})
 
 /** Checks one model and prints the result; with `showsSteps`, also an expected counterexample. Returns the failure, if any. */
 const checkModel = async (model: Model, showsSteps: boolean): Promise<string | undefined> => {
@@ -131,4 +96,4 @@ const main = async (args: readonly string[]): Promise<number> => {
   return failures.length === 0 ? 0 : 1
 }
 
-if (process.argv[1] === import.meta.filename) process.exitCode = await main(process.argv.slice(2))
+process.exitCode = await main(process.argv.slice(2))

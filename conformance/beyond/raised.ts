@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import type { Model } from '../../spec/manifest.ts'
-import { judge, tlcOptionsOf } from '../../spec/run.ts'
+import { judge, tlcOptionsOf } from '../../spec/model-run.ts'
 import { runTlc, type TlcOptions, type TlcRun } from '../../spec/tlc.ts'
 import { SPEC } from '../counterexample/file.ts'
 

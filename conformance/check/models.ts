@@ -1,7 +1,7 @@
 /** The models of `make check`: for each specification, one that must hold and one with a bug that TLC must find. */
 import * as E from 'fp-ts/lib/Either.js'
 import { readManifest } from '../../spec/manifest.ts'
-import { judge, tlcOptionsOf } from '../../spec/run.ts'
+import { judge, tlcOptionsOf } from '../../spec/model-run.ts'
 import { runTlc } from '../../spec/tlc.ts'
 import { expectDefined } from '../../src/base/assert.ts'
 import type { Check, CheckResult } from './contract.ts'

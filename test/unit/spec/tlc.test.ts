@@ -1,7 +1,7 @@
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { readManifest } from '../../../spec/manifest.ts'
-import { judge } from '../../../spec/run.ts'
+import { judge } from '../../../spec/model-run.ts'
 import { overrideConfig } from '../../../spec/tlc.ts'
 import { parseTlcOutput } from '../../../spec/tlc-output.ts'
 

@@ -142,8 +142,8 @@ bench-trace: build ### record a long trace of real processes, and measure its ch
 spec: install ## check the TLA+ models with TLC: make spec [MODEL=name]
 	$(TSX) spec/run.ts $(if $(TIER),--tier $(TIER)) $(MODEL)
 
-prove: install ### check the proofs in spec/proof with the tlapm in PATH: make prove [ARGS="--stretch 20 --threads 1"]
-	@$(TSX) spec/proof/prove.ts $(ARGS)
+prove: install ### check the proofs in spec/proof with the tlapm in PATH: make prove [PROOF=paxos] [ARGS="--stretch 20 --threads 1"]
+	@$(TSX) spec/proof/prove.ts $(if $(PROOF),--proof $(PROOF)) $(ARGS)
 
 generate: install ### generate the statecharts' transitions and the counterexamples from the specifications
 	$(TSX) conformance/generate/main.ts

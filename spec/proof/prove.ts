@@ -1,21 +1,26 @@
 /**
  * `make prove`: checks every proof with TLAPS, and that it fails with each of its bugs. Then writes `accepted.json`.
  *
- * `--stretch N` gives the solver N times five seconds for a step; `--threads N` checks N steps at once. Results of steps are
- * kept in `.cache/tlaps/`, so a second run checks only what has changed.
+ * `--proof NAME` checks and records only that proof; `--module NAME` checks only one module, and records nothing.
+ * `--stretch N` gives the solver N times five seconds for a step; `--threads N` checks N steps at once. Results of steps and
+ * modules are kept in `.cache/tlaps/`, so a second run checks only what has changed.
  */
 import { spawn, spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { basename, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { parseArgs } from 'node:util'
+import * as E from 'fp-ts/lib/Either.js'
+import * as t from 'io-ts'
 import {
   ACCEPTED,
-  BUGS,
+  type Bug,
+  forTlaps,
   hashesOf,
   hasTheorems,
   placeOf,
+  PROOFS,
   readSources,
   type Sources,
   SPEC,
@@ -31,6 +36,8 @@ const PROGRESS_EVERY = 25
 
 const { values: options } = parseArgs({
   options: {
+    proof: { type: 'string' },
+    module: { type: 'string' },
     stretch: { type: 'string', default: '6' },
     threads: { type: 'string', default: String(availableParallelism()) },
   },
@@ -47,7 +54,7 @@ interface Run {
 const copy = (name: string, sources: Sources): string => {
   const directory = join(CACHE, name)
   mkdirSync(directory, { recursive: true })
-  for (const [path, text] of sources) writeFileSync(join(directory, basename(path)), text)
+  for (const [path, text] of sources) writeFileSync(join(directory, basename(path)), forTlaps(text))
   return directory
 }
 
@@ -92,10 +99,20 @@ const report = (isRight: boolean, text: string): boolean => {
   return isRight
 }
 
+/** tlapm does not remember that it has checked a citation, which is most of its work. So a proved module is remembered here. */
 const isProved = async (directory: string, path: string): Promise<boolean> => {
+  const files = [...readSources([basename(path, '.tla')]).keys()].map((file) =>
+    join(directory, basename(file)),
+  )
+  const texts = files.map((file) => readFileSync(file, 'utf8')).join('')
+  const proved = join(directory, `${basename(path)}.proved`)
+  if (existsSync(proved) && readFileSync(proved, 'utf8') === texts)
+    return report(true, `spec/${path}: unchanged since it was proved`)
   const run = await tlapm(directory, path)
-  if (run.exitCode === 0 && run.provedCount > 0)
+  if (run.exitCode === 0 && run.provedCount > 0) {
+    writeFileSync(proved, texts)
     return report(true, `spec/${path}: ${run.provedCount} obligations`)
+  }
   const why =
     run.exitCode === STEP_FAILED
       ? `not proved in lines ${run.failedLines.join(', ')}; on a busy machine, try ARGS="--stretch ${3 * Number(options.stretch)}"`
@@ -103,7 +120,7 @@ const isProved = async (directory: string, path: string): Promise<boolean> => {
   return report(false, `spec/${path}: ${why}; see ${run.log}`)
 }
 
-const failsWith = async (sources: Sources, { id, lemma }: (typeof BUGS)[number]): Promise<boolean> => {
+const failsWith = async (sources: Sources, { id, lemma }: Bug): Promise<boolean> => {
   const place = placeOf(sources, lemma)
   if (place === undefined) return report(false, `${id}: there is no lemma ${lemma}`)
   const directory = copy(id, withBug(sources, id))
@@ -115,11 +132,21 @@ const failsWith = async (sources: Sources, { id, lemma }: (typeof BUGS)[number])
     : report(false, `with the bug ${id}, a step of ${lemma} must fail, but none did; see ${run.log}`)
 }
 
-const main = async (): Promise<boolean> => {
-  const help = spawnSync('tlapm', ['--help'], { encoding: 'utf8' })
-  if (help.error !== undefined || !`${help.stdout}${help.stderr}`.includes('--strict'))
-    return report(false, `PATH has no tlapm with the option --strict. Install TLAPS from ${RELEASE}`)
-  const sources = readSources()
+/** Keeps the hashes that are recorded for the other proofs. */
+const record = (sources: Sources): void => {
+  const present = readSources()
+  const before = t.record(t.string, t.string).decode(JSON.parse(readFileSync(ACCEPTED, 'utf8')))
+  const hashes = Object.entries({ ...(E.isRight(before) ? before.right : {}), ...hashesOf(sources) })
+    .filter(([path]) => present.has(path))
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+  writeFileSync(ACCEPTED, `${JSON.stringify(Object.fromEntries(hashes), undefined, 2)}\n`)
+}
+
+const isAccepted = async (name: string): Promise<boolean> => {
+  const proof = PROOFS[name]
+  if (proof === undefined)
+    return report(false, `there is no proof ${name}; choose one of ${Object.keys(PROOFS).join(', ')}`)
+  const sources = readSources(proof.modules)
   const unproved = [...sources].flatMap(([path, text]) =>
     unprovedIn(text).map((what) => `spec/${path} has ${what}`),
   )
@@ -130,10 +157,27 @@ const main = async (): Promise<boolean> => {
   for (const [path, text] of sources) if (hasTheorems(text)) results.push(await isProved(directory, path))
   // A proof that fails anyway says nothing about a bug.
   if (results.includes(false)) return false
-  for (const bug of BUGS) results.push(await failsWith(sources, bug))
+  for (const bug of proof.bugs) results.push(await failsWith(sources, bug))
   if (results.includes(false)) return false
-  writeFileSync(ACCEPTED, `${JSON.stringify(hashesOf(sources), undefined, 2)}\n`)
-  return report(true, 'all proofs are accepted, and recorded in spec/proof/accepted.json')
+  record(sources)
+  return report(true, `the proof of ${name} is accepted, and recorded in spec/proof/accepted.json`)
+}
+
+const main = async (): Promise<boolean> => {
+  const help = spawnSync('tlapm', ['--help'], { encoding: 'utf8' })
+  if (help.error !== undefined || !`${help.stdout}${help.stderr}`.includes('--strict'))
+    return report(false, `PATH has no tlapm with the option --strict. Install TLAPS from ${RELEASE}`)
+  if (options.module !== undefined) {
+    const sources = readSources([options.module])
+    const path = `proof/${options.module}.tla`
+    return sources.has(path)
+      ? isProved(copy('proofs', sources), path)
+      : report(false, `there is no spec/${path}`)
+  }
+  const results: boolean[] = []
+  for (const name of options.proof === undefined ? Object.keys(PROOFS) : [options.proof])
+    results.push(await isAccepted(name))
+  return !results.includes(false)
 }
 
 process.exitCode = (await main()) ? 0 : 1

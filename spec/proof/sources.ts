@@ -1,7 +1,7 @@
 /** The texts that the proofs consist of, the rules for them, and the record of those that `make prove` last accepted. */
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 
 /** Texts by their path in `spec/`. */
 export type Sources = ReadonlyMap<string, string>
@@ -10,36 +10,78 @@ export const SPEC = join(import.meta.dirname, '..')
 export const ACCEPTED = join(import.meta.dirname, 'accepted.json')
 
 /** The only assumptions that a proof may use; docs/verification.md states them. */
-const ASSUMPTIONS = ['Assumptions', 'ReadersAreMonitors']
+const ASSUMPTIONS = ['Assumptions', 'ReadersAreMonitors', 'PaxosAssumptions']
 
-/** For each proof three bugs of models that must fail, and the lemma that must fail with each. */
-export const BUGS = [
-  { id: 'NoWait', lemma: 'AcceptEffect' },
-  { id: 'RestartForgets', lemma: 'RestartKeeps' },
-  { id: 'LeaseWithoutAcks', lemma: 'AskLeaseKeeps' },
-  { id: 'JoinsConfirmation', lemma: 'ArriveKeeps' },
-  { id: 'ConfirmsAfterLeaving', lemma: 'TakeConfirmKeeps' },
-  { id: 'AnyReplyConfirms', lemma: 'TakeConfirmedKeeps' },
-] as const
+export interface Bug {
+  /** The bug of a model that must fail. */
+  readonly id: string
+  /** The lemma that must fail with it. */
+  readonly lemma: string
+}
+
+/** What `make prove` checks and records separately: the modules with the main theorems, and three bugs for each. */
+export const PROOFS: Readonly<Record<string, { modules: readonly string[]; bugs: readonly Bug[] }>> = {
+  leases: {
+    modules: ['LeaseProof', 'ReadProof'],
+    bugs: [
+      { id: 'NoWait', lemma: 'AcceptEffect' },
+      { id: 'RestartForgets', lemma: 'RestartKeeps' },
+      { id: 'LeaseWithoutAcks', lemma: 'AskLeaseKeeps' },
+      { id: 'JoinsConfirmation', lemma: 'ArriveKeeps' },
+      { id: 'ConfirmsAfterLeaving', lemma: 'TakeConfirmKeeps' },
+      { id: 'AnyReplyConfirms', lemma: 'TakeConfirmedKeeps' },
+    ],
+  },
+  paxos: {
+    modules: ['PaxosProof'],
+    bugs: [
+      { id: 'PromiseNotStored', lemma: 'PromiseIsWritten' },
+      { id: 'AcceptBeforeDisk', lemma: 'OnBeginHandles' },
+      { id: 'UncommittedPnIgnored', lemma: 'AdoptedIsBest' },
+    ],
+  },
+}
 
 const withoutComments = (text: string): string => text.replace(/\(\*[^]*?\*\)|\\\*.*/g, ' ')
 
-/** The modules of `spec/proof/` except TLC's models, and the specifications that they extend. */
-export const readSources = (): Sources => {
+/** The modules of `spec/proof/` except TLC's models. */
+const proofModules = (): readonly string[] =>
+  readdirSync(import.meta.dirname)
+    .filter((file) => file.endsWith('.tla') && !file.startsWith('MC'))
+    .map((file) => basename(file, '.tla'))
+
+/** These modules and all that they extend, each after those that it extends. */
+export const readSources = (modules = proofModules()): Sources => {
   const sources = new Map<string, string>()
-  const add = (path: string): void => {
-    if (sources.has(path) || !existsSync(join(SPEC, path))) return
+  const add = (name: string): void => {
+    const path = [`proof/${name}.tla`, `${name}.tla`].find((file) => existsSync(join(SPEC, file)))
+    if (path === undefined || sources.has(path)) return
     const text = readFileSync(join(SPEC, path), 'utf8')
-    sources.set(path, text)
     for (const [, list, one] of withoutComments(text).matchAll(
       /\bEXTENDS\s+(\w+(?:\s*,\s*\w+)*)|\bINSTANCE\s+(\w+)/g,
     ))
-      for (const name of (list ?? one ?? '').split(',')) add(`${name.trim()}.tla`)
+      for (const other of (list ?? one ?? '').split(',')) add(other.trim())
+    sources.set(path, text)
   }
-  for (const file of readdirSync(import.meta.dirname).sort())
-    if (file.endsWith('.tla') && !file.startsWith('MC')) add(`proof/${file}`)
+  modules.forEach(add)
   return sources
 }
+
+const RECURSIVE_OPERATOR = `RECURSIVE WrittenAll(_, _, _)
+WrittenAll(store, box, n) ==
+  IF n = 0 THEN store
+  ELSE The({ IF IsWrite(box[n]) THEN Written(before, box[n]) ELSE before
+             : before \\in {WrittenAll(store, box, n - 1)} })
+`
+const RECURSIVE_FUNCTION = `WrittenAll(store, box, n) ==
+  LET after[i \\in 0 .. n] ==
+        IF i = 0 THEN store
+        ELSE The({ IF IsWrite(box[i]) THEN Written(before, box[i]) ELSE before : before \\in {after[i - 1]} })
+  IN  after[n]
+`
+
+/** TLAPS refuses `RECURSIVE` (src/expr/e_anon.ml of tlapm). It gets the one such operator of MonPaxos as a recursive function. */
+export const forTlaps = (text: string): string => text.replace(RECURSIVE_OPERATOR, RECURSIVE_FUNCTION)
 
 export const hasTheorems = (text: string): boolean =>
   /\b(THEOREM|LEMMA|COROLLARY|PROPOSITION)\b/.test(withoutComments(text))

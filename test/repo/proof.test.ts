@@ -2,9 +2,10 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import {
   ACCEPTED,
-  BUGS,
+  forTlaps,
   hashesOf,
   placeOf,
+  PROOFS,
   readSources,
   unprovedIn,
   withBug,
@@ -14,7 +15,7 @@ const sources = readSources()
 
 describe('the proofs', () => {
   it('are unchanged, as are their specifications, since `make prove` last accepted them', () => {
-    assert.ok(sources.has('MonLease.tla') && sources.has('MonRead.tla'))
+    assert.ok(['MonLease.tla', 'MonRead.tla', 'MonPaxos.tla'].every((path) => sources.has(path)))
     assert.deepEqual(
       hashesOf(sources),
       JSON.parse(readFileSync(ACCEPTED, 'utf8')),
@@ -26,10 +27,25 @@ describe('the proofs', () => {
     for (const [name, proof, model] of [
       ['NoStaleRead', 'proof/LeaseProof.tla', 'spec/MCMonLease.tla'],
       ['NoStaleReply', 'proof/ReadProof.tla', 'spec/MCMonRead.tla'],
+      ...['IsPrefix', 'OneValue', 'Holds', 'CommittedIsOnDisks', 'ChosenGrows'].map(
+        (name) => [name, 'proof/PaxosSafety.tla', 'spec/MCMonPaxos.tla'] as const,
+      ),
     ] as const) {
-      const definition = new RegExp(`^${name} ==(.+\n)+`, 'm')
+      const definition = new RegExp(`^${name}(\\(.*\\))? ==.*\n(.+\n)*`, 'm')
       const checked = definition.exec(readFileSync(model, 'utf8')) ?? assert.fail(`${model} lacks ${name}`)
       assert.equal(definition.exec(sources.get(proof) ?? '')?.[0], checked[0])
+    }
+  })
+
+  it('have no module that `make prove` leaves out', () => {
+    const checked = readSources(Object.values(PROOFS).flatMap(({ modules }) => modules))
+    assert.deepEqual([...checked.keys()].sort(), [...sources.keys()].sort())
+  })
+
+  it('reach TLAPS unchanged, except for the recursive operator of MonPaxos', () => {
+    for (const [path, text] of sources) {
+      assert.equal(forTlaps(text) !== text, path === 'MonPaxos.tla', path)
+      assert.doesNotMatch(forTlaps(text), /\bRECURSIVE\b/, path)
     }
   })
 
@@ -50,7 +66,7 @@ describe('the proofs', () => {
   })
 
   it('have the bugs and lemmas that `make prove` names', () => {
-    for (const { id, lemma } of BUGS) {
+    for (const { id, lemma } of Object.values(PROOFS).flatMap(({ bugs }) => bugs)) {
       assert.ok([...sources.values()].join('').includes(`Mutant("${id}")`), id)
       assert.ok(placeOf(sources, lemma) !== undefined, lemma)
       assert.notDeepEqual(withBug(sources, id), sources)

@@ -31,6 +31,7 @@ const MODELS = [
     invariants: ['LeaseInv', 'ReadInv'],
     states: 502,
   },
+  { module: 'spec/proof/MCPaxosInvariant.tla', states: 395 },
 ]
 
 describe('the inductive invariant', function () {

@@ -199,16 +199,14 @@ interface Head {
   readonly inline: Buffer
 }
 
+type Decoded<A> = E.Either<FrameError, A>
+
 const deframerRevision1 = ({ key, nonce }: StreamKey, gcm: Gcm): Deframer => {
   const nonces = new NonceSequence(nonce, 1)
   let head: Head | undefined
 
   // Decrypts the next `count` bytes and appends them to `before`, which was decrypted earlier.
-  const decrypt = (
-    bytes: ByteQueue,
-    count: number,
-    before: Buffer = NO_BYTES,
-  ): E.Either<FrameError, Buffer> => {
+  const decrypt = (bytes: ByteQueue, count: number, before: Buffer = NO_BYTES): Decoded<Buffer> => {
     const iv = nonces.next()
     if (iv === undefined) return E.left({ _tag: 'NonceExhausted' })
     const length = before.length + count - TAG_BYTES
@@ -224,11 +222,7 @@ const deframerRevision1 = ({ key, nonce }: StreamKey, gcm: Gcm): Deframer => {
     return run.end(bytes.take(TAG_BYTES)) ? E.right(plain) : BAD_TAG
   }
 
-  const readHead = (
-    bytes: ByteQueue,
-    frameBytesMax: number,
-    skippedBytesMax = 0,
-  ): E.Either<FrameError, Head> => {
+  const readHead = (bytes: ByteQueue, frameBytesMax: number, skippedBytesMax = 0): Decoded<Head> => {
     const plain = decrypt(bytes, HEAD_BYTES + TAG_BYTES)
     if (E.isLeft(plain)) return plain
     const preamble = readPreamble(plain.right.subarray(0, PREAMBLE_BYTES), frameBytesMax, skippedBytesMax)
@@ -236,10 +230,7 @@ const deframerRevision1 = ({ key, nonce }: StreamKey, gcm: Gcm): Deframer => {
     return E.right({ preamble: preamble.right, inline: plain.right.subarray(PREAMBLE_BYTES) })
   }
 
-  const readBody = (
-    bytes: ByteQueue,
-    { preamble, inline }: Head,
-  ): E.Either<FrameError, WireFrame | undefined> => {
+  const readBody = (bytes: ByteQueue, { preamble, inline }: Head): Decoded<WireFrame | undefined> => {
     const { tag, segmentBytes } = preamble
     const firstBytes = segmentBytes[0] ?? 0
     let first = inline

@@ -1,11 +1,9 @@
 /** Checks variants of the manifest's models, each with one bound raised by one, because a bound that is too small can hide violations. */
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import type { Model } from '../../spec/manifest.ts'
 import { judge, tlcOptionsOf } from '../../spec/model-run.ts'
 import { runTlc, type TlcOptions, type TlcRun } from '../../spec/tlc.ts'
-import { SPEC } from '../counterexample/file.ts'
+import { constantsOf } from '../counterexample/file.ts'
 
 /**
  * Matches the constants to raise. `Size` is excluded because the models' schedules specify fixed ranks and quorums; behaviour.ts covers
@@ -15,12 +13,6 @@ const BOUND_NAME = /^(Max\w+|Drift|CephLength|Kept|KeyCount)$/
 /** In these modules an election takes two epochs. */
 const TWO_EPOCH_MODULES = ['MCMonElection.tla', 'MCMonQuorum.tla']
 const SIMULATION_DEPTH = 200
-
-/** Returns all constants that the model's configuration sets with `=`, in file order, with the model's overrides applied. */
-const constantsOf = ({ config, constants }: Model): Readonly<Record<string, string>> => {
-  const lines = readFileSync(join(SPEC, config), 'utf8').matchAll(/^ +(\w+) = (.*)$/gm)
-  return { ...Object.fromEntries([...lines].map(([, name = '', value = '']) => [name, value])), ...constants }
-}
 
 const keyOf = (model: Model): string => JSON.stringify([model.module, constantsOf(model), model.invariants])
 

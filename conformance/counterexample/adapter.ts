@@ -2,8 +2,6 @@
  * For each specification, the adapter that replays its counterexamples on the production code. The bounds are wider than those of any
  * model, because the counterexample determines the steps. A "world" is the state of a model cluster.
  */
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import type { Model } from '../../spec/manifest.ts'
 import { asBool, asInt, asItems, asString, parseValue, type TlaValue } from '../../spec/tla-value.ts'
 import { expectDefined } from '../../src/base/assert.ts'
@@ -37,7 +35,7 @@ import { quorumBounds } from '../quorum/graph.ts'
 import { quorumSpecText, quorumText } from '../quorum/text.ts'
 import { initialQuorumWorld, quorumSuccessors } from '../quorum/world.ts'
 import { initialReadWorld, readMoves, readSpecText, readText } from '../lease/read-world.ts'
-import { SPEC } from './file.ts'
+import { constantsOf } from './file.ts'
 import { MEMBERSHIP } from './membership.ts'
 import { actionOf, type Adapter, replayStates } from './replay.ts'
 import { RECOVER } from './recover.ts'
@@ -47,11 +45,8 @@ import { SYNC } from './sync.ts'
 
 const ELECTIONS_MAX = 8
 
-const constantOf = ({ constants, config }: Model, name: string): TlaValue => {
-  const [, defaultValue] =
-    new RegExp(`^ *${name} = (.*)$`, 'm').exec(readFileSync(join(SPEC, config), 'utf8')) ?? []
-  return parseValue(expectDefined(constants?.[name] ?? defaultValue, `the constant ${name}`))
-}
+const constantOf = (model: Model, name: string): TlaValue =>
+  parseValue(expectDefined(constantsOf(model)[name], `the constant ${name}`))
 
 const ints = (value: TlaValue): readonly number[] => asItems(value).map(asInt)
 

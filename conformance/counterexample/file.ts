@@ -27,6 +27,12 @@ const Counterexample = t.intersection([
 ])
 export type Counterexample = t.TypeOf<typeof Counterexample>
 
+/** Returns all constants that the model's configuration sets with `=`, in file order, with the model's overrides applied. */
+export const constantsOf = ({ config, constants }: Model): Readonly<Record<string, string>> => {
+  const lines = readFileSync(join(SPEC, config), 'utf8').matchAll(/^ +(\w+) = (.*)$/gm)
+  return { ...Object.fromEntries([...lines].map(([, name = '', value = '']) => [name, value])), ...constants }
+}
+
 export const digest = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 8)
 
 export const sourceHashOf = async ({

@@ -4,8 +4,7 @@ import { generateBehaviours, replayBehaviour } from '../../../conformance/beyond
 import { checkRaisedModel, raisedModels } from '../../../conformance/beyond/raised.ts'
 import { type Model, readManifest } from '../../../spec/manifest.ts'
 import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
-
-const rightOf = <A>(result: E.Either<string, A>): A => E.getOrElseW((why: string) => assert.fail(why))(result)
+import { rightOf } from '../../../src/backup/errors.ts'
 
 describe('`make beyond-bounds`', () => {
   let raised: readonly Model[] = []

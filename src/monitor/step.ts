@@ -77,6 +77,7 @@ import { shutdown, start } from './start.ts'
 import type { MonitorState, Owner, WrittenEvent } from './state.ts'
 import {
   applyValues,
+  handleProviderConnected,
   handleProviderLost,
   handleProviderReset,
   resetRequester,
@@ -243,6 +244,7 @@ const handleEvent = (turn: FullTurn, event: MonitorEvent): void => {
       return
     case 'ConnectionReady':
       handleReady(turn, event.connection, event.peer)
+      if (turn.state.monConnections.has(event.connection)) handleProviderConnected(turn, event.peer.addrs)
       return
     case 'ConnectionClosed':
       handleClosed(turn, event.connection)

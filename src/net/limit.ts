@@ -41,6 +41,13 @@ export const CONNECT_TIMEOUT_MS = 1500
 export const KEEPALIVE_MS = 2000
 /** After this many keepalives without a reply, the socket to a peer monitor is replaced. */
 export const KEEPALIVES_MAX = 1
+/**
+ * A keepalive waits behind a large message, and its receiver sends nothing until that message is complete. So the timeout grows by the time
+ * that the message needs at this many bytes per second.
+ */
+export const LINK_RATE_MIN = 32 << 10
+/** The most by which the timeout grows. A store sync does not wait longer for a chunk either. Source: ceph mon_sync_timeout. */
+export const TRANSFER_MS_MAX = 60_000
 /** Delay between attempts to reach a lossless peer; it doubles each time. Source: ceph ms_initial_backoff. */
 export const BACKOFF_MS_INITIAL = 200
 /**

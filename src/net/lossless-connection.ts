@@ -10,10 +10,10 @@ import type { Attempt, AttemptHost } from './attempt.ts'
 import type { ConnectionId, Peer } from './contract.ts'
 import { peerMonitorAddr } from './msgr1/upgrade.ts'
 import type { Link, LinkHandler } from './link.ts'
-import { fifoItems } from '../base/fifo.ts'
+import { fifoItems, fifoPeek } from '../base/fifo.ts'
 import type { Frame } from './msgr2/frame.ts'
 import type { HandshakeEvent, SessionFrame } from './msgr2/handshake-event.ts'
-import { ACK_DELAY_MS, ACK_MESSAGES_MAX, KEEPALIVES_MAX } from './limit.ts'
+import { ACK_DELAY_MS, ACK_MESSAGES_MAX, KEEPALIVES_MAX, LINK_RATE_MIN, TRANSFER_MS_MAX } from './limit.ts'
 import { requestSession, applyReply, type Outcome, type OpeningParams } from './msgr2/session-opening.ts'
 import {
   applyAck,
@@ -122,8 +122,15 @@ export class LosslessConnection implements Connection, LinkHandler {
     const isSilent = heardMs !== undefined && heardMs === this.checkedMs
     this.checkedMs = heardMs
     this.unackedKeepalives = isSilent ? this.unackedKeepalives + 1 : 0
-    if (this.unackedKeepalives > KEEPALIVES_MAX) this.breakSocket('the peer does not answer')
+    if (this.unackedKeepalives > this.keepalivesMax) this.breakSocket('the peer does not answer')
     else if (isSilent) this.sendKeepalive()
+  }
+
+  /** Only the oldest unacknowledged message counts, because its acknowledgement ends the silence. */
+  private get keepalivesMax(): number {
+    const oldest = fifoPeek(this.session.sent)
+    const transferMs = oldest === undefined ? 0 : (1000 * messageBytes(oldest)) / LINK_RATE_MIN
+    return KEEPALIVES_MAX + Math.floor(Math.min(transferMs, TRANSFER_MS_MAX) / this.net.limits.keepaliveMs)
   }
 
   breakSocket(reason: string): void {

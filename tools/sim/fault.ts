@@ -18,6 +18,8 @@ const FEWEST = 2
 const MOST = 5
 /** Several syncs of the slowest disk. */
 const COPY_MS_MAX = 30_000
+/** A queue that takes more than `many` messages would need too long to fill. */
+const ELECTIONS = { few: 5, many: 100 }
 /** Otherwise the machine's system closes the sockets, and refuses new connections. */
 const SILENT_CRASH_CHANCE = 0.3
 
@@ -253,10 +255,30 @@ const OF_SIZES = {
     }
   },
 
-  /** The victim is alone for minutes, and its probes pile up in the queues for its peers. */
+  /** The victim is alone for minutes, and probes its peers in vain. */
   longOutage: async (run, victim) => {
     for (const mon of run.members) if (mon !== victim) mon.crash()
     await run.cluster.wait(run.random.pick([60_000, 300_000]))
+    run.startAll()
+  },
+
+  /** The victim is down during many elections, whose messages pile up in the queues for it. */
+  manyElections: async (run, victim) => {
+    const { cluster, random } = run
+    if (run.members.length <= FEWEST) return
+    run.endFaults()
+    await run.untilWhole()
+    victim.crash()
+    const operator = cluster.client()
+    const others = run.members.filter((mon) => mon !== victim)
+    const { queueMessagesMax } = cluster.limits.net
+    for (let i = 0; i < (queueMessagesMax <= ELECTIONS.many ? queueMessagesMax : ELECTIONS.few); i++) {
+      await cluster.until(() => cluster.isQuorum(others))
+      const session = operator.at(random.pick(others))
+      const tid = session.tell('quorum enter')
+      await cluster.until(() => session.replies.has(tid) || session.closed !== undefined)
+    }
+    operator.closeAll()
     run.startAll()
   },
 

@@ -20,6 +20,8 @@ export const LARGE_OPTIONS = { mon_config_key_max_entry_size: String(1 << 30) }
 
 interface Write {
   readonly session: Session
+  /** The monitor's process when the write was sent. */
+  readonly process: Monitor['process']
   readonly tid: bigint
   readonly key: string
   readonly fits: boolean
@@ -59,9 +61,10 @@ export class LargeWrites {
   }
 
   collect(): void {
-    this.pending = this.pending.filter(({ session, tid, key, fits }) => {
+    this.pending = this.pending.filter(({ session, process, tid, key, fits }) => {
       const reply = session.replyTo(tid)
-      if (reply === undefined) return session.closed === undefined
+      // These clients send no keepalives, so their sockets stay open when a monitor's machine loses power.
+      if (reply === undefined) return session.closed === undefined && session.mon.process === process
       assert.equal(reply.result, fits ? 0 : -ERRNO.EFBIG, `config-key set ${key}: ${reply.text}`)
       if (fits) this.acknowledged.add(key)
       return false
@@ -88,6 +91,6 @@ export class LargeWrites {
       Buffer.alloc(Math.ceil(bytes), key),
     )
     this.lastKey = key
-    this.pending.push({ session, tid, key, fits })
+    this.pending.push({ session, process: mon.process, tid, key, fits })
   }
 }

@@ -90,6 +90,7 @@ const OF_SIZES: readonly FaultName[] = [
   'missLargeWrites',
   'stoppedReaders',
   'longOutage',
+  'manyElections',
   'fallBehind',
   'overload',
 ]

@@ -56,7 +56,7 @@ const PROVIDER_PROMISE_KEYS: ReadonlySet<string> = new Set([
 
 /** The timeout for the cookie. It is short, because a provider issues a cookie at once, whereas reading a chunk may take long. */
 const COOKIE_TIMEOUT_MS = 10_000
-/** After a socket to the provider is lost, the time within which the provider must reply on a new socket. */
+/** After a socket to the provider is lost, the time within which the provider must be connected again. */
 const RECONNECT_TIMEOUT_MS = 5000
 
 const restartTimeout = (turn: Turn, msMax = Infinity): void => {
@@ -80,6 +80,11 @@ export const handleProviderLost = (turn: Turn, addrs: EntityAddrvec, isRefused: 
   if (!isProvider(turn, addrs)) return
   if (isRefused) turn.defer({ _tag: 'Bootstrap', reason: 'the sync provider refuses connections' })
   else restartTimeout(turn, RECONNECT_TIMEOUT_MS)
+}
+
+/** Restores the full timeout when the provider is connected again: it repeats its last chunk, which may take long on a slow link. */
+export const handleProviderConnected = (turn: Turn, addrs: EntityAddrvec): void => {
+  if (isProvider(turn, addrs) && turn.state.sync.requester?.cookie !== 0n) restartTimeout(turn)
 }
 
 /** Aborts the sync if the session with its provider was reset: messages in flight are lost, so the last request will get no reply. */

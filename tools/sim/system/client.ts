@@ -50,6 +50,12 @@ export class Session {
     return this.send({ _tag: 'MMonCommand', version: 0n, fsid, cmd: [JSON.stringify(fields)], data }, tid)
   }
 
+  /** As `ceph tell`. */
+  tell(prefix: string): bigint {
+    const { fsid } = this.mon.state.config
+    return this.send({ _tag: 'MCommand', fsid, cmd: [JSON.stringify({ prefix })], data: NO_BYTES })
+  }
+
   setKey(key: string, val: string, tid?: bigint): bigint {
     return this.command({ prefix: 'config-key set', key, val }, tid)
   }

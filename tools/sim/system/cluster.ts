@@ -59,7 +59,7 @@ export class Cluster implements MonitorEnvironment {
     this.settings = settings
     this.limits = limits
     this.random = random
-    this.network = new SimulatedNetwork(this.loop, random, random.pick(WINDOW_BYTES))
+    this.network = new SimulatedNetwork(this.loop, random, settings.windowBytes ?? random.pick(WINDOW_BYTES))
     const first = Array.from({ length: founders }, (_, i) => monInfo(String.fromCharCode(97 + i), addrsOf(i)))
     this.firstStore =
       settings.firstStore ?? mkfs({ ...initialMonMap(FSID, first, UTIME_ZERO), ...settings.monmap })

@@ -80,7 +80,8 @@ export class Monitor {
   /** Why its last process has exited by itself. */
   exited: string | undefined
   private readonly around: MonitorEnvironment
-  private process: Process | undefined
+  /** Undefined while the monitor is down. */
+  process: Process | undefined
   private running: RunningMonitor | undefined
   private store: { readonly db: SimulatedDatabase; readonly kv: Kv } | undefined
   private steps = 0

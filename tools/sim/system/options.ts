@@ -20,6 +20,8 @@ export interface ClusterOptions {
   readonly writeMsMax?: readonly number[]
   /** The longest read of all disks; drawn from the seed when left out. */
   readonly readMsMax?: number
+  /** The window of all TCP connections between monitors; drawn from the seed when left out. */
+  readonly windowBytes?: number
   /** How fast each monitor's clocks run: 1.1 is a tenth too fast. */
   readonly clockRates?: readonly number[]
   /** Monitors whose addresses are in everyone's `mon_host`; none when left out. */

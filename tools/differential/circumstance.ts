@@ -56,6 +56,11 @@ export const circumstances = (
   )
     ? ', with an election since an MDS warning'
     : '') +
+  (writes.some(
+    (step) => step['entity'] === writes.at(-1)?.['entity'] && JSON.stringify(step).includes('root_squash'),
+  )
+    ? ', with root_squash'
+    : '') +
   (writes.some(({ prefix }) => /crush (rename|swap)-bucket/.test(prefix)) ? ', with a renamed bucket' : '') +
   (osdmap.pools.some((pool) =>
     crush.rules.some(({ rule_id: id, min_size: min = 0 }) => id === pool.crush_rule && pool.size < min),

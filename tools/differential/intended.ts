@@ -156,10 +156,6 @@ export const DIFFERENCES: readonly Intended[] = [
   },
   { file: 'service/config/command/get.ts', pattern: /^config get .*, with a class for osd.0.*"who":"osd"/ },
   {
-    file: 'service/auth/fs-caps.ts',
-    pattern: /^fs authorize : ours "", Ceph .*allow (rw\w*|\*) fsname=(\w+).*allow r tag cephfs data=\2/,
-  },
-  {
     file: 'map/fs-map/fs-map-query.ts',
     pattern:
       /(checks.FS_WITH_FAILED_MDS|^after fs set: fs dump \S*(standbys|mdsmap.(compat|up|failed|info))).*, with a newer standby.*, release 16/,
@@ -245,8 +241,11 @@ export const DIFFERENCES: readonly Intended[] = [
   },
   { file: 'service/osdmap/health-down.ts', pattern: /no reply from Ceph: .*num_down_in_osds/ },
   { file: 'service/auth/fs-caps.ts', pattern: /^(after )?fs authorize\b.*\.caps\.(osd|mon|mgr): / },
-
-  { file: 'service/auth/fs-caps.ts', pattern: /^fs authorize : ours "", Ceph .*root_squash/ },
+  {
+    file: 'service/auth/fs-caps.ts',
+    pattern:
+      /^fs authorize( : ours "", Ceph .*root_squash|: (text: ours "no update|\S+ output: ours "",).*, with root_squash)/,
+  },
   { file: 'map/crush/swap.ts', pattern: /^after osd crush swap-bucket: osd crush dump .choose_args/ },
   {
     file: 'map/crush/remove.ts',

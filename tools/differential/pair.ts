@@ -220,6 +220,9 @@ export class Pair {
         : undefined
     if (refusal !== undefined) {
       this.unequal.add(audited(step))
+      // Only our side may have fetched the key of the step's client.
+      if (step.as !== undefined)
+        this.unequal.add(audited({ prefix: 'auth get-or-create-key', entity: step.as }).slice(0, -1))
       return { code, differences: [], intended: [refusal.file], hasDiverged: false }
     }
     const real = await (early ?? this.real.run(step))
@@ -233,7 +236,11 @@ export class Pair {
     // Different codes explain different states.
     const isExplained = code < 0 !== real.code < 0
     if (code !== real.code) this.unequal.add(audited(step))
-    const all = [...replies, ...(isExplained ? [] : state)].map((each) => this.described(each))
+    // The reply of `fs authorize` prints the new capabilities, which are compared as a part of the state.
+    const repeatsState = step.prefix === 'fs authorize' && code === real.code && state.length > 0
+    const all = [...(repeatsState ? [] : replies), ...(isExplained ? [] : state)].map((each) =>
+      this.described(each),
+    )
     // No dump shows the class that Ceph keeps for an unlinked OSD with the highest id.
     const isHidden =
       isWrite &&

@@ -31,6 +31,8 @@ export const output = (data: Buffer | string, text = ''): CommandReply => ({
  * Builds an error reply from an errno (positive here, negative in the reply) and a message.
  * Differs (output): command replies leave out the incidental text that Ceph's libraries and plugins add, such as `load: jerasure`,
  * `[buffer:2]` and `stoull`.
+ * Differs (output): the message of a command is complete and printed once. Some releases of Ceph leave out the PG's name in
+ * `osd force-create-pg`, and repeat the message of `osd pool rm`.
  * Differs (output): some failed commands have a descriptive error message where Ceph's is empty, or is only the errno's text.
  */
 export const failed = (

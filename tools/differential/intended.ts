@@ -61,6 +61,11 @@ export const DIFFERENCES: readonly Intended[] = [
   { file: 'service/reply.ts', pattern: /^[^:]*: error text: .*, Ceph "(\(\d+\) [A-Z][a-z ]+)?",/ },
   {
     file: 'service/reply.ts',
+    pattern: /^osd force-create-pg: text: ours "pg \S+ (now creating, ok)", Ceph "pg {2}\1"/,
+  },
+  { file: 'service/reply.ts', pattern: /^osd pool (rm|delete): text: ours "(.+)", Ceph "\2\2"/ },
+  {
+    file: 'service/reply.ts',
     pattern: /^(config set|\w+ injectargs): error text: .*, Ceph ".*(stoull|bad lexical cast)/,
   },
   {
@@ -72,6 +77,7 @@ export const DIFFERENCES: readonly Intended[] = [
     file: 'config/option-rule.ts',
     pattern: /^\w+ injectargs: (text|\S+ output): .*, Ceph .*Parse error setting rbd_default_(data_)?pool /,
   },
+  { file: 'service/mgr/fail-over.ts', pattern: /^log of ours: .* Activating manager daemon .*, release 16/ },
   { file: 'monitor/log/audit.ts', pattern: /^log of ours: .* audit .*': finished: / },
   { file: 'monitor/log/secret-argument.ts', pattern: /^log of Ceph: .* audit .*"prefix":"config-key put"/ },
   {

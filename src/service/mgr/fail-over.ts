@@ -74,7 +74,12 @@ export const promoteStandby = (context: Context, mgr: MgrPending): MgrPending =>
   })
 }
 
-/** Returns the cluster log line if the second pending value has a new active manager. */
+/**
+ * Returns the cluster log line if the second pending value has a new active manager.
+ *
+ * Differs (output): the cluster log names the standby manager that `mgr fail` activates, whichever release the cluster runs. Ceph 16
+ * writes no line for it.
+ */
 export const promotionLog = (before: MgrPending, { map }: MgrPending): readonly ServiceEffect[] =>
   map.activeGid === 0n || map.activeGid === before.map.activeGid
     ? []

@@ -78,6 +78,11 @@ export const DIFFERENCES: readonly Intended[] = [
     pattern: /^\w+ injectargs: (text|\S+ output): .*, Ceph .*Parse error setting rbd_default_(data_)?pool /,
   },
   { file: 'service/mgr/fail-over.ts', pattern: /^log of ours: .* Activating manager daemon .*, release 16/ },
+  {
+    file: 'monitor/tell/command/injectargs.ts',
+    pattern:
+      /^\w+ injectargs: error text: ours ".* to '(true|false|1|0)' using injectargs.*, Ceph ".* to '' using injectargs/,
+  },
   { file: 'monitor/log/audit.ts', pattern: /^log of ours: .* audit .*': finished: / },
   { file: 'monitor/log/secret-argument.ts', pattern: /^log of Ceph: .* audit .*"prefix":"config-key put"/ },
   {

@@ -3,6 +3,7 @@
  *
  * Differs (refuses): If one option of `injectargs` is invalid, this monitor sets none of them; Ceph sets the options that precede it.
  * Differs (accepts): `injectargs --NAME=VALUE` takes the same booleans as `config set`; Ceph takes only `true`, `false`, `1` and `0`.
+ * Differs (output): When `injectargs` refuses a boolean option, the message contains the value; Ceph's contains an empty string.
  * Source: ceph src/common/config.cc md_config_t::injectargs.
  */
 import * as E from 'fp-ts/lib/Either.js'

@@ -195,26 +195,26 @@ Reachability ==
 
 \* Assumptions: all monitors except those in Absent start and keep running, and receive each other's messages, except the
 \* pairs in Cut. Timers are longer than messages and writes take, and a voter's timer is longer than its candidate's.
-\* Timeouts are the only troubles. Each monitor's scores are constant, and rate the monitor itself best if Opinions allows
+\* Timeouts are the only faults. Each monitor's scores are constant, and rate the monitor itself best if ConnectedSets allows
 \* it.
 Present == Ranks \ Absent
-View(m) == IF {m} \in Opinions THEN ScoresOf({m}) ELSE CHOOSE view \in Views : TRUE
-Hears(from, to) == {from, to} \subseteq Present /\ {from, to} \notin Cut
+View(m) == IF {m} \in ConnectedSets THEN ScoresOf({m}) ELSE CHOOSE view \in Views : TRUE
+CanReceive(from, to) == {from, to} \subseteq Present /\ {from, to} \notin Cut
 Quiet ==
   /\ \A m \in Present : Electing(m) \/ Stable(m)
   /\ \A m \in Present : outbox[m] = <<>> /\ \A n \in Present : net[m][n] = <<>>
-PatienceEnds(m) ==
+TimeoutIsDue(m) ==
   /\ Quiet
   /\ mon[m].mode = "candidate" \/ \A n \in Present : mon[n].mode # "candidate"
   /\ ElectionTimeout(m, TRUE, View(m))
 
 LiveNext ==
   \/ \E m \in Present :
-       Restart(m) \/ EpochPersisted(m) \/ StartElection(m, View(m)) \/ PatienceEnds(m)
+       Restart(m) \/ EpochPersisted(m) \/ StartElection(m, View(m)) \/ TimeoutIsDue(m)
   \/ \E from, to \in Present :
-       /\ Hears(from, to)
+       /\ CanReceive(from, to)
        /\ ReceivePropose(from, to, View(to)) \/ ReceiveAck(from, to) \/ ReceiveVictory(from, to, View(to))
-  \/ \E from, to \in Ranks : ~ Hears(from, to) /\ Lose(from, to) /\ UNCHANGED troubles
+  \/ \E from, to \in Ranks : ~ CanReceive(from, to) /\ Lose(from, to) /\ UNCHANGED faults
 
 LiveSpec == Init /\ [][LiveNext]_vars /\ WF_vars(LiveNext)
 

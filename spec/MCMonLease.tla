@@ -25,13 +25,13 @@ MCRates ==
   ELSE {[m \in Monitors |-> IF m \in {a, b} THEN 1 ELSE Drift]}
 
 \* Monitors of one kind are interchangeable, except those that the schedule names: ranks do not matter here.
-Alike ==
+Interchangeable ==
   { p \in Permutations(Monitors) :
       CASE Schedule = "any" -> \A m \in Old : p[m] \in Old
         [] Schedule \in {"lost", "one shared", "changing"} -> \A m \in Monitors : p[m] = m
         [] Schedule = "all first" -> p[a] = a }
 
-Times == 0 .. Drift * Most(Longest, CephLength)
+Times == 0 .. Drift * Larger(Longest, CephLength)
 
 TypeOK ==
   /\ newest \in 0 .. MaxVersion

@@ -87,7 +87,7 @@ LeaderHasAll ==
     /\ mon[m].store.log = chosen
     /\ Last(mon[m].store) >= acked
 
-\* S3: a monitor that may answer reads has every version that a client may have seen.
+\* S3: a monitor that may serve reads has every version that a client may have seen.
 NoStaleRead == \A m \in Ranks : Readable(mon[m]) => Last(mon[m].store) >= exposed
 
 OwnerOf(pn) == pn % 100
@@ -145,7 +145,7 @@ AcceptFits ==
 \* A LAST arrives only while the leader is recovering, even a LAST for an earlier proposal number.
 LastFits == \A m, n \in Ranks : Arriving(m, n, "LAST") => mon[n].mode = "leader.recovering"
 
-\* Between Monclave's monitors, the COMMIT that ends a round travels without its value: the peon has accepted that very value.
+\* Between Monclave's monitors, the COMMIT that ends a round is sent without its value: the peon has accepted the same value.
 CommitIsAccepted ==
   \A m, n \in Ranks : (Arriving(m, n, "COMMIT") /\ Head(net[m][n]).pn # 0) =>
     LET msg == Head(net[m][n])
@@ -227,15 +227,15 @@ LiveSpec == Spec /\ WF_vars(Next)
 
 Members == { m \in Ranks : mon[m].epoch = Newest }
 
-\* L3: the newest quorum becomes idle: every member has all committed values and can answer reads, and every committed value
+\* L3: the newest quorum becomes idle: every member has all committed values and can serve reads, and every committed value
 \* has been acknowledged.
-AtRest ==
+IsIdle ==
   /\ Majority(Members)
   /\ \A m \in Members : /\ mon[m].mode \in {"leader.active", "peon.active"}
                          /\ mon[m].store.log = chosen
                          /\ chosen # <<>> => Readable(mon[m])
   /\ acked = Len(chosen)
-Settles == <>[] AtRest
+Settles == <>[] IsIdle
 
 \* L3: as long as the quorum lasts, every proposed value is committed and acknowledged.
 Commits == \A n \in 1 .. MaxProposals : (proposals >= n) ~> (acked >= n)

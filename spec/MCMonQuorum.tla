@@ -3,12 +3,12 @@
 EXTENDS MonQuorum, TLC
 
 CONSTANTS
-  Script,      \* the possible troubles as texts: "2 lease 1" says that the second may be the timer `lease` of rank 1
-  MaxTroubles  \* one that the script does not mention may be any
+  Script,   \* the possible faults as texts: "2 lease 1" says that the second may be the timer `lease` of rank 1
+  MaxFaults \* a fault that the script does not mention may be of any kind
 
 Possible == (Timers \cup {"Propose", "Lose", "Crash", "Start"}) \X Ranks
 Scripted(i) == { t \in Possible : ToString(i) \o " " \o t[1] \o " " \o ToString(t[2]) \in Script }
-MCTroubles == [i \in 1 .. MaxTroubles |-> IF Scripted(i) = {} THEN Possible ELSE Scripted(i)] \o <<>>
+MCFaults == [i \in 1 .. MaxFaults |-> IF Scripted(i) = {} THEN Possible ELSE Scripted(i)] \o <<>>
 
 -----------------------------------------------------------------------------
 (* Safety *)

@@ -2,11 +2,11 @@
 (* Properties that MonRead must have, and states that must be reachable. *)
 EXTENDS MonRead, MCMonLease
 
-\* S3. A read is answered with a version that is not older than any that its client knew when it arrived.
-NoStaleReply == \A r \in read : MayAnswer(r) => mon[r.at].version >= r.knows
+\* S3. A read is served with a version that is not older than any that its client knew when it arrived.
+NoStaleReply == \A r \in read : MayReply(r) => mon[r.at].version >= r.knows
 
-\* The read is answered, although no monitor has ever had a lease.
-Witness_Answered == ~ \E r \in read : MayAnswer(r) /\ r.knows = MaxVersion
+\* The read is served, although no monitor has ever had a lease.
+Witness_Answered == ~ \E r \in read : MayReply(r) /\ r.knows = MaxVersion
 
 ASSUME TLCSet(4, FALSE)
 ReadReachability == Reached(4, "Witness_Answered", Witness_Answered)

@@ -5,21 +5,21 @@ EXTENDS MonRequest, TLC
 CONSTANTS a, b, c, r, s
 
 \* Neither ranks nor the contents of requests matter here.
-Alike == Permutations(Monitors) \cup Permutations(Requests)
+Interchangeable == Permutations(Monitors) \cup Permutations(Requests)
 
 TypeOK ==
   /\ Len(log) <= MaxVersion
   /\ \A m \in Monitors : mon[m].version <= Len(log) /\ mon[m].held \subseteq Requests
 
-\* The places of the log where the request takes effect.
+\* The positions in the log at which the request takes effect.
 Places(request) == { <<v, i>> \in (DOMAIN log) \X (1 .. Cardinality(Requests) + 1) :
                        i \in DOMAIN log[v] /\ log[v][i] = request }
 
 \* A request takes effect at most once.
 EffectOnce == \A request \in Requests : Cardinality(Places(request)) <= 1
 
-\* Every answer is that of the one effect.
-AnswerOfEffect == \A request \in Requests : \A v \in answers[request] : v <= Len(log) /\ In(log[v], request)
+\* Every reply is that of the one effect.
+ReplyOfEffect == \A request \in Requests : \A v \in replies[request] : v <= Len(log) /\ In(log[v], request)
 
 \* The requests of the first versions, in their order.
 Order[v \in 0 .. MaxVersion] == IF v = 0 THEN <<>> ELSE Order[v - 1] \o log[v]
@@ -30,7 +30,7 @@ Contract == INSTANCE MonContract WITH
   Commands <- Requests, Subscribers <- Monitors, Result <- Read,
   invoked <- { request \in Requests : sends[request] > 0 },
   order <- Order[Len(log)],
-  replies <- [request \in Requests |-> { Read(request, Order[v - 1]) : v \in answers[request] }],
+  replies <- [request \in Requests |-> { Read(request, Order[v - 1]) : v \in replies[request] }],
   seen <- [m \in Monitors |-> Len(Order[mon[m].version])]
 
 KeepsContract == [][Contract!Next]_Contract!vars

@@ -2,7 +2,8 @@
 (* The properties that MonRestore must have. *)
 EXTENDS MonRestore
 
-\* No OSD goes on from a map of the abandoned timeline with one of the new: it would delete the pools that this lacks.
+\* No OSD applies a map of the new timeline to one of the abandoned timeline: it would delete the pools that the new map
+\* lacks.
 OneHistory ==
   \A o \in Osds : (\E e \in DOMAIN maps[o] : maps[o][e] = 2) => \A e \in DOMAIN maps[o] : maps[o][e] \in {Skipped, history[e]}
 

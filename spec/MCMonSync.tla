@@ -14,19 +14,19 @@ WholeOrMarked ==
                 /\ \A v \in 1 .. s.last : s.values[v] \in {log[v], None}
                 /\ s.last > 0 => s.values[s.last] = log[s.last]
 
-\* A copy never brings a value that is only accepted: its new owner would report it as one that it has accepted itself.
+\* A sync never copies a value that is only accepted: its new owner would report it as one that it has accepted itself.
 NothingAccepted == \A s \in unsynced : s.marked \/ \A v \in Versions : v > s.last => s.values[v] = None
 
 \* S6. A monitor keeps its own promise, and takes no other.
 PromiseStays == \A s \in unsynced : s.promise = "own"
 
-\* L4. When commits and troubles have ended, the requester gets the last version.
-FairSpec == Spec /\ WF_vars(SyncStart \/ TakeValue \/ TakeKey \/ SyncFinish \/ (IsTrimmed /\ GiveUp))
+\* L4. When commits and faults have ended, the requester gets the last version.
+FairSpec == Spec /\ WF_vars(SyncStart \/ TakeValue \/ TakeKey \/ SyncFinish \/ (IsTrimmed /\ AbortSync))
 CopyEnds == <>[](store.last = Len(log) /\ ~ store.marked)
 -----------------------------------------------------------------------------
 (* Reachability: a model that names one of these must violate it, which proves that it reaches the state *)
 
-\* The keys of a full copy are of no single version.
+\* The keys of a full sync are of no single version.
 Witness_Torn == ~ (copy.kind = "full" /\ copy.next > KeyCount /\ \A v \in 0 .. Len(log) : store.data # DataAt(v))
 \* A value that was only accepted has been copied, and another one is committed in its place.
 Witness_Overruled == ~ \E v \in 1 .. Len(log) : store.values[v] \notin {log[v], None}

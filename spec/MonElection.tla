@@ -19,7 +19,7 @@
 (* Messages arrive in order, after any delay, and survive elections, so    *)
 (* there are late messages and stale leaders. Messages are lost when the   *)
 (* process at either end dies. Otherwise monitors resend what a broken     *)
-(* connection has lost, and a loss counts as a trouble.                    *)
+(* connection has lost, and a loss counts as a fault.                      *)
 (*                                                                         *)
 (* Every handler below is a pure function of a monitor and an event. It    *)
 (* returns the monitor's next state and its outputs in order, like `step`  *)
@@ -29,15 +29,15 @@
 EXTENDS Integers, Sequences, FiniteSets
 
 CONSTANTS
-  Size,        \* monitors in the map; ranks are 0 .. Size - 1
-  MaxEpoch,    \* no action enters a later epoch
-  MaxQueue,    \* messages in transit from one monitor to another
-  MaxWrites,   \* unfinished writes of one monitor
-  MaxTroubles, \* shutdowns, returns to probing, timeouts and lost connections, in total
-  Strategy,    \* "classic", "disallow" or "connectivity"
-  Disallowed,  \* monitors that may not lead; the classic strategy ignores it
-  Opinions,    \* sets of monitors; by each set, its members are better connected than the rest
-  MutantId     \* "none", or the name of an injected bug
+  Size,          \* monitors in the map; ranks are 0 .. Size - 1
+  MaxEpoch,      \* no action enters a later epoch
+  MaxQueue,      \* messages in transit from one monitor to another
+  MaxWrites,     \* unfinished writes of one monitor
+  MaxFaults,     \* shutdowns, returns to probing, timeouts and lost connections, in total
+  Strategy,      \* "classic", "disallow" or "connectivity"
+  Disallowed,    \* monitors that may not lead; the classic strategy ignores it
+  ConnectedSets, \* sets of monitors; each gives the scores in which its members are better connected than the rest
+  MutantId       \* "none", or the name of an injected bug
 
 Ranks == 0 .. Size - 1
 None == -1
@@ -45,11 +45,11 @@ Majority(voters) == Cardinality(voters) * 2 > Size
 
 \* Scores that are not 0, by rank.
 ScoresOf(connected) ==
-  LET barred == IF Strategy = "classic" THEN {} ELSE Disallowed
-  IN  [n \in connected \cup barred |-> IF n \in barred THEN -1 ELSE 1]
+  LET disallowed == IF Strategy = "classic" THEN {} ELSE Disallowed
+  IN  [n \in connected \cup disallowed |-> IF n \in disallowed THEN -1 ELSE 1]
 
 \* The scores that a monitor may get when it reads them.
-Views == IF Strategy = "connectivity" THEN { ScoresOf(set) : set \in Opinions }
+Views == IF Strategy = "connectivity" THEN { ScoresOf(set) : set \in ConnectedSets }
          ELSE { ScoresOf({}) }
 NoScores == <<>>
 
@@ -62,19 +62,19 @@ Beats(scores, n, o) ==
   \/ Score(scores, n) = Score(scores, o) /\ n < o
 
 \* Whether n is better than o by the scores of two monitors: if the two disagree, the lower rank is better. So two candidates
-\* that know each other's scores never both insist, whatever the scores are.
+\* that know each other's scores never both refuse to vote for the other, whatever the scores are.
 Prefers(mine, theirs, n, o) ==
   IF MutantId = "OwnScoresDecide" \/ Beats(mine, n, o) = Beats(theirs, n, o) THEN Beats(mine, n, o)
   ELSE n < o
 
 VARIABLES
-  mon,     \* each monitor's volatile state, see Mon
-  disk,    \* each monitor's epoch in the store, 0 when there is none
-  outbox,  \* each monitor's unfinished writes, and the messages that wait for them
-  net,     \* net[m][n]: messages in transit from m to n
-  troubles \* number of troubles so far; used only to enforce MaxTroubles
+  mon,    \* each monitor's volatile state, see Mon
+  disk,   \* each monitor's epoch in the store, 0 when there is none
+  outbox, \* each monitor's unfinished writes, and the messages that wait for them
+  net,    \* net[m][n]: messages in transit from m to n
+  faults  \* number of faults so far; used only to enforce MaxFaults
 
-vars == <<mon, disk, outbox, net, troubles>>
+vars == <<mon, disk, outbox, net, faults>>
 
 Modes == {"down", "probing", "candidate", "deferring", "leader", "peon"}
 Mon == [mode : Modes,
@@ -157,8 +157,8 @@ Remind(m, s, from) ==
 \* proposes again. It is dropped when the voter has become the better candidate.
 Join(m, s, e, view, from, theirs) ==
   LET joined == [Bump(s, e) EXCEPT !.scores = view]
-      said == IF from = s.leaderAcked THEN theirs ELSE s.leaderScores
-  IN  IF s.leaderAcked # None /\ Prefers(view, said, m, s.leaderAcked) THEN NoVote(joined) ELSE joined
+      ackedScores == IF from = s.leaderAcked THEN theirs ELSE s.leaderScores
+  IN  IF s.leaderAcked # None /\ Prefers(view, ackedScores, m, s.leaderAcked) THEN NoVote(joined) ELSE joined
 
 \* Neither this monitor nor the proposer may lead, and this monitor has not voted: it waits in the proposer's epoch.
 Wait(m, s, writes) ==
@@ -184,14 +184,14 @@ Vote(m, s, from, e, theirs, view) ==
       ELSE [mon |-> joined, out |-> writes]
 
 OnPropose(m, s, from, e, theirs, view) ==
-  LET calls == ~ IsOdd(s.epoch) /\ from \notin s.quorum
+  LET isOutsider == ~ IsOdd(s.epoch) /\ from \notin s.quorum
   IN  IF s.mode = "probing" THEN Same(s)
       ELSE IF e < s.epoch
-      THEN IF ~ calls THEN Remind(m, s, from)
+      THEN IF ~ isOutsider THEN Remind(m, s, from)
            ELSE IF MutantId = "OldProposeIsAnsweredToo" /\ from < m
-           THEN LET stood == Stand(m, s, s.stored, view)
-                IN  [mon |-> Defer(stood.mon, from, theirs, <<>>).mon,
-                     out |-> stood.out \o Defer(s, from, theirs, <<>>).out]
+           THEN LET candidate == Stand(m, s, s.stored, view)
+                IN  [mon |-> Defer(candidate.mon, from, theirs, <<>>).mon,
+                     out |-> candidate.out \o Defer(s, from, theirs, <<>>).out]
            ELSE Stand(m, s, s.stored, view)
       ELSE Vote(m, s, from, e, theirs, view)
 
@@ -221,14 +221,14 @@ OnVictory(m, s, from, e, q, view) ==
             out |-> <<Write(e)>>]
       ELSE Stand(m, s, e, view)
 
-Left(s) == [NoVote(s) EXCEPT !.mode = "probing", !.scores = NoScores, !.ackedMe = {},
-                             !.leader = None, !.quorum = {}]
+ToProbing(s) == [NoVote(s) EXCEPT !.mode = "probing", !.scores = NoScores, !.ackedMe = {},
+                                  !.leader = None, !.quorum = {}]
 
 OnTimeout(m, s, hasEverJoined, view) ==
   LET enough == IF MutantId = "MinorityLeads" THEN TRUE ELSE Majority(s.ackedMe)
   IN  IF s.mode = "candidate" /\ enough THEN Lead(m, s)
       ELSE IF hasEverJoined THEN Stand(m, s, s.stored, view)
-      ELSE Same(Left(s))
+      ELSE Same(ToProbing(s))
 
 OnRestart(persisted) ==
   LET p == IF MutantId = "RestartForgetsEpoch" THEN 0 ELSE persisted
@@ -272,7 +272,7 @@ Deliverable(m, queues, box) ==
 
 \* Monitor m takes the step `done`; `queues` is the network before m's new messages are added. Each \E over a set of one
 \* value makes TLC compute that value only once.
-Take(m, done, queues) ==
+ApplyStep(m, done, queues) ==
   \E step \in {done} : \E box \in {outbox[m] \o step.out} : \E sent \in {Deliverable(m, queues[m], box)} :
     /\ step.mon.epoch <= MaxEpoch
     /\ Len(Writes(box)) <= MaxWrites
@@ -288,23 +288,23 @@ IsNext(from, to, kind) ==
   /\ net[from][to] # <<>>
   /\ Head(net[from][to]).kind = kind
 
-\* Counts one more trouble, up to MaxTroubles.
-Trouble ==
-  /\ troubles < MaxTroubles
-  /\ troubles' = troubles + 1
+\* Counts one more fault, up to MaxFaults.
+CountFault ==
+  /\ faults < MaxFaults
+  /\ faults' = faults + 1
 
 -----------------------------------------------------------------------------
 (* Actions *)
 
 Restart(m) ==
   /\ mon[m].mode = "down"
-  /\ Take(m, OnRestart(disk[m]), net)
-  /\ UNCHANGED <<disk, troubles>>
+  /\ ApplyStep(m, OnRestart(disk[m]), net)
+  /\ UNCHANGED <<disk, faults>>
 
 \* The process exits or is killed. The first `done` of its unfinished writes are on disk without an EpochPersisted.
 Shutdown(m, done) ==
   /\ mon[m].mode # "down"
-  /\ Trouble
+  /\ CountFault
   /\ done <= Len(Writes(outbox[m]))
   /\ mon' = [mon EXCEPT ![m] = Down]
   /\ disk' = IF done = 0 THEN disk
@@ -319,47 +319,47 @@ EpochPersisted(m) ==
        /\ \A n \in Ranks : Len(sent[n]) <= MaxQueue
        /\ outbox' = [outbox EXCEPT ![m] = Waiting(box)]
        /\ net' = [net EXCEPT ![m] = sent]
-  /\ UNCHANGED <<mon, troubles>>
+  /\ UNCHANGED <<mon, faults>>
 
 Bootstrap(m) ==
   /\ mon[m].mode \notin {"down", "probing"}
-  /\ Trouble
-  /\ Take(m, Same(Left(mon[m])), net)
+  /\ CountFault
+  /\ ApplyStep(m, Same(ToProbing(mon[m])), net)
   /\ UNCHANGED disk
 
 StartElection(m, view) ==
   /\ Size > 1
   /\ mon[m].mode = "probing"
-  /\ Take(m, Stand(m, mon[m], mon[m].stored, view), net)
-  /\ UNCHANGED <<disk, troubles>>
+  /\ ApplyStep(m, Stand(m, mon[m], mon[m].stored, view), net)
+  /\ UNCHANGED <<disk, faults>>
 
 StandaloneVictory(m) ==
   /\ Size = 1
   /\ mon[m].mode = "probing"
-  /\ Take(m, OnStandaloneVictory(m, mon[m]), net)
-  /\ UNCHANGED <<disk, troubles>>
+  /\ ApplyStep(m, OnStandaloneVictory(m, mon[m]), net)
+  /\ UNCHANGED <<disk, faults>>
 
 ReceivePropose(from, to, view) ==
   /\ IsNext(from, to, "propose")
   /\ LET head == Head(net[from][to])
-     IN  Take(to, OnPropose(to, mon[to], from, head.epoch, head.scores, view), Received(from, to))
-  /\ UNCHANGED <<disk, troubles>>
+     IN  ApplyStep(to, OnPropose(to, mon[to], from, head.epoch, head.scores, view), Received(from, to))
+  /\ UNCHANGED <<disk, faults>>
 
 ReceiveAck(from, to) ==
   /\ IsNext(from, to, "ack")
-  /\ Take(to, OnAck(to, mon[to], from, Head(net[from][to]).epoch), Received(from, to))
-  /\ UNCHANGED <<disk, troubles>>
+  /\ ApplyStep(to, OnAck(to, mon[to], from, Head(net[from][to]).epoch), Received(from, to))
+  /\ UNCHANGED <<disk, faults>>
 
 ReceiveVictory(from, to, view) ==
   /\ IsNext(from, to, "victory")
   /\ LET head == Head(net[from][to])
-     IN  Take(to, OnVictory(to, mon[to], from, head.epoch, head.quorum, view), Received(from, to))
-  /\ UNCHANGED <<disk, troubles>>
+     IN  ApplyStep(to, OnVictory(to, mon[to], from, head.epoch, head.quorum, view), Received(from, to))
+  /\ UNCHANGED <<disk, faults>>
 
 ElectionTimeout(m, hasEverJoined, view) ==
   /\ mon[m].mode \in {"candidate", "deferring"}
-  /\ Trouble
-  /\ Take(m, OnTimeout(m, mon[m], hasEverJoined, view), net)
+  /\ CountFault
+  /\ ApplyStep(m, OnTimeout(m, mon[m], hasEverJoined, view), net)
   /\ UNCHANGED disk
 
 \* Messages in transit may be lost when the process at either end has died. If the surviving process detects this late,
@@ -371,14 +371,14 @@ Lose(from, to) ==
 
 LoseConnection(from, to) ==
   /\ Lose(from, to)
-  /\ IF mon[from].mode = "down" \/ mon[to].mode = "down" THEN UNCHANGED troubles ELSE Trouble
+  /\ IF mon[from].mode = "down" \/ mon[to].mode = "down" THEN UNCHANGED faults ELSE CountFault
 
 Init ==
   /\ mon = [m \in Ranks |-> Down]
   /\ disk = [m \in Ranks |-> 0]
   /\ outbox = [m \in Ranks |-> <<>>]
   /\ net = [m \in Ranks |-> [n \in Ranks |-> <<>>]]
-  /\ troubles = 0
+  /\ faults = 0
 
 Next ==
   \/ \E m \in Ranks : Restart(m)

@@ -7,9 +7,10 @@
 (* acknowledged, every quorum that can commit contains one of these        *)
 (* monitors. For the length of the lease, counted from the request, each   *)
 (* of them accepts no value in a quorum without a monitor that may still   *)
-(* read. For that long the leader may read, and lets its peons read.       *)
-(* MonPaxos assumes this rule: its LeasesOutlast is FALSE.                 *)
-(* MonRead extends this module with reads that need no lease.              *)
+(* read. For that long the leader may read, and lets its peons read. This  *)
+(* is the strict lease protocol, here also called the strict rule.         *)
+(* MonPaxos assumes this rule: its LeasesOutlast is FALSE. MonRead extends *)
+(* this module with reads that need no lease.                              *)
 (*                                                                         *)
 (* Time. A Tick is one unit of real time. In each Tick, each monitor's     *)
 (* clock advances by any amount from 1 to Drift. The state contains no     *)
@@ -27,9 +28,10 @@
 (* Old monitors do not know this rule, and a quorum with one of them       *)
 (* follows Ceph's. Its safety is an assumption: an election with Ceph's    *)
 (* timers ends only when no monitor outside the new quorum can read by     *)
-(* Ceph's rule. What is proved is that those timers apply whenever one     *)
-(* can: an election is faster only if no voter is old or has `caution`     *)
-(* left.                                                                   *)
+(* Ceph's rule. The model shows that those timers apply whenever such a    *)
+(* monitor may exist: an election is faster only if no voter is old or has *)
+(* `caution` left, which is the time for which it must still use Ceph's    *)
+(* timers.                                                                 *)
 (***************************************************************************)
 EXTENDS Integers, FiniteSets
 
@@ -59,12 +61,12 @@ vars == <<mon, net, newest, epoch, restarts>>
 Mutant(id) == MutantId = id
 Majority(set) == Cardinality(set) * 2 > Cardinality(Monitors)
 Max(set) == CHOOSE n \in set : \A o \in set : n >= o
-Most(a, b) == IF a > b THEN a ELSE b
-Left(time, passed) == IF time > passed THEN time - passed ELSE 0
+Larger(a, b) == IF a > b THEN a ELSE b
+Remaining(time, passed) == IF time > passed THEN time - passed ELSE 0
 
 Longest == Max(Lengths)
 Shortest == CHOOSE n \in Lengths : \A o \in Lengths : n <= o
-Never == [m \in Monitors |-> 0]
+AllZero == [m \in Monitors |-> 0]
 
 -----------------------------------------------------------------------------
 (* Monitors *)
@@ -86,7 +88,7 @@ Fresh(old, version, accepted, length, hold, unsure, caution) ==
    acceptedBy |-> {},
    asked |-> 0,              \* remaining time of the last lease that it asked for
    ackedBy |-> {},
-   heard |-> Never]          \* time since each peon sent its last received answer, by the peon's clock
+   heard |-> AllZero]          \* time since each peon sent its last received acknowledgement, by the peon's clock
 
 Mixed(quorum) == \E m \in quorum : mon[m].old
 
@@ -113,16 +115,16 @@ MayAccept(m) ==
 Wait(length) == IF Mutant("WaitIgnoresDrift") THEN length ELSE Drift * length
 
 \* Monitor m gives or acknowledges a lease of this length, so every other member of its quorum may read under it.
-Noted(m, length) ==
-  [n \in Monitors |-> IF n \in mon[m].quorum /\ n # m THEN Most(mon[m].hold[n], Wait(length)) ELSE mon[m].hold[n]]
+ExtendedHold(m, length) ==
+  [n \in Monitors |-> IF n \in mon[m].quorum /\ n # m THEN Larger(mon[m].hold[n], Wait(length)) ELSE mon[m].hold[n]]
 
-Stored(m, length) == IF Mutant("LengthNotStored") THEN mon[m].length ELSE Most(mon[m].length, length)
+StoredLength(m, length) == IF Mutant("LengthNotStored") THEN mon[m].length ELSE Larger(mon[m].length, length)
 
 -----------------------------------------------------------------------------
 (* Leases *)
 
 \* The messages that can still have an effect when the state of the monitors is `mons`; the others are dropped.
-Useful(mons, messages) ==
+Relevant(mons, messages) ==
   { msg \in messages :
       \/ /\ msg.epoch = mons[msg.to].epoch
          /\ Prompt => msg.epoch = mons[msg.from].epoch
@@ -130,25 +132,25 @@ Useful(mons, messages) ==
               msg.time > mons[msg.to].lease \/ Mutant("LeaseFromReceipt") \/ Mutant("AnswersAgain")
       \/ Mutant("AckAfterLeaving") /\ msg.op = "LEASE" }
 
-Busy(op, m, n) == \E msg \in net : msg.op = op /\ msg.from = m /\ msg.to = n
+IsInTransit(op, m, n) == \E msg \in net : msg.op = op /\ msg.from = m /\ msg.to = n
 
 \* The messages in transit when l asks for a new lease. `newest` stands for the number of a LEASE, which only distinguishes
-\* the last one from earlier ones. With Prompt, the new LEASE replaces earlier ones that are not shorter, because an answer
-\* to the new one proves more.
-Outdated(l, length) ==
+\* the last one from earlier ones. With Prompt, the new LEASE replaces earlier ones that are not shorter, because an
+\* acknowledgement to the new one proves more.
+WithOlderLeases(l, length) ==
   { IF l \in {msg.from, msg.to} /\ msg.epoch = mon[l].epoch THEN [msg EXCEPT !.newest = FALSE] ELSE msg
     : msg \in { m \in net : ~ (Prompt /\ m.from = l /\ m.length >= length) } }
 
 \* How long the peon may still read, by its own clock: the leader's remaining time, minus the time since the peon sent its
-\* last received answer.
+\* last received acknowledgement.
 Granted(leader, p) ==
   CASE leader.again \/ leader.lease = 0 -> 0
     [] Mutant("FullLength") -> Longest
     [] Mutant("LeaseFromReceipt") -> leader.lease
-    [] OTHER -> Left(leader.lease, leader.heard[p])
+    [] OTHER -> Remaining(leader.lease, leader.heard[p])
 
-\* The leader asks for no new lease while answers to the last request can still prove something. The time in a LEASE is its
-\* caution, which only makes elections slower: Prompt leaves it out.
+\* The leader asks for no new lease while acknowledgements of the last request can still prove something. The time in a LEASE
+\* is its caution, which only makes elections slower: Prompt leaves it out.
 AskLease(l, length) ==
   /\ mon[l].leads
   /\ mon[l].asked = 0 \/ Majority(mon[l].ackedBy)
@@ -156,10 +158,10 @@ AskLease(l, length) ==
   /\ mon' = [mon EXCEPT ![l].asked = length,
                         ![l].ackedBy = {l},
                         ![l].lease = IF Mutant("LeaseWithoutAcks") THEN length ELSE @,
-                        ![l].hold = IF Mutant("OwnLeaseForgotten") THEN @ ELSE Noted(l, length),
-                        ![l].length = Stored(l, length)]
-  /\ \E before \in {Outdated(l, length)} :
-       net' = Useful(mon', before \cup
+                        ![l].hold = IF Mutant("OwnLeaseForgotten") THEN @ ELSE ExtendedHold(l, length),
+                        ![l].length = StoredLength(l, length)]
+  /\ \E before \in {WithOlderLeases(l, length)} :
+       net' = Relevant(mon', before \cup
                 { [op |-> "LEASE", from |-> l, to |-> p, epoch |-> mon[l].epoch, newest |-> TRUE,
                    time |-> IF Prompt THEN 0 ELSE mon[l].caution, length |-> length]
                   : p \in { n \in mon[l].quorum \ {l} :
@@ -167,34 +169,34 @@ AskLease(l, length) ==
   /\ UNCHANGED <<newest, epoch, restarts>>
 
 OnLease(msg) ==
-  /\ ~ Busy("LEASE_ACK", msg.to, msg.from)
+  /\ ~ IsInTransit("LEASE_ACK", msg.to, msg.from)
   /\ \/ /\ msg.epoch = mon[msg.to].epoch
-        /\ mon' = [mon EXCEPT ![msg.to].hold = IF mon[msg.to].old THEN @ ELSE Noted(msg.to, msg.length),
-                              ![msg.to].length = Stored(msg.to, msg.length),
+        /\ mon' = [mon EXCEPT ![msg.to].hold = IF mon[msg.to].old THEN @ ELSE ExtendedHold(msg.to, msg.length),
+                              ![msg.to].length = StoredLength(msg.to, msg.length),
                               ![msg.to].unsure = FALSE,
-                              ![msg.to].caution = Most(@, msg.time)]
+                              ![msg.to].caution = Larger(@, msg.time)]
      \/ /\ Mutant("AckAfterLeaving") /\ msg.epoch # mon[msg.to].epoch
-        /\ mon' = [mon EXCEPT ![msg.to].hold[msg.from] = Most(@, Wait(msg.length))]
-  /\ net' = Useful(mon', (net \ {msg}) \cup
+        /\ mon' = [mon EXCEPT ![msg.to].hold[msg.from] = Larger(@, Wait(msg.length))]
+  /\ net' = Relevant(mon', (net \ {msg}) \cup
             {[op |-> "LEASE_ACK", from |-> msg.to, to |-> msg.from, epoch |-> msg.epoch, newest |-> msg.newest,
               time |-> 0, length |-> 0]})
   /\ UNCHANGED <<newest, epoch, restarts>>
 
-\* The leader tells a peon how long it may read, as the answers have proved.
+\* The leader tells a peon how long it may read, as the acknowledgements have proved.
 Grant(l, p) ==
   /\ ~ Prompt
   /\ mon[l].leads
   /\ p \in mon[l].quorum \ {l}
-  /\ ~ Busy("GRANT", l, p)
+  /\ ~ IsInTransit("GRANT", l, p)
   /\ Granted(mon[l], p) > 0
-  /\ net' = Useful(mon, net \cup
+  /\ net' = Relevant(mon, net \cup
               {[op |-> "GRANT", from |-> l, to |-> p, epoch |-> mon[l].epoch, newest |-> FALSE,
                 time |-> Granted(mon[l], p), length |-> IF Mutant("AnswersAgain") THEN mon[l].lease ELSE 0]})
   /\ UNCHANGED <<mon, newest, epoch, restarts>>
 
 OnGrant(msg) ==
   /\ msg.epoch = mon[msg.to].epoch
-  /\ mon' = [mon EXCEPT ![msg.to].lease = Most(@, msg.time)]
+  /\ mon' = [mon EXCEPT ![msg.to].lease = Larger(@, msg.time)]
   /\ net' = net \ {msg}
   /\ UNCHANGED <<newest, epoch, restarts>>
 
@@ -205,7 +207,7 @@ OnAck(msg) ==
                           ![msg.to].heard[msg.from] = msg.time,
                           ![msg.to].lease =
                             IF ~ Majority(ackedBy) THEN @
-                            ELSE Most(@, IF Mutant("LeaseFromAck") THEN Longest ELSE mon[msg.to].asked)]
+                            ELSE Larger(@, IF Mutant("LeaseFromAck") THEN Longest ELSE mon[msg.to].asked)]
   /\ net' = net \ {msg}
   /\ UNCHANGED <<newest, epoch, restarts>>
 
@@ -213,29 +215,29 @@ OnAck(msg) ==
 WithGrants(mons, l) ==
   [m \in Monitors |->
     IF m # l /\ mons[m].epoch = mons[l].epoch
-    THEN [mons[m] EXCEPT !.lease = Most(@, Granted(mons[l], m))]
+    THEN [mons[m] EXCEPT !.lease = Larger(@, Granted(mons[l], m))]
     ELSE mons[m]]
 
-\* With Prompt, a LEASE may have any delay, but the leader receives the answer at once, and so do the peons the resulting
-\* grants. For the correct rule that is the worst case: if an answer or a grant is late or lost, the leader or a peon may
-\* read for a shorter time, and no monitor can do anything new. So models that would otherwise be too large leave out such
-\* delays. For a mutant this may be wrong, so mutants delay all messages.
+\* With Prompt, a LEASE may have any delay, but the leader receives the acknowledgement at once, and the peons the resulting
+\* grants. For the correct rule that is the worst case: if an acknowledgement or a grant is late or lost, the leader or a
+\* peon may read for a shorter time, and no monitor can do anything new. So models that would otherwise be too large leave
+\* out such delays. For a mutant this may be wrong, so mutants delay all messages.
 OnLeasePromptly(l, p, msg) ==
   /\ \E ackedBy \in {mon[l].ackedBy \cup IF msg.newest THEN {p} ELSE {}} :
        mon' = WithGrants(
-                [mon EXCEPT ![p].hold = IF mon[p].old THEN @ ELSE Noted(p, msg.length),
-                            ![p].length = Stored(p, msg.length),
+                [mon EXCEPT ![p].hold = IF mon[p].old THEN @ ELSE ExtendedHold(p, msg.length),
+                            ![p].length = StoredLength(p, msg.length),
                             ![l].heard[p] = 0,
-                            ![l].lease = IF Majority(ackedBy) THEN Most(@, mon[l].asked) ELSE @,
-                            \* More answers to the same LEASE prove nothing more.
+                            ![l].lease = IF Majority(ackedBy) THEN Larger(@, mon[l].asked) ELSE @,
+                            \* More acknowledgements of the same LEASE prove nothing more.
                             ![l].asked = IF Majority(ackedBy) THEN 0 ELSE @,
                             ![l].ackedBy = IF Majority(ackedBy) \/ mon[l].asked = 0 THEN {} ELSE ackedBy], l)
   /\ net' = net \ {msg}
   /\ UNCHANGED <<newest, epoch, restarts>>
 
-\* After a connection reset, messages may arrive again. A peon ignores a repeated LEASE, and repeated grants and answers
-\* change nothing, so the correct rule needs no step for this. With the mutant the peon answers again, and a grant for its
-\* first answer counts from the second one.
+\* After a connection reset, messages may arrive again. A peon ignores a repeated LEASE, and repeated grants and
+\* acknowledgements change nothing, so the correct rule needs no step for this. With the mutant the peon acknowledges it
+\* again, and a grant for its first acknowledgement counts from the second one.
 TakeLeaseAgain(l, p) ==
   /\ Mutant("AnswersAgain")
   /\ mon[p].epoch = mon[l].epoch
@@ -284,7 +286,7 @@ Accept(l, m) ==
      THEN /\ \E mons \in {[mon EXCEPT ![m].accepted = mon[l].version + 1, ![l].version = @ + 1,
                                        ![l].again = FALSE, ![l].acceptedBy = {}]} :
                mon' = IF Prompt THEN WithGrants(mons, l) ELSE mons
-          /\ newest' = Most(newest, mon[l].version + 1)
+          /\ newest' = Larger(newest, mon[l].version + 1)
      ELSE /\ mon' = [mon EXCEPT ![m].accepted = mon[l].version + 1, ![l].acceptedBy = @ \cup {m}]
           /\ UNCHANGED newest
   /\ UNCHANGED <<net, epoch, restarts>>
@@ -300,17 +302,18 @@ Learn(l, p) ==
 -----------------------------------------------------------------------------
 (* Quorums, restarts, time *)
 
-\* Caution counts from here. Under the strict rule, a monitor that has left is like one that takes no steps.
+\* Monitor m leaves its quorum, and its caution begins. Under the strict rule, a monitor that has left is like one that takes
+\* no steps.
 Leave(m) ==
   /\ mon[m].ceph
   /\ mon' = [mon EXCEPT ![m] = Outside(m)]
   /\ UNCHANGED <<net, newest, epoch, restarts>>
 
-\* The caution of candidate l, when it has the votes of q. That of an old monitor says nothing.
-Told(l, q) ==
+\* The caution of candidate l, when it has the votes of q. An old monitor reports none.
+CandidateCaution(l, q) ==
   Max({ Outside(m).caution : m \in {l} \cup { n \in q : ~ mon[n].old /\ ~ Mutant("VoteHidesCaution") } })
 
-IsHasty(l, q) == Told(l, q) = 0 /\ ~ Mixed(IF Mutant("MixedIsFast") THEN {l} ELSE q)
+IsFastElection(l, q) == CandidateCaution(l, q) = 0 /\ ~ Mixed(IF Mutant("MixedIsFast") THEN {l} ELSE q)
 
 \* A peon does not know the rule yet. Without old monitors that could only make elections slower, and with Prompt it learns
 \* the rule at once.
@@ -319,23 +322,23 @@ Elect(l, q) ==
   /\ l \in q
   /\ Majority(q)
   /\ <<l, q>> \in Elections(epoch + 1)
-  /\ (\E n \in Monitors \ q : mon[n].ceph /\ mon[n].lease > 0) => IsHasty(l, q)
+  /\ (\E n \in Monitors \ q : mon[n].ceph /\ mon[n].lease > 0) => IsFastElection(l, q)
   /\ epoch' = epoch + 1
   /\ \E last \in {Max({ mon[m].version : m \in q })} : \E top \in {Max({ mon[m].accepted : m \in q })} :
      \E ceph \in {Mixed(IF Mutant("OldAcksCount") THEN {l} ELSE q)} :
        mon' = [m \in Monitors |->
                 IF m \notin q THEN mon[m]
-                ELSE [Fresh(mon[m].old, last, Most(mon[m].accepted, last), mon[m].length,
-                            IF Mutant("ElectionEndsLeases") THEN Never ELSE mon[m].hold,
+                ELSE [Fresh(mon[m].old, last, Larger(mon[m].accepted, last), mon[m].length,
+                            IF Mutant("ElectionEndsLeases") THEN AllZero ELSE mon[m].hold,
                             ceph \/ (m # l /\ Old # {} /\ ~ Prompt),
-                            IF m = l THEN Told(l, q) ELSE Outside(m).caution)
+                            IF m = l THEN CandidateCaution(l, q) ELSE Outside(m).caution)
                       EXCEPT !.epoch = epoch + 1, !.quorum = q, !.leads = m = l, !.again = m = l /\ top > last,
                              !.ceph = m = l /\ ceph,
                              !.heard = IF m = l THEN [n \in Monitors |-> IF n \in q \ {l} THEN Longest ELSE 0] ELSE @]]
-  /\ net' = Useful(mon', net)
+  /\ net' = Relevant(mon', net)
   /\ UNCHANGED <<newest, restarts>>
 
-\* A process ends and starts again, perhaps with the other rule. It may have acknowledged a lease just before.
+\* A process exits and starts again, perhaps with the other rule. It may have acknowledged a lease just before.
 Restart(m, old) ==
   /\ restarts < MaxRestarts
   /\ old => Old # {}
@@ -343,7 +346,7 @@ Restart(m, old) ==
   /\ mon' = [mon EXCEPT ![m] = Fresh(old, @.version, @.accepted, @.length,
                                      [n \in Monitors |-> IF n = m \/ Mutant("RestartForgets") THEN 0 ELSE Wait(@.length)],
                                      @.unsure, IF @.unsure /\ ~ Mutant("UpgradeForgets") THEN Drift * CephLength ELSE 0)]
-  /\ net' = Useful(mon', net)
+  /\ net' = Relevant(mon', net)
   /\ UNCHANGED <<newest, epoch>>
 
 \* The length on disk may be reduced when a restart would still wait long enough.
@@ -359,32 +362,32 @@ Reset(m, n) ==
   /\ mon' = [mon EXCEPT ![m].hold[n] = 0]
   /\ UNCHANGED <<net, newest, epoch, restarts>>
 
-Older(age, passed) == IF age + passed > Longest THEN Longest ELSE age + passed
+AgeAfter(age, passed) == IF age + passed > Longest THEN Longest ELSE age + passed
 
 Tick ==
   \E rate \in Rates :
     /\ mon' = [m \in Monitors |->
                 [mon[m] EXCEPT
                    \* With the mutant, the clock of a suspended machine stops.
-                   !.lease = Left(@, IF Mutant("SleepIsNotCounted") THEN rate[m] - 1 ELSE rate[m]),
-                   !.asked = Left(@, rate[m]),
-                   !.caution = Left(@, rate[m]),
+                   !.lease = Remaining(@, IF Mutant("SleepIsNotCounted") THEN rate[m] - 1 ELSE rate[m]),
+                   !.asked = Remaining(@, rate[m]),
+                   !.caution = Remaining(@, rate[m]),
                    !.ackedBy = IF Prompt /\ mon[m].asked <= rate[m] THEN {} ELSE @,
-                   !.hold = [n \in Monitors |-> Left(@[n], rate[m])],
+                   !.hold = [n \in Monitors |-> Remaining(@[n], rate[m])],
                    !.heard = IF mon[m].leads
-                             THEN [n \in Monitors |-> IF n \in mon[m].quorum \ {m} THEN Older(@[n], rate[n]) ELSE 0]
+                             THEN [n \in Monitors |-> IF n \in mon[m].quorum \ {m} THEN AgeAfter(@[n], rate[n]) ELSE 0]
                              ELSE @]]
-    /\ net' = Useful(mon',
-                { CASE msg.op = "LEASE_ACK" -> [msg EXCEPT !.time = Older(@, rate[msg.from])]
+    /\ net' = Relevant(mon',
+                { CASE msg.op = "LEASE_ACK" -> [msg EXCEPT !.time = AgeAfter(@, rate[msg.from])]
                     [] msg.op = "LEASE" \/ Mutant("LeaseFromReceipt") -> msg
-                    [] OTHER -> [msg EXCEPT !.time = Left(@, rate[msg.to])]
+                    [] OTHER -> [msg EXCEPT !.time = Remaining(@, rate[msg.to])]
                   : msg \in net })
     /\ UNCHANGED <<newest, epoch, restarts>>
 
 -----------------------------------------------------------------------------
 
 Init ==
-  /\ mon = [m \in Monitors |-> Fresh(m \in Old, 0, 0, Shortest, Never, FALSE, 0)]
+  /\ mon = [m \in Monitors |-> Fresh(m \in Old, 0, 0, Shortest, AllZero, FALSE, 0)]
   /\ net = {}
   /\ newest = 0
   /\ epoch = 0

@@ -25,7 +25,7 @@ CONSTANTS
 
 VARIABLES
   mon,      \* each monitor's state, see Init
-  quorums   \* of each term so far
+  quorums   \* the quorum of each term so far
 
 vars == <<mon, quorums>>
 
@@ -47,7 +47,7 @@ WithLog(s, log) ==
        map |-> IF isNew THEN map ELSE s.map,
        term |-> IF isNew /\ ~ Mutant("QuorumOutlivesMonmap") THEN 0 ELSE s.term]
 
-\* All get the longest log, and the leader proposes again what was accepted last.
+\* All members get the longest log, and the leader proposes again what was accepted last.
 Elect(q) ==
   /\ Len(quorums) < MaxTerm
   /\ \A m, n \in q : mon[m].map = mon[n].map
@@ -81,7 +81,7 @@ Commit(l) ==
   /\ mon' = [mon EXCEPT ![l] = WithLog(@, Append(@.log, @.accepted.value))]
   /\ UNCHANGED quorums
 
-\* By a COMMIT, or a copy of the store.
+\* Monitor m learns values from a COMMIT or a store sync.
 Learn(m, from) ==
   /\ Len(mon[m].log) < Len(mon[from].log)
   /\ mon' = [mon EXCEPT ![m] = [WithLog(@, mon[from].log) EXCEPT !.term = IF Leads(m) THEN 0 ELSE @]]

@@ -6,7 +6,7 @@
 (* A leader collects the values that an earlier quorum may have committed. *)
 (* Then it proposes a value, and commits it when every member of its       *)
 (* quorum has it on disk. Between proposals, leases allow every member to  *)
-(* answer reads.                                                           *)
+(* serve reads.                                                            *)
 (*                                                                         *)
 (* Disks. A handler does not wait for its writes; they reach the disk      *)
 (* later, in order. Messages after a durable write wait until it is on     *)
@@ -22,7 +22,7 @@
 (* which changes only the number of states. Messages that are lost when a  *)
 (* process dies are modelled as not delivered before the next election.    *)
 (*                                                                         *)
-(* Two neighbours in a queue may travel in one frame, which is one of the  *)
+(* Two consecutive messages may be sent in one frame, which is one of the  *)
 (* possible delays: COMMIT with LEASE, and LEASE_ACK with ACCEPT.          *)
 (*                                                                         *)
 (* Elections are one step: any leader with any majority, in a higher even  *)
@@ -57,19 +57,19 @@ None == -1
 Majority(set) == Cardinality(set) * 2 > Size
 
 VARIABLES
-  mon,        \* each monitor's state in memory, see Mon
-  disk,       \* each monitor's store without the unfinished writes
-  outbox,     \* unfinished writes, and messages that wait for a durable write
-  net,        \* net[m][n]: messages in transit from m to n
-  elections,  \* number of elections so far; the newest epoch is twice this number
-  proposals,  \* number of values proposed so far; the next value is proposals + 1
+  mon,       \* each monitor's state in memory, see Mon
+  disk,      \* each monitor's store without the unfinished writes
+  outbox,    \* unfinished writes, and messages that wait for a durable write
+  net,       \* net[m][n]: messages in transit from m to n
+  elections, \* number of elections so far; the newest epoch is twice this number
+  proposals, \* number of values proposed so far; the next value is proposals + 1
   crashes,
   losses,
   renewals,
   \* What an observer has seen, for the properties:
-  chosen,     \* the values committed by any monitor, by version
-  acked,      \* the last version that a client was told is committed
-  exposed     \* the last version that a client may have read, or was told is committed
+  chosen,    \* the values committed by any monitor, by version
+  acked,     \* the last version that a client was told is committed
+  exposed    \* the last version that a client may have read, or was told is committed
 
 vars == <<mon, disk, outbox, net, elections, proposals, crashes, losses, renewals, chosen, acked, exposed>>
 
@@ -146,7 +146,7 @@ Electing(store) ==
    leaseAckedBy |-> {},                   \* leader.active
    lease |-> FALSE]
 
-Blank(op, e) ==
+NewMessage(op, e) ==
   [kind |-> "message", op |-> op, epoch |-> e, to |-> None, first |-> 0, last |-> 0, pn |-> 0,
    uncommittedPn |-> 0, start |-> 0, values |-> <<>>]
 
@@ -166,14 +166,14 @@ NewProposalNumber(last, m) ==
 (* Leases *)
 
 \* Whether a lease given now in epoch e is valid; see LeasesOutlast.
-Granted(e, newest) == e = newest \/ LeasesOutlast
+IsGrantValid(e, newest) == e = newest \/ LeasesOutlast
 
 ExtendLease(m, s, newest) ==
   IF s.quorum = {m} THEN Step(s, <<>>)
-  ELSE Step([s EXCEPT !.lease = Granted(s.epoch, newest), !.leaseAckedBy = {m}],
+  ELSE Step([s EXCEPT !.lease = IsGrantValid(s.epoch, newest), !.leaseAckedBy = {m}],
             ToEach(s.quorum \ {m},
-                   LAMBDA n : [Blank("LEASE", s.epoch) EXCEPT !.first = s.store.first,
-                                                              !.last = Last(s.store)]))
+                   LAMBDA n : [NewMessage("LEASE", s.epoch) EXCEPT !.first = s.store.first,
+                                                                   !.last = Last(s.store)]))
 
 \* Not while a value of an earlier quorum is proposed again: a client may have seen it committed.
 ReadableModes ==
@@ -190,8 +190,8 @@ Readable(s) ==
 
 CommitMessages(m, s, pn, version, value) ==
   ToEach(s.quorum \ {m},
-         LAMBDA n : [Blank("COMMIT", s.epoch) EXCEPT !.pn = pn, !.last = version, !.start = version,
-                                                     !.values = <<value>>])
+         LAMBDA n : [NewMessage("COMMIT", s.epoch) EXCEPT !.pn = pn, !.last = version, !.start = version,
+                                                          !.values = <<value>>])
 
 \* A commit whose write has started counts, even if its completion was not reported.
 Restart(m, s) ==
@@ -222,8 +222,8 @@ Collect(m, s, hint) ==
                        ELSE NoUncommitted],
            <<Promise(pn, TRUE)>>
            \o ToEach(s.quorum \ {m},
-                     LAMBDA n : [Blank("COLLECT", s.epoch) EXCEPT !.first = store.first,
-                                                                  !.last = Last(store), !.pn = pn]))
+                     LAMBDA n : [NewMessage("COLLECT", s.epoch) EXCEPT !.first = store.first,
+                                                                       !.last = Last(store), !.pn = pn]))
 
 PeonInit(s, e, leader, quorum) ==
   Step([s EXCEPT !.mode = "peon.recovering", !.epoch = e, !.leader = leader, !.quorum = quorum], <<>>)
@@ -239,24 +239,24 @@ OnCollect(m, s, from, msg) ==
       promises == msg.pn > store.acceptedPn
       pn == IF promises THEN msg.pn ELSE store.acceptedPn
       shared == Share(store, msg.last)
-      tells == /\ HasAccepted(store)
-               /\ msg.last <= Last(store)
-               /\ ~ (Mutant("P4") /\ msg.last < Last(store))
-      told == CASE Mutant("P1") -> pn
-                [] Mutant("UncommittedPnNotTold") -> 0
-                [] OTHER -> store.accepted.pn
+      reportsValue == /\ HasAccepted(store)
+                      /\ msg.last <= Last(store)
+                      /\ ~ (Mutant("P4") /\ msg.last < Last(store))
+      reportedPn == CASE Mutant("P1") -> pn
+                      [] Mutant("UncommittedPnNotTold") -> 0
+                      [] OTHER -> store.accepted.pn
   IN  IF msg.first > Last(store) + 1 THEN Restart(m, s)
       ELSE Step([s EXCEPT !.mode = "peon.recovering", !.store.acceptedPn = pn],
                 (IF promises THEN <<Promise(pn, FALSE)>> ELSE <<>>)
-                \o <<[Blank("LAST", s.epoch) EXCEPT
+                \o <<[NewMessage("LAST", s.epoch) EXCEPT
                         !.to = from,
                         !.first = store.first,
                         !.last = Last(store),
                         !.pn = pn,
-                        !.uncommittedPn = IF tells THEN told ELSE 0,
+                        !.uncommittedPn = IF reportsValue THEN reportedPn ELSE 0,
                         !.start = IF shared.values # <<>> THEN shared.start
-                                  ELSE IF tells THEN Last(store) + 1 ELSE 0,
-                        !.values = IF tells THEN Append(shared.values, store.accepted.value)
+                                  ELSE IF reportsValue THEN Last(store) + 1 ELSE 0,
+                        !.values = IF reportsValue THEN Append(shared.values, store.accepted.value)
                                    ELSE shared.values]>>)
 
 \* The committed values of a message that this store lacks; none if there would be a gap before them.
@@ -267,8 +267,8 @@ NewValues(store, msg) ==
 UncommittedOf(msg) ==
   [version |-> msg.last + 1, pn |-> msg.uncommittedPn, value |-> msg.values[Len(msg.values)]]
 
-\* The uncommitted value in a peon's answer, if an earlier quorum may have committed it; else the one already known.
-Adopted(s, msg) ==
+\* The uncommitted value in a peon's LAST, if an earlier quorum may have committed it; else the one already known.
+SelectUncommitted(s, msg) ==
   LET known == s.uncommitted
   IN  IF /\ msg.uncommittedPn > 0
          /\ msg.last >= Last(s.store)
@@ -278,7 +278,7 @@ Adopted(s, msg) ==
       THEN UncommittedOf(msg)
       ELSE known
 
-Everyone(m, s, lasts) ==
+HaveAllReplied(m, s, lasts) ==
   \/ s.quorum \ {m} \subseteq lasts
   \/ Mutant("RecoveryWithoutAnswers")
 
@@ -286,22 +286,22 @@ Begin(m, s, value, mode) ==
   LET store == s.store
       pn == store.acceptedPn
       \* Ceph adds one more operation in front of the very first value, each time it proposes that value.
-      offered == IF Mutant("FirstValueTwice") /\ Last(store) = 0 /\ mode = "leader.updating-previous"
-                 THEN value + 5000 ELSE value
+      proposedValue == IF Mutant("FirstValueTwice") /\ Last(store) = 0 /\ mode = "leader.updating-previous"
+                       THEN value + 5000 ELSE value
       early == Mutant("OwnAcceptBeforeDisk")
       begins == ToEach(s.quorum \ {m},
-                       LAMBDA n : [Blank("BEGIN", s.epoch) EXCEPT !.last = Last(store), !.pn = pn,
-                                                                  !.start = Last(store) + 1,
-                                                                  !.values = <<offered>>])
+                       LAMBDA n : [NewMessage("BEGIN", s.epoch) EXCEPT !.last = Last(store), !.pn = pn,
+                                                                       !.start = Last(store) + 1,
+                                                                       !.values = <<proposedValue>>])
   IN  Step([s EXCEPT !.mode = mode,
-                     !.store.accepted = [pn |-> pn, value |-> offered],
+                     !.store.accepted = [pn |-> pn, value |-> proposedValue],
                      !.lasts = {},
                      !.peers = [n \in Ranks |-> NoPeer],
                      !.uncommitted = NoUncommitted,
                      !.acceptedBy = IF early THEN {m} ELSE {},
                      !.leaseAckedBy = {}],
-           IF CephsWrites THEN <<Accept(pn, offered, s.epoch)>> \o begins
-           ELSE begins \o <<Accept(pn, offered, s.epoch)>>)
+           IF CephsWrites THEN <<Accept(pn, proposedValue, s.epoch)>> \o begins
+           ELSE begins \o <<Accept(pn, proposedValue, s.epoch)>>)
 
 \* A quorum of one has no peons to ask. Its accepted value may have been committed, as a crash can lose the commit.
 LeaderInit(m, s, e, quorum) ==
@@ -311,33 +311,33 @@ LeaderInit(m, s, e, quorum) ==
            THEN Begin(m, begun, s.store.accepted.value, "leader.updating-previous")
       ELSE Step([begun EXCEPT !.mode = "leader.active"], <<>>)
 
-\* All peons have answered: propose the value that may have been committed, or end the round.
+\* All peons have replied: propose the value that may have been committed, or end the round.
 Recovered(m, s) ==
   IF s.uncommitted # NoUncommitted /\ s.uncommitted.version = Last(s.store) + 1
   THEN Begin(m, s, s.uncommitted.value, "leader.updating-previous")
   ELSE Step([s EXCEPT !.mode = "leader.refresh", !.lasts = {}, !.peers = [n \in Ranks |-> NoPeer],
                       !.uncommitted = NoUncommitted], <<>>)
 
-\* The rest of handling an answer, after its committed values have been stored.
-Levelled(m, s, from, msg) ==
+\* The rest of handling a LAST, after its committed values have been stored.
+ValidateLast(m, s, from, msg) ==
   LET store == s.store
       lasts == s.lasts \cup {from}
   IN  IF msg.pn > store.acceptedPn THEN Collect(m, s, msg.pn)
       ELSE IF msg.pn < store.acceptedPn THEN Step(s, <<>>)
-      ELSE The({ IF Everyone(m, s, lasts) THEN Recovered(m, counted) ELSE Step(counted, <<>>)
-                 : counted \in {[s EXCEPT !.lasts = lasts, !.uncommitted = Adopted(s, msg)]} })
+      ELSE The({ IF HaveAllReplied(m, s, lasts) THEN Recovered(m, counted) ELSE Step(counted, <<>>)
+                 : counted \in {[s EXCEPT !.lasts = lasts, !.uncommitted = SelectUncommitted(s, msg)]} })
 
 \* Sends each peon that is known to be behind the values that it lacks.
 CatchUp(s) ==
   ToEach({ n \in Ranks : s.peers[n] # NoPeer /\ s.peers[n] < Last(s.store) },
          LAMBDA n : LET shared == Share(s.store, s.peers[n])
-                    IN  [Blank("COMMIT", s.epoch) EXCEPT !.last = Last(s.store),
-                                                         !.start = shared.start,
-                                                         !.values = shared.values])
+                    IN  [NewMessage("COMMIT", s.epoch) EXCEPT !.last = Last(s.store),
+                                                              !.start = shared.start,
+                                                              !.values = shared.values])
 
 \* Whether peon n needs values that the leader has trimmed. With three monitors, the peon itself detects that first, in
 \* OnCollect.
-IsLost(s, n) == s.store.first > 1 /\ s.peers[n] # NoPeer /\ s.peers[n] + 1 < s.store.first
+NeedsTrimmed(s, n) == s.store.first > 1 /\ s.peers[n] # NoPeer /\ s.peers[n] + 1 < s.store.first
 
 Learned(s, from, msg, values) ==
   The({ [s EXCEPT !.store = store,
@@ -348,9 +348,9 @@ Learned(s, from, msg, values) ==
 OnLast(m, s, from, msg) ==
   LET Writes(values) == IF values = <<>> THEN <<>> ELSE <<Learn(values)>>
       After(values, learned) ==
-        IF \E n \in Ranks : IsLost(learned, n)
+        IF \E n \in Ranks : NeedsTrimmed(learned, n)
         THEN [Restart(m, learned) EXCEPT !.out = Writes(values) \o @]
-        ELSE [Levelled(m, learned, from, msg) EXCEPT !.out = Writes(values) \o CatchUp(learned) \o @]
+        ELSE [ValidateLast(m, learned, from, msg) EXCEPT !.out = Writes(values) \o CatchUp(learned) \o @]
   IN  IF msg.first > Last(s.store) + 1 THEN Restart(m, s)
       ELSE The({ The({ After(values, learned) : learned \in {Learned(s, from, msg, values)} })
                  : values \in {NewValues(s.store, msg)} })
@@ -361,7 +361,7 @@ OnLast(m, s, from, msg) ==
 OnPropose(m, s, value) == Begin(m, s, value, "leader.updating")
 
 \* When the whole quorum has the value on disk it is committed, and the leader starts to write the commit.
-Enough(s, acceptedBy) ==
+HaveAllAccepted(s, acceptedBy) ==
   \/ acceptedBy = s.quorum
   \/ Mutant("P5") /\ Majority(acceptedBy)
   \/ Mutant("CommitAlone") /\ s.leader \in acceptedBy
@@ -369,7 +369,7 @@ Enough(s, acceptedBy) ==
 Accepted(s, n) ==
   LET acceptedBy == s.acceptedBy \cup {n}
       writing == IF s.mode = "leader.updating" THEN "leader.writing" ELSE "leader.writing-previous"
-  IN  IF ~ Enough(s, acceptedBy) THEN Step([s EXCEPT !.acceptedBy = acceptedBy], <<>>)
+  IN  IF ~ HaveAllAccepted(s, acceptedBy) THEN Step([s EXCEPT !.acceptedBy = acceptedBy], <<>>)
       ELSE Step([s EXCEPT !.mode = writing, !.acceptedBy = acceptedBy],
                 <<Learn(<<s.store.accepted.value>>)>>)
 
@@ -381,14 +381,14 @@ OnAccept(s, from, msg) ==
 OnBegin(m, s, from, msg) ==
   LET pn == IF Mutant("StaleBegin") THEN msg.pn ELSE s.store.acceptedPn
       value == msg.values[1]
-      answer == [Blank("ACCEPT", msg.epoch) EXCEPT !.to = from, !.pn = pn, !.last = Last(s.store)]
+      reply == [NewMessage("ACCEPT", msg.epoch) EXCEPT !.to = from, !.pn = pn, !.last = Last(s.store)]
       write == Accept(pn, value, 0)
   IN  IF msg.pn < pn THEN Step(s, <<>>)
       ELSE IF msg.pn # pn \/ msg.last # Last(s.store) THEN Restart(m, s)
       ELSE Step([s EXCEPT !.mode = "peon.updating",
                           !.store.accepted = [pn |-> pn, value |-> value],
                           !.lease = IF Mutant("LeaseKeptAtBegin") THEN @ ELSE FALSE],
-                IF Mutant("AcceptBeforeDisk") THEN <<answer, write>> ELSE <<write, answer>>)
+                IF Mutant("AcceptBeforeDisk") THEN <<reply, write>> ELSE <<write, reply>>)
 
 OnCommitWritten(m, s) ==
   LET value == s.store.accepted.value
@@ -404,25 +404,25 @@ OnCommit(s, msg) ==
   IN  Step([s EXCEPT !.store = Extend(@, values)],
            IF values = <<>> THEN <<>> ELSE <<Learn(values)>>)
 
-\* A lease that arrives between a BEGIN and its COMMIT is an old one that has come again. No model repeats messages; the
+\* A lease that arrives between a BEGIN and its COMMIT is an old one that was delivered twice. No model repeats messages; the
 \* simulations do.
 OnLease(s, from, msg, newest) ==
   IF /\ msg.last # Last(s.store) \/ (s.mode = "peon.updating" /\ HasAccepted(s.store))
      /\ ~ Mutant("LeaseForAnotherVersion")
   THEN Step(s, <<>>)
-  ELSE Step([s EXCEPT !.mode = "peon.active", !.lease = Granted(s.epoch, newest)],
-            <<[Blank("LEASE_ACK", s.epoch) EXCEPT !.to = from, !.first = s.store.first,
-                                                  !.last = Last(s.store)]>>)
+  ELSE Step([s EXCEPT !.mode = "peon.active", !.lease = IsGrantValid(s.epoch, newest)],
+            <<[NewMessage("LEASE_ACK", s.epoch) EXCEPT !.to = from, !.first = s.store.first,
+                                                       !.last = Last(s.store)]>>)
 
 \* Whether a timer runs. That follows from the monitor's state.
-Runs(m, s, timer) ==
+TimerRuns(m, s, timer) ==
   LET alone == s.quorum = {m}
   IN  CASE timer = "collect" -> s.mode = "leader.recovering"
         [] timer = "accept" -> s.mode \in {"leader.updating", "leader.updating-previous"} /\ ~ alone
         [] timer = "leaseAck" -> s.mode = "leader.active" /\ ~ alone /\ s.leaseAckedBy # s.quorum
         [] timer = "leaseRenew" -> s.mode = "leader.active" /\ ~ alone
         [] timer = "lease" -> s.mode \in PeonModes /\ ~ (Mutant("LateLeaseTimer") /\ s.mode = "peon.recovering")
-Armed(m, timer) == Runs(m, mon[m], timer)
+Armed(m, timer) == TimerRuns(m, mon[m], timer)
 
 OnLeaseAck(m, s, from) ==
   IF Armed(m, "leaseAck") THEN Step([s EXCEPT !.leaseAckedBy = @ \cup {from}], <<>>) ELSE Step(s, <<>>)
@@ -440,13 +440,13 @@ FirstDurable(box) ==
 WritesOf(box) == SelectSeq(box, IsWrite)
 
 \* Messages before the first durable write, which is at index `gate`, are sent; the rest stays.
-Leaving(box, gate) == IF gate = 0 THEN box ELSE SubSeq(box, 1, gate - 1)
-Kept(box, gate) == WritesOf(Leaving(box, gate)) \o (IF gate = 0 THEN <<>> ELSE SubSeq(box, gate, Len(box)))
-Joined(row, box, gate) ==
-  [n \in Ranks |-> row[n] \o SelectSeq(Leaving(box, gate), LAMBDA item : ~ IsWrite(item) /\ item.to = n)]
+BeforeGate(box, gate) == IF gate = 0 THEN box ELSE SubSeq(box, 1, gate - 1)
+Retained(box, gate) == WritesOf(BeforeGate(box, gate)) \o (IF gate = 0 THEN <<>> ELSE SubSeq(box, gate, Len(box)))
+Enqueued(row, box, gate) ==
+  [n \in Ranks |-> row[n] \o SelectSeq(BeforeGate(box, gate), LAMBDA item : ~ IsWrite(item) /\ item.to = n)]
 
 \* The network without the messages that their receivers will always ignore.
-Live(network, mons) ==
+WithoutStale(network, mons) ==
   IF KeepLate THEN network
   ELSE [m \in Ranks |-> [n \in Ranks |->
           SelectSeq(network[m][n], LAMBDA msg : msg.epoch = mons[n].epoch)]]
@@ -459,11 +459,11 @@ Observe(ack) ==
   /\ exposed' = Max({exposed, ack} \cup { IF Readable(mon'[m]) THEN Last(mon'[m].store) ELSE 0 : m \in Ranks })
 
 \* Monitor m takes a step; `network` and `box` are the network and m's outbox without what the event consumed.
-Take(m, step, network, box) ==
+ApplyStep(m, step, network, box) ==
   \E taken \in {step} : \E all \in {box \o taken.out} : \E gate \in {FirstDurable(all)} :
     /\ mon' = [mon EXCEPT ![m] = taken.mon]
-    /\ outbox' = [outbox EXCEPT ![m] = Kept(all, gate)]
-    /\ \E joined \in {[network EXCEPT ![m] = Joined(@, all, gate)]} : net' = Live(joined, mon')
+    /\ outbox' = [outbox EXCEPT ![m] = Retained(all, gate)]
+    /\ \E joined \in {[network EXCEPT ![m] = Enqueued(@, all, gate)]} : net' = WithoutStale(joined, mon')
     /\ Observe(taken.ack)
 
 Bounds == <<elections, proposals, crashes, losses, renewals>>
@@ -479,7 +479,7 @@ Arrives(m, n, op, modes) ==
 
 \* Monitor n handles it.
 Handled(m, n, step) ==
-  /\ Take(n, step, [net EXCEPT ![m][n] = Tail(@)], outbox[n])
+  /\ ApplyStep(n, step, [net EXCEPT ![m][n] = Tail(@)], outbox[n])
   /\ UNCHANGED disk
   /\ UNCHANGED Bounds
 
@@ -542,15 +542,16 @@ Propose(m, trims) ==
   /\ proposals' = proposals + 1
   /\ LET id == proposals + 1
          value == IF trims THEN TrimValue(id, Last(mon[m].store)) ELSE id
-     IN  Take(m, OnPropose(m, mon[m], value), net, outbox[m])
+     IN  ApplyStep(m, OnPropose(m, mon[m], value), net, outbox[m])
   /\ UNCHANGED <<disk, elections, crashes, losses, renewals>>
 
-\* The store after all writes among the first n items of an outbox.
-RECURSIVE WrittenAll(_, _, _)
+\* The store after all writes among the first n items of an outbox. It uses a recursive function, because TLAPS has no
+\* recursive operators.
 WrittenAll(store, box, n) ==
-  IF n = 0 THEN store
-  ELSE The({ IF IsWrite(box[n]) THEN Written(before, box[n]) ELSE before
-             : before \in {WrittenAll(store, box, n - 1)} })
+  LET after[i \in 0 .. n] ==
+        IF i = 0 THEN store
+        ELSE The({ IF IsWrite(box[i]) THEN Written(before, box[i]) ELSE before : before \in {after[i - 1]} })
+  IN  after[n]
 
 \* Whether Paxos has an event for the completion of this write: it is the leader's own accept in the current round.
 IsOwnAccept(s, w) ==
@@ -563,7 +564,7 @@ Durable(m, own) ==
     /\ end > 0
     /\ IsOwnAccept(mon[m], box[end]) = own
     /\ disk' = [disk EXCEPT ![m] = WrittenAll(@, box, end)]
-    /\ Take(m, IF own THEN Accepted(mon[m], m) ELSE Step(mon[m], <<>>), net, SubSeq(box, end + 1, Len(box)))
+    /\ ApplyStep(m, IF own THEN Accepted(mon[m], m) ELSE Step(mon[m], <<>>), net, SubSeq(box, end + 1, Len(box)))
     /\ UNCHANGED Bounds
 
 \* The conjunctions here and below make TLC label the step with the action's own name.
@@ -573,13 +574,13 @@ Sync(m) == outbox[m] # <<>> /\ Durable(m, FALSE)
 \* The commit is in the store, not necessarily on disk.
 CommitWritten(m) ==
   /\ mon[m].mode \in {"leader.writing", "leader.writing-previous"}
-  /\ Take(m, OnCommitWritten(m, mon[m]), net, outbox[m])
+  /\ ApplyStep(m, OnCommitWritten(m, mon[m]), net, outbox[m])
   /\ UNCHANGED disk
   /\ UNCHANGED Bounds
 
 RefreshDone(m) ==
   /\ mon[m].mode = "leader.refresh"
-  /\ Take(m, OnRefreshDone(m, mon[m], Newest), net, outbox[m])
+  /\ ApplyStep(m, OnRefreshDone(m, mon[m], Newest), net, outbox[m])
   /\ UNCHANGED disk
   /\ UNCHANGED Bounds
 
@@ -587,12 +588,12 @@ LeaseRenewTimeout(m) ==
   /\ Armed(m, "leaseRenew")
   /\ renewals < MaxRenewals
   /\ renewals' = renewals + 1
-  /\ Take(m, ExtendLease(m, mon[m], Newest), net, outbox[m])
+  /\ ApplyStep(m, ExtendLease(m, mon[m], Newest), net, outbox[m])
   /\ UNCHANGED <<disk, elections, proposals, crashes, losses>>
 
 \* An expired timer makes the monitor bootstrap.
 Bootstrap(m) ==
-  /\ Take(m, Restart(m, mon[m]), net, outbox[m])
+  /\ ApplyStep(m, Restart(m, mon[m]), net, outbox[m])
   /\ UNCHANGED disk
   /\ UNCHANGED Bounds
 
@@ -635,9 +636,9 @@ Elect(leader, quorum) ==
      \E gate \in {[m \in quorum |-> FirstDurable(all[m])]} :
        /\ mon' = [m \in Ranks |-> IF m \in quorum THEN begun[m].mon
                                   ELSE [mon[m] EXCEPT !.lease = @ /\ LeasesOutlast]]
-       /\ outbox' = [m \in Ranks |-> IF m \in quorum THEN Kept(all[m], gate[m]) ELSE outbox[m]]
-       /\ \E joined \in {[m \in Ranks |-> IF m \in quorum THEN Joined(net[m], all[m], gate[m]) ELSE net[m]]} :
-            net' = Live(joined, mon')
+       /\ outbox' = [m \in Ranks |-> IF m \in quorum THEN Retained(all[m], gate[m]) ELSE outbox[m]]
+       /\ \E joined \in {[m \in Ranks |-> IF m \in quorum THEN Enqueued(net[m], all[m], gate[m]) ELSE net[m]]} :
+            net' = WithoutStale(joined, mon')
        /\ Observe(Max({ left[m].ack : m \in quorum }))
   /\ UNCHANGED <<disk, proposals, crashes, losses, renewals>>
 

@@ -15,16 +15,16 @@
 (* the last accept. Each leader proposes one value by itself: the metadata *)
 (* of its quorum.                                                          *)
 (*                                                                         *)
-(* Messages and writes take any time. All else is a trouble, and happens   *)
-(* at any moment that Troubles allows: a timer, a crash, a start, a lost   *)
-(* message, a client's write.                                              *)
+(* Messages and writes take any time. Every other event counts as a fault, *)
+(* and happens at any moment that Faults allows: a timeout, a crash, a     *)
+(* start, a lost message, a client's write.                                *)
 (*                                                                         *)
 (* Under the strict rule, which is the default, a leader asks for a lease  *)
 (* when its term begins, a monitor holds back its accept while one outside *)
 (* its quorum may read, and messages of Paxos are packed.                  *)
 (*                                                                         *)
 (* Abstractions. The cluster exists, with a fixed monmap and the classic   *)
-(* strategy. Nothing is trimmed, so nobody copies a store. No client       *)
+(* strategy. Nothing is trimmed, so no monitor copies a store. No client   *)
 (* reads, so a strict lease is neither renewed nor granted to a peon. Time *)
 (* passes only in ReadersExpire; MonLease has the clocks. A silent peer is *)
 (* noticed only by the timers of Paxos.                                    *)
@@ -32,32 +32,32 @@
 EXTENDS Integers, Sequences, FiniteSets, TLC
 
 CONSTANTS
-  Size,      \* monitors in the map; ranks are 0 .. Size - 1
-  MaxEpoch,  \* no action enters a later epoch
-  Troubles,  \* for the first trouble, the second, and so on: the set of its possible <<kind, monitor>>
-  Isolated,  \* monitors that no message reaches
-  Strict,    \* monclave_strict_lease
-  MutantId   \* "none", or the name of a bug that is injected here, in the election or in Paxos
+  Size,     \* monitors in the map; ranks are 0 .. Size - 1
+  MaxEpoch, \* no action enters a later epoch
+  Faults,   \* for the first fault, the second, and so on: the set of its possible <<kind, monitor>>
+  Isolated, \* monitors that no message reaches
+  Strict,   \* monclave_strict_lease
+  MutantId  \* "none", or the name of a bug that is injected here, in the election or in Paxos
 
 VARIABLES
-  node,      \* each monitor's phase and timers, see Down
-  election,  \* `mon` of MonElection
-  paxos,     \* `mon` of MonPaxos
-  stored,    \* `disk` of MonElection
-  disk,      \* `disk` of MonPaxos
-  lease,     \* each monitor's part in the strict rule, see NoLease
-  noted,     \* on each disk: the epoch of the last strict quorum
-  outbox,    \* unfinished writes, and messages that wait for a durable write
-  net,       \* net[m][n]: messages in transit from m to n
-  troubles,  \* number of troubles so far
-  chosen     \* the values committed by any monitor, by version
+  node,     \* each monitor's phase and timers, see Down
+  election, \* `mon` of MonElection
+  paxos,    \* `mon` of MonPaxos
+  stored,   \* `disk` of MonElection
+  disk,     \* `disk` of MonPaxos
+  lease,    \* each monitor's part in the strict rule, see NoLease
+  noted,    \* on each disk: the epoch of the last strict quorum
+  outbox,   \* unfinished writes, and messages that wait for a durable write
+  net,      \* net[m][n]: messages in transit from m to n
+  faults,   \* number of faults so far
+  chosen    \* the values committed by any monitor, by version
 
-vars == <<node, election, paxos, lease, stored, noted, disk, outbox, net, troubles, chosen>>
+vars == <<node, election, paxos, lease, stored, noted, disk, outbox, net, faults, chosen>>
 
-\* The bounds and counters of the two belong to their actions, which are not used.
+\* The bounds and counters of both modules belong to their actions, which are not used.
 E == INSTANCE MCMonElection WITH
-       mon <- election, disk <- stored, Strategy <- "classic", Disallowed <- {}, Opinions <- {},
-       MaxQueue <- 0, MaxWrites <- 0, MaxTroubles <- 0, Absent <- {}, Cut <- {}
+       mon <- election, disk <- stored, Strategy <- "classic", Disallowed <- {}, ConnectedSets <- {},
+       MaxQueue <- 0, MaxWrites <- 0, MaxFaults <- 0, Absent <- {}, Cut <- {}
 P == INSTANCE MCMonPaxos WITH
        mon <- paxos, LeasesOutlast <- TRUE, KeepLate <- TRUE, Schedule <- "one", Elections <- <<>>,
        MaxProposals <- 0, MaxCrashes <- 0, MaxLosses <- 0, MaxRenewals <- 0,
@@ -74,19 +74,19 @@ PaxosTimers == {"collect", "accept", "leaseAck", "leaseRenew", "lease"}
 Timers == {"probe", "election"} \cup PaxosTimers
 
 Down == [phase |-> "down",
-         outside |-> {},   \* while probing: itself, and those that have answered that they are in no quorum
+         outside |-> {},   \* while probing: itself, and those that have replied that they are in no quorum
          owes |-> FALSE,   \* a leader has not proposed its own value yet
          timers |-> {}]
 
 NoLease == [strict |-> FALSE,   \* it knows that its quorum follows the strict rule
             ackedBy |-> {},     \* for a leader: the peons that have acknowledged its lease, up to a majority
             held |-> <<>>,      \* for a peon: ACCEPTs that wait for readers
-            written |-> 0,      \* for a leader: the epoch of its own accept that does
+            written |-> 0,      \* for a leader: the epoch of its own accept, if that waits for readers
             told |-> FALSE,     \* a peon has sent a LEASE_ACK in this term
             owed |-> <<>>,      \* a LEASE_ACK that waits for the next ACCEPT
             \* These outlast a quorum:
             readers |-> {},     \* monitors that may read under a lease that this one gave or acknowledged
-            caution |-> FALSE,  \* a quorum may have followed Ceph's rule
+            caution |-> FALSE,  \* a recent quorum may have followed Ceph's rule, so Ceph's timers apply
             \* History variables, which also outlast a crash:
             promised |-> {},    \* the epochs of those leases
             expired |-> {}]     \* those whose end it has waited for
@@ -115,14 +115,14 @@ LeaveQuorum(t, phase) ==
 
 Bootstrap(m, t) ==
   [LeaveQuorum(t, "probing") EXCEPT !.node.outside = {m}, !.node.timers = {"probe"},
-                                    !.election = E!Left(@), !.out = @ \o Probes(m)]
+                                    !.election = E!ToProbing(@), !.out = @ \o Probes(m)]
 
 \* What a leader does without a further event.
-RECURSIVE Settled(_, _)
-Settled(m, turn) ==
+RECURSIVE RunToCompletion(_, _)
+RunToCompletion(m, turn) ==
   The({ CASE t.paxos.mode \in {"leader.writing", "leader.writing-previous"} ->
-               Settled(m, WithPaxos(t, P!OnCommitWritten(m, t.paxos)))
-          [] t.paxos.mode = "leader.refresh" -> Settled(m, WithPaxos(t, P!OnRefreshDone(m, t.paxos, 0)))
+               RunToCompletion(m, WithPaxos(t, P!OnCommitWritten(m, t.paxos)))
+          [] t.paxos.mode = "leader.refresh" -> RunToCompletion(m, WithPaxos(t, P!OnRefreshDone(m, t.paxos, 0)))
           [] t.paxos.mode = "leader.active" /\ t.node.owes ->
                WithPaxos([t EXCEPT !.node.owes = FALSE], P!OnPropose(m, t.paxos, 10 * t.paxos.epoch + m))
           [] OTHER -> t
@@ -130,7 +130,7 @@ Settled(m, turn) ==
 
 \* Paxos leaves a term by itself only to ask for a bootstrap.
 RunPaxos(m, t, step) ==
-  The({ IF next.paxos.mode = "electing" THEN Bootstrap(m, next) ELSE Settled(m, next) : next \in {WithPaxos(t, step)} })
+  The({ IF next.paxos.mode = "electing" THEN Bootstrap(m, next) ELSE RunToCompletion(m, next) : next \in {WithPaxos(t, step)} })
 
 FollowRule(t) ==
   IF t.lease.strict \/ ~ Strict THEN t
@@ -146,7 +146,7 @@ AskLease(m, t) == IF Strict THEN Promise(m, t, "lease", t.election.quorum \ {m})
 
 MustWait(t) == t.lease.readers \ t.election.quorum # {}
 
-Warned(t, msg) == [t EXCEPT !.lease.caution = @ \/ "caution" \in DOMAIN msg]
+WithCaution(t, msg) == [t EXCEPT !.lease.caution = @ \/ "caution" \in DOMAIN msg]
 
 \* The victory is announced before the term's first message.
 BeginTerm(m, t) ==
@@ -182,7 +182,7 @@ OnReply(m, t, from, msg) ==
     [] OTHER -> [t EXCEPT !.node.outside = @ \cup {from}]
 
 OnElection(m, t, from, msg) ==
-  RunElection(m, IF t.node.phase = "probing" THEN t ELSE Warned(t, msg),
+  RunElection(m, IF t.node.phase = "probing" THEN t ELSE WithCaution(t, msg),
                     CASE msg.kind = "propose" -> E!OnPropose(m, t.election, from, msg.epoch, <<>>, <<>>)
                       [] msg.kind = "ack" -> E!OnAck(m, t.election, from, msg.epoch)
                       [] msg.kind = "victory" -> E!OnVictory(m, t.election, from, msg.epoch, msg.quorum, <<>>))
@@ -204,7 +204,7 @@ Dispatch(m, t, from, msg) ==
                             [] msg.op = "LEASE_ACK" -> P!OnLeaseAck(m, s, from))
 
 \* A peon's reply is the last of its outputs. It may be held back, wait for the next one, or carry the one that has waited.
-Replied(t, mayWait) ==
+PackReply(t, mayWait) ==
   IF ~ Strict \/ t.node.phase # "peon" \/ t.out = <<>> \/ t.out[Len(t.out)].kind # "message" THEN t
   ELSE LET reply == t.out[Len(t.out)]
            owed == t.lease.owed
@@ -220,7 +220,7 @@ Replied(t, mayWait) ==
 IsFromLeader(t, from) == t.node.phase = "peon" /\ from = t.election.leader
 
 OnPlain(m, t, from, msg, mayWait) ==
-  The({ Replied(next, mayWait)
+  The({ PackReply(next, mayWait)
         : next \in { Dispatch(m, u, from, msg)
                      : u \in {IF msg.op = "LEASE" /\ IsFromLeader(t, from) THEN FollowRule(t) ELSE t} } })
 
@@ -239,7 +239,7 @@ OnPaxos(m, t, from, msg) ==
          [] msg.kind = "packed" ->
               The({ The({ OnPlain(m, u, from, both[2], TRUE) : u \in {Dispatch(m, t, from, both[1])} })
                     : both \in {Unpacked(t.paxos.store, msg)} })
-         [] msg.kind = "lease" -> IF IsFromLeader(t, from) THEN Promise(m, Warned(t, msg), "leaseAck", {from}) ELSE t
+         [] msg.kind = "lease" -> IF IsFromLeader(t, from) THEN Promise(m, WithCaution(t, msg), "leaseAck", {from}) ELSE t
          [] msg.kind = "leaseAck" ->
               IF t.node.phase = "leader" /\ ~ Majority(t.lease.ackedBy \cup {m})
               THEN [t EXCEPT !.lease.ackedBy = @ \cup {from}] ELSE t
@@ -263,17 +263,18 @@ OnTimer(m, t, timer) ==
 IsWrite(item) == item.kind \in {"write", "rule", "promise", "accept", "learn"}
 IsDurable(item) == item.kind \in {"write", "rule", "promise", "accept"}
 
-\* The index of the first item that is such, or the one after the last.
-First(box, Such(_)) == CHOOSE i \in 1 .. Len(box) + 1 :
-                         (i > Len(box) \/ Such(box[i])) /\ \A j \in 1 .. i - 1 : ~ Such(box[j])
-Holds(item) == IsDurable(item) /\ ~ (Mutant("OnlyPaxosHoldsMessages") /\ item.kind = "write")
+\* The index of the first item that passes the test, or the one after the last.
+First(box, Test(_)) == CHOOSE i \in 1 .. Len(box) + 1 :
+                         (i > Len(box) \/ Test(box[i])) /\ \A j \in 1 .. i - 1 : ~ Test(box[j])
+BlocksMessages(item) == IsDurable(item) /\ ~ (Mutant("OnlyPaxosHoldsMessages") /\ item.kind = "write")
 
 Running(m, t) ==
   (t.node.timers \cap {"probe"}) \cup (IF t.node.phase = "electing" THEN {"election"} ELSE {})
-  \cup { timer \in PaxosTimers : P!Runs(m, t.paxos, timer) }
+  \cup { timer \in PaxosTimers : P!TimerRuns(m, t.paxos, timer) }
 
-\* The outputs as they are sent. Votes and leases pass caution on. The COMMIT of a round has no value, and carries the LEASE.
-Wire(t) ==
+\* The outputs as they are sent. Votes and leases carry the sender's caution. The COMMIT of a round has no value, and carries
+\* the LEASE.
+AsSent(t) ==
   LET IsCommit(item) == item.kind = "message" /\ item.op = "COMMIT" /\ item.pn # 0
       IsCarried(item) == item.kind = "message" /\ item.op = "LEASE" /\ \E i \in DOMAIN t.out : IsCommit(t.out[i])
       Sent(item) ==
@@ -282,9 +283,9 @@ Wire(t) ==
   IN  IF Strict THEN SelectSeq([i \in DOMAIN t.out |-> Sent(t.out[i])], LAMBDA item : ~ IsCarried(item)) ELSE t.out
 
 \* Monitor m ends its turn; `network` and `box` are the network and m's outbox without what the event consumed. Messages
-\* before the first durable write leave, and those to a process that is down are lost.
-Take(m, turn, network, box) ==
-  \E t \in {turn} : \E all \in {box \o Wire(t)} : \E gate \in {First(all, Holds)} : \E ahead \in {SubSeq(all, 1, gate - 1)} :
+\* before the first durable write are sent, and those to a process that is down are lost.
+ApplyStep(m, turn, network, box) ==
+  \E t \in {turn} : \E all \in {box \o AsSent(t)} : \E gate \in {First(all, BlocksMessages)} : \E ahead \in {SubSeq(all, 1, gate - 1)} :
     /\ t.election.epoch <= MaxEpoch
     /\ node' = [node EXCEPT ![m] = [t.node EXCEPT !.timers = Running(m, t)]]
     /\ election' = [election EXCEPT ![m] = t.election]
@@ -307,13 +308,13 @@ Written(m, items) ==
 Arrives(from, to, kinds) == to \notin Isolated /\ net[from][to] # <<>> /\ Head(net[from][to]).kind \in kinds
 
 Handled(from, to, turn) ==
-  /\ Take(to, turn, [net EXCEPT ![from][to] = Tail(@)], outbox[to])
-  /\ UNCHANGED <<stored, noted, disk, troubles>>
+  /\ ApplyStep(to, turn, [net EXCEPT ![from][to] = Tail(@)], outbox[to])
+  /\ UNCHANGED <<stored, noted, disk, faults>>
 
-Trouble(kind, m) ==
-  /\ troubles < Len(Troubles)
-  /\ <<kind, m>> \in Troubles[troubles + 1]
-  /\ troubles' = troubles + 1
+CountFault(kind, m) ==
+  /\ faults < Len(Faults)
+  /\ <<kind, m>> \in Faults[faults + 1]
+  /\ faults' = faults + 1
 
 -----------------------------------------------------------------------------
 (* Actions *)
@@ -340,39 +341,39 @@ WriteDone(m) ==
   /\ \E box \in {outbox[m]} : \E end \in {First(box, IsDurable)} :
        /\ end <= Len(box)
        /\ Written(m, SubSeq(box, 1, end))
-       /\ \E t \in {Turn(m)} : Take(m, OnWritten(m, t, box[end]), net, SubSeq(box, end + 1, Len(box)))
-  /\ UNCHANGED troubles
+       /\ \E t \in {Turn(m)} : ApplyStep(m, OnWritten(m, t, box[end]), net, SubSeq(box, end + 1, Len(box)))
+  /\ UNCHANGED faults
 
 \* A monitor that holds back an accept has waited for the longest lease.
 ReadersExpire(m) ==
   /\ lease[m].held # <<>> \/ lease[m].written # 0
   /\ \E t \in {[Turn(m) EXCEPT !.out = lease[m].held, !.lease.held = <<>>, !.lease.written = 0,
                                !.lease.readers = {}, !.lease.expired = lease[m].promised]} :
-       Take(m, OnWritten(m, t, [kind |-> "accept", epoch |-> lease[m].written]), net, outbox[m])
-  /\ UNCHANGED <<stored, noted, disk, troubles>>
+       ApplyStep(m, OnWritten(m, t, [kind |-> "accept", epoch |-> lease[m].written]), net, outbox[m])
+  /\ UNCHANGED <<stored, noted, disk, faults>>
 
 TimerFired(m, timer) ==
   /\ timer \in node[m].timers
-  /\ Trouble(timer, m)
-  /\ \E t \in {Turn(m)} : Take(m, OnTimer(m, t, timer), net, outbox[m])
+  /\ CountFault(timer, m)
+  /\ \E t \in {Turn(m)} : ApplyStep(m, OnTimer(m, t, timer), net, outbox[m])
   /\ UNCHANGED <<stored, noted, disk>>
 
 Propose(m) ==
   /\ paxos[m].mode = "leader.active"
-  /\ Trouble("Propose", m)
-  /\ Take(m, WithPaxos(Turn(m), P!OnPropose(m, paxos[m], 1000 + troubles)), net, outbox[m])
+  /\ CountFault("Propose", m)
+  /\ ApplyStep(m, WithPaxos(Turn(m), P!OnPropose(m, paxos[m], 1000 + faults)), net, outbox[m])
   /\ UNCHANGED <<stored, noted, disk>>
 
 Lose(from, to) ==
   /\ net[from][to] # <<>>
-  /\ Trouble("Lose", to)
+  /\ CountFault("Lose", to)
   /\ net' = [net EXCEPT ![from][to] = Tail(@)]
   /\ UNCHANGED <<node, election, paxos, lease, stored, noted, disk, outbox, chosen>>
 
 \* Any number of the unfinished writes have reached the disk. Messages that the process has sent may still arrive.
 Crash(m) ==
   /\ node[m].phase # "down"
-  /\ Trouble("Crash", m)
+  /\ CountFault("Crash", m)
   /\ \E writes \in {SelectSeq(outbox[m], IsWrite)} : \E kept \in 0 .. Len(writes) : Written(m, SubSeq(writes, 1, kept))
   /\ node' = [node EXCEPT ![m] = Down]
   /\ election' = [election EXCEPT ![m] = E!Down]
@@ -384,16 +385,16 @@ Crash(m) ==
 
 Start(m) ==
   /\ node[m].phase = "down"
-  /\ Trouble("Start", m)
+  /\ CountFault("Start", m)
   /\ \E begun \in {E!OnRestart(stored[m])} :
-       Take(m, Bootstrap(m, [Turn(m) EXCEPT !.election = begun.mon, !.out = begun.out,
-                                            !.lease.readers = IF Strict THEN Ranks \ {m} ELSE {},
-                                            !.lease.caution = Strict /\ stored[m] > noted[m] + 1]), net, <<>>)
+       ApplyStep(m, Bootstrap(m, [Turn(m) EXCEPT !.election = begun.mon, !.out = begun.out,
+                                                 !.lease.readers = IF Strict THEN Ranks \ {m} ELSE {},
+                                                 !.lease.caution = Strict /\ stored[m] > noted[m] + 1]), net, <<>>)
   /\ UNCHANGED <<stored, noted, disk>>
 
 -----------------------------------------------------------------------------
 
-\* All monitors are in the quorum of epoch 2, whose leader has committed its value. Nothing is under way.
+\* All monitors are in the quorum of epoch 2, whose leader has committed its value. Nothing is in progress.
 Init ==
   /\ chosen = <<1, 20>>
   /\ stored = [m \in Ranks |-> 2]
@@ -413,10 +414,10 @@ Init ==
                ELSE [NoLease EXCEPT !.strict = TRUE, !.readers = Ranks \ {m}, !.promised = {2}, !.told = m # 0,
                                     !.ackedBy = IF m = 0 THEN 1 .. Size \div 2 ELSE {},
                                     !.owed = IF m = 0 THEN <<>>
-                                             ELSE <<[P!Blank("LEASE_ACK", 2) EXCEPT !.to = 0, !.first = 1, !.last = 2]>>]]
+                                             ELSE <<[P!NewMessage("LEASE_ACK", 2) EXCEPT !.to = 0, !.first = 1, !.last = 2]>>]]
   /\ outbox = [m \in Ranks |-> <<>>]
   /\ net = [m \in Ranks |-> [n \in Ranks |-> <<>>]]
-  /\ troubles = 0
+  /\ faults = 0
 
 Next ==
   \/ \E from, to \in Ranks : HandleProbe(from, to)

@@ -2,7 +2,7 @@
 (***************************************************************************)
 (* Reads without a lease. If a round trip takes longer than a lease of     *)
 (* MonLease, every lease has expired when it arrives. A monitor may still  *)
-(* answer a read after a confirmation that began after the read arrived: a *)
+(* serve a read after a confirmation that began after the read arrived: a  *)
 (* majority of the monmap says that it is still in this monitor's epoch.   *)
 (* Then no later quorum had committed when the read arrived, and this      *)
 (* quorum commits nothing that this monitor has not accepted. This is      *)
@@ -14,7 +14,7 @@
 (*                                                                         *)
 (* Abstractions. Elections and values are those of MonLease. No lease is   *)
 (* given: leases only delay commits. A message stays in `notes`, so it     *)
-(* arrives late, often or never. One read stands for all.                  *)
+(* arrives late, often or never. One read represents all reads.            *)
 (***************************************************************************)
 EXTENDS MonLease
 
@@ -32,8 +32,8 @@ NotOwed == [number |-> 0, after |-> 0]
 \* Numbers continue in the next quorum, because requests wait across elections.
 Unconfirmed(started) ==
   [started |-> started,                   \* the number of the last confirmation that has begun
-   done |-> 0,                            \* and of the last one that has succeeded in this quorum
-   ackedBy |-> {},                        \* of the one in progress, this monitor included; {} when there is none
+   done |-> 0,                            \* the number of the last one that has succeeded in this quorum
+   ackedBy |-> {},                        \* the monitors that have acknowledged the one in progress, this one included; {} when there is none
    owed |-> [m \in Monitors |-> NotOwed]] \* for a leader: each peon's request, and the confirmation that it waits for
 
 Note(op, from, to, number) == [op |-> op, from |-> from, to |-> to, epoch |-> mon[from].epoch, number |-> number]
@@ -47,12 +47,12 @@ Arrive(m) ==
   /\ UNCHANGED <<vars, conf, notes>>
 
 \* The second condition is that of CanRead.
-MayAnswer(r) ==
+MayReply(r) ==
   /\ conf[r.at].done >= r.needs
   /\ mon[r.at].accepted = mon[r.at].version \/ mon[r.at].leads \/ Mutant("AcceptedReads")
 
-\* Nobody asks before the leader has committed the value that it proposes again; a peon learns that from the first LEASE of
-\* Paxos. A peon whose leader has left the quorum gets no reply, so it need not ask.
+\* No monitor asks before the leader has committed the value that it proposes again; a peon learns that from the first LEASE
+\* of Paxos. A peon whose leader has left the quorum gets no reply, so it need not ask.
 AskConfirmation(m) ==
   /\ m \in Readers \/ \E p \in Monitors : conf[m].owed[p] # NotOwed
   /\ conf[m].ackedBy = {}

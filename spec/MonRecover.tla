@@ -1,27 +1,28 @@
 ---------------------------- MODULE MonRecover -----------------------------
 (***************************************************************************)
-(* `monclave recover`: a majority is lost, and one monitor goes on without *)
-(* it, under a monmap that no quorum has agreed on. Paxos is safe because  *)
-(* two quorums share a member. Here they do not, so safety rests on what   *)
-(* Recover requires, and src/backup/recover/verdict.ts checks. Each guard  *)
-(* reads only the survivor's own state and the answers to its pings.       *)
+(* `monclave recover`: a majority is lost, and one monitor continues       *)
+(* without it, under a monmap that no quorum has agreed on. Paxos is safe  *)
+(* because two quorums share a member. Here they do not, so safety rests   *)
+(* on what Recover requires, and src/backup/recover/verdict.ts checks.     *)
+(* Each guard reads only the survivor's own state and the replies to its   *)
+(* pings.                                                                  *)
 (***************************************************************************)
 EXTENDS MonPaxos
 
 VARIABLES
-  confirmed, \* the monitor whose pings are looked at, or None
+  confirmed, \* the monitor whose pings are evaluated, or None
   claimed,   \* how many values were exposed when it sent them: the time that the command prints
-  survivor,  \* the monitor that goes on, or None
-  recovered  \* the values with which it goes on
+  survivor,  \* the monitor that continues, or None
+  recovered  \* the values with which it continues
 
-\* All members of its quorum answer a ping in its epoch. Epochs only grow, so none had a later one when it was sent.
-Answer(m) ==
+\* All members of its quorum reply to a ping in its epoch. Epochs only grow, so none had a later one when it was sent.
+ConfirmPing(m) ==
   /\ confirmed = None /\ mon[m].mode # "electing"
   /\ (\A other \in mon[m].quorum : mon[other].epoch = mon[m].epoch) \/ Mutant("LeftEarlier")
   /\ confirmed' = m /\ claimed' = exposed
   /\ UNCHANGED <<vars, survivor, recovered>>
 
-\* Its quorum had brought it up to date. Whether there was a later quorum, it cannot know.
+\* Its quorum had brought it up to date. It cannot know whether there was a later quorum.
 IsUpToDate(m) ==
   /\ mon[m].mode # "electing"
   /\ mon[m].mode \notin {"leader.recovering", "peon.recovering"} \/ Mutant("NotUpToDate")
@@ -36,16 +37,16 @@ Recover(m) ==
                       THEN Append(store.log, store.accepted.value) ELSE store.log
   /\ UNCHANGED <<vars, confirmed, claimed>>
 
-\* The others are dead for ever: after Recover, none of them takes a step.
+\* The others never return: after Recover, none of them takes a step.
 OldCluster ==
   /\ survivor = None \/ Mutant("OthersReturn")
   /\ Next
   /\ survivor # None => mon'[survivor].epoch = mon[survivor].epoch /\ mon'[survivor].store = mon[survivor].store
-  \* The command also claims that nobody else acknowledges anything from now on.
+  \* The command also claims that no other monitor acknowledges anything from now on.
   /\ claimed' = IF survivor # None /\ exposed' # exposed THEN exposed' ELSE claimed
   /\ UNCHANGED <<confirmed, survivor, recovered>>
 
 RecoverSpec ==
   /\ Init /\ confirmed = None /\ claimed = 0 /\ survivor = None /\ recovered = <<>>
-  /\ [][OldCluster \/ \E m \in Ranks : Answer(m) \/ Recover(m)]_<<vars, confirmed, claimed, survivor, recovered>>
+  /\ [][OldCluster \/ \E m \in Ranks : ConfirmPing(m) \/ Recover(m)]_<<vars, confirmed, claimed, survivor, recovered>>
 =============================================================================

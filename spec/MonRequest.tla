@@ -1,25 +1,25 @@
 ----------------------------- MODULE MonRequest -----------------------------
 (***************************************************************************)
-(* A write of a client takes effect once, whatever sends it again.         *)
+(* A write of a client takes effect once, however often it is resent.      *)
 (*                                                                         *)
 (* A client sends its request again when its monitor is silent, also to    *)
 (* another monitor. A peon keeps what it has forwarded to the leader until *)
-(* the answer is back, and forwards it again after an election. So a       *)
-(* leader may receive a request whose effect is committed already, perhaps *)
-(* by an earlier leader, and over which newer writes have been committed.  *)
+(* the reply arrives, and forwards it again after an election. So a leader *)
+(* may receive a request whose effect is committed already, perhaps by an  *)
+(* earlier leader, and over which newer writes have been committed.        *)
 (*                                                                         *)
 (* The rule. The value that carries the effect of a request also names the *)
-(* request and its answer. Each monitor remembers the requests of the      *)
+(* request and its reply. Each monitor remembers the requests of the       *)
 (* values that it has learned, the last `Kept` of them also after a        *)
-(* restart. A leader answers a request that it remembers, and does not     *)
-(* prepare a request that is already part of what it proposes.             *)
-(* This includes a write that fails or changes nothing. A write reads the  *)
+(* restart. A leader only replies to a request that it remembers, and does *)
+(* not prepare a request that is already part of what it proposes. This    *)
+(* includes a write that fails or changes nothing. A write reads the       *)
 (* committed state, so it does not share a value with one that it reads.   *)
 (*                                                                         *)
 (* Abstractions. MonPaxos has the details of agreement; here an election   *)
 (* with its recovery is one step. A forwarded request takes no time: the   *)
 (* leader reads what its peons keep. It ignores what was forwarded to      *)
-(* earlier quorums. A lost answer is one that is never taken.              *)
+(* earlier quorums. A lost reply is one that is never received.            *)
 (***************************************************************************)
 EXTENDS Integers, Sequences, FiniteSets
 
@@ -39,10 +39,10 @@ VARIABLES
   mon,         \* each monitor's state, see Fresh
   epoch,       \* of the newest quorum
   sends,       \* how often each request was sent
-  answers,     \* the answers that each client has received: the version with the effect of its request
+  replies,     \* the replies that each client has received: the version with the effect of its request
   restarts
 
-vars == <<log, mon, epoch, sends, answers, restarts>>
+vars == <<log, mon, epoch, sends, replies, restarts>>
 
 Mutant(id) == MutantId = id
 Majority(set) == Cardinality(set) * 2 > Cardinality(Monitors)
@@ -54,7 +54,7 @@ Fresh(version, accepted, from) ==
   [version |-> version,     \* the last committed version that it knows
    accepted |-> accepted,   \* the value that it has accepted for the next version, and in which epoch
    from |-> from,           \* it remembers the requests of later versions than this one
-   held |-> {},             \* requests of its clients without an answer
+   held |-> {},             \* requests of its clients without a reply
    epoch |-> 0, leads |-> FALSE, quorum |-> {},
    pending |-> <<>>,        \* on a leader: the requests of the next value
    own |-> 0]               \* on a leader: the version with which its term began
@@ -64,7 +64,7 @@ Init ==
   /\ mon = [m \in Monitors |-> Fresh(0, None, 0)]
   /\ epoch = 0
   /\ sends = [r \in Requests |-> 0]
-  /\ answers = [r \in Requests |-> {}]
+  /\ replies = [r \in Requests |-> {}]
   /\ restarts = 0
 
 \* The versions whose requests monitor m remembers.
@@ -80,19 +80,19 @@ Effects(m, r) == { v \in Remembered(m) : In(log[v], r) }
 (* Clients *)
 
 Send(r, m) ==
-  /\ answers[r] = {} /\ sends[r] < MaxSends /\ r \notin mon[m].held
+  /\ replies[r] = {} /\ sends[r] < MaxSends /\ r \notin mon[m].held
   /\ sends' = [sends EXCEPT ![r] = @ + 1]
   /\ mon' = [mon EXCEPT ![m].held = @ \cup {r}]
-  /\ UNCHANGED <<log, epoch, answers, restarts>>
+  /\ UNCHANGED <<log, epoch, replies, restarts>>
 
-\* The leader l knows the answer to a request that p keeps, and the client gets it.
-Answer(l, p, r) ==
+\* The leader l knows the reply to a request that p keeps, and the client gets it.
+Reply(l, p, r) ==
   /\ mon[l].leads /\ mon[l].epoch = epoch
   /\ p \in mon[l].quorum /\ mon[p].epoch = epoch
   /\ r \in mon[p].held
   /\ \E v \in Effects(l, r) \cup (IF Mutant("ReplyWithoutCommit") THEN {mon[l].version + 1} ELSE {}) :
        /\ \A w \in Effects(l, r) : v <= w
-       /\ answers' = [answers EXCEPT ![r] = @ \cup {v}]
+       /\ replies' = [replies EXCEPT ![r] = @ \cup {v}]
   /\ mon' = [mon EXCEPT ![p].held = @ \ {r}]
   /\ UNCHANGED <<log, epoch, sends, restarts>>
 
@@ -110,20 +110,20 @@ Prepare(l, p, r) ==
   /\ Conflicting => mon[l].pending = <<>> \/ Mutant("ConflictIgnored")
   /\ Len(mon[l].pending) < Cardinality(Requests)
   /\ mon' = [mon EXCEPT ![l].pending = Append(@, r)]
-  /\ UNCHANGED <<log, epoch, sends, answers, restarts>>
+  /\ UNCHANGED <<log, epoch, sends, replies, restarts>>
 
 Propose(l) ==
   /\ mon[l].leads /\ ~ IsProposing(l) /\ mon[l].pending # <<>>
   /\ mon[l].version < MaxVersion
   /\ mon' = [mon EXCEPT ![l].accepted = [epoch |-> mon[l].epoch, value |-> mon[l].pending], ![l].pending = <<>>]
-  /\ UNCHANGED <<log, epoch, sends, answers, restarts>>
+  /\ UNCHANGED <<log, epoch, sends, replies, restarts>>
 
 Accept(l, p) ==
   /\ mon[l].leads /\ IsProposing(l)
   /\ p \in mon[l].quorum \ {l} /\ mon[p].epoch = mon[l].epoch
   /\ mon[p].version = mon[l].version /\ mon[p].accepted # mon[l].accepted
   /\ mon' = [mon EXCEPT ![p].accepted = mon[l].accepted]
-  /\ UNCHANGED <<log, epoch, sends, answers, restarts>>
+  /\ UNCHANGED <<log, epoch, sends, replies, restarts>>
 
 \* The whole quorum has accepted the value. Several leaders may commit it, each without knowing of the others.
 Commit(l) ==
@@ -131,7 +131,7 @@ Commit(l) ==
   /\ \A p \in mon[l].quorum : mon[p].accepted = mon[l].accepted /\ mon[p].version = mon[l].version
   /\ log' = IF Len(log) = mon[l].version THEN Append(log, mon[l].accepted.value) ELSE log
   /\ mon' = [mon EXCEPT ![l].version = @ + 1, ![l].accepted = None]
-  /\ UNCHANGED <<epoch, sends, answers, restarts>>
+  /\ UNCHANGED <<epoch, sends, replies, restarts>>
 
 \* A peon that joins its leader's version learns the values in between, or copies a store with their requests.
 Learn(l, p) ==
@@ -139,7 +139,7 @@ Learn(l, p) ==
   /\ mon[p].version < mon[l].version
   /\ mon' = [mon EXCEPT ![p].version = mon[l].version, ![p].accepted = None,
                         ![p].from = IF Mutant("PeonsForget") THEN mon[l].version ELSE @]
-  /\ UNCHANGED <<log, epoch, sends, answers, restarts>>
+  /\ UNCHANGED <<log, epoch, sends, replies, restarts>>
 
 -----------------------------------------------------------------------------
 (* Elections and restarts *)
@@ -147,17 +147,17 @@ Learn(l, p) ==
 Newest(quorum) == CHOOSE m \in quorum : \A n \in quorum : mon[m].version >= mon[n].version
 
 \* What the quorum must propose again: an earlier one may have committed it.
-Left(quorum) ==
+Uncommitted(quorum) ==
   LET version == mon[Newest(quorum)].version
-      left == { mon[m].accepted : m \in { n \in quorum : mon[n].version = version } }
-  IN  CHOOSE one \in left : \A other \in left : one.epoch >= other.epoch
+      candidates == { mon[m].accepted : m \in { n \in quorum : mon[n].version = version } }
+  IN  CHOOSE one \in candidates : \A other \in candidates : one.epoch >= other.epoch
 
 \* The new leader has all that its quorum knows to be committed. It forgets what it had only prepared; its clients' requests
 \* start over.
 Elect(l, quorum) ==
   /\ epoch < MaxEpoch /\ l \in quorum /\ Majority(quorum)
   /\ epoch' = epoch + 1
-  /\ \E version \in {mon[Newest(quorum)].version}, left \in {Left(quorum)} :
+  /\ \E version \in {mon[Newest(quorum)].version}, candidates \in {Uncommitted(quorum)} :
        mon' = [m \in Monitors |->
                  IF m \notin quorum THEN mon[m]
                  ELSE [mon[m] EXCEPT
@@ -166,9 +166,9 @@ Elect(l, quorum) ==
                          !.own = version,
                          !.from = IF m = l /\ mon[m].version < version /\ Mutant("PeonsForget") THEN version ELSE @,
                          !.accepted = IF m # l THEN @
-                                      ELSE IF left.value = <<>> THEN None
-                                      ELSE [epoch |-> epoch + 1, value |-> left.value]]]
-  /\ UNCHANGED <<log, sends, answers, restarts>>
+                                      ELSE IF candidates.value = <<>> THEN None
+                                      ELSE [epoch |-> epoch + 1, value |-> candidates.value]]]
+  /\ UNCHANGED <<log, sends, replies, restarts>>
 
 \* The clients of a monitor that dies have to send their requests again.
 Restart(m) ==
@@ -177,11 +177,11 @@ Restart(m) ==
   /\ \E stored \in {IF mon[m].version > Kept THEN mon[m].version - Kept ELSE 0} :
        mon' = [mon EXCEPT ![m] = Fresh(mon[m].version, mon[m].accepted,
                                        IF stored > mon[m].from THEN stored ELSE mon[m].from)]
-  /\ UNCHANGED <<log, epoch, sends, answers>>
+  /\ UNCHANGED <<log, epoch, sends, replies>>
 
 Next ==
   \/ \E r \in Requests, m \in Monitors : Send(r, m)
-  \/ \E l, p \in Monitors, r \in Requests : Answer(l, p, r)
+  \/ \E l, p \in Monitors, r \in Requests : Reply(l, p, r)
   \/ \E l, p \in Monitors, r \in Requests : Prepare(l, p, r)
   \/ \E l \in Monitors : Propose(l)
   \/ \E l, p \in Monitors : Accept(l, p)

@@ -41,14 +41,15 @@ Learn(o) ==
       /\ maps' = [maps EXCEPT ![o] = Append(@, IF epoch < first THEN Skipped ELSE history[epoch])]
       /\ UNCHANGED <<history, first, timeline, awaited, absent, fork, held>>
 
-\* The backup and the OSDs that were read give the epochs from..to. If half of the OSDs have answered, only running ones are waited for.
-Restore(from, to, answered, running) ==
+\* The backup and the OSDs that were read give the epochs from..to. If half of the OSDs have replied, only running ones are
+\* waited for.
+Restore(from, to, replied, running) ==
   /\ timeline' = 2
   /\ history' = SubSeq(history, 1, to) /\ first' = from
   /\ held' = IF Mutant("GapIgnored") THEN {} ELSE { o \in Osds : Len(maps[o]) + 1 < from }
   /\ fork' = to
-  /\ LET open == (Osds \ held') \ { o \in answered : Len(maps[o]) <= to }
-     IN  /\ awaited' = IF 2 * Cardinality(answered) >= Cardinality(Osds) THEN open \cap running ELSE open
+  /\ LET open == (Osds \ held') \ { o \in replied : Len(maps[o]) <= to }
+     IN  /\ awaited' = IF 2 * Cardinality(replied) >= Cardinality(Osds) THEN open \cap running ELSE open
          /\ absent' = IF Mutant("HalfSpeaksForAll") THEN {} ELSE open \ awaited'
   /\ UNCHANGED maps
 
@@ -69,7 +70,7 @@ Next ==
   \/ \E o \in Osds : Learn(o) \/ Confirm(o)
   \/ /\ timeline = 1
      /\ \E to \in 1..Len(history), running \in SUBSET Osds :
-          \E from \in 1..to, answered \in SUBSET running : Restore(from, to, answered, running)
+          \E from \in 1..to, replied \in SUBSET running : Restore(from, to, replied, running)
 
 Spec == Init /\ [][Next]_vars
 =============================================================================

@@ -1,27 +1,27 @@
 ------------------------------ MODULE MonSync -------------------------------
 (***************************************************************************)
 (* A monitor that is behind copies the store of another one, in chunks of  *)
-(* one entry, while that one goes on committing and trimming.              *)
+(* one entry, while that one continues to commit and trim.                 *)
 (*                                                                         *)
-(* A full copy replaces the store. Its keys are read at different          *)
+(* A full sync replaces the store. Its keys are read at different          *)
 (* versions, so the values committed meanwhile are sent too, and applied   *)
-(* at the end; until then the store is marked. A copy of the recent values *)
-(* applies each one at once.                                               *)
+(* at the end; until then the store is marked as incomplete. A sync of the *)
+(* recent values applies each one at once.                                 *)
 (*                                                                         *)
-(* Abstractions. The provider stands for the quorum, which may be itself   *)
+(* Abstractions. The provider represents the quorum, which may be itself   *)
 (* alone. A value puts or erases one key. The entries of Paxos are read    *)
-(* after the keys of the services, in one chunk. One request is under way  *)
-(* at a time, and its answer is made when it is taken: a delay is time in  *)
-(* which the provider commits before the next request.                     *)
+(* after the keys of the services, in one chunk. One request is in         *)
+(* progress at a time, and its reply is created when it is received: a     *)
+(* delay is time in which the provider commits before the next request.    *)
 (***************************************************************************)
 EXTENDS Integers, Sequences
 
 CONSTANTS
   KeyCount,
   MaxVersion,
-  MaxTroubles,  \* crashes of the requester, and copies that are given up
-  InSteps,      \* whether the values of a full copy may be applied in several writes; ceph-mon uses one
-  MutantId      \* "none", or the name of an injected bug
+  MaxFaults, \* crashes of the requester, and syncs that are aborted
+  InSteps,   \* whether the values of a full sync may be applied in several writes; ceph-mon uses one
+  MutantId   \* "none", or the name of an injected bug
 
 VARIABLES
   log,       \* the committed values, also those that are trimmed
@@ -29,10 +29,10 @@ VARIABLES
   offered,   \* the value that the provider has accepted and not committed, or None
   store,     \* the requester's store, see Empty
   unsynced,  \* the stores that a power failure can leave: the last synced one, and all later ones
-  copy,      \* the copy under way, or None
-  troubles
+  copy,      \* the sync in progress, or None
+  faults
 
-vars == <<log, first, offered, store, unsynced, copy, troubles>>
+vars == <<log, first, offered, store, unsynced, copy, faults>>
 
 Mutant(id) == MutantId = id
 Keys == 1 .. KeyCount
@@ -67,25 +67,25 @@ Dropped(s) ==
 \* After an election, another value may take the place of an accepted one.
 Offer(value) ==
   /\ Len(log) < MaxVersion
-  /\ offered = None \/ troubles < MaxTroubles
+  /\ offered = None \/ faults < MaxFaults
   /\ offered # value
   /\ offered' = value
-  /\ troubles' = IF offered = None THEN troubles ELSE troubles + 1
+  /\ faults' = IF offered = None THEN faults ELSE faults + 1
   /\ UNCHANGED <<log, first, store, unsynced, copy>>
 
 Commit ==
   /\ offered # None
   /\ log' = Append(log, offered)
   /\ offered' = None
-  /\ UNCHANGED <<first, store, unsynced, copy, troubles>>
+  /\ UNCHANGED <<first, store, unsynced, copy, faults>>
 
 Trim ==
   /\ first < Len(log)
   /\ first' = first + 1
-  /\ UNCHANGED <<log, offered, store, unsynced, copy, troubles>>
+  /\ UNCHANGED <<log, offered, store, unsynced, copy, faults>>
 
 -----------------------------------------------------------------------------
-(* The copy *)
+(* The sync *)
 
 \* The requester has probed, and the provider has given it a cookie. A marked store is at version 0.
 SyncStart ==
@@ -96,7 +96,7 @@ SyncStart ==
           /\ Write(IF Mutant("NotDropped") THEN [store EXCEPT !.marked = TRUE] ELSE Dropped(store), TRUE)
      ELSE /\ copy' = [kind |-> "recent", start |-> 0, sent |-> store.last, next |-> 0]
           /\ UNCHANGED <<store, unsynced>>
-  /\ UNCHANGED <<log, first, offered, troubles>>
+  /\ UNCHANGED <<log, first, offered, faults>>
 
 IsTrimmed == copy.sent < first /\ first > 1 /\ ~ Mutant("TrimIgnored")
 
@@ -108,7 +108,7 @@ TakeValue ==
        IF copy.kind = "full" THEN Write(with, FALSE)
        ELSE Write([with EXCEPT !.data = Applied(@, with.values, v, v), !.last = v], TRUE)
   /\ copy' = [copy EXCEPT !.sent = @ + 1]
-  /\ UNCHANGED <<log, first, offered, troubles>>
+  /\ UNCHANGED <<log, first, offered, faults>>
 
 TakeKey ==
   /\ copy.kind = "full" /\ ~ IsTrimmed
@@ -119,7 +119,7 @@ TakeKey ==
      ELSE Write([store EXCEPT !.values = [v \in Versions |-> IF Kept(v) = None THEN @[v] ELSE Kept(v)],
                               !.promise = IF Mutant("TakesPromise") THEN "provider's" ELSE @], FALSE)
   /\ copy' = [copy EXCEPT !.next = @ + 1]
-  /\ UNCHANGED <<log, first, offered, troubles>>
+  /\ UNCHANGED <<log, first, offered, faults>>
 
 \* When all keys have been copied, the values are applied in their order. The store stays marked until the last write.
 ApplyValue ==
@@ -128,7 +128,7 @@ ApplyValue ==
   /\ copy.start + 1 < copy.sent
   /\ Write([store EXCEPT !.data = Applied(@, store.values, copy.start + 1, copy.start + 1)], FALSE)
   /\ copy' = [copy EXCEPT !.start = @ + 1]
-  /\ UNCHANGED <<log, first, offered, troubles>>
+  /\ UNCHANGED <<log, first, offered, faults>>
 
 SyncFinish ==
   /\ copy # NoCopy /\ ~ IsTrimmed
@@ -141,21 +141,21 @@ SyncFinish ==
                    !.last = copy.sent,
                    !.marked = FALSE], TRUE)
   /\ copy' = NoCopy
-  /\ UNCHANGED <<log, first, offered, troubles>>
+  /\ UNCHANGED <<log, first, offered, faults>>
 
-\* The provider has trimmed what the requester needs, has forgotten the cookie, or does not answer in time.
-GiveUp ==
+\* The provider has trimmed what the requester needs, has forgotten the cookie, or does not reply in time.
+AbortSync ==
   /\ copy # NoCopy
-  /\ IsTrimmed \/ troubles < MaxTroubles
-  /\ troubles' = IF IsTrimmed THEN troubles ELSE troubles + 1
+  /\ IsTrimmed \/ faults < MaxFaults
+  /\ faults' = IF IsTrimmed THEN faults ELSE faults + 1
   /\ copy' = NoCopy
   /\ IF copy.kind = "full" /\ ~ Mutant("NotDropped") THEN Write(Dropped(store), TRUE) ELSE UNCHANGED <<store, unsynced>>
   /\ UNCHANGED <<log, first, offered>>
 
 \* The requester loses power, and starts again.
 Crash ==
-  /\ troubles < MaxTroubles
-  /\ troubles' = troubles + 1
+  /\ faults < MaxFaults
+  /\ faults' = faults + 1
   /\ copy' = NoCopy
   /\ \E found \in unsynced : Write(IF found.marked /\ ~ Mutant("NotDropped") THEN Dropped(found) ELSE found, TRUE)
   /\ UNCHANGED <<log, first, offered>>
@@ -165,7 +165,7 @@ Crash ==
 Init ==
   /\ log = <<>> /\ first = 1 /\ offered = None
   /\ store = Empty /\ unsynced = {Empty}
-  /\ copy = NoCopy /\ troubles = 0
+  /\ copy = NoCopy /\ faults = 0
 
 Next ==
   \/ \E value \in Values : Offer(value)
@@ -176,7 +176,7 @@ Next ==
   \/ TakeKey
   \/ ApplyValue
   \/ SyncFinish
-  \/ GiveUp
+  \/ AbortSync
   \/ Crash
 
 Spec == Init /\ [][Next]_vars

@@ -25,8 +25,8 @@ EXTENDS MonPaxos, TLC
 CONSTANT Lines  \* records of `action`, the monitor `node`, the action's parameters, and the state `after` it
 
 VARIABLES
-  at,     \* number of lines taken so far
-  onWay   \* onWay[m]: stores, copied or emptied, that have not reached the disk of m
+  at,       \* number of lines taken so far
+  unwritten \* onWay[m]: stores, copied or emptied, that have not reached the disk of m
 
 \* After this step, monitor m is in the state that its line reports. Only the length of the log is compared: its values are
 \* compared when they are accepted, and in messages.
@@ -63,14 +63,14 @@ Offers(m, value) ==
   /\ mon[m].mode = "leader.active"
   /\ TrimOf(value) <= Last(mon[m].store)
   /\ proposals' = proposals + 1
-  /\ Take(m, OnPropose(m, mon[m], value), net, outbox[m])
+  /\ ApplyStep(m, OnPropose(m, mon[m], value), net, outbox[m])
   /\ UNCHANGED <<disk, elections, crashes, losses, renewals>>
 
 \* Monitor m continues with another store, which is on disk before any other monitor learns of it.
 Gets(m, store) ==
   /\ mon[m].mode = "electing"
   /\ mon' = [mon EXCEPT ![m].store = store]
-  /\ onWay' = [onWay EXCEPT ![m] = Append(@, store)]
+  /\ unwritten' = [unwritten EXCEPT ![m] = Append(@, store)]
   /\ UNCHANGED <<disk, outbox, net, chosen, acked, exposed>>
   /\ UNCHANGED Bounds
 
@@ -88,11 +88,11 @@ StoreReplaced(m, after) ==
 
 \* A copied or emptied store has reached the disk, and so have all writes before it.
 OnDisk(m) ==
-  /\ onWay[m] # <<>>
+  /\ unwritten[m] # <<>>
   /\ FirstDurable(outbox[m]) = 0
-  /\ disk' = [disk EXCEPT ![m] = Head(onWay[m])]
+  /\ disk' = [disk EXCEPT ![m] = Head(unwritten[m])]
   /\ outbox' = [outbox EXCEPT ![m] = <<>>]
-  /\ onWay' = [onWay EXCEPT ![m] = Tail(@)]
+  /\ unwritten' = [unwritten EXCEPT ![m] = Tail(@)]
   /\ UNCHANGED <<mon, net, chosen, acked, exposed>>
   /\ UNCHANGED Bounds
 
@@ -117,32 +117,32 @@ ElectSome(leader, quorum, present) ==
      \E gate \in {[m \in present |-> FirstDurable(all[m])]} :
        /\ mon' = [m \in Ranks |-> IF m \in present THEN begun[m].mon
                                   ELSE [mon[m] EXCEPT !.lease = @ /\ LeasesOutlast]]
-       /\ outbox' = [m \in Ranks |-> IF m \in present THEN Kept(all[m], gate[m]) ELSE outbox[m]]
-       /\ \E joined \in {[m \in Ranks |-> IF m \in present THEN Joined(net[m], all[m], gate[m]) ELSE net[m]]} :
-            net' = Live(joined, mon')
+       /\ outbox' = [m \in Ranks |-> IF m \in present THEN Retained(all[m], gate[m]) ELSE outbox[m]]
+       /\ \E joined \in {[m \in Ranks |-> IF m \in present THEN Enqueued(net[m], all[m], gate[m]) ELSE net[m]]} :
+            net' = WithoutStale(joined, mon')
        /\ Observe(Max({ left[m].ack : m \in present }))
   /\ UNCHANGED <<disk, proposals, crashes, losses, renewals>>
 
-Settled(m) == onWay[m] = <<>> /\ UNCHANGED onWay
+Settled(m) == unwritten[m] = <<>> /\ UNCHANGED unwritten
 
 Takes(line) ==
   LET m == line.node IN
   CASE line.action = "Elect" ->
-         /\ \A n \in line.present : onWay[n] = <<>>
+         /\ \A n \in line.present : unwritten[n] = <<>>
          /\ IF line.present = line.quorum THEN Elect(m, line.quorum) ELSE ElectSome(m, line.quorum, line.present)
          /\ \A n \in line.present : Shows(n, line.after[n + 1])
-         /\ UNCHANGED onWay
+         /\ UNCHANGED unwritten
     [] line.action = "Receive" ->
          /\ Brings(line.from, m, line.message)
          /\ \/ Settled(m) /\ Receives(line.from, m, line.message.op)
-            \/ Ignore(line.from, m) /\ UNCHANGED onWay
+            \/ Ignore(line.from, m) /\ UNCHANGED unwritten
          /\ Shows(m, line.after)
     [] line.action = "Crash" ->
          /\ \/ \E kept \in 0 .. Len(WritesOf(outbox[m])) : Crash(m, kept)
             \/ Died(m)
-         /\ onWay' = [onWay EXCEPT ![m] = <<>>]
-    [] line.action = "Timeout" -> Armed(m, line.timer) /\ UNCHANGED <<vars, onWay>> /\ Shows(m, line.after)
-    [] line.action = "Leave" -> Leave(m) /\ Shows(m, line.after) /\ UNCHANGED onWay
+         /\ unwritten' = [unwritten EXCEPT ![m] = <<>>]
+    [] line.action = "Timeout" -> Armed(m, line.timer) /\ UNCHANGED <<vars, unwritten>> /\ Shows(m, line.after)
+    [] line.action = "Leave" -> Leave(m) /\ Shows(m, line.after) /\ UNCHANGED unwritten
     [] line.action = "StoreDropped" -> StoreDropped(m) /\ Shows(m, line.after)
     [] line.action = "StoreReplaced" -> StoreReplaced(m, line.after) /\ Shows(m, line.after)
     [] line.action = "Propose" -> Settled(m) /\ Offers(m, line.after.accepted.value) /\ Shows(m, line.after)
@@ -151,15 +151,15 @@ Takes(line) ==
     [] line.action = "RefreshDone" -> Settled(m) /\ RefreshDone(m) /\ Shows(m, line.after)
     [] line.action = "LeaseRenewTimeout" -> Settled(m) /\ LeaseRenewTimeout(m) /\ Shows(m, line.after)
 
-TraceInit == Init /\ at = 0 /\ onWay = [m \in Ranks |-> <<>>]
+TraceInit == Init /\ at = 0 /\ unwritten = [m \in Ranks |-> <<>>]
 
 \* The \E over a set of one line makes TLC compute that line only once.
 TakeLine == at < Len(Lines) /\ (\E line \in {Lines[at + 1]} : Takes(line)) /\ at' = at + 1
 Silent == /\ at < Len(Lines)
-          /\ \E m \in Ranks : (Sync(m) /\ UNCHANGED onWay) \/ OnDisk(m)
+          /\ \E m \in Ranks : (Sync(m) /\ UNCHANGED unwritten) \/ OnDisk(m)
           /\ UNCHANGED at
 
-TraceSpec == TraceInit /\ [][TakeLine \/ Silent]_<<vars, at, onWay>>
+TraceSpec == TraceInit /\ [][TakeLine \/ Silent]_<<vars, at, unwritten>>
 
 \* Always true. TLC prints the number of lines taken, whenever a behaviour takes more lines than all before.
 ASSUME TLCSet(1, -1)

@@ -16,7 +16,7 @@ const Model = t.intersection([
   t.type({
     /** The name on the command line. */
     name: t.string,
-    /** Root module and configuration, file names in this folder. */
+    /** Root module and configuration, file names in this directory. */
     module: t.string,
     config: t.string,
     tier: t.keyof({ check: null, everyday: null, nightly: null }),

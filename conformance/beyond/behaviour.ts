@@ -16,7 +16,7 @@ import { digest, SPEC } from '../counterexample/file.ts'
 
 /** `spec/random/RandomNAME.tla` extends `spec/MCMonNAME.tla`, whose configuration it uses with these constants. */
 const CONSTANTS = {
-  Election: { Size: '5', MaxEpoch: '20', MaxQueue: '4', MaxWrites: '2', MaxTroubles: '8' },
+  Election: { Size: '5', MaxEpoch: '20', MaxQueue: '4', MaxWrites: '2', MaxFaults: '8' },
   Paxos: {
     Size: '5',
     Elections: 'AnyElections',
@@ -27,7 +27,7 @@ const CONSTANTS = {
   },
   // Only one lease duration is used: after a restart the code waits for the longest lease, whereas the specification allows a shorter wait.
   Lease: { Monitors: '{a, b, c, d, e}', Lengths: '{2}', MaxEpoch: '6', MaxVersion: '6', MaxRestarts: '3' },
-  Quorum: { Size: '5', MaxEpoch: '20', Script: '{}', MaxTroubles: '8', Strict: 'TRUE' },
+  Quorum: { Size: '5', MaxEpoch: '20', Script: '{}', MaxFaults: '8', Strict: 'TRUE' },
 }
 
 export type SpecName = keyof typeof CONSTANTS

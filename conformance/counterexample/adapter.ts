@@ -62,7 +62,7 @@ const allElectionResults = (size: number): readonly (readonly Election[])[] => {
 }
 
 /** Removes the fault counter from a state's text: liveness models do not count the messages that a network partition loses. */
-const withoutFaultCount = (text: string): string => text.replace(/troubles \d+$/, '')
+const withoutFaultCount = (text: string): string => text.replace(/faults \d+$/, '')
 
 const ELECTION: Adapter = {
   specText: (state) => withoutFaultCount(specText(state)),
@@ -75,10 +75,10 @@ const ELECTION: Adapter = {
       maxEpoch: Infinity,
       maxQueue: Infinity,
       maxWrites: Infinity,
-      maxTroubles: Infinity,
+      maxFaults: Infinity,
       ...(strategy && { strategy }),
       disallowed: ints(constantOf(model, 'Disallowed')),
-      opinions: asItems(constantOf(model, 'Opinions')).map(ints),
+      connectedSets: asItems(constantOf(model, 'ConnectedSets')).map(ints),
     }
     // A message that is lost leaves the same state as one that is ignored.
     const { steps, shared } = counterexample

@@ -73,7 +73,7 @@ export const RECOVER: Adapter = {
         )
       },
       // This action needs no replay: monitors ping each other continuously.
-      Answer: () => undefined,
+      ConfirmPing: () => undefined,
       Recover: (rank) => {
         const mon = (survivor = quorum.mon(rank))
         const isMember = mon.state.quorum.epoch === quorum.leader()?.state.quorum.epoch

@@ -69,7 +69,7 @@ export const REQUEST: Adapter = {
     replayActions(steps, {
       ...{ Send: doNothing, Propose: doNothing, Accept: doNothing, Learn: doNothing },
       Prepare: arrive,
-      Answer: arrive,
+      Reply: arrive,
       Commit: settle,
       Elect: (...members) => {
         quorum.partition(...members)

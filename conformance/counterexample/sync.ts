@@ -128,7 +128,7 @@ export const SYNC: Adapter = {
         storeSync.exchange(() => false)
         assert.equal(Number(storeSync.requester.paxos.stored.lastCommitted), storeSync.log.length, 'CopyEnds')
       },
-      GiveUp: () => storeSync.runOnRequester(resetRequester),
+      AbortSync: () => storeSync.runOnRequester(resetRequester),
     })
     // The specification reads the keys of Paxos in one chunk, the code in several.
     storeSync.exchange(() => false)

@@ -26,7 +26,7 @@ import { walk, type Adapter } from '../trace/walk.ts'
 import * as E from 'fp-ts/lib/Either.js'
 
 /** The bounds of the TLC graph that is used for the cross-check. */
-export const GRAPH_BOUNDS: WorldBounds = { size: 3, maxEpoch: 4, maxQueue: 2, maxWrites: 1, maxTroubles: 1 }
+export const GRAPH_BOUNDS: WorldBounds = { size: 3, maxEpoch: 4, maxQueue: 2, maxWrites: 1, maxFaults: 1 }
 
 const SIZE = 3
 /** Whether the transition includes steps that are not traced. TLC's graph has no edge for such a transition. */

@@ -1,7 +1,7 @@
 /**
  * Compares the election's state graph in the production code with TLC's, under the given bounds:
  *
- *   npx tsx conformance/election/equal.ts [--epoch 6] [--troubles 2] [--queue 2] [--writes 1]
+ *   npx tsx conformance/election/equal.ts [--epoch 6] [--faults 2] [--queue 2] [--writes 1]
  *
  * The tests do this with smaller bounds. Memory: about 2 KB per state.
  */
@@ -22,7 +22,7 @@ const main = async (args: readonly string[]): Promise<number> => {
   const bounds: WorldBounds = {
     size: 3,
     maxEpoch: numberOf(args, '--epoch', 6),
-    maxTroubles: numberOf(args, '--troubles', 2),
+    maxFaults: numberOf(args, '--faults', numberOf(args, '--troubles', 2)),
     maxQueue: numberOf(args, '--queue', 2),
     maxWrites: numberOf(args, '--writes', 1),
   }

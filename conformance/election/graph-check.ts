@@ -30,8 +30,8 @@ export const graphChecker = (graph: TextGraph, bounds: WorldBounds) => {
   /** Finds the graph's node that matches this cluster state and has the lowest fault count; null when the state is outside the bounds. */
   const locate = (world: ElectionWorld): ElectionWorld | null => {
     const rebased = lowerEpochs(world, epochBaseOf(world))
-    for (let troubles = 0; troubles <= bounds.maxTroubles; troubles++) {
-      const node = { ...rebased, troubles }
+    for (let faults = 0; faults <= bounds.maxFaults; faults++) {
+      const node = { ...rebased, faults }
       if (graph.has(worldText(node))) return node
     }
     return null
@@ -43,10 +43,10 @@ export const graphChecker = (graph: TextGraph, bounds: WorldBounds) => {
       const base = epochBaseOf(before)
       const to: ElectionWorld = {
         ...lowerEpochs(after, base),
-        troubles: (from?.troubles ?? 0) + after.troubles - before.troubles,
+        faults: (from?.faults ?? 0) + after.faults - before.faults,
       }
       const isWithin =
-        to.troubles <= bounds.maxTroubles &&
+        to.faults <= bounds.maxFaults &&
         to.mon.every((state) => Number(state.epoch) <= bounds.maxEpoch) &&
         to.outbox.every((box) => box.filter(({ kind }) => kind === 'write').length <= bounds.maxWrites) &&
         to.net.every((queues) => queues.every((queue) => queue.length <= bounds.maxQueue))

@@ -74,12 +74,12 @@ const stateText = (
   disk: readonly number[],
   outbox: readonly (readonly Outgoing[])[],
   net: readonly (readonly (readonly ElectionMessage[])[])[],
-  troubles: number,
+  faults: number,
 ): string =>
   [
     ...mon.map((one, at) => monitorText(one, disk[at] ?? 0, outbox[at] ?? [])),
     ...queueTexts(net),
-    `troubles ${troubles}`,
+    `faults ${faults}`,
   ].join('\n')
 
 const ourMonitor = (state: ElectionState): MonitorText => ({
@@ -99,7 +99,7 @@ export const worldText = (world: ElectionWorld): string => {
       mode === 'down' || persistedEpoch === world.disk[at],
       `mon ${at} has persistedEpoch ${persistedEpoch}, but its disk has epoch ${world.disk[at] ?? 0}`,
     )
-  return stateText(world.mon.map(ourMonitor), world.disk, world.outbox, world.net, world.troubles)
+  return stateText(world.mon.map(ourMonitor), world.disk, world.outbox, world.net, world.faults)
 }
 
 const NONE = -1
@@ -160,5 +160,5 @@ export const specText = (state: TlaState): string =>
     byRank(state.get('net')).map((queues) =>
       byRank(queues).map((queue) => asItems(queue).map((message) => messageOf(asRecord(message)))),
     ),
-    asInt(state.get('troubles')),
+    asInt(state.get('faults')),
   )

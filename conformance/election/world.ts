@@ -35,7 +35,7 @@ export interface ElectionWorld {
   readonly outbox: readonly (readonly Outgoing[])[]
   /** net[from][to], oldest first. */
   readonly net: readonly (readonly (readonly ElectionMessage[])[])[]
-  readonly troubles: number
+  readonly faults: number
 }
 
 /** The constants of the spec; `Infinity` where a bound is not needed. */
@@ -44,18 +44,23 @@ export interface WorldBounds {
   readonly maxEpoch: number
   readonly maxQueue: number
   readonly maxWrites: number
-  readonly maxTroubles: number
+  readonly maxFaults: number
   /** The election strategy; classic by default. */
   readonly strategy?: 'disallow' | 'connectivity'
   /** Monitors that may not lead. */
   readonly disallowed?: readonly number[]
-  /** The spec's Opinions: the sets of monitors that may have better connectivity scores than the rest. */
-  readonly opinions?: readonly (readonly number[])[]
+  /** The spec's ConnectedSets: the sets of monitors that may have better connectivity scores than the rest. */
+  readonly connectedSets?: readonly (readonly number[])[]
 }
 
 /** The scores that a monitor may read: the spec's Views. */
-export const viewsOf = ({ size, strategy, disallowed = [], opinions = [] }: WorldBounds): readonly Scores[] =>
-  (strategy === 'connectivity' ? opinions : [[]]).map((connected) =>
+export const viewsOf = ({
+  size,
+  strategy,
+  disallowed = [],
+  connectedSets = [],
+}: WorldBounds): readonly Scores[] =>
+  (strategy === 'connectivity' ? connectedSets : [[]]).map((connected) =>
     equalScores(size).map((equal, at) =>
       strategy !== undefined && disallowed.includes(at)
         ? MAY_NOT_LEAD
@@ -100,7 +105,7 @@ export const initialWorld = (size: number): ElectionWorld => ({
   disk: Array.from({ length: size }, () => 0),
   outbox: Array.from({ length: size }, () => []),
   net: Array.from({ length: size }, () => Array.from({ length: size }, () => [])),
-  troubles: 0,
+  faults: 0,
 })
 
 const withItem = <A>(items: readonly A[], at: number, item: A): readonly A[] =>
@@ -211,7 +216,7 @@ const FAULT_ACTIONS: ReadonlySet<string> = new Set(['Shutdown', 'Bootstrap', 'El
 
 const isDown = (world: ElectionWorld, node: number): boolean => world.mon[node]?.mode === 'down'
 
-/** Whether the move is a fault, which counts towards the spec's MaxTroubles. */
+/** Whether the move is a fault, which counts towards the spec's MaxFaults. */
 const isFault = (world: ElectionWorld, move: ElectionMove): boolean =>
   move.action === 'LoseConnection'
     ? !isDown(world, move.node) && !isDown(world, move.from)
@@ -241,10 +246,10 @@ export const applyMove = (
   move: ElectionMove,
   step: ElectionStep = electionStep,
 ): ElectionWorld => {
-  const troubles = world.troubles + (isFault(world, move) ? 1 : 0)
+  const faults = world.faults + (isFault(world, move) ? 1 : 0)
   if (move.action === 'LoseConnection') {
     const queues = expectDefined(world.net[move.from], 'the queues of a monitor')
-    return { ...world, troubles, net: withItem(world.net, move.from, withItem(queues, move.node, [])) }
+    return { ...world, faults, net: withItem(world.net, move.from, withItem(queues, move.node, [])) }
   }
   const state = expectDefined(world.mon[move.node], 'a monitor')
   const [next, effects] = step(state, eventOf(world, move))
@@ -256,7 +261,7 @@ export const applyMove = (
     ...before,
     mon: withItem(world.mon, move.node, next),
     disk: diskAfter(world, move),
-    troubles,
+    faults,
   }
   if (move.action === 'Shutdown') return { ...changed, outbox: withItem(world.outbox, move.node, []) }
   const outbox = expectDefined(world.outbox[move.node], 'an outbox')
@@ -270,7 +275,7 @@ export const isWithinBounds = (world: ElectionWorld, node: number, bounds: World
   expectDefined(world.outbox[node], 'an outbox').filter(({ kind }) => kind === 'write').length <=
     bounds.maxWrites &&
   expectDefined(world.net[node], 'queues').every((queue) => queue.length <= bounds.maxQueue) &&
-  world.troubles <= bounds.maxTroubles
+  world.faults <= bounds.maxFaults
 
 const localMoves = (
   world: ElectionWorld,

@@ -30,7 +30,7 @@ export const quorumBounds = (constants: Readonly<Record<string, string>>): Quoru
     isolated: asItems(parseValue(constants['Isolated'] ?? '{}')).map(asInt),
     maxEpoch: asInt(value('MaxEpoch')),
     script: asItems(value('Script')).map(asString),
-    maxTroubles: asInt(value('MaxTroubles')),
+    maxFaults: asInt(value('MaxFaults')),
   }
 }
 

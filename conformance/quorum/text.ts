@@ -72,13 +72,13 @@ const monitorText = ({ phase, outside, owes, timers, election, paxos, lease, dis
 const worldText = (
   monitors: readonly string[],
   net: readonly (readonly (readonly string[])[])[],
-  troubles: number,
+  faults: number,
   chosen: readonly number[],
 ): string =>
   [
     ...monitors,
     ...net.flatMap((queues, from) => queues.flat().map((text) => `${from}${text}`)),
-    `${troubles} ${chosen.join()}`,
+    `${faults} ${chosen.join()}`,
   ].join('\n')
 
 const memoized = <Key extends object>(textOf: (key: Key) => string): ((key: Key) => string) => {
@@ -167,11 +167,11 @@ const ourMonitor = memoized((monitor: Monitor): string => {
   })
 })
 
-export const quorumText = ({ mon, net, troubles, chosen }: QuorumWorld): string =>
+export const quorumText = ({ mon, net, faults, chosen }: QuorumWorld): string =>
   worldText(
     mon.map(ourMonitor),
     net.map((queues) => queues.map((queue) => queue.map(ourSent))),
-    troubles,
+    faults,
     chosen,
   )
 
@@ -231,5 +231,5 @@ export const quorumSpecText = (state: TlaState): string => {
   const net = byRank(state.get('net')).map((queues) =>
     byRank(queues).map((queue) => asItems(queue).map(specItem)),
   )
-  return worldText(monitors, net, asInt(state.get('troubles')), ints(state.get('chosen')))
+  return worldText(monitors, net, asInt(state.get('faults')), ints(state.get('chosen')))
 }

@@ -28,14 +28,14 @@ export interface QuorumBounds {
   readonly isolated: readonly number[]
   readonly maxEpoch: number
   readonly script: readonly string[]
-  readonly maxTroubles: number
+  readonly maxFaults: number
 }
 
 export interface QuorumWorld {
   readonly mon: readonly Monitor[]
   /** The messages in flight: net[from][to], oldest first. */
   readonly net: readonly (readonly (readonly SentMessage[])[])[]
-  readonly troubles: number
+  readonly faults: number
   readonly chosen: readonly number[]
 }
 
@@ -52,7 +52,7 @@ const withOutcome = (world: QuorumWorld, [monitor, sent]: Outcome): QuorumWorld 
   )
   const hasNewCommit = state !== undefined && state.paxos.stored.lastCommitted > world.chosen.length
   const chosen = hasNewCommit ? logOf(state.paxos.stored, state.store).values : world.chosen
-  return { mon, net: world.net.with(rank, row), troubles: world.troubles, chosen }
+  return { mon, net: world.net.with(rank, row), faults: world.faults, chosen }
 }
 
 const withQueue = (
@@ -95,7 +95,7 @@ function* faultMoves(
   monitor: Monitor,
   isAllowed: (kind: string) => boolean,
 ): Generator<Move> {
-  const world = { ...before, troubles: before.troubles + 1 }
+  const world = { ...before, faults: before.faults + 1 }
   const { rank, state, timers } = monitor
   if (state === undefined) {
     if (isAllowed('Start')) yield [{ action: 'Start' }, withOutcome(world, startMonitor(monitor))]
@@ -105,7 +105,7 @@ function* faultMoves(
     if (timer !== 'readers' && isAllowed(timer))
       yield [{ action: 'TimerFired' }, withOutcome(world, fireTimer(monitor, timer))]
   if (state.paxos.mode === 'leader.active' && isAllowed('Propose'))
-    yield [{ action: 'Propose' }, withOutcome(world, proposeValue(monitor, 1000 + before.troubles))]
+    yield [{ action: 'Propose' }, withOutcome(world, proposeValue(monitor, 1000 + before.faults))]
   for (const [from, queues] of isAllowed('Lose') ? world.net.entries() : []) {
     const [head, ...rest] = queues[rank] ?? []
     if (head !== undefined) yield [{ action: 'Lose' }, withQueue(world, from, rank, rest)]
@@ -119,9 +119,9 @@ function* faultMoves(
 
 export const quorumSuccessors = (world: QuorumWorld, bounds: QuorumBounds): readonly Move[] => {
   const moves = [...ordinaryMoves(world, bounds.isolated)]
-  const number = world.troubles + 1
+  const number = world.faults + 1
   const scripted = bounds.script.filter((line) => line.startsWith(`${number} `))
-  for (const monitor of number <= bounds.maxTroubles ? world.mon : []) {
+  for (const monitor of number <= bounds.maxFaults ? world.mon : []) {
     const isAllowed = (kind: string): boolean =>
       scripted.length === 0 || scripted.includes(`${number} ${kind} ${monitor.rank}`)
     moves.push(...faultMoves(world, monitor, isAllowed))
@@ -141,7 +141,7 @@ export const initialQuorumWorld = ({ size, isStrict }: QuorumBounds): QuorumWorl
   let world = started.reduce(withOutcome, {
     mon,
     net: mon.map(() => mon.map(() => [])),
-    troubles: 0,
+    faults: 0,
     chosen: [],
   })
   for (;;) {

@@ -25,7 +25,7 @@ WaitType == Wait(0) = 0 /\ \A t \in Nat : Wait(t) \in Nat /\ (t > 0 => Wait(t) >
 WaitGrows == \A s, t \in Nat : s <= t => Wait(s) <= Wait(t)
 
 \* A wait on the fastest clock outlasts a lease on the slowest.
-WaitOutlasts == \A h, t \in Nat : \A r, s \in 1 .. Drift : h >= Wait(t) => Left(h, r) >= Wait(Left(t, s))
+WaitOutlasts == \A h, t \in Nat : \A r, s \in 1 .. Drift : h >= Wait(t) => Remaining(h, r) >= Wait(Remaining(t, s))
 
 Facts ==
   /\ Clocks /\ Strict

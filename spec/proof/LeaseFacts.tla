@@ -53,13 +53,13 @@ LEMMA Waiting == WaitType /\ WaitGrows /\ WaitOutlasts
   <2>1. ASSUME NEW s \in Nat, NEW t \in Nat PROVE s <= t => Drift * s <= Drift * t BY <1>1
   <2> QED BY <1>2, <2>1 DEF WaitGrows
 <1>5. ASSUME NEW h \in Nat, NEW t \in Nat, NEW r \in 1 .. Drift, NEW s \in 1 .. Drift
-      PROVE h >= Wait(t) => Left(h, r) >= Wait(Left(t, s))
-  <2>1. CASE t <= s BY <1>1, <1>3, <2>1 DEF Left, WaitType
+      PROVE h >= Wait(t) => Remaining(h, r) >= Wait(Remaining(t, s))
+  <2>1. CASE t <= s BY <1>1, <1>3, <2>1 DEF Remaining, WaitType
   <2>2. CASE t > s
     <3>1. Wait(t - 1) = Wait(t) - Drift BY <1>1, Assumptions DEF Strict, Wait, Mutant
     <3>2. t - s \in Nat /\ t - 1 \in Nat /\ t - s <= t - 1 BY <1>1, <2>2
     <3>3. Wait(t - s) <= Wait(t - 1) /\ Wait(t - s) \in Nat /\ Wait(t) \in Nat BY <1>3, <1>4, <3>2 DEF WaitGrows, WaitType
-    <3> QED BY <1>1, <2>2, <3>1, <3>3 DEF Left
+    <3> QED BY <1>1, <2>2, <3>1, <3>3 DEF Remaining
   <2> QED BY <1>1, <2>1, <2>2
 <1> QED BY <1>3, <1>4, <1>5 DEF WaitOutlasts
 

@@ -66,9 +66,9 @@ LEMMA LongerHolds ==
 
 \* Monitor n gives or acknowledges a lease of this length.
 Notes(n, length) ==
-  /\ \A m \in Monitors : mon'[m].length = IF m = n THEN Most(mon[m].length, length) ELSE mon[m].length
+  /\ \A m \in Monitors : mon'[m].length = IF m = n THEN Larger(mon[m].length, length) ELSE mon[m].length
   /\ \A m, o \in Monitors : mon'[m].hold[o] = IF m = n /\ o \in mon[n].quorum /\ o # n
-                                              THEN Most(mon[m].hold[o], Wait(length)) ELSE mon[m].hold[o]
+                                              THEN Larger(mon[m].hold[o], Wait(length)) ELSE mon[m].hold[o]
 
 LEMMA Noting ==
   ASSUME Facts, LeaseInv, Types', SameTerms, SameValues, NEW n \in Monitors, NEW length \in Nat, Notes(n, length)
@@ -79,12 +79,12 @@ LEMMA Noting ==
   <2>2. /\ length <= mon[m].length => Wait(length) <= Wait(mon[m].length)
         /\ mon[m].length <= length => Wait(mon[m].length) <= Wait(length)
     BY <2>1 DEF WaitGrows
-  <2> QED BY <2>1, <2>2 DEF Notes, Most, WaitType
-<1>2. \A m, o \in Monitors : mon'[m].hold[o] >= mon[m].hold[o] BY DEF Notes, Most, Types, WaitType
+  <2> QED BY <2>1, <2>2 DEF Notes, Larger, WaitType
+<1>2. \A m, o \in Monitors : mon'[m].hold[o] >= mon[m].hold[o] BY DEF Notes, Larger, Types, WaitType
 <1>3. ASSUME NEW ep \in Nat, NEW t \in Nat, ep > 0, mon[n].epoch = ep, t <= length PROVE Guards(n, ep, t)'
   <2>0. Wait(t) <= Wait(length) /\ Wait(t) \in Nat /\ Wait(length) \in Nat BY <1>3 DEF WaitType, WaitGrows
   <2>1. \A m \in Monitors : m # n /\ mon[m].epoch = ep => mon'[n].hold[m] >= Wait(t)
-    BY <1>3, <2>0 DEF Notes, Most, Types, InMajority, OneQuorum
+    BY <1>3, <2>0 DEF Notes, Larger, Types, InMajority, OneQuorum
   <2>2. \A l \in Monitors : mon[l].epoch > ep => n \notin mon[l].acceptedBy BY <1>3 DEF Types, AcceptsAreKept, NoReturn
   <2> QED BY <2>1, <2>2 DEF Guards, SameTerms, SameValues
 <1> QED BY <1>1, <1>2, <1>3, LongerHolds DEF LengthCovers

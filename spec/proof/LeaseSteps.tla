@@ -10,19 +10,19 @@ LEMMA AskLeaseKeeps == ASSUME Facts, LeaseInv, NEW l \in Monitors, NEW length \i
         /\ \A m \in Monitors : /\ mon'[m].lease = mon[m].lease
                                /\ mon'[m].asked = IF m = l THEN length ELSE mon[m].asked
                                /\ mon'[m].ackedBy = IF m = l THEN {l} ELSE mon[m].ackedBy
-  BY DEF AskLease, Noted, Stored, Strict, Mutant, Shape, MonitorFields, SameTerms, SameValues, Notes
+  BY DEF AskLease, ExtendedHold, StoredLength, Strict, Mutant, Shape, MonitorFields, SameTerms, SameValues, Notes
 <1> DEFINE IsNew(g) == g.op = "LEASE" /\ g.from = l /\ g.to \in Monitors /\ g.epoch = mon[l].epoch /\ g.length = length
            IsOld(g) == \E h \in net : /\ g.op = h.op /\ g.from = h.from /\ g.to = h.to /\ g.epoch = h.epoch
                                       /\ g.length = h.length /\ g.time = h.time
                                       /\ g.newest => h.newest /\ ~ ((l = h.from \/ l = h.to) /\ h.epoch = mon[l].epoch)
-<1>old. \A g \in Outdated(l, length) : DOMAIN g = MessageFields /\ IsOld(g) BY DEF Outdated, Shape, MessageFields
+<1>old. \A g \in WithOlderLeases(l, length) : DOMAIN g = MessageFields /\ IsOld(g) BY DEF WithOlderLeases, Shape, MessageFields
 <1>net. \A g \in net' : DOMAIN g = MessageFields /\ (IsNew(g) \/ IsOld(g))
   <2> HIDE DEF IsOld
-  <2> QED BY <1>old DEF AskLease, Useful, MessageFields, Types
+  <2> QED BY <1>old DEF AskLease, Relevant, MessageFields, Types
 <1>1. Shape' BY <1>net DEF AskLease, Shape, MonitorFields
 <1>2. mon[l].epoch > 0 /\ mon[l].epoch <= epoch BY <1>mon DEF Types, Terms, InMajority
 <1> USE <1>mon, <1>net, <1>2 DEF SameTerms, Types
-<1>3. Types' BY DEF SameValues, Notes, Most, WaitType
+<1>3. Types' BY DEF SameValues, Notes, Larger, WaitType
 <1>4. LengthCovers' /\ GuardsStay /\ GuardedStays /\ \A ep \in Nat : ep = mon[l].epoch => Guards(l, ep, length)'
   BY <1>3, Noting
 <1>5. Roles' BY DEF Roles
@@ -41,16 +41,16 @@ LEMMA OnLeaseKeeps == ASSUME Facts, LeaseInv, NEW msg \in net, msg.op = "LEASE",
   <2>1. msg.epoch = mon[msg.to].epoch /\ SameTerms BY DEF SameTerms
   <2>2. SameValues BY DEF SameValues
   <2>3. SameLeases BY DEF SameLeases, SameLease
-  <2>4. mon'[msg.to].hold = Noted(msg.to, msg.length) /\ mon'[msg.to].length = Stored(msg.to, msg.length) OBVIOUS
+  <2>4. mon'[msg.to].hold = ExtendedHold(msg.to, msg.length) /\ mon'[msg.to].length = StoredLength(msg.to, msg.length) OBVIOUS
   <2>5. \A m \in Monitors : m # msg.to => mon'[m] = mon[m] OBVIOUS
-  <2> QED BY ONLY Strict, <1>msg, <2>1, <2>2, <2>3, <2>4, <2>5 DEF Notes, Noted, Stored
+  <2> QED BY ONLY Strict, <1>msg, <2>1, <2>2, <2>3, <2>4, <2>5 DEF Notes, ExtendedHold, StoredLength
 <1>net. \A g \in net' : \/ g \in net
                         \/ /\ g.op = "LEASE_ACK" /\ g.from = msg.to /\ g.to = msg.from /\ g.epoch = msg.epoch
                            /\ g.newest = msg.newest /\ g.time = 0 /\ g.length = 0 /\ DOMAIN g = MessageFields
-  BY DEF OnLease, Useful, MessageFields
+  BY DEF OnLease, Relevant, MessageFields
 <1>1. Shape' BY <1>msg, <1>net DEF OnLease, Strict, Mutant, Shape, MonitorFields
 <1> USE <1>msg, <1>mon, <1>net DEF SameTerms, SameLeases, SameLease, Types
-<1>2. Types' BY DEF SameValues, Notes, Most, WaitType
+<1>2. Types' BY DEF SameValues, Notes, Larger, WaitType
 <1>3. /\ LengthCovers' /\ GuardsStay /\ GuardedStays
       /\ \A ep, t \in Nat : ep = msg.epoch /\ t <= msg.length => Guards(msg.to, ep, t)'
   BY <1>2, Noting
@@ -71,7 +71,7 @@ LEMMA OnAckKeeps == ASSUME Facts, LeaseInv, NEW msg \in net, msg.op = "LEASE_ACK
         /\ \A m \in Monitors :
              /\ mon'[m].asked = mon[m].asked
              /\ mon'[m].ackedBy = IF m = l THEN set ELSE mon[m].ackedBy
-             /\ mon'[m].lease = IF m = l /\ Majority(set) THEN Most(mon[m].lease, mon[m].asked) ELSE mon[m].lease
+             /\ mon'[m].lease = IF m = l /\ Majority(set) THEN Larger(mon[m].lease, mon[m].asked) ELSE mon[m].lease
   BY <1>l DEF OnAck, Strict, Mutant, Shape, MonitorFields, SameTerms, SameValues, SameHolds, SameLengths
 <1> HIDE DEF set
 <1> USE <1>set
@@ -80,7 +80,7 @@ LEMMA OnAckKeeps == ASSUME Facts, LeaseInv, NEW msg \in net, msg.op = "LEASE_ACK
   BY <1>l, <1>mon DEF AcksGuard, Supports
 <1>3. Majority(set) => Guarded(mon[l].epoch, mon[l].asked) /\ (mon[l].asked > 0 => MayLease(l))
   BY <1>2 DEF Guarded, MayLease, Majorities
-<1> USE <1>mon DEF SameTerms, Types, Most
+<1> USE <1>mon DEF SameTerms, Types, Larger
 <1>4. Types' /\ LengthCovers' BY DEF SameValues, SameHolds, SameLengths, LengthCovers
 <1>5. GuardsStay /\ GuardedStays BY <1>4, LongerHolds DEF SameHolds
 <1>6. Roles' BY DEF Roles
@@ -97,16 +97,16 @@ LEMMA OnAckKeeps == ASSUME Facts, LeaseInv, NEW msg \in net, msg.op = "LEASE_ACK
 \* A grant is not longer than the leader's lease, so the same majority guards it.
 LEMMA GrantKeeps == ASSUME Facts, LeaseInv, NEW l \in Monitors, NEW p \in Monitors, Grant(l, p) PROVE LeaseInv'
 <1>t. PICK t \in Nat : t = Granted(mon[l], p) /\ t > 0 /\ t <= mon[l].lease /\ ~ mon[l].again
-  <2>1. Granted(mon[l], p) = IF mon[l].again \/ mon[l].lease = 0 THEN 0 ELSE Left(mon[l].lease, mon[l].heard[p])
+  <2>1. Granted(mon[l], p) = IF mon[l].again \/ mon[l].lease = 0 THEN 0 ELSE Remaining(mon[l].lease, mon[l].heard[p])
     BY DEF Granted, Strict, Mutant
   <2>2. Granted(mon[l], p) \in Nat \ {0} /\ Granted(mon[l], p) <= mon[l].lease /\ ~ mon[l].again
-    BY <2>1 DEF Grant, Left, Types, Shape
+    BY <2>1 DEF Grant, Remaining, Types, Shape
   <2> QED BY <2>2
 <1>mon. mon[l].leads /\ p # l /\ mon' = mon /\ newest' = newest /\ epoch' = epoch BY DEF Grant
 <1>net. \A g \in net' : \/ g \in net
                         \/ /\ g.op = "GRANT" /\ g.from = l /\ g.to = p /\ g.epoch = mon[l].epoch
                            /\ g.time = t /\ g.length = 0 /\ DOMAIN g = MessageFields
-  BY <1>t DEF Grant, Useful, Strict, Mutant, MessageFields
+  BY <1>t DEF Grant, Relevant, Strict, Mutant, MessageFields
 <1> USE <1>t, <1>mon, <1>net DEF Types
 <1>1. Shape' /\ Types' /\ LengthCovers' /\ SameTerms /\ SameValues
   BY DEF Shape, LengthCovers, SameTerms, SameValues, Terms, InMajority
@@ -127,9 +127,9 @@ LEMMA OnGrantKeeps == ASSUME Facts, LeaseInv, NEW msg \in net, msg.op = "GRANT",
 <1>msg. msg.to \in Monitors /\ msg.time \in Nat BY DEF Types
 <1>mon. /\ msg.epoch = mon[msg.to].epoch /\ net' \subseteq net /\ Shape' /\ SameTerms /\ SameValues /\ SameHolds /\ SameLengths
         /\ \A m \in Monitors : /\ mon'[m].asked = mon[m].asked /\ mon'[m].ackedBy = mon[m].ackedBy
-                               /\ mon'[m].lease = IF m = msg.to THEN Most(mon[m].lease, msg.time) ELSE mon[m].lease
+                               /\ mon'[m].lease = IF m = msg.to THEN Larger(mon[m].lease, msg.time) ELSE mon[m].lease
   BY <1>msg DEF OnGrant, Shape, MonitorFields, SameTerms, SameValues, SameHolds, SameLengths
-<1> USE <1>msg, <1>mon DEF SameTerms, Types, Most
+<1> USE <1>msg, <1>mon DEF SameTerms, Types, Larger
 <1>1. Types' /\ LengthCovers' BY DEF SameValues, SameHolds, SameLengths, LengthCovers
 <1>2. GuardsStay /\ GuardedStays BY <1>1, LongerHolds DEF SameHolds
 <1>3. Roles' BY DEF Roles
@@ -167,21 +167,21 @@ LEMMA StutterKeeps == ASSUME Facts, LeaseInv, UNCHANGED vars PROVE LeaseInv'
 LEMMA TickKeeps == ASSUME Facts, LeaseInv, Tick PROVE LeaseInv'
 <1>rate. PICK rate \in Rates : Tick!(rate) BY DEF Tick
 <1>r. Drift \in Nat /\ Longest \in Nat /\ \A m \in Monitors : rate[m] \in 1 .. Drift /\ rate[m] \in Nat BY DEF Clocks, Extremes
-<1>older. \A age, passed \in Nat : Older(age, passed) \in Nat /\ Left(age, passed) \in Nat BY DEF Older, Left, Extremes
+<1>older. \A age, passed \in Nat : AgeAfter(age, passed) \in Nat /\ Remaining(age, passed) \in Nat BY DEF AgeAfter, Remaining, Extremes
 <1>mon. /\ SameTerms /\ SameValues /\ SameLengths
-        /\ \A m \in Monitors : /\ mon'[m].lease = Left(mon[m].lease, rate[m]) /\ mon'[m].asked = Left(mon[m].asked, rate[m])
+        /\ \A m \in Monitors : /\ mon'[m].lease = Remaining(mon[m].lease, rate[m]) /\ mon'[m].asked = Remaining(mon[m].asked, rate[m])
                                /\ mon'[m].ackedBy = mon[m].ackedBy
-                               /\ \A n \in Monitors : mon'[m].hold[n] = Left(mon[m].hold[n], rate[m])
+                               /\ \A n \in Monitors : mon'[m].hold[n] = Remaining(mon[m].hold[n], rate[m])
   BY <1>rate DEF Strict, Mutant, Shape, MonitorFields, SameTerms, SameValues, SameLengths
-<1> DEFINE Aged(msg) == CASE msg.op = "LEASE_ACK" -> [msg EXCEPT !.time = Older(@, rate[msg.from])]
+<1> DEFINE Aged(msg) == CASE msg.op = "LEASE_ACK" -> [msg EXCEPT !.time = AgeAfter(@, rate[msg.from])]
                           [] msg.op = "LEASE" \/ Mutant("LeaseFromReceipt") -> msg
-                          [] OTHER -> [msg EXCEPT !.time = Left(@, rate[msg.to])]
+                          [] OTHER -> [msg EXCEPT !.time = Remaining(@, rate[msg.to])]
            Ages(g, h) == /\ g.op = h.op /\ g.from = h.from /\ g.to = h.to /\ g.epoch = h.epoch /\ g.length = h.length
                          /\ g.newest = h.newest /\ DOMAIN g = MessageFields
                          /\ h.op # "LEASE" => g.time \in Nat
-                         /\ h.op = "GRANT" => g.time = Left(h.time, rate[h.to])
+                         /\ h.op = "GRANT" => g.time = Remaining(h.time, rate[h.to])
 <1>net. \A g \in net' : \E h \in net : Ages(g, h)
-  <2>1. \A g \in net' : \E h \in net : g = Aged(h) BY ONLY <1>rate DEF Useful
+  <2>1. \A g \in net' : \E h \in net : g = Aged(h) BY ONLY <1>rate DEF Relevant
   <2>2. \A h \in net : \A g : g = Aged(h) => Ages(g, h) BY <1>r, <1>older DEF Strict, Mutant, Shape, MessageFields, Types
   <2> HIDE DEF Aged, Ages
   <2> QED BY <2>1, <2>2
@@ -191,25 +191,25 @@ LEMMA TickKeeps == ASSUME Facts, LeaseInv, Tick PROVE LeaseInv'
     BY <1>rate DEF Shape, MonitorFields
   <2>2. ASSUME NEW m \in Monitors
         PROVE mon'[m].heard = IF mon[m].leads
-                              THEN [n \in Monitors |-> IF n \in mon[m].quorum \ {m} THEN Older(mon[m].heard[n], rate[n]) ELSE 0]
+                              THEN [n \in Monitors |-> IF n \in mon[m].quorum \ {m} THEN AgeAfter(mon[m].heard[n], rate[n]) ELSE 0]
                               ELSE mon[m].heard
     BY <1>rate DEF Shape, MonitorFields
   <2>3. ASSUME NEW m \in Monitors PROVE DOMAIN mon'[m].heard = Monitors /\ \A n \in Monitors : mon'[m].heard[n] \in Nat
     BY <2>2, <1>r, <1>older DEF Shape
   <2> QED BY <2>1, <2>3, <1>net DEF Shape
 <1> USE <1>r, <1>mon, <1>net DEF SameTerms, Types
-<1>2. Types' /\ LengthCovers' BY DEF SameValues, SameLengths, LengthCovers, Left, WaitType
+<1>2. Types' /\ LengthCovers' BY DEF SameValues, SameLengths, LengthCovers, Remaining, WaitType
 <1>3. ASSUME NEW n \in Monitors, NEW m \in Monitors, NEW ep \in Nat, NEW t \in Nat, NEW s \in Nat
-      PROVE s = Left(t, rate[m]) /\ Guards(n, ep, t) => Guards(n, ep, s)'
-  <2>1. Left(0, rate[m]) = 0 BY DEF Left
-  <2>2. \A o \in Monitors : mon[n].hold[o] >= Wait(t) => mon'[n].hold[o] >= Wait(Left(t, rate[m])) BY DEF WaitOutlasts
+      PROVE s = Remaining(t, rate[m]) /\ Guards(n, ep, t) => Guards(n, ep, s)'
+  <2>1. Remaining(0, rate[m]) = 0 BY DEF Remaining
+  <2>2. \A o \in Monitors : mon[n].hold[o] >= Wait(t) => mon'[n].hold[o] >= Wait(Remaining(t, rate[m])) BY DEF WaitOutlasts
   <2> QED BY <2>1, <2>2 DEF Guards, SameValues
-<1>4. \A m \in Monitors : \A ep, t, s \in Nat : s = Left(t, rate[m]) /\ Guarded(ep, t) => Guarded(ep, s)'
+<1>4. \A m \in Monitors : \A ep, t, s \in Nat : s = Remaining(t, rate[m]) /\ Guarded(ep, t) => Guarded(ep, s)'
   BY <1>3 DEF Guarded, MajoritySets
-<1>5. Roles' BY DEF Roles, Left
+<1>5. Roles' BY DEF Roles, Remaining
 <1>6. LeasesAreGuarded' /\ GrantsAreGuarded' BY <1>2, <1>4 DEF LeasesAreGuarded, GrantsAreGuarded
 <1>7. AcksGuard' BY <1>2, <1>3 DEF AcksGuard
-<1>8. \A n, m \in Monitors : Supports(n, m)' => Supports(n, m) BY DEF Supports, Left
-<1>9. NoNewReaders BY <1>8 DEF NoNewReaders, MayLease, HasGrant, MajoritySets, Left
+<1>8. \A n, m \in Monitors : Supports(n, m)' => Supports(n, m) BY DEF Supports, Remaining
+<1>9. NoNewReaders BY <1>8 DEF NoNewReaders, MayLease, HasGrant, MajoritySets, Remaining
 <1> QED BY <1>1, <1>2, <1>5, <1>6, <1>7, <1>9, LeaseStep
 =============================================================================

@@ -6,7 +6,7 @@
 (***************************************************************************)
 EXTENDS PaxosInvariant
 
-Alone(m, step) == Take(m, step, net, outbox[m]) /\ UNCHANGED disk /\ UNCHANGED Bounds
+Alone(m, step) == ApplyStep(m, step, net, outbox[m]) /\ UNCHANGED disk /\ UNCHANGED Bounds
 
 \* A monitor outside any quorum begins to lead any majority that it is in, in any epoch. The others need not know.
 Lead(m, e, quorum) == mon[m].mode = "electing" /\ m \in quorum /\ Alone(m, LeaderInit(m, mon[m], e, quorum))

@@ -41,13 +41,13 @@ BY DisksAreNumeric DEF Continues, Grows, NoneBy, NumericDisks
 LEMMA DecidedStays == ASSUME NEW H, NEW J, Grows(H, J) PROVE \A v, x : Decided(H, v, x) => Decided(J, v, x)
 BY DEF Grows, Decided
 
-LEMMA SpentStays == ASSUME NEW H, NEW J, Grows(H, J) PROVE \A p \in Nat : Spent(H, p) => Spent(J, p)
-BY DEF Grows, Spent, NumericDisks
+LEMMA UsedStays == ASSUME NEW H, NEW J, Grows(H, J) PROVE \A p \in Nat : IsUsed(H, p) => IsUsed(J, p)
+BY DEF Grows, IsUsed, NumericDisks
 
-LEMMA AnsweredStays ==
+LEMMA RepliedStays ==
   ASSUME NEW H, NEW J, Grows(H, J)
-  PROVE \A n \in Ranks, p \in Nat : \A l, b : Answered(H, n, p, l, b) => Answered(J, n, p, l, b)
-BY DEF Grows, Answered, NumericDisks
+  PROVE \A n \in Ranks, p \in Nat : \A l, b : Replied(H, n, p, l, b) => Replied(J, n, p, l, b)
+BY DEF Grows, Replied, NumericDisks
 
 LEMMA SafeStays == ASSUME Facts, NEW H, NEW J, Grows(H, J) PROVE \A p, l, x : Safe(H, p, l, x) => Safe(J, p, l, x)
 <1>1. ASSUME NEW p \in Nat, NEW l, Excluded(H, p, l) PROVE Excluded(J, p, l)
@@ -58,7 +58,7 @@ LEMMA SafeStays == ASSUME Facts, NEW H, NEW J, Grows(H, J) PROVE \A p, l, x : Sa
 <1> QED BY <1>1 DEF Safe, Grows
 
 LEMMA StoreStays == ASSUME NEW H, NEW J, Grows(H, J) PROVE \A m, store : StoreOK(H, m, store) => StoreOK(J, m, store)
-BY DecidedStays, SpentStays, StoreIsNumeric DEF StoreOK, DecidedLog, Grows, Numeric
+BY DecidedStays, UsedStays, StoreIsNumeric DEF StoreOK, DecidedLog, Grows, Numeric
 
 LEMMA MessageStays ==
   ASSUME NEW H, NEW J, Grows(H, J), NEW m \in Ranks, NEW msg \in Messages, Content(H, m, msg)
@@ -68,9 +68,9 @@ LEMMA MessageStays ==
 <1>1. msg.pn \in Nat /\ msg.last \in Nat /\ msg.start \in Nat BY DEF Messages
 <1>2. Carries(H, msg.start, msg.last, msg.values) => Carries(J, msg.start, msg.last, msg.values)
   BY DecidedStays DEF Carries
-<1>3. Content(J, m, msg) BY <1>1, <1>2, SpentStays DEF Content, LastOK, Grows, NumericDisks
+<1>3. Content(J, m, msg) BY <1>1, <1>2, UsedStays DEF Content, LastOK, Grows, NumericDisks
 <1>4. msg.op = "LAST" => msg.to \in Ranks BY DEF Content, LastOK
-<1>5. Sent(H, m, msg) => Sent(J, m, msg) BY <1>1, <1>3, <1>4, SpentStays, AnsweredStays DEF Sent, Grows, NumericDisks
+<1>5. Sent(H, m, msg) => Sent(J, m, msg) BY <1>1, <1>3, <1>4, UsedStays, RepliedStays DEF Sent, Grows, NumericDisks
 <1> QED BY <1>1, <1>3, <1>4, <1>5 DEF Describes, Grows, NumericDisks
 
 LEMMA NetStays == ASSUME NEW H, NEW J, Grows(H, J), NEW network, NetOK(H, network) PROVE NetOK(J, network)
@@ -94,7 +94,7 @@ LEMMA MonStays ==
       PROVE /\ Recovering(H, s.store, s.lasts, s.uncommitted) => Recovering(J, s.store, s.lasts, s.uncommitted)
             /\ Ready(H, m, pn, last, s.quorum) => Ready(J, m, pn, last, s.quorum)
             /\ Proposing(H, m, pn, last, s.quorum, s.acceptedBy) => Proposing(J, m, pn, last, s.quorum, s.acceptedBy)
-  BY <1>1, <1>2, AnsweredStays DEF Recovering, Ready, Proposing, Grows, NoneBy
+  BY <1>1, <1>2, RepliedStays DEF Recovering, Ready, Proposing, Grows, NoneBy
 <1> QED BY <1>1, <1>2 DEF MonOK, Leads, LeaderModes, Idle, Updating, Writing
 
 -----------------------------------------------------------------------------
@@ -121,12 +121,12 @@ LEMMA DecidedOnce ==
 -----------------------------------------------------------------------------
 (* The two steps of a history *)
 
-\* A majority has answered, and the value is that of the best vote for this version, if there is one. Each number above that
+\* A majority has replied, and the value is that of the best vote for this version, if there is one. Each number above that
 \* of the best vote is excluded by this majority; for those below, the proposal of the best vote was safe.
 LEMMA ProposalIsAdded ==
   ASSUME Facts, NEW H, HistoryOK(H), NEW m \in Ranks, NEW pn \in Nat, NEW last \in Nat, NEW value \in Nat, value > 0,
          NEW quorum, Leads(m, pn, quorum), \A x \in Nat : ~ Proposed(H, pn, last, x), NEW best \in Nat,
-         \A n \in Ranks : n \in quorum => Answered(H, n, pn, last, best), best > 0 => Proposed(H, best, last, value)
+         \A n \in Ranks : n \in quorum => Replied(H, n, pn, last, best), best > 0 => Proposed(H, best, last, value)
   PROVE \E J : /\ Continues(H, J, m) /\ J.disk = H.disk
                /\ \A p, l, x : Proposed(J, p, l, x) <=> Proposed(H, p, l, x) \/ (p = pn /\ l = last /\ x = value)
 <1> DEFINE J == [disk |-> H.disk, votes |-> H.votes, proposals |-> H.proposals \cup {<<pn, last, value>>}]
@@ -143,11 +143,11 @@ LEMMA ProposalIsAdded ==
     <3>1. quorum \in Quorums /\ quorum \subseteq Ranks BY DEF Leads, Facts, QuorumsAreRanks
     <3>2. \A n \in Ranks : Voted(H, n, p, last) => p > 0 BY DEF HistoryOK, DisksCoverVotes
     <3>3. \A n \in quorum : p < H.disk[n].acceptedPn /\ ~ Voted(H, n, p, last)
-      BY <1>2, <2>2, <3>1, <3>2 DEF Answered, UpTo, NumericDisks
+      BY <1>2, <2>2, <3>1, <3>2 DEF Replied, UpTo, NumericDisks
     <3> QED BY <3>1, <3>3 DEF Excluded
   <2> QED BY <2>1, <2>2
-<1>5. pn > 0 /\ Spent(H, pn) BY DEF Leads, Spent, Answered
-<1>6. ProposalsAreSafe(J) BY <1>1, <1>3, <1>4, <1>5, SpentStays, SafeStays DEF HistoryOK, ProposalsAreSafe
+<1>5. pn > 0 /\ IsUsed(H, pn) BY DEF Leads, IsUsed, Replied
+<1>6. ProposalsAreSafe(J) BY <1>1, <1>3, <1>4, <1>5, UsedStays, SafeStays DEF HistoryOK, ProposalsAreSafe
 <1>7. OneProposal(J) BY <1>1 DEF HistoryOK, OneProposal
 <1>8. DisksCoverVotes(J) /\ DisksAreVotes(J) /\ DisksOK(J)
   BY <1>1, <1>3, StoreStays DEF HistoryOK, DisksCoverVotes, DisksAreVotes, DisksOK
@@ -169,7 +169,7 @@ LEMMA DiskAdvances ==
   BY <1>2 DEF HistoryOK, DisksOK
 <1>4. NumericDisks(H) /\ Numeric(store) BY DisksAreNumeric, StoreIsNumeric
 <1>5. Grows(H, J) BY <1>1, <1>3, <1>4 DEF Grows, NumericDisks, Numeric, Advances, UpTo, HistoryOK, DisksAreVotes
-<1>6. OneProposal(J) /\ ProposalsAreSafe(J) BY <1>1, <1>5, SpentStays, SafeStays DEF HistoryOK, OneProposal, ProposalsAreSafe
+<1>6. OneProposal(J) /\ ProposalsAreSafe(J) BY <1>1, <1>5, UsedStays, SafeStays DEF HistoryOK, OneProposal, ProposalsAreSafe
 <1>7. DisksCoverVotes(J) BY <1>1, <1>3, <1>4 DEF HistoryOK, DisksCoverVotes, NumericDisks, Numeric, Advances, UpTo
 <1>8. DisksAreVotes(J) /\ DisksOK(J) BY <1>1, <1>3, <1>5, StoreStays DEF HistoryOK, DisksAreVotes, DisksOK
 <1>9. Continues(H, J, m) /\ NoneBy(H, J, m) BY <1>1, <1>3, <1>5, <1>6, <1>7, <1>8 DEF Continues, HistoryOK, NoneBy

@@ -53,7 +53,7 @@ DecidedLog(H, log) == log \in Seq(Nat) /\ \A v \in 1 .. Len(log) : Decided(H, v,
 UpTo(l, p, last, pn) == l < last \/ (l = last /\ p <= pn)
 
 \* Monitor n has promised pn, and none of its votes under lower numbers is beyond `last` and `best`.
-Answered(H, n, pn, last, best) ==
+Replied(H, n, pn, last, best) ==
   /\ pn <= H.disk[n].acceptedPn
   /\ \A p \in Numbers, l \in Versions : Voted(H, n, p, l) /\ p < pn => UpTo(l, p, last, best)
 
@@ -64,17 +64,17 @@ Excluded(H, pn, last) == \E Q \in Quorums : \A n \in Q : pn < H.disk[n].accepted
 Safe(H, pn, last, value) == \A p \in Numbers : p < pn => Proposed(H, p, last, value) \/ Excluded(H, p, last)
 
 \* The owner of this number has it on disk, or a higher one, and so will never create it again.
-Spent(H, pn) == \A n \in Ranks : Owner(pn) = n => pn <= H.disk[n].acceptedPn
+IsUsed(H, pn) == \A n \in Ranks : Owner(pn) = n => pn <= H.disk[n].acceptedPn
 
 \* A store of monitor m, on disk or not, has decided values, and at most one more that was proposed under a number that m has
-\* promised. A promised number of another monitor is spent.
+\* promised. A promised number of another monitor is used.
 StoreOK(H, m, store) ==
   /\ store \in Stores
   /\ DecidedLog(H, store.log)
   /\ store.accepted.pn <= store.acceptedPn
   /\ store.accepted.pn > 0 <=> store.accepted.value > 0
   /\ store.accepted.pn > 0 => Proposed(H, store.accepted.pn, Last(store), store.accepted.value)
-  /\ Owner(store.acceptedPn) = m \/ Spent(H, store.acceptedPn)
+  /\ Owner(store.acceptedPn) = m \/ IsUsed(H, store.acceptedPn)
 
 -----------------------------------------------------------------------------
 (* The history: this part is the usual argument for Paxos *)
@@ -82,9 +82,9 @@ StoreOK(H, m, store) ==
 \* There is one proposal for a number and a version.
 OneProposal(H) == \A p \in Numbers, l \in Versions, x, y \in Values : Proposed(H, p, l, x) /\ Proposed(H, p, l, y) => x = y
 
-\* Each proposal is safe, and its number is spent.
+\* Each proposal is safe, and its number is used.
 ProposalsAreSafe(H) ==
-  \A p \in Numbers, l \in Versions, x \in Values : Proposed(H, p, l, x) => p > 0 /\ x > 0 /\ Spent(H, p) /\ Safe(H, p, l, x)
+  \A p \in Numbers, l \in Versions, x \in Values : Proposed(H, p, l, x) => p > 0 /\ x > 0 /\ IsUsed(H, p) /\ Safe(H, p, l, x)
 
 \* A disk is never behind a vote of its monitor.
 DisksCoverVotes(H) ==
@@ -107,10 +107,11 @@ Carries(H, start, last, values) ==
   start > 0 => /\ Len(values) >= last + 1 - start
                /\ \A i \in 1 .. last + 1 - start : Decided(H, start + i - 1, values[i])
 
-\* A LAST tells only of a proposed value. It brings its receiver all committed values that this one lacks, unless they are trimmed.
+\* A LAST reports only a proposed value. It gives its receiver all committed values that this one lacks, unless they are
+\* trimmed.
 LastOK(H, m, msg) ==
   /\ msg.to \in Ranks
-  /\ Owner(msg.pn) = m \/ Spent(H, msg.pn)
+  /\ Owner(msg.pn) = m \/ IsUsed(H, msg.pn)
   /\ Carries(H, msg.start, msg.last, msg.values)
   /\ msg.uncommittedPn > 0 =>
        msg.values[Len(msg.values)] \in Nat /\ Proposed(H, msg.uncommittedPn, msg.last, msg.values[Len(msg.values)])
@@ -136,10 +137,10 @@ Describes(H, store, msg) ==
 \* A message in transit has described the disk, so these stay true whatever a crash loses.
 Sent(H, m, msg) ==
   /\ Content(H, m, msg)
-  /\ msg.op = "COLLECT" => Spent(H, msg.pn) /\ msg.last <= Last(H.disk[m])
+  /\ msg.op = "COLLECT" => IsUsed(H, msg.pn) /\ msg.last <= Last(H.disk[m])
   /\ msg.op = "ACCEPT" => Voted(H, m, msg.pn, msg.last)
-  /\ msg.op = "LAST" => \/ Answered(H, m, msg.pn, msg.last, msg.uncommittedPn)
-                        \/ Answered(H, m, msg.pn, msg.last + 1, 0) /\ msg.last < Last(H.disk[msg.to])
+  /\ msg.op = "LAST" => \/ Replied(H, m, msg.pn, msg.last, msg.uncommittedPn)
+                        \/ Replied(H, m, msg.pn, msg.last + 1, 0) /\ msg.last < Last(H.disk[msg.to])
 
 InTransit(H, m, n) == { msg \in Messages : msg.to = n /\ Sent(H, m, msg) }
 RowOK(H, m, row) == DOMAIN row = Ranks /\ \A n \in Ranks : row[n] \in Seq(InTransit(H, m, n))
@@ -186,23 +187,23 @@ BoxOK(H, m, old, box, new) == box \in Seq(Items) /\ Gated(box) /\ Run(H, m, old,
 \* A leader has a majority, and a number of its own.
 Leads(m, pn, quorum) == m \in quorum /\ quorum \in Quorums /\ pn > 0 /\ Owner(pn) = m
 
-\* While it recovers, it has proposed nothing, and knows the best vote of itself and of those that have answered.
+\* While it recovers, it has proposed nothing, and knows the best vote of itself and of those that have replied.
 Recovering(H, store, lasts, best) ==
   /\ \A l \in Versions, x \in Values : ~ Proposed(H, store.acceptedPn, l, x)
   /\ best.pn \in Nat /\ best.value \in Nat
   /\ IF best.pn = 0 THEN best = NoUncommitted
      ELSE best.version = Last(store) + 1 /\ Proposed(H, best.pn, Last(store), best.value)
   /\ store.accepted.pn <= best.pn
-  /\ \A n \in Ranks : n \in lasts => Answered(H, n, store.acceptedPn, Last(store), best.pn)
+  /\ \A n \in Ranks : n \in lasts => Replied(H, n, store.acceptedPn, Last(store), best.pn)
 
 \* Between rounds, its quorum has no vote under a lower number for the next version. It has voted for all its proposals.
 Ready(H, m, pn, last, quorum) ==
-  /\ \A n \in Ranks : n \in quorum => Answered(H, n, pn, last, 0)
+  /\ \A n \in Ranks : n \in quorum => Replied(H, n, pn, last, 0)
   /\ \A l \in Versions, x \in Values : Proposed(H, pn, l, x) => l < last /\ Voted(H, m, pn, l)
 
 \* In a round, the same holds but for the current version, and it counts only votes.
 Proposing(H, m, pn, last, quorum, acceptedBy) ==
-  /\ \A n \in Ranks : n \in quorum => Answered(H, n, pn, last + 1, 0)
+  /\ \A n \in Ranks : n \in quorum => Replied(H, n, pn, last + 1, 0)
   /\ \A l \in Versions, x \in Values : Proposed(H, pn, l, x) => l = last \/ (l < last /\ Voted(H, m, pn, l))
   /\ \A n \in Ranks : n \in acceptedBy => Voted(H, n, pn, last)
 

@@ -224,13 +224,13 @@ LEMMA DescribedDiskIsSent ==
   PROVE Sent(H, m, msg)
 <1>1. msg.pn \in Nat /\ msg.last \in Nat /\ msg.uncommittedPn \in Nat BY DEF Messages
 <1>2. NumericDisks(H) BY DisksAreNumeric
-<1>3. msg.op = "COLLECT" => Spent(H, msg.pn) /\ msg.last <= Last(H.disk[m]) BY DEF Content, Describes, Spent
+<1>3. msg.op = "COLLECT" => IsUsed(H, msg.pn) /\ msg.last <= Last(H.disk[m]) BY DEF Content, Describes, IsUsed
 <1>4. msg.op = "ACCEPT" => Voted(H, m, msg.pn, msg.last) BY DEF Describes, HistoryOK, DisksAreVotes
-<1> QED BY <1>1, <1>2, <1>3, <1>4 DEF Sent, Describes, Answered, HistoryOK, DisksCoverVotes, NumericDisks, UpTo
+<1> QED BY <1>1, <1>2, <1>3, <1>4 DEF Sent, Describes, Replied, HistoryOK, DisksCoverVotes, NumericDisks, UpTo
 
 LEMMA MessagesLeave ==
   ASSUME Facts, NEW H, HistoryOK(H), NEW m \in Ranks, NEW s, NEW box, NodeOK(H, m, s, box), NEW row, RowOK(H, m, row)
-  PROVE NodeOK(H, m, s, Kept(box, FirstDurable(box))) /\ RowOK(H, m, Joined(row, box, FirstDurable(box)))
+  PROVE NodeOK(H, m, s, Retained(box, FirstDurable(box))) /\ RowOK(H, m, Enqueued(row, box, FirstDurable(box)))
 <1> DEFINE gate == FirstDurable(box)
            k == IF gate = 0 THEN Len(box) ELSE gate - 1
            front == SubSeq(box, 1, k)
@@ -240,15 +240,15 @@ LEMMA MessagesLeave ==
 <1>3. /\ gate \in 0 .. Len(box) /\ k \in 0 .. Len(box) /\ (gate > 0 => IsDurable(box[gate]))
       /\ \A j \in 1 .. k : ~ IsDurable(box[j])
   BY <1>1, GateIsFirst
-<1>4. Leaving(box, gate) = front /\ Kept(box, gate) = WritesOf(front) \o rest
+<1>4. BeforeGate(box, gate) = front /\ Retained(box, gate) = WritesOf(front) \o rest
   <2>1. SubSeq(box, 1, Len(box)) = box /\ SubSeq(box, Len(box) + 1, Len(box)) = <<>> BY ONLY <1>1
   <2>2. gate # 0 => (gate - 1) + 1 = gate BY <1>1, <1>3
-  <2> QED BY <2>1, <2>2 DEF Leaving, Kept
+  <2> QED BY <2>1, <2>2 DEF BeforeGate, Retained
 <1>5. Len(rest) > 0 => ~ IsCollect(rest[1]) BY <1>1, <1>3 DEF IsCollect, IsDurable
 <1> HIDE DEF k
 <1>6. BoxOK(H, m, t[0], WritesOf(front), t[k]) BY <1>1, <1>2, <1>3, WritesOfBox
 <1>7. BoxOK(H, m, t[k], rest, t[Len(box)]) BY <1>1, <1>2, <1>3, RestOfBox
-<1>8. NodeOK(H, m, s, Kept(box, gate)) BY <1>2, <1>4, <1>5, <1>6, <1>7, BoxesJoin DEF NodeOK
+<1>8. NodeOK(H, m, s, Retained(box, gate)) BY <1>2, <1>4, <1>5, <1>6, <1>7, BoxesJoin DEF NodeOK
 <1> DEFINE Sendable == {item \in Items : IsWrite(item) \/ (item \in Messages /\ Sent(H, m, item))}
 <1>9. front \in Seq(Sendable)
   <2>1. ASSUME NEW i \in 1 .. k PROVE box[i] \in Sendable
@@ -257,17 +257,17 @@ LEMMA MessagesLeave ==
   <2> HIDE DEF Sendable
   <2> QED BY <1>1, <1>3, <2>1
 <1> HIDE DEF front, rest
-<1>10. ASSUME NEW n \in Ranks PROVE Joined(row, box, gate)[n] \in Seq(InTransit(H, m, n))
+<1>10. ASSUME NEW n \in Ranks PROVE Enqueued(row, box, gate)[n] \in Seq(InTransit(H, m, n))
   <2>1. \A item \in Sendable : ~ IsWrite(item) /\ item.to = n => item \in InTransit(H, m, n) BY DEF InTransit
   <2>2. row[n] \in Seq(InTransit(H, m, n)) BY DEF RowOK
   <2> HIDE DEF Sendable
-  <2>3. Leaving(box, gate) \in Seq(Sendable) BY <1>4, <1>9
-  <2> QED BY <2>1, <2>2, <2>3 DEF Joined
-<1>11. DOMAIN Joined(row, box, gate) = Ranks BY DEF Joined
+  <2>3. BeforeGate(box, gate) \in Seq(Sendable) BY <1>4, <1>9
+  <2> QED BY <2>1, <2>2, <2>3 DEF Enqueued
+<1>11. DOMAIN Enqueued(row, box, gate) = Ranks BY DEF Enqueued
 <1> QED BY <1>8, <1>10, <1>11 DEF RowOK
 
-LEMMA LiveKeeps == ASSUME NEW H, NEW network, NEW mons, NetOK(H, network) PROVE NetOK(H, Live(network, mons))
-BY DEF NetOK, RowOK, Live
+LEMMA WithoutStaleKeeps == ASSUME NEW H, NEW network, NEW mons, NetOK(H, network) PROVE NetOK(H, WithoutStale(network, mons))
+BY DEF NetOK, RowOK, WithoutStale
 
 -----------------------------------------------------------------------------
 (* Writes reach the disk *)

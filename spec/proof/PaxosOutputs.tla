@@ -141,7 +141,7 @@ LEMMA CommitIsWritten ==
 <1> QED BY <1>2, <1>3
 
 LEMMA PromiseIsWritten ==
-  ASSUME NEW H, NEW m, NEW store, StoreOK(H, m, store), NEW pn \in Nat, pn > store.acceptedPn, Owner(pn) = m \/ Spent(H, pn),
+  ASSUME NEW H, NEW m, NEW store, StoreOK(H, m, store), NEW pn \in Nat, pn > store.acceptedPn, Owner(pn) = m \/ IsUsed(H, pn),
          NEW own \in BOOLEAN, NEW new, new = [store EXCEPT !.lastPn = IF own THEN pn ELSE @, !.acceptedPn = pn]
   PROVE /\ StoreOK(H, m, new) /\ Outputs(H, m, store, <<Promise(pn, own)>>, new) /\ IsDurable(Promise(pn, own))
         /\ new.acceptedPn = pn /\ new.accepted = store.accepted /\ Last(new) = Last(store)

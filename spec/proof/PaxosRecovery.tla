@@ -1,5 +1,6 @@
 --------------------------- MODULE PaxosRecovery ----------------------------
-(* The handlers of the first phase keep a monitor and its outbox in order. *)
+(* The handlers of the first phase preserve the invariant of a monitor and *)
+(* its outbox.                                                             *)
 EXTENDS PaxosRound
 
 USE DEF Numbers, Versions, Values
@@ -11,7 +12,7 @@ LEMMA NumberIsNew ==
 <1> NewProposalNumber(last, m) = ((last \div 100) + 1) * 100 + m BY PaxosAssumptions DEF NewProposalNumber, Mutant, NoBug
 <1> QED BY DEF Owner
 
-\* The new number is above the promise on disk, so it is not spent, and there is no proposal under it.
+\* The new number is above the promise on disk, so it is not used, and there is no proposal under it.
 LEMMA CollectHandles ==
   ASSUME NEW H, HistoryOK(H), NEW m \in Ranks, NEW s, IsMon(s), StoreOK(H, m, s.store), Ahead(s) = s.store,
          m \in s.quorum, s.quorum \in Quorums, Advances(H.disk[m], s.store), NEW hint \in Nat
@@ -23,7 +24,7 @@ LEMMA CollectHandles ==
                    ELSE NoUncommitted
            t == [s EXCEPT !.mode = "leader.recovering", !.store.lastPn = pn, !.store.acceptedPn = pn, !.lasts = {},
                           !.peers = [n \in Ranks |-> NoPeer], !.uncommitted = best]
-           msg == [Blank("COLLECT", s.epoch) EXCEPT !.first = s.store.first, !.last = Last(s.store), !.pn = pn]
+           msg == [NewMessage("COLLECT", s.epoch) EXCEPT !.first = s.store.first, !.last = Last(s.store), !.pn = pn]
            collects == Broadcast(s.quorum \ {m}, msg)
            out == <<Promise(pn, TRUE)>> \o collects
 <1> Numeric(s.store) /\ s.epoch \in Nat /\ NumericDisks(H) BY StoreIsNumeric, DisksAreNumeric DEF IsMon
@@ -33,7 +34,7 @@ LEMMA CollectHandles ==
 <1> IsMon(t) /\ t.mode = "leader.recovering" /\ t.store = new /\ t.quorum = s.quorum /\ t.lasts = {} /\ t.uncommitted = best
   BY DEF IsMon
 <1> msg \in Messages /\ msg.op = "COLLECT" /\ msg.last = Last(s.store) /\ msg.pn = pn
-  BY DEF Blank, Messages, None, Numeric
+  BY DEF NewMessage, Messages, None, Numeric
 <1> HIDE DEF t, msg, new, out, collects
 <1> /\ StoreOK(H, m, new) /\ Outputs(H, m, s.store, <<Promise(pn, TRUE)>>, new) /\ IsDurable(Promise(pn, TRUE))
     /\ new.acceptedPn = pn /\ new.accepted = s.store.accepted /\ Last(new) = Last(s.store)
@@ -44,7 +45,7 @@ LEMMA CollectHandles ==
   <2> BoxOK(H, m, s.store, out, new) BY BoxesJoin DEF out, Outputs
   <2> QED BY DEF out, Outputs, BoxOK
 <1> \A l \in Nat, x \in Nat : ~ Proposed(H, pn, l, x)
-  BY DEF HistoryOK, ProposalsAreSafe, Spent, Advances, Numeric, NumericDisks
+  BY DEF HistoryOK, ProposalsAreSafe, IsUsed, Advances, Numeric, NumericDisks
 <1> Recovering(H, new, {}, best)
   BY PaxosAssumptions DEF Recovering, best, StoreOK, HasAccepted, NoValue, NoUncommitted, Numeric, Mutant, NoBug
 <1> MonOK(H, m, t) /\ Ahead(t) = new
@@ -72,7 +73,7 @@ LEMMA PeonInitHandles ==
 <1> QED BY MonIsTyped, NonLeaderIsOK, NoOutputs, StepHandles
 
 -----------------------------------------------------------------------------
-(* The peon answers *)
+(* The peon replies *)
 
 LEMMA OnCollectHandles ==
   ASSUME Facts, NEW H, HistoryOK(H), NEW m, NEW s, MonOK(H, m, s), s.mode \in PeonModes,
@@ -84,16 +85,16 @@ LEMMA OnCollectHandles ==
            t == [s EXCEPT !.mode = "peon.recovering", !.store.acceptedPn = pn]
            writes == IF msg.pn > store.acceptedPn THEN <<Promise(pn, FALSE)>> ELSE <<>>
            shared == Share(store, msg.last)
-           tells == HasAccepted(store) /\ msg.last <= Last(store)
-           told == IF tells THEN store.accepted.pn ELSE 0
-           start == IF shared.values # <<>> THEN shared.start ELSE IF tells THEN Last(store) + 1 ELSE 0
-           values == IF tells THEN Append(shared.values, store.accepted.value) ELSE shared.values
-           answer == [Blank("LAST", s.epoch) EXCEPT !.to = from, !.first = store.first, !.last = Last(store), !.pn = pn,
-                                                    !.uncommittedPn = told, !.start = start, !.values = values]
+           reportsValue == HasAccepted(store) /\ msg.last <= Last(store)
+           reportedPn == IF reportsValue THEN store.accepted.pn ELSE 0
+           start == IF shared.values # <<>> THEN shared.start ELSE IF reportsValue THEN Last(store) + 1 ELSE 0
+           values == IF reportsValue THEN Append(shared.values, store.accepted.value) ELSE shared.values
+           reply == [NewMessage("LAST", s.epoch) EXCEPT !.to = from, !.first = store.first, !.last = Last(store), !.pn = pn,
+                                                        !.uncommittedPn = reportedPn, !.start = start, !.values = values]
 <1> IsMon(s) /\ StoreOK(H, m, store) /\ Numeric(store) /\ s.epoch \in Nat /\ Ahead(s) = store BY MonIsTyped
 <1> msg.pn \in Nat /\ msg.last \in Nat BY DEF Messages
-<1> Spent(H, msg.pn) /\ msg.last <= Last(H.disk[from]) /\ Last(H.disk[from]) \in Nat BY DisksAreNumeric DEF Sent, NumericDisks
-<1> OnCollect(m, s, from, msg) = IF msg.first > Last(store) + 1 THEN Restart(m, s) ELSE Step(t, writes \o <<answer>>)
+<1> IsUsed(H, msg.pn) /\ msg.last <= Last(H.disk[from]) /\ Last(H.disk[from]) \in Nat BY DisksAreNumeric DEF Sent, NumericDisks
+<1> OnCollect(m, s, from, msg) = IF msg.first > Last(store) + 1 THEN Restart(m, s) ELSE Step(t, writes \o <<reply>>)
   BY ONLY PaxosAssumptions DEF OnCollect, Mutant, NoBug
 <1> IsMon(t) /\ t.mode \in PeonModes /\ t.store = new BY DEF IsMon, PeonModes
 <1> /\ StoreOK(H, m, new) /\ Outputs(H, m, store, writes, new) /\ pn \in Nat
@@ -101,30 +102,30 @@ LEMMA OnCollectHandles ==
   <2> store = [store EXCEPT !.lastPn = @] /\ store = [store EXCEPT !.acceptedPn = @] BY DEF StoreOK, Stores
   <2> CASE msg.pn > store.acceptedPn BY PromiseIsWritten, FALSE \in BOOLEAN
   <2> QED BY NoOutputs DEF Numeric
-<1> HIDE DEF t, new, writes, pn, answer
+<1> HIDE DEF t, new, writes, pn, reply
 <1> /\ shared.start \in Nat /\ shared.values \in Seq(Nat) /\ Carries(H, shared.start, Last(store), shared.values)
     /\ shared.values = <<>> => msg.last >= Last(store) \/ store.first > Last(store)
     /\ shared.values # <<>> => shared.start > 0 /\ (shared.start = msg.last + 1 \/ shared.start = store.first)
   BY SharedAreDecided
-<1> /\ told \in Nat /\ start \in Nat /\ values \in Seq(Nat)
-    /\ told > 0 => told = store.accepted.pn /\ values[Len(values)] = store.accepted.value
+<1> /\ reportedPn \in Nat /\ start \in Nat /\ values \in Seq(Nat)
+    /\ reportedPn > 0 => reportedPn = store.accepted.pn /\ values[Len(values)] = store.accepted.value
     /\ msg.last >= Last(store) \/ store.first > Last(store) \/ (start > 0 /\ (start = msg.last + 1 \/ start = store.first))
   BY DEF Numeric
 <1> Carries(H, start, Last(store), values) BY DEF Numeric, Carries
-<1> told = store.accepted.pn \/ Last(store) < msg.last BY DEF StoreOK, HasAccepted, NoValue, Numeric
-<1> HIDE DEF told, start, values
-<1> /\ answer \in Messages /\ answer.op = "LAST" /\ answer.to = from /\ answer.first = store.first
-    /\ answer.last = Last(store) /\ answer.pn = pn /\ answer.uncommittedPn = told /\ answer.start = start
-    /\ answer.values = values
-  <2> told \in Nat /\ start \in Nat /\ values \in Seq(Nat) /\ pn \in Nat /\ from \in Int BY DEF Ranks
-  <2> QED BY DEF answer, Blank, Messages, Numeric
-<1> LastOK(H, m, answer) BY DEF LastOK, StoreOK, Numeric
-<1> MaySend(H, m, new, answer) BY DEF MaySend, Content, Describes, UpTo, Numeric
-<1> Outputs(H, m, store, writes \o <<answer>>, new) BY OneMessage, OutputsJoin
+<1> reportedPn = store.accepted.pn \/ Last(store) < msg.last BY DEF StoreOK, HasAccepted, NoValue, Numeric
+<1> HIDE DEF reportedPn, start, values
+<1> /\ reply \in Messages /\ reply.op = "LAST" /\ reply.to = from /\ reply.first = store.first
+    /\ reply.last = Last(store) /\ reply.pn = pn /\ reply.uncommittedPn = reportedPn /\ reply.start = start
+    /\ reply.values = values
+  <2> reportedPn \in Nat /\ start \in Nat /\ values \in Seq(Nat) /\ pn \in Nat /\ from \in Int BY DEF Ranks
+  <2> QED BY DEF reply, NewMessage, Messages, Numeric
+<1> LastOK(H, m, reply) BY DEF LastOK, StoreOK, Numeric
+<1> MaySend(H, m, new, reply) BY DEF MaySend, Content, Describes, UpTo, Numeric
+<1> Outputs(H, m, store, writes \o <<reply>>, new) BY OneMessage, OutputsJoin
 <1> QED BY NonLeaderIsOK, StepHandles, RestartHandles DEF Numeric
 
 -----------------------------------------------------------------------------
-(* The leader takes an answer *)
+(* The leader handles a reply *)
 
 LEMMA HandlesNow == ASSUME NEW H, HistoryOK(H), NEW m, NEW s, NEW step, Handles(H, m, s, step) PROVE HandlesLater(H, m, s, step)
 BY ContinuesItself DEF HandlesLater
@@ -136,10 +137,10 @@ LEMMA RecoveringIsOK ==
                           /\ Recovering(H, s.store, s.lasts, s.uncommitted)
 BY DEF MonOK, Ahead, LeaderModes, Idle, Updating, Writing
 
-\* Once its number is on its disk, the leader's own store counts as an answer.
+\* Once its number is on its disk, the leader's own store counts as a reply.
 LEMMA RecoveredHandles ==
   ASSUME Facts, NEW H, HistoryOK(H), NEW m \in Ranks, NEW s, MonOK(H, m, s), s.mode = "leader.recovering",
-         Advances(H.disk[m], s.store), Spent(H, s.store.acceptedPn), s.quorum \ {m} \subseteq s.lasts
+         Advances(H.disk[m], s.store), IsUsed(H, s.store.acceptedPn), s.quorum \ {m} \subseteq s.lasts
   PROVE HandlesLater(H, m, s, Recovered(m, s))
 <1> DEFINE pn == s.store.acceptedPn
            last == Last(s.store)
@@ -150,9 +151,9 @@ LEMMA RecoveredHandles ==
   BY RecoveringIsOK
 <1> Numeric(s.store) /\ NumericDisks(H) BY StoreIsNumeric, DisksAreNumeric
 <1> best.pn \in Nat /\ s.store.accepted.pn <= best.pn /\ \A l \in Nat, x \in Nat : ~ Proposed(H, pn, l, x) BY DEF Recovering
-<1> Answered(H, m, pn, last, best.pn)
-  BY DEF Answered, Spent, Leads, HistoryOK, DisksCoverVotes, Advances, UpTo, Numeric, NumericDisks
-<1> \A n \in Ranks : n \in s.quorum => Answered(H, n, pn, last, best.pn) BY DEF Recovering
+<1> Replied(H, m, pn, last, best.pn)
+  BY DEF Replied, IsUsed, Leads, HistoryOK, DisksCoverVotes, Advances, UpTo, Numeric, NumericDisks
+<1> \A n \in Ranks : n \in s.quorum => Replied(H, n, pn, last, best.pn) BY DEF Recovering
 <1> CASE best.pn # 0
   <2> best.value \in Nat /\ Proposed(H, best.pn, last, best.value) /\ best.version = last + 1 BY DEF Recovering
   <2> best.value > 0 /\ "leader.updating-previous" \in Updating
@@ -168,52 +169,52 @@ LEMMA RecoveredHandles ==
 <1> QED OBVIOUS
 
 \* The leader keeps the vote with the higher number, so it still knows the best one.
-LEMMA AdoptedIsBest ==
+LEMMA SelectedIsBest ==
   ASSUME NEW H, HistoryOK(H), NEW m \in Ranks, NEW s, Numeric(s.store), Recovering(H, s.store, s.lasts, s.uncommitted),
          Advances(H.disk[m], s.store), NEW from \in Ranks, NEW msg \in InTransit(H, from, m), msg.op = "LAST",
          msg.pn = s.store.acceptedPn, msg.last <= Last(s.store)
-  PROVE Recovering(H, s.store, s.lasts \cup {from}, Adopted(s, msg)) /\ Spent(H, msg.pn)
+  PROVE Recovering(H, s.store, s.lasts \cup {from}, SelectUncommitted(s, msg)) /\ IsUsed(H, msg.pn)
 <1> DEFINE last == Last(s.store)
            known == s.uncommitted
-           best == Adopted(s, msg)
+           best == SelectUncommitted(s, msg)
 <1> msg.last \in Nat /\ msg.uncommittedPn \in Nat BY DEF InTransit, Messages
 <1> /\ LastOK(H, from, msg) /\ Last(H.disk[m]) <= last /\ Last(H.disk[m]) \in Nat
-    /\ \/ Answered(H, from, msg.pn, msg.last, msg.uncommittedPn)
-       \/ Answered(H, from, msg.pn, msg.last + 1, 0) /\ msg.last < Last(H.disk[m])
+    /\ \/ Replied(H, from, msg.pn, msg.last, msg.uncommittedPn)
+       \/ Replied(H, from, msg.pn, msg.last + 1, 0) /\ msg.last < Last(H.disk[m])
   BY DisksAreNumeric DEF InTransit, Sent, Content, Advances, UpTo, Numeric, NumericDisks
 <1> /\ best.pn \in Nat /\ best.value \in Nat /\ known.pn \in Nat /\ known.pn <= best.pn
     /\ msg.last = last => msg.uncommittedPn <= best.pn
     /\ best = known \/ (best.pn > 0 /\ best.version = last + 1 /\ Proposed(H, best.pn, last, best.value))
-  BY PaxosAssumptions DEF Adopted, UncommittedOf, Recovering, LastOK, NoUncommitted, NoValue, Numeric, Mutant, NoBug
+  BY PaxosAssumptions DEF SelectUncommitted, UncommittedOf, Recovering, LastOK, NoUncommitted, NoValue, Numeric, Mutant, NoBug
 <1> HIDE DEF best
-<1> Answered(H, from, msg.pn, last, best.pn) /\ Spent(H, msg.pn)
-  BY DEF Answered, UpTo, Numeric, LastOK, Spent
-<1> \A n : Answered(H, n, msg.pn, last, known.pn) => Answered(H, n, msg.pn, last, best.pn) BY DEF Answered, UpTo
+<1> Replied(H, from, msg.pn, last, best.pn) /\ IsUsed(H, msg.pn)
+  BY DEF Replied, UpTo, Numeric, LastOK, IsUsed
+<1> \A n : Replied(H, n, msg.pn, last, known.pn) => Replied(H, n, msg.pn, last, best.pn) BY DEF Replied, UpTo
 <1> QED BY DEF Recovering, Numeric, best
 
-LEMMA LevelledHandles ==
+LEMMA ValidateLastHandles ==
   ASSUME Facts, NEW H, HistoryOK(H), NEW m \in Ranks, NEW s, MonOK(H, m, s), s.mode = "leader.recovering",
          Advances(H.disk[m], s.store), NEW from \in Ranks, NEW msg \in InTransit(H, from, m), msg.op = "LAST",
          msg.last <= Last(s.store)
-  PROVE HandlesLater(H, m, s, Levelled(m, s, from, msg))
+  PROVE HandlesLater(H, m, s, ValidateLast(m, s, from, msg))
 <1> DEFINE lasts == s.lasts \cup {from}
-           t == [s EXCEPT !.lasts = lasts, !.uncommitted = Adopted(s, msg)]
+           t == [s EXCEPT !.lasts = lasts, !.uncommitted = SelectUncommitted(s, msg)]
 <1> /\ IsMon(s) /\ StoreOK(H, m, s.store) /\ Leads(m, s.store.acceptedPn, s.quorum) /\ Ahead(s) = s.store
     /\ Recovering(H, s.store, s.lasts, s.uncommitted) /\ Numeric(s.store)
   BY RecoveringIsOK, StoreIsNumeric
 <1> msg.pn \in Nat BY DEF InTransit, Messages
-<1> CASE msg.pn > s.store.acceptedPn BY CollectHandles, HandlesNow DEF Levelled, Leads
-<1> CASE msg.pn < s.store.acceptedPn BY NothingHappens, HandlesNow DEF Levelled, Numeric
+<1> CASE msg.pn > s.store.acceptedPn BY CollectHandles, HandlesNow DEF ValidateLast, Leads
+<1> CASE msg.pn < s.store.acceptedPn BY NothingHappens, HandlesNow DEF ValidateLast, Numeric
 <1> CASE msg.pn = s.store.acceptedPn
-  <2> Levelled(m, s, from, msg) = IF Everyone(m, s, lasts) THEN Recovered(m, t) ELSE Step(t, <<>>)
-    BY TheIsMember DEF Levelled
+  <2> ValidateLast(m, s, from, msg) = IF HaveAllReplied(m, s, lasts) THEN Recovered(m, t) ELSE Step(t, <<>>)
+    BY TheIsMember DEF ValidateLast
   <2> /\ IsMon(t) /\ t.mode = s.mode /\ t.store = s.store /\ t.quorum = s.quorum /\ t.lasts = lasts
-      /\ t.uncommitted = Adopted(s, msg)
+      /\ t.uncommitted = SelectUncommitted(s, msg)
     BY DEF IsMon
   <2> HIDE DEF t
-  <2> MonOK(H, m, t) /\ Ahead(t) = s.store /\ Spent(H, msg.pn) BY AdoptedIsBest, RecoveringIsOK
-  <2> Everyone(m, s, lasts) => t.quorum \ {m} \subseteq t.lasts BY PaxosAssumptions DEF Everyone, Mutant, NoBug
-  <2> HandlesLater(H, m, t, Levelled(m, s, from, msg))
+  <2> MonOK(H, m, t) /\ Ahead(t) = s.store /\ IsUsed(H, msg.pn) BY SelectedIsBest, RecoveringIsOK
+  <2> HaveAllReplied(m, s, lasts) => t.quorum \ {m} \subseteq t.lasts BY PaxosAssumptions DEF HaveAllReplied, Mutant, NoBug
+  <2> HandlesLater(H, m, t, ValidateLast(m, s, from, msg))
     BY RecoveredHandles, NothingHappens, HandlesNow
   <2> QED BY DEF HandlesLater, Handles
 <1> QED BY DEF Numeric
@@ -221,8 +222,8 @@ LEMMA LevelledHandles ==
 LEMMA CatchUpIsDecided == ASSUME NEW H, NEW m, NEW s, MonOK(H, m, s) PROVE Outputs(H, m, s.store, CatchUp(s), s.store)
 <1> DEFINE behind == {n \in Ranks : s.peers[n] # NoPeer /\ s.peers[n] < Last(s.store)}
            Shared(n) == Share(s.store, s.peers[n])
-           To(n) == [[Blank("COMMIT", s.epoch) EXCEPT !.last = Last(s.store), !.start = Shared(n).start,
-                                                      !.values = Shared(n).values] EXCEPT !.to = n]
+           To(n) == [[NewMessage("COMMIT", s.epoch) EXCEPT !.last = Last(s.store), !.start = Shared(n).start,
+                                                           !.values = Shared(n).values] EXCEPT !.to = n]
            Each(ranks) == [i \in 1 .. Len(ranks) |-> To(ranks[i])]
            Good == Allowed(H, m, s.store, "COMMIT")
 <1> IsMon(s) /\ StoreOK(H, m, s.store) /\ Last(s.store) \in Nat /\ s.epoch \in Nat BY MonIsTyped DEF Numeric
@@ -232,7 +233,7 @@ LEMMA CatchUpIsDecided == ASSUME NEW H, NEW m, NEW s, MonOK(H, m, s) PROVE Outpu
     BY SharedAreDecided
   <2> /\ To(n) \in Messages /\ To(n).op = "COMMIT" /\ To(n).last = Last(s.store)
       /\ To(n).start = Shared(n).start /\ To(n).values = Shared(n).values
-    BY DEF Blank, Messages
+    BY DEF NewMessage, Messages
   <2> HIDE DEF To
   <2> QED BY DEF Allowed, MaySend, Content, Describes
 <1> CatchUp(s) = The({Each(ranks) : ranks \in {Ascending(behind)}}) BY ONLY WithZenon DEF CatchUp, ToEach
@@ -264,7 +265,7 @@ LEMMA LearnedIsOK ==
     /\ new = s.store \/ (Last(new) > Last(s.store) /\ new.accepted.pn = 0)
   BY CommitIsWritten
 <1> Numeric(s.store) /\ Numeric(new) /\ NumericDisks(H) BY StoreIsNumeric, DisksAreNumeric
-<1> Recovering(H, new, s.lasts, best) BY DEF Recovering, NoUncommitted, NoValue, Answered, UpTo, Numeric
+<1> Recovering(H, new, s.lasts, best) BY DEF Recovering, NoUncommitted, NoValue, Replied, UpTo, Numeric
 <1> Advances(H.disk[m], new) BY DEF Advances, UpTo, Numeric, NumericDisks
 <1> QED BY RecoveringIsOK
 
@@ -277,7 +278,7 @@ LEMMA OutputsBefore ==
 <1> Handles(J, m, s, [step EXCEPT !.out = before \o @]) BY OutputsJoin, MonIsTyped DEF Handles, Numeric
 <1> QED BY DEF HandlesLater
 
-\* Unless the leader leaves its quorum, it has all committed values of the peon before it counts the answer.
+\* Unless the leader leaves its quorum, it has all committed values of the peon before it counts the reply.
 LEMMA OnLastHandles ==
   ASSUME Facts, NEW H, HistoryOK(H), NEW m \in Ranks, NEW s, MonOK(H, m, s), s.mode = "leader.recovering",
          Advances(H.disk[m], s.store), NEW from \in Ranks, NEW msg \in InTransit(H, from, m), msg.op = "LAST"
@@ -287,7 +288,7 @@ LEMMA OnLastHandles ==
 <1> DEFINE values == NewValues(s.store, msg)
            t == Learned(s, from, msg, values)
            lost == [Restart(m, t) EXCEPT !.out = LearnIfAny(values) \o @]
-           counted == [Levelled(m, t, from, msg) EXCEPT !.out = (LearnIfAny(values) \o CatchUp(t)) \o @]
+           counted == [ValidateLast(m, t, from, msg) EXCEPT !.out = (LearnIfAny(values) \o CatchUp(t)) \o @]
 <1> OnLast(m, s, from, msg) = lost \/ OnLast(m, s, from, msg) = counted BY TheIsMember DEF OnLast, LearnIfAny
 <1> msg \in Messages /\ msg.to = m /\ LastOK(H, from, msg) BY DEF InTransit, Sent, Content
 <1> msg.last \in Nat /\ msg.first \in Nat /\ msg.start \in Nat BY DEF Messages
@@ -301,8 +302,8 @@ LEMMA OnLastHandles ==
 <1> HIDE DEF t, values
 <1> msg.last <= Last(t.store) /\ Last(t.store) \in Nat /\ Last(s.store) <= Last(t.store) /\ Ahead(t) = t.store
   BY DEF LastOK, Follows, Ahead, Writing
-<1> HandlesLater(H, m, t, Restart(m, t)) /\ HandlesLater(H, m, t, Levelled(m, t, from, msg))
-  BY RestartHandles, HandlesNow, LevelledHandles
+<1> HandlesLater(H, m, t, Restart(m, t)) /\ HandlesLater(H, m, t, ValidateLast(m, t, from, msg))
+  BY RestartHandles, HandlesNow, ValidateLastHandles
 <1> Outputs(H, m, s.store, LearnIfAny(values) \o CatchUp(t), t.store) BY CatchUpIsDecided, OutputsJoin
 <1> QED BY OutputsBefore
 =============================================================================

@@ -1,5 +1,5 @@
 ----------------------------- MODULE PaxosRound -----------------------------
-(* The handlers of the second phase and of leases keep a monitor and its outbox in order. *)
+(* The handlers of the second phase and of leases preserve the invariant of a monitor and its outbox. *)
 EXTENDS PaxosOutputs
 
 USE DEF Numbers, Versions, Values
@@ -62,8 +62,8 @@ LEMMA WrittenIsDecided ==
         /\ Outputs(H, m, Ahead(s), CommitMessages(m, s, s.store.acceptedPn, Last(Ahead(s)), s.store.accepted.value), Ahead(s))
 <1> DEFINE value == s.store.accepted.value
            version == Last(s.store) + 1
-           msg == [Blank("COMMIT", s.epoch) EXCEPT !.pn = s.store.acceptedPn, !.last = version, !.start = version,
-                                                   !.values = <<value>>]
+           msg == [NewMessage("COMMIT", s.epoch) EXCEPT !.pn = s.store.acceptedPn, !.last = version, !.start = version,
+                                                        !.values = <<value>>]
 <1> StoreOK(H, m, s.store) /\ Numeric(s.store) /\ s.epoch \in Nat BY MonIsTyped
 <1> Decided(H, version, value)
   <2> /\ s.quorum \in Quorums /\ Proposed(H, s.store.acceptedPn, Last(s.store), value)
@@ -78,7 +78,7 @@ LEMMA WrittenIsDecided ==
     /\ Last(Ahead(s)) = version /\ Ahead(s).acceptedPn = s.store.acceptedPn /\ Ahead(s).accepted.pn = 0
   BY CommitIsWritten DEF Numeric
 <1> msg \in Messages /\ msg.op = "COMMIT" /\ msg.last = version /\ msg.start = version /\ msg.values = <<value>>
-  BY DEF Blank, Messages, None, Numeric
+  BY DEF NewMessage, Messages, None, Numeric
 <1> CommitMessages(m, s, s.store.acceptedPn, version, value) = Broadcast(s.quorum \ {m}, msg)
   BY ONLY WithZenon DEF CommitMessages, Broadcast, ToEach
 <1> HIDE DEF msg
@@ -110,7 +110,7 @@ LEMMA AcceptedHandles ==
                                 !.acceptedBy = by]
 <1> IsMon(s) /\ Ahead(s) = s.store /\ Last(s.store) <= Last(s.store) BY MonIsTyped
 <1> Accepted(s, n) = IF by = s.quorum THEN Step(writing, <<Learn(<<s.store.accepted.value>>)>>) ELSE Step(waiting, <<>>)
-  BY ONLY PaxosAssumptions DEF Accepted, Enough, Mutant, NoBug
+  BY ONLY PaxosAssumptions DEF Accepted, HaveAllAccepted, Mutant, NoBug
 <1> IsMon(waiting) /\ waiting.mode = s.mode /\ waiting.store = s.store /\ waiting.quorum = s.quorum /\ waiting.acceptedBy = by
   BY DEF IsMon
 <1> IsMon(writing) /\ writing.mode \in Writing /\ writing.store = s.store /\ writing.quorum = s.quorum /\ writing.acceptedBy = by
@@ -152,7 +152,7 @@ LEMMA BeginHandles ==
   ASSUME Facts, NEW H, HistoryOK(H), NEW m \in Ranks, NEW s, IsMon(s), StoreOK(H, m, s.store), Ahead(s) = s.store,
          Leads(m, s.store.acceptedPn, s.quorum), NEW value \in Nat, value > 0, NEW mode \in Updating,
          \A l \in Nat, x \in Nat : Proposed(H, s.store.acceptedPn, l, x) => l < Last(s.store) /\ Voted(H, m, s.store.acceptedPn, l),
-         NEW best \in Nat, \A n \in Ranks : n \in s.quorum => Answered(H, n, s.store.acceptedPn, Last(s.store), best),
+         NEW best \in Nat, \A n \in Ranks : n \in s.quorum => Replied(H, n, s.store.acceptedPn, Last(s.store), best),
          best > 0 => Proposed(H, best, Last(s.store), value)
   PROVE HandlesLater(H, m, s, Begin(m, s, value, mode))
 <1> DEFINE pn == s.store.acceptedPn
@@ -161,7 +161,7 @@ LEMMA BeginHandles ==
            t == [s EXCEPT !.mode = mode, !.store.accepted = [pn |-> pn, value |-> value], !.lasts = {},
                           !.peers = [n \in Ranks |-> NoPeer], !.uncommitted = NoUncommitted, !.acceptedBy = {},
                           !.leaseAckedBy = {}]
-           msg == [Blank("BEGIN", s.epoch) EXCEPT !.last = last, !.pn = pn, !.start = last + 1, !.values = <<value>>]
+           msg == [NewMessage("BEGIN", s.epoch) EXCEPT !.last = last, !.pn = pn, !.start = last + 1, !.values = <<value>>]
            out == Broadcast(s.quorum \ {m}, msg) \o <<Accept(pn, value, s.epoch)>>
 <1> pn \in Nat /\ last \in Nat /\ s.epoch \in Nat /\ s.store.accepted.value \in Nat BY StoreIsNumeric DEF Numeric, IsMon
 <1> Begin(m, s, value, mode) = Step(t, out)
@@ -170,7 +170,7 @@ LEMMA BeginHandles ==
   <2> QED BY DEF Begin, Broadcast, ToEach
 <1> IsMon(t) /\ t.mode = mode /\ t.store = new /\ t.quorum = s.quorum /\ t.acceptedBy = {} BY DEF IsMon
 <1> msg \in Messages /\ msg.op = "BEGIN" /\ msg.last = last /\ msg.pn = pn /\ msg.values[1] = value
-  BY DEF Blank, Messages, None
+  BY DEF NewMessage, Messages, None
 <1> HIDE DEF t, msg, out, new
 <1> (\A x \in Nat : ~ Proposed(H, pn, last, x)) /\ s.store.accepted.pn # pn BY DEF StoreOK, Leads
 <1> PICK J : /\ Continues(H, J, m) /\ J.disk = H.disk
@@ -182,8 +182,8 @@ LEMMA BeginHandles ==
   BY AcceptIsWritten DEF new
 <1> MaySend(J, m, s.store, msg) BY DEF MaySend, Content, Describes
 <1> Outputs(J, m, s.store, out, new) BY ManyReceivers, OutputsJoin DEF out
-<1> \A n \in Ranks : n \in s.quorum => Answered(H, n, pn, last + 1, 0) BY DEF Answered, UpTo
-<1> Proposing(J, m, pn, last, s.quorum, {}) BY AnsweredStays DEF Proposing, Grows
+<1> \A n \in Ranks : n \in s.quorum => Replied(H, n, pn, last + 1, 0) BY DEF Replied, UpTo
+<1> Proposing(J, m, pn, last, s.quorum, {}) BY RepliedStays DEF Proposing, Grows
 <1> MonOK(J, m, t) /\ Ahead(t) = new BY DEF MonOK, Ahead, Idle, Updating, Writing
 <1> Handles(J, m, s, Step(t, out)) BY StepHandles
 <1> QED BY DEF HandlesLater
@@ -209,26 +209,26 @@ LEMMA OnBeginHandles ==
            value == msg.values[1]
            new == [s.store EXCEPT !.accepted = [pn |-> pn, value |-> value]]
            t == [s EXCEPT !.mode = "peon.updating", !.store.accepted = [pn |-> pn, value |-> value], !.lease = FALSE]
-           answer == [Blank("ACCEPT", msg.epoch) EXCEPT !.to = from, !.pn = pn, !.last = Last(s.store)]
+           reply == [NewMessage("ACCEPT", msg.epoch) EXCEPT !.to = from, !.pn = pn, !.last = Last(s.store)]
            write == Accept(pn, value, 0)
 <1> IsMon(s) /\ StoreOK(H, m, s.store) /\ Numeric(s.store) /\ Ahead(s) = s.store BY MonIsTyped
 <1> OnBegin(m, s, from, msg) =
       IF msg.pn < pn THEN Step(s, <<>>)
-      ELSE IF msg.pn # pn \/ msg.last # Last(s.store) THEN Restart(m, s) ELSE Step(t, <<write, answer>>)
+      ELSE IF msg.pn # pn \/ msg.last # Last(s.store) THEN Restart(m, s) ELSE Step(t, <<write, reply>>)
   BY ONLY PaxosAssumptions DEF OnBegin, Mutant, NoBug
 <1> IsMon(t) /\ t.mode \in PeonModes /\ t.store = new BY DEF IsMon, PeonModes
-<1> answer \in Messages /\ answer.op = "ACCEPT" /\ answer.pn = pn /\ answer.last = Last(s.store)
-  BY DEF Blank, Messages, Numeric, Ranks
-<1> HIDE DEF t, answer, new
-<1> ASSUME msg.pn = pn, msg.last = Last(s.store) PROVE Handles(H, m, s, Step(t, <<write, answer>>))
+<1> reply \in Messages /\ reply.op = "ACCEPT" /\ reply.pn = pn /\ reply.last = Last(s.store)
+  BY DEF NewMessage, Messages, Numeric, Ranks
+<1> HIDE DEF t, reply, new
+<1> ASSUME msg.pn = pn, msg.last = Last(s.store) PROVE Handles(H, m, s, Step(t, <<write, reply>>))
   <2> value \in Nat /\ Proposed(H, pn, Last(s.store), value) /\ pn > 0
     BY DEF Sent, Content, HistoryOK, ProposalsAreSafe, Numeric
   <2> StoreOK(H, m, new) /\ Outputs(H, m, s.store, <<write>>, new) /\ new.accepted.pn = pn /\ Last(new) = Last(s.store)
     BY AcceptIsWritten DEF new
-  <2> MaySend(H, m, new, answer) BY DEF MaySend, Content, Describes
-  <2> Outputs(H, m, s.store, <<write>> \o <<answer>>, new) BY OneMessage, OutputsJoin
-  <2> <<write>> \o <<answer>> = <<write, answer>>
-    <3> <<write>> \in Seq({write, answer}) /\ <<answer>> \in Seq({write, answer}) BY ONLY TRUE
+  <2> MaySend(H, m, new, reply) BY DEF MaySend, Content, Describes
+  <2> Outputs(H, m, s.store, <<write>> \o <<reply>>, new) BY OneMessage, OutputsJoin
+  <2> <<write>> \o <<reply>> = <<write, reply>>
+    <3> <<write>> \in Seq({write, reply}) /\ <<reply>> \in Seq({write, reply}) BY ONLY TRUE
     <3> QED OBVIOUS
   <2> QED BY NonLeaderIsOK, StepHandles DEF Numeric
 <1> QED BY NothingHappens, RestartHandles
@@ -254,13 +254,13 @@ LEMMA OnCommitHandles ==
 
 LEMMA ExtendLeaseHandles ==
   ASSUME NEW H, NEW m, NEW s, MonOK(H, m, s), NEW newest PROVE Handles(H, m, s, ExtendLease(m, s, newest))
-<1> DEFINE t == [s EXCEPT !.lease = Granted(s.epoch, newest), !.leaseAckedBy = {m}]
-           msg == [Blank("LEASE", s.epoch) EXCEPT !.first = s.store.first, !.last = Last(s.store)]
+<1> DEFINE t == [s EXCEPT !.lease = IsGrantValid(s.epoch, newest), !.leaseAckedBy = {m}]
+           msg == [NewMessage("LEASE", s.epoch) EXCEPT !.first = s.store.first, !.last = Last(s.store)]
 <1> IsMon(s) /\ Numeric(s.store) /\ s.epoch \in Nat /\ Last(s.store) <= Last(s.store) BY MonIsTyped
 <1> ExtendLease(m, s, newest) = IF s.quorum = {m} THEN Step(s, <<>>) ELSE Step(t, Broadcast(s.quorum \ {m}, msg))
   BY ONLY WithZenon DEF ExtendLease, Broadcast, ToEach
 <1> SameRole(s, t) BY DEF IsMon, SameRole
-<1> msg \in Messages /\ msg.op = "LEASE" BY DEF Blank, Messages, None, Numeric
+<1> msg \in Messages /\ msg.op = "LEASE" BY DEF NewMessage, Messages, None, Numeric
 <1> HIDE DEF t, msg
 <1> MaySend(H, m, Ahead(s), msg) BY DEF MaySend, Content, Describes
 <1> QED BY ManyReceivers, SameRoleIsOK, StepHandles, NothingHappens
@@ -278,14 +278,14 @@ LEMMA OnRefreshDoneHandles ==
 LEMMA OnLeaseHandles ==
   ASSUME NEW H, NEW m, NEW s, MonOK(H, m, s), s.mode \in PeonModes, NEW from \in Ranks, NEW msg, NEW newest
   PROVE Handles(H, m, s, OnLease(s, from, msg, newest))
-<1> DEFINE t == [s EXCEPT !.mode = "peon.active", !.lease = Granted(s.epoch, newest)]
-           answer == [Blank("LEASE_ACK", s.epoch) EXCEPT !.to = from, !.first = s.store.first, !.last = Last(s.store)]
+<1> DEFINE t == [s EXCEPT !.mode = "peon.active", !.lease = IsGrantValid(s.epoch, newest)]
+           reply == [NewMessage("LEASE_ACK", s.epoch) EXCEPT !.to = from, !.first = s.store.first, !.last = Last(s.store)]
 <1> IsMon(s) /\ StoreOK(H, m, s.store) /\ Numeric(s.store) /\ s.epoch \in Nat /\ Ahead(s) = s.store BY MonIsTyped
-<1> OnLease(s, from, msg, newest) = Step(s, <<>>) \/ OnLease(s, from, msg, newest) = Step(t, <<answer>>) BY DEF OnLease
+<1> OnLease(s, from, msg, newest) = Step(s, <<>>) \/ OnLease(s, from, msg, newest) = Step(t, <<reply>>) BY DEF OnLease
 <1> IsMon(t) /\ t.mode \in PeonModes /\ t.store = s.store BY DEF IsMon, PeonModes
-<1> answer \in Messages /\ answer.op = "LEASE_ACK" BY DEF Blank, Messages, Numeric, Ranks
-<1> HIDE DEF t, answer
-<1> MaySend(H, m, s.store, answer) BY DEF MaySend, Content, Describes
+<1> reply \in Messages /\ reply.op = "LEASE_ACK" BY DEF NewMessage, Messages, Numeric, Ranks
+<1> HIDE DEF t, reply
+<1> MaySend(H, m, s.store, reply) BY DEF MaySend, Content, Describes
 <1> QED BY OneMessage, NonLeaderIsOK, StepHandles, NothingHappens DEF Numeric
 
 LEMMA OnLeaseAckHandles == ASSUME NEW H, NEW m, NEW s, MonOK(H, m, s), NEW from PROVE Handles(H, m, s, OnLeaseAck(m, s, from))

@@ -38,7 +38,7 @@ LEMMA PaxosInitHolds == ASSUME Init PROVE PaxosInv
 <1> /\ DOMAIN disk = Ranks /\ DOMAIN mon = Ranks /\ DOMAIN outbox = Ranks /\ chosen = <<>> /\ Counters
     /\ \A m \in Ranks : disk[m] = EmptyStore /\ mon[m] = Electing(EmptyStore) /\ outbox[m] = <<>>
   BY DEF Init, Counters
-<1> DecidedLog(H, <<>>) /\ \A m : StoreOK(H, m, EmptyStore) BY DEF StoreOK, DecidedLog, Spent
+<1> DecidedLog(H, <<>>) /\ \A m : StoreOK(H, m, EmptyStore) BY DEF StoreOK, DecidedLog, IsUsed
 <1> HistoryOK(H) BY DEF HistoryOK, OneProposal, ProposalsAreSafe, DisksCoverVotes, DisksAreVotes, DisksOK
 <1> NetOK(H, net)
   <2>1. \A m : RowOK(H, m, [n \in Ranks |-> <<>>]) BY ONLY TRUE DEF RowOK

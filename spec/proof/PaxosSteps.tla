@@ -36,19 +36,19 @@ LEMMA OneNodeChanges ==
 <1> \A n \in Ranks : n # m => NodeOK(J, n, mon[n], outbox[n]) BY MonStays, BoxStays DEF Explains, NodeOK, Continues
 <1> QED BY PartsSuffice DEF Continues
 
-LEMMA TakeKeeps ==
+LEMMA ApplyStepKeeps ==
   ASSUME Facts, NEW H, Explains(H), NEW m \in Ranks, NEW J, Continues(H, J, m), J.disk = disk', NEW step, NEW network, NEW box,
-         NetOK(H, network), NodeOK(J, m, step.mon, box \o step.out), Take(m, step, network, box)
+         NetOK(H, network), NodeOK(J, m, step.mon, box \o step.out), ApplyStep(m, step, network, box)
   PROVE Keeps
 <1> DEFINE all == box \o step.out
-           row == Joined(network[m], all, FirstDurable(all))
-<1> /\ mon' = [mon EXCEPT ![m] = step.mon] /\ outbox' = [outbox EXCEPT ![m] = Kept(all, FirstDurable(all))]
-    /\ net' = Live([network EXCEPT ![m] = row], mon') /\ Observe(step.ack)
-  BY DEF Take
+           row == Enqueued(network[m], all, FirstDurable(all))
+<1> /\ mon' = [mon EXCEPT ![m] = step.mon] /\ outbox' = [outbox EXCEPT ![m] = Retained(all, FirstDurable(all))]
+    /\ net' = WithoutStale([network EXCEPT ![m] = row], mon') /\ Observe(step.ack)
+  BY DEF ApplyStep
 <1> NetOK(J, network) /\ HistoryOK(J) BY NetStays DEF Continues
-<1> NodeOK(J, m, step.mon, Kept(all, FirstDurable(all))) /\ RowOK(J, m, row) BY MessagesLeave DEF NetOK
+<1> NodeOK(J, m, step.mon, Retained(all, FirstDurable(all))) /\ RowOK(J, m, row) BY MessagesLeave DEF NetOK
 <1> NetOK(J, [network EXCEPT ![m] = row]) BY DEF NetOK
-<1> QED BY LiveKeeps, OneNodeChanges
+<1> QED BY WithoutStaleKeeps, OneNodeChanges
 
 LEMMA OutputsAreAppended ==
   ASSUME NEW H, NEW m \in Ranks, NEW s, NEW box, BoxOK(H, m, H.disk[m], box, Ahead(s)), Last(H.disk[m]) <= Last(s.store),
@@ -69,12 +69,12 @@ LEMMA NodeFacts ==
 \* A handler runs, and the disk stays as it is.
 LEMMA HandlerKeeps ==
   ASSUME Facts, NEW H, Explains(H), NEW m \in Ranks, NEW step, NEW network, NetOK(H, network),
-         Take(m, step, network, outbox[m]), disk' = disk, Handles(H, m, mon[m], step) \/ HandlesLater(H, m, mon[m], step)
+         ApplyStep(m, step, network, outbox[m]), disk' = disk, Handles(H, m, mon[m], step) \/ HandlesLater(H, m, mon[m], step)
   PROVE Keeps
 <1> PICK J : Continues(H, J, m) /\ J.disk = H.disk /\ Handles(J, m, mon[m], step) BY HandlesNow DEF HandlesLater, Explains
 <1> NodeOK(J, m, step.mon, outbox[m] \o step.out) BY NodeFacts, BoxStays, OutputsAreAppended DEF Continues
 <1> J.disk = disk' BY DEF Explains
-<1> QED BY TakeKeeps
+<1> QED BY ApplyStepKeeps
 
 -----------------------------------------------------------------------------
 (* Messages *)
@@ -86,7 +86,8 @@ LEMMA OldestLeaves ==
 <1> Tail(net[m][n]) \in Seq(InTransit(H, m, n)) /\ Head(net[m][n]) \in InTransit(H, m, n) OBVIOUS
 <1> QED BY DEF NetOK, RowOK, Oldest
 
-\* What the receiver knows of a message. If its handler keeps that monitor in order, the step keeps the invariant.
+\* What the receiver knows of a message. If its handler preserves the invariant of that monitor, the step keeps the
+\* invariant.
 LEMMA Arrival ==
   ASSUME Facts, NEW H, Explains(H), NEW m \in Ranks, NEW n \in Ranks, NEW op, NEW modes, Arrives(m, n, op, modes),
          NEW step, Handled(m, n, step)
@@ -141,7 +142,7 @@ LEMMA NetworkKeeps ==
 LEMMA ProposeKeeps == ASSUME Facts, Counters, NEW H, Explains(H), NEW m \in Ranks, NEW trims, Propose(m, trims) PROVE Keeps
 <1> DEFINE value == IF trims THEN TrimValue(proposals + 1, Last(mon[m].store)) ELSE proposals + 1
 <1> value \in Nat /\ value > 0 BY NodeFacts DEF Counters, TrimValue
-<1> mon[m].mode = "leader.active" /\ Take(m, OnPropose(m, mon[m], value), net, outbox[m]) /\ disk' = disk BY DEF Propose
+<1> mon[m].mode = "leader.active" /\ ApplyStep(m, OnPropose(m, mon[m], value), net, outbox[m]) /\ disk' = disk BY DEF Propose
 <1> HIDE DEF value
 <1> QED BY NodeFacts, OnProposeHandles, HandlerKeeps
 
@@ -165,7 +166,7 @@ LEMMA FollowKeeps ==
   ASSUME Facts, NEW H, Explains(H), NEW m \in Ranks, NEW e \in Nat, NEW leader, NEW quorum, Follow(m, e, leader, quorum) PROVE Keeps
 BY NodeFacts, PeonInitHandles, HandlerKeeps DEF Follow, Alone
 
-LEMMA LeaseIsNoMatter ==
+LEMMA LeaseIsIrrelevant ==
   ASSUME NEW H, NEW m, NEW s, NEW box, NodeOK(H, m, s, box), NEW lease
   PROVE NodeOK(H, m, [s EXCEPT !.lease = lease], box) /\ [s EXCEPT !.lease = lease].store = s.store
 <1> SameRole(s, [s EXCEPT !.lease = lease]) BY DEF NodeOK, MonOK, IsMon, SameRole
@@ -174,7 +175,7 @@ LEMMA LeaseIsNoMatter ==
 LEMMA LeaseExpireKeeps == ASSUME NEW H, Explains(H), NEW m \in Ranks, LeaseExpire(m) PROVE Keeps
 <1> /\ \A n \in Ranks : NodeOK(H, n, mon'[n], outbox[n]) /\ mon'[n].store = mon[n].store
     /\ DOMAIN mon' = Ranks /\ Len(chosen) \in Nat /\ UNCHANGED <<disk, outbox, net, chosen>>
-  BY LeaseIsNoMatter DEF LeaseExpire, Explains, DecidedLog
+  BY LeaseIsIrrelevant DEF LeaseExpire, Explains, DecidedLog
 <1> QED BY DEF Keeps, Explains
 
 -----------------------------------------------------------------------------
@@ -189,7 +190,7 @@ LEMMA DurableKeeps == ASSUME Facts, NEW H, Explains(H), NEW m \in Ranks, NEW own
            store == WrittenAll(disk[m], box, end)
            rest == SubSeq(box, end + 1, Len(box))
            step == IF own THEN Accepted(s, m) ELSE Step(s, <<>>)
-<1> end > 0 /\ (own => IsOwnAccept(s, box[end])) /\ disk' = [disk EXCEPT ![m] = store] /\ Take(m, step, net, rest)
+<1> end > 0 /\ (own => IsOwnAccept(s, box[end])) /\ disk' = [disk EXCEPT ![m] = store] /\ ApplyStep(m, step, net, rest)
   BY DEF Durable
 <1> /\ HistoryOK(H) /\ NetOK(H, net) /\ H.disk = disk /\ MonOK(H, m, s) /\ StoreOK(H, m, disk[m])
     /\ BoxOK(H, m, disk[m], box, Ahead(s))
@@ -203,7 +204,7 @@ LEMMA DurableKeeps == ASSUME Facts, NEW H, Explains(H), NEW m \in Ranks, NEW own
 <1> s.mode \in Updating \/ s.mode \in Writing =>
       /\ s.store.acceptedPn <= disk[m].acceptedPn
       /\ Proposing(H, m, s.store.acceptedPn, Last(s.store), s.quorum, s.acceptedBy)
-  BY DEF MonOK, Leads, Proposing, Answered, LeaderModes, Updating, Writing
+  BY DEF MonOK, Leads, Proposing, Replied, LeaderModes, Updating, Writing
 <1> Last(store) <= Last(s.store)
   <2> CASE s.mode \in Writing
     BY WrittenIsDecided DEF Effect, Advances, UpTo, Numeric
@@ -221,7 +222,7 @@ LEMMA DurableKeeps == ASSUME Facts, NEW H, Explains(H), NEW m \in Ranks, NEW own
   <2> QED BY DEF HistoryOK, DisksAreVotes
 <1> Handles(J, m, s, step) BY AcceptedHandles, NothingHappens DEF step
 <1> NodeOK(J, m, step.mon, rest \o step.out) BY OutputsAreAppended DEF Numeric
-<1> QED BY TakeKeeps
+<1> QED BY ApplyStepKeeps
 
 LEMMA CrashKeeps == ASSUME Facts, NEW H, Explains(H), NEW m \in Ranks, NEW kept \in Nat, Crash(m, kept) PROVE Keeps
 <1> DEFINE store == WrittenAll(disk[m], WritesOf(outbox[m]), kept)
@@ -269,11 +270,11 @@ LEMMA ElectKeeps ==
 <1> DEFINE All(m) == Queued(m, leader, quorum)
 <1> PICK joined, ack :
       /\ DOMAIN mon' = Ranks /\ DOMAIN outbox' = Ranks /\ DOMAIN joined = Ranks
-      /\ net' = Live(joined, mon') /\ disk' = disk /\ Observe(ack)
+      /\ net' = WithoutStale(joined, mon') /\ disk' = disk /\ Observe(ack)
       /\ \A m \in Ranks :
            IF m \in quorum
-           THEN /\ mon'[m] = Entered(m, leader, quorum).mon /\ outbox'[m] = Kept(All(m), FirstDurable(All(m)))
-                /\ joined[m] = Joined(net[m], All(m), FirstDurable(All(m)))
+           THEN /\ mon'[m] = Entered(m, leader, quorum).mon /\ outbox'[m] = Retained(All(m), FirstDurable(All(m)))
+                /\ joined[m] = Enqueued(net[m], All(m), FirstDurable(All(m)))
            ELSE mon'[m] = [mon[m] EXCEPT !.lease = @ /\ LeasesOutlast] /\ outbox'[m] = outbox[m] /\ joined[m] = net[m]
   BY DEF Elect, Entered, Queued
 <1> HistoryOK(H) /\ H.disk = disk' /\ Len(chosen) \in Nat BY DEF Explains, DecidedLog
@@ -282,9 +283,9 @@ LEMMA ElectKeeps ==
   <2> NodeOK(H, m, mon[m], outbox[m]) /\ RowOK(H, m, net[m]) /\ Last(mon[m].store) <= Len(chosen) BY DEF Explains, NetOK
   <2> NodeOK(H, m, mon'[m], outbox'[m]) /\ RowOK(H, m, joined[m])
       /\ (mon'[m].store = mon[m].store \/ Last(mon'[m].store) <= Last(mon[m].store) + 1)
-    BY MemberEnters, MessagesLeave, LeaseIsNoMatter
+    BY MemberEnters, MessagesLeave, LeaseIsIrrelevant
   <2> QED BY StoreIsNumeric DEF NodeOK, MonOK, Numeric
 <1> NetOK(H, joined) BY DEF NetOK
-<1> NetOK(H, net') /\ Grows(H, H) BY LiveKeeps, ContinuesItself
+<1> NetOK(H, net') /\ Grows(H, H) BY WithoutStaleKeeps, ContinuesItself
 <1> QED BY PartsSuffice
 =============================================================================

@@ -13,7 +13,7 @@ Accepts(l, a) ==
   /\ mon[l].leads /\ mon[a].epoch = mon[l].epoch /\ mon[a].version = mon[l].version
   /\ \A m \in Monitors : m \notin mon[a].quorum => mon[a].hold[m] = 0
   /\ SameTerms /\ SameHolds /\ SameLengths /\ SameLeases /\ net' = net
-  /\ newest' = IF Commits(l, a) THEN Most(newest, mon[l].version + 1) ELSE newest
+  /\ newest' = IF Commits(l, a) THEN Larger(newest, mon[l].version + 1) ELSE newest
   /\ \A m \in Monitors :
        /\ mon'[m].accepted = IF m = a THEN mon[l].version + 1 ELSE mon[m].accepted
        /\ mon'[m].version = IF m = l /\ Commits(l, a) THEN mon[l].version + 1 ELSE mon[m].version
@@ -28,8 +28,8 @@ LEMMA AcceptEffect == ASSUME Facts, Shape, NEW l \in Monitors, NEW a \in Monitor
 <1>3. CASE ~ Commits(l, a) BY <1>1, <1>3
 <1> QED BY ONLY <1>2, <1>3
 
-\* The heart of the proof. Each member of a quorum that commits has accepted, so it guards no lease of an earlier epoch; and
-\* every majority contains such a member.
+\* The main step of the proof. Each member of a quorum that commits has accepted, so it guards no lease of an earlier epoch;
+\* and every majority contains such a member.
 LEMMA EarlierLeasesAreOver ==
   ASSUME Facts, LeaseInv, NEW l \in Monitors, NEW a \in Monitors, Accepts(l, a), Commits(l, a),
          NEW m \in Monitors, mon[m].epoch < mon[l].epoch
@@ -48,7 +48,7 @@ LEMMA EarlierLeasesAreOver ==
 
 LEMMA AcceptKeeps == ASSUME Facts, LeaseInv, NEW l \in Monitors, NEW a \in Monitors, Accept(l, a) PROVE LeaseInv'
 <1>does. Accepts(l, a) /\ Shape' BY AcceptEffect
-<1> USE <1>does DEF Accepts, SameTerms, Types, Most
+<1> USE <1>does DEF Accepts, SameTerms, Types, Larger
 <1>q. /\ mon[l].quorum \in Majorities /\ mon[a].quorum = mon[l].quorum
       /\ \A m \in Monitors : mon[m].epoch = mon[l].epoch => m \in mon[l].quorum /\ (mon[m].leads => m = l)
   BY DEF InMajority, OneQuorum
@@ -142,7 +142,7 @@ Elects(l, q, last, top) ==
   /\ \A m \in q : mon[m].version <= mon[last].version /\ mon[m].accepted <= mon[top].accepted
   /\ epoch' = epoch + 1 /\ newest' = newest /\ Leaves(q) /\ OthersStay(q) /\ SameHolds /\ SameLengths
   /\ \A m \in q : /\ mon'[m].epoch = epoch + 1 /\ mon'[m].quorum = q /\ mon'[m].leads = (m = l) /\ mon'[m].acceptedBy = {}
-                  /\ mon'[m].version = mon[last].version /\ mon'[m].accepted = Most(mon[m].accepted, mon[last].version)
+                  /\ mon'[m].version = mon[last].version /\ mon'[m].accepted = Larger(mon[m].accepted, mon[last].version)
                   /\ mon'[m].again = (m = l /\ mon[top].accepted > mon[last].version)
 
 LEMMA MaxIs == ASSUME NEW S, S \subseteq Int, NEW x \in S, \A y \in S : y <= x PROVE Max(S) = x
@@ -175,19 +175,19 @@ LEMMA ElectEffect ==
     <3> QED BY ONLY <2>1, MaxIs
   <2> QED BY ONLY <2>2
 <1>strict. Mixed(q) = FALSE BY DEF Mixed, Shape
-<1>net. net' \subseteq net /\ epoch' = epoch + 1 /\ newest' = newest BY DEF Elect, Useful
+<1>net. net' \subseteq net /\ epoch' = epoch + 1 /\ newest' = newest BY DEF Elect, Relevant
 <1> USE <1>max, <1>strict, <1>net DEF Strict, Mutant
 <1>1. DOMAIN mon' = Monitors /\ \A m \in Monitors : m \notin q => mon'[m] = mon[m] BY DEF Elect
 <1>2. \A m \in q : /\ mon'[m].epoch = epoch + 1 /\ mon'[m].quorum = q /\ mon'[m].leads = (m = l) /\ mon'[m].acceptedBy = {}
-                   /\ mon'[m].version = mon[last].version /\ mon'[m].accepted = Most(mon[m].accepted, mon[last].version)
+                   /\ mon'[m].version = mon[last].version /\ mon'[m].accepted = Larger(mon[m].accepted, mon[last].version)
                    /\ mon'[m].again = (m = l /\ mon[top].accepted > mon[last].version)
   BY DEF Elect, Fresh
 <1>3. \A m \in q : /\ mon'[m].lease = 0 /\ mon'[m].asked = 0 /\ mon'[m].ackedBy = {} /\ mon'[m].hold = mon[m].hold
                    /\ mon'[m].length = mon[m].length /\ mon'[m].old = mon[m].old /\ mon'[m].ceph = FALSE
-                   /\ mon'[m].heard = IF m = l THEN [n \in Monitors |-> IF n \in q \ {l} THEN Longest ELSE 0] ELSE Never
+                   /\ mon'[m].heard = IF m = l THEN [n \in Monitors |-> IF n \in q \ {l} THEN Longest ELSE 0] ELSE AllZero
   BY DEF Elect, Fresh
 <1>4. \A m \in q : DOMAIN mon'[m] = MonitorFields BY DEF Elect, Fresh, MonitorFields
-<1>5. Shape' BY <1>1, <1>3, <1>4 DEF Shape, Never, Extremes
+<1>5. Shape' BY <1>1, <1>3, <1>4 DEF Shape, AllZero, Extremes
 <1>6. Elects(l, q, last, top)
   BY <1>q, <1>last, <1>top, <1>1, <1>2, <1>3 DEF Elects, Leaves, OthersStay, SameLease, SameHolds, SameLengths
 <1> QED BY <1>5, <1>6
@@ -199,7 +199,7 @@ LEMMA ElectKeeps == ASSUME Facts, LeaseInv, NEW l \in Monitors, NEW q \in SUBSET
 <1>readers. \A m \in Monitors : /\ m \notin q /\ mon[m].leads /\ MayLease(m)' => MayLease(m)
                                 /\ HasGrant(m)' => m \notin q /\ HasGrant(m)
   BY <1>leaves, FewerReaders
-<1> USE <1>does DEF Elects, Leaves, OthersStay, SameLease, Types, Most
+<1> USE <1>does DEF Elects, Leaves, OthersStay, SameLease, Types, Larger
 <1>1. Types' /\ LengthCovers' BY DEF SameHolds, SameLengths, LengthCovers
 <1>2. Terms' BY DEF InMajority, OneQuorum, NoReturn
 <1>3. GuardsStay BY DEF GuardsStay, Guards, SameHolds, InMajority
@@ -228,8 +228,8 @@ LEMMA RestartKeeps == ASSUME Facts, LeaseInv, NEW r \in Monitors, NEW old \in BO
          /\ mon'[r].epoch = 0 /\ mon'[r].quorum = {} /\ ~ mon'[r].leads /\ mon'[r].acceptedBy = {}
          /\ mon'[r].version = mon[r].version /\ mon'[r].accepted = mon[r].accepted
          /\ \A m, n \in Monitors : mon'[m].hold[n] = IF m # r THEN mon[m].hold[n] ELSE IF n = r THEN 0 ELSE Wait(mon[r].length)
-  BY DEF Restart, Fresh, Useful, Strict, Mutant, Shape, Leaves, OthersStay, SameLease, SameLengths
-<1>1. Shape' BY DEF Restart, Fresh, Useful, Never, Strict, Shape, MonitorFields
+  BY DEF Restart, Fresh, Relevant, Strict, Mutant, Shape, Leaves, OthersStay, SameLease, SameLengths
+<1>1. Shape' BY DEF Restart, Fresh, Relevant, AllZero, Strict, Shape, MonitorFields
 <1>readers. \A m \in Monitors : /\ m # r /\ mon[m].leads /\ MayLease(m)' => MayLease(m)
                                 /\ HasGrant(m)' => m # r /\ HasGrant(m)
   BY <1>does, FewerReaders
@@ -252,8 +252,8 @@ LEMMA InitHolds == ASSUME Facts, Init PROVE LeaseInv
                              /\ mon[m].epoch = 0 /\ mon[m].quorum = {} /\ ~ mon[m].leads
                              /\ mon[m].lease = 0 /\ mon[m].asked = 0 /\ mon[m].ackedBy = {}
                              /\ mon[m].length \in Nat /\ \A n \in Monitors : mon[m].hold[n] = 0
-  BY DEF Init, Fresh, Never, Extremes
-<1>2. Shape BY DEF Init, Fresh, Never, Strict, Shape, MonitorFields
+  BY DEF Init, Fresh, AllZero, Extremes
+<1>2. Shape BY DEF Init, Fresh, AllZero, Strict, Shape, MonitorFields
 <1>3. Types /\ Terms /\ LengthCovers BY <1>1 DEF Types, InMajority, OneQuorum, NoReturn, LengthCovers, WaitType
 <1>4. Values BY <1>1 DEF InOrder, WithLeader, AcceptsAreKept, NewestIsKept, MajoritySets
 <1>5. Backing BY <1>1, NoTimeIsGuarded DEF Backing, Roles, LeasesAreGuarded, GrantsAreGuarded, AcksGuard

@@ -39,7 +39,7 @@ AfterRecovery ==
   /\ \A g \in notes : g.op = "Confirm" /\ mon[g.from].epoch = g.epoch /\ mon[g.to].epoch = g.epoch =>
                         mon[g.from].leads \/ Recovered(g.to)
 
-\* The confirmation with this number of leader l began after read r had arrived, and can let it be answered.
+\* The confirmation with this number of leader l began after read r had arrived, and allows it to be served.
 Serves(l, number, r) ==
   IF l = r.at THEN number >= r.needs ELSE conf[l].owed[r.at].number >= r.needs /\ number >= conf[l].owed[r.at].after
 

@@ -1,11 +1,11 @@
 ----------------------------- MODULE ReadProof ------------------------------
-(* No monitor of MonRead answers a confirmed read with a stale version, under the assumptions of LeaseAssumptions. *)
+(* No monitor of MonRead serves a confirmed read with a stale version, under the assumptions of LeaseAssumptions. *)
 EXTENDS ReadSteps, LeaseProof
 
 ASSUME ReadersAreMonitors == Readers \subseteq Monitors
 
 \* As in MCMonRead.
-NoStaleReply == \A r \in read : MayAnswer(r) => mon[r.at].version >= r.knows
+NoStaleReply == \A r \in read : MayReply(r) => mon[r.at].version >= r.knows
 
 readVars == <<vars, conf, notes, read>>
 
@@ -18,7 +18,7 @@ LEMMA ReadNextKeeps == ASSUME Facts, LeaseInv, ReadInv, [ReadNext]_readVars PROV
   <2> QED BY <1>2, <1>3, <2>2, NewQuorumKeeps
 <1>4. ASSUME NEW l \in Monitors, NEW m \in Monitors, Value(l, m) PROVE ReadInv'
   <2>1. Accepts(l, m) \/ Learns(l, m) BY <1>4, AcceptEffect, LearnEffect DEF Value, LeaseInv
-  <2>2. Advances BY <2>1 DEF Advances, Accepts, Learns, SameTerms, Most, LeaseInv, Types, Values, InOrder
+  <2>2. Advances BY <2>1 DEF Advances, Accepts, Learns, SameTerms, Larger, LeaseInv, Types, Values, InOrder
   <2> QED BY <1>4, <2>2, AdvanceKeeps DEF Value
 <1>5. CASE UNCHANGED readVars
   <2>1. Advances /\ UNCHANGED <<conf, notes, read>> BY <1>5 DEF Advances, readVars, vars, LeaseInv, Types
@@ -27,7 +27,7 @@ LEMMA ReadNextKeeps == ASSUME Facts, LeaseInv, ReadInv, [ReadNext]_readVars PROV
         DEF ReadNext
 
 LEMMA ReadInvariantSuffices == ASSUME Facts, LeaseInv, ReadInv PROVE NoStaleReply
-BY DEF Facts, Strict, Mutant, LeaseInv, Types, ReadInv, ReadTypes, ConfirmedKnows, NoStaleReply, MayAnswer
+BY DEF Facts, Strict, Mutant, LeaseInv, Types, ReadInv, ReadTypes, ConfirmedKnows, NoStaleReply, MayReply
 
 THEOREM ConfirmedReadsAreSafe == ReadSpec => []NoStaleReply
 <1> DEFINE Both == LeaseInv /\ ReadInv

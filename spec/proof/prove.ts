@@ -16,7 +16,6 @@ import * as t from 'io-ts'
 import {
   ACCEPTED,
   type Bug,
-  forTlaps,
   hashesOf,
   hasTheorems,
   placeOf,
@@ -54,7 +53,7 @@ interface Run {
 const copy = (name: string, sources: Sources): string => {
   const directory = join(CACHE, name)
   mkdirSync(directory, { recursive: true })
-  for (const [path, text] of sources) writeFileSync(join(directory, basename(path)), forTlaps(text))
+  for (const [path, text] of sources) writeFileSync(join(directory, basename(path)), text)
   return directory
 }
 

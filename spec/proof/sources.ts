@@ -37,7 +37,7 @@ export const PROOFS: Readonly<Record<string, { modules: readonly string[]; bugs:
     bugs: [
       { id: 'PromiseNotStored', lemma: 'PromiseIsWritten' },
       { id: 'AcceptBeforeDisk', lemma: 'OnBeginHandles' },
-      { id: 'UncommittedPnIgnored', lemma: 'AdoptedIsBest' },
+      { id: 'UncommittedPnIgnored', lemma: 'SelectedIsBest' },
     ],
   },
 }
@@ -66,22 +66,6 @@ export const readSources = (modules = proofModules()): Sources => {
   modules.forEach(add)
   return sources
 }
-
-const RECURSIVE_OPERATOR = `RECURSIVE WrittenAll(_, _, _)
-WrittenAll(store, box, n) ==
-  IF n = 0 THEN store
-  ELSE The({ IF IsWrite(box[n]) THEN Written(before, box[n]) ELSE before
-             : before \\in {WrittenAll(store, box, n - 1)} })
-`
-const RECURSIVE_FUNCTION = `WrittenAll(store, box, n) ==
-  LET after[i \\in 0 .. n] ==
-        IF i = 0 THEN store
-        ELSE The({ IF IsWrite(box[i]) THEN Written(before, box[i]) ELSE before : before \\in {after[i - 1]} })
-  IN  after[n]
-`
-
-/** TLAPS refuses `RECURSIVE` (src/expr/e_anon.ml of tlapm). It gets the one such operator of MonPaxos as a recursive function. */
-export const forTlaps = (text: string): string => text.replace(RECURSIVE_OPERATOR, RECURSIVE_FUNCTION)
 
 export const hasTheorems = (text: string): boolean =>
   /\b(THEOREM|LEMMA|COROLLARY|PROPOSITION)\b/.test(withoutComments(text))

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import {
   ACCEPTED,
-  forTlaps,
   hashesOf,
   placeOf,
   PROOFS,
@@ -40,13 +39,6 @@ describe('the proofs', () => {
   it('have no module that `make prove` leaves out', () => {
     const checked = readSources(Object.values(PROOFS).flatMap(({ modules }) => modules))
     assert.deepEqual([...checked.keys()].sort(), [...sources.keys()].sort())
-  })
-
-  it('reach TLAPS unchanged, except for the recursive operator of MonPaxos', () => {
-    for (const [path, text] of sources) {
-      assert.equal(forTlaps(text) !== text, path === 'MonPaxos.tla', path)
-      assert.doesNotMatch(forTlaps(text), /\bRECURSIVE\b/, path)
-    }
   })
 
   it('assume nothing beyond their stated assumptions', () => {

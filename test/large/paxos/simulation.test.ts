@@ -8,7 +8,7 @@ import { Random } from '../../../tools/harness/random.ts'
 const SEEDS = Number(process.env['PAXOS_SEEDS'] ?? 300)
 const STEPS = 400
 /** Chance of a crash, a restart or an election at each step. */
-const TROUBLE = 0.03
+const FAULT_CHANCE = 0.03
 
 const elect = (cluster: Cluster, random: Random): void => {
   const up = cluster.nodes.filter((node) => node.up).map((node) => node.rank)
@@ -22,7 +22,7 @@ const elect = (cluster: Cluster, random: Random): void => {
   cluster.elect(random.pick(quorum), quorum)
 }
 
-const trouble = (cluster: Cluster, random: Random): void => {
+const injectFault = (cluster: Cluster, random: Random): void => {
   const node = random.pick(cluster.nodes)
   if (!node.up) cluster.restart(node)
   else if (random.chance(0.4)) cluster.crash(node, random.below(node.writes.length + 1))
@@ -47,7 +47,7 @@ const run = (seed: number): Cluster => {
   const cluster = new Cluster(random.pick([1, 3, 3, 3, 5]))
   elect(cluster, random)
   for (let i = 0; i < STEPS; i++) {
-    if (random.chance(TROUBLE)) trouble(cluster, random)
+    if (random.chance(FAULT_CHANCE)) injectFault(cluster, random)
     else work(cluster, random)
     cluster.check()
   }

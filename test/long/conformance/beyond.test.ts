@@ -22,9 +22,9 @@ describe('`make beyond-bounds`', () => {
   it('raises each bound of a model, by two epochs for an election, unless the manifest has that model', () => {
     assert.deepEqual(
       raised.map(({ name }) => name).filter((name) => name.startsWith('MonElection ')),
-      ['MonElection MaxQueue=3', 'MonElection MaxWrites=2', 'MonElection MaxTroubles=2'],
+      ['MonElection MaxQueue=3', 'MonElection MaxWrites=2', 'MonElection MaxFaults=2'],
     )
-    assert.equal(named('MonElection-calm MaxEpoch=6').constants?.['MaxTroubles'], '0')
+    assert.equal(named('MonElection-calm MaxEpoch=6').constants?.['MaxFaults'], '0')
   })
 
   it('searches a raised model completely, and fails if it has a violation', async () => {

@@ -41,7 +41,7 @@ const SAMPLED = 7
 
 describe('rebased epochs', () => {
   it('do not change the behaviour of worlds within the bounds', () => {
-    const bounds = { size: 3, maxEpoch: 4, maxQueue: 1, maxWrites: 1, maxTroubles: 1 }
+    const bounds = { size: 3, maxEpoch: 4, maxQueue: 1, maxWrites: 1, maxFaults: 1 }
     let checked = 0
     for (const [at, world] of worldsOf(bounds).entries()) {
       if (at % SAMPLED !== 0 || epochBaseOf(lowerEpochs(world, -2)) < 2) continue

@@ -23,7 +23,7 @@ import { graphOfChangedSpec } from '../../../conformance/graph/changed-spec.ts'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
 
-const BOUNDS: WorldBounds = { size: 3, maxEpoch: 4, maxQueue: 2, maxWrites: 1, maxTroubles: 1 }
+const BOUNDS: WorldBounds = { size: 3, maxEpoch: 4, maxQueue: 2, maxWrites: 1, maxFaults: 1 }
 const { LONG, ALONE, TINY, DISALLOWED, DISPUTED, PAIR } = ELECTION_MODELS
 const NODES_MAX = 200_000
 
@@ -45,7 +45,7 @@ const ONLY_FOR_STRANGERS = [
   'leader -ReceiveVictory-> candidate',
 ]
 
-/** Needs two leaders in one epoch, so two timeouts: one more than `maxTroubles` allows here. */
+/** Needs two leaders in one epoch, so two timeouts: one more than `maxFaults` allows here. */
 const BEYOND_THESE_BOUNDS = ['peon -ReceiveVictory-> candidate']
 
 describe('the election and its specification', function () {

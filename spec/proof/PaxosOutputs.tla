@@ -118,7 +118,9 @@ LEMMA CommitIsWritten ==
             /\ Last(new) = Last(store) + Len(values) /\ new.acceptedPn = store.acceptedPn
             /\ new = store \/ (Last(new) > Last(store) /\ new.accepted.pn = 0)
 <1> DEFINE new == Extend(store, values)
-<1>1. store \in Stores /\ Numeric(store) /\ values \in Seq(Nat) BY StoreIsNumeric DEF StoreOK, Follows
+<1>1. store \in Stores /\ Numeric(store) /\ values \in Seq(Nat)
+  <2>1. Numeric(store) BY StoreIsNumeric
+  <2> QED BY <2>1 DEF StoreOK, Follows
 <1>2. CASE values = <<>> BY <1>1, <1>2, NoOutputs DEF Extend, LearnIfAny, Numeric
 <1>3. CASE values # <<>>
   <2>1. FirstAfter(store.first, values) \in Nat /\ Len(values) > 0 BY <1>1, <1>3, FirstIsNumber DEF Numeric

@@ -30,7 +30,7 @@ interface OrderedWrite {
 export class MonSender {
   private readonly unwrittenBytesMax: number
   /** Unfinished writes, in ascending order. Messages wait for the writes that have `holds` set. */
-  private pending: { readonly write: number; readonly bytes: number; readonly holds: boolean }[] = []
+  private pending: { readonly write: number; readonly bytes: number; holds: boolean }[] = []
   /** Held messages. Each waits for the write `after` and all earlier writes. */
   private held: { readonly after: number; readonly send: Send }[] = []
 
@@ -39,9 +39,11 @@ export class MonSender {
   }
 
   writeOrdered({ write, durable, transaction }: OrderedWrite): void {
-    const bytes = Number(transaction.bytes)
-    const unwritten = this.pending.reduce((sum, one) => sum + one.bytes, bytes)
-    this.pending.push({ write, bytes, holds: durable || unwritten > this.unwrittenBytesMax })
+    this.pending.push({ write, bytes: Number(transaction.bytes), holds: durable })
+    // Messages wait only for the excess. A wait for all unwritten bytes could outlast the timeout of a store sync.
+    let unwritten = 0
+    const excess = this.pending.findLast(({ bytes }) => (unwritten += bytes) > this.unwrittenBytesMax)
+    if (excess !== undefined) excess.holds = true
   }
 
   /** Sends immediately, or once all pending writes that hold back messages have completed. */

@@ -3,6 +3,7 @@
  * goes deeper than one with all of them. In `all` and `live` the seed chooses from everything.
  */
 import { ELECTION_STRATEGY } from '../../src/map/mon-map/mon-map.ts'
+import { STORE_LIMITS } from '../../src/store/limit.ts'
 import { Random } from '../harness/random.ts'
 import { ALL_TOPICS, type Fields, OPTIONS, usesOsdmap } from '../harness/contract/workload.ts'
 import type { Workload } from './contract-clients.ts'
@@ -94,6 +95,9 @@ const OF_SIZES: readonly FaultName[] = [
   'fallBehind',
   'overload',
 ]
+
+/** Units: seconds. */
+const SHORT_SYNC_TIMEOUT = '2'
 
 /** Keeps few versions, and copies stores in small chunks. */
 const small = (keys: number): Readonly<Record<string, string>> => ({
@@ -200,7 +204,12 @@ export const worldOf = (kind: WorldKind, seed: number): World => {
       : kind === 'disaster'
         ? disaster(random, seed)
         : focused(kind, random, seed, size)
-  const limits = drawLimits(random, random.pick(SMALL_CHANCES[kind] ?? [0, 0.5, 0.9]))
+  const drawn = drawLimits(random, random.pick(SMALL_CHANCES[kind] ?? [0, 0.5, 0.9]))
+  // With small groups a disk writes a few kB per second, so one chunk of a store sync would outlast a short timeout.
+  const limits =
+    world.simulation.options?.['mon_sync_timeout'] === SHORT_SYNC_TIMEOUT
+      ? { ...drawn, store: { ...drawn.store, groupBytesMax: STORE_LIMITS.groupBytesMax } }
+      : drawn
   const maps = random.pick(MAPS_PER_MESSAGE)
   const { simulation } = world
   return {
@@ -259,7 +268,10 @@ const focused = (
         simulation: {
           size,
           seed,
-          options: { ...small(random.pick([1, 2, 7])), mon_sync_timeout: random.pick(['2', '60']) },
+          options: {
+            ...small(random.pick([1, 2, 7])),
+            mon_sync_timeout: random.pick([SHORT_SYNC_TIMEOUT, '60']),
+          },
         },
         faults: [...faults, 'fallBehind', 'fallBehind', 'stallCopy', 'slowDisk', 'startAll'],
         requests: 4,

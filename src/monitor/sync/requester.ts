@@ -32,7 +32,7 @@ export const syncStart = (turn: Turn<'sync'>, provider: EntityAddrvec, full: boo
   turn.update({ sync: { ...state.sync, requester: { provider, full, cookie: 0n, startVersion: 0n } } })
   if (full) beginFullSync(turn, last)
   else testDiskBeforeSync(turn)
-  restartTimeout(turn, COOKIE_TIMEOUT_MS)
+  restartTimeout(turn)
   sendToProvider(turn, {
     op: full ? SYNC_OP.GET_COOKIE_FULL : SYNC_OP.GET_COOKIE_RECENT,
     lastCommitted: full ? 0n : last,
@@ -56,11 +56,24 @@ const PROVIDER_PROMISE_KEYS: ReadonlySet<string> = new Set([
 
 /** The timeout for the cookie. It is short, because a provider issues a cookie at once, whereas reading a chunk may take long. */
 const COOKIE_TIMEOUT_MS = 10_000
-/** After a socket to the provider is lost, the time within which the provider must be connected again. */
-const RECONNECT_TIMEOUT_MS = 5000
+/** After a socket to the provider is lost, the time within which the provider must be connected again. That takes six round trips. */
+const RECONNECT_TIMEOUT_MS = 10_000
 
-const restartTimeout = (turn: Turn, msMax = Infinity): void => {
-  const ms = Math.min(turn.state.config.options.ms('mon_sync_timeout'), msMax)
+const timeoutMsMax = (requester: SyncRequester | undefined): number =>
+  requester?.isDisconnected === true
+    ? RECONNECT_TIMEOUT_MS
+    : requester?.cookie === 0n
+      ? COOKIE_TIMEOUT_MS
+      : Infinity
+
+const updateRequester = (turn: Turn<'sync'>, fields: Partial<SyncRequester>): void => {
+  const { sync } = turn.state
+  turn.update({ sync: { ...sync, requester: sync.requester && { ...sync.requester, ...fields } } })
+}
+
+const restartTimeout = (turn: Turn): void => {
+  const { config, sync } = turn.state
+  const ms = Math.min(config.options.ms('mon_sync_timeout'), timeoutMsMax(sync.requester))
   turn.emit({ _tag: 'StartTimer', timer: 'sync', ms })
 }
 
@@ -76,15 +89,21 @@ const isProvider = ({ state: { sync } }: Turn, addrs: EntityAddrvec): boolean =>
  * Differs (timing): During a store sync, a monitor notices within seconds that its provider is gone; Ceph's monitor notices it after
  * mon_sync_timeout, a minute.
  */
-export const handleProviderLost = (turn: Turn, addrs: EntityAddrvec, isRefused: boolean): void => {
+export const handleProviderLost = (turn: Turn<'sync'>, addrs: EntityAddrvec, isRefused: boolean): void => {
   if (!isProvider(turn, addrs)) return
   if (isRefused) turn.defer({ _tag: 'Bootstrap', reason: 'the sync provider refuses connections' })
-  else restartTimeout(turn, RECONNECT_TIMEOUT_MS)
+  // Each failed attempt to reconnect is reported too, and must not postpone the timeout.
+  else if (turn.state.sync.requester?.isDisconnected !== true) {
+    updateRequester(turn, { isDisconnected: true })
+    restartTimeout(turn)
+  }
 }
 
 /** Restores the full timeout when the provider is connected again: it repeats its last chunk, which may take long on a slow link. */
-export const handleProviderConnected = (turn: Turn, addrs: EntityAddrvec): void => {
-  if (isProvider(turn, addrs) && turn.state.sync.requester?.cookie !== 0n) restartTimeout(turn)
+export const handleProviderConnected = (turn: Turn<'sync'>, addrs: EntityAddrvec): void => {
+  if (!isProvider(turn, addrs) || turn.state.sync.requester?.isDisconnected !== true) return
+  updateRequester(turn, { isDisconnected: false })
+  restartTimeout(turn)
 }
 
 /** Aborts the sync if the session with its provider was reset: messages in flight are lost, so the last request will get no reply. */
@@ -115,19 +134,16 @@ export const handleSyncReply = (turn: Turn<'sync'>, connection: number, m: MMonS
   const from = turn.state.monConnections.get(connection)?.addrs ?? []
   if (requester === undefined || !isProvider(turn, from)) {
     const explanation =
-      requester === undefined ? 'no copy is under way' : `the provider is ${printAddrvec(requester.provider)}`
+      requester === undefined
+        ? 'no store sync is in progress'
+        : `the provider is ${printAddrvec(requester.provider)}`
     turn.log(1, `sync reply ${m.op} of ${printAddrvec(from)} ignored: ${explanation}`)
     return
   }
   switch (m.op) {
     case SYNC_OP.COOKIE:
       if (requester.cookie !== 0n) return
-      turn.update({
-        sync: {
-          ...turn.state.sync,
-          requester: { ...requester, cookie: m.cookie, startVersion: m.lastCommitted },
-        },
-      })
+      updateRequester(turn, { cookie: m.cookie, startVersion: m.lastCommitted })
       restartTimeout(turn)
       sendToProvider(turn, { op: SYNC_OP.GET_CHUNK })
       return
@@ -159,7 +175,7 @@ const applyChunk = (turn: Turn<'sync'>, requester: SyncRequester, m: MMonSync): 
   turn.write(chunk, false)
   if (!isLast) return
   turn.emit({ _tag: 'StopTimer', timer: 'sync' })
-  turn.update({ sync: { ...turn.state.sync, requester: { ...requester, lastVersion: m.lastCommitted } } })
+  updateRequester(turn, { lastVersion: m.lastCommitted })
   applyValues(turn)
 }
 
@@ -191,7 +207,7 @@ export const applyValues = (turn: Turn<'sync'>): void => {
   const values = valuesAfter(store, startVersion, lastVersion, limitsOf(turn.state).shareBytesMax)
   if (values === undefined) return void abortForMissingValues(turn, lastVersion)
   if (values.last < lastVersion) {
-    turn.update({ sync: { ...sync, requester: { ...requester, startVersion: values.last } } })
+    updateRequester(turn, { startVersion: values.last })
     turn.write(values.ops, false, { machine: 'sync' })
     return
   }

@@ -31,6 +31,8 @@ export interface SyncRequester {
   readonly startVersion: bigint
   /** The last Paxos version of a full sync. Absent until its last chunk has arrived. */
   readonly lastVersion?: bigint
+  /** The socket to the provider is lost, and no new one is established yet. */
+  readonly isDisconnected?: boolean
 }
 
 export interface SyncProvider {

@@ -60,7 +60,7 @@ describe('messages to peer monitors', () => {
     assert.deepEqual(sent, [1])
   })
 
-  it('wait while too many bytes are unwritten, until the write that exceeded the limit is done', () => {
+  it('wait while too many bytes are unwritten, until the rest is within the limit', () => {
     const { sender, sent, message } = newSender()
     const half = UNWRITTEN_BYTES_MAX / 2
     sender.writeOrdered(ordered(1, false, half))
@@ -68,10 +68,11 @@ describe('messages to peer monitors', () => {
     sender.post(message(1))
     assert.deepEqual(sent, [1])
     sender.writeOrdered(ordered(3, false, half))
+    sender.writeOrdered(ordered(4, false, half))
     sender.post(message(2))
-    sender.writeDone(2)
+    sender.writeDone(1)
     assert.deepEqual(sent, [1])
-    sender.writeDone(3)
+    sender.writeDone(2)
     assert.deepEqual(sent, [1, 2])
   })
 })

@@ -1,7 +1,11 @@
-/** A store sync over a link on which one chunk takes longer than the timeouts for a silent peer and for a lost provider. */
+/** The timeouts of a store sync: a slow link or a slow disk must not end it, and a lost provider must. */
 import assert from 'node:assert/strict'
+import { expectDefined } from '../../../src/base/assert.ts'
+import { sameAddrvec } from '../../../src/codec/type/entity-addr.ts'
+import { LIMITS } from '../../../src/node/limits.ts'
 import { LARGE_OPTIONS } from '../../../tools/sim/large-writes.ts'
 import { Cluster } from '../../../tools/sim/system/cluster.ts'
+import type { Monitor } from '../../../tools/sim/system/monitor.ts'
 
 /** With these two, a link carries about 70 kB per second. */
 const WINDOW_BYTES = 64 << 10
@@ -46,5 +50,39 @@ describe('a store sync over a slow link', function () {
     await cluster.wait(2000)
     for (const provider of [0, 1]) cluster.network.resetSockets(2, provider)
     await assertJoinsWithOneSync(cluster)
+  })
+
+  it('turns to another provider before mon_sync_timeout when its own is cut off', async () => {
+    const cluster = await syncingCluster()
+    const behind = cluster.mon(2)
+    const isProvider = ({ addrs }: Monitor): boolean =>
+      sameAddrvec(addrs, behind.state.sync.requester?.provider ?? [])
+    const provider = expectDefined(cluster.mons.find(isProvider), 'the provider')
+    cluster.cutPair(behind, provider)
+    await cluster.until(() => cluster.mons.some((mon) => mon !== provider && isProvider(mon)), 30_000)
+  })
+})
+
+describe('a store sync to a slow disk', function () {
+  this.timeout(0) // Bounded by simulated time, however busy the machine is.
+
+  it('finishes although its unwritten chunks take longer than mon_sync_timeout', async () => {
+    const options = {
+      paxos_min: '5',
+      paxos_trim_min: '3',
+      mon_sync_max_payload_keys: '1',
+      mon_sync_timeout: '2',
+    }
+    const limits = { ...LIMITS, store: { ...LIMITS.store, groupBytesMax: 256 }, unwrittenBytesMax: 100_000 }
+    const cluster = new Cluster({ size: 3, seed: 1, options, limits, writeMsMax: [4, 4, 60] })
+    for (const mon of cluster.mons.slice(0, 2)) mon.start()
+    for (let i = 0; i < 150; i++) {
+      const fields = { prefix: 'config-key set', key: `k${i}`, val: 'x'.repeat(1000) }
+      assert.equal((await cluster.ask(cluster.mon(0), fields)).result, 0)
+    }
+    cluster.mon(2).start()
+    await cluster.until(() => cluster.isQuorum(cluster.mons), 180_000)
+    assert.ok(cluster.coverage.reached.has('a whole store is copied'))
+    assert.ok(!cluster.coverage.reached.has('a copy times out'))
   })
 })

@@ -191,6 +191,16 @@ describe('as in Ceph,', () => {
     assert.equal(harness.command({ prefix: 'osd crush rule create-erasure', name: 'r' }).code, 0)
     assert.deepEqual(harness.clusterLog, [])
   })
+
+  it('liber8tion is the only technique of its family that accepts any packet size', () => {
+    const code = (technique: string): number =>
+      freshOsdmap().command({
+        prefix: 'osd erasure-code-profile set',
+        name: 'e',
+        profile: ['plugin=jerasure', 'packetsize=6', `technique=${technique}`],
+      }).code
+    assert.deepEqual(['liberation', 'blaum_roth', 'liber8tion'].map(code), [-22, -22, 0])
+  })
 })
 
 describe('unlike in Ceph,', () => {

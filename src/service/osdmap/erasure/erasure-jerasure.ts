@@ -107,6 +107,7 @@ const liberationTechnique = (
   w: number,
   checkWordSize: (w: number) => readonly string[],
   leadingErrors: (numbers: NumericFields) => readonly string[] = () => [],
+  needsAlignedPackets = true,
 ): Technique => ({
   defaults: [...defaultFields(2, 2, w), PACKET_SIZE_DEFAULT],
   hasChunkAlignment: false,
@@ -117,7 +118,7 @@ const liberationTechnique = (
       ...(k > width ? [`k=${k} must be less than or equal to w=${width}`] : []),
       ...checkWordSize(width),
       ...(packet <= 0 ? [`packetsize=${packet} must be set`] : []),
-      ...(packet % INT_BYTES === 0
+      ...(!needsAlignedPackets || packet % INT_BYTES === 0
         ? []
         : [`packetsize=${packet} must be a multiple of sizeof(int) = ${INT_BYTES}`]),
     ]
@@ -147,7 +148,7 @@ const TECHNIQUES: ReadonlyMap<string, Technique> = new Map([
   ['cauchy_good', cauchyTechnique(true)],
   ['liberation', liberationTechnique(7, liberationWordErrors)],
   ['blaum_roth', liberationTechnique(7, blaumRothWordErrors)],
-  ['liber8tion', liberationTechnique(8, () => [], liber8tionErrors)],
+  ['liber8tion', liberationTechnique(8, () => [], liber8tionErrors, false)],
 ])
 
 export const jerasure: Plugin = (reader) => {

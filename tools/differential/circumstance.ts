@@ -61,6 +61,7 @@ export const circumstances = (
   )
     ? ', with root_squash'
     : '') +
+  (writes.some(({ prefix }) => prefix === 'mon restart') ? ', after a restart' : '') +
   (writes.some(({ prefix }) => /crush (rename|swap)-bucket/.test(prefix)) ? ', with a renamed bucket' : '') +
   (osdmap.pools.some((pool) =>
     crush.rules.some(({ rule_id: id, min_size: min = 0 }) => id === pool.crush_rule && pool.size < min),

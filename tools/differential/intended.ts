@@ -84,6 +84,17 @@ export const DIFFERENCES: readonly Intended[] = [
       /^\w+ injectargs: error text: ours ".* to '(true|false|1|0)' using injectargs.*, Ceph ".* to '' using injectargs/,
   },
   { file: 'monitor/log/audit.ts', pattern: /^log of ours: .* audit .*': finished: / },
+  { file: 'monitor/log/audit.ts', pattern: /^log of Ceph: .* audit .*"prefix":"osd rm".*': finished/ },
+  {
+    file: 'service/mdsmap/command/mds-last-seen.ts',
+    pattern: /^mds last-seen: code 0, Ceph -2: .*, after a restart/,
+  },
+  // The line of a committed `config-key put`, which leaves out the command.
+  { file: 'monitor/log/secret-argument.ts', pattern: /^log of ours: .* audit .* entity='[^']*' , / },
+  {
+    file: 'service/mdsmap/fs-command.ts',
+    pattern: /^mds \w+: error text: ours "[^"]*(Invalid filesystem|No filesystem selected).*"client.fs"/,
+  },
   { file: 'monitor/log/secret-argument.ts', pattern: /^log of Ceph: .* audit .*"prefix":"config-key put"/ },
   {
     file: 'service/osdmap/osd/command/osd-in.ts',

@@ -220,9 +220,8 @@ export class Pair {
         : undefined
     if (refusal !== undefined) {
       this.unequal.add(audited(step))
-      // Only our side may have fetched the key of the step's client.
-      if (step.as !== undefined)
-        this.unequal.add(audited({ prefix: 'auth get-or-create-key', entity: step.as }).slice(0, -1))
+      // Our side has created the key of the step's client, so Ceph needs it too.
+      if (step.as !== undefined) await this.real.sessionOf(step.as)
       return { code, differences: [], intended: [refusal.file], hasDiverged: false }
     }
     const real = await (early ?? this.real.run(step))

@@ -274,7 +274,8 @@ export class Side {
     })
   }
 
-  private async sessionOf(entity: string): Promise<Session> {
+  /** Returns the session of a client; its first use creates its key. */
+  async sessionOf(entity: string): Promise<Session> {
     const old = this.sessions.get(entity)
     if (old?.isClosed === false) return old
     await old?.close()

@@ -1,7 +1,8 @@
 /**
  * Formats commands for the logs, omitting arguments that may be secret.
  *
- * Differs (output): The audit log has a `finished` line for every successful command that writes; Ceph leaves out some that change nothing.
+ * Differs (output): The audit log has a `finished` line for every successful command that writes; Ceph leaves out some that change nothing,
+ * and also has one for a command such as `osd rm` that fails for only some of its OSDs.
  * Limits: AUDIT_TEXT_MAX characters of a command.
  * Source: ceph src/mon/Monitor.cc Monitor::handle_command.
  */

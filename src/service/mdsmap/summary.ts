@@ -4,7 +4,7 @@
  * Source: ceph src/mds/FSMap.cc print_summary, print_daemon_summary, print_fs_summary.
  */
 import { type Json, JsonFields } from '../../base/json.ts'
-import { byNumber, sortedEntries } from '../../base/ordered.ts'
+import { byBytes, byNumber, sortedEntries } from '../../base/ordered.ts'
 import { printUtimeColon, UTIME_ZERO } from '../../codec/type/utime.ts'
 import type { Filesystem, FsMap } from '../../map/fs-map/fs-map.ts'
 import { MDS_STATE, type MdsInfo, mdsStateName } from '../../map/fs-map/mds-info.ts'
@@ -86,12 +86,12 @@ export const mdsSummary = (map: FsMap): string => {
   const served = assignedDaemons(map)
   const holders = served.filter(({ info }) => info.state !== MDS_STATE.STANDBY_REPLAY)
   const isNamed = holders.length > 0 && holders.length < DAEMONS_NAMED_BELOW
+  const hasSeveral = map.filesystems.size > 1
+  const roleOf = ({ fs, info }: AssignedDaemon): string =>
+    hasSeveral ? `${fs.mdsMap.fsName}:${info.rank}` : `${info.rank}`
   const roles = holders
-    .sort((a, b) => a.fs.fscid - b.fs.fscid || a.info.rank - b.info.rank)
-    .map(({ fs, info }) => {
-      const role = map.filesystems.size > 1 ? `${fs.mdsMap.fsName}:${info.rank}` : `${info.rank}`
-      return `${role}=${info.name}=${status(info)}`
-    })
+    .sort((a, b) => (hasSeveral ? byBytes(roleOf(a), roleOf(b)) : a.info.rank - b.info.rank))
+    .map((holder) => `${roleOf(holder)}=${holder.info.name}=${status(holder.info)}`)
   const counted = isNamed ? served.filter((one) => !holders.includes(one)) : served
   const byState = new Map<number, number>([[MDS_STATE.STANDBY, map.standbyDaemons.size]])
   for (const { info } of counted) byState.set(info.state, (byState.get(info.state) ?? 0) + 1)

@@ -192,6 +192,15 @@ describe('as in Ceph,', () => {
     assert.deepEqual(harness.clusterLog, [])
   })
 
+  it('a refused `osd crush set-device-class` keeps its remarks on earlier OSDs', () => {
+    const harness = withOsdsUp(2)
+    const set = (name: string, id: string): string =>
+      harness.command({ prefix: 'osd crush set-device-class', class: name, ids: [id] }).text
+    set('hdd', '0')
+    set('ssd', '1')
+    assert.match(set('hdd', 'all'), /^osd.0 already set to class hdd. osd.1 has already bound to class 'ssd'/)
+  })
+
   it('liber8tion is the only technique of its family that accepts any packet size', () => {
     const code = (technique: string): number =>
       freshOsdmap().command({

@@ -71,6 +71,12 @@ describe('a metadata server', () => {
     assert.equal(cluster.ok({ prefix: 'mds stat' }), `fs:1 {0=${a.name}=up:active} 1 up:standby\n`)
   })
 
+  it('is listed by `mds stat` in the order of the names of the file systems, not of their ids', () => {
+    const { cluster } = served()
+    cluster.newFilesystem('early')
+    assert.match(cluster.ok({ prefix: 'mds stat' }), /^fs:1 early:1 \{early:0=\w=up:creating,fs:0=/)
+  })
+
   for (const release of [RELEASE.squid, RELEASE.tentacle])
     it(`leads the quiesce database of release ${release} while it is active`, () => {
       const { cluster, a } = served()

@@ -42,7 +42,7 @@ export const crushSetDeviceClass = serviceCommand({
     const osdsToBind = new Set<number>()
     for (const osd of osds) {
       const outcome = bindClass(draft, osdsToBind, osd, name)
-      if ('refusal' in outcome) return replied(request, failed(ERRNO.EBUSY, outcome.refusal))
+      if ('refusal' in outcome) return replied(request, failed(ERRNO.EBUSY, texts.join('') + outcome.refusal))
       if (outcome.changed) updatedOsds.add(osd)
       else {
         texts.push(alreadySetText(osd, name))
@@ -68,7 +68,7 @@ const alreadyBoundText = (osd: number, currentClass: string, name: string): stri
   `osd.${osd} has already bound to class '${currentClass}', can not reset class to '${name}'; ` +
   "use 'ceph osd crush rm-device-class <id>' to remove old class first"
 
-/** Adds the OSD to `bound` if it has no class yet. Returns a refusal if it has a different class. */
+/** Adds the OSD to `osdsToBind` if it has no class yet. Returns a refusal if it has a different class. */
 const bindClass = (
   draft: CrushDraft,
   osdsToBind: Set<number>,

@@ -127,7 +127,7 @@ bench: build ## measure a quorum of three through librados
 bench-cluster: build ### measure how long a whole cluster takes to start: make bench-cluster [ARGS="--only ours --osds 1"]
 	$(TSX) tools/bench/cluster.ts $(ARGS)
 
-bench-watch: build ### measure how soon the live page shows that a leader was killed: make bench-watch [ARGS="--rounds 10"]
+bench-watch: build ### measure how soon the status page shows that a leader was killed: make bench-watch [ARGS="--rounds 10"]
 	$(TSX) tools/bench/watch.ts $(ARGS)
 
 bench-recorder: build ### measure what monclave_recorder costs: make bench-recorder [ARGS="--only write-16"]

@@ -34,7 +34,7 @@ export const actionName = (label: string): string => /^\w+/.exec(label)?.[0] ?? 
 /**
  * Loads a dumped graph; `project` converts each state to the value to keep, ideally a short string.
  *
- * Shape:  nodes[i] = project(state i); asserts that the dump contains a state for both ends of every edge.
+ * Result: nodes[i] = project(state i); asserts that the dump contains a state for both ends of every edge.
  */
 export const readStateGraph = async <Node>(
   path: string,

@@ -8,7 +8,7 @@ import type { Entry, LinePosition } from './entry.ts'
 /**
  * The value of one field of a step, according to one log line.
  *
- * Shape:  `path` is `args.…`, `before.…`, `after.…` or `out.INDEX.…`, as in a trace; `during.…` for a field that may show its
+ * Format: `path` is `args.…`, `before.…`, `after.…` or `out.INDEX.…`, as in a trace; `during.…` for a field that may show its
  *         value before or after the step; `size.VERSION` for the length of a Paxos value that the step sends or stores.
  */
 interface Fact {

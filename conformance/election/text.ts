@@ -1,7 +1,7 @@
 /**
  * Formats a cluster state of the production code (a world) and the corresponding state of the spec as the same canonical text.
  *
- * Shape:  one line per monitor `mode epoch/stored/disk acked voters leader quorum scores | outbox`, then the queues that
+ * Format: one line per monitor `mode epoch/stored/disk acked voters leader quorum scores | outbox`, then the queues that
  *         are not empty, then the fault count. Scores are listed when they are not 0. Two states have equal texts exactly when
  *         they are equal.
  */

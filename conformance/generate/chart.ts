@@ -111,7 +111,7 @@ flowchart TD
   ${lines.join('\n  ')}
 \`\`\`
 
-Not drawn: ${unique(undrawn).join(', ')}.
+Not drawn, because nearly every mode has these transitions: ${unique(undrawn).join(', ')}.
 `
 }
 

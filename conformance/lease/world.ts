@@ -100,7 +100,7 @@ export const specStateOf = (world: LeaseWorld): SpecLeaseState => ({
   net: world.net.map((msg) => ({ ...msg, time: timeOf(world, msg) })),
 })
 
-/** Drops the messages that can no longer have an effect. See `Useful` in spec/MonLease.tla. */
+/** Drops the messages that can no longer have an effect. See `Relevant` in spec/MonLease.tla. */
 const withUsefulMessages = (world: LeaseWorld, net = world.net): LeaseWorld => ({
   ...world,
   net: net.filter((msg) => {

@@ -224,7 +224,7 @@ class Converter {
 /**
  * Converts the lines of a run, in the order in which the trace checker accepted them, to the input of TraceMonPaxos.
  *
- * Shape:  `taken` begins with the start of all monitors on empty stores.
+ * Pre: `taken` begins with the start of all monitors on empty stores.
  */
 export const paxosLines = (taken: readonly TraceLine[], rankOf: ReadonlyMap<string, number>): PaxosLines => {
   const converter = new Converter(rankOf, taken)

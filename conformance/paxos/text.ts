@@ -1,7 +1,7 @@
 /**
  * Formats a Paxos cluster state of the production code (a world) and the corresponding state of the spec as the same canonical text.
  *
- * Shape:  one line per monitor `mode epoch leader quorum store lasts peers uncommitted acceptedBy leaseAckedBy lease /
+ * Format: one line per monitor `mode epoch leader quorum store lasts peers uncommitted acceptedBy leaseAckedBy lease /
  *         disk | outbox`, then the queues that are not empty, then the counters and the history variables. Two states
  *         have equal texts exactly when they are equal.
  */

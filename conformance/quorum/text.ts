@@ -1,7 +1,7 @@
 /**
  * A state of spec/MonQuorum.tla as a canonical text, from TLC and from the production code.
  *
- * Shape:  one line per monitor `phase outside timers / election / Paxos / lease / disk | outbox`, with the texts of
+ * Format: one line per monitor `phase outside timers / election / Paxos / lease / disk | outbox`, with the texts of
  *         election/text.ts and paxos/text.ts; then the queues that are not empty, the fault count and the committed values.
  */
 import * as E from 'fp-ts/lib/Either.js'

@@ -41,7 +41,7 @@ export interface QuorumWorld {
 
 type Move = readonly [{ readonly action: string }, QuorumWorld]
 
-/** Updates a monitor, and queues the messages that it has sent to running monitors. See `Take` in spec/MonQuorum.tla. */
+/** Updates a monitor, and queues the messages that it has sent to running monitors. See `ApplyStep` in spec/MonQuorum.tla. */
 const withOutcome = (world: QuorumWorld, [monitor, sent]: Outcome): QuorumWorld => {
   const { rank, state } = monitor
   const mon = world.mon.with(rank, monitor)

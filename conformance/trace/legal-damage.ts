@@ -16,7 +16,7 @@ const isNeutral = (line: TraceLine | undefined): boolean =>
 /**
  * Returns the reason why correct monitors could have written the corrupted trace; null when no reason is known.
  *
- * Shape:  `lines` are the original lines of the monitor whose trace was corrupted.
+ * Pre: `lines` are the original lines of the monitor whose trace was corrupted.
  */
 export const whyStillValid = ({ kind, at, what }: Corruption, lines: readonly TraceLine[]): string | null => {
   const [previous, line, next] = [lines[at - 1], lines[at], lines[at + 1]]

@@ -126,7 +126,7 @@ const takeLine = <World>(
 /**
  * Walks the lines of several processes.
  *
- * Shape:  `perNode[i]` are the lines of one monitor in its order.
+ * Pre: `perNode[i]` are the lines of one monitor in its order.
  */
 export const walk = <World>(
   adapter: Adapter<World>,

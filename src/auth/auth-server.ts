@@ -206,7 +206,7 @@ const startClient = (exchange: Exchange, payload: Buffer): AuthStep => {
   const hello = decodeFrom(decodeClientHello, payload)
   if (E.isLeft(hello)) return refuse(exchange, MALFORMED_HELLO)
   const { entityName } = hello.right
-  // The mode was picked for the entity type that the peer claims. The entity type of its key may allow different modes, so check again.
+  // The mode was picked for the entity type that the peer claims. The type in its entity name may allow different modes, so check again.
   const peerType = provenType(exchange.peerType, entityName)
   const { modes } = advertisedMethodsAndModes(server.options, peerType)
   if (!modes.includes(exchange.mode))
@@ -284,7 +284,7 @@ const finishClient = (exchange: Exchange, claim: CephxClaim, payload: Buffer): A
     connectionSecretBytes: mode === NO_CON_MODE ? undefined : connectionSecretBytes(mode),
   })
   if (E.isLeft(grant)) return refuse(exchange, grant.left, claim.entityName)
-  const { sessionKey, connectionSecret, globalIdStatus, entity: proved, caps } = grant.right
+  const { sessionKey, connectionSecret, globalIdStatus, entity: authenticatedEntity, caps } = grant.right
   const { entityName, globalId } = claim
   return finalStep(server, {
     _tag: 'AuthDone',
@@ -293,7 +293,14 @@ const finishClient = (exchange: Exchange, claim: CephxClaim, payload: Buffer): A
     payload: grant.right.payload,
     sessionKey: sessionKey.secret,
     connectionSecret,
-    identity: { entityName, globalId, globalIdStatus, serverChallenge: claim.serverChallenge, proved, caps },
+    identity: {
+      entityName,
+      globalId,
+      globalIdStatus,
+      serverChallenge: claim.serverChallenge,
+      proved: authenticatedEntity,
+      caps,
+    },
   })
 }
 

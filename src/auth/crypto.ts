@@ -143,7 +143,7 @@ export const readBoxedBlob = <A>(
 /**
  * Computes the proof that a client knows its key: both challenges encrypted or hashed with the key, xor-folded into one u64.
  *
- * Shape:  type aes: the challenges as a sealed blob, u32 length included; type aes256k: their HMAC-SHA256. The bytes are
+ * Result: type aes: the challenges as a sealed blob, u32 length included; type aes256k: their HMAC-SHA256. The bytes are
  *         read as little-endian u64 words; an incomplete last word is left out.
  * Source: ceph src/auth/cephx/CephxProtocol.cc cephx_calc_client_server_challenge.
  */

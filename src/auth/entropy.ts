@@ -27,7 +27,7 @@ const extractKey = memoize((entropy: Buffer) => createHmac(HASH, NO_SALT).update
 /**
  * Derives `count` bytes for the purpose that `label` identifies.
  *
- * Shape: HKDF-SHA256 with `entropy` as key material and `label` as info: distinct labels give independent bytes,
+ * Result: HKDF-SHA256 with `entropy` as key material and `label` as info: distinct labels give independent bytes,
  *        the same label the same bytes. A handler therefore uses a distinct label for each draw. Node.js's own hkdfSync is
  *        five times as slow, because it creates a crypto job object for each call.
  */

@@ -27,7 +27,7 @@ export const withCommittedMax = (ids: GlobalIds, max: bigint): GlobalIds => ({
  * Returns the next id, and the state after assigning it; undefined when no id is left below the maximum or this monitor is not
  * in the monmap.
  *
- * Shape: last + 1, rounded up to a multiple of the number of monitors, plus the rank.
+ * Result: last + 1, rounded up to a multiple of the number of monitors, plus the rank.
  */
 export const assignGlobalId = (
   ids: GlobalIds,

@@ -39,7 +39,7 @@ const standardEntries = (now: Utime, entropy: Buffer, keyType: number): readonly
  * Returns the changes of auth version 1. `keyring` is the mkfs keyring, undefined when no method needs keys. `keyType` is the type
  * of the new keys for standard entities that the keyring lacks.
  *
- * Shape: entities in name order; an entity without capabilities is left out.
+ * Result: entities in name order; an entity without capabilities is left out.
  * Differs (safe): when a new cluster imports the keyring given to `--mkfs`, an entity without capabilities is skipped and the others are
  * imported. Ceph also loses all entities after the skipped one.
  */

@@ -53,7 +53,7 @@ export const jsonFixed = (value: number, decimals = 6): JsonNumber => new JsonNu
 /**
  * Formats `value` like C's %.*g. The default of six digits matches a C++ stream.
  *
- * Shape: at most `digits` significant digits, no trailing zeros, an exponent of two or more digits below 1e-4 and
+ * Format: at most `digits` significant digits, no trailing zeros, an exponent of two or more digits below 1e-4 and
  *        from 1e`digits` on.
  */
 export const printGeneral = (value: number, digits = 6): string => {

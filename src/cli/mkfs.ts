@@ -85,7 +85,7 @@ export const hasStore = (options: Options): boolean => existsSync(join(options.s
 /**
  * Creates the data directory specified by `mon_data`; non-fatal problems are passed to `warn`.
  *
- * Errors: an exit code and a message. The code is 0 if the data directory already exists.
+ * Errors: an exit code and a message. The code is 0 if the data directory already has a complete store.
  */
 export const mkfs = (
   options: Options,
@@ -176,10 +176,10 @@ const seedMonMap = (
       : TE.fromEither(importMonMap(path))
   return TE.flatMapEither((seed: MonMap): E.Either<MkfsExit, MonMap> => {
     const fsid = options.string('fsid')
-    const named = fsid === UUID_ZERO ? seed : { ...seed, fsid }
-    if (named.fsid === UUID_ZERO)
+    const withFsid = fsid === UUID_ZERO ? seed : { ...seed, fsid }
+    if (withFsid.fsid === UUID_ZERO)
       return exitWith("ceph-mon: generated monmap has no fsid; use '--fsid <uuid>'", EXIT_NO_FSID)
-    return E.right(named)
+    return E.right(withFsid)
   })(map)
 }
 

@@ -238,4 +238,4 @@ const fetchStatusText = async (cluster: LocalCluster): Promise<string> => {
 }
 
 const monitorLine = ({ name, port, log }: LocalMonitor, status: MonitorStatus | undefined): string =>
-  `mon.${name}  127.0.0.1:${port}  ${(status?.state ?? 'no answer').padEnd(9)}  ${log}`
+  `mon.${name}  127.0.0.1:${port}  ${(status?.state ?? 'no reply').padEnd(9)}  ${log}`

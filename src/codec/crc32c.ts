@@ -1,7 +1,7 @@
 /**
  * crc32c as Ceph uses it: Castagnoli, no initial or final inversion, a pure continuation of `seed`.
  *
- * Shape:  (seed, bytes) → u32; crc32c(crc32c(s, a), b) = crc32c(s, a ++ b); empty input returns the seed.
+ * Result: (seed, bytes) → u32; crc32c(crc32c(s, a), b) = crc32c(s, a ++ b); empty input returns the seed.
  * Source: ceph src/common/crc32c.cc ceph_crc32c; vectors of src/test/common/test_crc32c.cc.
  */
 import { crc32c as standard } from '@node-rs/crc32'

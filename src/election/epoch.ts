@@ -9,7 +9,7 @@ export const isElecting = (of: Epoch): boolean => of % 2 === 1
 /**
  * Returns the epoch with which a process begins after reading `persistedEpoch`.
  *
- * Shape:  0 → 1; an odd epoch (the restart interrupted an election) → the next even one; even → itself.
+ * Result: 0 → 1; an odd epoch (the restart interrupted an election) → the next even one; even → itself.
  * Source: ceph src/mon/ElectionLogic.cc ElectionLogic::init; `InitialEpoch` in spec/MonElection.tla.
  */
 export const initialEpoch = (persistedEpoch: Epoch): Epoch =>
@@ -18,7 +18,7 @@ export const initialEpoch = (persistedEpoch: Epoch): Epoch =>
 /**
  * Returns the epoch of a new candidacy, when the last epoch seen is `seenEpoch`.
  *
- * Shape:  odd and greater than `seenEpoch`; 0 → 1. An odd epoch is followed by the next odd epoch, so that no monitor becomes a
+ * Result: odd and greater than `seenEpoch`; 0 → 1. An odd epoch is followed by the next odd epoch, so that no monitor becomes a
  *         candidate twice in one epoch.
  * Source: ceph src/mon/ElectionLogic.cc ElectionLogic::start; `CandidateEpoch` in spec/MonElection.tla.
  */

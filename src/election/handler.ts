@@ -137,7 +137,7 @@ const infoOf = (context: ElectionContext, member: Rank): PeerInfo =>
 /**
  * Builds the victory announcement; called before `lead`.
  *
- * Shape:  features are those that every member has, the release is the oldest, the epoch is the even one after ours.
+ * Result: features are those that every member has, the release is the oldest, the epoch is the even one after ours.
  * Source: ceph src/mon/Elector.cc Elector::message_victory.
  */
 export const victoryOf = (context: ElectionContext): Omit<WinElection, '_tag'> => {
@@ -165,7 +165,7 @@ export const lead = (context: ElectionContext): ElectionContext => {
 /**
  * Leads a quorum of one.
  *
- * Shape:  the epoch is the one after `initialEpoch` of the stored epoch: 2 at first, 3 when the first monmap is committed
+ * Result: the epoch is the one after `initialEpoch` of the stored epoch: 2 at first, 3 when the first monmap is committed
  *         and the monitor is elected again. Odd and even have no meaning here.
  * Source: ceph src/mon/ElectionLogic.cc ElectionLogic::declare_standalone_victory.
  */

@@ -16,7 +16,7 @@ export const downElection: ElectionState = DOWN_ELECTION
 /**
  * Handles one event.
  *
- * Shape:  (state, event) → [state', effects]; deterministic; an event that the mode does not expect changes nothing.
+ * Result: (state, event) → [state', effects]; deterministic; an event that the mode does not expect changes nothing.
  * Errors: none for messages, whatever their contents. Asserts on events of this monitor that contradict its state.
  * Source: ceph src/mon/ElectionLogic.cc, Elector.cc; spec/MonElection.tla.
  */

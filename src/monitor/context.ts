@@ -81,7 +81,7 @@ export const contextOf = (turn: Turn): Context => {
     clocks: new Clocks(state),
     otherQuorum: state.otherQuorum,
     slowDisks: state.diskLatency.slow,
-    moves: acceptedMoves(state),
+    addrChanges: acceptedMoves(state),
     osdsAhead: osdsAheadOf(state),
     load: state.waiters.size > WAITING_MAX ? 'behind' : isOverloaded(turn) ? 'overload' : 'usual',
   }

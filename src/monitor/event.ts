@@ -64,7 +64,7 @@ export type MonitorEvent = Stamp &
     /** The result of a backup, or of the removal of old ones. */
     | { readonly _tag: 'BackupEnded'; readonly outcome: BackupOutcome }
     /** The runtime's performance counters, delivered before an event whose reply may include them. */
-    | { readonly _tag: 'Measured'; readonly measured: Tally }
+    | { readonly _tag: 'Measured'; readonly runtimeCounters: Tally }
     /** A request on the admin socket, whose reply is the AdminReply with the same id. */
     | { readonly _tag: 'AdminRequest'; readonly id: number; readonly command: ParsedCommand }
     | { readonly _tag: 'ShutdownRequested' }

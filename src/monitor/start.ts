@@ -110,7 +110,7 @@ const NO_PROPOSALS: Pick<
   MonitorState,
   | 'pendings'
   | 'pendingsBase'
-  | 'formerNotes'
+  | 'osdEpochsOfLastTerm'
   | 'dirty'
   | 'afterCommit'
   | 'prepared'
@@ -119,14 +119,14 @@ const NO_PROPOSALS: Pick<
   | 'proposal'
   | 'encodingJob'
   | 'lateTick'
-  | 'isAwaited'
+  | 'isProposalAwaited'
   | 'batchBytes'
   | 'locks'
   | 'proposeDueMs'
 > = {
   pendings: undefined,
   pendingsBase: undefined,
-  formerNotes: undefined,
+  osdEpochsOfLastTerm: undefined,
   dirty: new Set(),
   afterCommit: EMPTY_FIFO,
   prepared: Table.empty(),
@@ -135,7 +135,7 @@ const NO_PROPOSALS: Pick<
   proposal: undefined,
   encodingJob: undefined,
   lateTick: 'none',
-  isAwaited: false,
+  isProposalAwaited: false,
   batchBytes: 0,
   locks: NO_LOCKS,
   proposeDueMs: undefined,
@@ -158,9 +158,9 @@ export const initialMonitor = (config: MonitorConfig, store: StoreView, monmap: 
     outsideQuorum: new Set(),
     participation: 'full',
     extraProbePeers: new Map(),
-    lostProbedMs: new Map(),
+    lostMonProbeSentMs: new Map(),
     otherQuorum: new Map(),
-    moves: ownMove(config),
+    addrChanges: ownMove(config),
     hasFormerAddrs: false,
     hasProbeTimedOut: false,
     hasAdoptedMonmap: false,
@@ -185,11 +185,11 @@ export const initialMonitor = (config: MonitorConfig, store: StoreView, monmap: 
     replies: loadReplies(store),
     sessions: Table.empty(),
     subscribers: {},
-    unsent: NOTHING_UNSENT,
+    subscribersToUpdate: NOTHING_UNSENT,
     features: countSession(new Map(), ENTITY_TYPE.mon, ownRelease({ monmap, config }).connectionFeatures),
     monConnections: new Map(),
     authAttempts: Table.empty(),
-    pong: { sinceMs: 0, report: '' },
+    cachedPingReply: { sinceMs: 0, report: '' },
     mgrClient: NO_MGR_CLIENT,
     peerFeatureMaps: new Map(),
     sync: { ...NO_SYNC, lastCommittedFloor: store.u64('mon_sync', 'last_committed_floor') },

@@ -276,7 +276,7 @@ const handleEvent = (turn: FullTurn, event: MonitorEvent): void => {
       handleBackupEnded(turn, event.outcome)
       return
     case 'Measured':
-      turn.update({ measured: event.measured })
+      turn.update({ runtimeCounters: event.runtimeCounters })
       return
     case 'AdminRequest':
       handleAdminRequest(turn, event.id, event.command)

@@ -187,7 +187,7 @@ export class Acceptor {
     verdict: Extract<Verdict, { readonly _tag: 'Accept' }>,
     identified: { readonly num: bigint; readonly features: bigint } | undefined,
   ): void {
-    // The connection keeps its existing id, so the node can drop its state for the attempt.
+    // The connection keeps its existing id, so the runtime can drop its state for the attempt.
     if (connection.id !== attempt.id) this.net.emit({ _tag: 'AuthAttemptClosed', attempt: attempt.id })
     connection.adoptIncoming(
       attempt.link,

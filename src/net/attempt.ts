@@ -48,7 +48,7 @@ export class Attempt implements LinkHandler {
   readonly link: Link
   /** Accepting: the peer's authenticated identity, after AUTH_DONE. */
   identity: AuthIdentity | undefined
-  /** Accepting: the node was asked to authenticate the peer, and must be notified when the attempt ends. */
+  /** Accepting: the runtime was asked to authenticate the peer, and must be notified when the attempt ends. */
   isAuthRequested = false
   /** Accepting: hands the socket to its connection, once the session is accepted. */
   adoption: (() => void) | undefined
@@ -86,7 +86,7 @@ export class Attempt implements LinkHandler {
     this.runAll(effects)
   }
 
-  /** Delivers the node's reply to `askAuth` or `askAuthMore`. */
+  /** Delivers the runtime's reply to `askAuth` or `askAuthMore`. */
   authReply(reply: AuthReply): void {
     if (reply._tag === 'AuthDone') this.identity = reply.identity
     this.feed(authRepliedEvent(reply))

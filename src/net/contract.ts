@@ -1,5 +1,5 @@
 /**
- * The interface between the messenger and the node. A connection means the same as in Ceph: for lossy peers it lives as long
+ * The interface between the messenger and the runtime. A connection means the same as in Ceph: for lossy peers it lives as long
  * as its socket; for a peer monitor it outlives sockets, keeps its queue, and reconnects.
  */
 import type { AuthClient, AuthIdentity, AuthReply } from '../auth/contract.ts'
@@ -28,7 +28,7 @@ export interface Peer {
 }
 
 export type NetEvent =
-  /** The connecting side of a socket requests authentication; the node replies by calling `authReply` with the same `attempt`. */
+  /** The connecting side of a socket requests authentication; the runtime replies by calling `authReply` with the same `attempt`. */
   | {
       readonly _tag: 'AuthRequestReceived'
       readonly attempt: ConnectionId
@@ -45,7 +45,7 @@ export type NetEvent =
       readonly payload: Buffer
     }
   /**
-   * A peer of the legacy protocol sent a message before it has logged in. The node replies with `send`, and finally calls `admit` or
+   * A peer of the legacy protocol sent a message before it has logged in. The runtime replies with `send`, and finally calls `admit` or
    * `close`. `attempt` is the connection's id, both during and after the login.
    */
   | {
@@ -57,7 +57,7 @@ export type NetEvent =
       readonly socketAddr: EntityAddr
       readonly message: RawMessage
     }
-  /** The handshake ended without a new connection; the node can drop its state for the attempt. */
+  /** The handshake ended without a new connection; the runtime can drop its state for the attempt. */
   | { readonly _tag: 'AuthAttemptClosed'; readonly attempt: ConnectionId }
   | { readonly _tag: 'ConnectionReady'; readonly connection: ConnectionId; readonly peer: Peer }
   | { readonly _tag: 'MessageReceived'; readonly connection: ConnectionId; readonly message: RawMessage }

@@ -28,7 +28,7 @@ interface PendingSocket {
 interface Handshake {
   readonly id: ConnectionId
   readonly link: { readonly peerAddr: EntityAddr }
-  /** The node was asked to authenticate the peer, and must be notified when the handshake ends. */
+  /** The runtime was asked to authenticate the peer, and must be notified when the handshake ends. */
   readonly isAuthRequested: boolean
   /** Ends the handshake without calling `failed`. */
   readonly abandon: () => void

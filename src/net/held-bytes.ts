@@ -24,7 +24,7 @@ export class HeldBytes {
   /** The sockets that hold bytes. Idle sockets, which are the majority, are left out. */
   private readonly holders = new Set<Holder>()
   private readonly pump: Pump
-  private readonly limits: { readonly heldBytesMax: number; readonly stallTimeoutMs: number }
+  private readonly limits: { readonly bufferedBytesMax: number; readonly stallTimeoutMs: number }
   private readonly closeFactor: number
   private addedBytes = 0
   private fullSinceMs: number | undefined
@@ -42,7 +42,7 @@ export class HeldBytes {
   add(holder: Holder, bytes: number): void {
     this.holders.add(holder)
     this.addedBytes += bytes
-    if (this.addedBytes >= CHECK_FRACTION * this.limits.heldBytesMax) this.check()
+    if (this.addedBytes >= CHECK_FRACTION * this.limits.bufferedBytesMax) this.check()
   }
 
   remove(holder: Holder): void {
@@ -50,22 +50,22 @@ export class HeldBytes {
   }
 
   private readonly check = (): void => {
-    const { heldBytesMax, stallTimeoutMs } = this.limits
+    const { bufferedBytesMax, stallTimeoutMs } = this.limits
     const held = [...this.holders].map((holder) => ({ holder, bytes: holder.bytes() }))
     for (const { holder, bytes } of held) if (bytes === 0) this.holders.delete(holder)
     let total = held.reduce((sum, { bytes }) => sum + bytes, 0)
     this.addedBytes = 0
-    this.largest = total > heldBytesMax ? held.sort((a, b) => b.bytes - a.bytes)[0]?.holder : undefined
+    this.largest = total > bufferedBytesMax ? held.sort((a, b) => b.bytes - a.bytes)[0]?.holder : undefined
     if (!this.isFull || this.largest?.isBlocked?.() === true) this.fullSinceMs = undefined
     if (!this.isFull) return
     this.pump.retry('bulk', this.check)
     this.fullSinceMs ??= this.pump.awakeMs()
     const mustShrink =
-      this.pump.awakeMs() - this.fullSinceMs >= stallTimeoutMs || total > this.closeFactor * heldBytesMax
+      this.pump.awakeMs() - this.fullSinceMs >= stallTimeoutMs || total > this.closeFactor * bufferedBytesMax
     for (const { holder, bytes } of held) {
-      if (!(mustShrink && total > heldBytesMax) && holder.isStalled?.() !== true) continue
+      if (!(mustShrink && total > bufferedBytesMax) && holder.isStalled?.() !== true) continue
       total -= bytes
-      holder.close(`all sockets together buffer more than ${heldBytesMax} bytes, this one ${bytes} bytes`)
+      holder.close(`all sockets together buffer more than ${bufferedBytesMax} bytes, this one ${bytes} bytes`)
     }
   }
 }

@@ -3,7 +3,7 @@
  * session (monitors) or a lossy connection (all other peers). A socket that delivers malformed or oversized data, or is too slow or half
  * open, is closed with a reason in the log. Other peers are not affected.
  *
- * `onEvent` is called by the pump, never from inside a method of this class. Every connection that was
+ * `onEvent` is called by the scheduler (pump.ts), never from inside a method of this class. Every connection that was
  * announced, by ConnectionReady or as the result of `connectTo`, ends with exactly one ConnectionClosed.
  *
  * Source: ceph src/msg/async/AsyncMessenger.cc, AsyncConnection.cc.
@@ -73,10 +73,10 @@ export class Messenger {
   private nextId: ConnectionId = 1
   private readonly pump: Pump
   private readonly staggered: StaggeredAccept
-  /** Connections that the node has closed, until it receives their ConnectionClosed. */
+  /** Connections that the runtime has closed, until it receives their ConnectionClosed. */
   private readonly muted = new Set<ConnectionId>()
   private stopped = false
-  /** Addresses of peer monitors; see `cutOff`. */
+  /** Addresses of the peer monitors that a simulated partition has cut off. */
   private unreachable: ReadonlySet<string> = new Set()
 
   constructor(options: MessengerOptions) {
@@ -117,7 +117,7 @@ export class Messenger {
   }
 
   /**
-   * Listens on `addr`, for the protocol of its type; takes over `early` if that port is already open. Errors: AddressInUse,
+   * Listens on `addr`, for the protocol of its type; uses `early`, a port opened beforehand, if given. Errors: AddressInUse,
    * CannotBind.
    */
   bind(addr: EntityAddr, early?: EarlyPort): TE.TaskEither<NetError, void> {
@@ -126,7 +126,7 @@ export class Messenger {
   }
 
   /**
-   * Returns a connection to a peer; messages may be sent on it at once. For a peer monitor this is the single session with its addresses,
+   * Returns a connection to a peer; messages may be sent on it at once. For a peer monitor the result is its one lossless session,
    * unless `lossy` requests a separate connection.
    */
   connectTo(peer: {
@@ -185,13 +185,13 @@ export class Messenger {
       this.legacyAcceptor.refuse(connection, reason)
       return
     }
-    // Messages that have arrived, but are not yet delivered to the node, are dropped.
+    // Messages that have arrived, but are not yet delivered to the runtime, are dropped.
     this.muted.add(connection)
     found.end()
     this.forget(found, reason)
   }
 
-  /** Admits a peer that has sent login messages: its connection is established. Ignored if the attempt is over. */
+  /** Establishes a msgr v1 connection after its peer has authenticated. Ignored if the attempt is over. */
   admit(attempt: ConnectionId, identity: AuthIdentity): void {
     this.legacyAcceptor.admit(attempt, identity)
   }

@@ -1,4 +1,4 @@
-/** What connections share: the messenger's identity, ports and limits. `messenger.ts` provides them. */
+/** What connections share: the messenger's identity, clock, log, limits and callbacks. `messenger.ts` provides them. */
 import type { AuthClient } from '../auth/contract.ts'
 import type { EntityAddr, EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { RawMessage } from '../message/raw.ts'
@@ -41,7 +41,7 @@ export interface NetSizes extends QueueLimits {
   readonly ackBytesMax: number
   readonly chunkBytes: number
   readonly unsentBytesMax: number
-  readonly heldBytesMax: number
+  readonly bufferedBytesMax: number
   readonly handshakesMax: number
 }
 
@@ -54,7 +54,7 @@ export const NET_SIZES: NetSizes = {
   ackBytesMax: ACK_BYTES_MAX,
   chunkBytes: CHUNK_BYTES,
   unsentBytesMax: UNSENT_BYTES_MAX,
-  heldBytesMax: HELD_BYTES_MAX,
+  bufferedBytesMax: HELD_BYTES_MAX,
   handshakesMax: HANDSHAKES_MAX,
 }
 
@@ -101,13 +101,13 @@ export interface MessengerOptions {
   /** Returns a monitor's position in the quorum; see staggered-accept.ts. */
   readonly membership?: () => Membership
   readonly limits?: Partial<NetLimits>
-  /** Back pressure: true while the node accepts no further messages from this client or daemon. */
+  /** Back pressure: true while the runtime accepts no further messages from this client or daemon. */
   readonly mustWait?: (connection: ConnectionId) => boolean
   /** Creates the reply to an oversized message, of which only the header may have been read. Without a reply, the connection is closed. */
   readonly tooLargeReply?: (message: RawMessage, why: string) => RawMessage | undefined
   /** Throttles clients; daemons are never throttled. */
   readonly throttle?: Throttle
-  /** Called with the socket of each client or daemon that has logged in. */
+  /** Limits the unsent bytes that the kernel queues for a socket. It is called once a client or daemon has authenticated. */
   readonly limitSendQueue?: SocketPool['limitSendQueue']
   /** Encrypts and decrypts frames; NODE_GCM by default. */
   readonly gcm?: Gcm
@@ -119,7 +119,7 @@ export interface NetContext {
   readonly log: Logger
   readonly limits: NetLimits
   readonly counts: NetCounts
-  /** The options of every link. */
+  /** The options of every socket. */
   readonly socketOptions: {
     readonly pool: SocketPool
     readonly gcm: Gcm
@@ -127,7 +127,7 @@ export interface NetContext {
   }
   /** Our identity and features, as sent to a peer of this type. */
   readonly own: (peerType: number) => OwnIdent
-  /** Queues an event for the node. `isUrgent`: the event concerns a peer monitor; see pump.ts. */
+  /** Queues an event for the runtime. `isUrgent`: the event concerns a peer monitor; see pump.ts. */
   readonly emit: (event: NetEvent, isUrgent?: boolean) => void
   readonly throttle: Throttle | undefined
   readonly mustWait: MessengerOptions['mustWait']
@@ -178,7 +178,7 @@ export const openingOf = (net: NetContext, peerType: number, target: EntityAddr)
   nextGlobalSeq: net.nextGlobalSeq,
 })
 
-/** The clocks of the shell. Pure code gets the time as a field of the event instead. */
+/** The clocks for code that does I/O. Pure code gets the time as a field of the event instead. */
 export interface Clock {
   /** Milliseconds since 1970. */
   readonly now: () => number
@@ -186,7 +186,7 @@ export interface Clock {
   readonly awakeMs: () => number
 }
 
-/** The log of the adapters; `fields` are for programs, `message` is for people. */
+/** The messenger's logger; `fields` are for programs, `message` is for people. */
 interface Logger {
   readonly debug: (message: string, fields?: Readonly<Record<string, unknown>>) => void
   readonly info: (message: string, fields?: Readonly<Record<string, unknown>>) => void

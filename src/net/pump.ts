@@ -1,6 +1,6 @@
 /**
  * The messenger's scheduler. Events of peer monitors are delivered at once, so that a lease never waits behind clients. All
- * other work shares one deadline, `SLICE_MS` in each iteration of the event loop, after which the sockets are polled again.
+ * other work shares one deadline, `TIME_SLICE_MS` in each iteration of the event loop, after which the sockets are polled again.
  *
  * A task is small: it reads one frame, begins one handshake, or sends a few chunks. Its events are delivered before the next
  * task runs, so a backlog stays in the sockets, and back pressure sees the effect of every message.

@@ -2,7 +2,7 @@
  * One socket, for either protocol: reads bytes, writes buffers, and reports the loss of the socket. What is written in one
  * run of the pump is sent in one write.
  *
- * Back pressure: a peer's requests are not delivered while the node has too many of them pending, or too many replies are unsent. When
+ * Back pressure: a peer's requests are not delivered while the runtime has too many of them pending, or too many replies are unsent. When
  * UNREAD_BYTES_MAX bytes are waiting, the peer's socket is paused, and TCP slows the sender. Peer monitors are never paused. The limits are
  * in limit.ts.
  *

@@ -46,7 +46,7 @@ const relationsOf = ({ monitor, net, store, events, outputBytes }: Limits): read
     ['a forwarded request fits a queue', ack + frame, queue],
     ['a routed reply fits a queue', ack + outputBytes, queue],
     ['a reply fits the unsent bytes of a client', outputBytes, net.unsentBytesMax],
-    ["a client's frame fits the bytes that all sockets may hold", frame, net.heldBytesMax],
+    ["a client's frame fits the bytes that all sockets may hold", frame, net.bufferedBytesMax],
     ["a message that fits a queue fits a monitor's frame", queue, net.monFrameBytesMax],
     ['the ranges that one event reads stay loaded', events.rangeBytesMax, store.loadedBytesMax],
     ['the loaded ranges fit the block cache', store.loadedBytesMax, store.blockCacheBytes],

@@ -193,7 +193,7 @@ class Runtime {
   /** Queues an event. An event that an effect posts is handled after all effects of the current step. */
   private post(unstamped: UnstampedEvent): void {
     if (showsCounters(unstamped))
-      this.events.add({ _tag: 'Measured', measured: this.measurements.collectCounters() })
+      this.events.add({ _tag: 'Measured', runtimeCounters: this.measurements.collectCounters() })
     this.events.add(unstamped)
   }
 

@@ -13,7 +13,7 @@ import { PAXOS_PREFIX, type PaxosContext, type PaxosState } from './state.ts'
 import { startTimer } from './timer.ts'
 
 /**
- * Starts recovery with a new proposal number above `hint`.
+ * Starts recovery with a new proposal number above `last_pn`, `accepted_pn` and `hint` (Ceph's `oldpn`).
  *
  * The number is on disk before COLLECT is sent, as created (`last_pn`) and as promised (`accepted_pn`).
  *
@@ -92,7 +92,10 @@ export const handleCollect = (
   if (message.firstCommitted > stored.lastCommitted + 1n)
     return [
       { ...state, mode },
-      [restartLeaseTimer, callBootstrap(`mon.${from} has trimmed past ${stored.lastCommitted.toString()}`)],
+      [
+        restartLeaseTimer,
+        callBootstrap(`mon.${from} has trimmed past our version ${stored.lastCommitted.toString()}`),
+      ],
     ]
   const isNewPromise = message.pn > stored.acceptedPn
   const acceptedPn = isNewPromise ? message.pn : stored.acceptedPn

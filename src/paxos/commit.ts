@@ -71,7 +71,7 @@ export const handleAccept = (
 /**
  * Advances `lastCommitted` to the newly committed version, and sends COMMIT to the peons.
  *
- * Shape:  the caller sets the mode.
+ * Result: the caller sets the mode.
  * Source: ceph src/mon/Paxos.cc Paxos::commit_finish.
  */
 export const exposeCommit = (state: PaxosState, now: number): PaxosStep => {

@@ -1,5 +1,5 @@
 /**
- * The effects that Paxos returns. The monitor and the node must run them in exactly this order.
+ * The effects that Paxos returns. The monitor and the runtime must run them in exactly this order.
  *
  * Rules for running them:
  *

@@ -97,7 +97,7 @@ const countReply = (
 // Validates a peon's LAST; returns an error message, or undefined if the reply is valid.
 const validateLast = (state: PaxosState, { from, message }: LastEvent): string | undefined => {
   if (message.firstCommitted > state.stored.lastCommitted + 1n)
-    return `mon.${from} has trimmed past ${state.stored.lastCommitted.toString()}`
+    return `mon.${from} has trimmed past our version ${state.stored.lastCommitted.toString()}`
   const value = message.values.get(version(message.lastCommitted + 1n))
   return message.uncommittedPn > 0n && value !== undefined && E.isLeft(transactionIn(value))
     ? `the uncommitted value of mon.${from} is not a valid transaction`

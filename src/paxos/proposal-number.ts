@@ -5,7 +5,7 @@ const NUMBERS_PER_ROUND = BigInt(RANK_MAX) + 1n
 /**
  * Returns the next proposal number owned by `rank`, greater than `last`.
  *
- * Shape:  result % 100 = rank; result > last; the rounds of all monitors advance together.
+ * Result: result % 100 = rank; result > last; the rounds of all monitors advance together.
  * Units:  u64, round × 100 + rank.
  * Source: ceph src/mon/Paxos.cc Paxos::get_new_proposal_number; `NewProposalNumber` in spec/MonPaxos.tla.
  */

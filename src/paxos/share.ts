@@ -12,7 +12,7 @@ import { firstCommittedAfter, putLastCommitted, putValue, transactionIn } from '
 /**
  * Returns the committed values after `peerLastCommitted`.
  *
- * Shape:  ascending versions; those already trimmed are left out.
+ * Result: ascending versions; those already trimmed are left out.
  * Source: ceph src/mon/Paxos.cc Paxos::share_state.
  */
 export const shareState = (
@@ -53,7 +53,7 @@ const newVersions = (stored: PersistentState, message: PaxosMessage): readonly V
  *
  * The write needs no sync: a quorum has these values on disk already.
  *
- * Shape:  lastCommitted becomes the last new version before a gap; an accepted value up to that version is dropped from
+ * Result: lastCommitted becomes the last new version before a gap; an accepted value up to that version is dropped from
  *         `stored` and from the leader's `collecting`.
  * Errors: an error message if a value is not a valid transaction.
  * Differs (safe): A monitor stores a peer's committed Paxos values only up to the first missing version;

@@ -150,7 +150,7 @@ const loadAccepted = (view: StoreView, next: Version, storedPn: ProposalNumber):
 /**
  * Loads the Paxos state from the store, at startup or after a store sync.
  *
- * Shape:  mode `electing`, no lease.
+ * Result: mode `electing`, no lease.
  * Differs (output): A monitor that opens its store counts `last_pn` and the number of an accepted value as promised, besides
  *          `accepted_pn`. The store may have been written by a Ceph leader, which stores no promise for a number that it creates.
  * Source: ceph src/mon/Paxos.cc Paxos::init; pending_v and pending_pn as in Paxos::collect.

@@ -107,7 +107,7 @@ export const restoreState = (bytes: Buffer, disk: Disk): E.Either<string, Monito
         ...initialMonitor(state.config, StoreView.empty, state.monmap),
         leaderCommands: monCommands(release),
         ...state,
-        unsent: { ...NOTHING_UNSENT, ...state.unsent },
+        subscribersToUpdate: { ...NOTHING_UNSENT, ...state.subscribersToUpdate },
         sync: migrateSync(state),
         lease: { ...NO_LEASES, ...state.lease },
         pings: { ...NO_PINGS, ...state.pings },

@@ -22,8 +22,8 @@ const sendersOf = (
 ): readonly (LinePosition | undefined)[][] => {
   const senders = perNode.map((lines) => lines.map((): LinePosition | undefined => undefined))
   for (const { sent, received } of messages) {
-    const monitorEntries = received === undefined ? undefined : senders[received.monitor]
-    if (monitorEntries !== undefined && received !== undefined) monitorEntries[received.at] = sent
+    const senderByLine = received === undefined ? undefined : senders[received.monitor]
+    if (senderByLine !== undefined && received !== undefined) senderByLine[received.at] = sent
   }
   return senders
 }
@@ -35,14 +35,14 @@ const lamportTimes = (perNode: PerNode, senders: readonly (LinePosition | undefi
     sender === undefined || (next[sender.monitor] ?? 0) > sender.at
   /** Assigns times to a monitor's lines until a line depends on a sender that has no time yet; returns the number assigned. */
   const advance = (monitor: number, isForced: boolean): number => {
-    const monitorEntries = times[monitor] ?? new Int32Array()
+    const timeByLine = times[monitor] ?? new Int32Array()
     const first = next[monitor] ?? 0
     let line = first
-    for (; line < monitorEntries.length; line++) {
+    for (; line < timeByLine.length; line++) {
       const sender = senders[monitor]?.[line]
       if (!isReady(sender) && !(isForced && line === first)) break
       const sentTime = sender !== undefined && isReady(sender) ? at(times, sender) : 0
-      monitorEntries[line] = Math.max(monitorEntries[line - 1] ?? 0, sentTime) + 1
+      timeByLine[line] = Math.max(timeByLine[line - 1] ?? 0, sentTime) + 1
       next[monitor] = line + 1
     }
     return line - first
@@ -65,12 +65,12 @@ const delayStarts = (
   times: Times,
 ): void => {
   const end = Math.max(0, ...times.map((monitorEntries) => monitorEntries.at(-1) ?? 0))
-  /** The time at which a message of each line is first received. */
+  /** For each line, the earliest logical time at which a message that it sent is received. */
   const firstReceived = times.map((monitorEntries) => new Int32Array(monitorEntries.length).fill(end + 1))
   for (const { sent, received } of messages) {
-    const monitorEntries = sent === undefined ? undefined : firstReceived[sent.monitor]
-    if (monitorEntries !== undefined && sent !== undefined && received !== undefined)
-      monitorEntries[sent.at] = Math.min(monitorEntries[sent.at] ?? 0, at(times, received))
+    const firstReceivedByLine = sent === undefined ? undefined : firstReceived[sent.monitor]
+    if (firstReceivedByLine !== undefined && sent !== undefined && received !== undefined)
+      firstReceivedByLine[sent.at] = Math.min(firstReceivedByLine[sent.at] ?? 0, at(times, received))
   }
   for (const [monitor, lines] of perNode.entries()) {
     const monitorEntries = times[monitor] ?? new Int32Array()

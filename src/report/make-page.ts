@@ -173,7 +173,7 @@ export const verdictFits = (
   monitors.every((name, monitor) => lines[name] === perNode[monitor]?.length) &&
   checks.every(({ rejected }) => rejected.every(({ node, line }) => line >= 0 && line < (lines[node] ?? 0)))
 
-/** Builds the page's data from the traces. Shape: `monitors` and `perNode` have the same length. */
+/** Builds the page's data from the traces. Pre: `monitors` and `perNode` have the same length. */
 export const buildPage = (recording: Recording): Page => {
   const { title, monitors, perNode, spec } = recording
   invariant(monitors.length === perNode.length, 'a monitor without lines, or lines without a monitor')

@@ -171,7 +171,7 @@ export interface Context {
   readonly otherQuorum: OtherQuorum
   readonly slowDisks: SlowDisks
   /** Name → actual addresses, for each monitor whose addresses differ from its monmap entry. */
-  readonly moves: ReadonlyMap<string, EntityAddrvec>
+  readonly addrChanges: ReadonlyMap<string, EntityAddrvec>
 }
 
 export type { Session }

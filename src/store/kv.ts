@@ -1,4 +1,4 @@
-/** The store as the node uses it. The monitor reads it through a StoreView of its disk. */
+/** The store as the runtime uses it. The monitor reads it through a StoreView of its disk. */
 import type * as TE from 'fp-ts/lib/TaskEither.js'
 import type { Disk } from './disk.ts'
 import type { StoreMeasures } from './store-measures.ts'

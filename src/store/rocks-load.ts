@@ -12,7 +12,7 @@ import type { SmallValues } from './small-values.ts'
 import type { Transaction } from './transaction.ts'
 import type { StoreMiss } from './read-error.ts'
 
-/** The minimum size that a span is accounted with, which limits the number of spans. */
+/** Each loaded span counts as at least this many bytes against `bytesMax`, which limits the number of spans. */
 const SPAN_BYTES_MIN = 32 << 10
 
 interface Span {
@@ -57,7 +57,7 @@ export class LoadedRanges {
     return this.recent
   }
 
-  /** Returns whether the first entry from `key` on, or the one after `key`, can be read without waiting. */
+  /** Returns whether the first entry ≥ `key` (`'from'`) or > `key` (`'after'`) can be read without waiting. */
   has(key: Buffer, which: 'from' | 'after'): boolean {
     return (
       this.spanOf(key) !== undefined || (which === 'from' && this.spans.some(({ last }) => last?.equals(key)))
@@ -143,7 +143,7 @@ const loadRange = async (
   let last: Buffer | undefined
   const end = ranges.nextAfter(from)
   const walked = await db.walk(from, isUrgent, (key, valueBytes) => {
-    // The entry at `from` was read before, so it does not count.
+    // The entry at `from` may have been read already, so it does not count.
     if (!key.equals(from)) bytes += key.length + valueBytes
     const isEnough = bytes >= bytesMax || (end !== undefined && key.compare(end) >= 0)
     last = isEnough ? key : undefined

@@ -38,7 +38,7 @@ export interface TraceStep {
 /**
  * Formats one trace line, including its newline.
  *
- * Shape:  `n` counts the lines of one process from 0; `node` is the monitor's name.
+ * Format: `n` counts the lines of one process from 0; `node` is the monitor's name.
  */
 export const traceLine = (node: string, n: number, step: TraceStep): string =>
   `${JSON.stringify({ node, n, ...step })}\n`

@@ -69,7 +69,7 @@ export class History {
   private inProgress: ProposalInProgress | undefined
 
   /** When this monitor last left a quorum, or started, by the monotonic clock. */
-  get leftMs(): number {
+  get leftQuorumAtMs(): number {
     return this.lastDeparture?.sinceMs ?? 0
   }
 

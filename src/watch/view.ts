@@ -128,7 +128,7 @@ const currentReports = (
  */
 const newestQuorum = ({ replies, history }: ViewInput, ownReport: PeerReport): PeerReport['quorum'] => {
   const others = [...replies.values()].flatMap(({ report, heardMs, isSilent }) =>
-    report === undefined || isSilent || heardMs <= history.leftMs ? [] : [report.quorum],
+    report === undefined || isSilent || heardMs <= history.leftQuorumAtMs ? [] : [report.quorum],
   )
   const formedQuorums = [ownReport.quorum, ...others].filter(({ members }) => members.length > 0)
   return formedQuorums.reduce(

@@ -133,7 +133,7 @@ export const copyOf = (snapshot: Snapshot, settings: readonly Setting[], now: nu
     clocks: { skews: new Map(), latencies: new Map(), allowed: 0 },
     otherQuorum: new Map(),
     slowDisks: new Map(),
-    moves: new Map(),
+    addrChanges: new Map(),
     osdsAhead: new Map(),
     load: 'usual',
   }

@@ -18,7 +18,7 @@ const poolJson = (pool: PoolChange, formatStatistic: FormatStatistic) => {
   return {
     id: Number(pool.id),
     name: pool.name,
-    fate: pool.status,
+    status: pool.status,
     stored: amount(pool.stored),
     moved: amount(pool.moved),
     moving_already: amount(pool.movingAlready),

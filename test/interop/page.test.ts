@@ -1,4 +1,4 @@
-/** Tests the live page of a monitor in a browser, also while the leader of its quorum is killed. */
+/** Tests the status page of a monitor in a browser, also while the leader of its quorum is killed. */
 import assert from 'node:assert/strict'
 import type { Browser, Page } from 'playwright-core'
 import { barriers } from './axe.ts'
@@ -17,7 +17,7 @@ const DESK = { width: 1280, height: 900 }
 const headline = (page: Page, text: string): Promise<void> =>
   page.locator('h1', { hasText: text }).waitFor({ timeout: CHANGE_MS_MAX })
 
-describe('the live page of a monitor', () => {
+describe('the status page of a monitor', () => {
   let cluster: QuorumCluster | undefined
   let browser: Browser | undefined
 

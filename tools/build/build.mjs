@@ -108,7 +108,7 @@ const licenseOf = (folder) => {
 const ofCeph = `Ceph's tables of commands and options (LGPL-2.1; see NOTICE)\n\n${readFileSync(`${LICENSES}/LGPL-2.1`, 'utf8')}`
 writeFileSync(`${OUT}/licenses.txt`, [...[...new Set(bundled)].sort().map(licenseOf), ofCeph].join('\n\n'))
 writeCommit()
-// The live page, which the monitor reads and serves.
+// The status page, which the monitor reads and serves.
 cpSync('src/watch/page.html', `${OUT}/watch/page.html`)
 
 // The page of a trace: one template that includes its script and style, and the specification files that it shows.

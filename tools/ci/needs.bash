@@ -7,7 +7,7 @@ CEPH_PACKAGES=(ceph-mon ceph-common ceph-osd ceph-mgr ceph-mds ceph-fuse radosgw
 # Debian suites with newer releases of Ceph, 18.2 and 20.2, which are tested too if available.
 NEWER_SUITES=(trixie forky)
 JAVA_MAJOR_MIN=11
-# A browser for the live page, promtool for the metrics, systemd-analyze for the units of services, which name /bin/kill.
+# A browser for the status page, promtool for the metrics, systemd-analyze for the units of services, which name /bin/kill.
 WATCH_PROGRAMS=(chromium-headless-shell promtool systemd-analyze /bin/kill)
 WATCH_PACKAGES=(chromium-headless-shell prometheus systemd procps)
 # The oldest release that package.json allows, and the newest of each supported major version.

@@ -48,7 +48,12 @@ const mayText = (capText: string, service: string): string => {
   return (['r', 'w', 'x'] as const).filter(has).join('')
 }
 
-const SIGNS = { equal: '=', prefix: ' begins with ', regex: ' matches ', rbdProfiles: ' is only ' } as const
+const SIGNS = {
+  equal: '=',
+  prefix: ' begins with ',
+  regex: ' matches ',
+  rbdProfiles: ' has only grants like ',
+} as const
 const constraintText = ([name, { match, value }]: readonly [string, StringConstraint]): string =>
   value === '' ? name : `${name}${SIGNS[match]}${value.replace('osd.ID', 'ENTITY')}`
 
@@ -148,7 +153,7 @@ const operations = table(
   ['operation of MPoolOp', 'needs'],
   [
     [
-      'on snapshots that librados manages itself',
+      'on self-managed snapshots, such as those of RBD',
       `${needText(POOL_OP_NEEDS.unmanagedSnap)}, or permission to write the pool's objects`,
     ],
     ['any other', needText(POOL_OP_NEEDS.any)],
@@ -179,7 +184,8 @@ grants that list it explicitly give access.
 ${keys}
 
 Profiles also grant some commands by name. These commands need no other permission if their arguments match those shown; arguments in
-brackets may be absent, and no others are allowed.
+brackets may be absent. Arguments that are not listed are refused only for the blocklisting by clients, and for \`auth get-or-create\` by
+the bootstrap profiles of MDSs, gateways and RBD.
 
 ${grants}
 

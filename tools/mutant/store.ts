@@ -48,7 +48,7 @@ export const SYNCS: MutantKind = {
     ),
     drop('MarkNotSynced', 'paxos.stored)], true)', 'paxos.stored)], false)'),
     drop('EndOfCopyNotSynced', "erase('mon_sync', key)),\n    true,", "erase('mon_sync', key)),\n    false,"),
-    inFile('node/mon-sender.ts')('SentBeforeSync', 'holds: durable ||', 'holds:'),
+    inFile('node/mon-sender.ts')('SentBeforeSync', 'holds: durable', 'holds: false'),
     inFile('node/mon-sender.ts')('SentAfterFirstSync', 'this.pending.findLast(', 'this.pending.find('),
     rocksKv(
       'GroupSyncsIfAllAsk',

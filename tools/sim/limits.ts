@@ -36,7 +36,7 @@ const KNOBS: readonly Knob[] = [
   knob('net', 'frameBytesMax', 256 * KIB, 512 * KIB),
   knob('net', 'frontBytesMax', 8 * KIB, 64 * KIB),
   knob('net', 'unsentBytesMax', 256 * KIB, 512 * KIB),
-  knob('net', 'heldBytesMax', 256 * KIB, 1024 * KIB),
+  knob('net', 'bufferedBytesMax', 256 * KIB, 1024 * KIB),
   knob('net', 'queueBytesMax', 256 * KIB, 1024 * KIB),
   knob('net', 'queueMessagesMax', 64, 512),
   knob('net', 'monFrameBytesMax', 256 * KIB, 2048 * KIB),

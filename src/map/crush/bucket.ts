@@ -34,7 +34,7 @@ type BucketHeader = Pick<CrushBucket, 'id' | 'type' | 'hash' | 'weight'>
 
 /**
  * Builds a bucket with the algorithm `alg`. The caller passes the total weight, because Ceph adjusts that weight incrementally.
- * Shape: a uniform bucket uses the weight of its first item for all items.
+ * Result: a uniform bucket uses the weight of its first item for all items.
  */
 export const buildBucket = (
   { id, type, hash, weight }: BucketHeader,

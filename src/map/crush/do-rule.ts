@@ -50,7 +50,7 @@ const CHOOSE_OPS: ReadonlySet<number> = new Set([
 /**
  * Returns up to `resultMax` devices that rule `ruleId` chooses for input `x`.
  *
- * Shape: the result of a firstn rule has no holes; for indep rules a hole is CRUSH_ITEM_NONE. `weights` are the devices'
+ * Result: the result of a firstn rule has no holes; for indep rules a hole is CRUSH_ITEM_NONE. `weights` are the devices'
  *        16.16 in/out weights, by id.
  */
 export const doRule = (

@@ -86,7 +86,7 @@ export interface QuiesceDb {
   readonly members: ReadonlySet<bigint>
 }
 
-export const NO_MDS_EXTRAS: MdsMapExtras = { balRankMask: '-1', maxXattrSize: 65536n }
+export const DEFAULT_MDS_EXTRAS: MdsMapExtras = { balRankMask: '-1', maxXattrSize: 65536n }
 
 /** An empty map; also sent to daemons without a file system. */
 export const EMPTY_MDS_MAP: MdsMap = {
@@ -168,7 +168,7 @@ export const decodeMdsMap = (r: Reader): MdsMap =>
 
 const decodeExtras = (r: Reader, extendedV: number): MdsMapExtras => ({
   balRankMask: r.string(),
-  maxXattrSize: extendedV >= EXTENDED_V_XATTR_SIZE ? r.u64() : NO_MDS_EXTRAS.maxXattrSize,
+  maxXattrSize: extendedV >= EXTENDED_V_XATTR_SIZE ? r.u64() : DEFAULT_MDS_EXTRAS.maxXattrSize,
   ...(extendedV >= EXTENDED_V_QUIESCE_DB ? { quiesceDb: { leader: r.u64(), members: r.set(r.u64) } } : {}),
 })
 

@@ -125,7 +125,7 @@ export const withMonAtRank = (map: MonMap, name: string, rank: number): MonMap =
 /**
  * The map of a cluster that is about to be created, as `monmaptool --create --addv …` writes it.
  *
- * Shape: epoch 0, no features, no release, ranks by address, created = last changed = `now`.
+ * Result: epoch 0, no features, no release, ranks by address, created = last changed = `now`.
  */
 export const initialMonMap = (fsid: string, mons: readonly MonInfo[], now: Utime): MonMap =>
   mons.reduce<MonMap>((map, mon) => addMon(map, mon), {

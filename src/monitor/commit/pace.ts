@@ -38,9 +38,9 @@ const isFull = ({ newUpClient, newPgTemp }: Incremental): boolean =>
   newUpClient.size + newPgTemp.size / TEMPS_PER_BOOT >= FULL_EPOCH_BOOTS
 
 const batchingDelayMs = ({ state, now, steadyMs }: Turn): number => {
-  const { dirty, isAwaited, services, config, pendings } = state
+  const { dirty, isProposalAwaited, services, config, pendings } = state
   if (pendings !== undefined && isFull(pendings.osdmap.inc)) return 0
-  if (isAwaited || [...dirty].some((service) => !BATCHED_SERVICES.has(service))) return 0
+  if (isProposalAwaited || [...dirty].some((service) => !BATCHED_SERVICES.has(service))) return 0
   const { osds, modified } = services.osdmap.map
   const apartMs = Math.min(osds.length * EPOCH_MS_PER_OSD, config.options.ms('paxos_propose_interval'))
   if (!dirty.has('osdmap'))

@@ -82,7 +82,7 @@ export const markDirty = (
 
 /** Records that the sender of `request` is waiting for the next proposal, unless the request may be delayed for batching. */
 export const markProposalAwaited = (turn: Turn<'commit'>, request: Request): void => {
-  if (!turn.state.isAwaited && needsPromptCommit(request)) turn.update({ isAwaited: true })
+  if (!turn.state.isProposalAwaited && needsPromptCommit(request)) turn.update({ isProposalAwaited: true })
 }
 
 const mayPropose = (turn: Turn): boolean => isWriteable(turn) && turn.state.lateTick !== 'next'
@@ -186,7 +186,7 @@ const proposeEncoded = (turn: Turn<'commit'>, outcome: E.Either<unknown, Encoded
     afterCommit: EMPTY_FIFO,
     extraOps: [],
     mustPropose: false,
-    isAwaited: false,
+    isProposalAwaited: false,
     proposeDueMs: undefined,
   })
   if (state.proposeDueMs !== undefined) turn.emit({ _tag: 'StopTimer', timer: 'propose' })
@@ -239,12 +239,12 @@ export const endProposals = (turn: Turn<'commit'>): void => {
     extraOps: [],
     mustPropose: false,
     pendings: undefined,
-    formerNotes:
+    osdEpochsOfLastTerm:
       notes === undefined
-        ? turn.state.formerNotes
+        ? turn.state.osdEpochsOfLastTerm
         : { osdEpochs: notes.osdEpochs, cleanEpochs: notes.cleanEpochs },
     pendingsBase: undefined,
-    isAwaited: false,
+    isProposalAwaited: false,
     proposeDueMs: undefined,
     areServicesActive: false,
     peerFeatureMaps: new Map(),
@@ -268,7 +268,7 @@ export const renewPendingsAfterCommit = (turn: Turn<'commit'>, proposed: Readonl
 }
 
 const renewPendings = (turn: Turn<'commit'>, mustRenew: (name: ServiceName) => boolean): void => {
-  const { pendings: last, services, formerNotes } = turn.state
+  const { pendings: last, services, osdEpochsOfLastTerm } = turn.state
   const context = contextOf(turn)
   const pendingOf = <N extends ServiceName>(name: N): ServicePendings[N] =>
     last === undefined || mustRenew(name) ? SERVICES[name].createPending(context, last?.[name]) : last[name]
@@ -277,7 +277,9 @@ const renewPendings = (turn: Turn<'commit'>, mustRenew: (name: ServiceName) => b
       mdsmap: pendingOf('mdsmap'),
       monmap: pendingOf('monmap'),
       osdmap:
-        last === undefined ? withFormerNotes(context, pendingOf('osdmap'), formerNotes) : pendingOf('osdmap'),
+        last === undefined
+          ? withFormerNotes(context, pendingOf('osdmap'), osdEpochsOfLastTerm)
+          : pendingOf('osdmap'),
       logm: pendingOf('logm'),
       auth: pendingOf('auth'),
       mgr: pendingOf('mgr'),
@@ -288,6 +290,6 @@ const renewPendings = (turn: Turn<'commit'>, mustRenew: (name: ServiceName) => b
       nvmeofgw: pendingOf('nvmeofgw'),
     },
     pendingsBase: services,
-    formerNotes: undefined,
+    osdEpochsOfLastTerm: undefined,
   })
 }

@@ -25,7 +25,7 @@ export interface CommitState {
   /** The committed state that the pending values are based on. */
   readonly pendingsBase: ServiceStates | undefined
   /** The epochs that OSDs had reported to this monitor during its last term as leader. */
-  readonly formerNotes: FormerNotes | undefined
+  readonly osdEpochsOfLastTerm: FormerNotes | undefined
   /** Services whose pending value has changed, and what to do once that is committed. */
   readonly dirty: ReadonlySet<ServiceName>
   readonly afterCommit: Fifo<ServiceEffect>
@@ -49,7 +49,7 @@ export interface CommitState {
    */
   readonly lateTick: 'none' | 'waits' | 'next'
   /** Whether a client waits for the next proposal; see pace.ts. */
-  readonly isAwaited: boolean
+  readonly isProposalAwaited: boolean
   /** When the timer `propose` fires, on the clock of `awakeMs`; undefined while it does not run. */
   readonly proposeDueMs: number | undefined
   readonly lastCommitMs: number

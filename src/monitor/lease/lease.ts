@@ -159,7 +159,8 @@ export const endLeases = (turn: Turn<'lease'>): void => {
 }
 
 /**
- * Returns `readers` extended to all other members, for a lease that is granted or acknowledged now. Source: `Noted` in spec/MonLease.tla.
+ * Returns `readers` extended to all other members, for a lease that is granted or acknowledged now.
+ * Source: `ExtendedHold` in spec/MonLease.tla.
  */
 const withReaders = (turn: Turn, lengthOfLeaseMs: number): LeaseState['readers'] => {
   const { lease, monmap, quorum, rank } = turn.state

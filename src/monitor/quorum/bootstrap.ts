@@ -218,7 +218,7 @@ const handleProbeReply = (turn: Turn<'quorum'>, connection: number, m: MMonProbe
 
 /** Whether the monitor that has replied from `addrs` and this one would get each other's votes. */
 const canVote = ({ state }: Turn, name: string, addrs: EntityAddrvec): boolean =>
-  state.moves.size === 0 ||
+  state.addrChanges.size === 0 ||
   (monOfAddrs(effectiveMonmap(state), addrs)?.name === name && !(isMoving(state) && isCephMon(state, name)))
 
 /**

@@ -72,7 +72,7 @@ export const isLive = (tracker: ConnectionTracker, peer: number): boolean =>
 /**
  * Returns how well `rank` is connected: the sum of its scores from the monitors that currently reach it.
  *
- * Shape:  from 0, when no monitor reaches it, to the number of the other monitors.
+ * Result: from 0, when no monitor reaches it, to the number of the other monitors.
  * Source: ceph src/mon/ConnectionTracker.cc get_total_connection_score.
  */
 export const totalScore = ({ reports }: ConnectionTracker, rank: number): number => {

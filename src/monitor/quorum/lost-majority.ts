@@ -42,7 +42,7 @@ const timeOfDay = (turn: Turn, steadyMs: number): number =>
  * members answer a ping in this epoch, no newer quorum existed when that ping was sent. The arrival time of the reply proves nothing,
  * because a monitor that was paused reads old messages.
  *
- * Source: `Answer` in spec/MonRecover.tla.
+ * Source: `ConfirmPing` in spec/MonRecover.tla.
  */
 export const recordPingReply = (turn: Turn<'backup'>, connection: number, m: MMonPing): void => {
   if (m.op !== MON_PING_OP.PING_REPLY || m.stamp.sec === 0) return
@@ -150,19 +150,19 @@ export const probeLostMonitors = (turn: Turn<'quorum'>): void => {
   for (const line of turn.now < Date.parse(until) ? lines : []) {
     const addrs = parseAddrvec(line)
     if (addrs === undefined || monOfAddrs(monmap, addrs) !== undefined) continue
-    const { lostProbedMs } = turn.state
-    if (turn.steadyMs - (lostProbedMs.get(line) ?? 0) < REPROBE_INTERVAL_MS) continue
-    turn.update({ lostProbedMs: withEntry(lostProbedMs, line, turn.steadyMs) })
+    const { lostMonProbeSentMs } = turn.state
+    if (turn.steadyMs - (lostMonProbeSentMs.get(line) ?? 0) < REPROBE_INTERVAL_MS) continue
+    turn.update({ lostMonProbeSentMs: withEntry(lostMonProbeSentMs, line, turn.steadyMs) })
     sendToAddrs(turn, addrs, probeMessage(turn, PROBE_OP.PROBE))
   }
 }
 
 /** Handles a reply to `probeLostMonitors`. A removed monitor without a quorum probes this monitor in turn, learns of its removal, and exits. */
 export const handleLostMonitorReply = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): void => {
-  const { lostProbedMs, otherQuorum, monmap } = turn.state
+  const { lostMonProbeSentMs, otherQuorum, monmap } = turn.state
   const addrsText = printAddrvec(addrs)
-  if (!lostProbedMs.has(addrsText)) return
-  turn.update({ lostProbedMs: withoutEntry(lostProbedMs, addrsText) })
+  if (!lostMonProbeSentMs.has(addrsText)) return
+  turn.update({ lostMonProbeSentMs: withoutEntry(lostMonProbeSentMs, addrsText) })
   if (m.quorum.size === 0 || monOfAddrs(monmap, addrs) !== undefined) return
   turn.update({ otherQuorum: withEntry(otherQuorum, addrsText, { name: m.name, heardMs: turn.steadyMs }) })
 }

@@ -33,16 +33,16 @@ export const ownMove = ({ name, addrs, movedFrom }: MonitorConfig): ReadonlyMap<
   new Map(movedFrom === undefined ? [] : [[name, { from: movedFrom, to: addrs, disputedMs: undefined }]])
 
 /** Whether this monitor's addresses differ from those in the monmap. */
-export const isMoving = ({ moves, config }: MonitorState): boolean => moves.has(config.name)
+export const isMoving = ({ addrChanges, config }: MonitorState): boolean => addrChanges.has(config.name)
 
 const NO_MOVES: ReadonlyMap<string, EntityAddrvec> = new Map()
 
 /** Name → new addresses, of the moves that are not disputed and not yet committed. */
-export const acceptedMoves = ({ moves, monmap }: MonitorState): ReadonlyMap<string, EntityAddrvec> =>
-  moves.size === 0
+export const acceptedMoves = ({ addrChanges, monmap }: MonitorState): ReadonlyMap<string, EntityAddrvec> =>
+  addrChanges.size === 0
     ? NO_MOVES
     : new Map(
-        [...moves]
+        [...addrChanges]
           .filter(([name, move]) => move.disputedMs === undefined && isUncommitted(monmap, name, move))
           .map(([name, { to }]) => [name, to]),
       )
@@ -55,16 +55,18 @@ export const effectiveMonmap = (state: MonitorState): MonMap => moveMons(state.m
 
 /** Forgets the moves that a new monmap has committed or made obsolete. */
 export const dropFinishedMoves = (turn: Turn<'quorum'>): void => {
-  const { moves, monmap } = turn.state
-  if (moves.size > 0)
-    turn.update({ moves: new Map([...moves].filter(([name, move]) => isUncommitted(monmap, name, move))) })
+  const { addrChanges, monmap } = turn.state
+  if (addrChanges.size > 0)
+    turn.update({
+      addrChanges: new Map([...addrChanges].filter(([name, move]) => isUncommitted(monmap, name, move))),
+    })
 }
 
 /** Handles the probe of a monitor at `addrs`. The probe may claim that its sender has moved, or contradict such a claim. */
 export const recordMove = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): void => {
-  const { monmap, moves, config } = turn.state
+  const { monmap, addrChanges, config } = turn.state
   const from = monmap.mons.get(m.name)?.publicAddrs
-  const knownMove = moves.get(m.name)
+  const knownMove = addrChanges.get(m.name)
   if (from === undefined || monmap.epoch === 0 || m.name === config.name) return
   const owner = monOfAddrs(monmap, addrs)?.name
   const claimsMove = m.hasEverJoined && m.monmapBytes.equals(MOVED_NOTE) && owner === undefined
@@ -75,7 +77,7 @@ export const recordMove = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddr
   const isStillDisputed =
     knownMove?.disputedMs !== undefined && turn.awakeMs - knownMove.disputedMs < DISPUTE_MS
   const disputedMs = rival !== undefined ? turn.awakeMs : isStillDisputed ? knownMove.disputedMs : undefined
-  turn.update({ moves: withEntry(moves, m.name, { from, to, disputedMs }) })
+  turn.update({ addrChanges: withEntry(addrChanges, m.name, { from, to, disputedMs }) })
   if (rival !== undefined && !isStillDisputed) {
     const text = `two monitors are called mon.${m.name}, at ${printAddrvec(rival)} and ${printAddrvec(addrs)}`
     turn.log(0, `${text}: its address is not changed; stop the one with the copied directory`)
@@ -85,8 +87,8 @@ export const recordMove = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddr
 
 /** Returns other addresses at which a monitor with this name is known to run, if any. */
 const rivalOf = ({ state }: Turn, name: string, addrs: EntityAddrvec): EntityAddrvec | undefined => {
-  const { monmap, moves, quorum, outsideQuorum } = state
-  const knownMove = moves.get(name)
+  const { monmap, addrChanges, quorum, outsideQuorum } = state
+  const knownMove = addrChanges.get(name)
   if (knownMove !== undefined && !sameAddrvec(knownMove.to, addrs)) return knownMove.to
   if (knownMove !== undefined && knownMove.disputedMs === undefined) return undefined
   const isAlive = outsideQuorum.has(name) || quorum.ranks.includes(monmap.ranks.indexOf(name))

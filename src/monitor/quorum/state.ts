@@ -42,10 +42,10 @@ export interface QuorumState {
   /** Addresses of monitors that probed us and are not in the monmap. */
   readonly extraProbePeers: ReadonlyMap<string, EntityAddrvec>
   /** Address → time of the unanswered probe of a monitor that was removed as lost; see lost-majority.ts. */
-  readonly lostProbedMs: ReadonlyMap<string, number>
+  readonly lostMonProbeSentMs: ReadonlyMap<string, number>
   readonly otherQuorum: OtherQuorum
   /** Moves by monitor name, including this monitor's own. */
-  readonly moves: ReadonlyMap<string, Move>
+  readonly addrChanges: ReadonlyMap<string, Move>
   /** Whether the last SetFormerAddrs effect contained any addresses. */
   readonly hasFormerAddrs: boolean
   /** Whether probing has timed out since this monitor was last in a quorum. */

@@ -1,7 +1,7 @@
 /**
  * Decides whether a request may be served from the committed state: under a lease, or after a round of quorum confirmation.
  *
- * Source: ceph src/mon/PaxosService.h PaxosService::is_readable; `CanRead` in spec/MonLease.tla; `MayAnswer` in spec/MonRead.tla.
+ * Source: ceph src/mon/PaxosService.h PaxosService::is_readable; `CanRead` in spec/MonLease.tla; `MayReply` in spec/MonRead.tla.
  */
 import { isReadable as paxosReadable } from '../../paxos/readable.ts'
 import type { Request, ServiceName } from '../../service/contract.ts'

@@ -59,10 +59,10 @@ const logIn = (turn: Turn<'session'>, event: LoginMessageReceived, message: MAut
 }
 
 const reportFor = (turn: Turn<'session'>): string => {
-  const last = turn.state.pong
+  const last = turn.state.cachedPingReply
   const ageMs = turn.steadyMs - last.sinceMs
   if (ageMs < PONG_INTERVAL_MS) return last.report
   const report = pingReport(turn)
-  turn.update({ pong: { sinceMs: turn.steadyMs, report } })
+  turn.update({ cachedPingReply: { sinceMs: turn.steadyMs, report } })
   return report
 }

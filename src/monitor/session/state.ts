@@ -34,13 +34,13 @@ export interface SessionsState {
   readonly sessions: Table<number, SessionState>
   readonly subscribers: Subscribers
   /** The subscribers that have not yet been sent the last commits; see subscription.ts. */
-  readonly unsent: Unsent
+  readonly subscribersToUpdate: Unsent
   /** Features of the sessions, including this monitor but no other monitor. */
   readonly features: FeatureMap
   readonly monConnections: ReadonlyMap<number, MonConnection>
   readonly authAttempts: Table<number, AuthAttempt>
   /** The cached status report for peers that have not logged in, and when it was created. */
-  readonly pong: { readonly sinceMs: number; readonly report: string }
+  readonly cachedPingReply: { readonly sinceMs: number; readonly report: string }
   readonly globalIds: GlobalIds
   /** Pending keys that entities have used to log in here, until the leader promotes them to current keys. */
   readonly usedPendingKeys: UsedKeys

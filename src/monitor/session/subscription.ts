@@ -78,7 +78,7 @@ export const handleSubscribe = (turn: Turn<'session'>, connection: number, m: MM
 const checkSubscriptions = (turn: Turn<'session'>, connection: number, names: Iterable<string>): number => {
   let items = 0
   for (const what of names) {
-    if (turn.state.unsent.behind.get(connection)?.has(what) === true) continue
+    if (turn.state.subscribersToUpdate.behind.get(connection)?.has(what) === true) continue
     const check = (): void => void (items += checkSubscription(turn, connection, what))
     // While handling the client's own message, a disk read is fine: it delays only that client's connection.
     if (items < STEP_ITEMS_MAX && turn.received?.connection === connection) check()
@@ -88,21 +88,28 @@ const checkSubscriptions = (turn: Turn<'session'>, connection: number, names: It
 }
 
 const markBehind = (turn: Turn<'session'>, connection: number, what: string): void => {
-  const { unsent } = turn.state
-  const names = new Set(unsent.behind.get(connection)).add(what)
-  turn.update({ unsent: { ...unsent, behind: unsent.behind.with(connection, names) } })
+  const { subscribersToUpdate } = turn.state
+  const names = new Set(subscribersToUpdate.behind.get(connection)).add(what)
+  turn.update({
+    subscribersToUpdate: {
+      ...subscribersToUpdate,
+      behind: subscribersToUpdate.behind.with(connection, names),
+    },
+  })
   turn.schedule('catchUp')
 }
 
 /** The queue `catchUp`: sends a chunk to the next session that is behind. */
 export const pushCatchUpChunk = (turn: Turn<'session'>): void => {
-  const { unsent } = turn.state
-  const [connection] = roundRobinKeys(unsent.behind, unsent.nextBehind)
+  const { subscribersToUpdate } = turn.state
+  const [connection] = roundRobinKeys(subscribersToUpdate.behind, subscribersToUpdate.nextBehind)
   if (connection === undefined) return
-  const [what, ...others] = unsent.behind.get(connection) ?? []
+  const [what, ...others] = subscribersToUpdate.behind.get(connection) ?? []
   const behind =
-    others.length === 0 ? unsent.behind.without(connection) : unsent.behind.with(connection, new Set(others))
-  turn.update({ unsent: { ...unsent, behind, nextBehind: connection + 1 } })
+    others.length === 0
+      ? subscribersToUpdate.behind.without(connection)
+      : subscribersToUpdate.behind.with(connection, new Set(others))
+  turn.update({ subscribersToUpdate: { ...subscribersToUpdate, behind, nextBehind: connection + 1 } })
   if (what !== undefined) checkSubscription(turn, connection, what)
   if (behind.size > 0) turn.schedule('catchUp')
 }
@@ -143,14 +150,19 @@ const checkSubscription = (turn: Turn<'session'>, connection: number, what: stri
  * queue `subscribers` continues in later steps. A further commit begins a new round where the last one has stopped.
  */
 export const pushSubscriptions = (turn: Turn<'session'>, changed: ReadonlySet<ServiceName>): void => {
-  const { subscribers, unsent } = turn.state
+  const { subscribers, subscribersToUpdate } = turn.state
   const due = [...changed].flatMap((service) => {
     const sessions = subscribers[service]
     turn.log(10, () => `check_subs ${service} for ${sessions?.size ?? 0} sessions`)
     return sessions === undefined || sessions.size === 0 ? [] : [[service, sessions] as const]
   })
   if (due.length === 0) return
-  turn.update({ unsent: { ...unsent, to: { ...unsent.to, ...Object.fromEntries(due) } } })
+  turn.update({
+    subscribersToUpdate: {
+      ...subscribersToUpdate,
+      to: { ...subscribersToUpdate.to, ...Object.fromEntries(due) },
+    },
+  })
   pushUnsent(turn)
 }
 
@@ -158,7 +170,7 @@ export const pushSubscriptions = (turn: Turn<'session'>, changed: ReadonlySet<Se
 export const pushUnsent = (turn: Turn<'session'>): void => {
   let items = 0
   for (const service of SERVICE_ORDER) {
-    const { to, next } = turn.state.unsent
+    const { to, next } = turn.state.subscribersToUpdate
     const sessions = to[service]
     if (sessions === undefined) continue
     const checked: number[] = []
@@ -169,16 +181,16 @@ export const pushUnsent = (turn: Turn<'session'>): void => {
       const serviceNames = names.filter((what) => ruleOf(what)?.service === service)
       items += Math.max(1, checkSubscriptions(turn, connection, serviceNames))
     }
-    const { unsent } = turn.state
+    const { subscribersToUpdate } = turn.state
     const { [service]: _, ...others } = to
     if (checked.length === sessions.size) {
-      turn.update({ unsent: { ...unsent, to: others, next: 0 } })
+      turn.update({ subscribersToUpdate: { ...subscribersToUpdate, to: others, next: 0 } })
       continue
     }
     const uncheckedSessions = sessions.withoutAll(checked)
     turn.update({
-      unsent: {
-        ...unsent,
+      subscribersToUpdate: {
+        ...subscribersToUpdate,
         to: { ...others, [service]: uncheckedSessions },
         next: 1 + (checked.at(-1) ?? next - 1),
       },

@@ -63,20 +63,20 @@ export const countersOf = (state: MonitorState): readonly PerfCounter[] => {
 export const resetCounters = (turn: Turn<'counter'>, group: string): boolean => {
   const isInGroup = (path: string): boolean => group === 'all' || path.startsWith(`${group}.`)
   if (!COUNTERS.some(({ path }) => isInGroup(path))) return false
-  const { counters, averages, measured, forgotten } = turn.state
+  const { counters, averages, runtimeCounters, runtimeCountersAtReset } = turn.state
   const isReset = (path: string): boolean => isInGroup(path) && !GAUGES.has(path)
   const omitResetCounters = <A>(values: Readonly<Record<string, A>>): Readonly<Record<string, A>> =>
     Object.fromEntries(Object.entries(values).filter(([path]) => !isReset(path)))
   const pickResetCounters = <A>(values: Readonly<Record<string, A>>): Readonly<Record<string, A>> =>
     Object.fromEntries(Object.entries(values).filter(([path]) => isReset(path)))
   const newBaseline: Tally = {
-    counters: { ...forgotten.counters, ...pickResetCounters(measured.counters) },
-    averages: { ...forgotten.averages, ...pickResetCounters(measured.averages) },
+    counters: { ...runtimeCountersAtReset.counters, ...pickResetCounters(runtimeCounters.counters) },
+    averages: { ...runtimeCountersAtReset.averages, ...pickResetCounters(runtimeCounters.averages) },
   }
   turn.update({
     counters: omitResetCounters(counters),
     averages: omitResetCounters(averages),
-    forgotten: newBaseline,
+    runtimeCountersAtReset: newBaseline,
   })
   return true
 }

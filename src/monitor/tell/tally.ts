@@ -12,13 +12,17 @@ export interface Tally {
 
 export interface CounterState extends Tally {
   /** What the runtime has measured since the process started. */
-  readonly measured: Tally
-  /** The values of `measured` at the last `perf reset`, which are subtracted from it. */
-  readonly forgotten: Tally
+  readonly runtimeCounters: Tally
+  /** The values of `runtimeCounters` at the last `perf reset`, which are subtracted from it. */
+  readonly runtimeCountersAtReset: Tally
 }
 
 const NO_TALLY: Tally = { counters: {}, averages: {} }
-export const INITIAL_COUNTERS: CounterState = { ...NO_TALLY, measured: NO_TALLY, forgotten: NO_TALLY }
+export const INITIAL_COUNTERS: CounterState = {
+  ...NO_TALLY,
+  runtimeCounters: NO_TALLY,
+  runtimeCountersAtReset: NO_TALLY,
+}
 
 /** Returns `counters` incremented once for each path in `counted`. */
 export const withCounted = (counters: Counters, counted: readonly CounterPath[]): Counters => {
@@ -36,10 +40,19 @@ export const withAmounts = (
   return sums
 }
 
-export const counterOf = ({ counters, measured, forgotten }: CounterState, path: CounterPath): number =>
-  (counters[path] ?? 0) + (measured.counters[path] ?? 0) - (forgotten.counters[path] ?? 0)
+export const counterOf = (
+  { counters, runtimeCounters, runtimeCountersAtReset }: CounterState,
+  path: CounterPath,
+): number =>
+  (counters[path] ?? 0) + (runtimeCounters.counters[path] ?? 0) - (runtimeCountersAtReset.counters[path] ?? 0)
 
 /** Returns the current value of an average. Each average is measured either by the core or by the runtime, never by both. */
-export const averageOf = ({ averages, measured, forgotten }: CounterState, path: AveragePath): Average =>
+export const averageOf = (
+  { averages, runtimeCounters, runtimeCountersAtReset }: CounterState,
+  path: AveragePath,
+): Average =>
   averages[path] ??
-  subtractAverage(measured.averages[path] ?? NO_AVERAGE, forgotten.averages[path] ?? NO_AVERAGE)
+  subtractAverage(
+    runtimeCounters.averages[path] ?? NO_AVERAGE,
+    runtimeCountersAtReset.averages[path] ?? NO_AVERAGE,
+  )

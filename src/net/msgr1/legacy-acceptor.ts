@@ -1,6 +1,6 @@
 /**
  * Sockets that clients and daemons open on a port of the legacy protocol. Each becomes a lossy connection, as over
- * msgr v2, once the node has admitted its peer.
+ * msgr v2, once the runtime has admitted its peer.
  */
 import type { AuthIdentity } from '../../auth/contract.ts'
 import type { EntityAddr } from '../../codec/type/entity-addr.ts'

@@ -1,7 +1,7 @@
 /**
  * A peer of the legacy protocol until it has logged in. The legacy protocol opens a connection without authentication, so
- * this class takes the place of msgr v2's handshake, with the same limits. The peer's messages are passed to the node as
- * LoginMessageReceived, and the node admits or refuses the peer.
+ * this class takes the place of msgr v2's handshake, with the same limits. The peer's messages are passed to the runtime as
+ * LoginMessageReceived, and the runtime admits or refuses the peer.
  *
  * Limits: LOGIN_MESSAGES_MAX messages, each of at most FRAME_BYTES_MAX_BEFORE_READY bytes, and one timeout for the whole login.
  */
@@ -33,7 +33,7 @@ export interface LegacyAttemptHost {
 export class LegacyAttempt implements LoginHandler {
   readonly id: ConnectionId
   readonly link: LegacyLink
-  /** The node was asked to authenticate the peer, and must be notified when the attempt ends. */
+  /** The runtime was asked to authenticate the peer, and must be notified when the attempt ends. */
   isAuthRequested = false
   private readonly host: LegacyAttemptHost
   private readonly cancelTimeout: Cancel

@@ -82,7 +82,7 @@ interface Layout {
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0)
 const SUCCESS: E.Either<never, void> = E.right(undefined)
-const SKIPPED: E.Either<never, undefined> = E.right(undefined)
+const ABORTED: E.Either<never, undefined> = E.right(undefined)
 
 const REVISION_1_LAYOUT: Layout = {
   bodyBytes: ({ segmentBytes, skippedBytes }) =>
@@ -105,7 +105,7 @@ const REVISION_1_LAYOUT: Layout = {
     const status = epilogue.readUInt8(0)
     const validated = validateLateStatus(status)
     if (validated === 'bad') return E.left({ _tag: 'BadLateStatus', status })
-    if (validated === 'aborted') return SKIPPED
+    if (validated === 'aborted') return ABORTED
     for (let i = 1; i < segments.length; i++)
       if (!crcMatches(epilogue.readUInt32LE(1 + (i - 1) * CRC_BYTES), segments[i]))
         return E.left({ _tag: 'BadSegmentCrc', segment: i })
@@ -118,7 +118,7 @@ const REVISION_0_LAYOUT: Layout = {
   readBody: (bytes, { tag, segmentBytes }, crcMatches) => {
     const segments = segmentBytes.map((length) => bytes.take(length))
     const epilogue = bytes.take(EPILOGUE_BYTES_REVISION_0)
-    if (isAbortedRevision0(epilogue.readUInt8(0))) return SKIPPED
+    if (isAbortedRevision0(epilogue.readUInt8(0))) return ABORTED
     for (let i = 0; i < segments.length; i++)
       if (!crcMatches(epilogue.readUInt32LE(1 + i * CRC_BYTES), segments[i]))
         return E.left({ _tag: 'BadSegmentCrc', segment: i })
@@ -132,7 +132,7 @@ const endSkipped = (
   crcMatches: CrcCheck,
 ): E.Either<FrameError, WireFrame | undefined> => {
   const epilogue = bytes.take(EPILOGUE_BYTES_REVISION_0)
-  if (isAbortedRevision0(epilogue.readUInt8(0))) return SKIPPED
+  if (isAbortedRevision0(epilogue.readUInt8(0))) return ABORTED
   return crcMatches(epilogue.readUInt32LE(1), frame.segments[0])
     ? E.right(frame)
     : E.left({ _tag: 'BadSegmentCrc', segment: 0 })

@@ -86,7 +86,7 @@ export const handshakeEventOf = (frame: Frame): HandshakeEvent =>
       ({ type: EVENT_OF_FRAME[frame._tag as keyof EventOfFrame], frame } as FrameEvent)
     : { type: 'EarlyFrameReceived', frame }
 
-/** The event for the node's reply to an authenticating peer. */
+/** The event for the runtime's reply to an authenticating peer. */
 export const authRepliedEvent = (reply: AuthReply): HandshakeEvent => {
   switch (reply._tag) {
     case 'AuthReplyMore':

@@ -56,7 +56,7 @@ export interface StreamKey {
  * Derives the keys of both directions from the connection secret. The connecting side receives with the secret's first nonce, and sends
  * with the second.
  *
- * Shape: `secret` is 64 bytes; 40 are used.
+ * Pre: `secret` is 64 bytes; 40 are used.
  */
 export const streamKeys = (
   secret: Buffer,

@@ -1,6 +1,6 @@
 /**
  * Resolves an entity's options: from the global section, then its type's section, then its own section. Within a section, a value for a
- * nearer CRUSH bucket overrides a value for a farther bucket, and both override a value for a device class.
+ * lower CRUSH type (host) overrides a value for a higher one (rack), and both override a value for a device class.
  *
  * Source: ceph src/mon/ConfigMap.cc ConfigMap::generate_entity_map, MaskedOption::get_precision.
  */
@@ -69,7 +69,7 @@ const sectionsOf = (
 }
 
 /**
- * The longest name whose prefixes are looked up, which takes quadratic time as each lookup hashes its key. For longer names the sections
+ * For entity names up to this length, each dotted prefix is looked up as a section, which takes quadratic time. Otherwise the sections
  * are scanned.
  */
 const PREFIX_LOOKUP_LENGTH_MAX = 1024

@@ -9,7 +9,7 @@ import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { parseInteger } from '../../config/parse-number.ts'
 import type { Filesystem } from '../../map/fs-map/fs-map.ts'
 import { MDS_STATE } from '../../map/fs-map/mds-info.ts'
-import { MDSMAP_FLAG, type MdsMap, type MdsMapExtras, NO_MDS_EXTRAS } from '../../map/fs-map/mds-map.ts'
+import { MDSMAP_FLAG, type MdsMap, type MdsMapExtras, DEFAULT_MDS_EXTRAS } from '../../map/fs-map/mds-map.ts'
 import { hasFlag } from '../../map/fs-map/mds-map-query.ts'
 import { RELEASE, releaseOfName } from '../../codec/type/release.ts'
 import { SINCE } from '../../map/release-rule.ts'
@@ -226,7 +226,10 @@ const withFlag = ({ flags }: MdsMap, flag: number, isOn: boolean): Partial<MdsMa
   flags: isOn ? flags | flag : flags & ~flag,
 })
 
-const withExtras = ({ extras = NO_MDS_EXTRAS }: MdsMap, changes: Partial<MdsMapExtras>): Partial<MdsMap> => ({
+const withExtras = (
+  { extras = DEFAULT_MDS_EXTRAS }: MdsMap,
+  changes: Partial<MdsMapExtras>,
+): Partial<MdsMap> => ({
   extras: { ...extras, ...changes },
 })
 

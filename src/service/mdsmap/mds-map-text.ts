@@ -6,7 +6,12 @@ import { addrvecJson } from '../../codec/type/entity-addr-json.ts'
 import { printUtime } from '../../codec/type/utime.ts'
 import { clientFeaturesJson, printClientFeatures } from '../../map/fs-map/client-feature.ts'
 import { FSCID_NONE, type MdsInfo, mdsStateName } from '../../map/fs-map/mds-info.ts'
-import { type MdsMap, type MdsMapExtras, NO_MDS_EXTRAS, type QuiesceDb } from '../../map/fs-map/mds-map.ts'
+import {
+  type MdsMap,
+  type MdsMapExtras,
+  DEFAULT_MDS_EXTRAS,
+  type QuiesceDb,
+} from '../../map/fs-map/mds-map.ts'
 import { isFrozen, isLaggy } from '../../map/fs-map/mds-map-query.ts'
 import { SINCE } from '../../map/release-rule.ts'
 import { compatJson, printCompat, printCompatMasks } from './compat-text.ts'
@@ -34,7 +39,7 @@ export const mdsInfoJson = (info: MdsInfo): JsonRecord => {
   }
 }
 
-const extrasOf = ({ extras }: MdsMap): MdsMapExtras => extras ?? NO_MDS_EXTRAS
+const extrasOf = ({ extras }: MdsMap): MdsMapExtras => extras ?? DEFAULT_MDS_EXTRAS
 const NO_QUIESCE_DB: QuiesceDb = { leader: 0n, members: new Set() }
 
 /** The map as JSON, with the fields that `release` shows. */

@@ -7,7 +7,7 @@ import { byNumber, sortedEntries } from '../../base/ordered.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import type { Filesystem, FsMap } from '../../map/fs-map/fs-map.ts'
 import { MDS_STATE } from '../../map/fs-map/mds-info.ts'
-import { type MdsMap, NO_MDS_EXTRAS, type QuiesceDb } from '../../map/fs-map/mds-map.ts'
+import { type MdsMap, DEFAULT_MDS_EXTRAS, type QuiesceDb } from '../../map/fs-map/mds-map.ts'
 import { SINCE } from '../../map/release-rule.ts'
 import type { Context } from '../contract.ts'
 
@@ -27,7 +27,7 @@ export const withTimestamps = ({ now, release }: Context, map: FsMap): FsMap => 
 
 const withExtras = (release: number, map: MdsMap): MdsMap => {
   if (release < SINCE.mdsMapExtras) return map
-  const extras = map.extras ?? NO_MDS_EXTRAS
+  const extras = map.extras ?? DEFAULT_MDS_EXTRAS
   return {
     ...map,
     extras: release >= SINCE.btimeAndQuiesce ? { ...extras, quiesceDb: quiesceDbOf(map) } : extras,

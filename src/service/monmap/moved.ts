@@ -82,7 +82,7 @@ const withMoveRecord = (pendings: ServicePendings, moved: MoveRecord): Pick<Serv
 
 /** Commits new addresses, and removes reconnected OSDs from the record. Runs on the leader, at each tick and when it learns of a move. */
 export const followMoves = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
-  if (context.moves.size > 0 && !pendings.monmap.isChanged) return commitMoves(context, pendings)
+  if (context.addrChanges.size > 0 && !pendings.monmap.isChanged) return commitMoves(context, pendings)
   const moved = readMoveRecord(context.store, context.now)
   if (moved === undefined || pendings.kv.changes.has(MOVED_KEY)) return undefined
   const osds = osdsNotReconnected(context, pendings, moved.osds)
@@ -105,19 +105,19 @@ const osdsNotReconnected = (
   osds.filter((osd) => osdExists(committed.osdmap.map, osd) && !osdmap.notes.osdEpochs.has(osd))
 
 const commitMoves = (context: Context, pendings: ServicePendings): UpdateResult => {
-  const { moves, monmap, quorum, committed, store, now } = context
+  const { addrChanges, monmap, quorum, committed, store, now } = context
   const before = readMoveRecord(store, now)
   const { map } = committed.osdmap
   // As long as one member of the quorum keeps its address, all daemons and clients can still reach the quorum.
-  const hasUnmovedMember = quorum.ranks.some((rank) => !moves.has(monmap.ranks[rank] ?? ''))
+  const hasUnmovedMember = quorum.ranks.some((rank) => !addrChanges.has(monmap.ranks[rank] ?? ''))
   const osds = hasUnmovedMember ? (before?.osds ?? []) : osdIds(map).filter((osd) => osdIsUp(map, osd))
   const monmaps = [...(before?.monmaps ?? []), monmap.epoch].slice(-MONMAPS_MAX)
   const moved = { until: new Date(now + RECORD_TTL_MS).toISOString(), monmaps, osds }
-  const changed = withMonmap(pendings.monmap, (next) => moveMons(next, moves))
+  const changed = withMonmap(pendings.monmap, (next) => moveMons(next, addrChanges))
   return {
     _tag: 'Prepared',
     pendings: { monmap: changed, ...withMoveRecord(pendings, moved) },
-    effects: [...moves].map(([name, addrs]) =>
+    effects: [...addrChanges].map(([name, addrs]) =>
       clusterLog('info', `mon.${name} moves to ${printAddrvec(addrs)}`),
     ),
     afterCommit: [],

@@ -2,7 +2,7 @@
  * Turns the pending incremental into the operations of a proposal: fills in the fields that are derived last, encodes the
  * full map, and puts its checksum into the incremental.
  *
- * Order of the operations, as Ceph writes them: pruned full maps, `osd_pg_creating/creating`, removal of old snapshot keys with the
+ * Order of the operations, as Ceph writes them: pruning of full maps, `osd_pg_creating/creating`, removal of old snapshot keys with the
  * first Octopus map, `osdmap/full_N`, `osdmap/N`, last_committed, OSD metadata, purged snapshots, `health/osdmap`.
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::encode_pending.
@@ -31,9 +31,9 @@ import { type CreatingPgs, encodeCreatingPgs, stillCreatingPool } from './pg/cre
 import { updateCreatingPgs } from './pg/creating-pgs/update.ts'
 import { checkReleaseHealth } from './health-release.ts'
 import { checkOsdMapHealth } from './health.ts'
-import { withPreparedMap } from './initial.ts'
+import { withMkfsOsdMap } from './initial.ts'
 import { withCleanTemps, withPrimedTemps } from './pg/clean-temps.ts'
-import { withStaleLagReset } from './osd/old-lag.ts'
+import { withLaggyStatsReset } from './osd/old-lag.ts'
 import { cacheProposal, projectedMap } from './projected.ts'
 import { withFullPools } from './pool/pool-fullness.ts'
 import { purgedSnapOps } from './pool/snap-key.ts'
@@ -44,13 +44,13 @@ import { withTiersUpdated } from './tier/tier-propagation.ts'
 /** Operations of the proposal that commits `pending` as the next epoch, stamped with the time of `context`. */
 export function* encodePending(context: Context, pending: OsdmapPending): StoreWork<readonly Op[]> {
   const { map, creatingPgs } = context.committed.osdmap
-  const baseInc = yield* withCrushBytes(yield* withPreparedMap(context, pending), pending)
+  const baseInc = yield* withCrushBytes(yield* withMkfsOsdMap(context, pending), pending)
   const passCost =
     map.osds.length + map.pgTemp.size + map.pgUpmapItems.size + itemsInBytes(baseInc.fullmap.length)
   yield passCost
   const requestedInc = withTiersUpdated(
     map,
-    withStaleLagReset(
+    withLaggyStatsReset(
       context.options,
       map,
       withoutEmptyStates({ ...baseInc, modified: utimeOfMs(context.now) }),
@@ -152,8 +152,8 @@ const withMinCompatClient = (draftMap: OsdMap, inc: Incremental): Incremental =>
     : inc
 
 // Erases the snapshot keys of releases before Octopus, with the first Octopus map. '`' follows '_', so each range covers one prefix.
-const firstOctopusOps = (map: OsdMap, draftMap: OsdMap): readonly Op[] =>
-  map.requireOsdRelease < RELEASE.octopus && draftMap.requireOsdRelease >= RELEASE.octopus
+const firstOctopusOps = (map: OsdMap, next: OsdMap): readonly Op[] =>
+  map.requireOsdRelease < RELEASE.octopus && next.requireOsdRelease >= RELEASE.octopus
     ? [
         eraseRange('osd_snap', 'removed_snap_', 'removed_snap`'),
         eraseRange('osd_snap', 'removed_epoch_', 'removed_epoch`'),

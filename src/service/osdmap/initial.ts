@@ -46,7 +46,7 @@ export const createInitial = (context: Context): OsdmapPending => {
 }
 
 /** The pending incremental, with the map that was passed to `--mkfs --osdmap FILE`. mkfs has checked that the map can be decoded. */
-export function* withPreparedMap(context: Context, { inc, prepared }: OsdmapPending): Work<Incremental> {
+export function* withMkfsOsdMap(context: Context, { inc, prepared }: OsdmapPending): Work<Incremental> {
   if (prepared === undefined) return inc
   yield itemsInBytes(prepared.length)
   const seed = packedOsdMapOf(prepared)

@@ -84,7 +84,7 @@ const PING_MS = 10_000
 const PING_TIMEOUT_MS = 30_000
 /** The first delay before reconnecting to a monitor; it then doubles. Source: ceph ms_initial_backoff, ProtocolV2::_fault. */
 const BACKOFF_MS = 200
-/** Disables the messenger's own timeouts, which are meant for a monitor's connections to its peers. */
+/** Disables the messenger's keepalive, idle and ready timers; `tick` does these checks. */
 const NEVER_MS = 2 ** 30
 /** The request for the rotating keys, with which a service verifies tickets. Source: ceph CephxClientHandler::build_rotating_request. */
 const ROTATING_KEYS = Buffer.from([0x00, 0x04])
@@ -382,7 +382,7 @@ export class MonLink {
     const { active } = this
     const isDue = compareUtime(utimeOfMs(now()), this.renewAt) >= 0
     if (isDue) this.needsRotatingKeys = this.options.credentials.entityName.type !== ENTITY_TYPE.client
-    // After a long sleep of the machine, the ticket no longer proves that the global id belongs to this link.
+    // Renewal is due and there is no session, so the ticket may have expired, as after a suspend: request a new global id.
     if (isDue && active === undefined) [this.globalId, this.tickets] = [0n, new Map()]
     if (isDue || active === undefined) {
       this.reopen()

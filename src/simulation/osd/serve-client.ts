@@ -20,7 +20,14 @@ import type { NetEvent } from '../../net/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
 import type { MonLink } from './mon-link.ts'
 
-const OP = { type: 42, replyType: 43, replyVersion: 8, replyCompat: 2, withSpan: 9, bytes: 38 } as const
+const OP = {
+  type: 42,
+  replyType: 43,
+  replyVersion: 8,
+  replyCompat: 2,
+  firstVersionWithOtelSpan: 9,
+  osdOpBytes: 38,
+} as const
 /** Source: ceph src/include/rados.h CEPH_OSD_FLAG_*, CEPH_OSD_OP_TYPE_*. */
 const FLAG = { ack: 1, onDisk: 4, write: 0x20 } as const
 const OP_TYPE = { mask: 0x0f00, pg: 0x0500 } as const
@@ -84,11 +91,11 @@ const opReply = (request: RawMessage): RawMessage => {
   const isWrite = (r.u32() & FLAG.write) !== 0
   skipStruct()
   r.skip(TRACE_BYTES)
-  if (request.version >= OP.withSpan) skipStruct()
+  if (request.version >= OP.firstVersionWithOtelSpan) skipStruct()
   r.skip(INCARNATION_AND_TIME_BYTES)
   skipStruct()
   const name = r.blob()
-  const ops = Array.from({ length: r.u16() }, () => r.raw(OP.bytes)).filter(() => !r.failed)
+  const ops = Array.from({ length: r.u16() }, () => r.raw(OP.osdOpBytes)).filter(() => !r.failed)
   // A listing gets EOPNOTSUPP, because `rados ls` crashes on ENOENT.
   const isListing = ops.some((op) => (op.readUInt16LE() & OP_TYPE.mask) === OP_TYPE.pg)
   const result = isWrite || isListing ? -ERRNO.EOPNOTSUPP : -ERRNO.ENOENT

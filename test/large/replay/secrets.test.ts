@@ -154,7 +154,7 @@ describe('the recording of a quorum that handles secrets', () => {
     )
   })
 
-  it('has no value of config-key, and not the token of the live page', () => {
+  it('has no value of config-key, and not the token of the status page', () => {
     assert.ok(found('dm-crypt/osd/'))
     assert.deepEqual([...Object.values(VALUES), TOKEN].filter(found), [])
   })

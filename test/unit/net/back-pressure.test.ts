@@ -133,7 +133,7 @@ describe('back pressure', () => {
     assert.equal(countOf('request'), 0)
   })
 
-  for (const limit of ['unsentBytesMax', 'heldBytesMax'])
+  for (const limit of ['unsentBytesMax', 'bufferedBytesMax'])
     it(`pauses clients at ${limit} until they read their replies, and serves daemons meanwhile`, async () => {
       await listen(2, {
         limits: { [limit]: 20 * MB },
@@ -147,7 +147,7 @@ describe('back pressure', () => {
     })
 
   it('pauses OSDs until they read their maps, and serves clients and managers meanwhile', async () => {
-    const limits = { heldBytesMax: 20 * MB, stallTimeoutMs: 0, osdStallTimeoutMs: Infinity }
+    const limits = { bufferedBytesMax: 20 * MB, stallTimeoutMs: 0, osdStallTimeoutMs: Infinity }
     await listen(2, { limits, onEvent: replyWithMB }, ENTITY_TYPE.osd)
     sendFromEach(60)
     await until(() => countOf('request') > 20, 'the limit')
@@ -166,7 +166,7 @@ describe('back pressure', () => {
     },
   }))
     it(`closes ${who} at the limit, so that OSDs are served`, async () => {
-      const limits = { heldBytesMax: 10 * MB, ...options.limits }
+      const limits = { bufferedBytesMax: 10 * MB, ...options.limits }
       await listen(2, { ...options, limits, onEvent: replyWithMB }, ENTITY_TYPE.osd)
       sendFromEach(60)
       await until(() => mon.of('ConnectionClosed').length === 2, 'the ends', 50_000)
@@ -175,7 +175,7 @@ describe('back pressure', () => {
     })
 
   it('reads large frames one after the other when they do not fit together', async () => {
-    await listen(8, { limits: { heldBytesMax: 8 * MB } })
+    await listen(8, { limits: { bufferedBytesMax: 8 * MB } })
     sendFromEach(2, Buffer.alloc(5 * MB))
     await assertAllArrive(16)
   })

@@ -69,7 +69,7 @@ for (const mode of ['crc', 'secure'] satisfies readonly Mode[])
     })
 
     it('count once towards the limit of all sockets, however many peers wait for them', async () => {
-      const mon = await listen({ heldBytesMax: 2 * MAP.front.length, stallTimeoutMs: 0 })
+      const mon = await listen({ bufferedBytesMax: 2 * MAP.front.length, stallTimeoutMs: 0 })
       const slow = await deaf(mon, 20)
       const [client, connection] = await reader(mon)
       for (const each of [...slow, connection]) mon.messenger.send(each, MAP)
@@ -78,7 +78,7 @@ for (const mode of ['crc', 'secure'] satisfies readonly Mode[])
     })
 
     it('count separately when they differ', async () => {
-      const mon = await listen({ heldBytesMax: 2 * MAP.front.length, stallTimeoutMs: 0 })
+      const mon = await listen({ bufferedBytesMax: 2 * MAP.front.length, stallTimeoutMs: 0 })
       for (const each of await deaf(mon, 4))
         mon.messenger.send(each, { ...MAP, front: Buffer.from(MAP.front) })
       await until(() => mon.of('ConnectionClosed').length > 0, 'an end')

@@ -25,7 +25,7 @@ describe('limits of the messenger', () => {
   })
 
   it('disconnect the peer with the most buffered bytes when all together stall with too many', async () => {
-    const mon = await listen({ heldBytesMax: 1_000_000, stallTimeoutMs: 100 })
+    const mon = await listen({ bufferedBytesMax: 1_000_000, stallTimeoutMs: 100 })
     const whole = messageBytesOf({ ...testMessage('x'), seq: 1n, data: Buffer.alloc(2_000_000) })
     const small = messageBytesOf({ ...testMessage('x'), seq: 1n, data: Buffer.alloc(500_000) })
     const sockets: Socket[] = []
@@ -98,7 +98,7 @@ describe('HeldBytes', () => {
   }
   beforeEach(() => {
     ;[nowMs, closed, pump] = [0, [], new Pump(() => nowMs)]
-    held = new HeldBytes(pump, { heldBytesMax: 100, stallTimeoutMs: 1000 })
+    held = new HeldBytes(pump, { bufferedBytesMax: 100, stallTimeoutMs: 1000 })
   })
   afterEach(() => pump.clear())
 

@@ -2,7 +2,7 @@
  * Recorded streams of real Ceph programs, read frame by frame: one directory per connection, `c2s.bin` what the
  * connecting side sent, `s2c.bin` what the accepting side sent, `info.json` with the derived keys.
  *
- * The recordings are named by CEPH_OBJECT_CORPUS (its directory `wire`); `wireStreams()` is empty without it.
+ * The recordings are named by CEPH_OBJECT_CORPUS (its directory `wire`); `wireStreamNames()` is empty without it.
  */
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'

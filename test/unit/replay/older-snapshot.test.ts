@@ -19,7 +19,7 @@ describe('the state in a recording of an older version', () => {
     const older = { ...state, unsent: { to: {}, next: 5 }, sync } as unknown as MonitorState
     const read = restoreState(Buffer.concat([...snapshotOf(older, [])]), new RecordedDisk())
     assert.ok(E.isRight(read))
-    const { next, behind, nextBehind } = read.right.unsent
+    const { next, behind, nextBehind } = read.right.subscribersToUpdate
     assert.deepEqual([next, behind.size, nextBehind], [5, 0, 0])
     assert.deepEqual(read.right.sync.providers.get(7n), {
       ...provider,

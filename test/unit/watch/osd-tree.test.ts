@@ -4,7 +4,7 @@ import { NO_OSD, type Osd } from '../../../src/map/osd-map/osd-map.ts'
 import { osdTreeOf } from '../../../src/watch/osd-tree.ts'
 import { placementMap } from '../map/osd-map/placement-map.ts'
 
-describe('the tree of OSDs on the live page', () => {
+describe('the tree of OSDs on the status page', () => {
   it('shows the state of each OSD, and the number of OSDs below each bucket', () => {
     const { rows, counts, hiddenCount } = osdTreeOf(placementMap())
     assert.deepEqual([counts, hiddenCount], [{ osds: 11, up: 10, in: 10 }, 0])

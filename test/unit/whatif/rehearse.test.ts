@@ -155,7 +155,7 @@ describe('a rehearsal', () => {
 
   it('creates a pool that needs several epochs, and can change it at once', () => {
     const { pool } = predicted('osd pool create new 8 8 erasure then osd pool set new pg_num 16')
-    assert.deepEqual([pool('new').fate, pool('new').conditions.at_once.whole], ['created', 16])
+    assert.deepEqual([pool('new').status, pool('new').conditions.at_once.whole], ['created', 16])
   })
 
   it('names OSDs that cross a ratio; backfill stops before it makes one full', () => {

@@ -103,7 +103,7 @@ export const testContext = (states: Partial<ServiceStates>, changes: Partial<Con
   clocks: { skews: new Map(), latencies: new Map(), allowed: 0.05 },
   otherQuorum: new Map(),
   slowDisks: new Map(),
-  moves: new Map(),
+  addrChanges: new Map(),
   osdsAhead: new Map(),
   load: 'usual',
   ...changes,

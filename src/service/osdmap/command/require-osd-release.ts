@@ -1,8 +1,8 @@
 /**
  * `osd require-osd-release <release>`. From release 17 on a cluster may require its own release or either of the two previous releases.
  *
- * Differs (refuses): from release 17 on, `osd require-osd-release` is always refused while an older OSD is up. Ceph checks only
- * features, so OSDs of release 16 get maps that they cannot verify.
+ * Differs (refuses): from release 17 on, `osd require-osd-release` is always refused while an OSD of an older release is up.
+ * Ceph checks only feature bits, so OSDs of release 16 get maps that they cannot verify.
  * Source:  ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl; replies recorded from 20.2.4.
  */
 import { mapWorkResult } from '../../../base/work.ts'

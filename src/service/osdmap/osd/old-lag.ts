@@ -15,7 +15,7 @@ import { osdIsUp, osdOf, type OsdMap } from '../../../map/osd-map/osd-map.ts'
 const LAGGY_RESET_HALF_LIVES = 48
 
 /** `inc`, changed to also reset the laggy statistics of each OSD that it marks down long after its last failure. */
-export const withStaleLagReset = (options: OptionsView, map: OsdMap, inc: Incremental): Incremental => {
+export const withLaggyStatsReset = (options: OptionsView, map: OsdMap, inc: Incremental): Incremental => {
   const limitSec = LAGGY_RESET_HALF_LIVES * options.int('mon_osd_laggy_halflife')
   const isOld = ({ laggyProbability, laggyIntervalSec, downStamp }: OsdXinfo): boolean =>
     (laggyProbability > 0 || laggyIntervalSec > 0) &&

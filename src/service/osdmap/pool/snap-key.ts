@@ -1,7 +1,7 @@
 /**
  * Purged snapshots, stored under `osd_snap` so that the map need not contain them.
  *
- * Shape: purged_epoch_<epoch as 8 hex digits> = map pool → snapshots purged in that epoch;
+ * Format: purged_epoch_<epoch as 8 hex digits> = map pool → snapshots purged in that epoch;
  *        purged_snap_<pool>_<last snapshot as 16 hex digits> = u64 begin, u64 end, u32 epoch.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::lookup_purged_snap, insert_purged_snap_update.
  */

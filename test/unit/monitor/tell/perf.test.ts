@@ -134,7 +134,7 @@ describe('the counters of a monitor at its admin socket', () => {
       counters: { 'rocksdb.compact': 3, 'rocksdb.compact_queue_len': 2 },
       averages: { 'rocksdb.get_latency': { count: 5, sum: 1 } },
     }
-    const turn = turnOf({ ...state, measured })
+    const turn = turnOf({ ...state, runtimeCounters: measured })
     const rocksdb = (): unknown =>
       (ask('perf dump', { logger: 'rocksdb' }, turn) as Groups<unknown>)['rocksdb']
     assert.deepEqual(ask('perf reset', { var: 'paxos' }, turn), { success: 'perf reset paxos' })

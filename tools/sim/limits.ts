@@ -53,17 +53,19 @@ const KNOBS: readonly Knob[] = [
   [(limits, unwrittenBytesMax) => ({ ...limits, unwrittenBytesMax }), KIB, 64 * KIB],
 ]
 
-/** Each limit is made small with this chance. */
-export const drawLimits = (random: Random, chance: number): Limits => {
+/** Each limit is made small with this chance. A batch gets at least `batchBytesMin`. */
+export const drawLimits = (random: Random, chance: number, batchBytesMin = 0): Limits => {
   if (chance === 0) return LIMITS
   let limits: Limits = { ...LIMITS, marginBytes: MARGIN_BYTES, outputBytes: OUTPUT_BYTES }
+  const isValid = (drawn: Limits): boolean =>
+    brokenRelation(drawn) === undefined && drawn.monitor.batchBytesMax >= batchBytesMin
   for (const [set, least, most] of KNOBS) {
     if (!random.chance(chance)) continue
     // Small values are as likely as large ones.
     let value = Math.round(least * (most / least) ** random.next())
-    while (value < LIMITS.net.monFrameBytesMax && brokenRelation(set(limits, value)) !== undefined)
+    while (value < LIMITS.net.monFrameBytesMax && !isValid(set(limits, value)))
       value = Math.ceil(value * RAISE)
-    if (brokenRelation(set(limits, value)) === undefined) limits = set(limits, value)
+    if (isValid(set(limits, value))) limits = set(limits, value)
   }
   return limits
 }

@@ -195,6 +195,9 @@ const everything = (random: Random, seed: number, size: number): World => {
   }
 }
 
+/** Distant monitors commit one batch in two seconds. It must hold the audit lines of the requests that the clients resend meanwhile. */
+const FAR_BATCH_BYTES_MIN = 8 << 10
+
 export const worldOf = (kind: WorldKind, seed: number): World => {
   const random = new Random(seed * 31 + WORLD_KINDS.indexOf(kind))
   const size = random.pick([3, 3, 5])
@@ -204,7 +207,11 @@ export const worldOf = (kind: WorldKind, seed: number): World => {
       : kind === 'disaster'
         ? disaster(random, seed)
         : focused(kind, random, seed, size)
-  const drawn = drawLimits(random, random.pick(SMALL_CHANCES[kind] ?? [0, 0.5, 0.9]))
+  const drawn = drawLimits(
+    random,
+    random.pick(SMALL_CHANCES[kind] ?? [0, 0.5, 0.9]),
+    world.faults.includes('far') ? FAR_BATCH_BYTES_MIN : 0,
+  )
   // With small groups a disk writes a few kB per second, so one chunk of a store sync would outlast a short timeout.
   const limits =
     world.simulation.options?.['mon_sync_timeout'] === SHORT_SYNC_TIMEOUT

@@ -10,7 +10,6 @@ import { guardsOf, joinHistories } from '../../src/backup/preflight.ts'
 import { acceptedOps } from '../../src/backup/recover/recover.ts'
 import { type RecoveryFacts, type PeerStatus, recoveryRefusal } from '../../src/backup/recover/verdict.ts'
 import { renewStore } from '../../src/backup/renew.ts'
-import { isDisallowed } from '../../src/map/mon-map/mon-map.ts'
 import { minQuorum } from '../../src/map/mon-map/rank.ts'
 import { readQuorumLoss } from '../../src/monitor/quorum/lost-majority.ts'
 import { isSyncIncomplete } from '../../src/monitor/sync/drop.ts'
@@ -80,7 +79,10 @@ const rebuild = async (run: FaultRun, left: readonly Monitor[], lost: readonly M
   await run.untilWhole(() => lost.every(hasJoined))
   await ask({ prefix: 'osd unset', key: 'noout' })
   if (stretchModeEnabled)
-    assert.ok(isDisallowed(first.state.monmap, tiebreakerMon), 'the tiebreaker may lead')
+    assert.ok(
+      first.state.monmap.disallowedLeaders.has(tiebreakerMon),
+      'the tiebreaker is not in disallowed_leaders',
+    )
 }
 
 /** The operator notes where each monitor was, to create it there again. */

@@ -12,10 +12,12 @@ const VOLATILE_PHRASE =
 const GRAYLOG_PORT = /(?<=graylog_port\b).*?final\W+\d+/gs
 const BLOCKLIST =
   /(?<=blocklist": ?\{)[^}]+|(?<=<(range_)?blocklist>).*?(?=<\/(range_)?blocklist>)|(\w*blocklist \S+ expires \*\n)+/gs
+const QUIESCE_MEMBERS =
+  /(?<="qdb_cluster": ?\[)[^\]]+|(?<=<qdb_cluster>).*?(?=<\/qdb_cluster>)|(?<= members: )[\d,]+/gs
 const JSON_FIELD = /"([^"]+)": ?("[^"]*"|[\d.e+-]+)/g
 const XML_FIELD = /<([\w-]+)>[^<\n]*(?=<\/)/g
 
-/** Ceph keeps the blocklist in a hash table, so the pieces of its text are sorted. */
+/** Ceph keeps the blocklist and the members of `qdb_cluster` in hash tables, so the pieces of their text are sorted. */
 const sorted = (text: string): string =>
   text
     .split(/[,\n[\]]|(?=<)/)
@@ -33,6 +35,7 @@ export const masked = (text: string): string =>
     .replace(VOLATILE_PHRASE, '*')
     .replace(GRAYLOG_PORT, '*')
     .replace(BLOCKLIST, sorted)
+    .replace(QUIESCE_MEMBERS, sorted)
 
 /** Without what REWORDINGS lists. */
 const reworded = (text: string): string =>

@@ -134,7 +134,7 @@ export const DIFFERENCES: readonly Intended[] = [
   {
     file: 'service/mdsmap/reports.ts',
     pattern:
-      /(checks.MDS_(?!ALL_DOWN|UP_LESS|INSUFF)|code .*health warnings|^log of .*MDS health message cleared).*, with an election since an MDS warning/,
+      /(checks.MDS_(?!ALL_DOWN|UP_LESS|INSUFF)|code .*health warnings|^after beacon: .*state_seq|^log of .*MDS health message cleared).*, with an election since an MDS warning/,
   },
   {
     file: 'service/osdmap/crush/command/crush-rule-ls-by-class.ts',

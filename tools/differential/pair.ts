@@ -143,15 +143,10 @@ export class Pair {
 
   async start(): Promise<void> {
     await Promise.all([this.ours.ready(), this.real.ready()])
-    // See service/config/first-options.ts.
-    await this.real.run({
-      prefix: 'config set',
-      who: 'mon',
-      name: 'auth_allow_insecure_global_id_reclaim',
-      value: 'false',
-    })
-    // The types of bootstrap keys differ; see service/auth/first-keys.ts.
     const steps = [
+      // See service/config/first-options.ts.
+      { prefix: 'config set', who: 'mon', name: 'auth_allow_insecure_global_id_reclaim', value: 'false' },
+      // The types of bootstrap keys differ; see service/auth/first-keys.ts.
       ...['mds', 'mgr', 'osd', 'rbd', 'rbd-mirror', 'rgw'].map((name) => ({
         prefix: 'auth rm',
         entity: `client.bootstrap-${name}`,

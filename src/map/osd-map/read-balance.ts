@@ -289,5 +289,5 @@ export const readBalanceJson = (balance: ReadBalance, release: number): JsonReco
 export const printReadBalance = (balance: ReadBalance): string =>
   balance._tag === 'Unscored'
     ? `\n ERROR: ${balance.why}`
-    : ` read_balance_score ${balance.acting.toFixed(2)}` +
+    : ` read_balance_score ${Object.is(balance.acting, -0) ? '-0.00' : balance.acting.toFixed(2)}` +
       (balance.warning === '' ? '' : `\n Warning: ${balance.warning}`)

@@ -1,4 +1,9 @@
-/** Formats a file system's MDSMap and its daemons as JSON and as text. Source: ceph src/mds/MDSMap.cc dump, print. */
+/**
+ * Formats a file system's MDSMap and its daemons as JSON and as text.
+ *
+ * Differs (output): `fs get` and `fs dump` sort the members of `qdb_cluster`; Ceph lists them in the order of a hash table.
+ * Source: ceph src/mds/MDSMap.cc dump, print.
+ */
 import type { JsonRecord } from '../../base/json.ts'
 import { byBigint, byNumber, sortedEntries } from '../../base/ordered.ts'
 import { legacyAddr, printAddrNoType, printAddrvec } from '../../codec/type/entity-addr.ts'

@@ -4,6 +4,7 @@ import { jsonFloat, printGeneral } from '../../../src/base/json.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
 import { OPTION_RULES } from '../../../src/config/option-rule.ts'
 import { printHitSetParams } from '../../../src/map/osd-map/hit-set-params.ts'
+import { printReadBalance } from '../../../src/map/osd-map/read-balance.ts'
 import { auditFinishedLine, auditSubject } from '../../../src/monitor/log/audit.ts'
 import type { Request } from '../../../src/service/contract.ts'
 import { structured } from '../../../src/service/reply.ts'
@@ -199,6 +200,23 @@ describe('as in Ceph,', () => {
     set('hdd', '0')
     set('ssd', '1')
     assert.match(set('hdd', 'all'), /^osd.0 already set to class hdd. osd.1 has already bound to class 'ssd'/)
+  })
+
+  it('`osd pool get all` ends with the variables of its release, in their order', () => {
+    const ending = (release: number): readonly string[] | null => {
+      const quorum = alone(release)
+      quorum.ask(0, { prefix: 'osd pool create', pool: 'p', pg_num: 1, pg_num_max: 2 })
+      return quorum
+        .ask(0, { prefix: 'osd pool get', pool: 'p', var: 'all' })
+        .data.match(/^(?:pg_num_max|eio|bulk)/gm)
+    }
+    assert.deepEqual(ending(RELEASE.pacific), ['pg_num_max', 'bulk'])
+    assert.deepEqual(ending(RELEASE.reef), ['eio', 'bulk', 'pg_num_max'])
+  })
+
+  it('a read balance score of negative zero keeps its sign', () => {
+    const score = { _tag: 'Scored', type: 'Fair distribution', stable: 0, details: {}, warning: '' } as const
+    assert.equal(printReadBalance({ ...score, acting: -0 }), ' read_balance_score -0.00')
   })
 
   it('liber8tion is the only technique of its family that accepts any packet size', () => {

@@ -1,6 +1,7 @@
 /** `osd pool get`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
 import * as E from 'fp-ts/lib/Either.js'
 import { jsonFloat, type Json, printGeneral } from '../../../../base/json.ts'
+import { RELEASE } from '../../../../codec/type/release.ts'
 import { autoscaleModeName, POOL_FLAG, POOL_TYPE } from '../../../../map/osd-map/constant.ts'
 import type { OsdMap } from '../../../../map/osd-map/osd-map.ts'
 import type { Pool } from '../../../../map/osd-map/pool.ts'
@@ -174,11 +175,20 @@ const VARIABLES: readonly Variable[] = [
   optionVariable('dedup_tier'),
   optionVariable('dedup_chunk_algorithm'),
   optionVariable('dedup_cdc_chunk_size'),
-  optionVariable('pg_num_max'),
-  flagVariable('eio', POOL_FLAG.EIO),
-  flagVariable('bulk', POOL_FLAG.BULK),
-  { ...optionVariable('read_ratio'), only: 'replicated' },
 ]
+
+/** The variables that follow. Release 16 prints them in another order than later releases. */
+const lastVariables = (release: number): readonly Variable[] => {
+  const [bulk, pgNumMax] = [flagVariable('bulk', POOL_FLAG.BULK), optionVariable('pg_num_max')]
+  return release < RELEASE.quincy
+    ? [pgNumMax, bulk]
+    : [
+        flagVariable('eio', POOL_FLAG.EIO),
+        bulk,
+        pgNumMax,
+        { ...optionVariable('read_ratio'), only: 'replicated' },
+      ]
+}
 
 const isOption = (name: string): boolean => POOL_OPTIONS.some(([option]) => option === name)
 
@@ -199,7 +209,9 @@ export const poolGet = serviceCommand({
     const namedPool = lookUpPool(map, poolName)
     if (E.isLeft(namedPool)) return namedPool.left
     const { id, pool } = namedPool.right
-    const variables = VARIABLES.filter((v) => isVariableOf(context.release, v.name))
+    const variables = [...VARIABLES, ...lastVariables(context.release)].filter((v) =>
+      isVariableOf(context.release, v.name),
+    )
     const selected =
       name === 'all'
         ? variables.filter((v) => appliesToPool(v, pool))

@@ -42,7 +42,7 @@ class Parser {
     this.at = SPACE.lastIndex
   }
 
-  private found(token: string): boolean {
+  private tryConsume(token: string): boolean {
     this.skipSpace()
     if (!this.text.startsWith(token, this.at)) return false
     this.at += token.length
@@ -51,7 +51,7 @@ class Parser {
 
   private expectToken(token: string): void {
     invariant(
-      this.found(token),
+      this.tryConsume(token),
       `expected ${token} at ${this.at} of a TLA+ value: ${this.text.slice(this.at, this.at + 40)}`,
     )
   }
@@ -70,21 +70,21 @@ class Parser {
 
   private parseList(close: string): readonly TlaValue[] {
     const items: TlaValue[] = []
-    if (this.found(close)) return items
+    if (this.tryConsume(close)) return items
     do items.push(this.value())
-    while (this.found(','))
+    while (this.tryConsume(','))
     this.expectToken(close)
     return items
   }
 
   private record(): TlaValue {
     const fields = new Map<string, TlaValue>()
-    if (this.found(']')) return { _tag: 'Record', fields }
+    if (this.tryConsume(']')) return { _tag: 'Record', fields }
     do {
       const name = this.name()
       this.expectToken('|->')
       fields.set(name, this.value())
-    } while (this.found(','))
+    } while (this.tryConsume(','))
     this.expectToken(']')
     return { _tag: 'Record', fields }
   }
@@ -95,7 +95,7 @@ class Parser {
       const key = this.value()
       this.expectToken(':>')
       entries.push([key, this.value()])
-    } while (this.found('@@'))
+    } while (this.tryConsume('@@'))
     this.expectToken(')')
     return { _tag: 'Function', entries }
   }
@@ -115,7 +115,7 @@ class Parser {
   }
 
   private parseNumberOrInterval(first: number): TlaValue {
-    if (!this.found('..')) return { _tag: 'Int', value: first }
+    if (!this.tryConsume('..')) return { _tag: 'Int', value: first }
     const last = Number(expectDefined(this.match(INT), 'the end of an interval'))
     const items = Array.from({ length: Math.max(0, last - first + 1) }, (_, i): TlaValue => ({
       _tag: 'Int',
@@ -125,11 +125,11 @@ class Parser {
   }
 
   value(): TlaValue {
-    if (this.found('"')) return this.parseString()
-    if (this.found('<<')) return { _tag: 'Sequence', items: this.parseList('>>') }
-    if (this.found('{')) return { _tag: 'Set', items: this.parseList('}') }
-    if (this.found('[')) return this.record()
-    if (this.found('(')) return this.parseFunction()
+    if (this.tryConsume('"')) return this.parseString()
+    if (this.tryConsume('<<')) return { _tag: 'Sequence', items: this.parseList('>>') }
+    if (this.tryConsume('{')) return { _tag: 'Set', items: this.parseList('}') }
+    if (this.tryConsume('[')) return this.record()
+    if (this.tryConsume('(')) return this.parseFunction()
     const int = this.match(INT)
     if (int !== undefined) return this.parseNumberOrInterval(Number(int))
     const name = this.name()
@@ -140,7 +140,7 @@ class Parser {
   state(): TlaState {
     const variables = new Map<string, TlaValue>()
     do {
-      this.found('/\\')
+      this.tryConsume('/\\')
       const name = this.name()
       this.expectToken('=')
       variables.set(name, this.value())

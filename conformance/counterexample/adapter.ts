@@ -80,7 +80,8 @@ const ELECTION: Adapter = {
       disallowed: ints(constantOf(model, 'Disallowed')),
       connectedSets: asItems(constantOf(model, 'ConnectedSets')).map(ints),
     }
-    // A message that is lost leaves the same state as one that is ignored.
+    // Losing a message leads to the same state as ignoring it. So LoseConnection is allowed only if the counterexample contains that
+    // action, or if the correct specification can take all of the counterexample's steps.
     const { steps, shared } = counterexample
     const mayLose = shared === steps.length || steps.map(actionOf).includes('LoseConnection')
     replayStates(

@@ -17,8 +17,8 @@ import { messageCodec } from './codec.ts'
  *
  * Grammar: string daemon name, array of PerfCounterType, blob values, array of string undeclared paths, string
  *          service name, optional map string → string daemon status, array of DaemonHealthMetric, blob options,
- *          map of an OSD's reports, optional map string → string task status, optional metric report.
- *          A monitor never writes an OSD's reports or a metric report.
+ *          map of OSD perf metric reports, optional map string → string task status, optional metric report.
+ *          A monitor never writes OSD perf metric reports or a metric report.
  * Source: ceph src/messages/MMgrReport.h.
  */
 export interface MMgrReport {

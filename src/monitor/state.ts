@@ -41,7 +41,7 @@ export interface MonitorConfig {
   readonly options: Options
   /** The keys in the data directory's keyring, by entity name; `mon.` is the key that all monitors share. */
   readonly keyring: KeyMap
-  /** Facts about this host and build, sent to the leader with every ACK. */
+  /** Facts about this host and build, sent to the candidate with every election ACK. */
   readonly metadata: ReadonlyMap<string, string>
   /** Unix time in ms at which the process started. */
   readonly startedMs: number
@@ -57,23 +57,23 @@ export interface MonitorConfig {
 interface PendingWrite {
   readonly write: number
   readonly durable: boolean
-  readonly then: WriteThen | undefined
+  readonly then: WriteCompletion | undefined
   /** The counter to which the duration of the write is added. */
   readonly latency: AveragePath | undefined
   /** The `awakeMs` at which the write began. */
   readonly sinceMs: number
 }
 
-/** A completion that Paxos waits for; the time is added when it arrives. */
+/** The event that tells Paxos that a store write has completed, without the timestamp, which is added on completion. */
 export type WrittenEvent = ({ readonly _tag: 'BeginWritten' } | { readonly _tag: 'CommitWritten' }) &
   ProposalId
 
-export type WriteThen =
+export type WriteCompletion =
   | { readonly machine: 'election'; readonly event: ElectionEvent }
   | { readonly machine: 'paxos'; readonly event: WrittenEvent }
   | { readonly machine: 'sync' }
 
-/** The store and its disk: changed by `write` of a turn, and by step.ts when a write is done. */
+/** The store, its pending writes, the next write and job ids, and the last disk and memory measurements. Changed by turn.ts and step.ts. */
 interface StoreState {
   readonly store: StoreView
   readonly writes: readonly PendingWrite[]

@@ -16,7 +16,7 @@ import type { LogLevel, Request } from '../service/contract.ts'
 import { copyOfState } from './copy-state.ts'
 import type { LogSubsystem, LogText, MonitorEffect } from './effect.ts'
 import type { MonitorEvent, Stamp } from './event.ts'
-import type { MonitorState, Owned, Owner, WriteThen } from './state.ts'
+import type { MonitorState, Owned, Owner, WriteCompletion } from './state.ts'
 import type { ClusterLogTask, Task } from './task.ts'
 import type { AveragePath, CounterPath } from './tell/counter-table.ts'
 
@@ -221,7 +221,7 @@ export class Turn<O extends Owner = never> {
   write(
     change: Transaction | readonly Op[],
     durable: boolean,
-    then?: WriteThen,
+    then?: WriteCompletion,
     latency?: AveragePath,
   ): void {
     const transaction = 'ops' in change ? change : transactionOf(change)

@@ -46,7 +46,10 @@ export const KEEPALIVES_MAX = 1
  * that the message needs at this many bytes per second.
  */
 export const LINK_RATE_MIN = 32 << 10
-/** The most by which the timeout grows. A store sync does not wait longer for a chunk either. Source: ceph mon_sync_timeout. */
+/**
+ * The maximum extension of the keepalive timeout for a large message. It equals the default timeout for a store sync chunk.
+ * Source: ceph mon_sync_timeout.
+ */
 export const TRANSFER_MS_MAX = 60_000
 /** Delay between attempts to reach a lossless peer; it doubles each time. Source: ceph ms_initial_backoff. */
 export const BACKOFF_MS_INITIAL = 200
@@ -85,9 +88,9 @@ export const UNSENT_BYTES_MAX = 128 * 1024 * 1024
  * Beyond it, OSDs or clients are paused.
  */
 export const HELD_BYTES_MAX = 160 * 1024 * 1024
-/** After this time above HELD_BYTES_MAX, or at twice as many bytes, the sockets that hold the most are closed. */
+/** After this time above HELD_BYTES_MAX, or immediately at twice that limit, the sockets that buffer the most bytes are closed. */
 export const STALL_TIMEOUT_MS = 5000
-/** Above HELD_BYTES_MAX, an OSD is closed only when it has read nothing for this time, or at three times as many bytes. */
+/** Above HELD_BYTES_MAX, an OSD's socket is closed only when the OSD has read nothing for this time, or at three times that limit. */
 export const OSD_STALL_TIMEOUT_MS = 15_000
 /** Unsent bytes for a client or daemon that the kernel holds, on Linux. Beyond that, its socket is full. */
 export const KERNEL_UNSENT_BYTES_MAX = 64 * 1024

@@ -9,7 +9,7 @@
  * the lease that the event saw is still valid. After SLICE_MS the remaining work waits until sockets and timers have been served.
  *
  * Limits: An event reads from the disk directly, and all other events wait, when the cache does not retain the data that it needs:
- * - after MISSES_MAX misses, counting those in ranges and those of values that were already loaded for this event;
+ * - after MISSES_MAX cache misses, not counting the first miss of each value;
  * - after RANGE_BYTES_MAX of ranges or VALUES_MAX values were loaded for it;
  * - when it misses a value that was loaded LOADS_PER_VALUE_MAX times;
  * - when it is first in a lane with more than LANE_EVENTS_MAX events, or with more than LANE_BYTES_MAX of messages behind it.

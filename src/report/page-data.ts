@@ -1,5 +1,5 @@
 /**
- * The data of a trace's page, as make-page.ts passes it to the script in the page.
+ * The data of the HTML page that shows a trace, as make-page.ts passes it to the page's script.
  *
  * An event is a line of some monitor's trace. Events are numbered from 0 in the order of the page, in which every message is
  * received after it was sent; a monitor is its index in `monitors`. -1 means none.
@@ -23,7 +23,7 @@ export interface RejectedEvent {
   readonly successors: readonly Successor[]
 }
 
-/** The result of checking the lines of one machine against the specification. */
+/** The result of checking the trace lines of one state machine against the specification. */
 export interface CheckResult {
   readonly machine: Machine
   readonly verdict: 'conforms' | 'violates' | 'outOfModel'
@@ -99,6 +99,6 @@ export interface PageData {
   readonly checks: readonly CheckResult[]
   readonly definitions: readonly Definition[]
   readonly arrows: readonly Arrow[]
-  /** Number of complete trace lines in each block of the page. */
+  /** The page embeds the full trace lines in blocks, which it loads on demand. This is the number of lines per block. */
   readonly linesPerBlock: number
 }

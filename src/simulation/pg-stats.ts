@@ -3,7 +3,7 @@
  *
  * Grammar: paxos prefix, fsid, osd_stat_t, map pg_t → pg_stat_t, u32 epoch, utime, map i64 pool → store_statfs_t.
  *          pg_stat_t = versioned 26/22, fields in the order of `encodePgStat`.
- * Source:  ceph src/messages/MPGStats.h; src/osd/osd_types.cc pg_stat_t::encode; src/mon/PGMap.cc get_health_checks for the times.
+ * Source:  ceph src/messages/MPGStats.h; src/osd/osd_types.cc pg_stat_t::encode; src/mon/PGMap.cc get_health_checks (timestamps).
  */
 import { encodeEversion, EVERSION_ZERO } from '../codec/type/eversion.ts'
 import { encodePgId } from '../codec/type/pg.ts'
@@ -42,7 +42,7 @@ interface Report {
 const HEADER = { seq: 0n, tid: 0n, type: 87, version: 2, compat: 1, priority: PRIORITY.default }
 const PG_STAT = { version: 26, compat: 22 }
 const NO_SHARD = -1
-const NOTHING = Buffer.alloc(0)
+const EMPTY_BUFFER = Buffer.alloc(0)
 const [ACTIVE, PEERED] = [pgStateBit('active'), pgStateBit('peered')]
 
 const roundedBigint = (amount: number): bigint => BigInt(Math.round(amount))
@@ -55,7 +55,7 @@ export const objectSumOf = ({
   recovered,
 }: Pg): ObjectStatSum => {
   const { degraded, misplaced, targets } = peering
-  // Targets replace missing copies before misplaced ones.
+  // Backfill targets count against the degraded copies first, and any remaining targets against the misplaced copies.
   const replaced = Math.min(degraded, targets.length)
   return {
     ...NO_OBJECTS,
@@ -107,7 +107,7 @@ const encodePgStat = (w: Writer, pg: Pg, { map: { epoch }, seq, time, lastClean 
   w.i32(pg.upPrimary)
   w.i32(primaryOf(pg))
   for (let i = 0; i < 2; i++) w.bool(false)
-  // No OSD blocks the PG. Then the times when it was last undegraded and of full size, was last peered, and became peered.
+  // blocked_by (empty), then the timestamps last_undegraded, last_fullsized, last_peered and last_became_peered.
   encodeOsds(w, [])
   for (let i = 0; i < 2; i++) encodeLastTime(degraded === 0)
   w.bool(false)
@@ -116,7 +116,7 @@ const encodePgStat = (w: Writer, pg: Pg, { map: { epoch }, seq, time, lastClean 
   // Snapshots to trim, the upper bits of the state, purged snapshots.
   for (let i = 0; i < 3; i++) w.u32(0)
   w.bool(false)
-  // The complete copies of a degraded PG, which `osd ok-to-stop` reads; no counts of objects by location.
+  // avail_no_missing (the complete copies of a degraded PG, which `osd ok-to-stop` reads), then an empty object_location_counts.
   const copies = degraded === 0 ? [] : [...acting.entries()].filter(([, osd]) => isOsd(osd))
   w.array(copies, (_, [shard, osd]) =>
     w.versioned(1, 1, () => {
@@ -127,7 +127,7 @@ const encodePgStat = (w: Writer, pg: Pg, { map: { epoch }, seq, time, lastClean 
   w.u32(0)
 }
 
-const storeOf = (bytes: number): StoreStatfs => ({
+const statfsOf = (bytes: number): StoreStatfs => ({
   ...NO_STORE,
   allocated: roundedBigint(bytes),
   dataStored: roundedBigint(bytes),
@@ -142,7 +142,7 @@ export const pgStatsMessage = (report: Report): RawMessage => {
     encodeUuid(w, map.fsid)
     encodeOsdStat(w, {
       ...NO_OSD_STAT,
-      statfs: { ...storeOf(usage.used), total: roundedBigint(usage.total), available },
+      statfs: { ...statfsOf(usage.used), total: roundedBigint(usage.total), available },
       upFrom,
       seq: (BigInt(upFrom) << 32n) + BigInt(seq),
       numPgs: usage.pgs,
@@ -158,8 +158,8 @@ export const pgStatsMessage = (report: Report): RawMessage => {
     encodeUtime(w, UTIME_ZERO)
     w.array([...map.pools.keys()], (_, pool) => {
       w.i64(pool)
-      encodeStoreStatfs(w, storeOf(usage.byPool.get(pool) ?? 0))
+      encodeStoreStatfs(w, statfsOf(usage.byPool.get(pool) ?? 0))
     })
   })
-  return { ...HEADER, front, middle: NOTHING, data: NOTHING }
+  return { ...HEADER, front, middle: EMPTY_BUFFER, data: EMPTY_BUFFER }
 }

@@ -74,13 +74,17 @@ const figuresOf = (name: string): Figures => {
 const LABELS: readonly (readonly [label: string, text: string])[] = [
   ['this monitor', 'Monclave'],
   ['start until one leads all', 'time from the start until all are in the quorum'],
-  ["the leader's counts for one", "the leader's operations for one"],
+  ["the leader's counts for one", "the leader's operations per command"],
   ['no write is acknowledged for', 'pause in writes'],
+  ["writes, the leader's CPU for each", "the leader's CPU time per write"],
   ['beside etcd: writes, and the time without any', 'compared with etcd: writes, and pauses in writes'],
   ['reported by 10 others', 'reported as failed by 10 others'],
   ['elections, those after the quorum was whole', 'elections: total, and after the quorum was complete'],
   ['were called for', 'were forced'],
+  ['ciphers', 'encryptions and decryptions'],
   ['processor time', 'CPU time'],
+  ['writes, Monclave', 'write and send system calls, Monclave'],
+  ['writes, ceph-mon', 'write and send system calls, ceph-mon'],
   ['all clients return at once', 'all clients reconnect at once'],
   ['power failure of all', 'power failure of all machines'],
 ]
@@ -137,7 +141,8 @@ otherwise, they run one after the other. The column
 "Monclave is" shows how many times better or worse Monclave is: it compares rates, times or sizes, and for the writes of one client the
 median latency. p50 and p99 are percentiles of the latency.
 \`make pages\` updates this page from the results of the last complete runs.
-\`make bench-map\`, \`bench-store\` and \`bench-steps\` measure osdmap epochs, a store of 1 GB and the longest steps.
+\`make bench-map\`, \`bench-store\` and \`bench-steps\` measure osdmap epochs, a store of 1 GB and the longest steps;
+\`make bench-library\`, \`bench-cluster\` and \`bench-page\` measure the start of local clusters and the page of a trace.
 
 ${BENCHMARKS.map(section).join('\n\n')}
 `

@@ -7,6 +7,7 @@
  *                    and, when other keys were requested,
  *                    boxed blob (session key) { blob connection secret } | blob { nothing } (a renewal),
  *                    blob { ticket reply (session key) | nothing }
+ *          `(key) { … }` is encrypted with that key. A boxed blob is a ciphertext with two length prefixes; see ../crypto.ts.
  * Source:  ceph src/auth/cephx/CephxServiceHandler.cc handle_request, verify_old_ticket.
  */
 import * as E from 'fp-ts/lib/Either.js'

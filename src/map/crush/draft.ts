@@ -232,13 +232,13 @@ export class CrushDraft {
    * also set in the bucket's weight sets. Returns false if the bucket does not contain the item.
    */
   setWeight(bucketId: number, item: number, weight: number, weightSets: boolean): boolean {
-    if (!this.setWeightInside(bucketId, item, weight, weightSets)) return false
+    if (!this.setWeightWithoutPropagation(bucketId, item, weight, weightSets)) return false
     this.propagateWeight(bucketId)
     return true
   }
 
   /** Like `setWeight`, but leaves the sums in the ancestors to the caller, who can update them with `propagateWeight`. */
-  setWeightInside(bucketId: number, item: number, weight: number, weightSets: boolean): boolean {
+  setWeightWithoutPropagation(bucketId: number, item: number, weight: number, weightSets: boolean): boolean {
     const bucket = this.bucket(bucketId)
     const position = bucket?.items.indexOf(item) ?? -1
     if (bucket === undefined || position < 0) return false

@@ -44,7 +44,7 @@ export const reweightSubtree = (
     for (const item of draft.bucket(bucketId)?.items ?? []) {
       if (item < 0 && !reweightBucket(item)) continue
       const newWeight = item < 0 ? (draft.bucket(item)?.weight ?? 0) : weight
-      draft.setWeightInside(bucketId, item, newWeight, weightSets && item >= 0)
+      draft.setWeightWithoutPropagation(bucketId, item, newWeight, weightSets && item >= 0)
       hasChanged = true
     }
     // A bucket may also be linked outside of the subtree.
@@ -62,7 +62,7 @@ export const reweightAll = (draft: CrushDraft): void => {
   const recomputeWeight = (id: number): number => {
     const bucket = draft.bucket(id)
     for (const item of bucket?.items ?? [])
-      if (item < 0) draft.setWeightInside(id, item, recomputeWeight(item), false)
+      if (item < 0) draft.setWeightWithoutPropagation(id, item, recomputeWeight(item), false)
     return draft.bucket(id)?.weight ?? 0
   }
   draft.withParentIndex(() => {

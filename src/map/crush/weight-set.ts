@@ -2,7 +2,7 @@
  * Weight sets: alternative weights that override the CRUSH weights, either for one pool or for all pools without their own set. A
  * bucket's weight in a set is the sum of its items' weights, position by position.
  *
- * Differs (output): after each change of a CRUSH weight or of the hierarchy, every bucket has weights in each weight set, and their
+ * Differs (output): after each change of a CRUSH weight or of the hierarchy, every straw2 bucket has weights in each weight set, and their
  *          sums are recomputed. Ceph updates only some of the sums, so that an unlinked bucket still counts in its former ancestors,
  *          and reweighting an item that is in no bucket may succeed. Reweighting an item in a weight set has no effect if its bucket
  *          is not straw2; in Ceph it changes only the bucket's ancestors.
@@ -23,7 +23,7 @@ type WeightSet = Map<number, ChooseArg>
 type Rows = ChooseArg['weightSet']
 
 const crushWeightRows = (bucket: CrushBucket, positions: number): Rows => {
-  const row = bucket.items.map((_, position) => itemWeight(bucket, position))
+  const row = bucket.items.map((_, itemIndex) => itemWeight(bucket, itemIndex))
   return Array.from({ length: positions }, () => row)
 }
 
@@ -87,7 +87,7 @@ const setItemWeights = (
     const arg = args.get(index)
     if (arg?.weightSet.length !== weights.length) continue
     const weightSet = arg.weightSet.map((row, i) =>
-      row.map((weight, position) => (bucket.items[position] === item ? (weights[i] ?? 0) : weight)),
+      row.map((weight, itemIndex) => (bucket.items[itemIndex] === item ? (weights[i] ?? 0) : weight)),
     )
     args.set(index, { ...arg, weightSet })
     propagateSums(hierarchy, args, bucket.id)
@@ -125,7 +125,7 @@ const recomputeSums = (
   const index = -1 - bucket.id
   const arg = args.get(index)
   const rows = (arg?.weightSet ?? crushWeightRows(bucket, positionsOf(args))).map((row, i) =>
-    row.map((weight, position) => childSums[position]?.[i] ?? weight),
+    row.map((weight, itemIndex) => childSums[itemIndex]?.[i] ?? weight),
   )
   if (arg !== undefined) args.set(index, { ...arg, weightSet: rows })
   const bucketSums = sumsOf(rows)

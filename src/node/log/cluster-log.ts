@@ -80,7 +80,7 @@ export class ClusterLog {
     this.sendToGraylog('mon_cluster_log', line, 'mon')
   }
 
-  /** Copies a line that this monitor sends to the quorum to the `clog_to_*` outputs. */
+  /** Writes one of this monitor's own lines to the `clog_to_*` outputs, without waiting for the quorum to commit it. */
   writeToClogOutputs(entry: LogEntry): void {
     const line = lineOf(entry)
     this.sendToSyslog('clog', line)

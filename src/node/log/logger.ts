@@ -22,7 +22,7 @@ import { describeSystemError } from '../os/system-error.ts'
 export interface Logger {
   /** Whether a line of this level is written or gathered; if not, its text need not be built. */
   readonly takes: (subsystem: string, level: number) => boolean
-  /** The highest level that is written or gathered for a subsystem of the core. */
+  /** The highest level that is written or gathered for any of LOG_SUBSYSTEMS (mon, paxos, auth). */
   readonly levelMax: () => number
   readonly log: (subsystem: string, level: number, text: string) => void
   /** Logs at level -1; each line of the text becomes one line of the log. */

@@ -75,13 +75,13 @@ class Context implements GcmRun {
     this.isEncrypting = isEncrypting
     invariant(
       this.evp.init(this.pointer, null, null, key, nonce, Number(isEncrypting)) === 1,
-      'a key was refused',
+      'OpenSSL failed to set the key and nonce',
     )
     return this
   }
 
   update(input: Buffer, output: Buffer): void {
-    invariant(output.length >= input.length, 'the buffer is too small for the result of a cipher')
+    invariant(output.length >= input.length, 'the cipher output buffer is shorter than the input')
     if (input.length === 0) return
     invariant(
       this.evp.update(this.pointer, output, UNUSED_LENGTH, input, input.length) === 1,
@@ -96,7 +96,7 @@ class Context implements GcmRun {
     if (this.isEncrypting) {
       const isDone =
         evp.final(pointer, tag, UNUSED_LENGTH) === 1 && evp.control(pointer, GET_TAG, TAG_BYTES, tag) === 1
-      invariant(isDone, 'a cipher made no tag')
+      invariant(isDone, 'OpenSSL failed to produce the GCM authentication tag')
       return true
     }
     if (evp.control(pointer, SET_TAG, TAG_BYTES, tag) === 1 && evp.final(pointer, tag, UNUSED_LENGTH) === 1)

@@ -102,11 +102,11 @@ const stateRefusal = (pair: Pair): Outcome | undefined => {
         : `Mirroring is enabled on file systems ${mirrored.join(' and ')}. Disable mirroring on both the file systems` +
             " after ensuring it's OK to do so, and then re-try swapping.",
     )
-  const busy = names(({ mdsMap }) => mdsMap.mdsInfo.size > 0)
-  if (busy.length > 0)
+  const online = names(({ mdsMap }) => mdsMap.mdsInfo.size > 0)
+  if (online.length > 0)
     return refuse(
       ERRNO.EPERM,
-      `${busy.length === 1 ? `CephFS ${busy.join()} is` : `CephFSs ${busy.join(' and ')} are`} not offline.` +
+      `${online.length === 1 ? `CephFS ${online.join()} is` : `CephFSs ${online.join(' and ')} are`} not offline.` +
         ' Before swapping CephFS names, both CephFSs should be marked as failed. See `ceph fs fail`.',
     )
   const acceptingClients = names(({ mdsMap }) => !hasFlag(mdsMap, MDSMAP_FLAG.REFUSE_CLIENT_SESSION))

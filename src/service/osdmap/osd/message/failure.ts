@@ -56,14 +56,14 @@ const update = (
       pendings: { osdmap: withNotes(pendings.osdmap, withoutFailureReport(notes, target, reporter)) },
     }
   const { map } = context.committed.osdmap
-  const mayFail = canMarkDown(context.options, map, 0, target)
+  const mayMarkDown = canMarkDown(context.options, map, 0, target)
   const isAllowed = (): boolean => canMarkDownWithPending(context.options, map, pendings.osdmap.inc, target)
-  if (mayFail && hasFlag(m, OSD_FAILURE.IMMEDIATE) && isAllowed())
+  if (mayMarkDown && hasFlag(m, OSD_FAILURE.IMMEDIATE) && isAllowed())
     return markDownImmediately(context, pendings, request, target, reporter)
   const sinceMs = context.steadyMs - m.failedForSeconds * 1000
   const pendingWithNotes = withNotes(pendings.osdmap, withFailureReport(notes, target, reporter, sinceMs))
   const report = clusterLog('debug', `osd.${target} reported failed by osd.${reporter}`)
-  const failure = mayFail ? checkFailure(context, pendingWithNotes, target) : undefined
+  const failure = mayMarkDown ? checkFailure(context, pendingWithNotes, target) : undefined
   return failure === undefined || !isAllowed()
     ? {
         _tag: 'Replied',

@@ -69,7 +69,7 @@ const ROOTS = table(`
   osd lspools, osd pool ls → pools
   osd map → osd_map
   osd metadata → osd_metadata
-  osd pool get → pool
+  osd pool get, osd pool stretch show → pool
   osd pool get-quota → pool_quotas
   osd tree, osd tree-from → tree
   pg map → pg_map

@@ -219,6 +219,11 @@ describe('as in Ceph,', () => {
     assert.equal(printReadBalance({ ...score, acting: -0 }), ' read_balance_score -0.00')
   })
 
+  it('the XML root of `osd pool stretch show` is `pool`', () => {
+    const { command } = goodCommand({ prefix: 'mon dump', format: 'xml' })
+    assert.equal(structured({ ...command, prefix: 'osd pool stretch show' }, {}), '<pool></pool>')
+  })
+
   it('liber8tion is the only technique of its family that accepts any packet size', () => {
     const code = (technique: string): number =>
       freshOsdmap().command({

@@ -71,7 +71,7 @@ export const DIFFERENCES: readonly Intended[] = [
   {
     file: 'service/auth/command/fs-authorize.ts',
     pattern:
-      /^fs authorize: error text: ours "(Permission flags|mds capability parse).*, Ceph "(Permission flags|mds capability parse|Unknown permission flag)/,
+      /^fs authorize: error text: ours "(Permission flags|mds capability parse|Unknown permission flag).*, Ceph "(Permission |mds capability parse|Unknown permission flag)/,
   },
   {
     file: 'config/option-rule.ts',

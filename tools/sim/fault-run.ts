@@ -31,6 +31,8 @@ const TURN_MS = 10
 const SOUND_WRITE_MS = 60
 /** A healthy majority must acknowledge so many writes, one after another, in this time. */
 const LIVE = { writes: 10, ms: 180_000 }
+const SETTLE_MS = 180_000
+const FULL_SYNC_MS = 3_600_000
 /** Times of day are whole milliseconds. */
 const ROUNDING_MS = 2
 
@@ -163,11 +165,15 @@ export class FaultRun {
     const { cluster, random } = this
     const contract = expectDefined(this.contract, 'clients')
     const core: Monitor[] = []
-    const [goal, endMs] = [contract.writes + LIVE.writes, cluster.now + LIVE.ms]
+    const [goal, firstEndMs] = [contract.writes + LIVE.writes, cluster.now + LIVE.ms]
+    let endMs = firstEndMs
     const { length: replied } = contract.history
     cluster.network.lateness = { chance: 0, msMax: 0 }
     while (contract.writes < goal || contract.history.length < replied + LIVE.writes) {
       const names = core.map(({ name }) => name).join()
+      // Without a quorum, the majority may need a monitor that is still syncing.
+      const mayExtend = endMs === firstEndMs && cluster.now >= endMs && cluster.leader() === undefined
+      if (mayExtend && (await this.awaitFullSyncs(core))) endMs = cluster.now + LIVE.ms
       assert.ok(cluster.now < endMs, `Answered: no progress with the healthy majority ${names}`)
       const healthy = this.members.filter((mon) => core.includes(mon))
       const outside = this.members.filter((mon) => !core.includes(mon))
@@ -216,7 +222,24 @@ export class FaultRun {
       const versions = new Set(members.map(({ state }) => state.paxos.stored.lastCommitted))
       return this.cluster.isQuorum(members) && versions.size === 1 && also()
     }
-    await this.cluster.until(isSettled, 180_000, 'everybody in one quorum, at the same version')
+    if (await this.cluster.waitFor(isSettled, SETTLE_MS)) return
+    const isLate = (await this.awaitFullSyncs()) && (await this.cluster.waitFor(isSettled, SETTLE_MS))
+    assert.ok(isLate, `after ${SETTLE_MS} ms, not all monitors are in one quorum at the same version`)
+  }
+
+  /**
+   * Waits for the end of the full store syncs that are in progress, and returns whether there were any. With small chunks and long round
+   * trips, one sync can outlast any fixed deadline. Callers wait only once, so a sync that keeps restarting still fails the run.
+   */
+  private async awaitFullSyncs(mons = this.members): Promise<boolean> {
+    const cookieOf = ({ up, state: { sync } }: Monitor): bigint | undefined =>
+      up && sync.requester?.full === true ? sync.requester.cookie : undefined
+    const syncs = mons
+      .map((mon) => ({ mon, cookie: cookieOf(mon) }))
+      .filter(({ cookie }) => cookie !== undefined)
+    const haveEnded = (): boolean => syncs.every(({ mon, cookie }) => cookieOf(mon) !== cookie)
+    await this.cluster.until(haveEnded, FULL_SYNC_MS, 'the end of a store sync')
+    return syncs.length > 0
   }
 
   /**

@@ -33,9 +33,9 @@ import type { EarlyPort } from './early-port.ts'
 import { Handshakes } from './handshakes.ts'
 import { LegacyAcceptor } from './msgr1/legacy-acceptor.ts'
 import { LosslessConnection } from './lossless-connection.ts'
+import { LosslessTable } from './lossless-table.ts'
 import { LossyConnection } from './lossy-connection.ts'
 import { NODE_GCM } from './msgr2/gcm.ts'
-import { peerKey } from './msgr2/session-table.ts'
 import { NET_LIMITS, type Connection, type MessengerOptions, type NetContext } from './net-context.ts'
 import { NetCounts } from './net-counts.ts'
 import { legacyAddrFor, Ports } from './ports.ts'
@@ -56,7 +56,7 @@ export class Messenger {
   private readonly acceptor: Acceptor
   private readonly legacyAcceptor: LegacyAcceptor
   private readonly connections = new Map<ConnectionId, Connection>()
-  private readonly lossless = new Map<string, LosslessConnection>()
+  private readonly lossless = new LosslessTable()
   private readonly sweeps: readonly Cancel[]
   private ownNum: bigint
   private ownAddrs: EntityAddrvec
@@ -96,10 +96,10 @@ export class Messenger {
       ownType: options.entityType,
       isLossless: (peerType) => this.isLossless(peerType),
       newId: () => this.newId(),
-      lossyCount: () => this.connections.size - this.losslessCount(),
+      lossyCount: () => this.connections.size - this.lossless.all().length,
       isCutOff: (addrs) => this.isCutOff(addrs),
       isFormerAddr: (addr) => this.ports.isFormer(addr),
-      losslessAt: (addrs) => this.lossless.get(peerKey(addrs)),
+      losslessAt: (addrs) => this.lossless.get(addrs),
       addLossless: (id, peerType, addrs) => this.addLossless(id, peerType, addrs),
       addLossy: (id, peerType) => this.addLossy(id, peerType),
     }
@@ -137,7 +137,7 @@ export class Messenger {
     invariant(!this.stopped, 'connectTo was called after shutdown')
     if (this.isLossless(peer.type) && peer.lossy !== true) {
       const connection =
-        this.lossless.get(peerKey(peer.addrs)) ?? this.addLossless(this.newId(), peer.type, peer.addrs)
+        this.lossless.get(peer.addrs) ?? this.addLossless(this.newId(), peer.type, peer.addrs)
       connection.connect()
       return connection.id
     }
@@ -218,7 +218,7 @@ export class Messenger {
   /** Sets our features, and drops the connections to peer monitors, which remember features per connection. */
   setFeatures(features: bigint): void {
     this.ownFeatures = features
-    this.drop([...this.lossless.values()], 'our features have changed')
+    this.drop(this.lossless.all(), 'our features have changed')
   }
 
   /**
@@ -227,7 +227,7 @@ export class Messenger {
    */
   cutOff(peers: readonly EntityAddrvec[]): void {
     this.unreachable = new Set(peers.flat().map(printAddr))
-    for (const connection of new Set(this.lossless.values()))
+    for (const connection of this.lossless.all())
       connection.setCut(this.isCutOff(connection.session.peerAddrs))
   }
 
@@ -297,9 +297,9 @@ export class Messenger {
       authClientFor,
       dial: createDialer(entityType, network, socketOptions),
       register: (connection, addrs) => {
-        const key = peerKey(addrs)
-        if (connection instanceof LosslessConnection && !this.lossless.has(key))
-          this.lossless.set(key, connection)
+        const replaced =
+          connection instanceof LosslessConnection ? this.lossless.set(addrs, connection) : undefined
+        if (replaced !== undefined) this.drop([replaced], 'a newer session with the same monitor replaces it')
       },
       forget: (connection, reason) => this.forget(connection, reason),
     }
@@ -313,10 +313,6 @@ export class Messenger {
     return addrs.some((addr) => this.unreachable.has(printAddr(addr)))
   }
 
-  private losslessCount(): number {
-    return new Set(this.lossless.values()).size
-  }
-
   private newId(): ConnectionId {
     return this.nextId++
   }
@@ -326,7 +322,7 @@ export class Messenger {
     const connection = new LosslessConnection(this.net, id, peerType, addrs)
     connection.setCut(this.isCutOff(addrs))
     this.connections.set(id, connection)
-    this.lossless.set(peerKey(addrs), connection)
+    this.lossless.set(addrs, connection)
     return connection
   }
 
@@ -339,9 +335,7 @@ export class Messenger {
 
   private forget(connection: Connection, reason: string): void {
     if (!this.connections.delete(connection.id)) return
-    if (connection instanceof LosslessConnection) {
-      for (const [key, held] of this.lossless) if (held === connection) this.lossless.delete(key)
-    }
+    if (connection instanceof LosslessConnection) this.lossless.delete(connection)
     this.net.log.info('connection closed', {
       connection: connection.id,
       type: entityTypeName(connection.peerType),
@@ -369,7 +363,7 @@ export class Messenger {
   }
 
   private checkSilence(): void {
-    for (const connection of new Set(this.lossless.values())) connection.checkSilence()
+    for (const connection of this.lossless.all()) connection.checkSilence()
   }
 
   private learnAddr(addr: EntityAddr): void {

@@ -147,7 +147,7 @@ export interface NetContext {
     authClient: AuthClient,
     host: AttemptHost,
   ) => Attempt
-  /** Registers the session under these addresses too: a peer may have more than the one that was dialled. */
+  /** Registers the session under the addresses that its peer has announced, and closes any other session with that peer. */
   readonly register: (connection: Connection, addrs: EntityAddrvec) => void
   /** Removes a permanently closed connection from the messenger, and emits ConnectionClosed. */
   readonly forget: (connection: Connection, reason: string) => void

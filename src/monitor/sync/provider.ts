@@ -56,7 +56,17 @@ const versionsIn = (
   lastCommitted: store.u64(PAXOS_PREFIX, 'last_committed'),
 })
 
+/** Forgets the syncs that their peers have abandoned: those of closed connections, and of `connection`, which begins a new one. */
+const dropAbandoned = (turn: Turn<'sync'>, connection: number): void => {
+  const { sync, monConnections } = turn.state
+  const kept = [...sync.providers].filter(
+    ([, p]) => p.connection !== connection && monConnections.has(p.connection),
+  )
+  turn.update({ sync: { ...sync, providers: new Map(kept) } })
+}
+
 export const handleGetCookie = (turn: Turn<'sync'>, connection: number, m: MMonSync): void => {
+  if (turn.state.sync.providers.size >= PROVIDERS_MAX) dropAbandoned(turn, connection)
   const { sync, phase, election, store } = turn.state
   if (phase === 'synchronizing' || sync.providers.size >= PROVIDERS_MAX) {
     sendReply(turn, connection, { op: SYNC_OP.NO_COOKIE, cookie: m.cookie })

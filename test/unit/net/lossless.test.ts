@@ -67,6 +67,26 @@ const perform = async (
 }
 
 describe('lossless sessions', () => {
+  it('become one when a monitor is dialled under several lists of addresses', async () => {
+    const monitors = await pair('crc')
+    const { low, high } = monitors
+    const { addrs } = high.messenger
+    // Only the v2 address is dialled.
+    const withV1 = addrs.flatMap((addr) => [addr, entityAddr('legacy', '127.0.0.1', portOf(addr))])
+    const lists = [addrs, withV1, withV1.toReversed()]
+    const connect = (list: EntityAddrvec): ConnectionId => low.messenger.connectTo({ type: MON, addrs: list })
+    try {
+      for (const [i, list] of lists.entries()) {
+        low.messenger.send(connect(list), testMessage(`m${i}`))
+        await until(() => texts(high).includes(`m${i}`), 'the message')
+      }
+      assert.equal(new Set(lists.map(connect)).size, 1)
+      assert.equal(low.messenger.connectionCount, 1)
+    } finally {
+      await end(monitors)
+    }
+  })
+
   for (const mode of ['crc', 'secure'] satisfies Mode[]) {
     it(`use one connection for both directions, ${mode}`, async () => {
       const monitors = await pair(mode)

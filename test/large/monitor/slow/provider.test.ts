@@ -51,6 +51,16 @@ describe('the provider of a store copy', () => {
     )
   })
 
+  it('keeps issuing cookies to a peer that has abandoned many syncs, and keeps the sync of another peer', () => {
+    const quorum = settled(newQuorum(3))
+    const [other, restarting] = [quorum.client(0, monPeer(7)), quorum.client(0, monPeer(8))]
+    other.send(request(SYNC_OP.GET_COOKIE_FULL, 0n))
+    for (let i = 0; i < 40; i++) restarting.send(request(SYNC_OP.GET_COOKIE_FULL, 0n))
+    quorum.wait(100)
+    assert.equal(restarting.all('MMonSync').filter(({ op }) => op === SYNC_OP.COOKIE).length, 40)
+    assert.ok(quorum.mon(0).state.sync.providers.has(other.all('MMonSync')[0]?.cookie ?? 0n))
+  })
+
   it('slows no writes for a vault, which never joins', () => {
     const quorum = settled(newQuorum(3))
     quorum.client(0, monPeer(7)).send(request(SYNC_OP.GET_COOKIE_FULL, 0n))

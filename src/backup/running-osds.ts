@@ -21,6 +21,11 @@ import { osdNames } from './text.ts'
  * other OSDs later report their epochs to the monitor.
  */
 const QUERIED_OSDS_MAX = 32
+/**
+ * An OSD replies only if it has a newer map than the request, so a silent OSD is queried again with an older epoch. The store is often
+ * ahead of all OSDs: the failure that ends a quorum also marks OSDs down, in a map that is accepted but never distributed.
+ */
+const LAG_EPOCHS_MAX = 8
 
 export interface Survey {
   readonly asked: number
@@ -55,7 +60,13 @@ export const queryOsds = async (osdmap: OsdMap, ask: QueryDaemon): Promise<Surve
   const found = await Promise.all(
     asked.map(async (osd) => {
       const reply = await fetchMapsSince(osd, osdmap.epoch - 1)
-      return { osd, reply, isThere: reply !== undefined || (await isListening(addrsOf(osd))) }
+      const isReachable = reply !== undefined || (await isListening(addrsOf(osd)))
+      if (reply !== undefined || !isReachable) return { osd, reply, isReachable }
+      return {
+        osd,
+        reply: await fetchMapsSince(osd, Math.max(1, osdmap.epoch - 1 - LAG_EPOCHS_MAX)),
+        isReachable,
+      }
     }),
   )
   const replied = found.flatMap(({ osd, reply }) =>
@@ -78,9 +89,9 @@ export const queryOsds = async (osdmap: OsdMap, ask: QueryDaemon): Promise<Surve
   return {
     asked: asked.length,
     replies: replied.map(({ osd, replies }) => mapsOf(osd, replies)),
-    unreachable: found.filter(({ isThere: isReachable }) => !isReachable).map(({ osd }) => osd),
+    unreachable: found.filter(({ isReachable }) => !isReachable).map(({ osd }) => osd),
     listening: found
-      .filter(({ reply, isThere: isReachable }) => isReachable && reply === undefined)
+      .filter(({ reply, isReachable }) => isReachable && reply === undefined)
       .map(({ osd }) => osd),
   }
 }

@@ -27,6 +27,7 @@ import { paxosSpecText, paxosWorldText } from '../paxos/text.ts'
 import {
   type Election,
   initialPaxosWorld,
+  mayRead,
   paxosSuccessors,
   type PaxosWorld,
   type StepPaxos,
@@ -118,7 +119,7 @@ const PAXOS: Adapter = {
     // If the correct specification can take every step of the counterexample, the injected bug is in the condition for reads.
     const isReadBug = counterexample.shared === counterexample.steps.length && !initial.leasesOutlast
     const holds = (world: PaxosWorld): boolean =>
-      world.mon.every((state) => !isReadable(state, 0) || state.stored.lastCommitted >= world.exposed)
+      world.mon.every((state, node) => !mayRead(world, node) || state.stored.lastCommitted >= world.exposed)
     replayStates<PaxosWorld>(
       {
         initial,

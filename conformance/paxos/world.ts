@@ -109,6 +109,12 @@ export const hasLease = (world: PaxosWorld, node: number): boolean => {
   return leaseExpireMs > NOW_MS && (world.leasesOutlast === true || term.epoch === newestEpoch(world))
 }
 
+/** Whether the code would serve a read, with the lease that `hasLease` grants. */
+export const mayRead = (world: PaxosWorld, node: number): boolean => {
+  const state = expectDefined(world.mon[node], 'a monitor')
+  return isReadable({ ...state, leaseExpireMs: hasLease(world, node) ? NOW_MS + 1 : 0 }, NOW_MS)
+}
+
 const isDurable = (item: Outgoing): boolean => item._tag === 'Store' && item.durable
 
 /** Sends the messages before the first durable write; non-durable writes delay no message. */
@@ -167,9 +173,7 @@ const withHistory = (world: PaxosWorld): PaxosWorld => {
       ? world.chosen
       : [...world.chosen.slice(0, longest.last - longest.values.length), ...longest.values]
   const reads = world.mon.map((state, node) =>
-    isReadable({ ...state, leaseExpireMs: hasLease(world, node) ? NOW_MS + 1 : 0 }, NOW_MS)
-      ? Number(state.stored.lastCommitted)
-      : 0,
+    mayRead(world, node) ? Number(state.stored.lastCommitted) : 0,
   )
   return { ...world, net, chosen, exposed: Math.max(world.exposed, world.acked, ...reads) }
 }

@@ -44,12 +44,13 @@ export const BENCHMARKS: readonly Benchmark[] = [
     plot: 'soak.png',
   },
   {
-    name: 'disaster',
+    name: 'disaster-in-use',
     title: 'Disasters',
-    command: 'make bench-disaster ARGS="--pools 0"',
+    command: 'make bench-disaster',
     about:
-      'Simulated OSDs, clients and a manager, which talk to monitors as real ones do, share the machine with the three monitors.',
-    shown: /until all|memory|processor time of/,
+      'Simulated OSDs, clients and a manager, which talk to monitors as real ones do, share the machine with the three monitors. ' +
+      'The cluster has pools and upmaps, except in the last row.',
+    shown: /until all|memory|processor time of|bytes sent/,
   },
   {
     name: 'disaster-10000',

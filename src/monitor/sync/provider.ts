@@ -56,14 +56,15 @@ const versionsIn = (
   lastCommitted: store.u64(PAXOS_PREFIX, 'last_committed'),
 })
 
-/** Forgets the syncs that their peers have abandoned: those of closed connections, and of `connection`, which begins a new one. */
-const dropAbandoned = (turn: Turn<'sync'>, connection: number): void => {
-  const { sync, monConnections } = turn.state
-  const kept = [...sync.providers].filter(
-    ([, p]) => p.connection !== connection && monConnections.has(p.connection),
-  )
-  turn.update({ sync: { ...sync, providers: new Map(kept) } })
+const keepProviders = (turn: Turn<'sync'>, isKept: (provider: SyncProvider) => boolean): void => {
+  const { sync } = turn.state
+  const kept = [...sync.providers].filter(([, provider]) => isKept(provider))
+  if (kept.length < sync.providers.size) turn.update({ sync: { ...sync, providers: new Map(kept) } })
 }
+
+/** Forgets the syncs that their peers have abandoned: those of closed connections, and of `connection`, which begins a new one. */
+const dropAbandoned = (turn: Turn<'sync'>, connection: number): void =>
+  keepProviders(turn, (p) => p.connection !== connection && turn.state.monConnections.has(p.connection))
 
 export const handleGetCookie = (turn: Turn<'sync'>, connection: number, m: MMonSync): void => {
   if (turn.state.sync.providers.size >= PROVIDERS_MAX) dropAbandoned(turn, connection)
@@ -183,8 +184,5 @@ const nextChunk = (turn: Turn, provider: SyncProvider, paxosLast: bigint): Chunk
 }
 
 /** Forgets peers that have stopped requesting chunks. */
-export const trimProviders = (turn: Turn<'sync'>): void => {
-  const { sync } = turn.state
-  const alive = [...sync.providers].filter(([, p]) => p.deadlineMs > turn.steadyMs)
-  if (alive.length < sync.providers.size) turn.update({ sync: { ...sync, providers: new Map(alive) } })
-}
+export const trimProviders = (turn: Turn<'sync'>): void =>
+  keepProviders(turn, (p) => p.deadlineMs > turn.steadyMs)

@@ -38,7 +38,7 @@ export const expand = (
     out += text.slice(last, match.index)
     last = match.index + match[0].length
     const name = match[1] ?? match[2] ?? ''
-    // Ceph assigns here where it appends elsewhere: everything before $home is lost.
+    // As in Ceph's _expand_meta, $home replaces the output so far instead of being appended: any text before $home is lost.
     if (name === 'home') out = identity.home ?? ''
     else out += metavariableOf(name, identity) ?? expandOption(name, match[0], identity, lookup, optionStack)
   }

@@ -31,7 +31,7 @@ export const MONITOR_PATH_OPTIONS: ReadonlySet<string> = new Set([
   'setuser_match_path',
   'tmp_dir',
   'tmp_file_template',
-  // This option can set `wal_dir` and `db_log_dir`.
+  // mon_rocksdb_options can set `wal_dir` and `db_log_dir`.
   'mon_rocksdb_options',
   // Programs and code. The names of plugins become part of a path.
   'crush_location_hook',

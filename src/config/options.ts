@@ -127,7 +127,7 @@ export class Options implements OptionsView {
     )
   }
 
-  /** Returns a copy whose level `mon` is exactly `entries`: what the config database holds for this daemon. */
+  /** Returns a copy whose level `mon` is exactly `entries`, this daemon's values from the config database. */
   withMonValues(entries: ReadonlyMap<string, string>): {
     readonly options: Options
     readonly errors: readonly OptionError[]

@@ -30,7 +30,7 @@ export const withStartValues = (options: Options, release: number): Options => {
   return options.withAll('override', host).options.withAll('default', [['rbd_qos_exclude_ops', '0']]).options
 }
 
-/** Since release 18, mon_cluster_log_level alone determines which lines of the cluster log are written. */
+/** Since release 18, mon_cluster_log_level alone filters the cluster log, so the separate level for syslog must allow every line. */
 const SYSLOG_LEVEL_DEFAULT = [['mon_cluster_log_to_syslog_level', 'debug']] as const
 
 const changedDefaults = memoizeByValue(

@@ -1,5 +1,5 @@
 /**
- * A PaxosService is a cluster map or table that is stored under its own prefix, changes only through Paxos, and answers
+ * A PaxosService is a cluster map or table that is stored under its own prefix, changes only through Paxos, and serves
  * queries about itself.
  *
  * The life cycle of a change, in Ceph's terms:
@@ -162,7 +162,7 @@ export interface Context {
   readonly clocks: {
     readonly skews: ReadonlyMap<number, number>
     readonly latencies: ReadonlyMap<number, number>
-    /** The largest skew that raises no warning. */
+    /** The largest skew that does not raise MON_CLOCK_SKEW. */
     readonly allowed: number
   }
   /** On the leader: the OSDs whose osdmap is newer than the leader's. */

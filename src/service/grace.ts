@@ -13,7 +13,10 @@ export type Load = 'usual' | 'overload' | 'behind'
 export const WAITING_MAX = 1000
 const EXTRA_GRACE_MS = 300_000
 
-/** Returns the extra beacon grace for OSDs. It applies under any load, as their peers report a failure long before the beacon timeout. */
+/**
+ * Returns the extra beacon grace for OSDs. It applies to both `overload` and `behind`, because peer OSDs report a real failure long before
+ * the beacon timeout.
+ */
 export const extraOsdGraceMs = (load: Load): number => (load === 'usual' ? 0 : EXTRA_GRACE_MS)
 
 /**

@@ -105,7 +105,7 @@ export const MESSAGE_RULES: { readonly [T in Message['_tag']]?: MessageRule } = 
 
 /** Returns why `request` must not be handled; undefined if it is allowed. */
 export const messageRefusal = (rule: MessageRule, { session, message }: Request): string | undefined => {
-  // The connection to the active manager has no session, so no sender is of that kind.
+  // The connection to the active manager has no session, so a message that only that connection may carry is always refused here.
   if (rule.from !== 'anybody' && rule.from !== session.sender.kind)
     return `only ${SENDERS[rule.from]} may send it`
   if (rule.needs === undefined || mayDo(session, rule.needs)) return undefined

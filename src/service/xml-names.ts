@@ -19,7 +19,7 @@ const table = (text: string): ReadonlyMap<string, string> =>
       .flatMap(([names, value]) => names.split(', ').map((name) => [name, value] as const)),
   )
 
-// The root of a command that is not listed is its last word.
+// The XML root element by command prefix. For a command that is not listed, the root is the last word of the prefix.
 const ROOTS = table(`
   auth export, auth get, auth get-key, auth print-key, auth print_key, auth ls, auth list → auth
   auth get-or-create, auth get-or-create-key, fs authorize, auth caps → auth
@@ -180,7 +180,7 @@ const ITEMS = table(`
   weights → weight
 `)
 
-// Lists of this name hold names or numbers in some replies, and whole sections in others.
+// Item names for lists that contain scalars in some replies (PLAIN_ITEMS) and objects in others (SECTION_ITEMS).
 const PLAIN_ITEMS = table(`
   osds → osd
   pools → pool_name

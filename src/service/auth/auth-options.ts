@@ -27,7 +27,7 @@ export const authOptions = (options: OptionsView, ciphers: CipherPolicy | undefi
   monTicketTtlSeconds: options.ms('auth_mon_ticket_ttl') / 1000,
   serviceTicketTtlSeconds: options.ms('auth_service_ticket_ttl') / 1000,
   allowInsecureGlobalIdReclaim: options.bool('auth_allow_insecure_global_id_reclaim'),
-  // The emergency option lets clients log in when the policy has locked everybody out.
+  // mon_auth_emergency_allowed_ciphers lets clients log in when the policy has locked everybody out.
   loginCiphers: emergencyCiphers(options) ?? ciphers?.allowed ?? ONLY_AES,
   serviceCipher: ciphers === undefined ? CRYPTO_TYPE.aes : keyTypeOf(ciphers.service),
   // The Ceph versions that introduced the cipher policy also made `auth rotate` work for the key of `mon.`.

@@ -67,7 +67,7 @@ function* cachedFindings(
 /** Returns the findings that apply once `pending` is committed. */
 export function* findingsOf(context: Context, pending: AuthPending): Work<KeyFindings> {
   const inputs = findingInputsOf(context)
-  // The items are counted here, because the count must not depend on whether the findings are cached.
+  // The work items are counted here, because the count must not depend on whether the findings are cached.
   yield inputs.secrets.size + pending.changes.length
   const committed = yield* cachedFindings(inputs.secrets, inputs, checkAllEntities(inputs))
   return yield* cachedFindings(pending, inputs, checkChangedEntities(inputs, committed, keyChanges(pending)))

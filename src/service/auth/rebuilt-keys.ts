@@ -2,7 +2,7 @@
  * Narrows the capabilities in a store that `ceph-monstore-tool rebuild` has created. `ceph-objectstore-tool` gives each OSD the monitor
  * capability `allow rwx`, with which the OSD can read every key, and relies on the first monitor to narrow that capability.
  *
- * Ceph recognizes such a store by the missing auth/format_version. We recognize it by its maximum global id of 0 instead: the first
+ * Ceph recognizes such a store by the missing auth/format_version. We recognize it by its max_global_id of 0 instead: the first
  * commit of any monitor sets that value, and it is available without reading the store.
  * Source: ceph src/mon/AuthMonitor.cc upgrade_format, _upgrade_format_to_dumpling. 16.2.15 and 20.2.4 make none of the later
  *         upgrades on a rebuilt store: they add neither bootstrap keys nor manager capabilities.

@@ -104,7 +104,7 @@ const createPending = (context: Context, previous?: AuthPending): AuthPending =>
 
 const preallocCountOf = (context: Context): bigint => BigInt(context.options.int('mon_globalid_prealloc'))
 
-// Raises the maximum global id, at most once per proposal: several monitors may request more ids before the increase is committed.
+// Raises max_global_id, at most once per proposal: several monitors may request more ids before the increase is committed.
 const increaseMaxGlobalId = (context: Context, pending: AuthPending): AuthPending =>
   pending.changes.some((c) => c._tag === 'GlobalId')
     ? pending

@@ -5,7 +5,7 @@ import type { KeyEntry } from '../../auth/entity-auth.ts'
 import { addEntity, type KeyServerIncremental } from '../../auth/key-server-data.ts'
 import type { Committed } from '../committed.ts'
 
-/** All keys and the maximum global id, at version `lastCommitted`. */
+/** All keys and max_global_id, at version `lastCommitted`. */
 export type AuthState = Committed & AuthVersion
 
 export interface AuthPending {

@@ -32,7 +32,7 @@ const updateFromPaxos = (context: Context, state: ConfigState, changes: Changes)
       isReread: false,
       ...loadConfig(context, state, changes),
     }
-  // A client may have written this service's keys through `config-key`. Ceph reads everything again after every commit.
+  // A client may have written this service's keys through `config-key`, so they are reloaded. Ceph reloads after every commit.
   if (lastCommitted > 0n && hasChangedKey(changes, KV_PREFIX, CONFIG_PREFIX))
     return { ...state, firstCommitted, isReread: true, ...loadConfig(context, state, changes) }
   return firstCommitted === state.firstCommitted ? state : { ...state, firstCommitted }

@@ -33,7 +33,7 @@ const warningCheck = (code: string, summary: string, detail: readonly string[], 
   { severity: HEALTH.WARN, summary, detail, count: BigInt(count) },
 ]
 
-// MON_DOWN. It is not raised in a new cluster, so that the monitors have time to join.
+// MON_DOWN is not raised within mon_down_mkfs_grace of the cluster's creation, so that the monitors have time to join.
 const monDownCheck = (context: Context): readonly Check[] => {
   const { monmap, quorum, now, options } = context
   if (now <= msOfUtime(monmap.created) + options.ms('mon_down_mkfs_grace')) return []

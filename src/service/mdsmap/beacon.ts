@@ -88,7 +88,7 @@ const handleKnownDaemon = (received: ReceivedBeacon, info: MdsInfo, next: MdsInf
 const epochFor = (map: FsMap, gid: bigint): number =>
   filesystemOfDaemon(map, gid)?.mdsMap.epoch ?? map.standbyEpochs.get(gid) ?? map.epoch
 
-/** The file system that the daemon prefers to serve. */
+/** Returns the daemon's join_fscid: the id of the file system that its mds_join_fs names, or FSCID_NONE. */
 const joinFscidOf = (map: FsMap, { fs }: MMDSBeacon): number =>
   fs === '' ? FSCID_NONE : (findFilesystemByName(map, fs)?.fscid ?? FSCID_NONE)
 

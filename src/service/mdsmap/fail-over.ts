@@ -18,8 +18,8 @@ import { withFsMap } from './fs-command.ts'
 import { mapOf, foldFilesystems, withLogLine, type TickProgress, type TickStep } from './progress.ts'
 
 /**
- * Returns the beacon timeout. A daemon's beacons may go to a monitor outside the quorum, so the timeout is longer while a monitor is
- * missing or the quorum is new.
+ * Returns the beacon timeout, normally mds_beacon_grace. A daemon's beacons may go to a monitor outside the quorum, so the timeout is at
+ * least mds_beacon_mon_down_grace while a monitor is missing or the quorum is new.
  */
 const timeoutMsOf = ({ steadyMs, options, quorum, monmap }: Context): number => {
   const graceMs = 1000 * options.float('mds_beacon_grace')

@@ -67,7 +67,7 @@ const integerSetter =
     return setFields(input, fields(parsed.right))
   }
 
-/** Returns the MDSMap fields that switch a feature on or off. The map also records which features were ever on. */
+/** Returns the MDSMap fields that switch a feature on or off. ever_allowed_features and explicitly_allowed_features only gain bits. */
 const withFeature = (map: MdsMap, flag: number, isOn: boolean): Partial<MdsMap> =>
   isOn
     ? {

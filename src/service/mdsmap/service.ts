@@ -84,7 +84,7 @@ export const mdsmapService: PaxosService<'mdsmap'> = {
   createInitial,
   createPending,
   encodePending,
-  // Only the leader knows when each daemon sent its last beacon.
+  // Only the leader knows when each daemon sent its last beacon, so beacons have no `query` handler and all go to the leader.
   ...dispatchMessages({
     MMDSBeacon: { update: prepareBeacon },
     MMDSLoadTargets: { update: prepareLoadTargets },

@@ -1,5 +1,5 @@
 /**
- * Fills in fields when a map is proposed: its time and, from release 18 on, fields that older maps of file systems lack.
+ * Fills in fields when an FSMap is proposed: `modified`, `btime` and, from release 18 on, fields that older maps of file systems lack.
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::encode_pending, assign_quiesce_db_leader.
  */
@@ -34,7 +34,7 @@ const withExtras = (release: number, map: MdsMap): MdsMap => {
   }
 }
 
-/** Returns the quiesce database: all active daemons are members, and the daemon with the lowest rank is the leader. */
+/** Returns qdb_cluster and qdb_leader: all active daemons are members, and the daemon with the lowest rank is the leader. */
 const quiesceDbOf = ({ up, mdsInfo }: MdsMap): QuiesceDb => {
   const active = sortedEntries(up, byNumber)
     .map(([, gid]) => gid)

@@ -75,7 +75,7 @@ export const promoteStandby = (context: Context, mgr: MgrPending): MgrPending =>
 }
 
 /**
- * Returns the cluster log line if the second pending value has a new active manager.
+ * Returns the cluster log line "Activating manager daemon" if `map` has an active manager that was not active in `before`.
  *
  * Differs (output): the cluster log names the standby manager that `mgr fail` activates, whichever release the cluster runs. Ceph 16
  * writes no line for it.

@@ -149,7 +149,7 @@ export const mgrService: PaxosService<'mgr'> = {
   },
   subscriptions: new Map([
     ['mgrmap', [READ_MON]],
-    // Sent by a timer, not by commits: monitor/session/mgr-digest.ts.
+    // The digest is sent on a timer, not after commits; see monitor/session/mgr-digest.ts.
     ['mgrdigest', [READ_MON]],
   ]),
   subscribe: (context, _session, { what, start }) => {

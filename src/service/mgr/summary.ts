@@ -14,7 +14,7 @@ export const mgrSummaryJson = (map: MgrMap): JsonRecord => ({
   services: new Map(sortedEntries(map.services, byBytes)),
 })
 
-// eslint-disable-next-line no-restricted-syntax -- The map has the time of day.
+// eslint-disable-next-line no-restricted-syntax -- The mgrmap's timestamps are wall-clock times.
 const printSince = (ms: number, now: number): string => `since ${printTimespan(Math.max(0, now - ms))}`
 
 /** Summarizes the managers in one line. `now` is in milliseconds since 1970. */

@@ -1,6 +1,6 @@
 /**
  * Tracks each pool's uptime and downtime, from one manager report to the next, while enable_availability_tracking is set. A pool is
- * unavailable when one of its PGs is not active or has lost objects.
+ * unavailable when one of its PGs is not active or has unfound objects.
  *
  * Differs (output): a pool's uptime and downtime counters carry fractions of a second over from one manager report to the next.
  * Ceph drops the fractions.

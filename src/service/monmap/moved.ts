@@ -1,9 +1,9 @@
 /**
- * Commits the addresses of monitors that have moved (monitor/quorum/move.ts), and tracks their former addresses and the OSDs that have not
- * reconnected.
+ * Commits the addresses of monitors that have moved (monitor/quorum/move.ts), and tracks their previous addresses and the OSDs that
+ * have not reconnected.
  *
  * Running daemons and clients know only the old monmap, so they cannot discover the new addresses by themselves. They recover when they
- * reach a monitor at a former address: that monitor sends the new monmap, and they reconnect.
+ * reach a monitor at a previous address: that monitor sends the new monmap, and they reconnect.
  *
  * Keys: the config-key `monclave/moved`. It lists monmap epochs instead of addresses, so that a client that may set config-keys
  *       cannot make monitors listen on arbitrary ports.
@@ -32,7 +32,7 @@ const LISTED_OSDS_MAX = 50
 const MoveRecord = t.type({
   /** When the record expires, in ISO 8601. */
   until: t.string,
-  /** Epochs of the monmaps with the former addresses. */
+  /** Epochs of the monmaps with the previous addresses. */
   monmaps: t.readonlyArray(t.number),
   /** The OSDs that were up during the move, and have not sent a beacon since. */
   osds: t.readonlyArray(t.number),
@@ -64,8 +64,8 @@ export const formerAddrs = (store: StoreView, monmap: MonMap, now: number): Enti
     .filter((addr) => monOfAddr(monmap, addr) === undefined)
 
 /**
- * Returns the former addresses of other monitors that had the same IP address as monitor `name`. That monitor must not bind these
- * addresses, or the other monitors could not return to their ports. A client that knows such an address also knows the former address of
+ * Returns the previous addresses of other monitors that had the same IP address as monitor `name`. That monitor must not bind these
+ * addresses, or the other monitors could not return to their ports. A client that knows such an address also knows the previous address of
  * `name`.
  */
 export const neighbourAddrs = (store: StoreView, name: string, now: number): EntityAddrvec =>
@@ -124,7 +124,7 @@ const commitMoves = (context: Context, pendings: ServicePendings): UpdateResult 
   }
 }
 
-/** MON_MOVED: OSDs that still look for the monitors at their former addresses. */
+/** MON_MOVED: OSDs that still look for the monitors at their previous addresses. */
 export const movedHealth = (
   context: Context,
   pendings: ServicePendings,

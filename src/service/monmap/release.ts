@@ -13,7 +13,10 @@ import { withMonmap } from './change.ts'
 export const isFullQuorum = ({ monmap, quorum }: Pick<Context, 'monmap' | 'quorum'>): boolean =>
   quorum.ranks.length === monmap.ranks.length
 
-/** When all monitors are in the quorum, proposes the release and features that all of them advertise and the monmap lacks. */
+/**
+ * When all monitors are in the quorum, proposes the min_mon_release and persistent features that all of them advertise and the monmap
+ * lacks.
+ */
 export const followQuorum = (context: Context, { monmap }: ServicePendings): UpdateResult | undefined => {
   const { quorum } = context
   const { persistentFeatures, minMonRelease } = context.monmap

@@ -1,5 +1,5 @@
 /**
- * For each PG of a pool, an epoch in which the PG was clean. Every beacon changes a few dozen of up to 65,536
+ * For each PG of a pool, the highest min_last_epoch_clean reported for the PG. Every beacon changes a few dozen of up to 65,536
  * entries, so the table is kept in chunks, and a change copies only the chunks that it touches.
  */
 const CHUNK_LENGTH = 64

@@ -1,5 +1,5 @@
 /**
- * Health checks that depend on the release: all OSDs run a newer release than the map requires; a stretch
+ * Health checks that depend on the release: all OSDs run a newer release than require_osd_release; a stretch
  * cluster does not have two sites, or its sites differ in weight; OSDs are outside public_network.
  *
  * Source: ceph src/osd/OSDMap.cc OSDMap::check_health; texts recorded from 18.2.7 and 20.2.4.

@@ -28,7 +28,7 @@ export interface LeaderNotes {
   readonly downSinceMs: ReadonlyMap<number, number>
   /** By pool: an epoch in which each PG was clean. */
   readonly cleanEpochs: ReadonlyMap<bigint, CleanEpochs>
-  /** When this leader first saw PGs recover onto a lost site; undefined when there is no such recovery. */
+  /** When this leader first saw recovering_stretch_mode set; undefined while it is not set. */
   readonly recoveringSinceMs: number | undefined
 }
 
@@ -65,7 +65,7 @@ const filterKeys = <V>(
 
 /** Updates the in-memory state for a new map: obsolete entries are removed, and new down OSDs and recoveries get a start time. */
 export const updateNotesForMap = (notes: LeaderNotes, map: OsdMap, steadyMs: number): LeaderNotes => {
-  // Most commits do not change the osdmap, and then they cost nothing here.
+  // Most commits do not change the osdmap, and need no update.
   if (notes.map === map) return notes
   return {
     ...(notes.map?.osds === map.osds ? notes : updateNotesForOsds(notes, map, steadyMs)),

@@ -94,7 +94,8 @@ export const releaseMarks = (context: Context, pendings: ServicePendings): Updat
   const isWaiting = isMarked(context, UNCONFIRMED)
   const accepted = acceptedOsds(options)
   const awaited = markedOsds(store, AWAITED, MARKERS_PER_TICK_MAX)
-  // An OSD that was never up has no map, and reports nothing until it gets a map. It may have the id of a removed OSD.
+  // An OSD that was never up has no map, and reports nothing until it gets a map, so its absent/ or held/ marker is dropped. Such an OSD
+  // may have reused the id of a removed OSD.
   const isRemovedOrNeverUp = (osd: number): boolean =>
     !osdExists(map, osd) || osdIsDestroyed(map, osd) || osdOf(map, osd).info.upFrom === 0
   // A held OSD may boot once the first epoch after the gap has been trimmed, because maps are trimmed only after all PGs were clean.

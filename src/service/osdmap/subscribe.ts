@@ -221,7 +221,7 @@ export const mapsOfRanges = (
       epoch++
     ) {
       const bytes = read(epoch)
-      // A restored store may have only the full map of an epoch.
+      // A restored store may have only the full map of an epoch, so a missing incremental is skipped.
       if (bytes === undefined) continue
       maps.set(epoch, bytes)
       mapsLeft -= 1
@@ -229,7 +229,7 @@ export const mapsOfRanges = (
     }
     return maps
   }
-  // Against the byte limit, a pruned map counts once for each map that is read to rebuild it.
+  // Against osd_map_message_max_bytes, a pruned map counts once for each map that is read to rebuild it.
   const weightOf = (epoch: number): number =>
     1 + (readStoredMap(context.store, epoch)?.incrementals.length ?? 0)
   const fulls = collect(full, (epoch) => fullOf(source, epoch), weightOf)

@@ -33,7 +33,7 @@ export const configReset = serviceCommand({
       request,
       revertVersions({ changes: new Map(), until: version }, last),
       (read) => {
-        // Versions may have been committed while the history was read.
+        // Versions may have been committed while the history was read, so they are reverted too.
         const { changes } = finishWorkOn(context.store, revertVersions(read, last))
         return prepareChanges(context, pendings, request, changes, done(), `reset to ${version}`)
       },

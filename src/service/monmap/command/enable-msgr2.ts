@@ -25,7 +25,7 @@ export const monEnableMsgr2 = serviceCommand({
     return changed.length === 0
       ? replied(
           request,
-          // The spelling is Ceph's.
+          // The misspelling in this message matches Ceph.
           done(release >= RELEASE.reef ? 'all monitors have already enabled msrg2' : ''),
         )
       : changeMonmap(pendings, request, done(), (map) => changed.reduce(replaceMon, map))

@@ -1,5 +1,5 @@
 /**
- * `osd getmaxosd`: the number of OSD ids that the map has room for.
+ * `osd getmaxosd`: max_osd, the number of OSD ids that the map has room for.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
  */
 import { serviceCommand } from '../../command.ts'

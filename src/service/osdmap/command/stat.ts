@@ -1,4 +1,4 @@
-/** `osd stat`: a summary of the osdmap in two lines. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
+/** `osd stat`: the OSD counts and flags of the osdmap. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
 import { serviceCommand } from '../../command.ts'
 import { linesOrJson } from '../output.ts'
 import { osdMapSummaryJson, printOsdMapSummary } from '../summary.ts'

@@ -61,7 +61,7 @@ const runSmokeTest = ({ options }: Context, crush: CrushMap): CommandReply | und
   const fault = findCrushFault(crush)
   if (fault !== undefined) return smokeTestError(ERRNO.EUCLEAN, fault)
   const seconds = Math.trunc(options.float('mon_lease'))
-  // The option disables only this check. The other checks are cheap, and without them a bad map could stop every monitor.
+  // mon_osd_crush_smoke_test controls only this check. The other checks are cheap, and without them a bad map could stop every monitor.
   if (options.bool('mon_osd_crush_smoke_test') && !mapsWithinWorkLimit(crush))
     return smokeTestError(ERRNO.ETIMEDOUT, `timed out during smoke test (${seconds} seconds)`)
   const hierarchyError = findHierarchyFault(crush)

@@ -74,7 +74,7 @@ export const loadErasureCode = (
   context: Pick<Context, 'options' | 'release'>,
 ): LoadResult => loadFrom(context.options.string('erasure_code_dir'), requested, context.release)
 
-/** `directory` appears only in the message for an unknown plugin. */
+/** Loads a profile with its plugin. `directory` (erasure_code_dir) appears only in the message for an unknown plugin. */
 const loadFrom = (directory: string, requested: Profile, release: number): LoadResult => {
   const name = requested.get('plugin') ?? ''
   const plugin = PLUGINS.get(successorOf(name) ?? name)
@@ -83,7 +83,10 @@ const loadFrom = (directory: string, requested: Profile, release: number): LoadR
     : plugin(new ProfileReader(requested), (profile) => loadFrom(directory, profile, release), release)
 }
 
-/** Later releases only refuse more profiles. For a plugin that this monitor does not know, `k` is taken as it is. */
+/**
+ * Returns a profile's number of data chunks. The profile is read as in release 16, because later releases only refuse more profiles. If the
+ * profile cannot be loaded, for example because its plugin is unknown, the result is its `k`.
+ */
 const dataChunksOfProfile = memoize((profile: Profile): number => {
   const code = loadFrom('', profile, RELEASE.pacific)
   return E.isRight(code) ? code.right.dataChunks : Number(profile.get('k'))

@@ -24,7 +24,7 @@ import { isEveryOsd, readOsdId } from './osd-id.ts'
 
 /** New values for an OSD in the next epoch. */
 interface OsdChange {
-  /** Bits of its state to flip. */
+  /** The OSD's state bits to toggle, as in the incremental's new_state. */
   readonly flips?: number
   readonly weight?: number
   readonly xinfo?: Partial<OsdXinfo>

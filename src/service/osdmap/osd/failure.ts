@@ -1,5 +1,6 @@
 /**
- * Decides whether failure reports suffice to mark an OSD down: enough OSDs in different subtrees must report it for long enough.
+ * Decides whether failure reports suffice to mark an OSD down: OSDs in at least mon_osd_min_down_reporters subtrees of type
+ * mon_osd_reporter_subtree_level must report that it has been unresponsive for the grace period.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_failure, get_grace_time.
  */
 import { withEntry } from '../../../base/ordered.ts'
@@ -46,7 +47,8 @@ export const checkFailure = (
   }
 }
 
-// The grace period in seconds. It is longer for an OSD that was often laggy rather than dead, or whose reporters were often laggy.
+// The grace period in seconds: osd_heartbeat_grace, which mon_osd_adjust_heartbeat_grace extends for an OSD that was often laggy rather
+// than dead, or whose reporters were often laggy.
 const graceOf = (
   context: Context,
   xinfo: OsdXinfo,

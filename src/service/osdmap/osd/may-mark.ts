@@ -58,7 +58,7 @@ export const countGoingOut = (map: OsdMap, { newWeight }: Incremental): number =
   return count
 }
 
-/** Whether the OSD may be marked down: `nodown` does not apply, and enough OSDs stay up when `goingDown` others go down. */
+/** Whether the OSD may be marked down: `nodown` does not apply, and mon_osd_min_up_ratio is still met when `goingDown` others go down. */
 export const canMarkDown = (options: OptionsView, map: OsdMap, goingDown: number, osd: number): boolean => {
   if (hasBlockingFlag(map, osd, 'NODOWN')) return false
   const count = countOsds(map)
@@ -75,7 +75,7 @@ export const canMarkDownWithPending = (
   canMarkDown(options, map, inc.newState.size, osd) ||
   canMarkDown(options, map, countGoingDown(map, inc), osd)
 
-/** Whether the OSD may be marked out: `noout` does not apply, and enough OSDs stay in when `goingOut` others go out. */
+/** Whether the OSD may be marked out: `noout` does not apply, and mon_osd_min_in_ratio is still met when `goingOut` others go out. */
 export const canMarkOut = (options: OptionsView, map: OsdMap, goingOut: number, osd: number): boolean => {
   if (hasBlockingFlag(map, osd, 'NOOUT')) return false
   const count = countOsds(map)

@@ -1,6 +1,6 @@
 /**
  * An OSD that was often laggy gets more time before it is marked down. When it goes down after a long time without such an
- * event, its laggy statistics are reset.
+ * event, its laggy statistics (laggy_probability and laggy_interval) are reset.
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::encode_pending, get_grace_interval_threshold, set_default_laggy_params.
  */
@@ -11,7 +11,7 @@ import type { Incremental } from '../../../map/osd-map/incremental.ts'
 import type { OsdXinfo } from '../../../map/osd-map/osd-info.ts'
 import { osdIsUp, osdOf, type OsdMap } from '../../../map/osd-map/osd-map.ts'
 
-/** After this many half-lives without a failure, an OSD is no longer considered laggy. */
+/** After this many times mon_osd_laggy_halflife without a failure, an OSD is no longer considered laggy. */
 const LAGGY_RESET_HALF_LIVES = 48
 
 /** `inc`, changed to also reset the laggy statistics of each OSD that it marks down long after its last failure. */

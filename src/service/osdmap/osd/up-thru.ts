@@ -1,4 +1,4 @@
-/** Confirms that an OSD was up through an epoch. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::update_up_thru. */
+/** Raises an OSD's up_thru in the pending incremental. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::update_up_thru. */
 import { withEntry } from '../../../base/ordered.ts'
 import { osdOf } from '../../../map/osd-map/osd-map.ts'
 import type { Context } from '../../contract.ts'

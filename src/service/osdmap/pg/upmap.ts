@@ -30,7 +30,7 @@ interface UpmapInput<Args> {
 }
 
 // OSDs of all releases that a cluster can require understand upmaps, so their features are not checked.
-/** The error reply while the cluster allows clients that do not understand this kind of upmap. */
+/** The error reply while require_min_compat_client allows clients that do not understand this kind of upmap. */
 export const checkUpmapSupport = (map: OsdMap, kind: UpmapKind): CommandReply | undefined => {
   const [release, feature] =
     kind === 'UpmapPrimaries' ? [RELEASE.reef, 'pg-upmap-primary'] : [RELEASE.luminous, 'pg-upmap']
@@ -39,7 +39,7 @@ export const checkUpmapSupport = (map: OsdMap, kind: UpmapKind): CommandReply | 
     release,
     map.requireOsdRelease,
   ].map(releaseName)
-  // Maps are encoded for the oldest release that OSDs may have.
+  // Maps are encoded for require_osd_release, and encodings before Reef have no pg_upmap_primaries.
   if (kind === 'UpmapPrimaries' && map.requireOsdRelease < release)
     return failed(
       ERRNO.EPERM,

@@ -64,7 +64,7 @@ const refuse = (errno: (typeof ERRNO)[keyof typeof ERRNO], text: string): PlanRe
 export const planNewPool = (context: Context, request: NewPoolRequest): PlanResult<Pool> =>
   planPoolOfType(context, request, requestedPoolType(context, request))
 
-/** The pool type that a request specifies, or else the default type. */
+/** The pool type that a request specifies, or else osd_pool_default_type. */
 export const requestedPoolType = (context: Context, { pool_type: type = '' }: NewPoolRequest): string =>
   type === '' ? context.options.string('osd_pool_default_type') : type
 
@@ -74,7 +74,7 @@ export const checkRuleExists = ({ committed }: Context, name = ''): PlanResult<n
     : refuse(ERRNO.ENOENT, `specified rule ${name} doesn't exist`)
 
 const planPoolOfType = (context: Context, args: NewPoolRequest, typeName: string): PlanResult<Pool> => {
-  // Only a command can specify the profile.
+  // MPoolOp cannot specify an erasure code profile, so only `osd pool create` can create an erasure-coded pool.
   if (typeName === 'erasure')
     return refuse(ERRNO.ENOTSUP, 'an erasure coded pool must be created with `osd pool create`')
   if (typeName !== 'replicated') return refuse(ERRNO.EINVAL, `unknown pool type '${typeName}'`)
@@ -89,7 +89,7 @@ const planPoolOfType = (context: Context, args: NewPoolRequest, typeName: string
 }
 
 /**
- * Reads the rule and the expected number of objects. The `ceph` CLI shifts both by one argument when the pool is
+ * Reads `rule` and `expected_num_objects`. The `ceph` CLI shifts both by one argument when the pool is
  * replicated, since it does not know that a replicated pool has no erasure code profile.
  */
 const resolveRuleArgs = (
@@ -217,7 +217,7 @@ export const resolvePgCounts = (context: Context, args: NewPoolRequest): PlanRes
     : E.right({ pgNum, pgpNum })
 }
 
-// The PG counts that a pool is created with. A large pool starts with fewer PGs and is split once they are created.
+// The PG counts that a pool is created with. A large pool starts with mon_osd_max_initial_pgs PGs and is split once they are created.
 const initialPgCounts = (context: Context, pgNum: number, pgpNum: number) => {
   const max = context.options.int('mon_osd_max_initial_pgs')
   const initial = max > 0 ? Math.min(pgNum, Math.max(1, max)) : pgNum

@@ -100,7 +100,7 @@ const optionOf = (pool: Pool, name: string): number => {
   return option?.type === 'int' ? Number(option.value) : 0
 }
 
-// Sets the target pg_num; the manager moves the actual value towards the target. pgp_num changes too if both targets were equal.
+// Sets pg_num_target, towards which the manager moves pg_num. pgp_num_target changes too if both targets were equal.
 const setPgNum: PoolSetter = (pool, input) => {
   if (hasFlag(pool, POOL_FLAG.NOPGCHANGE))
     return refuse(

@@ -39,7 +39,7 @@ export const removePool = (
     return E.left('RetryAfterCommit')
   if (pending.inc.oldPools.has(id)) return E.right(pending)
   if (context.options.ms('monclave_pool_trash') > 0 && trashUntilMs(id, name, committed) === undefined) {
-    // The next tick would delete the pool from the trash, so the undo command in the reply would not work.
+    // The next tick would delete a nearly full pool from the trash, so the undo command in the reply would not work.
     if (isNearlyFull(committed))
       return E.left(
         failed(

@@ -29,7 +29,7 @@ export const checkStretchablePools = (
 ): CommandReply | undefined => {
   const { crush, pools, poolNames } = committed.osdmap.map
   const ruleId = ruleIdOfName(crush, rule)
-  // Ceph prints the error number of its lookup.
+  // As in Ceph, the message contains -ENOENT instead of the rule's name.
   if (ruleId === undefined) return failed(ERRNO.ENOENT, `unrecognized crush rule ${-ERRNO.ENOENT}`)
   const size = options.int('osd_pool_default_size')
   for (const [id, pool] of sortedEntries(pools, byBigint)) {

@@ -26,12 +26,12 @@ export const stretchRule = ({ pools }: OsdMap): number | undefined => {
 /** The size of a new pool, or the error reply if `requested` is neither mon_stretch_pool_size nor 0 (for the default). */
 export const stretchSize = ({ options }: Context, requested: number): E.Either<CommandReply, number> => {
   const size = options.int('mon_stretch_pool_size')
-  // Ceph prints the number as a character.
+  // As in Ceph, the message prints the requested size as a character instead of a number.
   const text = `prepare_pool_size: we are in stretch mode but size ${String.fromCharCode(requested)} does not match!`
   return requested === 0 || requested === size ? E.right(size) : E.left(failed(ERRNO.EINVAL, text))
 }
 
-/** Fields of a new pool that make its PGs require all sites that are available. */
+/** The stretch fields of a new pool, such as peering_crush_bucket_count, which make its PGs require all available sites. */
 export const stretchFields = (
   { stretchMode }: OsdMap,
   { size, minSize }: Pick<Pool, 'size' | 'minSize'>,

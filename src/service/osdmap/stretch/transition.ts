@@ -77,8 +77,8 @@ const withMarkedDown = (
   down: (map: MonMap) => ReadonlySet<string>,
 ): MonmapPending => ({ map: { ...map, stretchMarkedDownMons: down(map) }, isChanged: true })
 
-// Sets the stretch mode and changes every stretched pool. It also makes clients resend the operations that they sent under the old
-// settings.
+// Sets the stretch mode and changes every stretched pool. last_force_op_resend makes clients resend the operations that they sent under
+// the old settings.
 const withStretch = (
   context: Context,
   pending: OsdmapPending,

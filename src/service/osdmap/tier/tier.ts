@@ -92,7 +92,7 @@ export const checkRemoveTier = (
     : undefined
 }
 
-/** `pool` changed so that clients resend their operations in flight. */
+/** `pool` with the last_force_op_resend fields set to `epoch`, so that clients resend their operations in flight. */
 export const withOpsResent = (pool: Pool, epoch: number): Pool => ({
   ...pool,
   lastForceOpResend: epoch,

@@ -51,7 +51,7 @@ export const crushSetDeviceClass = serviceCommand({
     }
     setDeviceClass(draft, [...osdsToBind], name)
     texts.push(classSetText(updatedOsds, name))
-    // As in Ceph, an unchanged map also gets a new version.
+    // As in Ceph, crush_version is incremented even if the CRUSH map is unchanged.
     return proposeCrush(request, pendings, draft, texts.join(''))
   },
 })

@@ -1,4 +1,4 @@
-/** `osd out <id>…`: saves the OSD's weight, which `osd in` restores. */
+/** `osd out <id>…`: marks OSDs out, and saves each weight as old_weight, which `osd in` restores. */
 import { OSD_WEIGHT_OUT } from '../../../../map/osd-map/constant.ts'
 import { osdIsOut, osdIsUp, osdOf } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'

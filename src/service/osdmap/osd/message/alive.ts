@@ -1,5 +1,5 @@
 /**
- * An OSD asks the monitor to confirm that it is up.
+ * MOSDAlive: an OSD asks the monitor to raise its up_thru.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_alive, prepare_alive.
  */
 import { osdOf } from '../../../../map/osd-map/osd-map.ts'
@@ -18,7 +18,7 @@ export const osdAlive: MessageHandler<MOSDAlive> = {
   },
   update: (context, pendings, request, m) => {
     const osd = osdOfRequest(request)
-    // Confirms the newest epoch that the OSD has seen, so that the OSD does not soon send another request.
+    // Raises up_thru to the OSD's newest epoch rather than to `want`, so that the OSD does not soon send another request.
     const osdmap = withUpThru(context, pendings.osdmap, osd, Number(m.version))
     return proposeWithMaps(request, { osdmap }, Number(m.version))
   },

@@ -13,7 +13,7 @@ export const osdBeacon: MessageHandler<MOSDBeacon> = {
   update: (context, pendings, request, m) => {
     const { map } = context.committed.osdmap
     const osd = osdOfRequest(request)
-    // The OSD may not know that it is marked down.
+    // The OSD may not know that it is marked down, so it is sent the newer maps.
     if (!osdIsUp(map, osd)) return replyWithMaps(request, Number(m.version) + 1)
     if (!isUpAtSender(map, osd, request)) return ignoreRequest(request)
     const beacon = {

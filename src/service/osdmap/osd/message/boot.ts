@@ -172,7 +172,7 @@ const update = (context: Context, pendings: ServicePendings, request: Request, m
   const fork = forkOf(context, osd)
   if (fork !== undefined)
     return { _tag: 'RetryAfterCommit', pendings: { kv: withChanges(pendings.kv, [[fork.key, undefined]]) } }
-  // An OSD must be created before it boots, which raises max_osd.
+  // Creating an OSD raises max_osd above its id, so an id of max_osd or higher was never created.
   if (osd >= map.osds.length) return rejectAsInvalid(request, `osd.${osd} boots, but was never created`)
   if (isSameBoot(map, osd, request, m)) return replyWithMaps(request, nextEpoch(m))
   if (osdIsUp(map, osd)) return markDownFirst(pending, osd)
@@ -242,8 +242,8 @@ const cleanInterval = (
     ? [mounted, cleanThru]
     : undefined
 
-// Updates the laggy statistics at boot. An OSD that boots again without a restart was only laggy: the longer it was down, the longer
-// its grace period becomes.
+// Updates laggy_probability and laggy_interval at boot. An OSD that boots again without a restart was only laggy: the longer it was down,
+// the longer its grace period becomes.
 const bootXinfo = (context: Context, xinfo: OsdXinfo, m: MOSDBoot): OsdXinfo => {
   const { options } = context
   const weight = options.float('mon_osd_laggy_weight')

@@ -38,7 +38,7 @@ export const osdForceCreatePg = serviceCommand({
       ...pendings.osdmap,
       forcedPgs: withEntry(forcedPgs, key, newCreatingPg(map.epoch, utimeOfMs(context.now))),
     }
-    // OSDs ignore a request to create a PG unless its pool is being created. The flag also prevents a split meanwhile.
+    // OSDs ignore a request to create a PG unless its pool has the CREATING flag. The flag also prevents a split meanwhile.
     const id = poolOfPgKey(key)
     const pool = nextPool(context, pendingWithPg, id)
     const osdmap = withPool(pendingWithPg, id, { ...pool, flags: pool.flags | POOL_FLAG.CREATING })

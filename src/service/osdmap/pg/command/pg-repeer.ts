@@ -26,7 +26,8 @@ export const pgRepeer = serviceCommand({
     const { acting, actingPrimary: primary } = placementOf(map, pg.right.key)
     if (primary < 0) return replyTryAgain('pg currently has no primary')
     const otherUpOsd = osdIds(map).find((osd) => osd !== primary && osdIsUp(map, osd))
-    // A PG that is mapped to its primary alone returns to CRUSH's choice. If the primary is already alone, add another OSD.
+    // A pg_temp with only the primary forces peering, after which the primary restores the acting set. If the acting set already has only
+    // the primary, the pg_temp adds another OSD.
     const osds = acting.length > 1 ? [primary] : otherUpOsd === undefined ? undefined : [primary, otherUpOsd]
     if (osds === undefined) return replyTryAgain('not enough up OSDs in the cluster to force repeer')
     const temp = context.release >= SINCE.paddedRepeer ? fitToPoolSize(pg.right.pool, osds) : osds

@@ -45,7 +45,7 @@ const update = (
   if (hasFutureEpoch(map, m))
     return rejectAsInvalid(request, `its PG ${printPgId(m.pg)} has an epoch after the newest, ${map.epoch}`)
   const updatedPool = m.ready ? poolAfterMerge(pool, m, inc.epoch) : { ...pool, pgNumPending: pool.pgNum }
-  // Clients before Nautilus cannot tell from pg_num_pending that they must resend their operations.
+  // Clients before Nautilus do not know pg_num_pending, so last_force_op_resend_prenautilus makes them resend their operations.
   const osdmap = withPool(pendings.osdmap, m.pg.pool, {
     ...updatedPool,
     lastForceOpResendPrenautilus: inc.epoch,

@@ -177,7 +177,7 @@ const VARIABLES: readonly Variable[] = [
   optionVariable('dedup_cdc_chunk_size'),
 ]
 
-/** The variables that follow. Release 16 prints them in another order than later releases. */
+/** The variables that `all` shows after VARIABLES. Release 16 prints them in a different order than later releases. */
 const lastVariables = (release: number): readonly Variable[] => {
   const [bulk, pgNumMax] = [flagVariable('bulk', POOL_FLAG.BULK), optionVariable('pg_num_max')]
   return release < RELEASE.quincy

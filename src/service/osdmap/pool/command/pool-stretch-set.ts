@@ -1,6 +1,6 @@
 /**
- * `osd pool stretch set`: the pool's PGs need OSDs in a minimum number of buckets of a CRUSH type before they
- * become active, without stretch mode for the whole cluster.
+ * `osd pool stretch set`: the pool's PGs need OSDs in at least peering_crush_bucket_count buckets of type peering_crush_bucket_barrier
+ * before they become active, without stretch mode for the whole cluster.
  *
  * Differs (refuses): `osd pool stretch set` requires 1 ≤ min_size ≤ size ≤ 10 and bucket counts that fit 32 bits, and does not
  * change the size of an erasure-coded pool.

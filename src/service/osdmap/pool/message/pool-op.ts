@@ -137,7 +137,7 @@ interface PoolOpChange {
 const update = (context: Context, pendings: ServicePendings, request: Request, m: MPoolOp): UpdateResult => {
   if (m.op === POOL_OP.DELETE) return deletePool(context, pendings, request, m)
   if (m.op === POOL_OP.CREATE) return createPool(context, pendings, request, m)
-  // The metadata servers allocate the snapshot ids of their pools.
+  // The metadata servers allocate the snapshot ids of CephFS pools, so the monitor must not create snapshots in those pools.
   const isNewSnap = m.op === POOL_OP.CREATE_SNAP || m.op === POOL_OP.CREATE_UNMANAGED_SNAP
   if (isNewSnap && isPoolInUse(pendings.mdsmap.map, BigInt(m.pool)))
     return replyWithErrno(context, request, ERRNO.EOPNOTSUPP)

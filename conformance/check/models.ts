@@ -40,7 +40,7 @@ const checkModel = async (name: string): Promise<CheckResult> => {
     manifest.right.find((candidate) => candidate.name === name),
     `the model ${name} in spec/manifest.json`,
   )
-  // One TLC worker: the other processor runs another check, and a single worker finds a shortest counterexample.
+  // One TLC worker: the other CPU core runs another check, and a single worker finds a shortest counterexample.
   const run = await runTlc({
     ...tlcOptionsOf(model),
     isSmall: true,

@@ -130,7 +130,7 @@ export const SYNC: Adapter = {
       },
       AbortSync: () => storeSync.runOnRequester(resetRequester),
     })
-    // The specification reads the keys of Paxos in one chunk, the code in several.
+    // The specification reads the keys of Paxos in one chunk, but the code needs several, so run the sync to its end.
     storeSync.exchange(() => false)
   },
 }

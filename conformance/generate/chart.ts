@@ -21,7 +21,7 @@ interface Chart {
   readonly initial: string
   readonly events: readonly string[]
   readonly arrows: readonly Arrow[]
-  /** Events that nearly every mode handles. The diagram omits them, because their arrows would hide the others. */
+  /** Events that nearly every mode handles. The diagram omits them, because their transitions would hide the others. */
   readonly undrawn: readonly string[]
 }
 

@@ -1,5 +1,5 @@
 /**
- * Projects a state graph of the whole cluster on single monitors. The result is a set of arrows: transitions `mode -action-> mode`.
+ * Projects a state graph of the whole cluster on single monitors. The result is a set of transitions `mode -action-> mode`.
  *
  * The statecharts are generated from these transitions (generate/chart.ts).
  */
@@ -26,9 +26,9 @@ const forEachEdge = (
 }
 
 /**
- * Returns the arrows in the election's state graph for `size` monitors, whose nodes have the texts of election/text.ts.
+ * Returns the transitions in the election's state graph for `size` monitors, whose nodes have the texts of election/text.ts.
  *
- * An edge yields an arrow if it changes a monitor's in-memory state. Edges that change only the store or the network yield none.
+ * An edge yields a transition if it changes a monitor's in-memory state. Edges that change only the store or the network yield none.
  */
 export const electionModeArrows = (graph: TextGraph, size: number): ReadonlySet<string> => {
   const arrows = new Set<string>()
@@ -70,10 +70,10 @@ export const NON_EVENT_ACTIONS: ReadonlySet<string> = new Set([
 ])
 
 /**
- * Returns the arrows in the state graph of Paxos for `size` monitors, whose nodes have the texts of paxos/text.ts.
+ * Returns the transitions in the state graph of Paxos for `size` monitors, whose nodes have the texts of paxos/text.ts.
  *
  * An election counts as a `Restart` and the start of a term on each member. A step that leads to mode `electing` yields
- * two arrows: a self-loop for its action, and a `Restart` arrow to `electing`.
+ * two transitions: a self-loop for its action, and a `Restart` to `electing`.
  */
 export const paxosModeArrows = (graph: TextGraph, size: number): ReadonlySet<string> => {
   const arrows = new Set<string>()
@@ -104,7 +104,7 @@ export interface ArrowDifference {
   readonly onlyInGraph: readonly string[]
 }
 
-/** The arrows that only the statechart or only the graph has, in alphabetical order. */
+/** The transitions that only the statechart or only the graph has, in alphabetical order. */
 export const arrowDifference = (chart: ReadonlySet<string>, graph: ReadonlySet<string>): ArrowDifference => ({
   onlyInChart: [...chart].filter((arrow) => !graph.has(arrow)).sort(),
   onlyInGraph: [...graph].filter((arrow) => !chart.has(arrow)).sort(),

@@ -264,7 +264,7 @@ export const joinQuorum = (
         : { _tag: 'LoseElection', ...result, leader: toRank(leader), commandBytes: Buffer.alloc(0) },
     ),
   )
-  // The leader's first LEASE is a step of its own in the specification.
+  // The leader's first LEASE is a step of its own in the specification, so its changes to `sent` and `readers` are undone here.
   return { ...begun, lease: { ...begun.lease, sent: lease.sent, readers: lease.readers } }
 }
 

@@ -4,8 +4,8 @@
  *
  * The scenario: the monitors start and form a quorum; a client writes, also through a peon; the leader is killed; the others
  * elect a new leader, and the client writes again; the killed monitor restarts and joins; the client writes once more.
- * Then a peon is killed and misses so many versions that it must copy them when it restarts. Finally it misses more
- * versions than the others keep, is killed while it copies a whole store, and copies it again. At the end a peon is
+ * Then a peon is killed and misses so many versions that it needs a store sync when it restarts. Finally it misses more
+ * versions than the others keep, is killed during the full store sync, and syncs again. At the end a peon is
  * stopped during a write, so that the next quorum recovers an uncommitted value.
  */
 import { execFile, spawn, type ChildProcess } from 'node:child_process'
@@ -41,14 +41,14 @@ const CLIENT_MS_MAX = 30_000
 const POLL_MS = 200
 const SETTLE_MS = 2_000
 const KEYS = 3
-/** How many versions a monitor may lack and still join without a copy. Ceph's default, 10, takes longer. */
+/** `paxos_max_join_drift`: how many versions a monitor may lack and still join without a store sync. Ceph's default, 10, takes longer. */
 const JOIN_DRIFT_MAX = 4
 const KEYS_MISSED = 6
-/** How many Paxos versions are kept; a monitor that misses more copies a whole store. Ceph's defaults take longer. */
+/** `paxos_min` and `paxos_trim_min`. A monitor that misses trimmed versions needs a full store sync. Ceph's defaults take longer. */
 const VERSIONS_MIN = 12
 const TRIM_MIN = 3
 const KEYS_TRIMMED = 20
-/** Copying a few hundred keys usually takes long enough for a kill to interrupt it; if not, the step is repeated. */
+/** A store sync of a few hundred keys usually takes long enough for a kill to interrupt it; if not, the step is repeated. */
 const COPY_TRIES = 3
 /** A write usually begins before the leader detects that a peon is stopped; if not, the step is repeated. */
 const RECOVERY_TRIES = 10
@@ -180,7 +180,7 @@ class Quorum {
     this.story.push(`killed mon.${name}`)
   }
 
-  /** Kills a monitor that has begun to copy a whole store. Returns whether it was still copying. */
+  /** Kills a monitor that has begun a full store sync. Returns whether the sync was still in progress. */
   async killCopying(monitor: LocalMonitor): Promise<E.Either<string, boolean>> {
     const actions = (): readonly string[] =>
       readFileSync(traceOf(this.cluster, monitor), 'utf8').match(/"action":"Store\w+"/g) ?? []
@@ -256,7 +256,7 @@ const missWrites = async (
   return missed
 }
 
-/** Kills a peon and restarts it when it lacks too many versions to join without a copy. */
+/** Kills a peon and restarts it when it lacks too many versions to join without a store sync. */
 const losePeon = async (
   quorum: Quorum,
   monitors: readonly LocalMonitor[],
@@ -269,7 +269,7 @@ const losePeon = async (
   return E.isLeft(all) ? all : quorum.write('level', 1, peon)
 }
 
-/** Keeps a peon down until it has missed more versions than the others keep, then kills it again while it copies a store. */
+/** Keeps a peon down until it has missed more versions than the others keep, then kills it again during its store sync. */
 const losePeonCopying = async (
   quorum: Quorum,
   monitors: readonly LocalMonitor[],

@@ -112,7 +112,7 @@ export const corrupt = (
     case 'drop':
       return isIgnoredMessage(line) ? null : corruption('', withLineReplaced())
     case 'duplicate':
-      // A process may start twice in a row.
+      // A duplicated Restart is not a corruption, because a process may start twice in a row.
       return line.action === 'Restart' ? null : corruption('', withLineReplaced(line, line))
     case 'swap':
       return next.machine !== machine ||

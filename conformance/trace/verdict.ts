@@ -32,7 +32,7 @@ export const checkOf = (
   takenCount: report.lineCount,
   fieldCount: report.fieldCount,
   rejected: report.rejected().map(({ line, reason, successors }) => {
-    // The walk may have used a copy of the line with changed states, but with the same `out` object.
+    // Find the line by the identity of its `out` object, because the checker may have used a copy of the line with changed states.
     const lineIndexes = perNode.map((lines) => lines.findIndex(({ out }) => out === line.out))
     return { node: line.node, line: Math.max(...lineIndexes), reason, successors }
   }),

@@ -143,7 +143,7 @@ export const reconcile = (
   const strayCount = strayPools(old, osdmap, 'metadata').length
   const daemonsWithRank = running.filter(({ whoami }) => whoami >= 0)
   const notes: string[] = []
-  // A daemon with a rank cannot go back to being a standby.
+  // Remove the daemons that are standbys in the old fsmap but hold a rank now: an MDS must respawn to become a standby again.
   let map = daemonsWithRank
     .map(({ gid }) => gid)
     .filter((gid) => old.standbyDaemons.has(gid))

@@ -37,7 +37,7 @@ export const osdmapSourceOf = (store: StoreView, name: string): OsdmapSource => 
   return {
     name,
     starts: [...new Set([...fulls.slice(0, 1), ...fulls.slice(-1)])],
-    // Epochs that an earlier restore skipped still count as missing.
+    // OSDs that an earlier restore has held back need epochs before first_committed, so the oldest needed epoch is then unknown.
     neededFrom: markedOsds(store, HELD, 1).length > 0 ? 0 : Number(store.u64('osdmap', 'first_committed')),
     last: epochsOf(/^(?:full_)?(\d+)$/).at(-1) ?? 0,
     full: (epoch) => store.get('osdmap', `full_${epoch}`),

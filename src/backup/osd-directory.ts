@@ -54,7 +54,8 @@ export const readOsd = async (
     all.apply(transactionOf([put('osdmap', `full_${map.epoch}`, bytes)])),
     directory,
   )
-  // An OSD never trims a map that the monitors still keep. Source: ceph src/osd/OSD.cc OSD::trim_maps.
+  // An OSD never trims a map that the monitors still keep, so no OSD needs an epoch before this OSD's oldest map.
+  // Source: ceph src/osd/OSD.cc OSD::trim_maps.
   const neededFrom = all === StoreView.empty ? 0 : (maps.starts[0] ?? 0)
   return { ...maps, neededFrom, osd: Number(readFileSync(join(directory, 'whoami'), 'utf8')) }
 }

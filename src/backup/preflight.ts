@@ -204,7 +204,7 @@ export const guardsOf = (
 ): Pick<Findings, 'awaited' | 'absent' | 'held'> => {
   const map = history.newest
   const held = heldBackOsds(history)
-  // An OSD that is held back cannot report its epoch.
+  // An OSD that is held back cannot report its epoch, so the monitor must not wait for it.
   const settled = new Set([...held, ...read.filter(({ last }) => last <= map.epoch).map(({ osd }) => osd)])
   const awaited: number[] = []
   const absent = new Map<number, number>()

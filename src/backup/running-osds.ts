@@ -125,15 +125,15 @@ const emptyReadMessage = (epoch: number): RawMessage => {
     w.u32(0) // hash
     w.u32(epoch)
     w.u32(FLAG_READ)
-    w.versioned(2, 2, () => zeros(21)) // request id
-    zeros(24 + 4 + 8) // trace, incarnation, time
+    w.versioned(2, 2, () => zeros(21)) // reqid
+    zeros(24 + 4 + 8) // trace, client_inc, mtime
     w.versioned(6, 3, () => {
       w.i64(NO_SUCH_POOL)
       w.i32(-1) // preferred OSD
       zeros(4 + 4) // key, namespace
       w.i64(-1n) // hash
     })
-    zeros(4 + 2 + 8 + 8 + 4 + 4 + 8) // name, operations, snapshot, its context, attempt, features
+    zeros(4 + 2 + 8 + 8 + 4 + 4 + 8) // oid, ops, snapid, snap_seq, snaps, retry_attempt, features
   })
   return { ...OSD_OP, seq: 0n, tid: 1n, priority: PRIORITY.default, front, middle: NO_BYTES, data: NO_BYTES }
 }

@@ -60,7 +60,7 @@ export const createBackgroundScreen = (
     screen: {
       print: (text) => {
         foreground?.print(text)
-        // There is no directory yet when the command was refused.
+        // Errors are ignored: the directory may not exist if the command was refused.
         trySystemCall(() => appendFileSync(join(directory, 'monclave.log'), `${text}\n`))
       },
       setStatus: () => undefined,

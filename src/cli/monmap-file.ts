@@ -26,7 +26,7 @@ export const extractMonMap = (store: StoreView, path: string): E.Either<string, 
     E.flatMap((map) =>
       E.mapLeft((why: string) => `error writing monmap to ${path}: ${why}`)(
         trySystemCall(() => {
-          // The monmap has no secrets, and the user who edits it need not be the monitor's user.
+          // The file is world-readable: the monmap has no secrets, and the user who edits it need not be the monitor's user.
           const file = openShared(path, 0o644)
           writeFileSync(file, monMapBytes(map))
           closeSync(file)

@@ -3,8 +3,7 @@
  * `public_network_interface` may limit the choice to some interfaces.
  *
  * Differs (accepts): `ceph-mon --mkfs --monmap FILE` ignores `public_network`, as the file contains the addresses; Ceph fails if this
- * machine has
- *          no address in the network.
+ * machine has no address in the network.
  * Source: ceph src/common/pick_address.cc fill_in_one_address, find_ip_in_subnet_list; src/common/ipaddr.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'

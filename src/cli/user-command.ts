@@ -72,7 +72,7 @@ export const startUserCommand = (
   return {
     ended: ended.then((code) => endWatch().then(() => code)),
     stop: async (signal) => {
-      // A command may move to a group of its own, as `timeout` does.
+      // A signal to this process group has already reached the command, unless the command has left the group, as `timeout` does.
       if ((await endWatch()) && sharesGroup(child.pid ?? 0)) return
       // A shell that gets SIGINT waits for its current command, so the descendants need the signal too.
       if (signal === 'SIGINT') signalAll(signal)

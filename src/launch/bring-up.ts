@@ -135,7 +135,7 @@ const goalOf = ({ cluster: { directory }, group }: BringUpContext, daemons: read
   if (!hasSimulation(directory))
     return {
       stepsOf: (state) => Promise.resolve(stepsOf(state, counts)),
-      // A cluster without a manager has a permanent warning.
+      // A cluster without a manager has a permanent warning, so do not wait for its health.
       needsHealth: counts.mgr > 0,
       failure: () => undefined,
       pollMs: POLL_MS,
@@ -145,7 +145,7 @@ const goalOf = ({ cluster: { directory }, group }: BringUpContext, daemons: read
       const status = await askSimulation(directory, { prefix: 'status' })
       return simulationSteps(state, counts.mgr, E.isRight(status) ? status.right : undefined)
     },
-    // A simulation may have any warning.
+    // A simulation may be unhealthy on purpose, so do not wait for its warnings to clear.
     needsHealth: false,
     failure: () =>
       group.running('osd').length === 0 ? 'the process of the simulated OSDs has exited' : undefined,

@@ -20,9 +20,9 @@ export interface Child {
 }
 
 /**
- * The environment of a child process. A monitor runs with the same Node.js as this process. Some releases of Node.js first
- * read the certificates in NODE_EXTRA_CA_CERTS, which takes longer than the rest of their start. A monitor whose RocksDB is
- * already on this machine connects to no server that has certificates.
+ * The environment of a child process. A monitor runs with the same Node.js as this process. NODE_EXTRA_CA_CERTS is removed:
+ * some releases of Node.js take longer to read those certificates than for the rest of their start, and a monitor whose RocksDB is
+ * already on this machine does not need them.
  */
 const childEnvironment = (): NodeJS.ProcessEnv => ({
   ...process.env,

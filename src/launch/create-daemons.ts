@@ -85,8 +85,8 @@ const uuidOf = (osd: LocalDaemon): string =>
   existsSync(uuidFile(osd)) ? readFileSync(uuidFile(osd), 'utf8').trim() : randomUUID()
 
 /**
- * Options for running a daemon, as opposed to creating it. An OSD writes its memstore to its directory only when it does not shut down
- * fast.
+ * Options for running a daemon, as opposed to creating it. A memstore OSD gets `osd_fast_shutdown` turned off, because it would
+ * otherwise exit without writing its data to its directory.
  */
 export const runOptions = ({ directory }: LocalDaemon): readonly string[] => {
   const kind = trySystemCall(() => readFileSync(join(directory, 'type'), 'utf8').trim())

@@ -26,8 +26,9 @@ const CAPS = ['mon', 'allow rw', 'mgr', 'allow rw', 'osd', 'allow rwx']
  */
 const POOLS = ['log', 'control', 'meta', 'buckets.index', 'buckets.data', 'buckets.non-ec']
 /**
- * Amazon's JavaScript client prefers a profile to the keys in the environment, and botocore takes an empty name for a missing
- * profile. Source: @aws-sdk/credential-provider-node defaultProvider.js; botocore session.py get_scoped_config.
+ * The variables that a client must not inherit, because Amazon's JavaScript client prefers a profile to the keys in the environment.
+ * An empty value is not enough: botocore would report a missing profile.
+ * Source: @aws-sdk/credential-provider-node defaultProvider.js; botocore session.py get_scoped_config.
  */
 const PROFILE_VARIABLES = ['AWS_PROFILE', 'AWS_DEFAULT_PROFILE']
 const PROFILE = 'monclave'

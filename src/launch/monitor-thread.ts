@@ -3,8 +3,7 @@
  * SIGCONT resumes it, any other signal stops the monitor. The thread then runs the next monitor, which starts faster.
  *
  * Unlike a monitor process, a monitor in a thread always shuts down cleanly, because RocksDB cannot reopen a store that this process has
- * not closed.
- * The monitor's pending writes are therefore completed.
+ * not closed. The monitor's pending writes are therefore completed.
  */
 import { EventEmitter } from 'node:events'
 import { appendFileSync } from 'node:fs'

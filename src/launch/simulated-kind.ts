@@ -58,7 +58,7 @@ const layoutOf = (
     : E.left(problem)
 }
 
-/** Identifies the options. Dumps count by their content, because a directory may be filled again. */
+/** Identifies what a simulation is created from. Dumps are identified by a hash, because their directory may be overwritten. */
 const originOf = ({ simulate = 0, like }: SimulationOptions): E.Either<string, string> => {
   if (like === undefined) return E.right(`simulate ${simulate}`)
   const dumps = readDumps(like, '--like')
@@ -68,7 +68,7 @@ const originOf = ({ simulate = 0, like }: SimulationOptions): E.Either<string, s
   return E.right(`like ${hash.digest('hex')}`)
 }
 
-/** An existing cluster continues only if it is a simulation of the same origin. */
+/** Checks that an existing cluster can be reused: it must be a simulation with the same `originOf`. */
 const checkExisting = (directory: string, origin: string): E.Either<string, void> => {
   if (!hasSimulation(directory))
     return E.left(

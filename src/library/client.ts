@@ -216,7 +216,7 @@ const resultOf = <P extends string>(
   // Commands without output report their result in the status text.
   const resultText = output === '' ? text : output
   const value = hasTypedResult(prefix) ? decodeResult(prefix, resultText) : E.right(resultText)
-  // The compiler does not see that the table and the type of the result are looked up by the same prefix.
+  // The cast is safe: the decoder in RESULTS and the type `ResultOf` are selected by the same prefix.
   return value as E.Either<Error, ResultOf<P>>
 }
 

@@ -98,7 +98,7 @@ export const runCluster = async (
   const group = new ProcessGroup(() => undefined)
   const setup = { cluster: files, group, isTemporary, inProcess }
   const members = files.monitors.map((monitor) => new Member(setup, monitor))
-  // Monitors in processes of their own delete the directory themselves.
+  // Only monitors in threads need a separate process to delete the directory; monitor processes delete it themselves.
   if (inProcess && isTemporary)
     void group.run({ name: 'directory', log: files.directory, child: removeOnExit(files.directory) })
   for (const member of members) member.start()
@@ -261,7 +261,8 @@ class RunningCluster implements Cluster {
   }
 }
 
-// The script's input is closed when this process exits. Daemons exit at the same time and may still write to the directory.
+// The script waits until its stdin closes, which happens when this process exits. It retries the removal once, because daemons exit at
+// the same time and may still write to the directory.
 const REMOVE_SCRIPT = 'read -r _; rm -rf -- "$0" || { sleep 1; rm -rf -- "$0"; }'
 
 /** Starts a process that deletes `directory` when this process has exited, even by a crash. */

@@ -51,9 +51,9 @@ export interface Results {
     readonly nodes: readonly {
       readonly id: number
       readonly name: string
-      /** Such as `host` or `osd`. */
+      /** The node's CRUSH type, such as `host` or `osd`. */
       readonly type: string
-      /** Of an OSD: `up` or `down`. */
+      /** `up` or `down`; set only for an OSD. */
       readonly status?: string
     }[]
   }

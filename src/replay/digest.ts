@@ -65,7 +65,7 @@ const mixBigint = (hash: number, n: bigint): number => {
 }
 
 const mixNumber = (hash: number, n: number): number => {
-  // NaN has several encodings.
+  // NaN is hashed as 0, because it has several bit patterns.
   if ((n | 0) === n || Number.isNaN(n)) return mixWord(hash, n | 0)
   scratch.setFloat64(0, n, true)
   return mixScratch(hash)
@@ -97,7 +97,7 @@ const mixFact = (hash: number, fact: Fact): number =>
 const mixFields = (hash: number, fields: object, depth: number): number => {
   let next = hash
   for (const name in fields) {
-    // Any object may be read by the names of its fields.
+    // The cast is safe: any object can be indexed by the names of its fields.
     const value = (fields as Readonly<Record<string, unknown>>)[name]
     if (typeof value === 'number') next = mixNumber(next, value)
     else if (typeof value === 'bigint') next = mixBigint(next, value)

@@ -55,7 +55,7 @@ export const hideInMessage = (message: Message, raw: RawMessage, copy: Segments)
     case 'MMonCommandAck':
     case 'MCommand':
       if (message.cmd.length > 1) hideInSplitCommand(message.cmd, copy)
-      // The text of a reply comes before the command, and may quote anything.
+      // For a reply, pass the decoded command: the status text precedes the command in the message, and may quote any other command.
       else if (message._tag === 'MMonCommandAck') hideInCommand(copy, wireBytes(message.cmd.join('')))
       else hideInCommand(copy)
       return

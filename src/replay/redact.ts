@@ -88,7 +88,7 @@ const hideRotating = (rotating: RotatingByService): void => {
   for (const { secrets } of rotating.values()) for (const { key } of secrets.values()) hideKey(key)
 }
 
-// Decoded secrets are views of `value`.
+// Redacts the keys in a full version of the auth database. Decoded secrets are views of `value`, so overwriting them changes `value`.
 const hideAllKeys = (value: Buffer): boolean => {
   const full = decodeFrom(decodeAuthFull, value)
   if (E.isLeft(full)) return false
@@ -175,7 +175,7 @@ const hideInOp = (bytes: Buffer, offset: number, end: number): boolean => {
   const valueEnd = blobEnd(bytes, valueAt, end)
   if (valueEnd > end) return false
   const from = valueAt + LENGTH_BYTES
-  // The other prefixes have secrets only in versions, whose keys end with a digit.
+  // Prefixes other than KV_PREFIX have secrets only in versions, whose keys end with a digit.
   const mayBeVersion = (bytes[valueAt - 1] ?? 0) <= LAST_DIGIT
   if (isString(bytes, prefixAt, keyAt, KV_PREFIX)) {
     if (isHiddenKeyAt(bytes, keyAt + LENGTH_BYTES, valueAt)) hideRange(bytes, from, valueEnd)

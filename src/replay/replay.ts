@@ -189,7 +189,7 @@ export class MonitorReplay {
       (): StepResult => {
         if (cause._tag !== 'Start') {
           const state = expectDefined(this.state, 'a state')
-          // The release whose recordings lack `awakeOriginMs` did in one step what is now left to the scheduler.
+          // A recording without `awakeOriginMs` is from a release that ran each job within one step, so its replay must do the same.
           const run = state.config.awakeOriginMs === undefined ? this.jobs.runToCompletion : this.jobs.step
           return run(state, { ...cause, entropy: this.entropy })
         }

@@ -125,7 +125,7 @@ export const firstDifference = (state: MonitorState, recorded: Buffer): string |
     E.getOrElseW(() => undefined)(readSnapshot(bytes, (_name, parts) => parts)),
   )
   if (ours === undefined || theirs === undefined) return 'the encoding'
-  // In older recordings, remembered replies do not expire.
+  // The reply cache of an older recording is not compared, because its entries did not expire.
   const ignored = {
     config: 0,
     ...(theirs[1].state.packedReplies?.ticks === undefined && { packedReplies: 0 }),
@@ -143,7 +143,7 @@ export const firstDifference = (state: MonitorState, recorded: Buffer): string |
     if (Buffer.isBuffer(a)) {
       if (!Buffer.isBuffer(b) || !a.equals(b)) return path.slice(1)
     } else {
-      // A field that only one side has is from another version of the code.
+      // Skip a field that only one side has: it is from another version of the code.
       for (const name of Object.keys(a)) if (name in b) pairs.push([`${path}.${name}`, a[name], b[name]])
     }
   }

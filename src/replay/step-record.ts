@@ -6,7 +6,7 @@
  *          message = i32 connection, u64 seq, u64 tid, u16 type, u16 priority, u16 version, u16 compat,
  *                    three u32 lengths, front, middle, data
  *          VALUE   = string key, optional blob: a value of the store, the first time that a step of this file reads it
- *          NOTE    = value: any other read; see Note
+ *          NOTE    = value: any other read of the store (a listing, a `has`, or a failed read)
  *          TAP     = string label, value: see `recordedResult` in auth/entropy.ts
  *          END     = u8 outcome, four i32: see digest.ts
  */
@@ -34,7 +34,7 @@ const TAG = {
   note: 7,
   tap: 8,
   end: 9,
-  /** Only in older recordings, before a cause. */
+  /** This tag occurs only in older recordings, where it precedes a cause. */
   unused: 10,
   resume: 11,
 } as const
@@ -48,7 +48,7 @@ interface Start {
 
 export type Cause = Start | MonitorEvent
 
-/** How a read has failed: it needed the disk, or the disk could not be read. */
+/** Why a store read has failed: a cache miss, or a read error of the disk. */
 export type Failure = 'missed' | 'unreadable'
 
 /** The keys that a step has read through the disk's `entries` or `keys`. */

@@ -54,7 +54,7 @@ interface BufferedStep {
   readonly cause: Cause
   /** The cause again, if it is a message. Testing the kind of the event later would take longer. */
   message: MessageReceivedEvent | undefined
-  /** Most steps have no inputs. */
+  /** Undefined for a step without inputs, which is the common case. */
   inputs: StepInputs | undefined
   /** The result of the step, or why it did not complete. */
   stepped: StepResult | 'missed' | 'failed'
@@ -137,7 +137,7 @@ export class Tape {
     }
   }
 
-  /** Announces the bytes of a message before its step. Looking for them in every kind of event would take longer. */
+  /** Counts a message's size towards BUFFERED_BYTES_MAX, before its step. Reading the size from the event would be slower. */
   expect(bytes: number): void {
     this.bufferedBytes += bytes
   }
@@ -281,7 +281,7 @@ export class Tape {
     }
   }
 
-  /** Runs the read of a key or for a listing, and records its failure. */
+  /** Runs a disk read, for one key or for a listing. If the read fails, records the failure. */
   private read<A>(what: string | Listing, from: () => A): A {
     try {
       return from()

@@ -25,7 +25,7 @@ const defineKind = <A, Part>(
 ): Kind => ({
   name,
   partsOf: (value) => (is(value) ? partsOf(value) : undefined),
-  // The parts are those that `partsOf` gave when they were recorded.
+  // The cast is safe: `partsOf` returned these parts when the object was recorded.
   make: (parts) => make(parts as readonly Part[]),
 })
 
@@ -42,7 +42,7 @@ const defineMapKind = (
   make: (entries: (readonly [never, never])[]) => unknown,
 ): Kind =>
   defineKind(name, is, flattenEntries, (parts) =>
-    // The keys and values go back into the kind of collection that they were taken from.
+    // The cast is safe: the keys and values go back into the kind of collection that they were taken from.
     make(
       Array.from({ length: parts.length / 2 }, (_, i) => [parts[2 * i], parts[2 * i + 1]] as [never, never]),
     ),

@@ -1,4 +1,4 @@
-/** Lists the transitions ("arrows") of a statechart as `mode -event-> mode`, from the machine's definition. */
+/** Lists the transitions of a statechart as `mode -event-> mode`, from the machine's definition. */
 import type { AnyStateMachine } from 'xstate'
 
 type StateNode = AnyStateMachine['root']

@@ -23,7 +23,7 @@ interface Recording {
   readonly perNode: readonly (readonly TraceLine[])[]
   /** Undefined when the trace has not been checked. */
   readonly verdict: Verdict | undefined
-  /** All arrows of each statechart, as `mode -action-> mode`. */
+  /** All transitions of each statechart, as `mode -action-> mode`. */
   readonly arrows: Readonly<Record<Machine, ReadonlySet<string>>>
   readonly spec: SpecText
 }
@@ -126,7 +126,7 @@ const messagesOf = (
 
 const ARROW = /^(\S+) -(\w+)-> (\S+)$/
 
-/** The arrows of the statecharts, with how often the trace has taken each. */
+/** The transitions of the statecharts, with how often the trace has taken each. */
 const arrowsOf = (arrows: Recording['arrows'], lines: readonly TraceLine[]): readonly Arrow[] => {
   const taken = new Map<string, { count: number; readonly first: number }>()
   for (const [event, { machine, before, action, after }] of lines.entries()) {

@@ -14,7 +14,7 @@ import { usageOf } from './usage.ts'
 
 const KEPT_STATE =
   OSD_STATE.EXISTS | OSD_STATE.DESTROYED | OSD_STATE.NOIN | OSD_STATE.NOOUT | OSD_STATE.NODOWN
-/** Monitors set these flags when OSDs or the manager report. */
+/** The pool flags that are not copied, because the monitors derive them from the reports of the OSDs and the manager. */
 const DERIVED_POOL_FLAGS =
   POOL_FLAG.CREATING | POOL_FLAG.FULL | POOL_FLAG.FULL_QUOTA | POOL_FLAG.NEARFULL | POOL_FLAG.BACKFILLFULL
 /** The options that govern OSDs and pools. Other options are dropped, because they may describe the real cluster's machines. */

@@ -81,24 +81,24 @@ const encodePgStat = (w: Writer, pg: Pg, { map: { epoch }, seq, time, lastClean 
   w.u64(BigInt(seq))
   w.u32(epoch)
   w.u32(state | pg.backfill)
-  // The start of the PG's log, in memory and on disk; the epochs in which it was created and last clean; its parent.
+  // log_start, ondisk_log_start, created, last_epoch_clean, parent and parent_split_bits.
   for (let i = 0; i < 2; i++) encodeEversion(w, EVERSION_ZERO)
   w.u32(1)
   w.u32(epoch)
   encodePgId(w, { pool: 0n, seed: 0 })
   w.u32(0)
-  // The last scrub: the PG is always reported as just scrubbed.
+  // last_scrub and last_scrub_stamp: the PG is always reported as just scrubbed.
   encodeEversion(w, EVERSION_ZERO)
   encodeLastTime(true)
   encodeObjectStatCollection(w, objectSumOf(pg))
-  // The sizes of the PG's log.
+  // log_size and ondisk_log_size.
   for (let i = 0; i < 2; i++) w.i64(0n)
   encodeOsds(w, up)
   encodeOsds(w, acting)
-  // The times when the PG was last fresh, changed, active, clean and not stale.
+  // The timestamps last_fresh, last_change, last_active, last_clean and last_unstale, then mapping_epoch.
   for (const isCurrent of [true, false, (state & ACTIVE) !== 0, false, true]) encodeLastTime(isCurrent)
   w.u32(epoch)
-  // The last deep scrub, the last clean scrub, and when the PG became active. Each boolean marks some statistics as invalid.
+  // last_deep_scrub, last_deep_scrub_stamp, last_clean_scrub_stamp and last_became_active. Each boolean is a *stats_invalid flag.
   encodeEversion(w, EVERSION_ZERO)
   encodeLastTime(true)
   w.bool(false)
@@ -113,7 +113,7 @@ const encodePgStat = (w: Writer, pg: Pg, { map: { epoch }, seq, time, lastClean 
   w.bool(false)
   for (const isCurrent of [(state & (ACTIVE | PEERED)) !== 0, false]) encodeLastTime(isCurrent)
   w.bool(false)
-  // Snapshots to trim, the upper bits of the state, purged snapshots.
+  // snaptrimq_len, the upper 32 bits of state, and purged_snaps (empty).
   for (let i = 0; i < 3; i++) w.u32(0)
   w.bool(false)
   // avail_no_missing (the complete copies of a degraded PG, which `osd ok-to-stop` reads), then an empty object_location_counts.

@@ -93,7 +93,7 @@ const sendMapUpdates = (osd: SimulatedOsd, map: OsdMap, pgs: readonly Pg[], usag
     const neededTemp = acting === up ? [] : pgTempOfActing(pool, acting)
     return sameNumbers(neededTemp, map.pgTemp.get(key) ?? []) ? [] : [[pgOfKey(key), neededTemp] as const]
   })
-  // The monitor accepts a pg_temp only from the primary in its map, unless it is forced.
+  // `forced` is set, because the monitor would otherwise accept a pg_temp only from the primary in its own osdmap.
   if (pgTemp.length > 0)
     osd.sendToMonitor({ _tag: 'MOSDPGTemp', version, mapEpoch: epoch, pgTemp, forced: true })
   for (const { key, seed, pool } of pgs)

@@ -13,7 +13,7 @@ export const LONG_MS = 10
 
 export interface StepClocks {
   readonly awakeMs: () => number
-  /** The processor time of this thread. */
+  /** The CPU time of this thread. */
   readonly threadMs: () => number
 }
 

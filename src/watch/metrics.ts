@@ -149,7 +149,7 @@ const register = (
         this.reset()
         const values = read(readInput())
         for (const [value, of = {}] of values) this.set(of, value)
-        // Otherwise the gauge would show 0.
+        // Remove the sample of an unknown value: a gauge without labels would otherwise report 0.
         if (values.length === 0 && labels.length === 0) this.remove()
       },
     })

@@ -222,7 +222,7 @@ const sessionsView = (state: MonitorState): View['sessions'] => ({
   shown: [...state.sessions.values()]
     .slice(0, SESSIONS_SHOWN_MAX)
     .map(({ identity, sender, socketAddr, openedMs }) => ({
-      // Monitors log in with the key that they share.
+      // All monitors authenticate as `mon.`, so a monitor's name is looked up by its rank.
       name: sender.kind === 'mon' ? monSessionName(state, sender.rank) : printEntityName(identity.entityName),
       address: printAddr(socketAddr),
       sinceMs: openedMs,

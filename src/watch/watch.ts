@@ -62,7 +62,7 @@ export class Watch {
   private server: HttpServer | undefined
   private health: Health | undefined
   private osds: OsdTreeEvent | undefined
-  /** The last version that was sent to the readers. */
+  /** The OSD tree that was last sent to the readers. */
   private sentOsds: OsdTreeEvent | undefined
   private readonly pollTimer: NodeJS.Timeout
   private publishTimer: NodeJS.Timeout | undefined

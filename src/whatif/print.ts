@@ -1,4 +1,4 @@
-/** Formats a rehearsal to fit on one screen. Each list is truncated to its most important entries, with a count of the omitted ones. */
+/** Formats the result of `monclave whatif` to fit on one screen. Each list shows its most important entries, and counts the rest. */
 import { isUtf8 } from 'node:buffer'
 import { printBytes, printCount } from '../base/si-units.ts'
 import { type Column, printTable } from '../base/text-table.ts'
@@ -156,7 +156,7 @@ const verdictOf = (prediction: Prediction | undefined): string => {
   return 'No data would become unavailable.'
 }
 
-/** Formats a rehearsal as text, without a final newline. */
+/** Formats the replies and the prediction as text, without a final newline. */
 export const printRehearsal = ({ snapshot, release, replies, prediction }: Rehearsal): string => {
   const { map, statistics } = snapshot
   const pgs = sumOf([...map.pools.values()], ({ pgNum }) => pgNum)

@@ -12,7 +12,7 @@ import { decodeStoreStatfs, usedRaw } from '../map/pg-map-digest/store-statfs.ts
 /** The size of one copy of a replicated PG, or of all data shards of an erasure-coded one. */
 export interface PgSize {
   readonly objects: number
-  /** Including omap data. */
+  /** The size in bytes, including omap data. */
   readonly bytes: number
   /** False while the PG has not been reported to this manager; the other fields are then 0. */
   readonly isKnown: boolean

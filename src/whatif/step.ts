@@ -1,4 +1,4 @@
-/** One step of a rehearsal: a command of Ceph, or something that happens to a host, a rack or an OSD. */
+/** One step of `monclave whatif`: a command of Ceph, or something that happens to a host, a rack or an OSD. */
 import * as E from 'fp-ts/lib/Either.js'
 import { commandOfWords } from '../client/command-words.ts'
 import { NO_ADDRS } from '../codec/type/packed-addrs.ts'

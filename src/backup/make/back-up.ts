@@ -156,7 +156,7 @@ const finalizeBackup = async (
     sha256,
   }
   await writePrivateFile(join(unfinished, MANIFEST), `${JSON.stringify(manifest, undefined, 2)}\n`)
-  // RocksDB before 9.4 may hard-link a write-ahead log that is not synced (github.com/facebook/rocksdb/pull/12731).
+  // Sync every file: RocksDB before 9.4 may hard-link an unsynced write-ahead log (github.com/facebook/rocksdb/pull/12731).
   await syncTree(unfinished)
   await fs.rename(unfinished, path)
   await sync(dirname(path))

@@ -22,7 +22,7 @@ const Manifest = t.intersection([
   t.partial({
     /** A number that increases with each backup of the monitor in the directory, even if the clock was set back. */
     sequence: t.number,
-    /** The value of `ranks` in the BackupRequest. */
+    /** The number of MDS ranks of each file system, such as `home=2`, from the BackupRequest. */
     ranks: t.string,
     /** Path within the backup → checksum, for all files except RocksDB's SST files, which have checksums of their own. */
     sha256: t.record(t.string, t.string),

@@ -34,14 +34,15 @@ export const extractBackup = (from: string, path: string): TE.TaskEither<string,
       ),
     ),
     TE.flatMapEither(({ id, madeMs }) => {
-      // The engine skips a backup whose metadata it cannot load. Source: rocksdb utilities/backup/backup_engine.cc Initialize.
+      // The engine skips a backup whose metadata it cannot load, so a metadata file with a higher id means a damaged backup.
+      // Source: rocksdb utilities/backup/backup_engine.cc Initialize.
       const damaged = readdirSync(join(from, 'meta')).find((name) => Number(name) > id)
       if (damaged !== undefined)
         return E.left(
           `backup ${damaged} is damaged: to restore the previous backup, move meta/${damaged} away`,
         )
       const keyring = join(from, `keyring.${id}`)
-      // Ceph reports a backup as successful even without the keyring.
+      // Ceph reports a backup as successful even without the keyring, so the file may be missing.
       if (!existsSync(keyring)) return E.left(`${keyring} is missing: put the monitors' keyring there`)
       const manifest: Manifest = { monitor: '', fsid: '', made: new Date(madeMs).toISOString(), files: {} }
       return trySystemCall(() => {

@@ -77,7 +77,7 @@ const checkKeyring = ({ options }: CommandContext, path: string): void => {
   if (!isKeyringRequired(options)) return
   const backupKeyring = join(path, 'keyring')
   const file = existsSync(backupKeyring) ? backupKeyring : keyringPath(options)
-  // A keyring in the old data directory is moved away with that directory.
+  // A keyring in the old data directory does not count, because the restore renames that directory.
   const isKept = file === backupKeyring || file?.startsWith(join(options.string('mon_data'), '/')) === false
   const keys = file !== undefined && isKept ? readKeyring(file) : undefined
   const remedy = `${backupKeyring} is missing or damaged: put a keyring with the key of mon. at that path`
@@ -102,15 +102,16 @@ export const openDirectorySource = async (context: CommandContext, given: string
   if (manifest !== undefined) await checkFiles(path, manifest)
   checkKeyring(context, path)
   // A checkpoint's write-ahead log may end in the middle of a later commit (github.com/facebook/rocksdb/pull/12671).
+  // So a truncated log is tolerated if the manifest's checksums have shown that the files are intact.
   const isStrict = manifest?.sha256 === undefined
   const store = StoreView.over((await openStore(context, join(path, STORE), isStrict)).disk)
   const contents = readVerifiedContents(store, path)
-  // File times only show when the directory was last copied. A store is at least as new as its maps.
+  // Estimate the store's age from its maps, because file times only show when the directory was last copied.
   const lastMapChangeAtMs = Math.max(
     msOfUtime(contents.osdmap.modified),
     msOfUtime(contents.monmap.lastChanged),
   )
-  // Closing the file LOCK would release this process's lock on it.
+  // LOCK is not copied: closing any descriptor of that file would release this process's lock on it.
   const filter = (file: string): boolean => ![MANIFEST, 'LOCK'].includes(basename(file))
   return {
     name: path,

@@ -144,7 +144,7 @@ export const bucketAt = async (where: string, env: NodeJS.ProcessEnv): Promise<S
       params: { ...locationOf(name), Body },
       partSize: PART_BYTES,
       queueSize: PARTS_AT_ONCE,
-      // If the library's own abort failed, its error would replace that of the upload.
+      // A failed upload is aborted below, not by the SDK: if the SDK's abort failed, that error would replace the upload's error.
       leavePartsOnError: true,
     })
     try {

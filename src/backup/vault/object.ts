@@ -66,7 +66,7 @@ function* transactionChunks(ops: readonly Op[]): Generator<Buffer> {
   yield toBytes((w) => {
     w.u8(VERSION.current)
     w.u8(VERSION.compatible)
-    // The length of a base above 4 GiB does not fit. `decodeOps` needs only the number of operations.
+    // The length of a base above 4 GiB does not fit a u32, so it is clamped. `decodeOps` needs only the number of operations.
     w.u32(Math.min(Number(bytes) - ENVELOPE_BYTES, U32_MAX))
     w.u32(ops.length)
   })
@@ -114,7 +114,7 @@ async function* plainChunks(decrypter: Decrypter, name: string, stored: Chunks):
     if (error === readError) throw error
     throw new Error(`${name} is damaged, or not for this key: ${messageOf(error)}`, { cause: error })
   } finally {
-    // age-encryption 0.3.1 does not cancel its input when it rejects the header, and the file or connection would stay open.
+    // Close the file or connection here, because age-encryption 0.3.1 does not cancel its input when it rejects the header.
     source.return().catch(() => undefined)
   }
 }
@@ -140,7 +140,7 @@ const decodeOps = async (
       if (queue.length < bytes) break
       const op = decodeWhole(decodeOp, queue.take(bytes))
       if (E.isLeft(op)) return false
-      // A decoded value is a view that would keep its whole chunk in memory.
+      // Copy the value, because a decoded value is a view that would keep its whole chunk in memory.
       ops.push(op.right.type === 'put' ? { ...op.right, value: copyOf(op.right.value) } : op.right)
     }
     if (ops.length > 0) take(ops)

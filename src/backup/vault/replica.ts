@@ -42,7 +42,8 @@ export class Replica {
   /** Applies the operations that pass the filter. */
   applyOps(ops: readonly Op[]): void {
     const changes = ops.flatMap((op) => this.changesFor(op))
-    // All other maps can be computed from the oldest full map and the incrementals. A trim writes the full map of the new first epoch.
+    // Keep only the oldest and the newest full osdmap: the others can be computed from the oldest and the incrementals.
+    // A trim writes the full map of the new first epoch.
     const between = [...this.fulls].sort((a, b) => a - b).slice(1, -1)
     for (const epoch of between) this.fulls.delete(epoch)
     this.store = this.store.apply(

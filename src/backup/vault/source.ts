@@ -86,7 +86,7 @@ export const readStore = async (
     reply = await sendSyncRequest(link, SYNC_OP.GET_CHUNK, { cookie })
     if (reply.op === SYNC_OP.NO_COOKIE) break
     const ops = opsIn(reply.chunk)
-    // Committed values come first in a chunk; a later entry with the same key may be an uncommitted value.
+    // Use the first match: committed values come first in a chunk, and a later entry with the same key may be an uncommitted value.
     while (version < reply.lastCommitted) {
       const versionKey = String(++version)
       const op = ops.find(({ prefix, key }) => prefix === PAXOS_PREFIX && key === versionKey)

@@ -32,8 +32,8 @@ export const monitorsIn = (directory: string): E.Either<string, readonly Recorde
 }
 
 /**
- * Replays the files in order. `shouldContinue` is called every few hundred steps and can stop the replay. Errors: the first file that cannot be
- * read, and why.
+ * Replays the files in order. `shouldContinue` is called every few hundred steps and can stop the replay.
+ * Errors: the first file that cannot be read, and why.
  */
 export const replayFiles = (
   paths: readonly string[],

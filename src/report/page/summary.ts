@@ -1,4 +1,4 @@
-/** The top of the page: the verdict, and buttons that show what the colours mean and which arrows the trace has taken. */
+/** The top of the page: the verdict, and buttons that show what the colours mean and which statechart transitions the trace has taken. */
 import type { Arrow, CheckResult } from '../page-data.ts'
 import { button, formatCount, el, eventLink } from './dom.ts'
 import { MODE_STYLES } from './tone.ts'

@@ -1,5 +1,5 @@
 /**
- * Timeouts of simulated daemons. A real daemon has a processor to itself, while thousands of simulated ones share one event
+ * Timeouts of simulated daemons. A real daemon has a CPU to itself, while thousands of simulated ones share one event
  * loop. So their timeouts count only the time for which the event loop was idle; otherwise all would time out
  * together before they read the replies that have already arrived.
  */

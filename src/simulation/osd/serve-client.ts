@@ -106,12 +106,12 @@ const opReply = (request: RawMessage): RawMessage => {
     w.i32(result)
     encodeEversion(w, EVERSION_ZERO)
     w.u32(epoch)
-    // Echo each operation, with its last field, the length of its data, set to 0.
+    // Echo each operation, with its last field, payload_len, set to 0.
     w.array(ops, (_, op) => {
       w.raw(op.subarray(0, -4))
       w.u32(0)
     })
-    // The retry attempt (-1 matches any), the result of each operation, the object's versions, and the flag for a redirect (false).
+    // retry_attempt (-1 matches any), the rval of each operation, replay_version, user_version, and do_redirect (false).
     w.i32(-1)
     ops.forEach(() => w.i32(result))
     encodeEversion(w, EVERSION_ZERO)

@@ -54,7 +54,7 @@ export class SharedMaps {
     for (const epoch of epochs) {
       if (epoch !== this.newestEpoch + 1) continue
       const incremental = decodeOrAssert(incrementalOf, incrementals.get(epoch))
-      // The incremental of the first epoch has a full map.
+      // Epoch 1 has no previous map, so it is decoded from the incremental's `fullmap`.
       const next =
         this.newest === undefined ? osdMapOf(incremental.fullmap) : applyIncremental(this.newest, incremental)
       invariant(E.isRight(next), `incremental osdmap ${epoch} cannot be applied`)

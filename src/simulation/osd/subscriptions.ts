@@ -2,7 +2,7 @@
 import type { MMonSubscribe } from '../../message/mon-subscribe.ts'
 
 interface Subscription {
-  /** 0 for the newest. */
+  /** The first version to receive; 0 for the newest. */
   readonly start: bigint
   readonly onetime: boolean
 }

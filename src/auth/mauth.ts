@@ -132,7 +132,7 @@ const issueServiceTickets = (identity: AuthIdentity, r: Reader, context: MAuthCo
 
 const fetchRotatingKeys = ({ entityName, proved }: AuthIdentity, { keys }: MAuthContext): MAuthOutcome => {
   const auth = entryOf(keys.data.secrets, entityName)
-  // An entity that has just used its pending key no longer has its old key.
+  // Prefer the key that the session authenticated with: a daemon that has used its pending key no longer has its old key.
   const key = auth !== undefined && proved !== undefined && isKeyOf(auth, proved.key) ? proved.key : auth?.key
   const rotating = keys.data.rotating.get(entityName.type)
   const canSendKeys = key !== undefined && isUsableKey(key) && rotating !== undefined

@@ -136,8 +136,8 @@ export const offeredRelease = (monmap: MonMap, options: ReleaseOptions): number 
 const POINT_RELEASE_FEATURES = MON_FEATURE.cephxAes256k | MON_FEATURE.nvmeofBeaconDiff
 
 /**
- * The monitor features that a new cluster of `release` has. Its monmap may have a cipher policy, which 19.2.6 brought to
- * release 19.
+ * The monitor features that a new cluster of `release` has. They include cephxAes256k if its monmap has a cipher policy, which
+ * release 19 supports since 19.2.6.
  */
 export const newMonFeatures = ({ ciphers, persistentFeatures }: MonMap, release: number): bigint =>
   releaseInfoOf(release).monFeatures |

@@ -28,12 +28,12 @@ export interface MMDSBeacon {
   /** Metadata of the host; empty unless the state is BOOT. */
   readonly sysInfo: StringMap
   readonly mdsFeatures: bigint
-  /** The file system that the MDS prefers to join; empty for any. */
+  /** The file system that the MDS prefers to join (mds_join_fs); empty for any. */
   readonly fs: string
 }
 
 const STATE_BOOT = -4
-// Obsolete fields: for which rank, daemon or file system an MDS wanted to be a standby.
+// Obsolete fields: standby_for_rank, standby_for_name, standby_for_fscid and standby_replay.
 const NO_RANK = -1
 const NO_NAME = ''
 const NO_FSCID = -1

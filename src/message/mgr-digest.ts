@@ -1,7 +1,7 @@
 import { messageCodec } from './codec.ts'
 
 /**
- * State and health of the monitors for the active manager, as JSON.
+ * The monitor's `mon_status` and the cluster's health, sent to the active manager, as JSON.
  *
  * Grammar: blob mon status, blob health. Source: ceph src/messages/MMgrDigest.h.
  */

@@ -9,7 +9,7 @@ import { decodePaxosPrefix, encodePaxosPrefix } from './paxos-prefix.ts'
 import { PRIORITY } from './raw.ts'
 
 /**
- * The active manager's digest of statistics, and the problems that it has found.
+ * The active manager's PGMapDigest, health checks, service map and progress events.
  *
  * Grammar: paxos prefix, health_check_map_t, blob ServiceMap, map string → ProgressEvent (2), u64 gid (3); data is
  *          a PGMapDigest. A number in brackets is the first version that has the field.

@@ -22,7 +22,7 @@ export interface MOSDMap {
   readonly newest: number
 }
 
-// The size of a map of removed snapshots, which is obsolete since Octopus.
+// The element count of gap_removed_snaps, which is obsolete since Octopus.
 const NO_GAP_REMOVED_SNAPS = 0
 
 const decodeMaps = (r: Reader): EncodedMaps => r.map(r.u32, r.blob)

@@ -2,7 +2,7 @@
  * The first fields of a PaxosService's messages: in a request, the version of the sender's map; in a reply, the
  * version that it refers to.
  *
- * Grammar: u64 version, i16 -1, u64 0 (the last two identified a session before Jewel and are ignored).
+ * Grammar: u64 version, i16 -1, u64 0 (the last two, session_mon and session_mon_tid, are deprecated and ignored).
  * Source: ceph src/messages/PaxosServiceMessage.h paxos_encode.
  */
 import type { Reader } from '../codec/reader.ts'

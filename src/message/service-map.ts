@@ -1,7 +1,7 @@
 import { decodeServiceMap, encodeServiceMap, type ServiceMap } from '../map/service-map.ts'
 import { messageCodec } from './codec.ts'
 
-/** Daemons of services besides Ceph's own. Grammar: ServiceMap. Source: ceph src/messages/MServiceMap.h. */
+/** The service map: daemons such as rgw and rbd-mirror. Grammar: ServiceMap. Source: ceph src/messages/MServiceMap.h. */
 export interface MServiceMap {
   readonly _tag: 'MServiceMap'
   readonly serviceMap: ServiceMap

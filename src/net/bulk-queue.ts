@@ -1,8 +1,8 @@
 /**
  * Schedules the sockets that have large frames to send. When thousands of peers request a map at once, they get it one after the other.
  *
- * Limits: A full socket holds a chunk and the kernel's buffer, so no further socket starts sending while `BLOCKED_SOCKETS_MAX` are full. After
- *         `BLOCKED_EXPIRY_MS` a full socket no longer counts: peers that have stopped reading must not hold up the others.
+ * Limits: A full socket holds a chunk and the kernel's buffer, so no further socket starts sending while `BLOCKED_SOCKETS_MAX` are full.
+ *         After `BLOCKED_EXPIRY_MS` a full socket no longer counts: peers that have stopped reading must not hold up the others.
  */
 import { BLOCKED_SOCKETS_MAX, BLOCKED_EXPIRY_MS } from './limit.ts'
 import { BULK_BYTES_MIN } from './outgoing.ts'

@@ -87,7 +87,7 @@ export class EarlyPort {
       socket.destroy()
       return
     }
-    // Most clients disconnect after a while, and connect again or to another monitor.
+    // Most clients disconnect after a while, to retry here or at another monitor, so closed sockets are removed from the backlog.
     this.waiting.set(
       socket,
       park(socket, () => this.waiting.delete(socket)),

@@ -126,7 +126,10 @@ export class LosslessConnection implements Connection, LinkHandler {
     else if (isSilent) this.sendKeepalive()
   }
 
-  /** Only the oldest unacknowledged message counts, because its acknowledgement ends the silence. */
+  /**
+   * How many keepalives may go unacknowledged: KEEPALIVES_MAX, plus an allowance for the transfer time of the oldest unacknowledged
+   * message. Later messages do not count, because the peer acknowledges the oldest message first and is then no longer silent.
+   */
   private get keepalivesMax(): number {
     const oldest = fifoPeek(this.session.sent)
     const transferMs = oldest === undefined ? 0 : (1000 * messageBytes(oldest)) / LINK_RATE_MIN
@@ -205,7 +208,7 @@ export class LosslessConnection implements Connection, LinkHandler {
   }
 
   bannerReceived(): void {
-    // The banner belongs to the handshake.
+    // Nothing to do: the handshake has already consumed the banner.
   }
 
   frameReceived(frame: Frame): void {

@@ -126,7 +126,7 @@ export class LossyConnection implements Connection, LinkHandler {
   }
 
   bannerReceived(): void {
-    // The banner belongs to the handshake.
+    // Nothing to do: the handshake has already consumed the banner.
   }
 
   frameReceived(frame: Frame): void {

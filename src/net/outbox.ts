@@ -126,7 +126,7 @@ export class Outbox {
     const chunk = bulk.take(buffer)
     this.waitingBytes -= chunk.length
     let isFull = false
-    // Node.js calls this in a later tick, also when the system has taken all bytes at once.
+    // Node.js calls the write callback in a later tick, even if the kernel has accepted all bytes at once.
     this.socket.write(chunk, (error) => {
       if (!isFull || (error ?? undefined) !== undefined || this.socket.destroyed) return
       this.bulkQueue.returnBuffer(buffer)

@@ -69,7 +69,7 @@ interface BackPressure {
   readonly throttle: Throttle | undefined
 }
 
-/** This much of an incomplete frame is always read, and does not count as held. */
+/** This much of an incomplete frame is always read, and does not count towards the limit of `SocketPool.input`. */
 const SMALL_FRAME_BYTES = 2 * UNREAD_BYTES_MAX
 /** Node.js reads up to this much at a time. */
 const READ_BYTES = 64 * 1024
@@ -220,7 +220,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     if (!this.isTrusted && this.outBytes >= BULK_BYTES_MIN) this.pool.pump.add('event', this.flush)
     if (this.flushScheduled || this.closed) return
     this.flushScheduled = true
-    // When one event sends both, replies to clients leave before messages to peer monitors, which no client waits for.
+    // Within one event, replies to clients are flushed before messages to peer monitors, which no client waits for.
     queueMicrotask(this.isTrusted ? () => queueMicrotask(this.flush) : this.flush)
   }
 
@@ -323,7 +323,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     this.outbox.send(out)
     const { unsentBytes } = this.outbox
     if (this.isTrusted || unsentBytes === 0) return
-    // A large frame that others are sending too takes memory only for one chunk.
+    // A large frame that other sockets are sending too takes memory only for one chunk.
     const added =
       Math.max(0, this.outbox.heldBytes - heldBytes) + Math.min(unsentBytes, this.pool.limits.chunkBytes)
     if (unsentBytes > this.pool.limits.unsentBytesMax) this.failLink(`too many unsent bytes: ${unsentBytes}`)

@@ -164,11 +164,11 @@ const writeCode = (codePath: string, mode: number, bytes: Buffer, script: Script
   const header = Buffer.alloc(HEADER_BYTES)
   header.writeUInt32LE(checksumOf(code, bytes))
   header.writeUInt32LE(runs, RUNS_OFFSET)
-  // Other processes may write the file at the same time.
+  // Write a temporary file and rename it, because other processes may write the file at the same time.
   const temporaryPath = `${codePath}.${randomUUID()}`
   try {
     writeFileSync(temporaryPath, Buffer.concat([header, code]), { flag: 'wx', mode })
-    // The monitor's umask would hide the file from other users who may read the script.
+    // Set the mode explicitly: the monitor's umask would hide the file from other users who may read the script.
     chmodSync(temporaryPath, mode)
     renameSync(temporaryPath, codePath)
   } finally {

@@ -138,7 +138,7 @@ export const fetchUrl = async (
       return E.left(`${withoutCredentials(url)}: HTTP ${statusCode}`)
     }
     const content = await readBody(response, onProgress)
-    // Not every server supports ranges.
+    // A server without range support sends the whole file, so the range is then cut out here.
     return E.right(partOf(content, statusCode === PARTIAL_CONTENT ? undefined : part))
   } catch (problem) {
     // With an @ in the path, what was parsed as the host is a part of the credentials, and must not be shown.
@@ -186,11 +186,11 @@ export const saveInCache = async (
   const problems: string[] = []
   for (const directory of directories) {
     const path = join(directory, file)
-    // Other processes may download the file at the same time, or already use it.
+    // Write a temporary file and rename it, because other processes may download the file at the same time, or already use it.
     const temporaryPath = `${path}.${randomUUID()}`
     try {
       if (whyNotSavedIn(directory) === undefined) await createDirectory(directory)
-      // Another user may have created the directory meanwhile.
+      // Check again, because another user may have created the directory meanwhile.
       const why = whyNotSavedIn(directory)
       if (why !== undefined) {
         problems.push(why)

@@ -77,7 +77,7 @@ const BLOCKING_READS: LoadHistory = { ...NO_LOADS, misses: Infinity }
 export interface EventQueueOptions {
   /** Handles an event completely, or throws without any effect. */
   readonly handle: (event: UnstampedEvent) => void
-  /** See `advance` in monitor/jobs.ts. */
+  /** Runs a job until it needs a Resume event (true) or its time slice ends (false); see `advance` in monitor/jobs.ts. */
   readonly advance: (job: number, isOver: () => boolean) => boolean
   readonly clockMs: () => number
   /** Calls `run` after other events have had their turn. */

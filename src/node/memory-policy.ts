@@ -89,7 +89,7 @@ export class MemoryPolicy {
 
   /** Periodic actions that are cheap even under load. */
   private periodicActions(): readonly MemoryAction[] {
-    // Freed buffers leave gaps in the C library's heap.
+    // Freed buffers leave gaps in the C library's heap, so malloc_trim runs periodically.
     const trim = ++this.checks % PAUSE_CHECKS === 0 ? (['Trim'] as const) : []
     const isCacheOld = this.idleChecks < IDLE_CHECKS && this.checksSinceRelease >= CACHE_CHECKS
     return isCacheOld && (this.checks + 1) % CACHE_CHECKS === 0 ? ['DropCaches'] : trim

@@ -65,7 +65,7 @@ export const createMonMessenger = (
       keepaliveMs: options.ms('monclave_keepalive'),
       readyTimeoutMs: options.ms('ms_connection_ready_timeout') || READY_TIMEOUT_MS,
       idleTimeoutMs: options.ms('ms_connection_idle_timeout') || IDLE_TIMEOUT_MS,
-      // Read for each new connection.
+      // These are getters, so that each new connection uses the current values of the options.
       optionalCrcs: {
         get data() {
           return !state().config.options.bool('ms_crc_data')

@@ -12,8 +12,8 @@ import { PAXOS_OP } from '../message/mon-paxos.ts'
 export type Send = () => void
 
 /**
- * Whether a message may be delayed: the leader waits for this acknowledgement for seconds, and an ACCEPT usually follows at
- * once.
+ * Whether a message may be delayed to share a socket write with the next message. Only a LEASE_ACK may: the leader's timeout for it is
+ * seconds long, and an ACCEPT usually follows at once.
  */
 export const canWait = (message: Message): boolean =>
   message._tag === 'MMonPaxos' && message.op === PAXOS_OP.LEASE_ACK
@@ -31,7 +31,7 @@ export class MonSender {
   private readonly unwrittenBytesMax: number
   /** Unfinished writes, in ascending order. Messages wait for the writes that have `holds` set. */
   private pending: { readonly write: number; readonly bytes: number; holds: boolean }[] = []
-  /** Held messages. Each waits for the write `after` and all earlier writes. */
+  /** Deferred messages. Each waits for the write `after` and all earlier writes. */
   private held: { readonly after: number; readonly send: Send }[] = []
 
   constructor(unwrittenBytesMax = UNWRITTEN_BYTES_MAX) {
@@ -40,7 +40,7 @@ export class MonSender {
 
   writeOrdered({ write, durable, transaction }: OrderedWrite): void {
     this.pending.push({ write, bytes: Number(transaction.bytes), holds: durable })
-    // Messages wait only for the excess. A wait for all unwritten bytes could outlast the timeout of a store sync.
+    // Messages wait only until the unwritten bytes are within the limit. Waiting for all writes could outlast the timeout of a store sync.
     let unwritten = 0
     const excess = this.pending.findLast(({ bytes }) => (unwritten += bytes) > this.unwrittenBytesMax)
     if (excess !== undefined) excess.holds = true

@@ -69,7 +69,10 @@ const grant: Parser<MonCapGrant> = map(
 
 const cap = grantList(grant)
 
-/** Each login and each forwarded request has a capability, and most share a few texts. When the cache is full, it is emptied. */
+/**
+ * Limits the cache of parsed capabilities: the number of entries, and the length of a cached text. Each login and each forwarded request
+ * parses a capability, and most use the same few texts. A full cache is emptied.
+ */
 export const CACHED_CAPS_MAX = { count: 256, chars: 512 } as const
 const cachedCaps = memoize((_: typeof cap) => new Map<string, MonCap>())
 

@@ -71,7 +71,7 @@ export const isCapable = (cap: MonCap, request: AccessRequest): boolean => {
 // have no network.
 const allowedBitsOf = (grant: MonCapGrant, request: AccessRequest): number => {
   if (grant.profile !== undefined) {
-    // The grants that are built from the entity's name allow only commands, so other requests do without them.
+    // The grants that are built from the entity's name allow only commands, so they are not built for other requests.
     const entity = request.command === undefined ? undefined : request.entity
     return expandProfile(grant.profile, entity).reduce((bits, g) => bits | allowedBitsOf(g, request), 0)
   }

@@ -234,7 +234,7 @@ export const serviceAuthorizerClient = (
       now: utimeOfMs(event.now),
       entropy: event.entropy,
       label: 'service authorizer',
-      // This monitor supports all key types, so the service's key decides.
+      // This monitor supports all key types, so the session key gets the type of the service's key.
       keyType: CRYPTO_TYPE.aes256k,
     },
   )

@@ -63,7 +63,10 @@ interface CephxContext {
   readonly options: AuthOptions
   readonly now: Utime
   readonly entropy: Buffer
-  /** 64 in secure mode, 0 in crc mode; undefined when the connection is open already and needs no secret. */
+  /**
+   * The length of the connection secret: 64 in secure mode, 0 in crc mode; undefined when the connection is open already and needs no
+   * secret.
+   */
   readonly connectionSecretBytes: number | undefined
 }
 

@@ -1,5 +1,5 @@
 /**
- * The data of the strict lease protocol that Monclave's monitors exchange. A note is sent in fields that are empty in Ceph's own messages:
+ * The data of the strict lease protocol that Monclave's monitors exchange. It is sent in fields that are empty in Ceph's own messages:
  * `latestValue` of LEASE and LEASE_ACK, and `sharing` of an election's ACK. Ceph's monitors ignore it.
  *
  * Grammar: LeaseNote = versioned 2/1 { u32 lease number, u32 last acknowledged, u32 time left, u32 lease length,

@@ -1,8 +1,8 @@
 /**
- * Messages that Monclave's monitors exchange outside of Ceph's protocols. A note is sent as the padding of an MMonPing, which Ceph's
+ * Messages that Monclave's monitors exchange outside of Ceph's protocols. A PeerNote is sent as the padding of an MMonPing, which Ceph's
  * monitors skip. Source: ceph src/messages/MMonPing.h decode_payload.
  *
- * Grammar: PeerNote = JSON; a note of an unknown kind is ignored.
+ * Grammar: PeerNote = JSON; a message of an unknown kind is ignored.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
@@ -30,7 +30,9 @@ export type PeerNote = Readonly<t.TypeOf<typeof PeerNote>>
 
 export const encodePeerNote = (note: PeerNote): Buffer => Buffer.from(JSON.stringify(note))
 
-/** Decodes the note in a ping's padding; undefined for Ceph's padding of zeros, and for a note that only a later version understands. */
+/**
+ * Decodes the PeerNote in a ping's padding; undefined for Ceph's padding of zeros, and for a message that only a later version understands.
+ */
 export const decodePeerNote = (padding: Buffer | undefined): PeerNote | undefined => {
   if (padding === undefined || padding.length > NOTE_BYTES_MAX) return undefined
   const json = E.tryCatch((): unknown => JSON.parse(padding.toString()), String)

@@ -18,7 +18,7 @@ export interface ShardPgId extends PgId {
 }
 
 const PG_V = 1
-// The preferred OSD, removed in Luminous.
+// The value written for pg_t's `preferred` OSD, a field that was removed in Luminous.
 const NO_PREFERRED = -1
 
 export const decodePgId = (r: Reader): PgId => {

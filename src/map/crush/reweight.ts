@@ -47,7 +47,7 @@ export const reweightSubtree = (
       draft.setWeightWithoutPropagation(bucketId, item, newWeight, weightSets && item >= 0)
       hasChanged = true
     }
-    // A bucket may also be linked outside of the subtree.
+    // A bucket may also be linked outside of the subtree, so the weights of those parents must be updated too.
     if (hasChanged && (bucketId === id || draft.parentsOf(bucketId).length > 1))
       draft.propagateWeight(bucketId)
     return hasChanged

@@ -77,7 +77,7 @@ export interface MdsInfo {
   readonly laggySince: Utime
   readonly exportTargets: ReadonlySet<number>
   readonly mdsFeatures: bigint
-  /** The file system that the daemon prefers to serve. */
+  /** The file system that the daemon prefers to serve (mds_join_fs). */
   readonly joinFscid: number
   readonly flags: bigint
   readonly compat: CompatSet
@@ -150,7 +150,7 @@ const encodeCommonFields = (w: Writer, info: MdsInfo, addrs: typeof encodeEntity
   w.u64(info.stateSeq)
   addrs(w, info.addrs)
   encodeUtime(w, info.laggySince)
-  // The rank and the name for which the daemon was a standby; unused since Nautilus.
+  // standby_for_rank and standby_for_name; unused since Nautilus.
   w.i32(MDS_RANK_NONE)
   w.string('')
   w.set(info.exportTargets, byNumber, (out, rank) => out.i32(rank))

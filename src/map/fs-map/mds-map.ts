@@ -67,7 +67,7 @@ export interface MdsMap {
   readonly explicitlyAllowedFeatures: number
   readonly inlineDataEnabled: boolean
   readonly compat: CompatSet
-  /** The fields that exist since release 18. When they are absent, NO_MDS_EXTRAS applies. */
+  /** The fields that exist since release 18. When they are absent, DEFAULT_MDS_EXTRAS applies. */
   readonly extras?: MdsMapExtras
 }
 
@@ -224,7 +224,7 @@ const extendedVersion = ({ extras }: MdsMap): number => {
 }
 
 const encodeRest = (w: Writer, map: MdsMap): void => {
-  // Incarnations, which old readers require for every rank.
+  // inc: the incarnations, which old decoders require for every rank.
   w.map(new Map([...map.in].map((rank) => [rank, map.epoch])), byNumber, i32, i32)
   w.map(map.up, byNumber, i32, (out, gid) => out.u64(gid))
   encodeRanks(w, map.failed)
@@ -239,7 +239,7 @@ const encodeRest = (w: Writer, map: MdsMap): void => {
   w.string(map.balancer)
   w.i32(map.standbyCountWanted)
   w.i32(map.oldMaxMds)
-  // The oldest client that may connect, replaced by required_client_features.
+  // min_compat_client, which was replaced by required_client_features.
   w.u8(RELEASE.unknown)
   encodeFeatureBitset(w, map.requiredClientFeatures)
   if (map.extras !== undefined) encodeExtras(w, map.extras)

@@ -134,7 +134,7 @@ const computeOsdChanges = (map: OsdMap, inc: Incremental): E.Either<DecodeError,
   recordChangedCopy(osds, edits.done())
   return E.right({
     osds: edits.done(),
-    // Wiping an OSD sets its affinity to the default, and setting any affinity adds the vector of affinities.
+    // Removing an OSD resets its primary affinity, and in Ceph setting any affinity allocates the vector osd_primary_affinity.
     hasPrimaryAffinity: hasPrimaryAffinity || inc.newPrimaryAffinity.size > 0 || removedIds.length > 0,
   })
 }

@@ -47,7 +47,7 @@ export const devicesOf = (map: OsdMap): Devices => {
 export class CrushResults {
   private readonly devices: Devices
   private readonly chosen = new Map<number, readonly number[]>()
-  /** The further OSDs on which a result depends. Most results have none, and then no entry. */
+  /** By CRUSH's input: the OSDs that were tested but are not in the result. Most results have no such OSDs, and thus no entry. */
   private readonly alsoTested = new Map<number, readonly number[]>()
 
   constructor(devices: Devices) {
@@ -58,14 +58,14 @@ export class CrushResults {
     return this.chosen.get(x)
   }
 
-  /** `tested`: every OSD whose weight or existence was read to find `osds`. */
+  /** Caches `osds` as the result for input `x`. `tested` lists every OSD whose weight or existence was read to find `osds`. */
   set(x: number, osds: readonly number[], tested: readonly number[]): void {
     this.chosen.set(x, osds)
     const others = tested.filter((osd) => !osds.includes(osd))
     if (others.length > 0) this.alsoTested.set(x, [...new Set(others)])
   }
 
-  /** Copies the result for `x` from `source`, if it has one that depends on no OSD which differs. */
+  /** Copies the result for `x` from `source`, if every OSD that the result depends on has the same weight and existence in both caches. */
   adopt(x: number, source: CrushResults): readonly number[] | undefined {
     const [own, other] = [this.devices, source.devices]
     const isSame = (osd: number): boolean =>
@@ -82,7 +82,7 @@ export class CrushResults {
 type ResultsByPool = Map<bigint, Map<string, CrushResults>>
 const resultsByDevices = memoize((_: CrushMap) => new WeakMap<Devices, ResultsByPool>())
 
-/** `ruleKey` identifies the rule, and the pool's type and size. */
+/** Returns a pool's result cache, and creates it if necessary. `ruleKey` identifies the rule, and the pool's type and size. */
 export const cachedResultsOf = (map: OsdMap, poolId: bigint, ruleKey: string): CrushResults => {
   const { crush, pools } = map
   const devices = devicesOf(map)

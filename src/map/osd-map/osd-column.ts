@@ -68,7 +68,7 @@ const originals = new Memo<readonly Osd[], readonly Osd[]>()
 
 /** Records that `next` is a changed copy of `osds`: columns without changes need not be encoded again. */
 export const recordChangedCopy = (osds: readonly Osd[], next: readonly Osd[]): void => {
-  // Several changes may follow each other before anything is encoded.
+  // `osds` may itself be a changed copy that is not encoded yet; `next` is then compared with the original of `osds`.
   originals.set(next, originals.get(osds) ?? osds)
 }
 

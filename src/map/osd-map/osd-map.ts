@@ -80,7 +80,7 @@ export interface OsdMap {
   readonly flags: number
   /** By OSD id; the length is max_osd. */
   readonly osds: readonly Osd[]
-  /** Whether a primary affinity was ever set. Until then, the vector of affinities is encoded as empty. */
+  /** Whether a primary affinity was ever set. Until then, the vector osd_primary_affinity is encoded as empty. */
   readonly hasPrimaryAffinity: boolean
   readonly pgTemp: ReadonlyMap<PgKey, readonly number[]>
   readonly primaryTemp: ReadonlyMap<PgKey, number>

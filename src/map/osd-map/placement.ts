@@ -37,7 +37,7 @@ export interface Placement {
 const NO_OSD_ID = -1
 export const NO_PLACEMENT: Placement = { up: [], upPrimary: NO_OSD_ID, acting: [], actingPrimary: NO_OSD_ID }
 
-/** The placement of `pg`; NOWHERE when its pool does not exist or has fewer PGs. */
+/** The placement of `pg`; NO_PLACEMENT when its pool does not exist or has fewer PGs. */
 export const placementOf = (map: OsdMap, pg: PgKey): Placement => {
   const { pool: poolId, seed } = pgOfKey(pg)
   const pool = map.pools.get(poolId)
@@ -216,7 +216,7 @@ const chooserOf = (
     const witness = notingTests(tested, comparison)
     const input = { map: map.crush, x, weights: devices.weights, chooseArgs, effort: undefined, witness }
     const all = runRule(input, rule, pool.size)
-    // A rule may emit an OSD that it takes directly, without a test.
+    // A rule can emit the OSD of a `take` step without an `isOut` test, so all emitted OSDs are added to `tested`.
     append(tested, all)
     if (comparison?.verdict() === true) other?.results.set(x, existing(all, other.devices), tested)
     const osds = existing(all, devices)
@@ -255,7 +255,7 @@ const withUpmap = (map: OsdMap, pg: PgKey, raw: readonly number[]): readonly num
   return withUpmapPrimary(map, pg, osds)
 }
 
-// The manually chosen primary changes places with the first OSD, unless it is out or not one of the PG's OSDs.
+// Applies pg_upmap_primary: that OSD changes places with the first OSD, unless it is out or not one of the PG's OSDs.
 const withUpmapPrimary = (map: OsdMap, pg: PgKey, osds: readonly number[]): readonly number[] => {
   const primary = map.pgUpmapPrimaries.get(pg)
   if (primary === undefined || (map.osds[primary]?.weight ?? OSD_WEIGHT_OUT) === OSD_WEIGHT_OUT) return osds

@@ -316,7 +316,7 @@ const encodeHead = (w: Writer, pool: Pool): void => {
   w.u8(pool.objectHash)
   w.u32(pool.pgNum)
   w.u32(pool.pgpNum)
-  // The counts of localized PGs, a feature that no longer exists.
+  // lpg_num and lpgp_num: the counts of localized PGs, a feature that no longer exists.
   w.u32(0)
   w.u32(0)
   w.u32(pool.lastChange)
@@ -326,7 +326,7 @@ const encodeHead = (w: Writer, pool: Pool): void => {
   encodeSnapIntervals(w, pool.removedSnaps)
   w.u64(pool.auid)
   w.u64(pool.flags)
-  // The crash replay interval, gone since Jewel.
+  // crash_replay_interval, which is obsolete.
   w.u32(0)
 }
 

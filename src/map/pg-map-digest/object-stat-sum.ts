@@ -91,6 +91,6 @@ export const decodeObjectStatCollection = (r: Reader): ObjectStatSum =>
 export const encodeObjectStatCollection = (w: Writer, sum: ObjectStatSum): void =>
   w.versioned(2, 2, () => {
     encodeObjectStatSum(w, sum)
-    // Sums by category, which were removed in Hammer.
+    // An empty cat_sum: the sums by category, which were removed in Hammer.
     w.u32(0)
   })

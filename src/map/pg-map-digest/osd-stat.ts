@@ -146,7 +146,7 @@ export const encodeOsdStat = (w: Writer, stat: OsdStat): void =>
     w.u32(stat.snapTrimQueueLen)
     w.u32(stat.numSnapTrimming)
     w.array(stat.hbPeers, (out, osd) => out.i32(osd))
-    // An empty list of outgoing heartbeat peers, a field that is unused since Jewel.
+    // num_hb_out: the count of outgoing heartbeat peers, a field that is unused since Jewel.
     w.u32(0)
     encodePow2Hist(w, stat.opQueueAgeHist)
     encodePerfStat(w, stat.perfStat)

@@ -8,7 +8,7 @@ export type StreamError =
   | { readonly _tag: 'UnknownTag'; readonly tag: number }
   | { readonly _tag: 'BadCrc'; readonly part: 'header' | 'front' | 'middle' | 'data' }
   | { readonly _tag: 'MessageTooLarge'; readonly bytes: number; readonly bytesMax: number }
-  /** The sender gave up in the middle of a message. */
+  /** The sender aborted the message: its footer lacks CEPH_MSG_FOOTER_COMPLETE. */
   | { readonly _tag: 'MessageAborted' }
 
 /** One line for the log. */

@@ -139,7 +139,7 @@ export const decodeFrame = (wire: WireFrame): E.Either<FrameError, Frame> => {
   const [payload, ...others] = wire.segments
   if (payload === undefined || others.length > 0)
     return E.left({ _tag: 'BadSegmentCount', count: wire.segments.length })
-  // Copied: addresses and payloads outlive the handshake, and must not keep a whole chunk of the socket in memory.
+  // The segment is copied: addresses and payloads outlive the handshake, and must not keep a whole chunk of the socket in memory.
   return withPayloadError(wire.tag, decodeFrom(decode, Buffer.from(payload)))
 }
 

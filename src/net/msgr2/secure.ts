@@ -77,7 +77,7 @@ export const transcriptSignature = (sessionKey: Buffer | undefined, bytes: reado
   return hmac.digest()
 }
 
-/** Compares in constant time. */
+/** Compares two signatures in constant time. */
 export const sameSignature = (a: Buffer, b: Buffer): boolean => a.length === b.length && timingSafeEqual(a, b)
 
 /**

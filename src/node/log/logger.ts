@@ -1,6 +1,6 @@
 /**
  * The monitor's own log, in the format of Ceph's daemons. Each line carries time, thread and level, and goes to the configured outputs: the
- * log file, stderr, syslog, journald and Graylog. The last lines up to a subsystem's second debug level are also gathered in memory, for
+ * log file, stderr, syslog, journald and Graylog. The last lines up to a subsystem's memory log level are also gathered in memory, for
  * `log dump` and for the log of a process that exits on a failed assertion.
  *
  * Levels: -1 is an error, and shown to the user who started the daemon; 0 is always written; N is written when the first
@@ -111,7 +111,7 @@ export const loggerOf = (initial: Options, socketPaths?: typeof SOCKET_PATHS): L
     if (level <= levelsOf(subsystem)[0]) write(entry)
     recent.push(entry)
     const max = options.int('log_max_recent')
-    // Removed in bulk: removing one at a time would copy the array for each line.
+    // Old entries are removed in bulk: removing one at a time would copy the array for each line.
     if (recent.length > 2 * max) recent.splice(0, recent.length - max)
   }
 

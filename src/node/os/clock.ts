@@ -44,5 +44,5 @@ const linuxClock = (clock: number): (() => number) => {
  */
 export const bootMs = linuxClock(CLOCK_BOOTTIME)
 
-/** Milliseconds of processor time that this thread has used. On systems other than Linux, elapsed time is used instead. */
+/** Milliseconds of CPU time that this thread has used. On systems other than Linux, elapsed time is used instead. */
 export const threadMs = linuxClock(CLOCK_THREAD_CPUTIME_ID)

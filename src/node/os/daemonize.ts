@@ -41,7 +41,7 @@ const sendStatus = (status: string): void => {
   if (!isBackground(process.env)) return
   const fd = Number(process.env['MONCLAVE_BACKGROUND'])
   delete process.env['MONCLAVE_BACKGROUND']
-  // The write fails when the script was killed.
+  // Errors are ignored: the write fails when the script was killed.
   const written = trySystemCall(() => writeSync(fd, status))
   if (E.isRight(written)) closeSync(fd)
 }

@@ -41,7 +41,7 @@ export const makePrivate = (file: number): void => {
     fchmodSync(file, stats.mode & PERMISSION_BITS & ~GROUP_AND_OTHER_BITS)
 }
 
-/** Makes `directory` private, following it if it is a link, and returns its former state. */
+/** Makes `directory` private, following it if it is a link, and returns its state before the change. */
 export const makeDirectoryPrivate = (directory: string): RestrictedDirectory =>
   E.match(
     (why: string): RestrictedDirectory => ({ ...NOTHING_RESTRICTED, problem: `${directory}: ${why}` }),

@@ -8,7 +8,7 @@ import koffi from 'koffi'
  * proc_pid_status(5).
  */
 export const privateBytes = (): number => {
-  // Other systems lack the file, and it cannot be opened while all file descriptors are in use.
+  // Falls back to the RSS: only Linux has this file, and it cannot be opened while all file descriptors are in use.
   const status = O.toUndefined(O.tryCatch(() => readFileSync('/proc/self/status', 'latin1')))
   const kib = /^RssAnon:\s+(\d+)/m.exec(status ?? '')?.[1]
   return kib === undefined

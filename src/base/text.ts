@@ -70,7 +70,7 @@ export const fileText = (bytes: Buffer): string => {
 const sequenceBytes = (first: number): number =>
   first < 0x80 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : UTF8_BYTES_MAX
 
-/** Returns the code point of the UTF-8 sequence at `at`, or INVALID. */
+/** Returns the code point of the UTF-8 sequence at `at`, or INVALID_CODE. */
 const codeOf = (bytes: Buffer, at: number, length: number): number => {
   const first = bytes[at] ?? 0
   if (length === 1) return first

@@ -79,7 +79,7 @@ export interface LoseElection {
   readonly commandBytes: Buffer
 }
 
-/** The monitor must probe again, and then delivers the event `Bootstrap`. The election is already in mode probing. */
+/** The monitor must probe again, and then delivers the event `Bootstrap`. The election is already in mode `probing`. */
 interface CallBootstrap {
   readonly _tag: 'CallBootstrap'
 }

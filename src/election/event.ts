@@ -9,7 +9,7 @@ import type { Scores } from './scores.ts'
 import type { PeerInfo } from './state.ts'
 import type { ElectionAction } from './transitions.ts'
 
-/** What a monitor needs to become a candidate or to vote. */
+/** The scores that accompany each event in which a monitor may become a candidate or vote. */
 interface Scored {
   /** How this monitor scores each rank now. */
   readonly scores: Scores

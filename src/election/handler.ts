@@ -40,7 +40,7 @@ const NO_VOTE = { leaderAcked: null, leaderScores: [] }
 const NO_CANDIDACY = { ...NO_VOTE, scores: [] }
 const OUTSIDE_QUORUM = { ...NO_CANDIDACY, ackedMe: new Map<Rank, PeerInfo>(), leader: null, quorum: [] }
 
-/** Reads the epoch from the store. Source: ceph src/mon/ElectionLogic.cc ElectionLogic::init. */
+/** Creates the context of a new process from its stored epoch. Source: ceph src/mon/ElectionLogic.cc ElectionLogic::init. */
 export const restart = (event: Restart): ElectionContext => {
   invariant(event.size > 0, `the monmap has ${event.size} monitors`)
   const startEpoch = initialEpoch(event.persistedEpoch)
@@ -188,7 +188,7 @@ export const victoryAlone = ({ epoch: won, rank, self }: ElectionContext): Omit<
   metadata: new Map([[rank, self.metadata]]),
 })
 
-/** Follows the winner. Source: ceph src/mon/ElectionLogic.cc ElectionLogic::receive_victory_claim. */
+/** Becomes a peon of the winner. Source: ceph src/mon/ElectionLogic.cc ElectionLogic::receive_victory_claim. */
 export const follow = (context: ElectionContext, victory: ReceiveVictory): ElectionContext => ({
   ...bumpEpoch(context, victory.epoch),
   ...NO_CANDIDACY,

@@ -43,7 +43,7 @@ export interface ElectionContext {
   readonly scores: Scores
   /** The candidate that this monitor voted for, while it is deferring. */
   readonly leaderAcked: Rank | null
-  /** The scores in that candidate's proposal; else empty. */
+  /** The scores in the proposal of `leaderAcked`; empty unless this monitor is deferring. */
   readonly leaderScores: Scores
   /** The monitors that voted for this monitor, itself included, while it is a candidate. */
   readonly ackedMe: ReadonlyMap<Rank, PeerInfo>

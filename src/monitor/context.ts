@@ -12,7 +12,7 @@ import { acceptedMoves } from './quorum/move.ts'
 import { allowedSkew } from './quorum/skew.ts'
 
 /**
- * Options in force: the process's own, then those of the cluster's configuration database, then the defaults of the
+ * Returns the effective options: the process's own, then those of the cluster's configuration database, then the defaults of the
  * cluster's release.
  */
 export const optionsOf = (state: MonitorState): Options =>

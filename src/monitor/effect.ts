@@ -47,7 +47,7 @@ export type MonitorEffect =
   | { readonly _tag: 'Keepalive'; readonly connection: number }
   | { readonly _tag: 'CloseConnection'; readonly connection: number; readonly reason: string }
   | { readonly _tag: 'AuthReplyReady'; readonly attempt: number; readonly reply: AuthReply }
-  /** Admits a peer of the legacy protocol that has logged in. */
+  /** Admits a msgr v1 peer that has logged in. */
   | { readonly _tag: 'Admit'; readonly attempt: number; readonly identity: AuthIdentity }
   /** A write to the store. Writes are applied in the order of these effects. */
   | {

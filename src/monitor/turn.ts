@@ -55,7 +55,7 @@ export class Turn<O extends Owner = never> {
   private readonly firstTasks: Task[] = []
   /** How many of the tasks have been taken. */
   private takenCount = 0
-  /** What has been counted and measured so far; step.ts adds it to the counters. */
+  /** This turn's counter increments and samples (`amounts`); step.ts adds them to the performance counters. */
   readonly counted: CounterPath[] = []
   readonly amounts: (readonly [AveragePath, number])[] = []
   /** The waiting request that this turn handles again, with its position in the queue. */

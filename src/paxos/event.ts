@@ -64,7 +64,7 @@ interface Payloads {
   readonly AcceptTimeout: TimedPayload
   readonly LeaseAckTimeout: TimedPayload
   readonly LeaseRenewTimeout: TimedPayload
-  /** A peon has heard nothing from its leader. */
+  /** A peon has not received a LEASE from its leader in time. */
   readonly LeaseTimeout: TimedPayload
 }
 

@@ -1,6 +1,6 @@
 /**
  * Compactions that transactions request after they have erased old versions. A compaction may rewrite whole tables, and
- * competes with client requests for disk and processor. So each run is followed by a pause, `PAUSE_FACTOR` times as long as the run.
+ * competes with client requests for disk and CPU. So each run is followed by a pause, `PAUSE_FACTOR` times as long as the run.
  * Requests that arrive earlier are deferred until the first request after the pause, and are merged into one compaction per prefix.
  */
 import type { StoreMeasures } from './store-measures.ts'

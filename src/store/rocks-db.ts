@@ -41,8 +41,8 @@ const TURN_CALLS_MAX = 256
 
 /**
  * The default of mon_rocksdb_options, and a table format that every release of Ceph from 16 on can read: by default RocksDB
- * 7 writes checksums that Ceph 16 does not support. Of the checksums that Ceph 16 supports, xxHash64 is the fastest: the library built for
- * Java computes crc32c without the processor's instructions for it.
+ * 7 writes checksums that Ceph 16 does not support. Of the checksums that Ceph 16 supports, xxHash64 is the fastest: the rocksdbjni build
+ * of RocksDB computes crc32c without hardware acceleration.
  */
 const OPTIONS = [
   `write_buffer_size=${STORE_LIMITS.memtableBytes}`,

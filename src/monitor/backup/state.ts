@@ -7,7 +7,7 @@ export type Requester =
   | { readonly _tag: 'AdminSocket'; readonly id: number }
   | { readonly _tag: 'Client'; readonly request: Request }
 
-/** `scheduled` creates a backup only if the newest one is older than the interval, and removes old backups. */
+/** `scheduled` creates a backup only if the newest one is older than mon_backup_interval, and removes old backups. */
 export type BackupWork = 'backup' | 'cleanup' | 'scheduled'
 
 export interface BackupJob {

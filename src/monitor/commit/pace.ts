@@ -1,5 +1,5 @@
 /**
- * When pending changes are proposed.
+ * Decides when the leader proposes its pending changes.
  *
  * An idle leader proposes at once: the time that a proposal takes is the batching window of the next one. With
  * `monclave_propose_when_idle = false` Ceph's timing applies: paxos_min_wait, paxos_propose_interval.
@@ -7,7 +7,8 @@
  * Every OSD and client has to fetch and apply every osdmap epoch. So when many OSDs boot or fail, their changes are batched:
  * epochs that only OSDs wait for are EPOCH_MS_PER_OSD apart for each OSD of the cluster, and at most paxos_propose_interval.
  * The first change after a quiet time is proposed at once, and so is everything that a client waits for, and
- * an epoch or a batch of requests that is full. In a large cluster, lines of the cluster log keep the same distance from the last commit.
+ * an epoch or a batch of requests that is full. In a large cluster, a proposal of only cluster log lines waits for the same interval after
+ * the last commit.
  *
  * Source: ceph src/mon/PaxosService.cc PaxosService::should_propose.
  */
@@ -19,7 +20,7 @@ import type { Turn } from '../turn.ts'
 import { limitsOf } from '../limits.ts'
 
 const EPOCH_MS_PER_OSD = 0.5
-/** With fewer OSDs, log lines are too few to be worth a delay. */
+/** Cluster log lines are batched only with at least this many OSDs; a smaller cluster logs too little to be worth a delay. */
 export const LOG_BATCHING_OSDS_MIN = 200
 
 /** Whether the sender of a request should not have to wait until its change has been batched with others. */
@@ -48,7 +49,7 @@ const batchingDelayMs = ({ state, now, steadyMs }: Turn): number => {
       ? Math.max(0, state.lastCommitMs + apartMs - steadyMs)
       : 0
   const sinceMs = now - msOfUtime(modified)
-  // The last epoch may have been made by a leader whose clock is ahead.
+  // Do not wait if the osdmap's `modified` time is in the future: a leader whose clock is ahead may have set it.
   return sinceMs < 0 ? 0 : Math.max(0, apartMs - sinceMs)
 }
 

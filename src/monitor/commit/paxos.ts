@@ -95,7 +95,7 @@ const runEffect = (
     case 'CallBootstrap':
       turn.defer({ _tag: 'Bootstrap', reason: effect.reason })
       return
-    // The end of every step checks the waiters; see step.ts.
+    // These effects need no action, because step.ts checks the waiting requests at the end of every step.
     case 'ProposalAbandoned':
     case 'Readable':
     case 'Writeable':

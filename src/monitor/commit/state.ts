@@ -18,13 +18,13 @@ interface Proposal {
 export interface CommitState {
   readonly paxos: PaxosState
   readonly services: ServiceStates
-  /** What has been committed since the services last read the store. */
+  /** The store keys that commits have changed since the services last read the store. */
   readonly unread: Changes
-  /** Set on an active leader. */
+  /** The services' pending values; set only on an active leader. */
   readonly pendings: ServicePendings | undefined
   /** The committed state that the pending values are based on. */
   readonly pendingsBase: ServiceStates | undefined
-  /** The epochs that OSDs had reported to this monitor during its last term as leader. */
+  /** Ceph's `osd_epochs`: the osdmap epochs that OSDs reported to this monitor during its last term as leader. */
   readonly osdEpochsOfLastTerm: FormerNotes | undefined
   /** Services whose pending value has changed, and what to do once that is committed. */
   readonly dirty: ReadonlySet<ServiceName>

@@ -1,6 +1,6 @@
 /**
  * A commit waits for every member of the quorum, so one slow disk sets the pace for all. A monitor therefore watches its own
- * syncs, and withdraws from the quorum while they are slow and a majority has fast disks. To the election and to Paxos it is then
+ * fsyncs, and withdraws from the quorum while they are slow and a majority has fast disks. To the election and to Paxos it is then
  * a monitor that is down. It tests its disk meanwhile, and rejoins when the disk is fast again, or when the others cannot form a
  * quorum without it.
  *
@@ -37,10 +37,10 @@ const REPEAT_WINDOW_MS = 300_000
 const NO_QUORUM_MS = 20_000
 /** The minimum time until the next withdrawal, if the last withdrawal left the peers without a quorum. */
 const WITHDRAW_RETRY_MS = 3_600_000
-/** An idle member whose last sync was slow tests its disk only at this interval, because a test delays the next commit. */
+/** An idle member whose last fsync was slow tests its disk only at this interval, because a test delays the next commit. */
 const TEST_INTERVAL_MS = 5000
 
-/** Called at the end of each step: keeps the timer running while a sync is in progress or the status is not `well`. */
+/** Called at the end of each step: keeps the timer running while an fsync is in progress or the status is not `well`. */
 export const watchDisk = (turn: Turn<'disk'>): void => {
   const { diskLatency, writes } = turn.state
   if (diskLatency.isWatched || (diskLatency.status === 'well' && !writes.some(({ durable }) => durable)))

@@ -1,6 +1,6 @@
 /**
  * The disk status that monitors exchange. A monitor whose status is not `well` sends it twice per second. Each peer then syncs its
- * own disk, and replies if that sync was fast. The test is needed because an idle peer would not notice that its disk hangs.
+ * own disk, and replies if that fsync was fast. The test is needed because an idle peer would not notice that its disk hangs.
  */
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import type { DiskStatus } from '../../codec/type/peer-note.ts'
@@ -12,7 +12,7 @@ import { isCephMon } from '../release.ts'
 import type { Turn } from '../turn.ts'
 import type { DiskLatency } from './state.ts'
 
-/** A sync that takes less than this is fast. */
+/** An fsync that takes less than this is fast. */
 export const FAST_SYNC_MS = 500
 /** A peer's report about its disk is valid for this long. */
 export const REPORT_VALID_MS = 3000

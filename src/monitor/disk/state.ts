@@ -9,7 +9,7 @@ export interface DiskLatency {
   /** The oldest durable write that was in progress in the last round, and for how long it has been the oldest. */
   readonly oldest: number | undefined
   readonly waitedMs: number
-  /** The sum of such waits since the status was last `well`. */
+  /** The total time that durable writes have waited since the status was last `well`. */
   readonly delayMs: number
   /** For how long no write has been slow. */
   readonly fastMs: number
@@ -26,7 +26,7 @@ export interface DiskLatency {
   readonly neededUntilMs: number
   /** Name → when that peer last reported that its disk is fast. */
   readonly fastPeers: ReadonlyMap<string, number>
-  /** Names of the peers that wait for the duration of this monitor's next sync. */
+  /** Names of the peers that wait for the duration of this monitor's next fsync. */
   readonly requesters: ReadonlySet<string>
   /** The monitors whose disks are slow, this one included. */
   readonly slow: SlowDisks

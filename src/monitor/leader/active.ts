@@ -45,7 +45,7 @@ const activateServices = (turn: Turn<'commit' | 'request'>): void => {
   if (turn.state.extraOps.length > 0) turn.update({ mustPropose: true })
 }
 
-// The monmap is logged first.
+// The monmap service is activated first, so that the monmap is logged before the other maps.
 const ACTIVATION_ORDER: readonly ServiceName[] = [
   'monmap',
   ...SERVICE_ORDER.filter((name) => name !== 'monmap'),

@@ -81,13 +81,13 @@ export const startLeases = (turn: Turn<'lease'>): void => {
   })
 }
 
-/** The lease note in this monitor's votes; empty if it supports only Ceph's lease protocol. */
+/** The encoded LeaseNote for this monitor's election ACKs; empty if this monitor supports only Ceph's lease protocol. */
 export const voteNote = (turn: Turn): Buffer =>
   supportsStrictLeases(turn.state.config.options)
     ? noteBytes({ ...EMPTY_NOTE, cautionMs: cautionMs(turn) })
     : Buffer.alloc(0)
 
-/** Records the lease note of a vote for this monitor. */
+/** Records the LeaseNote of a vote for this monitor. */
 export const recordVoteNote = (turn: Turn<'lease'>, rank: number, epoch: Epoch, bytes: Buffer): void => {
   const note = readNote(bytes)
   if (note === undefined) return
@@ -258,7 +258,7 @@ const sendLeaseMessage = (turn: Turn, rank: number, op: PaxosOp, note: LeaseNote
 }
 
 /**
- * Handles the lease note of a message of this term. Returns true if the message belongs to the strict lease protocol and must not be passed
+ * Handles the LeaseNote of a message of this term. Returns true if the message belongs to the strict lease protocol and must not be passed
  * to Paxos.
  */
 export const handleLeaseNote = (turn: Turn<'lease' | 'liveness'>, from: number, m: MMonPaxos): boolean => {
@@ -342,7 +342,7 @@ const takeAck = (turn: Turn<'lease' | 'liveness'>, from: number, { number, isWan
 const isAckedByMajority = ({ lease, monmap }: MonitorState): boolean =>
   2 * (lease.ackedBy.size + 1) > monmap.ranks.length
 
-/** Returns the note that Paxos puts into its own LEASE messages, so that a peon knows the lease protocol before it serves reads. */
+/** Returns the LeaseNote that Paxos puts into its own LEASE messages, so that a peon knows the lease protocol before it serves reads. */
 export const paxosLeaseNote = (rule: LeaseState['rule']): Buffer =>
   rule === 'strict' ? STRICT_NOTE_BYTES : NO_BYTES
 
@@ -360,7 +360,7 @@ export const readClockMs = (turn: Turn): number => {
 }
 
 /**
- * Whether a leader under Ceph's lease protocol has not heard from a majority for the length of a lease. An election among the other
+ * Whether a leader under Ceph's lease protocol has had no message from a majority for mon_lease. An election among the other
  * monitors takes no longer than that, if one of them calls it at once.
  *
  * Differs (safe): A leader that is cut off from its peons stops serving reads after mon_lease. Ceph's leader renews its own lease

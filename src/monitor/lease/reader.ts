@@ -20,7 +20,7 @@ const outsideReadersMs = (turn: Turn): number => {
   return Math.max(0, ...ends) - turn.awakeMs
 }
 
-/** Holds back an ACCEPT while a monitor outside the quorum may serve reads. Returns false if the ACCEPT may be sent now. */
+/** Delays an ACCEPT while a monitor outside the quorum may serve reads. Returns false if the ACCEPT may be sent now. */
 export const holdAccept = (turn: Turn<'lease'>, to: Rank, message: PaxosMessage): boolean =>
   hold(turn, ({ accepts, written }) => ({ accepts: [...accepts, { to, message }], written }))
 
@@ -42,7 +42,7 @@ const hold = (turn: Turn<'lease'>, add: (held: HeldAccepts) => HeldAccepts): boo
   return true
 }
 
-/** Returns what was held back, once no monitor outside the quorum may read. */
+/** Removes and returns the delayed accepts, once no monitor outside the quorum may read. */
 export const releaseHeld = (turn: Turn<'lease'>): HeldAccepts => {
   const ms = outsideReadersMs(turn)
   const { lease } = turn.state

@@ -10,7 +10,7 @@
  *   not wait long for the others either: a vote may be lost on a link that is cut in one direction. A monitor whose vote
  *   came too late is only slow, so the next election waits for it as long as Ceph does.
  *
- * A monitor that times out and is heard again at once has flapped, for example because of a long garbage collection or a slow
+ * A monitor that times out and responds again at once has flapped, for example because of a long garbage collection or a slow
  * disk. Repeated flaps raise the timeout for all monitors, and so does overload; see timeout.ts.
  */
 import type { EntityAddrvec } from '../../codec/type/entity-addr.ts'
@@ -27,7 +27,7 @@ import { FLAPS_TOLERATED, silenceTimeoutMs } from './timeout.ts'
 
 /** How long a candidate with a majority still waits when all monitors that have not voted are known to be unreachable. */
 const GRACE_MS = 50
-/** A monitor that is heard again within this time after its timeout has flapped. */
+/** A monitor that responds again within this time after its timeout has flapped. */
 const FLAP_WINDOW_MS = 1500
 /** Flaps expire after this time without another flap, and without a delay of half the timeout; see `recordDelay`. */
 const FLAP_EXPIRY_MS = 60_000

@@ -15,7 +15,7 @@ export interface LivenessState {
    * quorum. An entry is removed when a message of that monitor arrives.
    */
   readonly unreachable: ReadonlyMap<string, number>
-  /** The times of recent flaps, ascending. A monitor flaps when it is heard again soon after its silence has timed out. */
+  /** The times of recent flaps, ascending. A monitor flaps when it responds again soon after its silence has timed out. */
   readonly flapsMs: readonly number[]
   /** Ranks whose votes may be late. The next election waits for them as long as Ceph does. */
   readonly lateVoters: ReadonlySet<number>

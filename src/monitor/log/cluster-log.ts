@@ -25,7 +25,7 @@ const DEBUG_QUEUE_MAX = 10_000
 /** The id of the session through which this monitor sends requests to its own services. */
 export const SELF_SESSION = -1
 
-/** Options that send a copy of each line elsewhere at once. */
+/** The options that also send each line to syslog or Graylog, without waiting for its commit. */
 const COPY_OPTIONS = ['clog_to_syslog', 'clog_to_graylog']
 
 const PRIO = { debug: 0, info: 1, sec: 2, warn: 3, error: 4 } as const

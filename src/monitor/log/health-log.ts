@@ -76,7 +76,7 @@ export const logDelayedHealth = (turn: Turn<'log'>): void => {
     recordAndWriteLines(turn, logDelayed(healthLog.checks, gatherHealth({ store }), logTime(turn)))
 }
 
-/** Logs the overall health now, and again at the next multiple of the interval. */
+/** Logs the overall health now, and again at the next multiple of mon_health_to_clog_interval. */
 export const logOverallHealth = (turn: Turn<'log'>): void => {
   if (overallIntervalMs(turn) <= 0) return
   const { healthLog } = turn.state

@@ -3,7 +3,7 @@
  * intervals its counters and the number of slow requests.
  *
  * Grammar: options = map string → map i32 level → string, map string → string values of the configuration database
- *            that are not in force
+ *            that this monitor ignores (Ceph's ignored_mon_values)
  *          values  = versioned 1/1 { u64… }, one for each declared counter, by path; three for an average
  * Source: ceph src/mgr/MgrClient.cc _send_open, _send_report; src/common/config.cc md_config_t::get_config_bl,
  *         get_defaults_bl; src/mon/Monitor.cc Monitor::get_health_metrics.
@@ -53,7 +53,7 @@ export const configBytes = (state: MonitorState): Buffer => {
   })
 }
 
-/** While the manager refuses connections, a session is opened every second. */
+/** Encodes the options' defaults. Memoized, because a new session is opened every second while the manager refuses connections. */
 const defaultsBytes = memoize((options: Options) =>
   toBytes((w) => encodeStringMap(w, options.defaultTexts())),
 )
@@ -99,7 +99,7 @@ export const reportOf = (
   return [report, { ...session, declared, config }]
 }
 
-/** The metric of requests that have waited for the quorum, the leader or the manager for longer than mon_op_complaint_time. */
+/** The SLOW_OPS metric: waiting requests and manager commands older than mon_op_complaint_time. Requests in `routed` do not count. */
 const slowOpsMetric = (
   { config, waiters, mgrClient }: MonitorState,
   steadyMs: number,

@@ -13,9 +13,9 @@ export interface MgrSession {
   readonly addrs: EntityAddrvec
   /** Undefined until the messenger has assigned an id to the connection. */
   readonly connection: number | undefined
-  /** The interval of reports that the manager has requested; 0 before its request. */
+  /** The interval between reports, from MMgrConfigure's stats_period; 0 until that message arrives. */
   readonly reportMs: number
-  /** Counters of a lower priority are not reported. */
+  /** MMgrConfigure's stats_threshold: counters of a lower priority are not reported. */
   readonly threshold: number
   /** Paths of the counters that have been declared to the manager. */
   readonly declared: ReadonlySet<string>
@@ -30,7 +30,7 @@ export interface MgrCommand {
   /** The command as sent to the manager. */
   readonly json: string
   readonly sinceMs: number
-  /** How often it was sent: once for each session since it arrived. */
+  /** How many times the command was sent: once in each session since it arrived. */
   readonly sendCount: number
 }
 

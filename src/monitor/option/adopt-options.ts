@@ -1,4 +1,4 @@
-/** Puts options into force, and restarts the timers that depend on a changed option. */
+/** Applies new option values, and restarts the timers that depend on a changed option. */
 import type { Options } from '../../config/options.ts'
 import { scheduleOverallHealth } from '../log/health-log.ts'
 import { scheduleScrub } from '../scrub/scrub.ts'

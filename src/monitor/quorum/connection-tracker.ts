@@ -16,7 +16,7 @@ const emptyReport = (rank: number): ConnectionReport => ({
   version: 0n,
 })
 
-/** Creates the tracker of a monitor that has not heard from any peer yet. `halfLife` is in seconds. */
+/** Creates the tracker of a monitor that has no report from any peer yet. `halfLife` is in seconds. */
 export const newConnectionTracker = (rank: number, halfLife: number): ConnectionTracker => ({
   rank,
   epoch: 0,

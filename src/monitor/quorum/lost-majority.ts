@@ -39,7 +39,7 @@ const timeOfDay = (turn: Turn, steadyMs: number): number =>
 
 /**
  * Records the send time of a ping whose reply carries this quorum's epoch. Any newer quorum includes a member of this quorum, so if all
- * members answer a ping in this epoch, no newer quorum existed when that ping was sent. The arrival time of the reply proves nothing,
+ * members reply to a ping in this epoch, no newer quorum existed when that ping was sent. The arrival time of the reply proves nothing,
  * because a monitor that was paused reads old messages.
  *
  * Source: `ConfirmPing` in spec/MonRecover.tla.
@@ -74,7 +74,7 @@ export const recordQuorumLoss = (turn: Turn): void => {
   }
   if (quorum.ranks.length < 2 || paxos.mode === 'electing' || paxos.mode.endsWith('.recovering')) return
   const version = store.u64(PAXOS_PREFIX, 'last_committed')
-  // A member that has not answered a ping yet has at least voted, so use the time at which the quorum formed.
+  // A member that has not replied to a ping yet has at least voted, so use the time at which the quorum formed.
   const formedMs = timeOfDay(turn, quorum.sinceMs)
   const replyTimesMs = quorum.ranks
     .filter((other) => other !== rank)
@@ -157,7 +157,7 @@ export const probeLostMonitors = (turn: Turn<'quorum'>): void => {
   }
 }
 
-/** Handles a reply to `probeLostMonitors`. A removed monitor without a quorum probes this monitor in turn, learns of its removal, and exits. */
+/** Handles a reply to `probeLostMonitors`. A removed monitor without a quorum probes this monitor, learns of its removal, and exits. */
 export const handleLostMonitorReply = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): void => {
   const { lostMonProbeSentMs, otherQuorum, monmap } = turn.state
   const addrsText = printAddrvec(addrs)

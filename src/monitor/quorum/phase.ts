@@ -11,7 +11,7 @@ import { invariant, expectDefined } from '../../base/assert.ts'
 import { drive, machineTypes } from '../../base/drive.ts'
 import type { Turn } from '../turn.ts'
 
-/** Ceph's names. */
+/** The phases have the names of Ceph's monitor states, as `mon_status` shows them. */
 export type Phase = 'probing' | 'synchronizing' | 'electing' | 'leader' | 'peon' | 'shutdown'
 
 /** The names of events and effects that bring a monitor into another phase. */

@@ -9,7 +9,8 @@ import type { LeaseState } from '../lease/state.ts'
 const TICKET_TTL_FRACTION = 1 / 60
 
 /**
- * Returns the allowed clock skew in seconds. Under Ceph's lease protocol a lease ends at a wall-clock time, so the option's 0.05 s apply.
+ * Returns the allowed clock skew in seconds. Under Ceph's lease protocol a lease ends at a wall-clock time, so mon_clock_drift_allowed
+ * (0.05 s by default) applies.
  *
  * Differs (output): Under the strict lease protocol, which compares no clocks, clock skew is reported only above one minute, unless
  * mon_clock_drift_allowed is set. Only tickets are at risk then, and they are valid for an hour. Ceph reports a skew above 0.05 s.

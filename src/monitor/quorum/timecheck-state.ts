@@ -1,7 +1,7 @@
 /** The measured clock skews of the quorum. */
 
 export interface TimecheckState {
-  /** The round under way (odd), or undefined between rounds. */
+  /** The round in progress, or undefined between rounds. */
   readonly round: { readonly startedMs: number; readonly waiting: ReadonlyMap<number, number> } | undefined
   /** Odd during a round, even between rounds. */
   readonly roundNumber: bigint

@@ -149,7 +149,7 @@ const handleGetVersion = (turn: Turn<Owner>, request: Request): void => {
 const UNVERSIONED_SUBSCRIPTIONS: readonly string[] = ['config', 'mgrmap']
 
 /**
- * Handles MMonSubscribe. If the client had an earlier session, its `UNVERSIONED_SUBSCRIPTIONS` subscriptions wait like reads, so that the client never
+ * Handles MMonSubscribe. If the client had an earlier session, its UNVERSIONED_SUBSCRIPTIONS wait like reads, so that the client never
  * receives an older state than before.
  */
 const subscribe = (turn: Turn<Owner>, request: Request, message: MMonSubscribe): void => {

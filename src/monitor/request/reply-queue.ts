@@ -41,7 +41,7 @@ export const enqueueReplies = (turn: Turn<'request'>, replies: readonly ServiceE
   if (replies.length === 0) return
   const { repliesDue } = turn.state
   turn.update({ repliesDue: replies.reduce(fifoPush, repliesDue) })
-  // Old osdmaps may have to be read from the disk.
+  // SendOsdmaps gets its own step, because old osdmaps may have to be read from the disk.
   if (repliesDue.length > 0 || replies.some(({ _tag }) => _tag === 'SendOsdmaps')) turn.schedule('replies')
   else sendReplies(turn)
 }
@@ -67,7 +67,7 @@ export const handleRequestJobDone = (turn: Turn<'request'>, id: number, outcome:
     for (const request of requests)
       wait(turn, { _tag: 'Quorum' }, { ...request, loaded: { value: outcome.right } })
   } else {
-    // The job is the work of a LongReply.
+    // The cast is safe: an output job runs the `work` of a LongReply, which returns a CommandReply.
     const reply = outcome.right as CommandReply
     enqueueReplies(
       turn,

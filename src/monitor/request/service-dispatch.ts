@@ -61,7 +61,7 @@ const runUpdate = (
 const needsCommit = (request: Request, effects: readonly ServiceEffect[]): boolean =>
   request.session.sender.kind !== 'osd' && isRemembered(request) && !isDenial(effects)
 
-/** Returns the version of the service that the sender has seen, from the message's Paxos prefix. */
+/** Returns the version of the service that the sender has seen, from the message's PaxosServiceMessage header. */
 const versionSeen = (request: Request): bigint =>
   'version' in request.message && typeof request.message.version === 'bigint' ? request.message.version : 0n
 

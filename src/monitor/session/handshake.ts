@@ -103,7 +103,7 @@ export const closeAttempt = (turn: Turn<'session'>, attempt: number): void =>
 
 export const authEvent = (turn: Turn): AuthEvent => ({ now: turn.now, entropy: turn.entropy })
 
-/** Adopts the committed maximum, below which global ids may be assigned. */
+/** Adopts the committed max_global_id, below which global ids may be assigned. */
 export const adoptMaxGlobalId = (turn: Turn<'session'>): void => {
   const { globalIds, services } = turn.state
   turn.update({ globalIds: withCommittedMax(globalIds, services.auth.maxGlobalId) })

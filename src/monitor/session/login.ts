@@ -1,5 +1,5 @@
 /**
- * Peers of the legacy protocol before their login: they may only log in, and ask for this monitor's status. All their other
+ * Handles msgr v1 peers before their login: they may only log in, and ask for this monitor's status. All their other
  * messages are dropped unread.
  *
  * Limits: a status report is expensive, so at most one is created per `PONG_INTERVAL_MS`, and sent to all peers that ask meanwhile.
@@ -53,7 +53,7 @@ const logIn = (turn: Turn<'session'>, event: LoginMessageReceived, message: MAut
   if (step.identity === undefined) return
   turn.defer({ _tag: 'LoggedIn' })
   turn.emit({ _tag: 'Admit', attempt: connection, identity: step.identity })
-  // Clients of this protocol wait for the map without asking for it.
+  // Send the monmap, because msgr v1 clients wait for it without requesting it.
   if (message.monmapEpoch < monmap.epoch)
     turn.send(connection, { _tag: 'MMonMap', monmapBytes: monMapBytesFor(monmap, event.features) })
 }

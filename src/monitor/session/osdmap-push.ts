@@ -10,8 +10,8 @@ import { contextOf } from '../context.ts'
 
 /**
  * Sends incrementals from `since` on to a session of this monitor, except those that the session was already sent. An OSD may
- * have received newer maps since it sent its request. One MOSDMap may not hold all maps after the request's epoch, and an OSD that has
- * have received newer maps since it sent its request. One MOSDMap may not fit all maps after the request's epoch, and an OSD that has
+ * have received newer maps since it sent its request. Resending those could fill the MOSDMap before it reaches the map in which a booting
+ * OSD is up, and the OSD would not request that map.
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::send_incremental; src/osd/OSD.cc OSD::handle_osd_map.
  */

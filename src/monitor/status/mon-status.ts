@@ -43,7 +43,7 @@ export const monStatusJson = (state: MonitorState, at: Instant): JsonRecord => (
   rank: state.rank,
   state: state.phase,
   election_epoch: state.election.epoch,
-  // Milliseconds.
+  // `uptime` is in milliseconds.
   ...(releaseOf(state) < RELEASE.reef
     ? {}
     : { uptime: Math.max(0, Math.floor(at.steadyMs - state.config.startedMs)) }),

@@ -15,7 +15,7 @@ import { ERASE_SYNCED } from './state.ts'
 export const isSyncIncomplete = (store: StoreView): boolean =>
   store.u64('mon_sync', 'in_sync') !== 0n || store.u64('mon_sync', 'force_sync') !== 0n
 
-/** The operations that empty a store, except for its monitor's promises. */
+/** The operations that empty a store, except for its monitor's Paxos promises. */
 export const dropOps = ({ lastPn, acceptedPn }: PersistentState): readonly Op[] => [
   ...ERASE_SYNCED,
   putU64(PAXOS_PREFIX, 'last_pn', lastPn),

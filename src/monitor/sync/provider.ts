@@ -80,7 +80,8 @@ export const handleGetCookie = (turn: Turn<'sync'>, connection: number, m: MMonS
   const provider: SyncProvider = {
     connection,
     full,
-    // A real ceph-mon also applies the version in this reply, and exits when that version was trimmed meanwhile.
+    // A full sync also sends the value of version `last`: ceph-mon applies the version in this reply too, and exits if that version was
+    // trimmed meanwhile.
     lastCommitted: full && last > firstCommitted ? last - 1n : lastCommitted,
     newest: last,
     lastKey: undefined,

@@ -46,7 +46,7 @@ const beginFullSync = (turn: Turn<'sync'>, last: bigint): void => {
   dropStore(turn, [putU64('mon_sync', 'in_sync', 1n), putU64('mon_sync', 'last_committed_floor', floor)])
 }
 
-/** Keys of the provider's own promises, which this monitor must not copy. */
+/** Keys of the provider's own Paxos promises, which this monitor must not copy. */
 const PROVIDER_PROMISE_KEYS: ReadonlySet<string> = new Set([
   'last_pn',
   'accepted_pn',

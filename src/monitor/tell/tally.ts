@@ -1,4 +1,4 @@
-/** What has been counted and measured, by the path of the counter. */
+/** The values of the performance counters, by counter path. */
 import type { AveragePath, CounterPath } from './counter-table.ts'
 import { type Average, subtractAverage, NO_AVERAGE, addSample } from './counter-type.ts'
 

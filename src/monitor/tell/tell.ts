@@ -104,7 +104,6 @@ export const handleAdminRequest = (
  *
  * Source: ceph src/mon/Monitor.cc Monitor::handle_command.
  */
-/** Source: ceph src/mon/Monitor.cc Monitor::handle_command. */
 const OLD_TELL_PREFIXES: ReadonlySet<string> = new Set(['injectargs', 'smart', 'mon_status', 'heap'])
 
 export const isOldClientTell = ({ features }: Session, { prefix }: ParsedCommand): boolean =>

@@ -1,4 +1,4 @@
-/** `config get OPTION`: the value in force on this monitor. */
+/** `config get OPTION`: the option's effective value on this monitor. */
 import { OPTIONS } from '../../../config/option.ts'
 import { ERRNO, printErrno } from '../../../service/errno.ts'
 import { failed, prettyOutput } from '../../../service/reply.ts'

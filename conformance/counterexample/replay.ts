@@ -57,8 +57,10 @@ export const replayStates = <World>(
   code: Code<World>,
   { steps, shared = steps.length, instead = [] }: Counterexample,
 ): void => {
-  const after = (world: World, step: string): World | undefined =>
-    [...code.moves(world)].find(([, next]) => step.endsWith(digest(code.text(next))))?.[1]
+  const after = (world: World, step: string): World | undefined => {
+    for (const [, next] of code.moves(world)) if (step.endsWith(digest(code.text(next)))) return next
+    return undefined
+  }
   const take = (world: World, step: string): World =>
     after(world, step) ?? assert.fail(`the code does not take the step ${step} from\n${code.text(world)}`)
   const world = steps.slice(0, shared).reduce(take, code.initial)

@@ -265,8 +265,6 @@ function* movesOfLeader(world: LeaseWorld, l: number, bounds: LeaseBounds): Gene
 }
 
 export function* movesOf(world: LeaseWorld, bounds: LeaseBounds): Generator<Move> {
-  for (const [l, quorum] of bounds.elections[world.epoch] ?? [])
-    for (const next of elect(world, l, quorum, bounds)) yield [{ action: 'Elect' }, next]
   for (const [m, { code, version, accepted }] of world.mon.entries()) {
     if (code.leader === m) yield* movesOfLeader(world, m, bounds)
     const worldWithOutsider = (next: LeaseMonitor): LeaseWorld =>
@@ -280,6 +278,9 @@ export function* movesOf(world: LeaseWorld, bounds: LeaseBounds): Generator<Move
   }
   for (const msg of world.net) yield* deliver(world, msg)
   for (const rates of bounds.rates) yield [{ action: 'Tick' }, tick(world, rates, bounds)]
+  // Elections come last: five monitors have 55 possible results, and a replay stops at the first move that matches.
+  for (const [l, quorum] of bounds.elections[world.epoch] ?? [])
+    for (const next of elect(world, l, quorum, bounds)) yield [{ action: 'Elect' }, next]
 }
 
 /** Whether the model explores this state. See `Open` in spec/MCMonLease.tla. */

@@ -38,7 +38,7 @@ interface Options {
 
 const TRACES_DIRECTORY = join(import.meta.dirname, '..', 'traces')
 /** The number of statechart transitions that the new run and the traces in traces/ must cover together. */
-const ARROWS_MIN = { election: 15, paxos: 34 }
+const TRANSITIONS_MIN = { election: 15, paxos: 34 }
 
 /** Where the report of a trace that does not conform is written, unless `--report` specifies a file. */
 const FAILURE_PAGE = '.cache/conformance/report.html'
@@ -179,7 +179,7 @@ const checkReal = async (
     const paxosResult = await paxos.checkTrace(title, perNode, names, copies, 1)
     checked.push({ ...trace, title: basename(title), checks: [electionResult, paxosResult] })
   }
-  const min = options.directories.length === 0 ? ARROWS_MIN : undefined
+  const min = options.directories.length === 0 ? TRANSITIONS_MIN : undefined
   const outcomes = [
     election.outcome('election, real processes', min?.election),
     paxos.outcome('paxos, real processes', min?.paxos),

@@ -11,22 +11,22 @@ import { SimulatedQuorum } from '../../tools/harness/simulated/simulated-quorum.
 import { type Adapter, replayActions } from './replay.ts'
 
 const SIZE = 5
-const FOUNDERS = [0, 1, 2]
+const INITIAL_MEMBERS = [0, 1, 2]
 const SETTLE_MS = 30_000
 
 /** Replays the steps. `how` selects whether new monitors are added by `mon add`, or by their own MMonJoin. */
 const replayWith = (steps: readonly string[], how: 'command' | 'join'): void => {
   // With this option, a monitor that is a few versions behind votes without a store sync.
   const options = { paxos_max_join_drift: '1000' }
-  const quorum = new SimulatedQuorum({ size: SIZE, founders: FOUNDERS.length, seed: 1, options })
+  const quorum = new SimulatedQuorum({ size: SIZE, founders: INITIAL_MEMBERS.length, seed: 1, options })
   const connect = (...members: readonly number[]): void => {
     quorum.heal()
     for (const a of quorum.mons.keys())
       for (let b = 0; b < a; b++) if (!members.includes(a) || !members.includes(b)) quorum.cutPair(a, b)
   }
   const epochOf = (index: number): number => quorum.mon(index).state.monmap.epoch
-  for (const index of FOUNDERS) quorum.start(index)
-  quorum.until(() => quorum.isQuorum(...FOUNDERS))
+  for (const index of INITIAL_MEMBERS) quorum.start(index)
+  quorum.until(() => quorum.isQuorum(...INITIAL_MEMBERS))
   quorum.wait(SETTLE_MS)
   const initialEpoch = epochOf(0)
   quorum.onStep = ({ name, state }, before) => {

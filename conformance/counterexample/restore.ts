@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict'
 import { asInt, asItems, byRank, type TlaState } from '../../spec/tla-value.ts'
 import { epochOps, osdmapSourceOf } from '../../src/backup/history.ts'
-import { guardsOf, joinHistories } from '../../src/backup/preflight.ts'
+import { classifyOsds, joinHistories } from '../../src/backup/preflight.ts'
 import { renewalOps } from '../../src/backup/renew.ts'
-import { UNCONFIRMED } from '../../src/service/osdmap/restored.ts'
+import { UNCONFIRMED_KEY } from '../../src/service/osdmap/restored.ts'
 import { transactionOf } from '../../src/store/transaction.ts'
 import type { StoreView } from '../../src/store/view.ts'
 import type { SimulatedClient } from '../../tools/harness/simulated/simulated-client.ts'
@@ -29,8 +29,15 @@ const restoreStore = (
   const maps = { ...all, starts: [from], neededFrom: 0, last: to, full, incremental: () => undefined }
   const history = joinHistories({ name: 'the backup', store: backup }, [maps], false)
   const read = OSDS.filter((osd) => osds[osd] === REPLIES).map((osd) => ({ ...maps, osd }))
-  const guards = guardsOf(backup, history, read, new Set(OSDS.filter((osd) => osds[osd] !== DOWN)))
-  const order = { names: ['a'], further: [], later: [], isOfVault: false, nowMs, fsMap: undefined }
+  const guards = classifyOsds(backup, history, read, new Set(OSDS.filter((osd) => osds[osd] !== DOWN)))
+  const order = {
+    names: ['a'],
+    lostOutsideMonmap: [],
+    otherStores: [],
+    isOfVault: false,
+    nowMs,
+    fsMap: undefined,
+  }
   const ops = renewalOps(backup, { ...order, history, ...guards })
   return backup.apply(transactionOf([...[...epochOps(history)].flat(), ...ops]))
 }
@@ -84,7 +91,7 @@ const replay: Adapter['replay'] = ({ steps }) => {
       for (const old of receivedMaps)
         assert.ok(old.osd !== osd || old.map.equals(mapAt(old.epoch) ?? old.map), 'OneHistory')
     },
-    Override: () => void quorum.ask(0, { prefix: 'config-key rm', key: UNCONFIRMED }),
+    Override: () => void quorum.ask(0, { prefix: 'config-key rm', key: UNCONFIRMED_KEY }),
     // TLC reports the action Restore under the name Next.
     Next: (from, to, ...osds) => {
       const next = restoreStore(backup, store(), [offset + from, offset + to, ...osds], quorum.now)

@@ -53,7 +53,7 @@ export const ELECTION_ACTIONS: readonly string[] = [
   'LoseMessage',
 ]
 
-const text = (value: unknown): string => JSON.stringify(value)
+const jsonText = (value: unknown): string => JSON.stringify(value)
 
 /** Compares two objects. Returns a description of each differing field, and the number of compared fields. */
 const compareFields = (
@@ -62,9 +62,11 @@ const compareFields = (
   found: Readonly<Record<string, unknown>>,
 ): readonly [readonly string[], number] => {
   const names = [...new Set([...Object.keys(expected), ...Object.keys(found)])]
-  const differing = names.filter((name) => text(expected[name]) !== text(found[name]))
+  const differing = names.filter((name) => jsonText(expected[name]) !== jsonText(found[name]))
   return [
-    differing.map((name) => `${what}.${name} is ${text(found[name])}, the model has ${text(expected[name])}`),
+    differing.map(
+      (name) => `${what}.${name} is ${jsonText(found[name])}, the model has ${jsonText(expected[name])}`,
+    ),
     names.length,
   ]
 }
@@ -88,7 +90,7 @@ const withLostMessages = (world: ElectionWorld, from: number, to: number, count:
 })
 
 /** The receive action of the message that the line removes from a queue, whether the monitor handled or refused it; otherwise null. */
-const receiveOf = (line: TraceLine): keyof typeof messageKind | null => {
+const receiveActionOf = (line: TraceLine): keyof typeof messageKind | null => {
   const action = line.action === 'LoseMessage' ? String(line.args['of']) : line.action
   return isReceive(action) ? action : null
 }
@@ -113,7 +115,7 @@ const startsWithMessageAtHead = (
   node: number,
   hidden: boolean,
 ): readonly Start[] => {
-  const receive = receiveOf(line)
+  const receive = receiveActionOf(line)
   if (receive === null) return [{ world, consumed: 0 }]
   const from = Number(line.args['from'])
   const kind = messageKind[receive]
@@ -121,7 +123,7 @@ const startsWithMessageAtHead = (
   const isReceived = (message: ElectionMessage): boolean =>
     message.kind === kind &&
     message.epoch === line.args['epoch'] &&
-    (kind !== 'victory' || text(message.quorum) === text(line.args['quorum']))
+    (kind !== 'victory' || jsonText(message.quorum) === jsonText(line.args['quorum']))
   const first = queue.findIndex(isReceived)
   const mayLose = unsettled.has(`${from}>${node}`)
   return queue.flatMap((message, at): readonly Start[] => {
@@ -150,7 +152,7 @@ const whyImpossible = (world: ElectionWorld, line: TraceLine, node: number): str
   const mode = expectDefined(world.mon[node], 'a monitor').mode
   const head = world.outbox[node]?.[0]
   if (line.action === 'Restart' && line.args['persistedEpoch'] !== world.disk[node])
-    return `it reads epoch ${text(line.args['persistedEpoch'])}, its store holds ${world.disk[node] ?? 0}`
+    return `it reads epoch ${jsonText(line.args['persistedEpoch'])}, its store holds ${world.disk[node] ?? 0}`
   if (line.action !== 'Restart' && mode === 'down') return 'the process is not running'
   if (line.action === 'EpochPersisted' && (head?.kind !== 'write' || head.epoch !== line.args['epoch']))
     return 'no such write is under way'
@@ -226,7 +228,7 @@ const unsettledAfter = (
   consumed: number,
 ): ReadonlyMap<string, number> => {
   const next = new Map(unsettled)
-  if (receiveOf(line) !== null) {
+  if (receiveActionOf(line) !== null) {
     const connection = `${Number(line.args['from'])}>${node}`
     const left = (next.get(connection) ?? 0) - consumed
     if (left < 0) next.delete(connection)
@@ -266,13 +268,13 @@ export const electionLines = (
             : line.after,
       }
     })
-    .filter((line) => line.action !== 'Bootstrap' || text(line.before) !== text(line.after))
+    .filter((line) => line.action !== 'Bootstrap' || jsonText(line.before) !== jsonText(line.after))
 
 /** Why a line is outside the model of `size` monitors; null when it is inside. */
 const whyOutOfModel = (line: TraceLine, size: number): string | null => {
   if (!ELECTION_ACTIONS.includes(line.action)) return `no action is called ${line.action}`
   if (line.after['mode'] !== 'down' && line.after['size'] !== size)
-    return `the monmap has ${text(line.after['size'])} monitors, the model ${size}`
+    return `the monmap has ${jsonText(line.after['size'])} monitors, the model ${size}`
   return null
 }
 
@@ -297,7 +299,7 @@ const successors = (
       }
     })
   // Remove duplicates: crashes that differ only in the writes on disk have the same description.
-  return [...new Map(steps.map((one) => [text(one), one])).values()]
+  return [...new Map(steps.map((one) => [jsonText(one), one])).values()]
 }
 
 /**
@@ -314,7 +316,7 @@ export const electionAdapter = (
   return {
     machine: 'election',
     initial: { world: initialWorld(size), unsettled: new Map(), started: new Set() },
-    textOf: ({ world, unsettled }) => `${worldText(world)}\nunsettled ${text([...unsettled].sort())}`,
+    textOf: ({ world, unsettled }) => `${worldText(world)}\nunsettled ${jsonText([...unsettled].sort())}`,
     successors: ({ world }, line) =>
       successors(world, line, expectDefined(rankOf.get(line.node), `the rank of mon.${line.node}`), step),
     accept: (traced, line, hidden) => {

@@ -3,13 +3,13 @@
  * model's bounds against TLC's state graph.
  */
 import { electionMachine } from '../../src/election/machine.ts'
-import { electionArrows } from '../../src/report/chart.ts'
+import { electionTransitions } from '../../src/report/chart.ts'
 import type { Check } from '../../src/report/verdict.ts'
 import {
   checkCorruptions,
   isCorruptionDetected,
   NO_TOTALS,
-  tooFewArrows,
+  tooFewTransitions,
   totalsText,
   withTrace,
   type Outcome,
@@ -44,7 +44,7 @@ const hasUntracedSteps = (
 }
 
 /** The mode changes in a trace, with their actions. */
-const arrowsOf = (perNode: readonly (readonly TraceLine[])[]): readonly string[] =>
+const modeTransitionsOf = (perNode: readonly (readonly TraceLine[])[]): readonly string[] =>
   perNode.flatMap((lines) =>
     lines.map(
       ({ before, action, after }) => `${String(before['mode'])} -${action}-> ${String(after['mode'])}`,
@@ -87,7 +87,7 @@ export class ElectionCheck {
       this.problems.push(`${title} ${report.verdict}\n${report.explanation.join('\n')}`)
       return check
     }
-    for (const arrow of arrowsOf(lines)) this.arrows.add(arrow)
+    for (const arrow of modeTransitionsOf(lines)) this.arrows.add(arrow)
     this.totals = withTrace(this.totals, report, checkCorruptions(baseAdapter, lines, copies, seed))
     return check
   }
@@ -117,9 +117,9 @@ export class ElectionCheck {
   /** Summarizes all checked runs. They pass only if they have taken at least `arrowsMin` transitions of the statechart. */
   outcome(title: string, arrowsMin = 1): Outcome {
     const graphResult = this.graphCheck?.result()
-    const chart = [...electionArrows(electionMachine)]
+    const chart = [...electionTransitions(electionMachine)]
     const unseen = chart.filter((arrow) => !this.arrows.has(arrow)).sort()
-    const problems = [...this.problems, ...tooFewArrows(chart.length - unseen.length, arrowsMin)]
+    const problems = [...this.problems, ...tooFewTransitions(chart.length - unseen.length, arrowsMin)]
     if (graphResult?.matchedCount === 0) problems.push("no step was found in the model checker's graph")
     const text = [
       title,

@@ -6,11 +6,11 @@ import { format, resolveConfig } from 'prettier'
 import { ELECTION_MODELS, electionGraph } from '../election/graph.ts'
 import type { TextGraph } from '../graph/graph.ts'
 import { PAXOS_MODELS, paxosGraph } from '../paxos/graph.ts'
-import { electionModeArrows, NON_EVENT_ACTIONS, paxosModeArrows } from '../graph/projection.ts'
+import { electionModeTransitions, NON_EVENT_ACTIONS, paxosModeTransitions } from '../graph/projection.ts'
 
 export const ROOT = join(import.meta.dirname, '..', '..')
 
-interface Arrow {
+interface Transition {
   readonly from: string
   readonly event: string
   readonly to: string
@@ -20,7 +20,7 @@ interface Chart {
   readonly name: 'Election' | 'Paxos'
   readonly initial: string
   readonly events: readonly string[]
-  readonly arrows: readonly Arrow[]
+  readonly arrows: readonly Transition[]
   /** Events that nearly every mode handles. The diagram omits them, because their transitions would hide the others. */
   readonly undrawn: readonly string[]
 }
@@ -36,11 +36,11 @@ export const actionsOf = (module: string): readonly string[] => {
   return [...next.matchAll(/(?::|\\\/)\s+(\w+)/g)].map(([, name]) => name ?? '')
 }
 
-const arrowsIn = async <Model extends { readonly size: number }>(
+const transitionsIn = async <Model extends { readonly size: number }>(
   models: Readonly<Record<string, Model>>,
   graphOf: (model: Model) => Promise<E.Either<string, TextGraph>>,
   project: (graph: TextGraph, size: number) => ReadonlySet<string>,
-): Promise<readonly Arrow[]> => {
+): Promise<readonly Transition[]> => {
   const arrows: string[] = []
   for (const model of Object.values(models)) {
     const graph = await graphOf(model)
@@ -57,7 +57,7 @@ const chartOf = (
   name: Chart['name'],
   initial: string,
   undrawn: readonly string[],
-  arrows: readonly Arrow[],
+  arrows: readonly Transition[],
 ): Chart => {
   // The action Elect corresponds to several events, whose names are taken from its transitions.
   const actions = actionsOf(`Mon${name}.tla`).filter(
@@ -128,9 +128,14 @@ export const generateChartFiles = async (): Promise<ReadonlyMap<string, string>>
       'Election',
       'down',
       ['Bootstrap', 'Shutdown'],
-      await arrowsIn(ELECTION_MODELS, electionGraph, electionModeArrows),
+      await transitionsIn(ELECTION_MODELS, electionGraph, electionModeTransitions),
     ),
-    chartOf('Paxos', 'electing', ['Restart'], await arrowsIn(PAXOS_MODELS, paxosGraph, paxosModeArrows)),
+    chartOf(
+      'Paxos',
+      'electing',
+      ['Restart'],
+      await transitionsIn(PAXOS_MODELS, paxosGraph, paxosModeTransitions),
+    ),
   ]
   const files = new Map(
     charts.map((chart) => [`src/${chart.name.toLowerCase()}/transitions.ts`, sourceOf(chart)]),

@@ -30,7 +30,7 @@ const forEachEdge = (
  *
  * An edge yields a transition if it changes a monitor's in-memory state. Edges that change only the store or the network yield none.
  */
-export const electionModeArrows = (graph: TextGraph, size: number): ReadonlySet<string> => {
+export const electionModeTransitions = (graph: TextGraph, size: number): ReadonlySet<string> => {
   const arrows = new Set<string>()
   forEachEdge(graph, (before, action, after) => {
     for (let at = 0; at < size; at++) {
@@ -75,7 +75,7 @@ export const NON_EVENT_ACTIONS: ReadonlySet<string> = new Set([
  * An election counts as a `Restart` and the start of a term on each member. A step that leads to mode `electing` yields
  * two transitions: a self-loop for its action, and a `Restart` to `electing`.
  */
-export const paxosModeArrows = (graph: TextGraph, size: number): ReadonlySet<string> => {
+export const paxosModeTransitions = (graph: TextGraph, size: number): ReadonlySet<string> => {
   const arrows = new Set<string>()
   forEachEdge(graph, (before, action, after) => {
     if (NON_EVENT_ACTIONS.has(action)) return
@@ -99,13 +99,16 @@ export const paxosModeArrows = (graph: TextGraph, size: number): ReadonlySet<str
   return arrows
 }
 
-export interface ArrowDifference {
+export interface TransitionDifference {
   readonly onlyInChart: readonly string[]
   readonly onlyInGraph: readonly string[]
 }
 
 /** The transitions that only the statechart or only the graph has, in alphabetical order. */
-export const arrowDifference = (chart: ReadonlySet<string>, graph: ReadonlySet<string>): ArrowDifference => ({
+export const transitionDifference = (
+  chart: ReadonlySet<string>,
+  graph: ReadonlySet<string>,
+): TransitionDifference => ({
   onlyInChart: [...chart].filter((arrow) => !graph.has(arrow)).sort(),
   onlyInGraph: [...graph].filter((arrow) => !chart.has(arrow)).sort(),
 })

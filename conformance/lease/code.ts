@@ -9,7 +9,7 @@ import { expectDefined } from '../../src/base/assert.ts'
 import { type Epoch, epoch as toEpoch, rank as toRank, version } from '../../src/base/brand.ts'
 import { decodeFrom } from '../../src/codec/reader.ts'
 import { entityAddr } from '../../src/codec/type/entity-addr.ts'
-import { decodeLeaseNote, type LeaseNote } from '../../src/codec/type/lease-note.ts'
+import { decodeLeaseInfo, type LeaseInfo } from '../../src/codec/type/lease-info.ts'
 import { UTIME_ZERO } from '../../src/codec/type/utime.ts'
 import { Options } from '../../src/config/options.ts'
 import { initialMonMap, monInfo } from '../../src/map/mon-map/edit.ts'
@@ -20,12 +20,12 @@ import {
   beginLeases,
   endLeases,
   grantLease,
-  recordVoteNote,
-  paxosLeaseNote,
+  recordVoteLeaseInfo,
+  paxosLeaseInfo,
   readClockMs,
   startLeases,
-  handleLeaseNote,
-  voteNote,
+  handleLeaseInfo,
+  voteLeaseInfo,
 } from '../../src/monitor/lease/lease.ts'
 import { supportsStrictLeases } from '../../src/monitor/lease/option.ts'
 import { holdAccept, holdWritten } from '../../src/monitor/lease/reader.ts'
@@ -149,9 +149,9 @@ export const turnOf = ({
   )
 }
 
-const noteOf = ({ latestValue }: MMonPaxos): LeaseNote => {
-  const note = decodeFrom(decodeLeaseNote, latestValue)
-  return expectDefined(E.isRight(note) ? note.right : undefined, 'the note of a lease')
+const leaseInfoOf = ({ latestValue }: MMonPaxos): LeaseInfo => {
+  const info = decodeFrom(decodeLeaseInfo, latestValue)
+  return expectDefined(E.isRight(info) ? info.right : undefined, 'the info of a lease')
 }
 
 const unitsUntil = ({ worldKind }: LeaseMonitor, untilMs: number, nowMs: number): number =>
@@ -165,7 +165,7 @@ const runTurn = (
   act(turn)
   const sent = turn.effects.flatMap((effect) => {
     if (effect._tag !== 'SendToMon' || effect.message._tag !== 'MMonPaxos') return []
-    const { number, lengthMs, cautionMs } = noteOf(effect.message)
+    const { number, lengthMs, cautionMs } = leaseInfoOf(effect.message)
     return [
       {
         to: rankOfAddrs(monitor.rest.monmap, effect.addrs),
@@ -202,11 +202,11 @@ export const receiveLeaseMessage = (
   from: number,
   message: MMonPaxos,
 ): readonly [LeaseMonitor, readonly SentMessage[]] =>
-  runTurn(monitor, (turn) => handleLeaseNote(turn, from, message))
+  runTurn(monitor, (turn) => handleLeaseInfo(turn, from, message))
 
 /** Delivers a Paxos LEASE, in which the leader announces the quorum's lease protocol. */
 export const learnRule = (monitor: LeaseMonitor, leader: LeaseMonitor): LeaseMonitor => {
-  const latestValue = paxosLeaseNote(leader.lease.rule)
+  const latestValue = paxosLeaseInfo(leader.lease.rule)
   const lease = paxosMessage(epochOf(leader.epoch), PAXOS_OP.LEASE, NOW_MS, { latestValue })
   return receiveLeaseMessage(monitor, leader.rest.rank, lease)[0]
 }
@@ -224,7 +224,8 @@ export const countVotes = (
 ): readonly [LeaseMonitor, usesFastTimeouts: boolean] => {
   const epoch = toEpoch(epochOf(count) - 1)
   const [next] = runTurn(candidate, (turn) => {
-    for (const voter of voters) recordVoteNote(turn, voter.rest.rank, epoch, voteNote(turnOf(voter)))
+    for (const voter of voters)
+      recordVoteLeaseInfo(turn, voter.rest.rank, epoch, voteLeaseInfo(turnOf(voter)))
   })
   const { election } = next.rest
   const ackedMe = new Map([next, ...voters].map(({ rest }) => [toRank(rest.rank), election.self]))
@@ -323,7 +324,7 @@ export const acceptsBegin = (
 export const unitsOf = (monitor: LeaseMonitor, grant: MMonPaxos): number =>
   unitsUntil(
     monitor,
-    grantedUntilMs({ ...monitor.lease, readUntilMs: 0 }, noteOf(grant)),
+    grantedUntilMs({ ...monitor.lease, readUntilMs: 0 }, leaseInfoOf(grant)),
     BOOT_MS + monitor.ticks * TICK_MS[monitor.worldKind],
   )
 

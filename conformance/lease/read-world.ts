@@ -12,7 +12,7 @@ import {
   type TlaValue,
 } from '../../spec/tla-value.ts'
 import { expectDefined } from '../../src/base/assert.ts'
-import { type PeerNote, decodePeerNote } from '../../src/codec/type/peer-note.ts'
+import { type PeerMessage, decodePeerMessage } from '../../src/codec/type/peer-message.ts'
 import { rankOfAddrs } from '../../src/map/mon-map/rank.ts'
 import {
   askConfirmation,
@@ -39,12 +39,15 @@ export interface ReadBounds extends LeaseBounds {
   readonly maxConfirmations: number
 }
 
-type Note = Extract<PeerNote, { number: number }> & { readonly from: number; readonly to: number }
+type ConfirmationMessage = Extract<PeerMessage, { number: number }> & {
+  readonly from: number
+  readonly to: number
+}
 
 interface ReadWorld {
   readonly rest: LeaseWorld
   /** The confirmation messages that have been sent, keyed by their text. */
-  readonly notes: ReadonlyMap<string, Note>
+  readonly notes: ReadonlyMap<string, ConfirmationMessage>
   readonly read: readonly { readonly at: number; readonly knows: number; readonly needs: number }[]
 }
 
@@ -67,7 +70,7 @@ const runTurn = (
   const notes = new Map(world.notes)
   for (const effect of turn.effects) {
     if (effect._tag !== 'SendToMon' || effect.message._tag !== 'MMonPing') continue
-    const note = expectDefined(decodePeerNote(effect.message.padding), 'a note')
+    const note = expectDefined(decodePeerMessage(effect.message.padding), 'a note')
     const to = rankOfAddrs(turn.state.monmap, effect.addrs)
     if ('number' in note)
       notes.set([note._tag, m, to, note.epoch, note.number].join(), { ...note, from: m, to })

@@ -57,11 +57,11 @@ export interface ModelStep {
 const isEqual = (left: unknown, right: unknown): boolean =>
   left === right || (Array.isArray(left) && JSON.stringify(left) === JSON.stringify(right))
 
-const text = (value: unknown): string =>
+const valueText = (value: unknown): string =>
   value === undefined || value === null ? 'none' : JSON.stringify(value).replaceAll('"', '')
 
 const messageText = ({ kind, to }: Fields): string =>
-  to === undefined ? text(kind) : `${text(kind)} to rank ${text(to)}`
+  to === undefined ? valueText(kind) : `${valueText(kind)} to rank ${valueText(to)}`
 
 const PART_TEXT = {
   args: 'of what is received',
@@ -76,7 +76,7 @@ const describeMismatch = (path: string, value: unknown, model: ModelStep): strin
   const differs = (what: string, allowed: readonly unknown[]): string | undefined =>
     allowed.some((one) => isEqual(one, value))
       ? undefined
-      : `${what} is ${text(value)}, the model has ${[...new Set(allowed.map(text))].join(' or ')}`
+      : `${what} is ${valueText(value)}, the model has ${[...new Set(allowed.map(valueText))].join(' or ')}`
   switch (part) {
     case 'out': {
       const sent = model.out[Number(name)]

@@ -3,13 +3,13 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { paxosMachine } from '../../src/paxos/machine.ts'
-import { paxosArrows } from '../../src/report/chart.ts'
+import { paxosTransitions } from '../../src/report/chart.ts'
 import type { Check } from '../../src/report/verdict.ts'
 import {
   checkCorruptions,
   isCorruptionDetected,
   NO_TOTALS,
-  tooFewArrows,
+  tooFewTransitions,
   totalsText,
   withTrace,
   type Outcome,
@@ -80,9 +80,9 @@ export class PaxosCheck {
 
   /** Summarizes all checked runs. They pass only if they have taken at least `arrowsMin` transitions of the statechart. */
   outcome(title: string, arrowsMin = 1): Outcome {
-    const chart = [...paxosArrows(paxosMachine)]
+    const chart = [...paxosTransitions(paxosMachine)]
     const unseen = chart.filter((arrow) => !this.arrows.has(arrow)).sort()
-    const problems = [...this.problems, ...tooFewArrows(chart.length - unseen.length, arrowsMin)]
+    const problems = [...this.problems, ...tooFewTransitions(chart.length - unseen.length, arrowsMin)]
     return {
       isGood: problems.length === 0 && isCorruptionDetected(this.totals),
       text: [

@@ -14,7 +14,7 @@ export interface PaxosModel extends PaxosBounds {
 
 const electionResult = (leader: number, ...quorum: number[]): Election => ({ leader, quorum })
 
-const PAIRS: readonly Election[] = [
+const TWO_MEMBER_ELECTIONS: readonly Election[] = [
   electionResult(0, 0, 1),
   electionResult(1, 0, 1),
   electionResult(0, 0, 2),
@@ -22,7 +22,7 @@ const PAIRS: readonly Election[] = [
   electionResult(1, 1, 2),
   electionResult(2, 1, 2),
 ]
-const ALL: readonly Election[] = [
+const FULL_QUORUM_ELECTIONS: readonly Election[] = [
   electionResult(0, 0, 1, 2),
   electionResult(1, 0, 1, 2),
   electionResult(2, 0, 1, 2),
@@ -32,8 +32,8 @@ const ALL: readonly Election[] = [
 export const SCHEDULES = {
   one: [[electionResult(0, 0, 1, 2)]],
   single: [[electionResult(0, 0)], [electionResult(0, 0)]],
-  two: [[electionResult(0, 0, 1, 2)], [...PAIRS, ...ALL]],
-  pairs: [PAIRS.slice(0, 2), PAIRS],
+  two: [[electionResult(0, 0, 1, 2)], [...TWO_MEMBER_ELECTIONS, ...FULL_QUORUM_ELECTIONS]],
+  pairs: [TWO_MEMBER_ELECTIONS.slice(0, 2), TWO_MEMBER_ELECTIONS],
   rivals: [
     [electionResult(0, 0, 1)],
     [electionResult(2, 1, 2)],

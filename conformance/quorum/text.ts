@@ -7,7 +7,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../src/base/assert.ts'
 import { decodeFrom } from '../../src/codec/reader.ts'
-import { decodeLeaseNote, type LeaseNote } from '../../src/codec/type/lease-note.ts'
+import { decodeLeaseInfo, type LeaseInfo } from '../../src/codec/type/lease-info.ts'
 import { PAXOS_OP } from '../../src/message/mon-paxos.ts'
 import { NO_LEASES } from '../../src/monitor/lease/state.ts'
 import { ELECTION_OP } from '../../src/message/mon-election.ts'
@@ -96,12 +96,12 @@ const ELECTION_KINDS = new Map<number, string>([
   [ELECTION_OP.VICTORY, 'victory'],
 ])
 
-const noteIn = (bytes: Buffer): LeaseNote | undefined =>
-  E.getOrElseW(() => undefined)(decodeFrom(decodeLeaseNote, bytes))
-const cautionIn = (bytes: Buffer): string => ((noteIn(bytes)?.cautionMs ?? 0) > 0 ? ' caution' : '')
+const leaseInfoIn = (bytes: Buffer): LeaseInfo | undefined =>
+  E.getOrElseW(() => undefined)(decodeFrom(decodeLeaseInfo, bytes))
+const cautionIn = (bytes: Buffer): string => ((leaseInfoIn(bytes)?.cautionMs ?? 0) > 0 ? ' caution' : '')
 
 const ourPaxos = (m: PaxosMessage): string => {
-  if ((noteIn(m.latestValue)?.number ?? 0) > 0)
+  if ((leaseInfoIn(m.latestValue)?.number ?? 0) > 0)
     return `${m.op === PAXOS_OP.LEASE ? 'lease' : 'leaseAck'} ${m.epoch}${cautionIn(m.latestValue)}`
   const isPacked = (m.op === PAXOS_OP.COMMIT || m.op === PAXOS_OP.ACCEPT) && m.leaseTimestamp.sec > 0
   return `${ourTexts.message(m)}${isPacked ? ' packed' : ''}`

@@ -3,7 +3,7 @@
  */
 import { corrupt, CORRUPTION_KINDS, type CorruptionKind } from './corrupt.ts'
 import { expectDefined } from '../../src/base/assert.ts'
-import { whyStillValid } from './legal-damage.ts'
+import { whyStillValid } from './still-valid.ts'
 import { Random } from '../../tools/harness/random.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 import { walk, type Adapter, type WalkReport } from './walk.ts'
@@ -95,7 +95,7 @@ export const withTrace = (totals: Totals, report: WalkReport, corruptions: Corru
   walkMs: totals.walkMs + report.elapsedMs,
 })
 
-/** How many of 10,000 corrupted copies may be accepted without one of the reasons in legal-damage.ts. */
+/** How many of 10,000 corrupted copies may be accepted without one of the reasons in still-valid.ts. */
 const UNDETECTED_PER_10000_MAX = 100
 
 /** The result of checking many traces. */
@@ -112,7 +112,7 @@ export const isCorruptionDetected = (totals: Totals): boolean =>
   totals.undetected.length * 10_000 <= corruptionCountOf(totals) * UNDETECTED_PER_10000_MAX
 
 /** Reports a problem when the traces cover too few statechart transitions, because such traces prove little. */
-export const tooFewArrows = (count: number, min: number): readonly string[] =>
+export const tooFewTransitions = (count: number, min: number): readonly string[] =>
   count < min ? [`only ${count} arrows of the statechart were seen, and ${min} are required`] : []
 
 const formatCounts = (counts: ReadonlyMap<string, number>): readonly string[] =>

@@ -29,7 +29,7 @@ import { cephCommand } from '../../src/client/ceph-command.ts'
 import { stopProcess } from '../../src/launch/child-process.ts'
 import { portProblem, statusOf } from '../../src/launch/monitor-process.ts'
 
-const run = promisify(execFile)
+const execFileAsync = promisify(execFile)
 
 const SIZE = 3
 /** `MONCLAVE_PORT` chooses other ports. */
@@ -49,10 +49,10 @@ const VERSIONS_MIN = 12
 const TRIM_MIN = 3
 const KEYS_TRIMMED = 20
 /** A store sync of a few hundred keys usually takes long enough for a kill to interrupt it; if not, the step is repeated. */
-const COPY_TRIES = 3
+const SYNC_TRIES = 3
 /** A write usually begins before the leader detects that a peon is stopped; if not, the step is repeated. */
 const RECOVERY_TRIES = 10
-const COPY_POLL_MS = 2
+const SYNC_POLL_MS = 2
 
 export interface RealRun {
   /** The trace file of each monitor, by name. */
@@ -83,7 +83,7 @@ type Client = (args: readonly string[], through?: LocalMonitor) => Promise<E.Eit
 
 const hasStockClient = async (): Promise<boolean> => {
   try {
-    await run('ceph', ['--version'], { timeout: CLIENT_MS_MAX })
+    await execFileAsync('ceph', ['--version'], { timeout: CLIENT_MS_MAX })
     return true
   } catch {
     return false
@@ -158,7 +158,7 @@ class Quorum {
   private readonly stockClient: Client = async (args, through) => {
     const address = through === undefined ? [] : ['-m', `v2:127.0.0.1:${through.port}`]
     try {
-      await run('ceph', ['-c', this.cluster.conf, ...address, ...args], { timeout: CLIENT_MS_MAX })
+      await execFileAsync('ceph', ['-c', this.cluster.conf, ...address, ...args], { timeout: CLIENT_MS_MAX })
       return E.right(undefined)
     } catch (error) {
       return E.left((error as Error).message)
@@ -181,17 +181,17 @@ class Quorum {
   }
 
   /** Kills a monitor that has begun a full store sync. Returns whether the sync was still in progress. */
-  async killCopying(monitor: LocalMonitor): Promise<E.Either<string, boolean>> {
+  async killDuringSync(monitor: LocalMonitor): Promise<E.Either<string, boolean>> {
     const actions = (): readonly string[] =>
       readFileSync(traceOf(this.cluster, monitor), 'utf8').match(/"action":"Store\w+"/g) ?? []
     const before = actions().length
-    for (let waitedMs = 0; waitedMs < QUORUM_MS_MAX; waitedMs += COPY_POLL_MS) {
+    for (let waitedMs = 0; waitedMs < QUORUM_MS_MAX; waitedMs += SYNC_POLL_MS) {
       const [begun] = actions().slice(before)
       if (begun?.includes('StoreDropped') === true) {
         await this.kill(monitor.name)
         return E.right(actions().length === before + 1)
       }
-      await sleep(COPY_POLL_MS)
+      await sleep(SYNC_POLL_MS)
     }
     return E.left(`mon.${monitor.name} copies no store within ${QUORUM_MS_MAX / 1000} s`)
   }
@@ -270,16 +270,16 @@ const losePeon = async (
 }
 
 /** Keeps a peon down until it has missed more versions than the others keep, then kills it again during its store sync. */
-const losePeonCopying = async (
+const losePeonDuringSync = async (
   quorum: Quorum,
   monitors: readonly LocalMonitor[],
   leader: string,
 ): Promise<E.Either<string, void>> => {
   const peon = expectDefined(monitorsExcept(monitors, leader).at(-1), 'a peon')
-  for (let tried = 0; tried < COPY_TRIES; tried++) {
+  for (let tried = 0; tried < SYNC_TRIES; tried++) {
     const missed = await missWrites(quorum, monitors, peon, `trimmed${tried}`, KEYS_TRIMMED)
     if (E.isLeft(missed)) return missed
-    const wasCopying = await quorum.killCopying(peon)
+    const wasCopying = await quorum.killDuringSync(peon)
     if (E.isLeft(wasCopying)) return wasCopying
     quorum.story.push(wasCopying.right ? 'it was copying a store' : 'it had copied a store')
     quorum.startAgain(peon.name)
@@ -287,7 +287,7 @@ const losePeonCopying = async (
     if (E.isLeft(all)) return all
     if (wasCopying.right) return quorum.write('copied', 1, peon)
   }
-  return E.left(`mon.${peon.name} copied its store too fast, ${COPY_TRIES} times`)
+  return E.left(`mon.${peon.name} copied its store too fast, ${SYNC_TRIES} times`)
 }
 
 const recoverValue = async (
@@ -326,7 +326,7 @@ const runScenario = async (
   if (scenario === 'lostLeader') return E.right(undefined)
   const caughtUp = await losePeon(quorum, monitors, again.right)
   if (E.isLeft(caughtUp)) return caughtUp
-  const copied = await losePeonCopying(quorum, monitors, again.right)
+  const copied = await losePeonDuringSync(quorum, monitors, again.right)
   if (E.isLeft(copied)) return copied
   return recoverValue(quorum, monitors, again.right)
 }

@@ -22,7 +22,7 @@ type Lines = readonly TraceLine[]
 
 const SPARED_LAST_LINES = 2
 
-const text = (value: unknown): string => JSON.stringify(value)
+const jsonText = (value: unknown): string => JSON.stringify(value)
 
 const renumber = (lines: Lines): Lines => {
   let n = -1
@@ -51,14 +51,14 @@ const alterField = (line: TraceLine, random: Random): readonly [TraceLine, strin
   if (part !== undefined) {
     const name = random.pick(Object.keys(line[part]))
     const value = alterValue(line[part][name], random)
-    return [{ ...line, [part]: { ...line[part], [name]: value } }, `${part}.${name} = ${text(value)}`]
+    return [{ ...line, [part]: { ...line[part], [name]: value } }, `${part}.${name} = ${jsonText(value)}`]
   }
   const at = random.below(outCount)
   const item = expectDefined(line.out[at], 'an item that went out')
   const name = random.pick(Object.keys(item))
   const value = alterValue(item[name], random)
   const out = line.out.map((old, index) => (index === at ? { ...old, [name]: value } : old))
-  return [{ ...line, out }, `out[${at}].${name} = ${text(value)}`]
+  return [{ ...line, out }, `out[${at}].${name} = ${jsonText(value)}`]
 }
 
 const forgeAsLeader = (line: TraceLine): TraceLine => ({
@@ -72,11 +72,11 @@ const describe = (line: TraceLine): string => `${line.node}#${line.n} ${line.act
  * Whether the line is a received message that was ignored: a trace without it, or with it elsewhere, is also possible.
  */
 const isIgnoredMessage = ({ before, after, out }: TraceLine): boolean =>
-  out.length === 0 && text(before) === text(after)
+  out.length === 0 && jsonText(before) === jsonText(after)
 
 /** Whether two lines differ only in their line numbers, as when one candidate ignores both a proposal and its repetition. */
 const isAlike = (line: TraceLine, other: TraceLine): boolean =>
-  text({ ...line, n: 0 }) === text({ ...other, n: 0 })
+  jsonText({ ...line, n: 0 }) === jsonText({ ...other, n: 0 })
 
 /** Applies one corruption of the given kind at a random line; returns null if that kind does not apply to the chosen line. */
 export const corrupt = (

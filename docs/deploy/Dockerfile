@@ -15,7 +15,7 @@ FROM debian:12-slim
 COPY --from=build /usr/lib/monclave /usr/lib/monclave
 RUN ln --symbolic /usr/lib/monclave/bin/* /usr/local/bin/ && ceph-mon --version
 COPY docs/deploy/monitor docs/deploy/in-quorum /usr/local/bin/
-# The user has the same id as in Ceph's own images, so that data folders can be moved between the two.
+# The user has the same id as in Ceph's own images, so that data directories can be moved between the two.
 RUN useradd --system --uid 167 --home-dir /var/lib/ceph ceph \
  && install --directory --owner ceph --group ceph /etc/ceph /run/ceph /var/log/ceph /var/backups/ceph/mon \
     /var/lib/ceph /var/lib/ceph/mon /var/lib/ceph/crash /var/lib/ceph/crash/posted

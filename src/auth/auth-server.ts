@@ -359,7 +359,7 @@ const finishAuthorizer = (exchange: Exchange, challenge: bigint, payload: Buffer
   if (E.isLeft(authorizer)) return refuse(exchange, badAuthorizer(authorizer.left.what))
   const { info, authorize } = authorizer.right
   if (!authorize.haveChallenge || !sameProof(authorize.serverChallengePlusOne, plusOne(challenge)))
-    return refuse(exchange, badAuthorizer('it answers a different challenge'), info.ticket.name)
+    return refuse(exchange, badAuthorizer('it replies to a different challenge'), info.ticket.name)
   invariant(isUsableKey(info.sessionKey), 'the session key of a valid authorizer is unusable')
   const connectionSecret = entropyBytes(event.entropy, 'connection secret', connectionSecretBytes(mode))
   const { name: entityName, globalId } = info.ticket

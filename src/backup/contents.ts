@@ -13,7 +13,7 @@ import { readFsMap } from '../service/mdsmap/read-fs-map.ts'
 import { updateFromPaxos as readOsdmap } from '../service/osdmap/refresh.ts'
 import { INITIAL_OSDMAP_STATE } from '../service/osdmap/state.ts'
 import type { StoreView } from '../store/view.ts'
-import { rethrowWithPrefix, rightOf } from './errors.ts'
+import { rethrowWithPrefix, getOrThrow } from './errors.ts'
 
 export interface StoreContents {
   readonly monmap: MonMap
@@ -24,7 +24,7 @@ export interface StoreContents {
 }
 
 export const contentsOf = (store: StoreView): StoreContents => {
-  const monmap = rightOf(loadMonmap(store))
+  const monmap = getOrThrow(loadMonmap(store))
   const { keys, maxGlobalId } = readAuth({ store }, INITIAL_AUTH_STATE)
   const fsMap = store.get('mdsmap', store.u64('mdsmap', 'last_committed').toString())
   return {

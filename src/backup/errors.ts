@@ -4,11 +4,11 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 
-export type Say = (text: string) => void
+export type PrintLine = (text: string) => void
 
 export const messageOf = (error: unknown): string => E.toError(error).message
 
-export const rightOf = <L, A>(result: E.Either<L, A>, describe: (why: L) => string = String): A => {
+export const getOrThrow = <L, A>(result: E.Either<L, A>, describe: (why: L) => string = String): A => {
   if (E.isLeft(result)) throw new Error(describe(result.left))
   return result.right
 }
@@ -24,8 +24,8 @@ export const rethrowWithPrefix =
 export const finishCommand = (
   work: Promise<string>,
   finish: (code: number) => void,
-  say: Say,
-  sayError: Say,
+  say: PrintLine,
+  sayError: PrintLine,
 ): Promise<void> =>
   work.then(
     (text) => {

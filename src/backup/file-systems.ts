@@ -5,7 +5,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { withEntry, withoutEntry } from '../base/ordered.ts'
-import { shellWord } from '../base/shell-word.ts'
+import { shellQuote } from '../base/shell-quote.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { withoutFilesystem } from '../map/fs-map/fs-map-change.ts'
 import type { Filesystem, FsMap } from '../map/fs-map/fs-map.ts'
@@ -93,7 +93,7 @@ const withRanks = (map: FsMap, fs: Filesystem, count: number): FsMap => {
 }
 
 /** Returns the pools that are tagged for a file system, but that no file system in the fsmap uses. */
-const strayPools = (map: FsMap, osdmap: OsdMap, use: 'metadata' | 'data') => {
+const orphanedPools = (map: FsMap, osdmap: OsdMap, use: 'metadata' | 'data') => {
   const used = new Set(
     [...map.filesystems.values()].flatMap(({ mdsMap }) => [mdsMap.metadataPool, ...mdsMap.dataPools]),
   )
@@ -103,19 +103,19 @@ const strayPools = (map: FsMap, osdmap: OsdMap, use: 'metadata' | 'data') => {
   })
 }
 
-const strayNotes = (map: FsMap, osdmap: OsdMap): readonly string[] => {
-  const [metadata, data] = [strayPools(map, osdmap, 'metadata'), strayPools(map, osdmap, 'data')]
+const orphanedPoolWarnings = (map: FsMap, osdmap: OsdMap): readonly string[] => {
+  const [metadata, data] = [orphanedPools(map, osdmap, 'metadata'), orphanedPools(map, osdmap, 'data')]
   const notes = metadata.map(({ fs, pool }) => {
     const dataPoolNames = data.filter((one) => one.fs === fs).map((one) => one.pool)
-    const name = shellWord(fs)
-    const first = dataPoolNames.length === 1 ? shellWord(dataPoolNames.join()) : 'FIRST_DATA_POOL'
+    const name = shellQuote(fs)
+    const first = dataPoolNames.length === 1 ? shellQuote(dataPoolNames.join()) : 'FIRST_DATA_POOL'
     const others =
       dataPoolNames.length > 1
-        ? `; ceph fs add_data_pool ${name} POOL, for each other data pool among ${dataPoolNames.map(shellWord).join(', ')}`
+        ? `; ceph fs add_data_pool ${name} POOL, for each other data pool among ${dataPoolNames.map(shellQuote).join(', ')}`
         : ''
     return (
       `${fs} has pools, but is not in the fsmap. Unless you removed this file system, and if it had one active MDS, run: ` +
-      `ceph fs new ${name} ${shellWord(pool)} ${first} --force --recover${others}; ceph fs set ${name} joinable true. Without --recover, the file system is emptied`
+      `ceph fs new ${name} ${shellQuote(pool)} ${first} --force --recover${others}; ceph fs set ${name} joinable true. Without --recover, the file system is emptied`
     )
   })
   const added = data.filter(({ fs }) => !metadata.some((one) => one.fs === fs))
@@ -123,7 +123,7 @@ const strayNotes = (map: FsMap, osdmap: OsdMap): readonly string[] => {
     ...notes,
     ...added.map(
       ({ fs, pool }) =>
-        `pool ${pool} is tagged for ${fs}, but is not in the fsmap. Unless you removed the pool from the file system, run: ceph fs add_data_pool ${shellWord(fs)} ${shellWord(pool)}`,
+        `pool ${pool} is tagged for ${fs}, but is not in the fsmap. Unless you removed the pool from the file system, run: ceph fs add_data_pool ${shellQuote(fs)} ${shellQuote(pool)}`,
     ),
   ]
 }
@@ -132,7 +132,7 @@ const strayNotes = (map: FsMap, osdmap: OsdMap): readonly string[] => {
  * Returns the repaired fsmap, and notes for the operator. `others` are the fsmaps of the cluster's other stores; they are consulted
  * because an earlier restore may have found more ranks.
  */
-export const reconcile = (
+export const reconcileFsMap = (
   old: FsMap,
   osdmap: OsdMap,
   running: readonly RunningMds[],
@@ -140,7 +140,7 @@ export const reconcile = (
   others: readonly FsMap[] = [],
 ): { readonly map: FsMap; readonly notes: readonly string[] } => {
   const given = parseRanks(old, givenRanks)
-  const strayCount = strayPools(old, osdmap, 'metadata').length
+  const strayCount = orphanedPools(old, osdmap, 'metadata').length
   const daemonsWithRank = running.filter(({ whoami }) => whoami >= 0)
   const notes: string[] = []
   // Remove the daemons that are standbys in the old fsmap but hold a rank now: an MDS must respawn to become a standby again.
@@ -174,9 +174,9 @@ export const reconcile = (
       : { ...map, filesystems: withEntry(map.filesystems, fscid, fs) }
     notes.push(
       `${fsName} has ${count} ${count === 1 ? 'rank' : 'ranks'}${hasMoreRanks ? ` instead of ${mdsMap.in.size}, and its MDSs restart` : ''}. ` +
-        `If the file system had more ranks when the monitors were lost, add --ranks ${shellWord(`${fsName}=COUNT`)}; otherwise the files of the missing ranks are lost`,
+        `If the file system had more ranks when the monitors were lost, add --ranks ${shellQuote(`${fsName}=COUNT`)}; otherwise the files of the missing ranks are lost`,
     )
   }
   const nextFilesystemId = map.nextFilesystemId + BigInt(strayCount)
-  return { map: { ...map, nextFilesystemId }, notes: [...notes, ...strayNotes(map, osdmap)] }
+  return { map: { ...map, nextFilesystemId }, notes: [...notes, ...orphanedPoolWarnings(map, osdmap)] }
 }

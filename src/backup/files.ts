@@ -14,21 +14,21 @@ export interface Owner {
   readonly gid: number
 }
 
-const treeOf = (directory: string): readonly string[] =>
+const pathsUnder = (directory: string): readonly string[] =>
   [...readdirSync(directory, { recursive: true, encoding: 'utf8' }), ''].map((name) => join(directory, name))
 
 /** Changes the owner of a directory tree. Does nothing unless the process runs as root, since no other user can change owners. */
 export const chownTree = ({ uid, gid }: Owner, directory: string): void => {
-  if (process.getuid?.() === 0) for (const path of treeOf(directory)) lchownSync(path, uid, gid)
+  if (process.getuid?.() === 0) for (const path of pathsUnder(directory)) lchownSync(path, uid, gid)
 }
 
-export const sync = async (path: string): Promise<void> => {
+export const fsyncPath = async (path: string): Promise<void> => {
   const handle = await fs.open(path)
   await handle.sync().finally(() => handle.close())
 }
 
 export const syncTree = async (directory: string): Promise<void> => {
-  for (const path of treeOf(directory)) await sync(path)
+  for (const path of pathsUnder(directory)) await fsyncPath(path)
 }
 
 /** Creates the directory and its parents, and syncs them. */
@@ -40,7 +40,7 @@ export const makeDirectory = async (directory: string, mode: number): Promise<vo
     createdDirectory.length >= first.length;
     createdDirectory = dirname(createdDirectory)
   )
-    await sync(dirname(createdDirectory))
+    await fsyncPath(dirname(createdDirectory))
 }
 
 /** Returns the timestamped path under which the previous contents of `path` are preserved. */

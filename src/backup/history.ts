@@ -9,7 +9,7 @@ import { applyIncremental } from '../map/osd-map/apply.ts'
 import { osdMapBytes, osdMapChecksum, osdMapCrc, osdMapOf } from '../map/osd-map/codec.ts'
 import { fullCrcOf, incrementalOf } from '../map/osd-map/incremental-codec.ts'
 import type { OsdMap } from '../map/osd-map/osd-map.ts'
-import { HELD, markedOsds } from '../service/osdmap/restored.ts'
+import { HELD_OSD_PREFIX, markedOsds } from '../service/osdmap/restored.ts'
 import { erase, type Op, put, putU64 } from '../store/transaction.ts'
 import type { StoreView } from '../store/view.ts'
 
@@ -38,7 +38,8 @@ export const osdmapSourceOf = (store: StoreView, name: string): OsdmapSource => 
     name,
     starts: [...new Set([...fulls.slice(0, 1), ...fulls.slice(-1)])],
     // OSDs that an earlier restore has held back need epochs before first_committed, so the oldest needed epoch is then unknown.
-    neededFrom: markedOsds(store, HELD, 1).length > 0 ? 0 : Number(store.u64('osdmap', 'first_committed')),
+    neededFrom:
+      markedOsds(store, HELD_OSD_PREFIX, 1).length > 0 ? 0 : Number(store.u64('osdmap', 'first_committed')),
     last: epochsOf(/^(?:full_)?(\d+)$/).at(-1) ?? 0,
     full: (epoch) => store.get('osdmap', `full_${epoch}`),
     incremental: (epoch) => store.get('osdmap', String(epoch)),
@@ -53,13 +54,13 @@ const checksumAt = (maps: OsdmapSource, epoch: number): number | undefined => {
 }
 
 /** Compares two sources at their newest common epoch. Returns that epoch if their osdmaps differ, otherwise undefined. */
-export const conflictOf = (a: OsdmapSource, b: OsdmapSource): number | undefined => {
+export const conflictingEpoch = (a: OsdmapSource, b: OsdmapSource): number | undefined => {
   const epoch = Math.min(a.last, b.last)
   const [one, other] = [checksumAt(a, epoch), checksumAt(b, epoch)]
   return one === undefined || other === undefined || one === other ? undefined : epoch
 }
 
-interface Epoch {
+interface OsdmapEpoch {
   readonly map: OsdMap
   readonly full: Buffer | undefined
   readonly incremental: Buffer | undefined
@@ -73,7 +74,7 @@ const applyVerified = (map: OsdMap, bytes: Buffer): OsdMap | undefined => {
 }
 
 /** Yields consecutive epochs, beginning at `start`, as long as each resulting map has the checksum that its incremental specifies. */
-function* walkEpochs(sources: readonly OsdmapSource[], start: number): Generator<Epoch> {
+function* walkEpochs(sources: readonly OsdmapSource[], start: number): Generator<OsdmapEpoch> {
   let map: OsdMap | undefined
   for (let epoch = start; ; epoch++) {
     const find = (kind: 'full' | 'incremental'): Buffer | undefined =>

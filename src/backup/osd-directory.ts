@@ -11,29 +11,29 @@ import { describeDecodeError } from '../codec/error.ts'
 import { osdMapOf } from '../map/osd-map/codec.ts'
 import { put, transactionOf } from '../store/transaction.ts'
 import { StoreView } from '../store/view.ts'
-import { rethrowWithPrefix, messageOf, rightOf, type Say } from './errors.ts'
+import { rethrowWithPrefix, messageOf, getOrThrow, type PrintLine } from './errors.ts'
 import { type OsdmapSource, osdmapSourceOf } from './history.ts'
 import type { Scope } from './scope.ts'
 
-const TOOL = 'ceph-objectstore-tool'
+const OBJECTSTORE_TOOL = 'ceph-objectstore-tool'
 const OUTPUT_BYTES_MAX = 64 << 20
 
 const runObjectstoreTool = (directory: string, ...op: readonly string[]): Promise<void> =>
   new Promise((resolve, reject) => {
     const args = ['--data-path', directory, '--no-mon-config', '--op', ...op]
-    execFile(TOOL, args, { maxBuffer: OUTPUT_BYTES_MAX }, (error, _, stderr) => {
+    execFile(OBJECTSTORE_TOOL, args, { maxBuffer: OUTPUT_BYTES_MAX }, (error, _, stderr) => {
       if (error === null) resolve()
       else if (error.code === 'ENOENT')
-        reject(new Error(`${TOOL} is missing: it is in Ceph's package ceph-osd`))
+        reject(new Error(`${OBJECTSTORE_TOOL} is missing: it is in Ceph's package ceph-osd`))
       else reject(new Error(stderr.trim() || error.message))
     })
   })
 
-export const readOsd = async (
+export const readStoppedOsd = async (
   scope: Scope,
   directory: string,
   fsid: string,
-  say: Say,
+  say: PrintLine,
 ): Promise<OsdmapSource & { readonly osd: number }> => {
   say(`reading the osdmaps in ${directory}`)
   const scratch = scope.temporary(mkdtempSync(join(tmpdir(), 'osdmaps-')))
@@ -41,7 +41,7 @@ export const readOsd = async (
     rethrowWithPrefix(`${directory} cannot be read as the data directory of a stopped OSD`),
   )
   const bytes = readFileSync(join(scratch, 'osdmap'))
-  const map = rightOf(osdMapOf(bytes), (why) => `the osdmap in ${directory}: ${describeDecodeError(why)}`)
+  const map = getOrThrow(osdMapOf(bytes), (why) => `the osdmap in ${directory}: ${describeDecodeError(why)}`)
   if (map.fsid !== fsid)
     throw new Error(`the OSD in ${directory} belongs to cluster ${map.fsid}, but the monitor to ${fsid}`)
   const all = await runObjectstoreTool(directory, 'update-mon-db', '--mon-store-path', scratch)

@@ -20,16 +20,16 @@ import {
   osdOf,
 } from '../map/osd-map/osd-map.ts'
 import { KV_PREFIX } from '../service/kv/state.ts'
-import { ABSENT, UNCONFIRMED } from '../service/osdmap/restored.ts'
+import { ABSENT_OSD_PREFIX, UNCONFIRMED_KEY } from '../service/osdmap/restored.ts'
 import type { StoreView } from '../store/view.ts'
 import { isListening } from './alive.ts'
 import { type StoreContents, contentsOf } from './contents.ts'
 import { daemonClient } from './daemon-link.ts'
-import { rightOf, type Say } from './errors.ts'
-import { queryMdsDaemons, reconcile } from './file-systems.ts'
-import { conflictOf, type History, historyOf, type OsdmapSource, osdmapSourceOf } from './history.ts'
-import { readOsd } from './osd-directory.ts'
-import { queryOsds, listeningOsds, printSurvey, type Survey } from './running-osds.ts'
+import { getOrThrow, type PrintLine } from './errors.ts'
+import { queryMdsDaemons, reconcileFsMap } from './file-systems.ts'
+import { conflictingEpoch, type History, historyOf, type OsdmapSource, osdmapSourceOf } from './history.ts'
+import { readStoppedOsd } from './osd-directory.ts'
+import { queryOsds, listeningOsds, printOsdQueryResult, type OsdQueryResult } from './running-osds.ts'
 import type { Scope } from './scope.ts'
 import { shortList, osdNames, type Row } from './text.ts'
 
@@ -50,18 +50,18 @@ export interface CommandContext {
   readonly options: Options
   readonly conf: ConfFile
   readonly scope: Scope
-  readonly say: Say
+  readonly say: PrintLine
 }
 
-export const commandContextOf = (request: CommonOptions, scope: Scope, say: Say): CommandContext => ({
-  ...rightOf(loadOptions({ ...request, settings: [], problems: [] }, process.env)),
+export const commandContextOf = (request: CommonOptions, scope: Scope, say: PrintLine): CommandContext => ({
+  ...getOrThrow(loadOptions({ ...request, settings: [], problems: [] }, process.env)),
   request,
   scope,
   say,
 })
 
 /** The store from which the monitor will continue. */
-export interface Origin {
+export interface OriginStore {
   readonly name: string
   readonly store: StoreView
   readonly contents: StoreContents
@@ -78,7 +78,7 @@ const endpointOf = (addr: EntityAddr): string => `${ipOf(addr)} port ${portOf(ad
  */
 export const checkCluster = async (
   { request, options, conf, say }: CommandContext,
-  { name, contents: { monmap } }: Origin,
+  { name, contents: { monmap } }: OriginStore,
   other?: MonMap,
 ): Promise<readonly MonInfo[]> => {
   const fsid = options.string('fsid')
@@ -126,7 +126,7 @@ export interface Findings {
 /** Queries the OSDs and MDSs for changes that are newer than `origin`. `rows` describe the findings to the operator. */
 export const examineCluster = async (
   { request, options, scope, say }: CommandContext,
-  origin: Origin,
+  origin: OriginStore,
   later: readonly StoreView[] = [],
 ): Promise<Findings & { readonly osdsEpoch: number; readonly rows: readonly Row[] }> => {
   const { osdmap, monmap, fsMap } = origin.contents
@@ -136,19 +136,20 @@ export const examineCluster = async (
     fsMap === undefined ? [] : queryMdsDaemons(fsMap, monmap.fsid, ask),
   ])
   const osds = [...survey.replies]
-  for (const directory of request.osd ?? []) osds.push(await readOsd(scope, directory, monmap.fsid, say))
+  for (const directory of request.osd ?? [])
+    osds.push(await readStoppedOsd(scope, directory, monmap.fsid, say))
   const history = joinHistories(origin, osds, request.acceptLoss)
   const ahead = osds.find(({ last }) => last > history.newest.epoch)
   if (ahead !== undefined && !request.acceptLoss)
     throw new Error(
-      `${ahead.name} has osdmap ${ahead.last}, but does not send the osdmaps after ${history.newest.epoch}. ${USE_STOPPED_OSD}. To continue without these osdmaps, add --accept-loss`,
+      `${ahead.name} has osdmap ${ahead.last}, but does not send the osdmaps after ${history.newest.epoch}. ${STOPPED_OSD_HINT}. To continue without these osdmaps, add --accept-loss`,
     )
   const fsMaps = later.flatMap((store) => contentsOf(store).fsMap ?? [])
-  const repaired = fsMap && reconcile(fsMap, history.newest, mdss, request.ranks ?? [], fsMaps)
+  const repaired = fsMap && reconcileFsMap(fsMap, history.newest, mdss, request.ranks ?? [], fsMaps)
   const listening = haveHalfReplied(survey) ? await listeningOsds(history.newest) : undefined
-  const findings = { history, ...guardsOf(origin.store, history, osds, listening), fsMap: repaired?.map }
+  const findings = { history, ...classifyOsds(origin.store, history, osds, listening), fsMap: repaired?.map }
   const rows: readonly Row[] = [
-    ['OSDs', printSurvey(survey)],
+    ['OSDs', printOsdQueryResult(survey)],
     ['osdmap', osdmapText(osdmap, history)],
     ...osdRows(origin.contents, findings),
     ...(repaired?.notes ?? []).map((note): Row => ['CephFS', note]),
@@ -157,13 +158,13 @@ export const examineCluster = async (
 }
 
 export const joinHistories = (
-  { name, store, osdmaps }: Omit<Origin, 'contents'>,
+  { name, store, osdmaps }: Omit<OriginStore, 'contents'>,
   osds: readonly OsdmapSource[],
   acceptLoss: boolean,
 ): History => {
   const conflictWith = (a: OsdmapSource): string | undefined =>
     osds.flatMap((b) => {
-      const epoch = conflictOf(a, b)
+      const epoch = conflictingEpoch(a, b)
       return epoch === undefined ? [] : [`${a.name} and ${b.name} have different osdmaps of epoch ${epoch}`]
     })[0]
   const split = osds.map(conflictWith).find((text) => text !== undefined)
@@ -188,7 +189,7 @@ export const joinHistories = (
 const osdsWithData = (map: OsdMap): readonly number[] =>
   osdIds(map).filter((osd) => osdExists(map, osd) && !osdIsDestroyed(map, osd))
 
-const haveHalfReplied = ({ asked, replies }: Survey): boolean =>
+const haveHalfReplied = ({ asked, replies }: OsdQueryResult): boolean =>
   replies.length > 0 && 2 * replies.length >= asked
 
 /**
@@ -196,10 +197,10 @@ const haveHalfReplied = ({ asked, replies }: Survey): boolean =>
  * given if at least half of the queried OSDs have replied: the cluster is then in service, and does not wait for OSDs that are not running.
  * Source: `Restore` in spec/MonRestore.tla.
  */
-export const guardsOf = (
+export const classifyOsds = (
   store: StoreView,
   history: History,
-  read: Survey['replies'],
+  read: OsdQueryResult['replies'],
   listening: ReadonlySet<number> | undefined,
 ): Pick<Findings, 'awaited' | 'absent' | 'held'> => {
   const map = history.newest
@@ -209,7 +210,7 @@ export const guardsOf = (
   const awaited: number[] = []
   const absent = new Map<number, number>()
   for (const osd of osdsWithData(map).filter((one) => !settled.has(one))) {
-    const earlier = store.get(KV_PREFIX, `${ABSENT}${osd}`)
+    const earlier = store.get(KV_PREFIX, `${ABSENT_OSD_PREFIX}${osd}`)
     const isExpected = listening?.has(osd) ?? (osdIsUp(map, osd) || osdIsIn(map, osd))
     if (earlier !== undefined) absent.set(osd, Number(earlier.toString()))
     else if (isExpected || read.some((one) => one.osd === osd)) awaited.push(osd)
@@ -232,7 +233,7 @@ const osdmapText = (storedMap: OsdMap, { newest, first, sources }: History): str
   return `epoch ${newest.epoch} of ${from} instead of epoch ${storedMap.epoch}, ${kept}${added.length === 0 ? '' : `; pools that this adds: ${shortList(added)}`}`
 }
 
-const USE_STOPPED_OSD =
+const STOPPED_OSD_HINT =
   'Preferably, stop an OSD that was up until the monitors were lost, and add --osd /var/lib/ceph/osd/ceph-ID'
 
 const osdRows = ({ keys }: StoreContents, { history, awaited, absent, held }: Findings): readonly Row[] => {
@@ -241,9 +242,9 @@ const osdRows = ({ keys }: StoreContents, { history, awaited, absent, held }: Fi
   const keyless = osdsWithData(history.newest).filter(
     (osd) => !keys.secrets.has(entityNameKey({ type: ENTITY_TYPE.osd, id: String(osd) })),
   )
-  const waiting = `no osdmap is committed until these OSDs have reported that they have no newer osdmap, or until you run ceph config-key rm ${UNCONFIRMED}`
+  const waiting = `no osdmap is committed until these OSDs have reported that they have no newer osdmap, or until you run ceph config-key rm ${UNCONFIRMED_KEY}`
   return [
-    ...rowOf('awaited', awaited, history.sources.length > 1 ? waiting : `${waiting}. ${USE_STOPPED_OSD}`),
+    ...rowOf('awaited', awaited, history.sources.length > 1 ? waiting : `${waiting}. ${STOPPED_OSD_HINT}`),
     ...rowOf(
       'absent',
       [...absent.keys()],
@@ -252,7 +253,7 @@ const osdRows = ({ keys }: StoreContents, { history, awaited, absent, held }: Fi
     ...rowOf(
       'held back',
       held,
-      `these OSDs need osdmaps before ${history.first}, and would serve old data. ${USE_STOPPED_OSD}`,
+      `these OSDs need osdmaps before ${history.first}, and would serve old data. ${STOPPED_OSD_HINT}`,
     ),
     ...rowOf(
       'no key',

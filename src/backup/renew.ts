@@ -23,7 +23,13 @@ import { lostMonitorsOp } from '../monitor/quorum/lost-majority.ts'
 import { PAXOS_PREFIX } from '../paxos/state.ts'
 import { deltaBytes } from '../service/kv/delta.ts'
 import { KV_PREFIX } from '../service/kv/state.ts'
-import { ABSENT, AWAITED, HELD, RESTORED_EPOCH_MIN, UNCONFIRMED } from '../service/osdmap/restored.ts'
+import {
+  ABSENT_OSD_PREFIX,
+  UNCONFIRMED_OSD_PREFIX,
+  HELD_OSD_PREFIX,
+  RESTORED_EPOCH_MIN,
+  UNCONFIRMED_KEY,
+} from '../service/osdmap/restored.ts'
 import { describeStoreError, type Kv } from '../store/kv.ts'
 import { encodeCreatingPgs, NO_CREATING_PGS } from '../service/osdmap/pg/creating-pgs/creating-pgs.ts'
 import {
@@ -38,7 +44,7 @@ import {
 import type { StoreView } from '../store/view.ts'
 import { newMonMapOps } from '../node/new-store.ts'
 import { contentsOf } from './contents.ts'
-import { rightOf, type Say } from './errors.ts'
+import { getOrThrow, type PrintLine } from './errors.ts'
 import { epochRangeOps, epochOps } from './history.ts'
 import type { Findings } from './preflight.ts'
 import { FORK_KEY } from './timeline.ts'
@@ -57,13 +63,13 @@ const GLOBAL_IDS_AHEAD = 1_000_000n
 const AGE_MS_MAX = 10 * 365 * 86_400_000
 const EPOCHS_PER_PROGRESS_LINE = 200
 
-export interface Renewal extends Findings {
+export interface RenewalOptions extends Findings {
   /** The names of the surviving monitors. */
   readonly names: readonly string[]
   /** Lost monitors that are not in the monmap. */
-  readonly further: readonly MonInfo[]
+  readonly lostOutsideMonmap: readonly MonInfo[]
   /** Other stores of the cluster, whose versions and epochs daemons and clients may have seen. */
-  readonly later: readonly StoreView[]
+  readonly otherStores: readonly StoreView[]
   readonly isOfVault: boolean
   readonly nowMs: number
 }
@@ -75,17 +81,17 @@ export interface Renewal extends Findings {
 export const renewStore = async (
   kv: Kv,
   store: StoreView,
-  request: Renewal,
+  request: RenewalOptions,
   first: readonly Op[],
-  say: Say,
+  say: PrintLine,
 ): Promise<void> => {
   const last = [...first, ...renewalOps(store, request)]
   let count = 0
   for (const ops of epochOps(request.history)) {
-    rightOf(await kv.commit(transactionOf(ops), { sync: false })(), describeStoreError)
+    getOrThrow(await kv.commit(transactionOf(ops), { sync: false })(), describeStoreError)
     if (++count % EPOCHS_PER_PROGRESS_LINE === 0) say(`${count} osdmaps written`)
   }
-  rightOf(await kv.commit(transactionOf(last), { sync: true })(), describeStoreError)
+  getOrThrow(await kv.commit(transactionOf(last), { sync: true })(), describeStoreError)
 }
 
 /** Returns the version at which a store prefix continues after the jump. */
@@ -98,15 +104,15 @@ const maxOf = (numbers: readonly bigint[]): bigint => numbers.reduce((a, b) => (
  * store from an earlier restore of the same backup may be lost, they also grow with the age of the monmap: versions by one per second,
  * global ids by a thousand per second.
  */
-export const renewalOps = (store: StoreView, request: Renewal): readonly Op[] => {
+export const renewalOps = (store: StoreView, request: RenewalOptions): readonly Op[] => {
   const { monmap, osdmap, maxGlobalId } = contentsOf(store)
-  const { history, later, nowMs } = request
+  const { history, otherStores, nowMs } = request
   const ageMs = BigInt(Math.floor(Math.min(Math.max(0, nowMs - msOfUtime(monmap.lastChanged)), AGE_MS_MAX)))
   const ahead: NextVersion = (prefix, step = VERSIONS_AHEAD) =>
     step +
     maxOf([
       store.u64(prefix, 'last_committed') + ageMs / 1000n,
-      ...later.map((one) => one.u64(prefix, 'last_committed')),
+      ...otherStores.map((one) => one.u64(prefix, 'last_committed')),
     ])
   return [
     ...advancePaxosOps(ahead),
@@ -118,25 +124,26 @@ export const renewalOps = (store: StoreView, request: Renewal): readonly Op[] =>
     ...advanceCountersOps(store, ahead),
     ...advanceGlobalIdsOps(
       store,
-      maxOf([maxGlobalId + ageMs, ...later.map((one) => contentsOf(one).maxGlobalId)]),
+      maxOf([maxGlobalId + ageMs, ...otherStores.map((one) => contentsOf(one).maxGlobalId)]),
     ),
   ]
 }
 
 const restoreMarkerOps = (
   store: StoreView,
-  { history, awaited, absent, held, isOfVault }: Renewal,
+  { history, awaited, absent, held, isOfVault }: RenewalOptions,
 ): readonly Op[] => {
   const putMarker = (key: string, value: number | bigint): Op =>
     put(KV_PREFIX, key, Buffer.from(String(value)))
-  const waiting = awaited.length === 0 ? [] : [UNCONFIRMED, ...awaited.map((osd) => `${AWAITED}${osd}`)]
+  const waiting =
+    awaited.length === 0 ? [] : [UNCONFIRMED_KEY, ...awaited.map((osd) => `${UNCONFIRMED_OSD_PREFIX}${osd}`)]
   return [
-    ...[UNCONFIRMED, ABSENT, HELD, FORK_KEY]
+    ...[UNCONFIRMED_KEY, ABSENT_OSD_PREFIX, HELD_OSD_PREFIX, FORK_KEY]
       .flatMap((start) => [...store.keys(KV_PREFIX, start)])
       .map((key) => erase(KV_PREFIX, key)),
     ...waiting.map((key) => putMarker(key, history.newest.epoch)),
-    ...[...absent].map(([osd, epoch]) => putMarker(`${ABSENT}${osd}`, epoch)),
-    ...held.map((osd) => putMarker(`${HELD}${osd}`, history.first)),
+    ...[...absent].map(([osd, epoch]) => putMarker(`${ABSENT_OSD_PREFIX}${osd}`, epoch)),
+    ...held.map((osd) => putMarker(`${HELD_OSD_PREFIX}${osd}`, history.first)),
     ...(isOfVault ? [] : [putMarker(FORK_KEY, store.u64(PAXOS_PREFIX, 'last_committed'))]),
   ]
 }
@@ -159,11 +166,11 @@ const advancePaxosOps = (ahead: NextVersion): readonly Op[] => [
 
 const survivorsMonmapOps = (
   monmap: MonMap,
-  { names, further, nowMs }: Renewal,
+  { names, lostOutsideMonmap, nowMs }: RenewalOptions,
   ahead: NextVersion,
 ): readonly Op[] => {
   const survivorsMonmap = { ...withOnlyMons(monmap, names), lastChanged: utimeOfMs(nowMs) }
-  const lost = [...monmap.mons.values()].filter(({ name }) => !names.includes(name)).concat(further)
+  const lost = [...monmap.mons.values()].filter(({ name }) => !names.includes(name)).concat(lostOutsideMonmap)
   return [
     ...newMonMapOps(survivorsMonmap, ahead('monmap')),
     ...(lost.length === 0 ? [] : [lostMonitorsOp(lost, nowMs)]),

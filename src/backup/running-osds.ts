@@ -27,7 +27,7 @@ const QUERIED_OSDS_MAX = 32
  */
 const LAG_EPOCHS_MAX = 8
 
-export interface Survey {
+export interface OsdQueryResult {
   readonly asked: number
   readonly replies: readonly (OsdmapSource & { readonly osd: number })[]
   readonly unreachable: readonly number[]
@@ -35,7 +35,7 @@ export interface Survey {
   readonly listening: readonly number[]
 }
 
-const mapsOf = (osd: number, replies: readonly MOSDMap[]): Survey['replies'][number] => {
+const mapsOf = (osd: number, replies: readonly MOSDMap[]): OsdQueryResult['replies'][number] => {
   const fulls = new Map(replies.flatMap((reply) => [...reply.fulls]))
   const incrementals = new Map(replies.flatMap((reply) => [...reply.incrementals]))
   return {
@@ -49,7 +49,7 @@ const mapsOf = (osd: number, replies: readonly MOSDMap[]): Survey['replies'][num
   }
 }
 
-export const queryOsds = async (osdmap: OsdMap, ask: QueryDaemon): Promise<Survey> => {
+export const queryOsds = async (osdmap: OsdMap, ask: QueryDaemon): Promise<OsdQueryResult> => {
   const up = osdIds(osdmap).filter((osd) => osdIsUp(osdmap, osd))
   const asked = up.filter((_, i) => i % Math.ceil(up.length / QUERIED_OSDS_MAX) === 0)
   const addrsOf = (osd: number) => unpackAddrs(osdOf(osdmap, osd).clientAddrs)
@@ -139,7 +139,7 @@ const emptyReadMessage = (epoch: number): RawMessage => {
 }
 
 /** Summarizes the OSDs' replies for the user. */
-export const printSurvey = ({ asked, replies, unreachable, listening }: Survey): string =>
+export const printOsdQueryResult = ({ asked, replies, unreachable, listening }: OsdQueryResult): string =>
   asked === 0
     ? 'none was up'
     : `${replies.length} of ${asked} queried OSDs have replied` +

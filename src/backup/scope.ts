@@ -6,7 +6,7 @@ import { closeSync, rmSync } from 'node:fs'
 import { openKv } from '../node/open-kv.ts'
 import { describeStoreError, type Kv } from '../store/kv.ts'
 import type { OpenOptions } from '../store/rocks-db.ts'
-import { rightOf } from './errors.ts'
+import { getOrThrow } from './errors.ts'
 import { tryLock } from './files.ts'
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
@@ -34,7 +34,7 @@ export const inScope = async <A>(work: (scope: Scope) => Promise<A>): Promise<A>
   try {
     return await work({
       open: async (store, options) => {
-        const kv = rightOf(
+        const kv = getOrThrow(
           await openKv(store, { create: false, readOnly: true, ...options })(),
           describeStoreError,
         )

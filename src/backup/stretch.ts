@@ -1,9 +1,9 @@
 /** The advice that `restore` and `recover` print for a cluster in stretch mode. */
-import { shellWord } from '../base/shell-word.ts'
+import { shellQuote } from '../base/shell-quote.ts'
 import { itemIdOfName } from '../map/crush/location.ts'
 import type { MonMap } from '../map/mon-map/mon-map.ts'
 import type { OsdMap } from '../map/osd-map/osd-map.ts'
-import { dataSites, dividerOf, siteOfMon } from '../service/osdmap/stretch/site.ts'
+import { dataSites, dividingBucketTypeOf, siteOfMon } from '../service/osdmap/stretch/site.ts'
 import type { Row } from './text.ts'
 
 /** Returns the plan's rows about stretch mode. `names` are the surviving monitors of `monmap`. `osdmap` may be newer than `monmap`. */
@@ -23,27 +23,27 @@ export const stretchRows = (monmap: MonMap, osdmap: OsdMap, names: readonly stri
 }
 
 const siteTexts = (monmap: MonMap, osdmap: OsdMap, names: readonly string[]): readonly string[] => {
-  const divider = dividerOf(osdmap)
+  const divider = dividingBucketTypeOf(osdmap)
   const sites = dataSites(osdmap)
   const sitesWithoutMonitor = sites.filter(
     (site) => !names.some((name) => siteOfMon(osdmap, monmap, name) === site),
   )
   if (sitesWithoutMonitor.length === sites.length)
     return [
-      `no ${divider} with OSDs has a monitor left. Add a monitor with --set-crush-location ${shellWord(`${divider}=NAME`)} where OSDs are left: only then can that site continue by itself`,
+      `no ${divider} with OSDs has a monitor left. Add a monitor with --set-crush-location ${shellQuote(`${divider}=NAME`)} where OSDs are left: only then can that site continue by itself`,
     ]
   return sitesWithoutMonitor.map(
     (site) =>
-      `${divider} ${site} has no monitor left. If all its OSDs are down, the other site continues by itself. Add the monitors of ${site} with --set-crush-location ${shellWord(`${divider}=${site}`)}`,
+      `${divider} ${site} has no monitor left. If all its OSDs are down, the other site continues by itself. Add the monitors of ${site} with --set-crush-location ${shellQuote(`${divider}=${site}`)}`,
   )
 }
 
 const tiebreakerTexts = (monmap: MonMap, osdmap: OsdMap, names: readonly string[]): readonly string[] => {
   const { tiebreakerMon: name } = monmap
   if (names.includes(name)) return []
-  const location = `${dividerOf(osdmap)}=${siteOfMon(osdmap, monmap, name) ?? 'NAME'}`
+  const location = `${dividingBucketTypeOf(osdmap)}=${siteOfMon(osdmap, monmap, name) ?? 'NAME'}`
   return [
-    `the tiebreaker mon.${name} is removed. Add it with --set-crush-location ${shellWord(location)}, or add another monitor and run ceph mon set_new_tiebreaker NAME`,
+    `the tiebreaker mon.${name} is removed. Add it with --set-crush-location ${shellQuote(location)}, or add another monitor and run ceph mon set_new_tiebreaker NAME`,
   ]
 }
 
@@ -56,6 +56,6 @@ const degradedRows = (osdmap: OsdMap): readonly Row[] => {
     .filter((site) => needed.has(itemIdOfName(osdmap.crush, site)))
     .map((site) => [
       'stretch',
-      `${dividerOf(osdmap)} ${site} has continued by itself and has the newest data: no PG is active without its OSDs`,
+      `${dividingBucketTypeOf(osdmap)} ${site} has continued by itself and has the newest data: no PG is active without its OSDs`,
     ])
 }

@@ -26,7 +26,7 @@ export const textOf = (bytes: Buffer): string => {
   for (let at = 0; at < bytes.length;) {
     const first = bytes[at] ?? 0
     const length = sequenceBytes(first)
-    const code = codeOf(bytes, at, length)
+    const code = decodeCodePoint(bytes, at, length)
     if (code === INVALID_CODE) write(ESCAPE_BASE + first)
     else if (code < 0x1_0000) write(code)
     else {
@@ -71,7 +71,7 @@ const sequenceBytes = (first: number): number =>
   first < 0x80 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : UTF8_BYTES_MAX
 
 /** Returns the code point of the UTF-8 sequence at `at`, or INVALID_CODE. */
-const codeOf = (bytes: Buffer, at: number, length: number): number => {
+const decodeCodePoint = (bytes: Buffer, at: number, length: number): number => {
   const first = bytes[at] ?? 0
   if (length === 1) return first
   if (first < 0xc0 || first >= 0xf8) return INVALID_CODE

@@ -9,7 +9,7 @@ import type { Readable } from 'node:stream'
 import * as E from 'fp-ts/lib/Either.js'
 import { rocksdbLibrary } from '../node/rocksdb.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
-import { missingIn, launcherPidOf } from '../client/run-file.ts'
+import { readStartupProblem, launcherPidOf } from '../client/run-file.ts'
 import { screenOn, type Screen } from '../launch/screen.ts'
 
 /** The descriptor to which the background process writes its output until the cluster is ready. */
@@ -42,7 +42,7 @@ export const runInBackground = async (
   process.stdout.on('error', () => undefined)
   for await (const chunk of child.stdio[OUTPUT_FD] as Readable) process.stdout.write(chunk as Buffer)
   // The process closes the descriptor when it is ready, or when it exits.
-  if (missingIn(directory) === '' && launcherPidOf(directory) === child.pid) {
+  if (readStartupProblem(directory) === '' && launcherPidOf(directory) === child.pid) {
     child.unref()
     return 0
   }

@@ -12,7 +12,7 @@ import { RELEASE } from '../codec/type/release.ts'
 import { releaseInfoOf, printVersion } from '../map/release.ts'
 import { requestForeground, isBackground } from '../node/os/daemonize.ts'
 import { keepFilesPrivate } from '../node/os/file-mode.ts'
-import { loggerOf } from '../node/log/logger.ts'
+import { createLogger } from '../node/log/logger.ts'
 import { MONCLAVE_VERSION } from '../node/version.ts'
 import { orReadError } from '../store/read-error.ts'
 import { reportFailure, problem } from './check-directory.ts'
@@ -104,7 +104,7 @@ const run = async (args: MonArguments, loaded: LoadedOptions, context: ProcessCo
   }
   return orReadError(
     () => (isMonmapTool(args) ? runMonmapTool(args, loaded) : runMonitor(args, loaded, context)),
-    ({ message }) => reportFailure(loggerOf(options), problem(message)),
+    ({ message }) => reportFailure(createLogger(options), problem(message)),
   )
 }
 
@@ -117,7 +117,7 @@ const becomeUser = async (options: Options): Promise<E.Either<string, readonly s
 }
 
 const runMkfs = async (args: MonArguments, { options, conf }: LoadedOptions): Promise<number> => {
-  const logger = loggerOf(options)
+  const logger = createLogger(options)
   const result = await mkfs(options, conf, args.osdmap, (text) => {
     logger.error(`${text}\n`)
   })()

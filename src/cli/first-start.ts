@@ -14,7 +14,7 @@ import type { ConfFile } from '../config/conf-file.ts'
 import type { Options } from '../config/options.ts'
 import type { MonMap } from '../map/mon-map/mon-map.ts'
 import { monOfAddrs } from '../map/mon-map/rank.ts'
-import { nameMon, withMembers } from '../map/mon-map/seed.ts'
+import { nameMon, withInitialMembers } from '../map/mon-map/seed.ts'
 import { now } from '../node/os/clock.ts'
 import type { StoreView } from '../store/view.ts'
 import { buildMonMap } from '../client/initial-monmap.ts'
@@ -44,7 +44,7 @@ export const discoverCluster = (
   const namedMonmap = isNew ? nameMon(storedMonmap, name, addrs) : storedMonmap
   const { map: monmap, removed } =
     isNew && members.length > 0
-      ? withMembers(namedMonmap, members, name, addrs)
+      ? withInitialMembers(namedMonmap, members, name, addrs)
       : { map: namedMonmap, removed: [] }
   return pipe(
     TE.fromTask(hostsOf(options, conf)),

@@ -104,8 +104,8 @@ export const mkfs = (
         writeStore(join(directory, UNFINISHED_STORE), [
           ...identityOps(monmap.fsid),
           put('mkfs', 'monmap', monMapBytes(monmap)),
-          seed('osdmap', osdmap),
-          seed('keyring', keyring === undefined ? undefined : Buffer.from(printClusterKeys(keyring))),
+          mkfsKeyOp('osdmap', osdmap),
+          mkfsKeyOp('keyring', keyring === undefined ? undefined : Buffer.from(printClusterKeys(keyring))),
         ]),
       ),
     ),
@@ -120,7 +120,7 @@ export const mkfs = (
 }
 
 // Returns the operation that sets a key under `mkfs`. Without a value it erases the key, which an earlier attempt may have written.
-const seed = (key: string, value: Buffer | undefined): Op =>
+const mkfsKeyOp = (key: string, value: Buffer | undefined): Op =>
   value === undefined ? erase('mkfs', key) : put('mkfs', key, value)
 
 const prepareDirectory = (directory: string, warn: (text: string) => void): E.Either<MkfsExit, object> => {

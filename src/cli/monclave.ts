@@ -4,7 +4,12 @@ import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync, writeFileSync, writeSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { parseCephArguments } from '../client/ceph-arguments.ts'
-import { askDaemon, cephCommand, DEFAULT_DIRECTORY, type CommandOutput } from '../client/ceph-command.ts'
+import {
+  runAdminSocketCommand,
+  cephCommand,
+  DEFAULT_DIRECTORY,
+  type CommandOutput,
+} from '../client/ceph-command.ts'
 import { rocksdbFrom } from '../node/rocksdb.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { MONCLAVE_VERSION } from '../node/version.ts'
@@ -79,7 +84,7 @@ export const monclave = (finish: (code: number) => void): Command => {
     .argument('<socket>', 'path of the socket, such as cluster/ceph-mon.a.asok')
     .argument('<command...>', 'for example: mon_status, config show, perf dump')
     .action(async (socket: string, words: readonly string[]) => {
-      finish(print(await askDaemon(socket, words)))
+      finish(print(await runAdminSocketCommand(socket, words)))
     })
   addReport(program, finish)
   program

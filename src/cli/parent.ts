@@ -6,7 +6,7 @@
  * Source: npm @npmcli/run-script lib/signal-manager.js; dash src/eval.c, which starts the last command in a new process.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { commandOf } from '../client/process-table.ts'
+import { commandLineOfPid } from '../client/process-table.ts'
 
 const POLL_INTERVAL_MS = 500
 const SHELL_WITH_COMMAND = /^(?:\S*\/)?(?:sh|dash|bash|zsh|ksh|ash|busybox sh) (?:-\S+ )*-\w*c (?<text>.*)$/s
@@ -25,6 +25,6 @@ export const isWaitingShell = (command: string): boolean => {
 /** Resolves when the shell that waits for this process has exited; never when there is no such shell. */
 export const awaitShellExit = async (signal: AbortSignal): Promise<void> => {
   const { ppid } = process
-  if (!isWaitingShell(commandOf(ppid) ?? '')) return new Promise(() => undefined)
+  if (!isWaitingShell(commandLineOfPid(ppid) ?? '')) return new Promise(() => undefined)
   while (!signal.aborted && process.ppid === ppid) await sleep(POLL_INTERVAL_MS, undefined, { ref: false })
 }

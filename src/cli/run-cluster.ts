@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { shellWord } from '../base/shell-word.ts'
+import { shellQuote } from '../base/shell-quote.ts'
 import { portOf } from '../codec/type/entity-addr.ts'
 import { awakeMs } from '../node/os/clock.ts'
 import { rocksdbLibrary } from '../node/rocksdb.ts'
@@ -163,10 +163,10 @@ const reuseCluster = async (
   const running = await findRunningMonitor(cluster)
   if (running !== undefined)
     return E.left(
-      `the cluster in ${directory} is running already: mon.${running.name} answers.\n` +
+      `the cluster in ${directory} is running already: mon.${running.name} replies.\n` +
         (launcherPidOf(directory) === undefined
-          ? `If it does not run in a terminal, stop it with: kill $(cat ${shellWord(directory)}/mon.*.pid)`
-          : `To stop it: monclave stop --dir ${shellWord(directory)}`),
+          ? `If it does not run in a terminal, stop it with: kill $(cat ${shellQuote(directory)}/mon.*.pid)`
+          : `To stop it: monclave stop --dir ${shellQuote(directory)}`),
     )
   const portError = await unavailablePort(cluster.monitors.flatMap(({ addrs }) => addrs.map(portOf)))
   if (portError !== undefined) return E.left(`${portError}; ${OTHER_PORTS_HINT}`)

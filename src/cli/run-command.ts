@@ -4,7 +4,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { resolve } from 'node:path'
-import { shellWord } from '../base/shell-word.ts'
+import { shellQuote } from '../base/shell-quote.ts'
 import { CRYPTO_TYPE, cryptoTypeName, cryptoTypeOfName } from '../codec/type/crypto-type.ts'
 import { RELEASE, releaseOfName } from '../codec/type/release.ts'
 import { parseSize } from '../config/parse-number.ts'
@@ -174,7 +174,7 @@ const run = async (
     command: userCommand,
     needsAll: userCommand !== undefined || args.detached === true,
     onReady,
-    howToStop: args.detached === true ? `monclave stop --dir ${shellWord(directory)}` : 'Ctrl-C',
+    howToStop: args.detached === true ? `monclave stop --dir ${shellQuote(directory)}` : 'Ctrl-C',
     kind: fullKind.right,
     monitors: numberOf(args.monitors),
     port: numberOf(args.port),

@@ -2,11 +2,11 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import { shellWord } from '../base/shell-word.ts'
+import { shellQuote } from '../base/shell-quote.ts'
 import { listOf } from '../base/text.ts'
 import { ipOf, portOf, printAddrvec } from '../codec/type/entity-addr.ts'
 import { RELEASE, releaseName } from '../codec/type/release.ts'
-import { isKnownPlugin, successorOf } from '../service/osdmap/erasure/erasure-code.ts'
+import { isKnownPlugin, replacementPluginOf } from '../service/osdmap/erasure/erasure-code.ts'
 import { IGNORED_OPTIONS } from '../config/option.ts'
 import type { Options } from '../config/options.ts'
 import { releaseInfoOf, offeredRelease, printVersion } from '../map/release.ts'
@@ -16,7 +16,7 @@ import { logInternalError, reportCrash } from '../node/crash-dump.ts'
 import { writeLastPorts } from '../node/last-ports.ts'
 import { writeRelease } from '../node/release-file.ts'
 import { LogPosition } from '../node/log/log-position.ts'
-import { loggerOf, type Logger } from '../node/log/logger.ts'
+import { createLogger, type Logger } from '../node/log/logger.ts'
 import type { EarlyPort } from '../net/early-port.ts'
 import { startMonitor } from '../node/runtime.ts'
 import type { MonitorSetup } from '../node/setup.ts'
@@ -49,7 +49,7 @@ export const runMonitor = async (
   loaded: LoadedOptions,
   context: ProcessContext,
 ): Promise<number> => {
-  const logger = loggerOf(loaded.options)
+  const logger = createLogger(loaded.options)
   const directoryProblem = checkDirectory(loaded.options)
   if (directoryProblem !== undefined) return reportFailure(logger, directoryProblem)
   restrictDataDirectory(loaded.options.string('mon_data'), logger)
@@ -211,8 +211,8 @@ const addrsRemedy = ({ options, monmap, addrs }: Omit<MonitorSetup, 'logger'>): 
   return monmap.epoch === 0 || !monmap.mons.has(name)
     ? ''
     : `\nthe monmap of epoch ${monmap.epoch} has mon.${name} at ${printAddrvec(addrs)}: make these addresses available on ` +
-        `this host, or change them with 'ceph mon set-addrs ${shellWord(name)} ADDRESSES'; if this monitor does not learn of the change, ` +
-        `give it the new monmap: 'ceph mon getmap -o FILE', then 'ceph-mon -i ${shellWord(name)} --inject-monmap FILE'` +
+        `this host, or change them with 'ceph mon set-addrs ${shellQuote(name)} ADDRESSES'; if this monitor does not learn of the change, ` +
+        `give it the new monmap: 'ceph mon getmap -o FILE', then 'ceph-mon -i ${shellQuote(name)} --inject-monmap FILE'` +
         `\nif this machine has moved for good, put its new address in the place of the old one in mon_host and public_addr`
 }
 
@@ -243,7 +243,7 @@ const logStartup = (
       'mon',
       0,
       `this machine no longer has ${printAddrvec(movedFrom)}: a quorum of Monclave's monitors changes the monmap by itself; ` +
-        `with Ceph's, run: ceph mon set-addrs ${shellWord(name)} '${printAddrvec(addrs)}'`,
+        `with Ceph's, run: ceph mon set-addrs ${shellQuote(name)} '${printAddrvec(addrs)}'`,
     )
   for (const line of pluginLines(options.string('osd_erasure_code_plugins'))) logger.log('mon', 0, line)
   const ignored = options.changed().filter((option) => IGNORED_OPTIONS.has(option))
@@ -256,7 +256,7 @@ export const pluginLines = (option: string): readonly string[] => {
   const warnings = names.flatMap((name) => {
     const start = `WARNING: osd_erasure_code_plugins contains plugin ${name}`
     if (!isKnownPlugin(name)) return [`${start}, which this monitor does not have: profiles cannot use it`]
-    const successor = successorOf(name)
+    const successor = replacementPluginOf(name)
     return successor === undefined ? [] : [`${start}, an old name: write ${successor} instead`]
   })
   return [

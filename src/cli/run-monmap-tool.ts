@@ -1,6 +1,6 @@
 /** Extracts or replaces the monmap of a stopped monitor. */
 import * as E from 'fp-ts/lib/Either.js'
-import { loggerOf, type Logger } from '../node/log/logger.ts'
+import { createLogger, type Logger } from '../node/log/logger.ts'
 import { checkDirectory, reportFailure } from './check-directory.ts'
 import type { LoadedOptions } from '../client/load-options.ts'
 import type { MonArguments } from '../client/mon-arguments.ts'
@@ -9,7 +9,7 @@ import { openStore, type OpenStore } from './open-monitor.ts'
 
 /** Runs `--extract-monmap` or `--inject-monmap` and returns the exit code. */
 export const runMonmapTool = async (args: MonArguments, { options }: LoadedOptions): Promise<number> => {
-  const logger = loggerOf(options)
+  const logger = createLogger(options)
   const directoryProblem = checkDirectory(options)
   if (directoryProblem !== undefined) return reportFailure(logger, directoryProblem)
   const open = await openStore(options, logger)()

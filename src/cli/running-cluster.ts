@@ -1,8 +1,8 @@
 /** `monclave wait` and `monclave stop`, for a cluster that `monclave run` runs in the background or in another terminal. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { shellWord } from '../base/shell-word.ts'
+import { shellQuote } from '../base/shell-quote.ts'
 import { awakeMs } from '../node/os/clock.ts'
-import { missingIn, launcherPidOf } from '../client/run-file.ts'
+import { readStartupProblem, launcherPidOf } from '../client/run-file.ts'
 
 const POLL_INTERVAL_MS = 100
 /** How long `monclave stop` waits. launch/process-group.ts allows each kind of daemon ten seconds to stop. */
@@ -15,7 +15,7 @@ export const awaitCluster = async (directory: string, seconds: number, print: Pr
   const deadlineMs = awakeMs() + seconds * 1000
   let wasRunning = false
   for (;;) {
-    const missing = missingIn(directory)
+    const missing = readStartupProblem(directory)
     if (missing === '') return 0
     if (missing !== undefined) {
       print(`the cluster in ${directory} is not complete: ${missing}`)
@@ -31,7 +31,7 @@ export const awaitCluster = async (directory: string, seconds: number, print: Pr
       print(
         isRunning
           ? `the cluster in ${directory} is not ready after ${seconds} s; see the logs there`
-          : `no cluster is running in ${directory} after ${seconds} s; start one with: monclave run --dir ${shellWord(directory)}`,
+          : `no cluster is running in ${directory} after ${seconds} s; start one with: monclave run --dir ${shellQuote(directory)}`,
       )
       return 1
     }

@@ -4,7 +4,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { resolve } from 'node:path'
 import { printBytes } from '../base/si-units.ts'
 import { DEFAULT_DIRECTORY } from '../client/ceph-command.ts'
-import { askSimulation } from '../launch/simulation.ts'
+import { sendSimulationRequest } from '../launch/simulation.ts'
 import type { SimulationRequest, SimulationStatus } from '../simulation/contract.ts'
 
 type Print = (text: string) => void
@@ -30,7 +30,7 @@ export const simulateCommand = (finish: (code: number) => void, print: Print, pr
       .description(description)
       .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_DIRECTORY)
   const send = async ({ dir }: DirectoryOption, request: SimulationRequest): Promise<void> => {
-    const status = await askSimulation(resolve(dir), request)
+    const status = await sendSimulationRequest(resolve(dir), request)
     if (E.isLeft(status)) printError(status.left)
     else print(printStatus(status.right))
     finish(E.isLeft(status) ? 1 : 0)

@@ -14,7 +14,7 @@ import { loadOptions } from '../client/load-options.ts'
 import { targetsOf } from '../client/mon-target.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { ERRNO } from '../service/errno.ts'
-import { control } from '../simulation/control.ts'
+import { runControlCommand } from '../simulation/control.ts'
 import { readPlan, SIMULATION_SOCKET } from '../simulation/plan.ts'
 import { Simulation } from '../simulation/simulation.ts'
 
@@ -60,7 +60,7 @@ void pipe(
       path: join(directory, SIMULATION_SOCKET),
       mode: SOCKET_MODE,
       onRequest: async ({ prefix, args }) =>
-        replyOf(await control(simulation, { prefix, ...Object.fromEntries(args) })),
+        replyOf(await runControlCommand(simulation, { prefix, ...Object.fromEntries(args) })),
     })
     return pipe(
       listening,

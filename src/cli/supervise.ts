@@ -5,7 +5,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { isatty } from 'node:tty'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { shellWord } from '../base/shell-word.ts'
+import { shellQuote } from '../base/shell-quote.ts'
 import { awakeMs } from '../node/os/clock.ts'
 import { bringUpDaemons, type DaemonPlan } from '../launch/bring-up.ts'
 import { cephCommand, type CommandOutput } from '../client/ceph-command.ts'
@@ -16,7 +16,7 @@ import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
 import { startMonitorProcess, statusOf, type MonitorStatus } from '../launch/monitor-process.ts'
 import { awaitShellExit } from './parent.ts'
 import { ProcessGroup } from '../launch/process-group.ts'
-import { noteEnded, noteIncomplete, noteReady, noteRunning, noteStopping } from '../client/run-file.ts'
+import { markStopped, markIncomplete, markReady, markRunning, markStopping } from '../client/run-file.ts'
 import type { Screen } from '../launch/screen.ts'
 import { startUserCommand, type UserCommand } from './user-command.ts'
 
@@ -66,7 +66,7 @@ export interface Supervision {
 export const supervise = async (supervision: Supervision): Promise<number> => {
   const { cluster, screen, optionsOf, command } = supervision
   const group = new ProcessGroup(screen.print)
-  noteRunning(cluster.directory)
+  markRunning(cluster.directory)
   const monitors = cluster.monitors.map((monitor) => {
     const name = `mon.${monitor.name}`
     const onLine = (line: string): void => {
@@ -95,10 +95,10 @@ export const supervise = async (supervision: Supervision): Promise<number> => {
   const stopped = Promise.race(stopTriggers).then((why) => (why === 'SIGINT' ? why : 'SIGTERM'))
   const missing = await Promise.race([stopped.then(() => STOPPED), bringUp(supervision, group)])
   if (missing === undefined) {
-    noteReady(cluster.directory)
+    markReady(cluster.directory)
     supervision.onReady()
   } else if (missing !== STOPPED) {
-    noteIncomplete(cluster.directory, missing)
+    markIncomplete(cluster.directory, missing)
     if (supervision.needsAll) screen.print(missing)
   }
   let code: number | undefined
@@ -110,12 +110,12 @@ export const supervise = async (supervision: Supervision): Promise<number> => {
     code = await userCommand.ended
   }
   watch.abort()
-  noteStopping(cluster.directory)
+  markStopping(cluster.directory)
   const isRunning = group.running('mon').length > 0
   if (isRunning && command === undefined) screen.print('\nstopping')
   await group.stop()
   signals.ignore()
-  noteEnded(cluster.directory)
+  markStopped(cluster.directory)
   if (!isRunning) screen.print('every monitor has exited')
   return code ?? (isRunning ? 0 : 1)
 }
@@ -193,8 +193,8 @@ ${status.trimEnd()}
 
 To use it from another terminal:
 
-  export CEPH_CONF=${shellWord(cluster.conf)}${hasGateway(cluster) ? `\n  . ${shellWord(gatewayFile(cluster))}` : ''}
-  ${isInstalled('ceph') ? 'ceph' : `${shellWord(process.argv[1] ?? 'monclave')} ceph`} -s
+  export CEPH_CONF=${shellQuote(cluster.conf)}${hasGateway(cluster) ? `\n  . ${shellQuote(gatewayFile(cluster))}` : ''}
+  ${isInstalled('ceph') ? 'ceph' : `${shellQuote(process.argv[1] ?? 'monclave')} ceph`} -s
 
 To watch it in a browser, as each monitor sees it (metrics for Prometheus are at /metrics there):
 

@@ -10,7 +10,7 @@ import { writeSync } from 'node:fs'
 import { isatty } from 'node:tty'
 import { queryAdminSocket } from '../admin/client.ts'
 import { awakeMs } from '../node/os/clock.ts'
-import { askQuorum } from '../client/ceph-command.ts'
+import { runQuorumCommand } from '../client/ceph-command.ts'
 import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
 import { statusOf, type MonitorStatus } from '../launch/monitor-process.ts'
 
@@ -51,7 +51,7 @@ const countersOf = async ({ adminSocket }: LocalMonitor): Promise<t.TypeOf<typeo
 
 const takeSample = async ({ directory, monitors }: LocalCluster): Promise<Sample> => {
   const [health, ...found] = await Promise.all([
-    askQuorum(directory, ['health'], { connectTimeoutS: HEALTH_WAIT_S }),
+    runQuorumCommand(directory, ['health'], { connectTimeoutS: HEALTH_WAIT_S }),
     ...monitors.map(async (monitor) => {
       const [status, counters] = await Promise.all([statusOf(monitor), countersOf(monitor)])
       return { name: monitor.name, port: monitor.port, status, counters }
@@ -59,7 +59,7 @@ const takeSample = async ({ directory, monitors }: LocalCluster): Promise<Sample
   ])
   return {
     atMs: awakeMs(),
-    health: E.isRight(health) ? health.right.trim() : 'no quorum answers',
+    health: E.isRight(health) ? health.right.trim() : 'no quorum replies',
     monitors: found,
   }
 }

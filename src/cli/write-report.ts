@@ -8,7 +8,7 @@ import { append } from '../base/append.ts'
 import { electionMachine } from '../election/machine.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { paxosMachine } from '../paxos/machine.ts'
-import { electionArrows, paxosArrows } from '../report/chart.ts'
+import { electionTransitions, paxosTransitions } from '../report/chart.ts'
 import type { SpecText } from '../report/definition.ts'
 import { buildPage, verdictFits } from '../report/make-page.ts'
 import { packPage } from '../report/pack-page.ts'
@@ -29,7 +29,7 @@ interface Traces {
   readonly perNode: readonly (readonly TraceLine[])[]
 }
 
-const read = (path: string): E.Either<string, string> =>
+const readTextFile = (path: string): E.Either<string, string> =>
   E.mapLeft((problem: string) => `${path}: ${problem}`)(trySystemCall(() => readFileSync(path, 'utf8')))
 
 /** Expands `paths` to a list of files: each directory is replaced by the traces in it. */
@@ -80,11 +80,13 @@ const readVerdict = (file: string, traces: Traces, print: (text: string) => void
 const readSpecText = (): E.Either<string, SpecText> => {
   const modules = new Map<string, string>()
   for (const name of MODULES) {
-    const text = read(join(ASSET_DIRECTORY, `${name}.tla`))
+    const text = readTextFile(join(ASSET_DIRECTORY, `${name}.tla`))
     if (E.isLeft(text)) return text
     modules.set(name, text.right)
   }
-  return E.map((names: string): SpecText => ({ modules, names }))(read(join(ASSET_DIRECTORY, 'names.md')))
+  return E.map((names: string): SpecText => ({ modules, names }))(
+    readTextFile(join(ASSET_DIRECTORY, 'names.md')),
+  )
 }
 
 /**
@@ -119,14 +121,14 @@ export const writePage = (
   pageInfo: { readonly title: string; readonly verdict: Verdict | undefined },
   out: string,
 ): E.Either<string, { readonly summary: string; readonly lines: readonly TraceLine[] }> => {
-  const template = read(join(ASSET_DIRECTORY, 'page.html'))
+  const template = readTextFile(join(ASSET_DIRECTORY, 'page.html'))
   if (E.isLeft(template)) return template
   const spec = readSpecText()
   if (E.isLeft(spec)) return spec
   const page = buildPage({
     ...traces,
     ...pageInfo,
-    arrows: { election: electionArrows(electionMachine), paxos: paxosArrows(paxosMachine) },
+    arrows: { election: electionTransitions(electionMachine), paxos: paxosTransitions(paxosMachine) },
     spec: spec.right,
   })
   const html = packPage(template.right, page)

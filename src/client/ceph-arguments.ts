@@ -30,10 +30,10 @@ export interface CephArguments {
   readonly words: readonly string[]
 }
 
-type Field =
+type ValueOption =
   Exclude<keyof CephArguments, 'help' | 'words' | 'settings' | 'connectTimeoutS'> | 'connectTimeout' | 'name'
 
-const FIELDS: ReadonlyMap<string, Field> = new Map([
+const VALUE_OPTIONS: ReadonlyMap<string, ValueOption> = new Map([
   ['-d', 'directory'],
   ['--dir', 'directory'],
   ['-c', 'conf'],
@@ -65,7 +65,7 @@ export const parseCephArguments = (argv: readonly string[]): E.Either<string, Ce
   for (let at = 0; at < argv.length; at++) {
     const arg = argv[at] ?? ''
     const { name, inline } = splitArgument(arg)
-    const field = FIELDS.get(name)
+    const field = VALUE_OPTIONS.get(name)
     if (field !== undefined) {
       const value = inline ?? argv[++at]
       if (value === undefined) return E.left(`${arg} needs a value`)
@@ -88,7 +88,11 @@ export const parseCephArguments = (argv: readonly string[]): E.Either<string, Ce
   return E.right(result)
 }
 
-const withField = (result: CephArguments, field: Field, value: string): E.Either<string, CephArguments> => {
+const withField = (
+  result: CephArguments,
+  field: ValueOption,
+  value: string,
+): E.Either<string, CephArguments> => {
   switch (field) {
     case 'name':
       return /^client\../.test(value)

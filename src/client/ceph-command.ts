@@ -10,7 +10,7 @@ import * as TE from 'fp-ts/lib/TaskEither.js'
 import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { queryAdminSocket } from '../admin/client.ts'
-import { shellWord } from '../base/shell-word.ts'
+import { shellQuote } from '../base/shell-quote.ts'
 import type { EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { MonCommand } from '../codec/type/mon-command.ts'
 import { RELEASE } from '../codec/type/release.ts'
@@ -19,10 +19,10 @@ import { monCommands } from '../monitor/command/registry.ts'
 import { mgrCommands } from '../service/mgr/command-table.ts'
 import { ERRNO, errnoName } from '../service/errno.ts'
 import type { CephArguments } from './ceph-arguments.ts'
-import { commandOfWords, commandUsage, type CommandJson } from './command-words.ts'
+import { commandOfArgv, commandUsage, type CommandJson } from './command-argv.ts'
 import type { Environment } from './find-conf.ts'
 import { loadOptions, type ConfArguments } from './load-options.ts'
-import { askMonitor, askMonMap, type MonTarget } from './mon-client.ts'
+import { sendMonCommand, fetchMonMap, type MonTarget } from './mon-client.ts'
 import { targetsOf, v2Only } from './mon-target.ts'
 import { isStopped } from './run-file.ts'
 
@@ -54,15 +54,15 @@ export const cephCommand = async (
   if (args.help || args.words.length === 0)
     return { code: 0, out: Buffer.from(commandUsage(quorumCommands(RELEASE.pacific), args.words)), err: '' }
   const [first = '', second = '', ...rest] = args.words
-  if (args.adminSocket !== undefined) return askDaemon(args.adminSocket, args.words)
+  if (args.adminSocket !== undefined) return runAdminSocketCommand(args.adminSocket, args.words)
   const loaded = loadOptions(confArguments(args), env, 'client')
   if (E.isLeft(loaded)) return errorOutput(loaded.left)
-  if (first === 'daemon') return askDaemon(socketOf(second, args, env), rest)
+  if (first === 'daemon') return runAdminSocketCommand(adminSocketPathOf(second, args, env), rest)
   const isTell = first === 'tell'
   const format = args.format === undefined ? {} : { format: args.format }
   const commandForRelease = (release: number): E.Either<CommandOutput, CommandJson> =>
     pipe(
-      commandOfWords(
+      commandOfArgv(
         (isTell ? tellCommands : quorumCommands)(release).map((entry) => entry.signature),
         isTell ? rest : args.words,
       ),
@@ -99,7 +99,7 @@ const withBlankLine = (output: CommandOutput): CommandOutput =>
 
 const confArguments = (args: CephArguments): ConfArguments => {
   const { directory, conf, cluster, id, keyring, monHost } = args
-  const path = conf ?? confIn(directory)
+  const path = conf ?? findClusterConf(directory)
   const settings = [...(args.settings ?? [])]
   if (keyring !== undefined) settings.push(['keyring', keyring])
   if (monHost !== undefined) settings.push(['mon_host', monHost])
@@ -114,7 +114,7 @@ const confArguments = (args: CephArguments): ConfArguments => {
 
 // Returns the path of the cluster's ceph.conf. Without a directory option and without CEPH_CONF, the default is the cluster of `make run`,
 // if it exists.
-const confIn = (directory: string | undefined): string | undefined => {
+const findClusterConf = (directory: string | undefined): string | undefined => {
   if (directory !== undefined) return join(resolve(directory), 'ceph.conf')
   const path = join(resolve(DEFAULT_DIRECTORY), 'ceph.conf')
   return process.env['CEPH_CONF'] === undefined && existsSync(path) ? path : undefined
@@ -132,7 +132,7 @@ const sendCommand = async (
 ): Promise<CommandOutput | string> => {
   let why = 'no monitor'
   for (const target of targets) {
-    const map = await askMonMap(target)()
+    const map = await fetchMonMap(target)()
     if (E.isLeft(map)) {
       why = map.left
       continue
@@ -142,7 +142,7 @@ const sendCommand = async (
       return errorOutput(`error handling command target: no monitor ${tellTarget ?? ''}`, ERRNO.EINVAL)
     const command = commandForRelease(map.right.minMonRelease)
     if (E.isLeft(command)) return command.left
-    const reply = await askMonitor(
+    const reply = await sendMonCommand(
       { ...target, addrs },
       { fsid: map.right.fsid, command: command.right, input, isTell: tellTarget !== undefined },
     )()
@@ -153,9 +153,11 @@ const sendCommand = async (
 }
 
 const connectionErrorOutput = (why: string, { conf, directory }: CephArguments): CommandOutput => {
-  const clusterDirectory = dirname(resolve(conf ?? confIn(directory) ?? process.env['CEPH_CONF'] ?? ''))
+  const clusterDirectory = dirname(
+    resolve(conf ?? findClusterConf(directory) ?? process.env['CEPH_CONF'] ?? ''),
+  )
   const remedy = isStopped(clusterDirectory)
-    ? `\nthe cluster in ${clusterDirectory} is not running; to start it: monclave run --dir ${shellWord(clusterDirectory)}`
+    ? `\nthe cluster in ${clusterDirectory} is not running; to start it: monclave run --dir ${shellQuote(clusterDirectory)}`
     : ''
   return errorOutput(`${why} (error connecting to the cluster)${remedy}`)
 }
@@ -177,14 +179,14 @@ const outputOf = ({ code, text, data }: { code: number; text: string; data: Buff
 }
 
 // Returns the path of an admin socket. `target` is either that path, or a name such as `mon.a`, whose configuration provides the path.
-const socketOf = (target: string, args: CephArguments, env: Environment): string => {
+const adminSocketPathOf = (target: string, args: CephArguments, env: Environment): string => {
   if (target.includes('/') || !target.startsWith('mon.')) return target
   const loaded = loadOptions({ ...confArguments(args), id: target.slice('mon.'.length) }, env, 'mon')
   return E.isLeft(loaded) ? target : loaded.right.options.string('admin_socket')
 }
 
 /** Sends a command to the quorum of the cluster in `directory`. Errors: the command's error message, or why no monitor replied. */
-export const askQuorum = async (
+export const runQuorumCommand = async (
   directory: string,
   words: readonly string[],
   options: Pick<CephArguments, 'format' | 'connectTimeoutS'> = {},
@@ -192,11 +194,14 @@ export const askQuorum = async (
   const output = await cephCommand({ directory, help: false, words, ...options }, {}, Buffer.alloc(0))
   return output.code === 0
     ? E.right(output.out.toString())
-    : E.left(`ceph ${words.map(shellWord).join(' ')}: ${output.err.trim()}`)
+    : E.left(`ceph ${words.map(shellQuote).join(' ')}: ${output.err.trim()}`)
 }
 
 /** Sends a command to one monitor's admin socket. */
-export const askDaemon = async (socket: string, words: readonly string[]): Promise<CommandOutput> => {
+export const runAdminSocketCommand = async (
+  socket: string,
+  words: readonly string[],
+): Promise<CommandOutput> => {
   const reply = await queryAdminSocket(socket, { prefix: words.join(' '), format: 'json-pretty' })()
   if (E.isLeft(reply))
     return errorOutput(

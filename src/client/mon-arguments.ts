@@ -38,7 +38,7 @@ export interface MonArguments {
   readonly rest: readonly string[]
 }
 
-type Field =
+type ValueOption =
   | 'conf'
   | 'cluster'
   | 'id'
@@ -49,7 +49,7 @@ type Field =
   | 'showConfigValue'
 type Flag = 'help' | 'version' | 'mkfs' | 'compact' | 'forceSync' | 'yesIReallyMeanIt' | 'showConfig'
 
-const FIELDS: ReadonlyMap<string, Field> = new Map([
+const VALUE_OPTIONS: ReadonlyMap<string, ValueOption> = new Map([
   ['-c', 'conf'],
   ['--conf', 'conf'],
   ['--cluster', 'cluster'],
@@ -117,7 +117,7 @@ const NO_ARGUMENTS: MonArguments = {
   rest: [],
 }
 
-interface Step {
+interface ParseStep {
   readonly result: MonArguments
   /** How many arguments the step consumed. */
   readonly taken: number
@@ -145,18 +145,18 @@ const parseArgument = (
   result: MonArguments,
   arg: string,
   next: string | undefined,
-): E.Either<string, Step> => {
+): E.Either<string, ParseStep> => {
   const { name, inline } = splitArgument(arg)
   const flag = FLAGS.get(name)
   if (flag !== undefined && inline === undefined)
     return E.right({ result: { ...result, [flag]: true }, taken: 1 })
-  const field = FIELDS.get(name)
+  const field = VALUE_OPTIONS.get(name)
   const value = inline ?? next
   const taken = inline === undefined ? 2 : 1
   if (field !== undefined || name === '-n' || name === '--name') {
     if (value === undefined) return E.left(`Option ${arg} requires an argument.`)
     return field === undefined
-      ? E.map((id: string): Step => ({ result: { ...result, id }, taken }))(idOfName(value))
+      ? E.map((id: string): ParseStep => ({ result: { ...result, id }, taken }))(idOfName(value))
       : E.right({ result: { ...result, [field]: value }, taken })
   }
   const settings = SETTING_FLAGS.get(name)
@@ -177,7 +177,7 @@ const parseSetting = (
   arg: string,
   argumentParts: SplitArgument,
   next: string | undefined,
-): Step => {
+): ParseStep => {
   const { name, inline } = argumentParts
   const found = settingOf(
     OPTION_ALIASES.get(name) ?? (name.startsWith('--') ? name.slice(2) : ''),

@@ -46,7 +46,7 @@ const ENTROPY_BYTES = 32
 const TID = 1n
 
 /** Sends a command to the monitor at `target`. Errors: why there was no reply. */
-export const askMonitor = (
+export const sendMonCommand = (
   target: MonTarget,
   { fsid, command, input, isTell }: Request,
 ): TE.TaskEither<string, MonReply> => {
@@ -62,7 +62,7 @@ export const askMonitor = (
 }
 
 /** Fetches the monmap from the monitor at `target`. Errors: the reason for the failure. */
-export const askMonMap = (target: MonTarget): TE.TaskEither<string, MonMap> =>
+export const fetchMonMap = (target: MonTarget): TE.TaskEither<string, MonMap> =>
   pipe(
     exchange(target, { _tag: 'MMonGetMap' }, (reply) =>
       reply._tag === 'MMonMap' ? reply.monmapBytes : undefined,
@@ -80,11 +80,11 @@ const exchange =
   () =>
     new Promise<E.Either<string, A>>((resolve) => {
       const messenger = createClientMessenger(target, (event) => {
-        const reply = replyIn(event, replyOf)
+        const reply = extractReply(event, replyOf)
         if (reply !== undefined) finish(reply)
         else if (isRedirect(event)) send()
       })
-      const timer = setTimeout(() => finish(E.left('no answer in time')), target.timeoutMs)
+      const timer = setTimeout(() => finish(E.left('no reply in time')), target.timeoutMs)
       const finish = (reply: E.Either<string, A>): void => {
         clearTimeout(timer)
         void messenger
@@ -136,7 +136,7 @@ export const createClientMessenger = (
 const isRedirect = (event: NetEvent): boolean =>
   event._tag === 'MessageReceived' && event.message.type === MMonMap.type && event.message.tid === TID
 
-const replyIn = <A>(
+const extractReply = <A>(
   event: NetEvent,
   replyOf: (message: Message) => A | undefined,
 ): E.Either<string, A> | undefined => {

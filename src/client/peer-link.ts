@@ -28,7 +28,7 @@ const TICKET_SECONDS = 3600
 const ENTROPY_BYTES = 32
 
 /** Returns the identity for connecting as a monitor outside the quorum. `key` is undefined in a cluster without cephx. */
-export const asMonitor = (key: CryptoKey | undefined, addrs: EntityAddrvec): Caller => ({
+export const monitorCaller = (key: CryptoKey | undefined, addrs: EntityAddrvec): Caller => ({
   type: ENTITY_TYPE.mon,
   addrs,
   authorizer: (event) =>

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs'
 import { trySystemCall } from '../node/os/system-error.ts'
 
 /** Returns the process's arguments, separated by spaces; undefined when there is no such process. */
-export const commandOf = (pid: number): string | undefined => {
+export const commandLineOfPid = (pid: number): string | undefined => {
   const file =
     process.platform === 'linux'
       ? trySystemCall(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8'))

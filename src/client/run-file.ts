@@ -7,7 +7,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { trySystemCall } from '../node/os/system-error.ts'
-import { commandOf } from './process-table.ts'
+import { commandLineOfPid } from './process-table.ts'
 
 const pidFile = (directory: string): string => join(directory, 'monclave.pid')
 const readyFile = (directory: string): string => join(directory, 'monclave.ready')
@@ -16,25 +16,25 @@ const readyFile = (directory: string): string => join(directory, 'monclave.ready
  * Writes the pid file and deletes a stale ready file. All functions that write these files ignore errors: only other commands need these
  * files, not the cluster itself.
  */
-export const noteRunning = (directory: string): void => {
+export const markRunning = (directory: string): void => {
   trySystemCall(() => rmSync(readyFile(directory), { force: true }))
   trySystemCall(() => writeFileSync(pidFile(directory), `${process.pid}\n`))
 }
 
-export const noteReady = (directory: string): void => {
+export const markReady = (directory: string): void => {
   trySystemCall(() => writeFileSync(readyFile(directory), ''))
 }
 
-export const noteIncomplete = (directory: string, missing: string): void => {
+export const markIncomplete = (directory: string, missing: string): void => {
   trySystemCall(() => writeFileSync(readyFile(directory), missing))
 }
 
-export const noteStopping = (directory: string): void => {
+export const markStopping = (directory: string): void => {
   trySystemCall(() => rmSync(readyFile(directory), { force: true }))
 }
 
-export const noteEnded = (directory: string): void => {
-  noteStopping(directory)
+export const markStopped = (directory: string): void => {
+  markStopping(directory)
   trySystemCall(() => rmSync(pidFile(directory), { force: true }))
 }
 
@@ -43,14 +43,16 @@ export const launcherPidOf = (directory: string): number | undefined => {
   const text = trySystemCall(() => readFileSync(pidFile(directory), 'utf8'))
   const pid = E.isRight(text) ? Number(text.right) : 0
   // A process that was killed leaves a stale pid file, and the pid may have been reused.
-  return Number.isInteger(pid) && pid > 0 && commandOf(pid)?.includes('monclave') === true ? pid : undefined
+  return Number.isInteger(pid) && pid > 0 && commandLineOfPid(pid)?.includes('monclave') === true
+    ? pid
+    : undefined
 }
 
 /**
  * Describes what is missing from the cluster in `directory`: empty when the cluster can be used, undefined when it is not running or is
  * still starting.
  */
-export const missingIn = (directory: string): string | undefined => {
+export const readStartupProblem = (directory: string): string | undefined => {
   const text = trySystemCall(() => readFileSync(readyFile(directory), 'utf8'))
   return launcherPidOf(directory) !== undefined && E.isRight(text) ? text.right : undefined
 }

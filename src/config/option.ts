@@ -332,7 +332,7 @@ const BACKPORTED_TO_SQUID: ReadonlySet<string> = new Set([
 ])
 
 /** Returns the schema changes up to `release`. The changes of release 17 were not recorded: its options are nearly those of release 18. */
-const changesUntil = (release: number): readonly SchemaChange[] => {
+const schemaChangesUpTo = (release: number): readonly SchemaChange[] => {
   const recordedRelease = release === RELEASE.quincy ? RELEASE.reef : release
   return SCHEMA_CHANGES.filter(({ release: since }) => since <= recordedRelease)
 }
@@ -340,7 +340,7 @@ const changesUntil = (release: number): readonly SchemaChange[] => {
 /** The options that exist in a cluster of `release`, as defined in that release. */
 export const optionsIn = memoizeByValue((release: number): ReadonlyMap<string, Option> => {
   const table = new Map(PACIFIC_OPTIONS)
-  for (const change of changesUntil(release)) {
+  for (const change of schemaChangesUpTo(release)) {
     for (const name of change.gone) table.delete(name)
     for (const row of change.rows) table.set(row.name, row)
   }

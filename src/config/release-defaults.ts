@@ -14,7 +14,7 @@ export const optionsOfRelease = (options: Options, release: number): Options => 
   const defaults = changedDefaults(release).filter(
     ([name]) => options.values.get(name)?.has('default') !== true,
   )
-  const changed = withStartValues(options.withAll('default', defaults, optionsIn(release)).options, release)
+  const changed = withStartupValues(options.withAll('default', defaults, optionsIn(release)).options, release)
   releaseOptionsMemo.set(options, { release, options: changed })
   return changed
 }
@@ -24,7 +24,7 @@ export const optionsOfRelease = (options: Options, release: number): Options => 
  * `rbd_qos_exclude_ops` to its normalized form.
  * Source: `config diff` of ceph-mon 18.2.7.
  */
-export const withStartValues = (options: Options, release: number): Options => {
+export const withStartupValues = (options: Options, release: number): Options => {
   if (release < RELEASE.reef) return options
   const host = options.string('host') === '' ? [['host', options.identity.host] as const] : []
   return options.withAll('override', host).options.withAll('default', [['rbd_qos_exclude_ops', '0']]).options

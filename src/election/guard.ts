@@ -92,5 +92,5 @@ export const victoryEndsElection = (context: ElectionContext, victory: ReceiveVi
   isValidVictory(context, victory) && victory.epoch === context.epoch + 1
 
 /** Returns whether the victory belongs to an election that this monitor has missed. */
-export const victoryIsStrange = (context: ElectionContext, victory: ReceiveVictory): boolean =>
+export const victoryIsOfMissedElection = (context: ElectionContext, victory: ReceiveVictory): boolean =>
   isValidVictory(context, victory) && victory.epoch !== context.epoch + 1

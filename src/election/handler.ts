@@ -21,7 +21,7 @@ import type { ElectionContext, PeerInfo } from './state.ts'
 const EMPTY_PEER_INFO: PeerInfo = { connectionFeatures: 0n, monFeatures: 0n, release: 0, metadata: new Map() }
 
 /** The context of a monitor that has not started. */
-export const DOWN: ElectionContext = {
+export const DOWN_CONTEXT: ElectionContext = {
   rank: 0 as Rank,
   size: 0,
   self: EMPTY_PEER_INFO,
@@ -45,7 +45,7 @@ export const restart = (event: Restart): ElectionContext => {
   invariant(event.size > 0, `the monmap has ${event.size} monitors`)
   const startEpoch = initialEpoch(event.persistedEpoch)
   return {
-    ...DOWN,
+    ...DOWN_CONTEXT,
     rank: event.rank,
     size: event.size,
     self: event.self,
@@ -131,7 +131,7 @@ export const countAck = (context: ElectionContext, ack: ReceiveAck): ElectionCon
   }
 }
 
-const infoOf = (context: ElectionContext, member: Rank): PeerInfo =>
+const peerInfoOf = (context: ElectionContext, member: Rank): PeerInfo =>
   expectDefined(context.ackedMe.get(member), `the vote of rank ${member}`)
 
 /**
@@ -143,14 +143,14 @@ const infoOf = (context: ElectionContext, member: Rank): PeerInfo =>
 export const victoryOf = (context: ElectionContext): Omit<WinElection, '_tag'> => {
   invariant(isElecting(context.epoch), `victory in epoch ${context.epoch}, which is not an election`)
   const quorum = [...context.ackedMe.keys()].sort(byNumber)
-  const infos = quorum.map((member) => infoOf(context, member))
+  const infos = quorum.map((member) => peerInfoOf(context, member))
   return {
     epoch: epoch(context.epoch + 1),
     quorum,
     quorumFeatures: infos.reduce((all, info) => all & info.connectionFeatures, ALL_BITS),
     monFeatures: infos.reduce((all, info) => all & info.monFeatures, ALL_BITS),
     release: Math.min(...infos.map(({ release }) => release)),
-    metadata: new Map(quorum.map((member) => [member, infoOf(context, member).metadata])),
+    metadata: new Map(quorum.map((member) => [member, peerInfoOf(context, member).metadata])),
   }
 }
 
@@ -179,7 +179,11 @@ export const leadAlone = (context: ElectionContext): ElectionContext => {
 }
 
 /** Builds the announcement of a standalone victory; called after `leadAlone`. Source: Monitor::win_standalone_election. */
-export const victoryAlone = ({ epoch: won, rank, self }: ElectionContext): Omit<WinElection, '_tag'> => ({
+export const standaloneVictoryOf = ({
+  epoch: won,
+  rank,
+  self,
+}: ElectionContext): Omit<WinElection, '_tag'> => ({
   epoch: won,
   quorum: [rank],
   quorumFeatures: self.connectionFeatures,
@@ -208,7 +212,7 @@ export const defeatOf = ({ from, ...victory }: ReceiveVictory): Omit<LoseElectio
 })
 
 /** Records that the epoch of `event` is on disk. */
-export const notePersisted = (context: ElectionContext, event: EpochPersisted): ElectionContext => {
+export const recordEpochPersisted = (context: ElectionContext, event: EpochPersisted): ElectionContext => {
   invariant(
     context.persistedEpoch < event.epoch && event.epoch <= context.storedEpoch,
     `persisted epoch ${event.epoch} is not after ${context.persistedEpoch} and up to ${context.storedEpoch}`,

@@ -65,14 +65,14 @@ const machineSetup = setup({
     hasMajority: (s) => when.hasMajority(s.context),
     hasEverJoined: (s) => eventAs(s, 'ElectionTimeout').hasEverJoined,
     victoryEndsElection: (s) => when.victoryEndsElection(s.context, eventAs(s, 'ReceiveVictory')),
-    victoryIsStrange: (s) => when.victoryIsStrange(s.context, eventAs(s, 'ReceiveVictory')),
+    victoryIsOfMissedElection: (s) => when.victoryIsOfMissedElection(s.context, eventAs(s, 'ReceiveVictory')),
   },
   actions: {
     restart: assign((s) => then.restart(eventAs(s, 'Restart'))),
-    forget: assign(() => then.DOWN),
+    forget: assign(() => then.DOWN_CONTEXT),
     leave: assign((s) => then.leave(s.context, eventAs(s, 'Bootstrap'))),
     giveUp: assign((s) => then.leave(s.context, s.context)),
-    notePersisted: assign((s) => then.notePersisted(s.context, eventAs(s, 'EpochPersisted'))),
+    recordEpochPersisted: assign((s) => then.recordEpochPersisted(s.context, eventAs(s, 'EpochPersisted'))),
     stand: assign((s) => then.stand(s.context, then.seenEpoch(s.context), currentScoresOf(s))),
     standAfterPropose: assign((s) =>
       then.stand(s.context, eventAs(s, 'ReceivePropose').epoch, currentScoresOf(s)),
@@ -93,7 +93,7 @@ const machineSetup = setup({
         enqueue({ type: 'PersistEpoch', params: { epoch } })
     }),
     winAlone: enqueueActions(({ context, enqueue }) => {
-      enqueue({ type: 'WinElection', params: then.victoryAlone(context) })
+      enqueue({ type: 'WinElection', params: then.standaloneVictoryOf(context) })
     }),
     sendProposals: enqueueActions(({ context, enqueue }) => {
       const { epoch, scores } = context
@@ -144,25 +144,25 @@ const loseElection = {
   params: (s: Scope) => then.defeatOf(eventAs(s, 'ReceiveVictory')),
 } as const
 
-const CANDIDACY = ['JoinElection', persistEpoch, 'sendProposals', startTimer] as const
-const VOTE = [sendAck, startDeferredTimer] as const
-const JOIN = ['joinEpoch', 'JoinElection', persistEpoch] as const
+const CANDIDACY_ACTIONS = ['JoinElection', persistEpoch, 'sendProposals', startTimer] as const
+const VOTE_ACTIONS = [sendAck, startDeferredTimer] as const
+const JOIN_ACTIONS = ['joinEpoch', 'JoinElection', persistEpoch] as const
 
 /** Transitions for a proposal with a new epoch, when this monitor has not voted in it and does not vote for the sender. */
 const STAND_OR_WAIT = [
-  { guard: 'newSenderLoses', target: 'candidate', actions: ['standAfterPropose', ...CANDIDACY] },
-  { guard: 'proposeIsNew', target: 'candidate', actions: [...JOIN, 'wait', startTimer] },
+  { guard: 'newSenderLoses', target: 'candidate', actions: ['standAfterPropose', ...CANDIDACY_ACTIONS] },
+  { guard: 'proposeIsNew', target: 'candidate', actions: [...JOIN_ACTIONS, 'wait', startTimer] },
 ] as const
 
 /** Transitions of every running monitor. */
-const RUNNING = {
+const RUNNING_TRANSITIONS = {
   Shutdown: { target: 'down', actions: 'forget' },
-  EpochPersisted: { actions: 'notePersisted' },
+  EpochPersisted: { actions: 'recordEpochPersisted' },
 } as const
 
 /** Transitions during an election. For this monitor the election ends when another monitor wins, or by a timeout. */
-const ELECTING = {
-  ...RUNNING,
+const ELECTING_TRANSITIONS = {
+  ...RUNNING_TRANSITIONS,
   Bootstrap: { target: 'probing', actions: ['leave', 'StopElectionTimer'] },
   ReceiveVictory: [
     {
@@ -170,28 +170,32 @@ const ELECTING = {
       target: 'peon',
       actions: ['follow', 'JoinElection', persistEpoch, 'StopElectionTimer', loseElection],
     },
-    { guard: 'victoryIsStrange', target: 'candidate', actions: ['standAfterVictory', ...CANDIDACY] },
+    {
+      guard: 'victoryIsOfMissedElection',
+      target: 'candidate',
+      actions: ['standAfterVictory', ...CANDIDACY_ACTIONS],
+    },
   ],
 } as const
 
 /** Transitions in a quorum. The quorum ends when a monitor outside it calls an election, or a message has a newer epoch. */
-const STABLE = {
-  ...RUNNING,
+const IN_QUORUM_TRANSITIONS = {
+  ...RUNNING_TRANSITIONS,
   Bootstrap: { target: 'probing', actions: 'leave' },
   ReceivePropose: [
-    { guard: 'callsFromOutside', target: 'candidate', actions: ['stand', ...CANDIDACY] },
-    { guard: 'newSenderWins', target: 'deferring', actions: [...JOIN, 'defer', ...VOTE] },
+    { guard: 'callsFromOutside', target: 'candidate', actions: ['stand', ...CANDIDACY_ACTIONS] },
+    { guard: 'newSenderWins', target: 'deferring', actions: [...JOIN_ACTIONS, 'defer', ...VOTE_ACTIONS] },
     ...STAND_OR_WAIT,
   ],
   ReceiveVictory: {
-    guard: 'victoryIsStrange',
+    guard: 'victoryIsOfMissedElection',
     target: 'candidate',
-    actions: ['standAfterVictory', ...CANDIDACY],
+    actions: ['standAfterVictory', ...CANDIDACY_ACTIONS],
   },
 } as const
 
 const STAND_AGAIN = [
-  { guard: 'hasEverJoined', target: 'candidate', actions: ['stand', ...CANDIDACY] },
+  { guard: 'hasEverJoined', target: 'candidate', actions: ['stand', ...CANDIDACY_ACTIONS] },
   { target: 'probing', actions: ['giveUp', 'StopElectionTimer', 'CallBootstrap'] },
 ] as const
 
@@ -199,9 +203,9 @@ const STATES = {
   down: { on: { Restart: { target: 'probing', actions: ['restart', 'persistInitialEpoch'] } } },
   probing: {
     on: {
-      ...RUNNING,
+      ...RUNNING_TRANSITIONS,
       Bootstrap: { actions: 'leave' },
-      StartElection: { target: 'candidate', actions: ['stand', ...CANDIDACY] },
+      StartElection: { target: 'candidate', actions: ['stand', ...CANDIDACY_ACTIONS] },
       StandaloneVictory: {
         target: 'leader',
         actions: ['JoinElection', 'leadAlone', persistEpoch, 'winAlone'],
@@ -210,12 +214,12 @@ const STATES = {
   },
   candidate: {
     on: {
-      ...ELECTING,
+      ...ELECTING_TRANSITIONS,
       ReceivePropose: [
         { guard: 'senderNeedsReminder', actions: remind },
         { guard: 'proposeIsOld' },
-        { guard: 'newSenderWins', target: 'deferring', actions: [...JOIN, 'defer', ...VOTE] },
-        { guard: 'senderWins', target: 'deferring', actions: ['defer', ...VOTE] },
+        { guard: 'newSenderWins', target: 'deferring', actions: [...JOIN_ACTIONS, 'defer', ...VOTE_ACTIONS] },
+        { guard: 'senderWins', target: 'deferring', actions: ['defer', ...VOTE_ACTIONS] },
         ...STAND_OR_WAIT,
       ],
       ReceiveAck: [
@@ -230,25 +234,25 @@ const STATES = {
   },
   deferring: {
     on: {
-      ...ELECTING,
+      ...ELECTING_TRANSITIONS,
       ReceivePropose: [
         { guard: 'proposeIsOld' },
-        { guard: 'newSenderWins', actions: [...JOIN, 'defer', ...VOTE] },
-        { guard: 'senderWins', actions: ['defer', ...VOTE] },
-        { guard: 'keepsVote', actions: JOIN },
+        { guard: 'newSenderWins', actions: [...JOIN_ACTIONS, 'defer', ...VOTE_ACTIONS] },
+        { guard: 'senderWins', actions: ['defer', ...VOTE_ACTIONS] },
+        { guard: 'keepsVote', actions: JOIN_ACTIONS },
         ...STAND_OR_WAIT,
       ],
       ElectionTimeout: STAND_AGAIN,
     },
   },
-  leader: { on: STABLE },
-  peon: { on: STABLE },
+  leader: { on: IN_QUORUM_TRANSITIONS },
+  peon: { on: IN_QUORUM_TRANSITIONS },
 } as const
 
 /** The statechart, exported for tests and diagrams. */
 export const electionMachine = machineSetup.createMachine({
   id: 'election',
-  context: then.DOWN,
+  context: then.DOWN_CONTEXT,
   initial: 'down',
   states: STATES satisfies AsSpecified<typeof STATES>,
 })
@@ -258,12 +262,12 @@ const driver = drive(electionMachine)
 const snapshotByMode = new Map(
   Object.keys(ELECTION_TRANSITIONS).map((mode) => [
     mode,
-    electionMachine.resolveState({ value: mode, context: then.DOWN }),
+    electionMachine.resolveState({ value: mode, context: then.DOWN_CONTEXT }),
   ]),
 )
 
 /** The election state of a process that is not running. */
-export const DOWN_ELECTION: ElectionState = { mode: 'down', ...then.DOWN }
+export const DOWN_ELECTION: ElectionState = { mode: 'down', ...then.DOWN_CONTEXT }
 
 /** Advances the statechart by one event; see step.ts. */
 export const nextElection = (

@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { awakeMs } from '../node/os/clock.ts'
-import { askQuorum } from '../client/ceph-command.ts'
+import { runQuorumCommand } from '../client/ceph-command.ts'
 import { startDaemon, type CephPrograms } from './ceph-programs.ts'
 import {
   type ClusterState,
@@ -10,7 +10,7 @@ import {
   isDone,
   simulationSteps,
   stateOf,
-  type Step,
+  type StartupStep,
   stepsOf,
 } from './cluster-state.ts'
 import { startGateway } from './gateway.ts'
@@ -27,7 +27,7 @@ import {
 import { createPools } from './pools.ts'
 import type { ProcessGroup } from './process-group.ts'
 import type { Screen } from './screen.ts'
-import { askSimulation, hasSimulation, startSimulation } from './simulation.ts'
+import { sendSimulationRequest, hasSimulation, startSimulation } from './simulation.ts'
 
 /** The planned daemons of a cluster. */
 export interface DaemonPlan {
@@ -110,18 +110,18 @@ const createFileSystem = async (
   daemons: readonly LocalDaemon[],
 ): Promise<E.Either<string, unknown>> => {
   if (!daemons.some(({ kind }) => kind === 'mds')) return E.right(undefined)
-  const fileSystemList = await askQuorum(directory, ['fs', 'ls'], { format: 'json' })
+  const fileSystemList = await runQuorumCommand(directory, ['fs', 'ls'], { format: 'json' })
   if (E.isLeft(fileSystemList) || fileSystemList.right.trim() !== '[]') return fileSystemList
   const pools = [`${FILE_SYSTEM}.meta`, `${FILE_SYSTEM}.data`]
   const created = await Promise.all(
-    pools.map((pool) => askQuorum(directory, ['osd', 'pool', 'create', pool, PGS])),
+    pools.map((pool) => runQuorumCommand(directory, ['osd', 'pool', 'create', pool, PGS])),
   )
-  return created.find(E.isLeft) ?? askQuorum(directory, ['fs', 'new', FILE_SYSTEM, ...pools])
+  return created.find(E.isLeft) ?? runQuorumCommand(directory, ['fs', 'new', FILE_SYSTEM, ...pools])
 }
 
 /** When a cluster counts as ready. */
-interface Goal {
-  readonly stepsOf: (state: ClusterState) => Promise<readonly Step[]>
+interface ReadinessCheck {
+  readonly stepsOf: (state: ClusterState) => Promise<readonly StartupStep[]>
   /** Whether the health warnings have to clear too. */
   readonly needsHealth: boolean
   /** Why the goal cannot be reached any more; undefined while it can. */
@@ -129,7 +129,10 @@ interface Goal {
   readonly pollMs: number
 }
 
-const goalOf = ({ cluster: { directory }, group }: BringUpContext, daemons: readonly LocalDaemon[]): Goal => {
+const readinessCheckOf = (
+  { cluster: { directory }, group }: BringUpContext,
+  daemons: readonly LocalDaemon[],
+): ReadinessCheck => {
   const countOf = (wanted: DaemonKind): number => daemons.filter(({ kind }) => kind === wanted).length
   const counts = { mgr: countOf('mgr'), osd: countOf('osd'), mds: countOf('mds') }
   if (!hasSimulation(directory))
@@ -142,7 +145,7 @@ const goalOf = ({ cluster: { directory }, group }: BringUpContext, daemons: read
     }
   return {
     stepsOf: async (state) => {
-      const status = await askSimulation(directory, { prefix: 'status' })
+      const status = await sendSimulationRequest(directory, { prefix: 'status' })
       return simulationSteps(state, counts.mgr, E.isRight(status) ? status.right : undefined)
     },
     // A simulation may be unhealthy on purpose, so do not wait for its warnings to clear.
@@ -158,7 +161,7 @@ const awaitHealth = async (
   daemons: readonly LocalDaemon[],
 ): Promise<E.Either<string, void>> => {
   const { cluster, group, screen, startedMs } = context
-  const goal = goalOf(context, daemons)
+  const goal = readinessCheckOf(context, daemons)
   const announcedSteps = new Set<string>()
   const seconds = (): string => secondsSince(startedMs)
   let deadlineMs = awakeMs() + WAIT_MS

@@ -5,7 +5,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { queryAdminSocket } from '../admin/client.ts'
-import { askQuorum } from '../client/ceph-command.ts'
+import { runQuorumCommand } from '../client/ceph-command.ts'
 import type { SimulationStatus } from '../simulation/contract.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
 
@@ -22,7 +22,7 @@ export interface ClusterState {
 }
 
 /** A condition to wait for. */
-export interface Step {
+export interface StartupStep {
   /** The label of what is counted, such as `OSDs up and in`. */
   readonly what: string
   readonly count: number
@@ -63,7 +63,7 @@ export const stateOf = async (
   daemons: readonly LocalDaemon[],
 ): Promise<ClusterState | undefined> => {
   const [output, states] = await Promise.all([
-    askQuorum(directory, ['status'], { format: 'json' }),
+    runQuorumCommand(directory, ['status'], { format: 'json' }),
     Promise.all(daemons.map(daemonState)),
   ])
   const status = E.isRight(output) ? decodeJson(Status, output.right) : undefined
@@ -88,7 +88,7 @@ export const stateOf = async (
 // Queries the manager: the monitors' copy of the statistics may come from the previous manager.
 const pgsOf = async (directory: string): Promise<ClusterState['pgs']> => {
   const options = { format: 'json', connectTimeoutS: MANAGER_TIMEOUT_S }
-  const output = await askQuorum(directory, ['pg', 'stat'], options)
+  const output = await runQuorumCommand(directory, ['pg', 'stat'], options)
   const stat = E.isRight(output) ? decodeJson(PgStat, output.right) : undefined
   if (stat?.pg_ready !== true) return undefined
   const { num_pgs: total, num_pg_by_state: states } = stat.pg_summary
@@ -112,7 +112,7 @@ const daemonState = async ({ kind, adminSocket }: LocalDaemon): Promise<string |
 }
 
 /** The steps that a cluster with `counts` daemons waits for, in the order in which they usually complete. */
-export const stepsOf = (state: ClusterState, counts: ClusterState['ready']): readonly Step[] => {
+export const stepsOf = (state: ClusterState, counts: ClusterState['ready']): readonly StartupStep[] => {
   const { ready, hasFileSystem, pgs } = state
   const steps = [
     { what: 'managers', count: ready.mgr, wanted: counts.mgr },
@@ -133,7 +133,7 @@ export const simulationSteps = (
   { ready, pgs }: ClusterState,
   managers: number,
   simulation: SimulationStatus | undefined,
-): readonly Step[] => [
+): readonly StartupStep[] => [
   { what: 'managers', count: ready.mgr, wanted: managers },
   ...(simulation?.running === 0
     ? []
@@ -143,7 +143,7 @@ export const simulationSteps = (
     : [{ what: 'PGs reported', count: pgs?.reported ?? 0, wanted: simulation?.servedPgs ?? 0 }]),
 ]
 
-export const isDone = ({ count, wanted }: Step): boolean => wanted > 0 && count >= wanted
+export const isDone = ({ count, wanted }: StartupStep): boolean => wanted > 0 && count >= wanted
 
-export const describeStep = ({ what, count, wanted }: Step): string =>
+export const describeStep = ({ what, count, wanted }: StartupStep): string =>
   `${count} of ${wanted === 0 ? '?' : wanted} ${what}`

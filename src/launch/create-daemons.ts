@@ -7,7 +7,7 @@ import { randomUUID } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { trySystemCall } from '../node/os/system-error.ts'
-import { askQuorum } from '../client/ceph-command.ts'
+import { runQuorumCommand } from '../client/ceph-command.ts'
 import { startDaemon, type CephPrograms } from './ceph-programs.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
@@ -106,7 +106,7 @@ export const setPoolSize = async (
       ['mon', 'mon_warn_on_pool_no_redundancy', 'false'],
     )
   const replies = await Promise.all(
-    settings.map((words) => askQuorum(directory, ['config', 'set', ...words])),
+    settings.map((words) => runQuorumCommand(directory, ['config', 'set', ...words])),
   )
   return replies.find(E.isLeft) ?? E.right(undefined)
 }
@@ -118,10 +118,15 @@ export const registerDaemon = async (
 ): Promise<E.Either<string, void>> => {
   if (isComplete(daemon)) return E.right(undefined)
   if (daemon.kind === 'osd') {
-    const added = await askQuorum(cluster.directory, ['osd', 'new', uuidOf(daemon), daemon.id])
+    const added = await runQuorumCommand(cluster.directory, ['osd', 'new', uuidOf(daemon), daemon.id])
     if (E.isLeft(added)) return added
   }
-  const key = await askQuorum(cluster.directory, ['auth', 'get-or-create', daemon.name, ...CAPS[daemon.kind]])
+  const key = await runQuorumCommand(cluster.directory, [
+    'auth',
+    'get-or-create',
+    daemon.name,
+    ...CAPS[daemon.kind],
+  ])
   if (E.isLeft(key)) return key
   return trySystemCall(() => {
     mkdirSync(daemon.directory, { recursive: true, mode: DIRECTORY_MODE })

@@ -8,7 +8,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { get } from 'node:http'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { askQuorum } from '../client/ceph-command.ts'
+import { runQuorumCommand } from '../client/ceph-command.ts'
 import { awakeMs } from '../node/os/clock.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { type CephPrograms, startProgram } from './ceph-programs.ts'
@@ -122,7 +122,7 @@ export const startGateway = async (
   const [data, log] = [join(cluster.directory, 'rgw'), join(cluster.directory, `${ENTITY}.log`)]
   const mayHaveUser = hasGateway(cluster)
   const [key, pools] = await Promise.all([
-    askQuorum(cluster.directory, ['auth', 'get-or-create', ENTITY, ...CAPS]),
+    runQuorumCommand(cluster.directory, ['auth', 'get-or-create', ENTITY, ...CAPS]),
     createPools(
       cluster,
       POOLS.map((pool) => `default.rgw.${pool}:rgw`),

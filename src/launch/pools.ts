@@ -1,6 +1,6 @@
 /** The pools with which a local cluster starts, each given as NAME[:APPLICATION]. */
 import * as E from 'fp-ts/lib/Either.js'
-import { askQuorum } from '../client/ceph-command.ts'
+import { runQuorumCommand } from '../client/ceph-command.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 
 export const poolsProblem = (pools: readonly string[]): string | undefined => {
@@ -15,7 +15,7 @@ export const createPools = async (
   pgs = 8,
 ): Promise<E.Either<string, unknown>> => {
   const poolCommand = (...words: readonly string[]) =>
-    askQuorum(directory, ['osd', 'pool', ...words], { format: 'json' })
+    runQuorumCommand(directory, ['osd', 'pool', ...words], { format: 'json' })
   const results = await Promise.all(
     pools.map(async (pool) => {
       const [name = '', application] = pool.split(':')

@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { queryAdminSocket } from '../admin/client.ts'
-import { askQuorum } from '../client/ceph-command.ts'
+import { runQuorumCommand } from '../client/ceph-command.ts'
 import { osdMapBytes } from '../map/osd-map/codec.ts'
 import { osdExists } from '../map/osd-map/osd-map.ts'
 import type { SimulationRequest, SimulationStatus } from '../simulation/contract.ts'
@@ -53,7 +53,7 @@ export const startSimulation = async (
   const child = startProgram({ root: undefined }, [process.execPath, PROGRAM, directory], log)
   group.add({ name: 'osd.simulated', log, child })
   const disableOption = (name: string) =>
-    askQuorum(directory, ['config', 'set', 'mgr', name, 'false', '--force'])
+    runQuorumCommand(directory, ['config', 'set', 'mgr', name, 'false', '--force'])
   return (
     (await Promise.all((isFirst ? MODULE_OPTIONS : []).map(disableOption))).find(E.isLeft) ??
     E.right(undefined)
@@ -71,7 +71,7 @@ const Status: t.Decoder<unknown, SimulationStatus> = t.type({
 })
 
 /** Sends a request to the simulation's admin socket. Errors: a message for the user. */
-export const askSimulation = async (
+export const sendSimulationRequest = async (
   directory: string,
   request: SimulationRequest,
 ): Promise<E.Either<string, SimulationStatus>> => {

@@ -42,7 +42,7 @@ const sendList = (): void => {
   }
 }
 
-const watch = (entry: number | string): (() => void) => {
+const registerCleanup = (entry: number | string): (() => void) => {
   cleanupEntries.add(entry)
   sendList()
   return () => {
@@ -53,8 +53,8 @@ const watch = (entry: number | string): (() => void) => {
 
 /** Registers `child` and its descendants to be killed if this process exits first. */
 export const killOnExit = (child: ChildProcess): void => {
-  if (child.pid !== undefined) child.once('exit', watch(child.pid))
+  if (child.pid !== undefined) child.once('exit', registerCleanup(child.pid))
 }
 
 /** Registers `directory`, an absolute path, to be deleted if this process exits before the returned function is called. */
-export const deleteOnExit = (directory: string): (() => void) => watch(directory)
+export const deleteOnExit = (directory: string): (() => void) => registerCleanup(directory)

@@ -64,29 +64,31 @@ export class MapError extends Error {
   override readonly name = 'MapError'
 }
 
-const valueOf = <A>(what: string, result: E.Either<DecodeError, A>): A => {
+const valueOrThrow = <A>(what: string, result: E.Either<DecodeError, A>): A => {
   if (E.isRight(result)) return result.right
   throw new MapError(`malformed ${what}: ${describeDecodeError(result.left)}`)
 }
 
 const bufferOf = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 
-const read = <A>(what: string, decode: (r: Reader) => A, bytes: Uint8Array): A =>
-  valueOf(what, decodeFrom(decode, bufferOf(bytes)))
+const decodeOrThrow = <A>(what: string, decode: (r: Reader) => A, bytes: Uint8Array): A =>
+  valueOrThrow(what, decodeFrom(decode, bufferOf(bytes)))
 
 /** Decodes the output of `ceph mon getmap`. */
-export const decodeMonMap = (bytes: Uint8Array): mon.MonMap => read('monmap', mon.decodeMonMap, bytes)
+export const decodeMonMap = (bytes: Uint8Array): mon.MonMap =>
+  decodeOrThrow('monmap', mon.decodeMonMap, bytes)
 /** Encodes a map for `monmaptool` and `ceph-mon --inject-monmap`. */
 export const encodeMonMap = (map: mon.MonMap): Buffer => mon.monMapBytes(map)
 
 /** Decodes the output of `ceph osd getmap`. Its checksum must be right. */
-export const decodeOsdMap = (bytes: Uint8Array): OsdMap => valueOf('osdmap', osd.osdMapOf(bufferOf(bytes)))
+export const decodeOsdMap = (bytes: Uint8Array): OsdMap =>
+  valueOrThrow('osdmap', osd.osdMapOf(bufferOf(bytes)))
 /** Encodes a map for `osdmaptool`. */
 export const encodeOsdMap = (map: OsdMap): Buffer => osd.osdMapBytes(map)
 
 /** Decodes an incremental: the changes in one epoch of the osdmap, which monitors send to peers that have the epoch before. */
 export const decodeIncremental = (bytes: Uint8Array): Incremental =>
-  valueOf('incremental osdmap', incrementalOf(bufferOf(bytes)))
+  valueOrThrow('incremental osdmap', incrementalOf(bufferOf(bytes)))
 /** Encodes an incremental. `next` is the map that results from it; that map's checksum is part of the encoding. */
 export const encodeIncremental = (incremental: Incremental, next: OsdMap): Buffer =>
   incrementalBytes(incremental, osd.osdMapChecksum(next))
@@ -95,23 +97,26 @@ export const encodeIncremental = (incremental: Incremental, next: OsdMap): Buffe
 export const nextOsdMap = (map: OsdMap, incremental: Incremental): OsdMap => {
   if (incremental.epoch !== map.epoch + 1)
     throw new MapError(`incremental ${incremental.epoch} does not follow osdmap ${map.epoch}`)
-  return valueOf(`successor of osdmap ${map.epoch}`, applyIncremental(map, incremental))
+  return valueOrThrow(`successor of osdmap ${map.epoch}`, applyIncremental(map, incremental))
 }
 
 /** Decodes the output of `ceph osd getcrushmap`. An osdmap has a CRUSH map too: `crush`. */
-export const decodeCrushMap = (bytes: Uint8Array): CrushMap => read('CRUSH map', crush.decodeCrushMap, bytes)
+export const decodeCrushMap = (bytes: Uint8Array): CrushMap =>
+  decodeOrThrow('CRUSH map', crush.decodeCrushMap, bytes)
 /** Encodes a map for `crushtool` and `ceph osd setcrushmap`. */
 export const encodeCrushMap = (map: CrushMap): Buffer => crush.crushMapBytes(map)
 
-export const decodeMgrMap = (bytes: Uint8Array): mgr.MgrMap => read('mgrmap', mgr.decodeMgrMap, bytes)
+export const decodeMgrMap = (bytes: Uint8Array): mgr.MgrMap =>
+  decodeOrThrow('mgrmap', mgr.decodeMgrMap, bytes)
 export const encodeMgrMap = (map: mgr.MgrMap): Buffer => mgr.mgrMapBytes(map)
 
 /** Decodes an fsmap: all file systems, each with its MDSMap, and the standby metadata servers. */
-export const decodeFsMap = (bytes: Uint8Array): fs.FsMap => read('fsmap', fs.decodeFsMap, bytes)
+export const decodeFsMap = (bytes: Uint8Array): fs.FsMap => decodeOrThrow('fsmap', fs.decodeFsMap, bytes)
 export const encodeFsMap = (map: fs.FsMap): Buffer => fs.fsMapBytes(map)
 
 /** Decodes the map of one file system, as its clients and metadata servers receive it. */
-export const decodeMdsMap = (bytes: Uint8Array): mds.MdsMap => read('mdsmap', mds.decodeMdsMap, bytes)
+export const decodeMdsMap = (bytes: Uint8Array): mds.MdsMap =>
+  decodeOrThrow('mdsmap', mds.decodeMdsMap, bytes)
 export const encodeMdsMap = (map: mds.MdsMap): Buffer => mds.mdsMapBytes(map)
 
 export interface ObjectPlace {

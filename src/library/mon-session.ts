@@ -72,7 +72,7 @@ export class MonSession {
   private connection: ConnectionId = 0
   private dialCount = 0
   private lastTid = 0n
-  private lastError = 'no monitor has answered'
+  private lastError = 'no monitor has replied'
   private isClosed = false
 
   /** `targets` must not be empty. */
@@ -107,7 +107,7 @@ export class MonSession {
         }
         const fail = (why: string): void => finish(E.left(why))
         const timer = setTimeout(
-          () => fail(`no answer within ${timeoutMs / 1000} s: ${this.lastError}`),
+          () => fail(`no reply within ${timeoutMs / 1000} s: ${this.lastError}`),
           timeoutMs,
         )
         const take = (reply: Message, replyTid: bigint): boolean => {
@@ -160,9 +160,9 @@ export class MonSession {
   }
 
   private checkLiveness(): void {
-    const heardMs = this.messenger.heardMs(this.connection)
-    if (heardMs === undefined) return
-    if (awakeMs() - heardMs > SILENCE_TIMEOUT_MS)
+    const lastReceivedMs = this.messenger.lastReceivedMs(this.connection)
+    if (lastReceivedMs === undefined) return
+    if (awakeMs() - lastReceivedMs > SILENCE_TIMEOUT_MS)
       this.messenger.close(this.connection, 'the monitor is silent')
     else this.messenger.keepalive(this.connection)
   }

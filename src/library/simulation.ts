@@ -1,5 +1,5 @@
 /** The library's interface for controlling the simulated OSDs of a cluster. */
-import { askSimulation } from '../launch/simulation.ts'
+import { sendSimulationRequest } from '../launch/simulation.ts'
 import type { SimulationRequest, SimulationStatus } from '../simulation/contract.ts'
 import { unwrapTask } from './client.ts'
 
@@ -20,7 +20,7 @@ export interface SimulatedOsds {
 
 export const simulatedOsdsIn = (directory: string): SimulatedOsds => {
   const sendRequest = (request: SimulationRequest): Promise<SimulationStatus> =>
-    unwrapTask(() => askSimulation(directory, request))
+    unwrapTask(() => sendSimulationRequest(directory, request))
   return {
     status: () => sendRequest({ prefix: 'status' }),
     stop: (...names) => sendRequest({ prefix: 'stop', names }),

@@ -1,6 +1,6 @@
 /**
  * The behaviours of maps and services that depend on the cluster's release, each with the first release that has it. The commands
- * and arguments of a release are marked in their definitions instead; see service/offered.ts.
+ * and arguments of a release are marked in their definitions instead; see service/release-range.ts.
  *
  * `make differential` checks releases 16, 18 and 20 against Ceph. An entry is listed under 17 or 19 only if Ceph's source or
  * change log of that release is known to contain the behaviour.

@@ -38,9 +38,9 @@ export interface MMgrReport {
   readonly taskStatus: StringMap | undefined
 }
 
-const refuseOsdReports = (r: Reader): void => {
+const rejectOsdPerfMetricReports = (r: Reader): void => {
   const count = r.u32()
-  if (count !== 0) r.bad(`${count} reports of an OSD`)
+  if (count !== 0) r.bad(`${count} OSD perf metric reports`)
 }
 
 export const MMgrReport = messageCodec<MMgrReport>({
@@ -60,7 +60,7 @@ export const MMgrReport = messageCodec<MMgrReport>({
       healthMetrics: r.array(decodeDaemonHealthMetric),
       config: r.blob(),
     } as const
-    refuseOsdReports(r)
+    rejectOsdPerfMetricReports(r)
     return { ...leadingFields, taskStatus: r.optional(decodeStringMap) }
   },
   encode: (w, m) => {

@@ -26,7 +26,7 @@ export interface MMonElection {
   readonly quorumFeatures: bigint
   /**
    * VICTORY: the leader's command table; PROPOSE under the connectivity strategy: the sender's scores; ACK between Monclave's monitors: a
-   * LeaseNote.
+   * LeaseInfo.
    */
   readonly sharing: Buffer
   readonly monFeatures: bigint

@@ -47,7 +47,7 @@ export interface MMonPaxos {
   readonly sentTimestamp: Utime
   /** Obsolete: always 0. */
   readonly latestVersion: bigint
-  /** Obsolete and empty in Ceph. Between Monclave's monitors, it carries the encoded LeaseNote of the strict lease protocol. */
+  /** Obsolete and empty in Ceph. Between Monclave's monitors, it carries the encoded LeaseInfo of the strict lease protocol. */
   readonly latestValue: Buffer
   /** Version → encoded transaction. */
   readonly values: ReadonlyMap<Version, Buffer>

@@ -18,7 +18,7 @@ export interface MMonPing {
   readonly stamp: Utime
   /** An encoded ConnectionTracker. */
   readonly tracker: Buffer
-  /** Zeros with which Ceph can fill jumbo frames, or a PeerNote; absent when empty. */
+  /** Zeros with which Ceph can fill jumbo frames, or a PeerMessage; absent when empty. */
   readonly padding?: Buffer
 }
 

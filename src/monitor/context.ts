@@ -3,7 +3,7 @@ import { releaseOfCluster } from '../map/release.ts'
 import { optionsOfRelease } from '../config/release-defaults.ts'
 import type { Options } from '../config/options.ts'
 import type { Context, Session } from '../service/contract.ts'
-import { WAITING_MAX } from '../service/grace.ts'
+import { QUEUED_REQUESTS_MAX } from '../service/grace.ts'
 import { isOverloaded } from './liveness/overload.ts'
 import type { MonitorState } from './state.ts'
 import { osdsAheadOf } from './osds-ahead.ts'
@@ -83,6 +83,6 @@ export const contextOf = (turn: Turn): Context => {
     slowDisks: state.diskLatency.slow,
     addrChanges: acceptedMoves(state),
     osdsAhead: osdsAheadOf(state),
-    load: state.waiters.size > WAITING_MAX ? 'behind' : isOverloaded(turn) ? 'overload' : 'usual',
+    load: state.waiters.size > QUEUED_REQUESTS_MAX ? 'behind' : isOverloaded(turn) ? 'overload' : 'usual',
   }
 }

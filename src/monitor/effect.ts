@@ -65,7 +65,7 @@ export type MonitorEffect =
       readonly _tag: 'SetFormerAddrs'
       readonly addrs: EntityAddrvec
       /** The addresses in `addrs` that must not be bound. */
-      readonly leftToOthers?: EntityAddrvec
+      readonly unboundAddrs?: EntityAddrvec
     }
   /** Sets the Ceph release that this monitor acts as and the features that it advertises. Connections to peer monitors are reopened. */
   | { readonly _tag: 'SetRelease'; readonly name: string; readonly features: bigint }

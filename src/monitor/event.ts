@@ -13,7 +13,7 @@ import type { ParsedCommand } from '../service/contract.ts'
 import type { MemoryShortage } from '../service/health/memory.ts'
 import type { BackupOutcome } from './backup/state.ts'
 import type { Runnable } from './run-queue.ts'
-import type { Tally } from './tell/tally.ts'
+import type { CounterValues } from './tell/counter-values.ts'
 
 /** The clock readings and random bytes that the runtime attaches to every event. */
 export interface Stamp {
@@ -64,7 +64,7 @@ export type MonitorEvent = Stamp &
     /** The result of a backup, or of the removal of old ones. */
     | { readonly _tag: 'BackupEnded'; readonly outcome: BackupOutcome }
     /** The runtime's performance counters, delivered before an event whose reply may include them. */
-    | { readonly _tag: 'Measured'; readonly runtimeCounters: Tally }
+    | { readonly _tag: 'Measured'; readonly runtimeCounters: CounterValues }
     /** A request on the admin socket, whose reply is the AdminReply with the same id. */
     | { readonly _tag: 'AdminRequest'; readonly id: number; readonly command: ParsedCommand }
     | { readonly _tag: 'ShutdownRequested' }

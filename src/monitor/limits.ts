@@ -12,7 +12,7 @@ export interface MonitorLimits {
   readonly batchBytesMax: number
   readonly valueBytesMax: number
   readonly shareBytesMax: number
-  readonly newsBytesMax: number
+  readonly recentValuesBytesMax: number
   readonly chunkBytesMax: number
   /** How many small requests a peon may have outstanding at the leader; see request/forward.ts. Two peons' windows fill a proposal. */
   readonly forwardWindow: number
@@ -27,7 +27,7 @@ export const MONITOR_LIMITS: MonitorLimits = {
   batchBytesMax: BATCH_BYTES_MAX,
   valueBytesMax: VALUE_BYTES_MAX,
   shareBytesMax: SHARE_BYTES_MAX,
-  newsBytesMax: RECENT_VALUES_BYTES_MAX,
+  recentValuesBytesMax: RECENT_VALUES_BYTES_MAX,
   chunkBytesMax: CHUNK_BYTES_MAX,
   forwardWindow: 1024,
   requestsMax: 60_000,

@@ -16,8 +16,8 @@ import { forgetLateVoters, stopCountingSilence } from './liveness/failure-detect
 import { forgetHealth, logDelayedHealth } from './log/health-log.ts'
 import { tickRefusals } from './log/refusal-log.ts'
 import { dropCommands, dropRoutedCommands, expireCommands } from './mgr-client/command.ts'
-import { followMgrMap } from './mgr-client/session.ts'
-import { followCiphers } from './option/insecure-key.ts'
+import { reconnectIfMgrChanged } from './mgr-client/session.ts'
+import { updateInsecureKeyDefault } from './option/insecure-key.ts'
 import { adoptOwnConfig } from './option/own-options.ts'
 import { recordJoined, clearAppliedLocation } from './quorum/joined.ts'
 import { probeLostMonitors } from './quorum/lost-majority.ts'
@@ -73,9 +73,9 @@ const QUORUM_FORMED: readonly Reaction<WinElection | LoseElection>[] = [
  */
 const REFRESHED: readonly (readonly [changed: ServiceName | 'any' | 'none', Reaction<Refreshed>])[] = [
   ['config', (turn, { before }) => adoptOwnConfig(turn, before)],
-  ['monmap', followCiphers],
+  ['monmap', updateInsecureKeyDefault],
   ['monmap', writeStoreFeatures],
-  ['mgr', followMgrMap],
+  ['mgr', reconnectIfMgrChanged],
   ['auth', adoptMaxGlobalId],
   ['auth', forgetUsedKeys],
   ['any', (turn, { changed }) => pushSubscriptions(turn, changed)],

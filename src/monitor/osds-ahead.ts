@@ -17,11 +17,11 @@ import { olderOsdmapSummary, type OsdsAhead } from '../service/health/older-osdm
 import { withChanges } from '../service/kv/state.ts'
 import {
   acceptedOsds,
-  AWAITED,
+  UNCONFIRMED_OSD_PREFIX,
   forkOf,
-  isMarked,
-  NOT_CONFIRMED,
-  UNCONFIRMED,
+  hasRestoreMarker,
+  UNCONFIRMED_OSDMAP_TEXT,
+  UNCONFIRMED_KEY,
 } from '../service/osdmap/restored.ts'
 import type { MonitorState } from './state.ts'
 import type { Turn } from './turn.ts'
@@ -51,8 +51,8 @@ export const restoreConfirmationOf = (
   const osd = osdOfRequest({ session })
   const fork = forkOf(state, osd)
   if (fork !== undefined && message.version > fork.epoch) return undefined
-  const key = fork?.key ?? `${AWAITED}${osd}`
-  return state.pendings !== undefined && isMarked(state, key)
+  const key = fork?.key ?? `${UNCONFIRMED_OSD_PREFIX}${osd}`
+  return state.pendings !== undefined && hasRestoreMarker(state, key)
     ? { kv: withChanges(state.pendings.kv, [[key, undefined]]) }
     : undefined
 }
@@ -70,5 +70,7 @@ export const whyNoOsdmap = (state: MonitorState): string | undefined => {
   const ahead = osdsAheadOf(state)
   if (ahead.size > 0)
     return `${olderOsdmapSummary(ahead, state.services.osdmap.map.epoch)}: see ceph health detail`
-  return isMarked(state, UNCONFIRMED) ? `${NOT_CONFIRMED}: see ceph health detail` : undefined
+  return hasRestoreMarker(state, UNCONFIRMED_KEY)
+    ? `${UNCONFIRMED_OSDMAP_TEXT}: see ceph health detail`
+    : undefined
 }

@@ -23,7 +23,7 @@ import type { ScrubState } from './scrub/state.ts'
 import type { SessionsState } from './session/state.ts'
 import type { SyncState } from './sync/state.ts'
 import type { AveragePath } from './tell/counter-table.ts'
-import type { CounterState } from './tell/tally.ts'
+import type { CounterState } from './tell/counter-values.ts'
 import type { MonitorLimits } from './limits.ts'
 
 /** Constant while the process runs, except for the options. */

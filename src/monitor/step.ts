@@ -28,7 +28,7 @@ import type { MonitorEffect } from './effect.ts'
 import type { MonitorEvent, TimerName } from './event.ts'
 import { becomeActive } from './leader/active.ts'
 import { handleProposalCommitted, handleProposalFailed } from './leader/proposal-ended.ts'
-import { catchUpServices, readVersions } from './leader/tick-services.ts'
+import { catchUpServices, readDaemonVersions } from './leader/tick-services.ts'
 import { askConfirmation, nextConfirmation } from './lease/confirm.ts'
 import { runLeaseRound, handleLeaseWanted } from './lease/lease.ts'
 import { holdWritten, releaseHeld } from './lease/reader.ts'
@@ -59,7 +59,7 @@ import { sendToRank } from './quorum/peer.ts'
 import { handlePingTimer } from './quorum/ping.ts'
 import { runTimecheckRound } from './quorum/timecheck.ts'
 import { handleRequestJobDone, sendReplies } from './request/reply-queue.ts'
-import { runContained } from './request/contain.ts'
+import { runOrRollBack } from './request/rollback.ts'
 import { dispatch } from './request/dispatch.ts'
 import { restartJobs } from './request/job.ts'
 import { runServiceEffects } from './request/service-effect.ts'
@@ -85,7 +85,7 @@ import {
 } from './sync/requester.ts'
 import type { Task } from './task.ts'
 import { handleAdminRequest } from './tell/tell.ts'
-import { withAmounts, withCounted } from './tell/tally.ts'
+import { withSamples, withCounted } from './tell/counter-values.ts'
 import { Turn } from './turn.ts'
 
 /** A turn that may change all parts of the state. */
@@ -100,15 +100,15 @@ export const step = (
 ): readonly [MonitorState, readonly MonitorEffect[]] => {
   const turn: FullTurn = new Turn(state, event)
   handleEvent(turn, event)
-  settle(turn)
+  runTasksUntilIdle(turn)
   watchDisk(turn)
   const { counters, averages } = turn.state
   if (turn.counted.length > 0) turn.update({ counters: withCounted(counters, turn.counted) })
-  if (turn.amounts.length > 0) turn.update({ averages: withAmounts(averages, turn.amounts) })
+  if (turn.amounts.length > 0) turn.update({ averages: withSamples(averages, turn.amounts) })
   return [turn.state, packEffects(turn.state, turn.effects)]
 }
 
-const settle = (turn: FullTurn): void => {
+const runTasksUntilIdle = (turn: FullTurn): void => {
   let count = 0
   do {
     for (let task = turn.nextTask(); task !== undefined; task = turn.nextTask()) {
@@ -130,7 +130,7 @@ const QUEUES: Readonly<Record<Queue, (turn: FullTurn) => void>> = {
   expiry: expireSessions,
   digest: sendMgrDigests,
   scrub: continueScrub,
-  versions: readVersions,
+  versions: readDaemonVersions,
 }
 
 const resume = (turn: FullTurn, { runnable, outcome }: Extract<MonitorEvent, { _tag: 'Resume' }>): void => {
@@ -193,7 +193,7 @@ const runTask = (turn: FullTurn, task: Task): void => {
       handleSessionClosed(turn, task.connection)
       return
     case 'Dispatch':
-      dispatchContained(turn, task.request)
+      dispatchOrRollBack(turn, task.request)
       return
     case 'SendOsdmaps':
       sendOsdmaps(turn, task.connection, task.since)
@@ -212,8 +212,8 @@ const runTask = (turn: FullTurn, task: Task): void => {
   }
 }
 
-const dispatchContained = (turn: FullTurn, request: Request): void =>
-  runContained(turn, request, () => dispatch(turn, request))
+const dispatchOrRollBack = (turn: FullTurn, request: Request): void =>
+  runOrRollBack(turn, request, () => dispatch(turn, request))
 
 const handleEvent = (turn: FullTurn, event: MonitorEvent): void => {
   if (turn.state.phase === 'shutdown') return
@@ -298,7 +298,7 @@ const handleMessage = (
   const session = turn.state.sessions.get(connection)
   const confirmation = nextConfirmation(turn.state)
   if (session !== undefined)
-    dispatchContained(turn, {
+    dispatchOrRollBack(turn, {
       session,
       message,
       tid: raw.tid,
@@ -371,7 +371,7 @@ const TIMERS: Readonly<Record<TimerName, (turn: FullTurn) => void>> = {
   ping: handlePingTimer,
   timecheck: runTimecheckRound,
   scrub: handleScrubTimer,
-  sync: (turn) => turn.defer({ _tag: 'Bootstrap', reason: 'the sync provider does not answer' }),
+  sync: (turn) => turn.defer({ _tag: 'Bootstrap', reason: 'the sync provider does not reply' }),
   mgrDigest: sendMgrDigests,
   mgrConnect: connectToMgr,
   mgrReport: reportToMgr,

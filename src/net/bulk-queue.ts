@@ -54,7 +54,7 @@ export class BulkQueue {
   }
 
   /** Updates the reference counts when a socket takes (+1) or releases (-1) these buffers. */
-  use(sources: readonly Buffer[], change: 1 | -1): void {
+  updateReferenceCounts(sources: readonly Buffer[], change: 1 | -1): void {
     for (const source of sources) {
       if (source.length < BULK_BYTES_MIN / 2) continue
       const count = (this.referenceCounts.get(source) ?? 0) + change

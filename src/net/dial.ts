@@ -36,7 +36,7 @@ const connectWithTimeout = (network: Network, { pump, limits }: SocketPool, targ
   const ms = limits.connectTimeoutMs
   const socket = network.connect(ipOf(target), portOf(target))
   const cancel = pump.scheduler.after(ms, () =>
-    socket.destroy(new Error(`the host has not answered within ${ms} ms`)),
+    socket.destroy(new Error(`the host has not replied within ${ms} ms`)),
   )
   return socket.once('connect', cancel).once('close', cancel)
 }

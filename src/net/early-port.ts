@@ -53,7 +53,7 @@ export class EarlyPort {
     this.host = host
     this.port = port
     // Waiting connections must not keep a process alive that exits without starting a monitor.
-    this.server = createServer((socket) => this.keep(socket.unref()))
+    this.server = createServer((socket) => this.addToBacklog(socket.unref()))
       .on('error', ignore)
       .unref()
   }
@@ -82,7 +82,7 @@ export class EarlyPort {
     return new Promise((resolve) => this.server.close(() => resolve()))
   }
 
-  private keep(socket: Socket): void {
+  private addToBacklog(socket: Socket): void {
     if (this.waiting.size >= BACKLOG) {
       socket.destroy()
       return

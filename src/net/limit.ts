@@ -87,10 +87,10 @@ export const UNSENT_BYTES_MAX = 128 * 1024 * 1024
  * A separate limit for each of three totals: unsent bytes for all OSDs, unsent bytes for all other peers, and large incomplete frames.
  * Beyond it, OSDs or clients are paused.
  */
-export const HELD_BYTES_MAX = 160 * 1024 * 1024
-/** After this time above HELD_BYTES_MAX, or immediately at twice that limit, the sockets that buffer the most bytes are closed. */
+export const BUFFERED_BYTES_MAX = 160 * 1024 * 1024
+/** After this time above BUFFERED_BYTES_MAX, or immediately at twice that limit, the sockets that buffer the most bytes are closed. */
 export const STALL_TIMEOUT_MS = 5000
-/** Above HELD_BYTES_MAX, an OSD's socket is closed only when the OSD has read nothing for this time, or at three times that limit. */
+/** Above BUFFERED_BYTES_MAX, an OSD's socket is closed only when the OSD has read nothing for this time, or at three times that limit. */
 export const OSD_STALL_TIMEOUT_MS = 15_000
 /** Unsent bytes for a client or daemon that the kernel holds, on Linux. Beyond that, its socket is full. */
 export const KERNEL_UNSENT_BYTES_MAX = 64 * 1024

@@ -27,7 +27,7 @@ import {
   takeWaiting,
   type Session,
 } from './msgr2/session.ts'
-import { openingOf, type Connection, type NetContext } from './net-context.ts'
+import { openingParamsOf, type Connection, type NetContext } from './net-context.ts'
 import { isReadyFrame, messageFrame } from './ready-frame.ts'
 import type { Cancel } from './system.ts'
 
@@ -57,11 +57,11 @@ export class LosslessConnection implements Connection, LinkHandler {
   private cancelRedial: Cancel | undefined
   /** Cancels the timer that sends an ACK frame, unless a message has carried the acknowledgement by then. */
   private cancelAck: Cancel | undefined
-  private identified: PeerIdent = { num: -1n, features: 0n }
+  private peerIdent: PeerIdent = { num: -1n, features: 0n }
   /** Messages received and not yet acknowledged. */
   private unacknowledged = 0
   private unacknowledgedBytes = 0
-  /** The value of `heardMs` at the last `checkSilence`. */
+  /** The value of `lastReceivedMs` at the last `checkSilence`. */
   private checkedMs: number | undefined
   /** Keepalives sent since the peer's last bytes arrived. */
   private unackedKeepalives = 0
@@ -77,8 +77,8 @@ export class LosslessConnection implements Connection, LinkHandler {
     this.session = newSession(peerAddrs)
   }
 
-  get heardMs(): number | undefined {
-    return this.link?.heardMs
+  get lastReceivedMs(): number | undefined {
+    return this.link?.lastReceivedMs
   }
 
   get queuedCount(): number {
@@ -118,11 +118,11 @@ export class LosslessConnection implements Connection, LinkHandler {
    * so a pause of this process is not mistaken for silence of the peer.
    */
   checkSilence(): void {
-    const { heardMs } = this
-    const isSilent = heardMs !== undefined && heardMs === this.checkedMs
-    this.checkedMs = heardMs
+    const { lastReceivedMs } = this
+    const isSilent = lastReceivedMs !== undefined && lastReceivedMs === this.checkedMs
+    this.checkedMs = lastReceivedMs
     this.unackedKeepalives = isSilent ? this.unackedKeepalives + 1 : 0
-    if (this.unackedKeepalives > this.keepalivesMax) this.breakSocket('the peer does not answer')
+    if (this.unackedKeepalives > this.keepalivesMax) this.breakSocket('the peer does not reply')
     else if (isSilent) this.sendKeepalive()
   }
 
@@ -202,7 +202,7 @@ export class LosslessConnection implements Connection, LinkHandler {
   ): void {
     this.dropSockets()
     this.session = session
-    if (peer.identified !== undefined) this.identified = peer.identified
+    if (peer.identified !== undefined) this.peerIdent = peer.identified
     if (remoteReset) this.net.emit({ _tag: 'RemoteReset', connection: this.id }, true)
     this.establish(link, { incoming: true, identity: peer.identity })
   }
@@ -286,12 +286,12 @@ export class LosslessConnection implements Connection, LinkHandler {
   private establish(link: Link, origin: Pick<Peer, 'incoming' | 'identity'>): void {
     this.link = link
     link.handOver(this, this.net.limits.monFrameBytesMax)
-    link.trust()
+    link.markAsMonitor()
     const { session, id, peerType } = this
     this.net.register(this, session.peerAddrs)
     const peer: Peer = {
       type: peerType,
-      ...this.identified,
+      ...this.peerIdent,
       addrs: session.peerAddrs,
       socketAddr: link.peerAddr,
       lossy: session.lossy,
@@ -310,7 +310,7 @@ export class LosslessConnection implements Connection, LinkHandler {
   }
 
   private connectingHost(target: EntityAddr): AttemptHost {
-    const opening = (): OpeningParams => openingOf(this.net, this.peerType, target)
+    const opening = (): OpeningParams => openingParamsOf(this.net, this.peerType, target)
     return {
       progressed: () => undefined,
       askAuth: () => undefined,
@@ -318,7 +318,7 @@ export class LosslessConnection implements Connection, LinkHandler {
       learnAddr: this.net.learnAddr,
       openSession: () => this.applyOutcome(requestSession(this.session, opening())),
       validateSession: (_, frame) => {
-        this.identify(frame)
+        this.recordPeerIdent(frame)
         return this.applyOutcome(applyReply(this.session, frame, opening()))
       },
       adopt: ({ link }) => {
@@ -332,10 +332,10 @@ export class LosslessConnection implements Connection, LinkHandler {
     }
   }
 
-  private identify(frame: SessionFrame): void {
+  private recordPeerIdent(frame: SessionFrame): void {
     if (frame._tag !== 'SERVER_IDENT') return
     const features = frame.supported & this.net.own(this.peerType).featuresSupported
-    this.identified = { num: frame.gid, features }
+    this.peerIdent = { num: frame.gid, features }
   }
 
   private applyOutcome({ session, event, remoteReset }: Outcome): HandshakeEvent {

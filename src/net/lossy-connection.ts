@@ -17,7 +17,7 @@ import type { HandshakeEvent, SessionFrame } from './msgr2/handshake-event.ts'
 import type { MessageFrame } from './msgr2/message-frame.ts'
 import { messageBytes, beginConnect, newSession } from './msgr2/session.ts'
 import { requestSession, applyReply, type OpeningParams } from './msgr2/session-opening.ts'
-import { openingOf, type Connection, type NetContext } from './net-context.ts'
+import { openingParamsOf, type Connection, type NetContext } from './net-context.ts'
 import { isReadyFrame, messageFrame } from './ready-frame.ts'
 
 export class LossyConnection implements Connection, LinkHandler {
@@ -40,8 +40,8 @@ export class LossyConnection implements Connection, LinkHandler {
     this.peerType = peerType
   }
 
-  get heardMs(): number | undefined {
-    return this.link?.heardMs
+  get lastReceivedMs(): number | undefined {
+    return this.link?.lastReceivedMs
   }
 
   get queuedCount(): number {
@@ -186,7 +186,7 @@ export class LossyConnection implements Connection, LinkHandler {
   private connectingHost(addrs: EntityAddrvec, target: EntityAddr): AttemptHost {
     let session = { ...beginConnect(newSession(addrs), this.net.nextGlobalSeq()), lossy: true }
     let peer: Peer | undefined
-    const opening = (): OpeningParams => openingOf(this.net, this.peerType, target)
+    const opening = (): OpeningParams => openingParamsOf(this.net, this.peerType, target)
     return {
       progressed: () => undefined,
       askAuth: () => undefined,

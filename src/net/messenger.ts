@@ -164,8 +164,8 @@ export class Messenger {
   }
 
   /** When the last bytes arrived from the peer, by the monotonic clock; undefined without an established socket. */
-  heardMs(connection: ConnectionId): number | undefined {
-    return this.connections.get(connection)?.heardMs
+  lastReceivedMs(connection: ConnectionId): number | undefined {
+    return this.connections.get(connection)?.lastReceivedMs
   }
 
   /** The number of open connections. */
@@ -355,8 +355,8 @@ export class Messenger {
   private dropIdle(): void {
     const since = this.options.clock.awakeMs() - this.net.limits.idleTimeoutMs
     for (const connection of [...this.connections.values()]) {
-      const { heardMs } = connection
-      if (heardMs === undefined || heardMs >= since) continue
+      const { lastReceivedMs } = connection
+      if (lastReceivedMs === undefined || lastReceivedMs >= since) continue
       this.counts.idleTimeouts += 1
       connection.breakSocket('idle')
     }

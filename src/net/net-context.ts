@@ -12,7 +12,7 @@ import {
   FRAME_BYTES_MAX,
   FRONT_BYTES_MAX,
   HANDSHAKES_MAX,
-  HELD_BYTES_MAX,
+  BUFFERED_BYTES_MAX,
   IDLE_TIMEOUT_MS,
   KEEPALIVE_MS,
   MON_FRAME_BYTES_MAX,
@@ -54,7 +54,7 @@ export const NET_SIZES: NetSizes = {
   ackBytesMax: ACK_BYTES_MAX,
   chunkBytes: CHUNK_BYTES,
   unsentBytesMax: UNSENT_BYTES_MAX,
-  bufferedBytesMax: HELD_BYTES_MAX,
+  bufferedBytesMax: BUFFERED_BYTES_MAX,
   handshakesMax: HANDSHAKES_MAX,
 }
 
@@ -158,7 +158,7 @@ export interface Connection {
   readonly id: ConnectionId
   readonly peerType: number
   /** When the last bytes arrived from the peer, by the monotonic clock; undefined without an established socket. */
-  readonly heardMs: number | undefined
+  readonly lastReceivedMs: number | undefined
   /** The number of messages queued for the peer. */
   readonly queuedCount: number
   /** Sends or queues a message. With `canWait` it may be delayed by a few milliseconds. */
@@ -171,7 +171,7 @@ export interface Connection {
 }
 
 /** The parameters with which an outgoing connection to this peer requests its session. */
-export const openingOf = (net: NetContext, peerType: number, target: EntityAddr): OpeningParams => ({
+export const openingParamsOf = (net: NetContext, peerType: number, target: EntityAddr): OpeningParams => ({
   own: net.own(peerType),
   target,
   cookie: net.newCookie(),

@@ -41,7 +41,7 @@ export class Outbox {
   }
 
   /** The memory that the unsent bytes occupy; a buffer shared with other sockets counts only in part. */
-  get heldBytes(): number {
+  get memoryBytes(): number {
     const unsharedBytes = this.socket.writableLength + this.smallBytes
     return this.waiting.reduce((sum, { bulk }) => sum + this.bulkQueue.shareOf(bulk.sources), unsharedBytes)
   }
@@ -83,15 +83,15 @@ export class Outbox {
   drop(): void {
     for (const { bulk } of this.waiting) {
       bulk.drop()
-      this.bulkQueue.use(bulk.sources, -1)
+      this.bulkQueue.updateReferenceCounts(bulk.sources, -1)
     }
     this.waiting = []
     this.waitingBytes = 0
     this.smallBytes = 0
-    this.bulkQueue.remove(this.sendSome)
+    this.bulkQueue.remove(this.sendChunks)
   }
 
-  private readonly sendSome = (): void => {
+  private readonly sendChunks = (): void => {
     const before = this.waitingBytes
     for (let [next] = this.waiting; next !== undefined; [next] = this.waiting) {
       if (!this.isUrgent && before - this.waitingBytes >= TASK_CHUNKS * this.bulkQueue.chunkBytes)
@@ -104,12 +104,12 @@ export class Outbox {
   private queue(bulk: Bulk): void {
     this.waiting.push({ bulk, after: [] })
     this.waitingBytes += bulk.length
-    this.bulkQueue.use(bulk.sources, 1)
+    this.bulkQueue.updateReferenceCounts(bulk.sources, 1)
   }
 
   private resume(hasBegun: boolean): void {
-    if (this.isUrgent) this.sendSome()
-    else this.bulkQueue.add(this.sendSome, hasBegun)
+    if (this.isUrgent) this.sendChunks()
+    else this.bulkQueue.add(this.sendChunks, hasBegun)
   }
 
   /** Writes the next chunk. Returns false if the socket is full; sending continues when it has drained. */
@@ -119,7 +119,7 @@ export class Outbox {
       this.waitingBytes -= bytes
       this.smallBytes -= bytes
       this.waiting.shift()
-      this.bulkQueue.use(bulk.sources, -1)
+      this.bulkQueue.updateReferenceCounts(bulk.sources, -1)
       return true
     }
     const buffer = this.bulkQueue.takeBuffer()
@@ -135,7 +135,7 @@ export class Outbox {
     // A socket that has failed is dropped at its 'close' event.
     isFull = this.socket.writableLength > 0 || !this.socket.writable
     if (!isFull) this.bulkQueue.returnBuffer(buffer)
-    else if (!this.isUrgent) this.bulkQueue.block(this.sendSome)
+    else if (!this.isUrgent) this.bulkQueue.block(this.sendChunks)
     return !isFull
   }
 

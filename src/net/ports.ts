@@ -54,13 +54,13 @@ export class Ports {
   }
 
   /**
-   * Sets the former addresses and tries to listen on each, except those in `leftToOthers`. An address that this machine lacks is tried
+   * Sets the former addresses and tries to listen on each, except those in `unboundAddrs`. An address that this machine lacks is tried
    * again at the next call.
    */
-  setFormer(addrs: EntityAddrvec, leftToOthers: EntityAddrvec = []): void {
+  setFormer(addrs: EntityAddrvec, unboundAddrs: EntityAddrvec = []): void {
     this.formerAddrs = addrs
     const addrsToBind = new Map(addrs.map((addr) => [printAddr(addr), addr]))
-    for (const addr of leftToOthers) addrsToBind.delete(printAddr(addr))
+    for (const addr of unboundAddrs) addrsToBind.delete(printAddr(addr))
     for (const [name, server] of this.formerServers) {
       if (addrsToBind.has(name) || server === undefined) continue
       server.close()

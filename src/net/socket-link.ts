@@ -11,7 +11,7 @@
  */
 import { BLANK_ADDR, entityAddr, type AddrType, type EntityAddr } from '../codec/type/entity-addr.ts'
 import { BulkQueue } from './bulk-queue.ts'
-import { HeldBytes, type Holder } from './held-bytes.ts'
+import { BufferLimiter, type BufferingSocket } from './buffer-limiter.ts'
 import { COALESCE_DELAY_MS, type OptionalCrcs, READ_AHEAD_MAX, UNREAD_BYTES_MAX } from './limit.ts'
 import type { NetLimits } from './net-context.ts'
 import { Outbox } from './outbox.ts'
@@ -36,10 +36,10 @@ export interface SocketPool {
   readonly pump: Pump
   readonly bulkQueue: BulkQueue
   /** The memory limits for large incomplete frames (`input`) and for unsent bytes (`output`). */
-  readonly input: HeldBytes
-  readonly output: HeldBytes
+  readonly input: BufferLimiter
+  readonly output: BufferLimiter
   /** Unsent bytes for OSDs. Separate from `output`, so that clients cannot get OSDs paused, and booting OSDs cannot block clients. */
-  readonly osdOutput: HeldBytes
+  readonly osdOutput: BufferLimiter
   readonly limits: NetLimits
   readonly limitSendQueue?: ((socket: Socket) => void) | undefined
 }
@@ -47,10 +47,10 @@ export interface SocketPool {
 export const socketPool = (pump: Pump, limits: NetLimits): SocketPool => ({
   pump,
   bulkQueue: new BulkQueue(pump, limits.chunkBytes),
-  input: new HeldBytes(pump, limits),
-  output: new HeldBytes(pump, limits),
+  input: new BufferLimiter(pump, limits),
+  output: new BufferLimiter(pump, limits),
   // The replies to pending requests keep this group full for a long time even when all OSDs read, so it has no stall timeout.
-  osdOutput: new HeldBytes(pump, { ...limits, stallTimeoutMs: Infinity }, 3),
+  osdOutput: new BufferLimiter(pump, { ...limits, stallTimeoutMs: Infinity }, 3),
   limits,
 })
 
@@ -82,14 +82,14 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   /** The peer's address, with nonce 0. */
   readonly peerAddr: EntityAddr
   /** When the last bytes arrived, by the monotonic clock. */
-  heardMs: number
+  lastReceivedMs: number
   protected handler: Handler
   /** The parts that the next flush will send. */
   protected out: Outgoing[] = []
   private readonly socket: Socket
   private readonly outbox: Outbox
   private closed = false
-  private isTrusted = false
+  private isPeerMonitor = false
   private readonly pool: SocketPool
   private queue: Queue = 'handshake'
   private pressure: BackPressure | undefined
@@ -104,13 +104,13 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   private outCount = 0
   private flushScheduled = false
   private cancelLateFlush: Cancel | undefined
-  private readonly input: Holder = {
+  private readonly input: BufferingSocket = {
     bytes: () => Math.max(0, this.undeliveredBytes - SMALL_FRAME_BYTES - READ_BYTES),
     isBlocked: () => this.isThrottled || this.pressure?.mustWait() === true,
     close: (reason) => this.failLink(reason),
   }
-  private readonly output: Holder = {
-    bytes: () => this.outbox.heldBytes,
+  private readonly output: BufferingSocket = {
+    bytes: () => this.outbox.memoryBytes,
     isStalled: () =>
       this.pressure?.isOsd === true &&
       this.outbox.stalledMs(this.pool.pump.awakeMs()) > this.pool.limits.osdStallTimeoutMs,
@@ -125,7 +125,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     this.outbox = new Outbox(socket, pool.bulkQueue)
     this.handler = options.handler
     this.peerAddr = options.peerAddr ?? socketAddr(socket, addrType)
-    this.heardMs = pool.pump.awakeMs()
+    this.lastReceivedMs = pool.pump.awakeMs()
     let cause = 'peer closed the socket'
     socket.setNoDelay(true)
     socket.on('data', (chunk: Buffer) => this.receive(chunk))
@@ -156,14 +156,14 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     return this.pendingBytes + this.requestBytes
   }
 
-  private get outputGroup(): HeldBytes {
+  private get outputGroup(): BufferLimiter {
     return this.pressure?.isOsd === true ? this.pool.osdOutput : this.pool.output
   }
 
   /** Marks the peer as a monitor: its socket is read at once, and its session has its own limits. */
-  trust(): void {
+  markAsMonitor(): void {
     this.outputGroup.remove(this.output)
-    this.isTrusted = true
+    this.isPeerMonitor = true
     this.outbox.isUrgent = true
   }
 
@@ -217,11 +217,11 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   protected scheduleFlush(): void {
     // Large frames count towards the limits before the next request is read.
     while (this.outCount < this.out.length) this.outBytes += this.out[this.outCount++]?.length ?? 0
-    if (!this.isTrusted && this.outBytes >= BULK_BYTES_MIN) this.pool.pump.add('event', this.flush)
+    if (!this.isPeerMonitor && this.outBytes >= BULK_BYTES_MIN) this.pool.pump.add('event', this.flush)
     if (this.flushScheduled || this.closed) return
     this.flushScheduled = true
     // Within one event, replies to clients are flushed before messages to peer monitors, which no client waits for.
-    queueMicrotask(this.isTrusted ? () => queueMicrotask(this.flush) : this.flush)
+    queueMicrotask(this.isPeerMonitor ? () => queueMicrotask(this.flush) : this.flush)
   }
 
   /** Schedules a delayed flush, so that non-urgent data can be sent together with the next write. */
@@ -231,10 +231,10 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
 
   private receive(chunk: Buffer): void {
     if (this.closed) return
-    this.heardMs = this.pool.pump.awakeMs()
+    this.lastReceivedMs = this.pool.pump.awakeMs()
     this.push(chunk)
     if (this.pressure?.isClient === true) this.pauseFor(this.pressure.throttle?.(chunk.length) ?? 0)
-    if (!this.isTrusted && this.undeliveredBytes > UNREAD_BYTES_MAX) {
+    if (!this.isPeerMonitor && this.undeliveredBytes > UNREAD_BYTES_MAX) {
       this.socket.pause()
       this.pool.input.add(this.input, chunk.length)
     }
@@ -242,7 +242,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   }
 
   private scheduleRead(): void {
-    if (this.isTrusted) this.readAll()
+    if (this.isPeerMonitor) this.readAll()
     else this.pool.pump.add(this.queue, this.readNext)
   }
 
@@ -319,13 +319,13 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     this.out = []
     this.outBytes = this.outCount = 0
     if (this.endCause !== undefined) return
-    const { heldBytes } = this.outbox
+    const { memoryBytes } = this.outbox
     this.outbox.send(out)
     const { unsentBytes } = this.outbox
-    if (this.isTrusted || unsentBytes === 0) return
+    if (this.isPeerMonitor || unsentBytes === 0) return
     // A large frame that other sockets are sending too takes memory only for one chunk.
     const added =
-      Math.max(0, this.outbox.heldBytes - heldBytes) + Math.min(unsentBytes, this.pool.limits.chunkBytes)
+      Math.max(0, this.outbox.memoryBytes - memoryBytes) + Math.min(unsentBytes, this.pool.limits.chunkBytes)
     if (unsentBytes > this.pool.limits.unsentBytesMax) this.failLink(`too many unsent bytes: ${unsentBytes}`)
     else this.outputGroup.add(this.output, added)
   }

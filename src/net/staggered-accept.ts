@@ -81,7 +81,7 @@ export class StaggeredAccept {
       awakeMs - this.backoffStartedAtMs >= BACKOFF_MS &&
       this.waiting.size < PENDING_SOCKETS_MAX
     if (mayWait && !isAccepting(this.membership(), socket.remoteAddress ?? '', this.clock.now()))
-      this.hold(socket, begin)
+      this.delayAccept(socket, begin)
     else begin()
   }
 
@@ -93,7 +93,7 @@ export class StaggeredAccept {
     this.waiting.clear()
   }
 
-  private hold(socket: Duplex, begin: () => void): void {
+  private delayAccept(socket: Duplex, begin: () => void): void {
     const { closedCount } = this
     const unpark = park(socket, () => {
       cancel()

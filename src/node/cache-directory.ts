@@ -52,14 +52,16 @@ export const cacheDirectories = (
 /** The package's own cache is always trusted, because anyone who can change it can also change the package's programs. */
 const isInPackageCache = (path: string): boolean => path.startsWith(`${PACKAGE_CACHE}/`)
 
-const whyNotUsed = (path: string): string | undefined =>
+const whyCacheFileUntrusted = (path: string): string | undefined =>
   isInPackageCache(path) ? undefined : whyUntrusted(path)
 
 /** Returns the reason why no file may be saved in `directory`, which need not exist yet; undefined if saving is allowed. */
-export const whyNotSavedIn = (directory: string): string | undefined => {
+export const whyCacheDirectoryUntrusted = (directory: string): string | undefined => {
   if (isInPackageCache(directory)) return undefined
   const parent = dirname(directory)
-  return parent === directory || existsSync(directory) ? whyUntrusted(directory) : whyNotSavedIn(parent)
+  return parent === directory || existsSync(directory)
+    ? whyUntrusted(directory)
+    : whyCacheDirectoryUntrusted(parent)
 }
 
 const copiesOf = (directories: readonly string[], file: string): readonly string[] =>
@@ -67,11 +69,11 @@ const copiesOf = (directories: readonly string[], file: string): readonly string
 
 /** Returns the path of a cached file; undefined if the file is missing or another user can change every copy of it. */
 export const cachedPath = (directories: readonly string[], file: string): string | undefined =>
-  copiesOf(directories, file).find((path) => whyNotUsed(path) === undefined)
+  copiesOf(directories, file).find((path) => whyCacheFileUntrusted(path) === undefined)
 
 /** Returns a warning for each copy of a file that `cachedPath` ignores. */
 export const ignoredCopies = (directories: readonly string[], file: string): readonly string[] =>
   copiesOf(directories, file).flatMap((path) => {
-    const why = whyNotUsed(path)
+    const why = whyCacheFileUntrusted(path)
     return why === undefined ? [] : [`${path} is not used: ${why}`]
   })

@@ -30,15 +30,15 @@ import { basename, dirname, join } from 'node:path'
 import { cachedDataVersionTag } from 'node:v8'
 import { Script } from 'node:vm'
 import { CRC_SEED, crc32c } from '../codec/crc32c.ts'
-import { cachedPath, cacheDirectories, whyNotSavedIn } from './cache-directory.ts'
+import { cachedPath, cacheDirectories, whyCacheDirectoryUntrusted } from './cache-directory.ts'
 import { isTrustedUser } from './trusted-path.ts'
 
 const HEADER_BYTES = 8
 const RUNS_OFFSET = 4
 const RUNS_MAX = 4
 /** The compiled code is saved when the process has been nearly idle for this long. */
-const QUIET_MS = 1000
-const QUIET_LOAD_MAX = 0.2
+const IDLE_MS = 1000
+const IDLE_LOAD_MAX = 0.2
 const DIRECTORY_MODE = 0o755
 const PRIVATE_FILE_MODE = 0o600
 const WRITABLE_BY_OTHERS = constants.S_IWGRP | constants.S_IWOTH
@@ -70,7 +70,7 @@ export const saveCompiledCode = (): void => {
  */
 export const saveCodeWhenQuiet = (): void => {
   if (pendingSave === undefined) return
-  whenQuiet(saveCompiledCode)
+  whenIdle(saveCompiledCode)
   process.once('exit', saveCompiledCode)
 }
 
@@ -145,16 +145,16 @@ const readCodeBesideScript = (path: string, script: Buffer): CachedCode | undefi
   return isTrusted ? readCachedCode(codePath, script) : undefined
 }
 
-const whenQuiet = (run: () => void): void => {
+const whenIdle = (run: () => void): void => {
   let before = performance.eventLoopUtilization()
   const timer = setInterval(() => {
     const now = performance.eventLoopUtilization()
     const { utilization } = performance.eventLoopUtilization(now, before)
     before = now
-    if (utilization > QUIET_LOAD_MAX) return
+    if (utilization > IDLE_LOAD_MAX) return
     clearInterval(timer)
     run()
-  }, QUIET_MS).unref()
+  }, IDLE_MS).unref()
 }
 
 /** Writes the compiled code atomically. Throws on failure, for example if the process has lost write access by switching users. */
@@ -179,9 +179,9 @@ const writeCode = (codePath: string, mode: number, bytes: Buffer, script: Script
 /** Returns the first directory of the user's cache that exists or can be created, and that only this user can write to. */
 const userCacheDirectory = (): string | undefined =>
   cacheDirectories('code').find((directory) => {
-    if (whyNotSavedIn(directory) !== undefined) return false
+    if (whyCacheDirectoryUntrusted(directory) !== undefined) return false
     E.tryCatch(() => mkdirSync(directory, { recursive: true, mode: DIRECTORY_MODE }), String)
-    return isWritable(directory) && whyNotSavedIn(directory) === undefined
+    return isWritable(directory) && whyCacheDirectoryUntrusted(directory) === undefined
   })
 
 /** Saves the compiled code next to the script or in the user's cache. Errors are ignored: they only make the next startup slower. */

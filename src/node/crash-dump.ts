@@ -10,7 +10,7 @@ import { randomUUID } from 'node:crypto'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { hostname, machine, release, type, version } from 'node:os'
 import { join } from 'node:path'
-import { shellWord } from '../base/shell-word.ts'
+import { shellQuote } from '../base/shell-quote.ts'
 import { now } from './os/clock.ts'
 import { osRelease } from './metadata.ts'
 import type { MonitorSetup } from './setup.ts'
@@ -93,7 +93,7 @@ export const writeCrash = async (crashDir: string, crash: Crash): Promise<string
 /** Explains why `writeCrash` failed. Without Ceph's packages, the crash directory does not exist and its parent belongs to root. */
 const describeCrashProblem = (crashDir: string, cause: unknown): string => {
   const isRefused = cause instanceof Error && 'code' in cause && cause.code === 'EACCES'
-  const remedy = `; for the next one, run as root: install -d -o ${process.geteuid?.() ?? ''} ${shellWord(crashDir)}`
+  const remedy = `; for the next one, run as root: install -d -o ${process.geteuid?.() ?? ''} ${shellQuote(crashDir)}`
   return `${describeSystemError(cause)}${isRefused ? remedy : ''}`
 }
 

@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
-import { whyNotSavedIn } from './cache-directory.ts'
+import { whyCacheDirectoryUntrusted } from './cache-directory.ts'
 import { httpGet } from './http-get.ts'
 
 const run = promisify(execFile)
@@ -189,9 +189,9 @@ export const saveInCache = async (
     // Write a temporary file and rename it, because other processes may download the file at the same time, or already use it.
     const temporaryPath = `${path}.${randomUUID()}`
     try {
-      if (whyNotSavedIn(directory) === undefined) await createDirectory(directory)
+      if (whyCacheDirectoryUntrusted(directory) === undefined) await createDirectory(directory)
       // Check again, because another user may have created the directory meanwhile.
-      const why = whyNotSavedIn(directory)
+      const why = whyCacheDirectoryUntrusted(directory)
       if (why !== undefined) {
         problems.push(why)
         continue

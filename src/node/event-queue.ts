@@ -30,7 +30,7 @@ export const LANE_EVENTS_MAX = 256
 export const LANE_BYTES_MAX = 32 << 20
 export const RANGE_BYTES_MAX = 32 << 20
 /** Initial read-ahead in a range; each miss of the same event doubles it. */
-const AHEAD_BYTES_MIN = 32 << 10
+const READ_AHEAD_BYTES_MIN = 32 << 10
 
 export interface EventLimits {
   readonly missesMax: number
@@ -71,7 +71,7 @@ interface LoadHistory {
   readonly aheadBytes: number
 }
 
-const NO_LOADS: LoadHistory = { misses: 0, values: [], rangeBytes: 0, aheadBytes: AHEAD_BYTES_MIN }
+const NO_LOADS: LoadHistory = { misses: 0, values: [], rangeBytes: 0, aheadBytes: READ_AHEAD_BYTES_MIN }
 const BLOCKING_READS: LoadHistory = { ...NO_LOADS, misses: Infinity }
 
 export interface EventQueueOptions {
@@ -154,8 +154,8 @@ export class EventQueue {
       const lane = laneOf(event)
       const waiting = this.lanes.get(lane)
       if (waiting === undefined) {
-        const first = event._tag === 'Started' ? BLOCKING_READS : NO_LOADS
-        if (!this.tryHandle(lane, event, first)) this.lanes.set(lane, [event])
+        const initialHistory = event._tag === 'Started' ? BLOCKING_READS : NO_LOADS
+        if (!this.tryHandle(lane, event, initialHistory)) this.lanes.set(lane, [event])
         return
       }
       waiting.push(event)
@@ -203,9 +203,9 @@ export class EventQueue {
     return false
   }
 
-  private resume(lane: string, first: LoadHistory): void {
+  private resume(lane: string, initialHistory: LoadHistory): void {
     const waiting = this.lanes.get(lane) ?? []
-    let history = first
+    let history = initialHistory
     for (let next = waiting[0]; next !== undefined; next = waiting[0]) {
       if (!this.tryHandle(lane, next, history)) return
       waiting.shift()

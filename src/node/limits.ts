@@ -32,17 +32,22 @@ export const LIMITS: Limits = {
   marginBytes: 2 << 20,
 }
 
-type Relation = readonly [name: string, bytes: number, limit: number]
+type LimitConstraint = readonly [name: string, bytes: number, limit: number]
 
-const relationsOf = ({ monitor, net, store, events, outputBytes }: Limits): readonly Relation[] => {
-  const { batchBytesMax: batch, valueBytesMax: value, shareBytesMax: share, newsBytesMax: news } = monitor
+const constraintsOf = ({ monitor, net, store, events, outputBytes }: Limits): readonly LimitConstraint[] => {
+  const {
+    batchBytesMax: batch,
+    valueBytesMax: value,
+    shareBytesMax: share,
+    recentValuesBytesMax: recentValues,
+  } = monitor
   const { frameBytesMax: frame, queueBytesMax: queue, ackBytesMax: ack } = net
   return [
     ['a full batch of config-keys fits a value', 2 * batch, value],
     // Earlier versions of Monclave accept no larger frames from monitors than from clients.
     ["a value fits a client's frame", value, frame],
     ['shared values and an accepted one fit a queue', ack + Math.max(share, value) + value, queue],
-    ['a chunk of a store sync fits a queue', ack + monitor.chunkBytesMax + news + 2 * value, queue],
+    ['a chunk of a store sync fits a queue', ack + monitor.chunkBytesMax + recentValues + 2 * value, queue],
     ['a forwarded request fits a queue', ack + frame, queue],
     ['a routed reply fits a queue', ack + outputBytes, queue],
     ['a reply fits the unsent bytes of a client', outputBytes, net.unsentBytesMax],
@@ -55,12 +60,12 @@ const relationsOf = ({ monitor, net, store, events, outputBytes }: Limits): read
 }
 
 /** Describes the first constraint that `limits` violate; undefined if all hold. */
-export const brokenRelation = (limits: Limits): string | undefined => {
-  const broken = relationsOf(limits).find(([, bytes, limit]) => bytes + limits.marginBytes > limit)
+export const violatedConstraint = (limits: Limits): string | undefined => {
+  const broken = constraintsOf(limits).find(([, bytes, limit]) => bytes + limits.marginBytes > limit)
   return broken && `the limits violate the constraint '${broken[0]}': ${broken[1]} of ${broken[2]} bytes`
 }
 
-export const assertLimitRelations = (limits: Limits): void => {
-  const broken = brokenRelation(limits)
+export const assertLimitConstraints = (limits: Limits): void => {
+  const broken = violatedConstraint(limits)
   invariant(broken === undefined, broken ?? '')
 }

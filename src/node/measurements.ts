@@ -1,9 +1,9 @@
 /** Collects the Ceph performance counters that are measured outside the core: for the messenger, the store and the process. */
 import { performance } from 'node:perf_hooks'
 import type { Average } from '../monitor/tell/counter-type.ts'
-import type { Tally } from '../monitor/tell/tally.ts'
+import type { CounterValues } from '../monitor/tell/counter-values.ts'
 import type { Messenger } from '../net/messenger.ts'
-import { type StoreMeasures, LatencyCounter } from '../store/store-measures.ts'
+import { type StorePerfCounters, LatencyCounter } from '../store/store-measures.ts'
 import type { Step } from '../watch/history.ts'
 import type { UnstampedEvent } from './event-queue.ts'
 
@@ -17,10 +17,10 @@ const toAverage = ({ count, ms }: LatencyCounter): Average => ({ count, sum: ms 
 
 export class Measurements {
   private readonly messenger: Messenger
-  private readonly store: StoreMeasures
+  private readonly store: StorePerfCounters
   private readonly refresh = new LatencyCounter()
 
-  constructor(messenger: Messenger, store: StoreMeasures) {
+  constructor(messenger: Messenger, store: StorePerfCounters) {
     this.messenger = messenger
     this.store = store
   }
@@ -31,7 +31,7 @@ export class Measurements {
       this.refresh.add(endedAwakeMs - event.awakeMs)
   }
 
-  collectCounters(): Tally {
+  collectCounters(): CounterValues {
     const { store, messenger } = this
     const { counts } = messenger
     const { rss, heapTotal, external } = process.memoryUsage()

@@ -19,7 +19,7 @@ const PAUSE_CHECKS = 60
 const CACHE_CHECKS = 300
 /** The growth factors since the last release that trigger another release: when idle, and near a limit. */
 const IDLE_GROWTH = 1.25
-const NEAR_GROWTH = 1.1
+const NEAR_LIMIT_GROWTH = 1.1
 /** The fractions of the limit at which a shortage begins and ends. */
 const SHORTAGE_BEGIN_SHARE = 0.8
 const SHORTAGE_END_SHARE = 0.7
@@ -27,7 +27,7 @@ const SHORTAGE_END_SHARE = 0.7
  * A monitor exits when its usage is still above monclave_memory_limit after this many consecutive releases. It throttles its clients after
  * the first such release, and the other monitors throttle their clients one tick later.
  */
-const RELEASES_ABOVE_MAX = 3
+const RELEASES_ABOVE_LIMIT_MAX = 3
 
 export type MemoryAction = 'DropCaches' | 'Collect' | 'Trim' | 'Exit'
 
@@ -80,7 +80,7 @@ export class MemoryPolicy {
     if (++this.checksSinceRelease === RELEASE_SEQUENCE.length) {
       this.leastBytes = bytes
       if (share >= SHORTAGE_BEGIN_SHARE || this.shortage !== undefined) this.shortage = nearest
-      if (bytes > optionBytes && ++this.releasesAbove >= RELEASES_ABOVE_MAX) return ['Exit']
+      if (bytes > optionBytes && ++this.releasesAbove >= RELEASES_ABOVE_LIMIT_MAX) return ['Exit']
     }
     if (this.checksSinceRelease >= RELEASE_SEQUENCE.length && this.isReleaseDue(sample, share))
       this.checksSinceRelease = 0
@@ -98,7 +98,7 @@ export class MemoryPolicy {
   private isReleaseDue({ bytes, optionBytes }: MemorySample, share: number): boolean {
     const hasPaused = this.checksSinceRelease >= PAUSE_CHECKS
     if (this.shortage !== undefined)
-      return hasPaused || bytes > Math.min(NEAR_GROWTH * this.leastBytes, optionBytes)
+      return hasPaused || bytes > Math.min(NEAR_LIMIT_GROWTH * this.leastBytes, optionBytes)
     if (share >= SHORTAGE_BEGIN_SHARE) return true
     return hasPaused && this.idleChecks >= IDLE_CHECKS && bytes > IDLE_GROWTH * this.leastBytes
   }

@@ -38,7 +38,8 @@ export const createMonMessenger = (
   const log =
     (level: number) =>
     (message: string, fields: Readonly<Record<string, unknown>> = {}) => {
-      if (logger.takes('ms', level)) logger.log('ms', level, `${message} ${printFields(fields)}`.trimEnd())
+      if (logger.shouldGather('ms', level))
+        logger.log('ms', level, `${message} ${printFields(fields)}`.trimEnd())
     }
   const { options } = state().config
   return new Messenger({

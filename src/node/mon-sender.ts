@@ -32,13 +32,13 @@ export class MonSender {
   /** Unfinished writes, in ascending order. Messages wait for the writes that have `holds` set. */
   private pending: { readonly write: number; readonly bytes: number; holds: boolean }[] = []
   /** Deferred messages. Each waits for the write `after` and all earlier writes. */
-  private held: { readonly after: number; readonly send: Send }[] = []
+  private deferredSends: { readonly after: number; readonly send: Send }[] = []
 
   constructor(unwrittenBytesMax = UNWRITTEN_BYTES_MAX) {
     this.unwrittenBytesMax = unwrittenBytesMax
   }
 
-  writeOrdered({ write, durable, transaction }: OrderedWrite): void {
+  writeIssued({ write, durable, transaction }: OrderedWrite): void {
     this.pending.push({ write, bytes: Number(transaction.bytes), holds: durable })
     // Messages wait only until the unwritten bytes are within the limit. Waiting for all writes could outlast the timeout of a store sync.
     let unwritten = 0
@@ -50,15 +50,15 @@ export class MonSender {
   post(send: Send): void {
     const after = this.pending.findLast(({ holds }) => holds)?.write
     if (after === undefined) send()
-    else this.held.push({ after, send })
+    else this.deferredSends.push({ after, send })
   }
 
   /** Called when a write, durable or not, and all writes before it have completed. */
   writeDone(write: number): void {
     this.pending = this.pending.filter((one) => one.write > write)
-    const ready = this.held.filter(({ after }) => after <= write)
+    const ready = this.deferredSends.filter(({ after }) => after <= write)
     if (ready.length === 0) return
-    this.held = this.held.filter(({ after }) => after > write)
+    this.deferredSends = this.deferredSends.filter(({ after }) => after > write)
     for (const { send } of ready) send()
   }
 }

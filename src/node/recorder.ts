@@ -107,7 +107,7 @@ export class Recorder {
 
   /** Accounts for a message's size before its step runs, so that large messages do not push a file far beyond its size limit. */
   expect({ front, data }: RawMessage): void {
-    this.tape.expect(front.length + data.length)
+    this.tape.addMessageBytes(front.length + data.length)
   }
 
   close(): Promise<void> {

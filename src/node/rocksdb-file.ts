@@ -77,7 +77,7 @@ export const hasRocksdb = (): boolean => {
 }
 
 /** Returns the path of the previous RocksDB version's library, if it is in the cache. */
-export const formerLibrary = ({ name }: JarFile): string | undefined =>
+export const previousLibraryPath = ({ name }: JarFile): string | undefined =>
   cachedPath(cacheDirectories('rocksdb'), `${PREVIOUS_VERSION}-${name}`)
 
 /** The file's name in the cache. */

@@ -17,7 +17,7 @@ import { cachedPath, cacheDirectories } from './cache-directory.ts'
 import {
   LIBRARY_VARIABLE_HINT,
   FILES,
-  formerLibrary,
+  previousLibraryPath,
   type JarFile,
   cacheNameOf,
   platformName,
@@ -53,7 +53,7 @@ export const rocksdbFrom =
 export const rocksdbLibrary = rocksdbFrom(async (file) => {
   // The previous version is used if it is cached, as an upgraded monitor must start without network access. `monclave fetch` gets the
   // current one.
-  const former = formerLibrary(file)
+  const former = previousLibraryPath(file)
   if (former !== undefined && E.isRight(loadRocksdb(former))) return E.right(former)
   // Imported lazily, to keep startup fast.
   const { fetchInChild } = await import('./fetch-in-child.ts')

@@ -34,13 +34,13 @@ import { Encoder } from './encoder.ts'
 import { EntropyPool } from './entropy-pool.ts'
 import { EventQueue, type UnstampedEvent } from './event-queue.ts'
 import { storeLoader } from './store-loader.ts'
-import { assertLimitRelations } from './limits.ts'
+import { assertLimitConstraints } from './limits.ts'
 import { listenOn } from './listen.ts'
 import { ClusterLog } from './log/cluster-log.ts'
 import { Measurements, showsCounters } from './measurements.ts'
 import { createMonMessenger } from './mon-messenger.ts'
 import { canWait, MonSender } from './mon-sender.ts'
-import { openWatch } from './open-watch.ts'
+import { startStatusServer } from './status-server.ts'
 import { Recorder } from './recorder.ts'
 import type { ServiceManager } from './service-manager.ts'
 import type { MonitorExit, MonitorSetup, RunningMonitor, StartMonitor } from './setup.ts'
@@ -91,7 +91,7 @@ class Runtime {
   constructor(system: System, setup: MonitorSetup) {
     const { options, monmap, store, kv, logger } = setup
     const { limits, scheduler, clock } = system
-    assertLimitRelations(limits)
+    assertLimitConstraints(limits)
     this.system = system
     this.sender = new MonSender(limits.unwrittenBytesMax)
     this.entropy = new EntropyPool(system.randomBytes)
@@ -149,7 +149,7 @@ class Runtime {
         (args) =>
           cutOff(this.setup.options, this.state.monmap, args, (peers) => this.messenger.cutOff(peers)),
       )
-      this.watch = await openWatch(this.setup, () => this.state, this.poller)
+      this.watch = await startStatusServer(this.setup, () => this.state, this.poller)
       this.post({ _tag: 'Started' })
       const exit = (reason: string): void => void this.stop(1, reason)
       void this.ended.then(this.system.watchMemory(this.setup, (unstamped) => this.post(unstamped), exit))
@@ -296,7 +296,7 @@ class Runtime {
   private updateIdentity(effect: Extract<MonitorEffect, { _tag: `Set${string}` }>): void {
     if (effect._tag === 'SetRank') this.messenger.setNum(BigInt(effect.rank))
     else if (effect._tag === 'SetFormerAddrs')
-      this.messenger.ports.setFormer(effect.addrs, effect.leftToOthers)
+      this.messenger.ports.setFormer(effect.addrs, effect.unboundAddrs)
     else {
       this.messenger.setFeatures(effect.features)
       this.system.writeRelease(this.setup, effect.name)
@@ -316,7 +316,7 @@ class Runtime {
   private log({ subsystem, level, text }: Extract<MonitorEffect, { _tag: 'Log' }>): void {
     const { logger } = this.setup
     const { config, rank, phase } = this.state
-    if (logger.takes(subsystem, level))
+    if (logger.shouldGather(subsystem, level))
       logger.log(subsystem, level, `mon.${config.name}@${rank}(${phase}) ${printLogText(text)}`)
   }
 
@@ -351,7 +351,7 @@ class Runtime {
 
   private commit(effect: Extract<MonitorEffect, { _tag: 'Write' }>): void {
     const { write, transaction, durable } = effect
-    this.sender.writeOrdered(effect)
+    this.sender.writeIssued(effect)
     this.tasks.storeChanged()
     const done = this.setup.kv.commit(transaction, { sync: durable })()
     void done.then((result) => {

@@ -24,7 +24,7 @@ const heapUse = (): Pick<MemorySample, 'heapBytes' | 'heapLimitBytes'> => {
 
 const limitOf = (bytes: number): number => (bytes > 0 ? bytes : Infinity)
 
-const processorMs = (): number => {
+const cpuTimeMs = (): number => {
   const { user, system } = process.cpuUsage()
   return (user + system) / 1000
 }
@@ -45,11 +45,11 @@ export const watchMemory = (
   }
   // Each action runs only once at a time: if the disk hangs, more calls would occupy all threads of libuv's pool.
   const running = new Set<keyof typeof tasks>()
-  let [checks, cgroupBytes, usedMs] = [0, Infinity, processorMs()]
+  let [checks, cgroupBytes, usedMs] = [0, Infinity, cpuTimeMs()]
   const timer = setInterval(() => {
     if (checks++ % CGROUP_CHECKS === 0) cgroupBytes = limitOf(cgroupLimitBytes())
     const [beforeMs, { shortage }] = [usedMs, policy]
-    usedMs = processorMs()
+    usedMs = cpuTimeMs()
     const load = (usedMs - beforeMs) / CHECK_INTERVAL_MS
     const sample = { bytes: privateBytes(), load, optionBytes, cgroupBytes, ...heapUse() }
     for (const action of policy.check(sample))

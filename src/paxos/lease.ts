@@ -29,7 +29,7 @@ export const extendLease = (state: PaxosState, now: number, options: PaxosOption
         firstCommitted,
         lastCommitted,
         leaseTimestamp: utimeOfMs(leaseExpireMs),
-        latestValue: options.leaseNote,
+        latestValue: options.leaseInfo,
       }),
       ...(isAwaitingAcks ? [] : [startTimer('leaseAck', options)]),
       startTimer('leaseRenew', options),

@@ -87,7 +87,7 @@ export interface PaxosState {
  */
 export interface PaxosOptions {
   /** The extra payload that a LEASE message carries besides the fields of Paxos; see monitor/lease/. */
-  readonly leaseNote: Buffer
+  readonly leaseInfo: Buffer
   /** mon_lease. */
   readonly leaseMs: number
   /** mon_lease_renew_interval_factor. */
@@ -108,7 +108,7 @@ export interface PaxosOptions {
 
 /** The defaults of Ceph 16.2. */
 export const PAXOS_OPTIONS: PaxosOptions = {
-  leaseNote: Buffer.alloc(0),
+  leaseInfo: Buffer.alloc(0),
   leaseMs: 5000,
   leaseRenewFactor: 0.6,
   leaseAckTimeoutFactor: 2,

@@ -10,7 +10,7 @@ import { type MonitorEffect, printLogText } from '../monitor/effect.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import { splitKey } from '../store/key.ts'
 import type { Op } from '../store/transaction.ts'
-import { foldFacts, isHashed } from './digest.ts'
+import { foldStateFields, isHashed } from './digest.ts'
 import type { Finding, ReplayedStep, ReplayResult } from './replay.ts'
 
 /** Longer lines are truncated, because recorded text may come from clients. */
@@ -88,15 +88,15 @@ const effectLines = (effect: MonitorEffect, state: MonitorState | undefined): re
   }
 }
 
-const factLines = (state: MonitorState): readonly string[] =>
-  foldFacts<readonly string[]>(state, [], (lines, fact, name) => [...lines, `state: ${name}=${fact}`])
+const stateFieldLines = (state: MonitorState): readonly string[] =>
+  foldStateFields<readonly string[]>(state, [], (lines, fact, name) => [...lines, `state: ${name}=${fact}`])
 
 /** Lists a step's changes to the hashed part of the state, and its effects, including log lines of every level. */
 export const outcomeLines = ({ before, after, effects }: ReplayedStep): readonly string[] => {
   if (after === undefined) return ['the step does not complete']
-  const previousLines = before === undefined ? [] : factLines(before)
+  const previousLines = before === undefined ? [] : stateFieldLines(before)
   return [
-    ...factLines(after).filter((line) => !previousLines.includes(line)),
+    ...stateFieldLines(after).filter((line) => !previousLines.includes(line)),
     ...effects.flatMap((effect) => effectLines(effect, after)),
     ...[...after.prepared.values()]
       .filter(({ id }) => before?.prepared.has(id) !== true)

@@ -15,9 +15,9 @@ export const DIGEST_PARTS = ['state', 'writes', 'messages', 'timers'] as const
 export type DigestPart = (typeof DIGEST_PARTS)[number]
 export type Digest = Readonly<Record<DigestPart, number>>
 
-type Fact = string | number | bigint
+type StateField = string | number | bigint
 
-type Fold = <A>(state: MonitorState, first: A, add: (all: A, fact: Fact, name: string) => A) => A
+type Fold = <A>(state: MonitorState, first: A, add: (all: A, fact: StateField, name: string) => A) => A
 
 const foldRole: Fold = ({ phase, rank, election }, first, add) => {
   let all = add(first, phase, 'phase')
@@ -44,7 +44,7 @@ const foldCounts: Fold = ({ dirty, sessions, waiters, routed }, first, add) => {
 }
 
 /** Folds over the part of the state that is hashed at every step. The whole state is compared only where a file of a recording begins. */
-export const foldFacts: Fold = (state, first, add) =>
+export const foldStateFields: Fold = (state, first, add) =>
   foldCounts(state, foldPaxos(state, foldRole(state, first, add), add), add)
 
 /** One round of FNV-1a on a word, with a shift that lets high bits reach low ones. */
@@ -86,7 +86,7 @@ const mixName = (hash: number, name: string): number => {
   return mixWord(hash, nameHash)
 }
 
-const mixFact = (hash: number, fact: Fact): number =>
+const mixStateField = (hash: number, fact: StateField): number =>
   typeof fact === 'number'
     ? mixNumber(hash, fact)
     : typeof fact === 'string'
@@ -155,7 +155,7 @@ const isConfigKeyDump = ({ data, cmd }: MMonCommandAck): boolean =>
 export const isHashed = (tag: MonitorEffect['_tag']): boolean =>
   tag !== 'Log' && tag !== 'Trace' && tag !== 'ReadAhead' && tag !== 'Yield' && tag !== 'StartJob'
 
-export const stateHashOf = (state: MonitorState): number => foldFacts(state, 0, mixFact)
+export const stateHashOf = (state: MonitorState): number => foldStateFields(state, 0, mixStateField)
 
 /** Computes `stateHashOf` for successive states. Most steps change few parts, and reading the other parts would cause CPU cache misses. */
 export class StateHasher {
@@ -169,15 +169,15 @@ export class StateHasher {
     const { last } = this
     this.last = state
     let isSame = last?.election === state.election && last.phase === state.phase && last.rank === state.rank
-    if (!isSame) this.role = foldRole(state, 0, mixFact)
+    if (!isSame) this.role = foldRole(state, 0, mixStateField)
     isSame &&= last?.paxos === state.paxos && last.lease === state.lease
-    if (!isSame) this.paxos = foldPaxos(state, this.role, mixFact)
+    if (!isSame) this.paxos = foldPaxos(state, this.role, mixStateField)
     isSame &&=
       last?.dirty === state.dirty &&
       last.sessions === state.sessions &&
       last.waiters === state.waiters &&
       last.routed === state.routed
-    if (!isSame) this.all = foldCounts(state, this.paxos, mixFact)
+    if (!isSame) this.all = foldCounts(state, this.paxos, mixStateField)
     return this.all
   }
 }

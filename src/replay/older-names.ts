@@ -3,12 +3,13 @@
  * reused for anything that is recorded.
  */
 
-const FIELDS: ReadonlyMap<string, string> = new Map([
+const RENAMED_FIELDS: ReadonlyMap<string, string> = new Map([
   ['able', 'strictVoters'],
   ['answeredMs', 'repliedMs'],
   ['answers', 'replies'],
   ['answersDue', 'repliesDue'],
   ['asker', 'requester'],
+  ['checkedUnder', 'healthInputsKey'],
   ['demandedMs', 'leaseRequestedMs'],
   ['forgotten', 'runtimeCountersAtReset'],
   ['formerNotes', 'osdEpochsOfLastTerm'],
@@ -16,10 +17,12 @@ const FIELDS: ReadonlyMap<string, string> = new Map([
   ['isAwaited', 'isProposalAwaited'],
   ['isOrdered', 'isSyncForced'],
   ['isUnanswered', 'hasProbeTimedOut'],
+  ['leaseNote', 'leaseInfo'],
   ['look', 'scan'],
   ['lostAskedMs', 'lostMonProbeSentMs'],
   ['measured', 'runtimeCounters'],
   ['moves', 'addrChanges'],
+  ['notes', 'leaderState'],
   ['owedAck', 'deferredAck'],
   ['packedAnswers', 'packedReplies'],
   ['pong', 'cachedPingReply'],
@@ -31,8 +34,8 @@ const FIELDS: ReadonlyMap<string, string> = new Map([
   ['wantedMs', 'lastReadMs'],
 ])
 
-const TAGS: ReadonlyMap<unknown, string> = new Map([['CommandAnswer', 'CommandReply']])
+const RENAMED_TAGS: ReadonlyMap<unknown, string> = new Map([['CommandAnswer', 'CommandReply']])
 
 /** Converts a recorded field to its current name, and a recorded `_tag` to its current value. */
 export const migrateField = (name: string, value: unknown): readonly [name: string, value: unknown] =>
-  name === '_tag' ? [name, TAGS.get(value) ?? value] : [FIELDS.get(name) ?? name, value]
+  name === '_tag' ? [name, RENAMED_TAGS.get(value) ?? value] : [RENAMED_FIELDS.get(name) ?? name, value]

@@ -12,11 +12,11 @@ import { Reader } from '../codec/reader.ts'
 import { decodeRememberedReply, encodeRememberedReply } from '../codec/type/remembered-reply.ts'
 import { decodeLogEntry, encodeLogEntry, type LogEntry } from '../codec/type/log-entry.ts'
 import { Writer } from '../codec/writer.ts'
-import type { ReplyMemory, CommittedReply } from '../monitor/commit/reply-memory.ts'
+import type { ReplyCache, CommittedReply } from '../monitor/commit/reply-cache.ts'
 
 export type Chunks = readonly Buffer[]
 
-export interface PackedReplies extends Pick<ReplyMemory, 'bytes' | 'storedFrom'> {
+export interface PackedReplies extends Pick<ReplyCache, 'bytes' | 'storedFrom'> {
   readonly chunks: Chunks
   /** Older recordings lack this field. */
   readonly ticks?: readonly bigint[]
@@ -57,7 +57,7 @@ export function* packReplies({
   bytes,
   storedFrom,
   ticks,
-}: ReplyMemory): Generator<Buffer, PackedReplies> {
+}: ReplyCache): Generator<Buffer, PackedReplies> {
   const chunks = yield* encodeChunks(byId.values(), (w, reply) => {
     w.u64(reply.version)
     encodeRememberedReply(w, reply)
@@ -65,7 +65,7 @@ export function* packReplies({
   return { bytes, storedFrom, chunks, ticks: fifoItems(ticks) }
 }
 
-export const unpackReplies = ({ bytes, storedFrom, chunks, ticks = [] }: PackedReplies): ReplyMemory => {
+export const unpackReplies = ({ bytes, storedFrom, chunks, ticks = [] }: PackedReplies): ReplyCache => {
   const byId: (readonly [bigint, CommittedReply])[] = []
   const versions = new Map<bigint, bigint[]>()
   for (const [version, reply] of decodeChunks(chunks, (r) => [r.u64(), decodeRememberedReply(r)] as const)) {

@@ -6,10 +6,10 @@ import { combinedKey, splitKey } from '../store/key.ts'
 import { erase, put, type Transaction, transactionOf } from '../store/transaction.ts'
 import { mustRead } from '../store/read-error.ts'
 import { StoreView } from '../store/view.ts'
-import type { Failure, Listing, Note, StepRecord } from './step-record.ts'
+import type { ReadFailure, Listing, RecordedRead, StepRecord } from './step-record.ts'
 
 /** Throws the error of a failed read, which ends the step. A read whose result is not in the recording counts as a miss. */
-const fail = (key: string, why: Failure): never =>
+const throwReadFailure = (key: string, why: ReadFailure): never =>
   mustRead<never>(
     E.left(
       why === 'missed'
@@ -25,11 +25,11 @@ const fail = (key: string, why: Failure): never =>
 export class RecordedDisk implements Disk {
   private values = StoreView.empty
   private readonly knownKeys = new Set<string>()
-  private notes: readonly Note[] = []
+  private reads: readonly RecordedRead[] = []
 
   /** Loads the recorded reads of a step; called before each step. */
-  loadStep({ values, notes }: StepRecord): void {
-    this.notes = notes
+  loadStep({ values, reads }: StepRecord): void {
+    this.reads = reads
     if (values.length === 0) return
     const ops = values.map(([key, value]) =>
       value === undefined ? erase(...splitKey(key)) : put(...splitKey(key), value),
@@ -45,12 +45,13 @@ export class RecordedDisk implements Disk {
   }
 
   readonly get = (key: string): Buffer | undefined => {
-    for (const note of this.notes) if (note.of === 'failure' && note.key === key) fail(key, note.why)
-    return this.knownKeys.has(key) ? this.values.get(...splitKey(key)) : fail(key, 'missed')
+    for (const read of this.reads)
+      if (read.of === 'failure' && read.key === key) throwReadFailure(key, read.why)
+    return this.knownKeys.has(key) ? this.values.get(...splitKey(key)) : throwReadFailure(key, 'missed')
   }
 
   readonly has = (key: string): boolean => {
-    for (const note of this.notes) if (note.of === 'has' && note.key === key) return note.is
+    for (const read of this.reads) if (read.of === 'has' && read.key === key) return read.is
     return this.get(key) !== undefined
   }
 
@@ -67,12 +68,12 @@ export class RecordedDisk implements Disk {
   /** The longest of the step's recorded listings that begin at `from`. */
   private listing(of: Listing['of'], from: string): Listing {
     const coverage = ({ keys, end }: Listing): number => keys.length + Number(end !== 'unknown')
-    const listings = this.notes.filter((note): note is Listing => note.of === of && note.from === from)
-    return listings.sort((a, b) => coverage(b) - coverage(a))[0] ?? fail(from, 'missed')
+    const listings = this.reads.filter((read): read is Listing => read.of === of && read.from === from)
+    return listings.sort((a, b) => coverage(b) - coverage(a))[0] ?? throwReadFailure(from, 'missed')
   }
 }
 
 function* listedKeys({ from, keys, end }: Listing): Generator<string> {
   yield* keys
-  if (end !== 'end') fail(keys.at(-1) ?? from, end === 'unreadable' ? end : 'missed')
+  if (end !== 'end') throwReadFailure(keys.at(-1) ?? from, end === 'unreadable' ? end : 'missed')
 }

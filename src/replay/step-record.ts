@@ -31,7 +31,7 @@ const TAG = {
   written: 4,
   event: 5,
   value: 6,
-  note: 7,
+  read: 7,
   tap: 8,
   end: 9,
   /** This tag occurs only in older recordings, where it precedes a cause. */
@@ -49,7 +49,7 @@ interface Start {
 export type Cause = Start | MonitorEvent
 
 /** Why a store read has failed: a cache miss, or a read error of the disk. */
-export type Failure = 'missed' | 'unreadable'
+export type ReadFailure = 'missed' | 'unreadable'
 
 /** The keys that a step has read through the disk's `entries` or `keys`. */
 export interface Listing {
@@ -57,13 +57,13 @@ export interface Listing {
   readonly from: string
   readonly keys: string[]
   /** What followed these keys: `unknown` if the step read no further, `absent` if the disk had no list of the prefix. */
-  end: 'unknown' | 'end' | 'absent' | Failure
+  end: 'unknown' | 'end' | 'absent' | ReadFailure
 }
 
-export type Note =
+export type RecordedRead =
   | Listing
   | { readonly of: 'has'; readonly key: string; readonly is: boolean }
-  | { readonly of: 'failure'; readonly key: string; readonly why: Failure }
+  | { readonly of: 'failure'; readonly key: string; readonly why: ReadFailure }
 
 /** A step's digest; or `missed` if a store miss aborted it and its event is delivered again; or `failed` if it crashed the process. */
 type Outcome = Digest | 'missed' | 'failed'
@@ -73,7 +73,7 @@ const OUTCOMES = ['done', 'missed', 'failed'] as const
 /** What a step depends on besides its state and its cause. */
 export interface Inputs {
   readonly values: readonly (readonly [key: string, value: Buffer | undefined])[]
-  readonly notes: readonly Note[]
+  readonly reads: readonly RecordedRead[]
   readonly tapped: readonly (readonly [label: string, result: unknown])[]
 }
 
@@ -83,12 +83,12 @@ export interface StepRecord extends Inputs {
 }
 
 /** Writes the part of a step's record that follows its cause. */
-export const writeRest = (w: Writer, inputs: Inputs | undefined, outcome: Outcome): void => {
+export const writeInputsAndOutcome = (w: Writer, inputs: Inputs | undefined, outcome: Outcome): void => {
   if (inputs !== undefined) writeInputs(w, inputs)
   writeEnd(w, outcome)
 }
 
-const writeInputs = (w: Writer, { values, notes, tapped }: Inputs): void => {
+const writeInputs = (w: Writer, { values, reads, tapped }: Inputs): void => {
   for (const [key, value] of values) {
     w.u8(TAG.value)
     w.string(key)
@@ -99,9 +99,9 @@ const writeInputs = (w: Writer, { values, notes, tapped }: Inputs): void => {
     w.string(label)
     writeValue(w, result)
   }
-  for (const note of notes) {
-    w.u8(TAG.note)
-    writeValue(w, note)
+  for (const read of reads) {
+    w.u8(TAG.read)
+    writeValue(w, read)
   }
 }
 
@@ -238,7 +238,7 @@ const readCause = (r: Reader): Cause => {
 }
 
 /** Timers of older recordings, and the queues that have replaced them. */
-const FORMER_TIMERS: Readonly<Record<string, Queue>> = {
+const LEGACY_TIMERS: Readonly<Record<string, Queue>> = {
   wake: 'requests',
   output: 'catchUp',
   expiry: 'expiry',
@@ -250,7 +250,7 @@ const readEvent = (r: Reader, tag: number): object => {
   if (tag === TAG.resume) return { _tag: 'Resume', runnable: r.string() }
   if (tag === TAG.timer) {
     const timer = r.string()
-    const runnable = FORMER_TIMERS[timer]
+    const runnable = LEGACY_TIMERS[timer]
     return runnable === undefined ? { _tag: 'TimerFired', timer } : { _tag: 'Resume', runnable }
   }
   if (tag === TAG.written) return { _tag: 'WriteDone', write: r.u32() }
@@ -275,16 +275,16 @@ const readEvent = (r: Reader, tag: number): object => {
 const readStep = (r: Reader): StepRecord => {
   const cause = readCause(r)
   const values: [string, Buffer | undefined][] = []
-  const notes: Note[] = []
+  const reads: RecordedRead[] = []
   const tapped: [string, unknown][] = []
   for (let tag = r.u8(); tag !== TAG.end && !r.failed; tag = r.u8())
     if (tag === TAG.value) values.push([r.string(), r.optional(r.blob)])
-    else if (tag === TAG.note) notes.push(readValue(r) as Note)
+    else if (tag === TAG.read) reads.push(readValue(r) as RecordedRead)
     else if (tag === TAG.tap) tapped.push([r.string(), readValue(r)])
     else r.bad(`unknown part of a step ${tag}`)
   const outcomeName = OUTCOMES[r.u8()] ?? 'failed'
   const digest = { state: r.i32(), writes: r.i32(), messages: r.i32(), timers: r.i32() }
-  return { cause, values, notes, tapped, outcome: outcomeName === 'done' ? digest : outcomeName }
+  return { cause, values, reads, tapped, outcome: outcomeName === 'done' ? digest : outcomeName }
 }
 
 /** Decodes the steps of a block. Errors: a description of what is wrong with its bytes. */

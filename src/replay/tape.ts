@@ -22,14 +22,14 @@ import { snapshotOf } from './snapshot.ts'
 import { hideKeyTexts } from './redact.ts'
 import {
   type Cause,
-  type Failure,
+  type ReadFailure,
   type Listing,
-  type Note,
+  type RecordedRead,
   type Inputs,
   type MessageReceivedEvent,
   writeMessage,
   writeCause,
-  writeRest,
+  writeInputsAndOutcome,
 } from './step-record.ts'
 
 /** How many keys are remembered as having their values in the current file. Beyond that, values are recorded again. */
@@ -45,7 +45,7 @@ const BUFFERED_BYTES_MAX = 32 << 10
 
 interface StepInputs extends Inputs {
   readonly values: Inputs['values'][number][]
-  readonly notes: Note[]
+  readonly reads: RecordedRead[]
   readonly tapped: Inputs['tapped'][number][]
 }
 
@@ -61,7 +61,7 @@ interface BufferedStep {
 }
 
 const inputsOf = (buffered: BufferedStep): StepInputs =>
-  (buffered.inputs ??= { values: [], notes: [], tapped: [] })
+  (buffered.inputs ??= { values: [], reads: [], tapped: [] })
 
 /**
  * Returns the writes that are not on disk after these steps, which are the newest, as writes complete in order. `before` is that list
@@ -138,7 +138,7 @@ export class Tape {
   }
 
   /** Counts a message's size towards BUFFERED_BYTES_MAX, before its step. Reading the size from the event would be slower. */
-  expect(bytes: number): void {
+  addMessageBytes(bytes: number): void {
     this.bufferedBytes += bytes
   }
 
@@ -191,7 +191,11 @@ export class Tape {
         if (message === undefined) writeCause(block, cause)
         else writeMessage(block, message)
         const isDone = typeof stepped !== 'string'
-        writeRest(block, inputs, isDone ? digestOf(this.hasher.next(stepped[0]), stepped[1]) : stepped)
+        writeInputsAndOutcome(
+          block,
+          inputs,
+          isDone ? digestOf(this.hasher.next(stepped[0]), stepped[1]) : stepped,
+        )
       }
       this.length = block.length
     } catch (error) {
@@ -212,8 +216,8 @@ export class Tape {
     }
   }
 
-  private addNote(addNote: Note): void {
-    if (this.current !== undefined) inputsOf(this.current).notes.push(addNote)
+  private addRecordedRead(read: RecordedRead): void {
+    if (this.current !== undefined) inputsOf(this.current).reads.push(read)
   }
 
   private recordingDisk(): Disk {
@@ -223,7 +227,7 @@ export class Tape {
       get: (key) => this.readAndRecordValue(key, get),
       has: (key) => {
         const is = this.read(key, () => disk.has(key))
-        if (!this.knownKeys.has(key)) this.addNote({ of: 'has', key, is })
+        if (!this.knownKeys.has(key)) this.addRecordedRead({ of: 'has', key, is })
         return is
       },
       keys: (prefix) => {
@@ -241,7 +245,7 @@ export class Tape {
     try {
       value = from(key)
     } catch (error) {
-      this.addNote({ of: 'failure', key, why: this.failureOf(error) })
+      this.addRecordedRead({ of: 'failure', key, why: this.failureOf(error) })
       throw error
     }
     if (this.current === undefined || this.knownKeys.has(key)) return value
@@ -254,7 +258,7 @@ export class Tape {
 
   private startListing(of: Listing['of'], from: string): Listing {
     const listing: Listing = { of, from, keys: [], end: 'unknown' }
-    this.addNote(listing)
+    this.addRecordedRead(listing)
     return listing
   }
 
@@ -287,13 +291,13 @@ export class Tape {
       return from()
     } catch (error) {
       const why = this.failureOf(error)
-      if (typeof what === 'string') this.addNote({ of: 'failure', key: what, why })
+      if (typeof what === 'string') this.addRecordedRead({ of: 'failure', key: what, why })
       else what.end = why
       throw error
     }
   }
 
-  private failureOf(error: unknown): Failure {
+  private failureOf(error: unknown): ReadFailure {
     const isMiss = error instanceof ReadError && error.why._tag === 'StoreMiss'
     this.hasMissed ||= isMiss
     return isMiss ? 'missed' : 'unreadable'

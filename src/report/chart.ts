@@ -52,7 +52,7 @@ const transitionsOf = (machine: AnyStateMachine): readonly Transition[] =>
     return found
   })
 
-const arrowText = ({ from, event, to }: Transition): string => `${from} -${event}-> ${to}`
+const transitionText = ({ from, event, to }: Transition): string => `${from} -${event}-> ${to}`
 
 /**
  * Returns the transitions of the election's statechart that are visible in the specification.
@@ -60,18 +60,18 @@ const arrowText = ({ from, event, to }: Transition): string => `${from} -${event
  * Ignored messages, completions of store writes, and new ranks while probing are left out: they do not change the specification's
  * state of a monitor.
  */
-export const electionArrows = (machine: AnyStateMachine): ReadonlySet<string> =>
+export const electionTransitions = (machine: AnyStateMachine): ReadonlySet<string> =>
   new Set(
     transitionsOf(machine)
       .filter(({ hasActions, event }) => hasActions && event !== 'EpochPersisted')
       .filter(({ from, event }) => from !== 'probing' || event !== 'Bootstrap')
-      .map(arrowText),
+      .map(transitionText),
   )
 
 /** Returns the transitions of the Paxos statechart, except those to and from `shutdown`, a state that the specification does not have. */
-export const paxosArrows = (machine: AnyStateMachine): ReadonlySet<string> =>
+export const paxosTransitions = (machine: AnyStateMachine): ReadonlySet<string> =>
   new Set(
     transitionsOf(machine)
       .filter(({ from, to }) => from !== 'shutdown' && to !== 'shutdown')
-      .map(arrowText),
+      .map(transitionText),
   )

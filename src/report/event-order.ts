@@ -13,7 +13,7 @@ type PerNode = readonly (readonly TraceLine[])[]
 /** Logical times, by monitor and line. */
 type Times = readonly Int32Array[]
 
-const at = (times: Times, place: LinePosition): number => times[place.monitor]?.[place.at] ?? 0
+const logicalTimeAt = (times: Times, place: LinePosition): number => times[place.monitor]?.[place.at] ?? 0
 
 /** For each line that received a message, the line that sent it. */
 const sendersOf = (
@@ -41,7 +41,7 @@ const lamportTimes = (perNode: PerNode, senders: readonly (LinePosition | undefi
     for (; line < timeByLine.length; line++) {
       const sender = senders[monitor]?.[line]
       if (!isReady(sender) && !(isForced && line === first)) break
-      const sentTime = sender !== undefined && isReady(sender) ? at(times, sender) : 0
+      const sentTime = sender !== undefined && isReady(sender) ? logicalTimeAt(times, sender) : 0
       timeByLine[line] = Math.max(timeByLine[line - 1] ?? 0, sentTime) + 1
       next[monitor] = line + 1
     }
@@ -70,7 +70,10 @@ const delayStarts = (
   for (const { sent, received } of messages) {
     const firstReceivedByLine = sent === undefined ? undefined : firstReceived[sent.monitor]
     if (firstReceivedByLine !== undefined && sent !== undefined && received !== undefined)
-      firstReceivedByLine[sent.at] = Math.min(firstReceivedByLine[sent.at] ?? 0, at(times, received))
+      firstReceivedByLine[sent.at] = Math.min(
+        firstReceivedByLine[sent.at] ?? 0,
+        logicalTimeAt(times, received),
+      )
   }
   for (const [monitor, lines] of perNode.entries()) {
     const monitorEntries = times[monitor] ?? new Int32Array()
@@ -99,5 +102,5 @@ export const orderEvents = (perNode: PerNode, messages: readonly Message[]): rea
   delayStarts(perNode, senders, messages, times)
   return perNode
     .flatMap((lines, monitor) => lines.map((_, line): LinePosition => ({ monitor, at: line })))
-    .sort((a, b) => at(times, a) - at(times, b) || a.monitor - b.monitor)
+    .sort((a, b) => logicalTimeAt(times, a) - logicalTimeAt(times, b) || a.monitor - b.monitor)
 }

@@ -6,7 +6,7 @@ import { orderEvents } from './event-order.ts'
 import { matchMessages, type Message, type LinePosition } from './match-messages.ts'
 import type {
   Action,
-  Arrow,
+  TransitionCoverage,
   CheckResult,
   EventColumns,
   Machine,
@@ -60,7 +60,7 @@ const withoutUnchangedRole = (before: string, mode: string): string => {
 }
 
 /** Returns a short summary of what a line changed: mode, epoch, committed version. */
-const noteOf = ({ before, after }: TraceLine): string => {
+const changeSummaryOf = ({ before, after }: TraceLine): string => {
   const describeChange = (name: string, text: (value: string) => string): readonly string[] => {
     const [was, is] = [String(before[name]), String(after[name])]
     return was === is || !(name in after) ? [] : [text(is)]
@@ -99,7 +99,7 @@ const columnsOf = (
     columns.monitor.push(monitor)
     columns.action.push(actions.indexOf(`${line.machine} ${line.action}`))
     columns.mode.push(modes.indexOf(isLast ? 'down' : modeOf(monitorModes.election, monitorModes.paxos)))
-    columns.note.push(notes.indexOf(noteOf(line)))
+    columns.note.push(notes.indexOf(changeSummaryOf(line)))
   }
   return { columns, actions, modes, notes }
 }
@@ -124,10 +124,13 @@ const messagesOf = (
   }
 }
 
-const ARROW = /^(\S+) -(\w+)-> (\S+)$/
+const TRANSITION_PATTERN = /^(\S+) -(\w+)-> (\S+)$/
 
 /** The transitions of the statecharts, with how often the trace has taken each. */
-const arrowsOf = (arrows: Recording['arrows'], lines: readonly TraceLine[]): readonly Arrow[] => {
+const transitionCoverageOf = (
+  arrows: Recording['arrows'],
+  lines: readonly TraceLine[],
+): readonly TransitionCoverage[] => {
   const taken = new Map<string, { count: number; readonly first: number }>()
   for (const [event, { machine, before, action, after }] of lines.entries()) {
     const name = `${machine} ${String(before['mode'])} -${action}-> ${String(after['mode'])}`
@@ -136,8 +139,8 @@ const arrowsOf = (arrows: Recording['arrows'], lines: readonly TraceLine[]): rea
     else seen.count++
   }
   return (['election', 'paxos'] as const).flatMap((machine) =>
-    [...arrows[machine]].sort().map((text): Arrow => {
-      const [, from = '', action = '', to = ''] = ARROW.exec(text) ?? []
+    [...arrows[machine]].sort().map((text): TransitionCoverage => {
+      const [, from = '', action = '', to = ''] = TRANSITION_PATTERN.exec(text) ?? []
       invariant(from !== '', `no arrow: ${text}`)
       const { count, first } = taken.get(`${machine} ${text}`) ?? { count: 0, first: NONE }
       return { machine, from, action, to, count, first }
@@ -206,7 +209,7 @@ export const buildPage = (recording: Recording): Page => {
       messages: messagesOf(messages, numberOf),
       checks: checksOf(recording, numberOf),
       definitions,
-      arrows: arrowsOf(recording.arrows, lines),
+      arrows: transitionCoverageOf(recording.arrows, lines),
       linesPerBlock: LINES_PER_BLOCK,
     },
   }

@@ -57,7 +57,7 @@ export interface Action {
 }
 
 /** A transition of a statechart, and how often it occurs in the trace. */
-export interface Arrow {
+export interface TransitionCoverage {
   readonly machine: Machine
   readonly from: string
   readonly action: string
@@ -98,7 +98,7 @@ export interface PageData {
   /** Empty when the trace has not been checked. */
   readonly checks: readonly CheckResult[]
   readonly definitions: readonly Definition[]
-  readonly arrows: readonly Arrow[]
+  readonly arrows: readonly TransitionCoverage[]
   /** The page embeds the full trace lines in blocks, which it loads on demand. This is the number of lines per block. */
   readonly linesPerBlock: number
 }

@@ -3,14 +3,14 @@
  * commands (the command table) declare the capability that they need as data; every check uses that data.
  */
 import { isCapable } from '../auth/cap/mon-cap.ts'
-import type { Need, Session } from './contract.ts'
+import type { RequiredCap, Session } from './contract.ts'
 
-export const READ_MON: Need = { service: 'mon', perms: 'r' }
+export const READ_MON: RequiredCap = { service: 'mon', perms: 'r' }
 
 /** Whether the capabilities of `session` grant the required permission. `args` are the command's arguments; see capability-args.ts. */
-export const mayDo = (
+export const isSessionCapable = (
   { identity, socketAddr }: Session,
-  { service, perms, command }: Need,
+  { service, perms, command }: RequiredCap,
   args?: ReadonlyMap<string, string>,
 ): boolean =>
   isCapable(identity.caps, {

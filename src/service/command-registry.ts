@@ -4,9 +4,9 @@ import { expectDefined } from '../base/assert.ts'
 import { decodeArguments } from './command-args.ts'
 import { parseSignature, prefixOf, signatureAt, type Parameter } from './command-signature.ts'
 import type { Command, CommandReply, ParsedCommand } from './contract.ts'
-import { isOffered, type Offered } from './offered.ts'
+import { isInReleaseRange, type ReleaseRange } from './release-range.ts'
 
-interface HasSignature extends Offered {
+interface HasSignature extends ReleaseRange {
   readonly signature: string
 }
 
@@ -104,7 +104,7 @@ export class CommandRegistry<C extends HasSignature> {
     const cached = this.tables.get(release)
     if (cached !== undefined) return cached
     const byPrefix = new Map<string, readonly Entry<C>[]>()
-    for (const source of this.sources.filter((one) => isOffered(one, release))) {
+    for (const source of this.sources.filter((one) => isInReleaseRange(one, release))) {
       const entry = this.entryOf(source, release)
       byPrefix.set(entry.prefix, [...(byPrefix.get(entry.prefix) ?? []), entry])
     }

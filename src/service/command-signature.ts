@@ -13,7 +13,7 @@
  * Source: ceph src/common/cmdparse.cc.
  */
 import { byBytes, sortedEntries } from '../base/ordered.ts'
-import { isOffered, type Offered } from './offered.ts'
+import { isInReleaseRange, type ReleaseRange } from './release-range.ts'
 
 /** Keys of one parameter's descriptor; `name` and `type` are always present. */
 export type Parameter = ReadonlyMap<string, string>
@@ -68,7 +68,7 @@ export const signatureAt = (signature: string, release: number): string =>
   ANY_ANNOTATION.test(signature)
     ? signature
         .split(' ')
-        .filter((word) => isOffered(releaseRangeOf(word), release))
+        .filter((word) => isInReleaseRange(releaseRangeOf(word), release))
         .map((word) => word.replaceAll(RELEASE_ANNOTATIONS, ''))
         .join(' ')
         // Some of Ceph's signatures ended in a space before a parameter was appended, which leaves two spaces.
@@ -78,7 +78,7 @@ export const signatureAt = (signature: string, release: number): string =>
         )
     : signature
 
-const releaseRangeOf = (word: string): Offered => ({
+const releaseRangeOf = (word: string): ReleaseRange => ({
   since: releaseIn(SINCE.exec(word)),
   until: releaseIn(UNTIL.exec(word)),
 })

@@ -15,13 +15,13 @@ import type {
   ServicePendings,
   UpdateResult,
 } from './contract.ts'
-import type { Offered } from './offered.ts'
+import type { ReleaseRange } from './release-range.ts'
 import { replied } from './reply.ts'
 
 /** The result of a command's update. A `Left` is sent to the client as the reply, and nothing changes. */
 export type CommandUpdate = UpdateResult | Left<CommandReply>
 
-export interface CommandSource<S extends string> extends Offered {
+export interface CommandSource<S extends string> extends ReleaseRange {
   /** The service whose state the command reads or changes. */
   readonly service: ServiceName
   /** Literal words, then parameters; see command-signature.ts. */
@@ -47,7 +47,7 @@ export interface CommandSource<S extends string> extends Offered {
 }
 
 /** A command whose arguments are decoded by its own signature before a handler sees them. */
-export interface ServiceCommand extends MonCommand, Offered {
+export interface ServiceCommand extends MonCommand, ReleaseRange {
   readonly service: ServiceName
   readonly absent?: string
   // Declared as methods, whose parameters are bivariant, so that handlers with any argument type are assignable.

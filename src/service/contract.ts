@@ -177,7 +177,7 @@ export interface Context {
 export type { Session }
 
 /** The capability that a session needs for an operation; see access.ts. */
-export interface Need {
+export interface RequiredCap {
   /** The service that the capability is for: `osd`, `mon`, `config-key`, … */
   readonly service: string
   /** The required permissions: a subset of `rwx`. */
@@ -384,7 +384,7 @@ export interface PaxosService<N extends ServiceName> {
    * The subscriptions that this service serves, with the capabilities that each requires. A key is an exact name, or a prefix ending in `:`
    * or `.`.
    */
-  readonly subscriptions?: ReadonlyMap<string, readonly Need[]>
+  readonly subscriptions?: ReadonlyMap<string, readonly RequiredCap[]>
   /** The messages for a subscriber; undefined when there is nothing to send yet. */
   readonly subscribe?: (
     context: Context,

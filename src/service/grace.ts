@@ -7,10 +7,13 @@
  *          Failure reports from other OSDs are handled as usual.
  */
 
-/** The leader's load. For `overload`, see monitor/liveness/overload.ts; `behind` means that more than WAITING_MAX requests are queued. */
+/**
+ * The leader's load. For `overload`, see monitor/liveness/overload.ts; `behind` means that more than QUEUED_REQUESTS_MAX requests are
+ * queued.
+ */
 export type Load = 'usual' | 'overload' | 'behind'
 
-export const WAITING_MAX = 1000
+export const QUEUED_REQUESTS_MAX = 1000
 const EXTRA_GRACE_MS = 300_000
 
 /**

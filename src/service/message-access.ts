@@ -8,8 +8,8 @@
  */
 import type { EntityName } from '../codec/type/entity-name.ts'
 import type { Message } from '../message/message.ts'
-import { mayDo, READ_MON } from './access.ts'
-import type { Need, Request, ServiceName } from './contract.ts'
+import { isSessionCapable, READ_MON } from './access.ts'
+import type { RequiredCap, Request, ServiceName } from './contract.ts'
 
 export interface MessageRule {
   /**
@@ -18,7 +18,7 @@ export interface MessageRule {
    */
   readonly from: 'anybody' | 'mon' | 'osd' | 'mds' | 'mgr' | 'active mgr'
   /** The required capability. Absent for messages that need none, and for messages that are checked by their content. */
-  readonly needs?: Need
+  readonly needs?: RequiredCap
   /** What is checked instead of `needs`; that check also replies to a refused request. */
   readonly checkedBy?: 'each subscription' | 'the command' | 'the operation'
   /** The entity that the message is about; the sender needs no capability for its own entity. */
@@ -27,7 +27,7 @@ export interface MessageRule {
   readonly service?: ServiceName
 }
 
-const need = (service: string, perms: string): Need => ({ service, perms })
+const need = (service: string, perms: string): RequiredCap => ({ service, perms })
 
 const FROM_ANYBODY: MessageRule = { from: 'anybody' }
 const FROM_MON: MessageRule = { from: 'mon' }
@@ -98,7 +98,7 @@ const RULES = {
   MRoute: FROM_MON,
 } as const satisfies { readonly [T in Message['_tag']]?: MessageRule }
 
-/** The messages that a monitor receives; message-repeat.ts lists when each of them is resent. */
+/** The messages that a monitor receives; message-resend.ts lists when each of them is resent. */
 export type ReceivedTag = keyof typeof RULES
 
 export const MESSAGE_RULES: { readonly [T in Message['_tag']]?: MessageRule } = RULES
@@ -108,7 +108,7 @@ export const messageRefusal = (rule: MessageRule, { session, message }: Request)
   // The connection to the active manager has no session, so a message that only that connection may carry is always refused here.
   if (rule.from !== 'anybody' && rule.from !== session.sender.kind)
     return `only ${SENDERS[rule.from]} may send it`
-  if (rule.needs === undefined || mayDo(session, rule.needs)) return undefined
+  if (rule.needs === undefined || isSessionCapable(session, rule.needs)) return undefined
   const about = rule.aboutEntity?.(message)
   return about !== undefined && isSameEntity(about, session.identity.entityName)
     ? undefined

@@ -7,7 +7,7 @@ import type { Json } from '../base/json.ts'
 import type { XmlNames } from '../base/xml.ts'
 import type { ParsedCommand } from './contract.ts'
 
-const table = (text: string): ReadonlyMap<string, string> =>
+const parseNameTable = (text: string): ReadonlyMap<string, string> =>
   new Map(
     text
       .trim()
@@ -20,7 +20,7 @@ const table = (text: string): ReadonlyMap<string, string> =>
   )
 
 // The XML root element by command prefix. For a command that is not listed, the root is the last word of the prefix.
-const ROOTS = table(`
+const ROOTS = parseNameTable(`
   auth export, auth get, auth get-key, auth print-key, auth print_key, auth ls, auth list → auth
   auth get-or-create, auth get-or-create-key, fs authorize, auth caps → auth
   auth get-or-create-pending, auth rotate → auth
@@ -95,7 +95,7 @@ const ROOTS = table(`
 `)
 
 // Item names by `list`; where the list's name is ambiguous, by `section/list` or by `section/*`.
-const ITEMS = table(`
+const ITEMS = parseNameTable(`
   active_clients → client
   addrvec → addr
   always_on_modules, always_on_modules/*, available_modules, disabled_modules, enabled_modules, force_disabled_modules, modules → module
@@ -181,12 +181,12 @@ const ITEMS = table(`
 `)
 
 // Item names for lists that contain scalars in some replies (PLAIN_ITEMS) and objects in others (SECTION_ITEMS).
-const PLAIN_ITEMS = table(`
+const PLAIN_ITEMS = parseNameTable(`
   osds → osd
   pools → pool_name
   rules → name
 `)
-const SECTION_ITEMS = table(`
+const SECTION_ITEMS = parseNameTable(`
   osds → osd_info
   pools → pool
   rules → rule

@@ -40,7 +40,7 @@ const statusOf = (simulation: Simulation): SimulationStatus => {
 }
 
 /** Runs a command, and returns the simulation's status after it. Errors: a message for the user. */
-export const control = async (
+export const runControlCommand = async (
   simulation: Simulation,
   json: unknown,
 ): Promise<E.Either<string, SimulationStatus>> => {
@@ -55,17 +55,17 @@ const run = async (simulation: Simulation, request: SimulationRequest): Promise<
   if (request.prefix === 'status') return E.right(undefined)
   if (map === undefined || table === undefined)
     return E.left('the simulation is still starting; see monclave wait')
-  if (request.prefix === 'fill') return fill(simulation, map, table, request)
+  if (request.prefix === 'fill') return fillPool(simulation, map, table, request)
   if (request.prefix === 'rate')
     return E.flatMap(bytesOf(request.size), (bytesPerSecond) => simulation.change({ bytesPerSecond }))
-  return switchOsds(simulation, map, request.names, request.prefix === 'stop')
+  return stopOrStartOsds(simulation, map, request.names, request.prefix === 'stop')
 }
 
 const bytesOf = (size: string): E.Either<string, number> =>
   E.bimap(() => `'${size}' is not a size, such as 500M or 20T`, Number)(parseSize(size))
 
 /** Stops or starts the named OSDs, and waits until the osdmap shows the change. */
-const switchOsds = async (
+const stopOrStartOsds = async (
   simulation: Simulation,
   map: OsdMap,
   names: readonly string[],
@@ -105,7 +105,7 @@ const switchOsds = async (
  * Sets the amount of data in a pool. `size` is the amount of data that the pool stores, or the percentage of the cluster's capacity that it
  * uses.
  */
-const fill = (
+const fillPool = (
   simulation: Simulation,
   map: OsdMap,
   table: PgTable,
@@ -127,7 +127,7 @@ const fill = (
   const sizes = evenSizes(pool.pgNum, bytes.right)
   const saved = simulation.change({ pools: { ...simulation.plan.pools, [String(id)]: sizes } })
   // Update the table first if the pool was created after the last tick.
-  if (!table.pools.has(id)) table.follow(map)
-  if (E.isRight(saved)) table.fill(id, sizes)
+  if (!table.pools.has(id)) table.applyMap(map)
+  if (E.isRight(saved)) table.setPoolSizes(id, sizes)
   return saved
 }

@@ -53,9 +53,9 @@ export const holdersAfterBackfill = (map: OsdMap, pool: Pool, up: OsdSet, holder
   return [...new Set([...up, ...running, ...others])].slice(0, pool.size)
 }
 
-type Sets = Pick<Peering, 'acting' | 'targets'> & { readonly strays: number }
+type ActingAndTargets = Pick<Peering, 'acting' | 'targets'> & { readonly strays: number }
 
-const replicatedSets = (map: OsdMap, { size }: Pool, up: OsdSet, holders: OsdSet): Sets => {
+const replicatedSets = (map: OsdMap, { size }: Pool, up: OsdSet, holders: OsdSet): ActingAndTargets => {
   const strays = holders.filter((osd) => !up.includes(osd) && osdIsUp(map, osd))
   const placed = up.filter((osd) => holders.includes(osd))
   const acting = [...placed, ...strays].slice(0, size)
@@ -66,7 +66,7 @@ const replicatedSets = (map: OsdMap, { size }: Pool, up: OsdSet, holders: OsdSet
   }
 }
 
-const erasureSets = (map: OsdMap, pool: Pool, up: OsdSet, holders: OsdSet): Sets => {
+const erasureSets = (map: OsdMap, pool: Pool, up: OsdSet, holders: OsdSet): ActingAndTargets => {
   const acting = fitToPoolSize(pool, holders).map((osd) => (osdIsUp(map, osd) ? osd : CRUSH_ITEM_NONE))
   return {
     acting,
@@ -76,13 +76,19 @@ const erasureSets = (map: OsdMap, pool: Pool, up: OsdSet, holders: OsdSet): Sets
 }
 
 /** Computes the state of a PG. A PG without objects needs no backfill. */
-export const peer = (map: OsdMap, pool: Pool, up: OsdSet, holders: OsdSet, isEmpty: boolean): Peering => {
+export const computePeering = (
+  map: OsdMap,
+  pool: Pool,
+  up: OsdSet,
+  holders: OsdSet,
+  isEmpty: boolean,
+): Peering => {
   const sets = pool.type === POOL_TYPE.replicated ? replicatedSets : erasureSets
   const { acting, targets, strays } = sets(map, pool, up, holders)
   const copies = acting.filter(isOsd).length
   const degraded = Math.max(0, pool.size - copies)
   if (isEmpty && targets.length > 0)
-    return peer(map, pool, up, holdersAfterBackfill(map, pool, up, holders), true)
+    return computePeering(map, pool, up, holdersAfterBackfill(map, pool, up, holders), true)
   if (copies < dataChunksOf(map, pool))
     return { up, holders, acting: up, targets: [], degraded: 0, misplaced: 0, state: STATE.down }
   const state =

@@ -21,7 +21,7 @@ import {
 } from '../map/pg-map-digest/object-stat-sum.ts'
 import { encodeOsdStat, NO_OSD_STAT } from '../map/pg-map-digest/osd-stat.ts'
 import { pgStateBit } from '../map/pg-map-digest/pg-state.ts'
-import { encodeStoreStatfs, NO_STORE, type StoreStatfs } from '../map/pg-map-digest/store-statfs.ts'
+import { encodeStoreStatfs, EMPTY_STORE_STATFS, type StoreStatfs } from '../map/pg-map-digest/store-statfs.ts'
 import { encodePaxosPrefix } from '../message/paxos-prefix.ts'
 import { PRIORITY, type RawMessage } from '../message/raw.ts'
 import { type Pg, primaryOf } from './pg-table.ts'
@@ -128,7 +128,7 @@ const encodePgStat = (w: Writer, pg: Pg, { map: { epoch }, seq, time, lastClean 
 }
 
 const statfsOf = (bytes: number): StoreStatfs => ({
-  ...NO_STORE,
+  ...EMPTY_STORE_STATFS,
   allocated: roundedBigint(bytes),
   dataStored: roundedBigint(bytes),
 })

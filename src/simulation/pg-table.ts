@@ -15,7 +15,7 @@ import type { Pool } from '../map/osd-map/pool.ts'
 import { actingOfPgTemp } from '../map/osd-map/shard-order.ts'
 import { pgStateBit } from '../map/pg-map-digest/pg-state.ts'
 import { dataChunksOf } from '../service/osdmap/erasure/erasure-code.ts'
-import { holdersAfterBackfill, type OsdSet, peer, type Peering } from './peering.ts'
+import { holdersAfterBackfill, type OsdSet, computePeering, type Peering } from './peering.ts'
 
 export type PgSize = readonly [bytes: number, objects: number]
 
@@ -102,7 +102,7 @@ export class PgTable {
     for (const pgs of this.pools.values()) yield* pgs
   }
 
-  follow(map: OsdMap): void {
+  applyMap(map: OsdMap): void {
     const before = this.map
     this.map = map
     for (const [id, pgs] of this.pools) {
@@ -119,14 +119,14 @@ export class PgTable {
           pgs.map(({ size }) => size),
         )
       else if (PLACEMENT_FIELDS.some((field) => map[field] !== before[field]))
-        for (const pg of pgs) this.place(pg, pool)
+        for (const pg of pgs) this.updatePlacement(pg, pool)
     }
   }
 
-  fill(poolId: bigint, sizes: readonly PgSize[]): void {
+  setPoolSizes(poolId: bigint, sizes: readonly PgSize[]): void {
     for (const pg of this.pools.get(poolId) ?? []) {
       this.setSize(pg, sizes[pg.seed] ?? NO_SIZE)
-      this.place(pg, pg.pool)
+      this.updatePlacement(pg, pg.pool)
     }
   }
 
@@ -145,14 +145,14 @@ export class PgTable {
       if (pg.progress === 0 && targets.some(isTooFull)) this.setBackfill(pg, BACKFILL.tooFull)
       else if (allowedBytes === 0) this.setBackfill(pg, BACKFILL.waiting)
       else {
-        const used = this.copy(pg, allowedBytes)
+        const used = this.backfillPg(pg, allowedBytes)
         for (const osd of targets) remainingBytes.set(osd, (remainingBytes.get(osd) ?? bytes) - used)
       }
     }
   }
 
   /** Backfills up to `bytesMax` bytes of a PG. Returns the bytes that each target has received. */
-  private copy(pg: Pg, bytesMax: number): number {
+  private backfillPg(pg: Pg, bytesMax: number): number {
     const bytesLeft = (1 - pg.progress) * pg.copyBytes
     const copiedFraction = bytesLeft <= bytesMax ? 1 - pg.progress : bytesMax / pg.copyBytes
     pg.recovered = [
@@ -163,7 +163,8 @@ export class PgTable {
     pg.backfill = BACKFILL.running
     this.changed.add(pg)
     const { up, holders } = pg.peering
-    if (bytesLeft <= bytesMax) this.place(pg, pg.pool, holdersAfterBackfill(this.map, pg.pool, up, holders))
+    if (bytesLeft <= bytesMax)
+      this.updatePlacement(pg, pg.pool, holdersAfterBackfill(this.map, pg.pool, up, holders))
     return Math.min(bytesLeft, bytesMax)
   }
 
@@ -190,7 +191,7 @@ export class PgTable {
       const parent = before[stableMod(seed, before.length)]
       const pg = before[seed] ?? this.newPg(poolId, pool, seed, parent?.peering.holders)
       if (pg.size !== size) this.setSize(pg, size)
-      this.place(pg, pool)
+      this.updatePlacement(pg, pool)
       return pg
     })
     this.pools.set(poolId, pgs)
@@ -205,9 +206,9 @@ export class PgTable {
     return { key, poolId, seed, pool, size: NO_SIZE, copyBytes: 0, peering, ...initialFields }
   }
 
-  private place(pg: Pg, pool: Pool, holders = pg.peering.holders): void {
+  private updatePlacement(pg: Pg, pool: Pool, holders = pg.peering.holders): void {
     const { up, upPrimary } = placementOf(this.map, pg.key)
-    const [before, after] = [pg.peering, peer(this.map, pool, up, holders, pg.size[1] === 0)]
+    const [before, after] = [pg.peering, computePeering(this.map, pool, up, holders, pg.size[1] === 0)]
     const isSame =
       before.state === after.state &&
       pg.upPrimary === upPrimary &&

@@ -133,7 +133,7 @@ export class Simulation {
     const isBooting =
       this.servedPgs === undefined && !this.enabledOsds.every(({ id }) => this.isUp(id) || isNoUp(map, id))
     if (isBooting) return
-    table.follow(map)
+    table.applyMap(map)
     table.backfill(this.plan.bytesPerSecond * seconds, (id) => {
       const usage = this.reporter.usage.get(id)
       return usage !== undefined && (fullnessOf(map, usage) & (OSD_STATE.FULL | OSD_STATE.BACKFILLFULL)) !== 0

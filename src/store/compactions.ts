@@ -3,7 +3,7 @@
  * competes with client requests for disk and CPU. So each run is followed by a pause, `PAUSE_FACTOR` times as long as the run.
  * Requests that arrive earlier are deferred until the first request after the pause, and are merged into one compaction per prefix.
  */
-import type { StoreMeasures } from './store-measures.ts'
+import type { StorePerfCounters } from './store-measures.ts'
 
 const PAUSE_FACTOR = 9
 
@@ -19,13 +19,13 @@ export class Compactions {
   private pausedUntilMs = -Infinity
   /** The number of ranges that remain in the current run, not counting the range being compacted. */
   private remainingRanges = 0
-  private readonly measures: Pick<StoreMeasures, 'waitingRanges' | 'mergedRanges'>
+  private readonly measures: Pick<StorePerfCounters, 'waitingRanges' | 'mergedRanges'>
 
   /** `compact` does not reject: a failure costs disk space, not data, and the next write will fail for the same cause. */
   constructor(
     compact: (range: KeyRange) => Promise<unknown>,
     awakeMs: () => number,
-    measures: Pick<StoreMeasures, 'waitingRanges' | 'mergedRanges'>,
+    measures: Pick<StorePerfCounters, 'waitingRanges' | 'mergedRanges'>,
   ) {
     this.compact = compact
     this.awakeMs = awakeMs

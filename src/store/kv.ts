@@ -1,7 +1,7 @@
 /** The store as the runtime uses it. The monitor reads it through a StoreView of its disk. */
 import type * as TE from 'fp-ts/lib/TaskEither.js'
 import type { Disk } from './disk.ts'
-import type { StoreMeasures } from './store-measures.ts'
+import type { StorePerfCounters } from './store-measures.ts'
 import type { Transaction } from './transaction.ts'
 import type { StoreMiss } from './read-error.ts'
 
@@ -27,7 +27,7 @@ export interface Kv {
   readonly setBlockingReads: (wait: boolean) => void
   /** Live counters: later reads change this object. */
   readonly readCounts: ReadCounts
-  readonly measures: StoreMeasures
+  readonly measures: StorePerfCounters
   /** Loads into memory the data that a read has missed. For a range, it loads `bytes` or slightly more. Urgent loads run before others. */
   readonly load: (miss: StoreMiss, bytes: number, isUrgent?: boolean) => TE.TaskEither<StoreError, void>
   /**

@@ -16,7 +16,7 @@ import { Cursor, Walk } from './rocks-cursor.ts'
 import { callSync, callAsync, resultOrError } from './rocksdb-call.ts'
 import type { ErrorOut, Out, Pointer, RocksdbLibrary } from './rocksdb-library.ts'
 import { SharedLoads } from './shared-loads.ts'
-import { StoreMeasures } from './store-measures.ts'
+import { StorePerfCounters } from './store-measures.ts'
 
 /**
  * The file descriptors that a flush needs: for a new write-ahead log, an SST file and a compaction. After a flush that cannot open a file,
@@ -37,7 +37,7 @@ const canOpenFiles = (count: number): boolean => {
 const SPARE_BATCH_BYTES_MAX = 12 << 20
 
 /** The number of thread pool calls after which a walk yields to other reads. */
-const TURN_CALLS_MAX = 256
+const CALLS_BEFORE_YIELD_MAX = 256
 
 /**
  * The default of mon_rocksdb_options, and a table format that every release of Ceph from 16 on can read: by default RocksDB
@@ -111,7 +111,7 @@ class RocksDb {
   private readonly library: RocksdbLibrary
   private readonly db: Pointer
   private readonly cache: Pointer
-  readonly measures = new StoreMeasures()
+  readonly measures = new StorePerfCounters()
   private readonly readScheduler = new ReadScheduler()
   private readonly loads = new SharedLoads<E.Either<Error, void>>()
   private compacting: Promise<unknown> = Promise.resolve()
@@ -199,7 +199,7 @@ class RocksDb {
       const walk = new Walk(this.library, this.db, from, visit)
       let hasMore: E.Either<Error, boolean> = E.right(true)
       const continueWalk = async (): Promise<boolean> => {
-        for (let calls = 0; calls < TURN_CALLS_MAX; calls++) {
+        for (let calls = 0; calls < CALLS_BEFORE_YIELD_MAX; calls++) {
           hasMore = this.isClosing ? E.left(DB_CLOSED) : await walk.advance()
           if (E.isLeft(hasMore) || !hasMore.right) return false
           if (this.readScheduler.hasUrgentRead) break

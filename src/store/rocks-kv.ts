@@ -2,7 +2,7 @@
  * The store in RocksDB, in the layout of Ceph's tools: one column family, keys `prefix \0 key`.
  *
  * Commits queue up while one is being written. The next write takes the queued ones together, so that under load one fsync
- * serves many. A small commit without sync waits for the next one with sync, but no longer than GATHER_MS: each Paxos value
+ * serves many. A small commit without sync waits for the next one with sync, but no longer than GROUP_COMMIT_WAIT_MS: each Paxos value
  * takes two commits, and the second is written with the first commit of the next value. A write is one RocksDB batch, and a
  * transaction is never split.
  */
@@ -25,9 +25,9 @@ import type { Op, Transaction } from './transaction.ts'
 
 /** The maximum number of operations in a write batch that groups several transactions. */
 const GROUP_OPS_MAX = 4096
-/** How long a commit without sync waits for another one; a commit larger than GATHER_BYTES_MAX does not wait. */
-const GATHER_MS = 5
-const GATHER_BYTES_MAX = 64 << 10
+/** How long a commit without sync waits for another one; a commit larger than GROUP_COMMIT_WAIT_BYTES_MAX does not wait. */
+const GROUP_COMMIT_WAIT_MS = 5
+const GROUP_COMMIT_WAIT_BYTES_MAX = 64 << 10
 /** The maximum number of queued transactions. The monitor waits for its commits, so exceeding this is an internal error. */
 const QUEUE_MAX = 65_536
 
@@ -38,12 +38,12 @@ interface QueuedCommit {
 }
 
 /** The monotonic clock, and timers; `after` returns a function that stops its timer. */
-interface Time {
+interface Clock {
   readonly awakeMs: () => number
   readonly after: (ms: number, run: () => void) => () => void
 }
 
-const NODE_TIME: Time = {
+const NODE_CLOCK: Clock = {
   awakeMs: () => performance.now(),
   after: (ms, run) => {
     const timer = setTimeout(run, ms)
@@ -64,7 +64,7 @@ export const openRocksKv = (
   options.create || existsSync(path)
     ? pipe(
         openRocksDb(library, path, options),
-        TE.bimap(toStoreError(path), (db) => kvOf(db, path, NODE_TIME, STORE_LIMITS)),
+        TE.bimap(toStoreError(path), (db) => kvOf(db, path, NODE_CLOCK, STORE_LIMITS)),
       )
     : TE.left({ _tag: 'StoreMissing', path })
 
@@ -100,7 +100,7 @@ const settleGroup = (
 }
 
 /** Creates the store on top of an open database. */
-export const kvOf = (db: Database, path: string, time: Time, limits: StoreLimits): Kv => {
+export const kvOf = (db: Database, path: string, time: Clock, limits: StoreLimits): Kv => {
   const queue: QueuedCommit[] = []
   let isOpen = true
   let writing: Promise<void> | undefined
@@ -147,8 +147,8 @@ export const kvOf = (db: Database, path: string, time: Time, limits: StoreLimits
           settle(E.left(toStoreError(path)(new Error('commit queue is full'))))
         else {
           queue.push({ transaction, sync, settle })
-          if (sync || transaction.bytes > GATHER_BYTES_MAX) void flush()
-          else stopGathering ??= time.after(GATHER_MS, () => void flush())
+          if (sync || transaction.bytes > GROUP_COMMIT_WAIT_BYTES_MAX) void flush()
+          else stopGathering ??= time.after(GROUP_COMMIT_WAIT_MS, () => void flush())
         }
       })
 

@@ -10,7 +10,7 @@ export class LatencyCounter {
   }
 }
 
-export class StoreMeasures {
+export class StorePerfCounters {
   /** Reads of one key, from memory or from disk. */
   readonly get = new LatencyCounter()
   /** Unsynced and synced writes. One write may contain several transactions. */

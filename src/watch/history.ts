@@ -43,7 +43,7 @@ export interface LogLine {
 }
 
 /** Why a monitor left its quorum. */
-type Cause = Pick<Election, 'why' | 'isHearsay'>
+type QuorumLossCause = Pick<Election, 'why' | 'isHearsay'>
 
 interface ProposalInProgress {
   readonly sinceMs: number
@@ -65,7 +65,7 @@ export class History {
   /** Proposals whose quorum ended before they were committed. */
   abandonedCount = 0
   /** When and why this monitor last left a quorum, or started; undefined until the first step. */
-  private lastDeparture: (Cause & { readonly sinceMs: number }) | undefined
+  private lastDeparture: (QuorumLossCause & { readonly sinceMs: number }) | undefined
   private inProgress: ProposalInProgress | undefined
 
   /** When this monitor last left a quorum, or started, by the monotonic clock. */
@@ -76,14 +76,14 @@ export class History {
   /** Records a step. Returns the proposal that was committed in this step, if any. */
   follow(step: Step): Proposal | undefined {
     if (step.before === step.after) return undefined
-    this.followQuorum(step)
-    const proposal = this.followProposal(step)
-    this.followLog(step)
-    this.followRefusals(step)
+    this.recordQuorumChange(step)
+    const proposal = this.trackProposal(step)
+    this.recordLogLines(step)
+    this.countRefusedLogins(step)
     return proposal
   }
 
-  private followQuorum(step: Step): void {
+  private recordQuorumChange(step: Step): void {
     const { before, after, event } = step
     this.lastDeparture ??= {
       why: `mon.${after.config.name} has started`,
@@ -91,7 +91,8 @@ export class History {
       sinceMs: event.awakeMs,
     }
     if (before.quorum === after.quorum) return
-    if (before.quorum.ranks.length > 0) this.lastDeparture = { ...whyLeft(step), sinceMs: event.awakeMs }
+    if (before.quorum.ranks.length > 0)
+      this.lastDeparture = { ...quorumLossCause(step), sinceMs: event.awakeMs }
     const { ranks, epoch, leader } = after.quorum
     if (ranks.length === 0) return
     const nameOf = (rank: number): string => after.monmap.ranks[rank] ?? `rank ${rank}`
@@ -101,9 +102,9 @@ export class History {
     this.elections = appendBounded(this.elections, [{ ...election, ...cause, tookMs }], ELECTIONS_MAX)
   }
 
-  private followProposal(step: Step): Proposal | undefined {
+  private trackProposal(step: Step): Proposal | undefined {
     const { before, after, event } = step
-    this.noteProgress(step)
+    this.recordProgress(step)
     const hasCommitted = after.paxos.stored.lastCommitted > before.paxos.stored.lastCommitted
     const ended = hasCommitted ? this.endProposal(step) : undefined
     if (hasCommitted) this.inProgress = undefined
@@ -125,7 +126,7 @@ export class History {
     return ended
   }
 
-  private noteProgress({ before, event }: Step): void {
+  private recordProgress({ before, event }: Step): void {
     const ms = event.awakeMs - (this.inProgress?.sinceMs ?? 0)
     if (event._tag === 'WriteDone' && this.inProgress !== undefined) {
       const then = before.writes[0]?.then
@@ -164,7 +165,7 @@ export class History {
   }
 
   /** Records the lines that `ceph -w` shows, except for debug lines, of which the manager writes one every two seconds. */
-  private followLog({ before, after }: Step): void {
+  private recordLogLines({ before, after }: Step): void {
     const { logm } = after.services
     if (logm === before.services.logm) return
     const isFirst = before.services.logm.lastCommitted === 0n
@@ -176,7 +177,7 @@ export class History {
   }
 
   /** Accumulates the counts of refused logins, which the monitor's state resets every minute. */
-  private followRefusals({ before, after }: Step): void {
+  private countRefusedLogins({ before, after }: Step): void {
     const { refusalLog } = after
     if (refusalLog === before.refusalLog) return
     const isSameInterval = refusalLog.sinceMs === before.refusalLog.sinceMs
@@ -187,7 +188,7 @@ export class History {
   }
 }
 
-const whyLeft = ({ before, after, event }: Step): Cause => {
+const quorumLossCause = ({ before, after, event }: Step): QuorumLossCause => {
   if (event._tag !== 'MessageReceived' || event.message._tag !== 'MMonElection')
     return { why: after.bootstrapReason, isHearsay: false }
   const rank = rankOfAddrs(before.monmap, before.monConnections.get(event.connection)?.addrs ?? [])

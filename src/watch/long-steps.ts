@@ -14,7 +14,7 @@ export const LONG_MS = 10
 export interface StepClocks {
   readonly awakeMs: () => number
   /** The CPU time of this thread. */
-  readonly threadMs: () => number
+  readonly threadCpuMs: () => number
 }
 
 /** The fields of an event that determine its name. */
@@ -33,7 +33,7 @@ const nameOf = (event: NamedEvent): string => {
 export class LongSteps {
   private readonly clocks: StepClocks
   private readAtMs = -Infinity
-  private threadMs = 0
+  private threadCpuMs = 0
   private longest = new Map<string, number>()
 
   constructor(clocks: StepClocks) {
@@ -42,13 +42,13 @@ export class LongSteps {
 
   /** Runs and times `handle`. A step that throws, because it has to wait for the disk, is measured too. */
   measure<E extends NamedEvent, A>(event: E, handle: (event: E) => A): A {
-    const { awakeMs, threadMs } = this.clocks
+    const { awakeMs, threadCpuMs } = this.clocks
     const beganMs = awakeMs()
-    if (beganMs - this.readAtMs >= GRAIN_MS) [this.readAtMs, this.threadMs] = [beganMs, threadMs()]
+    if (beganMs - this.readAtMs >= GRAIN_MS) [this.readAtMs, this.threadCpuMs] = [beganMs, threadCpuMs()]
     try {
       return handle(event)
     } finally {
-      if (awakeMs() - beganMs >= LONG_MS) this.recordStep(nameOf(event), threadMs() - this.threadMs)
+      if (awakeMs() - beganMs >= LONG_MS) this.recordStep(nameOf(event), threadCpuMs() - this.threadCpuMs)
     }
   }
 

@@ -31,7 +31,7 @@ export interface PeerReply {
   /** Undefined before the peer's first reply. */
   readonly report: PeerReport | undefined
   /** Time of the peer's last reply, by `awakeMs`. */
-  readonly heardMs: number
+  readonly lastReplyMs: number
   /** The peer has not replied for SILENT_MS. */
   readonly isSilent: boolean
 }
@@ -42,7 +42,7 @@ interface Peer extends Omit<PeerReply, 'isSilent'> {
     { readonly tid: bigint; readonly atMs: number; readonly sinceMs: number } | undefined
 }
 
-const UNPOLLED_PEER: Peer = { report: undefined, heardMs: -Infinity, pendingRequest: undefined }
+const UNPOLLED_PEER: Peer = { report: undefined, lastReplyMs: -Infinity, pendingRequest: undefined }
 
 export class PeerPoller {
   readonly history = new History()
@@ -94,11 +94,11 @@ export class PeerPoller {
   replies(): ReadonlyMap<string, PeerReply> {
     const awakeMs = this.options.awakeMs()
     return new Map(
-      [...this.peers].map(([name, { report, heardMs, pendingRequest }]) => [
+      [...this.peers].map(([name, { report, lastReplyMs, pendingRequest }]) => [
         name,
         {
           report,
-          heardMs,
+          lastReplyMs,
           isSilent: pendingRequest !== undefined && awakeMs - pendingRequest.sinceMs >= SILENT_MS,
         },
       ]),
@@ -127,7 +127,7 @@ export class PeerPoller {
     if (this.peers.get(name)?.pendingRequest?.tid !== tid) return
     this.peers.set(name, {
       report: parsePeerReport(data),
-      heardMs: this.options.awakeMs(),
+      lastReplyMs: this.options.awakeMs(),
       pendingRequest: undefined,
     })
   }

@@ -94,7 +94,7 @@ export const peerReportOf = (state: MonitorState, { elections, proposals }: Hist
     committed: Number(paxos.stored.lastCommitted),
     hears: Object.fromEntries(
       monmap.ranks.flatMap((name, rank) => {
-        const isHeard = hears(state, rank)
+        const isHeard = canReachPeer(state, rank)
         return isHeard === undefined ? [] : [[name, isHeard]]
       }),
     ),
@@ -104,7 +104,10 @@ export const peerReportOf = (state: MonitorState, { elections, proposals }: Hist
 }
 
 /** Whether this monitor can reach the monitor of `rank`; undefined for itself, and for monitors that it has not tried to contact. */
-const hears = ({ rank: own, liveness, tracker, monmap }: MonitorState, rank: number): boolean | undefined => {
+const canReachPeer = (
+  { rank: own, liveness, tracker, monmap }: MonitorState,
+  rank: number,
+): boolean | undefined => {
   if (rank === own) return undefined
   return liveness.unreachable.has(monmap.ranks[rank] ?? '')
     ? false

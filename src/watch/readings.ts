@@ -3,7 +3,7 @@ import { optionsOf } from '../monitor/context.ts'
 import { ownRelease } from '../monitor/release.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import type { CounterPath } from '../monitor/tell/counter-table.ts'
-import { countKeptOsdmaps, TRIM_HOLDS, explainUntrimmedMaps } from '../service/osdmap/untrimmed.ts'
+import { countKeptOsdmaps, TRIM_BLOCKER_KINDS, explainUntrimmedMaps } from '../service/osdmap/untrimmed.ts'
 import type { ReadCounts } from '../store/kv.ts'
 import type { History } from './history.ts'
 import type { Traffic } from './traffic.ts'
@@ -308,9 +308,9 @@ const TRIMMING: readonly Reading[] = [
       if (state.pendings === undefined) return []
       const holds = explainUntrimmedMaps(
         { options: optionsOf(state), committed: state.services },
-        state.pendings.osdmap.notes,
+        state.pendings.osdmap.leaderState,
       )
-      return TRIM_HOLDS.map((cause) => [Number((holds[cause]?.length ?? 0) > 0), { cause }])
+      return TRIM_BLOCKER_KINDS.map((cause) => [Number((holds[cause]?.length ?? 0) > 0), { cause }])
     },
   },
 ]

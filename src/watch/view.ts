@@ -101,7 +101,7 @@ export const viewOf = (input: ViewInput): View => {
     links: monmap.ranks.flatMap((a, i) =>
       monmap.ranks.slice(i + 1).map((b, j) => ({
         between: [a, b] as const,
-        reach: reachBetween(state, reports, i, i + 1 + j),
+        reach: linkStateBetween(state, reports, i, i + 1 + j),
       })),
     ),
     lastCommitted: Math.max(...allReports.map(({ committed }) => committed)),
@@ -127,8 +127,8 @@ const currentReports = (
  * they may be about that quorum, which has ended.
  */
 const newestQuorum = ({ replies, history }: ViewInput, ownReport: PeerReport): PeerReport['quorum'] => {
-  const others = [...replies.values()].flatMap(({ report, heardMs, isSilent }) =>
-    report === undefined || isSilent || heardMs <= history.leftQuorumAtMs ? [] : [report.quorum],
+  const others = [...replies.values()].flatMap(({ report, lastReplyMs, isSilent }) =>
+    report === undefined || isSilent || lastReplyMs <= history.leftQuorumAtMs ? [] : [report.quorum],
   )
   const formedQuorums = [ownReport.quorum, ...others].filter(({ members }) => members.length > 0)
   return formedQuorums.reduce(
@@ -174,7 +174,7 @@ const leaseMs = (state: MonitorState, rank: number, { now, bootMs, awakeMs }: Cl
 }
 
 /** Returns the state of the link between two ranks. A link is down if either end reports it down: it may be cut in one direction. */
-const reachBetween = (
+const linkStateBetween = (
   state: MonitorState,
   reports: ReadonlyMap<string, PeerReport>,
   i: number,

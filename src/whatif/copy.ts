@@ -52,7 +52,7 @@ export const mapOf = (copy: Context): OsdMap => copy.committed.osdmap.map
 const releaseOfSnapshot = ({ map, monmap }: Snapshot): number =>
   releaseInfoOf(Math.max(monmap?.minMonRelease ?? map.requireOsdRelease, RELEASE.pacific)).release
 
-const allCreated = ({ epoch, pools }: OsdMap): CreatingPgs => ({
+const allPoolsCreated = ({ epoch, pools }: OsdMap): CreatingPgs => ({
   ...NO_CREATING_PGS,
   lastScanEpoch: epoch,
   createdPools: new Set(pools.keys()),
@@ -116,7 +116,7 @@ export const copyOf = (snapshot: Snapshot, settings: readonly Setting[], now: nu
     },
     committed: {
       ...INITIAL_SERVICES,
-      osdmap: { ...osdmap, ...versions, map, creatingPgs: allCreated(map) },
+      osdmap: { ...osdmap, ...versions, map, creatingPgs: allPoolsCreated(map) },
       monmap: { ...INITIAL_SERVICES.monmap, map: monmap },
       mdsmap: { ...mdsmap, map: fsMapOf(snapshot) },
       mgrstat: { ...mgrstat, digest: digestOf(snapshot) },
@@ -145,7 +145,7 @@ const commitEpoch = (copy: Context, pending: OsdmapPending): Context => {
   const store = copy.store.apply(transactionOf(ops))
   const { firstCommitted } = copy.committed.osdmap
   const state = updateFromPaxos({ store }, copy.committed.osdmap)
-  const osdmap = { ...state, firstCommitted, creatingPgs: allCreated(state.map) }
+  const osdmap = { ...state, firstCommitted, creatingPgs: allPoolsCreated(state.map) }
   return { ...copy, store, committed: { ...copy.committed, osdmap } }
 }
 

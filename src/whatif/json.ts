@@ -4,7 +4,7 @@ import { healthStatusName } from '../codec/type/health.ts'
 import { releaseName } from '../codec/type/release.ts'
 import type { OsdChange } from './fullness.ts'
 import type { Amount, PoolChange } from './movement.ts'
-import type { Prediction, Rehearsal } from './rehearse.ts'
+import type { Prediction, WhatifResult } from './evaluate.ts'
 
 /** Formats a number that depends on statistics; returns null without statistics. */
 type FormatStatistic = (value: number) => number | null
@@ -79,7 +79,12 @@ const predictionJson = (
   osds: osds.map((osd) => osdJson(osd, formatStatistic)),
 })
 
-export const rehearsalJson = ({ snapshot: { map, statistics }, release, replies, prediction }: Rehearsal) => {
+export const whatifResultJson = ({
+  snapshot: { map, statistics },
+  release,
+  replies,
+  prediction,
+}: WhatifResult) => {
   const formatStatistic: FormatStatistic = (value) => (statistics === undefined ? null : Math.round(value))
   return {
     fsid: map.fsid,

@@ -124,14 +124,14 @@ interface Tally {
   readonly serves: readonly boolean[]
 }
 
-const add = (amount: Amount, copies: number, { objects, bytes }: PgPart): void => {
+const addCopies = (amount: Amount, copies: number, { objects, bytes }: PgPart): void => {
   if (copies === 0) return
   amount.pgs++
   amount.objects += copies * objects
   amount.bytes += copies * bytes
 }
 
-const addEach = (shares: Float64Array, osds: readonly number[], amount: number): void => {
+const addToEachOsd = (shares: Float64Array, osds: readonly number[], amount: number): void => {
   for (const osd of osds) if (osd < shares.length) shares[osd] = (shares[osd] ?? 0) + amount
 }
 
@@ -155,16 +155,16 @@ const countPart = ({ result, old, pool, chunks, serves }: Tally, part: PgPart): 
   if (atOnce !== conditionBefore && CONDITIONS.indexOf(atOnce) > CONDITIONS.indexOf(conditionBefore))
     result.worse[atOnce]++
   result.objects.degraded += (pool.size - copies) * part.objects
-  addEach(result.osds.held, holders, bytes)
-  addEach(result.osds.pgsBefore, before.acting, part.partBefore)
-  addEach(result.osds.pgsAfter, final, part.partAfter)
+  addToEachOsd(result.osds.held, holders, bytes)
+  addToEachOsd(result.osds.pgsBefore, before.acting, part.partBefore)
+  addToEachOsd(result.osds.pgsAfter, final, part.partAfter)
   if (before.acting !== before.up && conditionBefore !== 'down')
-    add(result.movingAlready, notIn(old, before.up, before.acting).length, part)
+    addCopies(result.movingAlready, notIn(old, before.up, before.acting).length, part)
   if (staysInPlace && atOnce === conditionBefore && sameNumbers(before.up, up)) return
   const targets = notIn(pool, final, live)
-  add(result.moved, targets.length, part)
-  addEach(result.osds.gained, targets, bytes)
-  addEach(result.osds.released, notIn(pool, live, final), bytes)
+  addCopies(result.moved, targets.length, part)
+  addToEachOsd(result.osds.gained, targets, bytes)
+  addToEachOsd(result.osds.released, notIn(pool, live, final), bytes)
   const inPlace = countOsds(up) - notIn(pool, up, live).length
   result.objects.misplaced += Math.max(0, copies - inPlace) * part.objects
   if (atOnce !== 'down' && countOsds(final) > countOsds(up)) result.counts.stuck++
@@ -209,7 +209,7 @@ const createdPoolChange = (change: Change, id: bigint, pool: Pool): PoolChange =
   for (const [seed, { up }] of placementsOf(mapOf(after), id).entries()) {
     const condition = conditionOf(pool, chunks, countOsds(up))
     for (const counts of [result.atOnce, result.worse, result.inTheEnd]) counts[condition]++
-    addEach(result.osds.pgsAfter, up, 1)
+    addToEachOsd(result.osds.pgsAfter, up, 1)
     result.pgs.push({ seed, before: NO_PLACEMENT, up, atOnce: condition, inTheEnd: condition, bytes: 0 })
   }
   result.worse.whole = 0
@@ -264,9 +264,9 @@ const existingPoolChange = (change: Change, id: bigint, old: Pool): PoolChange =
     if (size.isRecovering) result.counts.recovering++
     if (tally !== undefined) countPart(tally, part)
     else {
-      addEach(result.osds.pgsBefore, part.before.acting, 1)
-      addEach(result.osds.held, part.holders, part.bytes)
-      addEach(result.osds.released, part.holders, part.bytes)
+      addToEachOsd(result.osds.pgsBefore, part.before.acting, 1)
+      addToEachOsd(result.osds.held, part.holders, part.bytes)
+      addToEachOsd(result.osds.released, part.holders, part.bytes)
     }
   }
   return result

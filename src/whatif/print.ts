@@ -10,7 +10,7 @@ import { errnoName } from '../service/errno.ts'
 import { LEVELS, type OsdChange, ratioOf, type Usage } from './fullness.ts'
 import { sumOf } from './health.ts'
 import type { PoolChange } from './movement.ts'
-import type { Prediction, Rehearsal } from './rehearse.ts'
+import type { Prediction, WhatifResult } from './evaluate.ts'
 
 const LINE_CHARS_MAX = 100
 const POOLS_MAX = 6
@@ -39,7 +39,7 @@ const table = (headings: readonly string[], left: number, rows: readonly (readon
     .split('\n')
     .map((line) => line.trimEnd())
 
-const replyLines = ({ words, reply: { code, text, data } }: Rehearsal['replies'][number]): string[] => [
+const replyLines = ({ words, reply: { code, text, data } }: WhatifResult['replies'][number]): string[] => [
   truncateLine(`> ${words.join(' ')}`),
   ...(code < 0 ? [`  Error ${errnoName(code)}: ${text.trim()}`] : []),
   ...(code >= 0 && text.trim() !== '' ? [truncateLine(`  ${text.trim().replaceAll('\n', ' ')}`)] : []),
@@ -157,7 +157,7 @@ const verdictOf = (prediction: Prediction | undefined): string => {
 }
 
 /** Formats the replies and the prediction as text, without a final newline. */
-export const printRehearsal = ({ snapshot, release, replies, prediction }: Rehearsal): string => {
+export const printWhatifResult = ({ snapshot, release, replies, prediction }: WhatifResult): string => {
   const { map, statistics } = snapshot
   const pgs = sumOf([...map.pools.values()], ({ pgNum }) => pgNum)
   const hasSizes = statistics !== undefined

@@ -1,6 +1,6 @@
 /** One step of `monclave whatif`: a command of Ceph, or something that happens to a host, a rack or an OSD. */
 import * as E from 'fp-ts/lib/Either.js'
-import { commandOfWords } from '../client/command-words.ts'
+import { commandOfArgv } from '../client/command-argv.ts'
 import { NO_ADDRS } from '../codec/type/packed-addrs.ts'
 import { releaseName } from '../codec/type/release.ts'
 import { bucketOf, itemWeight, WEIGHT_ONE } from '../map/crush/crush-map.ts'
@@ -108,7 +108,7 @@ const FORWARDED_COMMANDS = ['osd purge', 'osd destroy']
 
 const commandOf = (release: number, words: readonly string[]): E.Either<string, CommandJson> => {
   const all = [...monCommands(release), ...mgrCommands(release)]
-  const json = commandOfWords(
+  const json = commandOfArgv(
     all.map(({ signature }) => signature),
     words,
   )

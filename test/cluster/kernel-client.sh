@@ -225,7 +225,7 @@ qemu-system-x86_64 -accel tcg -m 512 -nodefaults -display none -no-reboot -seria
   -kernel "$G/vmlinuz" -initrd "$G/initramfs" -append 'console=ttyS0 panic=-1 loglevel=7 no_timer_check mitigations=off cryptomgr.notests' \
   -netdev tap,id=n,ifname=tap0,script=no,downscript=no -device virtio-net-pci,netdev=n,romfile= -daemonize || die "qemu does not start"
 cluster >"$D/setup.log" 2>&1 || die "no cluster: $(tail -5 "$D/setup.log")"
-soon guest true 2>/dev/null || die "the guest does not answer: see $D/console.log"
+soon guest true 2>/dev/null || die "the guest does not reply: see $D/console.log"
 echo "Linux $(guest uname -r); $(ceph mon versions | jq -r 'keys[]')"
 
 each 'map and mount' attach

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { rightOf } from '../../src/backup/errors.ts'
+import { getOrThrow } from '../../src/backup/errors.ts'
 import { Watch } from '../../src/watch/watch.ts'
 import { WatchedQuorum } from '../unit/watch/watched-quorum.ts'
 
@@ -11,14 +11,14 @@ const metrics = async (): Promise<string> => {
     token: '',
     state: () => quorum.mon(0).state,
     clocks: () => quorum.clocks,
-    stepClocks: { awakeMs: () => 0, threadMs: () => 0 },
+    stepClocks: { awakeMs: () => 0, threadCpuMs: () => 0 },
     poller: quorum.poller(0),
     storeReads: { memory: 7, disk: 3 },
     droppedLines: () => 5,
     load: () => undefined,
     warn: (text) => assert.fail(text),
   })
-  const watch = rightOf(await open())
+  const watch = getOrThrow(await open())
   try {
     return await (await fetch(`http://127.0.0.1:${watch.port}/metrics`)).text()
   } finally {

@@ -27,7 +27,7 @@ stop c && start c
 eventually logged b 'win_election epoch [0-9]+ quorum 1,2 '
 at 1 config-key set key new
 from_b=$(at 1 config-key get key)
-from_a=$(at 0 config-key get key) || from_a='no answer'
+from_a=$(at 0 config-key get key) || from_a='no reply'
 
 echo "after the write was acknowledged, mon.b: $from_b; mon.a: $from_a"
 shown_if [ "$from_b $from_a" = 'new old' ]

@@ -41,7 +41,7 @@ import {
 import { haveCeph } from './real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
-/** How much a monitor may grow after its start: HELD_BYTES_MAX, one message being decoded, and uncollected garbage. */
+/** How much a monitor may grow after its start: BUFFERED_BYTES_MAX, one message being decoded, and uncollected garbage. */
 const GROWTH_MIB_MAX = 700
 const CAPTURE = join(import.meta.dirname, '../fixture/msgr2/cli-bootstrap-crc')
 const SECRET = 'a secret that no log may show'
@@ -118,7 +118,7 @@ describe('a quorum of ours with hostile peers', () => {
   const getMonmap = async (port: number): Promise<void> => {
     const socket = await openRawSession(port, clientOf('reader'), 30_000)
     const reply = new Promise<void>((resolve, reject) =>
-      socket.once('data', () => resolve()).once('close', () => reject(new Error('no answer'))),
+      socket.once('data', () => resolve()).once('close', () => reject(new Error('no reply'))),
     )
     socket.resume()
     const get = encodeMessage({ _tag: 'MMonGetMap' }, { tid: 1n })

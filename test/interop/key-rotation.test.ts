@@ -134,7 +134,7 @@ class Stage {
   }
 
   /** The lines of the OSD's log about unusable tickets and authorizers. */
-  complaints(): readonly string[] {
+  errors(): readonly string[] {
     return this.osdLog()
       .split('\n')
       .filter(
@@ -206,7 +206,7 @@ describe('the rotation of service keys in a busy cluster @nightly', () => {
     }
     for (const stage of stages) {
       assert.ok(stage.keysUsed().size >= 3, `clients came with keys ${[...stage.keysUsed()].join()}`)
-      assert.deepEqual(stage.complaints(), [])
+      assert.deepEqual(stage.errors(), [])
     }
     for (const name of ours.cluster.names) assert.doesNotMatch(ours.cluster.log(name), /refused with/)
   })

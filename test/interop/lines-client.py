@@ -62,7 +62,7 @@ class Signatures:
 class Cluster:
     def __init__(self, conf):
         self.conf = conf
-        self.folder = os.path.dirname(conf)
+        self.directory = os.path.dirname(conf)
         self.handle = rados.Rados(conffile=conf)
         self.handle.connect()
         self.files = {}
@@ -70,7 +70,7 @@ class Cluster:
 
     def socket(self, monitor, command):
         with socket.socket(socket.AF_UNIX) as connection:
-            connection.connect(f'{self.folder}/ceph-{monitor}.asok')
+            connection.connect(f'{self.directory}/ceph-{monitor}.asok')
             connection.sendall(command.encode() + b'\0')
             with connection.makefile('rb') as reader:
                 size, = struct.unpack('>I', reader.read(4))
@@ -81,7 +81,7 @@ class Cluster:
             return self.socket(monitor, command)
         answer = self.handle.mon_command(command, data, target=monitor and monitor.removeprefix('mon.'))
         if answer[0] == -errno.ETIMEDOUT:
-            print(f'cluster {sys.argv.index(self.conf)} does not answer {command}', file=sys.stderr, flush=True)
+            print(f'cluster {sys.argv.index(self.conf)} does not reply to {command}', file=sys.stderr, flush=True)
             os._exit(1)
         return answer
 

@@ -7,8 +7,8 @@ ip link set lo up
 for host in 1 2 3; do ip address add 10.9.0.$host/24 dev lo; done
 # The checkout may be in a directory that is hidden below.
 mount --bind "$here/../.." /mnt
-for folder in /tmp /etc/ceph /var/lib/ceph /var/log/ceph /run /etc/systemd/system /etc/logrotate.d /etc/sysctl.d; do
-  mount -t tmpfs none $folder
+for directory in /tmp /etc/ceph /var/lib/ceph /var/log/ceph /run /etc/systemd/system /etc/logrotate.d /etc/sysctl.d; do
+  mount -t tmpfs none $directory
 done
 mkdir -p /run/lock /run/udev /run/ceph /var/lib/ceph/mon
 chown ceph: /run/ceph /var/lib/ceph /var/lib/ceph/mon /var/log/ceph

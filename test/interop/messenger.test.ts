@@ -103,7 +103,7 @@ describe('the messenger and real 16.2.15 programs', () => {
         await delay(2 * ACK_DELAY_MS)
         own.messenger.breakSocket(connection)
         own.messenger.send(connection, bare(CEPH_MSG_PING))
-        await until(() => own.messages(connection).length === round, 'an answer after a reconnect')
+        await until(() => own.messages(connection).length === round, 'a reply after a reconnect')
       }
       assert.deepEqual(
         own.messages(connection).map(({ seq }) => seq),

@@ -78,10 +78,10 @@ describe('the status page of a monitor', () => {
 
   it('shows the new leader without a reload when the old one is killed', async () => {
     const page = await browser!.newPage({ viewport: DESK })
-    const complaints: string[] = []
-    page.on('pageerror', ({ message }) => complaints.push(message))
+    const errors: string[] = []
+    page.on('pageerror', ({ message }) => errors.push(message))
     page.on('console', (message) => {
-      if (message.type() === 'error') complaints.push(message.text())
+      if (message.type() === 'error') errors.push(message.text())
     })
     await page.goto(PAGE)
     await headline(page, 'mon.a leads, 3 of 3 in quorum')
@@ -94,7 +94,7 @@ describe('the status page of a monitor', () => {
     assert.equal(await picture.locator('.node.leader').count(), 1)
     assert.match(await page.locator('#elections tr').first().innerText(), /mon\.b\s+mon\.b, mon\.c/)
     assert.equal(await page.evaluate('document.body.dataset.loaded'), 'once')
-    assert.deepEqual(complaints, [])
+    assert.deepEqual(errors, [])
   })
 
   it('shows when its own monitor does not reply', async () => {
@@ -102,6 +102,6 @@ describe('the status page of a monitor', () => {
     await page.goto(PAGE)
     await headline(page, 'in quorum')
     cluster!.kill('c')
-    await page.getByRole('alert').filter({ hasText: 'mon.c does not answer' }).waitFor()
+    await page.getByRole('alert').filter({ hasText: 'mon.c does not reply' }).waitFor()
   })
 })

@@ -9,7 +9,7 @@ import fs from 'node:fs'
 import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { contentsOf } from '../../src/backup/contents.ts'
-import { rightOf } from '../../src/backup/errors.ts'
+import { getOrThrow } from '../../src/backup/errors.ts'
 import { readManifest, sha256Of } from '../../src/backup/make/manifest.ts'
 import { inScope } from '../../src/backup/scope.ts'
 import { KV_PREFIX } from '../../src/service/kv/state.ts'
@@ -200,7 +200,7 @@ describe('monclave restore', () => {
     const proof = { files: { [log]: 200 }, sha256: { [log]: await sha256Of(join(backup, log)) } }
     fs.writeFileSync(
       join(backup, 'backup.json'),
-      JSON.stringify({ ...rightOf(await readManifest(backup)), ...proof }),
+      JSON.stringify({ ...getOrThrow(await readManifest(backup)), ...proof }),
     )
     restore(0, backup)
     fs.writeFileSync(join(backup, log), Buffer.alloc(200))

@@ -64,7 +64,7 @@ describe('real monitors on the disks of simulated ones', () => {
       assert.match((await takeOver(simulated)).ok(['auth', 'ls']), /client\.admin/)
     })
 
-  it('have every acknowledged write after crashes, trims and store copies', async () => {
+  it('have every acknowledged write after crashes, trims and store syncs', async () => {
     const world = worldOf('copy', 1)
     const run = await runWithFaults(
       { ...world, simulation: { ...world.simulation, size: 3, firstStore } },

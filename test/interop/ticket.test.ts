@@ -123,7 +123,7 @@ describe('tickets, compared with the real monitor', () => {
       for (const client of clients) client.signal('SIGCONT')
       const isRefused = (): boolean =>
         clients.map(reception).every((lines) => lines.some((line) => line.startsWith('_finish_auth')))
-      await until(isRefused, 'an answer to the ticket', REFUSED_MS_MAX)
+      await until(isRefused, 'a reply to the ticket', REFUSED_MS_MAX)
       for (const client of clients)
         client.command({ prefix: 'mon stat' }).then(
           ({ out }) => replied.push(out),

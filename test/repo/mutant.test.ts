@@ -21,7 +21,7 @@ describe('the bugs of `make mutants`', () => {
     )
   })
 
-  it('include those of the specifications of leases and store copies', () => {
+  it('include those of the specifications of leases and store syncs', () => {
     const ofSpec = manifest.models.flatMap(
       ({ name }) => /^Mon(?:Lease|Sync)-mutant-(\w+)$/.exec(name)?.[1] ?? [],
     )

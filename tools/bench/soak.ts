@@ -87,7 +87,7 @@ const epochOf = async (cluster: QuorumCluster): Promise<number> =>
 
 const callElection = async (cluster: QuorumCluster): Promise<void> => {
   const reply = await queryAdminSocket(cluster.adminSocket('a'), { prefix: 'quorum enter' })()
-  assert.ok(E.isRight(reply), 'mon.a does not answer')
+  assert.ok(E.isRight(reply), 'mon.a does not reply')
 }
 
 const NAMES = ['a', 'b', 'c']

@@ -14,7 +14,7 @@ import { put, transactionOf } from '../../src/store/transaction.ts'
 import { NO_CREATING_PGS } from '../../src/service/osdmap/pg/creating-pgs/creating-pgs.ts'
 import type { MonitorState } from '../../src/monitor/state.ts'
 import type { UnstampedEvent } from '../../src/node/event-queue.ts'
-import { threadMs } from '../../src/node/os/clock.ts'
+import { threadCpuMs } from '../../src/node/os/clock.ts'
 import type { Peer } from '../../src/net/contract.ts'
 import { lightKey } from '../light/light-cluster.ts'
 import { MANAGER_SUBSCRIPTIONS } from '../light/manager-message.ts'
@@ -154,7 +154,7 @@ export class Cluster {
     let [fromUs, toUs] = [0, 0]
     this.quorum.meterMs = () => {
       ;[fromUs, toUs] = [toUs, profileUs()]
-      return threadMs()
+      return threadCpuMs()
     }
     this.quorum.onStep = (mon, _before, event, ms) =>
       this.steps.add(ms, () => ({ mon: mon.name, what: describe(event), fromUs, toUs }))

@@ -98,11 +98,11 @@ for (const path of [parts, scripts].flatMap(({ metafile }) => Object.keys(metafi
 const bundled = [parts, scripts]
   .flatMap(({ metafile }) => Object.keys(metafile.inputs))
   .flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? [])
-const licenseOf = (folder) => {
-  const { name, version, license } = JSON.parse(readFileSync(`${folder}/package.json`, 'utf8'))
-  const file = readdirSync(folder).find((one) => /^licen[cs]e/i.test(one))
+const licenseOf = (directory) => {
+  const { name, version, license } = JSON.parse(readFileSync(`${directory}/package.json`, 'utf8'))
+  const file = readdirSync(directory).find((one) => /^licen[cs]e/i.test(one))
   // Some packages only name their license.
-  const path = file === undefined ? `${LICENSES}/${license}` : `${folder}/${file}`
+  const path = file === undefined ? `${LICENSES}/${license}` : `${directory}/${file}`
   return `${name} ${version} (${license})\n\n${readFileSync(path, 'utf8')}`
 }
 const ofCeph = `Ceph's tables of commands and options (LGPL-2.1; see NOTICE)\n\n${readFileSync(`${LICENSES}/LGPL-2.1`, 'utf8')}`

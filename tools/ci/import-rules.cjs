@@ -76,7 +76,7 @@ const MAY_IMPORT = {
     'config',
     'service',
     'monitor/command/registry[.]ts',
-    'client/command-words[.]ts',
+    'client/command-argv[.]ts',
   ],
   admin: ['service/errno[.]ts'],
   watch: ['codec', 'message', 'map', 'auth/refusal[.]ts', 'service', 'monitor', 'store/(kv|read-error)[.]ts'],
@@ -98,12 +98,12 @@ const BUNDLED = [
   'xstate',
 ]
 
-const folderRule = ([folder, allowed]) => ({
-  name: `${folder}-imports`,
+const directoryRule = ([directory, allowed]) => ({
+  name: `${directory}-imports`,
   severity: 'error',
-  comment: `src/README.md: ${folder}/ may import ${['base', ...allowed].join(', ')}`,
-  from: { path: `^src/${folder}/` },
-  to: { path: '^src/', pathNot: [folder, 'base', ...allowed].map((name) => `^src/${name}`) },
+  comment: `src/README.md: ${directory}/ may import ${['base', ...allowed].join(', ')}`,
+  from: { path: `^src/${directory}/` },
+  to: { path: '^src/', pathNot: [directory, 'base', ...allowed].map((name) => `^src/${name}`) },
 })
 
 module.exports = {
@@ -122,7 +122,7 @@ module.exports = {
       from: { orphan: true, path: '^src/', pathNot: ['[.]json$', '/contract[.]ts$', '[.]d[.]ts$'] },
       to: {},
     },
-    ...Object.entries(MAY_IMPORT).map(folderRule),
+    ...Object.entries(MAY_IMPORT).map(directoryRule),
     {
       name: 'commit-knows-no-requests',
       severity: 'error',
@@ -138,10 +138,10 @@ module.exports = {
       ['simulation', 'launch|cli'],
       ['launch', 'cli'],
       ['library', 'cli'],
-    ].map(([folder, later]) => ({
-      name: `${folder}-imports`,
+    ].map(([directory, later]) => ({
+      name: `${directory}-imports`,
       severity: 'error',
-      from: { path: `^src/${folder}/` },
+      from: { path: `^src/${directory}/` },
       to: { path: `^src/(${later})/` },
     })),
     {
@@ -174,12 +174,13 @@ module.exports = {
     {
       name: 'library-is-for-others',
       severity: 'error',
-      comment: 'library/ is for other programs. Code that the monitor also needs belongs in another folder.',
+      comment:
+        'library/ is for other programs. Code that the monitor also needs belongs in another directory.',
       from: { path: '^src/', pathNot: '^src/library/' },
       to: { path: '^src/library/' },
     },
     {
-      name: 'pure-folders-see-no-system',
+      name: 'pure-directories-see-no-system',
       severity: 'error',
       comment:
         'Pure code gets the time, stored data and messages from events. node:net is allowed for its address parser.',

@@ -66,9 +66,9 @@ const printList = (title, lines) => {
   if (lines.length > LINES_SHOWN_MAX) print(`    … and ${lines.length - LINES_SHOWN_MAX} more, above`)
 }
 
-const sum = (folder) => {
-  const files = existsSync(folder) ? readdirSync(folder).filter((name) => name.endsWith('.json')) : []
-  const steps = files.map((name) => ({ name: basename(name, '.json'), ...read(join(folder, name)) }))
+const sum = (directory) => {
+  const files = existsSync(directory) ? readdirSync(directory).filter((name) => name.endsWith('.json')) : []
+  const steps = files.map((name) => ({ name: basename(name, '.json'), ...read(join(directory, name)) }))
   if (steps.length === 0)
     steps.push({ ...NOTHING, name: 'install', failed: 1, failures: ['no step was started: see above'] })
   for (const { name, skips, skipped } of steps.filter((step) => step.skipped > 0))

@@ -123,7 +123,7 @@ export const DIFFERENCES: readonly Intended[] = [
     pattern: /^(mds|fs) fail: code 0, Ceph -1: .*MDS_TRIM.*, release 18/,
   },
   {
-    file: 'service/osdmap/stretch/follow.ts',
+    file: 'service/osdmap/stretch/advance-state.ts',
     pattern:
       /^after (boot: .*recovering_stretch_mode: ours 0|(?!boot|osd force).*recovering_stretch_mode: ours 1)/,
   },
@@ -155,7 +155,7 @@ export const DIFFERENCES: readonly Intended[] = [
   },
   { file: 'election/guard.ts', pattern: /, after Ceph gave up a running site/ },
   {
-    file: 'service/osdmap/stretch/follow.ts',
+    file: 'service/osdmap/stretch/advance-state.ts',
     pattern: / Ceph: OSDMonitor.*name_exists\((bucket|remaining_site)_name/,
   },
   { file: 'service/mdsmap/rank-state.ts', pattern: /no reply from Ceph: FSMap::stop/ },

@@ -10,7 +10,7 @@ import { ALL_COMMANDS } from '../../src/monitor/command/registry.ts'
 import { SUBSCRIPTION_RULES } from '../../src/monitor/session/subscribers.ts'
 import { TELL_COMMANDS } from '../../src/monitor/tell/commands.ts'
 import { parseSignature } from '../../src/service/command-signature.ts'
-import type { Need } from '../../src/service/contract.ts'
+import type { RequiredCap } from '../../src/service/contract.ts'
 import { MESSAGE_RULES, type MessageRule } from '../../src/service/message-access.ts'
 import { POOL_OP_NEEDS } from '../../src/service/osdmap/pool/message/pool-op.ts'
 import { code, table, wrapped } from './markdown.ts'
@@ -18,7 +18,7 @@ import { code, table, wrapped } from './markdown.ts'
 const SERVICES = ['mon', 'osd', 'pg', 'mds', 'fs', 'mgr', 'auth', 'config', 'config-key', 'log'] as const
 const ENTITY = { type: ENTITY_TYPE.osd, id: 'ID' }
 
-const needText = ({ service, perms, command }: Need): string =>
+const needText = ({ service, perms, command }: RequiredCap): string =>
   code(`${service} ${perms}`) + (command === undefined ? '' : ` or ${code(`command "${command}"`)}`)
 
 /** A table in which rows that differ only in their first cell are joined. */

@@ -34,7 +34,7 @@ export const AREAS: readonly Area[] = [
   },
   {
     title: 'requests',
-    files: /^monitor\/(?:request\/|commit\/(?:answer-memory|proposal))/,
+    files: /^monitor\/(?:request\/|commit\/(?:reply-cache|proposal))/,
     checks: [
       [
         ALL,

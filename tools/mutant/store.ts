@@ -1,4 +1,4 @@
-/** Bugs on the way to the disk: lost syncs, store copies, and caches. */
+/** Bugs on the way to the disk: lost syncs, store syncs, and caches. */
 import { inFile, type MutantKind, world } from './mutant.ts'
 
 const drop = inFile('monitor/sync/drop.ts')
@@ -67,7 +67,7 @@ export const SYNCS: MutantKind = {
 }
 
 export const COPIES: MutantKind = {
-  title: 'store copies',
+  title: 'store syncs',
   checks: [['test/long/sim/long-copy.test.ts'], world('copy'), ['test/unit/monitor/store-sync.test.ts']],
   mutants: [
     requester('NotMarked', "putU64('mon_sync', 'in_sync', 1n), ", ''),

@@ -55,10 +55,10 @@ const origin = () => {
   return top !== '' && realpathSync(top) === realpathSync('.') ? git('remote', 'get-url', 'origin') : ''
 }
 
-const npmPack = (folder, ...args) => {
+const npmPack = (directory, ...args) => {
   const all = ['pack', '--json', '--ignore-scripts', ...args]
   const [packed] = JSON.parse(
-    execFileSync('npm', all, { cwd: folder, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] }),
+    execFileSync('npm', all, { cwd: directory, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] }),
   )
   return packed
 }

@@ -3,11 +3,11 @@
 # and end with the program, like all processes that it leaves behind.
 # usage: unshare --net --mount --pid --fork --mount-proc alone.sh DIRECTORY COMMAND...
 set -e
-folder=$1
+directory=$1
 shift
 ip link set lo up
-mkdir -p /etc/ceph /run/ceph "$folder/etc" "$folder/run"
-mount --bind "$folder/etc" /etc/ceph
-mount --bind "$folder/run" /run/ceph
-cd "$folder"
+mkdir -p /etc/ceph /run/ceph "$directory/etc" "$directory/run"
+mount --bind "$directory/etc" /etc/ceph
+mount --bind "$directory/run" /run/ceph
+cd "$directory"
 exec "$@"

@@ -11,7 +11,7 @@ const REASONS: Readonly<Record<string, string>> = {
   'cephtool admin_heap_profiler': "it needs an OSD that was built with tcmalloc, and Debian's is not",
   'workunits/mon/pg_autoscaler.sh':
     "it needs the autoscaler's profiles, which the manager of 16.2.15 does not have",
-  'workunits/mon/ping.py': '`ceph ping` gets no answer from a monitor that has left the quorum',
+  'workunits/mon/ping.py': '`ceph ping` gets no reply from a monitor that has left the quorum',
   'workunits/rados/test_python.sh':
     'on a busy machine librados can crash in MonClient::ping_monitor, which connects before it can log in',
 }

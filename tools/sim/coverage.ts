@@ -14,17 +14,17 @@ const IN_LOG = {
   "a client's frame is too large": /a message is too large/,
   'the queue to a peer monitor is full': /too many queued/,
   'the sockets together hold too many bytes': /all sockets together buffer/,
-  'a peer monitor does not answer keepalives': /the peer does not answer/,
-  'a connection to a monitor times out': /the host has not answered/,
+  'a peer monitor does not reply to keepalives': /the peer does not reply/,
+  'a connection to a monitor times out': /the host has not replied/,
   'a peer monitor refuses connections': /refuses connections/,
   'a peer monitor is silent': /is silent/,
   "a lease of Ceph's rule times out": /LeaseTimeout/,
-  'a repeated request is only answered': /has taken effect before/,
+  'a repeated request gets the stored reply': /has taken effect before/,
   'a forwarded request is of an earlier quorum': /sent to an earlier quorum/,
   'a monitor is made to probe and copy': /it must copy them first/,
   'a whole store is copied': /store sync \(full\)/,
   'recent values are copied': /store sync \(recent\)/,
-  'a copy times out': /provider does not answer/,
+  'a copy times out': /provider does not reply/,
   'a half copied store is cleared': /did not finish: clearing/,
   'a monitor withdraws for its disk': /the disk of this monitor is slow/,
   'a monitor returns with a fast disk': /is fast again/,
@@ -96,7 +96,7 @@ export class Coverage {
           m.op === PAXOS_OP.BEGIN &&
           [...m.values.values()].some(({ length }) => length > limitsOf(state).batchBytesMax)
         if (isLarge && state.waiters.size > 0) this.reach('a batch is full')
-        const newsBytes = limitsOf(state).newsBytesMax + limitsOf(state).chunkBytesMax
+        const newsBytes = limitsOf(state).recentValuesBytesMax + limitsOf(state).chunkBytesMax
         if (m._tag === 'MMonSync' && m.op === SYNC_OP.CHUNK && m.chunk.length > newsBytes)
           this.reach('a chunk is full of new values')
       },

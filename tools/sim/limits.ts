@@ -2,7 +2,7 @@
  * Each seed makes some limits very small, so that a run of seconds reaches situations that production reaches once a year. A randomly
  * chosen limit is raised until the relations of src/node/limits.ts hold.
  */
-import { brokenRelation, LIMITS, type Limits } from '../../src/node/limits.ts'
+import { violatedConstraint, LIMITS, type Limits } from '../../src/node/limits.ts'
 import type { Random } from '../harness/random.ts'
 
 const KIB = 1024
@@ -27,7 +27,7 @@ const KNOBS: readonly Knob[] = [
   knob('monitor', 'batchBytesMax', KIB / 4, 32 * KIB),
   knob('monitor', 'valueBytesMax', 128 * KIB, 256 * KIB),
   knob('monitor', 'shareBytesMax', KIB, 256 * KIB),
-  knob('monitor', 'newsBytesMax', KIB, 256 * KIB),
+  knob('monitor', 'recentValuesBytesMax', KIB, 256 * KIB),
   knob('monitor', 'chunkBytesMax', KIB, 64 * KIB),
   knob('monitor', 'forwardWindow', 2, 64),
   knob('monitor', 'requestsMax', 8, 256),
@@ -58,7 +58,7 @@ export const drawLimits = (random: Random, chance: number, batchBytesMin = 0): L
   if (chance === 0) return LIMITS
   let limits: Limits = { ...LIMITS, marginBytes: MARGIN_BYTES, outputBytes: OUTPUT_BYTES }
   const isValid = (drawn: Limits): boolean =>
-    brokenRelation(drawn) === undefined && drawn.monitor.batchBytesMax >= batchBytesMin
+    violatedConstraint(drawn) === undefined && drawn.monitor.batchBytesMax >= batchBytesMin
   for (const [set, least, most] of KNOBS) {
     if (!random.chance(chance)) continue
     // Small values are as likely as large ones.

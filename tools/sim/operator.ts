@@ -6,14 +6,14 @@
 import assert from 'node:assert/strict'
 import { expectDefined } from '../../src/base/assert.ts'
 import { readVerifiedContents } from '../../src/backup/contents.ts'
-import { guardsOf, joinHistories } from '../../src/backup/preflight.ts'
+import { classifyOsds, joinHistories } from '../../src/backup/preflight.ts'
 import { acceptedOps } from '../../src/backup/recover/recover.ts'
 import { type RecoveryFacts, type PeerStatus, recoveryRefusal } from '../../src/backup/recover/verdict.ts'
 import { renewStore } from '../../src/backup/renew.ts'
 import { minQuorum } from '../../src/map/mon-map/rank.ts'
 import { readQuorumLoss } from '../../src/monitor/quorum/lost-majority.ts'
 import { isSyncIncomplete } from '../../src/monitor/sync/drop.ts'
-import { UNCONFIRMED } from '../../src/service/osdmap/restored.ts'
+import { UNCONFIRMED_KEY } from '../../src/service/osdmap/restored.ts'
 import { type Op, transactionOf } from '../../src/store/transaction.ts'
 import type { StoreView } from '../../src/store/view.ts'
 import { copyOf } from '../harness/store/entries.ts'
@@ -39,7 +39,7 @@ const renewed = async (
   const history = joinHistories({ name: 'the store', store }, [], false)
   const findings = {
     history,
-    ...guardsOf(store, history, [], undefined),
+    ...classifyOsds(store, history, [], undefined),
     fsMap: readVerifiedContents(store, 'the store').fsMap,
   }
   const names = left.map(({ name }) => name)
@@ -47,8 +47,8 @@ const renewed = async (
   const request = {
     ...findings,
     names,
-    further: [],
-    later: [],
+    lostOutsideMonmap: [],
+    otherStores: [],
     isOfVault: false,
     nowMs: Math.floor(run.cluster.now),
   }
@@ -67,7 +67,7 @@ const rebuild = async (run: FaultRun, left: readonly Monitor[], lost: readonly M
     assert.equal(result, 0, text)
   }
   await run.untilWhole()
-  await ask({ prefix: 'config-key rm', key: UNCONFIRMED })
+  await ask({ prefix: 'config-key rm', key: UNCONFIRMED_KEY })
   await ask({ prefix: 'osd set', key: 'noout' })
   const isOneByOne = random.chance(0.5)
   const hasJoined = (mon: Monitor): boolean => run.members.includes(mon)

@@ -14,7 +14,7 @@ import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
 import { saveDumps } from '../../src/client/dump-directory.ts'
-import type { rehearsalJson } from '../../src/whatif/json.ts'
+import type { whatifResultJson } from '../../src/whatif/json.ts'
 import { median } from '../harness/median.ts'
 import { largeDumps } from './large-dumps.ts'
 
@@ -55,7 +55,7 @@ try {
   console.log(`${old.size} PGs; seconds of processor time, medians of ${options.runs} runs`)
   for (const step of STEPS) {
     whatif(`${step} then osd getmap -o ${after} -f json`)
-    const { prediction } = JSON.parse(readFileSync(printed, 'utf8')) as ReturnType<typeof rehearsalJson>
+    const { prediction } = JSON.parse(readFileSync(printed, 'utf8')) as ReturnType<typeof whatifResultJson>
     const listed = prediction?.pools.flatMap(({ pgs }) => pgs.map((pg) => `${pg.pgid}\t[${pg.up.join()}]`))
     const changed = dumpedPgs(after).filter((line) => !old.has(line))
     assert.ok(changed.join() === listed?.join(), `${step}: the placements differ from those of osdmaptool`)

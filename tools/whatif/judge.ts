@@ -12,17 +12,17 @@ import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { askQuorum } from '../../src/client/ceph-command.ts'
+import { runQuorumCommand } from '../../src/client/ceph-command.ts'
 import { freePort } from '../../src/launch/cluster-location.ts'
 import { sumOf } from '../../src/whatif/health.ts'
-import type { rehearsalJson } from '../../src/whatif/json.ts'
+import type { whatifResultJson } from '../../src/whatif/json.ts'
 import { Random } from '../harness/random.ts'
 import { cephReleases } from '../harness/real/ceph-release.ts'
 import { type Change, KINDS } from './changes.ts'
 import { type JudgedCluster, POOLS, startJudged } from './cluster.ts'
 import { type Observed, settled, writtenBytes } from './observe.ts'
 
-type Prediction = NonNullable<ReturnType<typeof rehearsalJson>['prediction']>
+type Prediction = NonNullable<ReturnType<typeof whatifResultJson>['prediction']>
 
 const MONCLAVE = resolve(import.meta.dirname, '../../bin/monclave')
 const HOLDING_FLAGS = ['nobackfill', 'norecover']
@@ -42,7 +42,7 @@ const predict = ({ reader }: JudgedCluster, words: readonly string[]): Predictio
     encoding: 'utf8',
   })
   assert.equal(stderr, '')
-  const { prediction } = JSON.parse(stdout) as ReturnType<typeof rehearsalJson>
+  const { prediction } = JSON.parse(stdout) as ReturnType<typeof whatifResultJson>
   assert.ok(prediction !== null, stdout)
   return prediction
 }
@@ -84,7 +84,7 @@ const mib = (bytes: number): string => (bytes / 2 ** 20).toFixed(1)
 /** The line of a table, and what is wrong. */
 const judge = async (cluster: JudgedCluster, change: Change, before: Observed) => {
   const ok = async (words: readonly string[]): Promise<void> =>
-    assert.ok(E.isRight(await askQuorum(cluster.quorum.directory, words)))
+    assert.ok(E.isRight(await runQuorumCommand(cluster.quorum.directory, words)))
   const prediction = predict(cluster, change.words)
   const { pools, osds } = prediction
   const start = await writtenBytes(cluster)

@@ -12,7 +12,7 @@ import { NO_OSD, type OsdMap, type UpmapItems } from '../../src/map/osd-map/osd-
 import { placementsOf } from '../../src/map/osd-map/placement.ts'
 import { encodeObjectStatCollection, NO_OBJECTS } from '../../src/map/pg-map-digest/object-stat-sum.ts'
 import { encodeOsdStat, NO_OSD_STAT } from '../../src/map/pg-map-digest/osd-stat.ts'
-import { NO_STORE } from '../../src/map/pg-map-digest/store-statfs.ts'
+import { EMPTY_STORE_STATFS } from '../../src/map/pg-map-digest/store-statfs.ts'
 import { type CommandJson, copyOf, mapOf, withCommands } from '../../src/whatif/copy.ts'
 import type { Dumps } from '../../src/whatif/dumps.ts'
 import { Random } from '../harness/random.ts'
@@ -109,7 +109,11 @@ const encodePgMap = (w: Writer, map: OsdMap, random: Random): void => {
   w.u32(used.length)
   for (const [osd, bytes] of used.entries()) {
     const total = sizeOf(osd) * TIB
-    const statfs = { ...NO_STORE, total: BigInt(total), available: BigInt(Math.max(0, total - bytes)) }
+    const statfs = {
+      ...EMPTY_STORE_STATFS,
+      total: BigInt(total),
+      available: BigInt(Math.max(0, total - bytes)),
+    }
     w.i32(osd)
     encodeOsdStat(w, { ...NO_OSD_STAT, statfs })
   }

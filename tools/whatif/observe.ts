@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { askDaemon, askQuorum } from '../../src/client/ceph-command.ts'
+import { runAdminSocketCommand, runQuorumCommand } from '../../src/client/ceph-command.ts'
 import type { JudgedCluster } from './cluster.ts'
 
 export interface ReportedPg {
@@ -31,7 +31,7 @@ const QUIET_POLLS = 7
 const POLLS_MAX = 300
 
 const ask = async <A>({ quorum }: JudgedCluster, line: string): Promise<A> => {
-  const reply = await askQuorum(quorum.directory, line.split(' '), { format: 'json' })
+  const reply = await runQuorumCommand(quorum.directory, line.split(' '), { format: 'json' })
   assert.ok(E.isRight(reply), E.toUnion(reply))
   // The manager prints `inf` and `nan` for some figures.
   return JSON.parse(reply.right.replace(/:-?(?:inf|nan)\b/g, ':null')) as A
@@ -74,9 +74,10 @@ export const settled = async (cluster: JudgedCluster, toTheEnd: boolean): Promis
 export const writtenBytes = async (cluster: JudgedCluster): Promise<ReadonlyMap<number, number>> => {
   const written = new Map<number, number>()
   for (const osd of await ask<readonly number[]>(cluster, 'osd ls')) {
-    const { code, out } = await askDaemon(join(cluster.quorum.directory, `ceph-osd.${osd}.asok`), [
-      'perf dump',
-    ])
+    const { code, out } = await runAdminSocketCommand(
+      join(cluster.quorum.directory, `ceph-osd.${osd}.asok`),
+      ['perf dump'],
+    )
     if (code !== 0) continue
     const { bluestore } = JSON.parse(out.toString()) as { bluestore: Record<string, number> }
     const counters = Object.entries(bluestore).filter(([name]) => /write_(?:big|small)_bytes$/.test(name))

@@ -6,7 +6,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { dirname, join, resolve } from 'node:path'
-import { askQuorum } from '../../src/client/ceph-command.ts'
+import { runQuorumCommand } from '../../src/client/ceph-command.ts'
 import { freePort } from '../../src/launch/cluster-location.ts'
 import { startCluster } from '../../src/library/monclave.ts'
 import { expectDefined } from '../../src/base/assert.ts'
@@ -52,7 +52,7 @@ try {
     else if (verb === 'start') for (const osd of osds) real.daemons.start('osd', osd)
     else real.quorum.ok(line.split(' '))
     if (verb === 'stop' || verb === 'start') await cluster.simulation[verb](`host${host}`)
-    else assert.ok(E.isRight(await askQuorum(directory, line.split(' '))), line)
+    else assert.ok(E.isRight(await runQuorumCommand(directory, line.split(' '))), line)
     while (
       real.json<{ num_up_osds: number }>('osd', 'stat').num_up_osds !== (await cluster.simulation.status()).up
     );

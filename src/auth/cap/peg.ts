@@ -43,13 +43,13 @@ export const mapOption =
     return result === undefined || value === undefined ? undefined : [value, result[1]]
   }
 
-type Values<P extends readonly Parser<unknown>[]> = {
+type ParserValues<P extends readonly Parser<unknown>[]> = {
   readonly [I in keyof P]: P[I] extends Parser<infer A> ? A : never
 }
 
 /** Matches all parsers in sequence; returns their values as a tuple. */
 export const seq =
-  <const P extends readonly Parser<unknown>[]>(...parsers: P): Parser<Values<P>> =>
+  <const P extends readonly Parser<unknown>[]>(...parsers: P): Parser<ParserValues<P>> =>
   (text, start) => {
     const values: unknown[] = []
     let at = start
@@ -60,7 +60,7 @@ export const seq =
       at = result[1]
     }
     // The cast is safe: one value was pushed for each parser, in order.
-    return [values as Values<P>, at]
+    return [values as ParserValues<P>, at]
   }
 
 /** Returns the result of the first parser that matches. */

@@ -151,7 +151,7 @@ const verifyProof = (
     : E.right(proved)
 }
 
-interface Reclaim {
+interface GlobalIdReclaim {
   readonly globalIdStatus: GlobalIdStatus
   /** Session key of the client's old ticket: the new ticket is sealed under it as well. */
   readonly oldSessionKey: CryptoKey | undefined
@@ -161,7 +161,7 @@ const verifyOldTicket = (
   claim: CephxClaim,
   request: CephxAuthenticate,
   context: CephxContext,
-): E.Either<Refusal, Reclaim> => {
+): E.Either<Refusal, GlobalIdReclaim> => {
   const isLegacy = request.structV < 3
   if (claim.isNewGlobalId) {
     if (request.oldTicket.blob.length > 0)
@@ -227,7 +227,7 @@ const writeGrant = (
   entityKey: CryptoKey,
   info: SessionAuthInfo,
   request: CephxAuthenticate,
-  { globalIdStatus, oldSessionKey }: Reclaim,
+  { globalIdStatus, oldSessionKey }: GlobalIdReclaim,
   context: CephxContext,
 ): Omit<CephxGrant, 'entity' | 'caps'> => {
   const { sessionKey } = info

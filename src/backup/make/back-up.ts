@@ -19,7 +19,7 @@ import { describeStoreError } from '../../store/kv.ts'
 import { openKv } from '../../node/open-kv.ts'
 import type { MonitorSetup } from '../../node/setup.ts'
 import { describeSystemError } from '../../node/os/system-error.ts'
-import { DIRECTORY_MODE, FILE_MODE, makeDirectory, sync, syncTree } from '../files.ts'
+import { DIRECTORY_MODE, FILE_MODE, makeDirectory, fsyncPath, syncTree } from '../files.ts'
 import { backupName, backupsOf, backupsToKeep } from './keep.ts'
 import { backupsIn, type DescribedBackup, filesIn, MANIFEST, type Manifest, sha256Of } from './manifest.ts'
 
@@ -159,7 +159,7 @@ const finalizeBackup = async (
   // Sync every file: RocksDB before 9.4 may hard-link an unsynced write-ahead log (github.com/facebook/rocksdb/pull/12731).
   await syncTree(unfinished)
   await fs.rename(unfinished, path)
-  await sync(dirname(path))
+  await fsyncPath(dirname(path))
   return { path, bytes: Object.values(files).reduce((sum, bytes) => sum + bytes, 0) }
 }
 

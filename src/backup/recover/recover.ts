@@ -5,11 +5,11 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { realpathSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { shellWord } from '../../base/shell-word.ts'
+import { shellQuote } from '../../base/shell-quote.ts'
 import { monKeyOf } from '../../auth/key-server.ts'
 import { STORE } from '../../node/new-store.ts'
 import { readMonKeyring } from '../../client/mon-keyring.ts'
-import { asMonitor, type Caller, PeerLink } from '../../client/peer-link.ts'
+import { monitorCaller, type Caller, PeerLink } from '../../client/peer-link.ts'
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import type { MonInfo, MonMap } from '../../map/mon-map/mon-map.ts'
 import { encodeMessage } from '../../message/message.ts'
@@ -26,8 +26,8 @@ import { type Op, putU64, transactionOf } from '../../store/transaction.ts'
 import { StoreView } from '../../store/view.ts'
 import { isListening } from '../alive.ts'
 import { readVerifiedContents } from '../contents.ts'
-import { rightOf, type Say } from '../errors.ts'
-import { preservedPath, chownTree, sync, syncTree } from '../files.ts'
+import { getOrThrow, type PrintLine } from '../errors.ts'
+import { preservedPath, chownTree, fsyncPath, syncTree } from '../files.ts'
 import {
   checkCluster,
   examineCluster,
@@ -46,13 +46,13 @@ const REPLY_MS_MAX = 5000
 export type RecoverOptions = CommonOptions & Consent
 
 /** Runs `monclave recover`, and returns the final message for the user. */
-export const recover = (request: RecoverOptions, say: Say): Promise<string> =>
+export const recover = (request: RecoverOptions, say: PrintLine): Promise<string> =>
   inScope(async (scope) => {
     const context = commandContextOf(request, scope, say)
     const directory = context.options.string('mon_data')
-    const kv = rightOf(await openKv(join(directory, STORE), { create: false })(), (error) =>
+    const kv = getOrThrow(await openKv(join(directory, STORE), { create: false })(), (error) =>
       error._tag === 'StoreLocked'
-        ? `mon.${request.id} runs: stop it first, with systemctl stop ${shellWord(`ceph-mon@${request.id}`)}`
+        ? `mon.${request.id} runs: stop it first, with systemctl stop ${shellQuote(`ceph-mon@${request.id}`)}`
         : describeStoreError(error),
     )
     try {
@@ -84,12 +84,12 @@ const recoverStore = async (kv: Kv, context: CommandContext, request: RecoverOpt
   const store = stored.apply(transactionOf(accepted))
   const origin = { name: `mon.${name}`, store, contents: readVerifiedContents(store, `mon.${name}`) }
   const { monmap, keys, osdmap } = origin.contents
-  const keyring = rightOf(readMonKeyring(options))
+  const keyring = getOrThrow(readMonKeyring(options))
   const thisMon = monmap.mons.get(name)
   if (thisMon === undefined)
     throw new Error(`mon.${name} was removed from the cluster, which has ${monmap.ranks.join(', ')}`)
   const unknownMonitors = await checkCluster(context, origin)
-  const caller = asMonitor(
+  const caller = monitorCaller(
     keyring.size === 0 ? undefined : monKeyOf({ data: keys, keyring }, authOptions(options, monmap.ciphers)),
     thisMon.publicAddrs,
   )
@@ -119,9 +119,9 @@ const recoverStore = async (kv: Kv, context: CommandContext, request: RecoverOpt
     `The monmap will have only mon.${names.join(', mon.')}. Never start the removed monitors again with their old data directories.\nThe current store is kept as ${copy}.`,
   )
   if (!request.yes) return DRY_RUN_TEXT
-  rightOf(await kv.checkpoint(copy)(), describeStoreError)
+  getOrThrow(await kv.checkpoint(copy)(), describeStoreError)
   await syncTree(copy)
-  await sync(dirname(copy))
+  await fsyncPath(dirname(copy))
   // If the OSDs' history replaces the store's osdmaps, the osdmap in the accepted value must not overwrite an epoch of that history.
   const first = accepted.filter(
     ({ prefix }) => prefix !== 'osdmap' || findings.history.lastKeptEpoch !== undefined,
@@ -129,7 +129,14 @@ const recoverStore = async (kv: Kv, context: CommandContext, request: RecoverOpt
   await renewStore(
     kv,
     store,
-    { ...findings, names, further: unknownMonitors, later: [], isOfVault: false, nowMs: now() },
+    {
+      ...findings,
+      names,
+      lostOutsideMonmap: unknownMonitors,
+      otherStores: [],
+      isOfVault: false,
+      nowMs: now(),
+    },
     first,
     say,
   )

@@ -2,7 +2,7 @@
  * Decides whether a monitor may continue without a majority, and explains the decision to the operator.
  * Source: `Recover` in spec/MonRecover.tla.
  */
-import { shellWord } from '../../base/shell-word.ts'
+import { shellQuote } from '../../base/shell-quote.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
 import type { QuorumLoss } from '../../monitor/quorum/lost-majority.ts'
 import { type Row, printTime } from '../text.ts'
@@ -74,14 +74,14 @@ export const recoveryRefusal = (facts: RecoveryFacts, { lost, acceptLoss }: Cons
   if (silentUnlisted.length > 0)
     return (
       `${namesOf(silentUnlisted)}: no reply, so perhaps only unreachable from here, and two quorums would destroy the cluster. ` +
-      `Make sure that these monitors are permanently lost, then add --lost ${silentUnlisted.map((one) => shellWord(one.name)).join(' ')}`
+      `Make sure that these monitors are permanently lost, then add --lost ${silentUnlisted.map((one) => shellQuote(one.name)).join(' ')}`
     )
   // More monitors are unreachable than are needed to lose the quorum, so one of them may be a survivor that was only stopped.
   const stoppedUnlisted = peersThatAre('not running').filter((one) => !lost.includes(one.name))
   if (stoppedUnlisted.length > 0 && alive.length + 2 < minQuorum(others.length + 1))
     return (
       `${namesOf(stoppedUnlisted)}: not running, but perhaps not lost, and two recoveries would create two quorums. ` +
-      `Start every other survivor, or make sure that these monitors are permanently lost and add --lost ${stoppedUnlisted.map((one) => shellWord(one.name)).join(' ')}`
+      `Start every other survivor, or make sure that these monitors are permanently lost and add --lost ${stoppedUnlisted.map((one) => shellQuote(one.name)).join(' ')}`
     )
   const lossWarning = writeLossWarning(facts)
   return lossWarning === undefined || acceptLoss

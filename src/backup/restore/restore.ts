@@ -21,29 +21,29 @@ import { makeDirectoryPrivate } from '../../node/os/private-directory.ts'
 import { trySystemCall } from '../../node/os/system-error.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { KV_PREFIX } from '../../service/kv/state.ts'
-import { UNCONFIRMED } from '../../service/osdmap/restored.ts'
+import { UNCONFIRMED_KEY } from '../../service/osdmap/restored.ts'
 import { StoreView } from '../../store/view.ts'
 import { reachableMonitors } from '../alive.ts'
 import { contentsOf, contentsText } from '../contents.ts'
-import { rethrowWithPrefix, messageOf, rightOf, type Say } from '../errors.ts'
+import { rethrowWithPrefix, messageOf, getOrThrow, type PrintLine } from '../errors.ts'
 import {
   preservedPath,
   DIRECTORY_MODE,
   chownTree,
   makeDirectory,
   type Owner,
-  sync,
+  fsyncPath,
   syncTree,
 } from '../files.ts'
 import {
   checkCluster,
   examineCluster,
   type CommonOptions,
-  type Origin,
+  type OriginStore,
   type CommandContext,
   commandContextOf,
 } from '../preflight.ts'
-import { renewStore, type Renewal } from '../renew.ts'
+import { renewStore, type RenewalOptions } from '../renew.ts'
 import { inScope } from '../scope.ts'
 import { stretchRows } from '../stretch.ts'
 import { DRY_RUN_TEXT, printRows, printTime } from '../text.ts'
@@ -61,7 +61,11 @@ const MINUTE_MS = 60_000
 const PARENT_MODE = 0o755
 
 /** Runs `monclave restore`, and returns the final message for the user. `given` is a backup, a directory of backups, or a vault. */
-export const restore = (given: string | undefined, request: RestoreOptions, say: Say): Promise<string> =>
+export const restore = (
+  given: string | undefined,
+  request: RestoreOptions,
+  say: PrintLine,
+): Promise<string> =>
   inScope(async (scope) => {
     const context = commandContextOf(request, scope, say)
     const target = resolveLinks(context.options.string('mon_data'))
@@ -77,7 +81,7 @@ export const restore = (given: string | undefined, request: RestoreOptions, say:
     const existingStore = await readExistingStore(context, target)
     const unknownMonitors = await checkCluster(context, source, existingStore?.contents.monmap)
     await checkTarget(context, target, monmap, existingStore)
-    const later = [...source.later, ...(existingStore === undefined ? [] : [existingStore.store])]
+    const otherStores = [...source.later, ...(existingStore === undefined ? [] : [existingStore.store])]
     const findings = await examineCluster(context, source, later)
     const newerStoreWarning = existingStore && newerText(existingStore, source)
     const preservedDirectory = existsSync(target) ? preservedPath(target) : undefined
@@ -109,16 +113,16 @@ export const restore = (given: string | undefined, request: RestoreOptions, say:
     const renewal = {
       ...findings,
       names: [request.id],
-      further: unknownMonitors,
-      later,
+      lostOutsideMonmap: unknownMonitors,
+      otherStores,
       isOfVault: request.key !== undefined,
       nowMs: now(),
     }
     const newDirectory = join(await workspace(), 'data')
     await prepareDataDirectory(source, renewal, newDirectory, owner, say).catch(rethrowWithPrefix(target))
-    if (preservedDirectory !== undefined) setAside(target, preservedDirectory)
+    if (preservedDirectory !== undefined) renameOldDirectory(target, preservedDirectory)
     renameSync(newDirectory, target)
-    await sync(dirname(target))
+    await fsyncPath(dirname(target))
     return `mon.${request.id} is restored: start it, then any OSDs that were stopped`
   })
 
@@ -154,7 +158,7 @@ const sourceOf = async (
   if (timeline !== undefined)
     throw new Error('--timeline is for a vault, with --key: choose a backup by its directory')
   if (!isEngineBackup(from)) return openDirectorySource(context, await findBackup(context, from))
-  const extracted = rightOf(await extractBackup(from, join(await workspace(), 'extracted'))())
+  const extracted = getOrThrow(await extractBackup(from, join(await workspace(), 'extracted'))())
   return { ...(await openDirectorySource(context, extracted)), name: from, owner: statSync(from) }
 }
 
@@ -162,7 +166,7 @@ const sourceOf = async (
 const readExistingStore = async (
   { scope, say }: CommandContext,
   target: string,
-): Promise<Origin | undefined> => {
+): Promise<OriginStore | undefined> => {
   if (!existsSync(join(target, STORE))) return undefined
   try {
     const store = StoreView.over((await scope.open(join(target, STORE))).disk)
@@ -181,7 +185,7 @@ const checkTarget = async (
   { scope }: CommandContext,
   target: string,
   monmap: MonMap,
-  existingStore: Origin | undefined,
+  existingStore: OriginStore | undefined,
 ): Promise<void> => {
   const fsid = existingStore?.contents.monmap.fsid ?? monmap.fsid
   if (fsid !== monmap.fsid)
@@ -199,10 +203,10 @@ const checkTarget = async (
 }
 
 /** Whether the existing store comes from a restore that still waits for OSDs. The operator may repeat such a restore with --osd. */
-const isUnconfirmed = (existingStore: Origin | undefined): boolean =>
-  existingStore?.store.has(KV_PREFIX, UNCONFIRMED) === true
+const isUnconfirmed = (existingStore: OriginStore | undefined): boolean =>
+  existingStore?.store.has(KV_PREFIX, UNCONFIRMED_KEY) === true
 
-const newerText = (existingStore: Origin, { store }: Source): string | undefined => {
+const newerText = (existingStore: OriginStore, { store }: Source): string | undefined => {
   const ahead =
     existingStore.store.u64(PAXOS_PREFIX, 'last_committed') - store.u64(PAXOS_PREFIX, 'last_committed')
   if (ahead <= 0n) return undefined
@@ -235,18 +239,18 @@ const EBUSY_PREFIX = '(16)'
 const MOUNT_POINT_HINT =
   '. A mount point cannot be replaced: if this is a container, run the command outside of it.'
 
-const setAside = (target: string, preservedDirectory: string): void =>
-  rightOf(
+const renameOldDirectory = (target: string, preservedDirectory: string): void =>
+  getOrThrow(
     trySystemCall(() => renameSync(target, preservedDirectory)),
     (why) => `${target}: ${why}${why.startsWith(EBUSY_PREFIX) ? MOUNT_POINT_HINT : ''}`,
   )
 
 const prepareDataDirectory = async (
   source: Source,
-  renewal: Renewal,
+  renewal: RenewalOptions,
   newDirectory: string,
   owner: Owner,
-  say: Say,
+  say: PrintLine,
 ): Promise<void> => {
   await source.copyTo(newDirectory)
   await inScope(async ({ open }) => {

@@ -15,15 +15,15 @@ import { describeStoreError } from '../../store/kv.ts'
 import { type Op, put, transactionOf } from '../../store/transaction.ts'
 import { StoreView } from '../../store/view.ts'
 import { readVerifiedContents, contentsOf } from '../contents.ts'
-import { messageOf, rightOf } from '../errors.ts'
+import { messageOf, getOrThrow } from '../errors.ts'
 import { DIRECTORY_MODE, FILE_MODE, type Owner } from '../files.ts'
 import { backupsIn, MANIFEST, type Manifest, readManifest, sha256Of } from '../make/manifest.ts'
-import type { Origin, CommandContext } from '../preflight.ts'
+import type { OriginStore, CommandContext } from '../preflight.ts'
 import { inScope } from '../scope.ts'
 import { batchesOf } from '../vault/object.ts'
 import { type ReadVaultOptions, readVault } from '../vault/read.ts'
 
-export interface Source extends Origin {
+export interface Source extends OriginStore {
   readonly madeMs: number
   readonly owner: Owner | undefined
   /** Later stores of the cluster, whose versions and global ids must not be used again. */
@@ -98,7 +98,7 @@ const openStore = ({ scope, request, say }: CommandContext, store: string, isStr
 /** Opens and verifies a backup, or a copy of a data directory. */
 export const openDirectorySource = async (context: CommandContext, given: string): Promise<Source> => {
   const path = await fs.realpath(given)
-  const manifest = existsSync(join(path, MANIFEST)) ? rightOf(await readManifest(path)) : undefined
+  const manifest = existsSync(join(path, MANIFEST)) ? getOrThrow(await readManifest(path)) : undefined
   if (manifest !== undefined) await checkFiles(path, manifest)
   checkKeyring(context, path)
   // A checkpoint's write-ahead log may end in the middle of a later commit (github.com/facebook/rocksdb/pull/12671).
@@ -132,7 +132,7 @@ const writeInBatches = (path: string, ops: readonly Op[]): Promise<void> =>
   inScope(async ({ open }) => {
     const kv = await open(path, { create: true, readOnly: false })
     for (const batch of batchesOf(ops, TRANSACTION_BYTES))
-      rightOf(await kv.commit(transactionOf(batch), { sync: false })(), describeStoreError)
+      getOrThrow(await kv.commit(transactionOf(batch), { sync: false })(), describeStoreError)
   })
 
 /** Reads a vault and decrypts it in memory; only `copyTo` writes its contents to disk. */

@@ -41,7 +41,7 @@ const addChecksums = (client: S3Client): void =>
  * Returns the bucket's region if the server has rejected a request for specifying the wrong region.
  * Source: @aws-sdk/middleware-sdk-s3 regionRedirectMiddleware.
  */
-const redirectOf = (error: unknown): string | undefined => {
+const redirectRegionOf = (error: unknown): string | undefined => {
   if (!(error instanceof S3ServiceException) || ![301, 400].includes(error.$metadata.httpStatusCode ?? 0))
     return undefined
   return error.$response?.headers['x-amz-bucket-region']
@@ -84,7 +84,7 @@ export const clientFactoryOf = (settings: BucketSettings, env: NodeJS.ProcessEnv
         try {
           return await next(args)
         } catch (error) {
-          const bucketRegion = redirectOf(error)
+          const bucketRegion = redirectRegionOf(error)
           if (bucketRegion === undefined || bucketRegion === usedRegion) throw error
           region = bucketRegion
           return next(args)

@@ -15,7 +15,7 @@ import { Upload } from '@aws-sdk/lib-storage'
 import { Readable } from 'node:stream'
 import { clientFactoryOf, type RequestLimits } from './bucket-client.ts'
 import { bucketSettings, credentialsOf } from './bucket-settings.ts'
-import type { StorageBackend } from './place.ts'
+import type { StorageBackend } from './storage.ts'
 
 const SMALL_BYTES_MAX = 2 ** 20
 const PART_BYTES = 8 * 2 ** 20
@@ -35,7 +35,7 @@ interface Location {
   readonly Key: string
 }
 
-const list = async (client: S3Client, Bucket: string, Prefix: string): Promise<readonly string[]> => {
+const listObjects = async (client: S3Client, Bucket: string, Prefix: string): Promise<readonly string[]> => {
   const keys: string[] = []
   let isComplete = false
   for await (const page of paginateListObjectsV2({ client, stopOnSameToken: true }, { Bucket, Prefix })) {
@@ -161,7 +161,7 @@ export const bucketAt = async (where: string, env: NodeJS.ProcessEnv): Promise<S
   }
   return {
     list: (start) =>
-      list(client, Bucket, prefix + start).then(
+      listObjects(client, Bucket, prefix + start).then(
         (keys) => keys.map((key) => key.slice(prefix.length)),
         rethrowFailureTo('list the objects'),
       ),

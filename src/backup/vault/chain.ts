@@ -12,7 +12,7 @@ import { expectDefined } from '../../base/assert.ts'
 import { rethrowWithPrefix, messageOf } from '../errors.ts'
 import { type Chain, chainName, chainsOf, objectName, timelineName, timelinesOf } from './catalog.ts'
 import { decodeObject, encodeObject, type ObjectMetadata } from './object.ts'
-import type { StorageBackend } from './place.ts'
+import type { StorageBackend } from './storage.ts'
 
 const KEEP_RULES = { last: 3, hourly: 0, daily: 28 }
 /** A new chain begins after this many objects or after a day, because a restore must read every object of a chain. */

@@ -10,8 +10,8 @@ import * as E from 'fp-ts/lib/Either.js'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { CryptoKey } from '../../auth/crypto-key.ts'
 import { MON_ENTITY } from '../../auth/key-server.ts'
-import { askMonitor } from '../../client/mon-client.ts'
-import { asMonitor, PeerLink } from '../../client/peer-link.ts'
+import { sendMonCommand } from '../../client/mon-client.ts'
+import { monitorCaller, PeerLink } from '../../client/peer-link.ts'
 import { crc32c } from '../../codec/crc32c.ts'
 import {
   BLANK_ADDR,
@@ -27,11 +27,11 @@ import { awakeMs, now } from '../../node/os/clock.ts'
 import { VAULT_HEARTBEAT_MS, VAULT_KEYS, VAULT_STARTED } from '../../service/health/vault.ts'
 import { KV_PREFIX } from '../../service/kv/state.ts'
 import type { Op } from '../../store/transaction.ts'
-import { messageOf, rightOf } from '../errors.ts'
+import { messageOf, getOrThrow } from '../errors.ts'
 import { AbandonedTimelineError, type ChainWriter } from './chain.ts'
 import { Replica } from './replica.ts'
 import { readStore, requireQuorum } from './source.ts'
-import { Copy, WriteQueue } from './write-queue.ts'
+import { BufferedReplica, WriteQueue } from './write-queue.ts'
 
 const POLL_MS = 400
 /** After this many polls, the vault checks that the monitor is still in the quorum. */
@@ -53,7 +53,7 @@ interface FollowerOptions {
 export class Follower {
   private readonly options: FollowerOptions
   private readonly queue: WriteQueue
-  private copy: Copy | undefined
+  private copy: BufferedReplica | undefined
   private monmap: MonMap | undefined
   /** The id, from `requireQuorum`, of the monmap to which `copy` belongs. */
   private monmapId = ''
@@ -78,7 +78,7 @@ export class Follower {
     for (;;) {
       const listed = [...(this.monmap?.mons.values() ?? [])].map(({ publicAddrs }) => publicAddrs)
       for (const [text, addrs] of new Map([...listed, ...hosts].map((one) => [printAddrvec(one), one]))) {
-        const link = new PeerLink(asMonitor(key, vaultAddrs), { type: ENTITY_TYPE.mon, addrs })
+        const link = new PeerLink(monitorCaller(key, vaultAddrs), { type: ENTITY_TYPE.mon, addrs })
         await this.follow(link, addrs).catch((error: unknown) =>
           this.sayOnce(text, `the monitor at ${text}: ${E.toError(error).message}`),
         )
@@ -94,14 +94,14 @@ export class Follower {
       this.refuseAbandoned(this.monmapId)
       this.sayOnce(printAddrvec(addrs), `following the monitor at ${printAddrvec(addrs)}`)
       const copy = await this.read(link)
-      const monmap = rightOf(loadMonmap(copy.replica.store))
+      const monmap = getOrThrow(loadMonmap(copy.replica.store))
       this.announceIfNew(copy, addrs, monmap.fsid)
       this.enqueue(copy, addrs, monmap)
       await sleep(POLL_MS)
     }
   }
 
-  private enqueue(copy: Copy, addrs: EntityAddrvec, monmap: MonMap): void {
+  private enqueue(copy: BufferedReplica, addrs: EntityAddrvec, monmap: MonMap): void {
     const { monmapId } = this
     const polledAtMs = awakeMs()
     // Record the monmap now: writing the first base may take a long time, and the configured monitor may fail in the meantime.
@@ -137,7 +137,7 @@ export class Follower {
     this.monmapId = monmapId
   }
 
-  private async read(link: PeerLink): Promise<Copy> {
+  private async read(link: PeerLink): Promise<BufferedReplica> {
     const { copy } = this
     if (copy !== undefined) {
       const commit = (ops: readonly Op[], version: bigint): void => copy.commit(ops, version)
@@ -158,10 +158,10 @@ export class Follower {
     if (version === undefined) throw new Error('it has aborted the store sync')
     for (const ops of commits) replica.applyOps(ops)
     this.heartbeat = { atMs: -Infinity }
-    return (this.copy = new Copy(replica, version))
+    return (this.copy = new BufferedReplica(replica, version))
   }
 
-  private sendHeartbeatIfDue({ replica }: Copy, addrs: EntityAddrvec, fsid: string): void {
+  private sendHeartbeatIfDue({ replica }: BufferedReplica, addrs: EntityAddrvec, fsid: string): void {
     if (awakeMs() - this.heartbeat.atMs < VAULT_HEARTBEAT_MS) return
     const key = VAULT_KEYS + this.options.name
     // If the last heartbeat is missing from the replica, the monitors were rolled back, and their new commits do not apply to this copy.
@@ -179,7 +179,7 @@ export class Follower {
     })
   }
 
-  private announceIfNew({ replica }: Copy, addrs: EntityAddrvec, fsid: string): void {
+  private announceIfNew({ replica }: BufferedReplica, addrs: EntityAddrvec, fsid: string): void {
     if (this.announcement !== undefined || this.heartbeat.atMs !== -Infinity) return
     if (replica.store.has(KV_PREFIX, VAULT_KEYS + this.options.name)) return
     this.announcement = this.setHeartbeatKey(VAULT_STARTED + new Date(now()).toISOString(), addrs, fsid).then(
@@ -193,7 +193,7 @@ export class Follower {
   private async setHeartbeatKey(val: string, addrs: EntityAddrvec, fsid: string): Promise<boolean> {
     const key = VAULT_KEYS + this.options.name
     const target = { addrs, entityName: MON_ENTITY, key: this.options.key, timeoutMs: VAULT_HEARTBEAT_MS / 2 }
-    const reply = await askMonitor(target, {
+    const reply = await sendMonCommand(target, {
       fsid,
       command: { prefix: 'config-key set', key, val },
       input: Buffer.alloc(0),

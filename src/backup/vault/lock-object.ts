@@ -5,7 +5,7 @@
  */
 import { randomUUID } from 'node:crypto'
 import { text as readText } from 'node:stream/consumers'
-import type { StorageBackend } from './place.ts'
+import type { StorageBackend } from './storage.ts'
 
 const LOCK_OBJECT = '.lock'
 

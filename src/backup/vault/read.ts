@@ -9,7 +9,7 @@ import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { KV_PREFIX } from '../../service/kv/state.ts'
 import { put, putU64, transactionOf } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
-import { rethrowWithPrefix, messageOf, rightOf, type Say } from '../errors.ts'
+import { rethrowWithPrefix, messageOf, getOrThrow, type PrintLine } from '../errors.ts'
 import { epochRangeOps, historyOf, type OsdmapSource, osdmapSourceOf } from '../history.ts'
 import { printTime } from '../text.ts'
 import { FORK_KEY } from '../timeline.ts'
@@ -17,7 +17,7 @@ import { type Chain, chainsOf } from './catalog.ts'
 import { ChainReader } from './chain.ts'
 import type { ObjectMetadata } from './object.ts'
 import { Replica } from './replica.ts'
-import { openStorage } from './place.ts'
+import { openStorage } from './storage.ts'
 
 export interface ReadVaultOptions {
   readonly where: string
@@ -29,14 +29,14 @@ export interface ReadVaultOptions {
   readonly timeline?: string | undefined
 }
 
-interface State {
+interface ChainState {
   /** Contains only the newest osdmap; the history is in `osdmaps`. */
   readonly store: StoreView
   readonly osdmaps: OsdmapSource
   readonly mark: ObjectMetadata
 }
 
-interface VaultContents extends State {
+interface VaultContents extends ChainState {
   /** The store of the newest timeline, if an older timeline was chosen. */
   readonly later: readonly StoreView[]
   /** Why the operator has to choose a timeline. */
@@ -45,7 +45,7 @@ interface VaultContents extends State {
 
 const OBJECTS_PER_PROGRESS_LINE = 500
 
-export const readVault = async (readOptions: ReadVaultOptions, say: Say): Promise<VaultContents> => {
+export const readVault = async (readOptions: ReadVaultOptions, say: PrintLine): Promise<VaultContents> => {
   const identities = fileText(await readFile(readOptions.key)).match(/AGE-SECRET-KEY-[\w-]+/g)
   if (identities === null)
     throw new Error(`${readOptions.key} has no private key: a line that begins with AGE-SECRET-KEY-`)
@@ -55,7 +55,7 @@ export const readVault = async (readOptions: ReadVaultOptions, say: Say): Promis
     .then((names) =>
       readChosenTimeline(
         new ChainReader(storage, identities),
-        headsOf(names, readOptions.fsid),
+        newestChainsOf(names, readOptions.fsid),
         readOptions,
         say,
       ),
@@ -64,7 +64,7 @@ export const readVault = async (readOptions: ReadVaultOptions, say: Say): Promis
 }
 
 /** Returns the newest chain of each timeline, newest first. */
-const headsOf = (names: readonly string[], fsid: string): readonly Chain[] => {
+const newestChainsOf = (names: readonly string[], fsid: string): readonly Chain[] => {
   const chains = chainsOf(names).filter((chain) => fsid === UUID_ZERO || chain.fsid === fsid)
   const clusters = [...new Set(chains.map((chain) => chain.fsid))]
   if (clusters.length > 1)
@@ -80,7 +80,7 @@ const readChosenTimeline = async (
   reader: ChainReader,
   heads: readonly Chain[],
   { timeline }: ReadVaultOptions,
-  say: Say,
+  say: PrintLine,
 ): Promise<VaultContents> => {
   const [newest, previous] = heads
   const chosen = timeline === undefined ? newest : heads.find((head) => String(head.timeline) === timeline)
@@ -117,7 +117,7 @@ const readChosenTimeline = async (
   return { ...state, later: later === undefined ? [] : [later.store], timelineAmbiguity }
 }
 
-const readChainState = async (reader: ChainReader, chain: Chain, say: Say): Promise<State> => {
+const readChainState = async (reader: ChainReader, chain: Chain, say: PrintLine): Promise<ChainState> => {
   const replica = new Replica()
   const mark = await reader.read(chain, (ops, count) => {
     replica.applyOps(ops)
@@ -133,7 +133,7 @@ const readChainState = async (reader: ChainReader, chain: Chain, say: Say): Prom
   const ops = [
     ...epochRangeOps(replica.store, { ...history, first: epoch }),
     put('osdmap', `full_${epoch}`, osdmaps.full(epoch) ?? osdMapBytes(history.newest)),
-    ...identityOps(rightOf(loadMonmap(replica.store)).fsid),
+    ...identityOps(getOrThrow(loadMonmap(replica.store)).fsid),
     putU64('monitor', 'joined', 1n),
     putU64(PAXOS_PREFIX, 'last_committed', mark.version),
   ]

@@ -21,15 +21,15 @@ const CHUNK_MS_MAX = 30_000
 const FAILURE_TEXTS: Readonly<Record<RequestFailure, string>> = {
   refused: 'it is not running',
   closed: 'it has closed the connection',
-  silent: 'it does not answer, or does not accept the key',
+  silent: 'it does not reply, or does not accept the key',
 }
 
-const replyIn = <A>(reply: E.Either<RequestFailure, A>): A => {
+const replyOrThrow = <A>(reply: E.Either<RequestFailure, A>): A => {
   if (E.isLeft(reply)) throw new Error(FAILURE_TEXTS[reply.left])
   return reply.right
 }
 
-const Report = t.type({
+const PingReply = t.type({
   mon_status: t.type({ state: t.string, monmap: t.type({ epoch: t.number, modified: t.string }) }),
 })
 
@@ -39,11 +39,11 @@ const Report = t.type({
  */
 export const requireQuorum = async (link: PeerLink): Promise<string> => {
   const ping = encodeMessage({ _tag: 'MPing', report: undefined }, { tid: 0n })
-  const report = replyIn(
+  const report = replyOrThrow(
     await link.ask(ping, PING_MS_MAX, (m) => (m._tag === 'MPing' ? m.report : undefined)),
   )
   const json: unknown = JSON.parse(report)
-  if (!Report.is(json)) throw new Error('its reply to a ping contains no status')
+  if (!PingReply.is(json)) throw new Error('its reply to a ping contains no status')
   const { state, monmap } = json.mon_status
   if (state !== 'leader' && state !== 'peon') throw new Error('it is not in the quorum')
   return `${monmap.epoch} ${monmap.modified}`
@@ -53,7 +53,7 @@ const sendSyncRequest = async (link: PeerLink, op: number, fields: Partial<MMonS
   const blank = { cookie: 0n, lastCommitted: 0n, lastKey: ['', ''], chunk: Buffer.alloc(0) } as const
   const message = encodeMessage({ _tag: 'MMonSync', op, ...blank, ...fields }, { tid: 0n })
   const ms = op === SYNC_OP.GET_CHUNK ? CHUNK_MS_MAX : PING_MS_MAX
-  return replyIn(await link.ask(message, ms, (m) => (m._tag === 'MMonSync' ? m : undefined)))
+  return replyOrThrow(await link.ask(message, ms, (m) => (m._tag === 'MMonSync' ? m : undefined)))
 }
 
 const opsIn = (value: Buffer | undefined): readonly Op[] => {

@@ -12,13 +12,13 @@ import { utimeOfMs } from '../../codec/type/utime.ts'
 import { UUID_ZERO } from '../../codec/type/uuid.ts'
 import { now } from '../../node/os/clock.ts'
 import { contentsOf, contentsText } from '../contents.ts'
-import { rightOf, type Say } from '../errors.ts'
-import { sync } from '../files.ts'
+import { getOrThrow, type PrintLine } from '../errors.ts'
+import { fsyncPath } from '../files.ts'
 import { printTime } from '../text.ts'
 import { ChainWriter } from './chain.ts'
 import { Follower } from './follow.ts'
 import { withLockObject } from './lock-object.ts'
-import { isBucket, openStorage } from './place.ts'
+import { isBucket, openStorage } from './storage.ts'
 import { type ReadVaultOptions, readVault } from './read.ts'
 
 /** Writes a private key, as age-keygen does; returns the public key. */
@@ -26,7 +26,7 @@ export const makeKey = async (file: string): Promise<string> => {
   const identity = await generateX25519Identity()
   const recipient = await identityToRecipient(identity)
   await writeFile(file, `# public key: ${recipient}\n${identity}\n`, { flag: 'wx', mode: 0o600, flush: true })
-  await sync(dirname(file))
+  await fsyncPath(dirname(file))
   return recipient
 }
 
@@ -40,18 +40,18 @@ export interface RunVaultOptions {
 export const runVault = async (
   where: string,
   { recipient, keyring: file, name, ...config }: RunVaultOptions,
-  say: Say,
+  say: PrintLine,
 ): Promise<never> => {
   const unlockedStorage = await openStorage(where, process.env)
   const storage = isBucket(where) ? withLockObject(unlockedStorage, name) : unlockedStorage
   const writer = new ChainWriter(storage, recipient)
-  const { options, conf } = rightOf(
+  const { options, conf } = getOrThrow(
     loadOptions({ ...config, id: 'admin', settings: [], problems: [] }, process.env, 'client'),
   )
-  const hosts = [...rightOf(await buildMonMap(options, conf, utimeOfMs(now()))()).mons.values()].map(
+  const hosts = [...getOrThrow(await buildMonMap(options, conf, utimeOfMs(now()))()).mons.values()].map(
     ({ publicAddrs }) => publicAddrs,
   )
-  const auth = entryOf(rightOf(readKeyring(file)), MON_ENTITY)
+  const auth = entryOf(getOrThrow(readKeyring(file)), MON_ENTITY)
   if (auth === undefined) throw new Error(`${file} has no key of mon.: 'ceph auth get mon. -o FILE' saves it`)
   await storage.claim?.()
   if (isBucket(where))
@@ -69,7 +69,11 @@ export const runVault = async (
 export type CheckVaultOptions = Pick<ReadVaultOptions, 'key' | 'timeline'>
 
 /** Reads all that a restore would read; returns a summary of the contents. */
-export const checkVault = async (where: string, request: CheckVaultOptions, say: Say): Promise<string> => {
+export const checkVault = async (
+  where: string,
+  request: CheckVaultOptions,
+  say: PrintLine,
+): Promise<string> => {
   const { store, mark, timelineAmbiguity } = await readVault({ ...request, where, fsid: UUID_ZERO }, say)
   if (timelineAmbiguity !== undefined) say(timelineAmbiguity)
   const contents = contentsOf(store)

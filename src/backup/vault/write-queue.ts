@@ -19,7 +19,7 @@ const OP_BYTES = 200
 const LARGE_BASE_BYTES = 10_000_000
 
 /** The replica, and those of its changes that the chain lacks. */
-export class Copy {
+export class BufferedReplica {
   readonly replica: Replica
   version: bigint
   /** Undefined when a new base is needed. */
@@ -52,7 +52,7 @@ export class Copy {
 
 /** The result of one poll: the copy, at a time when it had all commits of the monitor. */
 interface Poll {
-  readonly copy: Copy
+  readonly copy: BufferedReplica
   readonly fsid: string
   /** The wall-clock time of the poll. */
   readonly atMs: number

@@ -3,7 +3,7 @@
  * module.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { askMonitor, askMonMap, type MonTarget } from '../../client/mon-client.ts'
+import { sendMonCommand, fetchMonMap, type MonTarget } from '../../client/mon-client.ts'
 import { errnoName } from '../../service/errno.ts'
 import { configFile, type Dumps, manifestFile } from '../../whatif/dumps.ts'
 
@@ -20,12 +20,12 @@ interface ClusterDumps {
 const JSON_FORMAT = { format: 'json' }
 
 const fetchDumps = async (target: MonTarget): Promise<E.Either<string, ClusterDumps>> => {
-  const map = await askMonMap(target)()
+  const map = await fetchMonMap(target)()
   if (E.isLeft(map)) return map
   const { fsid, ranks } = map.right
   const read = async (prefix: ReadCommand, args = {}): Promise<E.Either<string, Buffer>> => {
     const command = { prefix, ...args }
-    const reply = await askMonitor(target, { fsid, command, input: Buffer.alloc(0), isTell: false })()
+    const reply = await sendMonCommand(target, { fsid, command, input: Buffer.alloc(0), isTell: false })()
     if (E.isLeft(reply)) return E.left(`${prefix}: ${reply.left}`)
     const { code, text, data } = reply.right
     return code < 0 ? E.left(`${prefix}: Error ${errnoName(code)}: ${text}`) : E.right(data)

@@ -12,9 +12,9 @@ import { parseSettings } from '../../launch/settings.ts'
 import { now } from '../../node/os/clock.ts'
 import { trySystemCall } from '../../node/os/system-error.ts'
 import { type Dumps, snapshotOf } from '../../whatif/dumps.ts'
-import { rehearsalJson } from '../../whatif/json.ts'
-import { printRehearsal } from '../../whatif/print.ts'
-import { type RehearsalRequest, type Rehearsal, rehearse } from '../../whatif/rehearse.ts'
+import { whatifResultJson } from '../../whatif/json.ts'
+import { printWhatifResult } from '../../whatif/print.ts'
+import { type WhatifRequest, type WhatifResult, evaluateWhatif } from '../../whatif/evaluate.ts'
 import { stepsOf } from '../../whatif/step.ts'
 import { readDumps, saveDumps } from '../../client/dump-directory.ts'
 import { readCluster } from './read-cluster.ts'
@@ -53,7 +53,7 @@ const parseArguments = (argv: readonly string[]): E.Either<string, Arguments> =>
   })
 }
 
-const requestOf = ({ words, set, inFile }: Arguments): E.Either<string, RehearsalRequest> =>
+const requestOf = ({ words, set, inFile }: Arguments): E.Either<string, WhatifRequest> =>
   pipe(
     E.bindTo('steps')(stepsOf(words)),
     E.bind('given', () => parseSettings(set)),
@@ -92,7 +92,10 @@ const dumpsOf = (args: Arguments): TE.TaskEither<string, Dumps> =>
       )
     : TE.fromEither(readDumps(args.from))
 
-const report = ({ format = 'plain', outFile }: Arguments, rehearsal: Rehearsal): E.Either<string, number> => {
+const outputResult = (
+  { format = 'plain', outFile }: Arguments,
+  rehearsal: WhatifResult,
+): E.Either<string, number> => {
   const { prediction, replies } = rehearsal
   const last = replies.at(-1)
   let rehearsalToPrint = rehearsal
@@ -106,8 +109,8 @@ const report = ({ format = 'plain', outFile }: Arguments, rehearsal: Rehearsal):
   print(
     process.stdout,
     format === 'plain'
-      ? printRehearsal(rehearsalToPrint)
-      : JSON.stringify(rehearsalJson(rehearsalToPrint), undefined, indent),
+      ? printWhatifResult(rehearsalToPrint)
+      : JSON.stringify(whatifResultJson(rehearsalToPrint), undefined, indent),
   )
   if (prediction === undefined) return E.right(EXIT.refused)
   return E.right(prediction.unavailable.length === 0 ? EXIT.available : EXIT.unavailable)
@@ -128,8 +131,8 @@ const execute = async (args: Arguments, help: string): Promise<E.Either<string, 
   return pipe(
     snapshotOf(dumps.right),
     E.mapLeft((why) => (args.from === undefined ? why : `--from ${args.from}: ${why}`)),
-    E.flatMap((snapshot) => rehearse(snapshot, request.right)),
-    E.flatMap((rehearsal) => report(args, rehearsal)),
+    E.flatMap((snapshot) => evaluateWhatif(snapshot, request.right)),
+    E.flatMap((rehearsal) => outputResult(args, rehearsal)),
   )
 }
 

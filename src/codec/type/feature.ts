@@ -110,7 +110,8 @@ export const hasFeature = (features: bigint, mask: bigint): boolean => (features
  * Returns whether a peer needs maps in the encoding from before Nautilus: Linux before 5.11 does. Other clients that old are not
  * supported.
  */
-export const readsOldMaps = (features: bigint): boolean => !hasFeature(features, FEATURE.SERVER_NAUTILUS)
+export const needsPreNautilusMaps = (features: bigint): boolean =>
+  !hasFeature(features, FEATURE.SERVER_NAUTILUS)
 
 /**
  * The features on which the encoding of an OSDMap depends: maps are encoded with these features only, so that all

@@ -28,28 +28,28 @@ export interface ChooseContext {
   readonly varyR: number
   readonly stable: boolean
   /** Limits the work of the whole mapping; undefined for no limit. */
-  readonly effort: Effort | undefined
-  readonly witness?: Witness | undefined
+  readonly workBudget: WorkBudget | undefined
+  readonly observer?: MappingObserver | undefined
 }
 
 /** Callbacks for each decision of a mapping that depends on a weight; see same-choice.ts. */
-export interface Witness {
+export interface MappingObserver {
   readonly onChoice: (bucket: CrushBucket, x: number, r: number, item: number) => void
   readonly onOutTest: (device: number) => void
 }
 
 /** The number of items that a mapping may still examine; negative once the mapping has been aborted. */
-interface Effort {
+interface WorkBudget {
   left: number
 }
 
 /** Deducts the examined items from `effort`, and returns whether the limit is exceeded. */
-export const exceedsEffort = ({ effort }: ChooseContext, items = 0): boolean =>
-  effort !== undefined && (effort.left -= items + 1) < 0
+export const exceedsWorkBudget = ({ workBudget }: ChooseContext, items = 0): boolean =>
+  workBudget !== undefined && (workBudget.left -= items + 1) < 0
 
 /** Whether a device is out for input `x`. A device with a weight below 1.0 accepts only that fraction of the inputs. */
-export const isOut = ({ weights, x, witness }: ChooseContext, device: number): boolean => {
-  witness?.onOutTest(device)
+export const isOut = ({ weights, x, observer }: ChooseContext, device: number): boolean => {
+  observer?.onOutTest(device)
   const weight = weights[device] ?? 0
   if (weight >= WEIGHT_ONE) return false
   return weight === 0 || (hash2(x, device) & 0xffff) >= weight
@@ -83,7 +83,7 @@ export const chooseFirstn = (
   let filled = outpos
   let freeSlots = count
   for (let rep = context.stable ? 0 : outpos; rep < call.numrep && freeSlots > 0; rep++) {
-    if (exceedsEffort(context)) break
+    if (exceedsWorkBudget(context)) break
     const item = placeReplica(context, call, rep, filled, freeSlots)
     if (item === undefined) continue
     call.out[filled] = item
@@ -110,14 +110,14 @@ const placeReplica = (
     for (;;) {
       const r = rep + call.parentR + ftotal
       const size = bucket.items.length
-      if (exceedsEffort(context, size)) return undefined
+      if (exceedsWorkBudget(context, size)) return undefined
       let collide = false
       if (size > 0) {
         const exhaustive = localFallbackRetries > 0 && flocal >= size >> 1 && flocal > localFallbackRetries
         const item = exhaustive
           ? chooseByPermutation(bucket, x, r)
           : chooseFromBucket(bucket, x, r, chooseArgOf(context, bucket), outpos)
-        context.witness?.onChoice(bucket, x, r, item)
+        context.observer?.onChoice(bucket, x, r, item)
         if (item >= map.maxDevices) return undefined
         if (typeOf(map, item) !== call.type) {
           const next = item >= 0 ? undefined : bucketOf(map, item)
@@ -188,7 +188,7 @@ export const chooseIndep = (context: ChooseContext, call: IndepCall, outpos: num
     if (leaves !== undefined) leaves[rep] = CRUSH_ITEM_UNDEF
   }
   let left = count
-  for (let ftotal = 0; left > 0 && ftotal < call.tries && !exceedsEffort(context); ftotal++)
+  for (let ftotal = 0; left > 0 && ftotal < call.tries && !exceedsWorkBudget(context); ftotal++)
     for (let rep = outpos; rep < end; rep++) {
       if (out[rep] !== CRUSH_ITEM_UNDEF) continue
       const item = placeShard(context, call, rep, ftotal, outpos, end)
@@ -216,12 +216,12 @@ const placeShard = (
   let bucket = call.bucket
   for (;;) {
     const size = bucket.items.length
-    if (size === 0 || exceedsEffort(context, size)) return undefined
+    if (size === 0 || exceedsWorkBudget(context, size)) return undefined
     // A uniform bucket whose size is a multiple of `numrep` would otherwise repeat its choices in later rounds.
     const stride = bucket.alg === 'uniform' && size % call.numrep === 0 ? call.numrep + 1 : call.numrep
     const r = rep + call.parentR + stride * ftotal
     const item = chooseFromBucket(bucket, x, r, chooseArgOf(context, bucket), begin)
-    context.witness?.onChoice(bucket, x, r, item)
+    context.observer?.onChoice(bucket, x, r, item)
     if (item >= map.maxDevices) return CRUSH_ITEM_NONE
     if (typeOf(map, item) !== call.type) {
       const next = item >= 0 ? undefined : bucketOf(map, item)

@@ -60,11 +60,11 @@ export const doRule = (
   resultMax: number,
   weights: readonly number[],
   chooseArgs?: ReadonlyMap<number, ChooseArg>,
-): readonly number[] => runRule({ map, x, weights, chooseArgs, effort: undefined }, ruleId, resultMax)
+): readonly number[] => runRule({ map, x, weights, chooseArgs, workBudget: undefined }, ruleId, resultMax)
 
-type MappingInput = Pick<ChooseContext, 'map' | 'x' | 'weights' | 'chooseArgs' | 'effort' | 'witness'>
+type MappingInput = Pick<ChooseContext, 'map' | 'x' | 'weights' | 'chooseArgs' | 'workBudget' | 'observer'>
 
-/** Like `doRule`, but aborts the mapping when the work limit `input.effort` is used up. */
+/** Like `doRule`, but aborts the mapping when the work limit `input.workBudget` is used up. */
 export const runRule = (input: MappingInput, ruleId: number, resultMax: number): readonly number[] => {
   const { map } = input
   const { tunables } = map
@@ -118,7 +118,7 @@ const applySetting = (settings: RuleSettings, { op, arg1 }: CrushRuleStep): Rule
 // Chooses below every item of the working set; the results together are the next working set. This function runs for every
 // placement, so objects are written out field by field: an object spread would take a third of the total time.
 const chooseStep = (
-  { map, x, weights, chooseArgs, effort, witness }: MappingInput,
+  { map, x, weights, chooseArgs, workBudget, observer }: MappingInput,
   settings: RuleSettings,
   step: CrushRuleStep,
   workingSet: readonly number[],
@@ -134,8 +134,8 @@ const chooseStep = (
     x,
     weights,
     chooseArgs,
-    effort,
-    witness,
+    workBudget,
+    observer,
     localRetries,
     localFallbackRetries,
     varyR,

@@ -10,7 +10,7 @@
  * Source: ceph src/crush/mapper.c crush_msr_do_rule, crush_msr_choose.
  */
 import { chooseFromBucket } from './choose-bucket.ts'
-import { chooseArgOf, type ChooseContext, isOut, exceedsEffort } from './choose.ts'
+import { chooseArgOf, type ChooseContext, isOut, exceedsWorkBudget } from './choose.ts'
 import {
   bucketOf,
   CRUSH_ITEM_NONE,
@@ -175,7 +175,11 @@ const descend = (
   index: number,
 ): number | undefined => {
   let bucket: CrushBucket | undefined = from
-  while (bucket !== undefined && bucket.items.length > 0 && !exceedsEffort(context, bucket.items.length)) {
+  while (
+    bucket !== undefined &&
+    bucket.items.length > 0 &&
+    !exceedsWorkBudget(context, bucket.items.length)
+  ) {
     const item = chooseFromBucket(bucket, context.x, r, chooseArgOf(context, bucket), index)
     if (item >= 0) return item
     bucket = bucketOf(context.map, item)

@@ -5,7 +5,7 @@
  */
 import { sameNumbers } from '../../base/ordered.ts'
 import { straw2Draw } from './choose-bucket.ts'
-import type { ChooseContext, Witness } from './choose.ts'
+import type { ChooseContext, MappingObserver } from './choose.ts'
 import { bucketOf, type ChooseArg, type CrushBucket, type CrushMap, isMsrRule, RULE_OP } from './crush-map.ts'
 
 type MapInputs = Pick<ChooseContext, 'map' | 'weights' | 'chooseArgs'>
@@ -13,8 +13,8 @@ type MapInputs = Pick<ChooseContext, 'map' | 'weights' | 'chooseArgs'>
 /** Returns whether the changed bucket, like the old bucket, chooses `item` for input `x` and replica number `r`. */
 type ChoiceCheck = (x: number, r: number, item: number) => boolean
 
-const ALWAYS: ChoiceCheck = () => true
-const NEVER: ChoiceCheck = () => false
+const ALWAYS_SAME_CHOICE: ChoiceCheck = () => true
+const NEVER_SAME_CHOICE: ChoiceCheck = () => false
 
 const isEqual = (a: unknown, b: unknown): boolean => a === b || JSON.stringify(a) === JSON.stringify(b)
 
@@ -29,16 +29,16 @@ const straw2WeightsOf = (bucket: CrushBucket, arg: ChooseArg | undefined): reado
 const choiceCheckOf = (old: MapInputs, next: MapInputs, bucket: CrushBucket): ChoiceCheck => {
   const changedBucket = bucketOf(next.map, bucket.id)
   const [oldArg, arg] = [old, next].map(({ chooseArgs }) => chooseArgs?.get(-1 - bucket.id))
-  if (isEqual(bucket, changedBucket) && isEqual(oldArg, arg)) return ALWAYS
+  if (isEqual(bucket, changedBucket) && isEqual(oldArg, arg)) return ALWAYS_SAME_CHOICE
   const { items } = bucket
   if (
     changedBucket === undefined ||
     !sameNumbers(items, changedBucket.items) ||
     new Set(items).size < items.length
   )
-    return NEVER
+    return NEVER_SAME_CHOICE
   const [before, after] = [straw2WeightsOf(bucket, oldArg), straw2WeightsOf(changedBucket, arg)]
-  if (before === undefined || after === undefined) return NEVER
+  if (before === undefined || after === undefined) return NEVER_SAME_CHOICE
   const weights = new Map(items.map((item, i) => [item, after[i] ?? 0]))
   const lighterItems = new Set(items.filter((_, i) => (after[i] ?? 0) < (before[i] ?? 0)))
   const heavierItems = items.filter((_, i) => (after[i] ?? 0) > (before[i] ?? 0))
@@ -75,21 +75,23 @@ const hasSameShape = (old: CrushMap, next: CrushMap, ruleId: number): boolean =>
 }
 
 /**
- * Creates a `Witness` for mappings with `old`; undefined if the maps differ too much. Its `verdict` returns whether `next` gives the
- * same result for the input that was mapped since the previous call.
+ * Creates a `MappingObserver` for mappings with `old`; undefined if the maps differ too much. Its `verdict` returns whether `next` gives
+ * the same result for the input that was mapped since the previous call.
  */
-export const sameChoiceWitness = (
+export const sameChoiceObserver = (
   old: MapInputs,
   next: MapInputs,
   ruleId: number,
-): (Witness & { readonly verdict: () => boolean }) | undefined => {
+): (MappingObserver & { readonly verdict: () => boolean }) | undefined => {
   if (!hasSameShape(old.map, next.map, ruleId)) return undefined
-  const choiceChecks = old.map.buckets.map((bucket) => (bucket ? choiceCheckOf(old, next, bucket) : NEVER))
+  const choiceChecks = old.map.buckets.map((bucket) =>
+    bucket ? choiceCheckOf(old, next, bucket) : NEVER_SAME_CHOICE,
+  )
   let isSame = true
   return {
     onChoice: (bucket, x, r, item) => {
-      const check = choiceChecks[-1 - bucket.id] ?? NEVER
-      if (check !== ALWAYS) isSame &&= check(x, r, item)
+      const check = choiceChecks[-1 - bucket.id] ?? NEVER_SAME_CHOICE
+      if (check !== ALWAYS_SAME_CHOICE) isSame &&= check(x, r, item)
     },
     onOutTest: (device) => {
       isSame &&= old.weights[device] === next.weights[device]

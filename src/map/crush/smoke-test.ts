@@ -117,8 +117,8 @@ export const findHierarchyFault = ({ buckets }: CrushMap): string | undefined =>
 
 const TEST_INPUTS = 50
 /** Maximum number of items that one mapping may examine, and all mappings together. */
-const MAPPING_EFFORT_MAX = 500_000
-const TEST_EFFORT_MAX = 500_000
+const MAPPING_WORK_MAX = 500_000
+const TEST_WORK_MAX = 500_000
 /** The limit for each retry setting in a map. Many tries are needed only when devices are out, which the test inputs do not cover. */
 const TRIES_MAX = 1000
 
@@ -150,14 +150,14 @@ export const mapsWithinWorkLimit = (map: CrushMap): boolean => {
   const weights: number[] = []
   for (const bucket of map.buckets)
     for (const item of bucket?.items ?? []) if (item >= 0) weights[item] = WEIGHT_ONE
-  let effortSpent = 0
-  for (let x = 0; x <= TEST_INPUTS && effortSpent < TEST_EFFORT_MAX; x++)
+  let workSpent = 0
+  for (let x = 0; x <= TEST_INPUTS && workSpent < TEST_WORK_MAX; x++)
     for (const [id, rule] of map.rules.entries())
       for (const size of rule === undefined ? [] : sizesOf(rule)) {
-        const effort = { left: MAPPING_EFFORT_MAX }
-        runRule({ map, x, weights, chooseArgs: undefined, effort }, id, size)
-        if (effort.left < 0) return false
-        effortSpent += MAPPING_EFFORT_MAX - effort.left
+        const workBudget = { left: MAPPING_WORK_MAX }
+        runRule({ map, x, weights, chooseArgs: undefined, workBudget }, id, size)
+        if (workBudget.left < 0) return false
+        workSpent += MAPPING_WORK_MAX - workBudget.left
       }
   return true
 }

@@ -12,7 +12,7 @@ const rangeError = (subject: string, number: number, min: number, max: number): 
  * Returns the reason why the map cannot be encoded, or undefined if it can. This is checked early because the map is encoded only when
  * it is proposed, and a failure at that point would also affect the proposal's other changes.
  */
-export const whyNotStorable = ({
+export const findEncodingError = ({
   buckets,
   rules,
   maxDevices,

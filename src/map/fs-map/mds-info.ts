@@ -101,7 +101,7 @@ export const EMPTY_MDS_INFO: MdsInfo = {
 
 const STRUCT_V = 10
 const STRUCT_V_OLDEST = 9
-const STRUCT_V_OLD = 7
+const STRUCT_V_PRE_NAUTILUS = 7
 
 export const decodeMdsInfo = (r: Reader): MdsInfo =>
   r.versioned(STRUCT_V, (structV) => {
@@ -135,9 +135,9 @@ export const encodeMdsInfo = (w: Writer, info: MdsInfo): void =>
     encodeCompatSet(w, info.compat)
   })
 
-/** The encoding before Nautilus (version 7), for peers with `readsOldMaps`. */
+/** The encoding before Nautilus (version 7), for peers with `needsPreNautilusMaps`. */
 export const encodeOldMdsInfo = (w: Writer, info: MdsInfo): void =>
-  w.versioned(STRUCT_V_OLD, 4, () => {
+  w.versioned(STRUCT_V_PRE_NAUTILUS, 4, () => {
     encodeCommonFields(w, info, encodeOnlyLegacyAddr)
   })
 

@@ -13,7 +13,7 @@ import {
   encodeFeatureBitset,
   type FeatureBitset,
 } from '../../codec/type/feature-bitset.ts'
-import { readsOldMaps } from '../../codec/type/feature.ts'
+import { needsPreNautilusMaps } from '../../codec/type/feature.ts'
 import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '../../codec/type/utime.ts'
 import { toBytes, type Writer } from '../../codec/writer.ts'
 import { RELEASE } from '../../codec/type/release.ts'
@@ -257,4 +257,4 @@ export const mdsMapBytes = (map: MdsMap): Buffer => toBytes((w) => encodeMdsMap(
 
 /** Encodes the map for a peer with these features. */
 export const mdsMapBytesFor = (map: MdsMap, features: bigint): Buffer =>
-  toBytes((w) => encodeMdsMap(w, map, readsOldMaps(features) ? encodeOldMdsInfo : encodeMdsInfo))
+  toBytes((w) => encodeMdsMap(w, map, needsPreNautilusMaps(features) ? encodeOldMdsInfo : encodeMdsInfo))

@@ -9,7 +9,7 @@ import type { EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import { UTIME_ZERO, type Utime } from '../../codec/type/utime.ts'
 import { UPGRADED_CIPHERS } from './cipher-policy.ts'
 import { MON_FEATURE } from './mon-feature.ts'
-import { EMPTY_MON_MAP, isDisallowed, type MonInfo, type MonMap } from './mon-map.ts'
+import { EMPTY_MON_MAP, isDisallowedLeader, type MonInfo, type MonMap } from './mon-map.ts'
 import { monOfAddrs, rankOfName, ranksByAddr } from './rank.ts'
 
 /** A monitor at `publicAddrs` with defaults for all other fields. */
@@ -88,7 +88,7 @@ export const withOnlyMons = (map: MonMap, names: readonly string[]): MonMap => {
     removedRanks: new Set<number>(),
     stretchMarkedDownMons: new Set(names.filter((name) => map.stretchMarkedDownMons.has(name))),
   }
-  return names.some((name) => !isDisallowed(reducedMap, name))
+  return names.some((name) => !isDisallowedLeader(reducedMap, name))
     ? reducedMap
     : {
         ...reducedMap,

@@ -18,7 +18,7 @@ import {
   type EntityAddrvec,
 } from '../../codec/type/entity-addr.ts'
 import { encodeEntityNumber, ENTITY_TYPE } from '../../codec/type/entity-name.ts'
-import { readsOldMaps } from '../../codec/type/feature.ts'
+import { needsPreNautilusMaps } from '../../codec/type/feature.ts'
 import { decodeMonFeature, encodeMonFeature } from '../../codec/type/mon-feature.ts'
 import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '../../codec/type/utime.ts'
 import { decodeUuid, encodeUuid, UUID_ZERO } from '../../codec/type/uuid.ts'
@@ -162,7 +162,7 @@ export const encodeMonMap = (w: Writer, map: MonMap): void =>
   })
 
 /**
- * Encodes the map in version 1, for peers with `readsOldMaps`.
+ * Encodes the map in version 1, for peers with `needsPreNautilusMaps`.
  * Grammar: u16 1, uuid fsid, u32 epoch, array of { entity_name_t, entity_addr_t } by rank, utime × 2.
  */
 const encodeOldMonMap = (w: Writer, map: MonMap): void => {
@@ -185,12 +185,12 @@ export const monMapBytes = memoizeEncoder(encodeMonMap)
 
 /** Encodes the map for a peer with these features. */
 export const monMapBytesFor = (map: MonMap, features: bigint): Buffer =>
-  readsOldMaps(features) ? oldMonMapBytes(map) : monMapBytes(map)
+  needsPreNautilusMaps(features) ? oldMonMapBytes(map) : monMapBytes(map)
 
 /** Default ports of monitors. Source: ceph src/msg/msg_types.h CEPH_MON_PORT_IANA, CEPH_MON_PORT_LEGACY. */
 export const MON_PORT = { msgr2: 3300, legacy: 6789 } as const
 
 /** Whether a monitor is disallowed as leader. In stretch mode that includes the tiebreaker and the monitors of a site that is down. */
-export const isDisallowed = (map: MonMap, name: string): boolean =>
+export const isDisallowedLeader = (map: MonMap, name: string): boolean =>
   map.disallowedLeaders.has(name) ||
   (map.stretchModeEnabled && (name === map.tiebreakerMon || map.stretchMarkedDownMons.has(name)))

@@ -23,7 +23,7 @@ export const nameMon = (map: MonMap, name: string, addrs: EntityAddrvec): MonMap
  * `map` with exactly the monitors `members`. Missing members are added: mon.`ownName` at `addrs`, the others at a placeholder address. Also
  * returns the addresses of the removed monitors, because any of them may turn out to belong to a member.
  */
-export const withMembers = (
+export const withInitialMembers = (
   map: MonMap,
   members: readonly string[],
   ownName: string,

@@ -30,7 +30,7 @@ import {
   OSD_PAIRS,
 } from './pg-overrides.ts'
 import * as field from './field-codec.ts'
-import { encodingOfFeatures, type MapEncoding, mapFeaturesOf } from './map-form.ts'
+import { encodingOfFeatures, type MapEncoding, mapFeaturesOf } from './map-encoding.ts'
 import { type ColumnBytes, type ColumnName, recordChangedCopy, osdColumns } from './osd-column.ts'
 import { decodeOsdInfo, decodeOsdXinfo } from './osd-info.ts'
 import { NO_OSD, NO_STRETCH_MODE, type Osd, type OsdMap, type StretchMode } from './osd-map.ts'

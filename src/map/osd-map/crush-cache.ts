@@ -12,21 +12,21 @@ import { OSD_WEIGHT_OUT } from './constant.ts'
 import { osdExists, type OsdMap } from './osd-map.ts'
 
 /** The state of the OSDs on which CRUSH's results depend. */
-export interface Devices {
+export interface DeviceStates {
   readonly weights: readonly number[]
   readonly exist: readonly boolean[]
   readonly isAnyIn: boolean
 }
 
-const cachedDevices = new Memo<OsdMap['osds'], Devices>()
+const cachedDevices = new Memo<OsdMap['osds'], DeviceStates>()
 /**
- * How many recent `Devices` are cached per CRUSH map. Most epochs change neither the weight nor the existence of an OSD, and then the
+ * How many recent `DeviceStates` are cached per CRUSH map. Most epochs change neither the weight nor the existence of an OSD, and then the
  * cached CRUSH results stay valid.
  */
 const RECENT_MAX = 4
-const recentByCrush = memoize((_: CrushMap): Devices[] => [])
+const recentByCrush = memoize((_: CrushMap): DeviceStates[] => [])
 
-const findDevices = (map: OsdMap, recent: readonly Devices[]): Devices => {
+const findDeviceStates = (map: OsdMap, recent: readonly DeviceStates[]): DeviceStates => {
   const weights = map.osds.map(({ weight }) => weight)
   const exist = map.osds.map((_, osd) => osdExists(map, osd))
   const same = recent.find(
@@ -36,21 +36,21 @@ const findDevices = (map: OsdMap, recent: readonly Devices[]): Devices => {
 }
 
 /** Returns the same object for maps whose OSDs have equal weights and existence, so that it can serve as a cache key. */
-export const devicesOf = (map: OsdMap): Devices => {
+export const deviceStatesOf = (map: OsdMap): DeviceStates => {
   const recent = recentByCrush(map.crush)
-  const devices = cachedDevices.get(map.osds) ?? cachedDevices.set(map.osds, findDevices(map, recent))
+  const devices = cachedDevices.get(map.osds) ?? cachedDevices.set(map.osds, findDeviceStates(map, recent))
   if (!recent.includes(devices) && recent.unshift(devices) > RECENT_MAX) recent.pop()
   return devices
 }
 
 /** The results of one rule for one pool, by CRUSH's input, with at most one entry for each PG that was mapped. */
 export class CrushResults {
-  private readonly devices: Devices
+  private readonly devices: DeviceStates
   private readonly chosen = new Map<number, readonly number[]>()
   /** By CRUSH's input: the OSDs that were tested but are not in the result. Most results have no such OSDs, and thus no entry. */
   private readonly alsoTested = new Map<number, readonly number[]>()
 
-  constructor(devices: Devices) {
+  constructor(devices: DeviceStates) {
     this.devices = devices
   }
 
@@ -80,12 +80,12 @@ export class CrushResults {
 }
 
 type ResultsByPool = Map<bigint, Map<string, CrushResults>>
-const resultsByDevices = memoize((_: CrushMap) => new WeakMap<Devices, ResultsByPool>())
+const resultsByDevices = memoize((_: CrushMap) => new WeakMap<DeviceStates, ResultsByPool>())
 
 /** Returns a pool's result cache, and creates it if necessary. `ruleKey` identifies the rule, and the pool's type and size. */
 export const cachedResultsOf = (map: OsdMap, poolId: bigint, ruleKey: string): CrushResults => {
   const { crush, pools } = map
-  const devices = devicesOf(map)
+  const devices = deviceStatesOf(map)
   const byDevices = resultsByDevices(crush)
   const byPool = byDevices.get(devices) ?? new Map<bigint, Map<string, CrushResults>>()
   byDevices.set(devices, byPool)

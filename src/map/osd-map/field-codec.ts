@@ -19,7 +19,7 @@ import {
 import { decodeStringMap, encodeStringMap, type StringMap } from '../../codec/type/string-map.ts'
 import { decodeUtime, encodeUtime, type Utime } from '../../codec/type/utime.ts'
 import type { Writer } from '../../codec/writer.ts'
-import type { MapEncoding } from './map-form.ts'
+import type { MapEncoding } from './map-encoding.ts'
 import type { UpmapItems } from './osd-map.ts'
 import { decodePool, encodePool, type Pool } from './pool.ts'
 

@@ -18,7 +18,7 @@ import { decodeUuid, encodeUuid } from '../../codec/type/uuid.ts'
 import { toBytes, type Writer } from '../../codec/writer.ts'
 import * as field from './field-codec.ts'
 import type { Incremental } from './incremental.ts'
-import { encodingOfFeatures, type MapEncoding } from './map-form.ts'
+import { encodingOfFeatures, type MapEncoding } from './map-encoding.ts'
 import { decodeOsdXinfo, encodeOsdXinfo } from './osd-info.ts'
 import { NO_STRETCH_MODE } from './osd-map.ts'
 

@@ -7,17 +7,17 @@ import { append } from '../../base/append.ts'
 import { memoize } from '../../base/memo.ts'
 import { wireBytes } from '../../base/text.ts'
 import { type PgKey, pgKey, pgOfKey } from '../../codec/type/pg-key.ts'
-import type { Witness } from '../crush/choose.ts'
+import type { MappingObserver } from '../crush/choose.ts'
 import { CRUSH_ITEM_NONE } from '../crush/crush-map.ts'
 import { chooseArgsOf, findRule, runRule } from '../crush/do-rule.ts'
 import { hash2, hashBytes, hashBytesLinux } from '../crush/hash.ts'
-import { sameChoiceWitness } from '../crush/same-choice.ts'
+import { sameChoiceObserver } from '../crush/same-choice.ts'
 import { OSD_STATE, OSD_WEIGHT_OUT, POOL_FLAG, POOL_TYPE, PRIMARY_AFFINITY_DEFAULT } from './constant.ts'
 import {
   cachedResultsOf,
   type CrushResults,
-  type Devices,
-  devicesOf,
+  type DeviceStates,
+  deviceStatesOf,
   recentResultsOf,
 } from './crush-cache.ts'
 import { osdIsUp, type OsdMap } from './osd-map.ts'
@@ -46,7 +46,7 @@ export const placementOf = (map: OsdMap, pg: PgKey): Placement => {
   const mapped = withUpmap(map, pg, rawOsds(map, pool, poolId, placementSeed))
   const [up, upPrimary] = withAffinity(map, pool, placementSeed, onlyUp(map, pool, mapped))
   const temp = onlyUp(map, pool, map.pgTemp.get(pg) ?? [])
-  const tempPrimary = map.primaryTemp.get(pg) ?? firstOf(temp)
+  const tempPrimary = map.primaryTemp.get(pg) ?? pickPrimary(temp)
   const acting = temp.length === 0 ? up : actingOfPgTemp(pool, temp)
   const actingPrimary = temp.length === 0 && tempPrimary === NO_OSD_ID ? upPrimary : tempPrimary
   return { up, upPrimary, acting, actingPrimary }
@@ -61,18 +61,18 @@ export const placementsOf = (map: OsdMap, poolId: bigint, later?: OsdMap): reado
   if (pool === undefined) return []
   const choose = chooserOf(map, pool, poolId, later)
   const overriddenSeeds = seedsWithOverrides(map).get(poolId)
-  const isPlain = plainOsds(map.osds)
+  const isPlain = upWithDefaultAffinity(map.osds)
   return Array.from({ length: pool.pgNum }, (_, seed) => {
     const up = choose(placementSeedOf(pool, poolId, seed))
     if (overriddenSeeds?.has(seed) === true || !up.every((osd) => isPlain[osd]))
       return placementOf(map, pgKey({ pool: poolId, seed }))
-    const primary = firstOf(up)
+    const primary = pickPrimary(up)
     return { up, upPrimary: primary, acting: up, actingPrimary: primary }
   })
 }
 
 /** By OSD id: whether the OSD is up and has the default primary affinity. */
-const plainOsds = memoize((osds: OsdMap['osds']): readonly boolean[] =>
+const upWithDefaultAffinity = memoize((osds: OsdMap['osds']): readonly boolean[] =>
   osds.map((osd) => (osd.state & OSD_STATE.UP) !== 0 && osd.primaryAffinity === PRIMARY_AFFINITY_DEFAULT),
 )
 
@@ -157,7 +157,7 @@ const onlyUp = (map: OsdMap, pool: Pool, osds: readonly number[]): readonly numb
 interface PoolMapping {
   readonly rule: number
   readonly ruleKey: string
-  readonly devices: Devices
+  readonly devices: DeviceStates
   readonly results: CrushResults
 }
 
@@ -165,7 +165,7 @@ const mappingOf = (map: OsdMap, pool: Pool, poolId: bigint): PoolMapping | undef
   const rule = findRule(map.crush, pool.crushRule, pool.type, pool.size)
   if (rule === undefined) return undefined
   const ruleKey = `${rule} ${pool.type} ${pool.size}`
-  return { rule, ruleKey, devices: devicesOf(map), results: cachedResultsOf(map, poolId, ruleKey) }
+  return { rule, ruleKey, devices: deviceStatesOf(map), results: cachedResultsOf(map, poolId, ruleKey) }
 }
 
 /** The pool's mapping in `later`, if it has the same rule and size but a different result cache. */
@@ -191,14 +191,14 @@ const chooserOf = (
   if (own === undefined) return () => []
   const { rule, ruleKey, devices, results } = own
   const other = later && laterMapping(own, pool, poolId, later)
-  const inputOf = ({ crush }: OsdMap, { weights }: Devices) => ({
+  const inputOf = ({ crush }: OsdMap, { weights }: DeviceStates) => ({
     map: crush,
     weights,
     chooseArgs: chooseArgsOf(crush, poolId),
   })
   const comparison =
-    later && other && sameChoiceWitness(inputOf(map, devices), inputOf(later, other.devices), rule)
-  const existing = (osds: readonly number[], { exist }: Devices): readonly number[] =>
+    later && other && sameChoiceObserver(inputOf(map, devices), inputOf(later, other.devices), rule)
+  const existing = (osds: readonly number[], { exist }: DeviceStates): readonly number[] =>
     filterOsds(pool, osds, (osd) => exist[osd] === true)
   let recent: readonly CrushResults[] | undefined
   return (seed) => {
@@ -213,8 +213,8 @@ const chooserOf = (
     }
     const chooseArgs = chooseArgsOf(map.crush, poolId)
     const tested: number[] = []
-    const witness = notingTests(tested, comparison)
-    const input = { map: map.crush, x, weights: devices.weights, chooseArgs, effort: undefined, witness }
+    const observer = outTestRecorder(tested, comparison)
+    const input = { map: map.crush, x, weights: devices.weights, chooseArgs, workBudget: undefined, observer }
     const all = runRule(input, rule, pool.size)
     // A rule can emit the OSD of a `take` step without an `isOut` test, so all emitted OSDs are added to `tested`.
     append(tested, all)
@@ -225,8 +225,8 @@ const chooserOf = (
   }
 }
 
-/** A witness that adds each tested OSD to `tested`, and passes all calls on to `next`. */
-const notingTests = (tested: number[], next: Witness | undefined): Witness => ({
+/** An observer that adds each tested OSD to `tested`, and passes all calls on to `next`. */
+const outTestRecorder = (tested: number[], next: MappingObserver | undefined): MappingObserver => ({
   onChoice: next?.onChoice ?? (() => undefined),
   onOutTest: (device) => {
     tested.push(device)
@@ -239,7 +239,7 @@ const rawOsds = (map: OsdMap, pool: Pool, poolId: bigint, seed: number): readonl
 
 /** Whether two maps have the same CRUSH map, weights and OSDs, so that CRUSH chooses the same. */
 export const hasSameCrushInputs = (a: OsdMap, b: OsdMap): boolean =>
-  a.crush === b.crush && devicesOf(a) === devicesOf(b)
+  a.crush === b.crush && deviceStatesOf(a) === deviceStatesOf(b)
 
 // An OSD that is out cannot be the target of an upmap; one that is not in the map can.
 const isOutTarget = (map: OsdMap, osd: number): boolean => map.osds[osd]?.weight === OSD_WEIGHT_OUT
@@ -264,7 +264,8 @@ const withUpmapPrimary = (map: OsdMap, pg: PgKey, osds: readonly number[]): read
   return at <= 0 || first === undefined ? osds : osds.with(at, first).with(0, primary)
 }
 
-const firstOf = (osds: readonly number[]): number => osds.find((osd) => osd !== CRUSH_ITEM_NONE) ?? NO_OSD_ID
+const pickPrimary = (osds: readonly number[]): number =>
+  osds.find((osd) => osd !== CRUSH_ITEM_NONE) ?? NO_OSD_ID
 
 // An OSD with a lower affinity declines to be primary for a share of the seeds. The first OSD that does not decline is
 // primary; if all decline, the first OSD is.
@@ -275,10 +276,10 @@ const withAffinity = (
   up: readonly number[],
 ): readonly [up: readonly number[], primary: number] => {
   const affinityOf = (osd: number): number => map.osds[osd]?.primaryAffinity ?? PRIMARY_AFFINITY_DEFAULT
-  if (up.every((osd) => affinityOf(osd) === PRIMARY_AFFINITY_DEFAULT)) return [up, firstOf(up)]
+  if (up.every((osd) => affinityOf(osd) === PRIMARY_AFFINITY_DEFAULT)) return [up, pickPrimary(up)]
   const accepts = (osd: number): boolean =>
     affinityOf(osd) >= PRIMARY_AFFINITY_DEFAULT || hash2(seed, osd) >>> 16 < affinityOf(osd)
-  const primary = up.find((osd) => osd !== CRUSH_ITEM_NONE && accepts(osd)) ?? firstOf(up)
+  const primary = up.find((osd) => osd !== CRUSH_ITEM_NONE && accepts(osd)) ?? pickPrimary(up)
   if (primary === NO_OSD_ID || !canShift(pool)) return [up, primary]
   return [[primary, ...up.toSpliced(up.indexOf(primary), 1)], primary]
 }

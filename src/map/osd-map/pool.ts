@@ -19,7 +19,7 @@ import type { Writer } from '../../codec/writer.ts'
 import { CRUSH_ITEM_NONE } from '../crush/crush-map.ts'
 import { POOL_FLAG } from './constant.ts'
 import { decodeHitSetParams, encodeHitSetParams, type HitSetParams, NO_HIT_SET } from './hit-set-params.ts'
-import type { MapEncoding } from './map-form.ts'
+import type { MapEncoding } from './map-encoding.ts'
 import { decodePgMergeMeta, encodePgMergeMeta, NO_PG_MERGE, type PgMergeMeta } from './pg-merge-meta.ts'
 import { decodePoolSnap, encodePoolSnap, type PoolSnap } from './pool-snap.ts'
 import {
@@ -167,7 +167,7 @@ export const EMPTY_POOL: Pool = {
 export const isStretchPool = (pool: Pool): boolean => pool.peeringCrushBucketCount !== 0
 
 const VERSION_OLDEST = 29
-const VERSION_OLD = 26
+const VERSION_PRE_MIMIC = 26
 const FLAGS_SINCE_MIMIC = POOL_FLAG.SELFMANAGED_SNAPS | POOL_FLAG.POOL_SNAPS | POOL_FLAG.CREATING
 const VERSION_STRETCH = 30
 const VERSION_TENTACLE = 32
@@ -301,9 +301,9 @@ const encodeStretch = (w: Writer, pool: Pool): void => {
   w.i32(pool.peeringCrushMandatoryMember)
 }
 
-/** The encoding before Mimic (version 26), for peers with `readsOldMaps`. */
+/** The encoding before Mimic (version 26), for peers with `needsPreNautilusMaps`. */
 export const encodeOldPool = (w: Writer, pool: Pool): void =>
-  w.versioned(VERSION_OLD, COMPAT, () => {
+  w.versioned(VERSION_PRE_MIMIC, COMPAT, () => {
     encodeHead(w, { ...pool, flags: pool.flags & ~FLAGS_SINCE_MIMIC })
     encodeCaching(w, pool)
     encodeSinceHammer(w, pool, encodeOldPoolOptions)

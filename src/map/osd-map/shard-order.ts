@@ -15,7 +15,7 @@ export const mayBePrimary = ({ nonprimaryShards }: Pool, shard: number): boolean
 
 const shardsOf = ({ size }: Pool): number[] => Array.from({ length: size }, (_, shard) => shard)
 
-const storedOrder = (pool: Pool): readonly number[] =>
+const primaryFirstOrder = (pool: Pool): readonly number[] =>
   shardsOf(pool).sort((a, b) => Number(mayBePrimary(pool, b)) - Number(mayBePrimary(pool, a)))
 
 /** `osds`, truncated or padded with CRUSH_ITEM_NONE to the pool's size. */
@@ -24,11 +24,11 @@ export const fitToPoolSize = (pool: Pool, osds: readonly number[]): readonly num
 
 export const pgTempOfActing = (pool: Pool, acting: readonly number[]): readonly number[] =>
   acting.length > 0 && hasEcOptimizations(pool)
-    ? storedOrder(pool).map((shard) => acting[shard] ?? CRUSH_ITEM_NONE)
+    ? primaryFirstOrder(pool).map((shard) => acting[shard] ?? CRUSH_ITEM_NONE)
     : acting
 
 export const actingOfPgTemp = (pool: Pool, temp: readonly number[]): readonly number[] => {
   if (temp.length === 0 || !hasEcOptimizations(pool)) return temp
-  const order = storedOrder(pool)
+  const order = primaryFirstOrder(pool)
   return shardsOf(pool).map((shard) => temp[order.indexOf(shard)] ?? CRUSH_ITEM_NONE)
 }

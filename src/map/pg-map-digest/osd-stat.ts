@@ -12,7 +12,13 @@ import { byNumber } from '../../base/ordered.ts'
 import type { Reader } from '../../codec/reader.ts'
 import { decodeStringMap, encodeStringMap, type StringMap } from '../../codec/type/string-map.ts'
 import type { Writer } from '../../codec/writer.ts'
-import { decodeStoreStatfs, encodeStoreStatfs, NO_STORE, type StoreStatfs, usedRaw } from './store-statfs.ts'
+import {
+  decodeStoreStatfs,
+  encodeStoreStatfs,
+  EMPTY_STORE_STATFS,
+  type StoreStatfs,
+  usedRaw,
+} from './store-statfs.ts'
 
 /** Commit and apply latency. */
 export interface PerfStat {
@@ -54,7 +60,7 @@ export interface OsdStat {
 }
 
 export const NO_OSD_STAT: OsdStat = {
-  statfs: NO_STORE,
+  statfs: EMPTY_STORE_STATFS,
   snapTrimQueueLen: 0,
   numSnapTrimming: 0,
   hbPeers: [],

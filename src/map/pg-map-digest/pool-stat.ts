@@ -13,7 +13,7 @@ import {
   NO_OBJECTS,
   type ObjectStatSum,
 } from './object-stat-sum.ts'
-import { decodeStoreStatfs, encodeStoreStatfs, NO_STORE, type StoreStatfs } from './store-statfs.ts'
+import { decodeStoreStatfs, encodeStoreStatfs, EMPTY_STORE_STATFS, type StoreStatfs } from './store-statfs.ts'
 
 export interface PoolStat {
   readonly stats: ObjectStatSum
@@ -31,7 +31,7 @@ export const NO_POOL_STAT: PoolStat = {
   ondiskLogSize: 0n,
   up: 0,
   acting: 0,
-  storeStats: NO_STORE,
+  storeStats: EMPTY_STORE_STATFS,
   numStoreStats: 0,
 }
 

@@ -21,7 +21,7 @@ export interface StoreStatfs {
   readonly internalMetadata: bigint
 }
 
-export const NO_STORE: StoreStatfs = {
+export const EMPTY_STORE_STATFS: StoreStatfs = {
   total: 0n,
   available: 0n,
   internallyReserved: 0n,

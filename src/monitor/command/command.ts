@@ -10,7 +10,7 @@ import { Memo } from '../../base/memo.ts'
 import { FEATURE, hasFeature } from '../../codec/type/feature.ts'
 import { COMMAND_FLAG, type MonCommand } from '../../codec/type/mon-command.ts'
 import type { MMonCommand } from '../../message/mon-command.ts'
-import { mayDo } from '../../service/access.ts'
+import { isSessionCapable } from '../../service/access.ts'
 import { capabilityArgs } from '../../service/capability-args.ts'
 import { commandDescriptions } from '../../service/command-descriptions.ts'
 import { parseCommand } from '../../service/command-parse.ts'
@@ -140,7 +140,7 @@ const authorizeCommand = (
   if (request.session.isRouted && (entry.flags & COMMAND_FLAG.noforward) !== 0n)
     return failed(ERRNO.EINVAL, 'forward for noforward command')
   const need = { service: entry.module, perms: entry.perms, command: command.prefix }
-  const allowed = mayDo(request.session, need, capabilityArgs(command))
+  const allowed = isSessionCapable(request.session, need, capabilityArgs(command))
   if (isAudited(command.prefix)) {
     const level = /[wx]/.test(entry.perms) ? 'info' : 'debug'
     turn.clusterLog(

@@ -2,11 +2,11 @@
 import type { MonCommand } from '../../codec/type/mon-command.ts'
 import type { ArgsOf } from '../../service/command-args.ts'
 import type { Command, Output, Context, Session } from '../../service/contract.ts'
-import type { Offered } from '../../service/offered.ts'
+import type { ReleaseRange } from '../../service/release-range.ts'
 import type { MonitorState } from '../state.ts'
 import type { Task } from '../task.ts'
 
-interface Definition<S extends string> extends Omit<MonCommand, 'signature' | 'flags'>, Offered {
+interface Definition<S extends string> extends Omit<MonCommand, 'signature' | 'flags'>, ReleaseRange {
   /** Literal words, then parameters; see service/command-signature.ts. */
   readonly signature: S
   readonly flags?: bigint
@@ -23,7 +23,7 @@ interface Definition<S extends string> extends Omit<MonCommand, 'signature' | 'f
 }
 
 /** A definition with its argument types erased, for the registry; compare ServiceCommand in service/command.ts. */
-export interface MonitorCommand extends MonCommand, Offered {
+export interface MonitorCommand extends MonCommand, ReleaseRange {
   readonly service?: undefined
   readonly isLeaderOnly?: true
   readonly task?: Task

@@ -19,7 +19,7 @@ import { osdMetadataList } from '../../service/osdmap/osd/metadata.ts'
 import { healthOf } from '../../service/health/gather.ts'
 import { healthJson } from '../../service/health/status.ts'
 import { type CleanEpochs, lowestCleanEpoch } from '../../service/osdmap/clean-epochs.ts'
-import { type LeaderNotes, oldestNeededEpoch } from '../../service/osdmap/leader-notes.ts'
+import { type OsdLeaderState, minLastEpochClean } from '../../service/osdmap/leader-state.ts'
 import { pinnedEpochs, type PinnedEpochs } from '../../service/osdmap/manifest.ts'
 import { longReply, longStructured } from '../../service/long-reply.ts'
 import type { StoreWork } from '../../store/long-range.ts'
@@ -36,8 +36,8 @@ const tagOf = (tags: readonly string[]): string => {
 }
 
 // Differs (output): A peon handles `ceph report` itself, with empty lists of clean epochs; Ceph's peon forwards it to the leader.
-const cleanEpochsJson = (leaderState: LeaderNotes | undefined, map: OsdMap): JsonRecord => ({
-  min_last_epoch_clean: leaderState === undefined ? map.epoch : oldestNeededEpoch(leaderState, map),
+const cleanEpochsJson = (leaderState: OsdLeaderState | undefined, map: OsdMap): JsonRecord => ({
+  min_last_epoch_clean: leaderState === undefined ? map.epoch : minLastEpochClean(leaderState, map),
   last_epoch_clean: {
     per_pool: sortedEntries(leaderState?.cleanEpochs ?? new Map<bigint, CleanEpochs>(), byBigint).map(
       ([pool, epochs]) => ({
@@ -105,7 +105,7 @@ export const report = monitorCommand({
         quorum: state.quorum.ranks,
         osdmap: yield* osdMapDump(osdmap.map, release),
         osd_metadata: yield* osdMetadataList(context),
-        osdmap_clean_epochs: cleanEpochsJson(state.pendings?.osdmap.notes, osdmap.map),
+        osdmap_clean_epochs: cleanEpochsJson(state.pendings?.osdmap.leaderState, osdmap.map),
         osdmap_first_committed: osdmap.firstCommitted,
         osdmap_last_committed: osdmap.lastCommitted,
         crushmap: yield* crushMapJson(osdmap.map.crush, release),

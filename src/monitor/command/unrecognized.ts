@@ -7,7 +7,7 @@
 import { COMMAND_FLAG } from '../../codec/type/mon-command.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import { ERRNO } from '../../service/errno.ts'
-import type { Offered } from '../../service/offered.ts'
+import type { ReleaseRange } from '../../service/release-range.ts'
 import { failed } from '../../service/reply.ts'
 import { type MonitorCommand, monitorCommand } from './monitor-command.ts'
 
@@ -15,7 +15,10 @@ const tellOnlyCommand = (
   signature: string,
   help: string,
   perms: string,
-  { flags = COMMAND_FLAG.noforward | COMMAND_FLAG.hidden, ...offered }: Offered & { flags?: bigint } = {},
+  {
+    flags = COMMAND_FLAG.noforward | COMMAND_FLAG.hidden,
+    ...offered
+  }: ReleaseRange & { flags?: bigint } = {},
 ): MonitorCommand =>
   monitorCommand({
     ...offered,

@@ -1,7 +1,7 @@
 /**
  * Keeps the clients' writes of one proposal serializable. Handlers read the committed state, so a write that reads a service which
  * the open proposal has changed waits for the next proposal, and later writes to the same service queue behind that write. Handlers do not
- * declare what they read: a proxy records their reads. service/sharing.ts lists the writes that may share a proposal.
+ * declare what they read: a proxy records their reads. service/batching.ts lists the writes that may share a proposal.
  *
  * Differs (safe): In Ceph two commands in the same proposal may both succeed although they are mutually exclusive, such as `osd pool rm`
  * and `fs new`. Here the second command waits, and sees the result of the first.
@@ -14,11 +14,11 @@ import {
   type ServiceName,
   type ServicePendings,
 } from '../../service/contract.ts'
-import type { Share } from '../../service/sharing.ts'
+import type { BatchClass } from '../../service/batching.ts'
 
 /** What the open proposal has changed. */
 export interface Locks {
-  /** Changed service → the group of writes (service/sharing.ts) that may change it further. */
+  /** Changed service → the group of writes (service/batching.ts) that may change it further. */
   readonly groups: ReadonlyMap<ServiceName, string>
   readonly keys: ReadonlyMap<string, true>
   /** The services that have a waiting write. */
@@ -34,14 +34,14 @@ const DAEMON_GROUP = 'daemons'
 /** Every handler reads these services, through the options and the release. */
 const READ_BY_ALL: readonly ServiceName[] = ['monmap', 'config', 'kv']
 
-const keyOf = (share: Share | undefined): string | undefined =>
+const keyOf = (share: BatchClass | undefined): string | undefined =>
   share?.key === undefined ? undefined : `${share.group} ${share.key}`
 
 /** Returns the locks after a change by a client's write, a tick or a daemon's message. The append-only cluster log is never locked. */
 export const withLocks = (
   locks: Locks,
   changed: Partial<ServicePendings>,
-  author: Share | undefined | 'daemon',
+  author: BatchClass | undefined | 'daemon',
 ): Locks => {
   let { groups } = locks
   for (const service of SERVICE_ORDER) {
@@ -66,7 +66,7 @@ export const withBlocked = (locks: Locks, service: ServiceName): Locks => ({
 
 interface Write<A> {
   readonly service: ServiceName
-  readonly share: Share | undefined
+  readonly share: BatchClass | undefined
   readonly run: (context: Context, pendings: ServicePendings) => A
 }
 

@@ -33,14 +33,14 @@ const BATCHED_SERVICES: ReadonlySet<ServiceName> = new Set(['osdmap', 'logm'])
 /** Every monitor applies an epoch in one step, so an epoch with this many boots is proposed without further delay. */
 export const FULL_EPOCH_BOOTS = 1500
 /** This many pg_temp entries are as much work as one boot with its metadata. */
-const TEMPS_PER_BOOT = 4
+const PG_TEMPS_PER_BOOT = 4
 
-const isFull = ({ newUpClient, newPgTemp }: Incremental): boolean =>
-  newUpClient.size + newPgTemp.size / TEMPS_PER_BOOT >= FULL_EPOCH_BOOTS
+const isEpochFull = ({ newUpClient, newPgTemp }: Incremental): boolean =>
+  newUpClient.size + newPgTemp.size / PG_TEMPS_PER_BOOT >= FULL_EPOCH_BOOTS
 
 const batchingDelayMs = ({ state, now, steadyMs }: Turn): number => {
   const { dirty, isProposalAwaited, services, config, pendings } = state
-  if (pendings !== undefined && isFull(pendings.osdmap.inc)) return 0
+  if (pendings !== undefined && isEpochFull(pendings.osdmap.inc)) return 0
   if (isProposalAwaited || [...dirty].some((service) => !BATCHED_SERVICES.has(service))) return 0
   const { osds, modified } = services.osdmap.map
   const apartMs = Math.min(osds.length * EPOCH_MS_PER_OSD, config.options.ms('paxos_propose_interval'))

@@ -2,11 +2,11 @@
 import type { OptionsView } from '../../config/view.ts'
 import type { PaxosOptions } from '../../paxos/state.ts'
 
-const NO_NOTE = Buffer.alloc(0)
+const NO_LEASE_INFO = Buffer.alloc(0)
 
 /** Reads the durations and trim limits of Paxos from Ceph's options. */
-export const paxosOptions = (options: OptionsView, leaseNote: Buffer = NO_NOTE): PaxosOptions => ({
-  leaseNote,
+export const paxosOptions = (options: OptionsView, leaseInfo: Buffer = NO_LEASE_INFO): PaxosOptions => ({
+  leaseInfo,
   leaseMs: options.ms('mon_lease'),
   leaseRenewFactor: options.float('mon_lease_renew_interval_factor'),
   leaseAckTimeoutFactor: options.float('mon_lease_ack_timeout_factor'),

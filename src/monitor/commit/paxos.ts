@@ -19,9 +19,9 @@ import type { StoreAction } from '../../paxos/trace.ts'
 import { INITIAL_SERVICES } from '../../service/registry.ts'
 import { withChanges } from '../../store/changes.ts'
 import { type Op, put } from '../../store/transaction.ts'
-import { withRepliesAfter, withRepliesIn } from './reply-memory.ts'
+import { withRepliesAfter, withRepliesIn } from './reply-cache.ts'
 import { paxosOptions } from './paxos-options.ts'
-import { paxosLeaseNote, handleLeaseNote } from '../lease/lease.ts'
+import { paxosLeaseInfo, handleLeaseInfo } from '../lease/lease.ts'
 import { sendPaxos, unpackMessage } from './packing.ts'
 import { rankOfConnection } from '../quorum/peer.ts'
 import { allowedSkew } from '../quorum/skew.ts'
@@ -36,7 +36,7 @@ export const runPaxos = (turn: Turn<'commit' | 'lease'>, event: PaxosEvent, isPa
   const { paxos: before, store, config, lease } = turn.state
   const context: PaxosContext = {
     log: paxosLog(store),
-    options: paxosOptions(config.options, paxosLeaseNote(lease.rule)),
+    options: paxosOptions(config.options, paxosLeaseInfo(lease.rule)),
   }
   const [after, effects] = stepPaxos(before, event, context)
   turn.update({ paxos: after })
@@ -208,9 +208,9 @@ export const handlePaxos = (
       turn.now,
     )
   const [first, second] = unpackMessage(m, state.paxos.stored) ?? [m]
-  if (!handleLeaseNote(turn, from, first)) runPaxos(turn, eventOf(first))
+  if (!handleLeaseInfo(turn, from, first)) runPaxos(turn, eventOf(first))
   // Deferred, so that the services load the commit before the lease lets clients read.
-  if (second !== undefined && !handleLeaseNote(turn, from, second))
+  if (second !== undefined && !handleLeaseInfo(turn, from, second))
     turn.defer({ _tag: 'Paxos', event: eventOf(second), isPacked: true })
 }
 

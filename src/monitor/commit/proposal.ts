@@ -23,7 +23,7 @@ import {
   type ServicePendings,
   type Context,
 } from '../../service/contract.ts'
-import { withFormerNotes } from '../../service/osdmap/pending.ts'
+import { withRetainedLeaderState } from '../../service/osdmap/pending.ts'
 import { SERVICES } from '../../service/registry.ts'
 import { readLater, type StoreWork } from '../../store/long-range.ts'
 import { transactionBytes, transactionOf, type Op } from '../../store/transaction.ts'
@@ -34,7 +34,7 @@ import { limitsOf } from '../limits.ts'
 import { paxosOptions } from './paxos-options.ts'
 import { needsPromptCommit, proposeDelayMs } from './pace.ts'
 import { NO_LOCKS } from './conflict.ts'
-import { replyOps } from './reply-memory.ts'
+import { replyOps } from './reply-cache.ts'
 import type { ProposalFailure } from '../task.ts'
 import type { Turn } from '../turn.ts'
 import { contextOf } from '../context.ts'
@@ -225,7 +225,7 @@ function* encodeServices<N extends ServiceName>(
 
 /** Discards all uncommitted changes when the quorum ends. */
 export const endProposals = (turn: Turn<'commit'>): void => {
-  const notes = turn.state.pendings?.osdmap.notes
+  const leaderState = turn.state.pendings?.osdmap.leaderState
   turn.emit({ _tag: 'StopTimer', timer: 'propose' })
   turn.update({
     proposal: undefined,
@@ -240,9 +240,9 @@ export const endProposals = (turn: Turn<'commit'>): void => {
     mustPropose: false,
     pendings: undefined,
     osdEpochsOfLastTerm:
-      notes === undefined
+      leaderState === undefined
         ? turn.state.osdEpochsOfLastTerm
-        : { osdEpochs: notes.osdEpochs, cleanEpochs: notes.cleanEpochs },
+        : { osdEpochs: leaderState.osdEpochs, cleanEpochs: leaderState.cleanEpochs },
     pendingsBase: undefined,
     isProposalAwaited: false,
     proposeDueMs: undefined,
@@ -278,7 +278,7 @@ const renewPendings = (turn: Turn<'commit'>, mustRenew: (name: ServiceName) => b
       monmap: pendingOf('monmap'),
       osdmap:
         last === undefined
-          ? withFormerNotes(context, pendingOf('osdmap'), osdEpochsOfLastTerm)
+          ? withRetainedLeaderState(context, pendingOf('osdmap'), osdEpochsOfLastTerm)
           : pendingOf('osdmap'),
       logm: pendingOf('logm'),
       auth: pendingOf('auth'),

@@ -4,10 +4,10 @@ import type { Table } from '../../base/table.ts'
 import type { RememberedReply } from '../../codec/type/remembered-reply.ts'
 import type { PaxosState } from '../../paxos/state.ts'
 import type { ServiceEffect, ServiceName, ServicePendings, ServiceStates } from '../../service/contract.ts'
-import type { FormerNotes } from '../../service/osdmap/leader-notes.ts'
+import type { RetainedLeaderState } from '../../service/osdmap/leader-state.ts'
 import type { Changes } from '../../store/changes.ts'
 import type { Op } from '../../store/transaction.ts'
-import type { ReplyMemory } from './reply-memory.ts'
+import type { ReplyCache } from './reply-cache.ts'
 import type { Locks } from './conflict.ts'
 
 interface Proposal {
@@ -25,7 +25,7 @@ export interface CommitState {
   /** The committed state that the pending values are based on. */
   readonly pendingsBase: ServiceStates | undefined
   /** Ceph's `osd_epochs`: the osdmap epochs that OSDs reported to this monitor during its last term as leader. */
-  readonly osdEpochsOfLastTerm: FormerNotes | undefined
+  readonly osdEpochsOfLastTerm: RetainedLeaderState | undefined
   /** Services whose pending value has changed, and what to do once that is committed. */
   readonly dirty: ReadonlySet<ServiceName>
   readonly afterCommit: Fifo<ServiceEffect>
@@ -35,7 +35,7 @@ export interface CommitState {
   /** Replies to clients' writes that are prepared or being proposed, by the identity of the request; see request/once.ts. */
   readonly prepared: Table<bigint, RememberedReply>
   /** Replies to committed writes. */
-  readonly replies: ReplyMemory
+  readonly replies: ReplyCache
   /** Operations that go into the next proposal in addition to those of the services (metadata, trims). */
   readonly extraOps: readonly Op[]
   /** Whether `extraOps` must be proposed even if no service has changed. */

@@ -9,7 +9,7 @@
  * Differs (timing): A monitor whose disk hangs or takes a second for each sync leaves the quorum while a majority has fast disks.
  * Ceph's monitor stays until a sync takes ten seconds.
  */
-import type { DiskStatus } from '../../codec/type/peer-note.ts'
+import type { DiskStatus } from '../../codec/type/peer-message.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
 import { usesFastTimeouts } from '../liveness/failure-detector.ts'
 import { maxBusyMs, isOverloaded } from '../liveness/overload.ts'

@@ -3,11 +3,11 @@
  * own disk, and replies if that fsync was fast. The test is needed because an idle peer would not notice that its disk hangs.
  */
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
-import type { DiskStatus } from '../../codec/type/peer-note.ts'
+import type { DiskStatus } from '../../codec/type/peer-message.ts'
 import { describeDisk } from '../../service/health/slow-disk.ts'
 import { erase } from '../../store/transaction.ts'
 import { markPeerAlive, handlePeerLeft } from '../liveness/failure-detector.ts'
-import { sendNote } from '../quorum/peer-note.ts'
+import { sendPeerMessage } from '../quorum/peer-message.ts'
 import { isCephMon } from '../release.ts'
 import type { Turn } from '../turn.ts'
 import type { DiskLatency } from './state.ts'
@@ -39,7 +39,8 @@ export const broadcastStatus = (turn: Turn<'disk'>): void => {
   recordStatus(turn, config.name, status)
   if (ownRank < 0) return
   for (const [rank, name] of monmap.ranks.entries())
-    if (rank !== ownRank && !isCephMon(turn.state, name)) sendNote(turn, rank, { _tag: 'DiskStatus', status })
+    if (rank !== ownRank && !isCephMon(turn.state, name))
+      sendPeerMessage(turn, rank, { _tag: 'DiskStatus', status })
 }
 
 const recordStatus = (turn: Turn<'disk'>, name: string, status: DiskStatus): void => {
@@ -74,7 +75,8 @@ export const handleDurableWriteDone = (turn: Turn<'disk'>, tookMs: number): void
   updateDisk(turn, { requesters: new Set(), lastSyncMs: tookMs })
   if (tookMs >= FAST_SYNC_MS || status === 'slow' || status === 'withdrawn') return
   for (const [rank, name] of monmap.ranks.entries())
-    if (requesters.has(name)) sendNote(turn, rank, { _tag: 'DiskIsFast', hasQuorum: quorum.ranks.length > 0 })
+    if (requesters.has(name))
+      sendPeerMessage(turn, rank, { _tag: 'DiskIsFast', hasQuorum: quorum.ranks.length > 0 })
 }
 
 export const handleDiskIsFast = (turn: Turn<'disk'>, from: number, hasQuorum: boolean): void => {

@@ -1,5 +1,5 @@
 /** What a monitor knows about the latency of its disk, and of its peers' disks. Units: milliseconds; times are `awakeMs`. */
-import type { DiskStatus } from '../../codec/type/peer-note.ts'
+import type { DiskStatus } from '../../codec/type/peer-message.ts'
 import type { SlowDisks } from '../../service/health/slow-disk.ts'
 
 export interface DiskLatency {

@@ -32,7 +32,7 @@ export const tickServices = (turn: Turn<'commit' | 'request'>): void => {
  * Reads the metadata of OSDs for the health checks of the next tick. The metadata is rarely in memory, so the read has its own event:
  * while a tick waits for the disk, no OSD is marked down, and a postponed tick holds back all proposals.
  */
-export const readVersions = (turn: Turn<'commit'>): void => {
+export const readDaemonVersions = (turn: Turn<'commit'>): void => {
   const { pendings } = turn.state
   if (pendings === undefined) return
   const versions = updateVersions(contextOf(turn), pendings.health.versions)

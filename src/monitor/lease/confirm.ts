@@ -7,7 +7,7 @@
  */
 import { withEntry } from '../../base/ordered.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
-import { sendNote } from '../quorum/peer-note.ts'
+import { sendPeerMessage } from '../quorum/peer-message.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import type { Confirmations } from './state.ts'
@@ -47,10 +47,11 @@ export const sendConfirm = (turn: Turn): void => {
   const { ackedBy, started: number } = lease.confirmations
   if (ackedBy.length === 0) return
   for (const member of phase === 'leader' ? quorum.ranks : [quorum.leader])
-    if (!ackedBy.includes(member)) sendNote(turn, member, { _tag: 'Confirm', epoch: quorum.epoch, number })
+    if (!ackedBy.includes(member))
+      sendPeerMessage(turn, member, { _tag: 'Confirm', epoch: quorum.epoch, number })
 }
 
-const isCurrent = ({ quorum }: MonitorState, from: number, epoch: number): boolean =>
+const isFromCurrentQuorum = ({ quorum }: MonitorState, from: number, epoch: number): boolean =>
   epoch === quorum.epoch && quorum.ranks.includes(from)
 
 /**
@@ -60,9 +61,9 @@ const isCurrent = ({ quorum }: MonitorState, from: number, epoch: number): boole
 export const takeConfirm = (turn: Turn<'lease'>, from: number, { epoch, number }: ConfirmationId): void => {
   const { lease, phase, monmap } = turn.state
   const { owed } = lease.confirmations
-  if (!isCurrent(turn.state, from, epoch)) return
+  if (!isFromCurrentQuorum(turn.state, from, epoch)) return
   if (phase === 'peon' || minQuorum(monmap.ranks.length) <= 2)
-    sendNote(turn, from, { _tag: 'Confirmed', epoch, number })
+    sendPeerMessage(turn, from, { _tag: 'Confirmed', epoch, number })
   else if (number > (owed.get(from)?.number ?? 0)) {
     updateConfirmations(turn, {
       owed: withEntry(owed, from, { number, after: nextConfirmation(turn.state) }),
@@ -75,7 +76,7 @@ export const takeConfirm = (turn: Turn<'lease'>, from: number, { epoch, number }
 export const takeConfirmed = (turn: Turn<'lease'>, from: number, { epoch, number }: ConfirmationId): void => {
   const { lease, phase, monmap } = turn.state
   const { started, ackedBy, owed } = lease.confirmations
-  if (!isCurrent(turn.state, from, epoch) || number !== started) return
+  if (!isFromCurrentQuorum(turn.state, from, epoch) || number !== started) return
   if (ackedBy.length === 0 || ackedBy.includes(from)) return
   if (phase === 'leader' && ackedBy.length + 1 < minQuorum(monmap.ranks.length)) {
     updateConfirmations(turn, { ackedBy: [...ackedBy, from] })
@@ -84,6 +85,7 @@ export const takeConfirmed = (turn: Turn<'lease'>, from: number, { epoch, number
   const stillOwed = new Map([...owed].filter(([, { after }]) => after > started))
   updateConfirmations(turn, { done: started, ackedBy: [], owed: stillOwed })
   for (const [peon, request] of owed)
-    if (!stillOwed.has(peon)) sendNote(turn, peon, { _tag: 'Confirmed', epoch, number: request.number })
+    if (!stillOwed.has(peon))
+      sendPeerMessage(turn, peon, { _tag: 'Confirmed', epoch, number: request.number })
   if (stillOwed.size > 0) requestConfirmation(turn)
 }

@@ -2,7 +2,7 @@
  * The strict lease protocol: the leader requests a lease several times per second, and serves reads while a majority's acknowledgements are
  * valid. Paxos still sends Ceph's leases as well; in a strict quorum they only show that the committed state is readable.
  *
- * The protocol's fields travel as a `LeaseNote` inside MMonPaxos. These messages do not wait for disk writes: they do not depend on the
+ * The protocol's fields travel as a `LeaseInfo` inside MMonPaxos. These messages do not wait for disk writes: they do not depend on the
  * disk's contents, and a slow disk would stop reads. Only the first messages of each term wait, for the write of `strict_lease_epoch`,
  * which is needed after a restart.
  *
@@ -12,7 +12,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { Epoch } from '../../base/brand.ts'
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import { decodeFrom } from '../../codec/reader.ts'
-import { decodeLeaseNote, encodeLeaseNote, type LeaseNote } from '../../codec/type/lease-note.ts'
+import { decodeLeaseInfo, encodeLeaseInfo, type LeaseInfo } from '../../codec/type/lease-info.ts'
 import { toBytes } from '../../codec/writer.ts'
 import type { LoseElection, WinElection } from '../../election/effect.ts'
 import { addrsOfRank, minQuorum } from '../../map/mon-map/rank.ts'
@@ -38,7 +38,7 @@ import { NO_LEASES, type LeaseState } from './state.ts'
 /** How long a monitor that has lost its quorum may still serve reads under Ceph's lease protocol: two lease timeouts and an election. */
 const CEPH_CAUTION_MS = 15_000
 
-const EMPTY_NOTE: LeaseNote = {
+const EMPTY_LEASE_INFO: LeaseInfo = {
   number: 0,
   lastAckedNumber: 0,
   leftMs: 0,
@@ -49,7 +49,7 @@ const EMPTY_NOTE: LeaseNote = {
   supportsPackedLease: true,
 }
 
-const noteBytes = (note: LeaseNote): Buffer => toBytes((w) => encodeLeaseNote(w, note))
+const leaseInfoBytes = (info: LeaseInfo): Buffer => toBytes((w) => encodeLeaseInfo(w, info))
 
 const driftOf = (turn: Turn): number => turn.state.config.options.float('monclave_clock_drift')
 
@@ -81,39 +81,39 @@ export const startLeases = (turn: Turn<'lease'>): void => {
   })
 }
 
-/** The encoded LeaseNote for this monitor's election ACKs; empty if this monitor supports only Ceph's lease protocol. */
-export const voteNote = (turn: Turn): Buffer =>
+/** The encoded LeaseInfo for this monitor's election ACKs; empty if this monitor supports only Ceph's lease protocol. */
+export const voteLeaseInfo = (turn: Turn): Buffer =>
   supportsStrictLeases(turn.state.config.options)
-    ? noteBytes({ ...EMPTY_NOTE, cautionMs: cautionMs(turn) })
+    ? leaseInfoBytes({ ...EMPTY_LEASE_INFO, cautionMs: cautionMs(turn) })
     : Buffer.alloc(0)
 
-/** Records the LeaseNote of a vote for this monitor. */
-export const recordVoteNote = (turn: Turn<'lease'>, rank: number, epoch: Epoch, bytes: Buffer): void => {
-  const note = readNote(bytes)
-  if (note === undefined) return
+/** Records the LeaseInfo of a vote for this monitor. */
+export const recordVoteLeaseInfo = (turn: Turn<'lease'>, rank: number, epoch: Epoch, bytes: Buffer): void => {
+  const info = readLeaseInfo(bytes)
+  if (info === undefined) return
   const { lease } = turn.state
   const newStrictVoters = new Map(lease.strictVoters).set(rank, epoch)
-  const newUnpackingVoters = note.supportsPackedLease
+  const newUnpackingVoters = info.supportsPackedLease
     ? withEntry(lease.unpackingVoters, rank, epoch)
     : withoutEntry(lease.unpackingVoters, rank)
   turn.update({
     lease: {
-      ...withCaution(turn, lease, note),
+      ...withCaution(turn, lease, info),
       strictVoters: newStrictVoters,
       unpackingVoters: newUnpackingVoters,
     },
   })
 }
 
-const readNote = (bytes: Buffer): LeaseNote | undefined => {
+const readLeaseInfo = (bytes: Buffer): LeaseInfo | undefined => {
   if (bytes.length === 0) return undefined
-  const note = decodeFrom(decodeLeaseNote, bytes)
-  return E.isRight(note) ? note.right : undefined
+  const info = decodeFrom(decodeLeaseInfo, bytes)
+  return E.isRight(info) ? info.right : undefined
 }
 
-const withCaution = (turn: Turn, lease: LeaseState, note: LeaseNote): LeaseState => ({
+const withCaution = (turn: Turn, lease: LeaseState, info: LeaseInfo): LeaseState => ({
   ...lease,
-  cautionUntilMs: Math.max(lease.cautionUntilMs, turn.awakeMs + Math.min(note.cautionMs, CEPH_CAUTION_MS)),
+  cautionUntilMs: Math.max(lease.cautionUntilMs, turn.awakeMs + Math.min(info.cautionMs, CEPH_CAUTION_MS)),
 })
 
 /** Starts leases for a new quorum. The leader chooses the lease protocol; a peon learns the choice from its first LEASE. */
@@ -192,7 +192,7 @@ export const handleLeaseWanted = (turn: Turn<'lease' | 'liveness'>): void => {
   else if (turn.awakeMs - lease.leaseRequestedMs >= LEASE_REQUEST_INTERVAL_MS) {
     turn.update({ lease: { ...lease, leaseRequestedMs: turn.awakeMs } })
     const number = lease.sent.at(-1)?.number ?? 0
-    sendLeaseMessage(turn, quorum.leader, PAXOS_OP.LEASE_ACK, { ...EMPTY_NOTE, number, isWanted: true })
+    sendLeaseMessage(turn, quorum.leader, PAXOS_OP.LEASE_ACK, { ...EMPTY_LEASE_INFO, number, isWanted: true })
     // The leader replies at once, so a missing reply counts as silence.
     if (wasIdle) startLeaderTimer(turn, 0)
   }
@@ -234,8 +234,8 @@ export const askForLease = (turn: Turn<'lease' | 'liveness'>): void => {
   const readers = withReaders(turn, length)
   rescaleSilence(turn, nextMs)
   turn.update({ lease: { ...lease, sent, ackedBy: new Map(), readers, nextMs } })
-  const note = { ...EMPTY_NOTE, number, lengthMs: length, nextMs, cautionMs: cautionMs(turn) }
-  for (const member of quorum.ranks) if (member !== rank) sendLeaseMessage(turn, member, PAXOS_OP.LEASE, note)
+  const info = { ...EMPTY_LEASE_INFO, number, lengthMs: length, nextMs, cautionMs: cautionMs(turn) }
+  for (const member of quorum.ranks) if (member !== rank) sendLeaseMessage(turn, member, PAXOS_OP.LEASE, info)
   startRoundTimer(turn, nextMs)
 }
 
@@ -243,41 +243,46 @@ export const askForLease = (turn: Turn<'lease' | 'liveness'>): void => {
 export const grantLease = (turn: Turn, rank: number, number: number): void => {
   const leftMs = Math.floor(turn.state.lease.readUntilMs - turn.bootMs)
   if (leftMs > 0)
-    sendLeaseMessage(turn, rank, PAXOS_OP.LEASE, { ...EMPTY_NOTE, number, lastAckedNumber: number, leftMs })
+    sendLeaseMessage(turn, rank, PAXOS_OP.LEASE, {
+      ...EMPTY_LEASE_INFO,
+      number,
+      lastAckedNumber: number,
+      leftMs,
+    })
 }
 
-const sendLeaseMessage = (turn: Turn, rank: number, op: PaxosOp, note: LeaseNote): void => {
+const sendLeaseMessage = (turn: Turn, rank: number, op: PaxosOp, info: LeaseInfo): void => {
   const { lease, writes, quorum } = turn.state
   turn.emit({
     _tag: 'SendToMon',
     addrs: addrsOfRank(effectiveMonmap(turn.state), rank),
-    message: paxosMessage(quorum.epoch as Epoch, op, turn.now, { latestValue: noteBytes(note) }),
+    message: paxosMessage(quorum.epoch as Epoch, op, turn.now, { latestValue: leaseInfoBytes(info) }),
     tid: 0n,
     overtakes: !writes.some(({ write }) => write === lease.noteWrite),
   })
 }
 
 /**
- * Handles the LeaseNote of a message of this term. Returns true if the message belongs to the strict lease protocol and must not be passed
+ * Handles the LeaseInfo of a message of this term. Returns true if the message belongs to the strict lease protocol and must not be passed
  * to Paxos.
  */
-export const handleLeaseNote = (turn: Turn<'lease' | 'liveness'>, from: number, m: MMonPaxos): boolean => {
+export const handleLeaseInfo = (turn: Turn<'lease' | 'liveness'>, from: number, m: MMonPaxos): boolean => {
   markPeerAlive(turn, from)
   const { phase, quorum } = turn.state
   if (phase === 'peon' && m.op === PAXOS_OP.LEASE && from === quorum.leader) {
-    const note = readNote(m.latestValue)
-    if (note === undefined) {
+    const info = readLeaseInfo(m.latestValue)
+    if (info === undefined) {
       turn.update({ lease: { ...turn.state.lease, rule: 'ceph' } })
       return false
     }
     switchToStrictProtocol(turn)
-    if (note.number === 0) {
+    if (info.number === 0) {
       startLeaderTimer(turn, turn.state.lease.nextMs)
       return false
     }
     const { sent, nextMs } = turn.state.lease
     if (nextMs < LEASE_MS_MAX) recordDelay(turn, turn.bootMs - (sent.at(-1)?.atMs ?? Infinity) - nextMs)
-    takeLease(turn, from, note)
+    takeLease(turn, from, info)
     return true
   }
   // Restart the timer, because Paxos sends its next LEASE only after the commit, which waits for all disks.
@@ -288,29 +293,29 @@ export const handleLeaseNote = (turn: Turn<'lease' | 'liveness'>, from: number, 
   if (lease.rule === 'ceph')
     turn.update({ lease: { ...lease, heardMs: withEntry(lease.heardMs, from, turn.bootMs) } })
   if (m.op !== PAXOS_OP.LEASE_ACK || lease.rule !== 'strict') return false
-  const note = readNote(m.latestValue)
-  if (note === undefined) return false
+  const info = readLeaseInfo(m.latestValue)
+  if (info === undefined) return false
   startCountingSilence(turn, from)
-  takeAck(turn, from, note)
+  takeAck(turn, from, info)
   return true
 }
 
 /** On a peon, applies a grant or acknowledges a new LEASE. Source: `TakeLease` and `TakeGrant` in spec/MonLease.tla. */
-const takeLease = (turn: Turn<'lease'>, from: number, note: LeaseNote): void => {
+const takeLease = (turn: Turn<'lease'>, from: number, info: LeaseInfo): void => {
   const { lease } = turn.state
-  if (note.lastAckedNumber > 0) {
-    turn.update({ lease: { ...lease, readUntilMs: grantedUntilMs(lease, note) } })
+  if (info.lastAckedNumber > 0) {
+    turn.update({ lease: { ...lease, readUntilMs: grantedUntilMs(lease, info) } })
     return
   }
   // Ignore a LEASE that is redelivered after a connection reset: a grant must be measured from the first acknowledgement.
-  if (note.number <= (lease.sent.at(-1)?.number ?? 0)) return
-  const sent = withSent(lease.sent, { number: note.number, atMs: turn.bootMs, lengthMs: note.lengthMs })
-  const readers = withReaders(turn, note.lengthMs)
-  turn.update({ lease: { ...withCaution(turn, lease, note), sent, readers, nextMs: note.nextMs } })
+  if (info.number <= (lease.sent.at(-1)?.number ?? 0)) return
+  const sent = withSent(lease.sent, { number: info.number, atMs: turn.bootMs, lengthMs: info.lengthMs })
+  const readers = withReaders(turn, info.lengthMs)
+  turn.update({ lease: { ...withCaution(turn, lease, info), sent, readers, nextMs: info.nextMs } })
   // Waiting requests count too: a request that arrived before this monitor knew the protocol has not asked for a lease.
   const isWanted = !isIdle(turn) || turn.state.waiters.size > 0
-  sendLeaseMessage(turn, from, PAXOS_OP.LEASE_ACK, { ...EMPTY_NOTE, number: note.number, isWanted })
-  startLeaderTimer(turn, note.nextMs)
+  sendLeaseMessage(turn, from, PAXOS_OP.LEASE_ACK, { ...EMPTY_LEASE_INFO, number: info.number, isWanted })
+  startLeaderTimer(turn, info.nextMs)
 }
 
 /**
@@ -319,7 +324,7 @@ const takeLease = (turn: Turn<'lease'>, from: number, note: LeaseNote): void => 
  *
  * Source: `TakeAck` in spec/MonLease.tla.
  */
-const takeAck = (turn: Turn<'lease' | 'liveness'>, from: number, { number, isWanted }: LeaseNote): void => {
+const takeAck = (turn: Turn<'lease' | 'liveness'>, from: number, { number, isWanted }: LeaseInfo): void => {
   const wasIdle = isIdle(turn)
   if (isWanted) recordRead(turn)
   const { lease } = turn.state
@@ -342,11 +347,11 @@ const takeAck = (turn: Turn<'lease' | 'liveness'>, from: number, { number, isWan
 const isAckedByMajority = ({ lease, monmap }: MonitorState): boolean =>
   2 * (lease.ackedBy.size + 1) > monmap.ranks.length
 
-/** Returns the LeaseNote that Paxos puts into its own LEASE messages, so that a peon knows the lease protocol before it serves reads. */
-export const paxosLeaseNote = (rule: LeaseState['rule']): Buffer =>
+/** Returns the LeaseInfo that Paxos puts into its own LEASE messages, so that a peon knows the lease protocol before it serves reads. */
+export const paxosLeaseInfo = (rule: LeaseState['rule']): Buffer =>
   rule === 'strict' ? STRICT_NOTE_BYTES : NO_BYTES
 
-const STRICT_NOTE_BYTES = noteBytes(EMPTY_NOTE)
+const STRICT_NOTE_BYTES = leaseInfoBytes(EMPTY_LEASE_INFO)
 const NO_BYTES = Buffer.alloc(0)
 
 /**

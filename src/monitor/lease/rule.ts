@@ -4,7 +4,7 @@
  * Units:  milliseconds; see state.ts for the two clocks.
  * Source: spec/MonLease.tla.
  */
-import type { LeaseNote } from '../../codec/type/lease-note.ts'
+import type { LeaseInfo } from '../../codec/type/lease-info.ts'
 import type { LeaseState, SentLease } from './state.ts'
 
 /** The longest possible lease, regardless of the options. A monitor that restarts waits for a lease of this length to expire. */
@@ -42,7 +42,7 @@ export const provenUntilMs = ({ sent, readUntilMs }: Pick<LeaseState, 'sent' | '
  */
 export const grantedUntilMs = (
   { sent, readUntilMs }: Pick<LeaseState, 'sent' | 'readUntilMs'>,
-  { lastAckedNumber, leftMs }: LeaseNote,
+  { lastAckedNumber, leftMs }: LeaseInfo,
 ): number => {
   const from = sent.find(({ number }) => number === lastAckedNumber)
   return from === undefined ? readUntilMs : Math.max(readUntilMs, from.atMs + Math.min(leftMs, LEASE_MS_MAX))

@@ -9,10 +9,10 @@
  * Overload delays a fail-over, so only logins that succeed count, and only OSDs that have their own key.
  *
  * The detector is a leaky bucket: each event adds EVENT_MS, time drains it, and overload is a level above OVERLOAD_MS. A backlog of
- * more than WAITING_MAX requests of any kind is overload too.
+ * more than QUEUED_REQUESTS_MAX requests of any kind is overload too.
  */
 import type { Request } from '../../service/contract.ts'
-import { WAITING_MAX } from '../../service/grace.ts'
+import { QUEUED_REQUESTS_MAX } from '../../service/grace.ts'
 import type { Turn } from '../turn.ts'
 
 /** With these values, a steady 20 events per second never count as overload, and a burst of more than 200 does. */
@@ -22,7 +22,7 @@ const OVERLOAD_MS = 10_000
 const LEVEL_MS_MAX = 20_000
 
 export const isOverloaded = ({ state: { liveness, waiters, routed }, awakeMs }: Turn): boolean =>
-  liveness.overloadDrainedMs - awakeMs > OVERLOAD_MS || waiters.size + routed.size > WAITING_MAX
+  liveness.overloadDrainedMs - awakeMs > OVERLOAD_MS || waiters.size + routed.size > QUEUED_REQUESTS_MAX
 
 const countEvent = (turn: Turn<'liveness'>): void => {
   const { awakeMs, state } = turn

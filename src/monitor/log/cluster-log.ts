@@ -26,7 +26,7 @@ const DEBUG_QUEUE_MAX = 10_000
 export const SELF_SESSION = -1
 
 /** The options that also send each line to syslog or Graylog, without waiting for its commit. */
-const COPY_OPTIONS = ['clog_to_syslog', 'clog_to_graylog']
+const CLOG_OUTPUT_OPTIONS = ['clog_to_syslog', 'clog_to_graylog']
 
 const PRIO = { debug: 0, info: 1, sec: 2, warn: 3, error: 4 } as const
 
@@ -48,7 +48,7 @@ export const appendClusterLog = (turn: Turn<'log'>, lines: readonly ClusterLogTa
     msg: text,
     channel,
   }))
-  if (COPY_OPTIONS.some((name) => /true|1/i.test(state.config.options.string(name))))
+  if (CLOG_OUTPUT_OPTIONS.some((name) => /true|1/i.test(state.config.options.string(name))))
     for (const entry of entries) turn.emit({ _tag: 'ClusterLogSent', entry })
   if (state.logQueue.length === 0)
     turn.emit({ _tag: 'StartTimer', timer: 'log', ms: state.config.options.ms('mon_client_log_interval') })
@@ -68,10 +68,10 @@ export const flushClusterLog = (turn: Turn<'log'>): void => {
   turn.update({ logQueue })
   if (logQueue.length > 0)
     turn.emit({ _tag: 'StartTimer', timer: 'log', ms: options.ms('mon_client_log_interval') })
-  turn.defer({ _tag: 'Dispatch', request: logRequest(state, entries) })
+  turn.defer({ _tag: 'Dispatch', request: mlogRequestOf(state, entries) })
 }
 
-export const logRequest = (state: MonitorState, entries: readonly LogEntry[]): Request => ({
+export const mlogRequestOf = (state: MonitorState, entries: readonly LogEntry[]): Request => ({
   session: selfSession(state),
   tid: 0n,
   command: undefined,

@@ -23,21 +23,21 @@ export const traceElection = (
 ): void => {
   if (!turn.state.config.trace) return
   const line = electionTraceStep(event, before, after, effects)
-  if (line !== null) record(turn, line)
+  if (line !== null) emitTraceLine(turn, line)
 }
 
 /** Records that an election message was refused before the election saw it. */
 export const traceRefusal = (turn: Turn, event: ElectionEvent): void => {
   if (!turn.state.config.trace) return
   const line = electionDropStep(event, turn.state.election)
-  if (line !== null) record(turn, line)
+  if (line !== null) emitTraceLine(turn, line)
 }
 
 /** Records that Paxos's store was emptied, except for the promises, or replaced by a store sync. */
 export const traceStore = (turn: Turn, action: StoreAction, before: PaxosState): void => {
   if (!turn.state.config.trace) return
   const line = storeStep(action, before, turn.state.paxos)
-  if (line !== null) record(turn, line)
+  if (line !== null) emitTraceLine(turn, line)
 }
 
 /** Records a step of Paxos. */
@@ -50,11 +50,11 @@ export const tracePaxos = (
 ): void => {
   if (!turn.state.config.trace) return
   const line = paxosTraceStep(event, before, after, effects)
-  if (line !== null) record(turn, line)
+  if (line !== null) emitTraceLine(turn, line)
 }
 
 // Emits a trace line. If the step has a sender, adds the identity of the message that this turn handles.
-const record = (turn: Turn, line: TraceStep): void => {
+const emitTraceLine = (turn: Turn, line: TraceStep): void => {
   const { received, state } = turn
   const messageFields =
     received === undefined || !('from' in line.args)

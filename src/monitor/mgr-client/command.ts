@@ -15,7 +15,7 @@ import type { MMonCommand } from '../../message/mon-command.ts'
 import type { CommandReply, ParsedCommand, Request } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { failed } from '../../service/reply.ts'
-import { runContained } from '../request/contain.ts'
+import { runOrRollBack } from '../request/rollback.ts'
 import { bytesOf } from '../request/request-table.ts'
 import { reply } from '../request/service-effect.ts'
 import type { Turn } from '../turn.ts'
@@ -117,7 +117,7 @@ const completeCommand = (turn: Turn<'mgrClient' | 'request'>, tid: bigint, outco
   }
   turn.update({ mgrClient: { ...mgrClient, commands: mgrClient.commands.without(tid) } })
   const { request, message } = command
-  runContained(turn, request, () => sendCommandAck(turn, request, message, outcome))
+  runOrRollBack(turn, request, () => sendCommandAck(turn, request, message, outcome))
 }
 
 const sendCommandAck = (

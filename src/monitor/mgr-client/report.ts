@@ -18,7 +18,7 @@ import type { MMgrOpen } from '../../message/mgr-open.ts'
 import type { MMgrReport } from '../../message/mgr-report.ts'
 import { ownConfig } from '../../service/config/entity-config.ts'
 import { optionsOf } from '../context.ts'
-import { writeAmount } from '../tell/counter-type.ts'
+import { writeCounterValue } from '../tell/counter-type.ts'
 import { countersOf } from '../tell/perf-counter.ts'
 import type { MonitorState } from '../state.ts'
 import type { MgrSession } from './state.ts'
@@ -85,7 +85,7 @@ export const reportOf = (
     declared: counters.filter(({ path }) => !session.declared.has(path)),
     values: toBytes((w) =>
       w.versioned(1, 1, () => {
-        for (const { kind, value } of counters) writeAmount(w, kind, value(state))
+        for (const { kind, value } of counters) writeCounterValue(w, kind, value(state))
       }),
     ),
     undeclared: [...session.declared].filter((path) => !declared.has(path)),

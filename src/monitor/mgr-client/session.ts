@@ -18,7 +18,7 @@ import type { MgrSession } from './state.ts'
 const REPORT_MS_MAX = 3_600_000
 
 /** After a new mgrmap, reconnects if the active manager has changed. */
-export const followMgrMap = (turn: Turn<'mgrClient'>): void => {
+export const reconnectIfMgrChanged = (turn: Turn<'mgrClient'>): void => {
   const { mgrClient, services } = turn.state
   if (mgrClient.session === undefined || !sameAddrvec(mgrClient.session.addrs, services.mgr.map.activeAddrs))
     connectToMgr(turn)
@@ -92,13 +92,13 @@ export const handleMgrMessage = (
   tid: bigint,
 ): void => {
   const isAllowed = MESSAGE_RULES[message._tag]?.from === 'active mgr'
-  if (isAllowed && message._tag === 'MMgrConfigure') configure(turn, message)
+  if (isAllowed && message._tag === 'MMgrConfigure') handleMgrConfigure(turn, message)
   else if (isAllowed && (message._tag === 'MMgrCommandReply' || message._tag === 'MCommandReply'))
     handleCommandReply(turn, tid, { code: message.result, text: message.text, data: message.data })
   else turn.log(1, `dropping unexpected ${message._tag} from the active manager`)
 }
 
-const configure = (
+const handleMgrConfigure = (
   turn: Turn<'mgrClient'>,
   { statsPeriodSeconds, statsThreshold }: Extract<Message, { _tag: 'MMgrConfigure' }>,
 ): void => {

@@ -12,7 +12,7 @@ import { CRYPTO_TYPE } from '../../codec/type/crypto-type.ts'
 import type { Turn } from '../turn.ts'
 import { adoptOptions } from './adopt-options.ts'
 
-export const followCiphers = (turn: Turn<'option'>): void => {
+export const updateInsecureKeyDefault = (turn: Turn<'option'>): void => {
   const { config, monmap } = turn.state
   if (monmap.ciphers === undefined) return
   const allowsAes = monmap.ciphers.allowed.has(CRYPTO_TYPE.aes)

@@ -20,7 +20,7 @@ const describeOptionError = (error: OptionError): string =>
     ? `failed to set ${error.name}: its value in the configuration database is invalid`
     : `failed to set ${error.name}`
 
-const isAdopted = (option: string): boolean =>
+const isSettableFromConfigDb = (option: string): boolean =>
   OPTIONS.get(option)?.runtime === true && !MONITOR_PATH_OPTIONS.has(option)
 
 /** Applies the configuration database after it has changed; `before` is the state before the change. */
@@ -29,7 +29,7 @@ export const adoptOwnConfig = (turn: Turn<'option'>, before: ServiceStates): voi
   const host = optionsOf(turn.state).string('host')
   const values = ownConfig(turn.state.services, name, host)
   const { options, errors } = current.withMonValues(
-    new Map([...values].filter(([option]) => isAdopted(option))),
+    new Map([...values].filter(([option]) => isSettableFromConfigDb(option))),
   )
   for (const error of errors) turn.log(0, describeOptionError(error))
   const previousValues = ownConfig(before, name, host)

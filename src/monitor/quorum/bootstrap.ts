@@ -20,7 +20,7 @@ import { put } from '../../store/transaction.ts'
 import { isWithdrawn } from '../disk/state.ts'
 import { usesFastTimeouts } from '../liveness/failure-detector.ts'
 import { isCephMon, ownInfo, ownRelease } from '../release.ts'
-import { mustSyncFlag, lacksTooManyBytes, lastVersionFor } from '../sync/lacking.ts'
+import { mustSyncFlag, lacksTooManyBytes, lastVersionFor } from '../sync/missing-values.ts'
 import { startElection } from './election.ts'
 import { eraseRecordIfLeftBehind, handleLostMonitorReply } from './lost-majority.ts'
 import { isMoving, recordMove, effectiveMonmap, dropFinishedMoves } from './move.ts'
@@ -145,7 +145,7 @@ export const handleProbe = (turn: Turn<'quorum'>, connection: number, m: MMonPro
   if (addrs !== undefined && m.op === PROBE_OP.PROBE) recordMove(turn, m, addrs)
   if (m.op === PROBE_OP.PROBE) handleProbeProbe(turn, connection, m)
   else if (m.op === PROBE_OP.REPLY) handleProbeReply(turn, connection, m)
-  else if (m.op === PROBE_OP.MISSING_FEATURES) handleRefusal(turn, m)
+  else if (m.op === PROBE_OP.MISSING_FEATURES) handleMissingFeatures(turn, m)
 }
 
 /**
@@ -153,7 +153,10 @@ export const handleProbe = (turn: Turn<'quorum'>, connection: number, m: MMonPro
  * --create`, learns the release from this reply. Ceph's monitors always announce their own release, so they are refused only if they are
  * too old.
  */
-const handleRefusal = (turn: Turn<'quorum'>, { name, release, requiredFeatures }: MMonProbe): void => {
+const handleMissingFeatures = (
+  turn: Turn<'quorum'>,
+  { name, release, requiredFeatures }: MMonProbe,
+): void => {
   const { monmap, phase } = turn.state
   const currentRelease = ownRelease(turn.state).release
   if (release > NEWEST_RELEASE.release) {
@@ -213,7 +216,7 @@ const handleProbeReply = (turn: Turn<'quorum'>, connection: number, m: MMonProbe
   // reply to its new address.
   if (m.quorum.size > 0 && isMoving(turn.state)) return
   if (m.quorum.size > 0) joinQuorum(turn, m)
-  else if (canVote(turn, m.name, addrs)) gatherQuorum(turn, m)
+  else if (canVote(turn, m.name, addrs)) countOutsideQuorum(turn, m)
 }
 
 /** Whether the monitor that has replied from `addrs` and this one would get each other's votes. */
@@ -297,7 +300,7 @@ const joinQuorum = (turn: Turn<'quorum'>, m: MMonProbe): void => {
   })
 }
 
-const gatherQuorum = (turn: Turn<'quorum'>, m: MMonProbe): void => {
+const countOutsideQuorum = (turn: Turn<'quorum'>, m: MMonProbe): void => {
   const { monmap, outsideQuorum, config } = turn.state
   if (!monmap.mons.has(m.name)) return
   const outside = new Set([...outsideQuorum, m.name])

@@ -8,7 +8,7 @@ import { epoch as toEpoch, rank as toRank } from '../../base/brand.ts'
 import type { ElectionEvent } from '../../election/event.ts'
 import { ELECTION_OP, type MMonElection } from '../../message/mon-election.ts'
 import { putU64 } from '../../store/transaction.ts'
-import { recordVoteNote } from '../lease/lease.ts'
+import { recordVoteLeaseInfo } from '../lease/lease.ts'
 import { recordLateVoter, markPeerAlive, shortenVoteWait } from '../liveness/failure-detector.ts'
 import { traceRefusal } from '../log/trace.ts'
 import { isCatchingUp } from '../sync/back-pressure.ts'
@@ -77,7 +77,7 @@ export const handleElection = (
   if (m.scoring.length > 0) learnScores(turn, from, m.scoring)
   beginPing(turn, from)
   const withCurrentScores = 'scores' in event ? { ...event, scores: currentScores(turn) } : event
-  if (event._tag === 'ReceiveAck') recordVoteNote(turn, from, event.epoch, m.sharing)
+  if (event._tag === 'ReceiveAck') recordVoteLeaseInfo(turn, from, event.epoch, m.sharing)
   if (event._tag === 'ReceiveAck' ? state.phase === 'leader' : isCatchingUp(turn, from))
     recordLateVoter(turn, from)
   if (withCurrentScores._tag === 'ReceivePropose' && ignoresProposal(turn, from))

@@ -15,7 +15,7 @@ import { put, putU64 } from '../../store/transaction.ts'
 import { tableBytes } from '../command/command-table.ts'
 import { monCommands } from '../command/registry.ts'
 import { contextOf } from '../context.ts'
-import { voteNote } from '../lease/lease.ts'
+import { voteLeaseInfo } from '../lease/lease.ts'
 import { usesFastTimeouts } from '../liveness/failure-detector.ts'
 import { ownMetadata, ownRelease } from '../release.ts'
 import { withEpoch } from './connection-tracker.ts'
@@ -80,7 +80,7 @@ const runEffect = (turn: Turn<'quorum'>, effect: ElectionEffect): void => {
         effect.to,
         electionMessage(turn, ELECTION_OP.ACK, effect.epoch, {
           metadata: ownMetadata(turn.state),
-          sharing: voteNote(turn),
+          sharing: voteLeaseInfo(turn),
         }),
       )
       // The PROPOSE may have been queued for a long time. The reply to this ping arrives after any VICTORY, and shows whether the election

@@ -16,7 +16,7 @@ import { moveMons } from '../../map/mon-map/edit.ts'
 import type { MonMap } from '../../map/mon-map/mon-map.ts'
 import { monOfAddrs } from '../../map/mon-map/rank.ts'
 import type { MMonProbe } from '../../message/mon-probe.ts'
-import { formerAddrs, neighbourAddrs } from '../../service/monmap/moved.ts'
+import { previousAddrs, colocatedPreviousAddrs } from '../../service/monmap/moved.ts'
 import type { MonitorConfig, MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import type { Move } from './state.ts'
@@ -25,7 +25,7 @@ import type { Move } from './state.ts'
  * The marker that announces a move in a probe's otherwise empty monmap field. Source: ceph src/mon/Monitor.cc handle_probe_probe ignores
  * the field.
  */
-export const MOVED_NOTE = Buffer.from('monclave: moved')
+export const MOVED_MARKER = Buffer.from('monclave: moved')
 
 const DISPUTE_MS = 60_000
 
@@ -69,10 +69,10 @@ export const recordMove = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddr
   const knownMove = addrChanges.get(m.name)
   if (from === undefined || monmap.epoch === 0 || m.name === config.name) return
   const owner = monOfAddrs(monmap, addrs)?.name
-  const claimsMove = m.hasEverJoined && m.monmapBytes.equals(MOVED_NOTE) && owner === undefined
+  const claimsMove = m.hasEverJoined && m.monmapBytes.equals(MOVED_MARKER) && owner === undefined
   const contradictsMove = owner === m.name && knownMove !== undefined && knownMove.disputedMs === undefined
   if (!claimsMove && !contradictsMove) return
-  const rival = claimsMove ? rivalOf(turn, m.name, addrs) : knownMove?.to
+  const rival = claimsMove ? conflictingAddrsOf(turn, m.name, addrs) : knownMove?.to
   const to = claimsMove ? addrs : (knownMove?.to ?? addrs)
   const isStillDisputed =
     knownMove?.disputedMs !== undefined && turn.awakeMs - knownMove.disputedMs < DISPUTE_MS
@@ -86,7 +86,11 @@ export const recordMove = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddr
 }
 
 /** Returns other addresses at which a monitor with this name is known to run, if any. */
-const rivalOf = ({ state }: Turn, name: string, addrs: EntityAddrvec): EntityAddrvec | undefined => {
+const conflictingAddrsOf = (
+  { state }: Turn,
+  name: string,
+  addrs: EntityAddrvec,
+): EntityAddrvec | undefined => {
   const { monmap, addrChanges, quorum, outsideQuorum } = state
   const knownMove = addrChanges.get(name)
   if (knownMove !== undefined && !sameAddrvec(knownMove.to, addrs)) return knownMove.to
@@ -98,9 +102,9 @@ const rivalOf = ({ state }: Turn, name: string, addrs: EntityAddrvec): EntityAdd
 /** Called at every tick: keeps serving clients that know only the monitors' former addresses. */
 export const serveFormerAddrs = (turn: Turn<'quorum'>): void => {
   const { store, monmap, hasFormerAddrs } = turn.state
-  const addrs = formerAddrs(store, monmap, turn.now)
+  const addrs = previousAddrs(store, monmap, turn.now)
   if (addrs.length === 0 && !hasFormerAddrs) return
   turn.update({ hasFormerAddrs: addrs.length > 0 })
-  const leftToOthers = neighbourAddrs(store, turn.state.config.name, turn.now)
-  turn.emit({ _tag: 'SetFormerAddrs', addrs, ...(leftToOthers.length > 0 && { leftToOthers }) })
+  const unboundAddrs = colocatedPreviousAddrs(store, turn.state.config.name, turn.now)
+  turn.emit({ _tag: 'SetFormerAddrs', addrs, ...(unboundAddrs.length > 0 && { unboundAddrs }) })
 }

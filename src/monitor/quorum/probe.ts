@@ -8,7 +8,7 @@ import { monOfAddrs } from '../../map/mon-map/rank.ts'
 import { PROBE_OP, type MMonProbe } from '../../message/mon-probe.ts'
 import { ownRelease } from '../release.ts'
 import type { Turn } from '../turn.ts'
-import { isMoving, MOVED_NOTE, effectiveMonmap } from './move.ts'
+import { isMoving, MOVED_MARKER, effectiveMonmap } from './move.ts'
 import { sendToAddrs, sendToRank } from './peer.ts'
 
 const NO_BYTES = Buffer.alloc(0)
@@ -32,9 +32,9 @@ export const probeMessage = ({ state }: Turn, op: number, fields: Partial<MMonPr
   ...probeOf(state.config.fsid, state.config.name, ownRelease(state).release),
   op,
   hasEverJoined: state.hasEverJoined,
-  // Lets the peer work out how much data this monitor is missing; see sync/lacking.ts.
+  // Lets the peer work out how much data this monitor is missing; see sync/missing-values.ts.
   ...(op === PROBE_OP.PROBE ? { paxosLastVersion: state.paxos.stored.lastCommitted } : {}),
-  ...(op === PROBE_OP.PROBE && isMoving(state) ? { monmapBytes: MOVED_NOTE } : {}),
+  ...(op === PROBE_OP.PROBE && isMoving(state) ? { monmapBytes: MOVED_MARKER } : {}),
   ...fields,
 })
 

@@ -5,14 +5,14 @@
  */
 import type { ConnectionTracker } from '../../codec/type/connection-tracker.ts'
 import { equalScores, MAY_NOT_LEAD, type Scores } from '../../election/scores.ts'
-import { ELECTION_STRATEGY, isDisallowed, type MonMap } from '../../map/mon-map/mon-map.ts'
+import { ELECTION_STRATEGY, isDisallowedLeader, type MonMap } from '../../map/mon-map/mon-map.ts'
 import { totalScore } from './connection-tracker.ts'
 
 /** The score of each rank of the map, according to `tracker`. */
 export const electionScores = (map: MonMap, tracker: ConnectionTracker): Scores => {
   if (map.strategy === ELECTION_STRATEGY.classic) return equalScores(map.ranks.length)
   return map.ranks.map((name, rank) => {
-    if (isDisallowed(map, name)) return MAY_NOT_LEAD
+    if (isDisallowedLeader(map, name)) return MAY_NOT_LEAD
     return map.strategy === ELECTION_STRATEGY.connectivity ? totalScore(tracker, rank) : 0
   })
 }

@@ -23,7 +23,7 @@ import { recordPingReply } from '../quorum/lost-majority.ts'
 import { handleMonPing } from '../quorum/ping.ts'
 import { readableFor, waitsToRead } from './may-read.ts'
 import { isWithdrawn } from '../disk/state.ts'
-import { handlePeerNote } from './peer-note.ts'
+import { handlePeerMessage } from './peer-message.ts'
 import { dispatchToService } from './service-dispatch.ts'
 import { wait } from './waiter.ts'
 import { runServiceEffects } from './service-effect.ts'
@@ -54,10 +54,10 @@ export const dispatch = (turn: Turn<Owner>, request: Request): void => {
   if (rejectIfNameless(turn, request)) return
   const why = messageRefusal(rule, request)
   if (why !== undefined) {
-    drop(turn, request, `${message._tag} -- dropping: ${why}`)
+    dropUnauthorized(turn, request, `${message._tag} -- dropping: ${why}`)
     return
   }
-  if (message._tag === 'MMonPing' && handlePeerNote(turn, session.id, message)) return
+  if (message._tag === 'MMonPing' && handlePeerMessage(turn, session.id, message)) return
   // A monitor that has withdrawn because of a slow disk ignores messages: its replies would block, and peers would rely on its vote.
   if (isWithdrawn(turn.state) && session.id >= 0) return
   const fromMon = session.sender.kind === 'mon'
@@ -70,7 +70,7 @@ export const dispatch = (turn: Turn<Owner>, request: Request): void => {
 }
 
 /** Drops an unauthorized request. If a peon forwarded the request, NoReply makes the peon drop it too. */
-const drop = (turn: Turn<Owner>, request: Request, why: string): void =>
+const dropUnauthorized = (turn: Turn<Owner>, request: Request, why: string): void =>
   runServiceEffects(turn, [
     { _tag: 'Refused', request, refusal: refusal('NoCapability', AUTH_ERRNO.EACCES, why) },
     { _tag: 'NoReply', request },

@@ -25,7 +25,7 @@ import type { Request, Session } from '../../service/contract.ts'
 import { nextConfirmation } from '../lease/confirm.ts'
 import { countOsdRequest } from '../liveness/overload.ts'
 import { describeRequest } from '../log/audit.ts'
-import { logRequest } from '../log/cluster-log.ts'
+import { mlogRequestOf } from '../log/cluster-log.ts'
 import { rankOfConnection, sendToRank } from '../quorum/peer.ts'
 import { limitsOf } from '../limits.ts'
 import { enqueueReplies } from './reply-queue.ts'
@@ -68,7 +68,7 @@ const sendUnsent = (turn: Turn<'request'>, first: bigint): void => {
     if (barrier === undefined && 2 * unread >= forwardWindow) {
       barrier = { tid: turn.state.nextRoutedTid, weight: unread }
       turn.update({ nextRoutedTid: barrier.tid + 1n })
-      sendForward(turn, barrier.tid, logRequest(turn.state, []))
+      sendForward(turn, barrier.tid, mlogRequestOf(turn.state, []))
     }
     if (unread >= forwardWindow) {
       firstUnsent = tid
@@ -86,7 +86,7 @@ const sendUnsent = (turn: Turn<'request'>, first: bigint): void => {
 export const repeatBarrier = (turn: Turn): void => {
   const { barrier } = turn.state.forwarding
   if (turn.state.phase === 'peon' && barrier !== undefined)
-    sendForward(turn, barrier.tid, logRequest(turn.state, []))
+    sendForward(turn, barrier.tid, mlogRequestOf(turn.state, []))
 }
 
 /**

@@ -3,7 +3,7 @@
  * name when it forwards a request again after an election. Everything else in the MForward is only claimed by the sender, and many
  * entities have the same caps. So the leader does not guess the name: it makes the sender repeat the request.
  *
- * Ceph's clients and daemons repeat most messages only in a new session (service/message-repeat.ts), which they open when their monitor
+ * Ceph's clients and daemons repeat most messages only in a new session (service/message-resend.ts), which they open when their monitor
  * is missing from a monmap that they receive. So the reply is a redirect: the current monmap without that peon. The next monitor sends
  * the complete monmap, and handles the repeated request under the sender's name. Monclave's own clients repeat the request at once.
  *
@@ -20,7 +20,7 @@ import { removeMon } from '../../map/mon-map/edit.ts'
 import { monMapBytesFor } from '../../map/mon-map/mon-map.ts'
 import type { MForward } from '../../message/forward.ts'
 import type { Request, ServiceEffect } from '../../service/contract.ts'
-import { isRepeatedInNewSession } from '../../service/message-repeat.ts'
+import { isResentInNewSession } from '../../service/message-resend.ts'
 import { claimOf, senderFieldsOf, NO_NAME, type Session } from '../../service/sender.ts'
 import { rankOfConnection } from '../quorum/peer.ts'
 import type { Turn } from '../turn.ts'
@@ -77,7 +77,7 @@ const redirect = (turn: Turn, request: Request): ServiceEffect => {
 export const rejectIfNameless = (turn: Turn<'request'>, request: Request): boolean => {
   if (request.session.identity.entityName !== undefined || runsWithoutName(request)) return false
   const { _tag } = request.message
-  const isRedirected = isRepeatedInNewSession(_tag)
+  const isRedirected = isResentInNewSession(_tag)
   turn.log(
     1,
     `forwarded ${_tag} has no sender's name: ${isRedirected ? 'redirecting its sender' : 'dropping it'}`,

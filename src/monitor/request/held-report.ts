@@ -3,7 +3,7 @@
  * gets no reply while the leader tracks the report: after an election, peons resend the request to the next leader, and a former leader
  * forwards the reports that it received directly.
  *
- * Limits: `HELD_REPORTS_MAX` reports of REPORT_BYTES_MAX each; reports beyond these limits still count, but are lost in an election.
+ * Limits: `FAILURE_REPORTS_MAX` reports of REPORT_BYTES_MAX each; reports beyond these limits still count, but are lost in an election.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_failure; src/osd/OSD.cc OSD::send_failures.
  */
 import type { Request } from '../../service/contract.ts'
@@ -11,7 +11,7 @@ import { osdOfRequest } from '../../service/osdmap/message/sender.ts'
 import type { Turn } from '../turn.ts'
 import { bytesOf } from './request-table.ts'
 
-const HELD_REPORTS_MAX = 50_000
+const FAILURE_REPORTS_MAX = 50_000
 /** The size limit for a held report. A normal report is a few hundred bytes long. */
 export const REPORT_BYTES_MAX = 2048
 
@@ -23,11 +23,18 @@ const keyOf = (target: number, reporter: number): number => target * OSDS_MAX + 
  * Keeps the report that `target` has failed. Returns a request that need not be held: an earlier report by the same
  * reporter about `target`, or this request if a limit is reached.
  */
-export const holdReport = (turn: Turn<'request'>, request: Request, target: number): Request | undefined => {
+export const keepFailureReport = (
+  turn: Turn<'request'>,
+  request: Request,
+  target: number,
+): Request | undefined => {
   const key = keyOf(target, osdOfRequest(request))
   const { heldReports } = turn.state
   const earlier = heldReports.get(key)
-  if (bytesOf(request) > REPORT_BYTES_MAX || (earlier === undefined && heldReports.size >= HELD_REPORTS_MAX))
+  if (
+    bytesOf(request) > REPORT_BYTES_MAX ||
+    (earlier === undefined && heldReports.size >= FAILURE_REPORTS_MAX)
+  )
     return request
   turn.update({ heldReports: heldReports.with(key, request) })
   return earlier
@@ -36,7 +43,7 @@ export const holdReport = (turn: Turn<'request'>, request: Request, target: numb
 /** Removes and returns the requests whose reports the leader no longer remembers: the OSD is marked down, or responds again. */
 export const takeEndedReports = (turn: Turn<'request'>): readonly Request[] => {
   const { heldReports, pendings } = turn.state
-  const failures = pendings?.osdmap.notes.failures
+  const failures = pendings?.osdmap.leaderState.failures
   if (failures === undefined) return []
   const ended: Request[] = []
   const kept = heldReports.filter((request, key) => {

@@ -22,7 +22,7 @@ import { printEntityName } from '../../codec/type/entity-name.ts'
 import type { RememberedReply } from '../../codec/type/remembered-reply.ts'
 import type { Request, ServiceEffect, Session } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
-import { ageReplyCache } from '../commit/reply-memory.ts'
+import { ageReplyCache } from '../commit/reply-cache.ts'
 import type { Turn } from '../turn.ts'
 
 // Caches the identity of each write, which is needed twice: when the write arrives, and when it is prepared.
@@ -47,7 +47,7 @@ export const isWrite = ({ message, definition }: Request): boolean =>
   message._tag === 'MPoolOp' || definition?.update !== undefined
 
 /** Whether the reply to `request` is committed, even if the request changes nothing: a late duplicate might otherwise change something. */
-export const isRemembered = (request: Request): boolean =>
+export const isDeduplicated = (request: Request): boolean =>
   isWrite(request) && request.tid !== 0n && processIdentityOf(request.session) !== undefined
 
 /** Whether `effects` refuse a request for lack of a capability. */

@@ -5,7 +5,7 @@
  *
  * Source: ceph src/mon/PaxosService.cc PaxosService::dispatch.
  */
-import { shareOf } from '../../service/sharing.ts'
+import { batchClassOf } from '../../service/batching.ts'
 import { SERVICES } from '../../service/registry.ts'
 import type {
   QueryResult,
@@ -22,7 +22,7 @@ import { replyEffect, replied, failed } from '../../service/reply.ts'
 import { forwardToLeader } from './forward.ts'
 import { restoreConfirmationOf, recordNewerOsdmap } from '../osds-ahead.ts'
 import { isLockedByClient, runUnlessConflicting, withBlocked } from '../commit/conflict.ts'
-import { earlierOutcome, isDenial, isRemembered, isWrite } from './once.ts'
+import { earlierOutcome, isDenial, isDeduplicated, isWrite } from './once.ts'
 import { markProposalAwaited, closeBatchUnlessFits, markDirty, acceptsRequests } from '../commit/proposal.ts'
 import { bytesOf } from './request-table.ts'
 import { applyUpdate } from './update.ts'
@@ -59,7 +59,7 @@ const runUpdate = (
  * location and class again. A client without the right to write must not cause a commit.
  */
 const needsCommit = (request: Request, effects: readonly ServiceEffect[]): boolean =>
-  request.session.sender.kind !== 'osd' && isRemembered(request) && !isDenial(effects)
+  request.session.sender.kind !== 'osd' && isDeduplicated(request) && !isDenial(effects)
 
 /** Returns the version of the service that the sender has seen, from the message's PaxosServiceMessage header. */
 const versionSeen = (request: Request): bigint =>
@@ -69,7 +69,7 @@ const versionSeen = (request: Request): bigint =>
 const nameOf = ({ command, message }: Request): string => command?.prefix ?? message._tag
 
 /** Whether an OSD's message reports a newer osdmap than this monitor has. Other messages prove nothing, because any peer may send them. */
-const isAhead = ({ state }: Turn, request: Request): boolean =>
+const reportsNewerOsdmap = ({ state }: Turn, request: Request): boolean =>
   MESSAGE_RULES[request.message._tag]?.from === 'osd' &&
   versionSeen(request) > state.services.osdmap.lastCommitted
 
@@ -85,7 +85,7 @@ export const dispatchToService = (
     wait(turn, { _tag: 'Quorum' }, request)
     return
   }
-  if (service === 'osdmap' && isAhead(turn, request)) {
+  if (service === 'osdmap' && reportsNewerOsdmap(turn, request)) {
     recordNewerOsdmap(turn, request, versionSeen(request))
     // Only the leader can tell whether this peon lags behind or the OSD has a map that the quorum lacks.
     if (phase === 'peon' && !mustQueue(turn)) {
@@ -134,12 +134,12 @@ const execute = (turn: Turn<'request' | 'commit'>, request: Request, readable: R
     return
   }
   if (earlier !== undefined) {
-    turn.log(1, () => `${nameOf(request)} has taken effect before: it is only answered`)
+    turn.log(1, () => `${nameOf(request)} has taken effect before: its reply is repeated`)
     runServiceEffects(turn, [earlier])
     return
   }
   const query = runQuery(contextOf(turn), service, request)
-  const outcome = query._tag === 'Replied' ? 'is answered' : 'needs an update'
+  const outcome = query._tag === 'Replied' ? 'gets its reply' : 'needs an update'
   turn.log(10, () => `preprocess ${service}: ${nameOf(request)} ${outcome}`)
   if (query._tag === 'Replied' && !needsCommit(request, query.effects)) {
     replyWithoutCommit(turn, request, readable, query.effects)
@@ -171,7 +171,7 @@ const prepare = (
   const run = (context: Context, open: ServicePendings): UpdateResult =>
     query._tag === 'Replied' ? query : runUpdate(context, service, open, request)
   const update = isWrite(request)
-    ? runUnlessConflicting(locks, contextOf(turn), pendings, { service, share: shareOf(request), run })
+    ? runUnlessConflicting(locks, contextOf(turn), pendings, { service, share: batchClassOf(request), run })
     : run(contextOf(turn), pendings)
   if (update === undefined) {
     if (!isBlocked) turn.update({ locks: withBlocked(locks, service) })
@@ -183,7 +183,7 @@ const prepare = (
     const changed = update._tag === 'Prepared' ? Object.keys(update.pendings).join(',') : 'nothing'
     return `prepare ${service}: ${nameOf(request)} changes ${changed}`
   })
-  const isRead = update._tag === 'Replied' && !isRemembered(request)
+  const isRead = update._tag === 'Replied' && !isDeduplicated(request)
   applyUpdate(turn, request, isRead ? { ...update, effects: [] } : update)
   if (isRead) replyWithoutCommit(turn, request, readable, update.effects)
   const confirmation = restoreConfirmationOf(turn.state, request)

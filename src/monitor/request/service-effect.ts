@@ -6,7 +6,7 @@ import { ERRNO } from '../../service/errno.ts'
 import { failed } from '../../service/reply.ts'
 import { auditFinishedLine, replyForLog } from '../log/audit.ts'
 import type { Turn } from '../turn.ts'
-import { holdReport } from './held-report.ts'
+import { keepFailureReport } from './held-report.ts'
 import { awaitJob, jobWithKey, TELL_JOBS_MAX } from './job.ts'
 import { recordOpEnd } from './op-history.ts'
 
@@ -35,7 +35,7 @@ const runServiceEffect = (turn: Turn<'request'>, effect: ServiceEffect): void =>
       endWithoutReply(turn, effect.request)
       return
     case 'HoldReport': {
-      const ended = holdReport(turn, effect.request, effect.target)
+      const ended = keepFailureReport(turn, effect.request, effect.target)
       if (ended !== undefined) endWithoutReply(turn, ended)
       return
     }

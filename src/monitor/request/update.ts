@@ -1,13 +1,13 @@
 /** Stores the result of an update in the pending values, which become the next proposal. */
 import type { Request, ServiceEffect, ServicePendings, UpdateResult } from '../../service/contract.ts'
-import { mayBeLost } from '../../service/message-repeat.ts'
+import { mayBeLost } from '../../service/message-resend.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { replied, failed } from '../../service/reply.ts'
-import { shareOf } from '../../service/sharing.ts'
+import { batchClassOf } from '../../service/batching.ts'
 import { withLocks } from '../commit/conflict.ts'
 import { ENDING_EFFECTS } from './reply-queue.ts'
 import { awaitJob } from './job.ts'
-import { repliesIn, isRemembered, isWrite } from './once.ts'
+import { repliesIn, isDeduplicated, isWrite } from './once.ts'
 import { whyNoOsdmap } from '../osds-ahead.ts'
 import { bytesOf } from './request-table.ts'
 import { runServiceEffects } from './service-effect.ts'
@@ -16,7 +16,7 @@ import type { Turn } from '../turn.ts'
 import { markProposalAwaited, markDirty } from '../commit/proposal.ts'
 
 /** Updates the pending values without causing a proposal, for changes to the leader's in-memory state. */
-const keepPendings = (turn: Turn<'commit'>, pendings: Partial<ServicePendings> | undefined): void => {
+const updatePendings = (turn: Turn<'commit'>, pendings: Partial<ServicePendings> | undefined): void => {
   const now = turn.state.pendings
   if (now !== undefined && pendings !== undefined) turn.update({ pendings: { ...now, ...pendings } })
 }
@@ -27,7 +27,11 @@ const changesOsdmap = (result: UpdateResult): boolean =>
   needsProposal(result) && result.pendings?.osdmap !== undefined
 
 /** Discards an update while the osdmap must not change: a command is refused, another message waits, and a tick tries again next time. */
-const holdBack = (turn: Turn<'commit' | 'request'>, request: Request | undefined, why: string): void => {
+const blockOsdmapUpdate = (
+  turn: Turn<'commit' | 'request'>,
+  request: Request | undefined,
+  why: string,
+): void => {
   if (request?.command !== undefined) applyUpdate(turn, request, replied(request, failed(ERRNO.EBUSY, why)))
   else if (request !== undefined) wait(turn, { _tag: 'OsdmapFree' }, request)
 }
@@ -40,7 +44,7 @@ export const applyUpdate = (
 ): void => {
   const holdReason = changesOsdmap(result) ? whyNoOsdmap(turn.state) : undefined
   if (holdReason !== undefined) {
-    holdBack(turn, request, holdReason)
+    blockOsdmapUpdate(turn, request, holdReason)
     return
   }
   if (needsProposal(result) && request !== undefined) {
@@ -48,13 +52,13 @@ export const applyUpdate = (
     turn.update({ batchBytes: turn.state.batchBytes + bytesOf(request) })
   }
   if (needsProposal(result) && result.pendings !== undefined) {
-    const by = request !== undefined && isWrite(request) ? shareOf(request) : 'daemon'
+    const by = request !== undefined && isWrite(request) ? batchClassOf(request) : 'daemon'
     turn.update({ locks: withLocks(turn.state.locks, result.pendings, by) })
   }
   switch (result._tag) {
     case 'Replied':
-      keepPendings(turn, result.pendings)
-      if (request === undefined || !isRemembered(request)) runServiceEffects(turn, result.effects)
+      updatePendings(turn, result.pendings)
+      if (request === undefined || !isDeduplicated(request)) runServiceEffects(turn, result.effects)
       else
         applyUpdate(turn, request, {
           _tag: 'Prepared',
@@ -83,7 +87,7 @@ export const applyUpdate = (
 /**
  * Splits an update's effects into those to run now and those to run after the commit. A prepared request completes only with the commit:
  * until then an election may undo the change, and the message must then be handled again, because its sender may never resend it
- * (service/message-repeat.ts).
+ * (service/message-resend.ts).
  */
 const splitEffectsAtCommit = (
   request: Request | undefined,

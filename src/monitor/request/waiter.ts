@@ -7,7 +7,7 @@ import { EMPTY_FIFO } from '../../base/fifo.ts'
 import { Table } from '../../base/table.ts'
 import type { Request } from '../../service/contract.ts'
 import type { Condition, Waiter } from './state.ts'
-import { requestsInProgress } from './under-way.ts'
+import { requestsInProgress } from './in-progress.ts'
 import { WaiterTable } from './waiter-table.ts'
 import type { Turn } from '../turn.ts'
 

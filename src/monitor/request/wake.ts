@@ -16,7 +16,7 @@ import { scheduleWaiters } from './waiter.ts'
 const BATCH_REQUESTS_MAX = 1500
 const BATCH_MS = 1000
 
-const holds = (turn: Turn, until: Condition): boolean => {
+const isConditionMet = (turn: Turn, until: Condition): boolean => {
   const { paxos, locks, lateTick } = turn.state
   if (until._tag === 'Quorum') return true
   if (until._tag === 'JobFree') return mayStartJob(turn, until.of)
@@ -38,7 +38,9 @@ const holds = (turn: Turn, until: Condition): boolean => {
 
 const nextWaiter = (turn: Turn): Turn['woken'] => {
   const { phase, waiters } = turn.state
-  return phase === 'leader' || phase === 'peon' ? waiters.first((until) => holds(turn, until)) : undefined
+  return phase === 'leader' || phase === 'peon'
+    ? waiters.first((until) => isConditionMet(turn, until))
+    : undefined
 }
 
 export const wakeWaiter = (turn: Turn<'request'>): void => {

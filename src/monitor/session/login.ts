@@ -27,7 +27,7 @@ export const isLoginMessage = (type: number): boolean => type === MAuth.type || 
 export const handleLoginMessage = (turn: Turn<'session'>, event: LoginMessageReceived): void => {
   const { attempt, message, tid } = event
   if (message._tag === 'MAuth') logIn(turn, event, message)
-  if (message._tag === 'MPing') turn.send(attempt, { _tag: 'MPing', report: reportFor(turn) }, tid)
+  if (message._tag === 'MPing') turn.send(attempt, { _tag: 'MPing', report: cachedPingReport(turn) }, tid)
 }
 
 const logIn = (turn: Turn<'session'>, event: LoginMessageReceived, message: MAuth): void => {
@@ -58,7 +58,7 @@ const logIn = (turn: Turn<'session'>, event: LoginMessageReceived, message: MAut
     turn.send(connection, { _tag: 'MMonMap', monmapBytes: monMapBytesFor(monmap, event.features) })
 }
 
-const reportFor = (turn: Turn<'session'>): string => {
+const cachedPingReport = (turn: Turn<'session'>): string => {
   const last = turn.state.cachedPingReply
   const ageMs = turn.steadyMs - last.sinceMs
   if (ageMs < PONG_INTERVAL_MS) return last.report

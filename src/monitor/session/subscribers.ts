@@ -3,7 +3,7 @@
  * wait for it.
  */
 import { Table } from '../../base/table.ts'
-import { type Need, SERVICE_ORDER, type ServiceName } from '../../service/contract.ts'
+import { type RequiredCap, SERVICE_ORDER, type ServiceName } from '../../service/contract.ts'
 import { SERVICES } from '../../service/registry.ts'
 import type { SessionState } from './state.ts'
 import type { Turn } from '../turn.ts'
@@ -14,7 +14,7 @@ interface SubscriptionRule {
   readonly name: string
   readonly service: ServiceName
   /** The capabilities that a subscriber needs, all of them; if empty, every session may subscribe. */
-  readonly needs: readonly Need[]
+  readonly needs: readonly RequiredCap[]
 }
 
 export const SUBSCRIPTION_RULES: readonly SubscriptionRule[] = SERVICE_ORDER.flatMap((service) =>

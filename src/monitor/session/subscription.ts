@@ -10,7 +10,7 @@ import { refusal, AUTH_ERRNO } from '../../auth/refusal.ts'
 import type { Table } from '../../base/table.ts'
 import { STEP_ITEMS_MAX } from '../../base/work.ts'
 import type { MMonSubscribe } from '../../message/mon-subscribe.ts'
-import { mayDo } from '../../service/access.ts'
+import { isSessionCapable } from '../../service/access.ts'
 import { SERVICE_ORDER, type ServiceName } from '../../service/contract.ts'
 import { SERVICES } from '../../service/registry.ts'
 import { MGR_DIGEST, sendMgrDigests } from './mgr-digest.ts'
@@ -30,7 +30,7 @@ const maySubscribe = (turn: Turn, session: SessionState, what: string): boolean 
     turn.log(5, () => `handle_subscribe: unknown subscription ${what} -- dropping`)
     return false
   }
-  if (rule.needs.every((need) => mayDo(session, need))) return true
+  if (rule.needs.every((need) => isSessionCapable(session, need))) return true
   const why = `not enough caps for ${what} -- dropping`
   turn.defer({
     _tag: 'Refused',

@@ -10,7 +10,7 @@
 import { printAddrvec } from '../../codec/type/entity-addr.ts'
 import { addrsOfRank } from '../../map/mon-map/rank.ts'
 import { effectiveMonmap } from '../quorum/move.ts'
-import { sendNote } from '../quorum/peer-note.ts'
+import { sendPeerMessage } from '../quorum/peer-message.ts'
 import { rankOfConnection } from '../quorum/peer.ts'
 import type { Turn } from '../turn.ts'
 import type { SyncState } from './state.ts'
@@ -28,7 +28,7 @@ export const reportChunkRequest = (turn: Turn<'sync'>, connection: number, round
   const { phase, quorum, monConnections, extraProbePeers } = turn.state
   const addrs = printAddrvec(monConnections.get(connection)?.addrs ?? [])
   if (rankOfConnection(turn, connection) < 0 && !extraProbePeers.has(addrs)) return
-  if (phase === 'peon') sendNote(turn, quorum.leader, { _tag: 'ChunkAsked', addrs, roundMs })
+  if (phase === 'peon') sendPeerMessage(turn, quorum.leader, { _tag: 'ChunkAsked', addrs, roundMs })
   else handleChunkRequest(turn, addrs, roundMs)
 }
 
@@ -38,7 +38,7 @@ export const handleChunkRequest = (turn: Turn<'sync'>, addrs: string, roundMs: n
   if (phase === 'leader') turn.update({ sync: { ...sync, lastChunk } })
 }
 
-const recentChunk = ({
+const recentChunkRequest = ({
   state: {
     sync: { lastChunk },
   },
@@ -50,7 +50,7 @@ const recentChunk = ({
 
 /** Whether the leader is delaying proposals for the monitor with `rank`. */
 export const isCatchingUp = (turn: Turn, rank: number): boolean =>
-  recentChunk(turn)?.addrs === printAddrvec(addrsOfRank(effectiveMonmap(turn.state), rank))
+  recentChunkRequest(turn)?.addrs === printAddrvec(addrsOfRank(effectiveMonmap(turn.state), rank))
 
 /**
  * Ends back pressure when a quorum has formed, but only if the syncing monitor is a member: a new monitor may miss the first quorum after
@@ -72,7 +72,7 @@ const hasWithdrawn = (turn: Turn): boolean =>
 
 /** Returns how much longer the next proposal must wait for a syncing monitor. */
 export const backPressureMs = (turn: Turn): number => {
-  const chunk = recentChunk(turn)
+  const chunk = recentChunkRequest(turn)
   if (chunk === undefined || hasWithdrawn(turn)) return 0
   const { atMs, roundMs } = chunk
   const { lastCommitMs } = turn.state

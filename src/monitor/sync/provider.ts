@@ -17,7 +17,7 @@ import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { put, transactionBytes, transactionOf, type Op } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
 import { limitsOf } from '../limits.ts'
-import { REQUEST_PREFIX } from '../commit/reply-memory.ts'
+import { REQUEST_PREFIX } from '../commit/reply-cache.ts'
 import type { Turn } from '../turn.ts'
 import { reportChunkRequest } from './back-pressure.ts'
 import { SYNC_PREFIXES, type SyncProvider } from './state.ts'
@@ -163,7 +163,7 @@ const nextChunk = (turn: Turn, provider: SyncProvider, paxosLast: bigint): Chunk
   let recent = { bytes: 0, keys: 0 }
   const isFull = (): boolean => bytes - recent.bytes >= bytesMax || ops.length - recent.keys >= keysMax
   for (const [version, value] of paxosValues(store, lastCommitted + 1n, paxosLast)) {
-    const isRecent = version <= recentUntil && bytes < limitsOf(turn.state).newsBytesMax
+    const isRecent = version <= recentUntil && bytes < limitsOf(turn.state).recentValuesBytesMax
     add(PAXOS_PREFIX, version.toString(), value)
     lastCommitted = version
     if (isRecent) recent = { bytes, keys: ops.length }

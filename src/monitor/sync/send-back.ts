@@ -1,8 +1,8 @@
 /**
  * Sends a monitor back to probing if it joins an election too far behind. After a pause, for example, a monitor may join without probing,
- * and so without syncing its missing values (lacking.ts). Its COLLECT or LAST reveals its version. If the missing values are too large for
- * one message, that COLLECT or LAST is not passed to Paxos, and both monitors bootstrap. The peer bootstraps because it gets a probe that
- * makes its missing versions look trimmed.
+ * and so without syncing its missing values (missing-values.ts). Its COLLECT or LAST reveals its version. If the missing values are too
+ * large for one message, that COLLECT or LAST is not passed to Paxos, and both monitors bootstrap. The peer bootstraps because it gets a
+ * probe that makes its missing versions look trimmed.
  *
  * A peer that returns with the same version has not synced, and gets all values in one message.
  *
@@ -20,7 +20,7 @@ import { rankOfConnection } from '../quorum/peer.ts'
 import { probeMessage } from '../quorum/probe.ts'
 import { isCephMon } from '../release.ts'
 import type { Turn } from '../turn.ts'
-import { isWithinDrift, lacksSeveralVersions } from './lacking.ts'
+import { isWithinDrift, lacksSeveralVersions } from './missing-values.ts'
 
 /** Makes the sender of `m` probe again if it is too far behind. Returns true in that case, and `m` must not be passed to Paxos. */
 export const sendBackToProbing = (turn: Turn<'sync'>, connection: number, m: MMonPaxos): boolean => {
@@ -52,7 +52,7 @@ export const sendBackToProbing = (turn: Turn<'sync'>, connection: number, m: MMo
 /**
  * Creates an unsolicited probe reply that makes a Ceph monitor sync. Ceph's monitor syncs only if it is more than paxos_max_join_drift
  * versions behind, and after the bootstrap every peer reports its true version. This reply reports a later version, and arrives first. The
- * peer has just been in an election, so it has no interrupted sync for which the true version would matter (lacking.ts).
+ * peer has just been in an election, so it has no interrupted sync for which the true version would matter (missing-values.ts).
  *
  * Source: ceph src/mon/Monitor.cc handle_probe_reply, which does not check whether it has sent a probe.
  */

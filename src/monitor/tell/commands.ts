@@ -118,11 +118,11 @@ const REGISTRY = new CommandRegistry(TELL_COMMANDS)
 export const findTell = (
   parsed: ParsedCommand,
   release: number,
-): E.Either<CommandReply, { readonly known: TellCommand; readonly command: Command }> => {
-  const known = REGISTRY.find(parsed, release)
-  if (known === undefined) return E.left(failed(ERRNO.EINVAL, `unknown command prefix ${parsed.prefix}`))
-  const command = REGISTRY.withArguments(known, parsed)
-  return E.isLeft(command) || commandProblem(known.signature, parsed.fields) !== undefined
+): E.Either<CommandReply, { readonly definition: TellCommand; readonly command: Command }> => {
+  const definition = REGISTRY.find(parsed, release)
+  if (definition === undefined) return E.left(failed(ERRNO.EINVAL, `unknown command prefix ${parsed.prefix}`))
+  const command = REGISTRY.withArguments(definition, parsed)
+  return E.isLeft(command) || commandProblem(definition.signature, parsed.fields) !== undefined
     ? E.left(failed(ERRNO.EINVAL, 'invalid command json'))
-    : E.right({ known, command: command.right })
+    : E.right({ definition, command: command.right })
 }

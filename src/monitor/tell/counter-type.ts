@@ -7,7 +7,7 @@
 import { jsonFixed, type Json } from '../../base/json.ts'
 import { COUNTER_KIND, COUNTER_PRIORITY, COUNTER_UNIT } from '../../codec/type/perf-counter-type.ts'
 import type { Writer } from '../../codec/writer.ts'
-import type { Offered } from '../../service/offered.ts'
+import type { ReleaseRange } from '../../service/release-range.ts'
 
 export interface Average {
   readonly count: number
@@ -19,7 +19,7 @@ export type CounterValue = number | Average
 
 export const NO_AVERAGE: Average = { count: 0, sum: 0 }
 
-interface CounterOptions extends Offered {
+interface CounterOptions extends ReleaseRange {
   /** Column heading. */
   readonly nick?: string
   readonly priority?: number
@@ -32,7 +32,7 @@ export interface CounterType<Of extends 'sum' | 'average' = 'sum' | 'average'>
   extends
     Required<Pick<CounterOptions, 'nick' | 'priority' | 'unit'>>,
     Pick<CounterOptions, 'labels'>,
-    Offered {
+    ReleaseRange {
   readonly description: string
   /** Bits of COUNTER_KIND. */
   readonly kind: number
@@ -75,7 +75,7 @@ const NS_DIGITS = 9
 
 const secondsJson = (ms: number): Json => jsonFixed(ms / 1000, NS_DIGITS)
 
-export const amountJson = (kind: number, amount: CounterValue): Json => {
+export const counterValueJson = (kind: number, amount: CounterValue): Json => {
   const isTime = (kind & time) !== 0
   if (typeof amount === 'number') return isTime ? secondsJson(amount) : amount
   const { count: avgcount, sum } = amount
@@ -86,7 +86,7 @@ export const amountJson = (kind: number, amount: CounterValue): Json => {
 /**
  * Encodes a counter's value for the manager. An average's count is written twice, so that Ceph's readers can detect a concurrent update.
  */
-export const writeAmount = (w: Writer, kind: number, amount: CounterValue): void => {
+export const writeCounterValue = (w: Writer, kind: number, amount: CounterValue): void => {
   const write = (value: number): void =>
     w.u64(BigInt(Math.round((kind & time) === 0 ? value : value * NS_PER_MS)))
   if (typeof amount === 'number') {

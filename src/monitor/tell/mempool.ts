@@ -4,13 +4,13 @@
  * Source: ceph src/include/mempool.h DEFINE_MEMORY_POOLS_HELPER.
  */
 import { RELEASE } from '../../codec/type/release.ts'
-import { isOffered, type Offered } from '../../service/offered.ts'
+import { isInReleaseRange, type ReleaseRange } from '../../service/release-range.ts'
 
 const { quincy, reef, tentacle } = RELEASE
 const untilQuincy = { until: quincy } as const
 const sinceReef = { since: reef } as const
 
-export const MEMPOOLS = new Map<string, Offered>([
+export const MEMPOOLS = new Map<string, ReleaseRange>([
   ['bloom_filter', {}],
   ['bluestore_alloc', {}],
   ['bluestore_cache_data', {}],
@@ -48,4 +48,4 @@ export const MEMPOOLS = new Map<string, Offered>([
 ])
 
 export const mempoolsOf = (release: number): readonly string[] =>
-  [...MEMPOOLS].filter(([, offered]) => isOffered(offered, release)).map(([name]) => name)
+  [...MEMPOOLS].filter(([, offered]) => isInReleaseRange(offered, release)).map(([name]) => name)

@@ -9,7 +9,7 @@ import type { Request } from '../../service/contract.ts'
 import { MESSAGE_RULES } from '../../service/message-access.ts'
 import { opOf } from '../request/op-history.ts'
 import type { Condition } from '../request/state.ts'
-import { requestsInProgress } from '../request/under-way.ts'
+import { requestsInProgress } from '../request/in-progress.ts'
 import type { MonitorState } from '../state.ts'
 import { opJson } from './op-json.ts'
 

@@ -9,7 +9,7 @@ import { RELEASE } from '../../codec/type/release.ts'
 import type { Setting } from '../../config/argument.ts'
 import { type OptionError, type Options } from '../../config/options.ts'
 import { optionNamed, optionsIn } from '../../config/option.ts'
-import { optionsOfRelease, withStartValues } from '../../config/release-defaults.ts'
+import { optionsOfRelease, withStartupValues } from '../../config/release-defaults.ts'
 import type { CommandReply, ParsedCommand } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { failed } from '../../service/reply.ts'
@@ -40,7 +40,7 @@ export const changeText = (before: Options, after: Options, name: string): strin
  */
 export const diffOf = (state: MonitorState, { format }: ParsedCommand): Json => {
   const release = releaseOf(state)
-  const localOptions = withStartValues(state.config.options, release)
+  const localOptions = withStartupValues(state.config.options, release)
   const isShown = (name: string): boolean =>
     optionsIn(release).has(name) || localOptions.levelOf(name) !== 'default'
   const hasNull = release >= RELEASE.reef && /^(plain|json)/.test(format)

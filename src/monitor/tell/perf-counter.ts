@@ -17,16 +17,16 @@
  */
 import { byBytes } from '../../base/ordered.ts'
 import { COUNTER_KIND, type PerfCounterType } from '../../codec/type/perf-counter-type.ts'
-import { isOffered, type Offered } from '../../service/offered.ts'
+import { isInReleaseRange, type ReleaseRange } from '../../service/release-range.ts'
 import { releaseOf } from '../context.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { COUNTER_TABLE, type AveragePath, type CounterPath } from './counter-table.ts'
 import type { CounterValue } from './counter-type.ts'
 import { STATE_COUNTERS } from './state-counter.ts'
-import { averageOf, counterOf, type Tally } from './tally.ts'
+import { averageOf, counterOf, type CounterValues } from './counter-values.ts'
 
-export interface PerfCounter extends PerfCounterType, Offered {
+export interface PerfCounter extends PerfCounterType, ReleaseRange {
   /** The labels of the counter's group; only `counter dump` shows groups with labels. */
   readonly labels?: Readonly<Record<string, string>>
   readonly value: (state: MonitorState) => CounterValue
@@ -56,7 +56,7 @@ const COUNTERS: readonly PerfCounter[] = [
 /** The counters that a monitor of the cluster's release has. */
 export const countersOf = (state: MonitorState): readonly PerfCounter[] => {
   const release = releaseOf(state)
-  return COUNTERS.filter((counter) => isOffered(counter, release))
+  return COUNTERS.filter((counter) => isInReleaseRange(counter, release))
 }
 
 /** Resets the counters of a group, or of `all`, to 0, except for gauges. Returns false for an unknown group. */
@@ -69,7 +69,7 @@ export const resetCounters = (turn: Turn<'counter'>, group: string): boolean => 
     Object.fromEntries(Object.entries(values).filter(([path]) => !isReset(path)))
   const pickResetCounters = <A>(values: Readonly<Record<string, A>>): Readonly<Record<string, A>> =>
     Object.fromEntries(Object.entries(values).filter(([path]) => isReset(path)))
-  const newBaseline: Tally = {
+  const newBaseline: CounterValues = {
     counters: { ...runtimeCountersAtReset.counters, ...pickResetCounters(runtimeCounters.counters) },
     averages: { ...runtimeCountersAtReset.averages, ...pickResetCounters(runtimeCounters.averages) },
   }

@@ -4,7 +4,7 @@
  */
 import type { Json } from '../../base/json.ts'
 import type { MonitorState } from '../state.ts'
-import { amountJson } from './counter-type.ts'
+import { counterValueJson } from './counter-type.ts'
 import { countersOf, splitPath, type PerfCounter } from './perf-counter.ts'
 
 interface Selection {
@@ -19,7 +19,7 @@ type CounterRenderer = (counter: PerfCounter) => Json | undefined
 export const valuesOf =
   (state: MonitorState) =>
   ({ kind, value }: PerfCounter): Json =>
-    amountJson(kind, value(state))
+    counterValueJson(kind, value(state))
 
 const groupCounters = (
   counters: readonly PerfCounter[],

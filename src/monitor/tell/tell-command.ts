@@ -5,7 +5,7 @@
 import type { MonCommand } from '../../codec/type/mon-command.ts'
 import type { ArgsOf } from '../../service/command-args.ts'
 import type { Command, Output, LogLevel } from '../../service/contract.ts'
-import type { Offered } from '../../service/offered.ts'
+import type { ReleaseRange } from '../../service/release-range.ts'
 import type { BackupWork } from '../backup/state.ts'
 import type { Turn } from '../turn.ts'
 
@@ -16,7 +16,7 @@ export type TellTurn = Turn<TellOwner>
 /** An immediate reply, or backup work whose completion sends the reply (see backup/). */
 export type TellOutcome = Output | { readonly after: BackupWork }
 
-interface Definition<S extends string> extends Offered {
+interface Definition<S extends string> extends ReleaseRange {
   /** Literal words, then parameters; see service/command-signature.ts. */
   readonly signature: S
   /** Empty for commands that `help` does not list. */
@@ -28,7 +28,7 @@ interface Definition<S extends string> extends Offered {
   readonly run: (turn: TellTurn, command: Command<ArgsOf<S>>) => TellOutcome
 }
 
-export interface TellCommand extends MonCommand, Offered {
+export interface TellCommand extends MonCommand, ReleaseRange {
   readonly audit?: LogLevel
   // Declared as methods, whose parameters are bivariant, so that handlers with any argument type are assignable.
   changedOptions?(this: void, args: unknown): readonly string[]

@@ -6,7 +6,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { formatJson } from '../../base/json.ts'
-import { mayDo } from '../../service/access.ts'
+import { isSessionCapable } from '../../service/access.ts'
 import { capabilityArgs } from '../../service/capability-args.ts'
 import { parseCommand } from '../../service/command-parse.ts'
 import type { Command, Output, ParsedCommand, Request, Session } from '../../service/contract.ts'
@@ -47,8 +47,8 @@ export const runOldClientTell = (turn: TellTurn, session: Session, parsed: Parse
 const runRemoteTell = (turn: TellTurn, session: Session, parsed: ParsedCommand): TellOutcome => {
   const found = findTell(parsed, releaseOf(turn.state))
   if (E.isLeft(found)) return found.left
-  const { known, command } = found.right
-  return whyTellRefused(session, known, command) ?? runAudited(turn, known, command)
+  const { definition, command } = found.right
+  return whyTellRefused(session, definition, command) ?? runAudited(turn, definition, command)
 }
 
 /** Handles an MCommand (`ceph tell`) or an MPing. */
@@ -75,7 +75,8 @@ const OUTPUT_FILE_REFUSAL =
 const runIfAuthorized = (turn: TellTurn, session: Session, parsed: ParsedCommand): TellOutcome => {
   const command = withDeclaredFields(parsed, TELL_COMMANDS)
   const need = { service: 'mon', perms: 'rwx', command: command.prefix }
-  if (!mayDo(session, need, capabilityArgs(command))) return failed(ERRNO.EACCES, 'insufficient caps')
+  if (!isSessionCapable(session, need, capabilityArgs(command)))
+    return failed(ERRNO.EACCES, 'insufficient caps')
   return parsed.fields.has('output-file')
     ? failed(ERRNO.EPERM, OUTPUT_FILE_REFUSAL)
     : runRemoteTell(turn, session, command)
@@ -94,7 +95,7 @@ export const handleAdminRequest = (
   parsed: ParsedCommand,
 ): void => {
   const found = findTell(parsed, releaseOf(turn.state))
-  const outcome = E.isLeft(found) ? found.left : runAudited(turn, found.right.known, found.right.command)
+  const outcome = E.isLeft(found) ? found.left : runAudited(turn, found.right.definition, found.right.command)
   if ('after' in outcome) requestBackup(turn, outcome.after, { _tag: 'AdminSocket', id })
   else turn.emit({ _tag: 'AdminReply', id, ...finishWorkOn(turn.state.store, completeReply(outcome)) })
 }

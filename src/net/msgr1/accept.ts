@@ -59,7 +59,7 @@ export type AcceptState =
   /** Close the socket once the reply is sent. */
   | { readonly phase: 'REFUSED'; readonly reason: string }
 
-interface Progress {
+interface AcceptStep {
   readonly next: AcceptState
   readonly reply?: Buffer
 }
@@ -85,7 +85,7 @@ const FEATURES_OF_CEPH = FEATURE.MONENC | FEATURE.MONNAMES
  * Features that a peer needs to read our maps. They are encoded as in Nautilus, or in the form that Linux reads since 4.13.
  * Ceph before 14 would need yet another encoding.
  */
-const mapFeatures = (peerFeatures: bigint): bigint =>
+const requiredMapFeatures = (peerFeatures: bigint): bigint =>
   (peerFeatures & FEATURES_OF_CEPH) === 0n
     ? FEATURE.SERVER_LUMINOUS
     : FEATURE.SERVER_NAUTILUS | FEATURE.MONENC
@@ -106,7 +106,7 @@ export const accept = (
   state: AcceptState,
   bytes: ByteQueue,
   server: LegacyServer,
-): E.Either<StreamError, Progress | undefined> => {
+): E.Either<StreamError, AcceptStep | undefined> => {
   switch (state.phase) {
     case 'BANNER':
       return takeBanner(bytes, server)
@@ -125,7 +125,7 @@ export const accept = (
 const takeBanner = (
   bytes: ByteQueue,
   { peerAddr }: LegacyServer,
-): E.Either<StreamError, Progress | undefined> => {
+): E.Either<StreamError, AcceptStep | undefined> => {
   const magic = bytes.peek(Math.min(bytes.length, MAGIC.length))
   // Fails at the first wrong byte, instead of waiting for more from a peer of another protocol.
   if (!magic.equals(MAGIC.subarray(0, magic.length)))
@@ -156,7 +156,7 @@ const takeConnect = (
   addr: EntityAddr,
   bytes: ByteQueue,
   server: LegacyServer,
-): E.Either<StreamError, Progress | undefined> => {
+): E.Either<StreamError, AcceptStep | undefined> => {
   if (bytes.length < CONNECT_BYTES) return E.right(undefined)
   const fixed = bytes.peek(CONNECT_BYTES)
   const connect: Connect = {
@@ -175,10 +175,10 @@ const takeConnect = (
   return E.right(validate(connect, addr, server))
 }
 
-const validate = (connect: Connect, addr: EntityAddr, server: LegacyServer): Progress => {
+const validate = (connect: Connect, addr: EntityAddr, server: LegacyServer): AcceptStep => {
   const { features: peerFeatures, hostType } = connect
-  const required = server.featuresRequired(hostType) | FEATURES_REQUIRED | mapFeatures(peerFeatures)
-  const refuse = (tag: number, reason: string): Progress => ({
+  const required = server.featuresRequired(hostType) | FEATURES_REQUIRED | requiredMapFeatures(peerFeatures)
+  const refuse = (tag: number, reason: string): AcceptStep => ({
     next: { phase: 'REFUSED', reason },
     reply: encodeReply(tag, (peerFeatures & server.featuresSupported) | required, connect, server),
   })

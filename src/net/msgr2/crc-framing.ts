@@ -144,7 +144,7 @@ const segmentCrc = (segment: Buffer | undefined): number =>
 const frameRevision1: Framer = ({ tag, segments: allSegments }, out) => {
   const segments = trimSegments(allSegments)
   const first = segments[0] ?? Buffer.alloc(0)
-  const sink = new Sink(out, PREAMBLE_BYTES + CRC_BYTES + EPILOGUE_BYTES, segments)
+  const sink = new CoalescingWriter(out, PREAMBLE_BYTES + CRC_BYTES + EPILOGUE_BYTES, segments)
   writePreamble(sink.reserve(PREAMBLE_BYTES), tag, segments)
   sink.put(first)
   if (first.length > 0) sink.reserve(CRC_BYTES).writeUInt32LE(segmentCrc(first), 0)
@@ -161,7 +161,7 @@ const frameRevision1: Framer = ({ tag, segments: allSegments }, out) => {
 
 const frameRevision0: Framer = ({ tag, segments: allSegments }, out) => {
   const segments = trimSegments(allSegments)
-  const sink = new Sink(out, PREAMBLE_BYTES + EPILOGUE_BYTES_REVISION_0, segments)
+  const sink = new CoalescingWriter(out, PREAMBLE_BYTES + EPILOGUE_BYTES_REVISION_0, segments)
   writePreamble(sink.reserve(PREAMBLE_BYTES), tag, segments)
   for (const segment of segments) sink.put(segment)
   const epilogue = sink.reserve(EPILOGUE_BYTES_REVISION_0)
@@ -172,7 +172,7 @@ const frameRevision0: Framer = ({ tag, segments: allSegments }, out) => {
 }
 
 // Copies all small parts into one buffer, and passes large segments on without a copy. The order is kept.
-class Sink {
+class CoalescingWriter {
   private readonly out: Outgoing[]
   private readonly buffer: Buffer
   private flushedOffset = 0

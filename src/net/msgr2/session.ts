@@ -221,7 +221,7 @@ export const asReady = (session: Session): Session => ({
 })
 
 /** What to do after a socket was lost. */
-type AfterLoss =
+type SocketLossAction =
   | { readonly _tag: 'Reconnect'; readonly afterMs: number }
   /** Nothing to send: the next message, or the peer, opens a new socket. */
   | { readonly _tag: 'StandBy' }
@@ -231,7 +231,7 @@ type AfterLoss =
  *
  * Source: ProtocolV2.cc _fault.
  */
-export const applySocketLoss = (session: Session): readonly [Session, AfterLoss] => {
+export const applySocketLoss = (session: Session): readonly [Session, SocketLossAction] => {
   const idle = session.sent.length + session.waiting.length === 0 && !session.mustConnect
   if (idle && session.phase !== 'WAIT') return [{ ...session, phase: 'STANDBY' }, { _tag: 'StandBy' }]
   if (session.phase === 'READY' || session.phase === 'STANDBY')

@@ -1,6 +1,6 @@
 /**
- * Writes the cluster log's files; the path may differ per channel. Lines are buffered for GATHER_MS and written together, in order, since
- * each command produces several lines. If a file cannot be written, only the lines for that file are lost.
+ * Writes the cluster log's files; the path may differ per channel. Lines are buffered for BATCH_DELAY_MS and written together, in order,
+ * since each command produces several lines. If a file cannot be written, only the lines for that file are lost.
  *
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::update_from_paxos.
  */
@@ -12,11 +12,11 @@ import { LINE_CHARS_MAX } from './logger.ts'
 import { LineWriter, type Output } from './line-writer.ts'
 import { appendTo } from './outputs.ts'
 
-const GATHER_MS = 100
+const BATCH_DELAY_MS = 100
 // The log may show who did what, so only the daemon's user can read it.
 const MODE = 0o600
 
-const FILE_OUTPUT: Output = { write: (bytes, path) => appendTo(path, MODE, bytes), gatherMs: GATHER_MS }
+const FILE_OUTPUT: Output = { write: (bytes, path) => appendTo(path, MODE, bytes), gatherMs: BATCH_DELAY_MS }
 
 interface ClusterLogLine {
   readonly channel: string

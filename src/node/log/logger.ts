@@ -21,7 +21,7 @@ import { describeSystemError } from '../os/system-error.ts'
 
 export interface Logger {
   /** Whether a line of this level is written or gathered; if not, its text need not be built. */
-  readonly takes: (subsystem: string, level: number) => boolean
+  readonly shouldGather: (subsystem: string, level: number) => boolean
   /** The highest level that is written or gathered for any of LOG_SUBSYSTEMS (mon, paxos, auth). */
   readonly levelMax: () => number
   readonly log: (subsystem: string, level: number, text: string) => void
@@ -74,7 +74,7 @@ const print = ({ time, level, text }: Entry): string =>
   `${logTime(time)} ${THREAD} ${String(level).padStart(2)} ${text}`
 
 /** Creates a logger. If the log file cannot be opened, the error is reported on stderr and the monitor continues. */
-export const loggerOf = (initial: Options, socketPaths?: typeof SOCKET_PATHS): Logger => {
+export const createLogger = (initial: Options, socketPaths?: typeof SOCKET_PATHS): Logger => {
   // An error of one output is logged to all others, and to stderr in any case.
   const report = (text: string): void => {
     log('none', -1, text)
@@ -103,10 +103,11 @@ export const loggerOf = (initial: Options, socketPaths?: typeof SOCKET_PATHS): L
 
   const gathered = (): readonly Entry[] => recent.slice(-options.int('log_max_recent'))
 
-  const takes = (subsystem: string, level: number): boolean => level <= Math.max(...levelsOf(subsystem))
+  const shouldGather = (subsystem: string, level: number): boolean =>
+    level <= Math.max(...levelsOf(subsystem))
 
   const log = (subsystem: string, level: number, text: string): void => {
-    if (!takes(subsystem, level)) return
+    if (!shouldGather(subsystem, level)) return
     const entry = { time: now(), subsystem, level, text: oneLine(text, LINE_CHARS_MAX) }
     if (level <= levelsOf(subsystem)[0]) write(entry)
     recent.push(entry)
@@ -124,7 +125,7 @@ export const loggerOf = (initial: Options, socketPaths?: typeof SOCKET_PATHS): L
 
   return {
     ...sink,
-    takes,
+    shouldGather,
     levelMax: () => (levelMax ??= Math.max(...LOG_SUBSYSTEMS.flatMap(levelsOf))),
     log,
     error,

@@ -45,4 +45,4 @@ const linuxClock = (clock: number): (() => number) => {
 export const bootMs = linuxClock(CLOCK_BOOTTIME)
 
 /** Milliseconds of CPU time that this thread has used. On systems other than Linux, elapsed time is used instead. */
-export const threadMs = linuxClock(CLOCK_THREAD_CPUTIME_ID)
+export const threadCpuMs = linuxClock(CLOCK_THREAD_CPUTIME_ID)

@@ -7,7 +7,7 @@ import { drawScene } from './drawing.ts'
 import { geometryOf, ROW_HEIGHT, type Geometry } from './geometry.ts'
 import type { Rows } from './rows.ts'
 import type { Trace } from './trace.ts'
-import { styleOfMode } from './tone.ts'
+import { styleOfMode } from './mode-style.ts'
 
 /** The number of rows rendered beyond each edge of the viewport, so that short scrolls show no gap. */
 const OVERSCAN_ROWS = 8

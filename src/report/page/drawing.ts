@@ -6,7 +6,7 @@
 import { ROW_HEIGHT, type Geometry } from './geometry.ts'
 import { box, Paths } from './paths.ts'
 import type { Rows } from './rows.ts'
-import { styleOfMode } from './tone.ts'
+import { styleOfMode } from './mode-style.ts'
 import type { Trace } from './trace.ts'
 
 interface Scene {

@@ -2,7 +2,7 @@
 import { el } from './dom.ts'
 import { box, Paths } from './paths.ts'
 import type { Rows } from './rows.ts'
-import { styleOfMode } from './tone.ts'
+import { styleOfMode } from './mode-style.ts'
 import type { Trace } from './trace.ts'
 
 /** The resolution of the strip. */

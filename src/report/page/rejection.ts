@@ -2,11 +2,16 @@
 import type { TraceLine } from '../../trace/line.ts'
 import type { RejectedEvent, Successor } from '../page-data.ts'
 import { el } from './dom.ts'
-import { changedNames, fieldsText, text } from './state-table.ts'
+import { changedNames, fieldsText, valueText } from './state-table.ts'
 
 const successorView = (line: TraceLine, { action, args, after, out }: Successor): HTMLElement => {
   const changes = changedNames(line.before, after).map((name) =>
-    el('li', {}, el('b', {}, name), ` ${text(line.before[name] ?? null)} → ${text(after[name] ?? null)}`),
+    el(
+      'li',
+      {},
+      el('b', {}, name),
+      ` ${valueText(line.before[name] ?? null)} → ${valueText(after[name] ?? null)}`,
+    ),
   )
   const sent = out.map((item) => el('li', {}, el('b', {}, 'asks for'), ` ${fieldsText(item)}`))
   const isSame = action === line.action

@@ -56,12 +56,12 @@ export class SpecView {
       const definitionIndex = this.definitions.findIndex((one) => one.module === module && one.name === token)
       if (token.startsWith('\\*')) parts.push(el('span', { class: 'quiet' }, token))
       else if (definitionIndex < 0 || token === name) parts.push(token)
-      else parts.push(button(token, () => this.follow(definitionIndex), 'link'))
+      else parts.push(button(token, () => this.navigateTo(definitionIndex), 'link'))
     }
     return [...parts, text.slice(end)]
   }
 
-  private follow(definitionIndex: number): void {
+  private navigateTo(definitionIndex: number): void {
     this.path = [...this.path, definitionIndex]
     this.draw()
   }

@@ -3,7 +3,8 @@ import { el } from './dom.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 
-export const text = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value))
+export const valueText = (value: unknown): string =>
+  typeof value === 'string' ? value : JSON.stringify(value)
 
 const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
 
@@ -21,8 +22,12 @@ export const stateTable = (before: Fields, after: Fields): HTMLElement => {
       'tr',
       { class: changed.has(name) ? 'changed' : undefined },
       el('th', { scope: 'row' }, name),
-      el('td', {}, text(before[name] ?? null)),
-      el('td', {}, changed.has(name) ? el('ins', {}, text(after[name] ?? null)) : text(after[name] ?? null)),
+      el('td', {}, valueText(before[name] ?? null)),
+      el(
+        'td',
+        {},
+        changed.has(name) ? el('ins', {}, valueText(after[name] ?? null)) : valueText(after[name] ?? null),
+      ),
     ),
   )
   const heads = ['field', 'before', 'after'].map((name) => el('th', { scope: 'col' }, name))
@@ -39,5 +44,5 @@ export const stateTable = (before: Fields, after: Fields): HTMLElement => {
 export const fieldsText = (fields: Fields): string =>
   Object.entries(fields)
     .filter(([, value]) => !(Array.isArray(value) && value.length === 0))
-    .map(([name, value]) => `${name} ${text(value)}`)
+    .map(([name, value]) => `${name} ${valueText(value)}`)
     .join(', ')

@@ -1,7 +1,7 @@
 /** The top of the page: the verdict, and buttons that show what the colours mean and which statechart transitions the trace has taken. */
-import type { Arrow, CheckResult } from '../page-data.ts'
+import type { TransitionCoverage, CheckResult } from '../page-data.ts'
 import { button, formatCount, el, eventLink } from './dom.ts'
-import { MODE_STYLES } from './tone.ts'
+import { MODE_STYLES } from './mode-style.ts'
 import type { Trace } from './trace.ts'
 
 const MACHINE_LABELS = { election: 'Election', paxos: 'Paxos' }
@@ -97,7 +97,7 @@ export const legendView = (): readonly HTMLElement[] =>
     ),
   )
 
-const arrowItem = ({ from, action, to, count: times, first }: Arrow): HTMLElement => {
+const transitionItem = ({ from, action, to, count: times, first }: TransitionCoverage): HTMLElement => {
   const text = `${from} → ${to}`
   const name = el('b', {}, action)
   return times === 0
@@ -108,14 +108,14 @@ const arrowItem = ({ from, action, to, count: times, first }: Arrow): HTMLElemen
 /** Creates the dialog that lists the transitions of both statecharts. Each covered transition links to its first event. */
 export const coverageView = (trace: Trace): readonly HTMLElement[] => {
   const { arrows } = trace.data
-  const isTaken = ({ first }: Arrow): boolean => first >= 0
+  const isTaken = ({ first }: TransitionCoverage): boolean => first >= 0
   return createDialog(
     `Covered: ${arrows.filter(isTaken).length} of ${arrows.length} arrows`,
     el('p', {}, 'Each transition links to its first event in this trace.'),
     ...(['election', 'paxos'] as const).flatMap((machine) => {
-      const machineArrows = arrows.filter((arrow) => arrow.machine === machine)
-      const title = `${MACHINE_LABELS[machine]}: ${machineArrows.filter(isTaken).length} of ${machineArrows.length} arrows of its statechart`
-      return [el('h2', {}, title), el('ul', { class: 'arrows' }, ...machineArrows.map(arrowItem))]
+      const machineTransitions = arrows.filter((arrow) => arrow.machine === machine)
+      const title = `${MACHINE_LABELS[machine]}: ${machineTransitions.filter(isTaken).length} of ${machineTransitions.length} arrows of its statechart`
+      return [el('h2', {}, title), el('ul', { class: 'arrows' }, ...machineTransitions.map(transitionItem))]
     }),
   )
 }

@@ -9,7 +9,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { CapsMap, KeyEntry } from '../../auth/entity-auth.ts'
 import { authOf } from '../../auth/key-server.ts'
 import { printEntityName } from '../../codec/type/entity-name.ts'
-import { mayDo } from '../access.ts'
+import { isSessionCapable } from '../access.ts'
 import type { CommandReply, Request, ServicePendings, Context } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { replied, failed, prepared } from '../reply.ts'
@@ -52,6 +52,8 @@ export const getOrCreate = (
 // Returns a service for which the entity has a capability that was not requested. A client without READ_KEYS may not get the key of such an
 // entity.
 const unrequestedCap = ({ session }: Request, existing: CapsMap, requested: CapsMap): string | undefined =>
-  mayDo(session, READ_KEYS) ? undefined : [...existing.keys()].find((service) => !requested.has(service))
+  isSessionCapable(session, READ_KEYS)
+    ? undefined
+    : [...existing.keys()].find((service) => !requested.has(service))
 
 const READ_KEYS = { service: 'auth', perms: 'rx' }

@@ -106,7 +106,7 @@ function* checkChangedEntities(
   const problemsOf = ({ name, auth }: KeyEntry): readonly string[] =>
     [...auth.caps].flatMap(([service, bytes]) => {
       const text = `${service.length} ${service}${bytes.toString('latin1')}`
-      if (!parsed.has(text)) parsed.set(text, problemOf(service, bytes, validatesAll))
+      if (!parsed.has(text)) parsed.set(text, capsErrorOf(service, bytes, validatesAll))
       const problem = parsed.get(text)
       return problem === undefined ? [] : `${printEntityName(name)} ${problem}`
     })
@@ -115,7 +115,7 @@ function* checkChangedEntities(
     const { op, name } = change
     const problems = op === 'add' ? problemsOf(change) : []
     setFinding(badCaps, printEntityName(name), problems.length === 0 ? undefined : problems)
-    const weakness = op === 'add' && hasPolicy ? weaknessOf(change) : undefined
+    const weakness = op === 'add' && hasPolicy ? weakKeyDetailOf(change) : undefined
     setFinding(name.type === ENTITY_TYPE.client ? weakClients : weakServices, entityNameKey(name), weakness)
     yield 0
   }
@@ -127,12 +127,12 @@ const setFinding = <A>(all: ByEntity<A>, key: string, finding: A | undefined): v
   else all.set(byteOrderKey(key), finding)
 }
 
-const weaknessOf = ({ name, auth: { key } }: KeyEntry): string | undefined =>
+const weakKeyDetailOf = ({ name, auth: { key } }: KeyEntry): string | undefined =>
   isWeak(key.type)
     ? `entity ${printEntityName(name)} using insecure key type: ${cryptoTypeName(key.type)}`
     : undefined
 
-const problemOf = (service: string, caps: Buffer, validatesAll: boolean): string | undefined => {
+const capsErrorOf = (service: string, caps: Buffer, validatesAll: boolean): string | undefined => {
   const text = capsText(caps)
   return text === undefined
     ? 'corrupt capability encoding'

@@ -97,7 +97,7 @@ const withVersionsUpTo = (store: Context['store'], base: AuthVersion, last: bigi
 const createPending = (context: Context, previous?: AuthPending): AuthPending => {
   if (previous !== undefined) cacheCommittedFindings(context, previous)
   // A new object, because findings are cached by the identity of the value.
-  return { changes: [], checkedUnder: previous?.checkedUnder }
+  return { changes: [], healthInputsKey: previous?.healthInputsKey }
 }
 
 // ── global ids and rotation ──
@@ -148,8 +148,8 @@ const TICK_KEYS_MAX = 2000
 const renewHealth = (context: Context, pending: AuthPending): UpdateResult | undefined => {
   if (context.release < SINCE.cipherChecks && context.monmap.ciphers === undefined) return undefined
   if (context.committed.auth.keys.secrets.size > TICK_KEYS_MAX) {
-    const checkedUnder = `${context.options.bool('mon_auth_validate_all_caps')} ${context.monmap.epoch}`
-    if (pending.checkedUnder !== checkedUnder) return proposePending({ ...pending, checkedUnder })
+    const healthInputsKey = `${context.options.bool('mon_auth_validate_all_caps')} ${context.monmap.epoch}`
+    if (pending.healthInputsKey !== healthInputsKey) return proposePending({ ...pending, healthInputsKey })
   }
   const health = toBytes((w) => encodeHealthCheckMap(w, finishWork(authHealth(context, pending))))
   return context.store.get('health', 'auth')?.equals(health) === true ? undefined : proposePending(pending)

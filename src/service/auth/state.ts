@@ -17,7 +17,7 @@ export interface AuthPending {
    * Set only in a cluster with many keys: the value of mon_auth_validate_all_caps and the monmap epoch at the time when this leader last
    * proposed the key health checks.
    */
-  readonly checkedUnder?: string | undefined
+  readonly healthInputsKey?: string | undefined
 }
 
 export const INITIAL_AUTH_STATE: AuthState = { firstCommitted: 0n, lastCommitted: 0n, ...NO_AUTH_VERSION }

@@ -14,15 +14,18 @@ import type { ConfigChanges } from './state.ts'
  * With this value a client can reclaim its old global id only with its old ticket. The default requires no ticket, to support clients from
  * before 2021, and so lets an attacker take over another client's id (CVE-2021-20288).
  */
-const FIRST_OPTIONS: ConfigChanges = new Map([['mon/auth_allow_insecure_global_id_reclaim', 'false']])
+const BOOTSTRAP_OPTIONS: ConfigChanges = new Map([['mon/auth_allow_insecure_global_id_reclaim', 'false']])
 
 /** Whether every service has committed only its first version. In a running cluster the log service soon has more versions. */
 const isNewCluster = ({ committed, release }: Context): boolean =>
   servicesOf(release).every((name) => committed[name].lastCommitted === 1n)
 
-/** Proposes `FIRST_OPTIONS` if the cluster is new. Called on a leader that has just become active. */
-export const setFirstOptions = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
-  const changed = isNewCluster(context) ? pendingsWith(context, pendings, FIRST_OPTIONS, '') : undefined
+/** Proposes `BOOTSTRAP_OPTIONS` if the cluster is new. Called on a leader that has just become active. */
+export const setBootstrapOptions = (
+  context: Context,
+  pendings: ServicePendings,
+): UpdateResult | undefined => {
+  const changed = isNewCluster(context) ? pendingsWith(context, pendings, BOOTSTRAP_OPTIONS, '') : undefined
   return changed === undefined
     ? undefined
     : { _tag: 'Prepared', pendings: changed, effects: [], afterCommit: [] }

@@ -6,20 +6,20 @@
  * keys (`allow service auth rwx`). In Ceph, write access to the configuration is enough.
  */
 import { LOGIN_OPTIONS } from '../../config/guarded-option.ts'
-import { mayDo } from '../access.ts'
-import type { CommandReply, Need, Session } from '../contract.ts'
+import { isSessionCapable } from '../access.ts'
+import type { CommandReply, RequiredCap, Session } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { failed } from '../reply.ts'
 import { splitConfigKey } from './config-map.ts'
 import { CONFIG_PREFIX } from './load.ts'
 
 /** The capability that `auth caps` and `auth add` require. */
-const CHANGE_KEYS: Need = { service: 'auth', perms: 'rwx' }
+const CHANGE_KEYS: RequiredCap = { service: 'auth', perms: 'rwx' }
 
 /** Returns an EACCES reply if `session` may not change the options `names`; otherwise undefined. */
 export const refuseLoginOptions = (session: Session, names: Iterable<string>): CommandReply | undefined => {
   const name = [...names].find((one) => LOGIN_OPTIONS.has(one))
-  return name === undefined || mayDo(session, CHANGE_KEYS)
+  return name === undefined || isSessionCapable(session, CHANGE_KEYS)
     ? undefined
     : failed(
         ERRNO.EACCES,

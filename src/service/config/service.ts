@@ -10,7 +10,7 @@ import type { Op } from '../../store/transaction.ts'
 import type { PaxosService, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { putLastCommitted, putNoHealth } from '../encode.ts'
 import { KV_PREFIX } from '../kv/state.ts'
-import { setFirstOptions } from './first-options.ts'
+import { setBootstrapOptions } from './first-options.ts'
 import { CONFIG_PREFIX, loadConfig } from './load.ts'
 import { pendingsWith } from './prepare.ts'
 import { INITIAL_CONFIG_STATE, type ConfigPending, type ConfigState } from './state.ts'
@@ -70,7 +70,7 @@ export const configService: PaxosService<'config'> = {
   encodePending,
   ...dispatchMessages({ MGetConfig: { query: handleGetConfig } }),
   tick: proposeCleanup,
-  onActive: setFirstOptions,
+  onActive: setBootstrapOptions,
   trimTo: ({ committed }) =>
     committed.config.lastCommitted > VERSIONS_KEPT ? committed.config.lastCommitted - VERSIONS_KEPT : 0n,
   // Every entity may read its own options.

@@ -128,7 +128,7 @@ const refreshChecks = (context: Context, pendings: ServicePendings): UpdateResul
     ...slowDiskHealth(context.slowDisks),
     ...movedHealth(context, pendings),
     ...vaultHealth(context),
-    ...checkUntrimmedMaps(context, osdmap.notes),
+    ...checkUntrimmedMaps(context, osdmap.leaderState),
     ...netsplitHealth(context, netsplits),
   ])
   const quorumChecks = currentMemberChecks(context, pending.quorumChecks)

@@ -6,7 +6,7 @@ import type { Context } from '../contract.ts'
 export type OtherQuorum = ReadonlyMap<string, { readonly name: string; readonly heardMs: number }>
 
 /** Removed monitors are probed at each tick; a report expires after this many ticks. */
-const TICKS_MAX = 4
+const REPORT_TTL_TICKS = 4
 
 export const splitHealth = ({
   otherQuorum,
@@ -14,7 +14,7 @@ export const splitHealth = ({
   options,
 }: Context): readonly (readonly [code: string, check: HealthCheck])[] => {
   const detail = [...otherQuorum]
-    .filter(([, { heardMs }]) => steadyMs - heardMs < TICKS_MAX * options.ms('mon_tick_interval'))
+    .filter(([, { heardMs }]) => steadyMs - heardMs < REPORT_TTL_TICKS * options.ms('mon_tick_interval'))
     .map(
       ([addrs, { name }]) =>
         `mon.${name} at ${addrs} was removed as lost, but is in another quorum: stop it now, and keep its data directory`,

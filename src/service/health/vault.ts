@@ -1,5 +1,5 @@
 /** MON_VAULT_LATE: a vault (`monclave vault run`) has not reported for a while that it is up to date. */
-import { shellWord } from '../../base/shell-word.ts'
+import { shellQuote } from '../../base/shell-quote.ts'
 import { oneLine } from '../../base/text.ts'
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 import type { Context } from '../contract.ts'
@@ -32,7 +32,7 @@ export const vaultHealth = ({
     const name = oneLine(key.slice(VAULT_KEYS.length), CHARS_MAX)
     const what = isNew ? 'has not been up to date since it started' : 'was last up to date'
     detail.push(
-      `vault ${name} ${what} at ${time}: see its log; if it is gone for good: ceph config-key rm ${shellWord(VAULT_KEYS + name)}`,
+      `vault ${name} ${what} at ${time}: see its log; if it is gone for good: ceph config-key rm ${shellQuote(VAULT_KEYS + name)}`,
     )
   }
   const summary = `${detail.length} ${detail.length === 1 ? 'vault is' : 'vaults are'} not up to date`

@@ -9,7 +9,7 @@ import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import { erase, put, type Op } from '../../store/transaction.ts'
 import type { PaxosService, Context } from '../contract.ts'
 import { putLastCommitted, putNoHealth } from '../encode.ts'
-import { releaseMarks } from '../osdmap/restored.ts'
+import { removeObsoleteMarkers } from '../osdmap/restored.ts'
 import { deltaBytes } from './delta.ts'
 import { INITIAL_KV_STATE, KV_PREFIX, type KvPending, type KvState } from './state.ts'
 import { KV_SUBSCRIPTION, subscribeKv } from './subscribe.ts'
@@ -50,7 +50,7 @@ export const kvService: PaxosService<'kv'> = {
   createPending: () => NOTHING_PENDING,
   encodePending,
   ...dispatchMessages({}),
-  tick: releaseMarks,
+  tick: removeObsoleteMarkers,
   trimTo: ({ committed }) =>
     committed.kv.lastCommitted > KV_VERSIONS_KEPT ? committed.kv.lastCommitted - KV_VERSIONS_KEPT : 0n,
   // The store holds secrets, so a general `allow r` is not enough.

@@ -63,7 +63,7 @@ const encodeLines = (context: Context, entries: readonly LogEntry[]): readonly O
       toBytes((w) => encodeLogEntry(w, entry)),
     )
   })
-  const { keptFrom, ops } = prune(context)
+  const { keptFrom, ops } = pruneChannels(context)
   return [
     ...(isSummaryDue(context) ? summaryOps(context) : []),
     ...lineOps,
@@ -73,7 +73,7 @@ const encodeLines = (context: Context, entries: readonly LogEntry[]): readonly O
   ]
 }
 
-const prune = ({
+const pruneChannels = ({
   committed,
   options,
 }: Context): { readonly keptFrom: ReadonlyMap<string, bigint>; readonly ops: readonly Op[] } => {

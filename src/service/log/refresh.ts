@@ -43,7 +43,7 @@ const loadLatestFullSummary = ({ store }: Context, current: LogSummary): LogSumm
 }
 
 /** Effects that write the newly committed lines to this monitor's cluster log destinations. */
-export const writeFreshLines = (context: Context, before: LogState): readonly ServiceEffect[] => {
+export const writeCommittedLines = (context: Context, before: LogState): readonly ServiceEffect[] => {
   const { fresh } = context.committed.logm
   return fresh === before.fresh ? [] : fresh.map((entry) => ({ _tag: 'WriteClusterLog', entry }))
 }

@@ -14,7 +14,7 @@ import { SINCE } from '../../map/release-rule.ts'
 import type { PaxosService, Context } from '../contract.ts'
 import { encodePending } from './encode.ts'
 import { preprocessLog, prepareLog } from './handle-log.ts'
-import { updateFromPaxos, writeFreshLines } from './refresh.ts'
+import { updateFromPaxos, writeCommittedLines } from './refresh.ts'
 import { INITIAL_LOG_STATE, type LogPending, NO_LOG_PENDING, withLogEntry } from './state.ts'
 import { LOG_SUBSCRIPTIONS, subscribeLog } from './subscribe.ts'
 import { dispatchMessages } from '../message-handler.ts'
@@ -41,7 +41,7 @@ export const logService: PaxosService<'logm'> = {
   initial: INITIAL_LOG_STATE,
   reads: ['logm'],
   updateFromPaxos,
-  afterRefresh: writeFreshLines,
+  afterRefresh: writeCommittedLines,
   createInitial,
   createPending: () => NO_LOG_PENDING,
   encodePending,

@@ -104,8 +104,8 @@ const hasChanges = ({ pendings, m }: ReceivedBeacon, info: MdsInfo): boolean => 
 
 const withBeaconTime = ({ context, pendings, m }: ReceivedBeacon): ServicePendings => {
   const { mdsmap } = pendings
-  const beacons = withEntry(mdsmap.notes.beacons, m.globalId, context.steadyMs)
-  return { ...pendings, mdsmap: { ...mdsmap, notes: { ...mdsmap.notes, beacons } } }
+  const beacons = withEntry(mdsmap.leaderState.beacons, m.globalId, context.steadyMs)
+  return { ...pendings, mdsmap: { ...mdsmap, leaderState: { ...mdsmap.leaderState, beacons } } }
 }
 
 const beaconReply = ({ context, m }: ReceivedBeacon, epoch: number): MMDSBeacon => ({
@@ -191,13 +191,13 @@ const handleBoot = (received: ReceivedBeacon): UpdateResult => {
 }
 
 // Whether the daemon's compat set has changed. A daemon older than 16.2.5 reports none.
-const hasOtherCompat = ({ compat }: MMDSBeacon, info: MdsInfo): boolean =>
+const hasCompatChanged = ({ compat }: MMDSBeacon, info: MdsInfo): boolean =>
   compat.incompat.size > 0 &&
   !toBytes((w) => encodeCompatSet(w, compat)).equals(toBytes((w) => encodeCompatSet(w, info.compat)))
 
 const applyBeacon = (received: ReceivedBeacon, info: MdsInfo): UpdateResult => {
   const { m } = received
-  if (hasOtherCompat(m, info)) {
+  if (hasCompatChanged(m, info)) {
     const warning = clusterLog('warn', `daemon mds.${info.name} compat changed unexpectedly`)
     return sendNullMap(received, withDaemonFailed(received.context, received.pendings, info.gid), [warning])
   }

@@ -21,7 +21,7 @@ import { mapOf, foldFilesystems, withLogLine, type TickProgress, type TickStep }
  * Returns the beacon timeout, normally mds_beacon_grace. A daemon's beacons may go to a monitor outside the quorum, so the timeout is at
  * least mds_beacon_mon_down_grace while a monitor is missing or the quorum is new.
  */
-const timeoutMsOf = ({ steadyMs, options, quorum, monmap }: Context): number => {
+const beaconTimeoutMs = ({ steadyMs, options, quorum, monmap }: Context): number => {
   const graceMs = 1000 * options.float('mds_beacon_grace')
   const longerMs = options.ms('mds_beacon_mon_down_grace')
   const isMonMissing = quorum.ranks.length < monmap.ranks.length
@@ -32,8 +32,8 @@ const timeoutMsOf = ({ steadyMs, options, quorum, monmap }: Context): number => 
 export const replaceTimedOut: TickStep = (context, progress) => {
   const { now, steadyMs, options } = context
   const graceMs = 1000 * options.float('mds_beacon_grace')
-  const timeoutMs = timeoutMsOf(context) + extraMgrMdsGraceMs(context.load)
-  const { beacons } = progress.pendings.mdsmap.notes
+  const timeoutMs = beaconTimeoutMs(context) + extraMgrMdsGraceMs(context.load)
+  const { beacons } = progress.pendings.mdsmap.leaderState
   const silent = [...beacons]
     .filter(([, atMs]) => steadyMs - atMs >= timeoutMs)
     .map(([gid]) => gid)

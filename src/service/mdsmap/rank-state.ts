@@ -18,10 +18,10 @@ import { MDS_RANK_NONE, MDS_STATE, type MdsInfo } from '../../map/fs-map/mds-inf
 import { standbyReplayOf, daemonOfRank } from '../../map/fs-map/mds-map-query.ts'
 import type { MMDSBeacon } from '../../message/mds-beacon.ts'
 import type { ServicePendings, Context } from '../contract.ts'
-import { fence } from '../osdmap/osd/fence.ts'
+import { withAddrsBlocklisted } from '../osdmap/osd/fence.ts'
 import { blocklistExpiryOf, withDaemonFailed } from './remove-daemon.ts'
 import { withFsMap } from './fs-command.ts'
-import { isTransition } from './transition.ts'
+import { isValidTransition } from './transition.ts'
 
 export type StateChange =
   | { readonly _tag: 'Refused' }
@@ -54,7 +54,7 @@ export const changeState = (
   if (rank === MDS_RANK_NONE) return REFUSED
   if (state === MDS_STATE.DAMAGED)
     return { _tag: 'Changed', pendings: withDamage(context, pendings, info), log: [] }
-  if (!isTransition(info.state, state)) return REFUSED
+  if (!isValidTransition(info.state, state)) return REFUSED
   const { fsName, in: ranks } = expectDefined(
     filesystemOfDaemon(map, gid),
     `file system of MDS ${gid}`,
@@ -91,7 +91,7 @@ const withDamage = (context: Context, pendings: ServicePendings, { gid, rank }: 
     follower === undefined ? pendings : withDaemonFailed(context, pendings, follower.gid)
   const { map } = withoutFollower.mdsmap
   if (holder !== undefined) {
-    const osdmap = fence(withoutFollower.osdmap, holder.addrs, blocklistExpiryOf(context))
+    const osdmap = withAddrsBlocklisted(withoutFollower.osdmap, holder.addrs, blocklistExpiryOf(context))
     return withFsMap({ ...withoutFollower, osdmap }, withDamagedRank(map, holder.gid, osdmap.inc.epoch))
   }
   const { failed, damaged } = expectDefined(map.filesystems.get(fscid), `file system ${fscid}`).mdsMap

@@ -11,7 +11,7 @@ import { daemonOf } from '../../map/fs-map/fs-map-query.ts'
 import { MDS_STATE } from '../../map/fs-map/mds-info.ts'
 import { SINCE } from '../../map/release-rule.ts'
 import type { ServicePendings, Context } from '../contract.ts'
-import { fence } from '../osdmap/osd/fence.ts'
+import { withAddrsBlocklisted } from '../osdmap/osd/fence.ts'
 import { withFsMap } from './fs-command.ts'
 
 export const blocklistExpiryOf = ({ now, options }: Context): Utime =>
@@ -25,7 +25,7 @@ export const withDaemonFailed = (
   const { map } = pendings.mdsmap
   const { rank, state, addrs } = expectDefined(daemonOf(map, gid), `MDS ${gid}`)
   if (rank < 0 || state === MDS_STATE.STANDBY_REPLAY) return withFsMap(pendings, withoutDaemon(map, gid, 0))
-  const osdmap = fence(pendings.osdmap, addrs, blocklistExpiryOf(context))
+  const osdmap = withAddrsBlocklisted(pendings.osdmap, addrs, blocklistExpiryOf(context))
   return withFsMap(
     { ...pendings, osdmap },
     withoutDaemon(map, gid, osdmap.inc.epoch, context.release >= SINCE.failedStartStops),

@@ -56,7 +56,7 @@ const createPending = ({ committed }: Context, previous?: MdsmapPending): Mdsmap
     map: { ...map, filesystems: new Map(filesystems), epoch: Number(lastCommitted) + 1 },
     health,
     metadata,
-    notes: previous?.notes ?? EMPTY_MDS_LEADER_STATE,
+    leaderState: previous?.leaderState ?? EMPTY_MDS_LEADER_STATE,
   }
 }
 

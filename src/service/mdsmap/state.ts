@@ -26,7 +26,7 @@ interface MdsLeaderState {
 export interface MdsmapPending extends MdsReports {
   readonly map: FsMap
   /** The leader's in-memory state; not proposed. */
-  readonly notes: MdsLeaderState
+  readonly leaderState: MdsLeaderState
 }
 
 export const NO_REPORTS: MdsReports = { health: new Map(), metadata: new Map() }

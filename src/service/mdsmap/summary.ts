@@ -30,7 +30,7 @@ const sumOverFilesystems = (map: FsMap, count: (fs: Filesystem) => number): numb
 const countFailed = (map: FsMap): number => sumOverFilesystems(map, ({ mdsMap }) => mdsMap.failed.size)
 const countDamaged = (map: FsMap): number => sumOverFilesystems(map, ({ mdsMap }) => mdsMap.damaged.size)
 
-const status = (info: MdsInfo): string =>
+const printDaemonState = (info: MdsInfo): string =>
   `${mdsStateName(info.state)}${isLaggy(info) ? '(laggy or crashed)' : ''}`
 
 /**
@@ -53,7 +53,7 @@ export const fsMapSummaryJson = (map: FsMap, release: number): Json => {
           filesystem_id: fs.fscid,
           rank: info.rank,
           name: info.name,
-          status: status(info),
+          status: printDaemonState(info),
           gid: info.gid,
         })),
     ],
@@ -91,7 +91,7 @@ export const mdsSummary = (map: FsMap): string => {
     hasSeveral ? `${fs.mdsMap.fsName}:${info.rank}` : `${info.rank}`
   const roles = holders
     .sort((a, b) => (hasSeveral ? byBytes(roleOf(a), roleOf(b)) : a.info.rank - b.info.rank))
-    .map((holder) => `${roleOf(holder)}=${holder.info.name}=${status(holder.info)}`)
+    .map((holder) => `${roleOf(holder)}=${holder.info.name}=${printDaemonState(holder.info)}`)
   const counted = isNamed ? served.filter((one) => !holders.includes(one)) : served
   const byState = new Map<number, number>([[MDS_STATE.STANDBY, map.standbyDaemons.size]])
   for (const { info } of counted) byState.set(info.state, (byState.get(info.state) ?? 0) + 1)
@@ -124,7 +124,7 @@ export const printDaemonSummary = (map: FsMap): string => {
   ].join('')
 }
 
-const conditionOf = ({ mdsMap }: Filesystem): 'failed' | 'recovering' | 'stopped' | 'healthy' =>
+const volumeStateOf = ({ mdsMap }: Filesystem): 'failed' | 'recovering' | 'stopped' | 'healthy' =>
   mdsMap.failed.size > 0
     ? 'failed'
     : isDegraded(mdsMap)
@@ -137,8 +137,8 @@ const conditionOf = ({ mdsMap }: Filesystem): 'failed' | 'recovering' | 'stopped
 export const printFsSummary = (map: FsMap): string => {
   const all = [...map.filesystems.values()]
   if (all.length === 0) return ''
-  const count = (condition: ReturnType<typeof conditionOf>): number =>
-    all.filter((fs) => conditionOf(fs) === condition).length
+  const count = (condition: ReturnType<typeof volumeStateOf>): number =>
+    all.filter((fs) => volumeStateOf(fs) === condition).length
   const others = (['recovering', 'failed', 'stopped'] as const)
     .filter((condition) => count(condition) > 0)
     .map((condition) => `, ${count(condition)} ${condition}`)

@@ -41,14 +41,14 @@ export const tick = (context: Context, pendings: ServicePendings): UpdateResult 
 
 /** Updates the beacon times. After an election, or a stall of this monitor, the beacon timeout of every daemon starts again. */
 const withBeaconTimes = ({ steadyMs, options }: Context, pending: MdsmapPending): MdsmapPending => {
-  const { map, notes } = pending
+  const { map, leaderState } = pending
   const pauseMs = 1000 * (options.float('mds_beacon_grace') - options.float('mds_beacon_interval'))
-  const sinceLastTickMs = steadyMs - notes.tickMs
+  const sinceLastTickMs = steadyMs - leaderState.tickMs
   const isPaused = sinceLastTickMs > pauseMs
   const beacons = [...map.mdsRoles.keys()].map(
-    (gid) => [gid, isPaused ? steadyMs : (notes.beacons.get(gid) ?? steadyMs)] as const,
+    (gid) => [gid, isPaused ? steadyMs : (leaderState.beacons.get(gid) ?? steadyMs)] as const,
   )
-  return { ...pending, notes: { tickMs: steadyMs, beacons: new Map(beacons) } }
+  return { ...pending, leaderState: { tickMs: steadyMs, beacons: new Map(beacons) } }
 }
 
 /** Sets an unset standby_count_wanted to 1 once an active file system has a standby. */

@@ -18,5 +18,5 @@ const NEXT_STATES: ReadonlyMap<number, readonly number[]> = new Map<number, read
 ])
 
 /** Whether a daemon in state `from` may change to state `to`. */
-export const isTransition = (from: number, to: number): boolean =>
+export const isValidTransition = (from: number, to: number): boolean =>
   from === to || NEXT_STATES.get(from)?.includes(to) === true

@@ -46,8 +46,11 @@ export const prepareBeacon = (
   const restarted = dropPreviousInstance(context, pendings, m)
   const { mgr, osdmap } = restarted.updated
   const { updated, effects } = applyBeacon(context, mgr, m)
-  const notes = { ...updated.notes, beacons: withEntry(updated.notes.beacons, m.gid, context.steadyMs) }
-  const withBeaconTime = { ...updated, notes }
+  const leaderState = {
+    ...updated.leaderState,
+    beacons: withEntry(updated.leaderState.beacons, m.gid, context.steadyMs),
+  }
+  const withBeaconTime = { ...updated, leaderState }
   if (updated.map === pendings.mgr.map)
     return { ...ignoreRequest(request), pendings: { mgr: withBeaconTime } }
   const contentError = beaconContentError(m)

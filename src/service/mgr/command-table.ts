@@ -8,7 +8,7 @@
 import type { MonCommand } from '../../codec/type/mon-command.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import { signatureAt } from '../command-signature.ts'
-import { isOffered } from '../offered.ts'
+import { isInReleaseRange } from '../release-range.ts'
 import table from './command-table.json' with { type: 'json' }
 
 interface Row {
@@ -24,7 +24,7 @@ const rows: readonly Row[] = table
 
 export const mgrCommands = (release: number): readonly MonCommand[] =>
   rows
-    .filter((row) => isOffered(row, release))
+    .filter((row) => isInReleaseRange(row, release))
     .map(({ signature, help, module, perms, flags }) => ({
       signature: signatureAt(signature, release),
       help,

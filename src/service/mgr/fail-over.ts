@@ -10,7 +10,7 @@ import { addSeconds, utimeOfMs } from '../../codec/type/utime.ts'
 import { isMgrDown, type MgrMap } from '../../map/mgr-map/mgr-map.ts'
 import type { ServiceEffect, ServicePendings, Context } from '../contract.ts'
 import { clusterLog } from '../effects.ts'
-import { fence } from '../osdmap/osd/fence.ts'
+import { withAddrsBlocklisted } from '../osdmap/osd/fence.ts'
 import type { MgrPending } from './state.ts'
 
 /** The pending values that a failover changes: a new osdmap is proposed together with the mgrmap. */
@@ -23,7 +23,7 @@ export const withMap = (mgr: MgrPending, change: Partial<MgrMap>): MgrPending =>
 
 const forgetBeacons = (mgr: MgrPending, gid: bigint): MgrPending => ({
   ...mgr,
-  notes: { ...mgr.notes, beacons: withoutEntry(mgr.notes.beacons, gid) },
+  leaderState: { ...mgr.leaderState, beacons: withoutEntry(mgr.leaderState.beacons, gid) },
 })
 
 /** Removes the active manager; there must be one. */
@@ -34,7 +34,7 @@ export const dropActive = (context: Context, { mgr, osdmap }: FailoverPendings):
   const addrs = [...map.activeAddrs, ...map.clients.flatMap((client) => client.addrs)]
   const metadata = withEntry(mgr.metadata, map.activeName, undefined)
   return {
-    osdmap: fence(osdmap, addrs, until),
+    osdmap: withAddrsBlocklisted(osdmap, addrs, until),
     mgr: withMap(forgetBeacons({ ...mgr, metadata }, map.activeGid), {
       activeName: '',
       activeGid: 0n,

@@ -80,7 +80,7 @@ const createInitial = (context: Context): MgrPending => ({
   ),
   commandDescs: mgrCommands(context.release),
   metadata: new Map(),
-  notes: newLeaderState(context),
+  leaderState: newLeaderState(context),
 })
 
 const createPending = (context: Context, previous?: MgrPending): MgrPending => {
@@ -89,7 +89,7 @@ const createPending = (context: Context, previous?: MgrPending): MgrPending => {
     map: mgrMapOfRelease({ ...map, epoch: map.epoch + 1 }, context.release),
     commandDescs: undefined,
     metadata: new Map(),
-    notes: previous?.notes ?? newLeaderState(context),
+    leaderState: previous?.leaderState ?? newLeaderState(context),
   }
 }
 

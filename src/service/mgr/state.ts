@@ -32,7 +32,7 @@ export interface MgrPending {
   /** Daemon name → the metadata that it reports; undefined erases the stored metadata. */
   readonly metadata: ReadonlyMap<string, StringMap | undefined>
   /** The leader's in-memory state; not proposed. */
-  readonly notes: MgrLeaderState
+  readonly leaderState: MgrLeaderState
 }
 
 export const INITIAL_MGR_STATE: MgrState = {

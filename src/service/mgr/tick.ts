@@ -40,22 +40,23 @@ export const tick = (context: Context, pendings: ServicePendings): UpdateResult 
 
 /** Updates the beacon times. After an election, or a stall of this monitor, the beacon timeout of every manager starts again. */
 const withBeaconTimes = ({ steadyMs, options }: Context, mgr: MgrPending): MgrPending => {
-  const { map, notes } = mgr
+  const { map, leaderState } = mgr
   const graceMs = options.ms('mon_mgr_beacon_grace')
-  const sinceLastTickMs = steadyMs - notes.tickMs
+  const sinceLastTickMs = steadyMs - leaderState.tickMs
   const paused = sinceLastTickMs > graceMs - options.ms('mgr_tick_period')
   const gids = [...(map.activeGid === 0n ? [] : [map.activeGid]), ...map.standbys.keys()]
-  const lastBeaconMs = (gid: bigint): number => (paused ? steadyMs : (notes.beacons.get(gid) ?? steadyMs))
+  const lastBeaconMs = (gid: bigint): number =>
+    paused ? steadyMs : (leaderState.beacons.get(gid) ?? steadyMs)
   return {
     ...mgr,
-    notes: { tickMs: steadyMs, beacons: new Map(gids.map((gid) => [gid, lastBeaconMs(gid)])) },
+    leaderState: { tickMs: steadyMs, beacons: new Map(gids.map((gid) => [gid, lastBeaconMs(gid)])) },
   }
 }
 
 type FailoverResult = FailoverPendings & { readonly effects: readonly ServiceEffect[] }
 
 const dropTimedOut = (context: Context, managers: FailoverPendings): FailoverResult => {
-  const { beacons } = managers.mgr.notes
+  const { beacons } = managers.mgr.leaderState
   const cutoff =
     context.steadyMs - context.options.ms('mon_mgr_beacon_grace') - extraMgrMdsGraceMs(context.load)
   const isSilent = (gid: bigint): boolean => (beacons.get(gid) ?? context.steadyMs) < cutoff

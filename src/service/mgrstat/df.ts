@@ -15,14 +15,14 @@ const KB = 1024n
 const leftColumn = (heading: string): Column => ({ heading, align: 'left' })
 const rightColumn = (heading: string): Column => ({ heading, align: 'right' })
 
-const used = (s: StoreStatfs): bigint => s.total - s.available - s.internallyReserved
+const usedBytes = (s: StoreStatfs): bigint => s.total - s.available - s.internallyReserved
 const usedRatio = (s: StoreStatfs): number =>
   s.total === 0n ? 0 : Math.fround(Number(usedRaw(s)) / Number(s.total))
 
 const statsJson = (statfs: StoreStatfs): JsonRecord => ({
   total_bytes: statfs.total,
   total_avail_bytes: statfs.available,
-  total_used_bytes: used(statfs),
+  total_used_bytes: usedBytes(statfs),
   total_used_raw_bytes: usedRaw(statfs),
   total_used_raw_ratio: jsonFloat(usedRatio(statfs)),
 })
@@ -125,7 +125,7 @@ const rawRow = (name: string, { statfs }: OsdStat): readonly string[] => [
   name,
   printBytes(statfs.total),
   printBytes(statfs.available),
-  printBytes(used(statfs)),
+  printBytes(usedBytes(statfs)),
   printBytes(usedRaw(statfs)),
   printPercent(usedRatio(statfs)),
 ]

@@ -5,7 +5,7 @@
  * is proposed, and may then lose the change.
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command.
  */
-import { ELECTION_STRATEGY, isDisallowed, type MonMap } from '../../map/mon-map/mon-map.ts'
+import { ELECTION_STRATEGY, isDisallowedLeader, type MonMap } from '../../map/mon-map/mon-map.ts'
 import type { CommandReply, Request, ServicePendings, UpdateResult } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { replied, failed, prepared } from '../reply.ts'
@@ -23,7 +23,7 @@ export const withMonmap = (pending: MonmapPending, change: (map: MonMap) => MonM
 export const noLeaderProblem = (map: MonMap): CommandReply | undefined =>
   map.strategy !== ELECTION_STRATEGY.classic &&
   map.ranks.length > 1 &&
-  map.ranks.every((name) => isDisallowed(map, name))
+  map.ranks.every((name) => isDisallowedLeader(map, name))
     ? failed(
         ERRNO.EINVAL,
         `no monitor could lead, because ${map.ranks.join(',')} would all be disallowed or at a site that is down: use 'mon rm disallowed_leader' first`,

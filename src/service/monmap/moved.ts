@@ -50,7 +50,7 @@ const readMoveRecord = (store: StoreView, now: number): MoveRecord | undefined =
     : undefined
 }
 
-const formerMonmaps = (store: StoreView, now: number): readonly MonMap[] =>
+const previousMonmaps = (store: StoreView, now: number): readonly MonMap[] =>
   (readMoveRecord(store, now)?.monmaps ?? []).slice(-MONMAPS_MAX).flatMap((epoch) => {
     const bytes = store.get('monmap', String(epoch))
     const old = bytes === undefined ? undefined : decodeFrom(decodeMonMap, bytes)
@@ -58,8 +58,8 @@ const formerMonmaps = (store: StoreView, now: number): readonly MonMap[] =>
   })
 
 /** The addresses that monitors had before they moved, and that no monitor has now. */
-export const formerAddrs = (store: StoreView, monmap: MonMap, now: number): EntityAddrvec =>
-  formerMonmaps(store, now)
+export const previousAddrs = (store: StoreView, monmap: MonMap, now: number): EntityAddrvec =>
+  previousMonmaps(store, now)
     .flatMap(({ mons }) => [...mons.values()].flatMap(({ publicAddrs }) => publicAddrs))
     .filter((addr) => monOfAddr(monmap, addr) === undefined)
 
@@ -68,8 +68,8 @@ export const formerAddrs = (store: StoreView, monmap: MonMap, now: number): Enti
  * addresses, or the other monitors could not return to their ports. A client that knows such an address also knows the previous address of
  * `name`.
  */
-export const neighbourAddrs = (store: StoreView, name: string, now: number): EntityAddrvec =>
-  formerMonmaps(store, now).flatMap(({ mons }) => {
+export const colocatedPreviousAddrs = (store: StoreView, name: string, now: number): EntityAddrvec =>
+  previousMonmaps(store, now).flatMap(({ mons }) => {
     const ownIps = mons.get(name)?.publicAddrs.map(ipOf) ?? []
     return [...mons]
       .flatMap(([other, { publicAddrs }]) => (other === name ? [] : publicAddrs))
@@ -81,7 +81,7 @@ const withMoveRecord = (pendings: ServicePendings, moved: MoveRecord): Pick<Serv
 })
 
 /** Commits new addresses, and removes reconnected OSDs from the record. Runs on the leader, at each tick and when it learns of a move. */
-export const followMoves = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
+export const proposeAddrChanges = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
   if (context.addrChanges.size > 0 && !pendings.monmap.isChanged) return commitMoves(context, pendings)
   const moved = readMoveRecord(context.store, context.now)
   if (moved === undefined || pendings.kv.changes.has(MOVED_KEY)) return undefined
@@ -102,7 +102,7 @@ const osdsNotReconnected = (
   { osdmap }: ServicePendings,
   osds: readonly number[],
 ): readonly number[] =>
-  osds.filter((osd) => osdExists(committed.osdmap.map, osd) && !osdmap.notes.osdEpochs.has(osd))
+  osds.filter((osd) => osdExists(committed.osdmap.map, osd) && !osdmap.leaderState.osdEpochs.has(osd))
 
 const commitMoves = (context: Context, pendings: ServicePendings): UpdateResult => {
   const { addrChanges, monmap, quorum, committed, store, now } = context

@@ -17,7 +17,7 @@ export const isFullQuorum = ({ monmap, quorum }: Pick<Context, 'monmap' | 'quoru
  * When all monitors are in the quorum, proposes the min_mon_release and persistent features that all of them advertise and the monmap
  * lacks.
  */
-export const followQuorum = (context: Context, { monmap }: ServicePendings): UpdateResult | undefined => {
+export const applyMonFeatures = (context: Context, { monmap }: ServicePendings): UpdateResult | undefined => {
   const { quorum } = context
   const { persistentFeatures, minMonRelease } = context.monmap
   if (!isFullQuorum(context) || minMonRelease === RELEASE.unknown || monmap.isChanged) return undefined

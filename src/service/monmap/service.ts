@@ -20,8 +20,8 @@ import { putHealth, putVersion } from '../encode.ts'
 import { ciphersOf } from './ciphers.ts'
 import { checkMonMapHealth } from './health.ts'
 import { preprocessJoin, prepareJoin } from './join.ts'
-import { followMoves } from './moved.ts'
-import { followQuorum } from './release.ts'
+import { proposeAddrChanges } from './moved.ts'
+import { applyMonFeatures } from './release.ts'
 import { INITIAL_MONMAP_STATE, type MonmapPending, type MonmapState } from './state.ts'
 import { dispatchMessages } from '../message-handler.ts'
 
@@ -96,8 +96,8 @@ export const monmapService: PaxosService<'monmap'> = {
   createPending,
   encodePending,
   ...dispatchMessages({ MMonJoin: { query: preprocessJoin, update: prepareJoin } }),
-  onActive: followQuorum,
-  tick: followMoves,
+  onActive: applyMonFeatures,
+  tick: proposeAddrChanges,
   describe: ({ monmap }) => `monmap ${printMonMapSummary(monmap)}`,
   subscriptions: new Map([['monmap', []]]),
   subscribe: (context, { features }, { start }) => {

@@ -7,7 +7,7 @@ import { byBytes } from '../../base/ordered.ts'
 import { ELECTION_STRATEGY, type MonMap } from '../../map/mon-map/mon-map.ts'
 import type { CommandReply, Context } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
-import { dividerOf } from '../osdmap/stretch/site.ts'
+import { dividingBucketTypeOf } from '../osdmap/stretch/site.ts'
 import { failed } from '../reply.ts'
 
 const refuse = (text: string): CommandReply => failed(ERRNO.EINVAL, text)
@@ -51,7 +51,7 @@ export const memberProblem = (
   name: string,
 ): string | undefined => {
   if (!map.stretchModeEnabled) return undefined
-  const divider = dividerOf(committed.osdmap.map)
+  const divider = dividingBucketTypeOf(committed.osdmap.map)
   const siteOf = (mon: string): string | undefined => map.mons.get(mon)?.crushLoc.get(divider)
   // After `monclave recover` or `restore`, the tiebreaker may be missing already.
   if (monmap.mons.has(map.tiebreakerMon) && !map.mons.has(map.tiebreakerMon))

@@ -1,11 +1,11 @@
 /** Commands about NVMe-oF gateways, in Ceph's order. */
 import type { ServiceCommand } from '../command.ts'
 import { nvmeGwListeners } from './command/listeners.ts'
-import { NOT_SERVED_COMMANDS } from './command/not-served.ts'
+import { UNSUPPORTED_COMMANDS } from './command/not-served.ts'
 import { nvmeGwShow } from './command/show.ts'
 
 export const NVMEOFGW_COMMANDS: readonly ServiceCommand[] = [
   nvmeGwShow,
   nvmeGwListeners,
-  ...NOT_SERVED_COMMANDS,
+  ...UNSUPPORTED_COMMANDS,
 ]

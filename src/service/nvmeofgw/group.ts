@@ -9,7 +9,7 @@ import type { Command, CommandReply, Context, ServiceStates } from '../contract.
 import { ERRNO } from '../errno.ts'
 import { failed, prettyOutput } from '../reply.ts'
 
-export const NOT_SERVED = 'this monitor does not serve NVMe-oF gateways'
+export const GATEWAYS_UNSUPPORTED = 'this monitor does not serve NVMe-oF gateways'
 
 interface GroupArgs {
   readonly pool: string
@@ -22,7 +22,7 @@ export const emptyGroupReply = (
   extraFields: Readonly<Record<string, string | boolean>> = {},
 ): CommandReply => {
   const { map } = committed.nvmeofgw
-  if (hasGateways(map)) return failed(ERRNO.EOPNOTSUPP, NOT_SERVED)
+  if (hasGateways(map)) return failed(ERRNO.EOPNOTSUPP, GATEWAYS_UNSUPPORTED)
   const { pool, group } = command.args
   return prettyOutput(command, { epoch: map.epoch, pool, group, ...extraFields, 'num gws': 0 })
 }
@@ -37,5 +37,5 @@ export const isBeaconDiffEnabled = ({ committed }: Context): boolean =>
 export const takeoverRefusal = ({ nvmeofgw, monmap }: ServiceStates, name: string): string | undefined =>
   hasGateways(nvmeofgw.map) &&
   monmap.metadata.get(monmap.map.ranks.indexOf(name))?.has(NEWEST_RELEASE_FIELD) !== true
-    ? `the cluster has NVMe-oF gateways, and ${NOT_SERVED}; run Ceph's ceph-mon in its place, or remove them with 'ceph nvme-gw delete'`
+    ? `the cluster has NVMe-oF gateways, and ${GATEWAYS_UNSUPPORTED}; run Ceph's ceph-mon in its place, or remove them with 'ceph nvme-gw delete'`
     : undefined

@@ -12,7 +12,12 @@ import { emptyIncremental, type Incremental } from '../../map/osd-map/incrementa
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { Pool } from '../../map/osd-map/pool.ts'
 import type { Context } from '../contract.ts'
-import { type FormerNotes, type LeaderNotes, newLeaderNotes, updateNotesForMap } from './leader-notes.ts'
+import {
+  type RetainedLeaderState,
+  type OsdLeaderState,
+  newOsdLeaderState,
+  updateLeaderStateForMap,
+} from './leader-state.ts'
 import type { OsdmapPending } from './state.ts'
 
 /** Reads a ratio option; a value above 1 is a percentage. */
@@ -41,7 +46,11 @@ export const createPending = (context: Context, previous?: OsdmapPending): Osdma
     createdPgs: new Map(),
     forcedPgs: new Map(),
     pseudoPurgedSnaps: new Map(),
-    notes: updateNotesForMap(previous?.notes ?? newLeaderNotes(context.steadyMs), map, context.steadyMs),
+    leaderState: updateLeaderStateForMap(
+      previous?.leaderState ?? newOsdLeaderState(context.steadyMs),
+      map,
+      context.steadyMs,
+    ),
   }
 }
 
@@ -52,22 +61,26 @@ export const withInc = (pending: OsdmapPending, change: Partial<Incremental>): O
 })
 
 /** `pending` with the leader's in-memory state replaced. This change alone needs no proposal. */
-export const withNotes = (pending: OsdmapPending, notes: LeaderNotes): OsdmapPending => ({
+export const withLeaderState = (pending: OsdmapPending, leaderState: OsdLeaderState): OsdmapPending => ({
   ...pending,
-  notes,
+  leaderState,
 })
 
 /** Restores the in-memory state from an earlier term as leader, so that frequent elections do not block osdmap trimming. */
-export const withFormerNotes = (
+export const withRetainedLeaderState = (
   { committed, steadyMs }: Context,
   pending: OsdmapPending,
-  former: FormerNotes | undefined,
+  former: RetainedLeaderState | undefined,
 ): OsdmapPending =>
   former === undefined
     ? pending
-    : withNotes(
+    : withLeaderState(
         pending,
-        updateNotesForMap({ ...newLeaderNotes(steadyMs), ...former }, committed.osdmap.map, steadyMs),
+        updateLeaderStateForMap(
+          { ...newOsdLeaderState(steadyMs), ...former },
+          committed.osdmap.map,
+          steadyMs,
+        ),
       )
 
 /** The pool `id` as it will be in the next epoch; throws if the pool does not exist. */

@@ -8,10 +8,13 @@ import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../../base/assert.ts'
 import { osdMapBytes, packedOsdMapOf } from '../../map/osd-map/codec.ts'
 import { fullCrcOf, incrementalBytes, incrementalOf } from '../../map/osd-map/incremental-codec.ts'
-import { mapFeaturesOf } from '../../map/osd-map/map-form.ts'
+import { mapFeaturesOf } from '../../map/osd-map/map-encoding.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 
-/** Re-encodes a full map without the features `missingFeatures`, if it uses any. Unchanged parts are shared with `similarMap`; see `packedOsdMapOf`. */
+/**
+ * Re-encodes a full map without the features `missingFeatures`, if it uses any. Unchanged parts are shared with `similarMap`; see
+ * `packedOsdMapOf`.
+ */
 export const reencodeFullMap = (bytes: Buffer, missingFeatures: bigint, similarMap?: OsdMap): Buffer => {
   if (missingFeatures === 0n) return bytes
   const map = packedOsdMapOf(bytes, similarMap)

@@ -23,10 +23,10 @@ import type { Context, ServicePendings, Session, UpdateResult } from '../contrac
 import { KV_PREFIX, withChanges } from '../kv/state.ts'
 import { parseOsdId } from './osd/osd-id.ts'
 
-export const UNCONFIRMED = 'monclave/unconfirmed'
-export const AWAITED = `${UNCONFIRMED}/osd.`
-export const ABSENT = 'monclave/absent/osd.'
-export const HELD = 'monclave/held/osd.'
+export const UNCONFIRMED_KEY = 'monclave/unconfirmed'
+export const UNCONFIRMED_OSD_PREFIX = `${UNCONFIRMED_KEY}/osd.`
+export const ABSENT_OSD_PREFIX = 'monclave/absent/osd.'
+export const HELD_OSD_PREFIX = 'monclave/held/osd.'
 
 /** A restore raises the epoch of the monmap by at least this much, so clusters that were never restored need not look for the keys. */
 export const RESTORED_EPOCH_MIN = 10_000
@@ -35,7 +35,7 @@ const MARKERS_PER_TICK_MAX = 500
 
 type StoreAndMonmap = Pick<Context, 'store' | 'monmap'>
 
-export const isMarked = ({ store, monmap }: StoreAndMonmap, key: string): boolean =>
+export const hasRestoreMarker = ({ store, monmap }: StoreAndMonmap, key: string): boolean =>
   monmap.epoch >= RESTORED_EPOCH_MIN && store.has(KV_PREFIX, key)
 
 const epochAt = (store: StoreView, key: string): number => Number(store.get(KV_PREFIX, key)?.toString())
@@ -47,8 +47,12 @@ export const forkOf = (
 ): { readonly key: string; readonly epoch: number } | undefined => {
   if (stored.monmap.epoch < RESTORED_EPOCH_MIN) return undefined
   // After the operator removes monclave/unconfirmed, the unconfirmed/osd.N keys become absent/osd.N keys only at the next tick.
-  const prefixes = isMarked(stored, UNCONFIRMED) ? [ABSENT] : [ABSENT, AWAITED]
-  const key = prefixes.map((prefix) => `${prefix}${osd}`).find((candidate) => isMarked(stored, candidate))
+  const prefixes = hasRestoreMarker(stored, UNCONFIRMED_KEY)
+    ? [ABSENT_OSD_PREFIX]
+    : [ABSENT_OSD_PREFIX, UNCONFIRMED_OSD_PREFIX]
+  const key = prefixes
+    .map((prefix) => `${prefix}${osd}`)
+    .find((candidate) => hasRestoreMarker(stored, candidate))
   return key === undefined ? undefined : { key, epoch: epochAt(stored.store, key) }
 }
 
@@ -58,7 +62,8 @@ const isAbsent = (stored: StoreAndMonmap, { sender }: Peer): boolean =>
   sender.kind === 'osd' && forkOf(stored, sender.id) !== undefined
 
 export const getsNoMaps = (stored: StoreAndMonmap, peer: Peer): boolean =>
-  isAbsent(stored, peer) || (peer.sender.kind === 'osd' && isMarked(stored, `${HELD}${peer.sender.id}`))
+  isAbsent(stored, peer) ||
+  (peer.sender.kind === 'osd' && hasRestoreMarker(stored, `${HELD_OSD_PREFIX}${peer.sender.id}`))
 
 /**
  * The range of epochs to advertise to a peer. An OSD that is far behind requests maps before it boots; an OSD that may have maps of the
@@ -79,50 +84,64 @@ export const markedOsds = (store: StoreView, prefix: string, max: number): reado
  * The marker keys of an OSD. They are removed together with the OSD, because a new OSD with the same id may be created before the next
  * tick.
  */
-export const marksOf = (stored: StoreAndMonmap, osd: number): readonly string[] =>
-  [AWAITED, ABSENT, HELD].map((prefix) => `${prefix}${osd}`).filter((key) => isMarked(stored, key))
+export const restoreMarkersOf = (stored: StoreAndMonmap, osd: number): readonly string[] =>
+  [UNCONFIRMED_OSD_PREFIX, ABSENT_OSD_PREFIX, HELD_OSD_PREFIX]
+    .map((prefix) => `${prefix}${osd}`)
+    .filter((key) => hasRestoreMarker(stored, key))
 
 /** The OSDs in monclave_accept_older_osdmap, whose newer maps the operator has agreed to discard. */
 export const acceptedOsds = (options: OptionsView): ReadonlySet<ReturnType<typeof parseOsdId>> =>
   new Set(listOf(options.string('monclave_accept_older_osdmap')).map(parseOsdId))
 
 /** On the leader, at each tick: removes the markers that are no longer needed. See `Override` in spec/MonRestore.tla. */
-export const releaseMarks = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
+export const removeObsoleteMarkers = (
+  context: Context,
+  pendings: ServicePendings,
+): UpdateResult | undefined => {
   const { store, monmap, committed, options } = context
   if (monmap.epoch < RESTORED_EPOCH_MIN) return undefined
   const { map, firstCommitted } = committed.osdmap
-  const isWaiting = isMarked(context, UNCONFIRMED)
+  const isWaiting = hasRestoreMarker(context, UNCONFIRMED_KEY)
   const accepted = acceptedOsds(options)
-  const awaited = markedOsds(store, AWAITED, MARKERS_PER_TICK_MAX)
+  const awaited = markedOsds(store, UNCONFIRMED_OSD_PREFIX, MARKERS_PER_TICK_MAX)
   // An OSD that was never up has no map, and reports nothing until it gets a map, so its absent/ or held/ marker is dropped. Such an OSD
   // may have reused the id of a removed OSD.
   const isRemovedOrNeverUp = (osd: number): boolean =>
     !osdExists(map, osd) || osdIsDestroyed(map, osd) || osdOf(map, osd).info.upFrom === 0
   // A held OSD may boot once the first epoch after the gap has been trimmed, because maps are trimmed only after all PGs were clean.
   const isReleased = (osd: number): boolean =>
-    isRemovedOrNeverUp(osd) || firstCommitted > epochAt(store, `${HELD}${osd}`)
+    isRemovedOrNeverUp(osd) || firstCommitted > epochAt(store, `${HELD_OSD_PREFIX}${osd}`)
   const absent = (isWaiting ? [] : awaited).filter(
-    (osd) => !isRemovedOrNeverUp(osd) && !accepted.has(osd) && !isMarked(context, `${ABSENT}${osd}`),
+    (osd) =>
+      !isRemovedOrNeverUp(osd) &&
+      !accepted.has(osd) &&
+      !hasRestoreMarker(context, `${ABSENT_OSD_PREFIX}${osd}`),
   )
   const keys = [
-    ...(isWaiting && awaited.length === 0 ? [UNCONFIRMED] : []),
-    ...awaited.filter((osd) => !isWaiting || accepted.has(osd)).map((osd) => `${AWAITED}${osd}`),
-    ...[...accepted, ...markedOsds(store, ABSENT, MARKERS_PER_TICK_MAX).filter(isRemovedOrNeverUp)].flatMap(
-      (osd) => (typeof osd === 'number' ? [`${ABSENT}${osd}`] : []),
-    ),
-    ...markedOsds(store, HELD, MARKERS_PER_TICK_MAX)
+    ...(isWaiting && awaited.length === 0 ? [UNCONFIRMED_KEY] : []),
+    ...awaited
+      .filter((osd) => !isWaiting || accepted.has(osd))
+      .map((osd) => `${UNCONFIRMED_OSD_PREFIX}${osd}`),
+    ...[
+      ...accepted,
+      ...markedOsds(store, ABSENT_OSD_PREFIX, MARKERS_PER_TICK_MAX).filter(isRemovedOrNeverUp),
+    ].flatMap((osd) => (typeof osd === 'number' ? [`${ABSENT_OSD_PREFIX}${osd}`] : [])),
+    ...markedOsds(store, HELD_OSD_PREFIX, MARKERS_PER_TICK_MAX)
       .filter(isReleased)
-      .map((osd) => `${HELD}${osd}`),
+      .map((osd) => `${HELD_OSD_PREFIX}${osd}`),
   ].filter((key) => store.has(KV_PREFIX, key))
   if (keys.length === 0) return undefined
   const kv = withChanges(pendings.kv, [
     ...keys.map((key) => [key, undefined] as const),
-    ...absent.map((osd) => [`${ABSENT}${osd}`, store.get(KV_PREFIX, `${AWAITED}${osd}`)] as const),
+    ...absent.map(
+      (osd) =>
+        [`${ABSENT_OSD_PREFIX}${osd}`, store.get(KV_PREFIX, `${UNCONFIRMED_OSD_PREFIX}${osd}`)] as const,
+    ),
   ])
   return { _tag: 'Prepared', pendings: { kv }, effects: [], afterCommit: [] }
 }
 
-export const NOT_CONFIRMED = 'the store was restored, and not all OSDs have confirmed its osdmap'
+export const UNCONFIRMED_OSDMAP_TEXT = 'the store was restored, and not all OSDs have confirmed its osdmap'
 
 type Check = readonly [code: string, check: HealthCheck]
 
@@ -143,7 +162,7 @@ export const restoredHealth = (context: Context): readonly Check[] => {
           [
             code,
             {
-              severity: prefix === ABSENT ? HEALTH.WARN : HEALTH.ERR,
+              severity: prefix === ABSENT_OSD_PREFIX ? HEALTH.WARN : HEALTH.ERR,
               summary,
               detail,
               count: BigInt(osds.length),
@@ -152,28 +171,28 @@ export const restoredHealth = (context: Context): readonly Check[] => {
         ]
   }
   return [
-    ...createCheck('MON_OSDMAP_UNCONFIRMED', AWAITED, NOT_CONFIRMED, [
+    ...createCheck('MON_OSDMAP_UNCONFIRMED', UNCONFIRMED_OSD_PREFIX, UNCONFIRMED_OSDMAP_TEXT, [
       'Start these OSDs, or restart them if they were held back. Until then the osdmap is not changed: these OSDs may have a newer osdmap, and would delete the pools that the restored osdmap lacks.',
-      `To continue without these OSDs, and lose the osdmaps that only they have: ceph config-key rm ${UNCONFIRMED}`,
+      `To continue without these OSDs, and lose the osdmaps that only they have: ceph config-key rm ${UNCONFIRMED_KEY}`,
     ]),
     ...createCheck(
       'MON_OSDMAP_FORKED',
-      ABSENT,
+      ABSENT_OSD_PREFIX,
       'OSDs may have osdmaps of the timeline that a restore has abandoned',
       [
-        `Start these OSDs, or purge them if they are lost. An OSD boots only if its newest_map (see ceph daemon osd.N status) is not above the epoch that ceph config-key get ${ABSENT}N prints.`,
+        `Start these OSDs, or purge them if they are lost. An OSD boots only if its newest_map (see ceph daemon osd.N status) is not above the epoch that ceph config-key get ${ABSENT_OSD_PREFIX}N prints.`,
         'An OSD with a newer osdmap stays down, because booting would delete the pools that exist only in its osdmap. Export the PGs of these pools with ceph-objectstore-tool.',
-        `To let an OSD boot anyway, or if it waits in the state preboot: ceph config-key rm ${ABSENT}N, and restart the OSD.`,
+        `To let an OSD boot anyway, or if it waits in the state preboot: ceph config-key rm ${ABSENT_OSD_PREFIX}N, and restart the OSD.`,
       ],
     ),
     ...createCheck(
       'MON_OSDMAP_GAP',
-      HELD,
+      HELD_OSD_PREFIX,
       'OSDs are held back, because the restored store lacks osdmaps that they need',
       [
         'These OSDs have missed the writes that were made while they were down, and would serve old data.',
         'Restore again with --osd and the data directory of an OSD that was up until the monitors were lost, and so has the missing osdmaps. Then restart the held OSDs.',
-        `Or, once all PGs are active without osd.N: ceph config-key rm ${HELD}N, and restart that OSD.`,
+        `Or, once all PGs are active without osd.N: ceph config-key rm ${HELD_OSD_PREFIX}N, and restart that OSD.`,
       ],
     ),
   ]

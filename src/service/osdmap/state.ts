@@ -5,7 +5,7 @@ import { defaultCrushMap } from '../../map/crush/default-map.ts'
 import type { Incremental } from '../../map/osd-map/incremental.ts'
 import { emptyOsdMap, type OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { Committed } from '../committed.ts'
-import type { LeaderNotes } from './leader-notes.ts'
+import type { OsdLeaderState } from './leader-state.ts'
 import { type CreatingPg, type CreatingPgs, NO_CREATING_PGS } from './pg/creating-pgs/creating-pgs.ts'
 
 export interface OsdmapState extends Committed {
@@ -32,7 +32,7 @@ export interface OsdmapPending {
   /** Pool → the ids that snapshot removals consumed and that belong to no snapshot. */
   readonly pseudoPurgedSnaps: ReadonlyMap<bigint, ReadonlySet<bigint>>
   /** The leader's in-memory state, which is never proposed. */
-  readonly notes: LeaderNotes
+  readonly leaderState: OsdLeaderState
 }
 
 /** The state before anything is committed. */

@@ -6,8 +6,8 @@
 import { expectDefined } from '../../base/assert.ts'
 import { memoize } from '../../base/memo.ts'
 import { itemsInBytes } from '../../base/work.ts'
-import { readsOldMaps } from '../../codec/type/feature.ts'
-import { missingMapFeatures } from '../../map/osd-map/map-form.ts'
+import { needsPreNautilusMaps } from '../../codec/type/feature.ts'
+import { missingMapFeatures } from '../../map/osd-map/map-encoding.ts'
 import { oldOsdMapBytes } from '../../map/osd-map/old-codec.ts'
 import { type OsdMap, osdIsUp } from '../../map/osd-map/osd-map.ts'
 import type { MOSDMap } from '../../message/osd-map.ts'
@@ -28,7 +28,7 @@ export const subscribeOsdmap = (
   if (lastCommitted === 0n || start > lastCommitted) return undefined
   if (getsNoMaps(context, session)) return undefined
   // Old clients may skip epochs, so they get the newest full map. Ceph re-encodes incrementals for them, which saves little.
-  if (readsOldMaps(features)) {
+  if (needsPreNautilusMaps(features)) {
     const fulls = new Map([[map.epoch, oldOsdMapBytes(map)]])
     return { messages: [mapMessage(context, { fulls })], next: lastCommitted + 1n }
   }

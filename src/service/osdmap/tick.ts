@@ -26,9 +26,9 @@ import { checkFailure } from './osd/failure.ts'
 import { withReportedPurges } from './pool/purge-reported.ts'
 import { emptyTrash } from './pool/remove-pool.ts'
 import { shouldPrune } from './prune.ts'
-import { withoutFailureReport } from './leader-notes.ts'
+import { withoutFailureReport } from './leader-state.ts'
 import { canMarkDown, canMarkOut, countGoingDown, countGoingOut } from './osd/may-mark.ts'
-import { withInc, withNotes } from './pending.ts'
+import { withInc, withLeaderState } from './pending.ts'
 import type { OsdmapPending } from './state.ts'
 import { updatePoolQuotas } from './pool/pool-quota.ts'
 
@@ -61,16 +61,16 @@ const MS_PER_SECOND = 1000
 const markSilentDown: Step = (context, { pending, effects }) => {
   const { options, steadyMs } = context
   const { map } = context.committed.osdmap
-  const { notes, inc } = pending
+  const { leaderState, inc } = pending
   const timeoutSec = options.int('mon_osd_report_timeout')
-  if (steadyMs - notes.sinceMs < timeoutSec * MS_PER_SECOND) return { pending, effects }
+  if (steadyMs - leaderState.sinceMs < timeoutSec * MS_PER_SECOND) return { pending, effects }
   const withoutBeacon: number[] = []
   const silentOsds: number[] = []
   const logEffects: ServiceEffect[] = []
   let goingDown = countGoingDown(map, inc)
   for (const osd of osdIds(map)) {
     if (!osdIsUp(map, osd)) continue
-    const beacon = notes.beacons.get(osd)
+    const beacon = leaderState.beacons.get(osd)
     if (beacon === undefined) {
       withoutBeacon.push(osd)
       continue
@@ -89,16 +89,17 @@ const markSilentDown: Step = (context, { pending, effects }) => {
   }
   const initialBeacon = { atMs: steadyMs, intervalSec: 0 }
   const beacons = withEntries(
-    notes.beacons,
+    leaderState.beacons,
     withoutBeacon.map((osd) => [osd, initialBeacon] as const),
   )
-  const pendingWithNotes = withoutBeacon.length === 0 ? pending : withNotes(pending, { ...notes, beacons })
+  const pendingWithLeaderState =
+    withoutBeacon.length === 0 ? pending : withLeaderState(pending, { ...leaderState, beacons })
   const newState = withEntries(
     inc.newState,
     silentOsds.map((osd) => [osd, OSD_STATE.UP] as const),
   )
   return {
-    pending: silentOsds.length === 0 ? pendingWithNotes : withInc(pendingWithNotes, { newState }),
+    pending: silentOsds.length === 0 ? pendingWithLeaderState : withInc(pendingWithLeaderState, { newState }),
     effects: [...effects, ...logEffects],
   }
 }
@@ -110,7 +111,7 @@ const markFailedDown: Step = (context, { pending: initialPending, effects }) => 
   const logEffects: ServiceEffect[] = []
   let pending = initialPending
   let goingDown = countGoingDown(map, initialPending.inc)
-  for (const [target, reports] of initialPending.notes.failures) {
+  for (const [target, reports] of initialPending.leaderState.failures) {
     // The reports about an OSD that must not be marked down yet are kept, because OSDs do not resend them.
     if (!canMarkDown(options, map, goingDown, target)) continue
     const failure = checkFailure(context, pending, target)
@@ -123,7 +124,7 @@ const markFailedDown: Step = (context, { pending: initialPending, effects }) => 
     // Remove old reports that their reporters never withdrew.
     if (steadyMs - Math.max(...reports.values()) < staleSec * MS_PER_SECOND) continue
     for (const reporter of reports.keys())
-      pending = withNotes(pending, withoutFailureReport(pending.notes, target, reporter))
+      pending = withLeaderState(pending, withoutFailureReport(pending.leaderState, target, reporter))
   }
   return { pending, effects: [...effects, ...logEffects] }
 }
@@ -131,13 +132,13 @@ const markFailedDown: Step = (context, { pending: initialPending, effects }) => 
 const markLongDownOut: Step = (context, { pending, effects }) => {
   const { options, steadyMs } = context
   const { map } = context.committed.osdmap
-  const { notes, inc } = pending
+  const { leaderState, inc } = pending
   const isWholeSubtreeDown = createSubtreeDownCheck(context, map)
   const inDownSubtree: number[] = []
   const osdsToMarkOut: number[] = []
   const logEffects: ServiceEffect[] = []
   let goingOut = countGoingOut(map, inc)
-  for (const [osd, sinceMs] of notes.downSinceMs) {
+  for (const [osd, sinceMs] of leaderState.downSinceMs) {
     if (inc.newWeight.has(osd) || !canMarkOut(options, map, goingOut, osd)) continue
     if (isWholeSubtreeDown(osd)) {
       inDownSubtree.push(osd)
@@ -153,14 +154,16 @@ const markLongDownOut: Step = (context, { pending, effects }) => {
     )
   }
   const downSinceMs = withEntries(
-    notes.downSinceMs,
+    leaderState.downSinceMs,
     inDownSubtree.map((osd) => [osd, steadyMs] as const),
   )
-  const pendingWithNotes =
-    inDownSubtree.length === 0 ? pending : withNotes(pending, { ...notes, downSinceMs })
+  const pendingWithLeaderState =
+    inDownSubtree.length === 0 ? pending : withLeaderState(pending, { ...leaderState, downSinceMs })
   return {
     pending:
-      osdsToMarkOut.length === 0 ? pendingWithNotes : withOsdsMarkedOut(map, pendingWithNotes, osdsToMarkOut),
+      osdsToMarkOut.length === 0
+        ? pendingWithLeaderState
+        : withOsdsMarkedOut(map, pendingWithLeaderState, osdsToMarkOut),
     effects: [...effects, ...logEffects],
   }
 }

@@ -2,7 +2,7 @@
 import { expectDefined } from '../../base/assert.ts'
 import { put, type Op } from '../../store/transaction.ts'
 import type { Context } from '../contract.ts'
-import { oldestNeededEpoch } from './leader-notes.ts'
+import { minLastEpochClean } from './leader-state.ts'
 import { manifestOp, pinnedEpochs } from './manifest.ts'
 import { pinnedAfterTrim, shouldPrune } from './prune.ts'
 import type { OsdmapPending } from './state.ts'
@@ -23,7 +23,7 @@ export const trimTo = (context: Context, pending?: OsdmapPending): bigint => {
   const oldestNeeded =
     forcedEpoch > 0n && forcedEpoch < lastCommitted
       ? forcedEpoch
-      : BigInt(oldestNeededEpoch(pending.notes, map))
+      : BigInt(minLastEpochClean(pending.leaderState, map))
   const newestTrimmable = lastCommitted > epochsToKeep ? lastCommitted - epochsToKeep : 0n
   const trimEpoch = oldestNeeded < newestTrimmable ? oldestNeeded : newestTrimmable
   return trimEpoch > firstCommitted ? trimEpoch : 0n

@@ -10,15 +10,15 @@ import { poolOfPgKey } from '../../codec/type/pg-key.ts'
 import { osdIds, osdIsIn, osdIsUp, type OsdMap, osdOf } from '../../map/osd-map/osd-map.ts'
 import type { Context } from '../contract.ts'
 import { countUnreported, lowestCleanEpoch } from './clean-epochs.ts'
-import { type LeaderNotes, oldestNeededEpoch } from './leader-notes.ts'
+import { type OsdLeaderState, minLastEpochClean } from './leader-state.ts'
 
 /** The check is raised when the store has more than this multiple of mon_min_osdmap_epochs epochs. */
 const EPOCHS_FACTOR_MAX = 3
 const LISTED_MAX = 10
 
 /** What can block osdmap trimming: an option, PGs being created, PGs without a beacon, a lagging OSD, PGs that are not clean. */
-export const TRIM_HOLDS = ['option', 'creating', 'unreported', 'osd', 'unclean'] as const
-type TrimBlockers = Readonly<Partial<Record<(typeof TRIM_HOLDS)[number], readonly string[]>>>
+export const TRIM_BLOCKER_KINDS = ['option', 'creating', 'unreported', 'osd', 'unclean'] as const
+type TrimBlockers = Readonly<Partial<Record<(typeof TRIM_BLOCKER_KINDS)[number], readonly string[]>>>
 type OptionsAndCommitted = Pick<Context, 'options' | 'committed'>
 
 export const countKeptOsdmaps = ({
@@ -29,19 +29,22 @@ export const countKeptOsdmaps = ({
 
 export const checkUntrimmedMaps = (
   context: Context,
-  notes: LeaderNotes,
+  leaderState: OsdLeaderState,
 ): readonly (readonly [code: string, check: HealthCheck])[] => {
   const { osdmap } = context.committed
   const keptCount = countKeptOsdmaps(osdmap)
   if (keptCount <= EPOCHS_FACTOR_MAX * context.options.int('mon_min_osdmap_epochs')) return []
-  const detail = Object.values(explainUntrimmedMaps(context, notes)).flat()
+  const detail = Object.values(explainUntrimmedMaps(context, leaderState)).flat()
   if (detail.length === 0) return []
   const summary = `${keptCount} osdmaps are kept, from epoch ${osdmap.firstCommitted} on: ${detail[0] ?? ''}`
   return [['MON_OSDMAP_NOT_TRIMMED', { severity: HEALTH.WARN, summary, detail, count: BigInt(keptCount) }]]
 }
 
 /** Messages that explain why the oldest epochs are kept; empty when they are about to be trimmed. The conditions are those of trim.ts. */
-export const explainUntrimmedMaps = (facts: OptionsAndCommitted, notes: LeaderNotes): TrimBlockers => {
+export const explainUntrimmedMaps = (
+  facts: OptionsAndCommitted,
+  leaderState: OsdLeaderState,
+): TrimBlockers => {
   const { options, committed } = facts
   const { map, firstCommitted } = committed.osdmap
   const trimMin = options.int('paxos_service_trim_min')
@@ -49,13 +52,13 @@ export const explainUntrimmedMaps = (facts: OptionsAndCommitted, notes: LeaderNo
   if (options.bool('mon_debug_block_osdmap_trim')) return { option: ['mon_debug_block_osdmap_trim is set'] }
   const creating = describeCreatingPools(facts, map)
   if (creating.length > 0) return { creating }
-  const oldestNeeded = oldestNeededEpoch(notes, map)
+  const oldestNeeded = minLastEpochClean(leaderState, map)
   if (oldestNeeded > Number(firstCommitted) + trimMin) return {}
   const newestTrimmed = map.epoch - options.int('mon_min_osdmap_epochs') - trimMin
   return {
-    osd: describeLaggingOsds(notes, map, newestTrimmed),
-    unreported: describeUnreportedPgs(notes, map),
-    unclean: describeUncleanPools(notes, map, oldestNeeded),
+    osd: describeLaggingOsds(leaderState, map, newestTrimmed),
+    unreported: describeUnreportedPgs(leaderState, map),
+    unclean: describeUncleanPools(leaderState, map, oldestNeeded),
   }
 }
 
@@ -71,9 +74,9 @@ const describeCreatingPools = ({ committed }: OptionsAndCommitted, map: OsdMap):
 }
 
 /** Describes the pools with unreported PGs. A new leader has no clean epoch for a PG until the PG's OSDs have sent a beacon. */
-const describeUnreportedPgs = (notes: LeaderNotes, map: OsdMap): readonly string[] =>
+const describeUnreportedPgs = (leaderState: OsdLeaderState, map: OsdMap): readonly string[] =>
   sortedEntries(map.pools, byBigint).flatMap(([pool, { pgNum }]) => {
-    const count = countUnreported(notes.cleanEpochs.get(pool) ?? [], pgNum)
+    const count = countUnreported(leaderState.cleanEpochs.get(pool) ?? [], pgNum)
     return count === 0
       ? []
       : [
@@ -82,9 +85,13 @@ const describeUnreportedPgs = (notes: LeaderNotes, map: OsdMap): readonly string
   })
 
 /** Describes the OSDs that need epochs before `trimEpoch`, the oldest first. A new leader has no beacon from an OSD that is down. */
-const describeLaggingOsds = (notes: LeaderNotes, map: OsdMap, trimEpoch: number): readonly string[] => {
+const describeLaggingOsds = (
+  leaderState: OsdLeaderState,
+  map: OsdMap,
+  trimEpoch: number,
+): readonly string[] => {
   const epochOf = (osd: number): number =>
-    notes.osdEpochs.get(osd) ??
+    leaderState.osdEpochs.get(osd) ??
     (osdIsUp(map, osd) || !osdIsIn(map, osd) ? trimEpoch : osdOf(map, osd).info.downAt)
   const lines = osdIds(map)
     .filter((osd) => epochOf(osd) < trimEpoch)
@@ -99,12 +106,17 @@ const describeLaggingOsds = (notes: LeaderNotes, map: OsdMap, trimEpoch: number)
     : [...lines.slice(0, LISTED_MAX), `and ${lines.length - LISTED_MAX} more OSDs`]
 }
 
-const describeUncleanPools = (notes: LeaderNotes, map: OsdMap, oldestNeeded: number): readonly string[] =>
+const describeUncleanPools = (
+  leaderState: OsdLeaderState,
+  map: OsdMap,
+  oldestNeeded: number,
+): readonly string[] =>
   oldestNeeded === 0
     ? []
     : sortedEntries(map.pools, byBigint)
         .filter(
-          ([pool, { pgNum }]) => lowestCleanEpoch(notes.cleanEpochs.get(pool) ?? [], pgNum) === oldestNeeded,
+          ([pool, { pgNum }]) =>
+            lowestCleanEpoch(leaderState.cleanEpochs.get(pool) ?? [], pgNum) === oldestNeeded,
         )
         .map(
           ([pool]) =>

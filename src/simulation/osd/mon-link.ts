@@ -392,8 +392,8 @@ export class MonLink {
     if (awakeMs() - this.lastPingMs < PING_MS) return
     this.lastPingMs = awakeMs()
     this.messenger.keepalive(active)
-    const heardMs = this.messenger.heardMs(active)
-    if (heardMs !== undefined && awakeMs() - heardMs > PING_TIMEOUT_MS) this.reopen()
+    const lastReceivedMs = this.messenger.lastReceivedMs(active)
+    if (lastReceivedMs !== undefined && awakeMs() - lastReceivedMs > PING_TIMEOUT_MS) this.reopen()
     else this.huntMultiple = Math.max(1, this.huntMultiple / HUNT_BACKOFF)
   }
 }

@@ -181,7 +181,7 @@ const handleMaps = (state: OsdState, maps: ReceivedMaps, nowMs: number, out: Eff
     purgedSnapsLast: hasPurgedSnaps ? maps.last : disk.purgedSnapsLast,
     ...(isMounted ? { mounted: state.bootEpoch, cleanThru: maps.last } : {}),
   }
-  return advance({ ...withObjecter, disk: nextDisk }, maps, nowMs, out)
+  return handleCommittedMaps({ ...withObjecter, disk: nextDisk }, maps, nowMs, out)
 }
 
 /** Advances the epoch of the OSD's Objecter, which needs a full map first. Source: ceph src/osdc/Objecter.cc Objecter::handle_osd_map. */
@@ -198,7 +198,12 @@ const advanceObjecter = (
 }
 
 // Source: ceph OSD::_committed_osd_maps.
-const advance = (before: OsdState, maps: ReceivedMaps, nowMs: number, out: EffectList): OsdState => {
+const handleCommittedMaps = (
+  before: OsdState,
+  maps: ReceivedMaps,
+  nowMs: number,
+  out: EffectList,
+): OsdState => {
   const map = expectDefined(maps.map, `osdmap ${maps.last}`)
   const { id } = before.settings
   const noUpChanged = before.map !== undefined && isNoUp(before.map, id) !== isNoUp(map, id)

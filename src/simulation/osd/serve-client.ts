@@ -36,7 +36,7 @@ const INCARNATION_AND_TIME_BYTES = 4 + 8
 const STRUCT_VERSION_ANY = 255
 const CONNECTION_SECRET_BYTES = 64
 const ENTROPY_BYTES = 32
-const NOTHING = Buffer.alloc(0)
+const EMPTY_BUFFER = Buffer.alloc(0)
 
 export const serveClient = (link: MonLink, event: NetEvent): void => {
   if (event._tag === 'AuthRequestReceived') link.messenger.authReply(event.attempt, authReply(link, event))
@@ -120,12 +120,12 @@ const opReply = (request: RawMessage): RawMessage => {
     w.raw(Buffer.alloc(TRACE_BYTES))
   })
   const header = { seq: 0n, type: OP.replyType, version: OP.replyVersion, compat: OP.replyCompat }
-  return { ...request, ...header, front, middle: NOTHING, data: NOTHING }
+  return { ...request, ...header, front, middle: EMPTY_BUFFER, data: EMPTY_BUFFER }
 }
 
 const commandReply = (request: RawMessage): RawMessage | undefined => {
   const message = decodeMessage(request)
   if (E.isLeft(message) || message.right._tag !== 'MCommand') return undefined
-  const fields = { result: -ERRNO.EOPNOTSUPP, text: 'a simulated OSD has no commands', data: NOTHING }
+  const fields = { result: -ERRNO.EOPNOTSUPP, text: 'a simulated OSD has no commands', data: EMPTY_BUFFER }
   return encodeMessage({ _tag: 'MCommandReply', ...fields }, request)
 }

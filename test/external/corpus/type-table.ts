@@ -44,7 +44,7 @@ import { decodePgMergeMeta, encodePgMergeMeta } from '../../../src/map/osd-map/p
 import { decodePoolOptions, encodePoolOptions } from '../../../src/map/osd-map/pool-option.ts'
 import { decodePoolSnap, encodePoolSnap } from '../../../src/map/osd-map/pool-snap.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
-import { encodingOfFeatures, mapFeaturesOf } from '../../../src/map/osd-map/map-form.ts'
+import { encodingOfFeatures, mapFeaturesOf } from '../../../src/map/osd-map/map-encoding.ts'
 import { decodePool, encodePool } from '../../../src/map/osd-map/pool.ts'
 import { decodeOsdSuperblock, encodeOsdSuperblock } from '../../../src/codec/type/osd-superblock.ts'
 import * as objects from '../../../src/map/pg-map-digest/object-stat-sum.ts'

@@ -33,7 +33,7 @@ for (const [at, release] of cephReleases().entries())
       cluster.stop()
     })
 
-    it('accepts the logs of a killed leader, a peon that is behind, and a store copy', () => {
+    it('accepts the logs of a killed leader, a peon that is behind, and a store sync', () => {
       const all = cluster.names.map(cluster.log).join()
       assert.match(all, /begin on old learned value/)
       assert.match(all, /share_state peer has/)

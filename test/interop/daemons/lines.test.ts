@@ -80,7 +80,7 @@ const findingsOf = (
 ): readonly string[] => {
   const { text, differs } = line
   const differences = real.flatMap((expected, i) => {
-    const difference = differenceOf(expected, ours[i] ?? [null, 'no answer', ''])
+    const difference = differenceOf(expected, ours[i] ?? [null, 'no reply', ''])
     return difference === undefined ? [] : `  ceph ${text} (${formatsOf(line)[i] ?? ''})\n${difference}`
   })
   if (differs === undefined) return differences

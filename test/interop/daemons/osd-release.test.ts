@@ -80,7 +80,7 @@ const osdsOf = (releases: readonly CephRelease[], newest: CephRelease): void =>
       daemons.start('osd', '0')
       await untilRefused(
         0,
-        /disallowing boot of OSD osd\.0 v2:\S+ because it is of pacific and require_osd_release is reef/,
+        /disallowing boot of OSD osd\.0 v2:\S+ because it runs pacific and require_osd_release is reef/,
       )
       assert.ok(!up().includes(0))
     })

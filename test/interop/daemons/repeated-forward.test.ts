@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { queryAdminSocket } from '../../../src/admin/client.ts'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { loadOptions } from '../../../src/client/load-options.ts'
-import { askMonitor } from '../../../src/client/mon-client.ts'
+import { sendMonCommand } from '../../../src/client/mon-client.ts'
 import { targetsOf } from '../../../src/client/mon-target.ts'
 import { type Client, connect, unwrapTask } from '../../../src/library/client.ts'
 import { DAEMON_SETTINGS, Daemons, until } from '../../../tools/harness/real/daemons.ts'
@@ -69,7 +69,7 @@ describe('requests that a peon of Ceph forwards again after an election', () => 
     const writes = [
       cluster.okAt('c', ['config-key', 'set', 'by-librados', 'yes']),
       client.command('config-key set', { key: 'by-library', val: 'yes' }),
-      unwrapTask(askMonitor(target, request)).then(({ code }) => assert.equal(code, 0)),
+      unwrapTask(sendMonCommand(target, request)).then(({ code }) => assert.equal(code, 0)),
     ]
     // The clients run in this process, so the wait must not block it.
     for (const text of ['osd_boot', 'by-librados', 'by-library', 'by-monclave'])

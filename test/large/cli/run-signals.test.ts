@@ -5,7 +5,7 @@ import { once } from 'node:events'
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { commandOf } from '../../../src/client/process-table.ts'
+import { commandLineOfPid } from '../../../src/client/process-table.ts'
 import { until } from '../../unit/net/loopback.ts'
 
 /** Prints each signal. After the first one it cleans up, which needs the cluster, and exits with 5. */
@@ -39,7 +39,7 @@ describe('monclave run with a command', () => {
     temporary = mkdtempSync(join(tmpdir(), 'signals-'))
   })
   afterEach(() => {
-    if (commandOf(launcher)?.includes('bin/monclave') === true) process.kill(-launcher, 'SIGKILL')
+    if (commandLineOfPid(launcher)?.includes('bin/monclave') === true) process.kill(-launcher, 'SIGKILL')
     rmSync(temporary, { recursive: true })
   })
 
@@ -70,7 +70,7 @@ describe('monclave run with a command', () => {
   }
 
   const nothingIsLeft = async (pids: readonly number[]): Promise<void> => {
-    await until(() => pids.every((pid) => commandOf(pid) === undefined), 'the end of the processes')
+    await until(() => pids.every((pid) => commandLineOfPid(pid) === undefined), 'the end of the processes')
     await until(() => readdirSync(temporary).length === 0, 'the deletion of the directory')
   }
 
@@ -104,7 +104,7 @@ describe('monclave run with a command', () => {
     process.kill(-launcher, 'SIGINT')
     await until(() => lines().length > 0, 'the first signal')
     const repeat = setInterval(() => process.kill(launcher, 'SIGINT'), 700)
-    await until(() => commandOf(pids[0]!) === undefined, 'the end of the command').finally(() =>
+    await until(() => commandLineOfPid(pids[0]!) === undefined, 'the end of the command').finally(() =>
       clearInterval(repeat),
     )
     await ended
@@ -118,7 +118,7 @@ describe('monclave run with a command', () => {
   ] as const)
     it(`leaves no process and no directory after SIGKILL ${how}`, async () => {
       const { pids } = await start(inShell(NEVER_ENDS), env)
-      assert.ok(pids.every((pid) => commandOf(pid) !== undefined))
+      assert.ok(pids.every((pid) => commandLineOfPid(pid) !== undefined))
       process.kill(sign * launcher, 'SIGKILL')
       await nothingIsLeft(pids)
     })

@@ -43,7 +43,7 @@ describe('check-traces', () => {
     assert.ok(leader.length > 1500, `${leader.length} lines are not several windows`)
   })
 
-  it('checks every Paxos line in a trace with crashes and store copies', async () => {
+  it('checks every Paxos line in a trace with crashes and store syncs', async () => {
     const [code, text] = await checked(leader)
     assert.equal(code, EXIT.conforms, text)
     const count = perNode.flat().filter(({ machine }) => machine === 'paxos').length

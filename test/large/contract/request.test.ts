@@ -6,7 +6,7 @@ import { RELEASE } from '../../../src/codec/type/release.ts'
 import { POOL_OP } from '../../../src/message/pool-op.ts'
 import { monCommands } from '../../../src/monitor/command/registry.ts'
 import { prefixOf } from '../../../src/service/command-signature.ts'
-import { SHARING } from '../../../src/service/sharing.ts'
+import { BATCH_RULES } from '../../../src/service/batching.ts'
 import type { SimulatedClient } from '../../../tools/harness/simulated/simulated-client.ts'
 import { adminPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
@@ -129,7 +129,7 @@ describe('writes that arrive together', () => {
   it('have the same prefixes in the table of shared writes as in the command table', () => {
     const prefixes = monCommands(RELEASE.tentacle).map(({ signature }) => prefixOf(signature))
     assert.deepEqual(
-      [...SHARING.keys()].filter((prefix) => !prefixes.includes(prefix)),
+      [...BATCH_RULES.keys()].filter((prefix) => !prefixes.includes(prefix)),
       [],
     )
   })

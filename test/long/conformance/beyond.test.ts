@@ -4,7 +4,7 @@ import { generateBehaviours, replayBehaviour } from '../../../conformance/beyond
 import { checkRaisedModel, raisedModels } from '../../../conformance/beyond/raised.ts'
 import { type Model, readManifest } from '../../../spec/manifest.ts'
 import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
-import { rightOf } from '../../../src/backup/errors.ts'
+import { getOrThrow } from '../../../src/backup/errors.ts'
 
 describe('`make beyond-bounds`', () => {
   let raised: readonly Model[] = []
@@ -16,7 +16,7 @@ describe('`make beyond-bounds`', () => {
       console.log(`      skipped: ${jar.left}`)
       this.skip()
     }
-    raised = raisedModels(rightOf(await readManifest()))
+    raised = raisedModels(getOrThrow(await readManifest()))
   })
 
   it('raises each bound of a model, by two epochs for an election, unless the manifest has that model', () => {
@@ -30,13 +30,13 @@ describe('`make beyond-bounds`', () => {
   it('searches a raised model completely, and fails if it has a violation', async () => {
     const effort = { seconds: 250, seed: 1, workerCount: 1 }
     const model = named('MonPaxos-single MaxProposals=3')
-    assert.match(rightOf(await checkRaisedModel(model, effort)), /^complete, \d{3} states$/)
+    assert.match(getOrThrow(await checkRaisedModel(model, effort)), /^complete, \d{3} states$/)
     const result = await checkRaisedModel({ ...model, invariants: ['Witness_TwoVersions'] }, effort)
     assert.match(E.isLeft(result) ? result.left : '', /^Witness_TwoVersions is violated/)
   })
 
   it('replays a behaviour of five monitors on the code, and fails if a state of it is changed', async () => {
-    const [behaviour = ''] = rightOf(await generateBehaviours('Paxos', { seed: 5, count: 1, depth: 120 }))
+    const [behaviour = ''] = getOrThrow(await generateBehaviours('Paxos', { seed: 5, count: 1, depth: 120 }))
     assert.ok(replayBehaviour('Paxos', behaviour) > 10)
     const changed = behaviour.replace(/acceptedPn \|-> ([1-9]\d\d)/, 'acceptedPn |-> 9$1')
     assert.throws(() => replayBehaviour('Paxos', changed), /the code does not take the step STATE_\d+/)

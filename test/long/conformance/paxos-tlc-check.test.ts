@@ -20,9 +20,9 @@ const LINES = 120
 const rankOf = new Map(NAMES.map((name, at) => [name, at]))
 
 const ask = async (lines: readonly TraceLine[]): Promise<TlcTraceResult> => {
-  const opinion = await checkTraceWithTlc(lines, rankOf)
-  ok(E.isRight(opinion), E.isLeft(opinion) ? opinion.left : '')
-  return opinion.right
+  const verdict = await checkTraceWithTlc(lines, rankOf)
+  ok(E.isRight(verdict), E.isLeft(verdict) ? verdict.left : '')
+  return verdict.right
 }
 
 describe('the model checker', function () {

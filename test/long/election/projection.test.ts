@@ -15,8 +15,8 @@ import {
 import { worldText } from '../../../conformance/election/text.ts'
 import { ELECTION_MODELS, electionGraph } from '../../../conformance/election/graph.ts'
 import { edgeCountOf, enumerate, graphDifference, type TextGraph } from '../../../conformance/graph/graph.ts'
-import { arrowDifference, electionModeArrows } from '../../../conformance/graph/projection.ts'
-import { electionArrows } from '../../../src/report/chart.ts'
+import { transitionDifference, electionModeTransitions } from '../../../conformance/graph/projection.ts'
+import { electionTransitions } from '../../../src/report/chart.ts'
 import { electionMachine } from '../../../src/election/machine.ts'
 import { electionStep } from '../../../src/election/step.ts'
 import { graphOfChangedSpec } from '../../../conformance/graph/changed-spec.ts'
@@ -74,9 +74,9 @@ describe('the election and its specification', function () {
 
   const foundArrows = (): ReadonlySet<string> =>
     new Set([
-      ...electionModeArrows(alone, 1),
-      ...electionModeArrows(pair, 2),
-      ...[long, disallowed, disputed].flatMap((graph) => [...electionModeArrows(graph, 3)]),
+      ...electionModeTransitions(alone, 1),
+      ...electionModeTransitions(pair, 2),
+      ...[long, disallowed, disputed].flatMap((graph) => [...electionModeTransitions(graph, 3)]),
     ])
 
   it('have the same states and edges in the largest model @nightly', async () => {
@@ -124,7 +124,7 @@ describe('the election and its specification', function () {
 
   it('have the modes and transitions of the statechart', () => {
     const found = foundArrows()
-    deepEqual(arrowDifference(electionArrows(electionMachine), found), {
+    deepEqual(transitionDifference(electionTransitions(electionMachine), found), {
       onlyInChart: [...ONLY_FOR_STRANGERS, ...BEYOND_THESE_BOUNDS].sort(),
       onlyInGraph: [],
     })
@@ -134,8 +134,8 @@ describe('the election and its specification', function () {
     const found = foundArrows()
     const { states } = electionMachine.config
     const difference = (changed: object) =>
-      arrowDifference(electionArrows(machineOf({ ...states, ...changed })), found)
-    const usual = arrowDifference(electionArrows(electionMachine), found).onlyInChart
+      transitionDifference(electionTransitions(machineOf({ ...states, ...changed })), found)
+    const usual = transitionDifference(electionTransitions(electionMachine), found).onlyInChart
     const added = { ...states?.['probing']?.on, ReceiveVictory: { target: 'peon', actions: 'follow' } }
     deepEqual(difference({ probing: { on: added } }), {
       onlyInChart: [...usual, 'probing -ReceiveVictory-> peon'].sort(),
@@ -156,25 +156,25 @@ describe('the election and its specification', function () {
   it('differ in a transition that was changed only in the handlers', () => {
     const ignoresVictory: ElectionStep = (state, event) =>
       event._tag === 'ReceiveVictory' ? [state, []] : electionStep(state, event)
-    const { onlyInChart, onlyInGraph } = arrowDifference(
-      electionModeArrows(ours(TINY, ignoresVictory), 3),
-      electionModeArrows(tiny, 3),
+    const { onlyInChart, onlyInGraph } = transitionDifference(
+      electionModeTransitions(ours(TINY, ignoresVictory), 3),
+      electionModeTransitions(tiny, 3),
     )
     deepEqual(onlyInChart, [])
     deepEqual(onlyInGraph, ['deferring -ReceiveVictory-> peon'])
   })
 
   it('differ in a transition that was changed only in the specification', async () => {
-    const usual = arrowDifference(electionArrows(electionMachine), electionModeArrows(tiny, 3))
+    const usual = transitionDifference(electionTransitions(electionMachine), electionModeTransitions(tiny, 3))
     const found = await graphOfChangedSpec(
       'MonElection.tla',
       'IN  [mon |-> [NoVote(Bump(s, e)) EXCEPT !.mode = "leader", !.scores = NoScores,',
       'IN  [mon |-> [NoVote(Bump(s, e)) EXCEPT !.mode = "peon", !.scores = NoScores,',
       (directory) => electionGraph(TINY, directory),
     )
-    const { onlyInChart, onlyInGraph } = arrowDifference(
-      electionArrows(electionMachine),
-      electionModeArrows(found, 3),
+    const { onlyInChart, onlyInGraph } = transitionDifference(
+      electionTransitions(electionMachine),
+      electionModeTransitions(found, 3),
     )
     deepEqual(onlyInGraph, ['candidate -ReceiveAck-> peon'])
     ok(onlyInChart.includes('candidate -ReceiveAck-> leader'))

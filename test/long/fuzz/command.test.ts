@@ -40,7 +40,7 @@ describe('a monitor that is sent commands', function () {
     monitor.receive(connection, encodeMessage(message, { tid: 1n }))
     assert.deepEqual(monitor.errors, [], cmd.join('').slice(0, 2000))
     const replies = monitor.sent.filter((sent) => sent.connection === connection)
-    assert.equal(replies.length, 1, `one answer to ${cmd.join('').slice(0, 2000)}`)
+    assert.equal(replies.length, 1, `one reply to ${cmd.join('').slice(0, 2000)}`)
   }
 
   before(() => {

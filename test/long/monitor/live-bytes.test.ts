@@ -11,7 +11,7 @@ const REPLY_BYTES_MAX = 500
 const FILLING_BYTES_MAX = 300_000
 /** Small buffers of which there is one for each monitor or service, so they may stay in Node's pool. */
 const SINGLE_VIEWS =
-  /peerFeatureMaps|reportedFeatures|leaseNote|digestHealth|mgrClient\.session\.config|nvmeofgw/
+  /peerFeatureMaps|reportedFeatures|leaseInfo|digestHealth|mgrClient\.session\.config|nvmeofgw/
 /** Less than this would mean that the states were not freed. */
 const STATE_BYTES_MIN = 100_000
 /** Optimized code holds objects, and the collector drops unused code, both at times that a test cannot know. */

@@ -5,7 +5,7 @@
  */
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { paxosArrows } from '../../../src/report/chart.ts'
+import { paxosTransitions } from '../../../src/report/chart.ts'
 import {
   edgeCountOf,
   enumerate,
@@ -16,7 +16,7 @@ import {
 import { PAXOS_MODELS, paxosGraph, paxosModel, type PaxosModel } from '../../../conformance/paxos/graph.ts'
 import { paxosWorldText } from '../../../conformance/paxos/text.ts'
 import { initialPaxosWorld, paxosSuccessors, type StepPaxos } from '../../../conformance/paxos/world.ts'
-import { arrowDifference, paxosModeArrows } from '../../../conformance/graph/projection.ts'
+import { transitionDifference, paxosModeTransitions } from '../../../conformance/graph/projection.ts'
 import { expectsEvent, paxosMachine } from '../../../src/paxos/machine.ts'
 import { stepPaxos } from '../../../src/paxos/step.ts'
 import { graphOfChangedSpec } from '../../../conformance/graph/changed-spec.ts'
@@ -126,13 +126,13 @@ describe('Paxos and its specification', function () {
       const spec = await paxosGraph(model)
       ok(E.isRight(spec), E.isLeft(spec) ? spec.left : '')
       deepEqual(graphDifference(code, spec.right), NO_DIFFERENCE)
-      for (const arrow of paxosModeArrows(spec.right, model.size)) found.add(arrow)
+      for (const arrow of paxosModeTransitions(spec.right, model.size)) found.add(arrow)
     })
 
   it('have the modes and transitions of the statechart', () => {
     const expected = { onlyInChart: ONLY_FOR_STRANGERS, onlyInGraph: [] }
-    deepEqual(arrowDifference(paxosArrows(paxosMachine), found), expected)
-    deepEqual(arrowDifference(paxosArrows(paxosMachine), taken), expected)
+    deepEqual(transitionDifference(paxosTransitions(paxosMachine), found), expected)
+    deepEqual(transitionDifference(paxosTransitions(paxosMachine), taken), expected)
   })
 
   it('differ in a transition that was changed only in the handlers', async () => {
@@ -140,9 +140,9 @@ describe('Paxos and its specification', function () {
     ok(E.isRight(spec), E.isLeft(spec) ? spec.left : '')
     const staysLeading: StepPaxos = (state, event, context) =>
       event._tag === 'RefreshDone' ? [state, []] : stepPaxos(state, event, context)
-    const { onlyInChart, onlyInGraph } = arrowDifference(
-      paxosModeArrows(graphOf(TINY, staysLeading), TINY.size),
-      paxosModeArrows(spec.right, TINY.size),
+    const { onlyInChart, onlyInGraph } = transitionDifference(
+      paxosModeTransitions(graphOf(TINY, staysLeading), TINY.size),
+      paxosModeTransitions(spec.right, TINY.size),
     )
     deepEqual(onlyInChart, [])
     ok(onlyInGraph.includes('leader.refresh -RefreshDone-> leader.active'))
@@ -155,9 +155,9 @@ describe('Paxos and its specification', function () {
       'ELSE Step([s EXCEPT !.mode = "peon.updating", !.lease',
       (directory) => paxosGraph(TINY, directory),
     )
-    const { onlyInChart, onlyInGraph } = arrowDifference(
-      paxosArrows(paxosMachine),
-      paxosModeArrows(changed, TINY.size),
+    const { onlyInChart, onlyInGraph } = transitionDifference(
+      paxosTransitions(paxosMachine),
+      paxosModeTransitions(changed, TINY.size),
     )
     deepEqual(onlyInGraph, ['peon.recovering -HandleLease-> peon.updating'])
     ok(onlyInChart.includes('peon.recovering -HandleLease-> peon.active'))

@@ -1,4 +1,4 @@
-/** Store copies with one key per chunk, over a slow network and onto a slow disk, while clients write: every timer fires during a copy. */
+/** Store syncs with one key per chunk, over a slow network and onto a slow disk, while clients write: every timer fires during a copy. */
 import assert from 'node:assert/strict'
 import { FaultRun } from '../../../tools/sim/fault-run.ts'
 import type { Monitor } from '../../../tools/sim/system/monitor.ts'
@@ -45,7 +45,7 @@ const grow = async (run: FaultRun, mon: Monitor): Promise<number> => {
 const copiesOf = ({ cluster }: FaultRun, { name }: Monitor): number =>
   cluster.log.filter((line) => line.includes(`mon.${name}@`) && line.includes('store sync (full)')).length
 
-describe('a slow store copy', () => {
+describe('a slow store sync', () => {
   it('completes at the first attempt, while a single monitor grows to a quorum of three and of five', async () => {
     const run = await alone(1, 1)
     run.cluster.network.lateness = { chance: 1, msMax: 30 }

@@ -41,7 +41,7 @@ const WORLDS: Readonly<Record<WorldKind, Runs>> = {
     ],
   },
   disaster: { seeds: 4, rounds: 12, reaches: [] },
-  all: { seeds: 2, rounds: 12, reaches: ['a repeated request is only answered'] },
+  all: { seeds: 2, rounds: 12, reaches: ['a repeated request gets the stored reply'] },
   live: { seeds: 1, rounds: 8, reaches: [] },
 }
 

@@ -42,7 +42,7 @@ describe('a store sync over a slow link', function () {
   it('keeps its socket while a chunk is being sent', async () => {
     const cluster = await syncingCluster()
     await assertJoinsWithOneSync(cluster)
-    assert.ok(!cluster.coverage.reached.has('a peer monitor does not answer keepalives'))
+    assert.ok(!cluster.coverage.reached.has('a peer monitor does not reply to keepalives'))
   })
 
   it('continues on a new socket after a reset', async () => {

@@ -25,7 +25,7 @@ const cap = (text: string): MonCap => {
   return parsed.right
 }
 
-interface Wish {
+interface Request {
   readonly service?: string
   readonly command?: string
   readonly args?: Readonly<Record<string, string>>
@@ -35,16 +35,16 @@ interface Wish {
   readonly address?: EntityAddr
 }
 
-const can = (text: string, wish: Wish): boolean =>
+const can = (text: string, request: Request): boolean =>
   isCapable(cap(text), {
-    service: wish.service ?? '',
-    command: wish.command ?? '',
-    args: new Map(Object.entries(wish.args ?? {})),
-    opR: wish.bits?.includes('r') ?? true,
-    opW: wish.bits?.includes('w') ?? true,
-    opX: wish.bits?.includes('x') ?? true,
-    entity: wish.entity ?? OSD_123,
-    address: wish.address ?? BLANK_ADDR,
+    service: request.service ?? '',
+    command: request.command ?? '',
+    args: new Map(Object.entries(request.args ?? {})),
+    opR: request.bits?.includes('r') ?? true,
+    opW: request.bits?.includes('w') ?? true,
+    opX: request.bits?.includes('x') ?? true,
+    entity: request.entity ?? OSD_123,
+    address: request.address ?? BLANK_ADDR,
   })
 
 const GOOD = [
@@ -103,9 +103,9 @@ describe('monitor capabilities', () => {
     })
 
   it('allow every service with a plain "allow *" or "allow all"', () => {
-    const wish = { service: 'config-key', bits: 'rwx' }
-    for (const text of ['allow *', 'allow r, allow all', ALLOW_ALL.text]) assert(can(text, wish), text)
-    for (const text of ['allow rwx', 'allow service mon *']) assert(!can(text, wish), text)
+    const request = { service: 'config-key', bits: 'rwx' }
+    for (const text of ['allow *', 'allow r, allow all', ALLOW_ALL.text]) assert(can(text, request), text)
+    for (const text of ['allow rwx', 'allow service mon *']) assert(!can(text, request), text)
   })
 
   it('of several grants add up', () => {
@@ -229,24 +229,28 @@ describe('monitor capabilities', () => {
   })
 
   it('of profile rbd-mirror allow reading mirror peers, those of profile rbd do not', () => {
-    const wish = {
+    const request = {
       service: 'config-key',
       command: 'config-key get',
       args: { key: 'rbd/mirror/peer/1/1' },
       bits: 'r',
     }
-    assert(can('profile rbd-mirror', wish))
-    assert(!can('profile rbd', wish))
+    assert(can('profile rbd-mirror', request))
+    assert(!can('profile rbd', request))
   })
 
   it('of any profile whose name begins with rbd allow blocklisting one client, but not a host', () => {
-    const wish = (addr: string): Wish => ({ command: 'osd blocklist', args: { blocklistop: 'add', addr } })
+    const request = (addr: string): Request => ({
+      command: 'osd blocklist',
+      args: { blocklistop: 'add', addr },
+    })
     const names = ['rbd-anything', 'simple-rados-client-with-blocklist']
     for (const name of names) {
       const profile = `profile ${name}`
-      assert(can(profile, wish('1.2.3.4:0/12')))
-      for (const addr of ['1.2.3.4', '1.2.3.4:0/0', '1.2.3.4:0/000']) assert(!can(profile, wish(addr)), addr)
-      const { args } = wish('1.2.3.4:0/12')
+      assert(can(profile, request('1.2.3.4:0/12')))
+      for (const addr of ['1.2.3.4', '1.2.3.4:0/0', '1.2.3.4:0/000'])
+        assert(!can(profile, request(addr)), addr)
+      const { args } = request('1.2.3.4:0/12')
       assert(can(profile, { command: 'osd blocklist', args: { ...args, expire: '60' } }))
       assert(!can(profile, { command: 'osd blocklist', args: { ...args, range: 'range' } }))
     }

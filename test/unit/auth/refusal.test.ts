@@ -199,7 +199,7 @@ describe('a refused monitor is reported to the operator', () => {
     const attempt = expectDefined(second.attempt, 'the second attempt')
     const { refused } = continueAuth(SERVER, attempt, more.right.payload, EVENT)
     assert.deepEqual(refused?.entityName, MON_ENTITY)
-    assert.equal(refused.why, 'invalid authorizer: it answers a different challenge')
+    assert.equal(refused.why, 'invalid authorizer: it replies to a different challenge')
   })
 })
 

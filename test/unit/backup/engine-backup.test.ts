@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { extractBackup, isEngineBackup } from '../../../src/backup/restore/engine-backup.ts'
-import { rightOf } from '../../../src/backup/errors.ts'
+import { getOrThrow } from '../../../src/backup/errors.ts'
 import { readManifest } from '../../../src/backup/make/manifest.ts'
 import { cachedPath, cacheDirectories } from '../../../src/node/cache-directory.ts'
 import { openKv } from '../../../src/node/open-kv.ts'
@@ -65,7 +65,7 @@ describe('a backup in the format of Ceph 21', () => {
     const path = join(directory, 'data')
     assert.deepEqual(await extract(), { _tag: 'Right', right: path })
     assert.equal(readFileSync(join(path, 'keyring'), 'utf8'), 'key')
-    assert.ok(Math.abs(Date.parse(rightOf(await readManifest(path)).made) - Date.now()) < 60_000)
+    assert.ok(Math.abs(Date.parse(getOrThrow(await readManifest(path)).made) - Date.now()) < 60_000)
     const kv = await right(openKv(join(path, 'store.db'), { create: false }))
     assert.deepEqual(
       entriesOf(kv).map(([, value]) => value.toString()),

@@ -1,7 +1,7 @@
 /** The osdmaps of a restored store, and how its monitor treats OSDs. Titles name the must-fail models of spec/MonRestore.tla. */
 import assert from 'node:assert/strict'
 import { contentsOf } from '../../../src/backup/contents.ts'
-import { reconcile } from '../../../src/backup/file-systems.ts'
+import { reconcileFsMap } from '../../../src/backup/file-systems.ts'
 import {
   epochOps,
   type History,
@@ -9,7 +9,7 @@ import {
   type OsdmapSource,
   osdmapSourceOf,
 } from '../../../src/backup/history.ts'
-import { type Findings, guardsOf, heldBackOsds, joinHistories } from '../../../src/backup/preflight.ts'
+import { type Findings, classifyOsds, heldBackOsds, joinHistories } from '../../../src/backup/preflight.ts'
 import { renewalOps } from '../../../src/backup/renew.ts'
 import { Replica } from '../../../src/backup/vault/replica.ts'
 import { expectDefined } from '../../../src/base/assert.ts'
@@ -59,7 +59,13 @@ describe('after a restore', () => {
   const join = (osds: readonly OsdmapSource[], acceptLoss = false, own = backup): History =>
     joinHistories({ name: 'the backup', store: own }, osds, acceptLoss)
   const restore = (history: History, findings: Partial<Findings> = {}): void => {
-    const order = { names: ['a'], further: [], later: [], isOfVault: false, nowMs: quorum.now }
+    const order = {
+      names: ['a'],
+      lostOutsideMonmap: [],
+      otherStores: [],
+      isOfVault: false,
+      nowMs: quorum.now,
+    }
     const ops = renewalOps(backup, {
       ...order,
       history,
@@ -177,7 +183,7 @@ describe('after a restore', () => {
   it('an OSD’s maps confirm only that OSD, and a cluster in service waits only for running OSDs (HalfSpeaksForAll)', () => {
     const read = [{ ...osdmapSourceOf(end, 'osd.0'), osd: 0 }]
     const guards = (history: History, listening?: ReadonlySet<number>) => {
-      const { awaited, absent } = guardsOf(backup, history, read, listening)
+      const { awaited, absent } = classifyOsds(backup, history, read, listening)
       return [awaited, [...absent]]
     }
     assert.deepEqual(guards(join(read)), [[1], []])
@@ -203,7 +209,7 @@ describe('after a restore', () => {
     boot(1, fork)
     assert.deepEqual([osdIsUp(map(), 0), client.received.length, osdIsUp(map(), 1)], [false, 0, true])
     assert.match(health(), /MON_OSDMAP_FORKED.*\n +osd\.0\n/)
-    assert.deepEqual([...guardsOf(store(), join([], false, store()), [], undefined).absent], [[0, fork]])
+    assert.deepEqual([...classifyOsds(store(), join([], false, store()), [], undefined).absent], [[0, fork]])
     ok('config-key rm', { key: 'monclave/absent/osd.0' })
     boot(0, abandoned)
     assert.ok(osdIsUp(map(), 0))
@@ -256,7 +262,7 @@ describe('after a restore', () => {
     ok('fs new', { fs_name: 'home', metadata: 'meta', data: 'data' })
     const poolNames = new Map([...map().poolNames].map(([id, name]) => [id, `my ${name}`]))
     assert.match(
-      reconcile(
+      reconcileFsMap(
         expectDefined(contentsOf(backup).fsMap, 'fsmap'),
         { ...map(), poolNames },
         [],
@@ -270,21 +276,21 @@ describe('after a restore', () => {
     const fsMapOf = (view: StoreView) => expectDefined(contentsOf(view).fsMap, 'fsmap')
     ok('fs new', { fs_name: 'home', metadata: 'meta', data: 'data' })
     assert.match(
-      reconcile(fsMapOf(backup), map(), [], []).notes.join(),
+      reconcileFsMap(fsMapOf(backup), map(), [], []).notes.join(),
       /ceph fs new home meta data --force --recover/,
     )
     const home = fsMapOf(store())
-    assert.equal(reconcile(home, contentsOf(backup).osdmap, [], []).map.filesystems.size, 0)
-    const given = reconcile(home, map(), [], ['home=2'])
+    assert.equal(reconcileFsMap(home, contentsOf(backup).osdmap, [], []).map.filesystems.size, 0)
+    const given = reconcileFsMap(home, map(), [], ['home=2'])
     for (const mended of [
-      reconcile(home, map(), [{ gid: 7n, whoami: 1 }], []),
+      reconcileFsMap(home, map(), [{ gid: 7n, whoami: 1 }], []),
       given,
-      reconcile(home, map(), [], [], [{ ...given.map, epoch: home.epoch + 1 }]),
+      reconcileFsMap(home, map(), [], [], [{ ...given.map, epoch: home.epoch + 1 }]),
     ])
       assert.deepEqual(
         [...mended.map.filesystems.values()].map(({ mdsMap }) => [mdsMap.maxMds, [...mdsMap.failed]]),
         [[2, [0, 1]]],
       )
-    assert.throws(() => reconcile(home, map(), [], ['other=2']), /--ranks other=2: expected NAME=COUNT/)
+    assert.throws(() => reconcileFsMap(home, map(), [], ['other=2']), /--ranks other=2: expected NAME=COUNT/)
   })
 })

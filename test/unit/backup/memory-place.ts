@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
-import type { StorageBackend } from '../../../src/backup/vault/place.ts'
+import type { StorageBackend } from '../../../src/backup/vault/storage.ts'
 
 /** A vault's place that keeps its objects in `objects`. */
 export const memoryPlace = (objects: Map<string, Buffer>): StorageBackend => ({

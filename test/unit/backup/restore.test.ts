@@ -58,8 +58,8 @@ describe('the store of a restored backup', () => {
     const ops = renewalOps(interrupted, {
       ...findings,
       names: ['a'],
-      further: [],
-      later: [],
+      lostOutsideMonmap: [],
+      otherStores: [],
       isOfVault: false,
       nowMs: 0,
     })

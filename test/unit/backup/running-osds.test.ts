@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import type { QueryDaemon } from '../../../src/backup/daemon-link.ts'
-import { printSurvey, queryOsds } from '../../../src/backup/running-osds.ts'
+import { printOsdQueryResult, queryOsds } from '../../../src/backup/running-osds.ts'
 import { entityAddr } from '../../../src/codec/type/entity-addr.ts'
 import { bootOf, sessionOf, withOsdsUp } from '../../../tools/harness/service/osds.ts'
 
@@ -35,7 +35,7 @@ const surveyOf = async (newest: number): Promise<string> => {
     } as const
     const ask: QueryDaemon = (_peer, { front }, pick) =>
       Promise.resolve(front.readUInt32LE(EPOCH_OFFSET) < newest ? pick(reply) : undefined)
-    return printSurvey(await queryOsds(map, ask))
+    return printOsdQueryResult(await queryOsds(map, ask))
   } finally {
     server.close()
   }

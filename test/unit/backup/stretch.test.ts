@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { stretchRows } from '../../../src/backup/stretch.ts'
 import { itemIdOfName } from '../../../src/map/crush/location.ts'
 import { withOnlyMons } from '../../../src/map/mon-map/edit.ts'
-import { isDisallowed, type MonMap } from '../../../src/map/mon-map/mon-map.ts'
+import { isDisallowedLeader, type MonMap } from '../../../src/map/mon-map/mon-map.ts'
 import { mayServeOsd } from '../../../src/service/osdmap/stretch/site.ts'
 import type { Harness } from '../../../tools/harness/service/context.ts'
 import { bootOf, sessionOf } from '../../../tools/harness/service/osds.ts'
@@ -107,7 +107,7 @@ describe('a stretched cluster whose tiebreaker was removed', () => {
 
 describe('the remaining monitors', () => {
   const leaders = (map: MonMap, names: readonly string[]): readonly string[] =>
-    names.filter((name) => !isDisallowed(withOnlyMons(map, names), name))
+    names.filter((name) => !isDisallowedLeader(withOnlyMons(map, names), name))
 
   it('may lead again if all of them were disallowed, except the tiebreaker', () => {
     const marked = { ...stretchedSites().context.monmap, stretchMarkedDownMons: new Set(['b']) }

@@ -11,7 +11,7 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { promisify } from 'node:util'
-import { type StorageBackend, openStorage } from '../../../src/backup/vault/place.ts'
+import { type StorageBackend, openStorage } from '../../../src/backup/vault/storage.ts'
 
 type Reply = string | ((response: ServerResponse) => void)
 

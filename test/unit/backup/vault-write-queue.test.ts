@@ -3,9 +3,9 @@ import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { EventEmitter, once } from 'node:events'
 import { chainsOf } from '../../../src/backup/vault/catalog.ts'
 import { ChainReader, ChainWriter } from '../../../src/backup/vault/chain.ts'
-import type { StorageBackend } from '../../../src/backup/vault/place.ts'
+import type { StorageBackend } from '../../../src/backup/vault/storage.ts'
 import { Replica } from '../../../src/backup/vault/replica.ts'
-import { Copy, UNWRITTEN_BYTES_MAX, WriteQueue } from '../../../src/backup/vault/write-queue.ts'
+import { BufferedReplica, UNWRITTEN_BYTES_MAX, WriteQueue } from '../../../src/backup/vault/write-queue.ts'
 import { put } from '../../../src/store/transaction.ts'
 import { FSID } from '../../../tools/harness/service/context.ts'
 import { memoryPlace } from './memory-place.ts'
@@ -14,7 +14,7 @@ describe('the writes of a vault', () => {
   const objects = new Map<string, Buffer>()
   const place = memoryPlace(objects)
   let identity: string
-  let copy: Copy
+  let copy: BufferedReplica
   let said: string[]
   const queueTo = async (changes: Partial<StorageBackend>): Promise<WriteQueue> => {
     const writer = new ChainWriter({ ...place, ...changes }, [await identityToRecipient(identity)])
@@ -40,7 +40,7 @@ describe('the writes of a vault', () => {
   beforeEach(async () => {
     objects.clear()
     identity = await generateIdentity()
-    copy = new Copy(new Replica(), 0n)
+    copy = new BufferedReplica(new Replica(), 0n)
     said = []
   })
 

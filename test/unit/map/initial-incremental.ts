@@ -2,7 +2,7 @@ import type { Utime } from '../../../src/codec/type/utime.ts'
 import { osdMapBytes, osdMapCrc } from '../../../src/map/osd-map/codec.ts'
 import { emptyIncremental, type Incremental } from '../../../src/map/osd-map/incremental.ts'
 import { incrementalBytes } from '../../../src/map/osd-map/incremental-codec.ts'
-import { mapFeaturesOf } from '../../../src/map/osd-map/map-form.ts'
+import { mapFeaturesOf } from '../../../src/map/osd-map/map-encoding.ts'
 import type { OsdMap } from '../../../src/map/osd-map/osd-map.ts'
 
 /**

@@ -4,7 +4,7 @@ import { parseAddrvec, printAddrvec } from '../../../src/codec/type/entity-addr.
 import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
 import { initialMonMap, monInfo } from '../../../src/map/mon-map/edit.ts'
 import type { MonMap } from '../../../src/map/mon-map/mon-map.ts'
-import { nameMon, withMembers } from '../../../src/map/mon-map/seed.ts'
+import { nameMon, withInitialMembers } from '../../../src/map/mon-map/seed.ts'
 
 const at = (text: string) => parseAddrvec(text) ?? []
 
@@ -26,12 +26,14 @@ describe('the first monmap', () => {
 
   it('has exactly the initial members, of which only this monitor has an address at first', () => {
     const own = at('v2:10.0.0.2:3300')
-    const { map: members, removed } = withMembers(map, ['a', 'b', 'c'], 'b', own)
+    const { map: members, removed } = withInitialMembers(map, ['a', 'b', 'c'], 'b', own)
     assert.deepEqual(shown(members), ['a v1:0.0.0.0:0/1', 'c v1:0.0.0.0:0/3', 'b v2:10.0.0.2:3300/0'])
     assert.deepEqual(removed.map(printAddrvec), ['v2:10.0.0.1:3300/0', 'v2:10.0.0.2:3300/0'])
   })
 
   it('lacks this monitor when it is not an initial member', () => {
-    assert.deepEqual(shown(withMembers(map, ['a'], 'b', at('v2:10.0.0.2:3300')).map), ['a v1:0.0.0.0:0/1'])
+    assert.deepEqual(shown(withInitialMembers(map, ['a'], 'b', at('v2:10.0.0.2:3300')).map), [
+      'a v1:0.0.0.0:0/1',
+    ])
   })
 })

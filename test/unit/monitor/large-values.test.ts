@@ -9,7 +9,7 @@ import {
   VALUE_BYTES_MAX,
 } from '../../../src/monitor/commit/limit.ts'
 import { probeOf } from '../../../src/monitor/quorum/probe.ts'
-import { lastVersionFor } from '../../../src/monitor/sync/lacking.ts'
+import { lastVersionFor } from '../../../src/monitor/sync/missing-values.ts'
 import { handleGetChunk, handleGetCookie } from '../../../src/monitor/sync/provider.ts'
 import { Turn } from '../../../src/monitor/turn.ts'
 import { ERRNO } from '../../../src/service/errno.ts'
@@ -152,7 +152,7 @@ describe('a monitor that enters an election without probing', () => {
     assert.deepEqual([sentBack, copies, sharedBytes > SHARE_BYTES_MAX - MIB], [0, 0, true])
   })
 
-  it('is sent a version that triggers a store copy if it is a monitor of Ceph', () => {
+  it('is sent a version that triggers a store sync if it is a monitor of Ceph', () => {
     const told: bigint[] = []
     resume(0, TOO_LARGE, (quorum) => {
       const last = quorum.mon(0).state.paxos.stored.lastCommitted
@@ -285,7 +285,7 @@ describe('the reply to a probe of a monitor of Ceph', () => {
     return Number(last - told) + config.options.int('paxos_max_join_drift')
   }
 
-  it('names a version that triggers a store copy if the missing values are too large for one message', () => {
+  it('names a version that triggers a store sync if the missing values are too large for one message', () => {
     assert.deepEqual(
       [-MIB, 0, 1].map((moreBytes) => versionsShared(moreBytes)),
       [10, 2, 1],

@@ -19,7 +19,7 @@ interface Recorded {
 /** Commands that get different replies, by reason. */
 const DIFFERENT: Readonly<Record<string, readonly string[]>> = {
   'we serve no NVMe-oF gateways': ['nvme-gw '],
-  'a simulated monitor has no data folder that was made some day': ['mon metadata '],
+  'a simulated monitor has no data directory that was made some day': ['mon metadata '],
   'we answer, and Ceph never does': ['mgr set down maybe'],
   'we say what is removed; the recorded client had lost its monitor by then': ['mon rm '],
   'keys of type aes may be made as soon as the monmap allows them, and not after a restart': [

@@ -1,7 +1,7 @@
 /** Command lines as operators type them, and the replies of a simulated cluster's monitors. */
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../../src/base/assert.ts'
-import { commandOfWords } from '../../../src/client/command-words.ts'
+import { commandOfArgv } from '../../../src/client/command-argv.ts'
 import { FEATURES_20 } from '../../../src/codec/type/feature.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
 import { monCommands } from '../../../src/monitor/command/registry.ts'
@@ -77,12 +77,12 @@ export class LineCluster {
 
   ask(line: string): Reply {
     const [before = '', format] = line.split(' --format ')
-    const command = commandOfWords(this.signatures, wordsOf(before))
+    const command = commandOfArgv(this.signatures, wordsOf(before))
     if (E.isLeft(command)) return { code: 'invalid', text: command.left, keys: new Set() }
     const { index } = expectDefined(this.quorum.leader(), 'a leader')
     const client = this.quorum.client(index, { features: FEATURES_20 })
     const tid = client.command({ ...command.right, ...(format === undefined ? {} : { format }) })
-    this.quorum.until(() => client.replies(tid).length > 0, 60_000, `an answer to ${line}`)
+    this.quorum.until(() => client.replies(tid).length > 0, 60_000, `a reply to ${line}`)
     const { result, text, data } = expectDefined(client.replies(tid)[0], 'a reply')
     // A new monmap ends the quorum soon after the reply.
     if (line.startsWith('mon ')) this.quorum.wait(2000)

@@ -5,9 +5,9 @@ import { type EntityAddrvec, printAddrvec } from '../../../src/codec/type/entity
 import { replaceMon } from '../../../src/map/mon-map/edit.ts'
 import { monMapBytes } from '../../../src/map/mon-map/mon-map.ts'
 import { encodeMessage } from '../../../src/message/message.ts'
-import { MOVED_NOTE } from '../../../src/monitor/quorum/move.ts'
+import { MOVED_MARKER } from '../../../src/monitor/quorum/move.ts'
 import { probeOf } from '../../../src/monitor/quorum/probe.ts'
-import { formerAddrs, neighbourAddrs } from '../../../src/service/monmap/moved.ts'
+import { previousAddrs, colocatedPreviousAddrs } from '../../../src/service/monmap/moved.ts'
 import { put, transactionOf } from '../../../src/store/transaction.ts'
 import { FSID } from '../../../tools/harness/service/context.ts'
 import { addrsOf, monPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
@@ -51,7 +51,7 @@ const hasArrived = (quorum: SimulatedQuorum): boolean =>
 /** The question of a monitor called `name` at the address of index `at`, which says that it has moved there. */
 const claim = (quorum: SimulatedQuorum, to: number, name: string, at: number): void => {
   const [mon, connection] = [quorum.mon(to), 900_000 + at]
-  const message = { ...probeOf(FSID, name, mon.state.monmap.minMonRelease), monmapBytes: MOVED_NOTE }
+  const message = { ...probeOf(FSID, name, mon.state.monmap.minMonRelease), monmapBytes: MOVED_MARKER }
   if (!mon.state.sessions.has(connection))
     quorum.happen(mon, { _tag: 'ConnectionReady', connection, peer: monPeer(at) })
   quorum.happen(mon, {
@@ -107,7 +107,7 @@ describe('monitors that have moved', () => {
     quorum.until(() => hasArrived(quorum))
     const { store, monmap } = quorum.mon(2).state
     const after = (days: number): string =>
-      printAddrvec(formerAddrs(store, monmap, quorum.now + days * DAY_MS))
+      printAddrvec(previousAddrs(store, monmap, quorum.now + days * DAY_MS))
     assert.equal(after(29), printAddrvec([...oldAddrsOf(0), ...oldAddrsOf(1)]))
     assert.equal(after(31), printAddrvec([]))
   })
@@ -118,10 +118,10 @@ describe('monitors that have moved', () => {
     quorum.until(() => hasArrived(quorum))
     const { store, config } = quorum.mon(0).state
     assert.equal(
-      printAddrvec(neighbourAddrs(store, config.name, quorum.now)),
+      printAddrvec(colocatedPreviousAddrs(store, config.name, quorum.now)),
       printAddrvec([...oldAddrsOf(1), ...addrsOf(2)]),
     )
-    assert.deepEqual(neighbourAddrs(store, 'new', quorum.now), [])
+    assert.deepEqual(colocatedPreviousAddrs(store, 'new', quorum.now), [])
   })
 
   it('listen nowhere else, whatever a client writes into their record', () => {
@@ -134,7 +134,7 @@ describe('monitors that have moved', () => {
       quorum.ask(0, { prefix: 'config-key set', key: 'monclave/moved', val })
       quorum.wait(10_000)
       const { store, monmap } = quorum.mon(0).state
-      assert.deepEqual(formerAddrs(store, monmap, quorum.now), [])
+      assert.deepEqual(previousAddrs(store, monmap, quorum.now), [])
     }
   })
 })

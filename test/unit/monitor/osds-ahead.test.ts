@@ -127,6 +127,6 @@ describe('a leader that is elected again', () => {
     quorum.crash(2)
     quorum.until(() => quorum.isQuorum(0, 1))
     assert.equal(quorum.ask(LEADER, { prefix: 'osd set', key: 'noout' }).code, 0)
-    assert.equal(quorum.mon(LEADER).state.pendings?.osdmap.notes.osdEpochs.get(1), epoch)
+    assert.equal(quorum.mon(LEADER).state.pendings?.osdmap.leaderState.osdEpochs.get(1), epoch)
   })
 })

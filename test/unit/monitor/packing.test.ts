@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { withoutEntry } from '../../../src/base/ordered.ts'
 import { Reader } from '../../../src/codec/reader.ts'
 import { sameAddrvec } from '../../../src/codec/type/entity-addr.ts'
-import { decodeLeaseNote } from '../../../src/codec/type/lease-note.ts'
+import { decodeLeaseInfo } from '../../../src/codec/type/lease-info.ts'
 import { PAXOS_OP } from '../../../src/message/mon-paxos.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
@@ -16,7 +16,7 @@ const started = (): SimulatedQuorum => {
 describe('a COMMIT that carries the lease instead of the value', () => {
   it('is not requested by the vote of an earlier version of Monclave', () => {
     const r = new Reader(Buffer.concat([Buffer.from('010119000000', 'hex'), Buffer.alloc(25)]))
-    assert.deepEqual([decodeLeaseNote(r).supportsPackedLease, r.failed], [false, false])
+    assert.deepEqual([decodeLeaseInfo(r).supportsPackedLease, r.failed], [false, false])
   })
 
   it('is sent only to peons that have requested it', () => {

@@ -98,7 +98,7 @@ describe('the logs of a monitor', () => {
     assert.ok(
       monitor.sent.some((sent) => sent.connection === connection) ||
         monitor.state.mgrClient.commands.size > waiting,
-      'an answer, or the command waits for a manager',
+      'a reply, or the command waits for a manager',
     )
     return monitor.log.join('\n')
   }

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { osdIsUp } from '../../../src/map/osd-map/osd-map.ts'
 import { OSD_FAILURE } from '../../../src/message/osd-failure.ts'
-import { holdReport, REPORT_BYTES_MAX } from '../../../src/monitor/request/held-report.ts'
+import { keepFailureReport, REPORT_BYTES_MAX } from '../../../src/monitor/request/held-report.ts'
 import { Turn } from '../../../src/monitor/turn.ts'
 import { FSID } from '../../../tools/harness/service/context.ts'
 import { addrOf, bootOf, peerOf } from '../../../tools/harness/service/osds.ts'
@@ -68,7 +68,8 @@ describe('the report that an OSD has failed', () => {
     const isEnded = (bytes: number): boolean => {
       const request = { ...held, raw: { ...raw, data: Buffer.alloc(bytes - raw.front.length) } }
       return (
-        holdReport(new Turn<'request'>(state, quorum.stampOf(quorum.mon(LEADER))), request, 2) === request
+        keepFailureReport(new Turn<'request'>(state, quorum.stampOf(quorum.mon(LEADER))), request, 2) ===
+        request
       )
     }
     assert.deepEqual([REPORT_BYTES_MAX, REPORT_BYTES_MAX + 1].map(isEnded), [false, true])

@@ -87,10 +87,10 @@ describe('back pressure', () => {
     for (const text of texts) client.messenger.send(connection, testMessage(text))
     await until(() => client.of('ConnectionReady').length === 1, 'the session')
     for (let i = 1; i <= 3; i++) {
-      const heardMs = client.messenger.heardMs(connection)
+      const lastReceivedMs = client.messenger.lastReceivedMs(connection)
       client.messenger.keepalive(connection)
       await until(() => mon.of('KeepaliveReceived').length === i, 'the keepalive')
-      await until(() => client.messenger.heardMs(connection) !== heardMs, 'its reply')
+      await until(() => client.messenger.lastReceivedMs(connection) !== lastReceivedMs, 'its reply')
     }
     assert.deepEqual(mon.messages(), [])
     isPaused = false

@@ -29,7 +29,7 @@ linuxOnly('a full queue that ignores connections').describe('a connection attemp
     const addrs = [entityAddr('msgr2', '127.0.0.1', port)]
     peer.messenger.send(peer.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs }), testMessage('hello'))
     const failures = (): number =>
-      peer.log.filter((line) => line.includes('has not answered within 100 ms')).length
+      peer.log.filter((line) => line.includes('has not replied within 100 ms')).length
     await until(() => failures() >= 2, 'two attempts')
     for (const socket of others) socket.destroy()
     Atomics.notify(hold, 0)

@@ -3,7 +3,7 @@ import type { Socket } from 'node:net'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { portOf } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
-import { HeldBytes, type Holder } from '../../../src/net/held-bytes.ts'
+import { BufferLimiter, type BufferingSocket } from '../../../src/net/buffer-limiter.ts'
 import { FRONT_BYTES_MAX } from '../../../src/net/limit.ts'
 import type { NetLimits } from '../../../src/net/net-context.ts'
 import { Pump } from '../../../src/net/pump.ts'
@@ -81,12 +81,12 @@ describe('limits of the messenger', () => {
   })
 })
 
-describe('HeldBytes', () => {
+describe('BufferLimiter', () => {
   let nowMs: number
   let closed: number[]
   let pump: Pump
-  let held: HeldBytes
-  const add = (bytes: number, isBlocked = false): Holder => {
+  let held: BufferLimiter
+  const add = (bytes: number, isBlocked = false): BufferingSocket => {
     const holder = { bytes: () => bytes, isBlocked: () => isBlocked, close: () => closed.push(bytes) }
     held.add(holder, 100)
     return holder
@@ -98,7 +98,7 @@ describe('HeldBytes', () => {
   }
   beforeEach(() => {
     ;[nowMs, closed, pump] = [0, [], new Pump(() => nowMs)]
-    held = new HeldBytes(pump, { bufferedBytesMax: 100, stallTimeoutMs: 1000 })
+    held = new BufferLimiter(pump, { bufferedBytesMax: 100, stallTimeoutMs: 1000 })
   })
   afterEach(() => pump.clear())
 

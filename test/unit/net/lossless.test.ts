@@ -305,7 +305,7 @@ describe('lossless sessions over a network that breaks connections', () => {
     await until(() => behind.messages().length === 2, 'the message that was stuck')
     assert.deepEqual(texts(behind), ['before', 'into the void'])
     // Either side may notice the silence first.
-    assert.ok([...front.log, ...behind.log].some((line) => line.includes('the peer does not answer')))
+    assert.ok([...front.log, ...behind.log].some((line) => line.includes('the peer does not reply')))
     await end({ low: front, high: behind })
     relay.close()
   })

@@ -113,10 +113,10 @@ describe('Messenger', () => {
     const cli = client({ type: 'client' })
     const connection = cli.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: mon.messenger.addrs })
     await until(() => cli.of('ConnectionReady').length === 1, 'the connection')
-    const before = cli.messenger.heardMs(connection) ?? 0
+    const before = cli.messenger.lastReceivedMs(connection) ?? 0
     await new Promise((resolve) => setTimeout(resolve, 5))
     cli.messenger.keepalive(connection)
-    await until(() => (cli.messenger.heardMs(connection) ?? 0) > before, 'KEEPALIVE2_ACK')
+    await until(() => (cli.messenger.lastReceivedMs(connection) ?? 0) > before, 'KEEPALIVE2_ACK')
     assert.equal(mon.of('KeepaliveReceived').length, 1)
   })
 

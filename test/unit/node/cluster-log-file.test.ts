@@ -72,17 +72,14 @@ describe('ClusterLogFile', () => {
 
   it('reports why a file cannot be written, without throwing', async () => {
     const options = optionsWith({ mon_cluster_log_file: '/nowhere/at/all.log' })
-    const complaints: string[] = []
+    const errors: string[] = []
     const file = new ClusterLogFile(
       () => options,
-      (text) => complaints.push(text),
+      (text) => errors.push(text),
     )
     file.write({ channel: 'cluster', level: 'info', line: 'x' })
     await file.close()
-    assert.match(
-      complaints.join(),
-      /1 log lines for \/nowhere\/at\/all\.log were dropped: \(2\) No such file/,
-    )
+    assert.match(errors.join(), /1 log lines for \/nowhere\/at\/all\.log were dropped: \(2\) No such file/)
   })
 
   it('writes nothing when mon_cluster_log_to_file is false', async () => {

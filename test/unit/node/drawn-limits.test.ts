@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { brokenRelation, LIMITS, type Limits } from '../../../src/node/limits.ts'
+import { violatedConstraint, LIMITS, type Limits } from '../../../src/node/limits.ts'
 import { Random } from '../../../tools/harness/random.ts'
 import { drawLimits } from '../../../tools/sim/limits.ts'
 
@@ -11,7 +11,7 @@ const numbersOf = (limits: Limits): ReadonlyMap<string, unknown> => {
 describe('the limits that a simulation chooses at random', () => {
   it('satisfy all relations between limits', () => {
     for (let seed = 1; seed <= 200; seed++)
-      assert.equal(brokenRelation(drawLimits(new Random(seed), seed / 200)), undefined)
+      assert.equal(violatedConstraint(drawLimits(new Random(seed), seed / 200)), undefined)
   })
 
   it('include every limit', () => {

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Options } from '../../../src/config/options.ts'
-import { loggerOf, logTime } from '../../../src/node/log/logger.ts'
+import { createLogger, logTime } from '../../../src/node/log/logger.ts'
 import { linuxOnly } from '../../../tools/harness/linux-only.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'logger-'))
@@ -28,7 +28,7 @@ describe('the log', () => {
   })
 
   it('writes lines as Ceph does: time, thread, level, text', async () => {
-    const logger = loggerOf(optionsWith({}))
+    const logger = createLogger(optionsWith({}))
     logger.log('mon', 1, 'mon.a@0(leader) e1 hello')
     logger.error('it broke')
     await logger.close()
@@ -42,7 +42,7 @@ describe('the log', () => {
   })
 
   it('reports the highest level that it writes or gathers for the core, also after options change', async () => {
-    const logger = loggerOf(optionsWith({ debug_ms: '30' }))
+    const logger = createLogger(optionsWith({ debug_ms: '30' }))
     assert.equal(logger.levelMax(), 5)
     for (const subsystem of ['mon', 'paxos', 'auth'])
       for (const levels of ['12/0', '0/12']) {
@@ -53,7 +53,7 @@ describe('the log', () => {
   })
 
   it('has lines up to the first number of a subsystem’s debug level', async () => {
-    const logger = loggerOf(optionsWith({ debug_mon: '2/5', debug_paxos: '0' }))
+    const logger = createLogger(optionsWith({ debug_mon: '2/5', debug_paxos: '0' }))
     logger.log('mon', 2, 'two')
     logger.log('mon', 3, 'three')
     logger.log('paxos', 1, 'one')
@@ -63,7 +63,7 @@ describe('the log', () => {
   })
 
   it('dumps recent lines up to the second number of the debug level', async () => {
-    const logger = loggerOf(optionsWith({ debug_mon: '0/5', log_max_recent: '3' }))
+    const logger = createLogger(optionsWith({ debug_mon: '0/5', log_max_recent: '3' }))
     for (let i = 1; i <= 9; i++) logger.log('mon', 5, `line ${i}`)
     logger.log('mon', 6, 'too detailed')
     logger.dump()
@@ -72,7 +72,7 @@ describe('the log', () => {
   })
 
   it('continues in a new file after reopen', async () => {
-    const logger = loggerOf(optionsWith({}))
+    const logger = createLogger(optionsWith({}))
     logger.log('mon', 0, 'before')
     await logger.flush()
     renameSync(path, `${path}.1`)
@@ -85,14 +85,14 @@ describe('the log', () => {
   })
 
   linuxOnly('/dev/full').it('loses lines when the disk is full, but does not throw', async () => {
-    const logger = loggerOf(optionsWith({ log_file: '/dev/full' }))
+    const logger = createLogger(optionsWith({ log_file: '/dev/full' }))
     assert.doesNotThrow(() => logger.log('mon', 0, 'lost'))
     await logger.close()
   })
 
   it('follows options that change at run time', async () => {
     const first = optionsWith({ debug_mon: '0' })
-    const logger = loggerOf(first)
+    const logger = createLogger(first)
     logger.log('mon', 5, 'unseen')
     const changed = first.withRuntimeChange('debug_mon', '5')
     assert.ok(E.isRight(changed))

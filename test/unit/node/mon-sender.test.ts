@@ -26,9 +26,9 @@ describe('messages to peer monitors', () => {
   it('wait for the durable writes requested before them, and for no later ones', () => {
     const { sender, sent, message } = newSender()
     sender.post(message(1))
-    sender.writeOrdered(ordered(10))
+    sender.writeIssued(ordered(10))
     sender.post(message(2))
-    sender.writeOrdered(ordered(12))
+    sender.writeIssued(ordered(12))
     sender.post(message(3))
     assert.deepEqual(sent, [1])
     sender.writeDone(10)
@@ -43,9 +43,9 @@ describe('messages to peer monitors', () => {
 
   it('keep their order', () => {
     const { sender, sent, message } = newSender()
-    sender.writeOrdered(ordered(1))
+    sender.writeIssued(ordered(1))
     for (const port of [1, 2, 3]) sender.post(message(port))
-    sender.writeOrdered(ordered(2))
+    sender.writeIssued(ordered(2))
     for (const port of [4, 5]) sender.post(message(port))
     sender.writeDone(2)
     assert.deepEqual(sent, [1, 2, 3, 4, 5])
@@ -53,8 +53,8 @@ describe('messages to peer monitors', () => {
 
   it('are not held by a write that need not be durable', () => {
     const { sender, sent, message } = newSender()
-    sender.writeOrdered(ordered(1))
-    sender.writeOrdered(ordered(2, false))
+    sender.writeIssued(ordered(1))
+    sender.writeIssued(ordered(2, false))
     sender.post(message(1))
     sender.writeDone(1)
     assert.deepEqual(sent, [1])
@@ -63,12 +63,12 @@ describe('messages to peer monitors', () => {
   it('wait while too many bytes are unwritten, until the rest is within the limit', () => {
     const { sender, sent, message } = newSender()
     const half = UNWRITTEN_BYTES_MAX / 2
-    sender.writeOrdered(ordered(1, false, half))
-    sender.writeOrdered(ordered(2, false, half))
+    sender.writeIssued(ordered(1, false, half))
+    sender.writeIssued(ordered(2, false, half))
     sender.post(message(1))
     assert.deepEqual(sent, [1])
-    sender.writeOrdered(ordered(3, false, half))
-    sender.writeOrdered(ordered(4, false, half))
+    sender.writeIssued(ordered(3, false, half))
+    sender.writeIssued(ordered(4, false, half))
     sender.post(message(2))
     sender.writeDone(1)
     assert.deepEqual(sent, [1])

@@ -51,7 +51,7 @@ describe('a load of missed data', () => {
     ['a finished write', { _tag: 'WriteDone', write: 1 }, true],
     ['a proposal', { _tag: 'TimerFired', timer: 'propose' }, true],
     ['a client', from(CLIENT), false],
-    ['a store copy', from(PEER, GET_CHUNK), false],
+    ['a store sync', from(PEER, GET_CHUNK), false],
     ['a long output', { _tag: 'Resume', runnable: 8 }, false],
     ['a large proposal', { _tag: 'Resume', runnable: 7 }, true],
     ['a scrub', { _tag: 'TimerFired', timer: 'scrub' }, false],

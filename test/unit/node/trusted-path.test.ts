@@ -11,7 +11,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { cachedPath, ignoredCopies, whyNotSavedIn } from '../../../src/node/cache-directory.ts'
+import { cachedPath, ignoredCopies, whyCacheDirectoryUntrusted } from '../../../src/node/cache-directory.ts'
 
 const OTHER_USER = 54_321
 
@@ -30,7 +30,7 @@ describe('a file in a cache', () => {
 
   it('is used when only its user can change it', () => {
     assert.equal(cachedPath([cache], 'library'), file)
-    assert.equal(whyNotSavedIn(join(cache, 'new')), undefined)
+    assert.equal(whyCacheDirectoryUntrusted(join(cache, 'new')), undefined)
   })
 
   it('is ignored when others can write it or a directory above it', () => {
@@ -55,6 +55,6 @@ describe('a file in a cache', () => {
     it('is neither used nor saved in a directory of another user', () => {
       chownSync(cache, OTHER_USER, OTHER_USER)
       assert.equal(cachedPath([cache], 'library'), undefined)
-      assert.equal(whyNotSavedIn(join(cache, 'new')), `${cache} belongs to user ${OTHER_USER}`)
+      assert.equal(whyCacheDirectoryUntrusted(join(cache, 'new')), `${cache} belongs to user ${OTHER_USER}`)
     })
 })

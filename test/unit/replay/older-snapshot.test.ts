@@ -9,7 +9,7 @@ import { claimToShow } from '../../../src/service/sender.ts'
 import { peerOf } from '../../../tools/harness/service/osds.ts'
 
 describe('the state in a recording of an older version', () => {
-  it('gets the fields that subscriptions and store copies have now', () => {
+  it('gets the fields that subscriptions and store syncs have now', () => {
     const quorum = new SimulatedQuorum({ size: 1, seed: 1 })
     quorum.startAll()
     quorum.wait(5000)

@@ -5,7 +5,7 @@ import {
   ageReplyCache,
   loadReplies,
   withRepliesIn,
-} from '../../../src/monitor/commit/reply-memory.ts'
+} from '../../../src/monitor/commit/reply-cache.ts'
 import { packReplies, packLog, unpackReplies, unpackLog } from '../../../src/replay/packed.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'

@@ -17,7 +17,7 @@ const bytesOf = (ops: readonly Op[]): Buffer => toBytes((w) => encodeTransaction
 
 type Changes = readonly (readonly [string, Buffer | undefined])[]
 
-/** As `config-key` commits its changes, and once more as a store copy has that commit. */
+/** As `config-key` commits its changes, and once more as a store sync has that commit. */
 const transactionWith = (changes: Changes): Buffer => {
   const ops = [
     ...changes.map(([name, bytes]) =>

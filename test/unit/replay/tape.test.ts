@@ -14,7 +14,7 @@ const writtenAfter = (bytes: number): number => {
   const tape = new Tape(memoryKv(store).disk, assert.ifError)
   const state = tape.start(first.config, first.monmap)
   tape.take()
-  tape.expect(bytes)
+  tape.addMessageBytes(bytes)
   tape.step(state, expectDefined(events[0], 'an event'))
   return tape.length
 }

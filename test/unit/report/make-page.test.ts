@@ -5,7 +5,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { readTrace } from '../../../src/cli/read-trace.ts'
 import { electionMachine } from '../../../src/election/machine.ts'
 import { paxosMachine } from '../../../src/paxos/machine.ts'
-import { electionArrows, paxosArrows } from '../../../src/report/chart.ts'
+import { electionTransitions, paxosTransitions } from '../../../src/report/chart.ts'
 import { buildPage, verdictFits, type Page } from '../../../src/report/make-page.ts'
 import type { Verdict } from '../../../src/report/verdict.ts'
 import type { TraceLine } from '../../../src/trace/line.ts'
@@ -21,7 +21,7 @@ const pageOf = (perNode: readonly (readonly TraceLine[])[], verdict?: Verdict): 
     monitors: MONITORS,
     perNode,
     verdict,
-    arrows: { election: electionArrows(electionMachine), paxos: paxosArrows(paxosMachine) },
+    arrows: { election: electionTransitions(electionMachine), paxos: paxosTransitions(paxosMachine) },
     spec: { modules: new Map(MODULES.map((name) => [name, read(`${name}.tla`)])), names: read('names.md') },
   })
 

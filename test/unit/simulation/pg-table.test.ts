@@ -6,7 +6,7 @@ import type { OsdMap } from '../../../src/map/osd-map/osd-map.ts'
 import type { Pool } from '../../../src/map/osd-map/pool.ts'
 import { pgStateName } from '../../../src/map/pg-map-digest/pg-state.ts'
 import { generatedLayout } from '../../../src/simulation/layout.ts'
-import { type OsdSet, peer } from '../../../src/simulation/peering.ts'
+import { type OsdSet, computePeering } from '../../../src/simulation/peering.ts'
 import { objectSumOf } from '../../../src/simulation/pg-stats.ts'
 import { evenSizes, type Pg, PgTable } from '../../../src/simulation/pg-table.ts'
 
@@ -39,7 +39,7 @@ describe('the state of a simulated PG', () => {
   const check = (pool: Partial<Pool>, holders: OsdSet, cases: readonly Case[]): void => {
     for (const [what, down, up, ...wanted] of cases)
       it(`with ${holders.length} OSDs, when ${what}`, () => {
-        const found = peer(mapWith(down), { ...POOL, ...pool }, up, holders, false)
+        const found = computePeering(mapWith(down), { ...POOL, ...pool }, up, holders, false)
         assert.deepEqual(
           [pgStateName(BigInt(found.state)), found.acting, found.degraded, found.misplaced],
           wanted,
@@ -70,7 +70,7 @@ describe('the state of a simulated PG', () => {
   )
 
   it('needs no backfill without objects', () => {
-    const { state, holders } = peer(mapWith([]), POOL, [0, 3, 2], [0, 1, 2], true)
+    const { state, holders } = computePeering(mapWith([]), POOL, [0, 3, 2], [0, 1, 2], true)
     assert.deepEqual([pgStateName(BigInt(state)), holders], ['active+clean', [0, 3, 2]])
   })
 })
@@ -86,7 +86,7 @@ describe('the PGs of a simulation', () => {
 
   it('backfill at no more than the configured rate at each OSD, until all are clean', () => {
     const table = filled()
-    table.follow(mapWith([0], [0]))
+    table.applyMap(mapWith([0], [0]))
     const lost = sum(table, ({ peering, size }) => (peering.holders.includes(0) ? size[1] : 0))
     assert.equal(
       sum(table, (pg) => objectSumOf(pg).numObjectsDegraded),
@@ -102,7 +102,7 @@ describe('the PGs of a simulation', () => {
 
   it('are clean at once when an OSD returns', () => {
     const table = filled()
-    for (const down of [[0], []]) table.follow(mapWith(down))
+    for (const down of [[0], []]) table.applyMap(mapWith(down))
     assert.deepEqual(statesOf(table), new Set(['active+clean']))
   })
 
@@ -113,7 +113,7 @@ describe('the PGs of a simulation', () => {
   ] as const)
     it(`do not move with ${why}`, () => {
       const table = filled()
-      table.follow({ ...mapWith([], [0]), flags })
+      table.applyMap({ ...mapWith([], [0]), flags })
       table.backfill(1000 * GIB, () => isFull)
       assert.deepEqual(statesOf(table), new Set(['active+clean', `active+remapped+${state}`]))
     })
@@ -122,9 +122,9 @@ describe('the PGs of a simulation', () => {
     const table = filled()
     const totals = (): readonly number[] => [0, 1].map((i) => sum(table, ({ size }) => size[i] ?? 0))
     const before = totals()
-    table.follow(mapWith([], [], { pgNum: 700 }))
+    table.applyMap(mapWith([], [], { pgNum: 700 }))
     assert.deepEqual([[...table].length, table.movingCount, totals()], [700, 0, before])
-    table.follow(mapWith([], [], { pgNum: 100, pgpNum: 100 }))
+    table.applyMap(mapWith([], [], { pgNum: 100, pgpNum: 100 }))
     assert.deepEqual([[...table].length, totals()], [100, before])
   })
 })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { awakeMs, threadMs } from '../../../src/node/os/clock.ts'
+import { awakeMs, threadCpuMs } from '../../../src/node/os/clock.ts'
 import { GRAIN_MS, LongSteps } from '../../../src/watch/long-steps.ts'
 import { linuxOnly } from '../../../tools/harness/linux-only.ts'
 
@@ -11,7 +11,7 @@ describe('the long steps of a monitor', () => {
     ;[clockMs, usedMs, readCount] = [0, 0, 0]
     steps = new LongSteps({
       awakeMs: () => clockMs,
-      threadMs: () => {
+      threadCpuMs: () => {
         readCount++
         return usedMs
       },
@@ -57,11 +57,11 @@ describe('the long steps of a monitor', () => {
   linuxOnly('its clock of a thread').it(
     'are measured by a clock that stops while the thread sleeps',
     async () => {
-      const before = threadMs()
-      while (threadMs() === before);
-      const [used, awake] = [threadMs(), awakeMs()]
+      const before = threadCpuMs()
+      while (threadCpuMs() === before);
+      const [used, awake] = [threadCpuMs(), awakeMs()]
       await sleep(300)
-      assert.ok(threadMs() - used < (awakeMs() - awake) / 2)
+      assert.ok(threadCpuMs() - used < (awakeMs() - awake) / 2)
     },
   )
 })

@@ -59,7 +59,7 @@ describe('the HTTP server of a monitor', () => {
       token,
       state: () => quorum.mon(0).state,
       clocks: () => quorum.clocks,
-      stepClocks: { awakeMs: () => stepMs, threadMs: () => stepMs },
+      stepClocks: { awakeMs: () => stepMs, threadCpuMs: () => stepMs },
       poller: quorum.poller(0),
       storeReads: { memory: 7, disk: 3 },
       droppedLines: () => 5,

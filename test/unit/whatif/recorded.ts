@@ -2,8 +2,8 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { DUMP_NAMES, type Dumps, type Setting, type Snapshot, snapshotOf } from '../../../src/whatif/dumps.ts'
-import { rehearsalJson } from '../../../src/whatif/json.ts'
-import { type Rehearsal, rehearse } from '../../../src/whatif/rehearse.ts'
+import { whatifResultJson } from '../../../src/whatif/json.ts'
+import { type WhatifResult, evaluateWhatif } from '../../../src/whatif/evaluate.ts'
 import { stepsOf } from '../../../src/whatif/step.ts'
 import { fixture } from '../../fixture/fixture.ts'
 
@@ -25,14 +25,16 @@ interface Asked {
 export const attempted = (
   line: string,
   { snapshot = recorded(), input = Buffer.alloc(0), settings = [] }: Asked = {},
-): E.Either<string, Rehearsal> =>
-  E.flatMap(stepsOf(line.split(' ')), (steps) => rehearse(snapshot, { steps, input, settings, now: 1e12 }))
+): E.Either<string, WhatifResult> =>
+  E.flatMap(stepsOf(line.split(' ')), (steps) =>
+    evaluateWhatif(snapshot, { steps, input, settings, now: 1e12 }),
+  )
 
-export const rehearsed = (line: string, asked?: Asked): Rehearsal => right(attempted(line, asked))
+export const rehearsed = (line: string, asked?: Asked): WhatifResult => right(attempted(line, asked))
 
 /** The prediction as `-f json` prints it. */
 export const predicted = (line: string, asked?: Asked) => {
-  const { prediction, steps } = rehearsalJson(rehearsed(line, asked))
+  const { prediction, steps } = whatifResultJson(rehearsed(line, asked))
   assert.ok(prediction !== null, steps.at(-1)?.text)
   const pool = (name: string) => prediction.pools.find((one) => one.name === name) ?? assert.fail(name)
   const checks = prediction.health.map(({ change, code }) => `${change} ${code}`)

@@ -32,7 +32,7 @@ const HOME = '/home/you/monclave'
 const Output = t.array(t.tuple([t.number, t.number, t.string]))
 
 const record = (directory: string): t.TypeOf<typeof Output> => {
-  const plan = { columns: COLUMNS, folders: [resolve('.'), directory], steps: STEPS }
+  const plan = { columns: COLUMNS, directories: [resolve('.'), directory], steps: STEPS }
   const { status, stdout, stderr } = spawnSync(
     '/usr/bin/python3',
     [join(import.meta.dirname, 'terminals.py')],

@@ -1,6 +1,6 @@
 """Types commands into terminals and tells what appears in them.
 
-Reads JSON: {"columns": N, "folders": [where each terminal begins], "steps": [{"terminal": I, "type": TEXT, "until": REGEXP}]}.
+Reads JSON: {"columns": N, "directories": [where each terminal begins], "steps": [{"terminal": I, "type": TEXT, "until": REGEXP}]}.
 Writes a line of JSON for each piece of output: [seconds since the first step, terminal, text]. A step begins when the one
 before has shown what it waits for. Who looks at a recording has less time than who waits for a cluster: after PATIENCE_S of a
 step the seconds that are told run HASTE times as fast. In the end what runs in the first terminal is stopped with Ctrl-C, which
@@ -28,17 +28,17 @@ PROMPT = '$ '
 plan = json.load(sys.stdin)
 
 
-def open_terminal(folder):
+def open_terminal(directory):
     pid, master = pty.fork()
     if pid == 0:
-        os.chdir(folder)
+        os.chdir(directory)
         environment = {**os.environ, 'PS1': PROMPT, 'TERM': 'dumb', 'TIMEFORMAT': '%1R s'}
         os.execvpe('bash', ['bash', '--noprofile', '--norc'], environment)
     fcntl.ioctl(master, termios.TIOCSWINSZ, struct.pack('HHHH', 50, plan['columns'], 0, 0))
     return master
 
 
-masters = [open_terminal(folder) for folder in plan['folders']]
+masters = [open_terminal(directory) for directory in plan['directories']]
 decoders = [codecs.getincrementaldecoder('utf-8')('replace') for _ in masters]
 seen = ['' for _ in masters]
 is_told = True

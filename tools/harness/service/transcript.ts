@@ -66,7 +66,7 @@ export const freshOsdmap = (changes: Partial<Context> = {}): Harness<'osdmap'> =
   harness.otherPendings = {
     auth: { changes: [] },
     kv: { changes: new Map() },
-    mdsmap: { map: INITIAL_FS_MAP, ...NO_REPORTS, notes: EMPTY_MDS_LEADER_STATE },
+    mdsmap: { map: INITIAL_FS_MAP, ...NO_REPORTS, leaderState: EMPTY_MDS_LEADER_STATE },
   }
   return harness
 }

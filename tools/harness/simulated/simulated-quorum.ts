@@ -229,7 +229,7 @@ export class SimulatedQuorum extends SimulatedNetwork {
   ): { code: number; data: string; text: string } {
     const client = this.client(index)
     const tid = client.command(fields)
-    this.until(() => client.replies(tid).length > 0, ms, `an answer to ${JSON.stringify(fields)}`)
+    this.until(() => client.replies(tid).length > 0, ms, `a reply to ${JSON.stringify(fields)}`)
     const reply = expectDefined(client.replies(tid)[0], 'a reply')
     return { code: reply.result, data: reply.data.toString(), text: reply.text }
   }
@@ -305,7 +305,7 @@ export class SimulatedQuorum extends SimulatedNetwork {
 
   private write(mon: SimulatedMon, effect: Effect<'Write'>): void {
     const after = (ms: number, run: () => void): void => this.afterInLife(mon, ms, run)
-    mon.sender.writeOrdered(effect)
+    mon.sender.writeIssued(effect)
     mon.disk.order(effect)
     after(this.random.next() * mon.writeMsMax, () =>
       mon.disk.finish(after, ({ write }) => {

@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { combinedKey, splitKey } from '../../../src/store/key.ts'
 import type { Kv, StoreError } from '../../../src/store/kv.ts'
-import { StoreMeasures } from '../../../src/store/store-measures.ts'
+import { StorePerfCounters } from '../../../src/store/store-measures.ts'
 import { mustRead } from '../../../src/store/read-error.ts'
 import { StoreView } from '../../../src/store/view.ts'
 
@@ -43,7 +43,7 @@ export const memoryKv = (view: StoreView = StoreView.empty): Kv => {
     },
     setBlockingReads: () => undefined,
     readCounts,
-    measures: new StoreMeasures(),
+    measures: new StorePerfCounters(),
     load: () => later(() => undefined),
     commit: (transaction) =>
       later(() => {

@@ -5,7 +5,7 @@
  * Source: spec/MCMonElection.tla SentIsStored; spec/MCMonPaxos.tla PromisesGrow, CommittedIsOnDisks.
  */
 import assert from 'node:assert/strict'
-import { decodeLeaseNote } from '../../../src/codec/type/lease-note.ts'
+import { decodeLeaseInfo } from '../../../src/codec/type/lease-info.ts'
 import type { Message } from '../../../src/message/message.ts'
 import { type MMonPaxos, PAXOS_OP } from '../../../src/message/mon-paxos.ts'
 import type { MonitorEffect } from '../../../src/monitor/effect.ts'
@@ -87,7 +87,7 @@ export class DiskRules implements Watcher {
       assert.ok(hasValue(synced, m.lastCommitted + 1n) || isSyncIncomplete(synced), says('accepts a value'))
     else if ((m.op === PAXOS_OP.LEASE || m.op === PAXOS_OP.LEASE_ACK) && m.latestValue.length > 0)
       assert.ok(
-        decoded(decodeLeaseNote, m.latestValue).number === 0 ||
+        decoded(decodeLeaseInfo, m.latestValue).number === 0 ||
           synced.u64('monitor', 'strict_lease_epoch') >= m.epoch,
         says('takes part in a lease'),
       )

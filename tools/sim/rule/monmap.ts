@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { rightOf } from '../../../src/backup/errors.ts'
+import { getOrThrow } from '../../../src/backup/errors.ts'
 import { monMapBytes } from '../../../src/map/mon-map/mon-map.ts'
 import type { MonitorEffect } from '../../../src/monitor/effect.ts'
 import { loadMonmap } from '../../../src/monitor/start.ts'
@@ -20,7 +20,7 @@ export class MonmapRules implements Watcher {
 
   /** After `recover` or `restore`. */
   beginWith(store: StoreView): void {
-    this.newest = rightOf(loadMonmap(store))
+    this.newest = getOrThrow(loadMonmap(store))
   }
 
   readonly stepped = (mon: Monitor, before: MonitorState, effects: readonly MonitorEffect[]): void => {

@@ -7,7 +7,7 @@ import { textOf, wireBytes } from '../../../src/base/text.ts'
 import { combinedKey, splitKey } from '../../../src/store/key.ts'
 import type { StoreLimits } from '../../../src/store/limit.ts'
 import type { BatchOp, Database } from '../../../src/store/rocks-db.ts'
-import { StoreMeasures } from '../../../src/store/store-measures.ts'
+import { StorePerfCounters } from '../../../src/store/store-measures.ts'
 import { erase, eraseRange, type Op, put, transactionOf } from '../../../src/store/transaction.ts'
 import type { Random } from '../../harness/random.ts'
 import { entriesFrom } from '../../harness/store/memory-kv.ts'
@@ -38,7 +38,7 @@ interface Surroundings {
 }
 
 export class SimulatedDatabase implements Database {
-  readonly measures = new StoreMeasures()
+  readonly measures = new StorePerfCounters()
   /** While the simulator itself reads: that takes no time, and leaves the cache as it is. */
   isInspected = false
   private readonly around: Surroundings

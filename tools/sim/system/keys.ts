@@ -4,7 +4,7 @@ import { type CryptoKey, generateKey } from '../../../src/auth/crypto-key.ts'
 import { capsMapOf, entryOf, type KeyEntry, keyMapOf } from '../../../src/auth/entity-auth.ts'
 import { MON_ENTITY } from '../../../src/auth/key-server.ts'
 import { parseKeyring, printKeyring } from '../../../src/auth/keyring.ts'
-import { rightOf } from '../../../src/backup/errors.ts'
+import { getOrThrow } from '../../../src/backup/errors.ts'
 import { identityOps } from '../../../src/node/new-store.ts'
 import { ENTITY_TYPE, type EntityName, printEntityName } from '../../../src/codec/type/entity-name.ts'
 import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
@@ -36,7 +36,7 @@ export const mkfs = (monmap: MonMap): StoreView =>
 
 /** The key that `--mkfs` has put into this store. */
 export const firstKeyOf = (store: StoreView, name: EntityName): CryptoKey => {
-  const keyring = rightOf(
+  const keyring = getOrThrow(
     parseKeyring(expectDefined(store.get('mkfs', 'keyring'), 'a keyring')),
     JSON.stringify,
   )

@@ -12,7 +12,7 @@ import type { Logger } from '../../../src/node/log/logger.ts'
 import { startMonitorOn } from '../../../src/node/runtime.ts'
 import type { MonitorSetup, RunningMonitor } from '../../../src/node/setup.ts'
 import type { Observer, System } from '../../../src/node/system.ts'
-import { rightOf } from '../../../src/backup/errors.ts'
+import { getOrThrow } from '../../../src/backup/errors.ts'
 import type { Kv } from '../../../src/store/kv.ts'
 import { kvOf } from '../../../src/store/rocks-kv.ts'
 import { StoreView } from '../../../src/store/view.ts'
@@ -183,7 +183,7 @@ export class Monitor {
     const setup: MonitorSetup = {
       ...{ options, addrs, movedFrom, hosts, metadata, kv, store },
       ...(this.location && { location: this.location }),
-      monmap: rightOf(loadMonmap(store)),
+      monmap: getOrThrow(loadMonmap(store)),
       bindAddrs: addrs,
       keyring: MON_KEYRING,
       logger: this.logger(),
@@ -257,7 +257,7 @@ export class Monitor {
     }
     return {
       // The text of each line is built: one that is seldom written must not fail when it is.
-      takes: (subsystem, level) => subsystem !== 'ms' || level <= LOG_LEVEL_MAX,
+      shouldGather: (subsystem, level) => subsystem !== 'ms' || level <= LOG_LEVEL_MAX,
       levelMax: () => DEBUG_LEVEL_MAX,
       log,
       error: (text) => log('mon', -1, `mon.${this.name} ${text}`),

@@ -46,7 +46,7 @@ export const monSetMinRelease = serviceCommand({
       )
     const error = upgradeError(context, release)
     if (error !== undefined) return replied(request, failed(ERRNO.EPERM, error))
-    if (!isConfirmed) return replied(request, failed(ERRNO.EPERM, warningOf(release)))
+    if (!isConfirmed) return replied(request, failed(ERRNO.EPERM, confirmationText(release)))
     const { monFeatures } = releaseInfoOf(release)
     const reply = done(`the cluster is now at release ${name}`)
     return changeMonmap(pendings, request, reply, (map) => withRaisedRelease(map, release, monFeatures))
@@ -70,7 +70,7 @@ const upgradeError = (context: Context, release: number): string | undefined => 
 const newestReleaseOf = (metadata: ReadonlyMap<string, string> = new Map()): number =>
   releaseOfName(metadata.get(NEWEST_RELEASE_FIELD) ?? metadata.get('ceph_release') ?? '') ?? 0
 
-const warningOf = (release: number): string =>
+const confirmationText = (release: number): string =>
   `There is no way back: monitors older than ${releaseName(release)} can neither join this cluster nor open its stores ` +
   'afterwards. OSDs, managers, metadata servers and clients keep working. ' +
   'Pass --yes-i-really-mean-it if you really wish to continue.'

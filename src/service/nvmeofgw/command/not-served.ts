@@ -3,7 +3,7 @@ import { RELEASE } from '../../../codec/type/release.ts'
 import { type ServiceCommand, serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
-import { NOT_SERVED } from '../group.ts'
+import { GATEWAYS_UNSUPPORTED } from '../group.ts'
 
 const ID = 'name=id,type=CephString'
 const GROUP = 'name=pool,type=CephString name=group,type=CephString'
@@ -23,7 +23,7 @@ const TEXTS: readonly (readonly [signature: string, help: string])[] = [
   ['nvme-gw set name=var,type=CephChoices,strings=beacon-diff name=val,type=CephString', 'config nvme-gw'],
 ]
 
-export const NOT_SERVED_COMMANDS: readonly ServiceCommand[] = TEXTS.map(([signature, help]) =>
+export const UNSUPPORTED_COMMANDS: readonly ServiceCommand[] = TEXTS.map(([signature, help]) =>
   serviceCommand({
     service: 'nvmeofgw',
     since: RELEASE.tentacle,
@@ -31,6 +31,6 @@ export const NOT_SERVED_COMMANDS: readonly ServiceCommand[] = TEXTS.map(([signat
     help,
     module: 'mgr',
     perms: 'rw',
-    query: () => failed(ERRNO.EOPNOTSUPP, NOT_SERVED),
+    query: () => failed(ERRNO.EOPNOTSUPP, GATEWAYS_UNSUPPORTED),
   }),
 )

@@ -24,7 +24,7 @@ import { serviceCommand } from '../../command.ts'
 import type { Request, ServicePendings, UpdateResult, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { replied, done, failed, prepared } from '../../reply.ts'
-import { fence } from '../osd/fence.ts'
+import { withAddrsBlocklisted } from '../osd/fence.ts'
 import { withInc } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 
@@ -106,7 +106,7 @@ const withEntryUntil = (
   { addr, isRange }: BlocklistTarget,
   until: Utime,
 ): OsdmapPending => {
-  if (!isRange) return fence(pending, [addr], until)
+  if (!isRange) return withAddrsBlocklisted(pending, [addr], until)
   const { newRangeBlocklist, oldRangeBlocklist } = pending.inc
   const key = addrKey(addr)
   return withInc(pending, {

@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import type { CrushMap } from '../../../map/crush/crush-map.ts'
 import { CrushDraft, type CrushEditError } from '../../../map/crush/draft.ts'
-import { whyNotStorable } from '../../../map/crush/storable.ts'
+import { findEncodingError } from '../../../map/crush/storable.ts'
 import type { CommandReply, Request, ServicePendings, UpdateResult, Context } from '../../contract.ts'
 import { ERRNO, printErrno } from '../../errno.ts'
 import { replied, done, failed, prepared } from '../../reply.ts'
@@ -23,7 +23,7 @@ export const withCrush = (pending: OsdmapPending, draft: CrushDraft): OsdmapPend
 export const EMPTY_NAME_REPLY = failed(ERRNO.EINVAL, 'a name in the crush map cannot be empty')
 
 export const refuseUnstorable = (crush: CrushMap | CrushDraft): CommandReply | undefined => {
-  const reason = whyNotStorable(crush)
+  const reason = findEncodingError(crush)
   return reason === undefined ? undefined : failed(ERRNO.EINVAL, reason)
 }
 

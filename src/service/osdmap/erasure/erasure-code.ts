@@ -59,10 +59,10 @@ const PLUGINS: ReadonlyMap<string, Plugin> = new Map([
 ])
 
 /** The plugin that replaces a CPU-specific plugin name of old clusters, such as `jerasure_sse4`; undefined for other names. */
-export const successorOf = (plugin: string): string | undefined =>
+export const replacementPluginOf = (plugin: string): string | undefined =>
   /^(jerasure|shec)_(?:generic|sse3|sse4|neon)$/.exec(plugin)?.[1]
 
-export const isKnownPlugin = (name: string): boolean => PLUGINS.has(successorOf(name) ?? name)
+export const isKnownPlugin = (name: string): boolean => PLUGINS.has(replacementPluginOf(name) ?? name)
 
 /**
  * The erasure code of a profile.
@@ -77,7 +77,7 @@ export const loadErasureCode = (
 /** Loads a profile with its plugin. `directory` (erasure_code_dir) appears only in the message for an unknown plugin. */
 const loadFrom = (directory: string, requested: Profile, release: number): LoadResult => {
   const name = requested.get('plugin') ?? ''
-  const plugin = PLUGINS.get(successorOf(name) ?? name)
+  const plugin = PLUGINS.get(replacementPluginOf(name) ?? name)
   return plugin === undefined
     ? E.left(failed(ERRNO.EIO, noSuchPlugin(directory, name)))
     : plugin(new ProfileReader(requested), (profile) => loadFrom(directory, profile, release), release)

@@ -55,7 +55,10 @@ interface IdArgs {
   readonly ids: readonly string[]
 }
 
-/** Creates an update handler that applies `action` to each listed OSD; `wildcardOsds` returns the OSDs that a wildcard such as `any` stands for. */
+/**
+ * Creates an update handler that applies `action` to each listed OSD; `wildcardOsds` returns the OSDs that a wildcard such as `any` stands
+ * for.
+ */
 export const forEachOsd =
   <Args extends IdArgs = IdArgs>(
     action: (pending: OsdmapPending, osd: number, input: OsdStepInput<Args>) => OsdOutcome,

@@ -14,7 +14,7 @@ import { clusterLog } from '../../effects.ts'
 import { withInc } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 
-interface Failure {
+interface MarkDownResult {
   readonly pending: OsdmapPending
   readonly effects: readonly ServiceEffect[]
 }
@@ -24,11 +24,11 @@ export const checkFailure = (
   context: Context,
   pending: OsdmapPending,
   target: number,
-): Failure | undefined => {
+): MarkDownResult | undefined => {
   const { map } = context.committed.osdmap
   const { newState } = pending.inc
   if (((newState.get(target) ?? 0) & OSD_STATE.UP) !== 0) return { pending, effects: [] }
-  const reports = [...(pending.notes.failures.get(target) ?? [])].filter(([osd]) => osdExists(map, osd))
+  const reports = [...(pending.leaderState.failures.get(target) ?? [])].filter(([osd]) => osdExists(map, osd))
   const level = context.options.string('mon_osd_reporter_subtree_level')
   const subtrees = new Set(reports.map(([osd]) => ancestorName(map.crush, osd, level) ?? `osd.${osd}`))
   if (reports.length === 0 || subtrees.size < context.options.int('mon_osd_min_down_reporters'))

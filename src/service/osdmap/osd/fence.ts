@@ -10,7 +10,11 @@ import type { Utime } from '../../../codec/type/utime.ts'
 import { withInc } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 
-export const fence = (pending: OsdmapPending, addrs: EntityAddrvec, until: Utime): OsdmapPending => {
+export const withAddrsBlocklisted = (
+  pending: OsdmapPending,
+  addrs: EntityAddrvec,
+  until: Utime,
+): OsdmapPending => {
   const { newBlocklist, oldBlocklist } = pending.inc
   const keys = addrs.map((addr) => addrKey(withType(addr, 'any')))
   return withInc(pending, {

@@ -17,7 +17,7 @@ import { parseClientKey } from '../../auth/given-key.ts'
 import { withChanges as withAuthChanges } from '../../auth/state.ts'
 import { KV_PREFIX, withChanges as withKvChanges } from '../../kv/state.ts'
 import { failed } from '../../reply.ts'
-import { marksOf } from '../restored.ts'
+import { restoreMarkersOf } from '../restored.ts'
 import type { OsdParams } from './osd-params.ts'
 
 /** The secrets in the input of `osd new -i`. */
@@ -129,7 +129,7 @@ export const removeOsdSecrets = (
     auth: withAuthChanges(pendings.auth, changes),
     kv: withKvChanges(
       pendings.kv,
-      [...keys, ...marksOf(context, id)].map((key) => [key, undefined] as const),
+      [...keys, ...restoreMarkersOf(context, id)].map((key) => [key, undefined] as const),
     ),
   }
 }

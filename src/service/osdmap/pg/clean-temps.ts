@@ -20,12 +20,12 @@ import {
   pgTempOfActing,
 } from '../../../map/osd-map/shard-order.ts'
 
-type Verdict = 'keep' | 'clear' | 'forget'
+type TempMappingAction = 'keep' | 'clear' | 'forget'
 
 // Decides how to remove a redundant mapping: a committed mapping is cleared, and a new mapping is dropped from the incremental.
-const verdictForRedundant = (isCommitted: boolean): Verdict => (isCommitted ? 'clear' : 'forget')
+const actionForRedundant = (isCommitted: boolean): TempMappingAction => (isCommitted ? 'clear' : 'forget')
 
-const validatePgTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osds: readonly number[]): Verdict => {
+const validatePgTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osds: readonly number[]): TempMappingAction => {
   const pool = next.pools.get(poolOfPgKey(pg))
 
   if (pool === undefined || pgOfKey(pg).seed >= pool.pgNum || !osds.some((osd) => osdIsUp(next, osd)))
@@ -34,10 +34,10 @@ const validatePgTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osds: readonly num
   const fits = hasEcOptimizations(pool) ? osds.length === pool.size : osds.length <= pool.size
   // A pg_temp equal to the up set is still needed if the up primary holds a shard that cannot be primary: it selects another primary.
   const isNeeded = !sameNumbers(up, actingOfPgTemp(pool, osds)) || !mayBePrimary(pool, up.indexOf(upPrimary))
-  return fits && isNeeded ? 'keep' : verdictForRedundant(old.pgTemp.has(pg))
+  return fits && isNeeded ? 'keep' : actionForRedundant(old.pgTemp.has(pg))
 }
 
-const validatePrimaryTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osd: number): Verdict => {
+const validatePrimaryTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osd: number): TempMappingAction => {
   if (!osdIsUp(next, osd)) return 'clear'
   const { up, upPrimary, actingPrimary } = placementOf(next, pg)
   // Without primary affinities, the default primary is the first OSD that CRUSH chooses, even while it is down.
@@ -48,14 +48,14 @@ const validatePrimaryTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osd: number):
   const defaultPrimary = hasAffinity
     ? upPrimary
     : mappedOsds(next, pg).mapped.find((id) => id !== CRUSH_ITEM_NONE)
-  return defaultPrimary === actingPrimary ? verdictForRedundant(old.primaryTemp.has(pg)) : 'keep'
+  return defaultPrimary === actingPrimary ? actionForRedundant(old.primaryTemp.has(pg)) : 'keep'
 }
 
 function* correctMappings<V>(
   changes: ReadonlyMap<PgKey, V>,
   next: ReadonlyMap<PgKey, V>,
   removalValue: V,
-  validate: (pg: PgKey, value: V) => Verdict,
+  validate: (pg: PgKey, value: V) => TempMappingAction,
 ): Work<ReadonlyMap<PgKey, V>> {
   let result: Map<PgKey, V> | undefined
   for (const [pg, value] of next) {

@@ -14,7 +14,7 @@ import type { Profile } from '../erasure/profile-reader.ts'
 import { findNonBluestoreOsd } from './objectstore.ts'
 import { checkPgNum, checkRuleFits, defaultMinSize } from './pool-check.ts'
 import { TIER_SETTERS } from '../tier/pool-setter-tier.ts'
-import { type ErasureCode, loadErasureCode, successorOf } from '../erasure/erasure-code.ts'
+import { type ErasureCode, loadErasureCode, replacementPluginOf } from '../erasure/erasure-code.ts'
 import {
   refuseInvalid,
   type PoolSetter,
@@ -243,7 +243,7 @@ const OPTIMIZED_CHUNK_BYTES = 4096
 // Whether a profile supports allow_ec_optimizations. Source: ceph src/erasure-code, the uses of FLAG_EC_PLUGIN_OPTIMIZED_SUPPORTED.
 const supportsOptimizations = (profile: Profile): boolean => {
   const name = profile.get('plugin') ?? ''
-  const plugin = successorOf(name) ?? name
+  const plugin = replacementPluginOf(name) ?? name
   return plugin === 'isa' || (plugin === 'jerasure' && profile.get('technique') === 'reed_sol_van')
 }
 

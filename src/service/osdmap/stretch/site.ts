@@ -11,12 +11,12 @@ import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
 import type { Context } from '../../contract.ts'
 
 /** Name of the bucket type that divides the cluster, such as `datacenter`. */
-export const dividerOf = ({ crush, stretchMode }: OsdMap): string =>
+export const dividingBucketTypeOf = ({ crush, stretchMode }: OsdMap): string =>
   crush.typeNames.get(stretchMode.bucket) ?? ''
 
 /** The site of a monitor; undefined if its location specifies no site. */
 export const siteOfMon = (osdMap: OsdMap, monMap: MonMap, name: string): string | undefined =>
-  monMap.mons.get(name)?.crushLoc.get(dividerOf(osdMap))
+  monMap.mons.get(name)?.crushLoc.get(dividingBucketTypeOf(osdMap))
 
 /** The bucket id of an OSD's site; undefined when it has none. */
 export const siteOfOsd = ({ crush, stretchMode }: OsdMap, osd: number): number | undefined => {

@@ -19,7 +19,9 @@ import { deadSites } from './site.ts'
 /** The pending changes; undefined when the current state does not allow the transition. */
 export type Transition = Partial<Pick<ServicePendings, 'osdmap' | 'monmap'>> | undefined
 
-/** Enters degraded stretch mode: the site `remainingSite` continues alone, and the other site's monitors `lostMons` cannot become leader. */
+/**
+ * Enters degraded stretch mode: the site `remainingSite` continues alone, and the other site's monitors `lostMons` cannot become leader.
+ */
 export const enterDegradedMode = (
   context: Context,
   { osdmap, monmap }: ServicePendings,

@@ -109,7 +109,7 @@ describe('a slow disk', () => {
     quorum.until(() => isWhole(quorum), 8000)
   })
 
-  it('does not abort a full store copy, whose last sync is long on any disk', () => {
+  it('does not abort a full store sync, whose last sync is long on any disk', () => {
     const quorum = settled(newQuorum(3, { options: { paxos_min: '10', paxos_trim_min: '5' } }))
     quorum.crash(2)
     writes(quorum, 1, { forMs: 4000 })

@@ -1,4 +1,4 @@
-/** Tests how much a store copy slows the quorum that provides it. */
+/** Tests how much a store sync slows the quorum that provides it. */
 import assert from 'node:assert/strict'
 import { encodeMessage } from '../../../../src/message/message.ts'
 import { type MMonSync, SYNC_OP } from '../../../../src/message/mon-sync.ts'
@@ -18,7 +18,7 @@ const request = (op: number, cookie: bigint): MMonSync => ({
   chunk: Buffer.alloc(0),
 })
 
-describe('the provider of a store copy', () => {
+describe('the provider of a store sync', () => {
   it('reads the values of a chunk as ranges, because each single read from the disk would repeat its step', () => {
     const quorum = settled(newQuorum(3))
     writes(quorum, 0, { forMs: 1000, pauseMs: 0 })

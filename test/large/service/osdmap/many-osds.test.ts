@@ -93,7 +93,7 @@ describe('the work of the leader grows with the number of OSDs, not with its squ
           ?.osdmap ?? osdmap
       const first = osdmapService.createPending(context)
       const heard = tickOf(context.now + 1_000_000, first)
-      assert.equal(heard.notes.beacons.size, context.committed.osdmap.map.osds.length)
+      assert.equal(heard.leaderState.beacons.size, context.committed.osdmap.map.osds.length)
       const down = tickOf(context.now + 2_000_000, heard)
       assert.ok(down.inc.newState.size > context.committed.osdmap.map.osds.length / 2)
     })
@@ -110,7 +110,7 @@ describe('the work of the leader grows with the number of OSDs, not with its squ
         lastPurgedSnapsScrub: { sec: 0, nsec: 0 },
         reportIntervalSeconds: 300,
       }))
-      assert.equal(osdmap.notes.beacons.size, map.osds.length)
+      assert.equal(osdmap.leaderState.beacons.size, map.osds.length)
     })
   })
 
@@ -130,7 +130,7 @@ describe('the work of the leader grows with the number of OSDs, not with its squ
           failedForSeconds: 25,
         }
       })
-      assert.equal(osdmap.notes.failures.size, map.osds.length)
+      assert.equal(osdmap.leaderState.failures.size, map.osds.length)
     })
   })
 

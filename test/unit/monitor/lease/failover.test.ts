@@ -5,7 +5,7 @@ import { sameAddrvec } from '../../../../src/codec/type/entity-addr.ts'
 import { UTIME_ZERO } from '../../../../src/codec/type/utime.ts'
 import { encodeMessage } from '../../../../src/message/message.ts'
 import { PAXOS_OP, type MMonPaxos } from '../../../../src/message/mon-paxos.ts'
-import { WAITING_MAX } from '../../../../src/service/grace.ts'
+import { QUEUED_REQUESTS_MAX } from '../../../../src/service/grace.ts'
 import { osdPeer } from '../../../../tools/harness/simulated/large-cluster.ts'
 import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
 
@@ -163,7 +163,7 @@ describe('with strict leases', () => {
     const { epoch } = quorum.mon(2).state.quorum
     quorum.stop(0)
     quorum.wait(700)
-    for (let i = 0; i <= WAITING_MAX; i++)
+    for (let i = 0; i <= QUEUED_REQUESTS_MAX; i++)
       osd.send({
         _tag: 'MOSDBeacon',
         version: BigInt(i % 30),
@@ -177,7 +177,7 @@ describe('with strict leases', () => {
     const { waiters, phase, quorum: after } = quorum.mon(2).state
     const tested: string[] = []
     waiters.first(({ _tag }) => tested.push(_tag) < 0)
-    assert.ok(waiters.size > WAITING_MAX, `${waiters.size} wait`)
+    assert.ok(waiters.size > QUEUED_REQUESTS_MAX, `${waiters.size} wait`)
     assert.deepEqual([phase, after.epoch, tested], ['peon', epoch, ['Readable']])
   })
 

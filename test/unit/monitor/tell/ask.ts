@@ -18,7 +18,7 @@ export type Said = readonly [code: number, text: string, data: string]
 
 export const ask = (turn: TellTurn, prefix: string, args: Readonly<Record<string, unknown>> = {}): Said => {
   const found = findTell(parsedCommand({ prefix, format: 'json', ...args }), RELEASE.tentacle)
-  const told = E.isLeft(found) ? found.left : found.right.known.run(turn, found.right.command)
+  const told = E.isLeft(found) ? found.left : found.right.definition.run(turn, found.right.command)
   assert.ok(!('after' in told), `${prefix} is answered later`)
   const { code, text, data } = replyOf(turn.state, told)
   return [code, text, data.toString()]

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { releaseName } from '../../../../src/codec/type/release.ts'
 import type { MonitorState } from '../../../../src/monitor/state.ts'
-import { INITIAL_COUNTERS } from '../../../../src/monitor/tell/tally.ts'
+import { INITIAL_COUNTERS } from '../../../../src/monitor/tell/counter-values.ts'
 import { fixture } from '../../../fixture/fixture.ts'
 import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
 import { ask as answerOf, turnOf } from './ask.ts'

@@ -9,7 +9,7 @@ import { inflateSync } from 'node:zlib'
 import { CLOG, type LogEntry } from '../../../../src/codec/type/log-entry.ts'
 import { Options } from '../../../../src/config/options.ts'
 import { ClusterLog } from '../../../../src/node/log/cluster-log.ts'
-import { loggerOf } from '../../../../src/node/log/logger.ts'
+import { createLogger } from '../../../../src/node/log/logger.ts'
 import { until } from '../../net/loopback.ts'
 import { UnixReceiver } from './unix-receiver.ts'
 import { linuxOnly } from '../../../../tools/harness/linux-only.ts'
@@ -73,7 +73,7 @@ linuxOnly('its socket addresses and flags').describe('log destinations', () => {
   })
 
   const logs = async (settings: Readonly<Record<string, string>>): Promise<void> => {
-    const logger = loggerOf(optionsWith(settings), places)
+    const logger = createLogger(optionsWith(settings), places)
     logger.log('paxos', 1, 'news')
     logger.error('it broke')
     await logger.close()
@@ -115,7 +115,7 @@ linuxOnly('its socket addresses and flags').describe('log destinations', () => {
 
   for (const host of ['127.0.0.1', 'localhost'])
     it(`send the monitor’s log to Graylog at ${host}`, async () => {
-      const logger = loggerOf(
+      const logger = createLogger(
         optionsWith({ log_to_graylog: 'true', log_graylog_host: host, log_graylog_port: port }),
         places,
       )
@@ -195,7 +195,7 @@ linuxOnly('its socket addresses and flags').describe('log destinations', () => {
   })
 
   it('receive all lines in order although their reader is slow', async () => {
-    const logger = loggerOf(optionsWith({ log_to_syslog: 'true' }), places)
+    const logger = createLogger(optionsWith({ log_to_syslog: 'true' }), places)
     // More than a socket's queue holds.
     const count = 300
     for (let i = 0; i < count; i++) logger.log('mon', 0, `line ${i}`)
@@ -210,7 +210,7 @@ linuxOnly('its socket addresses and flags').describe('log destinations', () => {
 
   it('may be missing: their lines are lost, and the monitor continues', async () => {
     const missing = { syslog: join(directory, 'nowhere'), journal: join(directory, 'nowhere') }
-    const logger = loggerOf(optionsWith({ log_to_syslog: 'true', log_to_journald: 'true' }), missing)
+    const logger = createLogger(optionsWith({ log_to_syslog: 'true', log_to_journald: 'true' }), missing)
     logger.log('mon', 0, 'lost')
     await logger.close()
   })

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { addrKey } from '../../../../src/codec/type/addr-key.ts'
 import { entityAddr } from '../../../../src/codec/type/entity-addr.ts'
 import { emptyIncremental, type Incremental } from '../../../../src/map/osd-map/incremental.ts'
-import { fence } from '../../../../src/service/osdmap/osd/fence.ts'
+import { withAddrsBlocklisted } from '../../../../src/service/osdmap/osd/fence.ts'
 import type { OsdmapPending } from '../../../../src/service/osdmap/state.ts'
 
 // `fence` reads only the incremental.
@@ -17,13 +17,13 @@ describe('fencing a daemon', () => {
   it('blocklists all its addresses, whichever protocol they use', () => {
     const pending = pendingOf(emptyIncremental('', 2, until))
     assert.deepEqual(
-      [...fence(pending, [v2, v1], until).inc.newBlocklist],
+      [...withAddrsBlocklisted(pending, [v2, v1], until).inc.newBlocklist],
       keys.map((key) => [key, until]),
     )
   })
 
   it('keeps an existing entry that the same change was about to remove', () => {
     const inc = { ...emptyIncremental('', 2, until), oldBlocklist: keys }
-    assert.deepEqual(fence(pendingOf(inc), [v2], until).inc.oldBlocklist, keys.slice(1))
+    assert.deepEqual(withAddrsBlocklisted(pendingOf(inc), [v2], until).inc.oldBlocklist, keys.slice(1))
   })
 })

@@ -11,7 +11,7 @@ import { type Placement, placementOf } from '../../../../src/map/osd-map/placeme
 import { NO_OBJECTS } from '../../../../src/map/pg-map-digest/object-stat-sum.ts'
 import { EMPTY_PG_MAP_DIGEST } from '../../../../src/map/pg-map-digest/pg-map-digest.ts'
 import { NO_POOL_STAT } from '../../../../src/map/pg-map-digest/pool-stat.ts'
-import { NO_STORE } from '../../../../src/map/pg-map-digest/store-statfs.ts'
+import { EMPTY_STORE_STATFS } from '../../../../src/map/pg-map-digest/store-statfs.ts'
 import { configMapOf, NO_MASK } from '../../../../src/service/config/config-map.ts'
 import { configService } from '../../../../src/service/config/service.ts'
 import { subscribeConfig } from '../../../../src/service/config/subscribe.ts'
@@ -103,7 +103,7 @@ describe('the usage of a pool', () => {
     const stat = {
       ...NO_POOL_STAT,
       stats: { ...NO_OBJECTS, numObjectCopies: 4n, numObjectsDegraded: 2n },
-      storeStats: { ...NO_STORE, dataStored: 1000n },
+      storeStats: { ...EMPTY_STORE_STATFS, dataStored: 1000n },
     }
     const stored = (release: number): bigint =>
       poolUsage(map, EMPTY_PG_MAP_DIGEST, expectDefined(map.pools.get(1n), 'a pool'), stat, release)

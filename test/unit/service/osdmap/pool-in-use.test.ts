@@ -16,7 +16,7 @@ const withFileSystem = (
     mdsmap: {
       map: { ...INITIAL_FS_MAP, filesystems: new Map([[1, fs]]) },
       ...NO_REPORTS,
-      notes: EMPTY_MDS_LEADER_STATE,
+      leaderState: EMPTY_MDS_LEADER_STATE,
     },
   }
   for (const pool of ['meta', 'data', 'free']) harness.command({ prefix: 'osd pool create', pool, pg_num: 8 })

@@ -4,7 +4,7 @@ import { RELEASE } from '../../../../src/codec/type/release.ts'
 import { CRUSH_ITEM_NONE } from '../../../../src/map/crush/crush-map.ts'
 import { itemIdOfName } from '../../../../src/map/crush/location.ts'
 import { addMon, monInfo, replaceMon } from '../../../../src/map/mon-map/edit.ts'
-import { ELECTION_STRATEGY, isDisallowed, type MonMap } from '../../../../src/map/mon-map/mon-map.ts'
+import { ELECTION_STRATEGY, isDisallowedLeader, type MonMap } from '../../../../src/map/mon-map/mon-map.ts'
 import type { MMonJoin } from '../../../../src/message/mon-join.ts'
 import type { CommandReply, ServicePendings } from '../../../../src/service/contract.ts'
 import { leaderHealth } from '../../../../src/service/health/checks.ts'
@@ -124,7 +124,7 @@ describe('a cluster that is stretched over two sites', () => {
     useMonMap(harness, { ...harness.context.monmap, stretchMarkedDownMons: new Set(['b']) })
     assert.equal(stretch(harness, { ...DISABLE, crush_rule: '' }).code, 0)
     assert.equal(stretch(harness, ENABLE).code, 0)
-    assert.equal(isDisallowed(harness.context.monmap, 'b'), false)
+    assert.equal(isDisallowedLeader(harness.context.monmap, 'b'), false)
   })
 
   it('needs no CRUSH rule to leave stretch mode without pools', () => {

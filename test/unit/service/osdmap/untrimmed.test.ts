@@ -3,7 +3,11 @@ import { pgKey } from '../../../../src/codec/type/pg-key.ts'
 import { OSD_STATE, OSD_WEIGHT_IN } from '../../../../src/map/osd-map/constant.ts'
 import { NO_OSD } from '../../../../src/map/osd-map/osd-map.ts'
 import type { Context } from '../../../../src/service/contract.ts'
-import { newLeaderNotes, withBeacon, type LeaderNotes } from '../../../../src/service/osdmap/leader-notes.ts'
+import {
+  newOsdLeaderState,
+  withBeacon,
+  type OsdLeaderState,
+} from '../../../../src/service/osdmap/leader-state.ts'
 import {
   newCreatingPg,
   NO_CREATING_PGS,
@@ -12,7 +16,7 @@ import { INITIAL_OSDMAP_STATE, type OsdmapState } from '../../../../src/service/
 import { checkUntrimmedMaps } from '../../../../src/service/osdmap/untrimmed.ts'
 import { largeMap } from '../../../../tools/harness/simulated/large-cluster.ts'
 import { testContext } from '../../../../tools/harness/service/context.ts'
-import { createPending, withFormerNotes } from '../../../../src/service/osdmap/pending.ts'
+import { createPending, withRetainedLeaderState } from '../../../../src/service/osdmap/pending.ts'
 
 const NOW = Date.UTC(2026, 0, 2)
 const LAST = 5000
@@ -38,25 +42,30 @@ const contextOf = (changes: Partial<OsdmapState> = {}, downAt = LAST): Context =
   return testContext({ osdmap })
 }
 
-const reported = (osd: number, epoch: number, cleanEpoch: number, notes = newLeaderNotes(NOW)): LeaderNotes =>
+const reported = (
+  osd: number,
+  epoch: number,
+  cleanEpoch: number,
+  leaderState = newOsdLeaderState(NOW),
+): OsdLeaderState =>
   withBeacon(
-    notes,
+    leaderState,
     osd,
     { atMs: NOW, intervalSec: 300, epoch },
     Array.from({ length: GROUPS }, (_, seed) => ({ pool: 1n, seed })),
     cleanEpoch,
   )
 
-const details = (context: Context, notes: LeaderNotes): readonly string[] =>
-  checkUntrimmedMaps(context, notes).flatMap(([, { detail }]) => detail)
+const details = (context: Context, leaderState: OsdLeaderState): readonly string[] =>
+  checkUntrimmedMaps(context, leaderState).flatMap(([, { detail }]) => detail)
 
 describe('the check for osdmaps that are not trimmed', () => {
   it('names the OSD that is down and in, and names the remedy', () => {
-    const notes = reported(UP, LAST, LAST, reported(DOWN, 120, 110))
-    const [[code, { summary }] = ['', { summary: '' }]] = checkUntrimmedMaps(contextOf(), notes)
+    const leaderState = reported(UP, LAST, LAST, reported(DOWN, 120, 110))
+    const [[code, { summary }] = ['', { summary: '' }]] = checkUntrimmedMaps(contextOf(), leaderState)
     assert.equal(code, 'MON_OSDMAP_NOT_TRIMMED')
     assert.match(summary, /^4901 osdmaps are kept, from epoch 100 on: osd\.1 is down and in/)
-    assert.deepEqual(details(contextOf(), notes), [
+    assert.deepEqual(details(contextOf(), leaderState), [
       'osd.1 is down and in, and may need the osdmaps after 120: start it, or mark it out',
     ])
   })
@@ -77,7 +86,7 @@ describe('the check for osdmaps that are not trimmed', () => {
   })
 
   it('counts the PGs about which a new leader has no report', () => {
-    assert.deepEqual(details(contextOf(), newLeaderNotes(NOW)), [
+    assert.deepEqual(details(contextOf(), newOsdLeaderState(NOW)), [
       "pool 'pool1': 4 of 4 placement groups have not been reported to this leader yet",
     ])
   })
@@ -92,16 +101,19 @@ describe('the check for osdmaps that are not trimmed', () => {
 
   it('is not raised while few osdmaps are kept, or when they are about to be trimmed', () => {
     const few = contextOf({ firstCommitted: BigInt(LAST - 1400) })
-    assert.deepEqual(details(few, newLeaderNotes(NOW)), [])
+    assert.deepEqual(details(few, newOsdLeaderState(NOW)), [])
     assert.deepEqual(details(contextOf(), reported(UP, LAST, LAST)), [])
   })
 })
 
-describe('the notes of a leader that is elected again', () => {
+describe('the state of a leader that is elected again', () => {
   it('measure their timeouts on the monotonic clock, also after the time of day was set', () => {
     const context = { ...contextOf(), now: NOW + 3_600_000, steadyMs: NOW }
     const { osdEpochs, cleanEpochs } = reported(UP, LAST, LAST)
-    const { notes } = withFormerNotes(context, createPending(context), { osdEpochs, cleanEpochs })
-    assert.deepEqual([notes.sinceMs, notes.downSinceMs.get(DOWN)], [NOW, NOW])
+    const { leaderState } = withRetainedLeaderState(context, createPending(context), {
+      osdEpochs,
+      cleanEpochs,
+    })
+    assert.deepEqual([leaderState.sinceMs, leaderState.downSinceMs.get(DOWN)], [NOW, NOW])
   })
 })

@@ -9,7 +9,7 @@ import { serviceCommand } from '../../../command.ts'
 import type { CommandReply, Context, ServiceEffect } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
-import { type ErasureCode, loadErasureCode, successorOf } from '../erasure-code.ts'
+import { type ErasureCode, loadErasureCode, replacementPluginOf } from '../erasure-code.ts'
 import { mappingErrors } from '../erasure-jerasure.ts'
 import { DOMAIN_COUNTS } from '../erasure-rule.ts'
 import { DEFAULT_PROFILE_OPTION } from '../default-profile.ts'
@@ -66,7 +66,7 @@ export const erasureCodeProfileSet = serviceCommand({
 
 const oldPluginWarning = (name: string, profile: Profile): readonly ServiceEffect[] => {
   const plugin = profile.get('plugin') ?? ''
-  const successor = successorOf(plugin)
+  const successor = replacementPluginOf(plugin)
   if (successor === undefined) return []
   const text = `WARNING: erasure coding profile ${name} uses plugin ${plugin}, an old name of ${successor}`
   return [{ _tag: 'Log', level: 0, text }]

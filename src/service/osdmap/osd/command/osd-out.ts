@@ -11,12 +11,12 @@ export const osdOut = serviceCommand({
   help: 'set osd(s) <id> [<id>...] out, or use <any|all> to set all osds out',
   module: 'osd',
   perms: 'rw',
-  update: forEachOsd(({ notes }, osd, { context, request }) => {
+  update: forEachOsd(({ leaderState }, osd, { context, request }) => {
     const { map } = context.committed.osdmap
     if (osdIsOut(map, osd)) return { text: `osd.${osd} is already out. `, isAlwaysReported: false }
     const { weight } = osdOf(map, osd)
     const senderName = printSender(request.session)
-    const downForMs = context.steadyMs - (notes.downSinceMs.get(osd) ?? context.steadyMs)
+    const downForMs = context.steadyMs - (leaderState.downSinceMs.get(osd) ?? context.steadyMs)
     return {
       change: { weight: OSD_WEIGHT_OUT, ...(weight === 0 ? {} : { xinfo: { oldWeight: weight } }) },
       text: `marked out osd.${osd}. `,

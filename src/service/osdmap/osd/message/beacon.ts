@@ -2,8 +2,8 @@
 import { withEntry } from '../../../../base/ordered.ts'
 import { compareUtime } from '../../../../codec/type/utime.ts'
 import { osdIsUp, osdOf } from '../../../../map/osd-map/osd-map.ts'
-import { withBeacon } from '../../leader-notes.ts'
-import { withInc, withNotes } from '../../pending.ts'
+import { withBeacon } from '../../leader-state.ts'
+import { withInc, withLeaderState } from '../../pending.ts'
 import type { MessageHandler } from '../../../message-handler.ts'
 import { replyWithMaps, isUpAtSender, osdOfRequest } from '../../message/sender.ts'
 import { ignoreRequest } from '../../../effects.ts'
@@ -22,14 +22,14 @@ export const osdBeacon: MessageHandler<MOSDBeacon> = {
       epoch: Number(m.version),
     }
     const pgs = m.pgs.filter(({ pool, seed }) => seed < (map.pools.get(pool)?.pgNum ?? 0))
-    const notes = withBeacon(pendings.osdmap.notes, osd, beacon, pgs, m.minLastEpochClean)
-    const pendingWithNotes = withNotes(pendings.osdmap, notes)
+    const leaderState = withBeacon(pendings.osdmap.leaderState, osd, beacon, pgs, m.minLastEpochClean)
+    const pendingWithLeaderState = withLeaderState(pendings.osdmap, leaderState)
     const noReplyEffects = [{ _tag: 'NoReply', request }] as const
     const { xinfo } = osdOf(map, osd)
     if (compareUtime(xinfo.lastPurgedSnapsScrub, m.lastPurgedSnapsScrub) >= 0)
-      return { _tag: 'Replied', effects: noReplyEffects, pendings: { osdmap: pendingWithNotes } }
-    const { newXinfo } = pendingWithNotes.inc
-    const osdmap = withInc(pendingWithNotes, {
+      return { _tag: 'Replied', effects: noReplyEffects, pendings: { osdmap: pendingWithLeaderState } }
+    const { newXinfo } = pendingWithLeaderState.inc
+    const osdmap = withInc(pendingWithLeaderState, {
       newXinfo: withEntry(newXinfo, osd, {
         ...(newXinfo.get(osd) ?? xinfo),
         lastPurgedSnapsScrub: m.lastPurgedSnapsScrub,

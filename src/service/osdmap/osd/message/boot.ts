@@ -24,7 +24,7 @@ import { withChanges } from '../../../kv/state.ts'
 import { canMarkIn, canMarkUp } from '../may-mark.ts'
 import { releaseOfMetadata } from '../metadata.ts'
 import { withInc } from '../../pending.ts'
-import { forkOf, HELD, isMarked } from '../../restored.ts'
+import { forkOf, HELD_OSD_PREFIX, hasRestoreMarker } from '../../restored.ts'
 import type { OsdmapPending } from '../../state.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 import {
@@ -89,7 +89,7 @@ const CRIMSON_REFUSAL =
   'Its usage should be restricted to testing and development.'
 
 /** The cluster log message for an OSD that may not boot into this map; undefined when it may. */
-const refusalOf = (
+const bootRefusalOf = (
   { release }: Context,
   map: OsdMap,
   { osdFeatures, metadata }: MOSDBoot,
@@ -109,7 +109,7 @@ const whyTooOld = ({ requireOsdRelease }: OsdMap, metadata: MOSDBoot['metadata']
   const release = releaseOfMetadata(metadata)
   if (requireOsdRelease <= RELEASE.pacific || release === undefined || release >= requireOsdRelease)
     return undefined
-  return `because it is of ${releaseName(release)} and require_osd_release is ${releaseName(requireOsdRelease)}`
+  return `because it runs ${releaseName(release)} and require_osd_release is ${releaseName(requireOsdRelease)}`
 }
 
 const whyDisallowed = (release: number, map: OsdMap, features: bigint): string | undefined => {
@@ -144,12 +144,12 @@ const query = (context: Context, request: Request, m: MOSDBoot): QueryResult => 
   if (!isOwnFsid(context, m.superblock.clusterFsid)) return ignoreRequest(request)
   if (m.superblock.whoami !== osd)
     return rejectAsInvalid(request, `osd.${osd} boots with the data of osd.${m.superblock.whoami}`)
-  if (isMarked(context, `${HELD}${osd}`)) return ignoreRequest(request)
+  if (hasRestoreMarker(context, `${HELD_OSD_PREFIX}${osd}`)) return ignoreRequest(request)
   const fork = forkOf(context, osd)
   if (fork !== undefined)
     return m.version > fork.epoch ? refuseDivergedOsd(request, m, fork.epoch) : NEEDS_UPDATE
   if (addrs.length === 0 || addrs.every(isBlankAddr)) return ignoreRequest(request)
-  const refusal = refusalOf(context, map, m, `osd.${osd} ${printAddrvec(addrs)}`)
+  const refusal = bootRefusalOf(context, map, m, `osd.${osd} ${printAddrvec(addrs)}`)
   if (refusal !== undefined)
     return { _tag: 'Replied', effects: [clusterLog('info', refusal), { _tag: 'NoReply', request }] }
   if (isSameBoot(map, osd, request, m)) return replyWithMaps(request, nextEpoch(m))

@@ -15,9 +15,9 @@ import { type MOSDFailure, OSD_FAILURE } from '../../../../message/osd-failure.t
 import type { QueryResult, Request, ServicePendings, UpdateResult, Context } from '../../../contract.ts'
 import { clusterLog, ignoreRequest } from '../../../effects.ts'
 import { checkFailure } from '../failure.ts'
-import { withFailureReport, withoutFailureReport } from '../../leader-notes.ts'
+import { withFailureReport, withoutFailureReport } from '../../leader-state.ts'
 import { canMarkDown, canMarkDownWithPending } from '../may-mark.ts'
-import { withInc, withNotes } from '../../pending.ts'
+import { withInc, withLeaderState } from '../../pending.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 import { replyWithMaps, isKnownSender, isOwnFsid, osdOfRequest } from '../../message/sender.ts'
 
@@ -48,12 +48,14 @@ const update = (
   const target = m.targetOsd
   const reporter = osdOfRequest(request)
   const noReply = { _tag: 'NoReply', request } as const
-  const { notes } = pendings.osdmap
+  const { leaderState } = pendings.osdmap
   if (!hasFlag(m, OSD_FAILURE.FAILED))
     return {
       _tag: 'Replied',
       effects: [clusterLog('debug', `osd.${target} failure report canceled by osd.${reporter}`), noReply],
-      pendings: { osdmap: withNotes(pendings.osdmap, withoutFailureReport(notes, target, reporter)) },
+      pendings: {
+        osdmap: withLeaderState(pendings.osdmap, withoutFailureReport(leaderState, target, reporter)),
+      },
     }
   const { map } = context.committed.osdmap
   const mayMarkDown = canMarkDown(context.options, map, 0, target)
@@ -61,14 +63,17 @@ const update = (
   if (mayMarkDown && hasFlag(m, OSD_FAILURE.IMMEDIATE) && isAllowed())
     return markDownImmediately(context, pendings, request, target, reporter)
   const sinceMs = context.steadyMs - m.failedForSeconds * 1000
-  const pendingWithNotes = withNotes(pendings.osdmap, withFailureReport(notes, target, reporter, sinceMs))
+  const pendingWithLeaderState = withLeaderState(
+    pendings.osdmap,
+    withFailureReport(leaderState, target, reporter, sinceMs),
+  )
   const report = clusterLog('debug', `osd.${target} reported failed by osd.${reporter}`)
-  const failure = mayMarkDown ? checkFailure(context, pendingWithNotes, target) : undefined
+  const failure = mayMarkDown ? checkFailure(context, pendingWithLeaderState, target) : undefined
   return failure === undefined || !isAllowed()
     ? {
         _tag: 'Replied',
         effects: [report, { _tag: 'HoldReport', request, target }],
-        pendings: { osdmap: pendingWithNotes },
+        pendings: { osdmap: pendingWithLeaderState },
       }
     : {
         _tag: 'Prepared',

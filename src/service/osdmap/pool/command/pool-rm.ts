@@ -1,6 +1,6 @@
 /** `osd pool rm`, `osd pool delete`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import * as E from 'fp-ts/lib/Either.js'
-import { shellWord } from '../../../../base/shell-word.ts'
+import { shellQuote } from '../../../../base/shell-quote.ts'
 import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
 import { poolIdOfName } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
@@ -28,7 +28,7 @@ export const poolRm = serviceCommand({
       const nameInTrash = trashName(id, name)
       const undoHint =
         removal.right.inc.newPoolNames.get(id) === nameInTrash
-          ? ` to the trash; to undo that: ceph osd pool rename ${shellWord(nameInTrash)} ${shellWord(name)}`
+          ? ` to the trash; to undo that: ceph osd pool rename ${shellQuote(nameInTrash)} ${shellQuote(name)}`
           : ''
       return prepared(request, { osdmap: removal.right }, done(`pool '${name}' removed${undoHint}`))
     }

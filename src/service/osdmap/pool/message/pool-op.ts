@@ -15,9 +15,9 @@ import { poolIdOfName } from '../../../../map/osd-map/osd-map.ts'
 import type { Pool } from '../../../../map/osd-map/pool.ts'
 import { SINCE } from '../../../../map/release-rule.ts'
 import { type MPoolOp, POOL_OP } from '../../../../message/pool-op.ts'
-import { mayDo } from '../../../access.ts'
+import { isSessionCapable } from '../../../access.ts'
 import type {
-  Need,
+  RequiredCap,
   QueryResult,
   Request,
   ServiceEffect,
@@ -69,7 +69,7 @@ const isUnmanagedOp = (op: number): boolean =>
  * Permissions that an operation needs. Operations on unmanaged snapshots can be granted by name, for one pool; a client that
  * may write the pool's objects needs no other permission for them.
  */
-export const POOL_OP_NEEDS: Readonly<Record<'unmanagedSnap' | 'any', Need>> = {
+export const POOL_OP_NEEDS: Readonly<Record<'unmanagedSnap' | 'any', RequiredCap>> = {
   unmanagedSnap: { service: 'osd', perms: 'w', command: 'osd pool op unmanaged-snap' },
   any: { service: 'osd', perms: 'w' },
 }
@@ -80,9 +80,9 @@ const isAllowed = (
   m: MPoolOp,
   poolName: string | undefined,
 ): boolean => {
-  if (!isUnmanagedOp(m.op)) return mayDo(session, POOL_OP_NEEDS.any)
+  if (!isUnmanagedOp(m.op)) return isSessionCapable(session, POOL_OP_NEEDS.any)
   const args = new Map(poolName === undefined ? [] : [['poolname', poolName]])
-  if (mayDo(session, POOL_OP_NEEDS.unmanagedSnap, args)) return true
+  if (isSessionCapable(session, POOL_OP_NEEDS.unmanagedSnap, args)) return true
   const { entityName } = session.identity
   if (entityName === undefined) return false
   const caps = capsOf(keysOf(context), entityName, 'osd')

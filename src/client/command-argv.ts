@@ -18,7 +18,7 @@ export type CommandJson = Readonly<Record<string, unknown>>
  * Converts `words` to JSON, using the first signature in `commands` that matches; longer prefixes are tried first. Errors: a message for
  * the user.
  */
-export const commandOfWords = (
+export const commandOfArgv = (
   commands: readonly string[],
   words: readonly string[],
 ): E.Either<string, CommandJson> => {
@@ -65,7 +65,7 @@ const bindArguments = (
   const rest = [...words]
   for (const parameter of parameters) {
     const name = parameter.get('name') ?? ''
-    const namedValue = takeNamed(parameter, rest)
+    const namedValue = takeNamedArgument(parameter, rest)
     if (namedValue !== undefined) args[name] = namedValue
   }
   let firstError: string | undefined
@@ -75,7 +75,7 @@ const bindArguments = (
       continue
     const isList = parameter.has('n')
     const isRequired = (parameter.get('req') ?? 'true') === 'true'
-    const values = rest.slice(0, isList ? undefined : 1).map((word) => valueOf(parameter, word))
+    const values = rest.slice(0, isList ? undefined : 1).map((word) => parseArgumentValue(parameter, word))
     if (values.length === 0 && isRequired) return E.left(`missing required parameter ${name}`)
     if (values.includes(undefined)) {
       firstError ??= `invalid value for ${name}`
@@ -90,7 +90,7 @@ const bindArguments = (
 }
 
 // Parses `--name value`, `--name=value`, or `--name` alone for a boolean, and removes it from `rest`.
-const takeNamed = (parameter: Parameter, rest: string[]): unknown => {
+const takeNamedArgument = (parameter: Parameter, rest: string[]): unknown => {
   const option = `--${parameter.get('name') ?? ''}`
   const at = rest.findIndex((word) => splitArgument(word).name === option)
   const word = rest[at]
@@ -104,11 +104,11 @@ const takeNamed = (parameter: Parameter, rest: string[]): unknown => {
   }
   const value = inline ?? rest[at + 1] ?? ''
   rest.splice(at, inline === undefined ? 2 : 1)
-  return parameter.has('n') ? [valueOf(parameter, value)] : valueOf(parameter, value)
+  return parameter.has('n') ? [parseArgumentValue(parameter, value)] : parseArgumentValue(parameter, value)
 }
 
 // Converts an argument to the parameter's type; returns undefined if the argument is not valid for the parameter.
-const valueOf = (parameter: Parameter, word: string): unknown => {
+const parseArgumentValue = (parameter: Parameter, word: string): unknown => {
   switch (parameter.get('type') ?? '') {
     case 'CephInt':
       return /^[+-]?\d+$/.test(word) ? Number(word) : undefined

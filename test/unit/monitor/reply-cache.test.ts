@@ -6,7 +6,7 @@ import {
   loadReplies,
   UNERASED_BYTES_MAX,
   withRepliesIn,
-} from '../../../src/monitor/commit/reply-memory.ts'
+} from '../../../src/monitor/commit/reply-cache.ts'
 import { transactionOf } from '../../../src/store/transaction.ts'
 import { StoreView } from '../../../src/store/view.ts'
 

@@ -11,16 +11,16 @@ import { parsePgKey } from '../codec/type/pg-key.ts'
 import { type MPoolOp, POOL_OP } from '../message/pool-op.ts'
 import type { Request } from './contract.ts'
 
-export interface Share {
+export interface BatchClass {
   readonly group: string
   /** Writes with equal keys conflict. Absent if the write conflicts with no other write of its group. */
   readonly key?: string
 }
 
 /** `field` returns a command argument as text; the items of a list are joined by commas. */
-type Rule = (field: (name: string) => string) => Share | undefined
+type Rule = (field: (name: string) => string) => BatchClass | undefined
 
-const shareOfOsd = (group: string, name: string): Share | undefined => {
+const batchClassOfOsd = (group: string, name: string): BatchClass | undefined => {
   const id = /^(?:osd\.)?(\d+)$/.exec(name)?.[1]
   return id === undefined ? undefined : { group, key: String(Number(id)) }
 }
@@ -58,11 +58,11 @@ const RULES: readonly (readonly [prefixes: readonly string[], Rule])[] = [
   [['osd pool rm', 'osd pool delete'], (field) => ({ group: 'old pool', key: field('pool') })],
   [['osd pool mksnap'], (field) => ({ group: 'pool snapshot', key: `${field('pool')} ${field('snap')}` })],
   [['osd new', 'osd create'], () => ({ group: 'device' })],
-  [['osd crush create-or-move'], (field) => shareOfOsd('device', field('id'))],
-  [['osd crush set-device-class'], (field) => shareOfOsd('device', field('ids'))],
-  [['osd crush weight-set reweight-compat'], (field) => shareOfOsd('weight set', field('item'))],
-  [['osd reweight', 'osd primary-affinity'], (field) => shareOfOsd('weight', field('id'))],
-  [['osd in', 'osd out'], (field) => shareOfOsd('weight', field('ids'))],
+  [['osd crush create-or-move'], (field) => batchClassOfOsd('device', field('id'))],
+  [['osd crush set-device-class'], (field) => batchClassOfOsd('device', field('ids'))],
+  [['osd crush weight-set reweight-compat'], (field) => batchClassOfOsd('weight set', field('item'))],
+  [['osd reweight', 'osd primary-affinity'], (field) => batchClassOfOsd('weight', field('id'))],
+  [['osd in', 'osd out'], (field) => batchClassOfOsd('weight', field('ids'))],
   [
     [
       'osd pg-upmap-items',
@@ -82,11 +82,11 @@ const RULES: readonly (readonly [prefixes: readonly string[], Rule])[] = [
   ],
 ]
 
-export const SHARING: ReadonlyMap<string, Rule> = new Map(
+export const BATCH_RULES: ReadonlyMap<string, Rule> = new Map(
   RULES.flatMap(([prefixes, rule]) => prefixes.map((prefix) => [prefix, rule] as const)),
 )
 
-const shareOfPoolOp = ({ op, name, pool, snapId }: MPoolOp): Share | undefined => {
+const batchClassOfPoolOp = ({ op, name, pool, snapId }: MPoolOp): BatchClass | undefined => {
   if (op === POOL_OP.CREATE) return { group: 'new pool', key: name }
   if (op === POOL_OP.CREATE_UNMANAGED_SNAP) return { group: 'snapshot' }
   return op === POOL_OP.DELETE_UNMANAGED_SNAP ? { group: 'snapshot', key: `${pool} ${snapId}` } : undefined
@@ -98,7 +98,7 @@ const textOf = (value: unknown): string =>
     .map((one) => (typeof one === 'string' || typeof one === 'number' ? one : '?'))
     .join()
 
-export const shareOf = ({ message, command }: Request): Share | undefined =>
+export const batchClassOf = ({ message, command }: Request): BatchClass | undefined =>
   message._tag === 'MPoolOp'
-    ? shareOfPoolOp(message)
-    : command && SHARING.get(command.prefix)?.((name) => textOf(command.fields.get(name)))
+    ? batchClassOfPoolOp(message)
+    : command && BATCH_RULES.get(command.prefix)?.((name) => textOf(command.fields.get(name)))

@@ -6,7 +6,7 @@ import { crushMapBytes } from '../../../src/map/crush/codec.ts'
 import { placementOf } from '../../../src/map/osd-map/placement.ts'
 import type { Snapshot } from '../../../src/whatif/dumps.ts'
 import { sumOf } from '../../../src/whatif/health.ts'
-import { printRehearsal } from '../../../src/whatif/print.ts'
+import { printWhatifResult } from '../../../src/whatif/print.ts'
 import { fixture } from '../../fixture/fixture.ts'
 import { attempted, predicted, recorded, rehearsed } from './recorded.ts'
 
@@ -170,7 +170,7 @@ describe('a rehearsal', () => {
     )
     assert.deepEqual(unavailable, [])
     assert.match(
-      printRehearsal(rehearsed(line)),
+      printWhatifResult(rehearsed(line)),
       /^Newly above full \(20.2%\): osd.6\n.*nearfull \(19.0%\): osd.4$/m,
     )
   })
@@ -223,7 +223,7 @@ describe('a rehearsal', () => {
       objects: null,
       bytes: null,
     })
-    const text = printRehearsal(rehearsed('osd out 1 2', { snapshot }))
+    const text = printWhatifResult(rehearsed('osd out 1 2', { snapshot }))
     assert.match(text, /no statistics, so only PGs are counted/)
     assert.doesNotMatch(text, /BYTES|USED/)
   })
@@ -231,7 +231,7 @@ describe('a rehearsal', () => {
   it('sums up the pools that do not fit on the screen', () => {
     const creations = Array.from({ length: 9 }, (_, i) => `osd pool create p${i} 2`)
     assert.match(
-      printRehearsal(rehearsed(creations.join(' then '))),
+      printWhatifResult(rehearsed(creations.join(' then '))),
       /^p4 .*\n\(4 more\) +8 .*\n\(all pools\) +67 /m,
     )
   })

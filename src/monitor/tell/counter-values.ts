@@ -5,23 +5,23 @@ import { type Average, subtractAverage, NO_AVERAGE, addSample } from './counter-
 type Counters = Readonly<Partial<Record<CounterPath, number>>>
 type Averages = Readonly<Partial<Record<AveragePath, Average>>>
 
-export interface Tally {
+export interface CounterValues {
   readonly counters: Counters
   readonly averages: Averages
 }
 
-export interface CounterState extends Tally {
+export interface CounterState extends CounterValues {
   /** What the runtime has measured since the process started. */
-  readonly runtimeCounters: Tally
+  readonly runtimeCounters: CounterValues
   /** The values of `runtimeCounters` at the last `perf reset`, which are subtracted from it. */
-  readonly runtimeCountersAtReset: Tally
+  readonly runtimeCountersAtReset: CounterValues
 }
 
-const NO_TALLY: Tally = { counters: {}, averages: {} }
+const NO_COUNTER_VALUES: CounterValues = { counters: {}, averages: {} }
 export const INITIAL_COUNTERS: CounterState = {
-  ...NO_TALLY,
-  runtimeCounters: NO_TALLY,
-  runtimeCountersAtReset: NO_TALLY,
+  ...NO_COUNTER_VALUES,
+  runtimeCounters: NO_COUNTER_VALUES,
+  runtimeCountersAtReset: NO_COUNTER_VALUES,
 }
 
 /** Returns `counters` incremented once for each path in `counted`. */
@@ -31,7 +31,7 @@ export const withCounted = (counters: Counters, counted: readonly CounterPath[])
   return sums
 }
 
-export const withAmounts = (
+export const withSamples = (
   averages: Averages,
   amounts: readonly (readonly [AveragePath, number])[],
 ): Averages => {

@@ -2,7 +2,7 @@
 import { closeSync, createReadStream, fstatSync, type Stats, statSync } from 'node:fs'
 import { readdir, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { DIRECTORY_MODE, FILE_MODE, makeDirectory, sync, tryLock } from '../files.ts'
+import { DIRECTORY_MODE, FILE_MODE, makeDirectory, fsyncPath, tryLock } from '../files.ts'
 
 export interface StorageBackend {
   /** Locks the storage before the first write. Rejects if another vault process holds the lock. */
@@ -55,7 +55,7 @@ const directoryStorage = (directory: string): StorageBackend => {
       const unfinished = join(directory, '.unfinished')
       await writeFile(unfinished, bytes, { mode: FILE_MODE, flush: true })
       await rename(unfinished, join(directory, name))
-      await sync(directory)
+      await fsyncPath(directory)
     },
     remove: (name) => rm(join(directory, name)),
   }

@@ -4,7 +4,7 @@
  *
  * Ceph's programs neither read, sync nor scrub this prefix. A full store sync from a Monclave monitor includes it.
  *
- * Limits: `REPLIES_MAX` replies and `REPLY_BYTES_MAX` bytes. Replies expire after REMEMBERED_MS in a quorum, unless they belong to the last
+ * Limits: `REPLIES_MAX` replies and `REPLY_BYTES_MAX` bytes. Replies expire after REPLY_TTL_MS in a quorum, unless they belong to the last
  * VERSIONS_KEPT versions. The store contains the replies in the leader's cache, and a monitor loads all of them when it starts.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -31,7 +31,7 @@ const VERSIONS_ERASED_MIN = 200n
 /** A value with more bytes of replies than this erases all expired versions at once, even fewer than VERSIONS_ERASED_MIN. */
 export const UNERASED_BYTES_MAX = 256 * 1024
 /** How long replies are cached. A client resends its requests after 30 s of silence. Source: ceph option mon_client_ping_timeout. */
-const REMEMBERED_MS = 15 * 60_000
+const REPLY_TTL_MS = 15 * 60_000
 /** The maximum number of replies that one tick expires, so that the tick stays short. */
 const EXPIRED_PER_TICK_MAX = 2000
 
@@ -40,18 +40,18 @@ export interface CommittedReply extends RememberedReply {
   readonly version: bigint
 }
 
-export interface ReplyMemory {
+export interface ReplyCache {
   readonly byId: Table<bigint, CommittedReply>
   /** Version → the ids of the requests that it committed. */
   readonly versions: Table<bigint, readonly bigint[]>
   readonly bytes: number
   /** The first version whose replies may be in the store; 0 when there is none. */
   readonly storedFrom: bigint
-  /** The newest version with replies at each tick of the last REMEMBERED_MS. */
+  /** The newest version with replies at each tick of the last REPLY_TTL_MS. */
   readonly ticks: Fifo<bigint>
 }
 
-const NO_REPLIES: ReplyMemory = {
+const NO_REPLIES: ReplyCache = {
   byId: Table.empty(),
   versions: Table.empty(),
   bytes: 0,
@@ -65,7 +65,7 @@ const keyOf = (version: bigint): string => version.toString().padStart(KEY_LENGT
 
 /** The operations that store these replies as a part of the Paxos value of `version`. */
 export const replyOps = (
-  { storedFrom, versions }: ReplyMemory,
+  { storedFrom, versions }: ReplyCache,
   version: bigint,
   replies: readonly RememberedReply[],
 ): readonly Op[] => {
@@ -82,7 +82,7 @@ export const replyOps = (
 const bytesOf = ({ text, data }: RememberedReply): number => text.length + data.length
 
 /** Returns the cache updated with the replies that `ops` write to the store. */
-export const withRepliesIn = (memory: ReplyMemory, ops: readonly Op[]): ReplyMemory =>
+export const withRepliesIn = (memory: ReplyCache, ops: readonly Op[]): ReplyCache =>
   ops.reduce((all, op) => {
     if (op.prefix !== REQUEST_PREFIX) return all
     if (op.type === 'eraseRange') return { ...all, storedFrom: BigInt(op.endKey) }
@@ -91,9 +91,9 @@ export const withRepliesIn = (memory: ReplyMemory, ops: readonly Op[]): ReplyMem
 
 /** Adds store entries, which must be in ascending order, to the cache. */
 const withVersions = (
-  memory: ReplyMemory,
+  memory: ReplyCache,
   entries: Iterable<readonly [key: string, value: Buffer]>,
-): ReplyMemory => {
+): ReplyCache => {
   const added: (readonly [bigint, CommittedReply])[] = []
   const versions: (readonly [bigint, readonly bigint[]])[] = []
   let { bytes, storedFrom } = memory
@@ -120,16 +120,16 @@ const withVersions = (
 }
 
 /** Ages the cache by one tick and expires old replies. Time outside a quorum does not count, because no client can get its reply then. */
-export const ageReplyCache = (memory: ReplyMemory, tickMs: number): ReplyMemory => {
+export const ageReplyCache = (memory: ReplyCache, tickMs: number): ReplyCache => {
   const newest = memory.versions.lastKey ?? 0n
-  const [past, ticks] = fifoTake(fifoPush(memory.ticks, newest), memory.ticks.length - REMEMBERED_MS / tickMs)
+  const [past, ticks] = fifoTake(fifoPush(memory.ticks, newest), memory.ticks.length - REPLY_TTL_MS / tickMs)
   const [expired, unstored] = [past.at(-1) ?? 0n, newest - VERSIONS_KEPT]
   const last = expired < unstored ? expired : unstored
   return withoutOldest({ ...memory, ticks }, memory.byId.size - EXPIRED_PER_TICK_MAX, last)
 }
 
 /** Evicts the oldest versions, up to `last`, while the cache exceeds `countMax` replies or the size limit. */
-const withoutOldest = (memory: ReplyMemory, countMax: number, last: bigint): ReplyMemory => {
+const withoutOldest = (memory: ReplyCache, countMax: number, last: bigint): ReplyCache => {
   let { byId, versions, bytes } = memory
   while (byId.size > countMax || bytes > REPLY_BYTES_MAX) {
     const oldest = versions.entries().next().value
@@ -147,8 +147,8 @@ const withoutOldest = (memory: ReplyMemory, countMax: number, last: bigint): Rep
 }
 
 /** Adds the stored replies of all versions after `version`. Needed after a store sync, whose values do not pass through Paxos. */
-export const withRepliesAfter = (memory: ReplyMemory, store: StoreView, version: bigint): ReplyMemory =>
+export const withRepliesAfter = (memory: ReplyCache, store: StoreView, version: bigint): ReplyCache =>
   withVersions(memory, [...store.range(REQUEST_PREFIX, keyOf(version + 1n))])
 
 /** Loads the cache from the store when the monitor starts. */
-export const loadReplies = (store: StoreView): ReplyMemory => withRepliesAfter(NO_REPLIES, store, 0n)
+export const loadReplies = (store: StoreView): ReplyCache => withRepliesAfter(NO_REPLIES, store, 0n)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { shellWord } from '../../../src/base/shell-word.ts'
+import { shellQuote } from '../../../src/base/shell-quote.ts'
 
 describe('an argument that is quoted for a shell', () => {
   it('reaches the program unchanged', () => {
@@ -19,11 +19,11 @@ describe('an argument that is quoted for a shell', () => {
       '\\',
       '(a)&',
     ]
-    const printed = execFileSync('/bin/sh', ['-c', `printf '%s|' ${words.map(shellWord).join(' ')}`])
+    const printed = execFileSync('/bin/sh', ['-c', `printf '%s|' ${words.map(shellQuote).join(' ')}`])
     assert.equal(printed.toString(), `${words.join('|')}|`)
   })
 
   it('has no quotes where none are needed', () => {
-    for (const word of ['/var/lib/ceph-a.b_c', '--size=1', 'a,b:c']) assert.equal(shellWord(word), word)
+    for (const word of ['/var/lib/ceph-a.b_c', '--size=1', 'a,b:c']) assert.equal(shellQuote(word), word)
   })
 })

@@ -4,14 +4,14 @@ import type { MonitorState } from '../monitor/state.ts'
 import type { PeerPoller } from '../watch/peer-poller.ts'
 import type { Watch } from '../watch/watch.ts'
 import { droppedLines } from './log/line-writer.ts'
-import { awakeMs, bootMs, now, threadMs } from './os/clock.ts'
+import { awakeMs, bootMs, now, threadCpuMs } from './os/clock.ts'
 import type { MonitorSetup } from './setup.ts'
 
 /** How much to read ahead when a value that the page needs is not in memory. */
-const AHEAD_BYTES = 4096
+const READ_AHEAD_BYTES = 4096
 
 /** Starts the server if it is configured. A failure is only logged, as the monitor works without this server. */
-export const openWatch = async (
+export const startStatusServer = async (
   { options, logger, kv }: MonitorSetup,
   state: () => MonitorState,
   poller: PeerPoller,
@@ -24,11 +24,11 @@ export const openWatch = async (
     token: options.string('monclave_metrics_token'),
     state,
     clocks: () => ({ now: now(), bootMs: bootMs(), awakeMs: awakeMs() }),
-    stepClocks: { awakeMs, threadMs },
+    stepClocks: { awakeMs, threadCpuMs },
     poller,
     storeReads: kv.readCounts,
     droppedLines,
-    load: (miss) => void kv.load(miss, AHEAD_BYTES)(),
+    load: (miss) => void kv.load(miss, READ_AHEAD_BYTES)(),
     warn: (text) => logger.log('mon', 0, `metrics and page: ${text}`),
   })()
   if (E.isLeft(watch)) {

@@ -1,12 +1,12 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { commandOfWords } from '../../../src/client/command-words.ts'
+import { commandOfArgv } from '../../../src/client/command-argv.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
 import { monCommands } from '../../../src/monitor/command/registry.ts'
 
 const commands = monCommands(RELEASE.pacific).map(({ signature }) => signature)
 const parsed = (line: string): unknown => {
-  const command = commandOfWords(commands, line.split(' '))
+  const command = commandOfArgv(commands, line.split(' '))
   return E.isRight(command) ? command.right : command.left
 }
 

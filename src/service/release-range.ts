@@ -2,10 +2,12 @@
 import { RELEASE } from '../codec/type/release.ts'
 
 /** An inclusive range of releases, as values of RELEASE; a missing bound means no limit. */
-export interface Offered {
+export interface ReleaseRange {
   readonly since?: number | undefined
   readonly until?: number | undefined
 }
 
-export const isOffered = ({ since = RELEASE.unknown, until = Infinity }: Offered, release: number): boolean =>
-  since <= release && release <= until
+export const isInReleaseRange = (
+  { since = RELEASE.unknown, until = Infinity }: ReleaseRange,
+  release: number,
+): boolean => since <= release && release <= until

@@ -73,7 +73,7 @@ const isLostSiteBack = ({ committed, options }: Context): boolean => {
 }
 
 const hasRecovered = ({ committed, steadyMs, options }: Context, { osdmap }: ServicePendings): boolean => {
-  const { recoveringSinceMs } = osdmap.notes
+  const { recoveringSinceMs } = osdmap.leaderState
   if (recoveringSinceMs === undefined) return false
   if (steadyMs - recoveringSinceMs <= options.ms('mon_stretch_recovery_min_wait')) return false
   const { numPg, numPgActive, pgSum } = committed.mgrstat.digest

@@ -8,17 +8,17 @@ import type { ReceivedTag } from './message-access.ts'
  * `timer`: periodically, at short intervals. `map`: with a new osdmap. `session`: in the sender's next session with a monitor, which
  * may be days away. `election`: when a new quorum has formed. `never`: the message is sent only once.
  */
-type Repeat = 'timer' | 'map' | 'session' | 'election' | 'never'
+type ResendTrigger = 'timer' | 'map' | 'session' | 'election' | 'never'
 
-interface Repetition {
-  readonly when: Repeat
+interface ResendRule {
+  readonly when: ResendTrigger
   /** File and function in Ceph that resend the message, or that send it once. */
   readonly source: string
 }
 
-const resentOn = (when: Repeat, source: string): Repetition => ({ when, source })
+const resentOn = (when: ResendTrigger, source: string): ResendRule => ({ when, source })
 
-const REPETITIONS: { readonly [T in ReceivedTag]: Repetition } = {
+const RESEND_RULES: { readonly [T in ReceivedTag]: ResendRule } = {
   MPing: resentOn('never', 'src/mon/MonClient.cc MonClient::ping_monitor'),
   MMonGetMap: resentOn('session', 'src/mon/MonClient.cc MonConnection::start'),
   MAuth: resentOn('timer', 'src/mon/MonClient.cc MonClient::_check_auth_tickets'),
@@ -73,11 +73,11 @@ const REPETITIONS: { readonly [T in ReceivedTag]: Repetition } = {
   MRoute: resentOn('election', 'src/mon/Monitor.cc Monitor::resend_routed_requests'),
 }
 
-const repeatOf = (tag: string): Repeat | undefined =>
-  Object.hasOwn(REPETITIONS, tag) ? REPETITIONS[tag as ReceivedTag].when : undefined
+const resendTriggerOf = (tag: string): ResendTrigger | undefined =>
+  Object.hasOwn(RESEND_RULES, tag) ? RESEND_RULES[tag as ReceivedTag].when : undefined
 
 /** Whether a message may be lost: its sender soon sends it again, with newer content. */
-export const mayBeLost = (tag: string): boolean => repeatOf(tag) === 'timer'
+export const mayBeLost = (tag: string): boolean => resendTriggerOf(tag) === 'timer'
 
 /** Whether the sender of a message that has had no effect sends it again when it connects to another monitor. */
-export const isRepeatedInNewSession = (tag: string): boolean => repeatOf(tag) === 'session'
+export const isResentInNewSession = (tag: string): boolean => resendTriggerOf(tag) === 'session'

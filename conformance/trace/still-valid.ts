@@ -4,14 +4,14 @@
 import type { Corruption } from './corrupt.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 
-const text = (value: unknown): string => JSON.stringify(value)
+const jsonText = (value: unknown): string => JSON.stringify(value)
 
 const isStart = (line: TraceLine | undefined): boolean =>
   line === undefined || (line.machine === 'election' && line.action === 'Restart')
 
 /** Whether the line leaves the monitor's state unchanged; it may still have sent a reply. */
-const isNeutral = (line: TraceLine | undefined): boolean =>
-  line !== undefined && text(line.before) === text(line.after)
+const leavesStateUnchanged = (line: TraceLine | undefined): boolean =>
+  line !== undefined && jsonText(line.before) === jsonText(line.after)
 
 /**
  * Returns the reason why correct monitors could have written the corrupted trace; null when no reason is known.
@@ -26,13 +26,23 @@ export const whyStillValid = ({ kind, at, what }: Corruption, lines: readonly Tr
     return 'it is the last line of its process, which may have died before'
   if (kind === 'drop' && line.action.endsWith('Timeout') && nextOfMachine?.action === 'Restart')
     return 'a monitor may leave its quorum without a timeout'
-  if (kind === 'drop' && isStart(line) && text(previous?.after) === text(line.after))
+  if (kind === 'drop' && isStart(line) && jsonText(previous?.after) === jsonText(line.after))
     return 'the process before it was in the state in which this one starts'
-  if (kind === 'swap' && isStart(line) && next !== undefined && text(next.before) === text(next.after))
+  if (
+    kind === 'swap' &&
+    isStart(line) &&
+    next !== undefined &&
+    jsonText(next.before) === jsonText(next.after)
+  )
     return 'the process before it ignores the message as well'
-  if (kind === 'swap' && isStart(next) && text(line.before) === text(line.after))
+  if (kind === 'swap' && isStart(next) && jsonText(line.before) === jsonText(line.after))
     return 'the process after it ignores the message as well'
-  if (kind === 'swap' && isNeutral(line) && isNeutral(next) && line.args['from'] !== next?.args['from'])
+  if (
+    kind === 'swap' &&
+    leavesStateUnchanged(line) &&
+    leavesStateUnchanged(next) &&
+    line.args['from'] !== next?.args['from']
+  )
     return 'neither line changes the state, and they reply to different monitors'
   if (kind === 'alter' && what.includes('args.hasEverJoined') && line.after['mode'] === 'leader')
     return 'a candidate with a majority leads whether it has ever joined a quorum or not'

@@ -11,7 +11,7 @@ import { type HealthChange, healthChanges, sumOf, withFullness } from './health.
 import { type Change, type PoolChange, poolChanges } from './movement.ts'
 import { withStep } from './step.ts'
 
-export interface RehearsalRequest {
+export interface WhatifRequest {
   readonly steps: readonly (readonly string[])[]
   /** The input data of every command. */
   readonly input: Buffer
@@ -31,7 +31,7 @@ export interface Prediction {
   readonly caveats: readonly string[]
 }
 
-export interface Rehearsal {
+export interface WhatifResult {
   readonly snapshot: Snapshot
   readonly release: number
   /** The reply of each step, up to the first refused step. */
@@ -88,21 +88,21 @@ const predict = (snapshot: Snapshot, initialChange: Change): Prediction => {
  * Runs the steps on a copy of `snapshot`, and predicts their effects. No data moves between the steps. Errors: a message for a step that
  * cannot be parsed.
  */
-export const rehearse = (
+export const evaluateWhatif = (
   snapshot: Snapshot,
-  { steps, input, settings, now }: RehearsalRequest,
-): E.Either<string, Rehearsal> => {
+  { steps, input, settings, now }: WhatifRequest,
+): E.Either<string, WhatifResult> => {
   const before = copyOf(snapshot, settings, now)
-  const replies: Rehearsal['replies'][number][] = []
+  const replies: WhatifResult['replies'][number][] = []
   const commonFields = { snapshot, release: before.release, replies }
   const wiped = new Set<number>()
-  const noteWiped = (map: OsdMap): void =>
+  const recordWiped = (map: OsdMap): void =>
     snapshot.map.osds.forEach((_, osd) => {
       if (!osdExists(map, osd) || osdIsDestroyed(map, osd)) wiped.add(osd)
     })
   let after = before
   for (const words of steps) {
-    noteWiped(mapOf(after))
+    recordWiped(mapOf(after))
     const replied = withStep(after, words, input)
     if (E.isLeft(replied)) return E.left(`${words.join(' ')}: ${replied.left}`)
     const { copy, reply } = replied.right

@@ -2,14 +2,14 @@
  * The data of the strict lease protocol that Monclave's monitors exchange. It is sent in fields that are empty in Ceph's own messages:
  * `latestValue` of LEASE and LEASE_ACK, and `sharing` of an election's ACK. Ceph's monitors ignore it.
  *
- * Grammar: LeaseNote = versioned 2/1 { u32 lease number, u32 last acknowledged, u32 time left, u32 lease length,
+ * Grammar: LeaseInfo = versioned 2/1 { u32 lease number, u32 last acknowledged, u32 time left, u32 lease length,
  *          u32 time of Ceph's timers, u32 time to next lease, bool wanted, since version 2: bool supports packed leases }
  */
 import type { Reader } from '../reader.ts'
 import type { Writer } from '../writer.ts'
 
 /** The strict lease data of one message. Fields that end in `Ms` are durations in milliseconds, not timestamps. */
-export interface LeaseNote {
+export interface LeaseInfo {
   /**
    * Sequence number of the lease, counted from 1 in a leader's term. The LEASE_ACK repeats it, and so does the LEASE that then grants
    * the lease. 0 marks a LEASE sent by Paxos itself, which only signals that the strict lease protocol applies.
@@ -31,7 +31,7 @@ export interface LeaseNote {
   readonly supportsPackedLease: boolean
 }
 
-export const decodeLeaseNote = (r: Reader): LeaseNote =>
+export const decodeLeaseInfo = (r: Reader): LeaseInfo =>
   r.versioned(2, (structV) => ({
     number: r.u32(),
     lastAckedNumber: r.u32(),
@@ -43,14 +43,14 @@ export const decodeLeaseNote = (r: Reader): LeaseNote =>
     supportsPackedLease: structV >= 2 && r.bool(),
   }))
 
-export const encodeLeaseNote = (w: Writer, note: LeaseNote): void =>
+export const encodeLeaseInfo = (w: Writer, info: LeaseInfo): void =>
   w.versioned(2, 1, () => {
-    w.u32(note.number)
-    w.u32(note.lastAckedNumber)
-    w.u32(note.leftMs)
-    w.u32(note.lengthMs)
-    w.u32(note.cautionMs)
-    w.u32(note.nextMs)
-    w.bool(note.isWanted)
-    w.bool(note.supportsPackedLease)
+    w.u32(info.number)
+    w.u32(info.lastAckedNumber)
+    w.u32(info.leftMs)
+    w.u32(info.lengthMs)
+    w.u32(info.cautionMs)
+    w.u32(info.nextMs)
+    w.bool(info.isWanted)
+    w.bool(info.supportsPackedLease)
   })

@@ -9,7 +9,7 @@ import type { Pump } from './pump.ts'
 /** The total is recomputed whenever this fraction of the limit has been added. */
 const CHECK_FRACTION = 1 / 32
 
-export interface Holder {
+export interface BufferingSocket {
   readonly bytes: () => number
   /** The socket waits for this monitor, not for its peer, so the stall timeout does not run. */
   readonly isBlocked?: () => boolean
@@ -18,18 +18,18 @@ export interface Holder {
   readonly close: (reason: string) => void
 }
 
-export class HeldBytes {
+export class BufferLimiter {
   /** While the group is full: the socket that holds the most bytes. */
-  largest: Holder | undefined
+  largest: BufferingSocket | undefined
   /** The sockets that hold bytes. Idle sockets, which are the majority, are left out. */
-  private readonly holders = new Set<Holder>()
+  private readonly holders = new Set<BufferingSocket>()
   private readonly pump: Pump
   private readonly limits: { readonly bufferedBytesMax: number; readonly stallTimeoutMs: number }
   private readonly closeFactor: number
   private addedBytes = 0
   private fullSinceMs: number | undefined
 
-  constructor(pump: Pump, limits: HeldBytes['limits'], closeFactor = 2) {
+  constructor(pump: Pump, limits: BufferLimiter['limits'], closeFactor = 2) {
     this.closeFactor = closeFactor
     this.pump = pump
     this.limits = limits
@@ -39,13 +39,13 @@ export class HeldBytes {
     return this.largest !== undefined
   }
 
-  add(holder: Holder, bytes: number): void {
+  add(holder: BufferingSocket, bytes: number): void {
     this.holders.add(holder)
     this.addedBytes += bytes
     if (this.addedBytes >= CHECK_FRACTION * this.limits.bufferedBytesMax) this.check()
   }
 
-  remove(holder: Holder): void {
+  remove(holder: BufferingSocket): void {
     if (this.holders.delete(holder) && holder === this.largest) this.fullSinceMs = undefined
   }
 

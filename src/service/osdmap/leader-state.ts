@@ -1,6 +1,6 @@
 /**
  * The leader's in-memory state about OSDs, which is never committed: failure reports, beacons, and the epochs in which PGs were clean.
- * A new leader starts with an empty state, except for `FormerNotes` if it has led before.
+ * A new leader starts with an empty state, except for `RetainedLeaderState` if it has led before.
  *
  * Source: ceph src/mon/OSDMonitor.h failure_info, last_osd_report, down_pending_out, osd_epochs, LastEpochClean.
  */
@@ -9,19 +9,19 @@ import type { PgId } from '../../codec/type/pg.ts'
 import { osdExists, osdIsDown, osdIsIn, osdIsUp, type OsdMap } from '../../map/osd-map/osd-map.ts'
 import { type CleanEpochs, lowestCleanEpoch, withCleanPgs } from './clean-epochs.ts'
 
-interface BeaconNote {
+interface LastBeacon {
   readonly atMs: number
   readonly intervalSec: number
 }
 
-export interface LeaderNotes {
+export interface OsdLeaderState {
   /** When this monitor became leader. */
   readonly sinceMs: number
   /** The map for which this state was last updated; undefined before the first update. */
   readonly map: OsdMap | undefined
   /** Failed OSD → reporting OSD → time (on the `steadyMs` clock) since which the failed OSD has not replied. */
   readonly failures: ReadonlyMap<number, ReadonlyMap<number, number>>
-  readonly beacons: ReadonlyMap<number, BeaconNote>
+  readonly beacons: ReadonlyMap<number, LastBeacon>
   /** OSD → its map epoch at its last beacon. The entry of a down OSD is kept until the OSD is out. */
   readonly osdEpochs: ReadonlyMap<number, number>
   /** OSD that is in and down → when this leader first saw it down. */
@@ -33,9 +33,9 @@ export interface LeaderNotes {
 }
 
 /** The in-memory state that a monitor keeps from an earlier term as leader. These epochs are lower bounds, so they never become invalid. */
-export type FormerNotes = Pick<LeaderNotes, 'osdEpochs' | 'cleanEpochs'>
+export type RetainedLeaderState = Pick<OsdLeaderState, 'osdEpochs' | 'cleanEpochs'>
 
-export const newLeaderNotes = (steadyMs: number): LeaderNotes => ({
+export const newOsdLeaderState = (steadyMs: number): OsdLeaderState => ({
   sinceMs: steadyMs,
   map: undefined,
   failures: new Map(),
@@ -64,31 +64,42 @@ const filterKeys = <V>(
 }
 
 /** Updates the in-memory state for a new map: obsolete entries are removed, and new down OSDs and recoveries get a start time. */
-export const updateNotesForMap = (notes: LeaderNotes, map: OsdMap, steadyMs: number): LeaderNotes => {
+export const updateLeaderStateForMap = (
+  leaderState: OsdLeaderState,
+  map: OsdMap,
+  steadyMs: number,
+): OsdLeaderState => {
   // Most commits do not change the osdmap, and need no update.
-  if (notes.map === map) return notes
+  if (leaderState.map === map) return leaderState
   return {
-    ...(notes.map?.osds === map.osds ? notes : updateNotesForOsds(notes, map, steadyMs)),
+    ...(leaderState.map?.osds === map.osds
+      ? leaderState
+      : updateLeaderStateForOsds(leaderState, map, steadyMs)),
     map,
-    cleanEpochs: new Map([...notes.cleanEpochs].filter(([pool]) => map.pools.has(pool))),
-    recoveringSinceMs: map.stretchMode.recovering === 0 ? undefined : (notes.recoveringSinceMs ?? steadyMs),
+    cleanEpochs: new Map([...leaderState.cleanEpochs].filter(([pool]) => map.pools.has(pool))),
+    recoveringSinceMs:
+      map.stretchMode.recovering === 0 ? undefined : (leaderState.recoveringSinceMs ?? steadyMs),
   }
 }
 
-const updateNotesForOsds = (notes: LeaderNotes, map: OsdMap, steadyMs: number): LeaderNotes => {
+const updateLeaderStateForOsds = (
+  leaderState: OsdLeaderState,
+  map: OsdMap,
+  steadyMs: number,
+): OsdLeaderState => {
   const downSinceMs = new Map<number, number>()
   map.osds.forEach((_, osd) => {
     if (osdExists(map, osd) && osdIsDown(map, osd) && osdIsIn(map, osd))
-      downSinceMs.set(osd, notes.downSinceMs.get(osd) ?? steadyMs)
+      downSinceMs.set(osd, leaderState.downSinceMs.get(osd) ?? steadyMs)
   })
   return {
-    ...notes,
-    failures: filterKeys(notes.failures, (osd) => osdIsUp(map, osd)),
-    beacons: filterKeys(notes.beacons, (osd) => osdIsUp(map, osd)),
+    ...leaderState,
+    failures: filterKeys(leaderState.failures, (osd) => osdIsUp(map, osd)),
+    beacons: filterKeys(leaderState.beacons, (osd) => osdIsUp(map, osd)),
     // Differs (timing): in every release, old osdmaps are kept for an OSD that is down and in. Since 17.2.8 and 18.2.4, Ceph trims
     // them as soon as all PGs are clean.
     osdEpochs: filterKeys(
-      notes.osdEpochs,
+      leaderState.osdEpochs,
       (osd) => osdIsUp(map, osd) || (osdExists(map, osd) && osdIsIn(map, osd)),
     ),
     downSinceMs,
@@ -97,46 +108,50 @@ const updateNotesForOsds = (notes: LeaderNotes, map: OsdMap, steadyMs: number): 
 
 /** Adds a report that `target` has not replied to `reporter` since `sinceMs`. */
 export const withFailureReport = (
-  notes: LeaderNotes,
+  leaderState: OsdLeaderState,
   target: number,
   reporter: number,
   sinceMs: number,
-): LeaderNotes => {
-  const reports = withEntry(notes.failures.get(target) ?? new Map<number, number>(), reporter, sinceMs)
-  return { ...notes, failures: withEntry(notes.failures, target, reports) }
+): OsdLeaderState => {
+  const reports = withEntry(leaderState.failures.get(target) ?? new Map<number, number>(), reporter, sinceMs)
+  return { ...leaderState, failures: withEntry(leaderState.failures, target, reports) }
 }
 
-export const withoutFailureReport = (notes: LeaderNotes, target: number, reporter: number): LeaderNotes => {
-  const { failures } = notes
+export const withoutFailureReport = (
+  leaderState: OsdLeaderState,
+  target: number,
+  reporter: number,
+): OsdLeaderState => {
+  const { failures } = leaderState
   const reports = withoutEntry(failures.get(target) ?? new Map<number, number>(), reporter)
   return {
-    ...notes,
+    ...leaderState,
     failures: reports.size === 0 ? withoutEntry(failures, target) : withEntry(failures, target, reports),
   }
 }
 
 /** Records a beacon: the OSD is alive and has map `epoch`, and its PGs were clean in `cleanEpoch`. */
 export const withBeacon = (
-  notes: LeaderNotes,
+  leaderState: OsdLeaderState,
   osd: number,
-  beacon: BeaconNote & { readonly epoch: number },
+  beacon: LastBeacon & { readonly epoch: number },
   pgs: readonly PgId[],
   cleanEpoch: number,
-): LeaderNotes => {
+): OsdLeaderState => {
   const seeds = new Map<bigint, number[]>()
   for (const { pool, seed } of pgs) {
     const poolSeeds = seeds.get(pool)
     if (poolSeeds === undefined) seeds.set(pool, [seed])
     else poolSeeds.push(seed)
   }
-  const cleanEpochs = new Map(notes.cleanEpochs)
+  const cleanEpochs = new Map(leaderState.cleanEpochs)
   for (const [pool, poolSeeds] of seeds)
     cleanEpochs.set(pool, withCleanPgs(cleanEpochs.get(pool) ?? [], poolSeeds, cleanEpoch))
-  const { epoch, ...note } = beacon
+  const { epoch, ...lastBeacon } = beacon
   return {
-    ...notes,
-    beacons: withEntry(notes.beacons, osd, note),
-    osdEpochs: withEntry(notes.osdEpochs, osd, epoch),
+    ...leaderState,
+    beacons: withEntry(leaderState.beacons, osd, lastBeacon),
+    osdEpochs: withEntry(leaderState.osdEpochs, osd, epoch),
     cleanEpochs,
   }
 }
@@ -145,10 +160,10 @@ export const withBeacon = (
  * The oldest epoch that an OSD or a PG may still need; 0 until every PG has been reported.
  * Source: OSDMonitor::get_min_last_epoch_clean, LastEpochClean::get_lower_bound.
  */
-export const oldestNeededEpoch = (notes: LeaderNotes, map: OsdMap): number => {
+export const minLastEpochClean = (leaderState: OsdLeaderState, map: OsdMap): number => {
   let oldestEpoch = map.epoch
   for (const [id, { pgNum }] of map.pools)
-    oldestEpoch = Math.min(oldestEpoch, lowestCleanEpoch(notes.cleanEpochs.get(id) ?? [], pgNum))
-  for (const epoch of notes.osdEpochs.values()) oldestEpoch = Math.min(oldestEpoch, epoch)
+    oldestEpoch = Math.min(oldestEpoch, lowestCleanEpoch(leaderState.cleanEpochs.get(id) ?? [], pgNum))
+  for (const epoch of leaderState.osdEpochs.values()) oldestEpoch = Math.min(oldestEpoch, epoch)
   return oldestEpoch
 }

@@ -14,7 +14,7 @@ import type { Turn } from '../turn.ts'
 import { printSender } from '../../service/sender.ts'
 
 /** Runs `handle`, the handler of `request`, and undoes its changes when it throws. */
-export const runContained = (turn: Turn<'request'>, request: Request, handle: () => void): void => {
+export const runOrRollBack = (turn: Turn<'request'>, request: Request, handle: () => void): void => {
   if (isPeerMon(request)) {
     handle()
     return

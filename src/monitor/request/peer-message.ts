@@ -1,0 +1,36 @@
+/** Dispatches PeerMessages. Each is a message between Monclave monitors that is carried in the padding of an MMonPing. */
+import { decodePeerMessage } from '../../codec/type/peer-message.ts'
+import type { MMonPing } from '../../message/mon-ping.ts'
+import { handleDiskIsFast, handleDiskStatus } from '../disk/peer.ts'
+import { takeConfirm, takeConfirmed } from '../lease/confirm.ts'
+import { rankOfConnection } from '../quorum/peer.ts'
+import { handleChunkRequest } from '../sync/back-pressure.ts'
+import type { Turn } from '../turn.ts'
+
+/** Handles the PeerMessage in `m`. Returns false for an ordinary ping. */
+export const handlePeerMessage = (
+  turn: Turn<'lease' | 'liveness' | 'disk' | 'sync'>,
+  connection: number,
+  m: MMonPing,
+): boolean => {
+  const peerMessage = decodePeerMessage(m.padding)
+  const from = rankOfConnection(turn, connection)
+  if (peerMessage === undefined || from < 0) return false
+  switch (peerMessage._tag) {
+    case 'Confirm':
+      takeConfirm(turn, from, peerMessage)
+      break
+    case 'Confirmed':
+      takeConfirmed(turn, from, peerMessage)
+      break
+    case 'DiskStatus':
+      handleDiskStatus(turn, from, peerMessage.status)
+      break
+    case 'DiskIsFast':
+      handleDiskIsFast(turn, from, peerMessage.hasQuorum)
+      break
+    case 'ChunkAsked':
+      handleChunkRequest(turn, peerMessage.addrs, peerMessage.roundMs)
+  }
+  return true
+}

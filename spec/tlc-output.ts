@@ -43,6 +43,8 @@ const MESSAGE_END = /^@!@!@ENDMSG \d+ @!@!@$/
 // TLC's message codes, from tlc2.output.EC.
 const SUCCESS = 2193
 const SIMULATION_STARTED = 2188
+/** The messages of a search and of a simulation, respectively. */
+const INITIAL_STATES_COMPUTED = [2190, 2269]
 const FINISHED = 2186
 const STATISTICS = 2199
 const PROGRESS = 2200
@@ -141,6 +143,10 @@ const unframedOutputOf = (output: string): string => {
 /** Extracts the strings printed by `PrintT`, which appear in quotes between the framed messages. */
 const printedStringsIn = (text: string): ReadonlySet<string> =>
   new Set([...text.matchAll(/^"(.*)"$/gm)].map(([, inner]) => inner ?? ''))
+
+/** Whether the output so far shows that TLC has computed the initial states. */
+export const hasInitialStates = (output: string): boolean =>
+  messagesOf(output).some(({ code }) => INITIAL_STATES_COMPUTED.includes(code))
 
 /** Parses the complete output of one TLC run. */
 export const parseTlcOutput = (output: string): TlcResult => {

@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os'
 import { basename, dirname, join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { tla2toolsJar } from './fetch-tla2tools.ts'
-import { parseTlcOutput, type TlcResult, type TlcVerdict } from './tlc-output.ts'
+import { hasInitialStates, parseTlcOutput, type TlcResult, type TlcVerdict } from './tlc-output.ts'
 
 /** Selects TLC's fingerprint function. It is fixed so that the node ids in a dump are the same in every run. */
 const FINGERPRINT_INDEX = 1
@@ -52,7 +52,10 @@ export interface TlcOptions {
    * it saves, often half of the run time.
    */
   readonly isSmall?: boolean
-  /** The time limit. A run that reaches the limit has the verdict `Stopped`, unless it found a violation. */
+  /**
+   * The time limit. It begins when TLC has computed the initial states, so that a slow start cannot use it up. A run that reaches the limit
+   * has the verdict `Stopped`, unless it found a violation.
+   */
   readonly stopAfterMs?: number
   /** If set, TLC generates random behaviours instead of searching all states. */
   readonly simulation?: Simulation
@@ -105,21 +108,24 @@ const runJava = async (
     let isStopped = false
     const child = spawn('java', [...args], { cwd, stdio: ['ignore', 'pipe', 'pipe'] })
     const parts: Buffer[] = []
-    child.stdout.on('data', (part: Buffer) => parts.push(part))
+    const outputText = (): string => Buffer.concat(parts).toString('utf8')
+    let timer: NodeJS.Timeout | undefined
+    const stop = (): void => {
+      isStopped = true
+      child.kill()
+    }
+    child.stdout.on('data', (part: Buffer) => {
+      parts.push(part)
+      if (stopAfterMs !== undefined && timer === undefined && hasInitialStates(outputText()))
+        timer = setTimeout(stop, stopAfterMs)
+    })
     child.stderr.on('data', (part: Buffer) => parts.push(part))
     child.on('error', (problem) => {
       done(E.left(`java did not start: ${problem.message}`))
     })
-    const timer =
-      stopAfterMs === undefined
-        ? undefined
-        : setTimeout(() => {
-            isStopped = true
-            child.kill()
-          }, stopAfterMs)
     child.on('close', () => {
       clearTimeout(timer)
-      done(E.right({ text: Buffer.concat(parts).toString('utf8'), isStopped }))
+      done(E.right({ text: outputText(), isStopped }))
     })
   })
 

@@ -3,6 +3,8 @@ import * as E from 'fp-ts/lib/Either.js'
 import { generateBehaviours, replayBehaviour } from '../../../conformance/beyond/behaviour.ts'
 import { checkRaisedModel, raisedModels } from '../../../conformance/beyond/raised.ts'
 import { type Model, readManifest } from '../../../spec/manifest.ts'
+import { tlcOptionsOf } from '../../../spec/model-run.ts'
+import { runTlc } from '../../../spec/tlc.ts'
 import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
 import { getOrThrow } from '../../../src/backup/errors.ts'
 
@@ -33,6 +35,15 @@ describe('`make beyond-bounds`', () => {
     assert.match(getOrThrow(await checkRaisedModel(model, effort)), /^complete, \d{3} states$/)
     const result = await checkRaisedModel({ ...model, invariants: ['Witness_TwoVersions'] }, effort)
     assert.match(E.isLeft(result) ? result.left : '', /^Witness_TwoVersions is violated/)
+  })
+
+  it("does not count TLC's start against the time limit of a search or a simulation", async () => {
+    const options = { ...tlcOptionsOf(named('MonElection MaxFaults=2')), isSmall: true, stopAfterMs: 1 }
+    for (const mode of [{}, { simulation: { seed: 1, depth: 10 } }]) {
+      assert.equal(getOrThrow(await runTlc({ ...options, ...mode })).verdict._tag, 'Stopped')
+      const invalid = getOrThrow(await runTlc({ ...options, ...mode, invariants: ['Undefined'] }))
+      assert.equal(invalid.verdict._tag, 'Failed')
+    }
   })
 
   it('replays a behaviour of five monitors on the code, and fails if a state of it is changed', async () => {

@@ -82,7 +82,7 @@ export const restore = (
     const unknownMonitors = await checkCluster(context, source, existingStore?.contents.monmap)
     await checkTarget(context, target, monmap, existingStore)
     const otherStores = [...source.later, ...(existingStore === undefined ? [] : [existingStore.store])]
-    const findings = await examineCluster(context, source, later)
+    const findings = await examineCluster(context, source, otherStores)
     const newerStoreWarning = existingStore && newerText(existingStore, source)
     const preservedDirectory = existsSync(target) ? preservedPath(target) : undefined
     const owner = ownerOf(target, source)

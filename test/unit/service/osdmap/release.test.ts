@@ -73,7 +73,7 @@ describe('an OSD that boots', () => {
 
   it('is refused when it is older than the map requires', () => {
     const harness = freshOsdmap(TENTACLE)
-    assert.match(boot(harness, 0, 'pacific', FEATURES_16), /^disallowing boot of OSD osd\.0 .* of pacific/)
+    assert.match(boot(harness, 0, 'pacific', FEATURES_16), /^disallowing boot of OSD osd\.0 .* runs pacific/)
     assert.ok(!osdIsUp(harness.state.map, 0))
   })
 })

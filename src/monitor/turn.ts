@@ -31,19 +31,18 @@ interface TurnMark {
   readonly taskCount: number
 }
 
-/** The parts of the state that the conditions of waiters depend on. */
-const WAIT_CONDITION_FIELDS = [
-  'phase',
-  'paxos',
-  'lease',
-  'liveness',
-  'proposal',
-  'pendings',
-  'services',
-  'lateTick',
-  'encodingJob',
-  'jobs',
-] as const
+/** Compares the parts of the state that the conditions of waiters depend on. */
+const differsInWaitConditions = (a: MonitorState, b: MonitorState): boolean =>
+  a.phase !== b.phase ||
+  a.paxos !== b.paxos ||
+  a.lease !== b.lease ||
+  a.liveness !== b.liveness ||
+  a.proposal !== b.proposal ||
+  a.pendings !== b.pendings ||
+  a.services !== b.services ||
+  a.lateTick !== b.lateTick ||
+  a.encodingJob !== b.encodingJob ||
+  a.jobs !== b.jobs
 
 export class Turn<O extends Owner = never> {
   /** Exists only for type checking: a turn with more owners is assignable to a turn with fewer, but not the reverse. */
@@ -99,7 +98,7 @@ export class Turn<O extends Owner = never> {
   mayWakeWaiters(): boolean {
     const { state, seenByWaiters: seen } = this
     this.seenByWaiters = state
-    return WAIT_CONDITION_FIELDS.some((field) => state[field] !== seen[field])
+    return differsInWaitConditions(state, seen)
   }
 
   /** Requests a later step; see run-queue.ts. */

@@ -15,8 +15,8 @@ export const isSessionCapable = (
 ): boolean =>
   isCapable(identity.caps, {
     service,
-    ...(command === undefined ? {} : { command }),
-    ...(args === undefined ? {} : { args }),
+    command,
+    args,
     opR: perms.includes('r'),
     opW: perms.includes('w'),
     opX: perms.includes('x'),

@@ -6,8 +6,11 @@
  */
 import type { ParsedCommand } from './contract.ts'
 
-export const capabilityArgs = ({ fields }: ParsedCommand): ReadonlyMap<string, string> =>
-  new Map([...fields].flatMap(([name, value]) => argTexts(name, value)))
+export const capabilityArgs = ({ fields }: ParsedCommand): ReadonlyMap<string, string> => {
+  const args = new Map<string, string>()
+  for (const [name, value] of fields) for (const [key, text] of argTexts(name, value)) args.set(key, text)
+  return args
+}
 
 const argTexts = (name: string, value: unknown): readonly (readonly [string, string])[] => {
   if (!Array.isArray(value)) return [[name, String(value)]]

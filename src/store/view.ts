@@ -136,7 +136,9 @@ export class StoreView {
   withOldestFlushed(): StoreView {
     const [oldest, ...rest] = this.unflushed
     if (oldest === undefined) return this
-    if (rest.length === 0) return new StoreView(StoreView.empty.tree, this.disk)
+    // A commit with many keys is usually followed by a proposal with few, so copying what remains is cheaper than deleting.
+    if (rest.reduce((count, { keys }) => count + keys.length, 0) <= oldest.keys.length)
+      return new StoreView(this.treeOf(rest), this.disk, rest)
     const tree = this.tree.clone()
     // Keep an entry that a later transaction has overwritten.
     for (const written of oldest.keys) {
@@ -144,6 +146,17 @@ export class StoreView {
       if (tree.get(key) === written) tree.delete(key)
     }
     return new StoreView(tree, this.disk, rest)
+  }
+
+  /** Returns a tree with those entries of `transactions` that have not been overwritten or erased since. */
+  private treeOf(transactions: readonly UnflushedTransaction[]): Tree {
+    const tree = StoreView.empty.tree.clone()
+    for (const { keys } of transactions)
+      for (const written of keys) {
+        const key = byteOrderKey(written.key)
+        if (this.tree.get(key) === written) tree.set(key, written)
+      }
+    return tree
   }
 
   private isErased(key: string): boolean {

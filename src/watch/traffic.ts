@@ -13,16 +13,16 @@ export interface Traffic {
 }
 
 export class TrafficCounts {
-  private readonly counts = new Map<string, Traffic>()
+  private readonly counts = { sent: new Map<string, Traffic>(), received: new Map<string, Traffic>() }
 
   add(direction: Direction, type: string, { front, middle, data }: RawMessage): void {
-    const key = `${direction} ${type}`
-    const { count, bytes } = this.counts.get(key) ?? { count: 0, bytes: 0 }
+    const counts = this.counts[direction]
+    const { count, bytes } = counts.get(type) ?? { count: 0, bytes: 0 }
     const sum = bytes + front.length + middle.length + data.length
-    this.counts.set(key, { direction, type, count: count + 1, bytes: sum })
+    counts.set(type, { direction, type, count: count + 1, bytes: sum })
   }
 
   all(): readonly Traffic[] {
-    return [...this.counts.values()]
+    return [...this.counts.sent.values(), ...this.counts.received.values()]
   }
 }

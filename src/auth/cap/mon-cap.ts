@@ -35,9 +35,9 @@ interface AccessRequest {
   /** `osd`, `mon`, `config-key`, … */
   readonly service: string
   /** The command's prefix; absent for a request that is not a command. */
-  readonly command?: string
+  readonly command?: string | undefined
   /** The command's arguments, as text. */
-  readonly args?: ReadonlyMap<string, string>
+  readonly args?: ReadonlyMap<string, string> | undefined
   readonly opR?: boolean
   readonly opW?: boolean
   readonly opX?: boolean

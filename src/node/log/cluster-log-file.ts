@@ -40,8 +40,8 @@ export class ClusterLogFile {
   write({ channel, level, line }: ClusterLogLine): void {
     const options = this.options()
     const paths = options.string('mon_cluster_log_file')
-    const path = channelSetting(paths, channel)
-    const minLevel = channelSetting(options.string('mon_cluster_log_file_level'), channel)
+    const path = channelSetting(options, 'mon_cluster_log_file', channel)
+    const minLevel = channelSetting(options, 'mon_cluster_log_file_level', channel)
     if (path === '' || !options.bool('mon_cluster_log_to_file') || !isLevelWritten(level, minLevel)) return
     if (this.current?.paths !== paths) {
       // New paths get a new writer, as the previous writer may be blocked.

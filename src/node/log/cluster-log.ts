@@ -93,7 +93,7 @@ export class ClusterLog {
   }
 
   private channelOption(name: string, { channel }: Line): string {
-    return channelSetting(this.options().string(name), channel)
+    return channelSetting(this.options(), name, channel)
   }
 
   private isOn(name: string, line: Line): boolean {

@@ -3,20 +3,32 @@
  *
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::update_log_channels; src/common/str_map.cc get_conf_str_map_helper.
  */
+import { memoize } from '../../base/memo.ts'
+import type { OptionsView } from '../../config/view.ts'
 import type { LogLevel } from '../contract.ts'
 
 const DEFAULT_CHANNEL = 'default'
 const CHANNEL_VARIABLE = '$channel'
 
-/** Returns the value for `channel` in an option's text; empty if there is none. */
-export const channelSetting = (optionText: string, channel: string): string => {
-  const tokens = optionText.split(/[,;\s]+/).filter((token) => token !== '')
-  const [only = ''] = tokens
-  const values: ReadonlyMap<string, string> =
-    tokens.length === 1 && !only.includes('=')
-      ? new Map([[DEFAULT_CHANNEL, only]])
-      : new Map(tokens.map(splitToken))
+type ValueByChannel = ReadonlyMap<string, string>
+
+/** The parsed options by name. Each line of the cluster log reads at least six of them, on every monitor. */
+const parsedOptionsOf = memoize((_: OptionsView) => new Map<string, ValueByChannel>())
+
+/** Returns the value of the option `name` for `channel`; empty if there is none. */
+export const channelSetting = (options: OptionsView, name: string, channel: string): string => {
+  const parsedOptions = parsedOptionsOf(options)
+  let values = parsedOptions.get(name)
+  if (values === undefined) parsedOptions.set(name, (values = parseSetting(options.string(name))))
   return (values.get(channel) ?? values.get(DEFAULT_CHANNEL) ?? '').replaceAll(CHANNEL_VARIABLE, channel)
+}
+
+const parseSetting = (text: string): ValueByChannel => {
+  const tokens = text.split(/[,;\s]+/).filter((token) => token !== '')
+  const [only = ''] = tokens
+  return new Map(
+    tokens.length === 1 && !only.includes('=') ? [[DEFAULT_CHANNEL, only]] : tokens.map(splitToken),
+  )
 }
 
 const splitToken = (token: string): readonly [key: string, value: string] => {

@@ -1,4 +1,4 @@
-/** Assigns log files to the monitors that have written them, and reads the steps in them. */
+/** Groups ceph-mon log files by monitor, and extracts their election and Paxos steps. */
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
@@ -8,7 +8,7 @@ import type { LoggedStep } from '../ceph-log/step.ts'
 import { DEBUG_LEVELS, Survey } from '../ceph-log/survey.ts'
 import { linesOf, catchReadError } from './read-lines.ts'
 
-/** The part of the logs that is read. Units: microseconds since 1970. */
+/** The time range to read, from --since and --until. Units: microseconds since 1970. */
 export interface Period {
   readonly since: number
   readonly until: number
@@ -53,14 +53,14 @@ async function* entriesOf(
   }
 }
 
-/** A file, its monitor, and the time of its first line. */
+/** A log file, the name of the monitor that wrote it, and the time of the first line that names the monitor. */
 interface LogFile {
   readonly file: string
   readonly name: string
   readonly time: number
 }
 
-/** Identifies the monitor that has written a file; undefined if the file has no line of a monitor. */
+/** Identifies the monitor that has written a file; undefined if no line in it names a monitor. */
 const identifyLogFile = async (file: string): Promise<LogFile | undefined> => {
   for await (const entries of entriesOf([file], { since: -Infinity, until: Infinity }))
     for (const entry of entries)
@@ -93,7 +93,7 @@ const logFilesInDirectory = async (
   return logFiles.length > 0
     ? E.right(logFiles)
     : E.left(
-        `${directory}: has no log of a ceph-mon; specify the files or their own directory, such as /var/log/ceph/FSID under cephadm`,
+        `${directory}: has no log of a ceph-mon; specify the files or the directory they are in, such as /var/log/ceph/FSID under cephadm`,
       )
 }
 
@@ -105,7 +105,7 @@ const logFilesAt = async (
   const stats = await stat(path)
   if (stats.isDirectory()) return logFilesInDirectory(path, print)
   if (!stats.isFile())
-    return E.left(`${path}: not a file, and a log is read several times; save it to a file first`)
+    return E.left(`${path}: not a file (a pipe cannot be read twice); save it to a file first`)
   const logFile = await identifyLogFile(path)
   if (logFile !== undefined) return E.right([logFile])
   if (stats.size > 0)
@@ -136,7 +136,7 @@ const surveyLog = async (
     return E.left(
       `${where}: no lines of ${lacking.join(', ')} at the level needed; log with ${DEBUG_SETTINGS}`,
     )
-  if (survey.rank === undefined) return E.left(`${where}: mon.${name} never has a rank; leave its log out`)
+  if (survey.rank === undefined) return E.left(`${where}: mon.${name} has no rank in this log; omit it`)
   return E.right({ name, rank: survey.rank, files, survey })
 }
 
@@ -181,7 +181,7 @@ export const surveyLogs = async (
   return E.right(logs.sort((a, b) => a.rank - b.rank))
 }
 
-/** Reads a log for the second time and yields its steps. */
+/** The second pass over a log, after `surveyLogs`: yields its election and Paxos steps. */
 export async function* stepsOf(
   { files }: MonitorLog,
   period: Period,

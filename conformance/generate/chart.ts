@@ -117,7 +117,8 @@ Not drawn, because nearly every mode has these transitions: ${unique(undrawn).jo
 
 const PAGE = `# Statecharts
 
-\`make generate\` writes this page from TLC's state graphs, projected on the mode of one monitor. An event inside a box does not change the
+\`make generate\` writes this page from the state graphs of TLC, the TLA+ model checker. Each box is a _mode_: the election or Paxos
+state of one monitor. An event inside a box can occur without changing the
 mode. [verification.md](verification.md#the-specifications-generate-the-statecharts) explains how the code uses the same transitions.
 `
 

@@ -154,7 +154,7 @@ const ourMessage = (m: PaxosMessage): MessageText => {
   }
 }
 
-/** The text of a pending write. `epoch` is the epoch of the write's completion event, or 0. */
+/** The text of a pending write. `epoch` is the epoch of the write's completion event, or 0 if it has none. */
 const ourWrite = (ops: readonly Op[], epoch: number): string => {
   const keys = new Map(
     ops.flatMap((op) => (op.type === 'put' && op.prefix === 'paxos' ? [[op.key, op.value]] : [])),
@@ -173,7 +173,7 @@ const ourItem = (item: Outgoing): string =>
     ? `>${item.to} ${messageText(ourMessage(item.message))}`
     : ourWrite(item.ops, item.then?.epoch ?? 0)
 
-/** The formatters of single parts, for models that include more than Paxos. */
+/** Formatters for the implementation's monitors, stores, messages and writes; also used by models that include more than Paxos. */
 export const ourTexts = {
   monitor: (...of: Parameters<typeof ourMonitor>): string => monitorText(ourMonitor(...of)),
   store: (stored: PersistentState, view: StoreView): string => storeText(ourStore(stored, view)),
@@ -181,7 +181,7 @@ export const ourTexts = {
   write: ourWrite,
 }
 
-/** The text of a world. */
+/** Formats a cluster state of the implementation as canonical text. */
 export const paxosWorldText = (world: PaxosWorld): string =>
   worldLines(
     world.mon.map((state, node) => {

@@ -3,7 +3,7 @@
  *
  * The clocks are frozen, except while a monitor waits for old leases to expire. Pings, clock checks and the timers outside TIMERS are
  * dropped.
- * Each value gets one more operation, which carries its number in the specification.
+ * Each Paxos value gets an extra store operation that holds the number by which the specification identifies the value.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant, expectDefined } from '../../src/base/assert.ts'
@@ -27,7 +27,7 @@ import { nameOp, namesIn, proposedValue } from '../paxos/value.ts'
 
 const CEPH_LEASE_OPTIONS = { monclave_strict_lease: 'false' }
 const STAMP = stampAt(Date.UTC(2027, 0))
-/** Longer than any wait for a strict lease. */
+/** How far the clock advances when the `readers` timer fires: enough for every old lease to expire. */
 const READERS_MS = 1.1 * LEASE_MS_MAX
 const MODELLED_MESSAGES: ReadonlySet<Message['_tag']> = new Set(['MMonProbe', 'MMonElection', 'MMonPaxos'])
 const TIMERS: ReadonlySet<TimerName> = new Set([
@@ -118,7 +118,7 @@ const itemsOf = ({ monmap }: MonitorState, effect: MonitorEffect): Monitor['outb
   if (effect._tag === 'SendToMon') {
     invariant(
       effect.overtakes !== true || !MODELLED_MESSAGES.has(effect.message._tag),
-      'a message overtakes the writes',
+      'a modelled message must not be sent ahead of pending writes',
     )
     return sentOf(rankOfAddrs(monmap, effect.addrs), effect.message)
   }

@@ -30,7 +30,7 @@ const STOP_SIGNALS = ['SIGINT', 'SIGTERM'] as const
  * Source: npm @npmcli/run-script lib/signal-manager.js.
  */
 const SIGNAL_DEBOUNCE_MS = 500
-/** The reason that is reported when the cluster must stop before it is complete. */
+/** The result of a startup that was interrupted, for example by a signal. It is never printed. */
 const STOPPED = 'stopped'
 /** How often to check whether the terminal still exists. */
 const TERMINAL_POLL_MS = 500
@@ -39,7 +39,7 @@ const TERMINAL_POLL_MS = 500
 export interface Supervision {
   readonly cluster: LocalCluster
   readonly screen: Screen
-  /** Start time of the command, in milliseconds. */
+  /** When `monclave run` began to start the cluster, as a value of `awakeMs()`. */
   readonly startedMs: number
   /** The daemons to start. Undefined for monitors only; an error message when the daemons' programs are missing. */
   readonly plan: DaemonPlan | string | undefined
@@ -49,7 +49,7 @@ export interface Supervision {
   readonly pages: ReadonlyMap<string, string>
   /** Options of `ceph-mon` for one monitor. */
   readonly optionsOf: (monitor: LocalMonitor) => readonly string[]
-  /** The user's command; the cluster is stopped when it exits; undefined: run until a signal arrives. */
+  /** The user's command. The cluster stops when the command exits or, without a command, when a signal arrives. */
   readonly command: readonly string[] | undefined
   /** Whether to stop, with exit code 1, when a part of the cluster does not come up: a script would not notice a mere message. */
   readonly needsAll: boolean
@@ -61,7 +61,7 @@ export interface Supervision {
 
 /**
  * Starts monitors and daemons, and runs until the user's command exits, a signal arrives or all monitors have exited; returns the
- * exit code, which is that of the user's command.
+ * exit code: that of the user's command if one ran; otherwise 1 if all monitors exited or `needsAll` was not met, else 0.
  */
 export const supervise = async (supervision: Supervision): Promise<number> => {
   const { cluster, screen, optionsOf, command } = supervision
@@ -122,7 +122,7 @@ export const supervise = async (supervision: Supervision): Promise<number> => {
 
 /**
  * Installs the signal handlers. `first` resolves with the first signal; `onRepeat` is called for each further signal of STOP_SIGNALS.
- * SIGHUP never counts as a repetition: a closing terminal sends it twice, once by its shell and once by the kernel.
+ * SIGHUP never counts as a repetition: when a terminal closes, both the shell and the kernel send it.
  */
 const listenForStopSignals = (
   onRepeat: () => void,

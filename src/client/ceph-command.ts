@@ -121,8 +121,9 @@ const findClusterConf = (directory: string | undefined): string | undefined => {
 }
 
 /**
- * Sends the command, in the form for the monitor's release, to the monitor `tellTarget` (for `ceph tell`), else to the first monitor that
- * replies. A peon forwards the command to the leader if necessary. Returns an error message when no monitor replies.
+ * Parses the command with the signatures of the monmap's min_mon_release, and sends it to `tellTarget` (for `ceph tell`), or else to
+ * the first monitor that replies.
+ * A peon forwards the command to the leader if necessary. Returns an error message when no monitor replies.
  */
 const sendCommand = async (
   targets: readonly MonTarget[],

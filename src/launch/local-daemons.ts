@@ -1,5 +1,5 @@
 /**
- * Ceph's own daemons beside the monitors of a cluster on this machine: those that exist, and those to be created. Each has
+ * Plans the managers, OSDs and metadata servers of a local cluster: those that exist, and those to be created. Each has
  * a directory in the cluster's directory, like a monitor:
  *
  *   mgr.x, mgr.y, …   managers          osd.0, osd.1, …   OSDs          mds.a, mds.b, …   metadata servers
@@ -31,7 +31,7 @@ export interface DaemonCounts {
   readonly mgr: number | undefined
   readonly osd: number | undefined
   readonly mds: number | undefined
-  /** An S3 gateway, which needs an OSD. */
+  /** Whether to run an S3 gateway, which needs an OSD. */
   readonly rgw?: boolean
 }
 
@@ -80,7 +80,7 @@ export const plannedDaemons = (
   )
   return E.map((planned: DaemonIds) =>
     START_ORDER.flatMap((kind) => planned[kind].map((id) => daemonIn(cluster.directory, kind, id))),
-  )(E.mapLeft((why: string) => `${cluster.directory} ${why}`)(ids))
+  )(E.mapLeft((why: string) => `${cluster.directory}: ${why}`)(ids))
 }
 
 export const NO_REAL_OSDS =

@@ -13,8 +13,9 @@ import { LOG_MODE, type StartRequest } from './monitor-request.ts'
 const PROGRAM = fileURLToPath(new URL('../../dist/cli/library-mon-main.cjs', import.meta.url))
 
 /**
- * Node.js options, as in `bin/ceph-mon`: a larger initial young generation, unless that makes Node.js recompile its own modules, and
- * no concurrent Sparkplug compilation. An untested release of Node.js gets no options, because it may reject them.
+ * Node.js options, similar to those of `bin/ceph-mon`: no concurrent Sparkplug compilation and, on Node.js 26, a larger initial young
+ * generation, which would make older releases recompile their built-in modules.
+ * An untested release of Node.js gets no options, because it may reject them.
  */
 export const nodeOptions = (major: number): readonly string[] => {
   if (major > 26) return []
@@ -23,7 +24,7 @@ export const nodeOptions = (major: number): readonly string[] => {
 
 const idleProcesses = new IdlePool<ChildProcess>()
 
-/** Starts processes in advance, which load their code at once, until there is an idle one for each log. */
+/** Prewarms the pool until it has one idle process per monitor. `logs` are the paths of the monitors' log files. */
 export const prepareProcesses = (logs: readonly string[]): void => {
   for (const log of logs.slice(idleProcesses.size)) releaseProcess(startHost(log))
 }

@@ -29,14 +29,14 @@ import type { Cancel, Scheduler } from './system.ts'
 type EffectOfType<Type extends HandshakeEffect['type']> = Extract<HandshakeEffect, { readonly type: Type }>
 
 export interface AttemptHost {
-  /** Accepting: the peer has sent a valid banner or frame. */
+  /** Server side: the peer has sent a valid banner or frame. */
   readonly progressed: (attempt: Attempt) => void
-  /** Accepting: the peer requests authentication; the host replies with `Attempt.authReply`. */
+  /** Server side: the peer requests authentication; the host replies with `Attempt.authReply`. */
   readonly askAuth: (attempt: Attempt, params: EffectOfType<'AskAuth'>['params']) => void
   readonly askAuthMore: (attempt: Attempt, payload: Buffer) => void
-  /** Connecting: the peer has reported our address as it sees it. */
+  /** Client side: the peer has reported our address as it sees it. */
   readonly learnAddr: (addr: EntityAddr) => void
-  /** Connecting: returns the event that opens or resumes the session. */
+  /** Client side: returns the event that opens or resumes the session. */
   readonly openSession: (attempt: Attempt) => HandshakeEvent
   readonly validateSession: (attempt: Attempt, frame: SessionFrame, peerType: number) => HandshakeEvent
   readonly adopt: (attempt: Attempt) => void
@@ -46,11 +46,11 @@ export interface AttemptHost {
 export class Attempt implements LinkHandler {
   readonly id: ConnectionId
   readonly link: Link
-  /** Accepting: the peer's authenticated identity, after AUTH_DONE. */
+  /** Server side: the peer's authenticated identity, after AUTH_DONE. */
   identity: AuthIdentity | undefined
-  /** Accepting: the runtime was asked to authenticate the peer, and must be notified when the attempt ends. */
+  /** Server side: the runtime was asked to authenticate the peer, and must be notified when the attempt ends. */
   isAuthRequested = false
-  /** Accepting: hands the socket to its connection, once the session is accepted. */
+  /** Server side: hands the socket to its connection, once the session is accepted. */
   adoption: (() => void) | undefined
   private readonly host: AttemptHost
   private readonly side: HandshakeInput['side']

@@ -309,13 +309,13 @@ class RocksDb {
     const { library, db } = this
     return this.trackOperation(async () => {
       const error: ErrorOut = [null]
-      const checkpoints = resultOrError(library, error, library.checkpointsOf(db, error))
+      const checkpoints = resultOrError(library, error, library.checkpointObjectCreate(db, error))
       if (E.isLeft(checkpoints)) return checkpoints
       const pointer = expectDefined(checkpoints.right ?? undefined, 'an object for checkpoints')
       const result: E.Either<Error, void> = await callAsync(library, (failure, done) => {
         library.checkpoint.async(pointer, path, 0, failure, done)
       })
-      library.checkpointsDestroy(pointer)
+      library.checkpointObjectDestroy(pointer)
       return result
     })
   }

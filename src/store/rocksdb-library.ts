@@ -12,7 +12,7 @@ import { checkLibraryFile } from './library-check.ts'
 export type Pointer = bigint
 /** An output parameter for one value. */
 export type Out<A> = [A]
-/** An output parameter for a size_t, its lower half first. koffi passes it five times as fast as an `Out`. */
+/** An output parameter for a size_t, as two 32-bit words, low word first. koffi passes it five times as fast as an `Out`. */
 export type SizeOut = Uint32Array
 export type ErrorOut = Out<Pointer | null>
 
@@ -22,12 +22,12 @@ export interface RocksdbLibrary {
   readonly copy: (to: Buffer, from: Pointer, bytes: number) => void
   readonly optionsCreate: () => Pointer
   readonly optionsDestroy: (options: Pointer) => void
-  /** Writes to `changed` the options `base` with the changes in `text`, in RocksDB's notation. */
+  /** Applies the RocksDB option string `text` to a copy of `base`, and stores the result in `changed`. */
   readonly optionsFromText: (base: Pointer, text: string, changed: Pointer, error: ErrorOut) => void
   readonly open: KoffiFunc<(options: Pointer, path: string, error: ErrorOut) => Pointer | null>
   /** Opens a database read-only; this works while another process has the database open. */
   readonly openReadOnly: KoffiFunc<
-    (options: Pointer, path: string, failIfLogged: number, error: ErrorOut) => Pointer | null
+    (options: Pointer, path: string, errorIfWalExists: number, error: ErrorOut) => Pointer | null
   >
   readonly close: KoffiFunc<(db: Pointer) => void>
   readonly write: KoffiFunc<(db: Pointer, options: Pointer, batch: Pointer, error: ErrorOut) => void>
@@ -47,7 +47,7 @@ export interface RocksdbLibrary {
   /** Cancels the running calls of `compactRange`, waits until they have returned, and turns later calls into no-ops. */
   readonly disableManualCompaction: KoffiFunc<(db: Pointer) => void>
   /** Creates the object that takes checkpoints of `db`; null on error. */
-  readonly checkpointsOf: (db: Pointer, error: ErrorOut) => Pointer | null
+  readonly checkpointObjectCreate: (db: Pointer, error: ErrorOut) => Pointer | null
   /**
    * Copies the database to the directory `path`, which must not exist; in the same file system, SST files are hard-linked.
    * The memtable is flushed first if the write-ahead log has at least `logBytes`.
@@ -55,9 +55,9 @@ export interface RocksdbLibrary {
   readonly checkpoint: KoffiFunc<
     (checkpoints: Pointer, path: string, logBytes: number, error: ErrorOut) => void
   >
-  readonly checkpointsDestroy: (checkpoints: Pointer) => void
+  readonly checkpointObjectDestroy: (checkpoints: Pointer) => void
   readonly backupEngine: BackupEngine
-  /** Options of a write and of a read; created once, never freed. */
+  /** The WriteOptions (without and with sync) and the default ReadOptions; created once, never freed. */
   readonly plainWrite: Pointer
   readonly syncedWrite: Pointer
   readonly plainRead: Pointer
@@ -90,7 +90,7 @@ export interface RocksdbLibrary {
   ) => void
   readonly iteratorCreate: (db: Pointer, options: Pointer) => Pointer
   readonly iteratorDestroy: (iterator: Pointer) => void
-  /** Moves to the first key that is not below `key`. */
+  /** Seeks to the first key at or after `key`. */
   readonly iteratorSeek: KoffiFunc<(iterator: Pointer, key: Buffer, keyBytes: number) => void>
   readonly iteratorNext: KoffiFunc<(iterator: Pointer) => void>
   readonly iteratorValid: (iterator: Pointer) => number
@@ -212,9 +212,9 @@ const bindLibrary = (library: ReturnType<typeof koffi.load>): RocksdbLibrary => 
     flushWal: bindVoid('flush_wal', POINTER, FLAG, ERROR_OUT),
     compactRange: bindVoid('compact_range', POINTER, POINTER, SIZE, POINTER, SIZE),
     disableManualCompaction: bindVoid('disable_manual_compaction', POINTER),
-    checkpointsOf: bind('checkpoint_object_create', POINTER, POINTER, ERROR_OUT),
+    checkpointObjectCreate: bind('checkpoint_object_create', POINTER, POINTER, ERROR_OUT),
     checkpoint: bindVoid('checkpoint_create', POINTER, 'str', 'uint64_t', ERROR_OUT),
-    checkpointsDestroy: bindVoid('checkpoint_object_destroy', POINTER),
+    checkpointObjectDestroy: bindVoid('checkpoint_object_destroy', POINTER),
     backupEngine: {
       open: bind('backup_engine_open', POINTER, POINTER, 'str', ERROR_OUT),
       close: bindVoid('backup_engine_close', POINTER),

@@ -16,7 +16,7 @@ const OP_TYPE = { put: 1, erase: 2, compact: 3, eraseRange: 4 } as const
 export type Op =
   | { readonly type: 'put'; readonly prefix: string; readonly key: string; readonly value: Buffer }
   | { readonly type: 'erase'; readonly prefix: string; readonly key: string }
-  /** Compacts the whole prefix, or key up to endKey; changes nothing that can be read. */
+  /** Compacts the whole prefix, or the range from `key` to `endKey`. The stored data does not change. */
   | { readonly type: 'compact'; readonly prefix: string; readonly key: string; readonly endKey: string }
   /** Erases key ≤ k < endKey. */
   | { readonly type: 'eraseRange'; readonly prefix: string; readonly key: string; readonly endKey: string }
@@ -31,7 +31,7 @@ export interface Transaction {
   readonly keys: bigint
 }
 
-// What MonitorDBStore::Transaction::get_approx_size starts from, and adds for each op.
+// The fixed overhead in bytes of a transaction and of each op, as in MonitorDBStore::Transaction::get_approx_size.
 const BYTES_BASE = 26
 const BYTES_PER_OP = 23
 
@@ -45,7 +45,7 @@ export const eraseRange = (prefix: string, key: string, endKey: string): Op => (
   endKey,
 })
 
-/** Returns the encoded length of an op; BYTES_PER_OP is the type, four lengths and the 6-byte envelope. */
+/** Returns the encoded length of an op; BYTES_PER_OP is the type, four lengths and the 6-byte ENCODE_START header. */
 const bytesOfOp = (op: Op): number =>
   BYTES_PER_OP +
   wireLength(op.prefix) +

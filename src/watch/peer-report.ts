@@ -23,7 +23,7 @@ const Election = t.readonly(
     members: t.readonlyArray(t.string),
     /** Why the previous quorum ended, as this monitor saw it. */
     why: t.string,
-    /** True when another monitor has called the election, so that only that monitor has the real cause. */
+    /** True if another monitor called the election. `why` then only names that monitor, whose own report has the cause. */
     isHearsay: t.boolean,
     /** How long this monitor was out of quorum. */
     tookMs: t.number,
@@ -37,7 +37,7 @@ const Proposal = t.readonly(
     version: t.number,
     services: t.readonlyArray(t.string),
     bytes: t.number,
-    /** Time from the arrival of the oldest request at the leader to BEGIN; undefined on a peon, and without requests. */
+    /** Time from the arrival of the oldest request at the leader to BEGIN; undefined on a peon, or if no request was waiting. */
     queueMs: MaybeMs,
     /** Time from BEGIN until the value was on the leader's disk; undefined on a peon. */
     diskMs: MaybeMs,
@@ -54,7 +54,7 @@ const PeerReport = t.readonly(
   t.type({
     version: t.string,
     phase: t.string,
-    /** `members` is empty outside of a quorum, and `epoch` that of the last election. */
+    /** Outside a quorum, `members` is empty and `epoch` is the latest election epoch. */
     quorum: t.readonly(
       t.type({ epoch: t.number, sinceMs: t.number, leader: t.string, members: t.readonlyArray(t.string) }),
     ),

@@ -1,5 +1,5 @@
 /**
- * What a prediction needs of the manager's PGMap, the output of `ceph pg getmap`: the sizes of PGs and the usage of OSDs. That
+ * Decodes the PG sizes and OSD usage that a prediction needs from the manager's PGMap, the output of `ceph pg getmap`. That
  * output is a third of the size of `pg dump` in JSON, which matters because it passes through a monitor.
  *
  * Source: ceph src/mon/PGMap.cc PGMap::encode; src/osd/osd_types.cc pg_stat_t::encode; read from 16.2.15, 18.2.7 and 20.2.4.
@@ -16,7 +16,7 @@ export interface PgSize {
   readonly bytes: number
   /** False while the PG has not been reported to this manager; the other fields are then 0. */
   readonly isKnown: boolean
-  /** Whether OSDs that serve the PG still lack objects. */
+  /** Whether the PG is in a recovery state: OSDs in its acting set are missing objects. */
   readonly isRecovering: boolean
 }
 
@@ -52,10 +52,10 @@ const SUM_V = 20
 /** The size of the fields between `num_objects` and `num_omap_bytes`; see map/pg-map-digest/object-stat-sum.ts. */
 const BYTES_BEFORE_OMAP = 31 * 8 + 4 * 4
 
-/** An i64 as a number; 0 if a miscount has made it negative. */
+/** Decodes an i64 counter as a number. Negative values, caused by accounting errors, are clamped to 0. */
 const decodeAmount = (r: Reader): number => Math.max(0, r.u32() + r.i32() * 2 ** 32)
 
-// Decodes only the needed fields of a pg_stat_t: decoding all forty sums would take longer than mapping the PG.
+// Decodes only the needed fields of a pg_stat_t: decoding all forty counters would take longer than mapping the PG with CRUSH.
 const decodePgSize = (r: Reader): PgSize =>
   r.versioned(PG_STAT_COMPAT, () => {
     r.skip(BYTES_BEFORE_STATE)

@@ -67,7 +67,7 @@ export const SYNCS: MutantKind = {
 }
 
 export const COPIES: MutantKind = {
-  title: 'store syncs',
+  title: 'store copies',
   checks: [['test/long/sim/long-copy.test.ts'], world('copy'), ['test/unit/monitor/store-sync.test.ts']],
   mutants: [
     requester('NotMarked', "putU64('mon_sync', 'in_sync', 1n), ", ''),

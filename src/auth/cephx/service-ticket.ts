@@ -3,7 +3,7 @@
  *
  * Grammar: ticket reply = u8 1, u32 count, count × {
  *            u32 service id, u8 1, sealed blob (principal's key) { CephXServiceTicket },
- *            u8 sealed again, 0: blob { CephXTicketBlob } | 1: sealed blob (old session key) { blob { CephXTicketBlob } } }
+ *            u8 is_encrypted, 0: blob { CephXTicketBlob } | 1: sealed blob (old session key) { blob { CephXTicketBlob } } }
  * Source:  ceph src/auth/cephx/CephxProtocol.cc cephx_build_service_ticket_reply, CephxKeyServer.cc
  *          build_session_auth_info.
  */
@@ -27,7 +27,7 @@ import { type CryptoKey, generateKey, isUsableKey } from '../crypto-key.ts'
 import { currentServiceSecret, type KeyServer, ticketCapsOf } from '../key-server.ts'
 import type { AuthOptions } from '../options.ts'
 
-/** A ticket before it is sealed. */
+/** A ticket before it is sealed (encrypted). */
 export interface SessionAuthInfo {
   readonly serviceId: number
   /** The id of the service's key that seals the ticket. */
@@ -38,7 +38,7 @@ export interface SessionAuthInfo {
   readonly validity: Utime
 }
 
-/** The values that all tickets of one event share. Different labels give different session keys. */
+/** Parameters shared by tickets that are issued together. Session keys are derived from `entropy`, `label` and the service id. */
 interface IssueParams {
   readonly now: Utime
   readonly entropy: Buffer

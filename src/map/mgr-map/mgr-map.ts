@@ -4,7 +4,7 @@
  * Grammar: MgrMap = versioned 12/6 or 14/6 { u32 epoch, addrvec active_addrs, u64 active_gid, bool available, string active_name,
  *            map u64 → StandbyInfo, set of string modules, map string → string services, array of ModuleInfo,
  *            utime active_change, map u32 release → set of string, u64 features, u32 last_failure_osd_epoch,
- *            array of addrvec clients, array of string their names,
+ *            array of addrvec clients, array of string client_names,
  *            version 14: u64 flags, set of string force-disabled always-on modules }
  *          StandbyInfo = versioned 4/1 { u64 gid, string name, set of string (names of modules), array of ModuleInfo,
  *            u64 features }
@@ -27,7 +27,7 @@ export interface MgrStandby {
   readonly mgrFeatures: bigint
 }
 
-/** A client inside the active manager, which is blocklisted together with the manager. */
+/** A RADOS client of the active manager, which is blocklisted together with the manager. */
 export interface MgrClientAddrs {
   readonly name: string
   readonly addrs: EntityAddrvec
@@ -52,7 +52,7 @@ export interface MgrMap {
   readonly activeMgrFeatures: bigint
   readonly lastFailureOsdEpoch: number
   readonly clients: readonly MgrClientAddrs[]
-  /** The operator's settings, since release 18. Before release 20, they are present only if the operator has disabled something. */
+  /** The flags and force-disabled modules, since Reef. Before Tentacle, present only after an operator has set one of them. */
   readonly control?: MgrControl
 }
 

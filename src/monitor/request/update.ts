@@ -26,7 +26,7 @@ const needsProposal = ({ _tag }: UpdateResult): boolean => _tag !== 'Replied' &&
 const changesOsdmap = (result: UpdateResult): boolean =>
   needsProposal(result) && result.pendings?.osdmap !== undefined
 
-/** Discards an update while the osdmap must not change: a command is refused, another message waits, and a tick tries again next time. */
+/** Discards an update while osdmap changes are blocked: commands fail with EBUSY, other messages wait, and the next tick retries. */
 const blockOsdmapUpdate = (
   turn: Turn<'commit' | 'request'>,
   request: Request | undefined,

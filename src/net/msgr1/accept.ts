@@ -1,6 +1,6 @@
 /**
- * Opens a connection of the legacy protocol, accepting side: `(state, bytes) → state, reply`. This does not authenticate
- * the peer: clients and daemons log in afterwards, by messages.
+ * The server side of the msgr v1 (legacy) handshake: `(state, bytes) → state, reply`. This does not authenticate
+ * the peer: clients and daemons log in afterwards, with MAuth messages.
  *
  * Grammar: server banner = "ceph v027", legacy address of the server, legacy address that the client comes from
  *          client banner = "ceph v027", legacy address of the client
@@ -78,11 +78,11 @@ const MONC_PROTOCOL_VERSION = 15
 
 /** Without these features, parts of the protocol have older forms, which no supported peer uses. */
 const FEATURES_REQUIRED = FEATURE.MSG_AUTH | FEATURE.RECONNECT_SEQ | FEATURE.MSGR_KEEPALIVE2
-/** Features that every release of Ceph announces, and Linux before 5.11 does not. */
+/** Features that every userspace Ceph client announces, but the kernel client before Linux 5.11 does not. */
 const FEATURES_OF_CEPH = FEATURE.MONENC | FEATURE.MONNAMES
 
 /**
- * Features that a peer needs to read our maps. They are encoded as in Nautilus, or in the form that Linux reads since 4.13.
+ * Features that a peer needs to read our maps. Maps are encoded as in Nautilus, or for the kernel client of Linux 4.13 or newer.
  * Ceph before 14 would need yet another encoding.
  */
 const requiredMapFeatures = (peerFeatures: bigint): bigint =>
@@ -100,7 +100,7 @@ export const serverBanner = ({ addr, peerAddr }: LegacyServer): Buffer =>
 /**
  * Advances the handshake by one step. Returns undefined while more bytes are needed, and once the connection is open or refused.
  *
- * Errors: OtherProtocol, BadBanner, AuthorizerTooLong, ConnectSeqSpent.
+ * Errors: OtherProtocol, BadBanner, AuthorizerTooLong, ConnectSeqOverflow.
  */
 export const accept = (
   state: AcceptState,
@@ -170,7 +170,7 @@ const takeConnect = (
   if (authorizerBytes > AUTHORIZER_BYTES_MAX)
     return E.left({ _tag: 'AuthorizerTooLong', bytes: authorizerBytes, bytesMax: AUTHORIZER_BYTES_MAX })
   if (bytes.length < CONNECT_BYTES + authorizerBytes) return E.right(undefined)
-  if (connectSeq === U32_MAX) return E.left({ _tag: 'ConnectSeqSpent' })
+  if (connectSeq === U32_MAX) return E.left({ _tag: 'ConnectSeqOverflow' })
   bytes.take(CONNECT_BYTES + authorizerBytes)
   return E.right(validate(connect, addr, server))
 }

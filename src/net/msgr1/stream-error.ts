@@ -4,7 +4,7 @@ export type StreamError =
   | { readonly _tag: 'OtherProtocol' }
   | { readonly _tag: 'BadBanner'; readonly bytes: Buffer }
   | { readonly _tag: 'AuthorizerTooLong'; readonly bytes: number; readonly bytesMax: number }
-  | { readonly _tag: 'ConnectSeqSpent' }
+  | { readonly _tag: 'ConnectSeqOverflow' }
   | { readonly _tag: 'UnknownTag'; readonly tag: number }
   | { readonly _tag: 'BadCrc'; readonly part: 'header' | 'front' | 'middle' | 'data' }
   | { readonly _tag: 'MessageTooLarge'; readonly bytes: number; readonly bytesMax: number }
@@ -20,7 +20,7 @@ export const describeStreamError = (error: StreamError): string => {
       return `not a banner of the legacy protocol: ${error.bytes.toString('hex')}`
     case 'AuthorizerTooLong':
       return `authorizer of ${error.bytes} bytes exceeds ${error.bytesMax}`
-    case 'ConnectSeqSpent':
+    case 'ConnectSeqOverflow':
       return 'connect_seq has its maximum value'
     case 'UnknownTag':
       return `unknown tag ${error.tag}`

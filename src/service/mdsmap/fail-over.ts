@@ -28,7 +28,7 @@ const beaconTimeoutMs = ({ steadyMs, options, quorum, monmap }: Context): number
   return isMonMissing || steadyMs - quorum.sinceMs < longerMs ? Math.max(graceMs, longerMs) : graceMs
 }
 
-/** Marks daemons whose beacons have timed out as laggy, and replaces those for which a standby is available. */
+/** Marks daemons whose beacons have timed out as laggy, and removes them; one with a rank only if a standby can take over. */
 export const replaceTimedOut: TickStep = (context, progress) => {
   const { now, steadyMs, options } = context
   const graceMs = 1000 * options.float('mds_beacon_grace')

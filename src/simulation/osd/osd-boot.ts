@@ -122,7 +122,7 @@ const metadataOf = ({ id, device }: OsdSettings, addrs: OsdAddrs): ReadonlyMap<s
     }),
   )
 
-/** The fields that depend on the device. The device has no id, so the manager does not query its health. */
+/** The metadata for the OSD's release, host and device. `device_ids` is empty, so the manager does not query its health. */
 const deviceMetadata = ({
   release,
   host,

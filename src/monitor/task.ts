@@ -34,7 +34,7 @@ export type Task =
   | { readonly _tag: 'Bootstrap'; readonly reason: string }
   /** Sync the store from a peer that is far ahead. */
   | { readonly _tag: 'SyncStart'; readonly provider: EntityAddrvec; readonly full: boolean }
-  /** Compare the stores of the quorum. */
+  /** Start a scrub, which compares the quorum members' stores. */
   | { readonly _tag: 'Scrub' }
   /** A read request has arrived, and this monitor's lease has expired or the time of the last read needs an update. */
   | { readonly _tag: 'LeaseWanted' }

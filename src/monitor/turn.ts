@@ -31,7 +31,7 @@ interface TurnMark {
   readonly taskCount: number
 }
 
-/** Compares the parts of the state that the conditions of waiters depend on. */
+/** Whether two states differ in a field on which the conditions of waiting requests depend. */
 const differsInWaitConditions = (a: MonitorState, b: MonitorState): boolean =>
   a.phase !== b.phase ||
   a.paxos !== b.paxos ||
@@ -185,7 +185,7 @@ export class Turn<O extends Owner = never> {
     return { state: this.state, effectCount: this.effects.length, taskCount: this.tasks.length }
   }
 
-  /** Undoes everything since `mark`, except for log lines. */
+  /** Undoes the state changes, effects and tasks since `mark`. Log lines, counter updates and `deferFirst` tasks are kept. */
   rollback({ state, effectCount, taskCount }: TurnMark): void {
     this.state = state
     this.tasks.length = taskCount

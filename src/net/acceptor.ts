@@ -23,14 +23,14 @@ import {
 import type { NetContext } from './net-context.ts'
 import type { Socket } from './system.ts'
 
-/** What the acceptor needs from the messenger. */
+/** The messenger's operations that the acceptor uses. */
 export interface AcceptorHost {
   readonly ownType: number
   readonly isLossless: (peerType: number) => boolean
   readonly newId: () => ConnectionId
   /** The number of lossy connections, which close with their socket. */
   readonly lossyCount: () => number
-  /** Whether a test has cut the link to this peer monitor. */
+  /** Whether a simulated network partition separates us from this peer monitor. */
   readonly isCutOff: (addrs: EntityAddrvec) => boolean
   /** Whether a monitor had this address before it moved. */
   readonly isFormerAddr: (addr: EntityAddr) => boolean
@@ -41,8 +41,8 @@ export interface AcceptorHost {
 
 /**
  * Whether the peer has authenticated as a monitor. The only entity key that identifies a monitor is `mon.`; `auth add mon.x` creates an
- * ordinary key. A peer that has not proved an entity's key has presented a ticket encrypted with the key of `mon.`, or the cluster requires
- * no keys; its name may then be a monitor's own name, such as `mon.a`.
+ * ordinary key. A peer that has not proved an entity's key has presented a ticket encrypted with the key of `mon.`, or authentication is
+ * disabled; the peer's name may then be a monitor's own name, such as `mon.a`.
  */
 const isMonitor = (identity: AuthIdentity | undefined): boolean =>
   identity?.entityName.type === ENTITY_TYPE.mon &&

@@ -19,7 +19,7 @@ export class BulkQueue {
   private readonly pump: Pump
   private readonly continuing = new TaskQueue()
   private readonly beginning = new TaskQueue()
-  /** Since when each full socket has been full; oldest first. */
+  /** The time at which each blocked sender's socket became full; oldest first. */
   private readonly blocked = new Map<Sender, number>()
   /** How many sockets are sending each large buffer. */
   private readonly referenceCounts = new Map<Buffer, number>()

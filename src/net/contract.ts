@@ -10,9 +10,9 @@ import type { RawMessage } from '../message/raw.ts'
 export type ConnectionId = number
 
 export interface Peer {
-  /** Entity type from HELLO, or from CONNECT of the legacy protocol: see ENTITY_TYPE. */
+  /** Entity type from HELLO, or from the msgr v1 CONNECT: see ENTITY_TYPE. */
   readonly type: number
-  /** Entity id from the IDENT frame, or from messages of the legacy protocol: rank, OSD id, global id; -1 while the peer has none. */
+  /** Entity id from the IDENT frame, or from msgr v1 message headers: a rank, OSD id or global id; -1 while the peer has none. */
   readonly num: bigint
   /** The addresses that the peer claims as its own. */
   readonly addrs: EntityAddrvec
@@ -28,7 +28,7 @@ export interface Peer {
 }
 
 export type NetEvent =
-  /** The connecting side of a socket requests authentication; the runtime replies by calling `authReply` with the same `attempt`. */
+  /** The peer of an incoming socket requests authentication; the runtime replies by calling `authReply` with the same `attempt`. */
   | {
       readonly _tag: 'AuthRequestReceived'
       readonly attempt: ConnectionId
@@ -45,7 +45,7 @@ export type NetEvent =
       readonly payload: Buffer
     }
   /**
-   * A peer of the legacy protocol sent a message before it has logged in. The runtime replies with `send`, and finally calls `admit` or
+   * A msgr v1 (legacy) peer sent a message before it has logged in. The runtime replies with `send`, and finally calls `admit` or
    * `close`. `attempt` is the connection's id, both during and after the login.
    */
   | {

@@ -64,7 +64,7 @@ export class EarlyPort {
     return E.isRight(await listenAt(early.server, host, port)) ? early : undefined
   }
 
-  /** Passes the waiting connections to `accept`, which has to resume them, and from now on every new one. */
+  /** Passes the waiting connections to `accept`, which has to resume them. All later connections are passed to it too. */
   handOver(accept: (socket: Socket) => void): Server {
     this.server.removeAllListeners('connection').on('connection', accept)
     for (const [socket, unpark] of this.waiting) {

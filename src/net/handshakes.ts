@@ -1,5 +1,5 @@
 /**
- * Sockets whose peer has not authenticated yet, of both protocols. They share one limit.
+ * Tracks the incoming handshakes in progress. Those of msgr v1 and v2 share one limit, `handshakesMax`.
  *
  * At the limit, a new handshake can begin only by evicting a handshake whose peer has been silent for too long. That timeout is short for
  * peers that have sent no valid banner, so that an attacker who only opens sockets does not keep others out. It is longer for the other

@@ -14,15 +14,15 @@ export const FRONT_BYTES_MAX = 8 * 1024 * 1024
 export const BANNER_PAYLOAD_BYTES_MAX = 1024
 /** The maximum size of an authorizer in the legacy protocol; Ceph's are below 300 bytes. */
 export const AUTHORIZER_BYTES_MAX = 4096
-/** Messages that a peer of the legacy protocol may send before it has logged in; a login takes two. */
+/** The maximum number of messages that a msgr v1 peer may send before it has logged in; a login takes two. */
 export const LOGIN_MESSAGES_MAX = 16
-/** Addresses in one IDENT frame. */
+/** The maximum number of addresses in one IDENT frame. */
 export const ADDRS_MAX = 64
-/** Methods and modes in AUTH_REQUEST and AUTH_BAD_METHOD. */
+/** The maximum length of a method list or mode list in AUTH_REQUEST and AUTH_BAD_METHOD. */
 export const AUTH_CHOICES_MAX = 64
-/** AUTH_REQUEST and AUTH_REQUEST_MORE frames in one handshake; cephx needs two, a change of method two more. */
+/** The maximum number of AUTH_REQUEST and AUTH_REQUEST_MORE frames in one handshake; cephx needs two, a change of method two more. */
 export const AUTH_ROUNDS_MAX = 8
-/** CLIENT_IDENT and SESSION_RECONNECT frames in one handshake; a restart on both sides needs three. */
+/** The maximum number of CLIENT_IDENT and SESSION_RECONNECT frames in one handshake; a restart on both sides needs three. */
 export const SESSION_ROUNDS_MAX = 16
 
 /** The timeout for establishing a connection. Source: ceph ms_connection_ready_timeout. */
@@ -61,9 +61,9 @@ export const BACKOFF_MS_INITIAL = 200
  */
 export const BACKOFF_MS_MAX = 1000
 
-/** Messages kept for one lossless peer: waiting to be sent, and sent but not acknowledged. */
+/** The maximum number of messages queued for one lossless peer: waiting to be sent, and sent but not acknowledged. */
 export const QUEUE_MESSAGES_MAX = 65_536
-/** Payload bytes kept for one lossless peer. */
+/** The maximum number of payload bytes queued for one lossless peer. */
 export const QUEUE_BYTES_MAX = 256 * 1024 * 1024
 /**
  * If there is nothing else to send, an ACK frame follows after this delay, or after ACK_MESSAGES_MAX messages. Every message carries an
@@ -92,23 +92,23 @@ export const BUFFERED_BYTES_MAX = 160 * 1024 * 1024
 export const STALL_TIMEOUT_MS = 5000
 /** Above BUFFERED_BYTES_MAX, an OSD's socket is closed only when the OSD has read nothing for this time, or at three times that limit. */
 export const OSD_STALL_TIMEOUT_MS = 15_000
-/** Unsent bytes for a client or daemon that the kernel holds, on Linux. Beyond that, its socket is full. */
+/** TCP_NOTSENT_LOWAT for client and daemon sockets, on Linux: a socket is full once the kernel holds this many unsent bytes. */
 export const KERNEL_UNSENT_BYTES_MAX = 64 * 1024
 /** While this many sockets are full, large frames for further peers wait. A full socket counts for at most `BLOCKED_EXPIRY_MS`. */
 export const BLOCKED_SOCKETS_MAX = 128
 export const BLOCKED_EXPIRY_MS = 1000
-/** Established lossy connections. Authenticated monitors are not counted. */
+/** The maximum number of established lossy connections. Authenticated monitors are not counted. */
 export const CONNECTIONS_MAX = 16_384
-/** The maximum number of concurrent handshakes. At the limit, a new socket replaces the socket whose peer has been silent longest. */
+/** The maximum number of concurrent handshakes. At the limit, a new socket waits, or evicts a silent peer; see handshakes.ts. */
 export const HANDSHAKES_MAX = 1024
 /** The maximum number of sockets waiting for their handshake to begin. At the limit, the oldest socket is closed. */
 export const PENDING_SOCKETS_MAX = 4096
 
 /** How long clients, large frames and handshakes are served before the sockets of peer monitors are polled again. */
 export const TIME_SLICE_MS = 20
-/** Bytes of one client or daemon that wait to be handled. Beyond that, its socket is paused. */
+/** The socket of a client or daemon is paused when more than this many received bytes wait to be handled. */
 export const UNREAD_BYTES_MAX = 64 * 1024
-/** Queued messages of one client or daemon beyond which reading stops, so that its keepalives are no longer acknowledged. */
+/** The maximum number of messages read ahead for one client or daemon. At the limit, its keepalives are no longer read or acknowledged. */
 export const READ_AHEAD_MAX = 64
 
 /**

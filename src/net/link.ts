@@ -1,4 +1,4 @@
-/** One socket, read and written as frames of msgr v2. */
+/** One socket, read and written as msgr v2 frames. */
 import * as E from 'fp-ts/lib/Either.js'
 import { ADDR_TYPE } from '../codec/type/entity-addr.ts'
 import { SERVER_BANNER_BYTES, UPGRADE } from './msgr1/upgrade.ts'

@@ -105,7 +105,7 @@ export class LossyConnection implements Connection, LinkHandler {
     const { frameBytesMax, monFrameBytesMax } = this.net.limits
     link.handOver(this, this.isMonitorsClient ? monFrameBytesMax : frameBytesMax)
     const type = provenType(this.peerType, peer.identity?.entityName)
-    // Only the accepting side pauses: if both did, each could wait for the other.
+    // Only the server side applies back pressure: if both sides did, each could wait for the other.
     if (peer.incoming)
       link.serve({
         isClient: type === ENTITY_TYPE.client,

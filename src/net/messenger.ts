@@ -117,7 +117,7 @@ export class Messenger {
   }
 
   /**
-   * Listens on `addr`, for the protocol of its type; uses `early`, a port opened beforehand, if given. Errors: AddressInUse,
+   * Listens on `addr`, with msgr v1 or v2 according to its type; uses `early`, a port opened beforehand, if given. Errors: AddressInUse,
    * CannotBind.
    */
   bind(addr: EntityAddr, early?: EarlyPort): TE.TaskEither<NetError, void> {

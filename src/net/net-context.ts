@@ -1,4 +1,4 @@
-/** What connections share: the messenger's identity, clock, log, limits and callbacks. `messenger.ts` provides them. */
+/** The context that all connections share: the messenger's identity, clock, log, limits and callbacks. `messenger.ts` provides it. */
 import type { AuthClient } from '../auth/contract.ts'
 import type { EntityAddr, EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { RawMessage } from '../message/raw.ts'
@@ -85,7 +85,7 @@ export interface MessengerOptions {
   readonly entityType: number
   /** Rank, OSD id or global id; -1 while there is none. */
   readonly num: bigint
-  /** Our addresses. A blank one is filled in with the IP that the first peer reports; its type and nonce are kept. */
+  /** Our addresses. If the first one is blank, it gets the IP that the first peer reports; its type and nonce are kept. */
   readonly addrs: EntityAddrvec
   readonly featuresSupported: bigint
   /** Returns the features that a peer of this type must support. */
@@ -153,7 +153,7 @@ export interface NetContext {
   readonly forget: (connection: Connection, reason: string) => void
 }
 
-/** What the messenger sees of either kind of connection. */
+/** The common interface of lossy and lossless connections. */
 export interface Connection {
   readonly id: ConnectionId
   readonly peerType: number
@@ -182,7 +182,7 @@ export const openingParamsOf = (net: NetContext, peerType: number, target: Entit
 export interface Clock {
   /** Milliseconds since 1970. */
   readonly now: () => number
-  /** Monotonic, for all durations. */
+  /** Milliseconds on the monotonic clock, used for all durations. */
   readonly awakeMs: () => number
 }
 
@@ -193,7 +193,7 @@ interface Logger {
   readonly warn: (message: string, fields?: Readonly<Record<string, unknown>>) => void
 }
 
-/** A source of random bytes that are safe for keys. Pure code gets random bytes as a field of the event. */
+/** A cryptographically secure random source. Pure code gets random bytes as a field of the event. */
 interface Random {
   readonly bytes: (count: number) => Buffer
 }

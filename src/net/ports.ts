@@ -1,5 +1,5 @@
 /**
- * The ports on which a messenger listens: its own, and those that monitors had before they moved. A client that connects to a
+ * The ports on which a messenger listens: its own, and those at former monitor addresses. A client that connects to a
  * former address is served, whether it was forwarded to our own port or this machine has that address too.
  */
 import * as E from 'fp-ts/lib/Either.js'

@@ -20,7 +20,7 @@ import type { Pump, Queue } from './pump.ts'
 import type { Throttle } from './throttle.ts'
 import type { Cancel, Socket } from './system.ts'
 
-/** Handles what a link reads. The handler may be replaced while the frames of one chunk are read. */
+/** The callbacks of a link. The handler may be replaced while the frames of one chunk are read. */
 export interface ChunkHandler {
   /** Called for a peer monitor when all frames that have arrived have been passed to the handler. */
   readonly chunkDone?: () => void
@@ -31,7 +31,7 @@ export interface ChunkHandler {
   readonly linkLost: (reason: string, isTooLarge?: boolean) => void
 }
 
-/** What the sockets of a messenger share. */
+/** The scheduler, queues and limits that all sockets of a messenger share. */
 export interface SocketPool {
   readonly pump: Pump
   readonly bulkQueue: BulkQueue
@@ -62,7 +62,7 @@ export interface LinkOptions<Handler extends ChunkHandler> {
 }
 
 interface BackPressure {
-  /** Managers and MDSs are not paused for what other sockets buffer: their beacons must arrive within seconds. */
+  /** Only clients and OSDs are paused when the shared buffers are full: manager and MDS beacons must arrive within seconds. */
   readonly isClient: boolean
   readonly isOsd: boolean
   readonly mustWait: () => boolean
@@ -182,7 +182,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     this.requestBytes += bytes
   }
 
-  /** Sends what was written, then closes. The handler is not called again. */
+  /** Flushes pending output, then closes. The handler is not called again. */
   close(): void {
     if (this.closed) return
     this.flush()
@@ -200,7 +200,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     this.socket.destroy()
   }
 
-  /** Sends what was written, and releases the open socket for use by another link. The handler is not called again. */
+  /** Flushes pending output, and releases the open socket for use by another link. The handler is not called again. */
   protected detach(): Socket {
     this.flush()
     this.closed = true

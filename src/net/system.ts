@@ -1,6 +1,6 @@
 /**
- * What the messenger needs of the operating system: timers and TCP. The simulator (tools/sim) has other implementations of both,
- * so the rest of this directory calls neither `setTimeout` nor `node:net`.
+ * The messenger's interface to the operating system: timers and TCP. The simulator (tools/sim) has other implementations of both,
+ * so the rest of this directory, except early-port.ts, calls neither `setTimeout` nor `node:net`.
  */
 import type * as E from 'fp-ts/lib/Either.js'
 import { type AddressInfo, connect, createServer } from 'node:net'
@@ -49,7 +49,7 @@ export interface Server {
   on(event: 'error', listener: (error: Error) => void): unknown
 }
 
-/** TCP connects and listens. Each `host` must be an IP address. */
+/** Opens TCP connections and listening sockets. Each `host` must be an IP address. */
 export interface Network {
   /** The socket emits `connect`, or `error` and `close`. */
   readonly connect: (host: string, port: number) => Socket

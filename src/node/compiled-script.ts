@@ -1,11 +1,11 @@
 /**
- * Loads a CommonJS script together with the code that V8 compiled in earlier runs, so that the script is not compiled again at startup.
+ * Loads a CommonJS script together with its V8 code cache from earlier runs, so that the script is not compiled again at startup.
  *
- * The compiled code is in a file beside the script, one for each release and set of flags of V8:
+ * The compiled code is in a file beside the script, one for each V8 version and set of flags:
  *
  *   checksum  u32; crc32c of the code, the script and the build of Node.js. It is checked first, because V8 aborts on damaged code.
  *   runs      u32; number of successive processes that have added to the code
- *   code      as V8 writes it; at a multiple of eight, so that V8 need not copy it
+ *   code      as V8 writes it; 8-byte aligned, so that V8 need not copy it
  *
  * The file contains executable code, so only users who can change the script itself may write it. A process that may not write beside the
  * script, such as a service of an installed package, keeps the file in its user's cache instead. V8 saves the functions that have run. The

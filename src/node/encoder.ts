@@ -1,4 +1,4 @@
-/** Caches encodings: a message sent to several peers in a row is encoded only once. A large message is encoded only once in any case. */
+/** Caches encodings: the last message, and any large message, is not encoded again when it is sent again with the same tid. */
 import { encodeMessage, type Message } from '../message/message.ts'
 import type { RawMessage } from '../message/raw.ts'
 import { BULK_BYTES_MIN } from '../net/outgoing.ts'

@@ -113,7 +113,7 @@ export class EventQueue {
     this.options = options
   }
 
-  /** Handles an event now, or after the current one. Events before `Started` are handled after it. */
+  /** Handles an event now, or after the current one. Events that are added before `Started` are held until `Started` has been handled. */
   add(event: UnstampedEvent): void {
     const { eventsBeforeStart } = this
     if (eventsBeforeStart === undefined) {

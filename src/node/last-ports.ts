@@ -24,7 +24,7 @@ export const readLastPorts = (directory: string): readonly Endpoint[] =>
       [...text.matchAll(/^(\S+) (\d+)$/gm)].map(([, host = '', port]) => ({ host, port: Number(port) })),
   )(trySystemCall(() => readFileSync(pathIn(directory), 'latin1')))
 
-/** Writes the file if its content has changed. Errors: the system error; the monitor then only starts to listen later after a restart. */
+/** Writes the file if its content has changed. Errors: the system error; its only effect is that the next start opens the ports later. */
 export const writeLastPorts = (directory: string, endpoints: readonly Endpoint[]): E.Either<string, void> => {
   const text = endpoints.map(({ host, port }) => `${host} ${port}\n`).join('')
   const isSame =

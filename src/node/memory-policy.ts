@@ -10,10 +10,10 @@ const MIB = 1 << 20
 /** The highest load that counts as idle, as a fraction of one CPU. */
 const IDLE_LOAD_MAX = 0.03
 const IDLE_CHECKS = 10
-/** The minimum number of checks between two releases of memory, unless usage grows near a limit. */
+/** The minimum number of checks between two releases of memory, unless usage grows near a limit. Also the interval of `Trim`. */
 const PAUSE_CHECKS = 60
 /**
- * A busy monitor empties its block cache once per this many checks; otherwise the cache fills with blocks of tables that compaction has
+ * A busy monitor empties its block cache once per this many checks; otherwise the cache fills with blocks of SST files that compaction has
  * deleted.
  */
 const CACHE_CHECKS = 300

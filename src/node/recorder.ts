@@ -28,7 +28,7 @@ const UNSENT_BYTES_MAX = 1 << 20
 const CHUNKS_PER_BLOCK = 4
 const PAUSE_MS = 60_000
 /**
- * The first delay before retrying a snapshot that was too large; it doubles with each failure. The state is large for a moment while a
+ * The first delay before retrying a snapshot that was too large; it doubles with each failure. The state is briefly large while a
  * monitor catches up.
  */
 const RETRY_MS_FIRST = 1000
@@ -59,7 +59,7 @@ export class Recorder {
   /** The size of the earlier files that a replay of the current one needs; Infinity if steps between them are lost. */
   private neededBytes = 0
   private retryMs = RETRY_MS_FIRST
-  /** When to try a snapshot again. */
+  /** When to retry an abandoned snapshot, on the `awakeMs` clock. */
   private retryAtMs: number | undefined
   /** Frames that have not been passed to `files` yet. */
   private unsent = new Writer()

@@ -4,7 +4,7 @@ import { cachedPath, cacheDirectories } from './cache-directory.ts'
 import type { Artifact, ByteRange } from './download.ts'
 
 /**
- * The RocksDB version to download. Tables of format_version 6, the default of RocksDB 9, need at least 8.6. Source: rocksdb HISTORY.md,
+ * The RocksDB version to download. SST files of format_version 6, the default of RocksDB 9, need at least 8.6. Source: rocksdb HISTORY.md,
  * 9.0.0.
  */
 export const VERSION = '8.11.4'

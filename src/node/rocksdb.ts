@@ -1,7 +1,7 @@
 /**
  * Finds the RocksDB library that the store uses, and downloads it on first use.
  *
- * Search order: the file specified by MONCLAVE_ROCKSDB; the cache; Maven Central.
+ * Search order: the file specified by MONCLAVE_ROCKSDB; the cache; for `rocksdbLibrary`, a cached previous version; Maven Central.
  *
  * The library is not part of the package, because each platform needs a different file of 3 to 5 MB. No npm package is suitable as a
  * dependency: `rocksdb-native` is the only one whose files export RocksDB's C interface, and it contains RocksDB 10 for all platforms, in

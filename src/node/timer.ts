@@ -1,5 +1,5 @@
 /**
- * One-shot timers by name, for a shell that turns each firing into an event.
+ * Named one-shot timers. The caller turns each expiry into an event.
  *
  * After a long step, Node.js runs the expired timers before it reads the sockets, which may hold the message that a timer waits for. An
  * expired timer therefore fires only after the sockets have been read, so that such a message can still cancel it. Otherwise a busy monitor

@@ -4,7 +4,7 @@ import { constants, lstatSync, readlinkSync, realpathSync, statSync, type Stats 
 import { dirname, resolve } from 'node:path'
 
 const ROOT_UID = 0
-/** In a directory with this bit, such as /tmp, only the owner of an entry can replace it. */
+/** The sticky bit: in a directory that has it, such as /tmp, users cannot replace each other's entries. */
 const STICKY = 0o1000
 
 /** Trusts root, the current user and the owner of `/`, which is the id that root's files have in a user namespace. */

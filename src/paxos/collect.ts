@@ -15,7 +15,7 @@ import { startTimer } from './timer.ts'
 /**
  * Starts recovery with a new proposal number above `last_pn`, `accepted_pn` and `hint` (Ceph's `oldpn`).
  *
- * The number is on disk before COLLECT is sent, as created (`last_pn`) and as promised (`accepted_pn`).
+ * The number is on disk before COLLECT is sent, both as the last generated number (`last_pn`) and as the promise (`accepted_pn`).
  *
  * Differs (output): A leader stores its new Paxos proposal number as `last_pn` and as `accepted_pn`; Ceph's writes only `last_pn`.
  *          That is safe for Ceph, whose leader writes a value before it sends it. This monitor sends first, so the promise

@@ -5,8 +5,8 @@
  *
  * 1. `Store`: apply `ops` to the store view at once, so that the next step and a `Refresh` in the same list see them.
  *    Write every `Store` to disk, atomically and in the order given. `durable: true` is synced; `durable: false` is only
- *    ordered behind earlier writes. Deliver the event `then` when a durable write is synced, or once the view has a write
- *    that is not durable, which may be in the same turn.
+ *    ordered behind earlier writes. For a durable write, deliver the event `then` when the write is synced. For any other write,
+ *    deliver it once the view reflects the write, which may be in the same turn.
  * 2. `Send`: send the message only when every durable `Store` before it, in this list or an earlier one, is on disk.
  *    Messages to one peer keep their order. A message may be lost only with its connection.
  * 3. `Refresh`: the services re-read the view. With `then`, deliver that event afterwards, or `Restart` if what they read
@@ -53,11 +53,11 @@ export type PaxosEffect =
   | { readonly _tag: 'Writeable' }
   /** A peon's encoded FeatureMap, from its LEASE_ACK. */
   | { readonly _tag: 'PeerFeatures'; readonly from: Rank; readonly featureMap: Buffer }
-  /** The timestamp of a message is further in the future than clocks may drift. */
+  /** The timestamp of a message is further in the future than mon_clock_drift_allowed permits. */
   | { readonly _tag: 'FutureTimestamp'; readonly from: Rank; readonly aheadMs: number }
   | { readonly _tag: 'CallBootstrap'; readonly reason: string }
 
 export type StoreEffect = Extract<PaxosEffect, { _tag: 'Store' }>
 
-/** What a handler returns: the next state and the effects to run. */
+/** A handler's result: the next state and the effects to run. */
 export type PaxosStep = readonly [PaxosState, readonly PaxosEffect[]]

@@ -44,8 +44,8 @@ const catchUp = (state: PaxosState, now: number, log: PaxosLog): E.Either<string
   return E.right(effects)
 }
 
-// Returns the value reported in `message`, if an earlier quorum may have committed it: it is for the next version, and no value
-// known here was accepted under a higher number.
+// Selects the uncommitted value to propose again. The value in `message` replaces the current candidate if it is for the next
+// version, and the candidate was not accepted under a higher proposal number.
 const selectUncommittedValue = (state: PaxosState, message: PaxosMessage): Collecting['uncommitted'] => {
   const { uncommitted } = collectingOf(state)
   const next = version(message.lastCommitted + 1n)
@@ -62,7 +62,7 @@ const selectUncommittedValue = (state: PaxosState, message: PaxosMessage): Colle
 const haveAllReplied = (state: PaxosState, lasts: readonly Rank[]): boolean =>
   peersOf(state).every((peer) => lasts.includes(peer))
 
-// Counts a reply under the current proposal number, and ends the collection when the whole quorum has replied.
+// Counts a reply under the current proposal number, and ends the collect phase when the whole quorum has replied.
 const countReply = (
   state: PaxosState,
   { from, message, now }: LastEvent,
@@ -108,8 +108,8 @@ const validateLast = (state: PaxosState, { from, message }: LastEvent): string |
  * Handles LAST, a peon's reply to COLLECT.
  *
  * Stores the committed values that this leader lacks, and sends those that peons lack. If the peon has promised a higher
- * number than ours, the collection starts again with a number above it. A reply with a lower number belongs to an earlier
- * collection and is not counted. When the whole quorum has replied, the leader proposes again the value that may have
+ * number than ours, the collect phase restarts with a number above it. A reply with a lower number belongs to an earlier
+ * COLLECT and is not counted. When the whole quorum has replied, the leader proposes again the value that may have
  * been committed; without such a value the round ends.
  *
  * Source: ceph src/mon/Paxos.cc Paxos::handle_last; `HandleLast` in spec/MonPaxos.tla.

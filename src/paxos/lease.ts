@@ -53,7 +53,7 @@ export const handleLeaseRenewTimeout = (
  * Handles the leader's LEASE. The lease is ignored unless this peon has the same last committed version. It is also ignored if the peon
  * has accepted the next version: the LEASE is then a duplicate after a connection reset, and the next version may be committed by now.
  *
- * The lease ends at a time on the leader's clock: the peon's clock plus a length would extend it by the time in transit.
+ * The lease ends at a time on the leader's clock: adding a duration to the peon's clock would extend the lease by the network delay.
  *
  * Differs (safe): A peon that has accepted a new value ignores a lease that is delivered again after a connection reset. Ceph's peon
  *          would serve reads with the old value.

@@ -1,6 +1,6 @@
 /**
  * Paxos messages between monitors. The table lists the fields of MMonPaxos that each operation fills in; every other field
- * is zero or empty, as in Ceph's messages.
+ * is zero or empty, as in Ceph's messages. The exception is a LEASE's `latestValue`, which carries `PaxosOptions.leaseInfo`.
  *
  * | op        | from   | fields, beside epoch, op and sentTimestamp                                                  |
  * | --------- | ------ | ------------------------------------------------------------------------------------------- |

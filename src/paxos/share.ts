@@ -1,4 +1,4 @@
-/** Catching up on committed values: what a monitor sends to a peer that is behind, and what the peer stores of it. */
+/** Shares committed values with a peer that is behind, and stores the committed values that a peer has shared. */
 import * as E from 'fp-ts/lib/Either.js'
 import { append } from '../base/append.ts'
 import { type Rank, type Version, version } from '../base/brand.ts'

@@ -30,7 +30,7 @@ export interface Accepted {
   readonly value: Buffer
 }
 
-/** The contents of the keys of prefix `paxos`, except the committed values themselves. */
+/** The state stored under the `paxos` prefix, except the committed values themselves. */
 export interface PersistentState {
   readonly firstCommitted: Version
   readonly lastCommitted: Version
@@ -42,7 +42,7 @@ export interface PersistentState {
   readonly accepted: Accepted | undefined
 }
 
-/** The leader's state during the first phase. */
+/** The leader's state during the first phase (COLLECT and LAST). */
 export interface Collecting {
   /** The peons whose LAST message has accepted the current proposal number, in rank order. */
   readonly lasts: readonly Rank[]
@@ -57,7 +57,7 @@ export interface Peer {
   readonly lastCommitted: Version
 }
 
-/** The leader's state during the second phase. */
+/** The leader's state during the second phase (BEGIN and ACCEPT). */
 export interface Proposing {
   readonly value: Buffer
   /** Quorum members whose disk has the value, ascending; the leader's own rank is added when its write is done. */
@@ -124,7 +124,7 @@ export interface PaxosLog {
   readonly read: (version: Version) => Buffer | undefined
 }
 
-/** What a step may read besides the state and the event. */
+/** A step's inputs besides the state and the event. */
 export interface PaxosContext {
   readonly log: PaxosLog
   readonly options: PaxosOptions

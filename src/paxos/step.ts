@@ -111,7 +111,7 @@ const isOwnCommand = ({ _tag }: PaxosEvent): boolean =>
  * Handles one event: returns the next state and the effects to run, in order.
  *
  * Result: a late event (of another epoch, of a timer that was stopped, the completion of an abandoned write) changes
- *         nothing. Callers pass another `check` only for states of Ceph's monitor, which differ from ours.
+ *         nothing. Callers override the invariant check `check` only for states of a Ceph monitor, which differ from ours.
  * Errors: asserts when a command arrives in a mode that does not expect it, or when the next state is inconsistent.
  * Source: ceph src/mon/Paxos.cc Paxos::dispatch; `Next` in spec/MonPaxos.tla.
  */

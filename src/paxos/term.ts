@@ -1,4 +1,4 @@
-/** Beginning and end of a term: what elections do to Paxos. */
+/** Starts and ends a term: the period from an election's result until this monitor leaves the quorum. */
 import { invariant } from '../base/assert.ts'
 import { version } from '../base/brand.ts'
 import { begin } from './begin.ts'

@@ -66,7 +66,7 @@ const syncForcingReply = (turn: Turn, peerVersion: bigint): MMonProbe => {
 }
 
 /**
- * Whether the values from version `from` on exceed SHARE_BYTES_MAX. Reads them by their keys, as Paxos would next, and stops at the limit.
+ * Whether the values from version `from` on exceed SHARE_BYTES_MAX. Uses the same point lookups as Paxos, and stops at the limit.
  */
 const exceedsShareLimit = ({ state }: Turn, from: bigint): boolean => {
   const { firstCommitted, lastCommitted } = state.paxos.stored

@@ -13,7 +13,7 @@ export interface SyncState {
   readonly lastCommittedFloor: bigint
   /** Whether the next start must sync the store, regardless of what is committed until then. */
   readonly isSyncForced: boolean
-  /** Rank → the version with which that peer was last made to probe; see send-back.ts. Absent until the first time. */
+  /** By rank, each peer's last committed version when it was last forced to probe; see send-back.ts. Absent until that first happens. */
   readonly sentBack?: ReadonlyMap<number, bigint>
   /**
    * On the leader: the sender of the last chunk request, the request's `steadyMs`, and the time since the previous request; see

@@ -1,5 +1,5 @@
 /**
- * Reads Paxos values with range scans, which are read ahead. With single lookups, each value that is not in memory would repeat the step.
+ * Reads Paxos values with range scans, which use read-ahead. With point lookups, each cache miss would restart the step.
  */
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import type { StoreView } from '../../store/view.ts'

@@ -19,7 +19,7 @@ export const auditLines = (
   }
 }
 
-/** The values of the arguments, in the order of their names. The format is a value like any other. */
+/** The argument values, sorted by argument name. `format` is included like any other argument. */
 const tellValues = ({ fields, formatName }: ParsedCommand): readonly unknown[] =>
   [...fields, ...(formatName === undefined ? [] : [['format', formatName] as const])]
     .sort(([a], [b]) => (a < b ? -1 : 1))

@@ -33,7 +33,7 @@ export const COUNTER_TABLE = {
   'AsyncMessenger::Worker-0.msgr_send_bytes': count('Network sent bytes', { ...lowPriority, ...bytes }),
   'AsyncMessenger::Worker-0.msgr_created_connections': count('Created connection number', lowPriority),
   'AsyncMessenger::Worker-0.msgr_active_connections': count('Active connection number', lowPriority),
-  // The CPU time of the event loop, which includes all other work too.
+  // The time that the event loop has been active, which includes all work outside the messenger too.
   'AsyncMessenger::Worker-0.msgr_running_total_time': duration(
     'The total time of thread running',
     lowPriority,
@@ -65,7 +65,7 @@ export const COUNTER_TABLE = {
   'paxos.commit': count('Commits', { nick: 'cmt' }),
   'paxos.commit_keys': size('Keys in transaction on commit'),
   'paxos.commit_bytes': size('Data in transaction on commit', bytes),
-  // The time until the commit is in the store. Clients do not wait for that write, and it may wait some milliseconds for the next one.
+  // The time until the commit is in the store. Clients do not wait for that write, which may be delayed to be batched with the next.
   'paxos.commit_latency': latency('Commit latency', { nick: 'clat' }),
   'paxos.collect': count('Peon collects'),
   'paxos.collect_keys': size('Keys in transaction on peon collect'),

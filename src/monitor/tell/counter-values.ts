@@ -11,9 +11,9 @@ export interface CounterValues {
 }
 
 export interface CounterState extends CounterValues {
-  /** What the runtime has measured since the process started. */
+  /** The counters that the runtime has measured since the process started. */
   readonly runtimeCounters: CounterValues
-  /** The values of `runtimeCounters` at the last `perf reset`, which are subtracted from it. */
+  /** The values of `runtimeCounters` at the last `perf reset`, which are subtracted from the current values. */
   readonly runtimeCountersAtReset: CounterValues
 }
 

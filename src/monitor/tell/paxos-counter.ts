@@ -66,7 +66,7 @@ const countWrite = (turn: Turn, event: PaxosEvent['_tag'], effect: StoreEffect):
 const bytesOf = ({ ops }: StoreEffect): number =>
   ops.reduce((sum, op) => sum + ('value' in op ? op.value.length : 0), 0)
 
-/** Counts the committed values that are sent to a peer that lacks them, and a value that may have been committed. */
+/** Counts the committed values that are sent to a peer that lacks them, and the uncommitted value in a LAST, if any. */
 const countSent = (
   turn: Turn,
   event: PaxosEvent['_tag'],
@@ -85,7 +85,7 @@ const countSent = (
   )
 }
 
-/** Counts an event of Paxos and its effects. */
+/** Counts a Paxos event and its effects. */
 export const countPaxos = (turn: Turn, { _tag }: PaxosEvent, effects: readonly PaxosEffect[]): void => {
   const path = COUNTER_OF_EVENT[_tag]
   if (path !== undefined) turn.count(path)

@@ -5,8 +5,8 @@
  *
  * | counters                                              | why                                                          |
  * | ----------------------------------------------------- | ------------------------------------------------------------ |
- * | of a second and third AsyncMessenger::Worker, and the | one thread serves all connections, and does everything else  |
- * | times and encrypted bytes of the first                |                                                              |
+ * | AsyncMessenger::Worker-1 and -2; the detailed times   | one thread serves all connections, and does everything else  |
+ * | and the encrypted bytes of Worker-0                   |                                                              |
  * | finisher-…                                            | completions are events like all others                       |
  * | prioritycache:…, rocksdb-cache-default                | the caches have fixed sizes                                  |
  * | rocksdb.rocksdb_write_…                               | Ceph measures them only with rocksdb_perf                    |

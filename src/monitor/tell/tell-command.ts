@@ -9,7 +9,7 @@ import type { ReleaseRange } from '../../service/release-range.ts'
 import type { BackupWork } from '../backup/state.ts'
 import type { Turn } from '../turn.ts'
 
-/** The owners of the parts of the state that commands may change. */
+/** The parts of the monitor's state that tell commands may change, named by their owners; see turn.ts. */
 export type TellOwner = 'option' | 'quorum' | 'sync' | 'counter'
 export type TellTurn = Turn<TellOwner>
 
@@ -21,7 +21,7 @@ interface Definition<S extends string> extends ReleaseRange {
   readonly signature: S
   /** Empty for commands that `help` does not list. */
   readonly help: string
-  /** Level of its lines in the audit log. Undefined for commands that every kind of daemon has: they are not audited. */
+  /** The command's audit log level. Undefined for commands that every kind of daemon has: they are not audited. */
   readonly audit?: LogLevel
   /** Options of this monitor that the command changes. */
   readonly changedOptions?: (args: ArgsOf<S>) => readonly string[]

@@ -37,13 +37,13 @@ const runAudited = (turn: TellTurn, { audit, run: reply }: TellCommand, command:
   return outcome
 }
 
-/** The reply to a `ceph tell` of a client older than Octopus, which sends it as an ordinary MMonCommand. */
+/** Runs a `ceph tell` command from a client older than Octopus, which sends it as an ordinary MMonCommand. */
 export const runOldClientTell = (turn: TellTurn, session: Session, parsed: ParsedCommand): Output => {
   const outcome = runRemoteTell(turn, session, parsed)
   return 'after' in outcome ? failed(ERRNO.ENOTSUP, 'this command needs a newer client') : outcome
 }
 
-/** The reply to a command from a client that may use `ceph tell`. */
+/** Runs a `ceph tell` command. The caller must have checked the client's caps. */
 const runRemoteTell = (turn: TellTurn, session: Session, parsed: ParsedCommand): TellOutcome => {
   const found = findTell(parsed, releaseOf(turn.state))
   if (E.isLeft(found)) return found.left

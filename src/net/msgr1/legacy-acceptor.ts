@@ -1,5 +1,5 @@
 /**
- * Sockets that clients and daemons open on a port of the legacy protocol. Each becomes a lossy connection, as over
+ * Accepts the sockets that clients and daemons open on a msgr v1 (legacy) port. Each becomes a lossy connection, as over
  * msgr v2, once the runtime has admitted its peer.
  */
 import type { AuthIdentity } from '../../auth/contract.ts'

@@ -1,5 +1,5 @@
 /**
- * A peer of the legacy protocol until it has logged in. The legacy protocol opens a connection without authentication, so
+ * A msgr v1 connection whose peer has not logged in yet. The legacy protocol opens a connection without authentication, so
  * this class takes the place of msgr v2's handshake, with the same limits. The peer's messages are passed to the runtime as
  * LoginMessageReceived, and the runtime admits or refuses the peer.
  *

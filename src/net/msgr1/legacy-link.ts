@@ -1,4 +1,4 @@
-/** One accepted socket, read and written as units of the legacy protocol. */
+/** One accepted socket, read and written as msgr v1 frames, which are called units here (see unit.ts). */
 import * as E from 'fp-ts/lib/Either.js'
 import type { EntityNumber } from '../../codec/type/entity-name.ts'
 import { ByteQueue } from '../byte-queue.ts'
@@ -25,7 +25,7 @@ export interface LoginHandler extends LegacyHandler {
 
 interface LegacyLinkOptions extends LinkOptions<LoginHandler> {
   readonly server: Omit<LegacyServer, 'peerAddr'>
-  /** Returns the sender for the headers of our messages. */
+  /** Returns our entity name, for the `src` field of message headers. */
   readonly src: () => EntityNumber
 }
 

@@ -1,4 +1,4 @@
-/** Why a stream of the legacy protocol cannot be read any further. Every error closes the socket. */
+/** Protocol errors in a msgr v1 stream. Every error closes the socket. */
 export type StreamError =
   /** The peer speaks msgr v2, which has another port. */
   | { readonly _tag: 'OtherProtocol' }
@@ -11,7 +11,7 @@ export type StreamError =
   /** The sender aborted the message: its footer lacks CEPH_MSG_FOOTER_COMPLETE. */
   | { readonly _tag: 'MessageAborted' }
 
-/** One line for the log. */
+/** Formats the error as one log line. */
 export const describeStreamError = (error: StreamError): string => {
   switch (error._tag) {
     case 'OtherProtocol':

@@ -1,9 +1,9 @@
 /**
  * How a monitor reaches a peer that has only a v1 address: it requests an upgrade to msgr v2 on that port.
  *
- * Grammar: the accepting side sends its legacy banner, as to every peer, and the connecting side skips it;
- *          the connecting side sends UPGRADE, and then waits;
- *          the accepting side sends its banner of msgr v2, and the connecting side replies with its own.
+ * Grammar: the server side sends its msgr v1 banner, as to every peer, and the client side skips it;
+ *          the client side sends UPGRADE, and then waits;
+ *          the server side sends its msgr v2 banner, and the client side replies with its own.
  *
  * Differs (refuses): Monitors always talk to each other over msgr v2, even on a v1 port. So a monitor that has only a v1 address forms a
  *          quorum with Monclave's monitors, but not with Ceph's.

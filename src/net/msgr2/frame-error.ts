@@ -1,4 +1,4 @@
-/** Why a stream cannot be read any further. Every error closes the socket; no other peer is affected. */
+/** Protocol errors in a msgr v2 stream. Every error closes the socket; no other peer is affected. */
 import { describeDecodeError, type DecodeError } from '../../codec/error.ts'
 
 export type FrameError =
@@ -21,7 +21,7 @@ export type FrameError =
   | { readonly _tag: 'UnknownTag'; readonly tag: number }
   | { readonly _tag: 'BadPayload'; readonly tag: number; readonly error: DecodeError }
 
-/** One line for the log. */
+/** Formats the error as one log line. */
 export const describeFrameError = (error: FrameError): string => {
   switch (error._tag) {
     case 'LegacyBanner':

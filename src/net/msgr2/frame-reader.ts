@@ -23,7 +23,7 @@ export class FrameReader {
   private deframe: Deframer = crcDeframer(1)
   private frameBytesMax = FRAME_BYTES_MAX_BEFORE_READY
   private skippedBytesMax = 0
-  /** The rest of a skipped message, which is discarded as it arrives. */
+  /** The number of bytes left in a skipped message; they are discarded as they arrive. */
   private restBytes = 0
 
   private readonly isCrcOptional: boolean

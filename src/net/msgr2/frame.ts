@@ -84,7 +84,7 @@ export interface SessionReconnect {
   readonly serverCookie: bigint
   readonly globalSeq: bigint
   readonly connectSeq: bigint
-  /** The last message that the sender has received. */
+  /** The sequence number of the last message that the sender has received. */
   readonly messageSeq: bigint
 }
 

@@ -1,4 +1,4 @@
-/** AES-128-GCM without additional data, as frames need it: the caller provides the output buffer. */
+/** AES-128-GCM for secure mode frames, without additional authenticated data. The caller provides the output buffer. */
 import { createCipheriv, createDecipheriv, type DecipherGCM } from 'node:crypto'
 
 export const GCM_CIPHER = 'aes-128-gcm'

@@ -1,4 +1,4 @@
-/** The events of a handshake: frames of the peer, and results of the effects of `handshake-machine.ts`. */
+/** The events of a handshake: frames from the peer, and the results of effects requested by `handshake-machine.ts`. */
 import type { AuthReply, AuthSecrets } from '../../auth/contract.ts'
 import type { Banner } from './banner.ts'
 import type { ControlFrame, Frame } from './frame.ts'
@@ -66,14 +66,14 @@ export type HandshakeEvent =
   | { readonly type: 'AuthFailed'; readonly reason: string }
   /** The result of Sign: the signature to send, and the one to expect. */
   | { readonly type: 'Signed'; readonly own: Buffer; readonly expected: Buffer }
-  /** Results of OpenSession and ValidateSession on the connecting side: the frame that requests the session. */
+  /** Results of OpenSession and ValidateSession on the client side: the frame that requests the session. */
   | { readonly type: 'IdentChosen'; readonly frame: FrameOf<'CLIENT_IDENT'> }
   | { readonly type: 'ReconnectChosen'; readonly frame: FrameOf<'SESSION_RECONNECT'> }
-  /** A result of ValidateSession on the connecting side: the validated frame has established the session. */
+  /** A result of ValidateSession on the client side: the validated frame has established the session. */
   | { readonly type: 'SessionEstablished' }
-  /** A result of ValidateSession on the accepting side: the peer has to send another request. */
+  /** A result of ValidateSession on the server side: the peer has to send another request. */
   | { readonly type: 'SessionRetryRequested'; readonly frame: SessionFrame }
-  /** A result of ValidateSession on the accepting side: this frame establishes the session. */
+  /** A result of ValidateSession on the server side: this frame establishes the session. */
   | { readonly type: 'SessionAccepted'; readonly frame: SessionFrame }
   /** A result of OpenSession and ValidateSession: the handshake ends without a session. */
   | { readonly type: 'SessionRefused'; readonly reason: string }

@@ -10,7 +10,7 @@ export type Side = 'accepting' | 'connecting'
 
 export type HandshakeInput = {
   readonly ownType: number
-  /** The peer as our socket sees it. */
+  /** The remote address of the socket. */
   readonly peerAddr: EntityAddr
 } & (
   | { readonly side: 'accepting' }
@@ -22,12 +22,12 @@ export interface HandshakeContext {
   readonly side: Side
   readonly ownType: number
   readonly peerAddr: EntityAddr
-  /** Entity type; 0 until the peer has sent it. */
+  /** The peer's entity type. Client side: the expected type. Server side: 0 until the peer's HELLO arrives. */
   readonly peerType: number
   readonly request: AuthClient['request']
   /** The signature that the peer must send after AUTH_DONE. */
   readonly expectedSignature: Buffer
-  /** AUTH_REQUEST and AUTH_REQUEST_MORE, CLIENT_IDENT and SESSION_RECONNECT frames so far. */
+  /** The authentication rounds and session rounds so far, limited by AUTH_ROUNDS_MAX and SESSION_ROUNDS_MAX. */
   readonly authRounds: number
   readonly sessionRounds: number
 }
@@ -39,24 +39,24 @@ interface EffectParams {
   /** Sets the layout of all later frames, from the features in the peer's banner. */
   readonly UseBanner: { readonly banner: Banner }
   readonly SendFrame: { readonly frame: ControlFrame }
-  /** Connecting: the peer has reported our address as it sees it. */
+  /** Client side: the peer has reported our address as it sees it. */
   readonly LearnAddr: { readonly addr: EntityAddr }
-  /** Accepting: results in one of the AuthReplied… events, as does AskAuthMore. */
+  /** Server side: results in one of the AuthReplied… events, as does AskAuthMore. */
   readonly AskAuth: { readonly peerType: number; readonly request: FrameOf<'AUTH_REQUEST'> }
   readonly AskAuthMore: { readonly payload: Buffer }
-  /** Connecting: results in AuthContinued or AuthFailed. */
+  /** Client side: results in AuthContinued or AuthFailed. */
   readonly ContinueAuth: { readonly payload: Buffer }
-  /** Connecting: results in AuthFinished or AuthFailed. */
+  /** Client side: results in AuthFinished or AuthFailed. */
   readonly FinishAuth: FrameOf<'AUTH_DONE'>
   /** In secure mode all frames from now on, in both directions, are encrypted. */
   readonly UseSecret: { readonly mode: number; readonly secret: Buffer }
   /** Computes the signatures, which results in Signed. The transcript can then be discarded. */
   readonly Sign: { readonly sessionKey: Buffer | undefined }
-  /** Connecting: chooses the frame that requests the session; results in IdentChosen, ReconnectChosen or SessionRefused. */
+  /** Client side: chooses the frame that requests the session; results in IdentChosen, ReconnectChosen or SessionRefused. */
   readonly OpenSession: undefined
   /**
-   * Validates the peer's frame. On the accepting side it results in SessionRetryRequested, SessionAccepted or SessionRefused; on the
-   * connecting side in IdentChosen, ReconnectChosen, SessionEstablished or SessionRefused.
+   * Validates the peer's frame. On the server side it results in SessionRetryRequested, SessionAccepted or SessionRefused; on the
+   * client side in IdentChosen, ReconnectChosen, SessionEstablished or SessionRefused.
    */
   readonly ValidateSession: { readonly frame: SessionFrame; readonly peerType: number }
   /** The handshake is over and the socket belongs to the session. */

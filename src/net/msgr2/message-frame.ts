@@ -21,7 +21,7 @@ export const MESSAGE_FLAGS = 3
 export interface MessageFrame {
   readonly _tag: 'MESSAGE'
   readonly message: RawMessage
-  /** The last message that the sender has received on this connection. */
+  /** The sequence number of the last message that the sender has received on this connection. */
   readonly ackSeq: bigint
   readonly flags: number
   /** Set to the frame's size if it was too large; `message` then contains only its header. */

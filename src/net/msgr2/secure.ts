@@ -34,7 +34,7 @@ const BLOCK_BYTES = 16
 const KEY_BYTES = 16
 const NONCE_BYTES = 12
 const EPILOGUE_BYTES = 16
-/** The part of segment 0 that travels with the preamble, revision 1. */
+/** The part of segment 0 that revision 1 encrypts together with the preamble. */
 const INLINE_BYTES = 48
 const HEAD_BYTES = PREAMBLE_BYTES + INLINE_BYTES
 export const SIGNATURE_BYTES = 32
@@ -53,7 +53,7 @@ export interface StreamKey {
 }
 
 /**
- * Derives the keys of both directions from the connection secret. The connecting side receives with the secret's first nonce, and sends
+ * Derives the keys of both directions from the connection secret. The client side receives with the secret's first nonce, and sends
  * with the second.
  *
  * Pre: `secret` is 64 bytes; 40 are used.
@@ -205,7 +205,7 @@ const deframerRevision1 = ({ key, nonce }: StreamKey, gcm: Gcm): Deframer => {
   const nonces = new NonceSequence(nonce, 1)
   let head: Head | undefined
 
-  // Decrypts the next `count` bytes and appends them to `before`, which was decrypted earlier.
+  // Decrypts the next `count` bytes, which include the tag, and appends the plaintext to `before`, which was decrypted earlier.
   const decrypt = (bytes: ByteQueue, count: number, before: Buffer = NO_BYTES): Decoded<Buffer> => {
     const iv = nonces.next()
     if (iv === undefined) return E.left({ _tag: 'NonceExhausted' })

@@ -1,5 +1,5 @@
 /**
- * The connecting side of a lossless session: how it requests the session, and how it handles the peer's reply.
+ * The client side of session negotiation, for lossless and lossy connections: requests the session, and handles the peer's reply.
  *
  * Source: ceph src/msg/async/ProtocolV2.cc handle_server_ident, handle_session_reset, handle_session_retry,
  *         handle_session_retry_global, handle_reconnect_ok, handle_wait, handle_ident_missing_features.

@@ -1,5 +1,5 @@
 /**
- * How the accepting side validates a peer that requests a session. `existing` is the session known for the same peer addresses,
+ * The server side of session negotiation: validates a peer's request. `existing` is the session known for the same peer addresses,
  * in any phase; undefined if there is none.
  *
  * Differs (output): When a peer monitor reconnects, its new socket is attached to the session in one synchronous step. Ceph moves the

@@ -5,7 +5,7 @@
  *
  * A session keeps its two cookies for life: the client cookie is from the side that first opened it, the server cookie from
  * the other side, regardless of which side reconnects later. `connectSeq` counts the reconnects of a session, `globalSeq`
- * all connect attempts of a process. How the accepting side finds and validates sessions is in `session-table.ts`.
+ * all connect attempts of a process. The server side validates session requests in `session-table.ts`.
  *
  * Source: ceph src/msg/async/ProtocolV2.cc.
  */
@@ -24,7 +24,7 @@ export interface Session {
   readonly phase: SessionPhase
   /** The peer's addresses from its IDENT frame, or as they were passed to `connectTo`. */
   readonly peerAddrs: EntityAddrvec
-  /** Set by a server that keeps no sessions: the session then ends with its socket. */
+  /** Whether the session ends with its socket. Set for our own lossy connections, and when SERVER_IDENT has FLAG_LOSSY. */
   readonly lossy: boolean
   readonly clientCookie: bigint
   /** 0 until the session is first established. */

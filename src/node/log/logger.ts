@@ -41,7 +41,7 @@ export interface Logger {
   readonly flush: () => Promise<void>
   /** Stops writing to stderr, as the daemon is now in the background. */
   readonly detach: () => void
-  /** Flushes, and reports the lines that are lost. */
+  /** Flushes and closes the outputs, and reports how many lines were dropped. */
   readonly close: () => Promise<void>
 }
 
@@ -75,7 +75,7 @@ const print = ({ time, level, text }: Entry): string =>
 
 /** Creates a logger. If the log file cannot be opened, the error is reported on stderr and the monitor continues. */
 export const createLogger = (initial: Options, socketPaths?: typeof SOCKET_PATHS): Logger => {
-  // An error of one output is logged to all others, and to stderr in any case.
+  // An output's error is logged like any other error, and is written to stderr even if logging to stderr is off.
   const report = (text: string): void => {
     log('none', -1, text)
     if (!options.bool('log_to_stderr') && !options.bool('err_to_stderr')) sink.toStderr(`${text}\n`)

@@ -1,5 +1,5 @@
 /**
- * The programs that may receive log lines: syslog, journald, and Graylog at one or more addresses.
+ * Sends log lines as datagrams to syslog, journald, and Graylog at one or more addresses.
  *
  * Grammar: syslog    `<PRIORITY>Dec  1 12:00:00 ceph-mon: TEXT`, in local time
  *          journald  `FIELD=VALUE` lines; a value contains no newlines

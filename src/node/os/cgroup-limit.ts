@@ -1,4 +1,4 @@
-/** The memory limit of this process's cgroup. bin/ceph-mon reads the same files for the limit of the heap. */
+/** The memory limit of this process's cgroup. bin/ceph-mon reads the same files to set V8's heap limit. */
 import { readFileSync } from 'node:fs'
 import * as O from 'fp-ts/lib/Option.js'
 

@@ -1,10 +1,10 @@
-/** All reads of the system's clocks go through this module. */
+/** The system's clocks: wall-clock time, monotonic time with and without suspend, and thread CPU time. */
 import koffi from 'koffi'
 
 /** Wall-clock time, in milliseconds since 1970. It may jump at any time, so durations are measured with `awakeMs`. */
 export const now = (): number => Date.now()
 
-/** Milliseconds on a monotonic clock that stops while the machine sleeps. */
+/** Milliseconds on a monotonic clock that stops while the machine is suspended. */
 export const awakeMs = (): number => performance.now()
 
 /** Returns the current wall-clock time, and the wall-clock time at which `awakeMs` was 0. */
@@ -39,8 +39,8 @@ const linuxClock = (clock: number): (() => number) => {
 }
 
 /**
- * Milliseconds on a monotonic clock that keeps running while the machine sleeps. Outside Linux, Node's own monotonic clock behaves this
- * way.
+ * Milliseconds on a monotonic clock that keeps running while the machine is suspended (CLOCK_BOOTTIME). Outside Linux, Node's own
+ * monotonic clock behaves this way.
  */
 export const bootMs = linuxClock(CLOCK_BOOTTIME)
 

@@ -7,7 +7,7 @@
 import { closeSync, openSync, readFileSync, readSync, writeSync } from 'node:fs'
 import { trySystemCall } from './system-error.ts'
 
-/** The index of `arg_start` among the fields after the name of the process. */
+/** The index of `arg_start` among the fields of /proc/self/stat that follow the process name. */
 const ARG_START = 45
 
 /**

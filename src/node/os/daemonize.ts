@@ -16,7 +16,7 @@ import { redirectStderr } from './redirect-stderr.ts'
 import { trySystemCall } from './system-error.ts'
 
 /**
- * True in the background process until it has sent its status. The environment variable holds the file descriptor to send the status to.
+ * True in the background process until it has sent its status. MONCLAVE_BACKGROUND holds the file descriptor to send the status to.
  */
 export const isBackground = (env: Readonly<Record<string, string | undefined>>): boolean =>
   env['MONCLAVE_BACKGROUND'] !== undefined

@@ -12,7 +12,7 @@ const AF_UNIX = 1
 const SOCK_DGRAM_CLOEXEC = 0o2_000_002
 /** MSG_DONTWAIT | MSG_NOSIGNAL: a hung reader must not block the sender, and a closed socket must not raise a signal. */
 const DONTWAIT_NOSIGNAL = 0x40 | 0x4000
-/** Path length in sockaddr_un, without the final 0. */
+/** The maximum path length in sockaddr_un, without the terminating NUL. */
 const PATH_BYTES_MAX = 107
 
 interface Sockets {

@@ -1,5 +1,5 @@
 /**
- * Limits what the kernel queues for a peer that reads slowly. By default that is up to 4 MB for each socket, so maps for a
+ * Limits the kernel's send queue for a peer that reads slowly. By default that is up to 4 MB for each socket, so maps for a
  * thousand OSDs exhaust net.ipv4.tcp_mem, and Linux then drops the segments of all sockets, also those between monitors.
  * Bytes in flight do not count, so distant peers keep their throughput.
  *

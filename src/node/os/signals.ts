@@ -4,7 +4,7 @@ import { exitAtOnce } from './exit-at-once.ts'
 interface SignalHandlers {
   /** SIGTERM, SIGINT. */
   readonly onShutdown: (signal: string) => void
-  /** SIGHUP: log files may have been moved away. */
+  /** SIGHUP: log files may have been rotated. */
   readonly onReopen: () => void
 }
 

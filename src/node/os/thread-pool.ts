@@ -1,4 +1,4 @@
-/** The size of libuv's pool in a monitor's process. */
+/** The size of libuv's thread pool in a monitor's process. */
 
 /** The threads that store/read-scheduler.ts assumes to be available. */
 const STORE_THREADS = 4
@@ -6,7 +6,7 @@ const STORE_THREADS = 4
 const OUTPUT_THREADS = 4
 
 /**
- * Sets the pool size. Must be called before the pool is first used, when libuv reads the variable. Source: libuv src/threadpool.c
+ * Sets the pool size. Must be called before the pool is first used, when libuv reads UV_THREADPOOL_SIZE. Source: libuv src/threadpool.c
  * init_threads.
  */
 export const sizeThreadPool = (): void => {

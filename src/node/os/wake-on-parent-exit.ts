@@ -5,7 +5,7 @@ const PR_SET_PDEATHSIG = 1
 const SIGCONT = 18
 
 /**
- * Makes Linux resume this process when its parent exits, so that the process can detect the exit. No effect on other systems.
+ * Makes Linux send SIGCONT to this process when its parent exits, so that the process can detect the exit. No effect on other systems.
  * Source: prctl(2).
  */
 export const wakeOnParentExit = (): void => {

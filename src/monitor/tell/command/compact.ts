@@ -1,5 +1,5 @@
 /**
- * `compact`: rewrites the store's tables to free the space of erased keys. The reply is sent before that is done, as in
+ * `compact`: starts a RocksDB compaction, which frees the space of erased keys. The reply is sent before the compaction is done, as in
  * Ceph.
  */
 import { output } from '../../../service/reply.ts'

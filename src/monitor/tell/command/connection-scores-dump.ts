@@ -1,5 +1,5 @@
 /**
- * `connection scores dump`: which monitors reach each other, for elections by connectivity.
+ * `connection scores dump`: which monitors reach each other, as used by the connectivity election strategy.
  *
  * Source: ceph src/mon/ConnectionTracker.cc ConnectionTracker::dump, ConnectionReport::dump.
  */

@@ -1,4 +1,4 @@
-/** `connection scores reset`: trusts every peer again. Source: ceph src/mon/Elector.cc Elector::notify_clear_peer_state. */
+/** `connection scores reset`: clears the peers' scores. Source: ceph src/mon/Elector.cc Elector::notify_clear_peer_state. */
 import { withoutScores } from '../../quorum/connection-tracker.ts'
 import { done } from '../../../service/reply.ts'
 import { tellCommand } from '../tell-command.ts'

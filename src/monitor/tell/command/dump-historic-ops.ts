@@ -1,6 +1,6 @@
 /**
- * `dump_historic_ops`: the slowest of the last requests, the oldest first; `dump_historic_ops_by_duration`: the same
- * requests, the slowest first.
+ * `dump_historic_ops`: the slowest recent requests, oldest first; `dump_historic_ops_by_duration`: the same
+ * requests, slowest first.
  *
  * Source: ceph src/common/TrackedOp.cc OpHistory::dump_ops.
  */

@@ -1,5 +1,5 @@
 /**
- * `dump_historic_slow_ops`: the last requests that were slow.
+ * `dump_historic_slow_ops`: the most recent slow ops.
  *
  * Differs (output): Ceph's reply to `dump_historic_slow_ops` says that op tracking is not enabled even when it is; this monitor says
  *          so only when tracking is off.

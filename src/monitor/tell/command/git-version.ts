@@ -1,4 +1,4 @@
-/** `git_version`: the commit of the release that this monitor behaves as. */
+/** `git_version`: the git commit of the Ceph release that this monitor emulates. */
 import { prettyOutput } from '../../../service/reply.ts'
 import { ownRelease } from '../../release.ts'
 import { tellCommand } from '../tell-command.ts'

@@ -1,4 +1,4 @@
-/** `log dump`: writes the last lines to the monitor's own log, including those that its debug levels had left out. */
+/** `log dump`: writes the in-memory log to the monitor's own log, including the lines that were gathered but not written. */
 import { prettyOutput } from '../../../service/reply.ts'
 import { tellCommand } from '../tell-command.ts'
 

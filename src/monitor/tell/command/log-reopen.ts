@@ -1,4 +1,4 @@
-/** `log reopen`: reopens the log file after it was moved away, as SIGHUP does. */
+/** `log reopen`: reopens the log file after log rotation, as SIGHUP does. */
 import { prettyOutput } from '../../../service/reply.ts'
 import { tellCommand } from '../tell-command.ts'
 

@@ -1,4 +1,4 @@
-/** `perf histogram dump [group [counter]]`: always empty, as no counter is a histogram. */
+/** `perf histogram dump [group [counter]]`: every group is empty, as no counter is a histogram. */
 import { prettyOutput } from '../../../service/reply.ts'
 import { perfGroups } from '../perf-group.ts'
 import { tellCommand } from '../tell-command.ts'

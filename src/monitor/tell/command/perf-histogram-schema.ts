@@ -1,4 +1,4 @@
-/** `perf histogram schema`: always empty, as no counter is a histogram. */
+/** `perf histogram schema`: every group is empty, as no counter is a histogram. */
 import { prettyOutput } from '../../../service/reply.ts'
 import { perfGroups } from '../perf-group.ts'
 import { tellCommand } from '../tell-command.ts'

@@ -1,5 +1,5 @@
 /**
- * `smart [device]`: the health data that disks report about themselves.
+ * `smart [device]`: the SMART health data of the monitor's disks.
  *
  * Differs (output): this monitor lists no disks in its metadata and reads no health data from them, so `smart` returns an empty
  *          object.

@@ -1,4 +1,4 @@
-/** `version`: the release of this monitor. */
+/** `version`: the Ceph version and release that this monitor emulates. */
 import { prettyOutput } from '../../../service/reply.ts'
 import { releaseName } from '../../../codec/type/release.ts'
 import { ownRelease } from '../../release.ts'

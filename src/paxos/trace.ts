@@ -1,5 +1,5 @@
 /**
- * Paxos's part of a trace: the state, the event and the effects as far as the specification models them.
+ * Builds the Paxos lines of a trace: the parts of the state, the event and the effects that the TLA+ specification models.
  *
  * Versions and proposal numbers are decimal text. A value is shown as its length and checksum, a lease as a boolean.
  */

@@ -13,7 +13,7 @@ export const shouldTrim = ({ stored }: PaxosState, options: PaxosOptions): boole
  * At most one proposal at a time may carry them: call this again only after that proposal is committed or abandoned.
  *
  * Result: erases first … end − 1, sets `first_committed` to end = min(last − versionsMin, first + trimMax), and has
- *         every store compact the range (Ceph's mon_compact_on_trim, on by default).
+ *         every store compact the range (always: mon_compact_on_trim, on by default in Ceph, is ignored).
  * Source: ceph src/mon/Paxos.cc Paxos::trim; `Trim` in spec/MonSync.tla.
  */
 export const trimOps = (state: PaxosState, options: PaxosOptions): readonly Op[] => {

@@ -1,4 +1,4 @@
-/** A Paxos value is an encoded transaction; these are the only functions of Paxos that look inside. */
+/** A Paxos value is an encoded transaction; only the functions in this file decode it for the Paxos code. */
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../base/assert.ts'
 import { version, type Version } from '../base/brand.ts'

@@ -54,7 +54,7 @@ const peerOf = (state: MonitorState | undefined, connection: number): string => 
     : `${printEntityName(session.identity.entityName)} ${printAddrvec(session.addrs)}`
 }
 
-/** The step's number, time and event. */
+/** Formats a step's number, time and event. */
 export const printCause = ({ number, cause, before }: ReplayedStep): string => {
   if (cause._tag === 'Start')
     return `step ${number}, ${printTime(cause.config.startedMs)}: the process starts`
@@ -121,7 +121,7 @@ export const printFinding = (finding: Finding): string => {
   }
 }
 
-/** One line about a monitor's whole replay. */
+/** Formats a one-line summary of a monitor's replay. */
 export const printResult = (name: string, result: ReplayResult): string => {
   const { stepCount, replayedCount, findingCount, hash, fromMs, untilMs } = result
   if (stepCount === 0) return `mon.${name}: no steps`

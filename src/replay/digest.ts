@@ -43,7 +43,7 @@ const foldCounts: Fold = ({ dirty, sessions, waiters, routed }, first, add) => {
   return add(all, routed.size, 'forwarded')
 }
 
-/** Folds over the part of the state that is hashed at every step. The whole state is compared only where a file of a recording begins. */
+/** Folds over the part of the state that is hashed at every step. The whole state is compared only at the start of each recording file. */
 export const foldStateFields: Fold = (state, first, add) =>
   foldCounts(state, foldPaxos(state, foldRole(state, first, add), add), add)
 
@@ -77,7 +77,7 @@ const mixText = (hash: number, text: string): number => {
   return mixWord(next, text.length)
 }
 
-/** The cached hashes of names from the code, of which there are a few hundred. */
+/** Cached hashes of string constants, such as tags, modes and timer names. There are only a few hundred. */
 const nameHashes = new Map<string, number>()
 
 const mixName = (hash: number, name: string): number => {
@@ -111,7 +111,7 @@ const mixFields = (hash: number, fields: object, depth: number): number => {
   return next
 }
 
-/** Prefixes of the store whose values hold no secret, and nothing that is computed from one. */
+/** Store prefixes whose values hold no secret, and nothing that is computed from one. */
 const PUBLIC_PREFIXES: ReadonlySet<string> = new Set([
   'health',
   'mdsmap',
@@ -151,7 +151,7 @@ const mixMessage = (hash: number, to: number, { message, tid }: SendEffect): num
 const isConfigKeyDump = ({ data, cmd }: MMonCommandAck): boolean =>
   data.length > 0 && cmd[0]?.includes('config-key dump') === true
 
-/** Whether an effect counts in one of the hashes. */
+/** Whether effects with this tag are included in the digest. */
 export const isHashed = (tag: MonitorEffect['_tag']): boolean =>
   tag !== 'Log' && tag !== 'Trace' && tag !== 'ReadAhead' && tag !== 'Yield' && tag !== 'StartJob'
 

@@ -1,8 +1,8 @@
 /**
- * A file of a recording: the steps of one monitor, from the start of its process or from a snapshot on.
+ * The recording file format. A file holds the steps of one monitor, starting at process startup or at a snapshot.
  *
- * Grammar: file  = "monclave recording 1\n", frame*; the number is the version of the format
- *          frame = u8 kind, u8 is deflated, u32 length, u32 crc32c, payload
+ * Grammar: file  = "monclave recording 1\n", frame*; the number is the format version
+ *          frame = u8 kind, u8 is_deflated, u32 length, u32 crc32c, payload
  *          The first frame is the head, as JSON. Chunks of the snapshot (snapshot.ts) and blocks of steps (step-record.ts) follow in
  *          any order. An empty frame marks the snapshot as complete.
  */

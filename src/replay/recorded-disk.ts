@@ -1,4 +1,4 @@
-/** The disk of a replay: it contains the values that the recorded steps have read so far, and what the replay has written. */
+/** The in-memory `Disk` of a replay. It holds the values that the recorded steps have read so far, and what the replay has written. */
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../base/assert.ts'
 import type { Disk, DiskEntry } from '../store/disk.ts'

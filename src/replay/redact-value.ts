@@ -30,7 +30,7 @@ export const redactObject = (o: Fields): Fields => {
   // An operation of a transaction.
   if (typeof prefix === 'string' && typeof key === 'string' && Buffer.isBuffer(value))
     return { ...o, value: redactStoredValue(prefix, key, value) }
-  // A message with a command.
+  // A command message or its reply.
   if (Array.isArray(cmd) && Buffer.isBuffer(data)) {
     const hidden = redactCommand(cmd.map(String), data)
     return { ...o, cmd: hidden.pieces.map(textOf), data: hidden.data }

@@ -65,7 +65,7 @@ const isHiddenKey = (key: string): boolean => !UNREDACTED_PREFIXES.some((start) 
 const VERSION = /^\d+$/
 const FULL_VERSION = /^full_\d+$/
 
-/** Redacts the secrets in a value of the store, except for keys as text. A value that cannot be decoded is redacted as a whole. */
+/** Redacts the secrets in a store value, except base64 keys (see `hideKeyTexts`). An undecodable value is redacted entirely. */
 export const hideStored = (prefix: string, key: string, value: Buffer): void => {
   if (!tryHideSecrets(prefix, key, value)) value.fill(PLACEHOLDER)
 }
@@ -112,7 +112,7 @@ const hideChangedKeys = (value: Buffer): boolean => {
 
 const ENVELOPE_BYTES = 6
 
-/** Whether these bytes start with the envelope of a transaction, as Paxos values and store sync chunks do. */
+/** Whether these bytes start with the ENCODE_START header of a transaction, as Paxos values and store sync chunks do. */
 export const isTransaction = (bytes: Buffer): boolean =>
   bytes.length > ENVELOPE_BYTES &&
   bytes[0] === 2 &&

@@ -24,7 +24,7 @@ import { firstDifference, restoreState } from './snapshot.ts'
 import { type Cause, readSteps, type StepRecord } from './step-record.ts'
 
 export interface ReplayedStep {
-  /** Counts all steps of the monitor's files, from 0. */
+  /** The zero-based index of the step across all of the monitor's recording files. */
   readonly number: number
   readonly cause: Cause
   /** Undefined before the first step of a process. */
@@ -35,9 +35,9 @@ export interface ReplayedStep {
 }
 
 export interface ReplaySettings {
-  /** Options by name, which override all others. They must be valid. */
+  /** Config overrides, by option name. The caller must have validated them. */
   readonly options?: ReadonlyMap<string, string>
-  /** Whether steps also emit the lines of a trace. */
+  /** Whether steps also emit trace lines. */
   readonly trace?: boolean
   readonly onStep?: (step: ReplayedStep) => void
   /** Replaces the monitor's step function. */
@@ -127,7 +127,7 @@ export class MonitorReplay {
     this.jobs = new Jobs(settings.step)
   }
 
-  /** Replays the monitor's next file, and pauses after each block. Errors: what is wrong with the bytes of a block. */
+  /** Replays the monitor's next file, yielding after each block. Returns an error message if a block cannot be decoded. */
   *play(file: RecordingFile): Generator<undefined, string | undefined> {
     this.begin(file)
     for (const block of file.blocks) {

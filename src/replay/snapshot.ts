@@ -83,7 +83,7 @@ const readSnapshot = (
   // Build the release's command table, because commands can be looked up by signature only in a table that exists.
   monCommands(release)
   return E.flatMap(
-    // The value has the type that it had when it was recorded, unless the code has changed; a replay then differs or fails.
+    // The cast is safe unless the state's type has changed since the recording, in which case the replay differs or fails.
     E.tryCatch(() => withLiveness(readValue(r, make) as Snapshot), String),
     (snapshot) => E.mapLeft(describeDecodeError)(r.doneWhole([release, snapshot] as const)),
   )

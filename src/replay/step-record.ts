@@ -1,12 +1,12 @@
 /**
  * A step as it is recorded: its event, what it has read, and its result.
  *
- * Grammar: step    = cause, (VALUE | NOTE | TAP)*, END
+ * Grammar: step    = cause, (VALUE | READ | TAP)*, END
  *          cause   = START value | (MESSAGE message | TIMER string | RESUME string | WRITTEN u32 | EVENT value), f64 now, f64 boot, f64 awake
  *          message = i32 connection, u64 seq, u64 tid, u16 type, u16 priority, u16 version, u16 compat,
  *                    three u32 lengths, front, middle, data
  *          VALUE   = string key, optional blob: a value of the store, the first time that a step of this file reads it
- *          NOTE    = value: any other read of the store (a listing, a `has`, or a failed read)
+ *          READ    = value: any other read of the store (a listing, a `has`, or a failed read)
  *          TAP     = string label, value: see `recordedResult` in auth/entropy.ts
  *          END     = u8 outcome, four i32: see digest.ts
  */
@@ -56,7 +56,7 @@ export interface Listing {
   readonly of: 'entries' | 'keys'
   readonly from: string
   readonly keys: string[]
-  /** What followed these keys: `unknown` if the step read no further, `absent` if the disk had no list of the prefix. */
+  /** How the listing ended: `unknown` if the step read no further, `absent` if the disk had no list of the prefix. */
   end: 'unknown' | 'end' | 'absent' | ReadFailure
 }
 
@@ -70,7 +70,7 @@ type Outcome = Digest | 'missed' | 'failed'
 
 const OUTCOMES = ['done', 'missed', 'failed'] as const
 
-/** What a step depends on besides its state and its cause. */
+/** The inputs of a step other than its state and cause: store reads, and the results of `recordedResult` calls. */
 export interface Inputs {
   readonly values: readonly (readonly [key: string, value: Buffer | undefined])[]
   readonly reads: readonly RecordedRead[]

@@ -32,7 +32,7 @@ import {
   writeInputsAndOutcome,
 } from './step-record.ts'
 
-/** How many keys are remembered as having their values in the current file. Beyond that, values are recorded again. */
+/** The size limit of `knownKeys`, the keys whose values are already in the current file. A full set is cleared. */
 const KNOWN_KEYS_MAX = 100_000
 /** The memory of a block is reused, unless a large step has made it grow beyond this size. */
 const BLOCK_BYTES_REUSED = 256 << 10
@@ -49,7 +49,7 @@ interface StepInputs extends Inputs {
   readonly tapped: Inputs['tapped'][number][]
 }
 
-/** A step that is not written yet. */
+/** A step that has run but is not encoded yet. */
 interface BufferedStep {
   readonly cause: Cause
   /** The cause again, if it is a message. Testing the kind of the event later would take longer. */
@@ -88,21 +88,21 @@ const unflushedAfter = (
 export class Tape {
   /** How many steps the process has run, recorded or not. */
   stepCount = 0
-  /** The size in bytes of the steps that are written and not taken yet. */
+  /** The size in bytes of the encoded steps that `take` has not returned yet. */
   length = 0
   private readonly disk: Disk
   private readonly jobs: Jobs
   private readonly onError: (error: unknown) => void
-  /** Undefined while nothing is recorded. */
+  /** The output buffer; undefined while the recording is paused. */
   private block: Writer | undefined = new Writer()
   private buffered: BufferedStep[] = []
   private bufferedBytes = 0
-  /** Undefined where reads are not recorded: between steps, as for the status page, and while a recorded result is computed. */
+  /** The step whose reads are being recorded. Undefined between steps (the status page reads then), and inside `tap`. */
   private current: BufferedStep | undefined
   private hasMissed = false
   private readonly hasher = new StateHasher()
   private readonly knownKeys = new Set<string>()
-  /** The writes that are not on disk after the last step that is written. */
+  /** The store transactions that were still in flight after the last step that left the buffer. */
   private unflushed: readonly Transaction[] = []
 
   /** Recording errors never reach the monitor: they are passed to `onError`, and the recording pauses. */

@@ -45,7 +45,7 @@ interface OpenObject {
   at: number
 }
 
-/** Writes one value, in as many chunks as the caller likes: the value must not change meanwhile. */
+/** Serializes one value incrementally. The value must not change between calls to `write`. */
 export class ValueWriter {
   private readonly objectNumbers = new Map<object, number>()
   private readonly nameLists = new Map<string, number>()

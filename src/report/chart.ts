@@ -10,13 +10,13 @@ const leavesOf = (node: StateNode): readonly StateNode[] => {
 
 const nameOf = ({ path }: StateNode): string => path.join('.')
 
-/** The innermost state that a machine reaches when it enters `node`. */
+/** The leaf state that a machine reaches when it enters `node`. */
 const initialLeafOf = (node: StateNode): StateNode => {
   const [first] = node.initial.target
   return Object.keys(node.states).length === 0 || first === undefined ? node : initialLeafOf(first)
 }
 
-/** A transition from one mode. */
+/** A transition between two modes (leaf states). */
 interface Transition {
   readonly from: string
   readonly event: string
@@ -26,7 +26,7 @@ interface Transition {
 }
 
 /**
- * Every transition of a machine between its innermost states; an inner state's transitions for an event override those of an
+ * Every transition of a machine between its leaf states; an inner state's transitions for an event override those of an
  * outer state.
  */
 const transitionsOf = (machine: AnyStateMachine): readonly Transition[] =>

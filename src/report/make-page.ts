@@ -1,4 +1,4 @@
-/** Turns the traces of a run into the data of its page. */
+/** Builds the data for the HTML report from the traces of a run. */
 import { invariant, expectDefined } from '../base/assert.ts'
 import type { TraceLine } from '../trace/line.ts'
 import { cephNames, definitionOf, definitionsOf, type SpecText } from './definition.ts'
@@ -30,14 +30,14 @@ interface Recording {
 
 export interface Page {
   readonly data: PageData
-  /** The lines in the order of the page. */
+  /** The trace lines of all monitors, in display order. */
   readonly lines: readonly TraceLine[]
 }
 
 const LINES_PER_BLOCK = 500
 const NONE = -1
 
-/** Distinct strings, numbered in the order of their first use. */
+/** Interns strings: each distinct string gets an index, in order of first use. */
 class StringTable {
   readonly items: string[] = []
   private readonly indexes = new Map<string, number>()

@@ -2,7 +2,7 @@
  * Finds the event that sent each received message.
  *
  * The sender's line records what was sent and to whom, but not the message's sequence number, which the messenger assigns later. The
- * receiver's line has the number. Within a session numbers only grow, so messages of one monitor to another arrive in the
+ * receiver's line has the number. Within a session numbers only grow, so messages from one monitor to another arrive in the
  * order in which they were sent, except for lost ones; the contents show which ones arrived.
  */
 import { expectDefined } from '../base/assert.ts'
@@ -59,7 +59,7 @@ const indexesByRank = (perNode: PerNode): ReadonlyMap<number, number> => {
   return indexes
 }
 
-/** Messages of one monitor to another with equal contents, oldest first. */
+/** Identical messages from one monitor to another, oldest first. */
 interface EqualMessages {
   readonly indexes: number[]
   next: number

@@ -16,7 +16,7 @@ export interface Successor {
   readonly out: TraceLine['out']
 }
 
-/** An event that does not follow from those before it. */
+/** An event that the specification does not allow after the preceding events. */
 export interface RejectedEvent {
   readonly event: number
   readonly reason: string
@@ -29,7 +29,7 @@ export interface CheckResult {
   readonly verdict: 'conforms' | 'violates' | 'outOfModel'
   /** Number of lines that the check has accepted. */
   readonly takenCount: number
-  /** Fields compared between the trace and the model. */
+  /** Number of fields compared between the trace and the model. */
   readonly fieldCount: number
   /**
    * The next event of each monitor when the check ended, in the order of the page. The first event was rejected; the others
@@ -71,7 +71,7 @@ export interface TransitionCoverage {
 export interface EventColumns {
   readonly monitor: readonly number[]
   readonly action: readonly number[]
-  /** Index in `modes` of the monitor's mode after this event; `down` after the last event of a process. */
+  /** Index in `modes` of the monitor's mode after this event; `down` after the last event before a restart. */
   readonly mode: readonly number[]
   /** Index in `notes` of a short text about what has changed. */
   readonly note: readonly number[]

@@ -32,7 +32,7 @@ const RULES: readonly (readonly [prefixes: readonly string[], Rule])[] = [
   ],
   [
     ['config set', 'config rm'],
-    // The options of monitors may change the result of any command, so only those of other daemons and of clients are batched.
+    // Monitor options may change the result of any command, so only those of other daemons and of clients are batched.
     (field) =>
       /^(osd|mds|mgr|client)(\.[^/]*|\/host:[^/]*)?$/.test(field('who'))
         ? { group: 'key', key: `${field('who')}/${field('name')}` }

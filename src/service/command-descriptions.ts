@@ -14,7 +14,7 @@ import { flagSpellingOf } from './consent.ts'
 
 const NUMBER_DIGITS = 3
 
-/** What the client that reads the descriptions supports. */
+/** The signature features that the requesting client supports. */
 interface ClientSupport {
   /** False before Nautilus: a flag is then described as a CephChoices parameter with a single choice. */
   readonly knowsBool?: boolean
@@ -62,7 +62,7 @@ const signatureJson = (
   release: number,
   { knowsBool = true, knowsPositional = true }: ClientSupport = {},
 ): Json => {
-  // Older releases write the values of `BOOLEANS` as strings, spelled as in Ceph's sources, typos included.
+  // Releases before Tentacle write `req` and `positional` as strings, spelled as in Ceph's sources, typos included.
   const usesJsonBooleans = release >= RELEASE.tentacle && knowsPositional
   return parseSignature(signature).parts.map((part) => {
     if (typeof part === 'string') return part

@@ -82,7 +82,7 @@ export const parseCommand = (
   return E.right({
     prefix,
     fields: new Map(Object.entries(fields)),
-    // As in Ceph, an unknown format is printed plain.
+    // As in Ceph, an unknown format falls back to plain text.
     format: structuredFormat(format ?? '') ?? 'plain',
     ...(format === undefined ? {} : { formatName: format }),
     input,

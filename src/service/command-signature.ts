@@ -15,7 +15,7 @@
 import { byBytes, sortedEntries } from '../base/ordered.ts'
 import { isInReleaseRange, type ReleaseRange } from './release-range.ts'
 
-/** Keys of one parameter's descriptor; `name` and `type` are always present. */
+/** The key=value pairs of one parameter's descriptor; `name` and `type` are always present. */
 export type Parameter = ReadonlyMap<string, string>
 
 export interface Signature {

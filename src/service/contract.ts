@@ -120,7 +120,7 @@ export interface QuorumView {
   readonly metadata: ReadonlyMap<number, ReadonlyMap<string, string>>
 }
 
-/** Everything that a service may read besides its own pending value. It does not change during a call. */
+/** The environment of a service call: all that it may read besides its own pending value. It does not change during a call. */
 export interface Context {
   /** Wall-clock time, in milliseconds since 1970: for timestamps that are stored, sent or shown. */
   readonly now: number
@@ -283,7 +283,7 @@ export type ServiceEffect =
 
 export type QueryResult =
   | { readonly _tag: 'Replied'; readonly effects: readonly ServiceEffect[] }
-  /** The leader must change something: prepareUpdate. */
+  /** The request needs a state change, so it is passed to `prepareUpdate` on the leader. */
   | { readonly _tag: 'NeedsUpdate' }
 
 export type UpdateResult =

@@ -31,6 +31,6 @@ export const updateAfterLoading = <A>(
   update: (content: A) => UpdateResult,
 ): UpdateResult => {
   const result = loaded ?? runWithinBudget(work, store)
-  // `loaded` is the result of the same command's work.
+  // The cast is safe: `loaded` holds the result of `work` from an earlier dispatch of the same command.
   return result === undefined ? { _tag: 'NeedsJob', work } : update(result.value as A)
 }

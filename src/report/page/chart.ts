@@ -76,7 +76,7 @@ export class Chart {
     this.draw()
   }
 
-  /** How many rows fit into the window. */
+  /** The number of rows that Page Up and Page Down move by: one less than fit into the viewport. */
   get pageRows(): number {
     return Math.max(1, Math.floor(this.list.clientHeight / ROW_HEIGHT) - 1)
   }

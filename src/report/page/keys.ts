@@ -6,7 +6,7 @@ interface Cursor {
   readonly trace: Trace
   readonly rows: Rows
   readonly chosen: number
-  /** The number of rows that fit into the viewport. */
+  /** The number of rows that Page Up and Page Down move by. */
   readonly pageRows: number
 }
 

@@ -1,4 +1,4 @@
-/** How a mode is drawn: a colour of the style sheet, and a width that distinguishes modes without colours. */
+/** The style of a mode: a CSS class (`name`) for its colour, and a width that helps readers who cannot tell the colours apart. */
 interface ModeStyle {
   readonly name: string
   readonly label: string

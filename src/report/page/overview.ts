@@ -1,11 +1,11 @@
-/** The whole trace as a narrow strip: the modes of all monitors, the window of the chart, the rejected event. */
+/** A minimap of the whole trace: a narrow strip that shows each monitor's modes, the chart's viewport and the rejected event. */
 import { el } from './dom.ts'
 import { box, Paths } from './paths.ts'
 import type { Rows } from './rows.ts'
 import { styleOfMode } from './mode-style.ts'
 import type { Trace } from './trace.ts'
 
-/** The resolution of the strip. */
+/** The vertical resolution of the strip: the number of mode samples per monitor. */
 const STEPS = 500
 
 export class Overview {

@@ -22,7 +22,7 @@ const TITLES = {
 
 const HOW_TO_CHECK = 'npx tsx conformance/run.ts DIRECTORY --report FILE'
 
-/** Returns the first event that a check rejected, if any. */
+/** Returns the event that the first unsuccessful check rejected, if any. */
 export const firstRejected = (checks: readonly CheckResult[]): number | undefined =>
   checks.find(({ rejected }) => rejected.length > 0)?.rejected[0]?.event
 

@@ -1,4 +1,4 @@
-/** Queries on the trace for the parts of the page. Events, monitors and messages are numbers; see page-data.ts. */
+/** Trace lookups for the page's components. Events, monitors and messages are numbers; see page-data.ts. */
 import type { Action, PageData } from '../page-data.ts'
 
 const NONE = -1

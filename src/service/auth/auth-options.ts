@@ -1,4 +1,4 @@
-/** The settings for authentication of peers, taken from options and from the monmap's policy for key types. */
+/** Builds the peer authentication settings from config options and the monmap's cipher policy. */
 import { parseAuthMethods, parseConModes, type AuthOptions } from '../../auth/options.ts'
 import { CRYPTO_TYPE, cryptoTypesOf } from '../../codec/type/crypto-type.ts'
 import type { OptionsView } from '../../config/view.ts'

@@ -121,7 +121,7 @@ const rotateServiceKeys = (context: Context, pending: AuthPending): AuthPending 
   return withKeyChanges(pending, [change])
 }
 
-/** Promotes each pending key that has been used to be its entity's active key. */
+/** Replaces the active key of each entity that has logged in with its pending key. */
 const promoteUsedKeys = (context: Context, pending: AuthPending, used: UsedKeys): AuthPending => {
   const keys = applyKeyServerIncrementals(context.committed.auth.keys, keyChanges(pending))
   const changes = buildKeyPromotions(keys.secrets, used)

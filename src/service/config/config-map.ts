@@ -85,7 +85,7 @@ export const printMask = ({ locationType, locationValue, deviceClass }: OptionMa
     ...(deviceClass === '' ? [] : [`class:${deviceClass}`]),
   ].join('/')
 
-/** The key of an option for a target. */
+/** Builds the database key, `section[/mask]/name`, of a target's option. */
 export const configKey = ({ section, mask }: ConfigTarget, name: string): string =>
   [section === '' ? 'global' : section, printMask(mask), name].filter((part) => part !== '').join('/')
 

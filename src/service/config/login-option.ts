@@ -1,5 +1,5 @@
 /**
- * Restricts changes of the options that control who may log in to clients that may also change keys. The capability `allow rw` is enough to
+ * Only clients that may change keys may change the options that control authentication. The capability `allow rw` is enough to
  * write the configuration database, but not to change keys.
  *
  * Differs (refuses): changing an option that decides who may log in, such as auth_client_required, needs the capability to change

@@ -4,7 +4,7 @@
  * Differs (timing): Concurrent `config set` or `config rm` commands for different options are committed together, each as its own version;
  *          Ceph commits one at a time.
  * Limits: VERSIONS_MAX versions in a proposal; further commands wait for the next one.
- * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::prepare_command (after its label update); update_from_paxos, which reads
+ * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::prepare_command (after the goto label `update`); update_from_paxos, which reads
  *         the newest version whatever its number.
  */
 import { withAll } from '../../base/ordered.ts'

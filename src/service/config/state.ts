@@ -12,7 +12,7 @@ export interface ConfigState extends Committed {
   readonly previousVersion: bigint
   /** The release whose option table was used to build the map. */
   readonly release: number | undefined
-  /** The map was reloaded without a new version, because a client wrote its keys through `config-key`. */
+  /** Whether the map was reloaded without a new version, because a client wrote its keys through `config-key`. */
   readonly isReread: boolean
   /** Keys below `config/` and their values, as they are in the store. */
   readonly current: ReadonlyMap<string, string>

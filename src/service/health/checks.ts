@@ -1,5 +1,5 @@
 /**
- * The leader's health checks of the quorum.
+ * The quorum-wide health checks, which the leader runs.
  *
  * Source: ceph src/mon/HealthMonitor.cc check_for_mon_down, check_for_clock_skew, check_if_msgr2_enabled,
  * check_mon_crush_loc_stretch_mode.

@@ -1,5 +1,5 @@
 /**
- * The health check of a monitor's memory; node/memory-policy.ts decides when there is a shortage.
+ * The MON_MEMORY_LOW health check; node/memory-policy.ts decides when there is a shortage.
  *
  * Differs (output): a monitor that is near its memory limit raises MON_MEMORY_LOW, and the quorum throttles clients; Ceph has no
  *          such check.

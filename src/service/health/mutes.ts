@@ -1,5 +1,6 @@
 /**
- * A mute is cleared when its TTL expires. Unless it is sticky, it is also cleared when its check clears or gets worse.
+ * Clears health mutes. A mute ends when its TTL expires. Unless it is sticky, it also ends when its check clears, when the check's count
+ * rises or, for a check without a count, when the summary changes.
  *
  * Source: ceph src/mon/HealthMonitor.cc HealthMonitor::check_mutes.
  */

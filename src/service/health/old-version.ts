@@ -1,5 +1,5 @@
 /**
- * DAEMON_OLD_VERSION: daemons have run different versions of Ceph for longer than an upgrade takes.
+ * DAEMON_OLD_VERSION: daemons have run different versions of Ceph for longer than mon_warn_older_version_delay.
  *
  * Differs (output): for DAEMON_OLD_VERSION, versions are compared numerically, and mon_warn_older_version_delay counts from when the
  * versions first differ. Ceph 16.2.15 compares versions as text, and counts the delay from the monitor's start.
@@ -38,7 +38,7 @@ export interface Versions {
    * equal.
    */
   readonly mixedSinceMs?: number | undefined
-  /** Older version → its daemons. */
+  /** Maps each version except the newest to the names of the daemons that run it. */
   readonly older: DaemonsByVersion
   /** The number of OSDs that use Filestore, counted in the same scan. */
   readonly filestores: number

@@ -3,7 +3,7 @@ import { byNumber, sortedEntries } from '../../base/ordered.ts'
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 import type { Context } from '../contract.ts'
 
-/** OSD → the epoch of its map. */
+/** Maps the id of each OSD that is ahead of the monitors to its osdmap epoch. */
 export type OsdsAhead = ReadonlyMap<number, number>
 
 const LISTED_OSDS_MAX = 20

@@ -1,7 +1,7 @@
 /**
  * HealthMonitor: the leader's health checks of the quorum, each monitor's checks of itself, and the operator's mutes.
  *
- * Keys: health/quorum, health/leader, health/mutes, and health/health with all of it merged; the service stores no
+ * Keys: health/quorum, health/leader, health/mutes, and health/health, which merges the first two; the service stores no
  * value per version.
  * Source: ceph src/mon/HealthMonitor.cc.
  */

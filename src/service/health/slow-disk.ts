@@ -1,4 +1,4 @@
-/** MON_DISK_SLOW: monitors whose disks hang, or need a second or more per sync. */
+/** MON_DISK_SLOW: monitors whose disks hang, or need a second or more per fsync. */
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 

@@ -1,4 +1,4 @@
-/** MON_VAULT_LATE: a vault (`monclave vault run`) has not reported for a while that it is up to date. */
+/** MON_VAULT_LATE: a vault (`monclave vault run`) has not reported within HEARTBEAT_TIMEOUT_MS that it is up to date. */
 import { shellQuote } from '../../base/shell-quote.ts'
 import { oneLine } from '../../base/text.ts'
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'

@@ -8,7 +8,7 @@ import { KV_PREFIX } from './state.ts'
 import type { Json } from '../../base/json.ts'
 import type { Work } from '../../base/work.ts'
 
-/** The error for a change without a key; an empty key is valid. */
+/** The error for a `config-key set` or `rm` without the `key` argument; an empty key is valid. */
 export const MISSING_KEY_ERROR: CommandReply = failed(ERRNO.EINVAL, 'must specify a key')
 
 /**

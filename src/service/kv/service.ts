@@ -2,7 +2,7 @@
  * KVMonitor: the key-value store of the `config-key` commands. The configuration database keeps its data here.
  *
  * Keys: kv/N = what version N changed; mon_config_key/KEY = value.
- * Limits: KV_VERSIONS_KEPT versions can be followed incrementally; mon_config_key_max_entry_size bytes per value.
+ * Limits: KV_VERSIONS_KEPT deltas are kept for subscribers; mon_config_key_max_entry_size bytes per value.
  * Source: ceph src/mon/KVMonitor.cc.
  */
 import { byBytes, sortedEntries } from '../../base/ordered.ts'

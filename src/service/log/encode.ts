@@ -47,7 +47,7 @@ const summaryOps = ({ committed }: Context): readonly Op[] => {
 
 const encodeLines = (context: Context, entries: readonly LogEntry[]): readonly Op[] => {
   const { summary } = context.committed.logm
-  // Lines that are still in the summary of an older release get their own keys with the first version in this format.
+  // After an upgrade, the first version in this format moves the lines of the pre-Quincy summary to their own keys.
   const earlier = sortedEntries(summary.tailByChannel, byBytes).flatMap(([, tail]) =>
     tail.map(([, entry]) => entry),
   )

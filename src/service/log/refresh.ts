@@ -1,6 +1,6 @@
 /**
  * Updates the summary from the store: the newest full summary, then the lines of each later version. Every new line is
- * also written to the log.
+ * also written to this monitor's cluster log destinations, such as its file.
  *
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::update_from_paxos.
  */

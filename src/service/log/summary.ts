@@ -16,7 +16,7 @@ export const entryKey = ({ rank, stamp, seq }: LogEntryKey): string =>
 export const NO_LINES: LogBounds = { first: 0n, end: 0n }
 const NO_INDEX: LogIndex = { bounds: new Map(), recentKeys: [] }
 
-/** Returns `summary` with the lines of one more version added, keeping only the newest `tailMax` lines. */
+/** Returns `summary` with the lines of one more version added, keeping `tailMax` lines per channel or, in an index, `tailMax` keys. */
 export const withVersion = (
   summary: LogSummary,
   { entries, keptFrom }: LogValue,

@@ -1,7 +1,8 @@
 /**
  * Validates an MDS daemon's beacon. An invalid beacon changes nothing.
  *
- * Limits: NAME_CHARS_MAX characters per name, DAEMONS_MAX daemons, METRICS_MAX health reports, BYTES_MAX for each stored part.
+ * Limits: NAME_CHARS_MAX characters per name, DAEMONS_MAX daemons, METRICS_MAX health metrics; BYTES_MAX bounds the encoded metadata,
+ *         health metrics and compat set.
  * Differs (refuses): an invalid MDS beacon, such as one in the name of another MDS, is logged and ignored.
  */
 import { portOf } from '../../codec/type/entity-addr.ts'

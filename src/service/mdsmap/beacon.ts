@@ -61,7 +61,7 @@ export const prepareBeacon = (
   const next = daemonOf(pendings.mdsmap.map, m.globalId)
   if (next === undefined)
     return m.state === MDS_STATE.BOOT ? handleBoot(received) : sendNullMap(received, pendings)
-  // The daemon is only in the pending map so far; wait for the commit.
+  // The daemon is only in the pending map so far; its beacons are ignored until that map is committed.
   if (info === undefined) return ignoreRequest(request)
   return handleKnownDaemon(received, info, next)
 }

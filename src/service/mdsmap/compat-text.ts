@@ -6,7 +6,7 @@ import { type CompatFeatures, compatMask, type CompatSet } from '../../codec/typ
 const featuresJson = (set: CompatFeatures): JsonRecord =>
   Object.fromEntries(sortedEntries(set, byBigint).map(([id, name]) => [`feature_${id}`, name]))
 
-/** A set of features as `dump` prints it. */
+/** Formats a compat set as JSON. */
 export const compatJson = (set: CompatSet): JsonRecord => ({
   compat: featuresJson(set.compat),
   ro_compat: featuresJson(set.roCompat),

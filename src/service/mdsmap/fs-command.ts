@@ -2,9 +2,8 @@
  * Defines commands that change one file system. The session's capabilities must allow it to see and to change that file system.
  *
  * Differs (output): `fs` and `mds` commands treat a file system that the client's capabilities hide as nonexistent. Ceph replies with
- * EPERM, EINVAL or another message, shows the file system in `mds stat` and `mds last-seen`,
- * and can abort when the client specifies an MDS. When such a
- * client specifies a standby daemon, this monitor replies with EPERM, and Ceph treats the daemon as nonexistent.
+ * EPERM, EINVAL or another message, shows the file system in `mds stat` and `mds last-seen`, and can abort when the client specifies an
+ * MDS. When such a client specifies a standby daemon, this monitor replies with EPERM, and Ceph treats the daemon as nonexistent.
  * Source: ceph src/mon/FSCommands.cc FileSystemCommandHandler::is_op_allowed.
  */
 import type { Filesystem, FsMap } from '../../map/fs-map/fs-map.ts'

@@ -26,7 +26,7 @@ interface VariableInput extends FsCommandInput {
   readonly value: string
   /** `--yes-i-really-really-mean-it`. */
   readonly isSure: boolean
-  /** `--yes-i-really-mean-it`, for changes that are discouraged while the file system has health warnings. */
+  /** `--yes-i-really-mean-it`, which a change of max_mds needs while any MDS reports a health warning. */
   readonly isConfirmed?: boolean
 }
 
@@ -135,8 +135,8 @@ const setAllowNewSnaps = boolSetter((input, isOn) =>
 
 const hasMdsKey = ({ identity }: Session): boolean => identity.entityName?.type === ENTITY_TYPE.mds
 
-// Only an MDS may set this variable, which is checked by its key. Ceph instead checks for an extra argument that only an MDS sends, and
-// that is in no command signature.
+// Only an MDS may set this variable, so the session must have authenticated as one. Ceph instead checks for an extra argument that only
+// an MDS sends, and that is in no command signature.
 const setAllowMultimdsSnaps = boolSetter((input, isOn) =>
   hasMdsKey(input.session)
     ? setFields(

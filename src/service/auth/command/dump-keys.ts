@@ -1,5 +1,5 @@
 /**
- * `auth dump-keys`: the types and creation times of all keys, without the keys themselves.
+ * `auth dump-keys`: the types and creation times of all keys, and each entity's capabilities. Secrets are omitted.
  *
  * Source: ceph src/auth/cephx/CephxKeyServer.cc KeyServerData::dump (20).
  */

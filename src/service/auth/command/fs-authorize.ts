@@ -22,7 +22,7 @@ import { withEntity } from '../state.ts'
 
 const invalidArgument = (text: string): E.Either<CommandReply, never> => E.left(failed(ERRNO.EINVAL, text))
 
-/** A path and the permissions below it. */
+/** A CephFS path and the permissions for its subtree. */
 interface Grant {
   readonly path: string
   readonly flags: string

@@ -1,5 +1,6 @@
 /**
- * `config assimilate-conf`: moves the options of a ceph.conf into the configuration database, and prints the options that cannot be stored.
+ * `config assimilate-conf`: moves the options of a ceph.conf into the configuration database, and prints those that cannot be stored or
+ * that conflict with a stored value.
  *
  * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::prepare_command.
  */
@@ -80,7 +81,7 @@ const assimilateSections = (
   return { changes, rest: rest.join('') }
 }
 
-// Returns the value in its stored form; undefined if the option is unknown or may be set only in a daemon's own ceph.conf.
+// Returns the normalized value; undefined if it is invalid, or if the option is unknown or flagged no_mon_update or cluster_create.
 const storableValue = (context: Context, name: string, text: string): string | undefined => {
   const option = findOption(context, name)
   if (option === undefined || hasFlag(option, 'no_mon_update') || hasFlag(option, 'cluster_create'))

@@ -39,7 +39,7 @@ const pathOptionNotice = ({ section }: ConfigTarget, name: string): string =>
 export const unrecognizedTargetError = (who: string): CommandReply =>
   failed(ERRNO.EINVAL, `unrecognized config target '${who}'`)
 
-/** The error for an option that only a daemon's own configuration may set. */
+/** The error for an option with the flag no_mon_update, which only a daemon's local configuration may set. */
 export const specialOptionError = (name: string): CommandReply =>
   failed(ERRNO.EINVAL, `${name} is special and cannot be stored by the mon`)
 

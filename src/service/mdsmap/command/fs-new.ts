@@ -104,7 +104,7 @@ const refusalOf = (
   )
 }
 
-/** Checks the trailing arguments of `fs new`, which are `set` and pairs of variable and value: `set max_mds 2`. */
+/** Checks the trailing arguments of `fs new`, which are `set` and variable-value pairs: `set max_mds 2`. */
 const pairsProblem = (setArgs: readonly string[]): Outcome | undefined => {
   if (setArgs.length === 0) return undefined
   if (setArgs[0] !== 'set') return refuse(ERRNO.EINVAL, 'invalid command')

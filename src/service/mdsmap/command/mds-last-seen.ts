@@ -2,7 +2,7 @@
  * `mds last-seen`: prints how long ago a daemon was last in the fsmap, based on the maps of the last few minutes.
  *
  * Differs (output): `mds last-seen` also finds a daemon that left the fsmap before the monitor restarted; Ceph replies with ENOENT.
- * Limits: maps up to mon_fsmap_prune_threshold old, at most EPOCHS_MAX of them.
+ * Limits: maps up to mon_fsmap_prune_threshold old, at most EPOCHS_MAX epochs back.
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::preprocess_command.
  */
 import * as E from 'fp-ts/lib/Either.js'

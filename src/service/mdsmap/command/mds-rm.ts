@@ -1,5 +1,5 @@
 /**
- * `mds rm GID`.
+ * `mds rm GID`: removes an inactive daemon from the FSMap.
  *
  * Differs (output): `mds rm` blocklists a daemon that is creating or starting its rank; Ceph does not.
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::filesystem_command.

@@ -1,4 +1,4 @@
-/** `mds versions`: how many daemons run each release. Source: ceph src/mon/MDSMonitor.cc MDSMonitor::count_metadata. */
+/** `mds versions`: counts the daemons by Ceph version. Source: ceph src/mon/MDSMonitor.cc MDSMonitor::count_metadata. */
 import { serviceCommand } from '../../command.ts'
 import { countMetadata } from '../../count-metadata.ts'
 import { prettyOutput, streamed } from '../../reply.ts'

@@ -1,4 +1,4 @@
-/** Removed commands: monitors still describe them to clients but do not execute them. */
+/** Obsolete commands. Up to Pacific they appear in the command descriptions, but they are never executed. */
 import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
 import { RELEASE } from '../../../codec/type/release.ts'
 import { serviceCommand, type ServiceCommand } from '../../command.ts'

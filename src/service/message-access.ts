@@ -19,7 +19,7 @@ export interface MessageRule {
   readonly from: 'anybody' | 'mon' | 'osd' | 'mds' | 'mgr' | 'active mgr'
   /** The required capability. Absent for messages that need none, and for messages that are checked by their content. */
   readonly needs?: RequiredCap
-  /** What is checked instead of `needs`; that check also replies to a refused request. */
+  /** The part of the message whose caps are checked later, instead of `needs`. That check also sends the error reply. */
   readonly checkedBy?: 'each subscription' | 'the command' | 'the operation'
   /** The entity that the message is about; the sender needs no capability for its own entity. */
   readonly aboutEntity?: (message: Message) => EntityName | undefined

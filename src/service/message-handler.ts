@@ -13,7 +13,7 @@ import type {
 } from './contract.ts'
 import { ignoreRequest } from './effects.ts'
 
-// These are methods, so that a handler of one message type can be looked up as a handler of any message.
+// Method syntax makes the parameters bivariant, so a handler for one message type is assignable to `MessageHandler<Message>`.
 export interface MessageHandler<M extends Message> {
   /** Runs on any monitor, with committed state. Without a query, every message goes to `update`. */
   query?(this: void, context: Context, request: Request, message: M): QueryResult
@@ -26,8 +26,8 @@ export type MessageHandlers = { readonly [M in Message as M['_tag']]?: MessageHa
 export const NEEDS_UPDATE: QueryResult = { _tag: 'NeedsUpdate' }
 
 /**
- * Builds a service's two entry points from its handlers. A message without a handler gets no reply, and the peon that forwarded it drops
- * it.
+ * Builds a service's `preprocessQuery` and `prepareUpdate` from its handlers. A message without a handler gets no reply, and the peon
+ * that forwarded it drops the request.
  */
 export const dispatchMessages = (
   handlers: MessageHandlers,

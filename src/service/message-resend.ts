@@ -79,5 +79,5 @@ const resendTriggerOf = (tag: string): ResendTrigger | undefined =>
 /** Whether a message may be lost: its sender soon sends it again, with newer content. */
 export const mayBeLost = (tag: string): boolean => resendTriggerOf(tag) === 'timer'
 
-/** Whether the sender of a message that has had no effect sends it again when it connects to another monitor. */
+/** Whether the sender resends an unhandled message of this type when it opens a new monitor session. */
 export const isResentInNewSession = (tag: string): boolean => resendTriggerOf(tag) === 'session'

@@ -47,7 +47,7 @@ export const mdsInfoJson = (info: MdsInfo): JsonRecord => {
 const extrasOf = ({ extras }: MdsMap): MdsMapExtras => extras ?? DEFAULT_MDS_EXTRAS
 const NO_QUIESCE_DB: QuiesceDb = { leader: 0n, members: new Set() }
 
-/** The map as JSON, with the fields that `release` shows. */
+/** Formats an MDSMap as JSON, with the fields that Ceph `release` prints. */
 export const mdsMapJson = (map: MdsMap, release: number): JsonRecord => {
   const { balRankMask, maxXattrSize, quiesceDb = NO_QUIESCE_DB } = extrasOf(map)
   const [isReef, isSquid] = [release >= SINCE.mdsMapExtras, release >= SINCE.btimeAndQuiesce]
@@ -104,7 +104,7 @@ export const printMdsInfo = (info: MdsInfo): string =>
 const byRank = (a: MdsInfo, b: MdsInfo): number =>
   a.rank - b.rank || ((a.inc - 1) >>> 0) - ((b.inc - 1) >>> 0) || byBigint(a.gid, b.gid)
 
-/** The map as text, with the fields that `release` shows. */
+/** Formats an MDSMap as text, with the fields that Ceph `release` prints. */
 export const printMdsMap = (map: MdsMap, release: number): string => {
   const { balRankMask, maxXattrSize, quiesceDb = NO_QUIESCE_DB } = extrasOf(map)
   const [isReef, isSquid] = [release >= SINCE.mdsMapExtras, release >= SINCE.btimeAndQuiesce]

@@ -1,11 +1,11 @@
-/** Converts the health reports of MDS daemons to findings. Source: ceph src/messages/MMDSBeacon.h mds_metric_name, mds_metric_summary. */
+/** Converts MDS health metrics to health check entries. Source: ceph src/messages/MMDSBeacon.h mds_metric_name, mds_metric_summary. */
 import { allDaemons } from '../../map/fs-map/fs-map-query.ts'
 import type { FsMap } from '../../map/fs-map/fs-map.ts'
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import type { Finding } from './health.ts'
 import type { MdsReports } from './state.ts'
 
-/** mds_metric_t → code and summary. */
+/** mds_metric_t → health check code and summary template. */
 const METRICS: ReadonlyMap<number, readonly [code: string, summary: string]> = new Map([
   [1, ['MDS_TRIM', '%num% MDSs behind on trimming']],
   [2, ['MDS_CLIENT_RECALL', '%num% clients failing to respond to cache pressure']],

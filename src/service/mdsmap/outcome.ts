@@ -1,5 +1,5 @@
 /**
- * The outcome of a command about file systems or daemons: a reply, and the new pending values if the command changes any.
+ * The outcome of an `fs` or `mds` command: a reply, and the new pending values if the command changes any.
  * A successful command creates a new epoch of the fsmap, even when it changes nothing.
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::prepare_command.

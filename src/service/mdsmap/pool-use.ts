@@ -38,7 +38,7 @@ const poolInUseRefusal = (pool: Pool, name: string, mayShare: boolean): Outcome 
 
 interface PoolOverrides {
   readonly force?: boolean
-  /** The pool may belong to another file system. */
+  /** Whether to accept a pool that another file system already uses. */
   readonly overlay?: boolean
 }
 
@@ -104,7 +104,7 @@ const erasureProblem = (
     : undefined
 }
 
-/** Tags a pool as belonging to the file system `fsName`; capabilities of clients refer to this tag. */
+/** Sets the pool's `cephfs` application tag `key` to `fsName`; client caps refer to this tag. */
 export const withPoolTagged = (
   context: Context,
   pendings: ServicePendings,

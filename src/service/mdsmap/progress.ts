@@ -1,4 +1,4 @@
-/** What each step of a tick passes on to the next: the pending values, and lines for the cluster log. */
+/** The state that the steps of the MDS tick accumulate: the pending values and the cluster log lines. */
 import type { Filesystem, FsMap } from '../../map/fs-map/fs-map.ts'
 import type { Context, ServiceEffect, ServicePendings } from '../contract.ts'
 import { clusterLog } from '../effects.ts'

@@ -1,5 +1,5 @@
 /**
- * Applies the state that a daemon requests: the next step towards serving clients, or a report that its rank has stopped or that the rank's
+ * Applies the state that an MDS requests in its beacon: a step towards up:active, or a report that its rank has stopped or that the rank's
  * metadata is damaged. No daemon can take over a damaged rank until the rank is repaired.
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::prepare_beacon; src/mds/FSMap.cc FSMap::damaged.
@@ -43,7 +43,7 @@ export const changeState = (
 ): StateChange => {
   const { map } = pendings.mdsmap
   const { gid, name, rank } = info
-  // A laggy daemon may report again that it has booted.
+  // A laggy daemon may send another beacon with the state up:boot.
   const isSame = info.state === state || state === MDS_STATE.BOOT
   if (isSame)
     return {

@@ -1,7 +1,7 @@
 /**
- * Reads an fsmap from the store.
+ * Decodes a stored FSMap.
  *
- * A new file system is stored without the inline data feature, which every daemon since release 14 supports. Every reader adds
+ * A new file system is stored without the inline data compat feature, which every daemon since release 14 supports. Every reader adds
  * the feature, so that it is included in the next epoch.
  * Source: ceph src/mds/MDSMap.cc MDSMap::decode.
  */

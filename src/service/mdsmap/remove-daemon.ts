@@ -1,6 +1,6 @@
 /**
- * Removes a daemon from the map. A daemon that holds a rank is also blocklisted, in the osdmap that is proposed together
- * with this map: its successor waits for that osdmap epoch before it uses the file system.
+ * Removes an MDS from the FSMap. A daemon that holds a rank is also blocklisted, in the osdmap that is proposed together
+ * with the FSMap: its successor waits for that osdmap epoch before it uses the file system.
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::fail_mds_gid.
  */

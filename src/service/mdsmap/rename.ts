@@ -1,4 +1,4 @@
-/** Renames a file system, and updates the tags of its pools. */
+/** Renames a file system, and updates its pools' application tags. */
 import type { Filesystem } from '../../map/fs-map/fs-map.ts'
 import type { Context, ServicePendings } from '../contract.ts'
 import { withMdsFields } from './fs-command.ts'

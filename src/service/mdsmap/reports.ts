@@ -46,7 +46,7 @@ export const reportsOf = ({ health, metadata }: MdsReports, { mdsRoles }: FsMap)
   metadata: new Map([...metadata].filter(([gid]) => mdsRoles.has(gid))),
 })
 
-/** Writes the differences between `stored` and `next`. */
+/** Returns the store operations that turn the `stored` reports into `next`. */
 export const putReports = (stored: MdsReports, next: MdsReports): readonly Op[] => {
   const { health, metadata } = next
   return [

@@ -1,5 +1,5 @@
 /**
- * Fills in fields when an FSMap is proposed: `modified`, `btime` and, from release 18 on, fields that older maps of file systems lack.
+ * Fills in fields when an FSMap is proposed: `modified`, `btime` and, from release 18 on, fields that older MDSMaps lack.
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::encode_pending, assign_quiesce_db_leader.
  */
@@ -11,7 +11,7 @@ import { type MdsMap, DEFAULT_MDS_EXTRAS, type QuiesceDb } from '../../map/fs-ma
 import { SINCE } from '../../map/release-rule.ts'
 import type { Context } from '../contract.ts'
 
-/** Stamps the file systems that changed in this epoch; the others are left as they are. */
+/** Sets the FSMap's `btime`, and `modified` and the release-specific fields of each file system that changed in this epoch. */
 export const withTimestamps = ({ now, release }: Context, map: FsMap): FsMap => {
   const modified = utimeOfMs(now)
   const filesystems = [...map.filesystems].map(([fscid, fs]): readonly [number, Filesystem] => [

@@ -1,6 +1,6 @@
 /**
- * Subscriptions to file systems: `fsmap` sends the whole fsmap, `fsmap.user` the names of the file systems, `mdsmap.ID` the
- * MDSMap of one file system, and `mdsmap` the MDSMap of the default file system. A daemon that subscribes to `mdsmap` gets the map of the
+ * FSMap and MDSMap subscriptions: `fsmap` sends the whole fsmap, `fsmap.user` the names of the file systems, `mdsmap.ID` the
+ * MDSMap of one file system, and `mdsmap` the MDSMap of the default file system. An MDS that subscribes to `mdsmap` gets the map of the
  * file system that it serves; a standby gets a map that contains only itself.
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::check_sub.

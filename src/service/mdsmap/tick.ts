@@ -110,7 +110,7 @@ const addRank = (progress: TickProgress, fs: Filesystem): TickProgress => {
   return withLogLine(progress, withFsMap(progress.pendings, assignRank(map, standby.gid, fscid, rank)), text)
 }
 
-/** Assigns standby-replay daemons. None are assigned while a rank recovers, because its journal may be in migration. */
+/** Assigns standby-replay daemons. Skipped while a rank starts, stops or recovers; a recovering rank may migrate its journal. */
 const assignStandbyReplayDaemons: TickStep = (_context, progress) =>
   foldFilesystems(progress, (next, { fscid, mdsMap }) => {
     if (!isJoinable(mdsMap) || !hasFlag(mdsMap, MDSMAP_FLAG.ALLOW_STANDBY_REPLAY) || !isResizeable(mdsMap))

@@ -1,7 +1,7 @@
 /**
  * Validates a manager's beacon. An invalid beacon changes nothing.
  *
- * Limits: NAME_CHARS_MAX characters per name, CLIENTS_MAX clients, BYTES_MAX for each stored part.
+ * Limits: NAME_CHARS_MAX characters per name, CLIENTS_MAX RADOS clients, BYTES_MAX for each stored part.
  * Differs (refuses): an invalid manager beacon, such as one in the name of another manager, is logged and ignored.
  */
 import { type Writer, toBytes } from '../../codec/writer.ts'
@@ -17,8 +17,8 @@ import { daemonNameOf } from '../sender.ts'
 const NAME_CHARS_MAX = 255
 export const CLIENTS_MAX = 1024
 /**
- * The size limits of a beacon's parts. The descriptions of Ceph's bundled modules total about 70 KiB; every client gets them with the
- * mgrmap.
+ * The size limits of a beacon's parts. The descriptions of Ceph's bundled modules total about 70 KiB; they are sent to every mgrmap
+ * subscriber.
  */
 export const BYTES_MAX = {
   metadata: 1 << 16,

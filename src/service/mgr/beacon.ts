@@ -113,7 +113,7 @@ const applyActiveBeacon = (mgr: MgrPending, m: MMgrBeacon): BeaconResult<MgrPend
     availableModules: m.modules,
   })
   return {
-    // The manager sends its commands until the mgrmap marks it as available.
+    // The manager includes its command descriptions in each beacon until the mgrmap marks it as available.
     updated:
       becomesAvailable && m.commandDescs.length > 0 ? { ...changed, commandDescs: m.commandDescs } : changed,
     effects: becomesAvailable ? [clusterLog('info', `Manager daemon ${m.name} is now available`)] : [],

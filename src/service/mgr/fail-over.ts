@@ -1,6 +1,6 @@
 /**
- * Replaces managers. The active manager is blocklisted first, together with all its clients: its successor starts only when the OSDs refuse
- * their late requests.
+ * Manager failover. The active manager and its RADOS clients are blocklisted, and the successor waits for that osdmap epoch, so that
+ * the OSDs reject late requests from the old manager.
  *
  * Source: ceph src/mon/MgrMonitor.cc drop_active, drop_standby, promote_standby.
  */
@@ -26,7 +26,7 @@ const forgetBeacons = (mgr: MgrPending, gid: bigint): MgrPending => ({
   leaderState: { ...mgr.leaderState, beacons: withoutEntry(mgr.leaderState.beacons, gid) },
 })
 
-/** Removes the active manager; there must be one. */
+/** Removes and blocklists the active manager; throws if there is none. */
 export const dropActive = (context: Context, { mgr, osdmap }: FailoverPendings): FailoverPendings => {
   const { map } = mgr
   expectDefined(map.activeGid === 0n ? undefined : map, 'an active manager to drop')
@@ -57,7 +57,7 @@ export const dropStandby = (mgr: MgrPending, gid: bigint): MgrPending => {
   return withMap(forgetBeacons({ ...mgr, metadata }, gid), { standbys: withoutEntry(standbys, gid) })
 }
 
-/** If no manager is active, activates the standby with the lowest global id, if there is one. */
+/** If no manager is active and the `down` flag is not set, activates the standby with the lowest global id, if there is one. */
 export const promoteStandby = (context: Context, mgr: MgrPending): MgrPending => {
   const { standbys, activeGid } = mgr.map
   if (activeGid !== 0n || standbys.size === 0 || isMgrDown(mgr.map)) return mgr

@@ -11,7 +11,7 @@ export interface MgrState extends Committed {
   readonly commandDescs: readonly MonCommand[]
   /** Whether this cluster has ever had an active manager. */
   readonly everHadActive: boolean
-  /** When this monitor saw a map without an available manager, on the `steadyMs` clock; undefined while a manager is available. */
+  /** When this monitor loaded the latest mgrmap, on the `steadyMs` clock; undefined if that map has an available manager. */
   readonly inactiveSinceMs: number | undefined
   /** Daemon name → the metadata that it reported. */
   readonly metadata: ReadonlyMap<string, StringMap>
@@ -27,7 +27,7 @@ export interface MgrLeaderState {
 
 export interface MgrPending {
   readonly map: MgrMap
-  /** Set when the command descriptions are to be written. */
+  /** New command descriptions to store; undefined keeps the stored ones. */
   readonly commandDescs: readonly MonCommand[] | undefined
   /** Daemon name → the metadata that it reports; undefined erases the stored metadata. */
   readonly metadata: ReadonlyMap<string, StringMap | undefined>

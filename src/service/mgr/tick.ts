@@ -60,7 +60,7 @@ const dropTimedOut = (context: Context, managers: FailoverPendings): FailoverRes
   const cutoff =
     context.steadyMs - context.options.ms('mon_mgr_beacon_grace') - extraMgrMdsGraceMs(context.load)
   const isSilent = (gid: bigint): boolean => (beacons.get(gid) ?? context.steadyMs) < cutoff
-  // Silent standbys are dropped first, so that none of them takes over.
+  // Standbys that have timed out are dropped first, so that none of them is promoted.
   const silent = [...managers.mgr.map.standbys.keys()].filter(isSilent)
   const mgr = silent.reduce(dropStandby, managers.mgr)
   const { activeGid, activeName } = mgr.map

@@ -22,7 +22,7 @@ export interface PoolUsage {
   /** Raw size, which includes replicas and erasure-coding overhead. */
   readonly storedRaw: bigint
   readonly availRaw: bigint
-  /** How much users may still store. */
+  /** The MAX AVAIL column of `ceph df`: how much more data users can store. */
   readonly maxAvail: bigint
   /** The used fraction, from 0 to 1. */
   readonly usedRatio: number

@@ -40,7 +40,7 @@ export const printObjectProblems = (digest: PgMapDigest): readonly string[] =>
       `${count}/${total} objects ${kind} (${((Number(count) / Number(total)) * 100).toFixed(3)}%)`,
   )
 
-/** One rate. JSON output shows `value` under `key`; plain output shows `text`, unless it is empty. */
+/** An I/O rate or counter. JSON output shows `value` under `key`; plain output shows `text`, unless it is empty. */
 interface Rate {
   readonly key: string
   readonly value: bigint

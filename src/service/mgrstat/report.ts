@@ -1,5 +1,5 @@
 /**
- * Handles the active manager's report, which arrives every two seconds: the summed statistics of all PGs, health checks, services, and
+ * Handles the active manager's report, which arrives every two seconds: the PGMap digest, health checks, the service map, and
  * progress events. A report is accepted as a whole or not at all.
  *
  * Limits: BYTES_MAX for each part.
@@ -27,7 +27,7 @@ export const BYTES_MAX = { digest: 1 << 24, services: 1 << 22, health: 1 << 20, 
 export const preprocessReport = (context: Context, request: Request, { gid }: MMonMgrReport): QueryResult => {
   const { activeGid, activeName } = context.committed.mgr.map
   const id = daemonNameOf(request.session)
-  // A manager that does not send its id is recognized by its name.
+  // A manager that does not send its global id is recognized by its name.
   return activeGid !== 0n && id === activeName && (gid === 0n || gid === activeGid)
     ? { _tag: 'NeedsUpdate' }
     : ignoreRequest(request)

@@ -9,7 +9,7 @@ import { legacyAddrText } from '../../codec/type/entity-addr-json.ts'
 import { printUtime } from '../../codec/type/utime.ts'
 import type { Service, ServiceDaemon, ServiceMap } from '../../map/service-map.ts'
 
-/** The cluster's own daemons, which have separate lines. */
+/** Ceph's core entity types, which `ceph status` does not list from the service map. */
 const CEPH_DAEMONS: ReadonlySet<string> = new Set(['osd', 'client', 'mon', 'mds', 'mgr'])
 
 /** The services that are not in `CEPH_DAEMONS`, sorted by name. */

@@ -1,5 +1,5 @@
 /**
- * MgrStatMonitor: the active manager's reports on PGs, services and long-running work. Until the first report
+ * MgrStatMonitor: the PGMap digest, service map and progress events from the active manager. Until the first report
  * all values are zero.
  *
  * Keys: mgrstat/N = PGMapDigest, ServiceMap, map string → ProgressEvent, from release 20 on map u64 pool → its availability.
@@ -92,7 +92,7 @@ const handleStatfs = (context: Context, request: Request, m: MStatfs): QueryResu
   const { digest, lastCommitted } = context.committed.mgrstat
   const { map } = context.committed.osdmap
   const pool = m.pool === undefined ? undefined : map.pools.get(m.pool)
-  // The reply has no field for an error, so a client that still uses a removed pool waits.
+  // The reply has no field for an error, so a request for a removed pool gets no reply.
   if (m.fsid !== context.fsid || (m.pool !== undefined && pool === undefined)) return ignoreRequest(request)
   const head = { _tag: 'MStatfsReply', fsid: context.fsid, version: lastCommitted } as const
   const sum = m.pool === undefined ? undefined : digest.poolSums.get(Number(m.pool))?.stats

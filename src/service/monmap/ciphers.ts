@@ -1,4 +1,4 @@
-/** The cluster's policy for key types. */
+/** The cluster's cephx cipher policy. */
 import { entryOf } from '../../auth/entity-auth.ts'
 import { MON_ENTITY } from '../../auth/key-server.ts'
 import { CRYPTO_TYPE } from '../../codec/type/crypto-type.ts'

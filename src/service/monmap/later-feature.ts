@@ -12,7 +12,7 @@ import { isFullQuorum } from './release.ts'
 
 type Version = readonly number[]
 
-/** The first version of each release that has the feature. */
+/** Feature → major release → the first point release that has the feature. */
 const FIRST_VERSIONS: ReadonlyMap<bigint, ReadonlyMap<number, Version>> = new Map([
   [
     MON_FEATURE.cephxAes256k,
@@ -24,7 +24,7 @@ const FIRST_VERSIONS: ReadonlyMap<bigint, ReadonlyMap<number, Version>> = new Ma
   [MON_FEATURE.nvmeofBeaconDiff, new Map([[RELEASE.tentacle, [20, 2, 4]]])],
 ])
 
-/** Whether all monitors are in the quorum and support `feature`, which a point release of the cluster's release added. */
+/** Whether all monitors are in the quorum and support `feature`, which was added in a point release of the cluster's major release. */
 export const isSupportedByAll = (context: Context, feature: bigint): boolean => {
   const { quorum, release } = context
   return (

@@ -34,7 +34,7 @@ const MoveRecord = t.type({
   until: t.string,
   /** Epochs of the monmaps with the previous addresses. */
   monmaps: t.readonlyArray(t.number),
-  /** The OSDs that were up during the move, and have not sent a beacon since. */
+  /** The OSDs that were up when all quorum members changed their addresses at once, and have not sent a beacon since. */
   osds: t.readonlyArray(t.number),
 })
 type MoveRecord = t.TypeOf<typeof MoveRecord>

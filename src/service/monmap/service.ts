@@ -1,5 +1,5 @@
 /**
- * MonmapMonitor: the cluster's monitors. The first version turns the mkfs monmap into epoch 1, with all features enabled.
+ * MonmapMonitor: the cluster's monitors. The first version turns the mkfs monmap into epoch 1, with the release's persistent features.
  *
  * Keys: monmap/N = MonMap; monitor/cluster_fingerprint, written with the first version.
  * Source: ceph src/mon/MonmapMonitor.cc.

@@ -14,7 +14,7 @@ export interface MonmapState extends Committed {
 export interface MonmapPending {
   /** The map of the next epoch. */
   readonly map: MonMap
-  /** Whether the map has been changed already; each epoch has only one change. */
+  /** Whether the pending map already has a change. Further changes wait for the next epoch. */
   readonly isChanged: boolean
 }
 

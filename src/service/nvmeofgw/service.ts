@@ -1,5 +1,5 @@
 /**
- * NVMeofGwMon: gateways that offer images over NVMe-oF, in clusters of release 20. This monitor does not serve gateways: it
+ * NVMeofGwMon: the map of NVMe-oF gateways, in clusters of release 20. This monitor does not serve gateways: it
  * leaves the map as it was created, and keeps what another monitor has added to it.
  *
  * Keys:    nvmeofgw/N = NVMeofGwMap.
@@ -36,7 +36,7 @@ const createPending = ({ committed }: Context): NvmeofgwPending => {
   return { map: { ...map, epoch: Number(lastCommitted) + 1 } }
 }
 
-/** Proposes the second version right after the first, to enable `beacon-diff`: every monitor of the quorum supports it. */
+/** Enables `beacon-diff` in epoch 2, at the first tick after the map is created. Every quorum member supports the feature. */
 const enableFeatures = (
   { committed, release }: Context,
   { nvmeofgw }: ServicePendings,

@@ -1,5 +1,5 @@
 /**
- * Turns the pending incremental into the operations of a proposal: fills in the fields that are derived last, encodes the
+ * Turns the pending incremental into a proposal's store operations: fills in the derived fields, encodes the
  * full map, and puts its checksum into the incremental.
  *
  * Order of the operations, as Ceph writes them: pruning of full maps, `osd_pg_creating/creating`, removal of old snapshot keys with the
@@ -41,7 +41,7 @@ import { pruneOps } from './prune.ts'
 import type { OsdmapPending } from './state.ts'
 import { withTiersUpdated } from './tier/tier-propagation.ts'
 
-/** Operations of the proposal that commits `pending` as the next epoch, stamped with the time of `context`. */
+/** Returns the store operations that commit `pending` as the next epoch, with `context.now` as its modification time. */
 export function* encodePending(context: Context, pending: OsdmapPending): StoreWork<readonly Op[]> {
   const { map, creatingPgs } = context.committed.osdmap
   const baseInc = yield* withCrushBytes(yield* withMkfsOsdMap(context, pending), pending)
@@ -115,7 +115,7 @@ function* withCrushBytes(inc: Incremental, { crush }: OsdmapPending): Work<Incre
   return { ...inc, crush: crushMapBytes(crush) }
 }
 
-// Drops state changes of 0, which a reader would interpret as toggling UP.
+// Drops new_state entries of 0, which would toggle UP when the incremental is applied.
 const withoutEmptyStates = (inc: Incremental): Incremental => ({
   ...inc,
   newState: new Map([...inc.newState].filter(([, bits]) => bits !== 0)),

@@ -1,4 +1,4 @@
-/** The osdmap of the epoch that a command requests. */
+/** Loads the osdmap epoch that a command requests, and caches command replies per map. */
 import { expectDefined } from '../../base/assert.ts'
 import { memoize } from '../../base/memo.ts'
 import { osdMapBytes } from '../../map/osd-map/codec.ts'
@@ -16,8 +16,8 @@ const CACHED_REPLIES_MAX = 8
 const cachedReplies = memoize((_: OsdMap) => new Map<string, readonly [CommandReply, items: number]>())
 
 /**
- * Returns the reply of `buildReply`, which must depend only on `map`. For a command without arguments, the reply is cached per map, format and
- * `release`.
+ * Returns the reply of `buildReply`, which must depend only on `map`. For a command without arguments, the reply is cached per map,
+ * command prefix, format and `release`.
  */
 export const cacheReplyPerMap = (
   map: OsdMap,

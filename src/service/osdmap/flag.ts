@@ -1,4 +1,4 @@
-/** Flags of the whole osdmap. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_set_flag, prepare_unset_flag. */
+/** The cluster-wide osdmap flags. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_set_flag, prepare_unset_flag. */
 import { OSDMAP_FLAG, osdMapFlagNames } from '../../map/osd-map/constant.ts'
 import { SINCE } from '../../map/release-rule.ts'
 import type { Context, Request, ServicePendings, UpdateResult } from '../contract.ts'

@@ -1,5 +1,5 @@
 /**
- * The ratios at which OSDs count as full.
+ * Sets the osdmap's full, backfillfull and nearfull ratios.
  *
  * Differs (timing): a full ratio that was set to 0 is reset with the next osdmap epoch. Ceph may reset it earlier, in an epoch without
  * other changes.
@@ -10,7 +10,7 @@ import type { Request, ServicePendings, UpdateResult } from '../contract.ts'
 import { done, prepared } from '../reply.ts'
 import { withInc } from './pending.ts'
 
-/** Sets one ratio for the command `prefix`. */
+/** Sets the incremental's `field` to `ratio`. The command's `prefix` is only echoed in the reply. */
 export const setRatio = (
   pendings: ServicePendings,
   request: Request,

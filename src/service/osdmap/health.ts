@@ -28,7 +28,7 @@ import { checkDownOsds } from './health-down.ts'
 
 type Check = readonly [code: string, check: HealthCheck]
 
-/** All checks of `map` that fail, by code. */
+/** Returns the health checks that `map` raises, by code. */
 export const checkOsdMapHealth = (options: OptionsView, map: OsdMap): HealthCheckMap =>
   new Map([
     ...checkDownOsds(map),

@@ -14,7 +14,7 @@ import { profileOfText } from './erasure/erasure-profile.ts'
 import { createPending, ratioOption, withInc } from './pending.ts'
 import type { OsdmapPending } from './state.ts'
 
-/** The map of epoch 1, built from the options. */
+/** The map of epoch 1, built from the options and, if given, from `seed`, the osdmap that was passed to mkfs. */
 const initialMap = (context: Context, seed?: OsdMap): OsdMap => {
   const { options } = context
   const minCompatClient = options.string('mon_osd_initial_require_min_compat_client')

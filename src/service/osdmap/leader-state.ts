@@ -26,7 +26,7 @@ export interface OsdLeaderState {
   readonly osdEpochs: ReadonlyMap<number, number>
   /** OSD that is in and down → when this leader first saw it down. */
   readonly downSinceMs: ReadonlyMap<number, number>
-  /** By pool: an epoch in which each PG was clean. */
+  /** Pool id → the highest min_last_epoch_clean reported for each of its PGs. */
   readonly cleanEpochs: ReadonlyMap<bigint, CleanEpochs>
   /** When this leader first saw recovering_stretch_mode set; undefined while it is not set. */
   readonly recoveringSinceMs: number | undefined
@@ -63,7 +63,7 @@ const filterKeys = <V>(
   return kept
 }
 
-/** Updates the in-memory state for a new map: obsolete entries are removed, and new down OSDs and recoveries get a start time. */
+/** Updates the in-memory state for a new map: obsolete entries are removed, and newly down OSDs and stretch recovery get a start time. */
 export const updateLeaderStateForMap = (
   leaderState: OsdLeaderState,
   map: OsdMap,

@@ -3,11 +3,11 @@ import type { Json } from '../../base/json.ts'
 import type { Command, CommandReply } from '../contract.ts'
 import { formatted, jsonOutput, lines, output, structured, wantsJson } from '../reply.ts'
 
-/** Replies with JSON or plain text, and passes either through `lines`. */
+/** Replies with JSON or plain text, without empty lines and with a final newline. */
 export const linesOutput = (command: Command, json: () => Json, plain: () => string): CommandReply =>
   output(lines(wantsJson(command) ? structured(command, json()) : plain()))
 
-/** Replies with JSON or plain text, and passes only the plain text through `lines`. */
+/** Replies with JSON or plain text. Only the plain text loses its empty lines and gets a final newline. */
 export const linesOrJson = (command: Command, json: () => Json, plain: () => string): CommandReply =>
   wantsJson(command) ? jsonOutput(command, json()) : output(lines(plain()))
 

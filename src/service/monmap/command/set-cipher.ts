@@ -1,5 +1,5 @@
 /**
- * `mon set auth_service_cipher|auth_allowed_ciphers|auth_preferred_cipher <value>`: sets the policy for key types.
+ * `mon set auth_service_cipher|auth_allowed_ciphers|auth_preferred_cipher <value>`: sets the cephx cipher policy.
  *
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command (20).
  */

@@ -1,5 +1,5 @@
 /**
- * `mon set-min-release <release>`: moves the cluster to a newer release of Ceph.
+ * `mon set-min-release <release>`: raises the monmap's min_mon_release.
  *
  * Differs (accepts): the cluster's release (min_mon_release) is raised only by `mon set-min-release`, a command that Ceph does not
  * have. Ceph raises the release automatically once all monitors run a newer one.

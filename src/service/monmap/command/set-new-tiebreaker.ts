@@ -37,7 +37,7 @@ const tiebreakerProblem = ({ monmap, committed }: Context, name: string): Comman
     .filter((other) => ![name, monmap.tiebreakerMon].includes(other.name))
     .filter(({ crushLoc }) => crushLoc.get(divider) === site)
     .map((other) => other.name)
-  // The text is Ceph's. Although it mentions a flag, Ceph refuses the change even with that flag.
+  // The text is Ceph's. Although it mentions --yes-i-really-mean-it, Ceph refuses the change even with that flag.
   return others.length === 0
     ? undefined
     : refuse(

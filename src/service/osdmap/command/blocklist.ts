@@ -53,7 +53,7 @@ export const blacklist = serviceCommand({
     changeBlocklist(context, pendings, request, { range: undefined, op, addr, expire }),
 })
 
-/** What is blocklisted: a client, a host, or every address of a range. */
+/** The address of a blocklist entry: a client instance, a whole host, or a CIDR range. */
 interface BlocklistTarget {
   readonly addr: EntityAddr
   readonly isRange: boolean
@@ -78,7 +78,7 @@ const targetOf = (range: string | undefined, text: string): E.Either<string, Blo
 }
 
 interface BlocklistChange {
-  /** `range`, or undefined for a single address. */
+  /** The keyword `range` for a CIDR range, or undefined for a single address. */
   readonly range: string | undefined
   readonly op: string
   readonly addr: string

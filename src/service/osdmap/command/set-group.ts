@@ -1,5 +1,5 @@
 /**
- * `osd set-group <flags> <who>…`, and its older spellings `osd add-noup <who>…` and so on.
+ * `osd set-group <flags> <who>…`, and its deprecated forms `osd add-noup <who>…` and so on.
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */

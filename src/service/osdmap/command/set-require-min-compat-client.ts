@@ -49,7 +49,7 @@ export const osdSetRequireMinCompatClient = serviceCommand({
 
 const CLIENT_TYPES = ['client', 'mds', 'mgr'] as const
 
-// Describes the connected clients that lack features of the release, with one line for each type and feature set.
+// Describes this monitor's clients that lack features of the release, with one line for each type and feature set.
 const describeOldClients = (context: Context, release: number): readonly string[] => {
   const needed = featuresOfRelease(release)
   const sessions = [...context.sessions]

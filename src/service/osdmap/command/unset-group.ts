@@ -1,5 +1,5 @@
 /**
- * `osd unset-group <flags> <who>…`, and its older spellings `osd rm-noup <who>…` and so on.
+ * `osd unset-group <flags> <who>…`, and its deprecated forms `osd rm-noup <who>…` and so on.
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */

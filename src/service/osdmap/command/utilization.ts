@@ -61,7 +61,7 @@ interface OsdLoad {
 interface Utilization {
   readonly average: number
   readonly deviation: number
-  /** The deviation of a random distribution. */
+  /** The standard deviation to expect if PGs were placed uniformly at random. */
   readonly expected: number
   readonly least: OsdLoad
   readonly most: OsdLoad

@@ -1,7 +1,7 @@
 /**
  * Checks whether the clients that require_min_compat_client allows can read a CRUSH map.
  *
- * OSDs of all releases that a cluster can require can read every map, so their features are not checked.
+ * OSD features are not checked, because every release that require_osd_release can name is able to read any CRUSH map.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::validate_crush_against_features.
  */
 import type { CrushMap } from '../../../map/crush/crush-map.ts'

@@ -1,4 +1,4 @@
-/** Commands of the CRUSH map, in Ceph's order. */
+/** The CRUSH map commands, in Ceph's order. */
 import type { ServiceCommand } from '../../command.ts'
 import { crushAddBucket } from './command/crush-add-bucket.ts'
 import { crushAdd } from './command/crush-add.ts'

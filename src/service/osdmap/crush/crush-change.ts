@@ -27,7 +27,7 @@ export const refuseUnstorable = (crush: CrushMap | CrushDraft): CommandReply | u
   return reason === undefined ? undefined : failed(ERRNO.EINVAL, reason)
 }
 
-/** Proposes the draft; `text` is the reply. */
+/** Proposes the draft and replies with `text`, or fails with EINVAL if the draft has an empty name or cannot be encoded. */
 export const proposeCrush = (
   request: Request,
   pendings: ServicePendings,

@@ -27,7 +27,7 @@ interface PlacementEdit {
   readonly draft: CrushDraft
   readonly id: number
   readonly name: string
-  /** The weight as the client gave it; `weight` is the stored form. */
+  /** The weight as the client gave it; `weight` is its 16.16 fixed-point form. */
   readonly givenWeight: number
   readonly weight: number
   readonly location: CrushLocation

@@ -1,4 +1,4 @@
-/** Rules for replicated pools, which two commands create. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
+/** Shared by `osd crush rule create-simple` and `create-replicated`. Source: ceph src/mon/OSDMonitor.cc prepare_command_impl. */
 import * as E from 'fp-ts/lib/Either.js'
 import { addSimpleRule, ANY_SIZE } from '../../../map/crush/rule-edit.ts'
 import { POOL_TYPE } from '../../../map/osd-map/constant.ts'

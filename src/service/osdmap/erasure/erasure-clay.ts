@@ -10,7 +10,7 @@ import { chunkCountErrors, type Profile, type ProfileReader } from './profile-re
 
 interface ScalarPlugin {
   readonly techniques: readonly string[]
-  /** End of the error message for other techniques, spelled as in Ceph. */
+  /** End of the error message for an unsupported technique, spelled as in Ceph. */
   readonly choice: string
 }
 

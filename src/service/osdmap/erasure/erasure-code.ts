@@ -26,18 +26,18 @@ export interface ErasureCode {
   readonly profile: Profile
   readonly dataChunks: number
   readonly codingChunks: number
-  /** Size of a chunk of an object of `objectBytes` bytes. */
+  /** Returns the chunk size for an object of `objectBytes` bytes. */
   readonly chunkBytes: (objectBytes: number) => number
   /** Steps of its CRUSH rule; undefined for a single step over the failure domain. */
   readonly ruleSteps?: readonly RuleStep[]
 }
 
 export interface RuleStep {
-  /** Whether the step chooses devices below the buckets. */
+  /** True for a `chooseleaf` step, false for `choose`. */
   readonly isLeaf: boolean
   /** Name of a CRUSH type. */
   readonly type: string
-  /** 0 for the number of chunks. */
+  /** How many items the step chooses; 0 means one per chunk. */
   readonly count: number
 }
 
@@ -92,7 +92,7 @@ const dataChunksOfProfile = memoize((profile: Profile): number => {
   return E.isRight(code) ? code.right.dataChunks : Number(profile.get('k'))
 })
 
-/** The number of copies or shards needed to read an object; each holds the object's bytes divided by this number. */
+/** The pool's data chunk count (k); 1 for a replicated pool. Each replica or shard holds 1/k of an object's bytes. */
 export const dataChunksOf = ({ erasureCodeProfiles }: OsdMap, pool: Pool): number => {
   if (pool.type === POOL_TYPE.replicated) return 1
   const profile = erasureCodeProfiles.get(pool.erasureCodeProfile)

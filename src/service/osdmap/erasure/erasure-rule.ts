@@ -1,5 +1,5 @@
 /**
- * Erasure codes of the profiles in the map, and CRUSH rules for their pools.
+ * Loads the osdmap's erasure code profiles, and creates CRUSH rules for erasure-coded pools.
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::get_erasure_code, crush_rule_create_erasure;
  * src/erasure-code/ErasureCode.cc ErasureCode::create_rule; lrc/ErasureCodeLrc.cc ErasureCodeLrc::create_rule.
@@ -28,7 +28,7 @@ import { type ErasureCode, loadErasureCode } from './erasure-code.ts'
 import { printProfile } from './profile-reader.ts'
 import type { OsdmapPending } from '../state.ts'
 
-/** The erasure code of a profile of the committed map. */
+/** Loads the erasure code for the committed profile `profileName`. */
 export const erasureCodeOf = (context: Context, profileName: string): E.Either<CommandReply, ErasureCode> => {
   const profile =
     context.committed.osdmap.map.erasureCodeProfiles.get(profileName) ?? new Map<string, string>()

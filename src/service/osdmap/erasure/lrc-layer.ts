@@ -12,7 +12,7 @@ import { printProfile, type Profile, type ProfileReader } from './profile-reader
 import { isArray, readSpiritJson, type SpiritJson, spiritType, writeSpiritJson } from './spirit-json.ts'
 
 export interface Layer {
-  /** A character for each chunk: `D` is an input of this layer, `c` is an output; any other character means unused. */
+  /** A character for each chunk: `D` is a data chunk of this layer, `c` a coding chunk; any other character means unused. */
   readonly chunks: string
   readonly profile: Profile
 }

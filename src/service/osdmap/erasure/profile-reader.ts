@@ -70,7 +70,7 @@ export class ProfileReader {
   }
 }
 
-/** Errors in the numbers of chunks, in the order in which Ceph checks them. Source: ErasureCode::sanity_check_k_m. */
+/** Validates k and m, and returns the error messages in Ceph's order. Source: ErasureCode::sanity_check_k_m. */
 export const chunkCountErrors = (data: number, coding: number): readonly string[] => [
   ...(data < 2 ? [`k=${data} must be >= 2`] : []),
   ...(coding < 1 ? [`m=${coding} must be >= 1`] : []),

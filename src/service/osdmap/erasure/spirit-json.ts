@@ -1,5 +1,5 @@
 /**
- * JSON as Ceph's JSON library reads and writes it in profiles: extra commas and text after the value are accepted, and
+ * Parses and formats JSON in profiles as Ceph's json_spirit library does: extra commas and text after the value are accepted, and
  * strings are bytes.
  *
  * Grammar: value = string | number | '{' [pairs] '}' | '[' [values] ']' | true | false | null
@@ -19,7 +19,7 @@ export const readSpiritJson = (text: string): E.Either<string, SpiritJson> => {
   return parser.failure === undefined ? E.right(value) : E.left(parser.failure)
 }
 
-/** The library's number for the type of a value. */
+/** Returns json_spirit's numeric type code for a value, which appears in error messages. */
 export const spiritType = (value: SpiritJson): number => {
   if (value === null) return 6
   if (typeof value === 'object') return Array.isArray(value) ? 1 : 0

@@ -17,7 +17,7 @@ export interface Technique {
   readonly chunkBytes: (numbers: NumericFields, objectBytes: number, perChunk: boolean) => number
 }
 
-/** The erasure code of a profile with `technique`; `mappingErrors` gets the number of chunks. */
+/** Validates a profile for `technique` and builds its erasure code. `mappingErrors` checks the `mapping` field against k + m. */
 export const codeOfTechnique = (
   reader: ProfileReader,
   technique: Technique,

@@ -1,4 +1,4 @@
-/** Messages that the osdmap service handles, by name. */
+/** The osdmap service's message handlers, by message type. */
 import { osdAlive } from '../osd/message/alive.ts'
 import { osdBeacon } from '../osd/message/beacon.ts'
 import { osdBoot } from '../osd/message/boot.ts'

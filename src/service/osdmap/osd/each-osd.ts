@@ -30,7 +30,7 @@ interface OsdChange {
   readonly xinfo?: Partial<OsdXinfo>
 }
 
-/** What a command does to one OSD. */
+/** A command's result for one OSD. */
 interface OsdOutcome {
   readonly change?: OsdChange
   /** The whole pending state including this OSD's change; used for changes that OsdChange cannot express. */

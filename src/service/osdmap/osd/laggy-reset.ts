@@ -1,6 +1,6 @@
 /**
- * An OSD that was often laggy gets more time before it is marked down. When it goes down after a long time without such an
- * event, its laggy statistics (laggy_probability and laggy_interval) are reset.
+ * An OSD that was often laggy gets a longer heartbeat grace period. When it goes down long after its previous
+ * failure, its laggy statistics (laggy_probability and laggy_interval) are reset.
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::encode_pending, get_grace_interval_threshold, set_default_laggy_params.
  */

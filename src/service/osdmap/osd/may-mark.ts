@@ -1,5 +1,5 @@
 /**
- * Whether the flags and the state of the cluster let an OSD be marked up, down, in or out.
+ * Checks whether an OSD may be marked up, down, in or out, given noup, nodown, noin, noout and the minimum up and in ratios.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::can_mark_*; src/osd/OSDMap.cc OSDMap::is_noup and the similar functions.
  */
 import { Memo } from '../../../base/memo.ts'

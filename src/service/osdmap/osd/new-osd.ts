@@ -1,4 +1,4 @@
-/** Ids for new OSDs. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::_allocate_osd_id, do_osd_create, validate_osd_create. */
+/** Creates OSDs. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::_allocate_osd_id, do_osd_create, validate_osd_create. */
 import * as E from 'fp-ts/lib/Either.js'
 import { withEntry } from '../../../base/ordered.ts'
 import { setDeviceClass } from '../../../map/crush/class-edit.ts'

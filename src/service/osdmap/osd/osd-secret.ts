@@ -1,5 +1,5 @@
 /**
- * Keys that belong to an OSD: its own and, if its disk is encrypted, the keys of its lockbox and of the disk.
+ * An OSD's secrets: its cephx key and, for an encrypted OSD, the lockbox cephx key and the dm-crypt key.
  *
  * Source: ceph src/mon/AuthMonitor.cc AuthMonitor::validate_osd_new, do_osd_new, validate_osd_destroy, do_osd_destroy;
  *         src/mon/KVMonitor.cc KVMonitor::validate_osd_new, do_osd_destroy.

@@ -1,5 +1,5 @@
 /**
- * The CRUSH tree with the state of its OSDs, whole or below a bucket, optionally only with OSDs in certain states.
+ * Shared by `osd tree` and `osd tree-from`: prints the CRUSH hierarchy with each OSD's status, optionally filtered by OSD state.
  * Source: ceph src/osd/OSDMap.cc OSDMap::print_tree, src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
  */
 import { type Json, jsonFloat } from '../../../base/json.ts'

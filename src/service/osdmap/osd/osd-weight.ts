@@ -1,10 +1,10 @@
-/** Weights and affinities of OSDs as the map stores them: 1.0 is OSD_WEIGHT_IN, or PRIMARY_AFFINITY_DEFAULT. */
+/** Validates OSD weights and primary affinities in 16.16 fixed point: 1.0 is OSD_WEIGHT_IN, or PRIMARY_AFFINITY_DEFAULT. */
 import { osdExists } from '../../../map/osd-map/osd-map.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
 
-// Whether a weight fits a C int. In Ceph, a larger weight becomes negative.
+// Whether a weight is non-negative and fits a C int. In Ceph, a larger weight becomes negative.
 export const isStoredWeight = (fixedPointWeight: number): boolean =>
   fixedPointWeight >= 0 && fixedPointWeight <= 0x7fff_ffff
 

@@ -16,7 +16,7 @@ import { withInc } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 import { removeOsdSecrets } from './osd-secret.ts'
 
-/** `pending` without the OSD: all bits that are set in its state are flipped. */
+/** Removes the OSD in the next epoch: clears its uuid, its metadata and, by toggling them in new_state, all its state bits. */
 export const withoutOsd = (context: Context, pending: OsdmapPending, osd: number): OsdmapPending => ({
   ...withInc(pending, {
     newState: withEntry(pending.inc.newState, osd, osdOf(context.committed.osdmap.map, osd).state),

@@ -1,4 +1,4 @@
-/** `osd crush class ls-osd <class>`: ids of the OSDs of a device class. */
+/** `osd crush class ls-osd <class>`: lists the OSD ids in a device class. */
 import { classOfItem } from '../../../../map/crush/tree.ts'
 import { serviceCommand } from '../../../command.ts'
 import { linesOrJson } from '../../output.ts'

@@ -1,4 +1,4 @@
-/** `osd crush class ls`: names of the device classes, by id. */
+/** `osd crush class ls`: lists the device class names, sorted by class id. */
 import { byNumber, sortedEntries } from '../../../../base/ordered.ts'
 import { serviceCommand } from '../../../command.ts'
 import { alwaysJson } from '../../output.ts'

@@ -40,7 +40,7 @@ export const crushClassRm = serviceCommand({
   },
 })
 
-// Names of the rules that take a shadow bucket of the class.
+// Returns the names of the rules with a `take` step for one of the class's shadow buckets.
 const rulesOfClass = (draft: CrushDraft, deviceClass: number): readonly string[] => {
   const shadows = new Set(
     [...draft.classBuckets.values()].flatMap((classes) => classes.get(deviceClass) ?? []),

@@ -1,4 +1,4 @@
-/** `osd crush reweight-all`: sets the weight of every bucket to the sum of its items. */
+/** `osd crush reweight-all`: sets the weight of every bucket to the sum of its items' weights. */
 import { reweightAll } from '../../../../map/crush/reweight.ts'
 import { serviceCommand } from '../../../command.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'

@@ -22,7 +22,7 @@ export const crushRuleLsByClass = serviceCommand({
   },
 })
 
-// Returns the names of the rules that take a shadow bucket of the class. Such a bucket's name ends with the class name.
+// Returns the names of the rules with a `take` step for one of the class's shadow buckets, whose names end with `~CLASS`.
 const rulesOfClass = (crush: CrushMap, deviceClass: string): readonly string[] =>
   crush.rules.flatMap((rule, id) =>
     rule?.steps.some(

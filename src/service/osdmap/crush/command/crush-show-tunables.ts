@@ -1,4 +1,4 @@
-/** `osd crush show-tunables`: all tunables, the profile that they match, and what the map requires of clients. */
+/** `osd crush show-tunables`: all tunables, the profile that they match, and the client features that the map requires. */
 import { crushTunablesJson } from '../../../../map/crush/dump.ts'
 import { serviceCommand } from '../../../command.ts'
 import { alwaysJson } from '../../output.ts'

@@ -1,4 +1,4 @@
-/** `osd crush tunables <profile>`: all tunables at once. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
+/** `osd crush tunables <profile>`: applies a tunables profile. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import { TUNABLES_PROFILES } from '../../../../map/crush/requirement.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'

@@ -1,4 +1,4 @@
-/** `osd crush weight-set create-compat`: creates the weight set for all pools that have no set of their own. */
+/** `osd crush weight-set create-compat`: creates the compat weight set, which applies to all pools without a per-pool weight set. */
 import { DEFAULT_CHOOSE_ARGS } from '../../../../map/crush/crush-map.ts'
 import { serviceCommand } from '../../../command.ts'
 import { replied } from '../../../reply.ts'

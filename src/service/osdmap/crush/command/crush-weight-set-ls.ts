@@ -1,4 +1,4 @@
-/** `osd crush weight-set ls`: names of the pools that have weights of their own, and `(compat)`. */
+/** `osd crush weight-set ls`: lists the pools that have a per-pool weight set, and `(compat)` if the compat weight set exists. */
 import { byBigint, sortedEntries } from '../../../../base/ordered.ts'
 import { weightSetName } from '../../../../map/crush/tree.ts'
 import { serviceCommand } from '../../../command.ts'

@@ -1,4 +1,4 @@
-/** `osd crush weight-set reweight <pool> <item> <weight>…`: as many weights as the set has positions. */
+/** `osd crush weight-set reweight <pool> <item> <weight>…`: takes one weight for each position of the weight set. */
 import * as E from 'fp-ts/lib/Either.js'
 import { positionsOf } from '../../../../map/crush/weight-set.ts'
 import { serviceCommand } from '../../../command.ts'

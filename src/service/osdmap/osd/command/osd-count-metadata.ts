@@ -1,4 +1,4 @@
-/** `osd count-metadata <property>`: the number of OSDs for each value of the property. */
+/** `osd count-metadata <property>`: the number of up OSDs for each value of the property. */
 import { serviceCommand } from '../../../command.ts'
 import { longReply, longStructured } from '../../../long-reply.ts'
 import { countOsdMetadata } from '../metadata.ts'

@@ -1,4 +1,4 @@
-/** `osd in <id>…`: restores the weight that the OSD had before it was marked out. */
+/** `osd in <id>…`: marks OSDs in, with the weight that each had before it was marked out (old_weight), or else 1.0. */
 import { OSD_WEIGHT_IN } from '../../../../map/osd-map/constant.ts'
 import { osdIds, osdIsIn, osdIsOut, osdOf } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'

@@ -1,5 +1,5 @@
 /**
- * `osd new <uuid> [<id>]`: creates an OSD with the keys in the input. If `id` is a destroyed OSD, the new OSD replaces it.
+ * `osd new <uuid> [<id>]`: creates an OSD with the secrets from `-i FILE`. If `id` is a destroyed OSD, the new OSD replaces it.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_osd_new.
  */
 import * as E from 'fp-ts/lib/Either.js'

@@ -1,4 +1,4 @@
-/** `osd primary-affinity <id> <weight>`: how often an OSD is the primary of its PGs. */
+/** `osd primary-affinity <id> <weight>`: sets how likely an OSD is to be chosen as the primary of its PGs. */
 import { printGeneral } from '../../../../base/json.ts'
 import { withEntry } from '../../../../base/ordered.ts'
 import { PRIMARY_AFFINITY_DEFAULT } from '../../../../map/osd-map/constant.ts'

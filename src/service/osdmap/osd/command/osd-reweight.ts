@@ -1,4 +1,4 @@
-/** `osd reweight <id> <weight>`: the share of its PGs that an OSD gets. */
+/** `osd reweight <id> <weight>`: sets an OSD's override weight, from 0 (out) to 1. The CRUSH weight does not change. */
 import { printGeneral } from '../../../../base/json.ts'
 import { OSD_WEIGHT_IN } from '../../../../map/osd-map/constant.ts'
 import { serviceCommand } from '../../../command.ts'

@@ -1,4 +1,4 @@
-/** `osd stop <id>…`: the daemons exit when they see the new map. */
+/** `osd stop <id>…`: marks OSDs down and sets their STOP bit; the daemons exit when they see the new map. */
 import { OSD_STATE } from '../../../../map/osd-map/constant.ts'
 import { osdIsDown, osdOf } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'

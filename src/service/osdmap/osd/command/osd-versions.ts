@@ -1,4 +1,4 @@
-/** `osd versions`: the number of OSDs that run each version. */
+/** `osd versions`: the number of up OSDs that run each version. */
 import { serviceCommand } from '../../../command.ts'
 import { longReply, longStructured } from '../../../long-reply.ts'
 import { countOsdMetadata } from '../metadata.ts'

@@ -59,7 +59,7 @@ const SERVER_FEATURES: ReadonlyMap<number, FeatureName> = new Map([
 /** From release 17 on, an OSD may be this many releases older than the monitors, and this many newer than require_osd_release. */
 const OLDER_RELEASES_MAX = 2
 
-/** The feature without which no OSD boots in a cluster of `release`. Before release 17, REQUIRED_FEATURES covers it. */
+/** The SERVER_* feature that an OSD needs to boot in a cluster of `release`. Before release 17, REQUIRED_FEATURES covers it. */
 const requiredServerFeatures = (release: number): readonly FeatureName[] => {
   const feature =
     release < SINCE.osdReleaseWindow ? undefined : SERVER_FEATURES.get(release - OLDER_RELEASES_MAX)

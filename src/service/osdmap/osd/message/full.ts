@@ -1,5 +1,5 @@
 /**
- * An OSD reports that it is full, or no longer full.
+ * MOSDFull: an OSD reports a change of its nearfull, backfillfull or full state.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_full, prepare_full.
  */
 import { withEntry } from '../../../../base/ordered.ts'

@@ -1,5 +1,5 @@
 /**
- * An OSD that stops asks to be marked down.
+ * MOSDMarkMeDown and MOSDMarkMeDead: an OSD asks to be marked down when it shuts down, or dead when it is already down.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_mark_me_down, prepare_mark_me_down.
  */
 import { withEntry } from '../../../../base/ordered.ts'
@@ -16,7 +16,7 @@ import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 import { isOwnFsid, osdOfRequest } from '../../message/sender.ts'
 import type { MOSDMarkMeDead } from '../../../../message/osd-mark-me-dead.ts'
 
-// Returns the effects that acknowledge the message, if requested. The acknowledgement is the same message with `requestAck` cleared.
+// Returns the effects that acknowledge the message, if requested. The ack echoes the message, with its version and flags cleared.
 const ackEffects = (request: Request, m: MOSDMarkMeDown): readonly ServiceEffect[] =>
   m.requestAck
     ? [{ _tag: 'Reply', request, message: { ...m, version: 0n, requestAck: false, downAndDead: false } }]

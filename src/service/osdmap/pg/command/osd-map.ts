@@ -1,5 +1,5 @@
 /**
- * `osd map <pool> <object> [<nspace>]`: the PG and the OSDs of an object.
+ * `osd map <pool> <object> [<nspace>]`: prints an object's PG, with its up and acting sets.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
  */
 import { pgKey, printPgKey } from '../../../../codec/type/pg-key.ts'

@@ -1,4 +1,4 @@
-/** `osd pg-upmap <pgid> <id>…`: sets all OSDs of a PG. */
+/** `osd pg-upmap <pgid> <id>…`: overrides a PG's whole CRUSH mapping. */
 import * as E from 'fp-ts/lib/Either.js'
 import { withEntry } from '../../../../base/ordered.ts'
 import { CRUSH_ITEM_NONE } from '../../../../map/crush/crush-map.ts'

@@ -1,4 +1,4 @@
-/** `pg map <pgid>`: the OSDs of a PG. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
+/** `pg map <pgid>`: prints a PG's up and acting sets. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
 import { parsePgKey, pgKey, pgOfKey, printPgKey } from '../../../../codec/type/pg-key.ts'
 import { placementOf, stableMod } from '../../../../map/osd-map/placement.ts'
 import { SINCE } from '../../../../map/release-rule.ts'

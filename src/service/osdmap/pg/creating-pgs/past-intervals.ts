@@ -1,9 +1,9 @@
 /**
- * Which OSDs may hold writes of a PG from before its current interval (PastIntervals, compact form).
+ * PastIntervals in compact form: the OSDs that may hold a PG's writes from before its current interval.
  *
  * Grammar: versioned 1/1 { u8 2, versioned 1/1 { u32 first, u32 last, set of shard, list of
  *          versioned 1/1 { u32 first, u32 last, set of shard } } }.
- *          If there are no past intervals, the type byte is 0 instead of 2, and nothing follows it.
+ *          The decoder also accepts a type byte of 0, followed by nothing, as no past intervals. The encoder always writes 2.
  *          shard = versioned 1/1 { i32 osd, i8 shard }
  * Source: ceph src/osd/osd_types.cc PastIntervals::encode, pi_compact_rep, pg_shard_t::encode.
  */
@@ -88,7 +88,7 @@ const includesShard = (shards: PgShards, shard: PgShard): boolean =>
 
 /**
  * Adds an interval to `past`. An interval in which nothing can have been written only adds participants. An earlier interval
- * is dropped when its OSDs include all OSDs of the new interval.
+ * is dropped when its acting set is a superset of the new one.
  */
 export const addPastInterval = (
   past: PastIntervals,

@@ -37,7 +37,7 @@ interface Options {
 }
 
 const TRACES_DIRECTORY = join(import.meta.dirname, '..', 'traces')
-/** The number of statechart transitions that the new run and the traces in traces/ must cover together. */
+/** The number of statechart transitions that the real quorum's trace and the traces in traces/ must cover together. */
 const TRANSITIONS_MIN = { election: 15, paxos: 34 }
 
 /** Where the report of a trace that does not conform is written, unless `--report` specifies a file. */

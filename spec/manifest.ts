@@ -1,8 +1,8 @@
 /**
- * What every model must do: `manifest.json`, checked when read.
+ * Reads and validates `manifest.json`, which lists the TLC models and their expected results.
  *
- * A model that passes because it has become empty is the failure this file exists for: distinct states are
- * counted, actions must fire, witnesses must be reached, mutants must be caught.
+ * The expectations keep a model from passing vacuously: the number of distinct states must match, actions must fire, witness states
+ * must be reached, and injected bugs must be found.
  */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -16,7 +16,7 @@ const Model = t.intersection([
   t.type({
     /** The name on the command line. */
     name: t.string,
-    /** Root module and configuration, file names in this directory. */
+    /** The file names of the root module and of its TLC configuration, in this directory. */
     module: t.string,
     config: t.string,
     tier: t.keyof({ check: null, everyday: null, nightly: null }),
@@ -26,20 +26,20 @@ const Model = t.intersection([
     about: t.string,
   }),
   t.partial({
-    /** States that TLC must find, exactly; only for complete runs. */
+    /** The exact number of distinct states that TLC must find; only for complete runs. */
     distinct: t.number,
     /** Every one of these actions must produce a state. */
     actions: t.array(t.string),
-    /** The model is too large to be run to its end: it is stopped, and must have found nothing so far. */
+    /** The time limit for a model that is too large to check exhaustively. TLC must find no violation before it is stopped. */
     stopAfterMinutes: t.number,
     constants: Constants,
-    /** Checked instead of the configuration's invariants and properties. */
+    /** Invariants to check instead of the configuration's invariants and properties. */
     invariants: t.array(t.string),
-    /** Liveness: temporal properties checked instead of those, by one worker. */
+    /** Liveness properties to check instead of the configuration's invariants and properties. TLC then runs with one worker. */
     properties: t.array(t.string),
-    /** Stands for the configuration's; a fair one for liveness. */
+    /** Replaces the configuration's SPECIFICATION formula, for example with one that has the fairness conditions for liveness. */
     specification: t.string,
-    /** States that must be reachable: each of these invariants has to fail somewhere; `Reachability` notes it. */
+    /** Invariants that must each fail in some state, which shows that state to be reachable. `Reachability` prints those that fail. */
     witnesses: t.array(t.string),
   }),
 ])
@@ -48,7 +48,7 @@ export type Model = t.TypeOf<typeof Model>
 
 const Manifest = t.type({ models: t.array(Model) })
 
-/** The models of `spec/manifest.json`. Errors: where the file does not have its shape. */
+/** Reads the models from `spec/manifest.json`. Errors: a message that lists the schema violations. */
 export const readManifest = async (): Promise<E.Either<string, readonly Model[]>> => {
   const text = await readFile(join(import.meta.dirname, 'manifest.json'), 'utf8')
   const decoded = Manifest.decode(JSON.parse(text))

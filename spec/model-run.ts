@@ -1,4 +1,4 @@
-/** How TLC runs a model of the manifest, and whether the result is what the manifest expects. */
+/** Builds the TLC options for a model in the manifest, and compares TLC's result with the manifest's expectations. */
 import { join } from 'node:path'
 import type { Model } from './manifest.ts'
 import { stepsText } from './steps.ts'

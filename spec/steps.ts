@@ -1,4 +1,4 @@
-/** Prints a counterexample of TLC as numbered steps. Each step shows its action, and only the values that it changes. */
+/** Formats a TLC counterexample as numbered steps. Each step shows its action, and only the values that it changes. */
 import { formatValue, parseState, type TlaValue } from './tla-value.ts'
 import type { TraceState } from './tlc-output.ts'
 

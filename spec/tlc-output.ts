@@ -43,7 +43,7 @@ const MESSAGE_END = /^@!@!@ENDMSG \d+ @!@!@$/
 // TLC's message codes, from tlc2.output.EC.
 const SUCCESS = 2193
 const SIMULATION_STARTED = 2188
-/** The messages of a search and of a simulation, respectively. */
+/** The codes in model-checking mode and in simulation mode, respectively. */
 const INITIAL_STATES_COMPUTED = [2190, 2269]
 const FINISHED = 2186
 const STATISTICS = 2199

@@ -14,7 +14,7 @@ import { expectDefined } from '../../src/base/assert.ts'
 import { ADAPTERS } from '../counterexample/adapter.ts'
 import { digest, SPEC } from '../counterexample/file.ts'
 
-/** `spec/random/RandomNAME.tla` extends `spec/MCMonNAME.tla`, whose configuration it uses with these constants. */
+/** `spec/random/RandomNAME.tla` extends `spec/MCMonNAME.tla`, and uses that module's configuration with these constants overridden. */
 const CONSTANTS = {
   Election: { Size: '5', MaxEpoch: '20', MaxQueue: '4', MaxWrites: '2', MaxFaults: '8' },
   Paxos: {

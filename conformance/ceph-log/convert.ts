@@ -40,7 +40,7 @@ export class Converter {
   private steps: LoggedStep[] = []
   private readonly open = new Map<Machine, LoggedStep>()
   private received: EntryOf<'Received'> | undefined
-  /** The last change of the epoch in the election's open step. */
+  /** The latest epoch that the election's open step has logged, and the entry that shows it. */
   private epochBump: { readonly epoch: number; readonly entry: Entry } | undefined
   /** The version up to which the next proposal trims; it becomes the first committed version. */
   private trim: string | undefined

@@ -1,10 +1,10 @@
 /**
- * Extracts the fields of a trace from the Paxos lines in the log of a Ceph monitor.
+ * Extracts trace fields from the Paxos lines of a ceph-mon log.
  *
  * Four fields exist here that traces do not have: `state` is Ceph's name of the mode; `next` is the version after the last committed
  * version; `answered` counts the monitors that have promised; `unacknowledged` counts the monitors that have not acknowledged the lease.
  *
- * Source: ceph src/mon/Paxos.cc, the lines of levels up to 10.
+ * Source: ceph src/mon/Paxos.cc, the log lines up to debug level 10.
  */
 import { leaseEndIn, parseLoggedMessage, type EntryOf } from './entry.ts'
 import { ranksIn, type LoggedStep } from './step.ts'

@@ -41,7 +41,7 @@ export class LoggedStep implements TraceLine {
     this.entry = entry
   }
 
-  /** Records the field values of one log line. A value that equals the field's previous value is skipped. */
+  /** Records the field values of one log line. Except for sizes, a value that equals the field's previous value is skipped. */
   record(
     part: 'args' | 'before' | 'after' | 'during' | 'size',
     fields: Readonly<Fields>,

@@ -46,7 +46,7 @@ export class Survey {
   /** The index of the first entry of the detailed part. */
   begin: number | undefined
   private count = 0
-  /** The addresses to which proposals were sent. */
+  /** The addresses to which election proposals were sent. */
   private readonly voters = new Set<string>()
   private hasMonmap = false
   /** For each debug option, the index of the last entry that has the required level. */

@@ -1,4 +1,4 @@
-/** What `make check` checks, and in which order. */
+/** The list of checks that `make check` runs, and their order. */
 import type { Check } from './contract.ts'
 import { CHART_CHECK, GRAPH_CHECKS } from './graphs.ts'
 import { MODEL_CHECKS } from './models.ts'
@@ -16,7 +16,7 @@ export const CHECKS: readonly Check[] = [
 
 /**
  * The checks, grouped into jobs, in starting order. One process runs the checks of a job in sequence. The longest jobs come first, so
- * that all processes finish at about the same time, and so that the check of the statecharts finds TLC's graphs in the cache.
+ * that all processes finish at about the same time, and so that the statechart check finds TLC's graphs in the cache.
  */
 export const JOBS: readonly (readonly Check[])[] = [
   TRACE_CHECKS,

@@ -1,5 +1,5 @@
 /**
- * `make check`: model checking of the specifications, and of the code and a real trace against them, in about five minutes.
+ * `make check`: model-checks the specifications, and checks the code and a real trace against them, in about five minutes.
  * The exit code is 1 when a check fails or cannot run.
  */
 import { type ChildProcess, fork } from 'node:child_process'

@@ -1,4 +1,4 @@
-/** The check of `make check` for the cases in the handlers that the models do not cover, such as duplicate messages. */
+/** Runs unit tests in `make check`, for the election and Paxos cases that the models do not cover, such as duplicate messages. */
 import { spawnSync } from 'node:child_process'
 import { ROOT } from '../generate/chart.ts'
 import type { Check, CheckResult } from './contract.ts'

@@ -17,7 +17,7 @@ const parseTraceLine = (text: string): TraceLine | undefined => {
   return E.isRight(json) && TraceLine.is(json.right) ? json.right : undefined
 }
 
-/** The lines of one monitor. Reading ends at a line that is malformed or out of sequence, which is added to `problems`. */
+/** One monitor's trace file. Reading stops at a line that is malformed or out of sequence, and adds an error message to `problems`. */
 class TraceFile {
   private readonly name: string
   private readonly path: string

@@ -1,6 +1,6 @@
 /**
- * For each specification, the adapter that replays its counterexamples on the production code. The bounds are wider than those of any
- * model, because the counterexample determines the steps. A "world" is the state of a model cluster.
+ * For each specification, the adapter that replays its counterexamples on the production code. The election and Paxos adapters ignore
+ * the model's bounds, because the counterexample determines the steps. A "world" is the state of a model cluster.
  */
 import type { Model } from '../../spec/manifest.ts'
 import { asBool, asInt, asItems, asString, parseValue, type TlaValue } from '../../spec/tla-value.ts'

@@ -1,6 +1,6 @@
 /**
- * Replays the actions of spec/MonRecover.tla on complete simulated monitors. For each Paxos step, the simulation runs until the monitor of
- * that step has made the same progress.
+ * Replays the actions of spec/MonRecover.tla on complete simulated monitors. For each Paxos step, the simulation runs until the step's
+ * monitor has made the same progress as in the specification.
  */
 import assert from 'node:assert/strict'
 import { asInt, asItems, asRecord, asString, byRank, formatValue } from '../../spec/tla-value.ts'

@@ -16,7 +16,7 @@ import { monPeer } from '../../tools/harness/simulated/simulated-peer.ts'
 import { stampAt } from '../../tools/harness/simulated/stamp.ts'
 import { type Adapter, replayActions } from './replay.ts'
 
-/** A service whose keys are copied before those of Paxos. */
+/** The store prefix of a service whose keys a store sync copies before the Paxos keys. */
 const DATA_PREFIX = 'auth'
 const CONNECTION = 1
 const OWN_PROMISE = 101n

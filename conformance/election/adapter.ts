@@ -34,7 +34,7 @@ export interface TracedWorld {
    * number of messages that are still in flight from before the restart.
    */
   readonly unsettled: ReadonlyMap<string, number>
-  /** Monitors that have run. Messages to other monitors wait for their first start. */
+  /** Monitors that have run. Messages to a monitor that has never run stay queued until its first start. */
   readonly started: ReadonlySet<number>
 }
 
@@ -106,8 +106,9 @@ interface Start {
 }
 
 /**
- * The starting worlds in which the received message is at the head of its queue. Earlier messages may be lost only when `hidden` is
- * set, or when the queue holds the same message twice: a repeated proposal equals the original, and either may have arrived.
+ * The starting worlds in which the received message is at the head of its queue. Earlier messages may be lost only on an unsettled
+ * connection, and only if `mayAssumeLoss` is set or the head of the queue equals the received message: a repeated proposal equals the
+ * original, and either may have arrived.
  */
 const startsWithMessageAtHead = (
   { world, unsettled }: TracedWorld,

@@ -43,7 +43,7 @@ const hasUntracedSteps = (
   return taken !== 1
 }
 
-/** The mode changes in a trace, with their actions. */
+/** The statechart transition of each trace line, as `mode -action-> mode`. */
 const modeTransitionsOf = (perNode: readonly (readonly TraceLine[])[]): readonly string[] =>
   perNode.flatMap((lines) =>
     lines.map(

@@ -23,7 +23,7 @@ import { Random } from '../../tools/harness/random.ts'
 /** Names of the monitors, in the order of their ranks. */
 export const NAMES = ['a', 'b', 'c', 'd', 'e'] as const
 
-/** How often a kind of move is chosen when it is possible: mostly messages and writes, occasionally a failure. */
+/** The relative probability of each kind of move when it is enabled: mostly messages and writes, occasionally a failure. */
 const WEIGHT: Readonly<Record<ElectionAction, number>> = {
   Restart: 20,
   Shutdown: 1,

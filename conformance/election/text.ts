@@ -92,7 +92,7 @@ const ourMonitor = (state: ElectionState): MonitorText => ({
 export const ourElectionText = (state: ElectionState, disk: number): string =>
   monitorText(ourMonitor(state), disk, [])
 
-/** The text of a world. Errors: asserts that the `persistedEpoch` of every running monitor equals the epoch on its disk. */
+/** Formats a world as canonical text. Errors: asserts that the `persistedEpoch` of every running monitor equals the epoch on its disk. */
 export const worldText = (world: ElectionWorld): string => {
   for (const [at, { mode, persistedEpoch }] of world.mon.entries())
     invariant(
@@ -129,7 +129,7 @@ const monitorOf = (value: TlaValue | undefined): MonitorText => {
   }
 }
 
-/** The same text as `ourElectionText`, from a TLA+ value. */
+/** The same text as `implElectionText`, from a TLA+ value. */
 export const specElectionText = (value: TlaValue | undefined, disk: number): string =>
   monitorText(monitorOf(value), disk, [])
 
@@ -151,7 +151,7 @@ const outgoingOf = (value: TlaValue): Outgoing => {
     : { ...messageOf(record), to: asInt(record.get('to')) }
 }
 
-/** The text of a state that the model checker dumped. */
+/** Formats a state that TLC has dumped as canonical text. */
 export const specText = (state: TlaState): string =>
   stateText(
     byRank(state.get('mon')).map(monitorOf),

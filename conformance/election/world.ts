@@ -53,7 +53,7 @@ export interface WorldBounds {
   readonly connectedSets?: readonly (readonly number[])[]
 }
 
-/** The scores that a monitor may read: the spec's Views. */
+/** The connectivity scores that a monitor may read: the spec's Views. */
 export const viewsOf = ({
   size,
   strategy,

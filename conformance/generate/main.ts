@@ -1,6 +1,6 @@
 /**
  * `make generate`: writes the statecharts' transitions and diagrams, and the counterexamples whose models have changed.
- * After a change of an adapter's texts or parameters, delete its file in spec/counterexample/ first.
+ * After changing an adapter's `specText` or `parameters`, first delete its file in spec/counterexample/.
  */
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

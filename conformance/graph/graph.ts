@@ -67,7 +67,7 @@ const edgesMissing = (from: TextGraph, to: TextGraph, shownMax: number): readonl
   return missing.slice(0, shownMax)
 }
 
-/** Returns the states and edges that occur in only one of two graphs; both lists are empty when the graphs are equal. */
+/** For each graph, returns up to `shownMax` states and edges that the other lacks; both lists are empty when the graphs are equal. */
 export const graphDifference = (left: TextGraph, right: TextGraph, shownMax = 5): GraphDifference => ({
   onlyInLeft: edgesMissing(left, right, shownMax),
   onlyInRight: edgesMissing(right, left, shownMax),

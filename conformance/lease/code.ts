@@ -239,7 +239,7 @@ export const countVotes = (
 
 /**
  * Returns the monitor's state after joining a new quorum. If all monitors support strict leases, the specification has no `caution`, so the
- * epoch is not stored.
+ * election epoch is not stored.
  */
 export const joinQuorum = (
   monitor: LeaseMonitor,

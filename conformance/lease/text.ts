@@ -23,6 +23,7 @@ export interface SpecMonitor {
   readonly epoch: number
   readonly quorum: readonly number[]
   readonly leads: boolean
+  /** Whether the monitor must re-propose a value that an earlier quorum may have committed. */
   readonly again: boolean
   readonly acceptedBy: readonly number[]
   readonly lease: number

@@ -33,7 +33,7 @@ export interface LeaseBounds {
   readonly size: number
   /** The monitors that start without support for the strict lease protocol. */
   readonly old: readonly number[]
-  /** Leader and quorum of the first election, the second, and so on. */
+  /** The possible results (leader and quorum) of each election, in order. */
   readonly elections: readonly (readonly (readonly [leader: number, quorum: readonly number[]])[])[]
   readonly lengths: readonly number[]
   readonly drift: number

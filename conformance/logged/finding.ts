@@ -33,7 +33,7 @@ export const waitingRefusal = (step: LoggedStep, reason: string, isAssumable: bo
 
 /** Counts of what was accepted from the logs without a check. */
 export interface AssumptionCounts {
-  /** Messages that were received, from a monitor whose log does not cover the time. */
+  /** Received messages whose sender's log does not cover the time at which they were sent. */
   messages: number
   /** States of Paxos at the start of a log or a process, or after a store sync. */
   states: number
@@ -45,7 +45,7 @@ export interface AssumptionCounts {
 
 type Fields = Readonly<Record<string, unknown>>
 
-/** What the model does in a step; see `Fact`. Each field of `during` lists the values that it may have. */
+/** The model's field values for a step; see `Fact` in ceph-log/step.ts. Each field of `during` lists the values that it may have. */
 export interface ModelStep {
   readonly args: Fields
   readonly before: Fields

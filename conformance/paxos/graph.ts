@@ -7,7 +7,7 @@ import { paxosSpecText } from './text.ts'
 import type { Election, PaxosBounds } from './world.ts'
 import { specGraph } from '../graph/spec-graph.ts'
 
-/** Bounds with the name of their schedule in spec/MCMonPaxos.tla. */
+/** Model bounds, and the name of their schedule (the possible election results) in spec/MCMonPaxos.tla. */
 export interface PaxosModel extends PaxosBounds {
   readonly schedule: string
 }

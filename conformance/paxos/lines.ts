@@ -1,5 +1,5 @@
 /**
- * Converts a real trace of Paxos to what spec/TraceMonPaxos.tla reads: lines in one order, with small numbers.
+ * Converts a real Paxos trace to the input of spec/TraceMonPaxos.tla: totally ordered lines, with renumbered epochs and values.
  *
  * Traces differ from the specification in two ways. First, each member of a quorum begins its term when it learns the election's
  * result, but in the specification all members begin at once. So the lines of a term are held back until the last LeaderInit or
@@ -224,7 +224,7 @@ class Converter {
 /**
  * Converts the lines of a run, in the order in which the trace checker accepted them, to the input of TraceMonPaxos.
  *
- * Pre: `taken` begins with the start of all monitors on empty stores.
+ * Pre: `acceptedLines` begins with the start of all monitors on empty stores.
  */
 export const paxosLines = (taken: readonly TraceLine[], rankOf: ReadonlyMap<string, number>): PaxosLines => {
   const converter = new Converter(rankOf, taken)

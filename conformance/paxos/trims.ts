@@ -6,7 +6,7 @@ import { version } from '../../src/base/brand.ts'
 import type { Trim } from './value.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 
-/** Trims by the name of their value in the trace. */
+/** Maps the name of a trimming value in the trace to the versions that it trims. */
 export type Trims = ReadonlyMap<string, Trim>
 
 export const NO_TRIMS: Trims = new Map()

@@ -1,5 +1,5 @@
 /**
- * Paxos values for the models, and the part of a store that the spec models. As in the spec, a value is identified by a number: its name.
+ * Paxos values for the models, and the part of a store that the spec models. As in the spec, each value is identified by a number.
  */
 import { expectDefined } from '../../src/base/assert.ts'
 import { version, type Version } from '../../src/base/brand.ts'
@@ -11,7 +11,7 @@ import type { StoreView } from '../../src/store/view.ts'
 
 const PREFIX = 'spec'
 
-/** What a value trims: the versions before `end`. */
+/** The versions that a value trims: from `firstCommitted` up to, but not including, `end`. */
 export interface Trim {
   readonly firstCommitted: Version
   readonly end: Version
@@ -25,10 +25,10 @@ const trimOps = ({ firstCommitted, end }: Trim): readonly Op[] => {
 
 const TRIM_UNIT = 10_000
 
-/** The spec's name of value `id`, as in TrimValue. It includes the first version that the value keeps, 0 for all. */
+/** The spec's number for value `id`, as in TrimValue. It encodes the first version that the value keeps, or 0 if it trims nothing. */
 export const valueNumber = (id: number, firstKept: number): number => firstKept * TRIM_UNIT + id
 
-/** The store operation that embeds a value's name in its transaction. */
+/** The store operation that embeds a value's number in its transaction. */
 export const nameOp = (name: number): Op => put(PREFIX, 'name', encodeStoredU64(BigInt(name)))
 
 /** The bytes of the value that is proposed as number `id`. */
@@ -40,22 +40,22 @@ export const proposedValue = (id: number, trim: Trim | undefined): Buffer =>
     ]),
   )
 
-/** The names that are embedded in these store operations. */
+/** The value numbers that are embedded in these store operations. */
 export const namesIn = (ops: readonly Op[]): readonly number[] =>
   ops.flatMap((op) => (op.type === 'put' && op.prefix === PREFIX ? [Number(u64Of(op.value))] : []))
 
-/** The first version that a value of this name keeps, 0 when it trims nothing. */
+/** The first version that the value with this number keeps, 0 when it trims nothing. */
 export const trimOf = (name: number): number => Math.trunc(name / TRIM_UNIT)
 
-/** The name in an encoded value. */
+/** Extracts the value number from an encoded Paxos value. */
 export const nameIn = (value: Buffer): number =>
   expectDefined(namesIn(acceptedTransaction(value).ops)[0], 'the name of a value')
 
-/** The committed values of a store, by name. */
+/** The committed values of a store, as value numbers. */
 export interface Log {
   readonly first: number
   readonly last: number
-  /** From the first version that the view still has to `last`. */
+  /** One number per version, from the store's first untrimmed version to `last`. */
   readonly values: readonly number[]
 }
 

@@ -46,7 +46,7 @@ export interface PaxosWorld {
   readonly crashes: number
   readonly losses: number
   readonly renewals: number
-  /** The names of all values seen as committed, by version. */
+  /** The numbers (see value.ts) of all values seen as committed, by version. */
   readonly chosen: readonly number[]
   readonly acked: number
   readonly exposed: number
@@ -103,7 +103,7 @@ const withItem = <A>(items: readonly A[], at: number, item: A): readonly A[] =>
 
 export const newestEpoch = (world: PaxosWorld): number => 2 * world.elections
 
-/** Whether a monitor has a lease. Leases of earlier epochs do not count, as the spec assumes. */
+/** Whether a monitor has a lease. As in the spec, leases of earlier epochs count only if `leasesOutlast` is set. */
 export const hasLease = (world: PaxosWorld, node: number): boolean => {
   const { leaseExpireMs, term } = expectDefined(world.mon[node], 'a monitor')
   return leaseExpireMs > NOW_MS && (world.leasesOutlast === true || term.epoch === newestEpoch(world))

@@ -1,5 +1,5 @@
 /**
- * A state of spec/MonQuorum.tla as a canonical text, from TLC and from the production code.
+ * Formats a state of spec/MonQuorum.tla as canonical text, whether the state comes from TLC or from the production code.
  *
  * Format: one line per monitor `phase outside timers / election / Paxos / lease / disk | outbox`, with the texts of
  *         election/text.ts and paxos/text.ts; then the queues that are not empty, the fault count and the committed values.

@@ -6,7 +6,7 @@
  * elect a new leader, and the client writes again; the killed monitor restarts and joins; the client writes once more.
  * Then a peon is killed and misses so many versions that it needs a store sync when it restarts. Finally it misses more
  * versions than the others keep, is killed during the full store sync, and syncs again. At the end a peon is
- * stopped during a write, so that the next quorum recovers an uncommitted value.
+ * suspended with SIGSTOP during a write, so that the next quorum recovers an uncommitted value.
  */
 import { execFile, spawn, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
@@ -32,7 +32,7 @@ import { portProblem, statusOf } from '../../src/launch/monitor-process.ts'
 const execFileAsync = promisify(execFile)
 
 const SIZE = 3
-/** `MONCLAVE_PORT` chooses other ports. */
+/** The first port to try; `MONCLAVE_PORT` overrides it. */
 const PORT_FIRST = Number(process.env['MONCLAVE_PORT'] ?? 21_300)
 const PORT_STEP = 10
 const PORT_TRIES = 50
@@ -41,10 +41,10 @@ const CLIENT_MS_MAX = 30_000
 const POLL_MS = 200
 const SETTLE_MS = 2_000
 const KEYS = 3
-/** `paxos_max_join_drift`: how many versions a monitor may lack and still join without a store sync. Ceph's default, 10, takes longer. */
+/** `paxos_max_join_drift`: how many versions a monitor may lack and still join without a store sync. Lowered from 10 for a short run. */
 const JOIN_DRIFT_MAX = 4
 const KEYS_MISSED = 6
-/** `paxos_min` and `paxos_trim_min`. A monitor that misses trimmed versions needs a full store sync. Ceph's defaults take longer. */
+/** `paxos_min` and `paxos_trim_min`. A monitor that misses trimmed versions needs a full store sync. Both are lowered for speed. */
 const VERSIONS_MIN = 12
 const TRIM_MIN = 3
 const KEYS_TRIMMED = 20
@@ -144,7 +144,7 @@ class Quorum {
     return E.left(`no quorum of ${monitors.length} within ${QUORUM_MS_MAX / 1000} s: ${states}`)
   }
 
-  /** Writes `count` keys, to the monitor `through` if given. Errors: the client's message. */
+  /** Writes `count` config keys. Ceph's CLI connects to `target` if given; Monclave's client ignores it. Errors: the client's message. */
   async write(key: string, count: number, through?: LocalMonitor): Promise<E.Either<string, void>> {
     const client = (await hasStockClient()) ? this.stockClient : this.ownClient
     for (let at = 0; at < count; at++) {
@@ -196,7 +196,7 @@ class Quorum {
     return E.left(`mon.${monitor.name} copies no store within ${QUORUM_MS_MAX / 1000} s`)
   }
 
-  /** Suspends a peon while clients write, until the others form a quorum. Returns whether a quorum has recovered an uncommitted value. */
+  /** Suspends a peon (SIGSTOP) during writes, until the others form a quorum. Returns whether a quorum recovered an uncommitted value. */
   async stall(peon: string, rest: readonly LocalMonitor[]): Promise<E.Either<string, boolean>> {
     const child = expectDefined(this.children.get(peon), `the process of mon.${peon}`)
     child.kill('SIGSTOP')
@@ -221,7 +221,7 @@ class Quorum {
 const monitorsExcept = (monitors: readonly LocalMonitor[], name: string): readonly LocalMonitor[] =>
   monitors.filter((monitor) => monitor.name !== name)
 
-/** Kills the leader, lets the others continue, and restarts it. Returns the name of the last leader. */
+/** Kills the leader, lets the others continue, and restarts it. Returns the name of the final quorum's leader. */
 const loseLeader = async (
   quorum: Quorum,
   monitors: readonly LocalMonitor[],

@@ -69,7 +69,7 @@ const forgeAsLeader = (line: TraceLine): TraceLine => ({
 const describe = (line: TraceLine): string => `${line.node}#${line.n} ${line.action}`
 
 /**
- * Whether the line is a received message that was ignored: a trace without it, or with it elsewhere, is also possible.
+ * Whether the line has no effect, like an ignored message. A trace without such a line, or with it elsewhere, may still be valid.
  */
 const isIgnoredMessage = ({ before, after, out }: TraceLine): boolean =>
   out.length === 0 && jsonText(before) === jsonText(after)

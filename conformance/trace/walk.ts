@@ -27,7 +27,7 @@ export interface Adapter<World> {
   readonly initial: World
   /** A canonical text: two worlds have equal texts exactly when they are equal. */
   readonly textOf: (world: World) => string
-  /** Applies a line to a world. `hidden`: whether the model may assume that messages were lost before the line, which no trace shows. */
+  /** Applies a line to a world. With `mayAssumeLoss`, the model may assume that earlier messages were lost, which no trace shows. */
   readonly accept: (world: World, line: TraceLine, hidden: boolean) => LineResult<World>
   /** The steps that the line's monitor can take in this world instead. */
   readonly successors: (world: World, line: TraceLine) => readonly Successor[]
@@ -35,7 +35,7 @@ export interface Adapter<World> {
   readonly onEdge?: (before: World, line: TraceLine, after: World) => void
 }
 
-/** The next line of a monitor, when no line can be taken. */
+/** A monitor's next line and why it was rejected, at the point where the check stopped. */
 export interface RejectedLine {
   readonly line: TraceLine
   readonly reason: string
@@ -46,7 +46,7 @@ export interface WalkReport {
   readonly verdict: 'conforms' | 'violates' | 'outOfModel'
   /** For a violation: the last lines taken, then each monitor's next line with the reason why it was rejected. */
   readonly explanation: readonly string[]
-  /** The rejected lines; empty when all lines were taken. This call costs as much as many steps, so use it only to display the result. */
+  /** The rejected lines; empty when all lines were taken. The call is expensive, so use it only to display the result. */
   readonly rejected: () => readonly RejectedLine[]
   /** The number of taken lines of the adapter's state machine. */
   readonly lineCount: number

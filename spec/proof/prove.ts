@@ -1,9 +1,9 @@
 /**
- * `make prove`: checks every proof with TLAPS, and that it fails with each of its bugs. Then writes `accepted.json`.
+ * `make prove`: checks every proof with TLAPS, and checks that each injected bug makes the proof fail. Then writes `accepted.json`.
  *
  * `--proof NAME` checks and records only that proof; `--module NAME` checks only one module, and records nothing.
- * `--stretch N` gives the solver N times five seconds for a step; `--threads N` checks N steps at once. Results of steps and
- * modules are kept in `.cache/tlaps/`, so a second run checks only what has changed.
+ * `--stretch N` multiplies the solver's five-second timeout per step by N; `--threads N` checks N steps in parallel. Step and
+ * module results are cached in `.cache/tlaps/`, so a second run checks only what has changed.
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -49,7 +49,7 @@ interface Run {
   readonly log: string
 }
 
-/** Copies the sources into one directory, so that what is checked is what was hashed. */
+/** Copies the sources into one directory, so that tlapm checks exactly the texts whose hashes are recorded. */
 const copy = (name: string, sources: Sources): string => {
   const directory = join(CACHE, name)
   mkdirSync(directory, { recursive: true })
@@ -57,14 +57,14 @@ const copy = (name: string, sources: Sources): string => {
   return directory
 }
 
-/** Checks these lines of a module, or with 0 and 0 all. In toolbox mode tlapm prints a block of `@!!key:value` for each step. */
+/** Checks lines `first` to `last` of a module, or all if both are 0. In toolbox mode, tlapm prints `@!!key:value` lines for each step. */
 const tlapm = async (directory: string, path: string, first = 0, last = 0): Promise<Run> => {
   const file = basename(path)
   const limits = ['--stretch', options.stretch, '--threads', options.threads]
   const child = spawn(
     'tlapm',
     ['--strict', '--method', 'smt', ...limits, '--toolbox', String(first), String(last), file],
-    // With a closed stdin tlapm polls it without pause (src/backend/schedule.ml). A larger minor heap makes it faster.
+    // stdin stays open because tlapm busy-polls a closed stdin (src/backend/schedule.ml). A larger OCaml minor heap makes tlapm faster.
     {
       cwd: directory,
       stdio: ['pipe', 'ignore', 'pipe'],
@@ -98,7 +98,7 @@ const report = (isRight: boolean, text: string): boolean => {
   return isRight
 }
 
-/** tlapm does not remember that it has checked a citation, which is most of its work. So a proved module is remembered here. */
+/** Proves a module unless it is unchanged since its last proof. tlapm does not cache its checks of cited facts, most of its work. */
 const isProved = async (directory: string, path: string): Promise<boolean> => {
   const files = [...readSources([basename(path, '.tla')]).keys()].map((file) =>
     join(directory, basename(file)),
@@ -131,7 +131,7 @@ const failsWith = async (sources: Sources, { id, lemma }: Bug): Promise<boolean>
     : report(false, `with the bug ${id}, a step of ${lemma} must fail, but none did; see ${run.log}`)
 }
 
-/** Keeps the hashes that are recorded for the other proofs. */
+/** Writes the hashes of `sources` to accepted.json, and keeps the hashes that are recorded for the other proofs. */
 const record = (sources: Sources): void => {
   const present = readSources()
   const before = t.record(t.string, t.string).decode(JSON.parse(readFileSync(ACCEPTED, 'utf8')))

@@ -1,9 +1,9 @@
-/** The texts that the proofs consist of, the rules for them, and the record of those that `make prove` last accepted. */
+/** Reads the TLA+ modules of the proofs, finds unproved assumptions in them, and hashes them for accepted.json. */
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 
-/** Texts by their path in `spec/`. */
+/** The source text of each module, by its path relative to `spec/`. */
 export type Sources = ReadonlyMap<string, string>
 
 export const SPEC = join(import.meta.dirname, '..')
@@ -13,13 +13,13 @@ export const ACCEPTED = join(import.meta.dirname, 'accepted.json')
 const ASSUMPTIONS = ['Assumptions', 'ReadersAreMonitors', 'PaxosAssumptions']
 
 export interface Bug {
-  /** The bug of a model that must fail. */
+  /** The `MutantId` that injects the bug into the specification. */
   readonly id: string
-  /** The lemma that must fail with it. */
+  /** The lemma whose proof must fail with this bug. */
   readonly lemma: string
 }
 
-/** What `make prove` checks and records separately: the modules with the main theorems, and three bugs for each. */
+/** The proofs that `make prove` checks and records separately: the modules with their main theorems, and three bugs per module. */
 export const PROOFS: Readonly<Record<string, { modules: readonly string[]; bugs: readonly Bug[] }>> = {
   leases: {
     modules: ['LeaseProof', 'ReadProof'],
@@ -50,7 +50,7 @@ const proofModules = (): readonly string[] =>
     .filter((file) => file.endsWith('.tla') && !file.startsWith('MC'))
     .map((file) => basename(file, '.tla'))
 
-/** These modules and all that they extend, each after those that it extends. */
+/** Reads `modules` and, recursively, the modules that they extend or instantiate. Dependencies come first. */
 export const readSources = (modules = proofModules()): Sources => {
   const sources = new Map<string, string>()
   const add = (name: string): void => {
@@ -70,7 +70,7 @@ export const readSources = (modules = proofModules()): Sources => {
 export const hasTheorems = (text: string): boolean =>
   /\b(THEOREM|LEMMA|COROLLARY|PROPOSITION)\b/.test(withoutComments(text))
 
-/** What a module takes for granted without permission. A theorem or step that lacks a proof is found by `tlapm --strict`. */
+/** Lists a module's axioms, OMITTED proofs, and assumptions outside ASSUMPTIONS. `tlapm --strict` finds steps that have no proof. */
 export const unprovedIn = (text: string): readonly string[] => {
   const code = withoutComments(text)
   const count = (pattern: RegExp): number => code.match(pattern)?.length ?? 0
@@ -91,12 +91,12 @@ export const hashesOf = (sources: Sources): Readonly<Record<string, string>> =>
 
 export interface Place {
   readonly path: string
-  /** Lines, counted from 1. */
+  /** The first and last line number, counted from 1. */
   readonly first: number
   readonly last: number
 }
 
-/** Where a lemma and its proof are: up to the next empty line. */
+/** Finds the file and line range of a lemma and its proof, which ends at the next empty line. */
 export const placeOf = (sources: Sources, lemma: string): Place | undefined => {
   for (const [path, text] of sources) {
     const lines = [...text.split('\n'), '']
@@ -106,6 +106,6 @@ export const placeOf = (sources: Sources, lemma: string): Place | undefined => {
   return undefined
 }
 
-/** The sources with the assumption that this bug is injected, instead of none. */
+/** Returns the sources with the bug `id` injected: `id` replaces "none" in the assumption about `MutantId`. */
 export const withBug = (sources: Sources, id: string): Sources =>
   new Map([...sources].map(([path, text]) => [path, text.replace('MutantId = "none"', `MutantId = "${id}"`)]))

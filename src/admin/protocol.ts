@@ -1,8 +1,8 @@
 /**
  * The wire format of the admin socket. A client sends one request and reads one reply:
  *
- *   request = JSON text, then byte 0 or newline; at most REQUEST_BYTES_MAX including the terminator
- *           | byte 0 and three more bytes: the legacy form, a big-endian command number
+ *   request = JSON text, then a NUL byte or a newline; at most REQUEST_BYTES_MAX including the terminator
+ *           | a NUL byte and three more bytes: the legacy form, a big-endian command number
  *   reply   = u32 big-endian length, that many bytes; then the server closes
  *
  * Source: ceph src/common/admin_socket.cc AdminSocket::do_accept, AdminSocket::execute_command.

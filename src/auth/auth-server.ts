@@ -47,7 +47,7 @@ const MODES_SHOWN_MAX = 4
 
 /** The monitor's state that a handshake needs. */
 export interface AuthServer {
-  /** Committed keys; version 0 means that there has never been a quorum. */
+  /** Committed keys; version 0 means that this monitor has no committed auth version yet. */
   readonly keys: KeyServer
   readonly options: AuthOptions
   readonly globalIds: GlobalIds

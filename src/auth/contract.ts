@@ -10,7 +10,7 @@ import type { MonCap } from './cap/mon-cap.ts'
 /** Methods: none 1, cephx 2. Modes: crc 1, secure 2. Source: ceph src/include/ceph_fs.h CEPH_AUTH_*, CEPH_CON_MODE_*. */
 export const AUTH_METHOD = { none: 1, cephx: 2 } as const
 export const CON_MODE = { crc: 1, secure: 2 } as const
-/** The legacy protocol has no connection modes. */
+/** The mode of a msgr v1 (legacy) connection; that protocol has no connection modes. */
 export const NO_CON_MODE = 0
 
 /** How a session got its global id. Source: ceph src/auth/Auth.h global_id_status_t. */

@@ -4,7 +4,7 @@
  *
  *   sealed          ciphertext                       ticket blobs, the challenge to an authorizer
  *   sealed blob     u32 length, ciphertext           everything else
- *   boxed blob      u32 length, sealed blob          connection secret and authorizer reply in AUTH_DONE
+ *   boxed blob      u32 length, sealed blob          the connection secret in a client's AUTH_DONE
  *
  * The plaintext is always u8 1, u64 magic, struct. Type aes is AES-128-CBC with PKCS#7 padding and a fixed IV; only the
  * magic reveals a wrong key. For aes256k see aes256k.ts. With both types, equal plaintexts under one key give equal

@@ -23,7 +23,7 @@ export interface EntityAuth {
   readonly pendingKey?: CryptoKey
 }
 
-/** Returns the key that becomes an entity's key when it is first used; undefined if there is none. */
+/** Returns the entity's pending key, which replaces its active key on first use; undefined if there is none. */
 export const pendingKeyOf = ({ pendingKey }: EntityAuth): CryptoKey | undefined =>
   pendingKey === undefined || pendingKey.secret.length === 0 ? undefined : pendingKey
 

@@ -1,6 +1,6 @@
 /**
- * What the auth service of a new cluster commits first: rotating keys, the keys of the mkfs keyring, keys to
- * bootstrap daemons, and the first global ids.
+ * The first auth version of a new cluster: rotating keys, the keys of the mkfs keyring, the admin and
+ * bootstrap keys, and the first global ids.
  *
  * Source: ceph src/mon/AuthMonitor.cc create_initial, _generate_bootstrap_keys, import_keyring.
  */
@@ -36,7 +36,7 @@ const standardEntries = (now: Utime, entropy: Buffer, keyType: number): readonly
   }))
 
 /**
- * Returns the changes of auth version 1. `keyring` is the mkfs keyring, undefined when no method needs keys. `keyType` is the type
+ * Returns the changes of auth version 1. `keyring` is the mkfs keyring, undefined when no auth method needs keys. `keyType` is the type
  * of the new keys for standard entities that the keyring lacks.
  *
  * Result: entities in name order; an entity without capabilities is left out.

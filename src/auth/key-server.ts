@@ -35,7 +35,7 @@ const ROTATING_SERVICES: readonly number[] = [
 
 /**
  * Returns the key with which monitors authenticate each other. `auth rotate mon.` commits a new key, which takes
- * precedence over the key in the keyring file.
+ * precedence over the key in the keyring file if `isMonKeyCommitted` is set.
  *
  * Source: ceph src/mon/Monitor.cc Monitor::handle_auth_request (20).
  */

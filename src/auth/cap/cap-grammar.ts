@@ -11,7 +11,7 @@
 import { after, alt, chars, inOrder, lit, map, opt, type Parser, sepBy, seq } from './peg.ts'
 
 export const CAP_BITS = { r: 1, w: 2, x: 4 } as const
-/** All bits that a service grant can give. */
+/** `rwx`: all of CAP_BITS. */
 export const CAP_ALL = 7
 /** `*`: also allows what `rwx` does not, such as the config-key store. */
 export const CAP_ANY = 0xff

@@ -10,7 +10,10 @@ import { checkMgrCap } from './mgr-cap-grammar.ts'
 import { parseMonCap } from './mon-cap-grammar.ts'
 import { checkOsdCap } from './osd-cap-grammar.ts'
 
-/** Returns Ceph's error message if `text` is not a valid capability for `service`, otherwise undefined. */
+/**
+ * Returns Ceph's error message if `text` is not a valid capability for `service`, otherwise undefined. Without `validatesAll`
+ * (`mon_auth_validate_all_caps`), only monitor capabilities are checked.
+ */
 export const capsSyntaxError = (
   service: string,
   text: string,

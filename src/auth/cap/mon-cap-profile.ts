@@ -1,5 +1,5 @@
 /**
- * The grants of each profile of monitor capabilities.
+ * The grants to which each monitor capability profile expands.
  *
  * Differs (refuses): a key with an MDS, RGW or RBD bootstrap profile cannot use `auth get-or-create` to request capabilities for
  * services that the profile does not list, and a key with an RBD or RADOS client profile cannot blocklist a whole host. Ceph allows both.

@@ -77,7 +77,7 @@ export const alt =
 export const opt = <A>(parser: Parser<A>): Parser<A | undefined> =>
   alt<A | undefined>(parser, pure(undefined))
 
-/** Repeats `parser` as often as it matches; fails if it matches fewer than `least` times. */
+/** Repeats `parser` as often as it matches; fails if it matches fewer than `minCount` times. */
 const many =
   <A>(parser: Parser<A>, least = 0): Parser<readonly A[]> =>
   (text, start) => {

@@ -62,7 +62,7 @@ export interface EntityCredentials {
   readonly wantedServices: number
 }
 
-/** What an authenticated entity holds besides the connection's secrets. */
+/** The result of an entity's authentication: the connection's secrets, and its tickets. */
 export interface EntitySecrets extends AuthSecrets {
   /** Tickets by service id, including the auth service. */
   readonly tickets: ReadonlyMap<number, ServiceTicket>

@@ -24,7 +24,7 @@ export interface MForward {
   readonly clientType: number
   readonly clientAddrs: EntityAddrvec
   readonly clientSocketAddr: EntityAddr
-  /** Text of the client's monitor capability. */
+  /** The client's mon caps, as text. */
   readonly clientCaps: string
   readonly embedded: EmbeddedMessage
   readonly conFeatures: bigint

@@ -33,7 +33,7 @@ export const MLog = messageCodec<MLog>({
 })
 
 /**
- * Confirms that the lines up to `last` are on disk; the sender of the lines resends them until it receives this message.
+ * Acknowledges that the log entries up to `last` are committed; their sender resends them until it receives this message.
  *
  * Grammar: uuid fsid, u64 last, string channel. Source: ceph src/messages/MLogAck.h.
  */

@@ -22,7 +22,7 @@ export interface MMgrBeacon {
   readonly _tag: 'MMgrBeacon'
   /** The MgrMap epoch that the sender has. */
   readonly version: bigint
-  /** Empty in a standby. */
+  /** Empty for a standby manager. */
   readonly serverAddrs: EntityAddrvec
   readonly gid: bigint
   readonly available: boolean
@@ -34,7 +34,7 @@ export interface MMgrBeacon {
   readonly services: StringMap
   readonly modules: readonly ModuleInfo[]
   readonly mgrFeatures: bigint
-  /** Sorted by name. */
+  /** The manager's RADOS clients, sorted by name. */
   readonly clients: readonly MgrClientAddrs[]
 }
 

@@ -1,7 +1,7 @@
 import { decodeStringMap, encodeStringMap, type StringMap } from '../codec/type/string-map.ts'
 import { messageCodec } from './codec.ts'
 
-/** What a service daemon reports about itself. */
+/** The metadata and status of a service daemon. */
 interface ServiceDaemon {
   readonly metadata: StringMap
   readonly status: StringMap

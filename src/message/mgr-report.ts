@@ -26,7 +26,7 @@ export interface MMgrReport {
   readonly daemonName: string
   /** Counters that are new in this session. */
   readonly declared: readonly PerfCounterType[]
-  /** A value for each counter declared so far, by path. */
+  /** The encoded values of all counters declared so far, sorted by path. */
   readonly values: Buffer
   /** Paths of counters that are no longer reported. */
   readonly undeclared: readonly string[]

@@ -4,7 +4,7 @@ import { messageCodec } from './codec.ts'
 /**
  * Replaces a daemon's metadata at the manager.
  *
- * Grammar: string daemon name, string service name, bool has metadata, [map string → string metadata, the same for status]
+ * Grammar: string daemon name, string service name, bool has metadata, [map string → string metadata, map string → string status]
  * Source: ceph src/messages/MMgrUpdate.h.
  */
 export interface MMgrUpdate {

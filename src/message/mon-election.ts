@@ -8,7 +8,7 @@ import { messageCodec } from './codec.ts'
 export const ELECTION_OP = { PROPOSE: 1, ACK: 2, NAK: 3, VICTORY: 4 } as const
 
 /**
- * A step of an election.
+ * An election message: PROPOSE, ACK, NAK or VICTORY.
  *
  * Grammar: uuid fsid, i32 op, u32 epoch, blob monmap, set i32 quorum, u64 quorum features, u64 0, u64 0, blob
  *          sharing, mon_feature_t, map string → string metadata (7), u8 release (8), blob scoring (9),

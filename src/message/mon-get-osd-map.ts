@@ -6,7 +6,7 @@ import { PRIORITY } from './raw.ts'
  * Requests ranges of full and incremental osdmaps; the reply is an MOSDMap.
  *
  * Grammar: paxos prefix, u32 full first, u32 full last, u32 incremental first, u32 incremental last.
- * Units: epochs; 0 and 0 for no range. Source: ceph src/messages/MMonGetOSDMap.h.
+ * Units: epochs; a range of 0 to 0 requests nothing. Source: ceph src/messages/MMonGetOSDMap.h.
  */
 export interface MMonGetOSDMap {
   readonly _tag: 'MMonGetOSDMap'

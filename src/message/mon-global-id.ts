@@ -2,7 +2,7 @@ import { messageCodec } from './codec.ts'
 import { decodePaxosPrefix, encodePaxosPrefix } from './paxos-prefix.ts'
 
 /**
- * A peon that is running out of global ids asks the leader to raise the limit.
+ * A peon that is running out of global ids asks the leader to raise max_global_id.
  *
  * Grammar: paxos prefix, u64 old max id. Source: ceph src/messages/MMonGlobalID.h.
  */

@@ -3,7 +3,7 @@ import { messageCodec } from './codec.ts'
 import { decodePaxosPrefix, encodePaxosPrefix } from './paxos-prefix.ts'
 
 /**
- * A peon reports its own health checks (disk, clock, version) to the leader.
+ * A peon reports its own health checks (such as low disk space) to the leader.
  *
  * Grammar: paxos prefix, health_check_map_t. Source: ceph src/messages/MMonHealthChecks.h.
  */

@@ -23,7 +23,7 @@ export const PAXOS_OP = {
 export type PaxosOp = (typeof PAXOS_OP)[keyof typeof PAXOS_OP]
 
 /**
- * A step of Paxos. The operation determines which fields are used; the others are 0 or empty. The Paxos code itself also
+ * A Paxos message. The operation determines which fields are used; the others are 0 or empty. The Paxos code itself also
  * works with this type: `paxos/message.ts` lists which operation fills in which fields.
  *
  * Grammar: u32 epoch, i32 op, u64 first committed, u64 last committed, u64 pn from, u64 pn, u64 uncommitted pn,
@@ -42,7 +42,7 @@ export interface MMonPaxos {
   readonly pn: ProposalNumber
   /** The proposal number under which the value at lastCommitted + 1 was accepted; 0 if there is no such value. */
   readonly uncommittedPn: ProposalNumber
-  /** LEASE: the end of the lease on the leader's clock; LEASE_ACK: the peon's clock. */
+  /** LEASE: the lease expiry on the leader's clock; LEASE_ACK: the peon's clock. */
   readonly leaseTimestamp: Utime
   readonly sentTimestamp: Utime
   /** Obsolete: always 0. */

@@ -6,7 +6,7 @@ import { messageCodec } from './codec.ts'
 /** Wire constants. Source: ceph src/messages/MMonScrub.h op_type_t. */
 export const SCRUB_OP = { SCRUB: 1, RESULT: 2 } as const
 
-/** Per prefix of the store: crc32c over the values, seed 0, and number of keys. Source: ceph src/mon/mon_types.h ScrubResult. */
+/** For each store prefix: the crc32c of its values (seed 0), and its key count. Source: ceph src/mon/mon_types.h ScrubResult. */
 export interface ScrubResult {
   readonly prefixCrc: ReadonlyMap<string, number>
   readonly prefixKeys: ReadonlyMap<string, bigint>

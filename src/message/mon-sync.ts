@@ -13,7 +13,7 @@ export const SYNC_OP = {
 } as const
 
 /**
- * A step of store sync, which copies a store, or the last part of its Paxos history, to a monitor that is too far behind.
+ * A store sync message. A sync copies the whole store, or only recent Paxos values, to a monitor that is too far behind.
  *
  * Grammar: u32 op, u64 cookie, u64 last committed, string last prefix, string last key, blob chunk,
  *          entity_inst_t blank.

@@ -6,7 +6,7 @@ import { messageCodec } from './codec.ts'
 import { decodePaxosPrefix, encodePaxosPrefix } from './paxos-prefix.ts'
 
 /**
- * A peon reports entities that have logged in with their pending keys; the leader promotes these keys. Since release 20.
+ * A peon reports entities that have logged in with their pending keys; the leader promotes these keys. Since Tentacle.
  *
  * Grammar: paxos prefix, map EntityName → CryptoKey. Source: ceph src/messages/MMonUsedPendingKeys.h.
  */

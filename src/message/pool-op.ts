@@ -65,7 +65,7 @@ export const MPoolOp = messageCodec<MPoolOp>({
 /**
  * The reply to an MPoolOp.
  *
- * Grammar: paxos prefix, uuid fsid, u32 code, u32 epoch, optional blob. Source: ceph src/messages/MPoolOpReply.h.
+ * Grammar: paxos prefix, uuid fsid, i32 code, u32 epoch, optional blob. Source: ceph src/messages/MPoolOpReply.h.
  */
 export interface MPoolOpReply {
   readonly _tag: 'MPoolOpReply'

@@ -7,7 +7,7 @@ export interface RawMessage {
   readonly type: number
   /** 64 low, 127 default, 196 high, 255 highest. */
   readonly priority: number
-  /** Version of the encoding, and the oldest reader's version that understands it. */
+  /** The encoding version; `compat` is the oldest decoder version that can read the message. */
   readonly version: number
   readonly compat: number
   readonly front: Buffer

@@ -20,7 +20,7 @@ export interface MTimeCheck2 {
   readonly round: bigint
   /** PONG: the peon's clock. */
   readonly timestamp: Utime
-  /** REPORT: seconds by rank. */
+  /** Only in REPORT, like `latencies`: rank → seconds. */
   readonly skews: ReadonlyMap<number, number>
   readonly latencies: ReadonlyMap<number, number>
 }

@@ -1,8 +1,8 @@
 /**
- * What a monitor asks the shell to do. The shell runs effects in the given order and guarantees one thing: a message to a
+ * The effects that a step returns. The runtime executes them in the given order and guarantees one thing: a message to a
  * peer monitor, by its address or over one of its connections, that follows a durable Write is sent only after that write
- * is on disk. Messages to clients are not held back: they report committed values, which every member of the quorum already
- * has on its disk.
+ * is on disk, unless `overtakes` is set. Messages to clients are not held back: they report committed values, which every quorum member
+ * already has on its disk.
  */
 import type { AuthIdentity, AuthReply } from '../auth/contract.ts'
 import type { EntityAddrvec } from '../codec/type/entity-addr.ts'
@@ -89,7 +89,7 @@ export type MonitorEffect =
     }
   /** Reports a cluster log entry of this monitor that the quorum has not committed yet. Emitted only if a clog_to_… option is set. */
   | { readonly _tag: 'ClusterLogSent'; readonly entry: LogEntry }
-  /** Announces that about `bytes` bytes of the store will soon be read, starting at `key`. */
+  /** A prefetch hint: about `bytes` bytes of the store will soon be read, starting at `key`. */
   | { readonly _tag: 'ReadAhead'; readonly prefix: string; readonly key: string; readonly bytes: number }
   /** Runs a maintenance task, scheduled or requested by an operator; see BackgroundTask. */
   | { readonly _tag: 'Maintain'; readonly task: BackgroundTask }

@@ -29,7 +29,7 @@ export interface Stamp {
   readonly logLevelMax?: number
 }
 
-/** The result of a job, or what it has thrown. */
+/** The result of a job, or the exception that it threw. */
 export type JobOutcome = Either<unknown, unknown>
 
 export type MonitorEvent = Stamp &

@@ -1,6 +1,6 @@
 /**
- * Reactions to events that concern several owners of the state, in the order in which they run. Each reaction changes only
- * its own part of the state; see the type of its turn.
+ * Handlers for events that concern several parts of the state, in the order in which they run. Each handler changes only
+ * its own part of the state; the type parameter of its `Turn` names that part (see state.ts).
  */
 import type { LoseElection, WinElection } from '../election/effect.ts'
 import type { ServiceName } from '../service/contract.ts'

@@ -1,5 +1,5 @@
 /**
- * Work that a step leaves to later steps. The core emits Yield for a queue or a job, and the shell responds with Resume: at once, or after
+ * Work that a step leaves to later steps. The core emits Yield for a queue or a job, and the runtime delivers Resume: at once, or after
  * other events if the time slice is over (node/event-queue.ts). A queue keeps its position in the state, and each Resume handles one chunk
  * of it. A job is a generator, which jobs.ts keeps outside the state.
  */

@@ -141,7 +141,7 @@ const NO_PROPOSALS: Pick<
   proposeDueMs: undefined,
 }
 
-/** The state before `Started`: everything that the store contains, and nothing from the network. */
+/** The state before `Started`: Paxos, the scores and the reply cache come from the store; `start` loads the services. */
 export const initialMonitor = (config: MonitorConfig, store: StoreView, monmap: MonMap): MonitorState => {
   const tracker = loadTracker(config, store, monmap)
   return {
@@ -241,7 +241,7 @@ const dropHalfSyncedStore = (turn: Turn): void => {
   dropStore(turn)
 }
 
-/** Drops all unfinished requests; everything that was promised is in the store. */
+/** Drops all unfinished requests and exits. Every acknowledged write is already in the store. */
 export const shutdown = (turn: Turn<'quorum' | 'request'>): void => {
   enterPhase(turn, 'Shutdown')
   turn.update({ waiters: WaiterTable.empty, routed: RequestTable.empty() })

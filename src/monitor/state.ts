@@ -35,13 +35,13 @@ export interface MonitorConfig {
   readonly movedFrom?: EntityAddrvec | undefined
   /** The addresses from mon_host, at which monitors of this cluster may be running. */
   readonly hosts: readonly EntityAddrvec[]
-  /** The CRUSH location that the command line gives to this monitor. */
+  /** This monitor's CRUSH location, from --set-crush-location. */
   readonly location: ReadonlyMap<string, string> | undefined
   /** The options given at the start and, with lower priority, those of the configuration database; see option/own-options.ts. */
   readonly options: Options
   /** The keys in the data directory's keyring, by entity name; `mon.` is the key that all monitors share. */
   readonly keyring: KeyMap
-  /** Facts about this host and build, sent to the candidate with every election ACK. */
+  /** The metadata of this host and build, sent to the candidate with every election ACK. */
   readonly metadata: ReadonlyMap<string, string>
   /** Unix time in ms at which the process started. */
   readonly startedMs: number

@@ -7,9 +7,9 @@
  *
  * The caller, which runs the effects, has four duties:
  *   1. run them in the order given;
- *   2. let a message to a peer monitor that follows a durable Write leave only when that write is on disk;
+ *   2. hold back a message to a peer monitor until all earlier durable Writes are on disk, unless its effect sets `overtakes`;
  *   3. deliver WriteDone for every Write, in order, and Resume for every Yield;
- *   4. deliver events one at a time, stamped with the time and with randomness that is used once.
+ *   4. deliver events one at a time, stamped with the time and with fresh random bytes.
  */
 import { invariant, expectDefined } from '../base/assert.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'

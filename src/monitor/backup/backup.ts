@@ -1,5 +1,5 @@
 /**
- * Creates backups of this monitor's data directory and removes old ones, by schedule and on command, one at a time. The shell does the
+ * Creates backups of this monitor's data directory and removes old ones, by schedule and on command, one at a time. The runtime does the
  * work (src/backup/make/).
  *
  * Differs (output): The commands `backup` and `backup_cleanup` reply when the work is done, with the backup's directory or the

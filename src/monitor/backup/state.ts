@@ -7,7 +7,7 @@ export type Requester =
   | { readonly _tag: 'AdminSocket'; readonly id: number }
   | { readonly _tag: 'Client'; readonly request: Request }
 
-/** `scheduled` creates a backup only if the newest one is older than mon_backup_interval, and removes old backups. */
+/** `scheduled` creates a backup unless a recent one exists, and removes old backups if mon_backup_cleanup_interval is 0. */
 export type BackupWork = 'backup' | 'cleanup' | 'scheduled'
 
 export interface BackupJob {

@@ -57,7 +57,7 @@ export const handleCommand = (
   else routeCommand(turn, request, parsed.right, message)
 }
 
-// Cached, because every run of the `ceph` program requests the descriptions of a thousand commands.
+// Cached, because every invocation of the `ceph` CLI requests the descriptions of a thousand commands.
 const descriptionCache = new Memo<
   readonly MonCommand[],
   { readonly of: readonly unknown[]; readonly reply: CommandReply }

@@ -1,4 +1,4 @@
-/** `df [detail]`: space in the cluster and in its pools. Source: ceph src/mon/MgrStatMonitor.h dump_cluster_stats. */
+/** `df [detail]`: cluster and per-pool space usage. Source: ceph src/mon/MgrStatMonitor.h dump_cluster_stats. */
 import { dfJson, printDf } from '../../service/mgrstat/df.ts'
 import { jsonOutput, output, streamed, wantsJson } from '../../service/reply.ts'
 import { monitorCommand } from './monitor-command.ts'

@@ -1,4 +1,4 @@
-/** `health [detail]`: what is wrong with the cluster. Source: ceph src/mon/HealthMonitor.cc HealthMonitor::get_health_status. */
+/** `health [detail]`: the cluster's health checks. Source: ceph src/mon/HealthMonitor.cc HealthMonitor::get_health_status. */
 import { SINCE } from '../../map/release-rule.ts'
 import { healthOf } from '../../service/health/gather.ts'
 import { healthJson, printHealth, printHealthDetail } from '../../service/health/status.ts'

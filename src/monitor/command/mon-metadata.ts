@@ -1,4 +1,4 @@
-/** `mon metadata [name]`: what monitors report about themselves and their hosts. */
+/** `mon metadata [name]`: the metadata that monitors report about themselves and their hosts. */
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { failed, prettyOutput, streamed } from '../../service/reply.ts'

@@ -16,7 +16,7 @@ import {
 } from '../../service/contract.ts'
 import type { BatchClass } from '../../service/batching.ts'
 
-/** What the open proposal has changed. */
+/** The services and keys that the open proposal (the one still being prepared) has changed. */
 export interface Locks {
   /** Changed service → the group of writes (service/batching.ts) that may change it further. */
   readonly groups: ReadonlyMap<ServiceName, string>

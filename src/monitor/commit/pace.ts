@@ -1,11 +1,11 @@
 /**
  * Decides when the leader proposes its pending changes.
  *
- * An idle leader proposes at once: the time that a proposal takes is the batching window of the next one. With
+ * An idle leader proposes at once: changes that arrive during a proposal are batched into the next one. With
  * `monclave_propose_when_idle = false` Ceph's timing applies: paxos_min_wait, paxos_propose_interval.
  *
  * Every OSD and client has to fetch and apply every osdmap epoch. So when many OSDs boot or fail, their changes are batched:
- * epochs that only OSDs wait for are EPOCH_MS_PER_OSD apart for each OSD of the cluster, and at most paxos_propose_interval.
+ * if only OSDs are waiting, the interval between epochs is EPOCH_MS_PER_OSD × max_osd, capped at paxos_propose_interval.
  * The first change after a quiet time is proposed at once, and so is everything that a client waits for, and
  * an epoch or a batch of requests that is full. In a large cluster, a proposal of only cluster log lines waits for the same interval after
  * the last commit.
@@ -23,7 +23,7 @@ const EPOCH_MS_PER_OSD = 0.5
 /** Cluster log lines are batched only with at least this many OSDs; a smaller cluster logs too little to be worth a delay. */
 export const LOG_BATCHING_OSDS_MIN = 200
 
-/** Whether the sender of a request should not have to wait until its change has been batched with others. */
+/** Whether a request skips the batching delay: all requests do, except those of OSDs and cluster log messages. */
 export const needsPromptCommit = ({ session, message }: Request): boolean =>
   session.sender.kind !== 'osd' && message._tag !== 'MLog'
 

@@ -200,7 +200,7 @@ export const handlePaxos = (
   }
   if (state.phase !== 'leader' && state.phase !== 'peon') return
   const eventOf = (message: PaxosMessage): PaxosEvent =>
-    // Only the acknowledgement of a lease carries the features.
+    // The feature map is needed only for the LEASE_ACK that replies to a LEASE.
     messageEvent(
       rank(from),
       message,

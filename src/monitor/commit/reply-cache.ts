@@ -59,7 +59,7 @@ const NO_REPLIES: ReplyCache = {
   ticks: EMPTY_FIFO,
 }
 
-// Digits of the largest u64, so that keys sort by version.
+// Keys are zero-padded to the length of the largest u64, so that they sort by version.
 const KEY_LENGTH = 20
 const keyOf = (version: bigint): string => version.toString().padStart(KEY_LENGTH, '0')
 

@@ -1,4 +1,4 @@
-/** What is committed, what is being proposed, and what the next proposal will contain. */
+/** The commit state: the services' committed state, the proposal in flight, and the pending changes for the next proposal. */
 import type { Fifo } from '../../base/fifo.ts'
 import type { Table } from '../../base/table.ts'
 import type { RememberedReply } from '../../codec/type/remembered-reply.ts'
@@ -26,7 +26,7 @@ export interface CommitState {
   readonly pendingsBase: ServiceStates | undefined
   /** Ceph's `osd_epochs`: the osdmap epochs that OSDs reported to this monitor during its last term as leader. */
   readonly osdEpochsOfLastTerm: RetainedLeaderState | undefined
-  /** Services whose pending value has changed, and what to do once that is committed. */
+  /** Services whose pending value has changed, and the effects to run once the changes are committed. */
   readonly dirty: ReadonlySet<ServiceName>
   readonly afterCommit: Fifo<ServiceEffect>
   readonly locks: Locks

@@ -20,7 +20,7 @@ const ROUND_MS = 250
 const STATUS_INTERVAL_MS = 2 * ROUND_MS
 /** A write that has waited this long is slow. One round less than a second, because a write begins between two rounds. */
 const SLOW_WRITE_MS = 1000 - ROUND_MS
-/** The delay after which a monitor withdraws, as a multiple of monclave_silence; higher when the whole cluster is overloaded. */
+/** The delay after which a monitor withdraws, as a multiple of monclave_silence; higher under overload (liveness/overload.ts). */
 const WITHDRAW_FACTOR = { usual: 1.5, overload: 5 }
 /** The delay after which a disk is reported as slow although its monitor stays in the quorum. */
 const REPORT_AFTER_MS = 3000

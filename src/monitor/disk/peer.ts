@@ -1,5 +1,5 @@
 /**
- * The disk status that monitors exchange. A monitor whose status is not `well` sends it twice per second. Each peer then syncs its
+ * The disk status that monitors exchange. A monitor whose status is not `well` sends it twice per second. Each peer then tests its
  * own disk, and replies if that fsync was fast. The test is needed because an idle peer would not notice that its disk hangs.
  */
 import { withEntry, withoutEntry } from '../../base/ordered.ts'

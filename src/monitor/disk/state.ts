@@ -1,4 +1,4 @@
-/** What a monitor knows about the latency of its disk, and of its peers' disks. Units: milliseconds; times are `awakeMs`. */
+/** The fsync latency of this monitor's disk, and the status of its peers' disks. Units: milliseconds; times are `awakeMs`. */
 import type { DiskStatus } from '../../codec/type/peer-message.ts'
 import type { SlowDisks } from '../../service/health/slow-disk.ts'
 
@@ -11,9 +11,9 @@ export interface DiskLatency {
   readonly waitedMs: number
   /** The total time that durable writes have waited since the status was last `well`. */
   readonly delayMs: number
-  /** For how long no write has been slow. */
+  /** The time since a durable write was last found waiting for FAST_SYNC_MS or longer. */
   readonly fastMs: number
-  /** The duration of the last durable write; kept only while the status is not `well`. */
+  /** The duration of the last durable write; updated only while the status is not `well` or a peer waits for a disk test. */
   readonly lastSyncMs: number
   /** When the status was last sent to the peers. */
   readonly statusSentMs: number
@@ -26,7 +26,7 @@ export interface DiskLatency {
   readonly neededUntilMs: number
   /** Name → when that peer last reported that its disk is fast. */
   readonly fastPeers: ReadonlyMap<string, number>
-  /** Names of the peers that wait for the duration of this monitor's next fsync. */
+  /** Names of the peers that get DiskIsFast if this monitor's next fsync is fast. */
   readonly requesters: ReadonlySet<string>
   /** The monitors whose disks are slow, this one included. */
   readonly slow: SlowDisks

@@ -1,6 +1,6 @@
 /**
  * Activates the services of a leader whose Paxos is active. Services get their pending values. In a new cluster they create
- * their first content: the monmap alone, then, once that is committed, all the others. When all services have content, they
+ * their initial state: the monmap alone, then, once that is committed, all the others. When all services have committed a version, they
  * are notified that this monitor is the leader.
  *
  * Source: ceph src/mon/PaxosService.cc PaxosService::_active; src/mon/Monitor.cc win_election.

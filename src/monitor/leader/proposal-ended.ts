@@ -1,4 +1,4 @@
-/** The end of a proposal on the leader: clients get their replies, and the next proposal can be prepared. */
+/** Completes a proposal on the leader: clients get their replies, and the next proposal can be prepared. */
 import { Table } from '../../base/table.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { SERVICES } from '../../service/registry.ts'

@@ -54,7 +54,7 @@ const leaseInfoBytes = (info: LeaseInfo): Buffer => toBytes((w) => encodeLeaseIn
 const driftOf = (turn: Turn): number => turn.state.config.options.float('monclave_clock_drift')
 
 /**
- * Returns how much longer Ceph's timers apply. `rule` may still be that of the last quorum, because a vote is sent before `endLeases` runs.
+ * Returns how much longer Ceph's timeouts apply. `rule` may still be the last quorum's, because a vote is sent before `endLeases` runs.
  */
 const cautionMs = ({ state: { lease }, awakeMs }: Turn): number =>
   lease.rule === 'ceph' ? CEPH_CAUTION_MS : Math.ceil(Math.max(0, lease.cautionUntilMs - awakeMs))
@@ -226,7 +226,7 @@ export const askForLease = (turn: Turn<'lease' | 'liveness'>): void => {
   if (lease.rule !== 'strict' || quorum.ranks.length === 1) return
   const length = leaseLengthMs(config.options)
   const last = lease.sent.at(-1)
-  // Acknowledgements of the last LEASE can still complete a majority and extend the lease.
+  // Send no new LEASE while acknowledgements of the last one can still complete a majority and extend the lease.
   if (last !== undefined && !isAckedByMajority(turn.state) && turn.bootMs < last.atMs + last.lengthMs) return
   const number = (last?.number ?? 0) + 1
   const sent = withSent(lease.sent, { number, atMs: turn.bootMs, lengthMs: length })
@@ -320,7 +320,7 @@ const takeLease = (turn: Turn<'lease'>, from: number, info: LeaseInfo): void => 
 
 /**
  * On the leader, handles a LEASE_ACK. Only acknowledgements of the last LEASE extend the lease. A peon that acknowledges an earlier LEASE
- * is slow, or needs a lease for a read. In the latter case the leader grants it the current lease, or requests a new lease.
+ * is slow, or needs a lease for a read. In the latter case the leader grants that peon the current lease, or requests a new lease.
  *
  * Source: `TakeAck` in spec/MonLease.tla.
  */

@@ -1,5 +1,5 @@
 /**
- * The arithmetic of the strict lease protocol: what a majority's acknowledgements prove, and how long to wait for readers.
+ * The arithmetic of the strict lease protocol: when this monitor's lease expires, and how long to wait for other monitors' leases.
  *
  * Units:  milliseconds; see state.ts for the two clocks.
  * Source: spec/MonLease.tla.

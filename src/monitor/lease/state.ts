@@ -47,7 +47,7 @@ export interface LeaseState {
   readonly reportedFeatures: Buffer | undefined
   /** `bootMs` until which this monitor may read. */
   readonly readUntilMs: number
-  /** By `bootMs`, ascending: a leader's last LEASEs, or a peon's last acknowledgements. */
+  /** A leader's last LEASEs, or a peon's last acknowledgements, oldest first. Their times are `bootMs`. */
   readonly sent: readonly SentLease[]
   /** For a leader: the peons that have acknowledged its last LEASE, by rank, and whether that peon needs a lease for reads. */
   readonly ackedBy: ReadonlyMap<number, boolean>
@@ -63,7 +63,7 @@ export interface LeaseState {
   readonly readers: ReadonlyMap<string, number>
   /** After a restart, which loses `readers`: `awakeMs` until which any other monitor may hold such a lease. */
   readonly unknownReadersUntilMs: number
-  /** `awakeMs` until which Ceph's timers apply, regardless of the lease protocol. */
+  /** `awakeMs` until which Ceph's timeouts apply, because a monitor may still serve reads under Ceph's lease protocol. */
   readonly cautionUntilMs: number
   /** The number of the write that stores `strict_lease_epoch`; the write may still be in progress. */
   readonly noteWrite: number

@@ -7,7 +7,7 @@
  * - Leases arrive several times per second, so silence is noticed soon. Silence is counted in this monitor's own lease rounds: a
  *   monitor that was itself suspended, and finds all its timers expired, has counted only one round.
  * - Once a majority has voted, a candidate waits only a short grace period for the votes of unreachable monitors. It does
- *   not wait long for the others either: a vote may be lost on a link that is cut in one direction. A monitor whose vote
+ *   not wait long for the others either: a vote may be lost in an asymmetric network partition. A monitor whose vote
  *   came too late is only slow, so the next election waits for it as long as Ceph does.
  *
  * A monitor that times out and responds again at once has flapped, for example because of a long garbage collection or a slow
@@ -121,7 +121,7 @@ export const recordDelay = (turn: Turn<'liveness'>, ms: number): void => {
 }
 
 /**
- * Converts the silence so far to rounds of `nextMs`: short rounds must not count as long ones when the quorum becomes idle.
+ * Rescales the silence counters to rounds of `nextMs`: short rounds must not count as long ones when the quorum becomes idle.
  * Pre: the lease state still has the length of the previous round.
  */
 export const rescaleSilence = (turn: Turn<'liveness'>, nextMs: number): void => {

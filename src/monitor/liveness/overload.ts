@@ -6,7 +6,7 @@
  * A request counts whenever a monitor works on it: when it arrives, when it resumes after a wait, and when a peon gets its reply. So
  * overload lasts as long as the backlog, also on a monitor whose own OSDs have been served.
  *
- * Overload delays a fail-over, so only logins that succeed count, and only OSDs that have their own key.
+ * Overload delays failover, so only logins that succeed count, and only OSDs that have their own key.
  *
  * The detector is a leaky bucket: each event adds EVENT_MS, time drains it, and overload is a level above OVERLOAD_MS. A backlog of
  * more than QUEUED_REQUESTS_MAX requests of any kind is overload too.

@@ -1,5 +1,5 @@
 /**
- * What the failure detector knows about the other monitors, and whether this monitor is overloaded.
+ * The failure detector's state: which monitors are silent or unreachable, and whether this monitor is overloaded.
  *
  * Units:  times are `awakeMs`, the monotonic clock that stops while the machine sleeps.
  */
@@ -12,7 +12,7 @@ export interface LivenessState {
   readonly silentRounds: ReadonlyMap<number, number>
   /**
    * Name of an unreachable monitor → when its silence timed out, or -Infinity if it refuses connections or has withdrawn from the
-   * quorum. An entry is removed when a message of that monitor arrives.
+   * quorum. An entry is removed when a message from that monitor arrives.
    */
   readonly unreachable: ReadonlyMap<string, number>
   /** The times of recent flaps, ascending. A monitor flaps when it responds again soon after its silence has timed out. */

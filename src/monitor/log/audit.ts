@@ -37,7 +37,7 @@ export const truncateForAudit = (text: string): string =>
 const textOf = ({ command }: Request): string =>
   command === undefined ? '' : truncateForAudit(commandForLog(command))
 
-/** The audit line of a committed change, without the command if that may hold a secret. */
+/** The audit line of a committed change, with only the sender for a command that always takes a secret. */
 export const auditFinishedLine = (request: Request): string => {
   const prefix = request.command?.prefix ?? ''
   return auditSource(request) + (isAudited(prefix) ? `cmd='[${textOf(request)}]': finished` : '')
@@ -47,7 +47,7 @@ export const auditFinishedLine = (request: Request): string => {
 const commandForLog = (command: ParsedCommand): string =>
   mayHoldSecret(command) ? `{"prefix": "${command.prefix}", …}` : command.text
 
-/** A request as logs and the history of requests show it. */
+/** Describes a request for the logs and the op history. */
 export const describeRequest = ({ message, command }: Pick<Request, 'message' | 'command'>): string =>
   command === undefined ? message._tag : `mon_command(${commandForLog(command)} v 0)`
 

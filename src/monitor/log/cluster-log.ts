@@ -1,5 +1,5 @@
 /**
- * This monitor's own lines for the cluster log. They are collected for a second and then handed to the log service together,
+ * This monitor's own lines for the cluster log. They are batched for mon_client_log_interval and then handed to the log service,
  * like a client's MLog; a peon's lines go to the leader.
  *
  * Limits: LOG_QUEUE_MAX queued lines; debug lines are dropped once DEBUG_QUEUE_MAX lines are queued.

@@ -1,6 +1,6 @@
 /**
- * Which commands may carry a secret in their arguments. The text of such a command is never logged. Every client with
- * `mon r` can read the audit log, and every user of the machine the monitor's own log.
+ * Decides which commands may carry a secret in their arguments. The text of such a command is never logged. Every client with
+ * `mon r` can read the audit log, and every local user can read the monitor's own log.
  *
  * SECRET_COMMANDS lists all monitor commands and built-in manager commands that take secrets.
  * For the commands of manager modules, and for arguments that a command does not define, the names of the arguments decide.
@@ -14,7 +14,7 @@ import { MGR_COMMAND_TABLE } from '../../service/mgr/command-table.ts'
 import { hasArgument } from '../command/command-table.ts'
 import { ALL_COMMANDS } from '../command/registry.ts'
 
-/** The command's prefix, and what secret it takes. */
+/** Command prefix → the kind of secret that the command takes. */
 const SECRET_COMMANDS: ReadonlyMap<string, string> = new Map([
   ['config set', 'passwords in the options of manager modules'],
   ['config-key set', 'keys of encrypted disks, SSH keys, certificates'],

@@ -1,4 +1,4 @@
-/** Lines queued for the cluster log, and what has been logged already. */
+/** Lines queued for the cluster log, and the rate-limiting state of the health and refusal logs. */
 import type { Fifo } from '../../base/fifo.ts'
 import type { LogEntry } from '../../codec/type/log-entry.ts'
 import type { HealthLogState } from './health-log.ts'

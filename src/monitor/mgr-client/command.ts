@@ -25,7 +25,7 @@ import type { MgrCommand } from './state.ts'
 export const COMMANDS_MAX = 1024
 /** The timeout for a reply. It is long enough for a module that moves data; after that the command is presumed lost. */
 export const COMMAND_TIMEOUT_MS = 3_600_000
-/** How often a command is sent at most. Output that is too large for a frame would otherwise reset the session forever. */
+/** The maximum number of sends per command. Output that is too large for a frame would otherwise reset the session forever. */
 export const SENDS_MAX = 10
 /** The maximum output size. The reply must fit into one frame, even when the leader wraps it in a message to a peon. */
 export const OUTPUT_BYTES_MAX = 48 * 1024 * 1024

@@ -25,7 +25,7 @@ import type { MgrSession } from './state.ts'
 
 const NO_BYTES = Buffer.alloc(0)
 
-// Options that are not reported: `fsid` and `host` identify the daemon, and the manager's clients must not see the token.
+// Options that are not reported: `fsid` and `host` identify the daemon, and the manager's clients must not see the metrics token.
 const UNREPORTED_OPTIONS: ReadonlySet<string> = new Set(['fsid', 'host', 'monclave_metrics_token'])
 
 /** This monitor's options, as the manager's `config show` needs them. */
@@ -99,7 +99,7 @@ export const reportOf = (
   return [report, { ...session, declared, config }]
 }
 
-/** The SLOW_OPS metric: waiting requests and manager commands older than mon_op_complaint_time. Requests in `routed` do not count. */
+/** The SLOW_OPS metric: waiting requests and manager commands older than mon_op_complaint_time. Those sent to the leader do not count. */
 const slowOpsMetric = (
   { config, waiters, mgrClient }: MonitorState,
   steadyMs: number,

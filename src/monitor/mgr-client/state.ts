@@ -36,7 +36,7 @@ export interface MgrCommand {
 
 export interface MgrClientState {
   readonly session: MgrSession | undefined
-  /** When the last session was begun, by `steadyMs`. */
+  /** The `steadyMs` of the last connection attempt. */
   readonly connectedMs: number
   /** The outstanding commands, by the tid that the manager's reply will carry. */
   readonly commands: RequestTable<bigint, MgrCommand>

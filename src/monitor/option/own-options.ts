@@ -1,6 +1,6 @@
 /**
- * Applies the cluster's configuration database to this monitor's own options. An option that is read only at startup keeps its value until
- * the next restart, and an option whose value is a path is ignored.
+ * Applies the cluster's configuration database to this monitor's own options. Options that cannot change at runtime are skipped,
+ * and so are options whose values are paths.
  *
  * Differs (refuses): Ceph also reads options whose values are paths from the configuration database; this monitor ignores them there.
  * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::load_config; src/common/config.cc md_config_t::set_mon_vals.

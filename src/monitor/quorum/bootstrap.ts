@@ -37,7 +37,7 @@ export const bootstrap = (turn: Turn<'quorum'>, reason: string): void => {
   if (turn.state.phase === 'shutdown') return
   turn.log(1, `bootstrap: ${reason}`)
   turn.update({ bootstrapReason: reason })
-  // A monmap of epoch 0 is not committed, so its ranks are in the order of addresses, not in that of creation.
+  // A monmap of epoch 0 is not committed, so its ranks are sorted by address, not by when the monitors were added.
   const { monmap } = turn.state
   if (monmap.epoch === 0) turn.update({ monmap: { ...monmap, ranks: ranksByAddr(monmap.mons) } })
   dropFinishedMoves(turn)
@@ -131,7 +131,7 @@ const probe = (turn: Turn<'quorum'>): void => {
   probePeers(turn)
 }
 
-/** How many probing monitors that are not in the monmap are remembered. */
+/** The maximum size of `extraProbePeers`: monitors that have probed this one but are not in the monmap. */
 export const EXTRA_PROBE_PEERS_MAX = 32
 
 export const handleProbe = (turn: Turn<'quorum'>, connection: number, m: MMonProbe): void => {

@@ -1,7 +1,7 @@
 /**
- * How well monitors are connected, as one monitor sees it: its own report, and the newest report of each other monitor.
+ * The connectivity scores that one monitor knows: its own report, and the newest report of each other monitor.
  *
- * A score is a moving average: 1 for a peer that always replies; half of the score that was lost during a silence is restored after the
+ * A score is a moving average: 1 for a peer that always replies; each update has the weight of the elapsed time divided by twice the
  * half-life. A report is identified by the election epoch in which it was created and a version within that epoch.
  * Source: ceph src/mon/ConnectionTracker.cc.
  */

@@ -188,7 +188,7 @@ export const startElection = (turn: Turn<'quorum'>): void => {
 }
 
 /**
- * Handles an election that no monitor has won in time.
+ * Handles the election timer, which ends a candidate's wait for votes, or a voter's wait for VICTORY.
  *
  * Differs (timing): A candidate that has votes but no majority when its election times out probes before it calls the next election. Ceph's
  * candidate calls the next election at once and keeps its voters, so a majority that needs one of those voters never forms.
@@ -202,7 +202,7 @@ export const handleElectionTimeout = (turn: Turn): void => {
     return
   }
   const scores = currentScores(turn)
-  // Probe too: the peers ignore this monitor's proposals if their newer monmap omits it or lists it at another address.
+  // Probe too: the peers ignore this monitor's PROPOSE if their newer monmap omits it or lists it at another address.
   if (2 * election.ackedMe.size <= monmap.ranks.length) probePeers(turn)
   turn.defer({ _tag: 'Election', event: { _tag: 'ElectionTimeout', hasEverJoined, scores } })
 }

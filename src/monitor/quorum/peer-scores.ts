@@ -42,7 +42,7 @@ export const learnScores = (
   return tracker
 }
 
-/** How this monitor scores each rank now. */
+/** Returns the current election score of each rank. */
 export const currentScores = (turn: Turn): Scores => electionScores(turn.state.monmap, turn.state.tracker)
 
 const usesConnectivityStrategy = (turn: Turn): boolean =>

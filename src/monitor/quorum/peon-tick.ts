@@ -1,5 +1,5 @@
 /**
- * What a peon reports to the leader regularly: its own health checks, that it is running out of global ids, and which
+ * A peon's reports to the leader at each tick: its own health checks, that it is running out of global ids, and which
  * entities have used their pending keys.
  *
  * Source: ceph src/mon/HealthMonitor.cc check_member_health, src/mon/AuthMonitor.cc AuthMonitor::tick.

@@ -40,7 +40,7 @@ export const resetScoresIfRanksChanged = (turn: Turn<'quorum'>): void => {
 
 /**
  * Marks a peer that has sent a message as reachable, and starts pinging it. Old monitors do not support pings, so this requires the monmap
- * feature that all monitors support them.
+ * feature `MON_FEATURE.pinging`.
  */
 export const beginPing = (turn: Turn<'quorum'>, rank: number): void => {
   const { pings, rank: ownRank, monmap, tracker, config } = turn.state

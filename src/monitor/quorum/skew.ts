@@ -1,10 +1,10 @@
-/** How far the clocks of two monitors may differ before it matters. */
+/** The clock skew between monitors above which a warning is raised. */
 import type { Options } from '../../config/options.ts'
 import type { LeaseState } from '../lease/state.ts'
 
 /**
- * The skew that is allowed under the strict lease protocol, as a fraction of a ticket's lifetime. Tickets are renewed, and their keys
- * replaced, long before the end of their lifetime.
+ * The skew that is allowed under the strict lease protocol, as a fraction of auth_service_ticket_ttl. Tickets are renewed, and their keys
+ * rotated, long before they expire.
  */
 const TICKET_TTL_FRACTION = 1 / 60
 

@@ -1,4 +1,4 @@
-/** What a monitor knows about its rank, its peers and its quorum. */
+/** The quorum state: this monitor's phase and rank, its peers, and the election. */
 import type { EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import type { ElectionState } from '../../election/state.ts'
 import type { ConnectionTracker } from '../../codec/type/connection-tracker.ts'
@@ -27,7 +27,7 @@ export interface QuorumState {
   /** This monitor's rank in `monmap`, found by its address; -1 if it is not in the map. */
   readonly rank: number
   readonly monmap: MonMap
-  /** Whether this monitor has ever been part of a quorum of this cluster (`monitor/joined`). */
+  /** Whether this monitor has ever found itself in a committed monmap (the store key `monitor/joined`); see joined.ts. */
   readonly hasEverJoined: boolean
   /** Whether this process has adopted a peer's monmap. Such a map is committed, unlike the map from `--mkfs`. */
   readonly hasAdoptedMonmap: boolean
@@ -53,7 +53,7 @@ export interface QuorumState {
   /** The CRUSH location from the command line, until the monmap contains it. */
   readonly newLocation: ReadonlyMap<string, string> | undefined
   readonly election: ElectionState
-  /** Which monitors reach each other, for elections by connectivity. */
+  /** The connection scores, for the `connectivity` election strategy. */
   readonly tracker: ConnectionTracker
   /** `tracker` as it was when this monitor last became a candidate, or joined the election of a peer. */
   readonly stableTracker: ConnectionTracker

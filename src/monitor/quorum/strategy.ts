@@ -18,7 +18,7 @@ export const electionScores = (map: MonMap, tracker: ConnectionTracker): Scores 
 }
 
 /**
- * Whether a peon with these scores would vote as it did, although another monitor calls an election.
+ * Whether a peon with these scores would vote for its current leader again if another monitor called an election.
  *
  * Such a peon ignores the call: a monitor that reaches the peons but not the leader would end the quorum again and again.
  * `margin` is mon_elector_ignore_propose_margin.

@@ -76,7 +76,7 @@ const dropUnauthorized = (turn: Turn<Owner>, request: Request, why: string): voi
     { _tag: 'NoReply', request },
   ])
 
-/** Handles the messages that are allowed even from a client that must reconnect. Returns true if the request was handled. */
+/** Handles the messages that are exempt from `forceReconnect`. Returns true if the request was handled. */
 const handleBeforeReconnect = (turn: Turn<Owner>, request: Request): boolean => {
   const { session, message } = request
   switch (message._tag) {

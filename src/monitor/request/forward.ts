@@ -3,7 +3,7 @@
  *
  * The peon keeps every request that it forwarded until its reply is routed back, and sends all of them again after an
  * election. The leader drops requests that were sent before that election, however late they arrive. So a request is handled,
- * even if a monitor crashes, and never after its client has moved to another monitor and written something else. A write that
+ * even if a monitor crashes, and never after its client has reconnected to another monitor and written something else. A write that
  * is already committed just gets its stored reply: see once.ts.
  *
  * Flow control: the peon sends only `forwardWindow` more requests than the leader has handled, and holds the rest back. So its votes,

@@ -1,4 +1,4 @@
-/** Jobs that compute a long reply, or read a long input. */
+/** Background jobs of requests: an output job computes a long reply, and an input job loads the data that an update needs. */
 import { EMPTY_FIFO, fifoItems, fifoPeek, fifoPush } from '../../base/fifo.ts'
 import type { Request } from '../../service/contract.ts'
 import type { StoreWork } from '../../store/long-range.ts'

@@ -46,7 +46,7 @@ const identityOf = ({ entropy }: Turn, request: Request): bigint | undefined => 
 export const isWrite = ({ message, definition }: Request): boolean =>
   message._tag === 'MPoolOp' || definition?.update !== undefined
 
-/** Whether the reply to `request` is committed, even if the request changes nothing: a late duplicate might otherwise change something. */
+/** Whether the reply to `request` is committed, even if the request changes nothing: a late duplicate might otherwise take effect. */
 export const isDeduplicated = (request: Request): boolean =>
   isWrite(request) && request.tid !== 0n && processIdentityOf(request.session) !== undefined
 

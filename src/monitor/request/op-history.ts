@@ -12,7 +12,7 @@ import { describeRequest } from '../log/audit.ts'
 import type { Turn } from '../turn.ts'
 import { claimToShow } from '../../service/sender.ts'
 
-/** What is recorded about a request. */
+/** A request's entry in the op tracker. */
 export interface Op {
   readonly description: string
   /** The time of arrival, on the clock `steadyMs`. */

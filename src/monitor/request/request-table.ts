@@ -136,7 +136,7 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
 const withBytesOf = (bytes: Bytes, request: Request, sign: 1 | -1): Bytes => {
   const option = limitOf(request)
   if (option === undefined) return bytes
-  // V8 builds a literal with a computed key in its runtime, which is much slower than a copy and an assignment.
+  // In V8, an object literal with a computed key needs a runtime call, which is much slower than a copy and an assignment.
   const next = { ...bytes }
   next[option] += sign * bytesOf(request)
   return next

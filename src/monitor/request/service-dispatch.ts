@@ -56,7 +56,7 @@ const runUpdate = (
 
 /**
  * Whether a write that changes nothing must still commit its reply (once.ts). An OSD's write need not: a starting OSD only reports its
- * location and class again. A client without the right to write must not cause a commit.
+ * CRUSH location and device class again. A client without write caps must not cause a commit.
  */
 const needsCommit = (request: Request, effects: readonly ServiceEffect[]): boolean =>
   request.session.sender.kind !== 'osd' && isDeduplicated(request) && !isDenial(effects)

@@ -18,14 +18,14 @@ export interface Readable {
   readonly confirmation?: number
 }
 
-/** What a request waits for. */
+/** The condition that a request waits for. */
 export type Condition =
   | { readonly _tag: 'Quorum' }
   | Readable
   /** Another job may start; see job.ts. */
   | { readonly _tag: 'JobFree'; readonly of: RequestJob['of'] }
   | { readonly _tag: 'Writeable' }
-  /** The leader can write, and no write to this service conflicts with the open proposal. */
+  /** For a client's write: the leader can write, and no earlier write to this service waits for the next proposal. */
   | { readonly _tag: 'Unblocked'; readonly service: ServiceName }
   /** The leader can write, and a daemon's message may change this service. */
   | { readonly _tag: 'Unlocked'; readonly service: ServiceName }

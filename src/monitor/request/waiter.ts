@@ -17,7 +17,7 @@ export const scheduleWaiters = (turn: Turn<'request'>): void => {
   turn.schedule('requests')
 }
 
-/** Whether earlier requests that could be handled now still wait, so that a new request has to queue behind them. */
+/** Whether there is a backlog of runnable requests, so that a new request has to queue behind them. */
 export const mustQueue = (turn: Turn): boolean => turn.state.backlog !== undefined && turn.woken === undefined
 
 /** Keeps a request until a condition holds. */

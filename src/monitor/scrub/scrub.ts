@@ -1,7 +1,7 @@
 /**
  * Checks that all monitors of the quorum have identical stores, every mon_scrub_interval and on command. The leader iterates over its store
  * in chunks of keys. For each chunk it asks the peons for their checksums at the same Paxos version, and writes the result to the cluster
- * log. A peon that is at another version by then does not reply, and the leader restarts after mon_scrub_timeout.
+ * log. A peon that is at another version by then does not reply, and the leader retries after at most mon_scrub_timeout.
  *
  * Most of a store is not in memory. Chunks are loaded in the `scrub` queue, so that the disk reads do not block the connection between
  * leader and peon, which carries their commits and leases.
@@ -36,7 +36,7 @@ const START_POSITION: ScrubPosition = ['', '']
  */
 const positionAfter = ([prefix, key]: ScrubPosition): ScrubPosition => [prefix, key === '' ? '\0' : key]
 
-/** Schedules the next scrub when this monitor leads others; otherwise stops the timer. */
+/** Schedules the next scrub on the leader of a multi-monitor cluster; otherwise stops the timer. */
 export const scheduleScrub = (turn: Turn): void => {
   const { phase, monmap, config } = turn.state
   const ms = config.options.ms('mon_scrub_interval')

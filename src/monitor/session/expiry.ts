@@ -18,7 +18,7 @@ import { trimSession } from './session.ts'
 import { isAtOtherSite, OTHER_SITE } from './site.ts'
 import type { SessionState } from './state.ts'
 
-// How many lease periods outside the quorum close all sessions. By then an existing quorum has had time to readmit this monitor.
+// Sessions are closed after this many mon_lease periods outside the quorum. By then an existing quorum could have readmitted this monitor.
 const TIMEOUT_LEASES = 2
 
 export const expireSessions = (turn: Turn<'session'>): void => {
@@ -49,7 +49,7 @@ export const closeClients = (turn: Turn<'session'>): void => {
     if (sender.kind !== 'mon') trimSession(turn, connection, 'the store is being replaced')
 }
 
-/** When the cluster enters stretch mode, OSDs move to their own site at once. */
+/** When the cluster enters stretch mode, disconnects the OSDs of other sites at once, so that they use their own site's monitors. */
 export const disconnectOtherSiteOsds = (turn: Turn<'session'>, { before }: Refreshed): void => {
   const isStretched = ({ osdmap }: ServiceStates): boolean => osdmap.map.stretchMode.enabled
   if (isStretched(turn.state.services) && !isStretched(before)) expireSessions(turn)

@@ -1,5 +1,5 @@
 /**
- * Sessions: the connected peers and their rights.
+ * Sessions: the connected peers and their caps.
  *
  * Over msgr v2 a session exists from the moment a connection has authenticated. expiry.ts decides when the monitor closes one.
  *
@@ -35,7 +35,7 @@ export const openSession = (turn: Turn<'session'>, connection: number, peer: Pee
     turn.emit({ _tag: 'CloseConnection', connection, reason: `more than ${SESSIONS_MAX} sessions` })
     return
   }
-  // The messenger admits a peer of this type only with the key `mon.`.
+  // The messenger admits a peer of type mon only with the key `mon.`.
   const identity =
     peer.type === ENTITY_TYPE.mon
       ? MON_IDENTITY
@@ -87,7 +87,7 @@ export const closeSession = (turn: Turn<'session'>, connection: number): void =>
   turn.defer({ _tag: 'SessionClosed', connection })
 }
 
-/** Extends the session after a message or keepalive. */
+/** Restarts the session timeout after a message or keepalive. */
 export const touchSession = (turn: Turn<'session'>, connection: number): void => {
   const session = turn.state.sessions.get(connection)
   if (session === undefined) return

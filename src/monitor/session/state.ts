@@ -1,4 +1,4 @@
-/** The connected peers, their rights and their subscriptions. */
+/** The connected peers, their caps and their subscriptions. */
 import type { AuthAttempt } from '../../auth/auth-server.ts'
 import type { AuthIdentity } from '../../auth/contract.ts'
 import type { GlobalIds } from '../../auth/global-id.ts'
@@ -14,7 +14,7 @@ import type { Subscribers, Unsent } from './subscribers.ts'
 export interface SessionState extends Session {
   readonly identity: AuthIdentity
   readonly subscriptions: ReadonlyMap<string, Omit<Subscription, 'what'>>
-  /** By `steadyMs`; refreshed by every message and keepalive. */
+  /** The `steadyMs` at which the session times out; extended by messages and keepalives, at most once per second. */
   readonly deadlineMs: number
   readonly openedMs: number
   readonly hostname: string
@@ -26,7 +26,7 @@ export interface SessionState extends Session {
 interface MonConnection {
   readonly addrs: EntityAddrvec
   readonly features: bigint
-  /** How often the peer has reset the session: its message numbers start again each time. */
+  /** The number of session resets by the peer. Its message sequence numbers restart at each reset. */
   readonly resets: number
 }
 

@@ -31,7 +31,7 @@ export const ruleOf = (what: string): SubscriptionRule | undefined =>
 /** For each service, the sessions that have any subscription to it. */
 export type Subscribers = { readonly [N in ServiceName]?: Table<number, true> }
 
-/** What is committed and has not been sent to its subscribers yet. */
+/** The subscribers that have not been sent all committed versions yet. */
 export interface Unsent {
   /** The sessions that are affected by a commit and have not been checked yet, and the session id at which checking continues. */
   readonly to: Subscribers

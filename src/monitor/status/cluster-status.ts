@@ -41,7 +41,7 @@ export const clusterStatusJson = (state: MonitorState, context: Context, session
 }
 
 const HEALTH_INDENT = '\n            '
-// Ceph separates the parts by a line with a single space.
+// Ceph separates the sections by a line with a single space.
 const SECTION_BREAK = '\n \n'
 const NAME_WIDTH_MIN = 3
 

@@ -1,4 +1,4 @@
-/** A session as `sessions` shows it. Source: ceph src/mon/Session.h MonSession::dump. */
+/** Formats a session for the `sessions` command. Source: ceph src/mon/Session.h MonSession::dump. */
 import type { JsonRecord } from '../../base/json.ts'
 import { addrJson, addrvecJson } from '../../codec/type/entity-addr-json.ts'
 import { entityTypeName, printEntityName, printEntityNumber } from '../../codec/type/entity-name.ts'

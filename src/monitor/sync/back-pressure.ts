@@ -21,7 +21,7 @@ const PAUSE_MS = { min: 10, max: 1000 }
 const REQUEST_TIMEOUT_MS = 4000
 
 /**
- * On the provider, notifies the leader of a chunk request. `roundMs` is the time since the peer's last request. Requests of the vault are
+ * On the provider, notifies the leader of a chunk request. `roundMs` is the time since the peer's last request. `monclave vault` is
  * ignored: it syncs too, but never probes or joins.
  */
 export const reportChunkRequest = (turn: Turn<'sync'>, connection: number, roundMs: number): void => {

@@ -62,7 +62,7 @@ const keepProviders = (turn: Turn<'sync'>, isKept: (provider: SyncProvider) => b
   if (kept.length < sync.providers.size) turn.update({ sync: { ...sync, providers: new Map(kept) } })
 }
 
-/** Forgets the syncs that their peers have abandoned: those of closed connections, and of `connection`, which begins a new one. */
+/** Forgets the syncs that their peers have abandoned: those on closed connections, and on `connection`, which starts a new sync. */
 const dropAbandoned = (turn: Turn<'sync'>, connection: number): void =>
   keepProviders(turn, (p) => p.connection !== connection && turn.state.monConnections.has(p.connection))
 
@@ -135,7 +135,7 @@ export const handleGetChunk = (turn: Turn<'sync'>, connection: number, m: MMonSy
 const bytesMaxOf = (turn: Turn): number =>
   Math.min(turn.state.config.options.int('mon_sync_max_payload_size'), limitsOf(turn.state).chunkBytesMax)
 
-/** Reads `bytes` more from the disk while a chunk is being sent. */
+/** Prefetches the next `bytes` bytes from the disk while a chunk is being sent. */
 const readAhead = (turn: Turn, { lastKey, lastCommitted }: SyncProvider, bytes: number): void => {
   const [prefix, key] = lastKey ?? [PAXOS_PREFIX, String(lastCommitted + 1n)]
   turn.emit({ _tag: 'ReadAhead', prefix, key, bytes })

@@ -56,7 +56,7 @@ const PROVIDER_PROMISE_KEYS: ReadonlySet<string> = new Set([
 
 /** The timeout for the cookie. It is short, because a provider issues a cookie at once, whereas reading a chunk may take long. */
 const COOKIE_TIMEOUT_MS = 10_000
-/** After a socket to the provider is lost, the time within which the provider must be connected again. That takes six round trips. */
+/** The timeout for reconnecting to the provider after its socket is lost. Reconnecting takes six round trips. */
 const RECONNECT_TIMEOUT_MS = 10_000
 
 const timeoutMsMax = (requester: SyncRequester | undefined): number =>
@@ -195,7 +195,7 @@ const applyRecentChunk = (
 
 /**
  * Applies the values that were committed during a full sync, in batches of SHARE_BYTES_MAX plus one value; each batch waits for the
- * previous write. The values cannot be applied as they arrive, because ceph-mon reads all keys from a snapshot of the first version.
+ * previous write. The values cannot be applied as they arrive, because a ceph-mon provider sends keys as of the sync's start.
  *
  * Source: `ApplyValue` and `SyncFinish` in spec/MonSync.tla; ceph src/mon/MonitorDBStore.h get_synchronizer.
  */
@@ -219,7 +219,7 @@ const abortForMissingValues = (turn: Turn, last: bigint): void =>
   turn.defer({ _tag: 'Bootstrap', reason: `sync lacks values up to ${last}` })
 
 /**
- * The operations of the copied Paxos values that follow version `after`: up to `to`, or up to the first one that exceeds `bytesMax`.
+ * The operations of the copied Paxos values that follow version `after`: up to `to`, or until their total size exceeds `bytesMax`.
  * Undefined when a value is missing.
  */
 const valuesAfter = (

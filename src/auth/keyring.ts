@@ -30,7 +30,7 @@ import {
 } from './entity-auth.ts'
 import { decodeKeyMap, entriesInOrder } from './key-server-data.ts'
 
-/** What is wrong with a keyring, worded as in Ceph's error messages. */
+/** A keyring parse error, worded as in Ceph's error messages. */
 interface KeyringError {
   readonly _tag: 'BadKeyring'
   readonly what: string

@@ -1,5 +1,5 @@
 /**
- * Authentication of clients and daemons over the legacy protocol, msgr v1. The exchange is the same as in the handshake of msgr v2, but
+ * Authentication of clients and daemons over msgr v1, the legacy protocol. The exchange is the same as in the msgr v2 handshake, but
  * MAuth and MAuthReply messages carry it over a connection that is already open. Keys, tickets and global ids follow the same rules.
  *
  * Grammar: payload of the first MAuth, whose protocol is 0 = u8 1, set of u32 methods, EntityName, u64 global id (0: new)
@@ -23,7 +23,7 @@ import { refusal, type Refusal, AUTH_ERRNO } from './refusal.ts'
 
 /** The content of an MAuthReply. */
 interface LoginReply {
-  /** Method of authentication; 0 when the two sides have no method in common. */
+  /** The authentication method; 0 when the two sides have no method in common. */
   readonly protocol: number
   readonly result: number
   readonly globalId: bigint

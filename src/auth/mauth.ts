@@ -97,7 +97,7 @@ const renewAuthTicket = (identity: AuthIdentity, payload: Buffer, context: MAuth
 }
 
 // Issues service tickets, but only in exchange for the session's own auth ticket. A ticket for another service is not accepted, because
-// that service also has the key that seals it.
+// that service also has the key that encrypts its tickets, and so could forge one.
 const issueServiceTickets = (identity: AuthIdentity, r: Reader, context: MAuthContext): MAuthOutcome => {
   const authorizer = openAuthorizer(
     r,

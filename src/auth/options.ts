@@ -24,11 +24,11 @@ export interface AuthOptions {
   readonly serviceTicketTtlSeconds: number
   /** auth_allow_insecure_global_id_reclaim. */
   readonly allowInsecureGlobalIdReclaim: boolean
-  /** Types of keys with which an entity may log in. */
+  /** The cipher types (CRYPTO_TYPE) that an entity's key may have in order to log in. */
   readonly loginCiphers: ReadonlySet<number>
-  /** Type of new rotating keys. */
+  /** The cipher type of new rotating keys. */
   readonly serviceCipher: number
-  /** Whether the committed keys may include the shared key `mon.`; otherwise that key is only in the monitors' keyring files. */
+  /** Whether the auth database may include the shared key `mon.`; otherwise that key is only in the monitors' keyring files. */
   readonly isMonKeyCommitted: boolean
 }
 

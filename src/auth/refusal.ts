@@ -1,5 +1,5 @@
 /**
- * Why a peer's authentication was refused, as reported to the operator. The peer gets only the error number, not the reason. No text
+ * Why a peer's authentication was refused, as reported to the operator. The peer gets only the error number, not the reason. No reason
  * contains a key or data derived from a key.
  */
 export type RefusalKind =

@@ -100,7 +100,7 @@ const laterOf = (a: Utime, b: Utime): Utime => (compareUtime(a, b) >= 0 ? a : b)
 export interface ServiceSecret {
   readonly id: bigint
   readonly key: CryptoKey
-  /** Lifetime of a ticket sealed now: `ttlSeconds`, but not beyond the newest key's expiration. */
+  /** Lifetime of a ticket issued now: `ttlSeconds`, but not beyond the newest key's expiration. */
   readonly ttlSeconds: number
 }
 

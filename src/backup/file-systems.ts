@@ -71,8 +71,8 @@ const withoutDaemon = (map: FsMap, gid: bigint): FsMap => ({
 })
 
 /**
- * Gives the file system `count` ranks and marks them as failed, so that each replays its journal. If a rank were created anew instead,
- * its MDS would overwrite the existing journal with an empty one.
+ * Gives the file system `count` ranks and marks the undamaged ones as failed, so that each replays its journal. If a rank were created
+ * anew instead, its MDS would overwrite the existing journal with an empty one.
  */
 const withRanks = (map: FsMap, fs: Filesystem, count: number): FsMap => {
   const { mdsInfo, stopped, damaged } = fs.mdsMap
@@ -92,7 +92,7 @@ const withRanks = (map: FsMap, fs: Filesystem, count: number): FsMap => {
   }
 }
 
-/** Returns the pools that are tagged for a file system, but that no file system in the fsmap uses. */
+/** Returns the pools that have a `cephfs` application tag for `use`, but that no file system in the fsmap uses. */
 const orphanedPools = (map: FsMap, osdmap: OsdMap, use: 'metadata' | 'data') => {
   const used = new Set(
     [...map.filesystems.values()].flatMap(({ mdsMap }) => [mdsMap.metadataPool, ...mdsMap.dataPools]),

@@ -31,7 +31,7 @@ export const syncTree = async (directory: string): Promise<void> => {
   for (const path of pathsUnder(directory)) await fsyncPath(path)
 }
 
-/** Creates the directory and its parents, and syncs them. */
+/** Like `mkdir -p`, but durable: fsyncs the parent of each directory that it creates. */
 export const makeDirectory = async (directory: string, mode: number): Promise<void> => {
   const first = await fs.mkdir(resolve(directory), { recursive: true, mode })
   if (first === undefined) return

@@ -117,7 +117,7 @@ export const historyOf = (
   ].sort((a, b) => Math.max(a.first, neededFrom) - Math.max(b.first, neededFrom))
   let best: History | undefined
   for (const { first, lastKeptEpoch } of candidates) {
-    // A history from this epoch would reach no further than the best one so far.
+    // The best history so far already covers this start epoch, so this candidate would reach no further.
     if (best !== undefined && first <= best.newest.epoch) continue
     for (const { map } of walkEpochs(sources, lastKeptEpoch ?? first))
       best = { sources, first, lastKeptEpoch, newest: map, isWhole: first <= neededFrom }

@@ -118,7 +118,7 @@ export interface Findings {
   readonly awaited: readonly number[]
   /** OSDs that must report their epoch before they receive an osdmap: OSD id → the highest epoch that the OSD is allowed to have. */
   readonly absent: ReadonlyMap<number, number>
-  /** OSDs that are held back, because they need epochs from before the start of the history. */
+  /** OSDs that are held back (not allowed to boot), because they need osdmaps from before the start of the history. */
   readonly held: readonly number[]
   readonly fsMap: FsMap | undefined
 }

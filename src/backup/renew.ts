@@ -75,8 +75,8 @@ export interface RenewalOptions extends Findings {
 }
 
 /**
- * Writes the missing osdmaps, and then all other changes in one transaction that begins with the operations `first`. `store` is the content
- * of `kv` with `first` applied.
+ * Writes the missing osdmaps, and then all other changes in one transaction that begins with `leadingOps`. `store` is the content
+ * of `kv` with `leadingOps` applied.
  */
 export const renewStore = async (
   kv: Kv,

@@ -1,5 +1,5 @@
 /**
- * A JSON value as Ceph's TableFormatter prints it: one row, with a column for each plain value. A column is named after the
+ * A JSON value as Ceph's TableFormatter prints it: one row, with a column for each scalar. A column is named after the
  * value's field and its sections, innermost first, and numbered among the columns of the same name: `mons:monmap:name[1]`.
  *
  * Source: ceph src/common/Formatter.cc TableFormatter.

@@ -8,7 +8,7 @@
 import { invariant } from './assert.ts'
 import { isMap } from './shared-map.ts'
 
-/** A number that is already formatted; its text is printed verbatim. */
+/** A preformatted number, or any value from `preformattedJson`; its text is printed verbatim. */
 export class JsonNumber {
   readonly text: string
   constructor(text: string) {
@@ -26,7 +26,7 @@ export class JsonSections {
   }
 }
 
-/** An object in which several names may be repeated. */
+/** An object that may have duplicate field names. */
 export class JsonFields {
   readonly entries: readonly (readonly [name: string, value: Json])[]
   constructor(entries: JsonFields['entries']) {
@@ -77,7 +77,7 @@ export const printGeneral = (value: number, digits = 6): string => {
 /** The maximum number of fraction digits that toExponential accepts. */
 const EXACT_DIGITS = 100
 
-/** Returns whether `value` is exactly halfway after `digits` digits, of which the last is even: C then rounds down, and JavaScript up. */
+/** Whether rounding `value` to `digits` digits is an exact tie after an even digit. C rounds half to even, JavaScript away from zero. */
 const isTieAfterEven = (value: number, digits: number): boolean =>
   /[02468]\.?5e/.test(value.toExponential(digits)) &&
   /^50*e/.test(

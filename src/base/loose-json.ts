@@ -1,12 +1,12 @@
 /**
- * JSON as Ceph's monitors read it. Their parser accepts more than the standard: surplus commas after an element, line ends
+ * JSON as Ceph's monitors read it. Their parser accepts more than the standard: repeated and trailing commas, line breaks
  * inside strings, the escape `\x41`, numbers such as `+5` and `.5`, and any text after the value.
  *
  * Source: ceph src/json_spirit/json_spirit_reader_template.h Json_grammer.
  */
 import * as E from 'fp-ts/lib/Either.js'
 
-/** Where and why text is not JSON; line and column count from 1. */
+/** A syntax error; line and column are 1-based. */
 interface JsonSyntaxError {
   readonly line: number
   readonly column: number

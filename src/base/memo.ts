@@ -3,7 +3,7 @@
  * result whether the caches are filled or empty; the simulator checks that by clearing them.
  */
 
-/** What a memo caches. A hit in an `inputs` memo skips a store read or a call of `recordedResult`, so a recording lacks that input. */
+/** The kind of memo. A hit in an `inputs` memo skips a store read or a call of `recordedResult`, so a recording lacks that input. */
 type MemoKind = 'values' | 'inputs'
 
 // eslint-disable-next-line no-restricted-syntax -- memos are the one permitted kind of mutable module state

@@ -1,5 +1,5 @@
 /**
- * A persistent map that keeps the order in which its keys were added, like Map. A change gives a new map that shares almost
+ * A persistent map that iterates in insertion order, like Map. A change gives a new map that shares almost
  * all data with the old one; its cost is about the same for a hundred entries and for a hundred thousand.
  */
 import { BTree } from './btree.ts'

@@ -1,5 +1,5 @@
 /**
- * Numbers with units, as Ceph prints them: three significant digits at most, and a space before a byte unit.
+ * Numbers with units, as Ceph prints them: at most two decimals, and a space before a byte unit.
  *
  * Source: ceph src/include/types.h format_u, byte_u_t, si_u_t.
  */

@@ -47,7 +47,7 @@ const UTF16_BE = Buffer.from([0xfe, 0xff])
 const BYTE_ORDER_MARK = '\ufeff'
 
 /**
- * Decodes a text file as editors and shells save it. A byte order mark indicates whether the file is UTF-16, and is removed.
+ * Decodes a UTF-8 or UTF-16 text file. A byte order mark indicates whether the file is UTF-16, and is removed.
  * In a file without any newline, carriage returns are converted to newlines.
  *
  * Differs (accepts): Keyrings, ceph.conf and the secrets of `osd new` may begin with a byte order mark and may be UTF-16.

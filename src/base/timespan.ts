@@ -1,4 +1,4 @@
-/** Spans of time as Ceph prints and reads them. */
+/** Formats and parses durations as Ceph does. */
 import * as E from 'fp-ts/lib/Either.js'
 import { printGeneral } from './json.ts'
 

@@ -16,7 +16,7 @@ export interface XmlNames {
   readonly nameItems: NameItems
 }
 
-/** Prints the element for a plain value. */
+/** Prints the element for a scalar. */
 type PrintLeaf = (name: string, value: Json) => string
 
 const xmlLeaf: PrintLeaf = (name, value) => `<${elementName(name)}>${textOf(value)}</${elementName(name)}>`
@@ -33,7 +33,7 @@ const withStreamPrecision = (text: string, value: Json): string =>
 export const xmlChunks = (value: Json, names: XmlNames, isPretty = false): Generator<string> =>
   elementChunks(value, names, isPretty, xmlLeaf)
 
-/** Yields HTML in chunks: sections as in XML, and plain values as list items. */
+/** Yields HTML in chunks: sections as in XML, and scalars as list items. */
 export const htmlChunks = (value: Json, names: XmlNames, isPretty = false): Generator<string> =>
   elementChunks(value, names, isPretty, htmlLeaf)
 
@@ -58,10 +58,10 @@ function* elementChunks(
   yield lineEnd
 }
 
-// Converts a field name to an element name. Spaces become underscores, except in the two names of the monmap that end in a space.
+// Converts a field name to an element name. Spaces become underscores, except in the two monmap field names that end in a space.
 const elementName = (name: string): string => (name.endsWith(' ') ? name : name.replaceAll(' ', '_'))
 
-/** Returns the names and values within a section; undefined for a plain value. */
+/** Returns the names and values within a section; undefined for a scalar. */
 export const fieldsOf = (
   name: string,
   value: Json,
@@ -85,7 +85,7 @@ function* namedItems(items: readonly Json[], nameOf: (item: Json) => string): Ge
 
 const isList = (value: object): value is readonly Json[] => Array.isArray(value)
 
-/** Prints a plain value without escaping it. */
+/** Prints a scalar without escaping it. */
 export const plainText = (value: Json): string => (typeof value === 'string' ? value : formatJson(value))
 
 const textOf = (value: Json): string => (typeof value === 'string' ? escapeXml(value) : formatJson(value))

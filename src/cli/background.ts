@@ -15,13 +15,13 @@ import { screenOn, type Screen } from '../launch/screen.ts'
 /** The descriptor to which the background process writes its output until the cluster is ready. */
 const OUTPUT_FD = 3
 
-/** Starts `monclave` with `args` in the background; resolves when the cluster can be used, or with its exit code. */
+/** Starts `monclave` with `args` in the background; resolves with 0 once the cluster is ready, or else with that process's exit code. */
 export const runInBackground = async (
   args: readonly string[],
   directory: string,
   { print }: Screen,
 ): Promise<number> => {
-  // The foreground process downloads the library, so that the user sees the progress.
+  // The foreground process downloads the RocksDB library, so that the user sees the progress.
   const library = await rocksdbLibrary()
   if (E.isLeft(library)) {
     print(library.left.message)

@@ -64,7 +64,7 @@ export const cephMon = async (
   return errorMessage === undefined ? run(args.right, loaded.right, context) : failWith(errorMessage)
 }
 
-/** Whether the command exits by itself and must run in the foreground. */
+/** Whether the arguments request a one-shot action, such as --mkfs, for which the process must not daemonize. */
 const isOneShotCommand = (args: MonArguments): boolean =>
   args.mkfs || args.showConfig || args.showConfigValue !== undefined || isMonmapTool(args)
 

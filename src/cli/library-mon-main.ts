@@ -1,6 +1,6 @@
 /**
- * A process that runs monitors for a program that calls `startCluster`, one after another: see ReusedProcess. It exits when
- * that program exits or when a monitor fails.
+ * The entry point of a pooled child process of `startCluster`, which runs one monitor at a time: see ReusedProcess. It exits when
+ * its parent exits or when a monitor fails.
  *
  * It is built as a CommonJS script, which Node.js starts faster than a module.
  */

@@ -1,5 +1,5 @@
 /**
- * A thread that runs monitors for a program that calls `startCluster({ inProcess: true })`, one after another. For its
+ * The entry point of a worker thread of `startCluster({ inProcess: true })`, which runs one monitor at a time. For its
  * requests see MonitorThread.
  */
 import { parentPort, workerData } from 'node:worker_threads'

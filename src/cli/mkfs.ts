@@ -7,7 +7,7 @@
  *   ceph_version_when_created, created_at   from release 18 on; see `createdByFiles`
  *
  * The store is created under another name and renamed as the last step, so a directory with a store.db is complete. The next
- * --mkfs recreates what an interrupted one has left.
+ * --mkfs starts over if it finds the files of an interrupted one.
  *
  * Differs (refuses): When the data directory is not empty, `ceph-mon --mkfs` reports an existing monitor and exits with 0 only if
  * the directory has a complete store; it recreates a directory that an interrupted --mkfs has left, and refuses any other. Ceph exits

@@ -22,8 +22,8 @@ import { withPublicAddr } from './public-network.ts'
 type IsLocal = (ip: string) => Promise<boolean>
 
 /**
- * Whether `ip` belongs to this machine. The list of interfaces lacks some usable addresses, such as 127.0.0.2, so a slower test bind
- * follows.
+ * Whether `ip` belongs to this machine. The interface list lacks some usable addresses, such as 127.0.0.2, so an unlisted address is
+ * tested by binding to it, which is slower.
  */
 export const isLocalIp: IsLocal = async (ip) => {
   if (Object.values(networkInterfaces()).some((addrs) => addrs?.some(({ address }) => address === ip)))

@@ -21,7 +21,7 @@ import {
   type Environment,
 } from '../client/find-conf.ts'
 
-/** Options of commands that exit by themselves and need no ports. */
+/** Options that request a one-shot action, which needs no ports. */
 const ONE_SHOT_OPTION =
   /^(-[hv]|--(help|version|mkfs|show_config|show_config_value|inject_monmap|extract_monmap))$/
 

@@ -1,6 +1,5 @@
 /**
- * Prepares what a monitor needs to start, from its options: opens its store and finds its monmap, its addresses and its
- * keyring.
+ * Prepares a monitor's startup: opens its store, and finds its monmap, addresses and keyring.
  *
  * Source: ceph src/ceph_mon.cc main, src/mon/Monitor.cc Monitor::preinit, check_features.
  */
@@ -44,7 +43,7 @@ export interface OpenStore {
   readonly store: StoreView
 }
 
-/** Opens the store of the data directory; checks that it is a monitor's and that no newer release has written it. */
+/** Opens the store of the data directory; checks its magic string, and that it needs no unsupported on-disk features. */
 export const openStore = (options: Options, logger: Logger): TE.TaskEither<StartProblem, OpenStore> => {
   const directory = options.string('mon_data')
   return pipe(

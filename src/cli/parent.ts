@@ -1,7 +1,7 @@
 /**
- * Detects that the shell which waits for this process was killed. `npx`, `npm run`, and functions of many languages that run a
- * command line start `sh -c TEXT`, and pass signals only to that shell. The shell exits without passing them on, and would leave this
- * process behind.
+ * Detects that the shell which waits for this process was killed. `npx`, `npm run`, and the `system()`-like functions of
+ * many languages start `sh -c TEXT`, and pass signals only to that shell. The shell exits without passing them on, and would orphan this
+ * process.
  *
  * Source: npm @npmcli/run-script lib/signal-manager.js; dash src/eval.c, which starts the last command in a new process.
  */

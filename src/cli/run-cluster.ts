@@ -39,7 +39,7 @@ interface RunOptions {
   /** The properties of a new cluster; for an existing cluster only `settings` is used. */
   readonly kind: ClusterKind
   readonly daemons: DaemonCounts
-  /** Root directory of another system whose Ceph daemons are used; if undefined, the previous run's root is reused. */
+  /** `--ceph-root`: the root file system that contains the Ceph daemons to run. If undefined, the previous run's value is reused. */
   readonly cephRoot: string | undefined
   /** The object store of new OSDs. */
   readonly store: OsdStore
@@ -62,7 +62,7 @@ const OTHER_PORTS_HINT = 'choose others: --port N --dir DIRECTORY, or PORT=N DIR
 /** The file in the cluster's directory that stores the value of `--ceph-root`. */
 const ROOT_FILE = 'ceph-root'
 
-/** Runs until SIGINT, SIGTERM or SIGHUP, or until every monitor has exited; returns the exit code. */
+/** Runs until SIGINT, SIGTERM or SIGHUP, or until the user's command or every monitor has exited; returns the exit code. */
 export const runCluster = async (options: RunOptions): Promise<number> => {
   const { traceDirectory, recorderDirectory, screen } = options
   const startedMs = awakeMs()
@@ -127,7 +127,7 @@ const planOf = async (
 const prepareCluster = async (options: RunOptions): Promise<E.Either<string, LocalCluster>> => {
   const found = findCluster(options.directory)
   if (E.isLeft(found)) return found
-  // The library is downloaded here, so that the user sees the progress, and only once for all monitors.
+  // The RocksDB library is downloaded here, so that the user sees the progress, and only once for all monitors.
   const library = await rocksdbLibrary()
   if (E.isLeft(library)) return E.left(library.left.message)
   return found.right === undefined ? createNewCluster(options) : reuseCluster(options, found.right)

@@ -33,7 +33,7 @@ import type { LoadedOptions } from '../client/load-options.ts'
 import type { MonArguments } from '../client/mon-arguments.ts'
 import { openStore, setupOf, type OpenStore } from './open-monitor.ts'
 
-/** What a monitor's process passes to the monitor. */
+/** The pre-opened ports and lifecycle callbacks that the entry point passes to the monitor. */
 export interface ProcessContext {
   /** The ports of the monitor's previous run, already open. The monitor closes any that it does not need. */
   readonly earlyPorts?: readonly EarlyPort[]
@@ -216,7 +216,7 @@ const addrsRemedy = ({ options, monmap, addrs }: Omit<MonitorSetup, 'logger'>): 
         `\nif this machine has moved for good, put its new address in the place of the old one in mon_host and public_addr`
 }
 
-/** Saves the ports for the next process of this monitor. */
+/** Saves the bound ports, so that the next start can open them early; see open-last-ports.ts. */
 const saveLastPorts = ({ options, bindAddrs }: Omit<MonitorSetup, 'logger'>, logger: Logger): void => {
   const endpoints = bindAddrs.map((addr) => ({ host: ipOf(addr), port: portOf(addr) }))
   const written = writeLastPorts(options.string('mon_data'), endpoints)

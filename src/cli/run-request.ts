@@ -16,7 +16,7 @@ export const runRequest = async (
     saveCodeWhenQuiet()
   }
   const args = ['-f', '-i', name, '-c', join(directory, 'ceph.conf'), ...options]
-  // The environment is not passed on: its settings are for the cluster that the user works with.
+  // The environment is not passed on: variables such as CEPH_ARGS are meant for another cluster.
   const code = await cephMon(args, {}, { onRunning: onListening })
   saveCompiledCode()
   return code

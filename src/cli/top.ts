@@ -67,7 +67,7 @@ const takeSample = async ({ directory, monitors }: LocalCluster): Promise<Sample
 const COLUMN_TITLES = ['MONITOR', 'PORT', 'STATE', 'QUORUM', 'COMMITS', 'PER SECOND', 'ELECTIONS', 'SESSIONS']
 const COLUMN_GAP = '  '
 
-/** Returns the lines to display. Rates are computed since the previous sample, `before`, if there is one. */
+/** Returns the lines to display. Rates are computed since `previousSample`, if there is one. */
 export const topLines = (sample: Sample, before: Sample | undefined): readonly string[] => {
   const seconds = before === undefined ? 0 : (sample.atMs - before.atMs) / 1000
   const rows = sample.monitors.map(({ name, port, status, counters }, i) => {

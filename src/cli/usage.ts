@@ -1,4 +1,4 @@
-/** What `ceph-mon --help` prints. */
+/** The output of `ceph-mon --help`. */
 export const CEPH_MON_USAGE = `usage: ceph-mon -i ID [options]
 
   -i, --id ID                  name of this monitor; its entity is mon.ID

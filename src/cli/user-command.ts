@@ -11,7 +11,7 @@ import { describeSystemError } from '../node/os/system-error.ts'
 export interface UserCommand {
   /** Resolves with the command's exit code, as a shell would report it. */
   readonly ended: Promise<number>
-  /** Forwards the signal to the command, unless it has already received it: a second signal would interrupt its clean-up. */
+  /** Forwards the signal to the command, unless the command has already received it: a second signal would interrupt its clean-up. */
   readonly stop: (signal: 'SIGINT' | 'SIGTERM') => Promise<void>
   /** Kills the command and its descendants. */
   readonly kill: () => void

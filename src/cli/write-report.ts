@@ -16,7 +16,7 @@ import { parseVerdict, VERDICT_FILE, type Verdict } from '../report/verdict.ts'
 import type { TraceLine } from '../trace/line.ts'
 import { readTrace, tracesIn } from './read-trace.ts'
 
-/** The directory in which the build puts the page template and the specification. */
+/** The directory in which the build puts the page template and the TLA+ specification. */
 const ASSET_DIRECTORY = join(import.meta.dirname, '..', 'report')
 const MODULES = ['MonElection', 'MonPaxos', 'TraceMonPaxos']
 /** The maximum number of events on a page: browsers limit the height of a page, and cannot scroll beyond it. */
@@ -65,7 +65,7 @@ const readTraces = async (
   return E.right({ monitors: [...traces.keys()], perNode: [...traces.values()] })
 }
 
-/** Reads the verdict in the traces' directory; undefined if it is missing, invalid or belongs to other traces. */
+/** Reads the conformance check's verdict in the traces' directory; undefined if it is missing, invalid or belongs to other traces. */
 const readVerdict = (file: string, traces: Traces, print: (text: string) => void): Verdict | undefined => {
   const path = join(dirname(file), VERDICT_FILE)
   const text = trySystemCall(() => readFileSync(path, 'utf8'))

@@ -26,7 +26,8 @@ interface ConfSearch {
 }
 
 /**
- * Finds and parses the configuration file. Errors: a message for the user, when the file cannot be read or has bad syntax.
+ * Parses the first readable configuration file in the search list. Errors: a message for the user, when that file has bad syntax, or
+ * when none of the files specified with --conf or CEPH_CONF can be read.
  *
  * Differs (accepts): When no other configuration file is found, a monitor reads `config` in its data directory, where cephadm keeps it.
  * Ceph's search list begins with this file, but none of its programs reads it there.

@@ -1,5 +1,5 @@
 /**
- * Loads the options of a starting monitor, in increasing order of precedence: defaults, configuration file, environment, command line.
+ * Loads the options of a monitor or client, in increasing order of precedence: defaults, configuration file, environment, command line.
  *
  * Source: ceph src/global/global_init.cc, src/common/config.cc md_config_t::parse_config_files.
  */

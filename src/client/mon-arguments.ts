@@ -30,7 +30,7 @@ export interface MonArguments {
   readonly showConfigValue?: string
   /** Options in the order given. */
   readonly settings: readonly (readonly [name: string, text: string])[]
-  /** New defaults of options, in the order given. */
+  /** The values of `--default-NAME` arguments, in the order given. */
   readonly defaults: readonly (readonly [name: string, text: string])[]
   /** Warnings about options without a value; these options are ignored. */
   readonly problems: readonly string[]

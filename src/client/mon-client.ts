@@ -1,4 +1,4 @@
-/** A monitor client for one message: connects, authenticates, sends the message, waits for the reply, disconnects. */
+/** A one-shot monitor client: connects, authenticates, sends the message, waits for the reply, disconnects. */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
@@ -36,7 +36,7 @@ export interface MonTarget {
 interface Request {
   readonly fsid: string
   readonly command: Readonly<Record<string, unknown>>
-  /** Input of the command. */
+  /** The command's input data, as from `ceph -i`. */
   readonly input: Buffer
   /** True for a command to this one monitor (`ceph tell`), false for one to the quorum. */
   readonly isTell: boolean

@@ -9,7 +9,7 @@ import { requiredMethods } from '../service/auth/auth-options.ts'
 import { readKeyring } from './keyring-file.ts'
 import { keyringPath } from './keyring-path.ts'
 
-/** Whether monitors authenticate each other. Source: ceph src/mon/Monitor.cc is_keyring_required. */
+/** Whether cephx is enabled for daemons or for clients. Source: ceph src/mon/Monitor.cc is_keyring_required. */
 export const isKeyringRequired = (options: Options): boolean =>
   (['auth_cluster_required', 'auth_service_required'] as const).some((name) =>
     requiredMethods(options, name).includes('cephx'),

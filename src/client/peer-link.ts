@@ -1,4 +1,4 @@
-/** One connection of a tool to a monitor or an OSD, with one request in flight at a time. */
+/** A command-line tool's connection to a monitor, OSD or MDS, with one request in flight at a time. */
 import * as E from 'fp-ts/lib/Either.js'
 import { randomBytes } from 'node:crypto'
 import { authorizerNoneClient, monAuthorizerClient } from '../auth/cephx/client.ts'

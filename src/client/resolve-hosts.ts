@@ -18,7 +18,7 @@ export type Lookup = (name: string) => Promise<readonly string[]>
 const ADDRS = /\[(?:[^[\]]|\[[^[\]]*\])*\][^,;\s]*|[^,;\s]+/g
 const NAME_AND_PORT = /^([A-Za-z0-9](?:[A-Za-z0-9._-]*[A-Za-z0-9])?)(:\d{1,5})?$/
 
-/** The parts of `mon_host`, one for each monitor. */
+/** Splits `mon_host` into its entries: host names, addresses and address vectors. */
 const splitHosts = (text: string): readonly string[] => text.match(ADDRS) ?? []
 
 const lookupAll = promisify(dns.lookup)

@@ -1,4 +1,4 @@
-/** A versioned struct that is passed on without being decoded: its bytes, envelope included. */
+/** A versioned struct that is passed on without being decoded: its bytes, including the ENCODE_START header. */
 import type { Reader } from './reader.ts'
 
 const HEADER_BYTES = 6

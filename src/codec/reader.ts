@@ -24,7 +24,7 @@ export class Reader {
     this.end = bytes.length
   }
 
-  /** Bytes left in the current envelope. */
+  /** Bytes left in the current envelope: the innermost `versioned` struct, or else the whole input. */
   get remaining(): number {
     return this.end - this.at
   }

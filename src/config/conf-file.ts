@@ -6,7 +6,7 @@
  *   - a value may be quoted with `"` or `'`; an unquoted value is trimmed;
  *   - blanks inside a key count as one underscore; if a key is repeated, its last value wins; sections with the same name are merged;
  *   - lines end in LF, CR LF or CR; the last line needs no line end;
- *   - a file without any section may hold one line, which counts as `global`.
+ *   - a single `key = value` line may precede all sections, and counts as `global`.
  *
  * Source: ceph src/common/ConfUtils.cc IniGrammer.
  * Differs (accepts): This monitor accepts a ceph.conf with blanks before the `[` of a section, or with a last line that has no line end;
@@ -50,7 +50,7 @@ export function* parseConfFileWork(text: string): Work<E.Either<string, ConfFile
     }
     const entry = parseEntry(line)
     if (E.isLeft(entry)) return entry
-    // A line outside all sections must be the only one in the file.
+    // Only one entry may precede the first section heading.
     if (section === undefined && conf.size > 0) return E.left(formatParseError('<eoi>', line.number, 1))
     const keys = conf.get(section ?? 'global') ?? new Map<string, string>()
     conf.set(section ?? 'global', keys.set(...entry.right))
@@ -89,7 +89,7 @@ function* linesOf(text: string): Generator<Line> {
   let startLine = 1
   let current = ''
   let inComment = false
-  // A part that is only a backslash comes before a line end: the line continues.
+  // Set by a token that is a lone backslash, which occurs only at the end of a line: a line continuation.
   let isContinued = false
   for (const [part] of text.replace(/\r\n?/g, '\n').matchAll(TOKEN_PATTERN)) {
     if (part === '\n') {

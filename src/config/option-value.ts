@@ -80,7 +80,7 @@ const parseAddrvecValue = (text: string): E.Either<string, OptionValue> => {
   return addrs === undefined ? E.left('') : E.right(printAddrvec(addrs))
 }
 
-// A number, or two with a slash before the second; what follows is ignored, as by C's sscanf.
+// Matches `N` or `N/M`; trailing text is ignored, as by C's sscanf.
 const DEBUG_LEVELS = /^\s*([+-]?\d+)(?:\/\s*([+-]?\d+))?/
 
 // Parses `N` or `N/M`. A single N sets both the log level and the gather level, which applies to the lines kept in memory for a crash.

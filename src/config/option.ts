@@ -30,14 +30,14 @@ export interface Option {
   readonly services?: readonly string[]
   readonly tags?: readonly string[]
   readonly seeAlso?: readonly string[]
-  /** Description from a manager's module or from this file; Ceph's own descriptions are not included. */
+  /** Description from a manager module or from this file; Ceph's own descriptions are not included. */
   readonly desc?: string
   readonly longDesc?: string
   /** May be changed while the daemon runs. */
   readonly runtime?: boolean
-  /** Whether a part of Ceph observes changes. For other options, Ceph warns that a change may need a restart. */
+  /** Whether the option has a config observer in Ceph. For other options, Ceph warns that a change may need a restart. */
   readonly observed?: boolean
-  /** The log and gather level of a subsystem: `N` or `N/M`. */
+  /** Whether the value is a subsystem's debug level (log and gather level): `N` or `N/M`. */
   readonly subsystem?: boolean
 }
 

@@ -1,6 +1,6 @@
 /**
  * Creates backups of a monitor's data directory while the monitor runs. A backup is a whole data directory: `ceph-mon` starts from a copy
- * of it. RocksDB copies the store in libuv's thread pool.
+ * of it. The store is copied as a RocksDB checkpoint, in libuv's thread pool.
  *
  *   a-2026-12-21T22-17-26.123Z/   store.db, keyring, kv_backend, …
  *     backup.json                 the monitor, the cluster, and the sizes and checksums of the files
@@ -38,7 +38,7 @@ const EMPTY_OUTCOME: BackupOutcome = {
   failure: undefined,
 }
 
-/** Creates a backup and removes old backups, as far as `request` calls for either. Never rejects: a failure is reported in the outcome. */
+/** Creates a backup if one is due (`request.make`), and prunes old backups (`request.keep`). Never rejects: see the outcome's `failure`. */
 export const backUp = async (setup: Setup, request: BackupRequest, now: number): Promise<BackupOutcome> => {
   const { directory, make, keep, ranks = '' } = request
   const failedWith =

@@ -31,8 +31,8 @@ const timeOf = (text: string): number =>
   TIME_PATTERN.test(text) ? Date.parse(text.replace(TIME_PATTERN, '$1T$2:$3:$4')) : NaN
 
 /**
- * Selects the backups to keep from `backups`, which are sorted newest first: the `last` newest backups, then the newest backup of each
- * hour, then the newest of each day. The newest backup is always kept.
+ * Selects the backups to keep from `backups`, which are sorted newest first: the `last` newest backups, then up to `hourly` older ones,
+ * the newest of each hour, then up to `daily` still older ones, the newest of each day. The newest backup is always kept.
  */
 export const backupsToKeep = (
   backups: readonly Backup[],

@@ -7,7 +7,10 @@ import { minQuorum } from '../../map/mon-map/rank.ts'
 import type { QuorumLoss } from '../../monitor/quorum/lost-majority.ts'
 import { type Row, printTime } from '../text.ts'
 
-/** The status of another monitor. `not running`: its host refuses the connection. */
+/**
+ * The result of probing another monitor. `not running`: its host refuses the connection. `silent`: it cannot be reached.
+ * `listening`: it accepts connections, but does not reply. `alive`: it replies, and is outside a quorum.
+ */
 export type PeerStatus = { readonly name: string } & (
   | { readonly is: 'not running' | 'silent' | 'listening' | 'in a quorum' }
   | { readonly is: 'alive'; readonly version: bigint }

@@ -17,7 +17,7 @@ import { STORE } from '../../node/new-store.ts'
 export const isEngineBackup = (directory: string): boolean =>
   ['meta', 'private'].every((name) => existsSync(join(directory, name)))
 
-/** Writes the newest backup in `from` to the directory `path`, and returns that path. Fails with a message for the user. */
+/** Extracts the newest backup in `backupDirectory` to the directory `path`, and returns that path. Fails with a message for the user. */
 export const extractBackup = (from: string, path: string): TE.TaskEither<string, string> =>
   pipe(
     TE.fromEither(

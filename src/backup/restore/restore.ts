@@ -60,7 +60,7 @@ export interface RestoreOptions extends CommonOptions {
 const MINUTE_MS = 60_000
 const PARENT_MODE = 0o755
 
-/** Runs `monclave restore`, and returns the final message for the user. `given` is a backup, a directory of backups, or a vault. */
+/** Runs `monclave restore`, and returns the final message for the user. `location` is a backup, a directory of backups, or a vault. */
 export const restore = (
   given: string | undefined,
   request: RestoreOptions,
@@ -234,7 +234,7 @@ const ownerOf = (target: string, source: Source): Owner => {
   return owners.find((owner) => owner !== undefined && owner.uid !== 0) ?? processOwner
 }
 
-/** EBUSY, as systemError prints it. */
+/** The start of the error message that `trySystemCall` returns for EBUSY. */
 const EBUSY_PREFIX = '(16)'
 const MOUNT_POINT_HINT =
   '. A mount point cannot be replaced: if this is a container, run the command outside of it.'

@@ -32,7 +32,7 @@ export interface Source extends OriginStore {
   readonly copyTo: (directory: string) => Promise<void>
 }
 
-/** Returns `from` if it is a data directory, otherwise this monitor's newest backup under `from`. */
+/** Returns `location` if it is a data directory, otherwise this monitor's newest backup under `location`. */
 export const findBackup = async (
   { request: { id }, options }: CommandContext,
   from: string,

@@ -66,8 +66,8 @@ export const clientFactoryOf = (settings: BucketSettings, env: NodeJS.ProcessEnv
       // Not every server supports Amazon's newer checksums.
       requestChecksumCalculation: 'WHEN_REQUIRED',
       responseChecksumValidation: 'WHEN_REQUIRED',
-      // From 2 MiB on, the client would send `Expect: 100-continue`. http-proxy-agent 9.1.1 then writes the header twice, and radosgw
-      // with rgw_print_continue = false does not reply to it.
+      // For bodies of 2 MiB or more, the client would send `Expect: 100-continue`. http-proxy-agent 9.1.1 then writes the header twice,
+      // and radosgw with rgw_print_continue = false does not reply to it.
       expectContinueHeader: false,
       requestHandler: {
         requestTimeout: timeoutMs,

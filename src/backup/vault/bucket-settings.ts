@@ -15,13 +15,13 @@ type Environment = NodeJS.ProcessEnv
 
 export interface BucketSettings {
   readonly bucket: string
-  /** Empty, or ends with a slash. */
+  /** The key prefix of the vault's objects: empty, or ending with a slash. */
   readonly prefix: string
-  /** Undefined for Amazon. */
+  /** The endpoint URL; undefined for Amazon S3. */
   readonly endpoint: string | undefined
   readonly region: string
   readonly forcePathStyle: boolean
-  /** In PEM format; undefined when Node.js's own list of certificate authorities is used. */
+  /** The trusted CA certificates, in PEM format; undefined for the defaults of Node.js. */
   readonly authorities: readonly string[] | undefined
 }
 

@@ -1,6 +1,6 @@
 /**
  * A vault in an S3-compatible bucket. No limit applies to the time of a whole transfer: a large object is uploaded in parts, and a
- * download that breaks off is resumed.
+ * download is resumed if it is interrupted.
  * Source: Amazon S3 API reference: PutObject, GetObject, DeleteObject, ListObjectsV2.
  */
 import {
@@ -23,7 +23,7 @@ const PARTS_AT_ONCE = 2
 
 const SMALL_REQUEST: RequestLimits = { timeoutMs: 120_000, attempts: 5 }
 /**
- * The limits for multipart uploads. The timeout allows for two concurrent parts at 20 kB/s. An idle timeout alone would not work: the
+ * The limits for large uploads. The timeout allows for two concurrent parts at 20 kB/s in total. An idle timeout alone would not work: the
  * sender sees no progress while the buffers of the kernel or of a proxy drain. The additional attempts cover a short outage, which would
  * otherwise restart a large transfer.
  */
@@ -101,7 +101,7 @@ const bodyOf = async (chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array | R
   return Readable.from(all())
 }
 
-/** Aborts one page of up to 1,000 uploads; the next call aborts any remaining uploads. */
+/** Aborts incomplete multipart uploads: one listing page of up to 1,000. Any others are left for a later call. */
 const abortUploads = async (client: S3Client, Bucket: string, Prefix: string): Promise<void> => {
   const { Uploads = [] } = await client.send(new ListMultipartUploadsCommand({ Bucket, Prefix }))
   for (const { Key, UploadId } of Uploads)

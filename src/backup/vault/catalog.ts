@@ -2,8 +2,8 @@
  * The names of a vault's objects. The writer has no private key, so it cannot read existing objects, and all that it needs is encoded in
  * their names.
  *
- * Grammar: object   = chain "." number of six digits ".age"
- *          chain    = FSID [ "-t" timeline "-c" sequence "-v" version of Paxos ] "-" time of the base
+ * Grammar: object   = chain "." six-digit number ".age"
+ *          chain    = FSID [ "-t" timeline "-c" sequence "-v" Paxos version ] "-" time of the base
  *          timeline = FSID ".timeline-" number "-" id; an empty object, for each timeline after the first
  *
  * Chains written by older versions of Monclave lack the bracketed part. They count as the oldest chains, and are ordered by time.

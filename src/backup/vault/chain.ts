@@ -162,7 +162,7 @@ export class ChainReader {
   }
 
   /**
-   * Calls `take` with the operations of each object, in order, and with the number of objects so far. The base is delivered in
+   * Calls `onOps` with the operations of each object, in order, and with the number of objects so far. The base is delivered in
    * several calls, as it is read. If this method rejects, the caller must discard the operations that it has received.
    */
   async read(

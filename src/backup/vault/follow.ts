@@ -69,7 +69,7 @@ export class Follower {
     this.queue = new WriteQueue(options)
   }
 
-  /** Follows one monitor after another, forever. */
+  /** Follows a monitor until it fails, then fails over to the next one. Never returns. */
   async run(): Promise<never> {
     const { key, name, hosts } = this.options
     // Monitors never connect to an address of type `any`. The address is the same at each start, so that monitors keep one session for the

@@ -23,14 +23,14 @@ const ZLIB_OPTIONS = { chunkSize: 2 ** 16 }
 
 // The layout of a Transaction; see store/transaction.ts.
 const VERSION = { current: 2, compatible: 1 }
-/** The size of the encoding header (two version bytes and a length) that precedes a Transaction and each of its operations. */
+/** The size of the ENCODE_START header (two version bytes and a length) that precedes a Transaction and each of its operations. */
 const ENVELOPE_BYTES = 6
 const LENGTH_OFFSET = 2
 const HEADER_BYTES = ENVELOPE_BYTES + 4
 const TRAILER_BYTES = 16
 const U32_MAX = 2 ** 32 - 1
 
-/** The metadata of an object: the point to which a restore that ends with this object returns the cluster. */
+/** The metadata of an object. It describes the recovery point of a restore that ends with this object. */
 export interface ObjectMetadata {
   readonly atMs: number
   /** The Paxos version. */
@@ -41,7 +41,7 @@ export interface ObjectMetadata {
 
 type Chunks = AsyncIterable<Uint8Array>
 
-/** Splits operations, in order, into batches that each end with the operation that reaches `bytesMax`. */
+/** Splits operations, in order, into batches. A batch ends once its size reaches `bytesMax`, so its last operation may exceed the limit. */
 export function* batchesOf(ops: Iterable<Op>, bytesMax: number): Generator<readonly Op[]> {
   let batch: Op[] = []
   let bytes = 0
@@ -95,8 +95,8 @@ export async function* encodeObject(
 }
 
 /**
- * Decrypts and decompresses an object. Read errors from `stored` are rethrown unchanged; any other error is reported as damage or a wrong
- * key.
+ * Decrypts and decompresses an object. Read errors from `ciphertext` are rethrown unchanged; any other error is reported as damage or a
+ * wrong key.
  */
 async function* plainChunks(decrypter: Decrypter, name: string, stored: Chunks): AsyncIterable<Buffer> {
   let readError: unknown
@@ -119,7 +119,7 @@ async function* plainChunks(decrypter: Decrypter, name: string, stored: Chunks):
   }
 }
 
-/** Calls `take` with the operations that each chunk completes. Returns false if the chunks are not exactly one Transaction. */
+/** Calls `onOps` with the operations that each chunk completes. Returns false if the chunks are not exactly one Transaction. */
 const decodeOps = async (
   chunks: AsyncIterable<Buffer>,
   take: (ops: readonly Op[]) => void,
@@ -150,7 +150,7 @@ const decodeOps = async (
 }
 
 /**
- * Calls `take` with the operations of the object `name`, in batches, as it is read. Damage may be detected only at the end: if this
+ * Calls `onOps` with the operations of the object `name`, in batches, as it is read. Damage may be detected only at the end: if this
  * function rejects, the caller must discard the operations that it has received.
  */
 export const decodeObject = async (

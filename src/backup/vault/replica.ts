@@ -1,8 +1,8 @@
-/** A filtered replica of a monitor's store: without the cluster log, Paxos values, and any history but the osdmap's. */
+/** A filtered replica of a monitor's store: without the cluster log, Paxos values, and the old versions under LATEST_ONLY_PREFIXES. */
 import { erase, type Op, put, transactionOf } from '../../store/transaction.ts'
 import { StoreView } from '../../store/view.ts'
 
-/** Prefixes whose every change is journaled. */
+/** Store prefixes whose every change is journaled: appended to the vault's current chain (see chain.ts). */
 const JOURNALED_PREFIXES = new Set([
   'auth',
   'config',

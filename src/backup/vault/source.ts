@@ -70,8 +70,8 @@ interface StoreHandlers {
 }
 
 /**
- * Reads the commits after version `since`, or everything. Returns the last version; undefined when the monitor no longer has
- * the commits after `since`.
+ * Reads the commits after `sinceVersion` or, if that is undefined, the whole store. Returns the last version; undefined if the monitor
+ * refuses or aborts the sync, as when it has already trimmed the requested commits.
  */
 export const readStore = async (
   link: PeerLink,

@@ -13,12 +13,12 @@ import { isJournaled, type Replica } from './replica.ts'
 const RETRY_MS = 5000
 /** When the unwritten changes exceed this size, they are dropped, and the next write is a base. */
 export const UNWRITTEN_BYTES_MAX = 2 ** 30
-/** An estimate of the memory of an operation besides its key and value. */
+/** The estimated memory overhead of an operation, excluding its key and value. */
 const OP_BYTES = 200
 /** A message is logged before the upload of a base of at least this size. */
 const LARGE_BASE_BYTES = 10_000_000
 
-/** The replica, and those of its changes that the chain lacks. */
+/** The replica, with a buffer of the changes that have not been written to the chain yet. */
 export class BufferedReplica {
   readonly replica: Replica
   version: bigint

@@ -57,7 +57,7 @@ const optionsOf = (assignments: readonly string[]): E.Either<string, OptionTexts
   return E.right(options)
 }
 
-/** Replays a monitor up to the step `last`, and shows the progress. */
+/** Replays a monitor at least up to `lastStep`, and shows the progress. */
 const replay = (
   { name, paths }: RecordedMonitor,
   settings: ReplaySettings,

@@ -1,5 +1,5 @@
 /**
- * Scores of how well monitors reach each other, as monitors exchange and store them.
+ * The connectivity scores that monitors exchange and store.
  *
  * Grammar: ConnectionReport = versioned 1/1 { i32 rank, map i32 → bool current, map i32 → f64 history, u32 epoch,
  *            u64 version }

@@ -1,6 +1,6 @@
 /**
  * entity_addr_t and entity_addrvec_t in their modern form; the legacy forms are also read, and written only in the banners
- * of the legacy protocol.
+ * of msgr v1.
  *
  * Grammar: entity_addr_t = u8 1, versioned 1/1 { u32 type, u32 nonce, u32 length, u16 family, family's bytes }
  *          | u8 0, u8, u16, u32 nonce, 128 bytes of sockaddr_storage (legacy).

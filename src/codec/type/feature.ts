@@ -90,7 +90,7 @@ export const FEATURES_19 = 0x3f03cffffffdffffn
 export const FEATURES_21 = 0x3f17fffffffdffffn
 
 /**
- * What a monitor requires of its peer monitors once the monmap has every feature.
+ * The features that a monitor requires of its peer monitors once the monmap has every feature.
  * Source: ceph src/mon/Monitor.cc calc_quorum_requirements.
  */
 export const MON_REQUIRED_FEATURES =
@@ -107,8 +107,8 @@ export const MON_REQUIRED_FEATURES =
 export const hasFeature = (features: bigint, mask: bigint): boolean => (features & mask) === mask
 
 /**
- * Returns whether a peer needs maps in the encoding from before Nautilus: Linux before 5.11 does. Other clients that old are not
- * supported.
+ * Returns whether a peer needs maps in the encoding from before Nautilus, as the kernel client before Linux 5.11 does. Other clients
+ * that old are not supported.
  */
 export const needsPreNautilusMaps = (features: bigint): boolean =>
   !hasFeature(features, FEATURE.SERVER_NAUTILUS)
@@ -167,7 +167,7 @@ export const featuresOfRelease = (release: number): bigint =>
 /**
  * Returns the features that a monitor with a fresh map requires of a peer of `entityType`.
  *
- * Source: ceph src/mon/Monitor.cc (messenger policies), src/mon/OSDMonitor.cc update_msgr_features; recorded streams.
+ * Source: ceph src/mon/Monitor.cc (messenger policies), src/mon/OSDMonitor.cc update_msgr_features; captured traffic.
  */
 export const requiredFeaturesOf = (entityType: number): bigint =>
   REQUIRED_BY_TYPE.get(entityType) ?? REQUIRED_OF_CLIENTS

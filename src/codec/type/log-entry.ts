@@ -22,7 +22,7 @@ import {
 import { decodeUtime, encodeUtime, type Utime } from './utime.ts'
 import type { Writer } from '../writer.ts'
 
-/** Wire values. Source: ceph src/include/LogEntry.h clog_type. */
+/** Wire values. Source: ceph src/common/LogEntry.h clog_type. */
 export const CLOG = { debug: 0, info: 1, sec: 2, warn: 3, error: 4 } as const
 
 export interface LogEntry {

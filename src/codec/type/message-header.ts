@@ -1,5 +1,5 @@
 /**
- * The message header of the legacy protocol. Monitors still wrap forwarded messages in it.
+ * The message header of msgr v1, the legacy protocol. Monitors still wrap forwarded messages in it.
  *
  * Grammar: u64 seq, u64 tid, u16 type, u16 priority, u16 version, u32 front length, u32 middle length,
  *          u32 data length, u16 data offset, entity_name_t src, u16 compat, u16 reserved, u32 crc.

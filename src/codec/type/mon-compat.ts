@@ -1,5 +1,5 @@
 /**
- * Features of a monitor's store, kept under `monitor/feature_set`: a program that opens the store must support all of them.
+ * The on-disk features of a monitor's store, kept under `monitor/feature_set`: a program that opens the store must support all of them.
  * Source: ceph src/mon/Monitor.h CEPH_MON_FEATURE_INCOMPAT_*, Monitor.cc get_initial_supported_features.
  */
 import type { CompatSet } from './compat-set.ts'

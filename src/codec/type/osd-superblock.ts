@@ -4,7 +4,7 @@
  * Grammar: versioned 10/5 or 11/5 { uuid cluster, i32 whoami, u32 current epoch, u32 oldest map, u32 newest map, f64 weight,
  *          CompatSet, u32 clean thru, u32 mounted, uuid osd, u32 0, map i64 → u32 (empty), u32 purged snaps last (9),
  *          utime last purged snaps scrub (9), u32 map trim lower bound (10), map u32 → u32 maps (11) }. A number in
- *          brackets is the first version that has the field.
+ *          parentheses is the first version that has the field.
  * Source: ceph src/osd/osd_types.cc OSDSuperblock::encode; 16.2.15 writes version 10, 20.2.4 version 11.
  */
 import type { Reader } from '../reader.ts'

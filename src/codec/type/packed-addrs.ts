@@ -26,7 +26,7 @@ export const unpackAddrs = (packed: PackedAddrs): EntityAddrvec => {
 
 export const NO_ADDRS = packAddrs([])
 
-/** Reads an addrvec in packed form. Ceph's usual encoding is taken over unchanged; other encodings are decoded and then packed. */
+/** Reads an addrvec in packed form. Ceph's usual encoding is copied verbatim; other encodings are decoded and then packed. */
 export const decodePackedAddrs = (r: Reader): PackedAddrs =>
   (r.latin1(packedLength) as PackedAddrs | undefined) ?? packAddrs(decodeEntityAddrvec(r))
 

@@ -1,5 +1,5 @@
 /**
- * How long a pool was available, as monitors of release 20 count it.
+ * The uptime and downtime of each pool, as tracked by Tentacle monitors.
  *
  * Grammar: map u64 pool → versioned 1/1 { string name, utime started_at, u64 uptime, utime last_uptime, u64 downtime,
  *          utime last_downtime, u64 num_failures, bool is_avail }.

@@ -1,5 +1,5 @@
 /**
- * Progress of long operations, as the manager reports it, by the operation's id.
+ * The progress events that the manager reports for long-running operations, indexed by event id.
  *
  * Grammar: versioned 2/1 { string message, f32 progress, bool add_to_ceph_s }. Source: ceph src/mon/mon_types.h.
  */

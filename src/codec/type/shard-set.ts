@@ -1,5 +1,5 @@
 /**
- * Up to 128 shards of an erasure-coded pool, as bits of one number.
+ * A set of shard ids of an erasure-coded pool, as a 128-bit mask.
  *
  * Grammar: two 64-bit varints, the lower half first. A varint has 7 bits per byte, lowest first; bit 7 is the continuation bit.
  * Source: ceph src/osd/osd_types.cc pg_pool_t::encode of release 20; src/include/denc.h denc_varint.

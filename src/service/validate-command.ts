@@ -1,6 +1,6 @@
 /**
  * Checks whether a request's arguments fit a command's signature; the error texts are Ceph's. Monitors check admin socket
- * and tell commands this way; the `ceph` program checks the other commands before it sends them.
+ * and tell commands this way; the `ceph` CLI checks the other commands before it sends them.
  *
  * Source: ceph src/common/cmdparse.cc validate_cmd, validate_arg, validate_str_arg, arg_in_range.
  */

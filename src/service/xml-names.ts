@@ -1,5 +1,5 @@
 /**
- * Names that only the XML form of a reply has: those of the root element and of list items.
+ * The names of a reply's root element and list items, which JSON lacks. The XML, HTML and table formats use them.
  *
  * Source: the sections that ceph's src/mon, src/osd/OSDMap.cc and src/crush/CrushWrapper.cc open.
  */

@@ -13,7 +13,7 @@ export interface SimulationStatus {
   readonly running: number
   readonly up: number
   readonly pgs: number
-  /** PGs with an OSD that is up. */
+  /** PGs with a primary. While the OSDs boot for the first time: all PGs, and at least 1. */
   readonly servedPgs: number
   /** PGs that are backfilling or waiting for backfill. */
   readonly movingPgs: number

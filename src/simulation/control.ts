@@ -1,4 +1,4 @@
-/** The commands of a running simulation, at its admin socket. */
+/** The admin socket commands of a running simulation. */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -102,8 +102,8 @@ const stopOrStartOsds = async (
 }
 
 /**
- * Sets the amount of data in a pool. `size` is the amount of data that the pool stores, or the percentage of the cluster's capacity that it
- * uses.
+ * Sets the amount of data in a pool. `size` is the stored size before replication, such as `20T`, or a percentage of the cluster's raw
+ * capacity, such as `40%`.
  */
 const fillPool = (
   simulation: Simulation,

@@ -22,7 +22,7 @@ export interface Peering {
   readonly holders: OsdSet
   /** The holders that serve the PG. */
   readonly acting: OsdSet
-  /** The OSDs of `up` that lack their copy. None while the PG is down. */
+  /** The backfill targets: the OSDs of `up` that lack their copy. None while the PG is down. */
   readonly targets: readonly number[]
   /** Per object: the number of missing copies (`degraded`), and of copies on OSDs outside the up set (`misplaced`). */
   readonly degraded: number

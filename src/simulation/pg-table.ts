@@ -229,6 +229,6 @@ export class PgTable {
 /** The parts of a map on which the state of a PG depends. */
 const PLACEMENT_FIELDS = ['osds', 'crush', 'pools', 'pgUpmap', 'pgUpmapItems', 'pgUpmapPrimaries'] as const
 
-/** The OSD that reports a PG; -1 for none. */
+/** The acting primary, which reports the PG; -1 for none. */
 export const primaryOf = ({ peering: { up, acting }, upPrimary }: Pg): number =>
   acting === up ? upPrimary : (acting.find(isOsd) ?? -1)

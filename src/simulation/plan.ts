@@ -38,7 +38,7 @@ const Plan = t.readonly(
       pools: t.record(t.string, t.readonlyArray(t.readonly(t.tuple([t.number, t.number])))),
     }),
     t.partial({
-      /** What the simulation was created from: `simulate N`, or `like` and a hash of the dumps. */
+      /** The source of the simulation's layout: `simulate N`, or `like` and a hash of the dumps. */
       origin: t.string,
     }),
   ]),

@@ -35,7 +35,7 @@ interface SimulationSetup {
 const TICK_MS = 1000
 /** Source: ceph osd_beacon_report_interval. */
 const BEACON_SECONDS = 300
-/** The time in which a new osdmap reaches all OSDs. */
+/** The OSDs' heartbeat interval, which is roughly how long a new osdmap takes to reach all of them. */
 const HEARTBEAT_SECONDS = 2
 
 export class Simulation {

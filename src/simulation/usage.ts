@@ -1,4 +1,4 @@
-/** How full the OSDs of a simulated cluster are. */
+/** Computes the space usage and the full state of simulated OSDs. */
 import { OSD_STATE } from '../map/osd-map/constant.ts'
 import type { OsdMap } from '../map/osd-map/osd-map.ts'
 import type { Pg } from './pg-table.ts'

@@ -14,7 +14,7 @@ interface EngineBackup {
   readonly madeMs: number
 }
 
-/** Writes the newest backup in `directory` as a database to the directory `path`, verifying all checksums. */
+/** Restores the newest backup in `directory` as a database to the directory `path`, verifying all checksums. */
 export const extractNewestBackup =
   (library: RocksdbLibrary, directory: string, path: string): TE.TaskEither<Error, EngineBackup> =>
   async () => {

@@ -1,5 +1,5 @@
 /**
- * Compactions that transactions request after they have erased old versions. A compaction may rewrite whole tables, and
+ * Compactions that transactions request after they have erased old versions. A compaction may rewrite whole SST files, and
  * competes with client requests for disk and CPU. So each run is followed by a pause, `PAUSE_FACTOR` times as long as the run.
  * Requests that arrive earlier are deferred until the first request after the pause, and are merged into one compaction per prefix.
  */

@@ -1,12 +1,12 @@
 /**
- * Keys of the monitor's store. RocksDB's key is prefix, byte 0, key; Ceph's tools read it.
+ * Keys of the monitor's store. RocksDB's key is the prefix, a NUL byte and the key, as Ceph's tools expect.
  * Source: ceph src/mon/MonitorDBStore.h, src/kv/KeyValueDB.h combine_strings.
  */
 
 /** Returns `prefix \0 key` as text; see base/text.ts for keys that are not UTF-8. */
 export const combinedKey = (prefix: string, key: string): string => `${prefix}\0${key}`
 
-/** Inverse of `combinedKey`; a text without byte 0 is a key without prefix. */
+/** Inverse of `combinedKey`; a string without a NUL byte is a key with an empty prefix. */
 export const splitKey = (combined: string): readonly [prefix: string, key: string] => {
   const at = combined.indexOf('\0')
   return at < 0 ? ['', combined] : [combined.slice(0, at), combined.slice(at + 1)]

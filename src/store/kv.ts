@@ -28,7 +28,7 @@ export interface Kv {
   /** Live counters: later reads change this object. */
   readonly readCounts: ReadCounts
   readonly measures: StorePerfCounters
-  /** Loads into memory the data that a read has missed. For a range, it loads `bytes` or slightly more. Urgent loads run before others. */
+  /** Loads data into memory after a cache miss. For a range, it loads `bytes` or slightly more. Urgent loads run before others. */
   readonly load: (miss: StoreMiss, bytes: number, isUrgent?: boolean) => TE.TaskEither<StoreError, void>
   /**
    * Applies a transaction atomically. Transactions take effect in the order in which their tasks are run, and the store

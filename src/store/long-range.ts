@@ -5,7 +5,7 @@ import { runWithinBudget, itemsInBytes, type ReadOf, STEP_ITEMS_MAX, type Work }
 import { rethrowMiss } from './read-error.ts'
 import type { StoreView } from './view.ts'
 
-/** Work that reads the store in later steps too. */
+/** Work that spans several monitor steps, and may read the store in each of them. */
 export type StoreWork<A> = Work<A, ReadOf<StoreView>>
 
 /** Runs `work` to completion against `store`, without interruption. */

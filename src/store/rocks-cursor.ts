@@ -64,8 +64,8 @@ const RUN_ENTRIES_MAX = 512
  * Visits the entries from a key on, without waiting for the disk on the calling thread. A call in the thread pool completes only in
  * the next turn of the event loop, which takes long in a busy monitor. So the pool is used only to move to an entry that is not in memory.
  *
- * A second iterator, which reads only from memory, moves ahead and so detects such entries. It does not decide what is visited,
- * because it can mistake the end of an SST file for the end of its level. Then a few blocks are read on the calling thread.
+ * A second iterator, which reads only from memory, moves ahead and so detects such entries. This lookahead does not decide what is visited,
+ * because it can mistake the end of an SST file for the end of an LSM level. In that case a few blocks are read on the calling thread.
  */
 export class Walk {
   private readonly library: RocksdbLibrary

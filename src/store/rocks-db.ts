@@ -66,7 +66,7 @@ export interface OpenOptions {
   readonly create: boolean
   /** Reads the database as it is now, even while another process has it open. Every write fails. */
   readonly readOnly?: boolean
-  /** Fails at any damage to the write-ahead log, instead of reading up to it. */
+  /** Fails on any WAL corruption, instead of replaying the WAL up to that point. */
   readonly isStrict?: boolean
 }
 
@@ -99,7 +99,7 @@ export const openRocksDb =
     )(db)
   }
 
-/** What the store needs of RocksDB. The simulator (tools/sim) has another implementation. */
+/** The RocksDB operations that the store uses. The simulator (tools/sim) has another implementation. */
 export interface Database extends Pick<
   RocksDb,
   'measures' | 'get' | 'has' | 'load' | 'walk' | 'write' | 'dropCaches' | 'compact' | 'checkpoint' | 'close'

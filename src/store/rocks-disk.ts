@@ -1,7 +1,7 @@
 /**
- * The reads of a StoreView from RocksDB. A failed read throws (store/read-error.ts).
+ * Implements `Disk`, the read interface of a StoreView, on RocksDB. A failed read throws (store/read-error.ts).
  *
- * What a read has missed is loaded into RocksDB's block cache (store/rocks-load.ts), where the retry finds it. Besides
+ * After a cache miss, the data is loaded into RocksDB's block cache (store/rocks-load.ts), where the retry finds it. Besides
  * that cache only key names and small values are kept in memory; each write updates both.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -18,7 +18,7 @@ interface RocksDisk extends Disk {
   readonly readCounts: ReadCounts
 }
 
-/** Creates the `Disk` for `db`. `closed` returns an error once the store is closed; `failure` converts a RocksDB error to a StoreError. */
+/** Creates the `Disk` for `db`. `errorIfClosed` returns an error once the store is closed; `toStoreError` converts a RocksDB error. */
 export const rocksDisk = (
   db: Database,
   { ranges, names, small }: StoreCaches,

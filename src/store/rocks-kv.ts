@@ -1,7 +1,7 @@
 /**
  * The store in RocksDB, in the layout of Ceph's tools: one column family, keys `prefix \0 key`.
  *
- * Commits queue up while one is being written. The next write takes the queued ones together, so that under load one fsync
+ * Group commit: commits queue up while one is being written. The next write takes the queued ones together, so that under load one fsync
  * serves many. A small commit without sync waits for the next one with sync, but no longer than GROUP_COMMIT_WAIT_MS: each Paxos value
  * takes two commits, and the second is written with the first commit of the next value. A write is one RocksDB batch, and a
  * transaction is never split.
@@ -134,7 +134,7 @@ export const kvOf = (db: Database, path: string, time: Clock, limits: StoreLimit
   const flush = (): Promise<void> => {
     stopGathering?.()
     stopGathering = undefined
-    // With an empty queue `drain` would reset `writing` before it is assigned here, and no later commit would be written.
+    // With an empty queue `drain` would reset `activeDrain` before it is assigned here, and no later commit would be written.
     return queue.length > 0 ? (writing ??= drain()) : (writing ?? Promise.resolve())
   }
 

@@ -1,5 +1,5 @@
 /**
- * Loads what a read has missed into RocksDB's block cache, so that the retry does not need the disk. All calls that may
+ * Loads data into RocksDB's block cache after a cache miss, so that the retry does not need the disk. All calls that may
  * need the disk run in libuv's pool.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -93,7 +93,7 @@ export interface StoreCaches {
   readonly small: SmallValues
 }
 
-/** Updates what is kept in memory besides the block cache, after each write. */
+/** Updates the key name cache and the small value cache after each write. */
 export const updateCaches = ({ names, small }: StoreCaches, { ops }: Transaction): void => {
   names.written(ops)
   small.invalidate(ops)
@@ -108,7 +108,7 @@ export const dropCaches = (db: Database, { ranges }: StoreCaches): Promise<E.Eit
   return db.dropCaches()()
 }
 
-/** Loads the data that a read has missed. For a range, it loads `bytes` or slightly more, but stops at data that is already loaded. */
+/** Loads data after a cache miss. For a range, it loads `bytes` or slightly more, but stops at data that is already loaded. */
 export const loadMissed = (
   db: Database,
   { ranges, names }: StoreCaches,

@@ -1,5 +1,5 @@
 /**
- * A cache of small values that were read recently. After each commit all services read their versions again. Without this
+ * An LRU cache of small values. After each commit all services read their versions again. Without this
  * cache, reads of large values could evict the versions from RocksDB's cache, and the commit would wait for the disk once
  * for each of them.
  *

@@ -36,7 +36,7 @@ interface UnflushedTransaction {
   readonly erased: readonly ErasedRange[]
 }
 
-// Greater than every key of the prefix: byte 1 follows byte 0.
+// Appended to a prefix, this sorts after all of its combined keys, whose separator is a NUL byte.
 const PREFIX_END = '\x01'
 
 export class StoreView {
@@ -96,7 +96,7 @@ export class StoreView {
     }
   }
 
-  /** Yields all entries after `prefix`/`key` (from the beginning when undefined), across prefixes. */
+  /** Yields all entries after `prefix`/`key` (from the beginning if `position` is undefined), across prefixes. */
   *after(
     position: readonly [prefix: string, key: string] | undefined,
   ): Generator<readonly [prefix: string, key: string, value: Buffer]> {

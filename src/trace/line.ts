@@ -72,7 +72,7 @@ class SequenceChecker {
 /**
  * Parses all lines of one monitor's trace.
  *
- * Errors: the first line that is malformed, whose counter does not continue, or whose message arrived after a later one of
+ * Errors: the first line that is malformed, whose counter `n` is not consecutive, or whose message arrived after a later one of
  *         its session. Each process counts from 0. A last line that was truncated by a crash is skipped.
  */
 export const parseTraceLines = (text: string): E.Either<string, readonly TraceLine[]> => {

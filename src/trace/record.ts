@@ -14,13 +14,13 @@ type Json = null | boolean | number | string | readonly Json[] | { readonly [key
 /** Identifies a received message by its sequence number on its connection. The numbers increase within one session. */
 interface MessageId {
   readonly connection: number
-  /** Counts how often the peer began a new session on this connection. */
+  /** The number of times that the peer began a new session on this connection. */
   readonly session: number
   /** u64, decimal. */
   readonly seq: string
 }
 
-/** What one handler did; `before`, `after` and `out` are projections, computed in election/ or paxos/. */
+/** The record of one handler call; `before`, `after` and `out` are projections onto the spec, computed in election/ or paxos/. */
 export interface TraceStep {
   readonly machine: 'election' | 'paxos'
   /** Tag of the event, which is the name of the spec's action. */

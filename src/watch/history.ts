@@ -1,9 +1,9 @@
 /**
- * Records the history since a monitor's start that its state does not keep: elections and their causes,
- * proposals and what they waited for, lines of the cluster log, refused logins.
+ * Records the events since a monitor's start that MonitorState does not keep: elections and their causes,
+ * proposals and their latencies, cluster log lines, and refused logins.
  *
  * Limits: the newest ELECTIONS_MAX, PROPOSALS_MAX and LINES_MAX are kept.
- * Units:  ms since 1970 for times of day; durations by a monotonic clock.
+ * Units:  ms since 1970 for timestamps; durations by a monotonic clock.
  */
 import { instantOf } from '../monitor/steady-clock.ts'
 import type { RefusalKind } from '../auth/refusal.ts'

@@ -1,5 +1,6 @@
 /**
- * The HTTP server: two documents and a stream, for authorized clients. It is read-only and ignores request bodies.
+ * The HTTP server: the status page, the metrics and a stream of server-sent events, for authorized clients. It is read-only and ignores
+ * request bodies.
  *
  * Limits: CONNECTIONS_MAX connections, of which STREAMS_MAX may be streams; HEADER_BYTES_MAX of request headers;
  *         REQUEST_MS_MAX to receive a request, checked every CHECK_MS; a stream ends when its reader is UNSENT_BYTES_MAX
@@ -30,7 +31,7 @@ export interface Document {
   readonly policy?: string
 }
 
-/** An event of the stream; without a name it is a `message`. Its data are JSON, which has no line breaks. */
+/** A server-sent event; without a name its type is `message`. `data` is JSON without line breaks. */
 export interface StreamEvent {
   readonly name?: string
   readonly data: string
@@ -40,7 +41,7 @@ interface HttpOptions {
   readonly address: WatchAddress
   /** Empty when no token is required. */
   readonly token: string
-  /** The documents by path; each function gets the media types that the client accepts. */
+  /** The documents by path; each function gets the request's Accept header. */
   readonly documents: ReadonlyMap<string, (accepted: string) => Promise<Document>>
   /** The path of the stream, and the first events for a new reader. */
   readonly stream: { readonly path: string; readonly first: () => readonly StreamEvent[] }

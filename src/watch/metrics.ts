@@ -1,6 +1,6 @@
 /**
  * The metrics, as OpenMetrics for clients that accept it, and in Prometheus's older text format for all others. Nearly all
- * are read from the monitor's state on request; only latencies of proposals and long steps are recorded as they occur.
+ * are read from the monitor's state on request; only proposal latencies, event loop delay and long steps are recorded as they occur.
  *
  * Names follow https://prometheus.io/docs/practices/naming: seconds and bytes, `_total` for counters.
  */
@@ -102,7 +102,7 @@ export class Metrics {
       if (ms !== undefined) for (const latency of this.latencies) latency.observe({ stage }, ms / 1000)
   }
 
-  /** Formats all metrics, as OpenMetrics if that is among the `accepted` media types. */
+  /** Formats all metrics, as OpenMetrics if the request's Accept header lists that media type. */
   async print(accepted: string): Promise<Document> {
     const registry = accepted.includes('application/openmetrics-text') ? this.openMetricsRegistry : this.text
     return { type: registry.contentType, text: await registry.metrics() }

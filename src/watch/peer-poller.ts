@@ -2,7 +2,7 @@
  * Keeps a monitor's history, reports it to peer monitors on request, and polls them for their reports while somebody reads
  * this monitor's status page. The poller runs outside the monitor's state machine, and its requests cause no commits.
  *
- * The request is a command to one daemon, like those of `ceph tell`, over the connection that two monitors already have.
+ * The request is an MCommand, as with `ceph tell`, over the connection that two monitors already have.
  * Only monitors get a reply. Ceph's own monitors are not polled: they would log an unknown command.
  *
  * Limits: one request in flight for each peer; it is repeated after SILENT_MS without a reply.

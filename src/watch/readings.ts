@@ -1,4 +1,4 @@
-/** The values read from a monitor for its metrics, one table entry each. */
+/** The metrics that are read from the monitor at each scrape, one `Reading` per metric. */
 import { optionsOf } from '../monitor/context.ts'
 import { ownRelease } from '../monitor/release.ts'
 import type { MonitorState } from '../monitor/state.ts'

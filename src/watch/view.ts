@@ -52,7 +52,7 @@ interface MonitorView {
   readonly leaseMs: number
   /** The skew of its clock, as the leader last measured it; null if it has not been measured. */
   readonly skewMs: number | null
-  /** The median time from BEGIN to the commit of the last proposals that it reports; null when it reports none. */
+  /** The median commit latency, from BEGIN, of the monitor's recent proposals; null when it reports none. */
   readonly commitMs: number | null
 }
 
@@ -184,7 +184,7 @@ const linkStateBetween = (
   return verdicts.includes(false) ? 'down' : verdicts.includes(true) ? 'up' : 'unknown'
 }
 
-/** Whether the monitor of rank `by` can reach the monitor of rank `of`, according to its own report, or else to our connection tracker. */
+/** Whether monitor `fromRank` can reach monitor `toRank`, according to the former's report, or else to our connection tracker. */
 const canReach = (
   { monmap, liveness, quorum, tracker }: MonitorState,
   reports: ReadonlyMap<string, PeerReport>,
@@ -206,7 +206,7 @@ const healthView = (health: Health): View['health'] => ({
     .map(([code, { severity, summary }]) => ({ code, severity: healthStatusName(severity), text: summary })),
 })
 
-/** How many sessions there are of each type of peer. */
+/** Counts the sessions by the entity type that each peer claims. */
 export const sessionCounts = ({ sessions }: MonitorState): ReadonlyMap<string, number> => {
   const counts = new Map<number, number>()
   for (const { claimed } of sessions.values()) {

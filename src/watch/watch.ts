@@ -2,7 +2,7 @@
  * Serves metrics for Prometheus and the status page over HTTP. It observes the monitor's steps
  * and never takes part in one.
  *
- * Limits: VIEW_MS between two events of the stream, or SOON_MS after a monitor joined or left, or a value was committed.
+ * Limits: the event stream is updated every VIEW_MS, and also SOON_MS after a commit or a change of quorum or peer reachability.
  *         Without readers, no event is built and no peer is polled.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -195,7 +195,7 @@ export class Watch {
     return { data: JSON.stringify(viewOf(input)) }
   }
 
-  /** The event with the OSD tree. It is rebuilt only when the OSDs have changed: there may be thousands. */
+  /** The event with the OSD tree. It is rebuilt only when the OSDs or the CRUSH map have changed: there may be thousands of OSDs. */
   private readOsds(): OsdTreeEvent {
     const { map } = this.options.state().services.osdmap
     const { crush, osds } = map

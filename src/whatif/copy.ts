@@ -86,7 +86,7 @@ const digestOf = ({ statistics }: Snapshot): PgMapDigest => ({
 
 const IDENTITY = { cluster: 'ceph', type: 'mon', id: 'whatif', host: '', pid: 0, home: '' } as const
 
-/** Builds the service context of a single monitor that is leader and has committed `snapshot`. `settings` replace the cluster's options. */
+/** Builds the service context of a single monitor that is leader and has committed `snapshot`. `settings` override its options. */
 export const copyOf = (snapshot: Snapshot, settings: readonly Setting[], now: number): Context => {
   const { map, monmap = EMPTY_MON_MAP } = snapshot
   const release = releaseOfSnapshot(snapshot)
@@ -207,7 +207,7 @@ interface Leader {
   readonly pendings: ServicePendings | undefined
 }
 
-// Commits the pending osdmap. Changes of keys, such as those of `osd purge`, are dropped: the copy has no keys.
+// Commits the pending osdmap. Changes to other services, such as the removal of cephx keys by `osd purge`, are dropped.
 const commitPendings = ({ copy, pendings }: Leader): Leader => ({
   copy: pendings === undefined ? copy : commitEpoch(copy, pendings.osdmap),
   pendings: undefined,
@@ -220,8 +220,8 @@ const replyIn = (effects: readonly ServiceEffect[]): CommandReply =>
   )
 
 /**
- * The limit on retries after a commit. A command may commit a profile and a rule before its pool. A command that needs more retries than
- * this is waiting for a daemon.
+ * The limit on retries after a commit. `osd pool create` may first commit an erasure code profile and a CRUSH rule. A command that needs
+ * more retries than this is waiting for a daemon.
  */
 const RETRIES_MAX = 8
 

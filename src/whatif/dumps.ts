@@ -1,4 +1,4 @@
-/** The files that describe a cluster, and their content as values. docs/whatif.md has the format. */
+/** The dump files that describe a cluster, and their decoding into a `Snapshot`. docs/whatif.md has the format. */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as t from 'io-ts'
@@ -85,7 +85,7 @@ const settingsOf = (rows: t.TypeOf<typeof ConfigRows>): readonly Setting[] => [
 
 /**
  * `config.json`, from the JSON of `config dump` and of `config show` for a monitor; undefined if neither can be read. `config show`
- * comes from the manager, which gets changes late, so only values from outside the config database are taken from it.
+ * comes from the manager, which gets changes late, so its values from the config database are used only if `config dump` is unavailable.
  */
 export const configFile = (
   configDump: Buffer | undefined,

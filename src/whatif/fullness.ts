@@ -1,4 +1,4 @@
-/** How full each OSD is before a change, and when all data has moved. */
+/** Computes each OSD's space usage before a change, and after all data has moved. */
 import { itemWeight } from '../map/crush/crush-map.ts'
 import { parentOf } from '../map/crush/location.ts'
 import { osdExists, osdIsUp, type OsdMap } from '../map/osd-map/osd-map.ts'
@@ -12,7 +12,7 @@ export type Level = (typeof LEVELS)[number]
 
 export const ratioOf = (map: OsdMap, level: Level): number => (level === 'ok' ? 0 : map[`${level}Ratio`])
 
-/** Returns the highest level whose threshold `ratio` exceeds; a threshold of 0 is unset. Source: ceph OSDService::recalc_full_state. */
+/** Returns the highest level whose threshold is below `ratio`; a threshold of 0 is unset. Source: ceph OSDService::recalc_full_state. */
 export const levelOf = (map: OsdMap, ratio: number): Level =>
   LEVELS.findLast((level) => ratioOf(map, level) > 0 && ratio > ratioOf(map, level)) ?? 'ok'
 
@@ -41,7 +41,7 @@ export interface OsdChange {
   readonly usage: Usage | undefined
 }
 
-/** The bytes that OSDs allocate for one byte of a pool's copies: more with small objects, less with compression. */
+/** A pool's space amplification, in allocated bytes per byte of its copies: more with small objects, less with compression. */
 const allocationOf = ({ id, osds }: PoolChange, statistics: Statistics | undefined): number => {
   let [allocated, held] = [0, 0]
   for (const [osd, bytes] of statistics?.allocated.get(id) ?? []) {

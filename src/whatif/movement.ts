@@ -43,7 +43,7 @@ export interface PoolChange {
   readonly id: bigint
   readonly name: string
   readonly status: 'kept' | 'created' | 'deleted'
-  /** The pool's data, counted once. */
+  /** The pool's stored data, without replication or parity. */
   readonly stored: Amount
   /** The data that is written to OSDs that lack it, and the data that would be written even without the change. */
   readonly moved: Amount
@@ -55,7 +55,7 @@ export interface PoolChange {
   readonly atOnce: Conditions
   readonly worse: Conditions
   readonly inTheEnd: Conditions
-  /** `stuck`: PGs that keep a copy elsewhere because their up set is too small. */
+  /** `stuck`: PGs that stay remapped because their up set is too small. `unknown`: PGs without statistics. */
   readonly counts: { stuck: number; unknown: number; recovering: number }
   readonly pgs: PgChange[]
   readonly osds: OsdShares
@@ -77,7 +77,7 @@ const NO_SIZE: PgSize = { objects: 0, bytes: 0, isKnown: false, isRecovering: fa
 const conditionOf = ({ size, minSize }: Pool, chunks: number, copies: number): Condition =>
   copies < chunks ? 'down' : copies < minSize ? 'inactive' : copies < size ? 'degraded' : 'whole'
 
-/** The fraction of all hashes that belongs to PG `seed` of `pgNum`. */
+/** The fraction of the object hash space that maps to PG `seed` in a pool with `pgNum` PGs. */
 const hashFractionOf = (seed: number, pgNum: number): number => {
   const half = 2 ** (31 - Math.clz32(pgNum))
   return seed >= half || seed + half < pgNum ? 1 / (2 * half) : 1 / half

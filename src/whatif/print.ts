@@ -29,7 +29,7 @@ const truncatedList = (names: readonly string[], separator = ', '): string =>
   names.slice(0, NAMES_MAX).join(separator) +
   (names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : '')
 
-/** Formats a table. The first `left` columns are left-aligned, for names; the other columns are right-aligned, for numbers. */
+/** Formats a table. The first `leftCount` columns are left-aligned, for names; the other columns are right-aligned, for numbers. */
 const table = (headings: readonly string[], left: number, rows: readonly (readonly string[])[]): string[] =>
   printTable(
     headings.map((heading, i): Column => ({ heading, align: i < left ? 'left' : 'right' })),

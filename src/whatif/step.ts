@@ -1,4 +1,4 @@
-/** One step of `monclave whatif`: a command of Ceph, or something that happens to a host, a rack or an OSD. */
+/** One step of `monclave whatif`: a Ceph command; `down`, `up`, `out` or `in` for OSDs and CRUSH buckets; or `add` for a new host. */
 import * as E from 'fp-ts/lib/Either.js'
 import { commandOfArgv } from '../client/command-argv.ts'
 import { NO_ADDRS } from '../codec/type/packed-addrs.ts'

@@ -18,7 +18,7 @@ type LargeParts = Pick<
 interface ProposedIncremental {
   /** The incremental's bytes. */
   readonly bytes: Buffer
-  /** The incremental's bytes without its per-OSD and per-PG changes. */
+  /** The incremental's bytes without the per-OSD and per-PG changes listed in NO_LARGE_CHANGES. */
   readonly rest: Buffer
   readonly parts: LargeParts
 }

@@ -61,8 +61,8 @@ export const pruneOps = (context: Context): readonly Op[] => {
 }
 
 /**
- * The manifest after all epochs before `to` are trimmed; the full map of `to` is written in the same transaction. A single
- * pinned epoch is dropped, and so are two consecutive epochs, because no pruned map depends on them.
+ * The pinned epochs after all epochs before `to` are trimmed; the full map of `to` is written in the same transaction. The result is
+ * empty if only `to`, or only `to` and `to + 1`, would stay pinned, because no pruned map depends on them.
  * Source: OSDMonitor::_prune_update_trimmed.
  */
 export const pinnedAfterTrim = (pinned: PinnedEpochs, to: bigint): PinnedEpochs => {

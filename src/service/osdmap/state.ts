@@ -27,7 +27,7 @@ export interface OsdmapPending {
   readonly metadata: ReadonlyMap<number, Buffer | undefined>
   /** PGs that their OSDs have reported as created. */
   readonly createdPgs: ReadonlyMap<PgKey, true>
-  /** PGs to create again at an operator's request. */
+  /** PGs to recreate, from `osd force-create-pg`. */
   readonly forcedPgs: ReadonlyMap<PgKey, CreatingPg>
   /** Pool → the ids that snapshot removals consumed and that belong to no snapshot. */
   readonly pseudoPurgedSnaps: ReadonlyMap<bigint, ReadonlySet<bigint>>

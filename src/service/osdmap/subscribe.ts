@@ -27,7 +27,7 @@ export const subscribeOsdmap = (
   const { lastCommitted, map } = context.committed.osdmap
   if (lastCommitted === 0n || start > lastCommitted) return undefined
   if (getsNoMaps(context, session)) return undefined
-  // Old clients may skip epochs, so they get the newest full map. Ceph re-encodes incrementals for them, which saves little.
+  // Pre-Nautilus clients may skip epochs, so they get the newest full map. Ceph re-encodes incrementals for them, which saves little.
   if (needsPreNautilusMaps(features)) {
     const fulls = new Map([[map.epoch, oldOsdMapBytes(map)]])
     return { messages: [mapMessage(context, { fulls })], next: lastCommitted + 1n }
@@ -67,7 +67,7 @@ const splitEpochFor = (map: OsdMap, { sender }: Session, start: bigint): number 
   return upFrom >= start ? upFrom : 0
 }
 
-/** What is needed to read maps for a peer: `lacking` are the features of the stored encoding that the peer lacks. */
+/** The context for reading maps for one peer. `lacking` has the feature bits of the stored encoding that the peer does not support. */
 interface MapSource {
   readonly context: Context
   readonly lacking: bigint
@@ -195,8 +195,8 @@ const incrementalMessage = (source: MapSource, from: number, to: number): MOSDMa
 }
 
 /**
- * Builds a message with the requested ranges of full maps and incrementals, limited to osd_map_message_max maps. Source:
- * OSDMonitor::preprocess_get_osdmap.
+ * Builds a message with the requested ranges of full maps and incrementals, limited by osd_map_message_max and osd_map_message_max_bytes.
+ * Source: OSDMonitor::preprocess_get_osdmap.
  */
 export const mapsOfRanges = (
   context: Context,

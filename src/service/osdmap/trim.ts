@@ -1,4 +1,4 @@
-/** Which old maps can be trimmed. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::get_trim_to, encode_trim_extra. */
+/** Trimming of old osdmaps. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::get_trim_to, encode_trim_extra. */
 import { expectDefined } from '../../base/assert.ts'
 import { put, type Op } from '../../store/transaction.ts'
 import type { Context } from '../contract.ts'

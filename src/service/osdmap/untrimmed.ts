@@ -16,7 +16,7 @@ import { type OsdLeaderState, minLastEpochClean } from './leader-state.ts'
 const EPOCHS_FACTOR_MAX = 3
 const LISTED_MAX = 10
 
-/** What can block osdmap trimming: an option, PGs being created, PGs without a beacon, a lagging OSD, PGs that are not clean. */
+/** The causes that block osdmap trimming: an option, PGs being created, PGs without a beacon, a lagging OSD, PGs that are not clean. */
 export const TRIM_BLOCKER_KINDS = ['option', 'creating', 'unreported', 'osd', 'unclean'] as const
 type TrimBlockers = Readonly<Partial<Record<(typeof TRIM_BLOCKER_KINDS)[number], readonly string[]>>>
 type OptionsAndCommitted = Pick<Context, 'options' | 'committed'>

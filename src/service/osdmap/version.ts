@@ -40,7 +40,7 @@ export const readStoredMap = (store: StoreView, epoch: number): StoredMap | unde
   }
 }
 
-/** Decodes the full map and applies the incrementals. Unchanged parts are shared with `similarMap`, another epoch's map; see `packedOsdMapOf`. */
+/** Decodes the full map and applies the incrementals. Unchanged parts are shared with `similarMap`; see `packedOsdMapOf`. */
 export function* rebuildMap({ full, incrementals }: StoredMap, similarMap?: OsdMap): Work<OsdMap> {
   const start = packedOsdMapOf(full, similarMap)
   invariant(E.isRight(start), 'a full osdmap in the store cannot be decoded')

@@ -1,6 +1,6 @@
 /**
- * Simulated daemons of one process log in a few at a time. Thousands at once would wait so long for their own process that the
- * monitors abort their handshakes, however fast the monitors are. The next login starts as soon as one has finished.
+ * Simulated daemons of one process log in a few at a time. Thousands at once would saturate their shared event loop, and the
+ * monitors would time out their handshakes. The next login starts as soon as one has finished.
  */
 const CONCURRENT_LOGINS_MAX = 40
 

@@ -49,7 +49,7 @@ interface LinkOptions {
   /** Whether the link listens at `self.addrs`, on a port that the system chooses, before it logs in. */
   readonly listens?: boolean
   readonly features?: bigint
-  /** For tests that record what is sent: connections are not encrypted. */
+  /** For tests that record what is sent: connections use crc mode instead of secure mode. */
   readonly isPlain?: boolean
 }
 
@@ -331,7 +331,7 @@ export class MonLink {
     }
   }
 
-  /** A monitor that cannot be reached is tried again until the hunt for another one begins. */
+  /** Reconnects to an unreachable monitor with exponential backoff, until the hunt succeeds or is restarted. */
   private retry(connection: ConnectionId): void {
     const attempt = this.attempts.find((each) => each.connection === connection)
     if (attempt === undefined) return

@@ -38,7 +38,7 @@ export interface OsdSettings {
   readonly pid: number
   readonly fsid: string
   readonly beaconSeconds: number
-  /** Whether the OSD has PGs, which need an up_thru after each change of their OSDs. */
+  /** Whether the OSD has PGs, which need an up_thru for each new interval. */
   readonly hasPgs: boolean
   /** The addresses of an OSD that listens; other OSDs report addresses derived from their id. */
   readonly addrs?: EntityAddrvec
@@ -63,7 +63,7 @@ export interface OsdState {
   readonly bootEpoch: number
   readonly upEpoch: number
   readonly bindEpoch: number
-  /** How often the OSD has bound new ports, because it was marked down. */
+  /** The number of times that the OSD has bound new ports, because it was marked down. */
   readonly rebinds: number
   readonly upThruWanted: number
   /** The unresponsive OSDs that are yet to be reported, each with the time since which it is silent, in milliseconds since 1970. */

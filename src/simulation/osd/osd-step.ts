@@ -18,7 +18,7 @@ import { OSD_FAILURE } from '../../message/osd-failure.ts'
 import { addrsOf, bootMessage } from './osd-boot.ts'
 import type { ReceivedMaps, OsdDisk, OsdEffect, OsdEvent, OsdSettings, OsdState } from './osd-state.ts'
 
-/** The number of epochs by which an OSD may lag when it boots. Source: ceph osd_map_message_max. */
+/** An OSD boots only if it lags by fewer than this many epochs. Source: ceph osd_map_message_max. */
 const BOOT_LAG_MAX = 40
 /** Source: ceph osd_mon_report_interval. */
 const REPORT_MS = 5000

@@ -1,6 +1,6 @@
 /**
  * The osdmaps of all simulated OSDs of a process. Each epoch is decoded once and shared, because ten thousand OSDs that each decode
- * every map would cost more than the monitors that are tested.
+ * every map would cost more than the monitors under test.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../../base/assert.ts'

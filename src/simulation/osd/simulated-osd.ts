@@ -39,7 +39,8 @@ interface SimulatedOsdOptions {
   readonly hasPgs: boolean
   readonly isPlain?: boolean
   /**
-   * Set for an OSD of a simulated cluster. Such an OSD listens, and leaves the options, the CRUSH map and the mgrmap to the simulation.
+   * Set for an OSD of a simulated cluster. Such an OSD accepts client connections, and skips the initial config fetch, the CRUSH
+   * location update and the mgrmap subscription.
    * When unset, the OSD puts the same load on the monitors as a real one.
    */
   readonly member?: {
@@ -54,15 +55,15 @@ type WithoutTime<Event> = Event extends unknown ? Omit<Event, 'nowMs'> : never
 /** Source: ceph OSD_TICK_INTERVAL, which varies by 5%. */
 const TICK_MS = 1000
 const TICK_SPREAD_MS = 50
-/** Source: ceph mon_client_hunt_interval, after which the first session is restarted if the options have not arrived. */
+/** Source: ceph mon_client_hunt_interval, after which the first session is restarted if MConfig or the monmap has not arrived. */
 const CONFIG_TIMEOUT_MS = 3000
 const SERVICES = ENTITY_TYPE.mon | ENTITY_TYPE.osd | ENTITY_TYPE.mgr
 const CRUSH_WEIGHT = '3.6389'
-/** The last simulated process id, which is the nonce of an OSD's addresses; each start increments it. */
+/** The last simulated process id, which is the nonce of an OSD's addresses; incremented at each start, except for a `member`. */
 let lastPid = 1000
 
 export class SimulatedOsd {
-  /** How often the OSD has become active. */
+  /** The number of times that the OSD has become active. */
   boots = 0
   private disk: OsdDisk
   private readonly options: SimulatedOsdOptions

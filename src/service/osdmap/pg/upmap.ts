@@ -30,7 +30,7 @@ interface UpmapInput<Args> {
 }
 
 // OSDs of all releases that a cluster can require understand upmaps, so their features are not checked.
-/** The error reply while require_min_compat_client allows clients that do not understand this kind of upmap. */
+/** The error reply while require_min_compat_client or require_osd_release is too old for this kind of upmap; otherwise undefined. */
 export const checkUpmapSupport = (map: OsdMap, kind: UpmapKind): CommandReply | undefined => {
   const [release, feature] =
     kind === 'UpmapPrimaries' ? [RELEASE.reef, 'pg-upmap-primary'] : [RELEASE.luminous, 'pg-upmap']

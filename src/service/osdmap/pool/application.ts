@@ -1,7 +1,7 @@
 /**
  * Changes to the application metadata of a pool.
  *
- * Limits: APPLICATIONS_MAX applications per pool, KEYS_MAX keys per application, TEXT_LENGTH_MAX characters per text.
+ * Limits: APPLICATIONS_MAX applications per pool, KEYS_MAX keys per application, TEXT_LENGTH_MAX characters per name, key or value.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::_command_pool_application.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -28,7 +28,7 @@ export const refuseApplication = (
   text: string,
 ): ApplicationChange => E.left(failed(errno, text))
 
-/** Applies `change` to the pending pool. It is tried on the committed pool first, to find out whether there is anything to do. */
+/** Applies `change` to the pending pool. `change` is first tried on the committed pool, to detect errors and no-ops. */
 export const changeApplications = (
   context: Context,
   pendings: ServicePendings,

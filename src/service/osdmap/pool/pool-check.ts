@@ -82,8 +82,8 @@ const checkPgNumOverall = (
 }
 
 /**
- * Refuses a rule of another pool type or for other sizes. Source: ceph src/crush/CrushWrapper.cc
- * CrushWrapper::check_crush_rule.
+ * Refuses a CRUSH rule that is missing, is for another pool type, or whose size range excludes `size`.
+ * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::check_crush_rule.
  */
 export const checkRuleFits = (
   { committed, release }: Context,

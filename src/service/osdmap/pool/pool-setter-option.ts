@@ -1,5 +1,5 @@
 /**
- * Options of a pool. Only options that are set are stored: 0 or `unset` removes an option.
+ * Options of a pool. Only options that are set are stored: 0 removes a numeric option, and `unset` a string option or csum_type.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_pool_set.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -13,7 +13,7 @@ import { ERRNO } from '../../errno.ts'
 import { refuseInvalid, type PoolChange, type PoolVariableInput, refuse } from './pool-variable.ts'
 import { PRIORITY_MAX } from './recovery-priority.ts'
 
-/** Whether a variable is an option. */
+/** Whether a pool variable is stored in the pool's `options`, rather than in a field or flag. */
 export const isPoolOption = (name: string): boolean => POOL_OPTIONS.some(([option]) => option === name)
 
 /** Sets or removes the option `input.name`. */

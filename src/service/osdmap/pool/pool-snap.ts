@@ -1,5 +1,5 @@
 /**
- * Snapshots of a pool. A pool has either named pool snapshots or unmanaged snapshots, whose ids clients keep; never both.
+ * Snapshots of a pool. A pool has either named pool snapshots or unmanaged (self-managed) snapshots; never both.
  * Source: ceph src/osd/osd_types.cc pg_pool_t::add_snap, add_unmanaged_snap, remove_snap, remove_unmanaged_snap.
  */
 import { withEntry, withoutEntry } from '../../../base/ordered.ts'

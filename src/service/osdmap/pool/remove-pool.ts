@@ -19,7 +19,10 @@ import { moveToTrash, trashName, trashUntilMs } from './trash.ts'
 
 type Removal = E.Either<CommandReply | 'RetryAfterCommit', OsdmapPending>
 
-/** `pendings.osdmap` without the pool; `force` removes it even when mon_fake_pool_delete only renames. */
+/**
+ * Removes the pool in `pendings.osdmap`, or moves it to the trash if monclave_pool_trash is set and the pool is not there yet.
+ * `force` overrides mon_fake_pool_delete, which only renames the pool; it does not bypass the trash.
+ */
 export const removePool = (
   context: Context,
   pendings: ServicePendings,

@@ -18,7 +18,7 @@ const HIDDEN_PREFIX = 'trash.'
 
 export const trashName = (id: bigint, name: string): string => `.trash.${id}.${name}`
 
-/** When a pool in the trash is deleted; undefined for other pools. */
+/** The time at which a pool in the trash expires, in ms since 1970; undefined for other pools. */
 export const trashUntilMs = (id: bigint, name: string, pool: Pool): number | undefined => {
   const untilMs = Date.parse(pool.applicationMetadata.get(TRASH_APPLICATION)?.get('until') ?? '')
   return name.startsWith(trashName(id, '')) && !Number.isNaN(untilMs) ? untilMs : undefined

@@ -1,5 +1,5 @@
 /**
- * The leader detects that a site is lost, that it is back, and that all data has recovered onto it. A site is lost when both
+ * On the leader: the automatic transitions to degraded, recovery and healthy stretch mode. A site is lost when both
  * its monitors and its OSDs are unreachable: if only the monitors or only the OSDs are, the site may merely be partitioned.
  *
  * Differs (timing): in stretch mode, the state of the sites is checked after each osdmap, election and tick; Ceph checks it only on certain

@@ -1,6 +1,6 @@
 /**
- * The states of a cluster that is stretched over two sites, and the pool settings in each: both sites are required; one is
- * lost and the other continues alone; PGs recover onto the site that is back.
+ * The states of stretch mode, and the pool settings in each: healthy (both sites are required), degraded (one site is lost and the
+ * other continues alone), and recovery (PGs recover onto the site that is back).
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::trigger_degraded_stretch_mode, trigger_recovery_stretch_mode,
  * trigger_healthy_stretch_mode; src/mon/MonmapMonitor.cc functions of the same names.

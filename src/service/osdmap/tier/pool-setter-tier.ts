@@ -137,7 +137,7 @@ const SETTERS: readonly (readonly [string, PoolSetter])[] = [
   ],
 ]
 
-/** Setters by variable name; each refuses a pool that is not a tier, without a message of its own. */
+/** Setters by variable name; each fails with EACCES for a pool that is not a tier. */
 export const TIER_SETTERS: readonly (readonly [string, PoolSetter])[] = SETTERS.map(
   ([name, set]) => [name, onTierOnly(set)] as const,
 )

@@ -67,7 +67,7 @@ const scanPools = ({ creating, created, inc, map }: CreatingPgsChange): Creating
   return { lastScanEpoch: map.epoch, pgs: new Map(pgs), queue, createdPools }
 }
 
-// Moves queued PGs to the list of PGs being created, until that list has `max` entries.
+// Moves queued PGs to the list of PGs being created, until that list has `creatingMax` entries.
 // The current epoch counts as the epoch of creation, so that OSDs need no history from before it.
 const drainQueue = (creating: CreatingPgs, epoch: number, creatingMax: number): CreatingPgs => {
   const pgs = new Map(creating.pgs)

@@ -1,5 +1,5 @@
 /**
- * A primary requests a pg_temp mapping: other OSDs serve the PG temporarily.
+ * A primary requests a pg_temp mapping: a temporary acting set for its PG.
  * Source: ceph src/mon/OSDMonitor.cc preprocess_pgtemp, prepare_pgtemp.
  */
 import { expectDefined } from '../../../../base/assert.ts'

@@ -100,8 +100,7 @@ const hitSetFpp: Variable = {
   },
 }
 
-// The variables, in the order in which `all` shows them. Options follow in the order of their keys; the newest options and the flag
-// bulk come between and after them.
+// The variables, in the order in which `all` shows them. `lastVariables` has the rest, whose order depends on the release.
 const VARIABLES: readonly Variable[] = [
   integerVariable('size', (p) => p.size),
   integerVariable('min_size', (p) => p.minSize),

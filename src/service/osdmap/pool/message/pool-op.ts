@@ -66,7 +66,7 @@ const isUnmanagedOp = (op: number): boolean =>
   op === POOL_OP.CREATE_UNMANAGED_SNAP || op === POOL_OP.DELETE_UNMANAGED_SNAP
 
 /**
- * Permissions that an operation needs. Operations on unmanaged snapshots can be granted by name, for one pool; a client that
+ * Permissions that an operation needs. Operations on unmanaged snapshots can be granted per pool by a command cap; a client that
  * may write the pool's objects needs no other permission for them.
  */
 export const POOL_OP_NEEDS: Readonly<Record<'unmanagedSnap' | 'any', RequiredCap>> = {

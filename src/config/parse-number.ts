@@ -77,7 +77,7 @@ export const parseSize = (text: string, signed = false, acceptsKiB = true): Pars
   })
 }
 
-// What C's strtod accepts.
+// The number formats that C's strtod accepts.
 const HEXADECIMAL = /^\s*([+-]?)0x([0-9a-f]+)\.?([0-9a-f]*)(?:p([+-]?\d+))?/i
 const DECIMAL = /^\s*[+-]?(\d+\.?\d*([eE][+-]?\d+)?|\.\d+([eE][+-]?\d+)?|inf(inity)?|nan)/i
 

@@ -1,14 +1,14 @@
 /**
  * One command-line argument, split into name and value: `--mon-lease=5` has the name `--mon_lease` and the value `5`.
  *
- * In the name of an option, dashes and underscores are equivalent; the value is kept as it is. Short names may have a value too:
+ * In an option name, dashes and underscores are equivalent; the value is kept as it is. Short names may have a value too:
  * `-c=FILE`.
  *
  * Source: ceph src/common/ceph_argparse.cc dashes_to_underscores, va_ceph_argparse_witharg.
  */
 export interface SplitArgument {
   readonly name: string
-  /** What follows the first `=`; undefined without one. */
+  /** The inline value after the first `=`; undefined if the argument has none, or is not an option. */
   readonly inline: string | undefined
 }
 

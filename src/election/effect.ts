@@ -15,7 +15,7 @@ interface SendPropose {
   readonly _tag: 'SendPropose'
   readonly to: Rank
   readonly epoch: Epoch
-  /** The scores of this monitor's candidacy. */
+  /** This monitor's score for each rank, from when it became a candidate. */
   readonly scores: Scores
 }
 

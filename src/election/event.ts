@@ -1,8 +1,8 @@
 /**
  * The events of an election. The tags are the actions of spec/MonElection.tla and the names in traces.
  *
- * Messages arrive here after the checks that do not depend on the election: the same cluster, no newer map, the same
- * strategy.
+ * Messages arrive here after the checks that do not depend on the election: the sender has the same fsid and election
+ * strategy, and its monmap is not newer.
  */
 import type { Epoch, Rank } from '../base/brand.ts'
 import type { Scores } from './scores.ts'
@@ -87,7 +87,7 @@ export interface ReceiveVictory extends Scored {
   readonly commandBytes: Buffer
 }
 
-/** The timer of `StartElectionTimer` has expired. */
+/** The election timer, started by the effect `StartElectionTimer`, has expired. */
 interface ElectionTimeout extends Scored {
   readonly _tag: 'ElectionTimeout'
   /** Whether this monitor was ever part of a quorum: if not, it probes again instead of becoming a candidate. */

@@ -18,7 +18,7 @@ export const proposeIsOld = ({ epoch }: ElectionContext, propose: ReceivePropose
 export const proposeIsNew = ({ epoch }: ElectionContext, propose: ReceivePropose): boolean =>
   propose.epoch > epoch
 
-/** Returns whether the sender is outside the current quorum, because it has just started and wants to join. */
+/** Returns whether the sender is outside the current quorum, for example because it has just started and wants to join. */
 export const senderIsOutside = ({ quorum }: ElectionContext, { from }: ReceivePropose): boolean =>
   !quorum.includes(from)
 

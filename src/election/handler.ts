@@ -1,6 +1,6 @@
 /**
- * How an election changes its context; the statechart decides when. Each function is named after a step of Ceph's
- * ElectionLogic and returns the next context; the messages are effects of the statechart.
+ * Updates of the election context. Most functions correspond to a step of Ceph's ElectionLogic and return the next context.
+ * The statechart in machine.ts decides when they run, and emits the messages as effects.
  */
 import { invariant, expectDefined } from '../base/assert.ts'
 import { epoch, type Epoch, type Rank } from '../base/brand.ts'
@@ -67,7 +67,7 @@ export const leave = (
   self,
 })
 
-/** Enters epoch `to`. Source: ceph src/mon/ElectionLogic.cc ElectionLogic::bump_epoch. */
+/** Enters `newEpoch`. Source: ceph src/mon/ElectionLogic.cc ElectionLogic::bump_epoch. */
 const bumpEpoch = (context: ElectionContext, to: Epoch): ElectionContext => {
   invariant(context.epoch <= to, `election epoch ${context.epoch} would decrease to ${to}`)
   return { ...context, epoch: to, storedEpoch: to, ackedMe: OUTSIDE_QUORUM.ackedMe, leader: null, quorum: [] }
@@ -97,7 +97,7 @@ export const wait = (context: ElectionContext): ElectionContext => ({
 })
 
 /**
- * Becomes a candidate with these scores, in an epoch after `seen`.
+ * Becomes a candidate with these scores, in an epoch after `lastSeenEpoch`.
  *
  * Differs (safe): The very first election epoch, 1, is stored before it is used. Ceph only tests that its store is writable, so
  *          a monitor that votes in epoch 1 and restarts can vote in that epoch again.
@@ -200,7 +200,7 @@ export const follow = (context: ElectionContext, victory: ReceiveVictory): Elect
   quorum: [...victory.quorum].sort(byNumber),
 })
 
-/** Returns the contents of `LoseElection`. */
+/** Builds the fields of the `LoseElection` effect from the winner's VICTORY message. */
 export const defeatOf = ({ from, ...victory }: ReceiveVictory): Omit<LoseElection, '_tag'> => ({
   epoch: victory.epoch,
   leader: from,

@@ -11,13 +11,13 @@ import type { ELECTION_TRANSITIONS } from './transitions.ts'
 /** The modes of the statechart. `down` means that the process is not running: before its first start, and after a crash or a shutdown. */
 type ElectionMode = keyof typeof ELECTION_TRANSITIONS
 
-/** What a voter reports about itself; a quorum has the features that all its members have. */
+/** The features, release and metadata that a monitor sends with its vote. A quorum has the features that all its members have. */
 export interface PeerInfo {
   /** Feature bits of the connection, u64. */
   readonly connectionFeatures: bigint
   /** Monitor features, u64. */
   readonly monFeatures: bigint
-  /** Ordinal of the release, 16 for Pacific. */
+  /** The release number, such as 16 for Pacific. */
   readonly release: number
   readonly metadata: ReadonlyMap<string, string>
 }
@@ -28,14 +28,14 @@ export interface PeerInfo {
  * Source: ceph src/mon/ElectionLogic.h, class ElectionLogic; src/mon/Elector.h `peer_info`; spec/MonElection.tla.
  */
 export interface ElectionContext {
-  /** Own index in the monmap. */
+  /** This monitor's rank in the monmap. */
   readonly rank: Rank
-  /** Monitors in the monmap; their ranks are 0 to size - 1. */
+  /** The number of monitors in the monmap; their ranks are 0 to size - 1. */
   readonly size: number
   readonly self: PeerInfo
   /** The current epoch: odd while electing, even while in a quorum (a lone monitor increments it by one). */
   readonly epoch: Epoch
-  /** The last epoch handed to the store, 0 when none was. It is `epoch`, or 0 before the first election. */
+  /** The last epoch submitted to the store, which may not be on disk yet. It equals `epoch`, or is 0 before the first election. */
   readonly storedEpoch: Epoch
   /** The last epoch known to be on disk, 0 when none is. A restart begins from it. */
   readonly persistedEpoch: Epoch

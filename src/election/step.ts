@@ -17,7 +17,7 @@ export const downElection: ElectionState = DOWN_ELECTION
  * Handles one event.
  *
  * Result: (state, event) → [state', effects]; deterministic; an event that the mode does not expect changes nothing.
- * Errors: none for messages, whatever their contents. Asserts on events of this monitor that contradict its state.
+ * Errors: none for messages, whatever their contents. A local event that contradicts the state fails an assertion.
  * Source: ceph src/mon/ElectionLogic.cc, Elector.cc; spec/MonElection.tla.
  */
 export const electionStep = (

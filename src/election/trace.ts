@@ -1,5 +1,5 @@
 /**
- * The election's part of a trace: the state, the event and the effects as far as the specification models them.
+ * Converts election steps to trace lines, with the parts of the state, event and effects that spec/MonElection.tla models.
  */
 import { byNumber } from '../base/ordered.ts'
 import type { TraceStep } from '../trace/record.ts'

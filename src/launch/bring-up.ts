@@ -1,4 +1,4 @@
-/** Brings up Ceph's own daemons beside a quorum: creates the new ones, starts all of them, and waits until they are ready. */
+/** Brings up the Ceph daemons of a local cluster: creates the new ones, starts all of them, and waits until they are ready. */
 import * as E from 'fp-ts/lib/Either.js'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { awakeMs } from '../node/os/clock.ts'
@@ -44,7 +44,7 @@ interface BringUpContext {
   readonly cluster: ClusterFiles
   readonly group: ProcessGroup
   readonly screen: Screen
-  /** Start time of the command, in milliseconds. */
+  /** When the startup began, as a value of `awakeMs()`. */
   readonly startedMs: number
 }
 
@@ -53,7 +53,7 @@ const POLL_MS = 150
 const SIMULATION_POLL_MS = 500
 /** After this time without progress, the wait for the daemons fails and reports what is not ready. */
 const WAIT_MS = 180_000
-/** Warnings that remain this long after everything else is done may be permanent. */
+/** How long to wait for health warnings to clear once all startup steps are done. After that, the cluster counts as ready anyway. */
 const WARNING_WAIT_MS = 30_000
 const FILE_SYSTEM = 'cephfs'
 const PGS = '16'
@@ -119,12 +119,12 @@ const createFileSystem = async (
   return created.find(E.isLeft) ?? runQuorumCommand(directory, ['fs', 'new', FILE_SYSTEM, ...pools])
 }
 
-/** When a cluster counts as ready. */
+/** The conditions under which a cluster counts as ready. */
 interface ReadinessCheck {
   readonly stepsOf: (state: ClusterState) => Promise<readonly StartupStep[]>
   /** Whether the health warnings have to clear too. */
   readonly needsHealth: boolean
-  /** Why the goal cannot be reached any more; undefined while it can. */
+  /** Returns an error message if the cluster can no longer become ready. */
   readonly failure: () => string | undefined
   readonly pollMs: number
 }

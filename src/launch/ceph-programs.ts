@@ -1,6 +1,6 @@
 /**
- * Ceph's own programs: those of this system, or those of another system whose files are in a directory (`CEPH_ROOT`). The
- * latter run with the other system's /usr mounted over the local /usr; all other directories stay the same.
+ * Finds and starts Ceph's binaries: those installed on this machine, or those in another root file system (`CEPH_ROOT`). The
+ * latter run in a mount namespace with that root's /usr bind-mounted over the local /usr; all other directories stay the same.
  */
 import { execFile, type ChildProcess } from 'node:child_process'
 import { closeSync, existsSync, openSync } from 'node:fs'
@@ -12,13 +12,13 @@ import type { ClusterFiles } from './local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
 
 export interface CephPrograms {
-  /** The root directory of the other system; undefined for the local system's programs. */
+  /** The root file system that contains the binaries; undefined for the locally installed ones. */
   readonly root: string | undefined
   /** Ceph's version, such as `16.2.15`. */
   readonly release: string
 }
 
-// A script that runs a command with the other system's /usr. The mount is visible only to the new process and disappears when that process
+// A script that runs a command with the other root's /usr. The mount is visible only to the new process and disappears when that process
 // exits.
 const WITH_OTHER_USR = 'mount --bind "$0/usr" /usr && exec "$@"'
 
@@ -43,7 +43,7 @@ export const findPrograms = async (
   return E.left(`${subjectOf(programs)} not usable from ${root}: ${why?.left ?? ''}`)
 }
 
-/** Whether a shell would find `program`. */
+/** Whether `program` exists in a directory on the PATH. */
 export const isInstalled = (program: string): boolean =>
   (process.env['PATH'] ?? '').split(delimiter).some((directory) => existsSync(join(directory, program)))
 

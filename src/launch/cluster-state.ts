@@ -10,14 +10,14 @@ import type { SimulationStatus } from '../simulation/contract.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
 
 export interface ClusterState {
-  /** Number of active and standby daemons of each kind. */
+  /** The number of ready daemons of each kind: OSDs that are active and in, and active or standby managers and MDSs. */
   readonly ready: Readonly<Record<DaemonKind, number>>
   readonly hasFileSystem: boolean
   /** Numbers of PGs: all, the active+clean ones, and those whose state is not `unknown`; undefined until a manager has PG statistics. */
   readonly pgs: { readonly total: number; readonly clean: number; readonly reported: number } | undefined
   /** The health status, followed by the summaries of the health checks. */
   readonly health: string
-  /** True if no health check is left that waiting could clear. The checks about weak key types are permanent, and so are ignored. */
+  /** True if no health check is raised other than AUTH_INSECURE_*, which waiting would not clear. */
   readonly isSettled: boolean
 }
 

@@ -1,5 +1,5 @@
 /**
- * Prepares new daemons: an OSD needs a store and an entry in the osdmap, and every daemon needs a key. The key's file is
+ * Prepares new daemons: an OSD needs a store and an entry in the osdmap, and every daemon needs a key. The keyring is
  * written last, so a directory with a keyring is complete. If this is interrupted, the next start finishes the work.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -13,7 +13,7 @@ import type { ClusterFiles } from './local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
 import { exitLogLines, type ProcessGroup } from './process-group.ts'
 
-/** How an OSD keeps its data. */
+/** The type and size of an OSD's object store. */
 export interface OsdStore {
   readonly kind: 'bluestore' | 'memstore'
   /** The capacity; the store takes up space only as it fills. */
@@ -93,7 +93,7 @@ export const runOptions = ({ directory }: LocalDaemon): readonly string[] => {
   return E.isRight(kind) && kind.right === 'memstore' ? ['-f', '--osd-fast-shutdown=false'] : ['-f']
 }
 
-/** Sets the number of copies in new pools: POOL_SIZE, or fewer when there are fewer OSDs. Errors: a message for the user. */
+/** Sets osd_pool_default_size to POOL_SIZE, or to `osdCount` if that is lower. Errors: a message for the user. */
 export const setPoolSize = async (
   { directory }: ClusterFiles,
   osdCount: number,

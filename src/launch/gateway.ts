@@ -1,5 +1,5 @@
 /**
- * Ceph's S3 gateway in a local cluster, with one user. The file `s3.env` sets the environment variables that a client needs, in shell
+ * Runs radosgw in a local cluster, with one user. The file `s3.env` sets the environment variables that a client needs, in shell
  * syntax.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -22,11 +22,11 @@ const ENTITY = 'client.rgw'
 const CAPS = ['mon', 'allow rw', 'mgr', 'allow rw', 'osd', 'allow rwx']
 /**
  * Pools that are created in advance, as the gateway would create them one by one. `.rgw.root` is left to the gateway: newer releases refuse
- * a leading dot in the command.
+ * a name with a leading dot in `osd pool create`.
  */
 const POOLS = ['log', 'control', 'meta', 'buckets.index', 'buckets.data', 'buckets.non-ec']
 /**
- * The variables that a client must not inherit, because Amazon's JavaScript client prefers a profile to the keys in the environment.
+ * The variables that a client must not inherit, because the AWS JavaScript SDK prefers a profile to the keys in the environment.
  * An empty value is not enough: botocore would report a missing profile.
  * Source: @aws-sdk/credential-provider-node defaultProvider.js; botocore session.py get_scoped_config.
  */
@@ -86,7 +86,7 @@ const chooseVariables = async (cluster: ClusterFiles) => {
     AWS_SESSION_TOKEN: '',
     AWS_REGION: 'us-east-1',
     AWS_DEFAULT_REGION: 'us-east-1',
-    // By default Amazon's clients send a stream with a trailing checksum, which radosgw 16 refuses with 411.
+    // By default the AWS SDKs send a stream with a trailing checksum, which radosgw 16 refuses with HTTP 411.
     AWS_REQUEST_CHECKSUM_CALCULATION: 'when_required',
   }
 }

@@ -23,7 +23,7 @@ export class IdlePool<T> {
     this.idle.set(entry, timer.unref())
   }
 
-  /** Removes `entry` from the pool, also when it has exited by itself. */
+  /** Removes `entry` from the pool without terminating it, for example because it has exited. */
   remove(entry: T): void {
     clearTimeout(this.idle.get(entry))
     this.idle.delete(entry)

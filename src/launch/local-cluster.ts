@@ -1,6 +1,6 @@
 /**
- * A cluster of monitors on this machine, as files in one directory. `monclave run` creates them the first time and uses them
- * again every time after.
+ * A cluster of monitors on this machine, as files in one directory. `monclave run` creates the files on its first run
+ * and reuses them on later runs.
  *
  *   ceph.conf   for monitors and clients        mon.a, mon.b, …   the data directories
  *   keyring     `mon.` and `client.admin`       mon.a.log, …      their logs
@@ -130,7 +130,7 @@ const firstNames = (count: number): readonly string[] =>
 export const logsOf = (directory: string, count: number): readonly string[] =>
   firstNames(count).map((name) => logIn(directory, name))
 
-/** Ports of a new cluster of `count` monitors: one each for msgr v2, then one each for the legacy protocol. */
+/** Ports of a new cluster of `count` monitors: one each for msgr v2, then one each for msgr v1. */
 export const portsOf = (count: number, port: number): readonly (readonly [v2: number, v1: number])[] =>
   Array.from({ length: count }, (_, i) => [port + i, port + count + i])
 
@@ -273,7 +273,7 @@ public addr = ${HOST}
 public addr = ${HOST}
 `
 
-/** New keys of a cluster's monitors and of its first client, as the text of a keyring. */
+/** Generates keys for `mon.` and `client.admin`, and returns the keyring text. */
 export const newKeyring = (keyType: number): string => {
   const entropy = randomBytes(ENTROPY_BYTES)
   const time = utimeOfMs(now())

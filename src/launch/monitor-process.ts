@@ -32,7 +32,7 @@ export const startMonitorProcess = (
   return child
 }
 
-/** The error from a trial listen on `port` of the loopback address; undefined when the port is free. */
+/** Tries to listen on the loopback port `port`, and returns the error; undefined when the port is free. */
 export const portProblem = async (port: number): Promise<Error | undefined> => {
   const probe = await listenAt(createServer(), HOST, port)
   if (E.isLeft(probe)) return probe.left
@@ -40,7 +40,7 @@ export const portProblem = async (port: number): Promise<Error | undefined> => {
   return undefined
 }
 
-/** Ports of the loopback address that are free now, chosen by the system. */
+/** Returns `count` ephemeral loopback ports that are currently free. */
 export const freePorts = async (count: number): Promise<readonly number[]> => {
   const servers = Array.from({ length: count }, () => createServer())
   const opened = await Promise.all(servers.map((server) => listenAt(server, HOST, 0)))
@@ -64,7 +64,7 @@ const Status = t.type({
 
 export type MonitorStatus = t.TypeOf<typeof Status>
 
-/** The status that a monitor reports; undefined while it does not reply. */
+/** Queries `mon_status` at the monitor's admin socket; undefined if there is no valid reply. */
 export const statusOf = async ({ adminSocket }: LocalMonitor): Promise<MonitorStatus | undefined> => {
   const reply = await queryAdminSocket(adminSocket, { prefix: 'mon_status', format: 'json' })()
   if (E.isLeft(reply)) return undefined

@@ -7,13 +7,13 @@ export interface StartRequest {
   readonly directory: string
   /** Whether the directory is deleted when the program exits, even by a crash. */
   readonly isTemporary: boolean
-  /** Path of the file for what the process writes to stderr. */
+  /** Path of the log file that receives the process's stderr. */
   readonly log: string
   /** Options of `ceph-mon`. */
   readonly options: readonly string[]
 }
 
-/** Sent when the monitor has stopped without an error, and the process can run another. */
+/** Sent when the monitor has stopped without an error, and its process or thread can be reused. */
 export const IS_FREE = 'free'
 
 /** File mode of the log. */

@@ -1,6 +1,6 @@
 /**
- * A monitor in a thread of this process. It accepts the same signals as a monitor process: SIGSTOP pauses its thread,
- * SIGCONT resumes it, any other signal stops the monitor. The thread then runs the next monitor, which starts faster.
+ * A monitor in a worker thread. It accepts the same signals as a monitor process: SIGSTOP pauses its thread,
+ * SIGCONT resumes it, any other signal stops the monitor. The thread is then kept for reuse, so that the next monitor starts faster.
  *
  * Unlike a monitor process, a monitor in a thread always shuts down cleanly, because RocksDB cannot reopen a store that this process has
  * not closed. The monitor's pending writes are therefore completed.
@@ -26,7 +26,7 @@ interface Thread {
 
 const idleThreads = new IdlePool<Thread>()
 
-/** Starts threads in advance, which load their code at once, until `count` threads are idle. */
+/** Prewarms the pool until it has `count` idle threads. */
 export const prepareThreads = (count: number): void => {
   while (idleThreads.size < count) releaseThread(startThread())
 }
@@ -111,7 +111,7 @@ const takeThread = (): Thread => {
 
 const startThread = (): Thread => {
   const gate = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
-  // The program's own Node.js options, such as modules to load first, do not apply to the monitor.
+  // The program's own Node.js options, such as `--import`, do not apply to the monitor.
   const thread = { worker: new Worker(PROGRAM, { workerData: gate, execArgv: [] }), gate }
   thread.worker.once('exit', () => idleThreads.remove(thread))
   return thread

@@ -87,7 +87,7 @@ export class ProcessGroup {
       await Promise.all(this.running(kind).map(({ child }) => stopProcess(child, timeoutMs)))
   }
 
-  /** Kills all processes except those of the kind `spared`. */
+  /** Kills all processes except those of `exceptKind`. */
   killAll(spared?: string): void {
     for (const { name, child } of this.members) if (kindOf(name) !== spared) child.kill('SIGKILL')
   }

@@ -7,7 +7,7 @@ import { trySystemCall } from '../node/os/system-error.ts'
 
 export type Settings = readonly (readonly [name: string, value: string])[]
 
-/** Options that the user may not set, because `monclave run` depends on them to find and start the cluster. */
+/** Options that `--set` rejects, because `monclave run` depends on them to find and start the cluster. */
 const RESERVED_OPTIONS = /^(?:fsid|mon_host|keyring|admin_socket|(?:mon|mgr|osd|mds)_data)$/
 
 /** Validates the settings here: a daemon would report errors only in its log. */

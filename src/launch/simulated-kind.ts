@@ -68,7 +68,7 @@ const originOf = ({ simulate = 0, like }: SimulationOptions): E.Either<string, s
   return E.right(`like ${hash.digest('hex')}`)
 }
 
-/** Checks that an existing cluster can be reused: it must be a simulation with the same `originOf`. */
+/** Checks that an existing cluster can be reused: it must be a simulation with the same origin; see `computeOrigin`. */
 const checkExisting = (directory: string, origin: string): E.Either<string, void> => {
   if (!hasSimulation(directory))
     return E.left(

@@ -36,7 +36,7 @@ export const simulationFiles = (
   ])
 }
 
-/** Options of the manager's modules that are turned off: the balancer would move data for hours, and devicehealth would store objects. */
+/** Manager module options that are turned off: the balancer would move data for hours, and devicehealth would store objects. */
 const MODULE_OPTIONS = ['mgr/balancer/active', 'mgr/devicehealth/enable_monitoring']
 
 /**
@@ -81,7 +81,7 @@ export const sendSimulationRequest = async (
       `no simulation runs in ${directory} (${reply.left.cause.message}); start one with: monclave run --simulate 100`,
     )
   const text = reply.right.toString()
-  // An admin socket sends the errno as a first line.
+  // An error reply has the errno on its first line, followed by the message.
   if (text.startsWith('ERROR:')) return E.left(text.slice(text.indexOf('\n') + 1).trimEnd())
   const json = E.tryCatch((): unknown => JSON.parse(text), String)
   return E.flatMap(json, (found) =>

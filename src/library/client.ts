@@ -1,4 +1,4 @@
-/** A client of any Ceph cluster: commands, and the cluster's maps as they change. */
+/** A monitor client for any Ceph cluster: sends commands, and subscribes to maps and the cluster log. */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'

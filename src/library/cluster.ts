@@ -24,11 +24,11 @@ export interface DaemonOptions extends SimulationOptions {
   readonly managers?: number
   /** Number of metadata servers. One OSD and a file system called `cephfs` are created with them. */
   readonly metadataServers?: number
-  /** Starts an S3 gateway with one user, and one OSD; `env` of the cluster has its endpoint and keys. */
+  /** Starts an S3 gateway with one user, and one OSD; `Cluster.env` has its endpoint and keys. */
   readonly rgw?: boolean
   /** Pools to create, each as `NAME` or `NAME:APPLICATION`. */
   readonly pools?: readonly string[]
-  /** Root directory of another system that has these daemons. */
+  /** A root file system whose Ceph binaries are used instead of the locally installed ones. */
   readonly cephRoot?: string
 }
 
@@ -45,7 +45,7 @@ export interface Cluster extends AsyncDisposable {
   readonly conf: string
   /** Environment variables for the cluster's clients: `CEPH_CONF` and, with `rgw`, `AWS_ENDPOINT_URL`, `AWS_ACCESS_KEY_ID` and others. */
   readonly env: Readonly<Record<string, string>>
-  /** Path of the file with the keys of `client.admin` and the monitors. */
+  /** Path of the keyring for `client.admin` and `mon.`. */
   readonly keyring: string
   readonly fsid: string
   /** The monitors' addresses, in the format of the option `mon_host`. */
@@ -55,11 +55,11 @@ export interface Cluster extends AsyncDisposable {
   /** A client that has logged in as `client.admin`. */
   readonly client: Client
   readonly command: Client['command']
-  /** Kills a monitor at once, like a power failure; a monitor in a thread shuts down cleanly instead. */
+  /** Kills a monitor with SIGKILL; a monitor in a thread shuts down cleanly instead. */
   readonly kill: (monitor: string) => Promise<void>
-  /** Starts a monitor that was killed; resolves when it is in a quorum, or when it runs but no quorum is possible yet. */
+  /** Starts a monitor that was killed; resolves when it is in a quorum or, during a partition or without a majority, once it responds. */
   readonly start: (monitor: string) => Promise<void>
-  /** Pauses a monitor; its connections stay open. */
+  /** Pauses a monitor with SIGSTOP, or blocks its thread; its connections stay open. */
   readonly pause: (monitor: string) => void
   readonly resume: (monitor: string) => Promise<void>
   /** Partitions the network: monitors on different sides cannot reach each other. A monitor on no side reaches all others. */

@@ -1,4 +1,4 @@
-/** Ceph's own daemons beside the monitors of a test. */
+/** Starts the managers, OSDs, metadata servers and S3 gateway that `startCluster` is asked for. */
 import * as E from 'fp-ts/lib/Either.js'
 import { bringUpDaemons } from '../launch/bring-up.ts'
 import { findPrograms } from '../launch/ceph-programs.ts'
@@ -10,7 +10,7 @@ import type { ProcessGroup } from '../launch/process-group.ts'
 import { awakeMs } from '../node/os/clock.ts'
 import type { DaemonOptions } from './cluster.ts'
 
-/** OSDs keep their data in memory: directories for temporary files are often on file systems without direct I/O. */
+/** OSDs use memstore, because temporary directories are often on file systems without direct I/O. */
 const STORE = { kind: 'memstore', bytes: 1n << 30n } as const
 const SILENT_SCREEN = { print: () => undefined, setStatus: () => undefined }
 

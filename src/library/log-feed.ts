@@ -12,7 +12,7 @@ export interface LogLine {
   /** The daemon or client that wrote the line, such as `mon.a`. */
   readonly name: string
   readonly level: LogLevel
-  /** `cluster`, or `audit` for what clients have asked the monitors to do. */
+  /** The log channel, such as `cluster` or `audit`. */
   readonly channel: string
   readonly text: string
 }

@@ -1,8 +1,8 @@
 /**
- * Ceph's maps as bytes and as values, for tools that read or write them: `import … from 'monclave/map'`.
+ * Decoders and encoders for Ceph's maps, for tools that read or write them: `import … from 'monclave/map'`.
  *
- * Each `decode…` throws a MapError when the bytes are not such a map. Each `encode…` writes the same bytes as Ceph. Numbers
- * of 64 bits are bigints.
+ * Each `decode…` throws a MapError when the bytes are not such a map. Each `encode…` writes the same bytes as Ceph. 64-bit
+ * integers are bigints.
  *
  * @module monclave/map
  */
@@ -80,7 +80,7 @@ export const decodeMonMap = (bytes: Uint8Array): mon.MonMap =>
 /** Encodes a map for `monmaptool` and `ceph-mon --inject-monmap`. */
 export const encodeMonMap = (map: mon.MonMap): Buffer => mon.monMapBytes(map)
 
-/** Decodes the output of `ceph osd getmap`. Its checksum must be right. */
+/** Decodes the output of `ceph osd getmap`, and verifies its checksum. */
 export const decodeOsdMap = (bytes: Uint8Array): OsdMap =>
   valueOrThrow('osdmap', osd.osdMapOf(bufferOf(bytes)))
 /** Encodes a map for `osdmaptool`. */
@@ -100,7 +100,7 @@ export const nextOsdMap = (map: OsdMap, incremental: Incremental): OsdMap => {
   return valueOrThrow(`successor of osdmap ${map.epoch}`, applyIncremental(map, incremental))
 }
 
-/** Decodes the output of `ceph osd getcrushmap`. An osdmap has a CRUSH map too: `crush`. */
+/** Decodes the output of `ceph osd getcrushmap`. A decoded osdmap has its CRUSH map in the field `crush`. */
 export const decodeCrushMap = (bytes: Uint8Array): CrushMap =>
   decodeOrThrow('CRUSH map', crush.decodeCrushMap, bytes)
 /** Encodes a map for `crushtool` and `ceph osd setcrushmap`. */

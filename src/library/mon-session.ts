@@ -1,6 +1,6 @@
 /**
- * A client's session with the quorum: a connection to one monitor, and to the next one when that connection is lost or
- * silent. Requests without a reply are resent there with the same tid, by which monitors recognize them; see
+ * A client's session with the quorum: it connects to one monitor, and fails over to the next when the connection is lost or
+ * times out. Unanswered requests are resent with the same tid, so that the monitors can detect duplicates; see
  * monitor/request/once.ts.
  *
  * Limits: At most REQUESTS_MAX requests wait for a reply. They are sent in order, SENT_BYTES_MAX at a time.
@@ -40,7 +40,7 @@ interface MonSessionHost {
 }
 
 const REQUESTS_MAX = 10_000
-/** Bytes of requests in flight; a larger request is sent alone. This is enough to fill several proposals of the leader. */
+/** The limit on request bytes in flight; a larger request is sent alone. This is enough to fill several proposals of the leader. */
 export const SENT_BYTES_MAX = 16 * 1024 * 1024
 /** The maximum size of a request. A larger request could exceed the limit on unsent bytes, at which the messenger closes the connection. */
 export const REQUEST_BYTES_MAX = UNSENT_BYTES_MAX - SENT_BYTES_MAX
@@ -49,8 +49,8 @@ const READY_TIMEOUT_MS = 2000
 const KEEPALIVE_MS = 1000
 const SILENCE_TIMEOUT_MS = 3000
 /**
- * Delay before the next attempt: until there is a quorum, monitors accept no clients. The delay is a fixed fraction of the time
- * without a monitor, within these limits, so that it adds little to that time.
+ * The reconnect backoff, which is needed because monitors accept no clients until there is a quorum. The delay is REDIAL_FRACTION
+ * of the time since the connection was lost, clamped to these limits, so that it prolongs an outage only slightly.
  */
 const REDIAL_MS = 20
 const REDIAL_MS_MAX = 1000

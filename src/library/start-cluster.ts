@@ -1,4 +1,4 @@
-/** Runs a Ceph cluster inside a program, such as a test, and leaves nothing of it behind. */
+/** Starts a Ceph cluster from a program, such as a test. Unless `folder` is set, the cluster's files are deleted when it stops. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -23,11 +23,11 @@ import { runCluster, type Cluster, type BaseClusterOptions } from './cluster.ts'
 export interface ClusterOptions extends BaseClusterOptions {
   /** Number of monitors, from 1 to 9; the default is 3. */
   readonly monitors?: number
-  /** Additional options for the cluster's ceph.conf, by the names of Ceph's options. */
+  /** Additional options for the cluster's ceph.conf, by Ceph option name. */
   readonly options?: Readonly<Record<string, string | number | boolean>>
   /**
    * The cluster's directory. It is kept, and the next start continues with its data. Without it the cluster is in the system's
-   * directory for temporary files, and is deleted when the cluster stops.
+   * temporary directory, and is deleted when the cluster stops.
    */
   readonly folder?: string
   /** The first port; each monitor uses two. By default free ports are chosen. */
@@ -39,8 +39,8 @@ const MONITORS_DEFAULT = 3
 const START_ATTEMPTS = 3
 
 /**
- * Starts monitors and, if requested, Ceph's own daemons; resolves when all of them are ready. Rejects with the problem and the
- * end of the log that shows it.
+ * Starts monitors and, if requested, Ceph's own daemons; resolves when all of them are ready. Rejects with an error message
+ * that includes, where applicable, the end of the relevant log.
  */
 export const startCluster = async (options: ClusterOptions = {}): Promise<Cluster> => {
   const isTemporary = options.folder === undefined
@@ -74,7 +74,7 @@ const findOrCreateFiles = async (
 ): Promise<E.Either<string, LocalCluster>> => {
   const { monitors = MONITORS_DEFAULT, options = {}, portBase } = clusterOptions
   if (!hasRocksdb()) {
-    // Fetched once for all monitors. The module is loaded only when needed: the program may have its own use of koffi.
+    // Fetch RocksDB once for all monitors. The import is lazy, as the calling program may use koffi (the FFI library) itself.
     const { rocksdbLibrary } = await import('../node/rocksdb.ts')
     const library = await rocksdbLibrary()
     if (E.isLeft(library)) return E.left(library.left.message)

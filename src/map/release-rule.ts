@@ -25,7 +25,7 @@ export const SINCE = {
   logByChannel: RELEASE.quincy,
   /** The health check OSD_UNREACHABLE exists. */
   unreachableOsdCheck: RELEASE.quincy,
-  /** Entities have a pending key. */
+  /** Auth entities can have a pending key. */
   pendingKeys: RELEASE.quincy,
   /** `versions` omits the types of daemon that the cluster lacks. */
   versionsWithoutEmpty: RELEASE.quincy,
@@ -51,13 +51,13 @@ export const SINCE = {
   uniformPgErrors: RELEASE.reef,
   /** Overriding an erasure code profile needs confirmation. */
   confirmedProfileOverride: RELEASE.reef,
-  /** MON_DOWN has a grace period after a start. */
+  /** MON_DOWN has the grace periods mon_down_uptime_grace and mon_down_added_grace. */
   monDownGrace: RELEASE.reef,
   /** A pool with the application tag of another file system is refused with EINVAL. */
   exclusiveFsPools: RELEASE.reef,
   /** File systems have `bal_rank_mask`, `max_xattr_size` and further flags. */
   mdsMapExtras: RELEASE.reef,
-  /** Failing an MDS with a long journal or a large cache needs confirmation. */
+  /** Failing an MDS that is behind on trimming or has an oversized cache needs confirmation. */
   confirmedMdsFail: RELEASE.reef,
   /** `mgr dump` shows flags. */
   mgrFlags: RELEASE.reef,
@@ -81,7 +81,7 @@ export const SINCE = {
   unscaledPoolUsage: RELEASE.squid,
   /** `fs rename` needs a file system that is offline and refuses clients. */
   offlineFsRename: RELEASE.squid,
-  /** New file systems have further incompatible features. */
+  /** The default MDS compat set has the incompat features `minor log segments` and `quiesce subvolumes`. */
   newerMdsFormats: RELEASE.squid,
   /** Read balance scores have a type. */
   readBalanceTypes: RELEASE.squid,
@@ -103,7 +103,7 @@ export const SINCE = {
   netsplitCheck: RELEASE.squid,
   /** The election strategy cannot be changed in stretch mode. */
   fixedStretchStrategy: RELEASE.squid,
-  /** Sizes of pools and profiles may have units such as KiB. */
+  /** Byte sizes in pool settings, quotas and a profile's stripe_unit may have units such as KiB. */
   longSizeUnits: RELEASE.squid,
 
   // Tentacle

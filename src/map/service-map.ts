@@ -25,7 +25,7 @@ export interface ServiceDaemon {
 
 export interface Service {
   readonly daemons: ReadonlyMap<string, ServiceDaemon>
-  /** What `ceph status` shows instead of the number of daemons; usually empty. */
+  /** A text that `ceph status` shows instead of the number of daemons; usually empty. */
   readonly summary: string
 }
 

@@ -3,7 +3,7 @@ import { decodePaxosPrefix, encodePaxosPrefix } from './paxos-prefix.ts'
 import { PRIORITY } from './raw.ts'
 
 /**
- * A step of authentication outside the handshake: renewal of tickets and of rotating secrets.
+ * An authentication step outside the handshake: a msgr v1 login, or the renewal of tickets or rotating secrets.
  *
  * Grammar: paxos prefix, u32 protocol, blob payload, u32 monmap epoch (absent from the oldest senders).
  * Source: ceph src/messages/MAuth.h.

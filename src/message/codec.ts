@@ -1,13 +1,13 @@
 /**
  * The codec that every message's file defines: the message's type number, its versions, and how its segments are read and written.
  *
- * A message and its codec share one name, Ceph's class name: the type is the value, the constant is the codec.
+ * A message and its codec share one name, Ceph's class name: the TypeScript type is the decoded message, the constant its codec.
  */
 import type { Reader } from '../codec/reader.ts'
 import type { Writer } from '../codec/writer.ts'
 import { PRIORITY } from './raw.ts'
 
-/** What a decoder may need besides the front segment. */
+/** The header version and the data segment, which a decoder may need besides the front segment. */
 export interface Envelope {
   /** The sender's version of the encoding: at least the codec's `oldest`. */
   readonly version: number
@@ -17,11 +17,11 @@ export interface Envelope {
 export interface MessageCodec<M extends { readonly _tag: string }> {
   readonly name: M['_tag']
   readonly type: number
-  /** Version that is written, and the newest whose compat version is accepted (HEAD_VERSION). */
+  /** The version that is written (HEAD_VERSION). A received message's compat version must not exceed it. */
   readonly version: number
-  /** Oldest reader that understands what is written (COMPAT_VERSION). */
+  /** The oldest decoder version that can read the written encoding (COMPAT_VERSION). */
   readonly compat: number
-  /** Oldest version that is read. */
+  /** The oldest version that can be decoded. */
   readonly oldest: number
   readonly priority: number
   readonly decode: (r: Reader, envelope: Envelope) => M

@@ -43,7 +43,7 @@ interface WorkBudget {
   left: number
 }
 
-/** Deducts the examined items from `effort`, and returns whether the limit is exceeded. */
+/** Deducts `items` + 1 from the work budget, and returns whether the budget is exceeded. */
 export const exceedsWorkBudget = ({ workBudget }: ChooseContext, items = 0): boolean =>
   workBudget !== undefined && (workBudget.left -= items + 1) < 0
 

@@ -38,7 +38,7 @@ export const CRUSH_HASH_RJENKINS1 = 0
 
 interface BucketBase {
   readonly id: number
-  /** Key of the map's type names; a device's type is 0. */
+  /** The bucket's type id, a key of `typeNames`; a device's type is 0. */
   readonly type: number
   /** CRUSH_HASH_RJENKINS1. */
   readonly hash: number
@@ -131,7 +131,7 @@ export interface CrushMap {
   readonly chooseArgs: ReadonlyMap<bigint, ReadonlyMap<number, ChooseArg>>
 }
 
-/** Key of the choose_args that all pools without their own use. */
+/** The choose_args key of the default (compat) weight set, which applies to pools that have no weight set of their own. */
 export const DEFAULT_CHOOSE_ARGS = -1n
 
 const TUNABLES_MSR = { msrDescents: 100, msrCollisionTries: 100 } as const

@@ -32,7 +32,7 @@ export const findRule = (map: CrushMap, ruleset: number, type: number, size: num
 // The parameters that the set_* steps of a rule can change.
 interface RuleSettings {
   readonly chooseTries: number
-  /** 0 to use the tunables. */
+  /** The value of set_chooseleaf_tries; 0 for the default, which depends on the step and the tunables. */
   readonly leafTries: number
   readonly localRetries: number
   readonly localFallbackRetries: number

@@ -139,7 +139,7 @@ export class CrushDraft {
     return this.parentsOf(item).find(({ id }) => !this.itemNames.get(id)?.includes('~'))
   }
 
-  /** Adds a bucket in the first free slot, by default with the algorithm that the tunables prefer. The items get weight 0. */
+  /** Adds a bucket in the first free slot and returns its id. `alg` defaults to the best allowed algorithm. The items get weight 0. */
   addBucket(type: number, items: readonly number[], alg = defaultAlg(this.tunables)): number {
     const free = this.buckets.findIndex((bucket) => bucket === undefined)
     const slot = free < 0 ? this.buckets.length : free

@@ -55,7 +55,7 @@ export const weightAt = (draft: CrushDraft, item: number, location: CrushLocatio
   return undefined
 }
 
-/** Adds an item at `location` and creates missing buckets. `weight` is in stored form; see `storedWeight`. */
+/** Adds an item at `location` and creates missing buckets. `weight` is 16.16 fixed point; see `storedWeight`. */
 export const insertItem = (
   draft: CrushDraft,
   item: number,

@@ -55,7 +55,7 @@ export const hash3 = (a: number, b: number, c: number): number => {
 
 /**
  * Writes the low 16 bits of `hash3(first, id, third)` for each of `ids` to `out`. Nearly all of CRUSH's time is spent here, so the
- * five rounds of `mix` are written out: their integers then stay in registers.
+ * five rounds of `mix` are unrolled: their integers then stay in registers.
  */
 export const hashEach = (first: number, ids: readonly number[], third: number, out: Uint16Array): void => {
   for (let i = 0; i < ids.length; i++) {

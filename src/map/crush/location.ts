@@ -79,7 +79,7 @@ export const itemIdOfName = (map: CrushMap, name: string): number | undefined =>
 export const devicesUnder = (map: CrushMap, id: number): readonly number[] =>
   [...new Set(collectDevices(map, id))].sort((a, b) => a - b)
 
-/** The devices that a rule may choose. Rules that begin at the same items have the same set. */
+/** The devices that a rule may choose. Rules with the same `take` steps share one cached set. */
 export const devicesOfRule = (map: CrushMap, rule: number): ReadonlySet<number> => {
   const roots = (map.rules[rule]?.steps ?? []).flatMap(({ op, arg1 }) => (op === RULE_OP.take ? [arg1] : []))
   const { devicesByRoots } = locationIndexOf(map)

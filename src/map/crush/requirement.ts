@@ -30,7 +30,7 @@ interface CrushRequirement {
 const hasStep = (rule: CrushRule, ops: readonly number[]): boolean =>
   rule.steps.some(({ op }) => ops.includes(op))
 
-/** Whether a rule uses indep steps or sets a retry count. */
+/** Whether a rule has an indep step, set_choose_tries or set_chooseleaf_tries. */
 const isV2Rule = (rule: CrushRule): boolean =>
   hasStep(rule, [
     RULE_OP.choose_indep,

@@ -14,7 +14,7 @@ export const storedWeight = (weight: number): number =>
 
 const WEIGHT_MAX = 0x7fff_ffff
 
-/** Whether a weight in stored form is in the valid range. Source: CrushWrapper::validate_weightf. */
+/** Whether a 16.16 fixed-point weight is in the valid range. Source: CrushWrapper::validate_weightf. */
 export const isValidWeight = (stored: number): boolean => stored >= 0 && stored <= WEIGHT_MAX
 
 /** Sets a device's weight in every bucket that holds it. */

@@ -1,7 +1,7 @@
 /**
  * The share of a rule's data that each device may get.
  *
- * Units: fractions of 1 for each bucket that the rule takes, as 32-bit floats like in Ceph.
+ * Units: fractions that sum to 1 for each `take` step of the rule; 32-bit floats, as in Ceph.
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::get_rule_weight_osd_map.
  */
 import { byNumber, sortedEntries } from '../../base/ordered.ts'

@@ -116,10 +116,10 @@ export const findHierarchyFault = ({ buckets }: CrushMap): string | undefined =>
 }
 
 const TEST_INPUTS = 50
-/** Maximum number of items that one mapping may examine, and all mappings together. */
+/** Work limits, in examined items. A mapping above MAPPING_WORK_MAX fails the test; after TEST_WORK_MAX, further inputs are skipped. */
 const MAPPING_WORK_MAX = 500_000
 const TEST_WORK_MAX = 500_000
-/** The limit for each retry setting in a map. Many tries are needed only when devices are out, which the test inputs do not cover. */
+/** The limit for each setting in `triesOf`. Test mappings would not reveal a high value, which matters mainly when devices are out. */
 const TRIES_MAX = 1000
 
 const TRIES_OPS: readonly number[] = [

@@ -9,7 +9,7 @@ import { isShadowItem } from './location.ts'
 
 export interface TreeItem {
   readonly id: number
-  /** 0 for a root. */
+  /** The parent bucket's id; 0 for a root. */
   readonly parent: number
   readonly depth: number
   /** The CRUSH weight as a plain number, not in 16.16 fixed point. */
@@ -85,7 +85,7 @@ const shownChildren = (
     .sort((a, b) => byBytes(a.key, b.key))
 }
 
-/** Names of pools, for the weight sets that belong to one. */
+/** Pool names by pool id, used to label per-pool weight sets. */
 type WeightSetNames = ReadonlyMap<bigint, string>
 
 /** The display name of a weight set: `(compat)` for the default set, otherwise the pool's name or id. */

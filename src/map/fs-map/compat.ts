@@ -1,4 +1,4 @@
-/** Features of the file system's formats, as MDS daemons and file systems declare them. Source: ceph src/mds/MDSMap.h. */
+/** The CompatSet features that MDS daemons and file systems declare. Source: ceph src/mds/MDSMap.h. */
 import { withEntry } from '../../base/ordered.ts'
 import type { CompatFeatures, CompatSet } from '../../codec/type/compat-set.ts'
 import { SINCE } from '../release-rule.ts'
@@ -40,7 +40,7 @@ const compatSetOf = (ids: Iterable<bigint>): CompatSet => ({
   incompat: new Map([...ids].map((id) => [id, FEATURE_NAMES.get(id) ?? ''])),
 })
 
-/** The compat set of a new file system: all features except inline data. */
+/** The default compat set before Squid: all features in FEATURE_NAMES except inline data. See also `defaultCompatOf`. */
 export const MDS_COMPAT_DEFAULT = compatSetOf(
   [...FEATURE_NAMES.keys()].filter((id) => id !== MDS_FEATURE_INCOMPAT.inline),
 )

@@ -19,7 +19,7 @@ export const filesystemOfDaemon = ({ filesystems, mdsRoles }: FsMap, gid: bigint
 export const daemonOf = (map: FsMap, gid: bigint): MdsInfo | undefined =>
   map.standbyDaemons.get(gid) ?? filesystemOfDaemon(map, gid)?.mdsMap.mdsInfo.get(gid)
 
-/** Every daemon, by global id. */
+/** All daemons, sorted by global id. */
 export const allDaemons = ({ standbyDaemons, filesystems }: FsMap): readonly MdsInfo[] =>
   sortedEntries(
     new Map([...standbyDaemons, ...[...filesystems.values()].flatMap((fs) => [...fs.mdsMap.mdsInfo])]),

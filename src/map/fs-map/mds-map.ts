@@ -72,7 +72,7 @@ export interface MdsMap {
 }
 
 export interface MdsMapExtras {
-  /** Ranks among which load is balanced, in hexadecimal; `-1` for all. */
+  /** bal_rank_mask: a hexadecimal bit mask of the ranks among which load is balanced; `-1` for all. */
   readonly balRankMask: string
   /** Limit for the names and values of an inode's extended attributes together, in bytes. */
   readonly maxXattrSize: bigint

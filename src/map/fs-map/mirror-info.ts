@@ -1,5 +1,5 @@
 /**
- * Where a file system is mirrored to.
+ * The mirroring state and mirror peers of a file system.
  *
  * Grammar: MirrorInfo = versioned 1/1 { bool mirrored, set of Peer }; Peer = versioned 1/1 { string uuid, ClusterInfo };
  *          ClusterInfo = versioned 1/1 { string client_name, string cluster_name, string fs_name }.

@@ -1,5 +1,5 @@
 /**
- * What a manager reports about the modules that it can load.
+ * The descriptions of manager modules and their options, as a manager reports them.
  *
  * Grammar: ModuleInfo = versioned 2/1 { string name, bool can_run, string error, map string → ModuleOption }
  *          ModuleOption = versioned 1/1 { string name, u8 type, u8 level, u32 flags, string default, string min,

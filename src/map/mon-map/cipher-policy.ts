@@ -1,5 +1,5 @@
 /**
- * Which types of keys the monitors accept and create: part of the monmap since 19.2.6 and 20.2.4.
+ * The cipher policy: the cephx key types that the monitors accept and create. It is part of the monmap since 19.2.6 and 20.2.4.
  *
  * Grammar: CipherPolicy = u32 auth_epoch, i32 service, array of i32 allowed, i32 preferred
  * Source: ceph src/mon/MonMap.cc (20); recorded from 20.2.4.

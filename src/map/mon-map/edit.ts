@@ -43,8 +43,8 @@ const recordsTimeAdded = ({ ciphers, mons }: MonMap): boolean =>
   ciphers !== undefined || [...mons.values()].some(({ timeAdded }) => timeAdded !== undefined)
 
 /**
- * Adds `mon`, which joins at `now`. Throws if its name or an address is already in the map. A monitor with the tiebreaker's name is
- * disallowed as leader.
+ * Adds `mon`, which joins at `now`. Throws if its name or an address is already in the map. In stretch mode, a monitor with the
+ * tiebreaker's name is disallowed as leader.
  */
 export const addMon = (map: MonMap, mon: MonInfo, now = UTIME_ZERO): MonMap => {
   invariant(!map.mons.has(mon.name), `mon.${mon.name} is already in the monmap`)

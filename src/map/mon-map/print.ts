@@ -24,7 +24,7 @@ export const printLocation = (loc: ReadonlyMap<string, string>): string =>
 
 const hasTentacleFormat = ({ ciphers }: MonMap): boolean => ciphers !== undefined
 
-/** The suffix that Ceph appends to two JSON keys up to release 19. */
+/** The stray `: ` that older Ceph releases append to two JSON keys. It is omitted if the map has a cipher policy. */
 const keySuffixOf = (map: MonMap): string => (hasTentacleFormat(map) ? '' : ': ')
 
 /** Lines of `ceph mon dump`, each ending in a newline. */

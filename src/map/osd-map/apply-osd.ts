@@ -31,7 +31,7 @@ const copyOf = (osd: Osd): MutableOsd => ({
   hbFrontAddrs: osd.hbFrontAddrs,
 })
 
-// The OSDs that an incremental touches, copied when they are first changed.
+// A copy-on-write array of the map's OSDs: each OSD is copied when the incremental first changes it.
 class OsdEdits {
   private readonly before: readonly Osd[]
   private readonly osds: Osd[]

@@ -12,7 +12,7 @@ import type { OsdMap, UpmapItems } from './osd-map.ts'
 import { hasSameCrushInputs, mappedOsds } from './placement.ts'
 import type { Pool } from './pool.ts'
 
-/** Amends `inc`, which turns `old` into `next`, so that it adds no invalid or redundant upmaps, and removes existing ones. */
+/** Amends `inc`, which turns `old` into `next`, so that the resulting map has no invalid or redundant upmaps, new or existing. */
 export function* withCleanUpmaps(old: OsdMap, next: OsdMap, inc: Incremental): Work<Incremental> {
   const newPgUpmap = new Map(inc.newPgUpmap)
   const oldPgUpmap = new Set(inc.oldPgUpmap)

@@ -2,7 +2,7 @@
  * The encoding of a full OSDMap. All monitors and OSDs must produce the same bytes, because incrementals contain their checksum.
  *
  * Grammar: versioned 8/7 { client section versioned 9/1, osd section versioned 9/1, u32 crc };
- *          client section is 10/1 when require_osd_release is 18 or newer;
+ *          client section is 10/1 with the features of release 18, or when the map has pg_upmap_primaries;
  *          osd section is 10/1 in stretch mode and 11/1 with range blocklist entries.
  *          crc is crc32c from seed 0xffffffff over everything from the first byte to the crc.
  * Source: ceph src/osd/OSDMap.cc OSDMap::encode, decode. Sections older than Nautilus are refused.

@@ -11,7 +11,7 @@ import type { CrushMap } from '../crush/crush-map.ts'
 import { OSD_WEIGHT_OUT } from './constant.ts'
 import { osdExists, type OsdMap } from './osd-map.ts'
 
-/** The state of the OSDs on which CRUSH's results depend. */
+/** The OSD state that CRUSH results depend on: in/out weights and existence, by OSD id. */
 export interface DeviceStates {
   readonly weights: readonly number[]
   readonly exist: readonly boolean[]
@@ -89,7 +89,7 @@ export const cachedResultsOf = (map: OsdMap, poolId: bigint, ruleKey: string): C
   const byDevices = resultsByDevices(crush)
   const byPool = byDevices.get(devices) ?? new Map<bigint, Map<string, CrushResults>>()
   byDevices.set(devices, byPool)
-  // Removed pools are dropped together, when they are the majority.
+  // Evict deleted pools in one batch, once they make up more than half of the cache.
   if (!byPool.has(poolId) && byPool.size > 2 * pools.size)
     for (const id of byPool.keys()) if (!pools.has(id)) byPool.delete(id)
   const byRule = byPool.get(poolId) ?? new Map<string, CrushResults>()
@@ -99,7 +99,7 @@ export const cachedResultsOf = (map: OsdMap, poolId: bigint, ruleKey: string): C
   return results
 }
 
-/** The results for the recent states of the OSDs, newest first. */
+/** A pool's result caches for the recent `DeviceStates`, newest first. */
 export const recentResultsOf = (crush: CrushMap, poolId: bigint, ruleKey: string): readonly CrushResults[] =>
   recentByCrush(crush).flatMap(
     (devices) => resultsByDevices(crush).get(devices)?.get(poolId)?.get(ruleKey) ?? [],

@@ -48,7 +48,7 @@ export const poolJson = (
   pg_num_target: pool.pgNumTarget,
   pg_num_pending: pool.pgNumPending,
   last_pg_merge_meta: pgMergeMetaJson(pool.lastPgMergeMeta),
-  // Ceph also prints the next four epochs as strings.
+  // The next four epochs are strings, as in Ceph's output.
   last_change: String(pool.lastChange),
   last_force_op_resend: String(pool.lastForceOpResend),
   last_force_op_resend_prenautilus: String(pool.lastForceOpResendPrenautilus),

@@ -1,5 +1,5 @@
 /**
- * How a cache pool records which objects were hit (HitSet::Params).
+ * The hit set parameters of a cache tier (HitSet::Params).
  *
  * Grammar: versioned 1/1 { u8 type, by type: bloom versioned 1/1 { u32 fpp_micro, u64 target_size, u64 seed } }.
  * Source: ceph src/osd/HitSet.h, HitSet.cc.

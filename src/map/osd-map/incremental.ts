@@ -1,5 +1,5 @@
 /**
- * What changes from one epoch of the OSDMap to the next, as a value.
+ * The incremental osdmap: an immutable record of the changes from one epoch to the next.
  * Source: ceph src/osd/OSDMap.h OSDMap::Incremental.
  */
 import type { AddrKey } from '../../codec/type/addr-key.ts'

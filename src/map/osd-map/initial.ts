@@ -1,5 +1,5 @@
 /**
- * The first OSDMap of a cluster, and the incremental that delivers it.
+ * Creates the first OSDMap of a cluster.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::create_initial.
  */
 import type { Utime } from '../../codec/type/utime.ts'

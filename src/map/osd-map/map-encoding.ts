@@ -10,23 +10,23 @@ import { RELEASE } from '../../codec/type/release.ts'
 const SERVER_REEF = 1n << 31n
 const SERVER_TENTACLE = 1n << 50n
 
-/** The features that maps are encoded with when all OSDs must have at least `release`. */
+/** The features that maps are encoded with when require_osd_release is `release`. */
 export const mapFeaturesOf = (release: number): bigint =>
   OSDMAP_FEATURES |
   (release >= RELEASE.reef ? SERVER_REEF : 0n) |
   (release >= RELEASE.tentacle ? SERVER_TENTACLE : 0n)
 
 /**
- * The features that maps are encoded with for OSDs of `release` and that a peer with `features` lacks. Features older than
+ * The bits of `mapFeaturesOf(release)` that a peer with `features` lacks. Features older than
  * release 18 are left out: a peer that lacks them gets the legacy encoding of old-codec.ts.
  */
 export const missingMapFeatures = (release: number, features: bigint): bigint =>
   mapFeaturesOf(release) & (SERVER_REEF | SERVER_TENTACLE) & ~features
 
 export interface MapEncoding {
-  /** Manually chosen primaries (pg_upmap_primaries). */
+  /** Whether the encoding includes pg_upmap_primaries. */
   readonly hasUpmapPrimaries: boolean
-  /** Shards of a pool that are never primary (nonprimary_shards). */
+  /** Whether pools are encoded with nonprimary_shards, the shards that are never primary. */
   readonly hasNonprimaryShards: boolean
 }
 

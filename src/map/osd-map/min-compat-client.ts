@@ -1,4 +1,4 @@
-/** Which clients can use an OSDMap. Source: ceph src/osd/OSDMap.cc OSDMap::get_min_compat_client, get_features. */
+/** Computes an OSDMap's min_compat_client. Source: ceph src/osd/OSDMap.cc OSDMap::get_min_compat_client, get_features. */
 import { crushRequirement, isV3Rule, isV5Rule } from '../crush/requirement.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import { PRIMARY_AFFINITY_DEFAULT, POOL_FLAG } from './constant.ts'

@@ -1,8 +1,8 @@
 /**
- * A full OSDMap for kernels that do not support the encoding of Nautilus.
+ * Encodes a full OSDMap for kernel clients that do not support the Nautilus encoding.
  *
- * Grammar: versioned 8/7 { client section versioned 6/1 }: each daemon has one address, and the section ends with the
- *          version of the CRUSH map. Linux reads no further, neither the section for OSDs nor the checksum.
+ * Grammar: versioned 8/7 { client section versioned 6/1 }: each daemon has one address, and the section ends with
+ *          crush_version. The kernel client reads no further, so the osd section and the checksum are omitted.
  * Source:  ceph src/osd/OSDMap.cc OSDMap::encode without SERVER_MIMIC; Linux net/ceph/osdmap.c osdmap_decode.
  */
 import { encodeOnlyLegacyAddr } from '../../codec/type/entity-addr.ts'
@@ -17,7 +17,7 @@ import { encodeOldPool } from './pool.ts'
 
 const CLIENT_V = 6
 
-// Encodes a map for old kernels. The result is cached, because all these clients need the same, newest map.
+// Encodes a map for old kernel clients. The result is cached, because all these clients need the same, newest map.
 export const oldOsdMapBytes = memoizeEncoder((w, map: OsdMap) => encodeOldOsdMap(w, map))
 
 const encodeOldOsdMap = (w: Writer, map: OsdMap): void =>

@@ -1,5 +1,5 @@
 /**
- * What the map records about the history of an OSD.
+ * The per-OSD history in the osdmap: osd_info_t and osd_xinfo_t.
  *
  * Grammar: osd_info_t = u8 1, u32 last_clean_begin, last_clean_end, up_from, up_thru, down_at, lost_at.
  *          osd_xinfo_t = versioned 4/1 { utime down_stamp, u32 laggy_probability, u32 laggy_interval, u64 features,

@@ -52,7 +52,7 @@ export interface StretchMode {
   readonly bucketCount: number
   readonly degraded: number
   readonly recovering: number
-  /** CRUSH type of a site. */
+  /** stretch_mode_bucket: the CRUSH type id of the buckets that represent the sites. */
   readonly bucket: number
 }
 
@@ -88,7 +88,7 @@ export interface OsdMap {
   readonly erasureCodeProfiles: ReadonlyMap<string, StringMap>
   readonly pgUpmap: ReadonlyMap<PgKey, readonly number[]>
   readonly pgUpmapItems: ReadonlyMap<PgKey, UpmapItems>
-  /** Placement group → manually chosen primary; since release 18. */
+  /** PG → the OSD that overrides its primary; since release 18. */
   readonly pgUpmapPrimaries: ReadonlyMap<PgKey, number>
   readonly crushVersion: number
   /** The snapshots that the last incremental removed and purged, by pool. */

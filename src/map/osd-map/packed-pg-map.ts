@@ -29,7 +29,7 @@ const PG_BYTES = 17
 const [POOL_AT, SEED_AT, PREFERRED_AT] = [1, 9, 13]
 const SEEDS_PER_POOL = 2 ** 32
 
-/** An immutable map of PGs. It extends Map because the recorder tests `instanceof Map`. Keys are iterated in ascending order. */
+/** An immutable map keyed by PG, iterated in key order. It extends Map because replay/value-kinds.ts tests `instanceof Map`. */
 export class PackedPgMap<V> extends Map<PgKey, V> {
   private readonly value: PgValueCodec<V>
   private readonly packed: PackedEntries

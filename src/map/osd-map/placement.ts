@@ -25,11 +25,11 @@ import type { Pool } from './pool.ts'
 import { actingOfPgTemp } from './shard-order.ts'
 
 export interface Placement {
-  /** The OSDs from CRUSH and upmaps that are up; a shard without an OSD is CRUSH_ITEM_NONE. */
+  /** The up set: the OSDs from CRUSH and upmaps that are up; a shard without an OSD is CRUSH_ITEM_NONE. */
   readonly up: readonly number[]
   /** -1 when there is no primary; the same holds for `actingPrimary`. */
   readonly upPrimary: number
-  /** The OSDs that serve the PG now: `up`, or the PG's pg_temp. */
+  /** The acting set: the up OSDs in the PG's pg_temp, or else `up`. */
   readonly acting: readonly number[]
   readonly actingPrimary: number
 }
@@ -37,7 +37,7 @@ export interface Placement {
 const NO_OSD_ID = -1
 export const NO_PLACEMENT: Placement = { up: [], upPrimary: NO_OSD_ID, acting: [], actingPrimary: NO_OSD_ID }
 
-/** The placement of `pg`; NO_PLACEMENT when its pool does not exist or has fewer PGs. */
+/** The placement of `pg`; NO_PLACEMENT when the pool or the PG does not exist. */
 export const placementOf = (map: OsdMap, pg: PgKey): Placement => {
   const { pool: poolId, seed } = pgOfKey(pg)
   const pool = map.pools.get(poolId)
@@ -100,7 +100,7 @@ export const mappedOsds = (
   return { raw, mapped: withUpmap(map, pg, raw) }
 }
 
-/** The PG of an object; undefined when there is no such pool. A non-empty `key` replaces the name. */
+/** The PG of an object; undefined when there is no such pool. A non-empty locator `key` is hashed instead of the name. */
 export const pgOfObject = (
   map: OsdMap,
   poolId: bigint,
@@ -237,7 +237,7 @@ const outTestRecorder = (tested: number[], next: MappingObserver | undefined): M
 const rawOsds = (map: OsdMap, pool: Pool, poolId: bigint, seed: number): readonly number[] =>
   chooserOf(map, pool, poolId)(seed)
 
-/** Whether two maps have the same CRUSH map, weights and OSDs, so that CRUSH chooses the same. */
+/** Whether two maps have the same CRUSH map, weights and OSDs, so that CRUSH gives the same results. */
 export const hasSameCrushInputs = (a: OsdMap, b: OsdMap): boolean =>
   a.crush === b.crush && deviceStatesOf(a) === deviceStatesOf(b)
 
@@ -267,7 +267,7 @@ const withUpmapPrimary = (map: OsdMap, pg: PgKey, osds: readonly number[]): read
 const pickPrimary = (osds: readonly number[]): number =>
   osds.find((osd) => osd !== CRUSH_ITEM_NONE) ?? NO_OSD_ID
 
-// An OSD with a lower affinity declines to be primary for a share of the seeds. The first OSD that does not decline is
+// An OSD with primary affinity below 1 declines to be primary for a share of the seeds. The first OSD that does not decline is
 // primary; if all decline, the first OSD is.
 const withAffinity = (
   map: OsdMap,

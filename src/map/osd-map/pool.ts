@@ -36,7 +36,7 @@ export interface Pool {
   readonly size: number
   readonly minSize: number
   readonly crushRule: number
-  /** Hash from object name to placement group; 2 is rjenkins. */
+  /** The id of the hash function for object names; 2 is rjenkins. */
   readonly objectHash: number
   readonly pgNum: number
   readonly pgpNum: number

@@ -1,5 +1,5 @@
 /**
- * How evenly the reads of a replicated pool are spread over its OSDs; clients read from the primary of a placement group. A
+ * Read balance scores: how evenly a replicated pool's reads, which go to each PG's primary, are spread over its OSDs. A
  * score of 1 is perfect; 2 means that the busiest OSD has twice its share.
  *
  * There are two kinds of score. By default, each OSD should be the primary of equally many PGs. When the pool sets the
@@ -119,7 +119,7 @@ interface RuleTotals {
   readonly nonZeroAffinityCount: number
   readonly mostPrimaries: number
   readonly mostActing: number
-  /** The highest ratio, among the OSDs, of an OSD's count of PGs as acting primary to its primary affinity. */
+  /** The maximum, over all OSDs with a non-zero affinity, of acting primary PGs divided by primary affinity. */
   readonly mostPerAffinity: number
   /** Whether an OSD with affinity 0 is an acting primary. */
   readonly hasZeroAffinityPrimary: boolean

@@ -1,7 +1,7 @@
 /**
  * Statistics of a set of objects (object_stat_sum_t, object_stat_collection_t).
  *
- * Grammar: versioned 20/14 { i64 of each name below, in order; the four modes are i32 };
+ * Grammar: versioned 20/14 { an i64 for each of FIELDS, in order, but an i32 for those in I32_FIELDS };
  *          collection = versioned 2/2 { sum, u32 0 }.
  * Source: ceph src/osd/osd_types.h, osd_types.cc object_stat_sum_t.
  */

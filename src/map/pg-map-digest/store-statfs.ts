@@ -1,5 +1,5 @@
 /**
- * How full an object store is, in bytes.
+ * The capacity and usage of an object store, in bytes.
  *
  * Grammar: versioned 1/1 { u64 total, available, internally_reserved; i64 allocated, data_stored, data_compressed,
  *          data_compressed_allocated, data_compressed_original, omap_allocated, internal_metadata }.
